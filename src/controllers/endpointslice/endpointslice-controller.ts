@@ -3,7 +3,7 @@
 // Invariants: touches only slices it manages (label endpointslice.kubernetes.io/managed-by); a Service without endpoints keeps one empty slice, so that readers can
 // tell "none" from "not yet"; it does not act while its cache lacks slices it wrote itself, so a stale cache makes no duplicates.
 
-import type { EndpointSlice, Service } from '../../api/generated/types.ts';
+import type { EndpointSlice, Node, Service } from '../../api/generated/types.ts';
 import {
   causeOf,
   type Draft,
@@ -28,6 +28,7 @@ import { groupBy } from '../shared/group-by.ts';
 import { hasSelector, podMembershipHandler, selectsPod } from '../shared/service-members.ts';
 import { TriggerTimes, withTriggerTime } from '../shared/trigger-times.ts';
 import { addressTypesOf, desiredEndpoints, type PortGroup, portsText } from './desired-endpoints.ts';
+import { hintByCapacity, hintWhereTheyAre, isTopologyAware, topologyOf } from './hints.ts';
 import { diffSlices } from './slice-diff.ts';
 import { SliceTracker } from './slice-tracker.ts';
 
@@ -57,6 +58,17 @@ export const initEndpointSliceController: InitController = (controllerContext) =
     onDelete: (service) => queue.add(keyOf(service), causeOf(service)),
   });
   podInformer.addHandler(podMembershipHandler(serviceInformer.lister, queue));
+  const topologyChanged = (node: Node) => {
+    for (const service of serviceInformer.lister.list())
+      if (service.spec?.trafficDistribution || isTopologyAware(service)) queue.add(keyOf(service), causeOf(node));
+  };
+  nodeInformer.addHandler({
+    onAdd: topologyChanged,
+    onUpdate(before, node) {
+      if (!semanticEqual(topologyOf(before), topologyOf(node))) topologyChanged(node);
+    },
+    onDelete: topologyChanged,
+  });
   const sliceChanged = (slice: EndpointSlice) => {
     if (isManaged(slice) && !tracker.isOwnWrite(serviceKeyOf(slice), slice))
       queue.add(serviceKeyOf(slice), causeOf(slice));
@@ -107,11 +119,31 @@ export const initEndpointSliceController: InitController = (controllerContext) =
     for (const type of types) {
       const slices = existing.filter((slice) => slice.addressType === type);
       const wanted = desiredEndpoints(service, members, (name) => nodeInformer.lister.getByKey(name), type);
+      addHints(service, type, slices, wanted, context);
       if (wanted.size === 0) wanted.set('', { ports: [], endpoints: [] });
       await reconcileType(service, type, slices, wanted, triggerTime, context);
     }
     const surplus = existing.filter((slice) => !types.some((type) => type === slice.addressType));
     for (const slice of surplus) await remove(service, slice, context);
+  }
+
+  function addHints(
+    service: Service,
+    type: string,
+    slices: EndpointSlice[],
+    wanted: Map<string, PortGroup>,
+    { trace }: ReconcileContext,
+  ): void {
+    const endpoints = [...wanted.values()].flatMap((group) => group.endpoints);
+    if (!isTopologyAware(service)) {
+      if (service.spec?.trafficDistribution) hintWhereTheyAre(endpoints, service.spec.trafficDistribution);
+      return;
+    }
+    const whyNot = hintByCapacity(endpoints, nodeInformer.lister.list());
+    const message = `${whyNot ?? 'Topology Aware Hints has been enabled'}, addressType: ${type}`;
+    if (whyNot) recorder.event(service, 'Warning', 'TopologyAwareHintsDisabled', message, { trace });
+    else if (!slices.some((slice) => slice.endpoints?.some(({ hints }) => hints)))
+      recorder.event(service, 'Normal', 'TopologyAwareHintsEnabled', message, { trace });
   }
 
   async function reconcileType(

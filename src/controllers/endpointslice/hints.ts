@@ -1,0 +1,73 @@
+// Hints: for whose traffic an endpoint is meant. kube-proxy follows them where every endpoint has one. Upstream: k8s.io/endpointslice trafficdist and topologycache.
+//
+// Invariants: only ready endpoints get hints; the annotation wins over spec.trafficDistribution; the same endpoints get the same hints in whatever order they come.
+
+import type { Endpoint, Node, Service } from '../../api/generated/types.ts';
+import { quantityMilliValue } from '../../api/quantity.ts';
+
+/** No endpoint is to get a fifth more than its share. */
+const overload = 1.2;
+
+/** Whether the Service asks for topology aware routing. */
+export function isTopologyAware({ metadata: { annotations = {} } }: Service): boolean {
+  const mode =
+    annotations['service.kubernetes.io/topology-aware-hints'] ?? annotations['service.kubernetes.io/topology-mode'];
+  return mode === 'Auto' || mode === 'auto';
+}
+
+const ready = (endpoints: readonly Endpoint[]) => endpoints.filter(({ conditions }) => conditions?.ready);
+
+/** spec.trafficDistribution: each endpoint is for the place where it is. */
+export function hintWhereTheyAre(endpoints: readonly Endpoint[], distribution: string): void {
+  for (const endpoint of ready(endpoints)) {
+    const { zone, nodeName } = endpoint;
+    if (zone) endpoint.hints = { forZones: [{ name: zone }] };
+    if (nodeName && distribution === 'PreferSameNode')
+      endpoint.hints = { ...endpoint.hints, forNodes: [{ name: nodeName }] };
+  }
+}
+
+/** All that hints take from a node. */
+export function topologyOf({ metadata: { labels = {} }, status }: Node) {
+  const isReady = status?.conditions?.some((each) => each.type === 'Ready' && each.status === 'True') ?? false;
+  const isWorker = !['control-plane', 'master'].some((role) => `node-role.kubernetes.io/${role}` in labels);
+  return {
+    zone: labels['topology.kubernetes.io/zone'],
+    cpu: status?.allocatable?.['cpu'],
+    counts: isReady && isWorker,
+  };
+}
+
+/** Gives each zone endpoints by its share of the processors, its own first. Returns why not, in upstream's words, where that cannot be done fairly. */
+export function hintByCapacity(all: readonly Endpoint[], nodes: readonly Node[]): string | undefined {
+  const endpoints = ready(all).sort((a, b) => (`${a.addresses}` < `${b.addresses}` ? -1 : 1));
+  const cpus = new Map<string, number>();
+  for (const { zone, cpu = '0' } of nodes.map(topologyOf).filter(({ counts }) => counts)) {
+    const milli = quantityMilliValue(cpu);
+    if (!zone || milli === 0)
+      return 'Insufficient Node information: allocatable CPU or zone not specified on one or more nodes';
+    cpus.set(zone, (cpus.get(zone) ?? 0) + milli);
+  }
+  if (cpus.size < 2) return 'Nodes only ready in one zone';
+  const counts = `(${endpoints.length} endpoints, ${cpus.size} zones)`;
+  if (endpoints.length < cpus.size) return `Insufficient number of endpoints ${counts}`;
+  const total = [...cpus.values()].reduce((sum, each) => sum + each);
+  const zones = [...cpus].sort().map(([name, cpu]) => {
+    const share = (endpoints.length * cpu) / total;
+    return { name, share, places: Math.ceil(share / overload) };
+  });
+  let spare = zones.reduce((left, { places }) => left - places, endpoints.length);
+  if (spare < 0)
+    return `Unable to allocate minimum required endpoints to each zone without exceeding overload threshold ${counts}`;
+  if (endpoints.some(({ zone }) => !zone)) return 'One or more endpoints do not have a zone specified';
+  for (; spare > 0; spare--) zones.reduce((a, b) => (b.share - b.places > a.share - a.places ? b : a)).places++;
+
+  for (const atHome of [true, false])
+    for (const endpoint of endpoints.filter(({ hints }) => !hints)) {
+      const zone = zones.find(({ name, places }) => places > 0 && (!atHome || name === endpoint.zone));
+      if (!zone) continue;
+      zone.places--;
+      endpoint.hints = { forZones: [{ name: zone.name }] };
+    }
+  return undefined;
+}
