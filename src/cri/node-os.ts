@@ -2,6 +2,7 @@
 // Each runtime brings one: a pretend one (hollow), a v86 guest, a Docker host.
 
 import type { Clock } from '../env/clock.ts';
+import type { DatagramPort } from './program.ts';
 import type { Duplex, ExecOptions, ExecResult, Process } from './runtime.ts';
 
 export interface NodeOs {
@@ -23,6 +24,10 @@ export interface NodeOs {
 
   /** Replaces the node's kube-proxy rules atomically with an nftables script (`nft -f`). Rejects with nft's words if it does not parse. */
   applyNftables(script: string): Promise<void>;
+  /** Left out: the machine has none. */
+  readonly iptables?: Iptables;
+  /** Left out: nothing can listen on the machine but containers. */
+  readonly ports?: NodePorts;
 
   /** The directory of a pod's volume, made if need be; mount it through ContainerConfig.mounts. Memory-backed ones get their size limit in bytes. */
   volumePath(podUid: string, volumeName: string, options?: VolumeDirectory): Promise<string>;
@@ -70,6 +75,21 @@ export interface NodeOs {
   run(command: string[]): Promise<ExecResult>;
   /** A shell or any other command on the node itself, with streams. */
   shell(options: ExecOptions): Promise<Process>;
+}
+
+export interface Iptables {
+  /** What iptables-save prints. */
+  save(): Promise<string>;
+  /** Gives rules to `iptables-restore --noflush`; rejects with its words. */
+  restore(rules: string): Promise<void>;
+}
+
+/** Ports at all addresses of the node, open until `signal` aborts. Both reject if the port is taken. */
+export interface NodePorts {
+  /** TCP. `client`: its address. */
+  accept(port: number, signal: AbortSignal, take: (connection: Duplex, client: string) => void): Promise<void>;
+  /** UDP; 0 is any free port. */
+  listen(port: number, signal: AbortSignal): Promise<DatagramPort>;
 }
 
 export interface DiskRequest {

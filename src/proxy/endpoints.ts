@@ -32,6 +32,9 @@ export interface NodeView {
   zone?: string;
 }
 
+/** "10.244.1.2:8080". */
+export const addressOf = ({ ip, port }: ProxyEndpoint): string => `${ip}:${port}`;
+
 /** All endpoints of all slices by service port, each address once, in order. */
 export function endpointsByPort(slices: readonly EndpointSlice[], node: NodeView): Map<string, ProxyEndpoint[]> {
   const found = new Map<string, Map<string, ProxyEndpoint>>();
@@ -70,14 +73,14 @@ export function endpointsByPort(slices: readonly EndpointSlice[], node: NodeView
           zoneHints: (endpoint.hints?.forZones ?? []).map((zone) => zone.name),
           nodeHints: (endpoint.hints?.forNodes ?? []).map((hint) => hint.name),
         };
-        const address = `${ip}:${port.port}`;
+        const address = addressOf(entry);
         const known = endpoints.get(address);
         // an address may be in two slices while it moves from one to the other
         if (!known || (entry.ready && !known.ready)) endpoints.set(address, entry);
       }
     }
   }
-  const order = (a: ProxyEndpoint, b: ProxyEndpoint) => (`${a.ip}:${a.port}` < `${b.ip}:${b.port}` ? -1 : 1);
+  const order = (a: ProxyEndpoint, b: ProxyEndpoint) => (addressOf(a) < addressOf(b) ? -1 : 1);
   return new Map([...found].map(([key, endpoints]) => [key, [...endpoints.values()].sort(order)]));
 }
 

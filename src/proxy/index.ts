@@ -1,7 +1,7 @@
 // kube-proxy: keeps the node's packet rules in step with Services and EndpointSlices. Upstream: cmd/kube-proxy, pkg/proxy.
 //
 // Invariants: nothing is programmed before services, slices and the node have been listed; rules change all at once, only when they have to, and
-// not more often than once a second.
+// not more often than once a second; the rules of one mode go when those of the next are there.
 
 import type { ConfigMap } from '../api/generated/types.ts';
 import {
@@ -19,9 +19,13 @@ import type { NodeOs } from '../cri/node-os.ts';
 import type { Env, Running } from '../env/env.ts';
 import { messageOf } from '../env/errors.ts';
 import type { Cause } from '../env/trace.ts';
-import { backends, modeIn, type ProxyMode } from './backends.ts';
-import type { ProxyNode } from './rules.ts';
+import { type Backend, modeIn, type ProxyMode, proxyModes } from './backend.ts';
+import { HealthChecks } from './health-checks.ts';
+import { iptablesBackend } from './iptables/backend.ts';
+import { nftablesBackend } from './nftables/backend.ts';
+import { type ProxyNode, routesOf } from './routes.ts';
 import { BoundedFrequencyRunner } from './runner.ts';
+import { userspaceBackend } from './userspace/backend.ts';
 
 export interface KubeProxyOptions {
   /** "http://kube-apiserver:6443". */
@@ -62,9 +66,25 @@ export async function startKubeProxy(env: Env, options: KubeProxyOptions): Promi
   const sliceInformer = informers.of(endpointSlices, { labelSelector: proxied });
   const nodeInformer = informers.of(nodes, { fieldSelector: `metadata.name=${nodeName}` });
 
-  let mode: ProxyMode = 'nftables';
-  let wanted: ProxyMode = mode;
-  let backend = backends[mode](os);
+  const self = { apiVersion: 'v1', kind: 'Node', metadata: { name: nodeName, uid: nodeName } };
+  /** Undefined where this machine lacks what a mode needs. */
+  const backends: Record<ProxyMode, () => Backend | undefined> = {
+    nftables: () => nftablesBackend(os),
+    iptables: () => os.iptables && iptablesBackend(os.iptables),
+    userspace: () => os.ports && userspaceBackend(os, os.ports, os.clock ?? env.clock, signal),
+  };
+  let current = { mode: 'nftables' as ProxyMode, backend: nftablesBackend(os) };
+  /** Of modes before, whose rules are still there. */
+  const former = new Map<ProxyMode, Backend>();
+  const healthChecks =
+    os.ports &&
+    new HealthChecks(os.ports, ({ namespace, name, healthCheckNodePort: port }, error) => {
+      const message = `node ${nodeName} failed to start healthcheck "${namespace}/${name}" on port ${port}: ${messageOf(error)}`;
+      const service = serviceInformer.lister.get(namespace, name);
+      if (service) recorder.event(service, 'Warning', 'FailedToStartServiceHealthcheck', message);
+    });
+  let wantedMode: string = current.mode;
+  let listed = false;
   let causes: Cause[] = [];
   let lastUpdated = env.clock.now();
   let pendingSince: number | undefined;
@@ -72,6 +92,19 @@ export async function startKubeProxy(env: Env, options: KubeProxyOptions): Promi
 
   function zone(): string {
     return nodeInformer.lister.get(undefined, nodeName)?.metadata.labels?.['topology.kubernetes.io/zone'] ?? '';
+  }
+
+  function changeMode(): void {
+    const mode = proxyModes.find((each) => each === wantedMode);
+    const backend = mode && (former.get(mode) ?? backends[mode]());
+    if (backend) {
+      former.set(current.mode, current.backend).delete(mode);
+      current = { mode, backend };
+      return;
+    }
+    const message = `kube-proxy has no mode ${JSON.stringify(wantedMode)} here: ${current.mode} goes on`;
+    recorder.event(self, 'Warning', 'UnknownProxyMode', message);
+    wantedMode = current.mode;
   }
 
   async function sync(): Promise<void> {
@@ -84,12 +117,10 @@ export async function startKubeProxy(env: Env, options: KubeProxyOptions): Promi
     };
     const allServices = serviceInformer.lister.list();
     const allSlices = sliceInformer.lister.list();
-    if (wanted !== mode) {
-      await backend.remove();
-      mode = wanted;
-      backend = backends[mode](os);
-    }
-    const pending = backend.next(allServices, allSlices, node);
+    if (wantedMode !== current.mode) changeMode();
+    const { mode, backend } = current;
+    const routes = routesOf(allServices, allSlices, node);
+    const pending = backend.next(routes, node);
     const because = causes;
     causes = [];
     if (pending) {
@@ -112,6 +143,12 @@ export async function startKubeProxy(env: Env, options: KubeProxyOptions): Promi
         throw error;
       }
     }
+    if (!signal.aborted) healthChecks?.follow(routes);
+    for (const [before, left] of former) {
+      await left.remove();
+      former.delete(before);
+      recorder.event(self, 'Normal', 'ProxyModeChanged', `kube-proxy works in the mode ${mode} now`);
+    }
     lastError = '';
     lastUpdated = env.clock.now();
     pendingSince = undefined;
@@ -130,18 +167,9 @@ export async function startKubeProxy(env: Env, options: KubeProxyOptions): Promi
     runner.request();
   }
 
-  const self = { apiVersion: 'v1', kind: 'Node', metadata: { name: nodeName, uid: nodeName } };
-  function configure({ data }: ConfigMap): void {
-    const named = modeIn(data?.['config.conf'] ?? '') || 'nftables';
-    if (named in backends) wanted = named as ProxyMode;
-    else
-      recorder.event(
-        self,
-        'Warning',
-        'UnknownProxyMode',
-        `kube-proxy has no mode ${JSON.stringify(named)} here: ${mode} goes on`,
-      );
-    if (wanted !== mode) runner.request();
+  function configure(configMap: ConfigMap): void {
+    wantedMode = modeIn(configMap.data?.['config.conf']);
+    if (listed && wantedMode !== current.mode) changed(configMap);
   }
   if (options.configured) {
     const selection = { namespace: 'kube-system', fieldSelector: 'metadata.name=kube-proxy' };
@@ -171,6 +199,7 @@ export async function startKubeProxy(env: Env, options: KubeProxyOptions): Promi
   informers.start(signal);
   void informers.waitForCacheSync(signal).then((synced) => {
     if (!synced) return;
+    listed = true;
     for (const informer of [serviceInformer, sliceInformer])
       informer.addHandler({
         onAdd: changed,
@@ -194,6 +223,7 @@ export async function startKubeProxy(env: Env, options: KubeProxyOptions): Promi
       if (signal.aborted) return;
       stopping.abort();
       runner.stop();
+      healthChecks?.follow([]);
       serving.close();
     },
   };

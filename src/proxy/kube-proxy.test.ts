@@ -16,6 +16,7 @@ async function start(options: { configured?: boolean } = {}) {
   let failure: Error | undefined;
   const os = {
     ...hollow.os,
+    iptables: { save: async () => '', restore: async (rules: string) => void scripts.push(rules) },
     applyNftables: async (script: string) => {
       if (failure) throw failure;
       scripts.push(script);
@@ -27,7 +28,7 @@ async function start(options: { configured?: boolean } = {}) {
     nodeName: 'node-1',
     nodeIp: '172.18.0.2',
     clusterCidr: '10.244.0.0/16',
-    os: os as typeof hollow.os,
+    os: os as unknown as typeof hollow.os,
     ...options,
   });
   return {
@@ -80,7 +81,7 @@ test('rules follow services and slices, with their revisions as causes', async (
   await cluster.simulation.finish(proxy.stop());
 });
 
-test('a mode in its ConfigMap that is not there is told', async () => {
+test('it follows the mode in its ConfigMap, new rules first; one that is not there is told', async () => {
   const { cluster, client, scripts } = await start({ configured: true });
   const finish = <T>(promise: Promise<T>) => cluster.simulation.finish(promise);
   const metadata = { name: 'kube-proxy', namespace: 'kube-system' };
@@ -89,13 +90,18 @@ test('a mode in its ConfigMap that is not there is told', async () => {
     data: { 'config.conf': `kind: KubeProxyConfiguration\nmode: "${mode}"\n` },
   });
   await finish(client.create(services, webService));
-  await finish(client.create(configMaps, configuration('iptables')));
+  await finish(client.create(configMaps, configuration('ipvs')));
   await cluster.simulation.run(5000);
   const told = await finish(client.list(events));
-  expect(told.items.map(({ message }) => message)).toContain(
-    'kube-proxy has no mode "iptables" here: nftables goes on',
-  );
+  expect(told.items.map(({ message }) => message)).toContain('kube-proxy has no mode "ipvs" here: nftables goes on');
   expect(scripts.at(-1)).toContain('default/web');
+
+  await finish(client.patch(configMaps, metadata, 'application/merge-patch+json', configuration('iptables')));
+  await cluster.simulation.run(5000);
+  expect(scripts.slice(-2)).toEqual([
+    expect.stringContaining('-A KUBE-SERVICES -m comment --comment "default/web has no endpoints"'),
+    'add table ip kube-proxy\ndelete table ip kube-proxy\n',
+  ]);
 });
 
 test('a burst of changes is programmed at most once a second', async () => {

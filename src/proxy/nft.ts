@@ -26,9 +26,11 @@ export interface Table {
 
 /** The script that replaces the table: deletes it if it is there and makes it anew, all or nothing. */
 export function renderTable(table: Table): string {
-  const { name } = table;
-  return [`add table ip ${name}`, `delete table ip ${name}`, ...bodyOf(table), ''].join('\n');
+  return `${renderRemoval(table.name)}${bodyOf(table).join('\n')}\n`;
 }
+
+/** The script that deletes a table if it is there. */
+export const renderRemoval = (name: string): string => `add table ip ${name}\ndelete table ip ${name}\n`;
 
 /** The script that turns one table into another. What the kernel put into dynamic sets stays: clients keep the endpoint they had. */
 export function renderChange(from: Table, to: Table): string {
@@ -85,6 +87,9 @@ export function shortHash(text: string): string {
   for (const word of [low, high]) for (let i = 0; i < 4; i++) out += alphabet[(word >>> (i * 5)) & 31];
   return out;
 }
+
+/** nft refuses all rules over one comment of more than 128 bytes. */
+export const commentOf = (text: string): string => `comment "${text.slice(0, 128)}"`;
 
 const maxName = 120;
 

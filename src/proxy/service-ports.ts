@@ -16,6 +16,7 @@ export interface ServicePort extends ServicePortName {
   clusterIp: string;
   portNumber: number;
   nodePort: number;
+  healthCheckNodePort: number;
   externalIps: string[];
   loadBalancerIps: string[];
   loadBalancerSourceRanges: string[];
@@ -53,6 +54,7 @@ export function servicePorts(services: readonly Service[]): ServicePort[] {
         clusterIp,
         portNumber: port.port,
         nodePort: external ? (port.nodePort ?? 0) : 0,
+        healthCheckNodePort: spec.healthCheckNodePort ?? 0,
         externalIps: (spec.externalIPs ?? []).filter(isIpv4).sort(),
         // ipMode Proxy: the balancer itself has to see the packets
         loadBalancerIps: ingress

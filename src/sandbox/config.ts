@@ -8,6 +8,8 @@
 //
 // Invariants after `parseClusterConfig`: at least one control-plane node, names unique, every count within the control plane's size where that matters.
 
+import type { ProxyMode } from '../proxy/backend.ts';
+
 export interface ClusterConfig {
   kind: 'Cluster';
   apiVersion: 'drydock.dev/v1alpha1';
@@ -20,7 +22,12 @@ export interface ClusterConfig {
     controllerManagers: number;
     schedulers: number;
   };
-  networking: { podSubnet: string; serviceSubnet: string };
+  networking: {
+    podSubnet: string;
+    serviceSubnet: string;
+    /** With which a new cluster begins. Left out: nftables. */
+    kubeProxyMode?: ProxyMode;
+  };
   /** An etcd of the reader's that holds the objects, which no description of a cluster from elsewhere can name. Left out: members of our own. */
   etcd?: ExternalStore;
 }
@@ -47,6 +54,9 @@ export interface NodeConfig {
   memory?: number;
   labels?: Record<string, string>;
 }
+
+/** Limits of one browser tab, not of Kubernetes. */
+export const limits = { nodes: 200, linuxNodes: 8, etcd: 7, replicas: 5 };
 
 export const defaultClusterConfig: ClusterConfig = {
   kind: 'Cluster',

@@ -1,12 +1,10 @@
 // Reads a cluster description as a user writes it (kind's shape) and answers with every mistake at once, each with its path.
 
 import { parse, YAMLParseError } from 'yaml';
-import { type ClusterConfig, defaultClusterConfig, type NodeConfig } from './config.ts';
+import { proxyModes } from '../proxy/backend.ts';
+import { type ClusterConfig, defaultClusterConfig, limits, type NodeConfig } from './config.ts';
 
 export type ParsedConfig = { config: ClusterConfig } | { errors: string[] };
-
-/** Limits of one browser tab, not of Kubernetes. */
-const limits = { nodes: 200, linuxNodes: 8, etcd: 7, replicas: 5 };
 
 type Fields = Record<string, unknown>;
 
@@ -99,8 +97,8 @@ function readControlPlane(value: unknown, errors: string[]): ClusterConfig['cont
 
 function readNetworking(value: unknown, errors: string[]): ClusterConfig['networking'] {
   const defaults = defaultClusterConfig.networking;
-  const fields = object(value ?? {}, 'networking', Object.keys(defaults), errors);
-  const subnet = (key: keyof typeof defaults) => {
+  const fields = object(value ?? {}, 'networking', [...Object.keys(defaults), 'kubeProxyMode'], errors);
+  const subnet = (key: 'podSubnet' | 'serviceSubnet') => {
     const given = fields[key] ?? defaults[key];
     if (typeof given === 'string' && /^(\d{1,3}\.){3}\d{1,3}\/(1[2-9]|2[0-4])$/.test(given))
       if (given.split(/[./]/).every((part) => Number(part) <= 255)) return given;
@@ -109,7 +107,12 @@ function readNetworking(value: unknown, errors: string[]): ClusterConfig['networ
     );
     return defaults[key];
   };
-  return { podSubnet: subnet('podSubnet'), serviceSubnet: subnet('serviceSubnet') };
+  const mode = fields['kubeProxyMode'];
+  return {
+    podSubnet: subnet('podSubnet'),
+    serviceSubnet: subnet('serviceSubnet'),
+    ...(mode === undefined ? {} : { kubeProxyMode: oneOf(mode, 'networking.kubeProxyMode', proxyModes, errors) }),
+  };
 }
 
 function object(value: unknown, path: string, known: readonly string[] | undefined, errors: string[]): Fields {

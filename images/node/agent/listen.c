@@ -1,7 +1,8 @@
 // "listen": a TCP port, or a socket in the file system, whose connections the page takes; "accepted": one of those connections.
 //
 // Keys of "listen": port, netns, host (IPv4; any address if left out), or path in place of them; knock(1). STARTED once bound. DATA is a run of u32, each a
-// connection's socket, which the page opens with "accepted" (key: socket). With `knock` nothing is accepted: the one DATA is the listening socket itself, sent when
+// connection's socket, which the page opens with "accepted" (key: socket; STARTED tells the IPv4 address of the `client`).
+// With `knock` nothing is accepted: the one DATA is the listening socket itself, sent when
 // somebody waits, for a program that is started then and goes on with it ("exec", key: socket). CLOSE gives the port back; RESULT "ok".
 #include "agent.h"
 #include <arpa/inet.h>
@@ -75,6 +76,10 @@ void open_listen(uint32_t id, const struct list *l) {
 
 void open_accepted(uint32_t id, const struct list *l) {
   int fd = list_number(l, "socket", -1);
+  struct sockaddr_in peer = {0};
+  socklen_t size = sizeof peer;
+  char client[INET_ADDRSTRLEN] = "";
+  if (getpeername(fd, (struct sockaddr *)&peer, &size) == 0 && peer.sin_family == AF_INET) inet_ntop(AF_INET, &peer.sin_addr, client, sizeof client);
   if (fd <= 2) stream_error_id(id, EBADF, "accepted");
-  else stream_started(relay_socket(id, fd), NULL);
+  else stream_started(relay_socket(id, fd), "client", client, NULL);
 }

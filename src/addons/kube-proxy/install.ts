@@ -9,14 +9,18 @@ import { create } from '../install.ts';
 const metadata = { name: 'kube-proxy', namespace: 'kube-system' };
 
 /** `user`: under which they ask. */
-export async function installProxyConfiguration(client: RestClient, user: string, clusterCidr: string): Promise<void> {
+export async function installProxyConfiguration(
+  client: RestClient,
+  user: string,
+  { podSubnet, kubeProxyMode = 'nftables' }: { podSubnet: string; kubeProxyMode?: string },
+): Promise<void> {
   await create(client, configMaps, {
     metadata: { ...metadata, labels: { app: 'kube-proxy' } },
     data: {
       'config.conf': `apiVersion: kubeproxy.config.k8s.io/v1alpha1
 kind: KubeProxyConfiguration
-clusterCIDR: ${clusterCidr}
-mode: nftables
+clusterCIDR: ${podSubnet}
+mode: ${kubeProxyMode}
 `,
     },
   } satisfies Draft<ConfigMap>);

@@ -9,11 +9,13 @@ export async function takeConnections(
   agent: Agent,
   where: readonly string[],
   signal: AbortSignal,
-  take: (connection: Duplex) => void,
+  take: (connection: Duplex, client: string) => void,
 ): Promise<void> {
-  await listenOn(agent, where, signal, (socket) =>
-    take(asDuplex(agent.open(['accepted', 'socket', String(socket)], true))),
-  );
+  await listenOn(agent, where, signal, async (socket) => {
+    const stream = agent.open(['accepted', 'socket', String(socket)], true);
+    const facts = await stream.started.catch(() => undefined);
+    if (facts) take(asDuplex(stream), facts.get('client') ?? '');
+  });
 }
 
 /** Opens a port for a program that is not started yet: resolves with its socket when the first client waits there. */

@@ -9,20 +9,24 @@ import type {
   DiskRequest,
   GrpcProbe,
   HttpProbe,
+  Iptables,
   NodeInfo,
   NodeNetworkConfig,
   NodeOs,
+  NodePorts,
   ProbeOutcome,
   StagedDisk,
   VolumeDirectory,
   VolumeFile,
 } from '../node-os.ts';
 import { type Duplex, type ExecOptions, type ExecResult, type Process, RuntimeError } from '../runtime.ts';
+import { takeConnections } from './connections.ts';
 import { NodeDisks } from './disks.ts';
 import { grpcProbe } from './grpc-probe.ts';
 import { KeptDirectories } from './kept-directories.ts';
 import { httpProbe } from './probe.ts';
 import { asProcess, dial, tcpProbe } from './process.ts';
+import { openDatagrams } from './programs.ts';
 import { bridge, type Sandboxes } from './sandboxes.ts';
 import { atomicWrite, groupCommand } from './volumes.ts';
 import { watchFiles } from './watched-files.ts';
@@ -151,6 +155,16 @@ export class V86Os implements NodeOs {
   applyNftables(script: string): Promise<void> {
     return this.feed(['nft', '-f', '-'], script);
   }
+
+  readonly iptables: Iptables = {
+    save: async () => decoder.decode((await this.run(['iptables-save'])).stdout),
+    restore: (rules) => this.feed(['iptables-restore', '--noflush'], rules),
+  };
+
+  readonly ports: NodePorts = {
+    accept: (port, signal, take) => takeConnections(this.machine.agent, ['port', String(port)], signal, take),
+    listen: (port, signal) => openDatagrams(this.machine.agent, '', port, signal),
+  };
 
   private async feed(command: string[], input: string): Promise<void> {
     const stream = this.machine.agent.exec({ command, env: nodeEnvironment, stdin: true });

@@ -76,7 +76,7 @@ async function installAddons(env: Env, plan: ClusterPlan, signal: AbortSignal): 
   await insist(() => installCoreDns(client, plan.config.networking.serviceSubnet.replace(/\d+\/\d+$/, '10')));
   await insist(() => installNetworkPolicies(client, policyUser));
   await insist(() => installIngressClass(client));
-  await insist(() => installProxyConfiguration(client, 'system:kube-proxy', plan.config.networking.podSubnet));
+  await insist(() => installProxyConfiguration(client, 'system:kube-proxy', plan.config.networking));
   const informer = new InformerFactory(env, client).of(ingresses);
   let asked = false;
   informer.addHandler({

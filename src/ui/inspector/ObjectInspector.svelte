@@ -53,6 +53,7 @@
   const tabs = $derived([
     { id: 'summary', label: 'Summary' },
     ...(kind === 'Pod' ? [{ id: 'logs', label: 'Logs' }] : []),
+    ...(kind === 'Service' && !page.layout.window ? [{ id: 'rules', label: 'Rules' }] : []),
     { id: 'events', label: 'Events' },
     { id: 'why', label: 'Why?' },
     { id: 'describe', label: 'Describe' },
@@ -136,6 +137,8 @@
     <Conditions {conditions} />
   {:else if tab === 'logs'}
     <Logs pod={object as Pod} />
+  {:else if tab === 'rules'}
+    {#await import('./ProxyRules.svelte') then { default: ProxyRules }}<ProxyRules service={object as Service} />{/await}
   {:else if tab === 'events'}
     <Events {kind} {namespace} {name} />
   {:else if tab === 'why'}

@@ -1,7 +1,11 @@
 import { describe, expect, test } from 'vitest';
-import type { Endpoint, EndpointSlice, Service, ServiceSpec } from '../api/generated/types.ts';
-import { chainName, renderChange } from './nft.ts';
-import { buildRules, buildTable, type ProxyNode } from './rules.ts';
+import type { Endpoint, EndpointSlice, Service, ServiceSpec } from '../../api/generated/types.ts';
+import { chainName, renderChange, renderTable } from '../nft.ts';
+import { type ProxyNode, routesOf } from '../routes.ts';
+import { buildTable as tableOf } from './rules.ts';
+
+const buildTable = (...input: Parameters<typeof routesOf>) => tableOf(routesOf(...input), input[2]);
+const buildRules = (...input: Parameters<typeof routesOf>) => renderTable(buildTable(...input));
 
 const node: ProxyNode = {
   nodeName: 'node-1',

@@ -1,36 +1,18 @@
-// Services and EndpointSlices to nftables rules: a pure function. Upstream: pkg/proxy/nftables/proxier.go and its README, whose tables, chains and maps these are.
+// Routes to nftables rules: a pure function. Upstream: pkg/proxy/nftables/proxier.go and its README, whose tables, chains and maps these are.
 //
 // How a packet goes: `services` looks its destination up in service-ips (or service-nodeports) and goes to the service's chain, which picks an endpoint's chain
 // at random, which rewrites the destination. Packets that need their answer to come back through this node carry mark 0x4000 and are masqueraded on the way out.
 // Destinations without endpoints are rejected (or dropped, where only the "Local" policy leaves none) by the filter chains.
 
-import type { EndpointSlice, Service } from '../api/generated/types.ts';
-import { chooseEndpoints, type EndpointChoice, endpointsByPort, type ProxyEndpoint, portKey } from './endpoints.ts';
-import { type Chain, chainName, type NftSet, renderTable, type Table } from './nft.ts';
-import { type ServicePort, servicePorts } from './service-ports.ts';
-
-export interface ProxyNode {
-  nodeName: string;
-  nodeIp: string;
-  /** "10.244.0.0/16": sources outside it are masqueraded when they use a ClusterIP. Empty: none are. */
-  clusterCidr: string;
-  /** "10.96.0.0/16": traffic to addresses in it that no service has is dropped. Empty: it is not. */
-  serviceCidr?: string;
-  zone?: string;
-}
+import type { ProxyEndpoint } from '../endpoints.ts';
+import { type Chain, chainName, commentOf, type NftSet, type Table } from '../nft.ts';
+import type { ProxyNode, Route } from '../routes.ts';
 
 const mark = '0x4000';
 
-/** The whole rule set as a script for `nft -f`. The same input gives the same text, whatever the order of its parts. */
-export const buildRules = (...input: Parameters<typeof buildTable>): string => renderTable(buildTable(...input));
-
-export function buildTable(services: readonly Service[], slices: readonly EndpointSlice[], node: ProxyNode): Table {
-  const endpoints = endpointsByPort(slices, node);
+export function buildTable(routes: readonly Route[], node: ProxyNode): Table {
   const out = new Rules(node);
-  for (const port of servicePorts(services)) {
-    const choice = chooseEndpoints(endpoints.get(portKey(port)) ?? [], port, node);
-    out.add(port, choice);
-  }
+  for (const route of routes) out.add(route);
   return out.table();
 }
 
@@ -49,52 +31,39 @@ class Rules {
     this.node = node;
   }
 
-  add(port: ServicePort, choice: EndpointChoice): void {
-    const { protocol } = port;
-    const title = `${port.namespace}/${port.name}${port.port ? `:${port.port}` : ''}`;
+  add(port: Route): void {
+    const { protocol, title, internal, external, served } = port;
     const path = `${port.namespace}/${port.name}/${protocol}/${port.port}`;
     const clusterChain = chainName('service', path);
     const localChain = chainName('local', path);
     const externalChain = chainName('external', path);
     const at = (ip: string, number = port.portNumber) => `${ip} . ${protocol} . ${number}`;
-    const externals = [...port.externalIps, ...port.loadBalancerIps];
-    const accessible = externals.length > 0 || port.nodePort > 0;
 
     this.clusterIps.add(port.clusterIp);
-    const internal = port.internalLocal ? choice.local : choice.cluster;
-    const external = port.externalLocal ? choice.local : choice.cluster;
-    // with the policy Local and no endpoint here, somebody else's endpoint may still exist: then the sender should try elsewhere, not give up
-    const refusal = choice.any ? 'drop' : 'goto reject-chain';
+    const refusal = served ? 'drop' : 'goto reject-chain';
     // services may share an external address: nft takes none of the rules if one key has two verdicts
     const refuse = (map: Map<string, string>, key: string) => {
-      if (!map.has(key)) map.set(key, `${key} comment "${title}" : ${refusal}`);
+      if (!map.has(key)) map.set(key, `${key} ${commentOf(title)} : ${refusal}`);
     };
 
     if (internal.length > 0)
       this.serviceIps.set(at(port.clusterIp), `goto ${port.internalLocal ? localChain : clusterChain}`);
     else refuse(this.noEndpointServices, at(port.clusterIp));
-    for (const ip of externals) {
-      if (external.length > 0) this.serviceIps.set(at(ip), `goto ${externalChain}`);
-      else refuse(this.noEndpointServices, at(ip));
+    for (const ip of port.outerIps) {
+      if (served) this.serviceIps.set(at(ip), `goto ${externalChain}`);
+      if (external.length === 0) refuse(this.noEndpointServices, at(ip));
     }
     if (port.nodePort > 0) {
       const key = `${protocol} . ${port.nodePort}`;
-      if (external.length > 0) this.serviceNodePorts.set(key, `goto ${externalChain}`);
-      else refuse(this.noEndpointNodePorts, key);
+      if (served) this.serviceNodePorts.set(key, `goto ${externalChain}`);
+      if (external.length === 0) refuse(this.noEndpointNodePorts, key);
     }
     this.addFirewall(port, path, at);
 
-    if (accessible && external.length > 0) this.addExternalChain(port, externalChain, clusterChain, localChain, choice);
-    const needsCluster =
-      choice.cluster.length > 0 &&
-      (!port.internalLocal || (accessible && (!port.externalLocal || this.node.clusterCidr !== '')));
-    const needsLocal = choice.local.length > 0 && (port.internalLocal || (accessible && port.externalLocal));
-    if (needsCluster) this.addPickChain(port, path, clusterChain, choice.cluster, !port.internalLocal);
-    if (needsLocal) this.addPickChain(port, path, localChain, choice.local, port.internalLocal);
-    const used = new Map<string, ProxyEndpoint>();
-    for (const endpoint of [...(needsCluster ? choice.cluster : []), ...(needsLocal ? choice.local : [])])
-      used.set(`${endpoint.ip}:${endpoint.port}`, endpoint);
-    for (const endpoint of used.values()) this.addEndpointChain(port, path, endpoint);
+    if (port.exposed && served) this.addExternalChain(port, externalChain, clusterChain, localChain);
+    if (port.cluster.length > 0) this.addPickChain(port, path, clusterChain, port.cluster, !port.internalLocal);
+    if (port.local.length > 0) this.addPickChain(port, path, localChain, port.local, port.internalLocal);
+    for (const endpoint of port.endpoints) this.addEndpointChain(port, path, endpoint);
   }
 
   table(): Table {
@@ -144,34 +113,20 @@ class Rules {
   }
 
   /** External traffic: local pods are treated as internal; everyone else is masqueraded, unless the policy Local keeps their address. */
-  private addExternalChain(
-    port: ServicePort,
-    name: string,
-    clusterChain: string,
-    localChain: string,
-    choice: EndpointChoice,
-  ): void {
+  private addExternalChain(port: Route, name: string, clusterChain: string, localChain: string): void {
     const rules: string[] = [];
     const { clusterCidr } = this.node;
     if (port.externalLocal) {
-      if (choice.cluster.length > 0) {
-        if (clusterCidr) rules.push(`ip saddr ${clusterCidr} goto ${clusterChain} comment "short-circuit pod traffic"`);
-        rules.push(`fib saddr type local jump mark-for-masquerade comment "masquerade local traffic"`);
-        if (clusterCidr) rules.push(`fib saddr type local goto ${clusterChain} comment "short-circuit local traffic"`);
-      }
-      rules.push(`goto ${localChain}`);
+      if (clusterCidr) rules.push(`ip saddr ${clusterCidr} goto ${clusterChain} comment "short-circuit pod traffic"`);
+      rules.push(`fib saddr type local jump mark-for-masquerade comment "masquerade local traffic"`);
+      rules.push(`fib saddr type local goto ${clusterChain} comment "short-circuit local traffic"`);
+      if (port.local.length > 0) rules.push(`goto ${localChain}`);
     } else rules.push('jump mark-for-masquerade', `goto ${clusterChain}`);
     this.chains.push({ name, rules });
   }
 
   /** The chain that picks an endpoint, each with the same chance. */
-  private addPickChain(
-    port: ServicePort,
-    path: string,
-    name: string,
-    endpoints: ProxyEndpoint[],
-    clusterIp: boolean,
-  ): void {
+  private addPickChain(port: Route, path: string, name: string, endpoints: ProxyEndpoint[], clusterIp: boolean): void {
     const rules: string[] = [];
     const { clusterCidr } = this.node;
     if (clusterIp && clusterCidr)
@@ -186,7 +141,7 @@ class Rules {
     this.chains.push({ name, rules });
   }
 
-  private addEndpointChain(port: ServicePort, path: string, endpoint: ProxyEndpoint): void {
+  private addEndpointChain(port: Route, path: string, endpoint: ProxyEndpoint): void {
     const rules = [`ip saddr ${endpoint.ip} jump mark-for-masquerade`];
     if (port.affinitySeconds > 0) {
       const name = affinityName(path, endpoint);
@@ -204,7 +159,7 @@ class Rules {
   }
 
   /** loadBalancerSourceRanges: only they, and the node itself where it is in them, may use the balancer's addresses. */
-  private addFirewall(port: ServicePort, path: string, at: (ip: string) => string): void {
+  private addFirewall(port: Route, path: string, at: (ip: string) => string): void {
     const ranges = port.loadBalancerSourceRanges;
     if (ranges.length === 0 || port.loadBalancerIps.length === 0) return;
     const name = chainName('firewall', path);
@@ -244,12 +199,12 @@ function baseChains(node: ProxyNode): Chain[] {
     {
       name: 'filter-output',
       hook: 'type filter hook output priority -110',
-      rules: ['ct state new jump service-endpoints-check', 'ct state new jump firewall-check'],
+      rules: ['ct state new jump firewall-check'],
     },
     {
       name: 'filter-output-post-dnat',
       hook: 'type filter hook output priority -90',
-      rules: ['ct state new jump cluster-ips-check'],
+      rules: ['ct state new jump service-endpoints-check', 'ct state new jump cluster-ips-check'],
     },
     { name: 'nat-prerouting', hook: 'type nat hook prerouting priority -100', rules: ['jump services'] },
     { name: 'nat-output', hook: 'type nat hook output priority -100', rules: ['jump services'] },

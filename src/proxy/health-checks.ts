@@ -1,0 +1,54 @@
+// Tells load balancers whether this node has endpoints of a Service whose externalTrafficPolicy is Local, at its healthCheckNodePort.
+// Upstream: pkg/proxy/healthcheck/service_health.go.
+
+import type { NodePorts } from '../cri/node-os.ts';
+import { answerHttp } from '../network/http-server.ts';
+import type { Route } from './routes.ts';
+
+export class HealthChecks {
+  readonly #ports: NodePorts;
+  readonly #failed: (route: Route, error: unknown) => void;
+  readonly #open = new Map<number, AbortController>();
+  #routes: readonly Route[] = [];
+
+  /** `failed`: a port could not be opened; the next change tries it again. */
+  constructor(ports: NodePorts, failed: (route: Route, error: unknown) => void) {
+    this.#ports = ports;
+    this.#failed = failed;
+  }
+
+  follow(routes: readonly Route[]): void {
+    this.#routes = routes.filter(({ healthCheckNodePort }) => healthCheckNodePort > 0);
+    for (const [port, closing] of this.#open) {
+      if (this.#at(port).length > 0) continue;
+      closing.abort();
+      this.#open.delete(port);
+    }
+    for (const route of this.#routes) {
+      const port = route.healthCheckNodePort;
+      if (this.#open.has(port)) continue;
+      const closing = new AbortController();
+      this.#open.set(port, closing);
+      this.#ports
+        .accept(port, closing.signal, (connection) => void answerHttp(connection, async () => this.#answer(port)))
+        .catch((error) => {
+          this.#open.delete(port);
+          this.#failed(route, error);
+        });
+    }
+  }
+
+  #at(port: number): Route[] {
+    return this.#routes.filter(({ healthCheckNodePort }) => healthCheckNodePort === port);
+  }
+
+  #answer(port: number): Response {
+    const routes = this.#at(port);
+    const here = new Set(routes.flatMap(({ local }) => local.filter(({ ready }) => ready).map(({ ip }) => ip)));
+    const service = { namespace: routes[0]?.namespace, name: routes[0]?.name };
+    return new Response(JSON.stringify({ service, localEndpoints: here.size, serviceProxyHealthy: true }, null, '\t'), {
+      status: here.size > 0 ? 200 : 503,
+      headers: { 'Content-Type': 'application/json', 'X-Load-Balancing-Endpoint-Weight': String(here.size) },
+    });
+  }
+}

@@ -1,0 +1,64 @@
+// kube-proxy in the mode iptables: its chains share the kernel's tables with everybody else's, so it looks at what is there and changes only its own.
+
+import type { Iptables } from '../../cri/node-os.ts';
+import type { Backend } from '../backend.ts';
+import { buildTables, Chains, type Tables } from './rules.ts';
+
+const tableNames = ['filter', 'nat'] as const;
+const isOurs =
+  /^KUBE-((SVC|SVL|EXT|FW|SEP)-\w{16}|(EXTERNAL-)?SERVICES|NODEPORTS|FORWARD|PROXY-FIREWALL|MARK-MASQ|POSTROUTING)$/;
+const whenNew = (from: string[], to: string) => from.map((chain) => `${chain} -m conntrack --ctstate NEW -j ${to}`);
+
+/** Where the kernel's own chains lead to ours, as iptables-save words it. */
+const jumps = {
+  filter: [
+    ...whenNew(['INPUT', 'FORWARD'], 'KUBE-EXTERNAL-SERVICES'),
+    ...whenNew(['FORWARD', 'OUTPUT'], 'KUBE-SERVICES'),
+    'FORWARD -j KUBE-FORWARD',
+    ...whenNew(['INPUT', 'FORWARD', 'OUTPUT'], 'KUBE-PROXY-FIREWALL'),
+  ],
+  nat: ['PREROUTING -j KUBE-SERVICES', 'OUTPUT -j KUBE-SERVICES', 'POSTROUTING -j KUBE-POSTROUTING'],
+};
+
+/** The input of iptables-restore that turns what iptables-save printed into the wanted tables; a table without chains is to have nothing of ours. */
+function renderChange(saved: string, wanted: Tables): string {
+  const lines = tableNames.flatMap((name) => {
+    const there = saved.split(/^\*/m).find((table) => table.startsWith(`${name}\n`)) ?? '';
+    const chains = wanted[name];
+    const gone = (there.match(/(?<=^:)\S+/gm) ?? []).filter((chain) => isOurs.test(chain) && !chains.has(chain));
+    const used = chains.size > 0;
+    return [
+      `*${name}`,
+      // declaring a chain empties it; one that nothing jumps to any more can then be deleted
+      ...[...chains.keys(), ...gone].map((chain) => `:${chain} - [0:0]`),
+      ...jumps[name]
+        .filter((jump) => there.includes(`-A ${jump}\n`) !== used)
+        .map((jump) => `${used ? '-I' : '-D'} ${jump}`),
+      ...[...chains].flatMap(([chain, rules]) => rules.map((rule) => `-A ${chain} ${rule}`)),
+      ...gone.map((chain) => `-X ${chain}`),
+      'COMMIT',
+    ];
+  });
+  return `${lines.join('\n')}\n`;
+}
+
+export function iptablesBackend(iptables: Iptables): Backend {
+  let applied: string | undefined;
+  const change = async (tables: Tables) => iptables.restore(renderChange(await iptables.save(), tables));
+  return {
+    remove: () => change({ filter: new Chains(), nat: new Chains() }),
+    next(routes, node) {
+      const tables = buildTables(routes, node);
+      const text = renderChange('', tables);
+      if (text === applied) return undefined;
+      return {
+        bytes: text.length,
+        async write() {
+          applied = undefined;
+          await change(tables);
+          applied = text;
+        },
+      };
+    },
+  };
+}

@@ -1,0 +1,130 @@
+// Routes to iptables rules: a pure function. Upstream: pkg/proxy/iptables/proxier.go, whose chains these are.
+//
+// How a packet goes: KUBE-SERVICES looks for its destination, rule by rule, and jumps to the service's chain KUBE-SVC-..., which throws dice for one of the endpoints'
+// chains KUBE-SEP-..., which rewrites the destination. Marked packets are masqueraded on the way out. What no rule has rewritten is refused in the filter table.
+
+import { addressOf, type ProxyEndpoint } from '../endpoints.ts';
+import { shortHash } from '../nft.ts';
+import type { ProxyNode, Route } from '../routes.ts';
+
+/** The rules of one table, by chain. */
+export class Chains extends Map<string, string[]> {
+  add(chain: string, comment: string, rule: string): void {
+    const rules = this.get(chain) ?? [];
+    this.set(chain, rules);
+    rules.push(comment ? `-m comment --comment "${comment}" ${rule}` : rule);
+  }
+}
+
+export type Tables = Record<'filter' | 'nat', Chains>;
+
+const mark = '0x4000';
+const empty = (...names: string[]) => new Chains(names.map((name) => [name, []]));
+
+export function buildTables(routes: readonly Route[], node: ProxyNode): Tables {
+  const filter = empty('KUBE-SERVICES', 'KUBE-EXTERNAL-SERVICES', 'KUBE-FORWARD', 'KUBE-PROXY-FIREWALL');
+  const nat = empty('KUBE-SERVICES', 'KUBE-NODEPORTS');
+  for (const route of routes) {
+    addDestinations({ filter, nat }, route);
+    if (route.exposed && route.served) addExternalChain(nat, route, node);
+    addPickChain(nat, route, 'SVC', node);
+    addPickChain(nat, route, 'SVL', node);
+    for (const endpoint of route.endpoints) addEndpointChain(nat, route, endpoint);
+  }
+  nat.add('KUBE-SERVICES', 'kubernetes service nodeports', `-d ${node.nodeIp}/32 -j KUBE-NODEPORTS`);
+  nat.add('KUBE-MARK-MASQ', '', `-j MARK --or-mark ${mark}`);
+  nat.add('KUBE-POSTROUTING', '', `-m mark ! --mark ${mark}/${mark} -j RETURN`);
+  nat.add('KUBE-POSTROUTING', '', `-j MARK --xor-mark ${mark}`);
+  nat.add('KUBE-POSTROUTING', 'kubernetes service traffic requiring SNAT', '-j MASQUERADE --random-fully');
+  filter.add('KUBE-FORWARD', 'kubernetes forwarding rules', `-m mark --mark ${mark}/${mark} -j ACCEPT`);
+  return { filter, nat };
+}
+
+function chainOf(kind: 'SVC' | 'SVL' | 'EXT' | 'FW' | 'SEP', route: Route, endpoint?: ProxyEndpoint): string {
+  const key = `${route.title}/${route.protocol}${endpoint ? addressOf(endpoint) : ''}`;
+  return `KUBE-${kind}-${shortHash(key)}${shortHash(`#${key}`)}`;
+}
+
+// the nodes' iptables has no match of SCTP's own
+const atPort = ({ protocol }: Route, port: number) =>
+  `-p ${protocol} ${protocol === 'sctp' ? '-m multiport --dports' : `-m ${protocol} --dport`} ${port}`;
+const at = (route: Route, ip: string) => `-d ${ip}/32 ${atPort(route, route.portNumber)}`;
+const internalKind = (route: Route) => (route.internalLocal ? 'SVL' : 'SVC');
+
+function addDestinations({ filter, nat }: Tables, route: Route): void {
+  const { title, served } = route;
+  const refuse = (chain: string, match: string) =>
+    filter.add(
+      chain,
+      `${title} has no ${served ? 'local ' : ''}endpoints`,
+      `${match} -j ${served ? 'DROP' : 'REJECT'}`,
+    );
+  const lead = (ip: string, what: string, chain: string) =>
+    nat.add('KUBE-SERVICES', `${title} ${what}`, `${at(route, ip)} -j ${chain}`);
+
+  if (route.internal.length > 0) lead(route.clusterIp, 'cluster IP', chainOf(internalKind(route), route));
+  else refuse('KUBE-SERVICES', at(route, route.clusterIp));
+  if (route.external.length === 0) {
+    for (const ip of route.outerIps) refuse('KUBE-EXTERNAL-SERVICES', at(route, ip));
+    if (route.nodePort > 0)
+      refuse('KUBE-EXTERNAL-SERVICES', `-m addrtype --dst-type LOCAL ${atPort(route, route.nodePort)}`);
+  }
+  if (!served) return;
+
+  const external = chainOf('EXT', route);
+  const fence = chainOf('FW', route);
+  const ranges = route.loadBalancerIps.length > 0 ? route.loadBalancerSourceRanges : [];
+  if (route.nodePort > 0) nat.add('KUBE-NODEPORTS', title, `${atPort(route, route.nodePort)} -j ${external}`);
+  for (const ip of route.externalIps) lead(ip, 'external IP', external);
+  for (const range of ranges) nat.add(fence, `${title} loadbalancer IP`, `-s ${range} -j ${external}`);
+  for (const ip of route.loadBalancerIps) {
+    lead(ip, 'loadbalancer IP', ranges.length > 0 ? fence : external);
+    if (ranges.length > 0)
+      filter.add('KUBE-PROXY-FIREWALL', `${title} not let in by ${fence}`, `${at(route, ip)} -j DROP`);
+  }
+}
+
+/** Everyone is masqueraded, unless the policy Local keeps their address; that does not hold for pods and the node itself. */
+function addExternalChain(nat: Chains, route: Route, { clusterCidr }: ProxyNode): void {
+  const add = (what: string, rule: string) =>
+    nat.add(chainOf('EXT', route), what && `${what} for ${route.title}`, rule);
+  const cluster = chainOf('SVC', route);
+  if (!route.externalLocal) {
+    add('masquerade traffic', '-j KUBE-MARK-MASQ');
+    add('', `-j ${cluster}`);
+    return;
+  }
+  if (clusterCidr) add('pod traffic', `-s ${clusterCidr} -j ${cluster}`);
+  add('masquerade LOCAL traffic', '-m addrtype --src-type LOCAL -j KUBE-MARK-MASQ');
+  add('route LOCAL traffic', `-m addrtype --src-type LOCAL -j ${cluster}`);
+  if (route.local.length > 0) add('', `-j ${chainOf('SVL', route)}`);
+}
+
+/** Of n endpoints the first is taken once in n times, else the second once in n - 1, and so on: each has the same chance. */
+function addPickChain(nat: Chains, route: Route, kind: 'SVC' | 'SVL', { clusterCidr }: ProxyNode): void {
+  const endpoints = kind === 'SVC' ? route.cluster : route.local;
+  if (endpoints.length === 0) return;
+  const { title, affinitySeconds } = route;
+  const chain = chainOf(kind, route);
+  const pick = (endpoint: ProxyEndpoint, match: string) =>
+    nat.add(chain, `${title} -> ${addressOf(endpoint)}`, `${match}-j ${chainOf('SEP', route, endpoint)}`);
+  if (clusterCidr && kind === internalKind(route))
+    nat.add(chain, `${title} cluster IP`, `! -s ${clusterCidr} ${at(route, route.clusterIp)} -j KUBE-MARK-MASQ`);
+  if (affinitySeconds > 0)
+    for (const endpoint of endpoints)
+      pick(
+        endpoint,
+        `-m recent --name ${chainOf('SEP', route, endpoint)} --rcheck --seconds ${affinitySeconds} --reap `,
+      );
+  for (const [i, endpoint] of endpoints.entries()) {
+    const left = endpoints.length - i;
+    pick(endpoint, left === 1 ? '' : `-m statistic --mode random --probability ${(1 / left).toFixed(10)} `);
+  }
+}
+
+function addEndpointChain(nat: Chains, route: Route, endpoint: ProxyEndpoint): void {
+  const chain = chainOf('SEP', route, endpoint);
+  const remember = route.affinitySeconds > 0 ? `-m recent --name ${chain} --set ` : '';
+  nat.add(chain, route.title, `-s ${endpoint.ip}/32 -j KUBE-MARK-MASQ`);
+  nat.add(chain, route.title, `${remember}-p ${route.protocol} -j DNAT --to-destination ${addressOf(endpoint)}`);
+}

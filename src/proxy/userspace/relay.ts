@@ -1,0 +1,86 @@
+// Carries what clients send to a port of the node on to an endpoint, and its answers back. Upstream: pkg/proxy/userspace/proxysocket.go of v1.25.
+
+import type { NodeOs, NodePorts } from '../../cri/node-os.ts';
+import type { DatagramPort } from '../../cri/program.ts';
+import type { Cancel, Clock } from '../../env/clock.ts';
+import type { RoundRobin } from './round-robin.ts';
+
+/** A client of UDP that was not heard of for so long is a new one. */
+const idleMs = 10_000;
+/** Clients of one UDP port at a time: each holds a socket of the node. The one that was heard of least recently makes room. */
+const mostFlows = 64;
+
+export interface Relay {
+  dial: NodeOs['dial'];
+  ports: NodePorts;
+  clock: Clock;
+  port: number;
+  balancer: RoundRobin;
+  /** Closes the port; connections that are open go on. */
+  signal: AbortSignal;
+}
+
+/** An endpoint that does not answer is passed over, which no rule in the kernel can do. Rejects if the port is taken. */
+export function relayTcp({ dial, ports, port, balancer, signal }: Relay): Promise<void> {
+  return ports.accept(port, signal, async (inner, client) => {
+    for (const endpoint of balancer.order(client)) {
+      balancer.remember(client, endpoint);
+      const outer = await dial(endpoint.ip, endpoint.port).catch(() => undefined);
+      if (!outer) continue;
+      await Promise.allSettled([inner.readable.pipeTo(outer.writable), outer.readable.pipeTo(inner.writable)]);
+      return;
+    }
+    await Promise.allSettled([inner.writable.close(), inner.readable.cancel()]);
+  });
+}
+
+interface Flow {
+  send(payload: Uint8Array): void;
+  end(): void;
+  cancelTimer?: Cancel;
+}
+
+/** Rejects if the port is taken. */
+export async function relayUdp({ ports, clock, port, balancer, signal }: Relay): Promise<void> {
+  const front = await ports.listen(port, signal);
+  const flows = new Map<string, Flow>();
+
+  function end(key: string): void {
+    flows.get(key)?.cancelTimer?.();
+    flows.get(key)?.end();
+    flows.delete(key);
+  }
+
+  async function answer(back: DatagramPort, address: string, to: number): Promise<void> {
+    for await (const { payload } of back.received) front.send({ address, port: to, payload });
+  }
+
+  async function begin(address: string, from: number): Promise<Flow | undefined> {
+    const [endpoint] = balancer.order(address);
+    const ending = new AbortController();
+    const back = endpoint && (await ports.listen(0, ending.signal).catch(() => undefined));
+    if (!back) return undefined;
+    balancer.remember(address, endpoint);
+    void answer(back, address, from);
+    return {
+      send: (payload) => back.send({ address: endpoint.ip, port: endpoint.port, payload }),
+      end: () => ending.abort(),
+    };
+  }
+
+  void (async () => {
+    for await (const { address, port: from, payload } of front.received) {
+      const key = `${address}:${from}`;
+      const flow = flows.get(key) ?? (await begin(address, from));
+      if (!flow) continue;
+      flows.delete(key);
+      const [oldest] = flows.keys();
+      if (oldest && flows.size >= mostFlows) end(oldest);
+      flows.set(key, flow);
+      flow.cancelTimer?.();
+      flow.cancelTimer = clock.after(idleMs, () => end(key));
+      flow.send(payload);
+    }
+    for (const key of flows.keys()) end(key);
+  })();
+}

@@ -1,0 +1,117 @@
+<!-- What kube-proxy makes of a Service on a node: a packet's way in sentences, with the rules below each. The mode of all proxies can be changed here. -->
+<script lang="ts">
+  import type { ConfigMap, Service } from '../../api/generated/types.ts';
+  import { accountOf, listing } from '../../proxy/account.ts';
+  import { modeIn, proxyModes } from '../../proxy/backend.ts';
+  import { routesOf } from '../../proxy/routes.ts';
+  import { counted } from '../common/counted.ts';
+  import Icon from '../common/Icon.svelte';
+  import Explained from '../glossary/Explained.svelte';
+  import { useWorkspace } from '../state/workspace.svelte.ts';
+
+  let { service }: { service: Service } = $props();
+  const page = useWorkspace();
+  let chosen = $state('');
+  let said = $state('');
+
+  const object = $derived(page.nodes.get(undefined, chosen) ?? page.nodes.all[0]);
+  const node = $derived({
+    nodeName: object?.metadata.name ?? '',
+    nodeIp: object?.status?.addresses?.find(({ type }) => type === 'InternalIP')?.address ?? '',
+    zone: object?.metadata.labels?.['topology.kubernetes.io/zone'] ?? '',
+    clusterCidr: page.cluster?.config.networking.podSubnet ?? '',
+  });
+  const isLinux = $derived(page.processes.some(({ name, runtime }) => name === node.nodeName && runtime === 'linux'));
+  const configuration = $derived((page.further['ConfigMap']?.get('kube-system', 'kube-proxy') as ConfigMap | undefined)?.data?.['config.conf']);
+  const mode = $derived(proxyModes.find((each) => isLinux && each === modeIn(configuration)) ?? 'nftables');
+  const routes = $derived(routesOf([service], page.endpointSlices.all, node));
+
+  async function change(to: string) {
+    const data = { 'config.conf': `${configuration?.replace(/^mode:.*\n?/m, '').trimEnd()}\nmode: ${to}\n` };
+    said = (await page.kubectl(['patch', 'configmap', 'kube-proxy', '-n', 'kube-system', '-p', JSON.stringify({ data })])).stderr;
+  }
+</script>
+
+{#if routes.length === 0}
+  <p>kube-proxy writes no rules for it. {service.spec?.clusterIP && service.spec.clusterIP !== 'None' ? 'It is left to another proxy.' : 'It has no address of its own: DNS alone says where its name leads.'}</p>
+{:else}
+  <div class="choices">
+    <label>
+      On
+      <select class="field" value={node.nodeName} onchange={(event) => (chosen = event.currentTarget.value)}>
+        {#each page.nodes.all as { metadata } (metadata.name)}<option>{metadata.name}</option>{/each}
+      </select>
+    </label>
+    {#if isLinux && configuration !== undefined}
+      <label>
+        Mode of all proxies
+        <select class="field" value={mode} disabled={page.readOnly} onchange={(event) => change(event.currentTarget.value)}>
+          {#each proxyModes as each (each)}<option>{each}</option>{/each}
+        </select>
+      </label>
+    {/if}
+  </div>
+  {#if said}<p role="alert">{said}</p>{/if}
+  {#each routes as route (route.title + route.protocol)}
+    <h3>A packet for {route.protocol.toUpperCase()} port {route.portNumber}</h3>
+    <ol>
+      {#each accountOf(mode, route, node) as { sentence, rules }, i (i)}
+        <li>
+          <Explained text={sentence} />
+          {#if rules.length > 0}
+            <details>
+              <summary>{counted(rules.length, 'rule')}</summary>
+              {#each rules as rule, j (j)}<code>{rule}</code>{/each}
+            </details>
+          {/if}
+        </li>
+      {/each}
+    </ol>
+  {/each}
+  {#if isLinux && !page.readOnly}
+    <button type="button" class="btn" onclick={() => page.openTerminal({ kind: 'node', node: node.nodeName, keys: `${listing[mode]}\r` })}>
+      <Icon name="terminal" size={14} />Read what the kernel has now
+    </button>
+  {/if}
+{/if}
+
+<style>
+  .choices,
+  label {
+    display: flex;
+    flex-wrap: wrap;
+    align-items: center;
+    gap: 6px 8px;
+    font-size: var(--t-s);
+  }
+
+  h3 {
+    margin: 14px 0 6px;
+    font-size: var(--t-s);
+    font-weight: 650;
+  }
+
+  ol {
+    padding-left: 20px;
+    list-style: decimal;
+  }
+
+  li {
+    margin-bottom: 10px;
+  }
+
+  summary {
+    font-size: var(--t-s);
+    color: var(--ink-2);
+    cursor: pointer;
+  }
+
+  code {
+    display: block;
+    margin-top: 4px;
+    padding: 4px 6px;
+    background: var(--raised);
+    font-size: var(--t-xs);
+    overflow-wrap: anywhere;
+  }
+</style>
