@@ -4,10 +4,12 @@ import type { Env, Running } from '../env/env.ts';
 import { Admission } from './admission/admission.ts';
 import { builtInPlugins } from './admission/plugins/index.ts';
 import { registrationStrategyFor } from './admission/registration-validation.ts';
+import { keepAvailability } from './apiregistration/availability.ts';
 import { keepApiServices } from './apiregistration/keeper.ts';
 import { apiServiceStrategyFor } from './apiregistration/strategy.ts';
 import { Authenticator } from './auth/authenticator.ts';
 import { allowAll, mastersAuthorizer, union } from './auth/authorizer.ts';
+import { bootstrapTokens } from './auth/bootstrap-tokens.ts';
 import { nodeAuthorizer } from './auth/node.ts';
 import { RbacAuthorizer } from './auth/rbac.ts';
 import { ServiceAccountTokens } from './auth/service-account-tokens.ts';
@@ -67,13 +69,19 @@ export async function createApiServer(env: Env, config: ApiServerConfig): Promis
     catalog,
     admission: new Admission(builtInPlugins(catalog, rbac, () => core)),
     // As upstream: where everyone may do everything, it has to be someone.
-    authenticator: new Authenticator(config.tokens, [(token) => tokens.verify(token)], config.frontKey, !allowsAll),
+    authenticator: new Authenticator(
+      config.tokens,
+      [(token) => tokens.verify(token), bootstrapTokens(catalog, env.clock)],
+      config.frontKey,
+      !allowsAll,
+    ),
     authorizer: allowsAll ? allowAll : union([mastersAuthorizer, nodeAuthorizer(cache), rbac]),
     flows: new FlowClassifier(cache),
     tokens,
     openApi: new OpenApi(catalog),
     metrics: new Metrics(),
     summaries: new KubeletSummaries(env),
+    remoteApis: [],
     stopping: false,
     rulesFor: (user, namespace) => rbac.rulesFor(user, namespace),
   };
@@ -82,6 +90,7 @@ export async function createApiServer(env: Env, config: ApiServerConfig): Promis
   const flowControl = keepFlowControl(core);
   const ranges = keepServiceRanges(core);
   const apiServices = keepApiServices(core);
+  const availability = keepAvailability(core);
   const tokenSecrets = keepTokenSecrets(core);
   const compactor = config.compactionInterval
     ? startCompactor(config.etcd, env.clock, config.compactionInterval)
@@ -94,6 +103,7 @@ export async function createApiServer(env: Env, config: ApiServerConfig): Promis
       flowControl.stop();
       ranges.stop();
       apiServices.stop();
+      availability.stop();
       tokenSecrets.stop();
       definitions.stop();
       cache.stop();

@@ -1,6 +1,8 @@
 // Every controller of the manager, by upstream's name. Upstream: cmd/kube-controller-manager/names and app/controllermanager.go NewControllerDescriptors.
 
 import { initAttachDetachController } from './attachdetach/attachdetach-controller.ts';
+import { initBootstrapSigner } from './bootstrap/bootstrap-signer-controller.ts';
+import { initTokenCleaner } from './bootstrap/token-cleaner-controller.ts';
 import { initCsrApprovingController } from './certificates/csr-approving-controller.ts';
 import { initCsrCleanerController } from './certificates/csr-cleaner-controller.ts';
 import { initCsrSigningController } from './certificates/csr-signing-controller.ts';
@@ -42,6 +44,7 @@ import { initExpandController } from './volumeexpand/expand-controller.ts';
 import { initSnapshotController } from './volumesnapshot/snapshot-controller.ts';
 
 export const controllers: Readonly<Record<string, InitController>> = {
+  'bootstrap-signer-controller': initBootstrapSigner,
   'certificatesigningrequest-approving-controller': initCsrApprovingController,
   'certificatesigningrequest-cleaner-controller': initCsrCleanerController,
   'certificatesigningrequest-signing-controller': initCsrSigningController,
@@ -81,6 +84,7 @@ export const controllers: Readonly<Record<string, InitController>> = {
   'snapshot-controller': initSnapshotController,
   'statefulset-controller': initStatefulSetController,
   'taint-eviction-controller': initTaintEvictionController,
+  'token-cleaner-controller': initTokenCleaner,
   'ttl-after-finished-controller': initTtlAfterFinishedController,
   'ttl-controller': initTtlController,
   'validatingadmissionpolicy-status-controller': initPolicyStatusController,

@@ -13,3 +13,7 @@ export const bytesOfBase64Url = (text: string): Uint8Array<ArrayBuffer> =>
 
 export const base64OfBytes = (bytes: Uint8Array): string =>
   btoa(bytes.reduce((text, byte) => text + String.fromCharCode(byte), ''));
+
+/** For addresses and tokens: without padding. */
+export const base64UrlOfBytes = (bytes: Uint8Array): string =>
+  base64OfBytes(bytes).replaceAll('+', '-').replaceAll('/', '_').replaceAll('=', '');

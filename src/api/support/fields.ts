@@ -18,7 +18,6 @@ const noMount = 'there is no such volume on the nodes, and the pod waits with Fa
 const unguarded = 'the container runs without it';
 
 export const unusedFields: readonly UnusedField[] = [
-  { of: 'services', field: 'spec.healthCheckNodePort', missing: 'no health check is served' },
   { of: 'pods', field: 'spec.volumes[].csi', missing: noMount },
   { of: 'pods', field: 'spec.volumes[].nfs', missing: noMount },
   { of: 'pods', field: 'spec.volumes[].iscsi', missing: noMount },
@@ -44,10 +43,5 @@ export const unusedFields: readonly UnusedField[] = [
     field: 'spec.containers[].securityContext.procMount',
     values: ['Unmasked'],
     missing: '/proc stays masked',
-  },
-  {
-    of: 'apiservices.apiregistration.k8s.io',
-    field: 'spec.service',
-    missing: 'requests are not passed on to aggregated API servers',
   },
 ];

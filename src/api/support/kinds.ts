@@ -84,7 +84,7 @@ export const kindSupport: Readonly<Record<string, Readonly<Record<string, KindSu
     'clusterrolebindings.rbac.authorization.k8s.io': actedOnBy('kube-apiserver'),
     'certificatesigningrequests.certificates.k8s.io': actedOnBy(
       'certificatesigningrequest-signing-controller',
-      'signed headless only, not in the page',
+      'signed headless, and in a page with Linux nodes',
     ),
     'selfsubjectreviews.authentication.k8s.io': actedOnBy('kube-apiserver'),
     'tokenreviews.authentication.k8s.io': actedOnBy('kube-apiserver'),
@@ -101,7 +101,10 @@ export const kindSupport: Readonly<Record<string, Readonly<Record<string, KindSu
     'mutatingadmissionpolicybindings.admissionregistration.k8s.io': actedOnBy('kube-apiserver'),
     'validatingwebhookconfigurations.admissionregistration.k8s.io': actedOnBy('kube-apiserver'),
     'mutatingwebhookconfigurations.admissionregistration.k8s.io': actedOnBy('kube-apiserver'),
-    'apiservices.apiregistration.k8s.io': actedOnBy('kube-apiserver', 'one that names a Service is only stored'),
+    'apiservices.apiregistration.k8s.io': actedOnBy(
+      'kube-apiserver',
+      'what it serves itself, as `metrics.k8s.io`, is not passed on to a Service',
+    ),
     'flowschemas.flowcontrol.apiserver.k8s.io': actedOnBy('kube-apiserver', 'requests are told apart and never queued'),
     'prioritylevelconfigurations.flowcontrol.apiserver.k8s.io': actedOnBy(
       'kube-apiserver',

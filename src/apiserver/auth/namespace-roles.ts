@@ -51,6 +51,6 @@ export const namespaceRoles: NamespaceRole[] = [
     namespace: 'kube-public',
     name: 'system:controller:bootstrap-signer',
     rules: [`${read} | core | configmaps`, 'update | core | configmaps = cluster-info', eventsRule],
-    subjects: ['ServiceAccount bootstrap-signer'],
+    subjects: ['ServiceAccount bootstrap-signer', 'User system:kube-controller-manager'],
   },
 ];

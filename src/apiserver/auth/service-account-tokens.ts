@@ -3,7 +3,7 @@
 //
 // Invariant: a token is worth nothing once its service account, or the pod or secret or node it is bound to, is gone or has another uid, or it has expired.
 
-import { bytesOfBase64Url } from '../../env/base64.ts';
+import { base64UrlOfBytes, bytesOfBase64Url } from '../../env/base64.ts';
 import { withCrypto } from '../../env/crypto.ts';
 import type { Env } from '../../env/env.ts';
 import { randomUuid } from '../../env/random.ts';
@@ -51,12 +51,7 @@ interface Claims {
   };
 }
 
-const toBase64Url = (bytes: Uint8Array) =>
-  btoa(Array.from(bytes, (byte) => String.fromCharCode(byte)).join(''))
-    .replaceAll('+', '-')
-    .replaceAll('/', '_')
-    .replaceAll('=', '');
-const encodeJson = (value: unknown) => toBase64Url(new TextEncoder().encode(JSON.stringify(value)));
+const encodeJson = (value: unknown) => base64UrlOfBytes(new TextEncoder().encode(JSON.stringify(value)));
 
 export class ServiceAccountTokens {
   readonly #env: Env;
@@ -99,7 +94,7 @@ export class ServiceAccountTokens {
         ),
       ),
     );
-    const kid = toBase64Url(thumb);
+    const kid = base64UrlOfBytes(thumb);
     const { crv, kty, x, y } = jwk as Required<JsonWebKey>;
     return new ServiceAccountTokens(env, config.issuer ?? defaults.issuer, catalog, keys, {
       kty,
@@ -163,7 +158,7 @@ export class ServiceAccountTokens {
     const signature = await withCrypto((subtle) =>
       subtle.sign(signing, this.#keys.privateKey, new TextEncoder().encode(body)),
     );
-    return `${body}.${toBase64Url(new Uint8Array(signature))}`;
+    return `${body}.${base64UrlOfBytes(new Uint8Array(signature))}`;
   }
 
   /** Whom a token that has been verified is meant for. */

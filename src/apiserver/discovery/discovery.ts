@@ -4,9 +4,26 @@ import { withCrypto } from '../../env/crypto.ts';
 import type { Catalog } from '../registry/catalog.ts';
 import { apiVersionOf, type ResourceInfo } from '../registry/resource.ts';
 
+/** One version of a group, as an aggregated API server has it. */
+export interface RemoteApi {
+  group: string;
+  version: string;
+  resources: Pick<
+    ResourceInfo,
+    'resource' | 'singular' | 'kind' | 'namespaced' | 'verbs' | 'shortNames' | 'categories'
+  >[];
+}
+
+type Listed = RemoteApi['resources'][number] & Pick<ResourceInfo, 'group' | 'version' | 'custom' | 'subresources'>;
+
+interface Sources {
+  catalog: Catalog;
+  remoteApis: readonly RemoteApi[];
+}
+
 interface GroupVersions {
   group: string;
-  versions: Map<string, ResourceInfo[]>;
+  versions: Map<string, Listed[]>;
 }
 
 // Higher versions first: GA, then beta, then alpha (apimachinery/pkg/version.CompareKubeAwareVersionStrings).
@@ -24,18 +41,22 @@ export function compareVersions(a: string, b: string): number {
   return 0;
 }
 
-function groups(catalog: Catalog): GroupVersions[] {
+function groups({ catalog, remoteApis }: Sources): GroupVersions[] {
   const found = new Map<string, GroupVersions>();
-  for (const { resource } of catalog.all()) {
-    let entry = found.get(resource.group);
-    if (!entry) {
-      entry = { group: resource.group, versions: new Map() };
-      found.set(resource.group, entry);
-    }
-    const list = entry.versions.get(resource.version) ?? [];
-    list.push(resource);
-    entry.versions.set(resource.version, list);
-  }
+  const add = (group: string, version: string, resources: Listed[]) => {
+    const entry = found.get(group) ?? { group, versions: new Map<string, Listed[]>() };
+    found.set(group, entry);
+    const list = entry.versions.get(version) ?? [];
+    for (const each of resources) list.push(each);
+    entry.versions.set(version, list);
+  };
+  for (const { resource } of catalog.all()) add(resource.group, resource.version, [resource]);
+  for (const { group, version, resources } of remoteApis)
+    add(
+      group,
+      version,
+      resources.map((each) => ({ ...each, group, version, custom: true, subresources: [] })),
+    );
   for (const entry of found.values())
     entry.versions = new Map([...entry.versions].sort(([a], [b]) => compareVersions(a, b)));
   return [...found.values()];
@@ -46,18 +67,18 @@ function apiGroup({ group, versions }: GroupVersions) {
   return { name: group, versions: list, preferredVersion: list[0] };
 }
 
-export function apiGroupList(catalog: Catalog) {
+export function apiGroupList(sources: Sources) {
   return {
     kind: 'APIGroupList',
     apiVersion: 'v1',
-    groups: groups(catalog)
+    groups: groups(sources)
       .filter(({ group }) => group !== '')
       .map(apiGroup),
   };
 }
 
-export function apiGroupDocument(catalog: Catalog, group: string) {
-  const found = groups(catalog).find((entry) => entry.group === group);
+export function apiGroupDocument(sources: Sources, group: string) {
+  const found = groups(sources).find((entry) => entry.group === group);
   return found && { kind: 'APIGroup', apiVersion: 'v1', ...apiGroup(found) };
 }
 
@@ -83,10 +104,10 @@ async function storageVersionHash(catalog: Catalog, resource: ResourceInfo): Pro
 
 /** /api/v1 and /apis/<group>/<version>: each resource followed by its subresources. */
 export async function apiResourceList(catalog: Catalog, group: string, version: string) {
-  const list = groups(catalog)
-    .find((entry) => entry.group === group)
-    ?.versions.get(version);
-  if (!list) return undefined;
+  const list = [...catalog.all()]
+    .map(({ resource }) => resource)
+    .filter((each) => each.group === group && each.version === version);
+  if (list.length === 0) return undefined;
   const hashes = new Map<ResourceInfo, string | undefined>();
   for (const each of list) if (each.verbs.includes('watch')) hashes.set(each, await storageVersionHash(catalog, each));
   const resources = [...list]
@@ -120,14 +141,14 @@ export async function apiResourceList(catalog: Catalog, group: string, version: 
 }
 
 /** Group and version of a kind, which built-in ones name only where they are not the resource's. */
-const own = ({ custom, ...resource }: ResourceInfo, { group, version }: { group?: string; version?: string } = {}) => ({
+const own = ({ custom, ...resource }: Listed, { group, version }: { group?: string; version?: string } = {}) => ({
   group: group ?? (custom ? resource.group : ''),
   version: version ?? (custom ? resource.version : ''),
 });
 
 /** The aggregated document of /api (the core group) or /apis (all others). */
-export function aggregated(catalog: Catalog, core: boolean) {
-  const items = groups(catalog)
+export function aggregated(sources: Sources, core: boolean) {
+  const items = groups(sources)
     .filter(({ group }) => (group === '') === core)
     .map(({ group, versions }) => ({
       metadata: group === '' ? {} : { name: group },

@@ -4,7 +4,7 @@
 
 import { parseJson } from '../../api/json-text.ts';
 import { newBadRequest, newExpired, newTooLargeResourceVersion } from '../../api/status.ts';
-import { bytesOfBase64Url } from '../../env/base64.ts';
+import { base64UrlOfBytes, bytesOfBase64Url } from '../../env/base64.ts';
 import { EtcdError, prefixEnd } from '../../etcd/client/types.ts';
 import type { Registry } from '../registry/registry.ts';
 import { Entry } from '../storage/entry.ts';
@@ -37,10 +37,7 @@ interface ContinueToken {
 
 function encodeToken(revision: number, start: string): string {
   const bytes = new TextEncoder().encode(JSON.stringify({ v: 'meta.k8s.io/v1', rv: revision, start }));
-  return btoa(String.fromCharCode(...bytes))
-    .replaceAll('+', '-')
-    .replaceAll('/', '_')
-    .replaceAll('=', '');
+  return base64UrlOfBytes(bytes);
 }
 
 const invalidToken = (why: string) => newBadRequest(`invalid continue token: continue key is not valid${why}`);

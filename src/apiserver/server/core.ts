@@ -7,6 +7,7 @@ import type { Authenticator } from '../auth/authenticator.ts';
 import type { Authorizer } from '../auth/authorizer.ts';
 import type { ServiceAccountTokens } from '../auth/service-account-tokens.ts';
 import type { ApiServerConfig } from '../config.ts';
+import type { RemoteApi } from '../discovery/discovery.ts';
 import type { OpenApi } from '../discovery/openapi.ts';
 import type { FlowClassifier } from '../flowcontrol/classifier.ts';
 import type { Catalog } from '../registry/catalog.ts';
@@ -31,6 +32,8 @@ export interface Core {
   metrics: Metrics;
   /** What kubelets say of the use of their pods. */
   summaries: KubeletSummaries;
+  /** What aggregated API servers serve, of those that answer. */
+  remoteApis: readonly RemoteApi[];
   /** The server has been told to stop: it is not ready any more. */
   stopping: boolean;
   /** The RBAC rules that hold for a user in a namespace. */

@@ -7,6 +7,7 @@ import { rfc3339Micro } from '../../env/clock.ts';
 import { randomUuid } from '../../env/random.ts';
 import { parseTraceparent } from '../../env/trace.ts';
 import { setHeader } from '../../env/whole.ts';
+import { passOnToRemote } from '../apiregistration/aggregator.ts';
 import { anonymous } from '../auth/authenticator.ts';
 import { attributesOf, demand } from '../auth/authorizer.ts';
 import { impersonate } from '../auth/impersonation.ts';
@@ -100,8 +101,7 @@ async function answer(core: Core, context: RequestContext): Promise<Response> {
   if (!longRunning.has(info.subresource)) context.flow = core.flows.classify(context.user, info);
   if (/%(?![0-9a-fA-F]{2})/.test(info.path)) throw newBadRequest(`invalid URL escape in ${JSON.stringify(info.path)}`);
   demand(core.authorizer, attributesOf(context.user, info, context.url.searchParams));
-  if (info.isResource) return serveResource(core, context);
-  return servePath(core, context);
+  return passOnToRemote(core, context) ?? (info.isResource ? serveResource : servePath)(core, context);
 }
 
 /** The audit event of one request, at level Metadata (audit.k8s.io/v1 Event). */

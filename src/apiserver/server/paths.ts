@@ -51,16 +51,16 @@ async function route(core: Core, context: RequestContext, path: string): Promise
   if (path === '/api' || path === '/apis') {
     const accept = negotiate(context.request, context.url, discoveryForms);
     if (accept.as === 'APIGroupDiscoveryList') {
-      const document = JSON.stringify(aggregated(catalog, path === '/api'));
+      const document = JSON.stringify(aggregated(core, path === '/api'));
       const type = 'application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList';
       return cached(context, document, type);
     }
-    return jsonResponse(path === '/api' ? apiVersions(core.config.host) : apiGroupList(catalog), 200, accept);
+    return jsonResponse(path === '/api' ? apiVersions(core.config.host) : apiGroupList(core), 200, accept);
   }
   const parts = path.split('/').slice(1);
   if (parts[0] === 'api' && parts.length === 2)
     return found(context, await apiResourceList(catalog, '', parts[1] as string));
-  if (parts[0] === 'apis' && parts.length === 2) return found(context, apiGroupDocument(catalog, parts[1] as string));
+  if (parts[0] === 'apis' && parts.length === 2) return found(context, apiGroupDocument(core, parts[1] as string));
   if (parts[0] === 'apis' && parts.length === 3)
     return found(context, await apiResourceList(catalog, parts[1] as string, parts[2] as string));
   if (path === '/openapi/v2') return swagger(core, context);

@@ -50,3 +50,17 @@ export async function dialFrom(
   });
   return { readable, writable };
 }
+
+/** The connection to a Service's pod with TLS on it, where there is TLS. */
+export async function secured(
+  { config }: Core,
+  connection: Connection,
+  serverName: string,
+  ca: string | undefined,
+): Promise<Connection> {
+  if (config.secure) return config.secure(connection, { serverName, ...(ca !== undefined && { ca }) });
+  if (ca === undefined) return connection;
+  throw new TypeError(
+    'there is no TLS here, so that the caBundle cannot be heeded: leave it out, and the Service is called over plain HTTP',
+  );
+}

@@ -11,10 +11,11 @@ export interface Connection {
   writable: WritableStream<Uint8Array>;
 }
 
-/** Sends `request` and resolves with the response once its head has come. `path` is what stands in the request line. */
+/** Sends `request` and resolves with the response once its head has come. `path` is what stands in the request line. `amend` sees all headers, of which a browser's Response keeps only some. */
 export async function exchangeHttp(
   connection: Connection,
   request: { method: string; path: string; headers: Headers; body: Uint8Array },
+  amend?: (answered: Headers) => void,
 ): Promise<Response> {
   const { method, path, headers, body } = request;
   const lines = [`${method} ${path} HTTP/1.1`];
@@ -38,6 +39,7 @@ export async function exchangeHttp(
     close();
     throw error;
   });
+  amend?.(answered);
   if (method === 'HEAD' || status === 204 || status === 304) {
     close();
     return new Response(null, { status, headers: answered });

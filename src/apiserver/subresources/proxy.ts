@@ -2,6 +2,7 @@
 
 import type { EndpointSlice, Pod, Service } from '../../api/generated/types.ts';
 import { newBadRequest, newServiceUnavailable } from '../../api/status.ts';
+import { unwrap, visitorHeader, wrap, wrappedHeaders } from '../../api/visitor.ts';
 import { randomInt } from '../../env/random.ts';
 import { certificateHeader } from '../auth/authenticator.ts';
 import type { Served } from '../registry/served.ts';
@@ -33,10 +34,11 @@ const keptHere = [
   'content-length',
   'transfer-encoding',
   'traceparent',
+  visitorHeader,
 ];
 
 /** The request's headers, as far as they are for whoever is behind the proxy. */
-function headersFor(request: Request): Headers {
+export function headersFor(request: Request): Headers {
   const headers = new Headers(request.headers);
   for (const name of keptHere) headers.delete(name);
   return headers;
@@ -50,6 +52,11 @@ async function admittedPath(core: Core, context: RequestContext, served: Served)
   return (options.path ?? '').replace(/^\//, '');
 }
 
+function wrapCookies(answered: Headers): void {
+  answered.set(visitorHeader, wrap([...answered].filter(([name]) => name === 'set-cookie')));
+  answered.delete('set-cookie');
+}
+
 async function relay(
   core: Core,
   context: RequestContext,
@@ -61,15 +68,20 @@ async function relay(
   const { request, url } = context;
   const headers = headersFor(request);
   headers.set('host', `${host}:${port}`);
+  for (const [name, value] of unwrap(request.headers)) if (wrappedHeaders.includes(name)) headers.set(name, value);
   const body = await readBody(request);
   try {
     const connection = await dialFrom(core, context, node, host, port);
-    return await exchangeHttp(connection, {
-      method: request.method,
-      path: `/${path}${url.search}`,
-      headers,
-      body,
-    });
+    return await exchangeHttp(
+      connection,
+      {
+        method: request.method,
+        path: `/${path}${url.search}`,
+        headers,
+        body,
+      },
+      request.headers.has(visitorHeader) ? wrapCookies : undefined,
+    );
   } catch (error) {
     throw newServiceUnavailable(`error trying to reach service: ${(error as Error).message}`);
   }
@@ -103,7 +115,7 @@ interface Endpoint {
 /** A ready endpoint of a Service's port (by name or number; '' for its only one). Throws NotFound, ServiceUnavailable. */
 export async function pickEndpoint(
   core: Core,
-  { env }: RequestContext,
+  { env, request }: RequestContext,
   namespace: string,
   name: string,
   port: string,
@@ -129,6 +141,9 @@ export async function pickEndpoint(
   }
   if (candidates.length === 0)
     throw newServiceUnavailable(`no endpoints available for service ${JSON.stringify(name)}`);
+  // the page is one client, and new endpoints stand behind old ones
+  if (service.spec.sessionAffinity === 'ClientIP' && request.headers.has(visitorHeader))
+    return candidates[0] as Endpoint;
   return candidates[randomInt(env.random, candidates.length)] as Endpoint;
 }
 

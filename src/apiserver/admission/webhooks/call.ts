@@ -7,8 +7,8 @@ import type { Status } from '../../../api/generated/types.ts';
 import { textOfBase64 } from '../../../env/base64.ts';
 import { randomUuid } from '../../../env/random.ts';
 import type { Core } from '../../server/core.ts';
-import { dialFrom } from '../../streams/dial.ts';
-import { type Connection, exchangeHttp } from '../../streams/http1.ts';
+import { dialFrom, secured } from '../../streams/dial.ts';
+import { exchangeHttp } from '../../streams/http1.ts';
 import { pickEndpoint } from '../../subresources/proxy.ts';
 import type { AdmissionAttributes } from '../admission.ts';
 import { admissionRequest } from '../expressions.ts';
@@ -117,20 +117,6 @@ function reasonOf(error: Error): string {
     default:
       return error.message;
   }
-}
-
-/** The connection to a Service's pod with TLS on it, where there is TLS. */
-async function secured(
-  { config }: Core,
-  connection: Connection,
-  serverName: string,
-  ca: string | undefined,
-): Promise<Connection> {
-  if (config.secure) return config.secure(connection, { serverName, ...(ca !== undefined && { ca }) });
-  if (ca === undefined) return connection;
-  throw new TypeError(
-    'there is no TLS here, so that the caBundle cannot be heeded: leave it out, and the Service is called over plain HTTP',
-  );
 }
 
 interface Response1 {

@@ -1,0 +1,69 @@
+import { expect, test } from 'vitest';
+import { channels, decodeFrames, encodeFrame } from '../../env/streams.ts';
+import { type Harness, startHarness } from '../testing/harness.ts';
+
+const apiServices = '/apis/apiregistration.k8s.io/v1/apiservices';
+const tides = { name: 'tides', kind: 'Tide', namespaced: true, verbs: ['get', 'list'] };
+
+/** An APIService that gets its Service, then a pod, which answers everything with `answer`. */
+async function start(answer: unknown = { resources: [tides] }) {
+  const api = await startHarness();
+  const heard: string[] = [];
+  api.simulation.env('node-1').network.serve('node-1:10250', async ({ body }) => {
+    const answering = async (controller: ReadableStreamDefaultController) => {
+      heard.push(new TextDecoder().decode((await decodeFrames(body!).next()).value?.payload));
+      controller.enqueue(encodeFrame(channels.stdout, `HTTP/1.1 200 OK\r\n\r\n${JSON.stringify(answer)}`));
+      controller.close();
+    };
+    return new Response(new ReadableStream({ start: answering }));
+  });
+  const call: Harness['call'] = (...request) => api.simulation.finish(api.call(...request));
+  const service = { namespace: 'default', name: 'sea' };
+  const spec = { group: 'sea.example', version: 'v1', groupPriorityMinimum: 100, versionPriority: 100, service };
+  await call('POST', apiServices, { metadata: { name: 'v1.sea.example' }, spec });
+  const reason = async () => {
+    await api.simulation.run(11_000);
+    return (await call('GET', `${apiServices}/v1.sea.example`)).body.status.conditions[0].reason;
+  };
+  const reasons = [await reason()];
+  await call('POST', '/api/v1/namespaces/default/services', { metadata: service, spec: { ports: [{ port: 443 }] } });
+  reasons.push(await reason(), (await call('GET', '/apis/sea.example/v1/tides')).code);
+  await call('POST', '/apis/discovery.k8s.io/v1/namespaces/default/endpointslices', {
+    metadata: { name: 'sea', labels: { 'kubernetes.io/service-name': 'sea' } },
+    addressType: 'IPv4',
+    ports: [{ port: 8080 }],
+    endpoints: [{ addresses: ['10.244.1.2'], nodeName: 'node-1' }],
+  });
+  reasons.push(await reason());
+  return { api, call, heard, reasons };
+}
+
+test('an APIService says what it lacks, is in discovery once its pod answers, and goes from there with it', async () => {
+  const { api, call, reasons } = await start();
+  expect(reasons).toEqual(['ServiceNotFound', 'MissingEndpoints', 503, 'Passed']);
+  const accept = 'application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList';
+  expect((await call('GET', '/apis', undefined, { accept })).body.items.at(-1)).toMatchObject({
+    metadata: { name: 'sea.example' },
+    versions: [{ version: 'v1', resources: [{ resource: 'tides', scope: 'Namespaced' }] }],
+  });
+  expect((await call('GET', '/apis/sea.example')).body.preferredVersion.version).toBe('v1');
+  await call('DELETE', `${apiServices}/v1.sea.example`);
+  await api.simulation.run(2000);
+  expect((await call('GET', '/apis/sea.example')).code).toBe(404);
+});
+
+test('the pod hears who asks from the server alone, and only of those who may', async () => {
+  const { call, heard } = await start();
+  const path = '/apis/sea.example/v1/namespaces/default/tides?limit=1';
+  expect((await call('GET', path, undefined, { 'x-remote-user': 'neptune' })).code).toBe(200);
+  expect(heard.at(-1)).toContain(`GET ${path} HTTP/1.1`);
+  expect(heard.at(-1)).toContain('x-remote-user: kubernetes-admin\r\n');
+  expect(heard.at(-1)).not.toMatch(/neptune|authorization/);
+  expect((await call('GET', path, undefined, { 'impersonate-user': 'guest' })).code).toBe(403);
+});
+
+test('a pod that answers nonsense stays out of discovery', async () => {
+  const { call, reasons } = await start({ resources: [{ name: 'tides', verbs: 7 }] });
+  expect(reasons.at(-1)).toBe('FailedDiscoveryCheck');
+  expect(JSON.stringify((await call('GET', '/apis')).body)).not.toContain('sea.example');
+});

@@ -1,0 +1,68 @@
+// The aggregation layer: an APIService that names a Service has its group and version answered by the pods behind it (kube-aggregator's handler_proxy.go).
+//
+// Invariants: what this server serves itself is never passed on; a request is authenticated and authorized here, and who asks is told by this server alone.
+
+import type { APIService } from '../../api/generated/types.ts';
+import { newServiceUnavailable } from '../../api/status.ts';
+import { textOfBase64 } from '../../env/base64.ts';
+import { messageOf } from '../../env/errors.ts';
+import { readBody } from '../server/body.ts';
+import type { RequestContext } from '../server/context.ts';
+import type { Core } from '../server/core.ts';
+import { dialFrom, secured } from '../streams/dial.ts';
+import { exchangeHttp } from '../streams/http1.ts';
+import { headersFor, pickEndpoint } from '../subresources/proxy.ts';
+import { group } from './objects.ts';
+
+export function remoteServices({ catalog, store }: Core): APIService[] {
+  const { storagePrefix } = catalog.registry(group, 'apiservices').resource;
+  const all = store.cache.collection(storagePrefix).list(storagePrefix);
+  return all
+    .map(({ object }) => object as unknown as APIService)
+    .filter(({ spec }) => spec?.service && !catalog.hasGroupVersion(spec.group ?? '', spec.version ?? ''));
+}
+
+/** Undefined: the request is this server's own. Rejects with ServiceUnavailable. */
+export function passOnToRemote(core: Core, context: RequestContext): Promise<Response> | undefined {
+  const { info, url } = context;
+  if (info.isResource && core.catalog.find(info.group, info.version, info.resource)) return undefined;
+  const [, root, ofGroup, version] = url.pathname.split('/');
+  if (root !== 'apis' || !version) return undefined;
+  const remote = remoteServices(core).find(({ spec }) => spec?.group === ofGroup && spec?.version === version);
+  if (!remote) return undefined;
+  return readBody(context.request).then((body) =>
+    askRemote(core, context, remote, body).catch((error) => {
+      throw newServiceUnavailable(`error trying to reach service: ${messageOf(error)}`);
+    }),
+  );
+}
+
+/** A header's characters are bytes. */
+const asBytes = (text: string) => String.fromCharCode(...new TextEncoder().encode(text));
+
+export async function askRemote(
+  core: Core,
+  context: RequestContext,
+  { spec }: APIService,
+  body: Uint8Array,
+  signal?: AbortSignal,
+): Promise<Response> {
+  const { namespace = '', name = '', port = 443 } = spec?.service ?? {};
+  const { request, url, user } = context;
+  const host = `${name}.${namespace}.svc`;
+  const headers = [...headersFor(request)].filter(
+    ([header]) => !/^(x.remote.|impersonate-|host$|accept-encoding$)/.test(header),
+  );
+  const tell = (header: string, values: readonly string[]) =>
+    headers.push(...values.map((value): [string, string] => [header, asBytes(value)]));
+  tell('host', [host]);
+  tell('x-remote-user', [user.name]);
+  tell('x-remote-group', user.groups);
+  for (const [key, values] of Object.entries(user.extra)) tell(`x-remote-extra-${encodeURIComponent(key)}`, values);
+  // Headers refuses what would break out of its line
+  const sent = new Headers(headers);
+  const endpoint = await pickEndpoint(core, context, namespace, name, String(port));
+  const plain = await dialFrom(core, context, endpoint.node, endpoint.address, endpoint.port, signal);
+  const connection = spec?.caBundle ? await secured(core, plain, host, textOfBase64(spec.caBundle)) : plain;
+  return exchangeHttp(connection, { method: request.method, path: url.pathname + url.search, headers: sent, body });
+}

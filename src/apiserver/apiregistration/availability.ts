@@ -1,0 +1,96 @@
+// Asks the servers behind APIServices what they serve, for discovery, and writes whether they answer (kube-aggregator's remote availability controller).
+
+import type { APIResource, APIResourceList, APIService } from '../../api/generated/types.ts';
+import { type Cancel, rfc3339, timeoutSignal } from '../../env/clock.ts';
+import { messageOf } from '../../env/errors.ts';
+import { ownContext, updateOwn } from '../bootstrap.ts';
+import type { RemoteApi } from '../discovery/discovery.ts';
+import { keep } from '../registry/keeper.ts';
+import type { Core } from '../server/core.ts';
+import { askRemote, remoteServices } from './aggregator.ts';
+import { group } from './objects.ts';
+
+const patienceMs = 5000;
+const againMs = 10_000;
+
+/** Follows APIServices until stopped. */
+export function keepAvailability(core: Core): { stop(): void } {
+  const { storagePrefix } = core.catalog.registry(group, 'apiservices').resource;
+  let cancel: Cancel = () => {};
+  let round = 0;
+
+  async function settle(): Promise<void> {
+    cancel();
+    const mine = ++round;
+    const found = await Promise.all(remoteServices(core).map((service) => check(core, service)));
+    if (mine !== round || core.stopping) return;
+    core.remoteApis = found.flatMap((each) => each ?? []);
+    if (found.length > 0) cancel = core.env.clock.after(againMs, settle);
+  }
+
+  const keeping = keep(core, {
+    stamp: () => `${core.store.cache.collection(storagePrefix).changes}`,
+    settle,
+    delay: 1000,
+  });
+  return {
+    stop() {
+      keeping.stop();
+      cancel();
+    },
+  };
+}
+
+/** Never rejects. */
+async function check(core: Core, service: APIService): Promise<RemoteApi | undefined> {
+  const { group: name = '', version = '' } = service.spec ?? {};
+  const path = `/apis/${name}/${version}`;
+  const { signal, cancel } = timeoutSignal(core.env.clock, patienceMs);
+  try {
+    const response = await askRemote(core, ownContext(core, 'GET', path), service, new Uint8Array(), signal);
+    const text = await response.text();
+    if (!response.ok) throw new Error(`bad status from ${path}: ${response.status}`);
+    const resources = listed((JSON.parse(text) as APIResourceList).resources ?? []);
+    await report(core, service, 'Passed', 'all checks passed');
+    return { group: name, version, resources };
+  } catch (error) {
+    await report(core, service, ...whyNot(service, messageOf(error)));
+    return undefined;
+  } finally {
+    cancel();
+  }
+}
+
+/** Whatever a pod says, all clients must be able to read discovery afterwards: throws for what is no list of resources. */
+const listed = (resources: APIResource[]): RemoteApi['resources'] =>
+  resources
+    .filter(({ name }) => !name.includes('/'))
+    .map(({ name, singularName = '', kind = '', namespaced, verbs, shortNames, categories }) => ({
+      resource: String(name),
+      singular: String(singularName),
+      kind: String(kind),
+      namespaced: namespaced === true,
+      verbs: (verbs ?? []).map(String),
+      shortNames: (shortNames ?? []).map(String),
+      categories: (categories ?? []).map(String),
+    }));
+
+function whyNot({ spec }: APIService, error: string): [reason: string, message: string] {
+  const { namespace, name, port = 443 } = spec?.service ?? {};
+  const service = `service/${name} in "${namespace}"`;
+  if (error === `services "${name}" not found`) return ['ServiceNotFound', `${service} is not present`];
+  if (error.startsWith('no service port')) return ['ServicePortError', `${service} is not listening on port ${port}`];
+  if (error.startsWith('no endpoints')) return ['MissingEndpoints', `endpointslices for ${service} have no addresses`];
+  return ['FailedDiscoveryCheck', `failing or missing response from ${service}: ${error}`];
+}
+
+/** Written when the reason changes: messages may differ from pod to pod. What cannot be written now is in the next round. */
+async function report(core: Core, service: APIService, reason: string, message: string): Promise<void> {
+  const before = service.status?.conditions?.find(({ type }) => type === 'Available');
+  if (before?.reason === reason) return;
+  const status = reason === 'Passed' ? 'True' : 'False';
+  const lastTransitionTime = before?.status === status ? before.lastTransitionTime : rfc3339(core.env.clock.now());
+  await updateOwn(core, group, 'apiservices', service.metadata?.name ?? '', 'status', (it: APIService) => {
+    it.status = { conditions: [{ type: 'Available', status, reason, message, lastTransitionTime }] };
+  }).catch(() => {});
+}

@@ -1,0 +1,63 @@
+// Signs the kubeconfig in the ConfigMap kube-public/cluster-info with each bootstrap token, so that a node that knows one can trust what it reads there.
+// Upstream: pkg/controller/bootstrap/bootstrapsigner.go.
+
+import { usableToken } from '../../api/bootstrap-token.ts';
+import {
+  causeOf,
+  configMaps,
+  type KubernetesObject,
+  newController,
+  type ReconcileContext,
+  type ReconcileResult,
+  referenceTo,
+  secrets,
+  WorkQueue,
+} from '../../client/index.ts';
+import { base64UrlOfBytes } from '../../env/base64.ts';
+import { withCrypto } from '../../env/crypto.ts';
+import type { InitController } from '../shared/context.ts';
+import { semanticEqual } from '../shared/equality.ts';
+
+const name = 'bootstrap-signer-controller';
+const clusterInfo = 'kube-public/cluster-info';
+const prefix = 'jws-kubeconfig-';
+const bytes = (text: string) => new TextEncoder().encode(text);
+
+/** A JSON Web Signature without its content (RFC 7515, appendix F). */
+async function sign(content: string, { id, key }: { id: string; key: string }): Promise<string> {
+  const header = base64UrlOfBytes(bytes(JSON.stringify({ alg: 'HS256', kid: id })));
+  const signature = await withCrypto(async (subtle) => {
+    const secret = await subtle.importKey('raw', bytes(key), { name: 'HMAC', hash: 'SHA-256' }, false, ['sign']);
+    return subtle.sign('HMAC', secret, bytes(`${header}.${base64UrlOfBytes(bytes(content))}`));
+  });
+  return `${header}..${base64UrlOfBytes(new Uint8Array(signature))}`;
+}
+
+export const initBootstrapSigner: InitController = ({ env, client, informers, onError }) => {
+  const queue = new WorkQueue({ clock: env.clock });
+  const secretInformer = informers.of(secrets, { namespace: 'kube-system' });
+  const mapInformer = informers.of(configMaps, { namespace: 'kube-public' });
+  const enqueue = (object: KubernetesObject) => {
+    if (mapInformer.lister.getByKey(clusterInfo)) queue.add(clusterInfo, causeOf(object));
+  };
+  const handler = { onAdd: enqueue, onUpdate: (_: unknown, now: KubernetesObject) => enqueue(now), onDelete: enqueue };
+  secretInformer.addHandler(handler);
+  mapInformer.addHandler(handler);
+
+  async function reconcile(key: string, context: ReconcileContext): Promise<ReconcileResult> {
+    const info = mapInformer.lister.getByKey(key);
+    const content = info?.data?.['kubeconfig'];
+    if (!info?.data || content === undefined) return {};
+    const data = Object.fromEntries(Object.entries(info.data).filter(([field]) => !field.startsWith(prefix)));
+    for (const secret of secretInformer.lister.list()) {
+      const token = usableToken(secret, 'signing', env.clock.now());
+      if (token) data[prefix + token.id] = await sign(content, token);
+    }
+    if (semanticEqual(data, info.data)) return {};
+    await context.plan({ subject: referenceTo(info), will: `sign ConfigMap ${key} with the bootstrap tokens of now` });
+    await client.update(configMaps, { ...info, data }, { trace: context.trace });
+    return {};
+  }
+
+  return newController({ env, name, queue, reconcile, onError: onError(name) });
+};
