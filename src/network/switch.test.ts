@@ -40,6 +40,16 @@ describe('EthernetSwitch', () => {
     });
   });
 
+  test('one that came later and has said nothing hears broadcasts once it is announced', async () => {
+    const got: Uint8Array[] = [];
+    const deliver = (frames: Uint8Array[]) => got.push(...frames);
+    new EthernetSwitch(simulation.env('node-4').network, { name: 'node-4', peers: names, deliver }).announce();
+    await settle();
+    ends[0]?.ethernet.send([frame(broadcast, mac(1))]);
+    await settle();
+    expect([...takeAll(), got.length]).toEqual([0, 1, 1, 1]);
+  });
+
   test('floods what it does not know, then sends to the one place', async () => {
     ends[0]?.ethernet.send([frame(mac(2), mac(1))]);
     await settle();

@@ -82,6 +82,11 @@ export class EthernetSwitch {
     for (const [peer, batch] of batches) this.channel.send(peer, packFrames(batch));
   }
 
+  /** Makes this end known to peers that started before it: until they have heard of it, their broadcasts pass it by. */
+  announce(): void {
+    for (const peer of this.peers) if (!this.cutOff.has(peer)) this.channel.send(peer, packFrames([]));
+  }
+
   /** Pulls the cable to one peer, in both directions. */
   cut(peer: string): void {
     this.cutOff.add(peer);

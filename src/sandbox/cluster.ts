@@ -150,6 +150,16 @@ export interface ClusterBridge {
   removeEngine(anyway?: boolean): Promise<void>;
 }
 
+/** The nodes of a cluster that can have more or fewer, from now on and after each reload. */
+export interface NodePool {
+  /** Undefined: it can be done now. Otherwise `add` and `remove` throw this. */
+  whyNot(change: 'add' | 'remove'): string | undefined;
+  /** Starts one more; returns its name. */
+  add(): string;
+  /** Switches off the last one and deletes its Node; resolves with its name. Rejects, and starts it again, if the API server does not take that. */
+  remove(): Promise<string>;
+}
+
 /** A cluster outside the browser, as the kubeconfig has it that the local server reads. */
 export interface RealCluster {
   context: string;
@@ -184,6 +194,7 @@ export interface Cluster {
 
   /** Where the cluster is kept, if it outlives the page. */
   readonly storage?: ClusterStorage | undefined;
+  readonly nodePool?: NodePool | undefined;
   /** Where the reader's own controllers and schedulers can run. */
   readonly programs?: OwnPrograms | undefined;
   /** Where the page came from a server that can let others in. */

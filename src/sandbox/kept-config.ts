@@ -2,10 +2,12 @@
 
 import { type ClusterConfig, defaultClusterConfig, type ExternalStore } from './config.ts';
 
+export const configKey = 'drydock/config';
+
 /** `read` gives the page's settings by key. What cannot be read is passed over: the page must start. */
 export function keptConfig(read: (key: string) => string | null): ClusterConfig {
   try {
-    const kept = JSON.parse(read('drydock/config') ?? 'null') as ClusterConfig | null;
+    const kept = JSON.parse(read(configKey) ?? 'null') as ClusterConfig | null;
     // all clusters of this browser live in one place
     return kept?.kind === 'Cluster' ? { ...kept, name: defaultClusterConfig.name } : defaultClusterConfig;
   } catch {

@@ -9,7 +9,8 @@ import { systemRandom } from '../env/system-random.ts';
 import type { Cluster } from './cluster.ts';
 import { type ClusterConfig, withDockerHosts } from './config.ts';
 import { FollowedCluster } from './followed-cluster.ts';
-import { keptConfig, keptStore } from './kept-config.ts';
+import { configKey, keptConfig, keptStore } from './kept-config.ts';
+import { nodePoolOf } from './node-pool.ts';
 import { localServer, PageBridge } from './page-bridge.ts';
 import { type ClusterLock, lockCluster } from './page-lock.ts';
 import { dockerHostsKey, PageStorage, volumesOf } from './page-storage.ts';
@@ -94,6 +95,7 @@ async function run(options: PageClusterOptions, lock: ClusterLock): Promise<Clus
   });
   const storage = new PageStorage(cluster);
   cluster.storage = storage;
+  cluster.nodePool = nodePoolOf(cluster, (changed) => writeSetting(configKey, JSON.stringify(changed)));
   cluster.onWrite = () => storage.askToKeep();
 
   const ending = new AbortController();

@@ -90,6 +90,7 @@ export class WorkerCluster implements Cluster {
   readonly programs: WorkerPrograms;
   storage: Cluster['storage'];
   bridge: Cluster['bridge'];
+  nodePool: Cluster['nodePool'];
   /** Called with each request that may change something. */
   onWrite: () => void = () => {};
   readonly #plan: ClusterPlan;
@@ -176,7 +177,17 @@ export class WorkerCluster implements Cluster {
     const { name } = workerNodes(this.config).at(-1) as WorkerNode;
     this.#kill(name);
     this.#entries.delete(name);
-    this.#plan.config = { ...this.config, nodes: this.config.nodes.slice(0, -1) };
+    this.#troubles.delete(name);
+    this.#switchboard.setTrouble(name, {});
+    for (const { a, b } of [...this.#cuts.cuts]) if (a === name || b === name) this.#cuts.set(a, b, false);
+    const { nodes } = this.config;
+    this.#plan.config = {
+      ...this.config,
+      nodes: nodes.toSpliced(
+        nodes.findLastIndex(({ role }) => role === 'worker'),
+        1,
+      ),
+    };
     for (const subscriber of this.#subscribers) subscriber(this.processes());
   }
 
@@ -205,8 +216,13 @@ export class WorkerCluster implements Cluster {
   adoptAssets(assets: string): void {
     this.#plan.assets = assets;
     for (const { status } of this.#entries.values()) {
-      if (status.role !== 'node' || status.runtime !== 'hollow') continue;
+      // they install what only Linux nodes have use for, as DNS
+      const installs = status.role === 'kube-controller-manager' && status.state !== 'killed';
+      const isHollow = status.role === 'node' && (status.runtime === 'hollow' || status.state === 'starting');
+      if (!installs && !isHollow) continue;
       this.#kill(status.name);
+      // it is no rival of the one before, and keeps its Lease
+      this.#started.delete(status.name);
       this.#start(status.name);
     }
   }

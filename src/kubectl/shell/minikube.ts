@@ -26,6 +26,7 @@ const own: Record<string, string> = {
   stop: 'The cluster runs as long as this page is open.',
   delete: 'The cluster is this page. "Start over with an empty cluster" is in its help, the question mark at the top.',
   pause: 'Pause, at the top of this page, stops the time of the cluster.',
+  node: '"Nodes", above the picture of the cluster, adds and removes them.',
   ssh: 'A shell on a node: the + beside the terminals, "Shell on node-1".',
 };
 

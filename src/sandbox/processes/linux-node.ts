@@ -4,6 +4,7 @@ import { startCoreDns } from '../../addons/coredns/index.ts';
 import { startIngressNginx } from '../../addons/ingress-nginx/index.ts';
 import { createHollowNode } from '../../cri/hollow/index.ts';
 import { createV86Node } from '../../cri/v86/index.ts';
+import { every } from '../../env/clock.ts';
 import { openIndexedDbDisk } from '../../env/worker/indexeddb-disk.ts';
 import { remoteEmulator } from '../../machine/remote-emulator.ts';
 import { workerNodes } from '../config.ts';
@@ -17,7 +18,7 @@ export const startLinuxNode = nodeProcess(async (env, plan, node, progress, open
   if (plan.assets === undefined || node.runtime === 'hollow') {
     return { ...createHollowNode(env), kind: 'hollow', stop: async () => {} };
   }
-  const { runtime, os, machine } = await createV86Node(env, {
+  const { runtime, os, machine, ethernet } = await createV86Node(env, {
     assets: plan.assets,
     peers: workerNodes(plan.config).map(({ name }) => name),
     progress,
@@ -30,11 +31,17 @@ export const startLinuxNode = nodeProcess(async (env, plan, node, progress, open
     ...(plan.pki ? { apiServer: { ...advertised, ...plan.pki.apiServer, server: apiServerUrl } } : {}),
     ...(node.memory ? { memory: node.memory } : {}),
   });
+  ethernet.announce();
+  // a peer may have been cut off, or still starting
+  const endAnnouncing = every(env.clock, 10_000, () => ethernet.announce());
   return {
     runtime,
     os,
     kind: 'linux',
     setPaused: (paused) => (paused ? machine.pause() : machine.resume()),
-    stop: () => machine.stop(),
+    stop() {
+      endAnnouncing();
+      return machine.stop();
+    },
   };
 });

@@ -33,6 +33,7 @@
     return minutes < 10 ? `, in ${minutes}:${String(seconds % 60).padStart(2, '0')} minutes` : `, in ${minutes} minutes`;
   }
 
+  const nodes = $derived(page.processesNow.filter(({ role }) => role === 'node').length);
   const view = $derived(desk.view);
   const step = $derived(view?.steps[view.step]);
   const complete = $derived(step ? isDone(step) : false);
@@ -99,6 +100,9 @@
         <p class="problem" role="alert">{view.error}</p>
         {#if view.inTheWay}<button type="button" class="btn again" onclick={replace}>Replace mine</button>{/if}
         <button type="button" class="btn again" onclick={() => desk.open(view.id)}>Try again</button>
+      {/if}
+      {#if nodes !== 2 && page.cluster?.nodePool}
+        <p class="cleared">The course counts on two nodes, and this cluster has {nodes}. <em>Nodes</em>, above the picture, changes that.</p>
       {/if}
       {#if view.cleared}
         <p class="cleared">You have done this lesson, and what it made in the cluster was cleared away after it. <em>Reset</em> begins it again.</p>

@@ -104,6 +104,9 @@
     void [places, shelves, page.selection, page.breaking.ailing, leader, zoom];
     geometry.settle();
   });
+
+  /** Up to four nodes stand side by side. */
+  const rows = $derived(Math.ceil(nodeNames.length / 4) || 1);
 </script>
 
 <Tools bind:text found={search && (foundPods?.length ?? 0) + (foundChips?.length ?? 0)} {zoom} onzoom={setZoom} onfirst={selectFirst} />
@@ -118,7 +121,7 @@
       </div>
     {:else}
       {#if !layout.window}<ControlPlane {geometry} />{/if}
-      <div class="docks" style:--nodes={nodeNames.length}>
+      <div class="docks" style:--nodes={Math.ceil(nodeNames.length / rows)} style:--rows={rows}>
         <div class="queue" class:busy={waiting.blocks.length > 0}>
           <h3>No node yet</h3>
           <div class="berths" class:dense={places.detail !== 'blocks'}>
@@ -179,6 +182,7 @@
   }
 
   .queue {
+    grid-row: span var(--rows);
     display: flex;
     flex-direction: column;
     min-width: 0;
@@ -242,6 +246,10 @@
   @container (max-width: 520px) {
     .docks {
       grid-template-columns: 1fr;
+    }
+
+    .queue {
+      grid-row: auto;
     }
 
     .berths {

@@ -2,6 +2,7 @@
 <script lang="ts">
   import Icon from '../common/Icon.svelte';
   import { useWorkspace } from '../state/workspace.svelte.ts';
+  import NodesMenu from './NodesMenu.svelte';
 
   interface Props {
     text: string;
@@ -44,6 +45,7 @@
     <button type="button" class="share" title="Back to 100 %" onclick={() => onzoom(1)}>{Math.round(zoom * 100)} %</button>
     <button type="button" class="icon-btn" aria-label="Larger" disabled={zoom >= 2.5} onclick={() => onzoom(zoom + 0.1)}>+</button>
   </fieldset>
+  {#if page.cluster?.nodePool && !page.past}<NodesMenu pool={page.cluster.nodePool} />{/if}
   {#if !page.layout.window}
   <button type="button" class="btn break" aria-label="Break" disabled={!page.cluster || page.past !== undefined} title="Disasters to try" onclick={() => (breaking = true)}>
     <Icon name="skull" size={14} /><span>Break</span>
@@ -174,7 +176,7 @@
     }
   }
 
-  @container (max-width: 760px) {
+  @container (max-width: 820px) {
     .legend {
       display: none;
     }
@@ -208,12 +210,13 @@
 
     .search input,
     .break,
+    .tools :global(.nodes),
     select {
       height: 40px;
     }
 
     select {
-      max-width: 42vw;
+      max-width: 31vw;
     }
   }
 </style>
