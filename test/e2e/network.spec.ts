@@ -1,7 +1,7 @@
 // What pods find in the cluster's network: names of Services, and connections that policies forbid. One page, one client pod.
 
 import { expect, type Page, test } from '@playwright/test';
-import { apply, ok, openPage, waitFor } from './drydock.ts';
+import { apply, count, ok, openPage, patiently, waitFor } from './drydock.ts';
 
 test.describe.configure({ mode: 'serial', timeout: 300_000 });
 
@@ -51,6 +51,53 @@ test('an Ingress brings its controller along, and routes by host', async () => {
     .poll(() => inClient(`wget -qO- -T 5 --header 'Host: shop.test' http://${address}/`), { timeout: 120_000 })
     .toContain('it answers');
   expect(await inClient(`wget -qO- -T 5 http://${address}/`)).toContain('404');
+});
+
+const typed = async (script: string) => (await page.evaluate((text) => window.drydock.shell(text), script)).stdout;
+
+test("the terminal's curl goes through that controller: rewrites, TLS and cookies are as pods meet them", async () => {
+  await typed(`openssl req -x509 -nodes -newkey rsa:2048 -keyout tls.key -out tls.crt -subj /CN=safe.test
+    kubectl -n shop create secret tls safe --key tls.key --cert tls.crt
+    kubectl -n shop create ingress safe --rule='safe.test/old*=web:80,tls=safe' --annotation nginx.ingress.kubernetes.io/rewrite-target=/`);
+  await expect.poll(() => typed('curl -sk https://safe.test/old/door'), { timeout: 120_000 }).toBe('it answers\n');
+  expect(await typed('curl -si safe.test/old')).toMatch(/ 308.*location: https:\/\/safe.test\/old/s);
+  await typed('curl -s -c jar -d name=Ann shop.test/cgi-bin/door');
+  expect(await typed('curl -s -b jar shop.test/cgi-bin/door')).toContain('shop.test knows name=Ann');
+});
+
+test('the preview opens the host of an Ingress, sends a form and keeps its cookie', async () => {
+  await page.getByRole('tab', { name: 'Preview' }).click();
+  await page.getByRole('combobox', { name: 'Service' }).selectOption({ label: 'shop.test (Ingress)' });
+  const shown = page.frameLocator('iframe');
+  await patiently(shown.getByText('it answers')).toBeVisible();
+  await page.getByRole('textbox', { name: 'Path' }).fill('/cgi-bin/door');
+  await page.keyboard.press('Enter');
+  await shown.getByRole('textbox').fill('Bo');
+  await shown.getByRole('button').click();
+  await patiently(shown.getByText('shop.test knows name=Bo')).toBeVisible();
+});
+
+test("a Service's rules are told beside it, and it is found by name in each mode of kube-proxy", async () => {
+  await page.getByTitle('Service web', { exact: true }).click();
+  await page.getByRole('tab', { name: 'Rules' }).click();
+  await patiently(page.getByText('No machine has the address')).toBeVisible();
+  for (const mode of ['iptables', 'userspace', 'nftables']) {
+    await page.getByLabel('Mode of all proxies').selectOption(mode);
+    await waitFor(page, 'get events', (stdout) => count(stdout, new RegExp(`mode ${mode} now`)) === 2);
+    await patiently.poll(() => inClient('wget -qO- -T 5 http://web')).toContain('it answers');
+  }
+  await page.keyboard.press('Escape');
+});
+
+test('a node that is added is in the same network, and goes again', async () => {
+  await page.getByRole('button', { name: /^Nodes/ }).click();
+  await page.getByRole('menuitem', { name: 'Add a node' }).click();
+  await ok(page, `run late -n shop --image=nginx --expose --port=80 --overrides='{"spec":{"nodeName":"node-3"}}'`);
+  await patiently.poll(() => inClient('wget -qO- -T 3 http://late')).toContain('Welcome to nginx');
+  page.once('dialog', (dialog) => void dialog.accept());
+  await page.getByRole('button', { name: /^Nodes/ }).click();
+  await page.getByRole('menuitem', { name: 'Remove node-3' }).click();
+  await patiently(page.getByText('2 nodes ready', { exact: true })).toBeVisible();
 });
 
 test('pods are clients of the API server: their account says what they may, and watches stream', async () => {
@@ -150,7 +197,18 @@ spec:
   containers:
   - name: main
     image: busybox
-    command: [sh, -c, 'mkdir /www; echo it answers > /www/index.html; exec httpd -f -p 8080 -h /www']
+    command:
+    - sh
+    - -c
+    - |
+      mkdir -p /www/cgi-bin; cd /www; echo it answers > index.html
+      cat > cgi-bin/door <<'END'
+      #!/bin/sh
+      [ $REQUEST_METHOD = POST ] && echo 'Status: 303 See Other' && echo 'Location: door' && echo "Set-Cookie: $(cat)"
+      echo 'Content-Type: text/html'; echo
+      echo "<p>$HTTP_HOST knows $HTTP_COOKIE<form method=post><input name=name><button>Knock</button></form>"
+      END
+      chmod +x cgi-bin/door; exec httpd -f -p 8080
 ---
 apiVersion: v1
 kind: Service

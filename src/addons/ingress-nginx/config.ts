@@ -1,5 +1,6 @@
 // Sites as nginx's configuration. What people wrote (hosts, paths, rewrites) stands in quotes, and stays what it is.
 
+import { afterTlsPort } from '../../api/visitor.ts';
 import type { Route, Site } from './routes.ts';
 
 export const certificatePath = (secret: string): string => `/tmp/certificates/${secret.replace('/', '_')}.pem`;
@@ -47,7 +48,13 @@ export function nginxConfig(sites: readonly Site[], certificates: ReadonlySet<st
   const servers = sites.map((site) => server(site, certificates, upstream));
   const unnamed = sites.some(({ host }) => host === '')
     ? []
-    : ['server {', '  listen 80 default_server;', '  location / { return 404; }', '}'];
+    : [
+        'server {',
+        '  listen 80 default_server;',
+        `  listen ${afterTlsPort} default_server;`,
+        '  location / { return 404; }',
+        '}',
+      ];
   const secure =
     certificates.size > 0 && !sites.some(({ host, certificate }) => host === '' && certificate)
       ? ['server {', '  listen 443 ssl default_server;', '  ssl_reject_handshake on;', '}']
@@ -57,6 +64,8 @@ export function nginxConfig(sites: readonly Site[], certificates: ReadonlySet<st
     'access_log /dev/stdout short;',
     'server_names_hash_bucket_size 128;',
     'client_max_body_size 1m;',
+    `map $server_port $asked_by { default $scheme; ${afterTlsPort} https; }`,
+    'map $http_host $asked_for { default $http_host; "" $host; }',
     'map $http_upgrade $connection_upgrade { default upgrade; "" ""; }',
     ...[...upstreams].flatMap(([endpoints, name]) => [
       `upstream ${name} {`,
@@ -94,7 +103,7 @@ function server(
         `ssl_certificate_key ${certificatePath(certificate)};`,
       ]
     : [];
-  const redirect = secure && site.redirect ? ['if ($scheme = http) { return 308 https://$host$request_uri; }'] : [];
+  const redirect = secure && site.redirect ? ['if ($asked_by = http) { return 308 https://$host$request_uri; }'] : [];
   const heads = new Set<string>();
   // An exact path comes before a prefix that means it too.
   const routes = [
@@ -103,6 +112,7 @@ function server(
   ].flatMap((route) => locations(route, upstream, heads));
   const body = [
     `listen 80${first};`,
+    `listen ${afterTlsPort}${first};`,
     ...(host === '' ? [] : [`server_name ${quoted(host)};`]),
     ...tls,
     ...redirect,
@@ -135,13 +145,13 @@ function locations(route: Route, upstream: (endpoints: readonly string[]) => str
       : [
           ...(rewrite === undefined ? [] : [`rewrite ${quoted(`(?i)${path}`)} ${quoted(rewrite)} break;`]),
           'proxy_http_version 1.1;',
-          'proxy_set_header Host $host;',
+          'proxy_set_header Host $asked_for;',
           'proxy_set_header Upgrade $http_upgrade;',
           'proxy_set_header Connection $connection_upgrade;',
           'proxy_set_header X-Real-IP $remote_addr;',
           'proxy_set_header X-Forwarded-For $remote_addr;',
-          'proxy_set_header X-Forwarded-Host $host;',
-          'proxy_set_header X-Forwarded-Proto $scheme;',
+          'proxy_set_header X-Forwarded-Host $asked_for;',
+          'proxy_set_header X-Forwarded-Proto $asked_by;',
           `proxy_pass http://${upstream(endpoints)};`,
         ];
   return free.flatMap((head) => [`location ${head} {`, ...body.map((line) => `  ${line}`), '}']);

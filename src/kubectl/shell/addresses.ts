@@ -2,7 +2,10 @@
 // What is in the cluster is reached through the API server's proxy.
 
 import type { Ingress, Node, Pod, Service } from '../../api/generated/types.ts';
+import { afterTlsPort } from '../../api/visitor.ts';
 import type { KubectlIo } from '../io.ts';
+
+export type Surroundings = Pick<KubectlIo, 'fetch' | 'config' | 'ports'>;
 
 export type Route =
   /** A path of the API server; `direct`: it is the API server that was asked. */
@@ -12,19 +15,28 @@ const refused = (host: string, port: number): Route => ({
   problem: `(7) Failed to connect to ${host} port ${port} after 0 ms: Couldn't connect to server`,
 });
 
-async function list<T>(io: KubectlIo, path: string): Promise<T[]> {
+async function list<T>(io: Surroundings, path: string): Promise<T[]> {
   const response = await io.fetch(path, { headers: { accept: 'application/json' } });
   return response.ok ? (((await response.json()) as { items?: T[] }).items ?? []) : [];
 }
 
-/** The first rule of an Ingress that takes this host and path: exact paths first, then the longest. */
+const fits = (wanted: string, host: string) => wanted === host || wanted === host.replace(/^[^.]+/, '*');
+
+const controllerLabels = { 'app.kubernetes.io/name': 'ingress-nginx', 'app.kubernetes.io/component': 'controller' };
+const isController = (labels: Record<string, string> = {}) =>
+  Object.entries(controllerLabels).every(([key, value]) => labels[key] === value);
+const isReady = ({ status }: Pod) =>
+  status?.conditions?.some((each) => each.type === 'Ready' && each.status === 'True');
+
+/**
+ * The first rule of an Ingress that takes this host and path: exact paths first, then the longest. For a real cluster, whose proxy would not tell its controller
+ * the host.
+ */
 function backend(ingresses: readonly Ingress[], host: string, path: string) {
   const found = ingresses.flatMap((ingress) => {
     const rules = ingress.spec?.rules ?? [];
-    const fits = (wanted: string | undefined) =>
-      !wanted || wanted === host || (wanted.startsWith('*.') && host.split('.').slice(1).join('.') === wanted.slice(2));
     const paths = rules
-      .filter((rule) => fits(rule.host))
+      .filter((rule) => !rule.host || fits(rule.host, host))
       .flatMap((rule) => (rule.http?.paths ?? []).map((each) => ({ ...each, named: Boolean(rule.host) })))
       .filter(({ path: wanted = '/', pathType }) => {
         const plain = wanted.replace(/\/+$/, '');
@@ -44,7 +56,7 @@ function backend(ingresses: readonly Ingress[], host: string, path: string) {
 }
 
 /** Finds the way to a URL. `host` is the Host header, where it differs from the address. */
-export async function routeTo(url: URL, host: string, io: KubectlIo): Promise<Route> {
+export async function routeTo(url: URL, host: string, io: Surroundings): Promise<Route> {
   const port = Number(url.port || (url.protocol === 'https:' ? 443 : 80));
   const name = url.hostname.replace(/^\[|\]$/g, '');
   const rest = url.pathname + url.search;
@@ -72,6 +84,16 @@ export async function routeTo(url: URL, host: string, io: KubectlIo): Promise<Ro
   const onNode =
     local ||
     nodes.some((node) => node.metadata.name === name || node.status?.addresses?.some((each) => each.address === name));
+  const inSandbox = nodes.some(({ status }) => status?.nodeInfo?.kernelVersion?.endsWith('-drydock'));
+  const toController = async (): Promise<Route> => {
+    const selector = encodeURIComponent('app.kubernetes.io/name=ingress-nginx');
+    const all = await list<Pod>(io, `/api/v1/pods?labelSelector=${selector}`);
+    const { metadata } =
+      all.find((pod) => isController(pod.metadata.labels) && isReady(pod) && !pod.metadata.deletionTimestamp) ?? {};
+    return metadata
+      ? proxy('pods', metadata.namespace ?? 'default', metadata.name, scheme ? afterTlsPort : 80)
+      : refused(name, port);
+  };
   for (const service of services) {
     const { spec, status, metadata } = service;
     const namespace = metadata.namespace ?? 'default';
@@ -80,15 +102,17 @@ export async function routeTo(url: URL, host: string, io: KubectlIo): Promise<Ro
     const found = spec?.ports?.find((each) => (own && each.port === port) || (onNode && each.nodePort === port));
     if (!found) continue;
     if (metadata.name === 'kubernetes' && namespace === 'default') return api;
+    if (inSandbox && isController(spec?.selector) && found.port === 443 && scheme) return toController();
     return proxy('services', namespace, metadata.name, found.name ?? found.port);
   }
   const answering = ingresses.filter((each) => (each.status?.loadBalancer?.ingress ?? []).length > 0);
   const atIngress = answering.some((each) =>
     each.status?.loadBalancer?.ingress?.some((at) => at.ip === name || at.hostname === name),
   );
-  const naming = ingresses.filter((each) => each.spec?.rules?.some((rule) => rule.host === name));
+  const naming = ingresses.filter((each) => each.spec?.rules?.some((rule) => fits(rule.host ?? '', name)));
   const named = naming.some((each) => answering.includes(each));
   if ((port === 80 || port === 443) && (atIngress || named || (onNode && answering.length > 0))) {
+    if (inSandbox) return toController();
     const found = backend(answering, host.replace(/:\d+$/, ''), url.pathname);
     if (!found?.service) return { problem: '404' };
     const to = found.service.port?.name ?? found.service.port?.number ?? 80;

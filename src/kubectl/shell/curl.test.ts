@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { unwrap, visitorHeader, wrap } from '../../api/visitor.ts';
 import { openShell } from '../index.ts';
 import { podsTerminal } from '../testing/pods-server.ts';
 
@@ -14,6 +15,15 @@ async function blog() {
     if (path.startsWith('/api/v1/services')) return Response.json({ items: [service] });
     const [, below = ''] = path.split('/services/blog:80/proxy');
     if (!path.includes('/proxy')) return Response.json({ items: [] });
+    if (below === '/who') return new Response(unwrap(new Headers(init?.headers)).join(' '));
+    if (below === '/form') return new Response(init?.body);
+    if (below === '/enter') {
+      const cookies = wrap([
+        ['set-cookie', 'a=1; HttpOnly'],
+        ['set-cookie', 'b=2; Path=/cellar'],
+      ]);
+      return new Response('', { headers: { [visitorHeader]: cookies } });
+    }
     asked.push(`${init?.method} ${below} ${init?.body ?? ''}`.trim());
     const to = { '/': '/login', '/send': 'http://10.96.0.9/done', '/again': '/again', '/keep': '/done' }[below];
     const status = below === '/keep' ? 307 : 302;
@@ -50,4 +60,22 @@ test('a host of an Ingress that has no address yet is not looked for in the worl
   const { shell } = await openShell({ help: () => '', history: () => '' });
   await shell.run('curl http://market.example/', io);
   expect(seen.err).toContain('(6) Could not resolve host: market.example\nThe Ingress gate has no address yet.');
+});
+
+test('a server is told the host, user and cookies that curl was given', async () => {
+  const { run } = await blog();
+  expect(await run('curl -H "Host: blog.example" -u a:b -b c=d 10.96.0.9/who')).toBe(
+    'authorization,Basic YTpi cookie,c=d host,blog.example',
+  );
+  expect(await run('curl -I 10.96.0.9/enter')).toContain('set-cookie: a=1; HttpOnly\r\nset-cookie: b=2');
+  expect(await run('curl -c - 10.96.0.9/enter')).toContain('#HttpOnly_10.96.0.9\tFALSE\t/\tFALSE\t0\ta\t1\n');
+  expect(await run('curl -c - 10.96.0.9/enter | curl -b - 10.96.0.9/who')).toBe('cookie,a=1 host,10.96.0.9');
+});
+
+test('what is posted is encoded as the option says', async () => {
+  const { run } = await blog();
+  expect(await run("curl --data-urlencode 'to=a&b@c' --data-raw @d 10.96.0.9/form")).toBe('to=a%26b%40c&@d');
+  expect(await run('echo hi | curl -F a=1 -F f=@- 10.96.0.9/form')).toMatch(
+    /name="a"\r\n\r\n1\r\n.*name="f"; filename=.*hi\n/s,
+  );
 });

@@ -1,143 +1,16 @@
 // curl and wget, for addresses of the cluster and, where the page may, of the world outside.
 
+import { visitorHeader } from '../../api/visitor.ts';
 import { timeoutSignal } from '../../env/clock.ts';
 import { messageOf } from '../../env/errors.ts';
 import { chunksOf } from '../rest/client.ts';
 import { type Route, routeTo } from './addresses.ts';
+import { type Request, readOptions } from './curl-options.ts';
 import { filesIn } from './folder.ts';
 import { escaped } from './format.ts';
 import { err, onScreen, out, type Program, type Run } from './run.ts';
 import { collector } from './streams.ts';
-
-interface Request {
-  url: string;
-  method?: string;
-  headers: Headers;
-  data: string[];
-  /** Where the body goes; undefined is standard output. */
-  output?: string | undefined;
-  remoteName: boolean;
-  silent: boolean;
-  showErrors: boolean;
-  fail: boolean;
-  head: boolean;
-  include: boolean;
-  verbose: boolean;
-  get: boolean;
-  follow: boolean;
-  write: string;
-  seconds: number;
-  resolve: Map<string, string>;
-}
-
-const valued = 'XHdouwmAebFTEYyzxrcKPQC';
-const long: Record<string, string> = {
-  request: 'X',
-  header: 'H',
-  data: 'd',
-  'data-raw': 'd',
-  'data-binary': 'd',
-  'data-urlencode': 'd',
-  json: 'j',
-  output: 'o',
-  user: 'u',
-  'write-out': 'w',
-  'max-time': 'm',
-  'connect-timeout': 'm',
-  'user-agent': 'A',
-  cookie: 'b',
-  referer: 'e',
-  silent: 's',
-  'show-error': 'S',
-  fail: 'f',
-  head: 'I',
-  include: 'i',
-  verbose: 'v',
-  get: 'G',
-  'remote-name': 'O',
-  location: 'L',
-  url: 'U',
-  resolve: 'R',
-};
-const ignoredWithValue =
-  /^--(cacert|cert|key|capath|retry|retry-delay|retry-max-time|cert-type|key-type|proxy|noproxy|interface|max-redirs|limit-rate)$/;
-
-async function read(args: string[], run: Run): Promise<Request> {
-  const request: Request = {
-    url: '',
-    headers: new Headers(),
-    data: [],
-    remoteName: false,
-    silent: false,
-    showErrors: false,
-    fail: false,
-    head: false,
-    include: false,
-    verbose: false,
-    get: false,
-    follow: false,
-    write: '',
-    seconds: 0,
-    resolve: new Map(),
-  };
-  const take = async (letter: string, value: string) => {
-    if (letter === 'X') request.method = value;
-    else if (letter === 'H') {
-      const at = value.indexOf(':');
-      if (at > 0) request.headers.set(value.slice(0, at).trim(), value.slice(at + 1).trim());
-    } else if (letter === 'd' || letter === 'j') {
-      const file = value.startsWith('@') ? value.slice(1) : undefined;
-      const content =
-        file === '-'
-          ? await run.input.text()
-          : file === undefined
-            ? value
-            : await filesIn(run.state, run.io.files).read(file);
-      if (content === undefined) throw new Error(`(26) Failed to open ${file}`);
-      request.data.push(typeof content === 'string' ? content : new TextDecoder().decode(content));
-      if (letter === 'j') request.headers.set('content-type', 'application/json');
-    } else if (letter === 'o') request.output = value;
-    else if (letter === 'u') request.headers.set('authorization', `Basic ${btoa(value)}`);
-    else if (letter === 'w') request.write = value;
-    else if (letter === 'm') request.seconds = Number(value);
-    else if (letter === 'A') request.headers.set('user-agent', value);
-    else if (letter === 'U') request.url = value;
-    else if (letter === 'R') {
-      const [host = '', port = '', address = ''] = value.split(':');
-      request.resolve.set(`${host}:${port}`, address);
-    } else if (letter === 's') request.silent = true;
-    else if (letter === 'S') request.showErrors = true;
-    else if (letter === 'f') request.fail = true;
-    else if (letter === 'I') request.head = true;
-    else if (letter === 'i') request.include = true;
-    else if (letter === 'v') request.verbose = true;
-    else if (letter === 'G') request.get = true;
-    else if (letter === 'L') request.follow = true;
-    else if (letter === 'O') request.remoteName = true;
-  };
-  for (let i = 0; i < args.length; i++) {
-    const arg = args[i]!;
-    if (ignoredWithValue.test(arg)) i++;
-    else if (arg.startsWith('--')) {
-      const [name = '', value] = [
-        arg.slice(2).split('=')[0],
-        arg.includes('=') ? arg.slice(arg.indexOf('=') + 1) : undefined,
-      ];
-      const letter = long[name];
-      if (letter) await take(letter, valued.includes(letter) || /[jUR]/.test(letter) ? (value ?? args[++i] ?? '') : '');
-    } else if (arg.startsWith('-') && arg.length > 1) {
-      for (let at = 1; at < arg.length; at++) {
-        const letter = arg[at]!;
-        if (!valued.includes(letter)) await take(letter, '');
-        else {
-          await take(letter, arg.slice(at + 1) || (args[++i] ?? ''));
-          break;
-        }
-      }
-    } else request.url = arg;
-  }
-  return request;
-}
+import { cookiesOf, multipart, redirectOf, visit } from './visit.ts';
 
 /** Sends a request where its address leads. Throws messages that begin with curl's number. */
 async function send(
@@ -151,7 +24,9 @@ async function send(
   const host = request.headers.get('host') ?? url.host;
   const port = url.port || (url.protocol === 'https:' ? '443' : '80');
   const address = request.resolve.get(`${url.hostname}:${port}`);
-  const body = request.data.length > 0 && !request.get ? request.data.join('&') : undefined;
+  const form = request.form && (await multipart(request.form));
+  if (form) request.headers.set('content-type', form.type);
+  const body = form?.body ?? (request.data.length > 0 && !request.get ? request.data.join('&') : undefined);
   if (request.get && request.data.length > 0) {
     url.search += (url.search ? '&' : '?') + request.data.join('&');
     request.data = [];
@@ -170,9 +45,14 @@ async function send(
       return { response: new Response('404 Not Found\n', { status: 404, statusText: 'Not Found' }), url };
     throw new Error(route.problem);
   }
+  const headers = new Headers(request.headers);
+  // cookies belong to the name that the server is called by
+  const called = Object.assign(new URL(url), { host });
+  const cookies = [request.cookies?.for(called), headers.get('cookie')].filter(Boolean);
+  if (cookies.length > 0) headers.set('cookie', cookies.join('; '));
   const init: RequestInit = {
     method,
-    headers: request.headers,
+    headers,
     ...(body === undefined ? {} : { body }),
     ...(signal ? { signal } : {}),
   };
@@ -182,8 +62,9 @@ async function send(
   }
   // who names no user is nobody: the administrator's token is not curl's
   if (route.direct && !request.headers.has('authorization') && !viaProxy(url, run))
-    request.headers.set('authorization', 'None');
-  const response = await run.io.fetch(route.path, init);
+    headers.set('authorization', 'None');
+  const response = await (route.direct ? run.io.fetch(route.path, init) : visit(run.io.fetch, route.path, url, init));
+  request.cookies?.keep(response, called);
   if (!route.direct && response.status >= 500 && response.headers.get('content-type')?.includes('json')) {
     const status = (await response
       .clone()
@@ -195,26 +76,21 @@ async function send(
   return { response, url };
 }
 
-/** Where a response sends the client that follows. */
-function next(response: Response, from: URL): string | undefined {
-  const to = [301, 302, 303, 307, 308].includes(response.status) ? response.headers.get('location') : null;
-  return to !== null && URL.canParse(to, from.href) ? new URL(to, from).href : undefined;
-}
-
 const viaProxy = (url: URL, run: Run): boolean =>
   run.io.ports?.get(Number(url.port || 80))?.kind === 'api' && url.protocol === 'http:';
 
 const headLines = (response: Response): string =>
   [
     `HTTP/1.1 ${response.status}${response.statusText ? ` ${response.statusText}` : ''}`,
-    ...[...response.headers].map(([name, value]) => `${name}: ${value}`),
+    ...[...response.headers].filter(([name]) => name !== visitorHeader).map(([name, value]) => `${name}: ${value}`),
+    ...cookiesOf(response).map((cookie) => `set-cookie: ${cookie}`),
   ].join('\r\n');
 
 export const curl: Program = async (args, run) => {
   const timers: (() => void)[] = [];
   let quiet = false;
   try {
-    const request = await read(args, run);
+    const request = await readOptions(args, run);
     quiet = request.silent && !request.showErrors;
     if (!request.url) {
       err(run, "curl: (2) no URL specified\ncurl: try 'curl --help' or 'curl --manual' for more information\n");
@@ -226,6 +102,7 @@ export const curl: Program = async (args, run) => {
       timers.push(timer.cancel);
       signal = signal ? AbortSignal.any([signal, timer.signal]) : timer.signal;
     }
+    const begun = run.io.clock.now();
     let { response, url } = await send(request, run, signal);
     const tell = () => {
       const sent = [...request.headers]
@@ -240,19 +117,25 @@ export const curl: Program = async (args, run) => {
     };
     tell();
     let redirects = 0;
-    for (let to = next(response, url); request.follow && to; to = next(response, url)) {
+    for (let to = redirectOf(response, url); request.follow && to; to = redirectOf(response, url)) {
       if (redirects++ === 50) throw new Error('(47) Maximum (50) redirects followed');
       await response.body?.cancel();
       // what was posted is posted again only where the server insists
       if (response.status < 307) {
         request.data = [];
+        request.form = undefined;
         request.headers.delete('content-type');
       }
-      if (new URL(to).host !== url.host) request.headers.delete('authorization');
+      if (new URL(to).host !== url.host)
+        for (const name of ['authorization', 'cookie', 'host']) request.headers.delete(name);
       request.url = to;
       ({ response, url } = await send(request, run, signal));
       tell();
     }
+    const jar = (await request.cookies?.file()) ?? '';
+    if (request.cookieFile === '-') out(run, jar);
+    else if (request.cookieFile)
+      await filesIn(run.state, run.io.files).write?.(request.cookieFile, new TextEncoder().encode(jar));
     let size = 0;
     const file = request.remoteName ? (url.pathname.split('/').at(-1) ?? '') : request.output;
     const kept = file === undefined || file === '-' ? undefined : collector();
@@ -274,9 +157,9 @@ export const curl: Program = async (args, run) => {
         size_download: String(size),
         url_effective: url.href,
         num_redirects: String(redirects),
-        redirect_url: next(response, url) ?? '',
+        redirect_url: redirectOf(response, url) ?? '',
         content_type: response.headers.get('content-type') ?? '',
-        time_total: '0.001',
+        time_total: ((run.io.clock.now() - begun) / 1000).toFixed(6),
       };
       out(run, escaped(request.write.replace(/%\{(\w+)\}/g, (_all, name: string) => values[name] ?? '')).text);
     }

@@ -11,8 +11,9 @@ export type TextSize = 'screen' | 'projector';
 
 /** What the preview shows: a port of a Service or a Pod, by way of the API server's proxy. */
 export interface PreviewTarget {
-  kind: 'services' | 'pods';
+  kind: 'services' | 'pods' | 'ingresses';
   namespace: string;
+  /** Of Ingresses: the host. */
   name: string;
   port: string;
 }

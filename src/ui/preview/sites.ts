@@ -1,0 +1,45 @@
+// What the preview offers to open: each port of a Service, each host of an Ingress, a pod's port that is forwarded.
+
+import type { Ingress, Service } from '../../api/generated/types.ts';
+import type { PreviewTarget } from '../state/layout.svelte.ts';
+
+export interface Site {
+  target: PreviewTarget;
+  key: string;
+  label: string;
+  /** "http://10.96.0.9:8080": what its server is told it was called by. */
+  origin: string;
+  /** The path of the API server's proxy that leads there. Left out: the address itself says where it leads. */
+  proxy?: string;
+}
+
+export function siteOf(target: PreviewTarget, service?: Service): Site {
+  const { kind, namespace, name, port } = target;
+  const key = `${kind}/${namespace}/${name}:${port}`;
+  if (kind === 'ingresses') return { target, key, label: `${name} (Ingress)`, origin: `http://${name}` };
+  const number = service?.spec?.ports?.find((each) => each.name === port)?.port ?? (Number(port) || 80);
+  const address = service?.status?.loadBalancer?.ingress?.[0]?.ip ?? service?.spec?.clusterIP ?? '';
+  const host = /^[\d.]+$/.test(address) ? address : 'localhost';
+  return {
+    target,
+    key,
+    label: `${name}:${number}`,
+    origin: `http://${host}${number === 80 ? '' : `:${number}`}`,
+    proxy: `/api/v1/namespaces/${namespace}/${kind}/${encodeURIComponent(name)}:${port}/proxy`,
+  };
+}
+
+export function sitesOf(services: readonly Service[], ingresses: readonly Ingress[]): Site[] {
+  const ports = services.flatMap((service) => {
+    const { namespace = 'default', name } = service.metadata;
+    const tcp = (service.spec?.ports ?? []).filter(({ protocol = 'TCP' }) => protocol === 'TCP');
+    return tcp.map((each) => siteOf({ kind: 'services', namespace, name, port: each.name ?? `${each.port}` }, service));
+  });
+  const hosts = ingresses.flatMap(({ spec, status }) =>
+    (spec?.rules ?? [{}]).flatMap(
+      ({ host }) => host?.replace('*', 'www') ?? status?.loadBalancer?.ingress?.[0]?.ip ?? [],
+    ),
+  );
+  const names = [...new Set(hosts)].filter((name) => URL.canParse(`http://${name}`));
+  return [...ports, ...names.map((name) => siteOf({ kind: 'ingresses', namespace: '', name, port: '80' }))];
+}
