@@ -6,7 +6,7 @@
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
-import { bin, ensureDebian, ensureDependencies, ensureGenerated, root, run, runKept } from './lib/run.mjs';
+import { bin, ensureDebian, ensureDependencies, ensureGenerated, hasCommand, root, run, runKept } from './lib/run.mjs';
 
 const started = Date.now();
 await ensureDependencies();
@@ -39,6 +39,13 @@ function failedTests(text) {
     /^\s*(FAIL|✘)\s/.test(line) ? [`${line.trim()}\n       ${lines[at + 1]}`] : [],
   );
   return [...new Set(named)];
+}
+
+/** How many tests ran and were skipped, as Vitest and Playwright say it at their end. */
+function countsIn(text) {
+  const lines = linesOf(text).filter((line) => /^\s+(Tests\s+)?\d+ (passed|failed|skipped|flaky)/.test(line));
+  const counts = lines.flatMap((line) => line.match(/\d+ [a-z]+/g));
+  return counts.length > 0 ? `: ${counts.join(', ')}` : '';
 }
 
 // these only read, and each uses one core: they run side by side, the longest first
@@ -107,10 +114,12 @@ for (const { step, code, text } of results)
   if (code !== 0) console.log(`\n=== the end of ${step}\n${linesOf(text).slice(-60).join('\n')}`);
 console.log(`\n=== summary (${Math.round((Date.now() - started) / 1000)} s, ${root})`);
 for (const { step, code, text, seconds } of results) {
-  console.log(`${code === 0 ? 'ok  ' : 'FAIL'} ${step} (${seconds} s)`);
+  console.log(`${code === 0 ? 'ok  ' : 'FAIL'} ${step} (${seconds} s)${countsIn(text)}`);
   if (code !== 0) for (const failed of failedTests(text)) console.log(`     ${failed}`);
   else for (const flaky of failedTests(text)) console.log(`     passed only at the second try: ${flaky}`);
 }
+if (!hasCommand('dockerd'))
+  console.log('no test with a real Docker Engine ran: `npm run test:docker` installs one and runs them');
 const failed = results.filter(({ code }) => code !== 0).length;
 console.log(`steps: ${results.length - failed} passed, ${failed} failed`);
 process.exit(failed === 0 ? 0 : 1);

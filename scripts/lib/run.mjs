@@ -59,7 +59,7 @@ export function bin(name) {
 /** npm, as the program and its first arguments: on Windows its own name is that of a script for a shell. */
 const npm = process.env.npm_execpath ? [process.execPath, process.env.npm_execpath] : ['npm'];
 
-const hasCommand = (name) => spawnSync('sh', ['-c', `command -v ${name}`], { stdio: 'ignore' }).status === 0;
+export const hasCommand = (name) => spawnSync('sh', ['-c', `command -v ${name}`], { stdio: 'ignore' }).status === 0;
 
 /** Installs the npm dependencies unless they are those of package-lock.json already. */
 export async function ensureDependencies() {

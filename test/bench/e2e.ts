@@ -1,4 +1,4 @@
-// npm run bench:e2e: how fast the product feels, in Chromium on this machine, printed and never asserted.
+// npm run bench:e2e, or bench:node: how fast the product feels, in Chromium on this machine, printed and never asserted.
 //
 //   npm run bench:e2e [-- --rounds=3]
 //
@@ -81,6 +81,47 @@ async function visit(page: Page, url: string) {
   const interactive = Date.now() - begun;
   await bothLinuxNodesReady(page);
   return { interactive, ready: Date.now() - begun };
+}
+
+/** What is done again and again in a page that has been open for a while. */
+async function whenWarm(page: Page): Promise<[string, string, string][]> {
+  const often = async (measure: (round: number) => Promise<number>) => {
+    const times: number[] = [];
+    for (let round = 0; round < 7; round++) times.push(await measure(round));
+    return `${Math.round(median(times))} ms`;
+  };
+  const timed = async (...commands: string[]) => {
+    const begun = Date.now();
+    for (const command of commands) {
+      const { exitCode, stderr } = await kubectl(page, command);
+      if (exitCode !== 0) throw new Error(stderr);
+    }
+    return Date.now() - begun;
+  };
+  const start = async (name: string, node: string, what: string) => {
+    await page.waitForTimeout(1500);
+    const spec = { nodeSelector: { 'kubernetes.io/hostname': node } };
+    return timed(
+      `run ${name} --overrides='${JSON.stringify({ spec })}' ${what}`,
+      `wait --for=condition=Ready pod/${name}`,
+    );
+  };
+  const busybox = await often((round) => start(`box-${round}`, 'node-1', '--image=busybox:1.36 -- sleep 3600'));
+  const nginx = await often((round) => start(`web-${round}`, 'node-2', '--image=nginx:1.22'));
+  await timed('expose pod web-0 --port=80');
+  await start('client', 'node-1', '--image=nginx:1.22');
+  const curl = "exec client -- curl -s -o /dev/null -w '%{http_code} %{time_total}' web-0";
+  await until(page, curl, (stdout) => stdout.startsWith('200'));
+  return [
+    ['open for a while: apply -> one busybox pod Running', busybox, '400 ms'],
+    ['apply -> nginx Running', nginx, '400 ms'],
+    ['kubectl exec ... true', await often(() => timed('exec box-0 -- true')), '70 ms'],
+    [
+      'curl by Service name across nodes',
+      await often(async () => Number((await kubectl(page, curl)).stdout.slice(4)) * 1000),
+      '60 ms',
+    ],
+  ];
 }
 
 /** CPU seconds and proportional memory of a browser and all its children. */
@@ -171,9 +212,9 @@ try {
   rows.push([
     'navigation, assets cached -> control plane serving, both Linux nodes Ready',
     `${median(ready)} ms`,
-    '6000 ms',
+    '3000 ms',
   ]);
-  rows.push(['apply (image present) -> 2 busybox pods Running', `${median(running)} ms`, '2500 ms']);
+  rows.push(['apply (image present) -> 2 busybox pods Running', `${median(running)} ms`, '1000 ms']);
   rows.push(['reload -> previous objects listed', `${median(relisted)} ms`, '3000 ms']);
 
   // idle is: the pods are gone (sleep takes no notice of SIGTERM: 30 s) and the page has settled
@@ -188,13 +229,14 @@ try {
   rows.push([
     'idle cluster, 2 Linux nodes: CPU',
     `${(((after.cpu - before.cpu) / seconds) * 100).toFixed(1)} % of a core`,
-    'under 10 %',
+    'under 5 %',
   ]);
   rows.push([
     'idle cluster, 2 Linux nodes: memory (PSS, whole browser)',
     `${after.memory.toFixed(0)} MiB`,
-    'under 900 MiB',
+    'under 600 MiB',
   ]);
+  rows.push(...(await whenWarm(page)));
 } finally {
   await context.close();
   await server.close();

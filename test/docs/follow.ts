@@ -13,7 +13,7 @@ import { shell } from './cluster.ts';
 const indented = (text: string) => text.trimEnd().replace(/^/gm, '      ');
 
 /** What is wrong with what the snippet shows; undefined if nothing is. */
-async function attempt(page: Page, snippet: Snippet): Promise<string | undefined> {
+export async function attempt(page: Page, snippet: Snippet): Promise<string | undefined> {
   const until = /\(until(?: (\d+))?\)$/.exec(snippet.title);
   const seconds = Number(until?.[1] ?? (until ? 100 : 400));
   const end = Date.now() + seconds * 1000;
@@ -33,24 +33,30 @@ async function attempt(page: Page, snippet: Snippet): Promise<string | undefined
   }
 }
 
-/** Types a page of the docs; resolves with the first thing that went wrong. */
-export async function follow(page: Page, name: string, text: string): Promise<string | undefined> {
-  const namespace = name.split('/').at(-1) as string;
+/** Makes a namespace the shell's own while `work` is done, and deletes it. */
+export async function inNamespace(page: Page, namespace: string, work: () => Promise<void>): Promise<void> {
   await shell(
     page,
     `cd; kubectl create namespace ${namespace}; kubectl config set-context --current --namespace=${namespace}`,
     60,
   );
-  let wrong: string | undefined;
-  for (const snippet of parseSnippets(text)) {
-    if (wrong !== undefined && !snippet.title.endsWith('(clean up)')) continue;
-    const fault = await attempt(page, snippet);
-    wrong ??= fault;
-  }
+  await work();
   await shell(
     page,
     `kill $(jobs -p); unset KUBECONFIG; kubectl config set-context --current --namespace=default; kubectl delete namespace ${namespace} --wait=false`,
     60,
   );
+}
+
+/** Types a page of the docs; resolves with the first thing that went wrong. */
+export async function follow(page: Page, name: string, text: string): Promise<string | undefined> {
+  let wrong: string | undefined;
+  await inNamespace(page, name.split('/').at(-1) as string, async () => {
+    for (const snippet of parseSnippets(text)) {
+      if (wrong !== undefined && !snippet.title.endsWith('(clean up)')) continue;
+      const fault = await attempt(page, snippet);
+      wrong ??= fault;
+    }
+  });
   return wrong;
 }

@@ -1,60 +1,30 @@
 // The reader's own kubectl on the cluster in the tab, through the local server: the real program, against Linux nodes, a Docker host and a real etcd.
 
-import { type ChildProcess, execFile, spawn } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { spawn } from 'node:child_process';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { promisify } from 'node:util';
 import { type Page, test } from '@playwright/test';
 import { hasRealEtcd, startRealEtcd } from '../../scripts/etcd-real.ts';
-import { findKubectl } from '../../src/api/testing/real-kubectl.ts';
 import { noEngine, startTestEngine, type TestEngine } from '../../src/cri/docker/testing/engine.ts';
+import { bridged } from './bridged.ts';
 import { patiently as expect } from './drydock.ts';
 
 test.describe.configure({ mode: 'serial' });
 test.setTimeout(600_000);
-const found = findKubectl();
-test.skip('missing' in found, 'missing' in found ? found.missing : '');
-const binary = 'path' in found ? found.path : '';
-
-const folder = mkdtempSync(join(tmpdir(), 'drydock-own-kubectl-'));
-const env = { ...process.env, KUBECONFIG: join(folder, 'config'), XDG_STATE_HOME: folder };
-let server: ChildProcess;
+const { binary, folder, env, kubectl, refusal, ...server } = bridged();
 let host: TestEngine | undefined;
-let printed = '';
 let page: Page;
-
-const run = (command: string, ...args: string[]) => promisify(execFile)(command, args, { env, timeout: 60_000 });
-const kubectl = async (...args: string[]) => (await run(binary, ...args)).stdout;
-const refusal = (...args: string[]) => run(binary, ...args).catch(({ stderr }) => stderr as string);
 
 test.beforeAll(async ({ browser }) => {
   test.setTimeout(600_000);
-  const site = process.env['E2E_DIST'] ?? 'dist';
   if (!noEngine) host = await startTestEngine();
-  const flags = [
-    '--port=0',
-    '--offline',
-    `--directory=${site}`,
-    ...(host ? [`--docker=${host.socketPath},${folder}/off.sock`] : []),
-  ];
-  server = spawn(process.execPath, ['scripts/drydock.mjs', ...flags], { env });
-  server.stdout?.on('data', (text) => {
-    printed += text;
-  });
-  await expect.poll(() => printed, { timeout: 60_000 }).toContain('#bridge=');
   page = await browser.newPage();
-  await page.goto(/open (\S+)/.exec(printed)?.[1] ?? '');
-  await expect.poll(() => printed, { timeout: 60_000 }).toContain('kubectl --context=');
-  await expect
-    .poll(() => kubectl('get', 'nodes').catch(() => ''), { timeout: 180_000 })
-    .toMatch(/node-1 +Ready[\s\S]*node-2 +Ready/);
+  await server.open(page, host ? [host.socketPath, `${folder}/off.sock`] : []);
 });
 test.afterAll(async () => {
   await page?.close();
-  server?.kill();
+  server.close();
   await host?.stop();
-  rmSync(folder, { recursive: true, force: true });
 });
 
 test('applies, waits, runs commands, copies files and forwards ports', async () => {

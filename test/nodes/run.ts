@@ -1,0 +1,38 @@
+// npm run test:nodes: what Kubernetes' conformance suite asks of containers and of the network, and what a node must bear, on the page's Linux nodes in Chromium.
+//
+//   npm run image && npm run build     what it opens
+//   npm run test:nodes -- dns          the files of behaviours/ whose names contain one of these words; without any, all
+//
+// Files are written as test/docs/follow.ts says, with the functions of kit.sh. A snippet that fails does not end its file.
+
+import { readdirSync, readFileSync } from 'node:fs';
+import { parseSnippets } from '../corpus/snippets.ts';
+import { notBuilt, shell, withCluster } from '../docs/cluster.ts';
+import { attempt, inNamespace } from '../docs/follow.ts';
+
+const read = (path: string) => readFileSync(new URL(path, import.meta.url), 'utf8');
+const words = process.argv.slice(2);
+const files = readdirSync(new URL('behaviours', import.meta.url)).filter(
+  (file) => words.length === 0 || words.some((word) => file.includes(word)),
+);
+const missing = files.length === 0 ? 'There is no such file in test/nodes/behaviours' : notBuilt();
+if (missing) {
+  console.error(missing);
+  process.exit(1);
+}
+
+let [passed, failed] = [0, 0];
+await withCluster(async (page) => {
+  await shell(page, read('kit.sh'));
+  for (const file of files)
+    await inNamespace(page, file.replace('.txt', ''), async () => {
+      for (const snippet of parseSnippets(read(`behaviours/${file}`))) {
+        const wrong = await attempt(page, snippet);
+        if (wrong) failed++;
+        else if (snippet.seen.length > 0) passed++;
+        console.log(wrong ? `FAIL ${file}: ${wrong}` : `ok   ${file}: ${snippet.title}`);
+      }
+    });
+});
+console.log(`${passed} passed, ${failed} failed`);
+process.exitCode = failed === 0 ? 0 : 1;
