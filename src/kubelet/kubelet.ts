@@ -407,6 +407,7 @@ export class Kubelet implements PodSyncer {
     const problem = error === undefined ? undefined : `PLEG is not healthy: ${messageOf(error)}`;
     if (problem === this.runtimeProblem) return;
     this.runtimeProblem = problem;
+    this.statuses.setBlind(problem !== undefined);
     this.parts.onNodeChange();
   }
 

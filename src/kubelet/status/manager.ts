@@ -2,7 +2,8 @@
 // Upstream: pkg/kubelet/status status_manager.go.
 //
 // Invariants: a pod's phase never leaves Succeeded or Failed; a pod with containers that may still run is not reported as ended; the final delete names the
-// pod's uid, so a successor of the same name is never harmed; conditions of others (readiness gates, the scheduler's) are left as they are.
+// pod's uid, so a successor of the same name is never harmed; conditions of others (readiness gates, the scheduler's) are left as they are; nothing is
+// written while the runtime is down.
 
 import type { Pod, PodStatus } from '../../api/generated/types.ts';
 import { isConflict, isNotFound } from '../../client/errors.ts';
@@ -45,6 +46,7 @@ const maxRetry = 10_000;
 export class StatusManager {
   private readonly options: StatusManagerOptions;
   private readonly entries = new Map<string, Entry>();
+  private blind = false;
 
   constructor(options: StatusManagerOptions) {
     this.options = options;
@@ -106,6 +108,12 @@ export class StatusManager {
     void this.write(uid, entry);
   }
 
+  /** Without its runtime the kubelet knows nothing of pods: its old word must not undo that of the controller, which takes them out of their Services. */
+  setBlind(blind: boolean): void {
+    this.blind = blind;
+    for (const [uid, entry] of this.entries) if (!entry.gone) void this.write(uid, entry);
+  }
+
   forget(uid: string): void {
     this.entries.get(uid)?.retry?.();
     this.entries.delete(uid);
@@ -137,7 +145,7 @@ export class StatusManager {
     entry.writing = true;
     const { client, env, signal } = this.options;
     try {
-      while (entry.dirty && !signal.aborted && this.entries.get(uid) === entry) {
+      while (entry.dirty && !this.blind && !signal.aborted && this.entries.get(uid) === entry) {
         entry.dirty = false;
         const { name, namespace } = entry.pod.metadata;
         const key = { namespace, name };

@@ -1,0 +1,24 @@
+import { expect, test, vi } from 'vitest';
+import type { Pod } from '../../api/generated/types.ts';
+import { pods } from '../../client/resources.ts';
+import { boundPod } from '../testing/node-world.ts';
+import { worldWithNode } from '../testing/shared-node.ts';
+
+const isReady = (pod: Pod) => pod.status?.conditions?.find(({ type }) => type === 'Ready')?.status === 'True';
+
+test('a pod that was marked not ready stays so while the runtime is down, and no longer', async () => {
+  const { world, node } = await worldWithNode();
+  await world.create(pods, boundPod('web', { image: 'nginx' }));
+  const { metadata } = await world.until('web', isReady);
+  const down = vi.spyOn(node.hollow.runtime, 'listPodSandboxes').mockRejectedValue(new Error('no engine'));
+  await world.simulation.run(70_000);
+  // as the node lifecycle controller does
+  const status = { conditions: [{ type: 'Ready', status: 'False' }] };
+  await world.call(
+    world.client.patch(pods, metadata, 'application/strategic-merge-patch+json', { status }, { subresource: 'status' }),
+  );
+  await world.simulation.run(70_000);
+  expect(isReady(await world.pod('web'))).toBe(false);
+  down.mockRestore();
+  await world.until('web', isReady);
+});
