@@ -75,7 +75,9 @@ export function newController(options: ControllerOptions): Controller {
 
   async function attempt(key: string, causes: Cause[], signal: AbortSignal): Promise<void> {
     const trace = env.trace.span();
-    const held = env.trace.gate({ gate: 'dequeue', context: trace, causes, detail: { controller: name, key } });
+    const [queued, failures] = [queue.length, queue.numRequeues(key)];
+    const taken = { controller: name, key, ...(queued > 0 && { queued }), ...(failures > 0 && { failures }) };
+    const held = env.trace.gate({ gate: 'dequeue', context: trace, causes, detail: taken });
     if (held) await held;
     const context: ReconcileContext = {
       trace,
@@ -89,7 +91,7 @@ export function newController(options: ControllerOptions): Controller {
           subject,
           saw,
           will,
-          detail: { controller: name, key, ...(detail === undefined ? {} : { more: detail }) },
+          detail: detail === undefined ? taken : { ...taken, more: detail },
         });
         if (pending) await pending;
       },

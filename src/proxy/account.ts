@@ -46,7 +46,7 @@ function sentencesOf(route: Route): Record<Stage, string> {
       ? 'Who comes from outside keeps their address, and is served by pods on this node only.'
       : "Who comes from outside gets the node's address, so that the answer comes back this way.",
     pick: `${count === 1 ? `There is one endpoint${where} to choose` : `Chance picks one of ${count} endpoints${where}, once for each connection`}.${sticks(route)}`,
-    rewrite: `The packet's destination becomes that endpoint's${first ? `, ${endpoints.length > 1 ? 'such as ' : ''}${addressOf(first)}` : ''}. The answer is rewritten back.`,
+    rewrite: `The packet's destination becomes the address of that endpoint${first ? `, ${endpoints.length > 1 ? 'such as ' : ''}${addressOf(first)}` : ''}. The answer is rewritten back.`,
     refuse: route.served
       ? 'What must stay on this node is dropped without a word: the endpoints are all elsewhere.'
       : 'There is no endpoint, so a connection is refused at once.',

@@ -56,7 +56,10 @@ export const initTtlController: InitController = ({ env, client, informers, conf
     const node = informer.lister.getByKey(key);
     const seconds = wanted();
     if (!node || node.metadata.annotations?.[annotation] === seconds) return {};
-    await context.plan({ subject: referenceTo(node), will: `let Node ${key} keep what it read for ${seconds} s` });
+    await context.plan({
+      subject: referenceTo(node),
+      will: `tell Node ${key} how long it may use its copies of ConfigMaps and Secrets unchecked: ${seconds} s`,
+    });
     const patch = { metadata: { annotations: { [annotation]: seconds } } };
     try {
       await client.patch(nodes, node.metadata, 'application/merge-patch+json', patch, { trace: context.trace });

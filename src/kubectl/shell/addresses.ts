@@ -25,8 +25,8 @@ const fits = (wanted: string, host: string) => wanted === host || wanted === hos
 const controllerLabels = { 'app.kubernetes.io/name': 'ingress-nginx', 'app.kubernetes.io/component': 'controller' };
 const isController = (labels: Record<string, string> = {}) =>
   Object.entries(controllerLabels).every(([key, value]) => labels[key] === value);
-const isReady = ({ status }: Pod) =>
-  status?.conditions?.some((each) => each.type === 'Ready' && each.status === 'True');
+/** An Ingress has its address as soon as nginx routes it, which may be before the pod's first probe. */
+const runs = ({ metadata, status }: Pod) => status?.phase === 'Running' && !metadata.deletionTimestamp;
 
 /**
  * The first rule of an Ingress that takes this host and path: exact paths first, then the longest. For a real cluster, whose proxy would not tell its controller
@@ -88,8 +88,7 @@ export async function routeTo(url: URL, host: string, io: Surroundings): Promise
   const toController = async (): Promise<Route> => {
     const selector = encodeURIComponent('app.kubernetes.io/name=ingress-nginx');
     const all = await list<Pod>(io, `/api/v1/pods?labelSelector=${selector}`);
-    const { metadata } =
-      all.find((pod) => isController(pod.metadata.labels) && isReady(pod) && !pod.metadata.deletionTimestamp) ?? {};
+    const { metadata } = all.find((pod) => isController(pod.metadata.labels) && runs(pod)) ?? {};
     return metadata
       ? proxy('pods', metadata.namespace ?? 'default', metadata.name, scheme ? afterTlsPort : 80)
       : refused(name, port);

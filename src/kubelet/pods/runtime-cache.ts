@@ -29,6 +29,7 @@ export class RuntimeCache {
   private next: Promise<void> | undefined;
   private timer: Cancel | undefined;
   private stopped = false;
+  private failing = false;
   private eventsFlow = false;
 
   constructor(options: RuntimeCacheOptions) {
@@ -98,7 +99,7 @@ export class RuntimeCache {
   private schedule(): void {
     this.timer?.();
     if (this.stopped) return;
-    const period = this.eventsFlow ? (this.options.relistPeriodMs ?? 300_000) : 1000;
+    const period = this.eventsFlow && !this.failing ? (this.options.relistPeriodMs ?? 300_000) : 1000;
     this.timer = this.options.env.clock.after(period, () => {
       void this.relist()
         .catch(() => {})
@@ -111,11 +112,14 @@ export class RuntimeCache {
     try {
       const [sandboxes, containers] = await Promise.all([runtime.listPodSandboxes(), runtime.listContainers()]);
       if (this.stopped) return;
+      this.failing = false;
       const before = this.pods;
       this.pods = groupByPod(sandboxes, containers);
       this.options.onHealth(undefined);
       this.compare(before, containers);
     } catch (error) {
+      this.failing = true;
+      this.schedule();
       this.options.onHealth(error);
       throw error;
     }

@@ -11,7 +11,7 @@ test('a pod that was marked not ready stays so while the runtime is down, and no
   await world.create(pods, boundPod('web', { image: 'nginx' }));
   const { metadata } = await world.until('web', isReady);
   const down = vi.spyOn(node.hollow.runtime, 'listPodSandboxes').mockRejectedValue(new Error('no engine'));
-  await world.simulation.run(70_000);
+  await world.simulation.run(310_000);
   // as the node lifecycle controller does
   const status = { conditions: [{ type: 'Ready', status: 'False' }] };
   await world.call(
@@ -20,5 +20,5 @@ test('a pod that was marked not ready stays so while the runtime is down, and no
   await world.simulation.run(70_000);
   expect(isReady(await world.pod('web'))).toBe(false);
   down.mockRestore();
-  await world.until('web', isReady);
+  await world.until('web', isReady, 5000);
 });

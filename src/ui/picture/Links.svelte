@@ -4,6 +4,7 @@
   import { linkKey } from '../state/traffic.svelte.ts';
   import { useWorkspace } from '../state/workspace.svelte.ts';
   import { arcPath, type Box, type Geometry, serverTrack, trackPath } from './geometry.svelte.ts';
+  import { wireInWords } from './in-words.ts';
   import type { ServiceView } from './model.ts';
   import { wayUp } from './way.ts';
 
@@ -123,7 +124,7 @@
       <!-- svelte-ignore a11y_click_events_have_key_events, a11y_no_static_element_interactions -->
       <!-- biome-ignore lint/a11y/noStaticElementInteractions: the same is on the menu of either end, for those who use no pointer -->
       <path class="handle" d={wire.d} onclick={() => page.breaking.setWire(...wire.ends, !wire.cut)}>
-        <title>{wire.cut ? 'Mend' : 'Cut'} the wire between {wire.ends[0]} and {wire.ends[1]}</title>
+        <title>{wire.cut ? 'Mend' : 'Cut'} the wire between {wire.ends[0]} and {wire.ends[1]}. {wireInWords(wire.ends.map((end) => role.get(end)?.role))}</title>
       </path>
     {/if}
   {/each}

@@ -97,6 +97,7 @@
     display: flex;
     align-items: center;
     gap: 7px;
+    container-type: inline-size;
     min-height: 30px;
     padding: 2px 6px;
     margin: 0 8px;
@@ -275,9 +276,15 @@
     color: var(--ink-3);
   }
 
-  /* beside an open inspector there is room for the name, the state and the machine */
-  @container (max-width: 800px) {
+  /* where nodes stand close together, name and state come first */
+  @container (max-width: 300px) {
     .meters {
+      display: none;
+    }
+  }
+
+  @container (max-width: 180px) {
+    .kind {
       display: none;
     }
   }

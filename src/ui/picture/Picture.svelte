@@ -80,10 +80,16 @@
     return policy ? keptApart(policy, policies, running, objects.Namespace ?? []) : [];
   });
 
+  let asText = $state(recall('picture-as-text', false));
   let zoom = $state(recall('zoom', 1));
   function setZoom(to: number) {
     zoom = Math.min(2.5, Math.max(0.5, Math.round(to * 10) / 10));
     keep('zoom', zoom);
+  }
+
+  function showAsText(wanted: boolean) {
+    asText = wanted;
+    keep('picture-as-text', asText);
   }
 
   function wheel(event: WheelEvent) {
@@ -101,7 +107,7 @@
 
   const leader = $derived(page.etcdLeader);
   $effect(() => {
-    void [places, shelves, page.selection, page.breaking.ailing, leader, zoom];
+    void [places, shelves, page.selection, page.breaking.ailing, leader, zoom, asText];
     geometry.settle();
   });
 
@@ -109,10 +115,11 @@
   const rows = $derived(Math.ceil(nodeNames.length / 4) || 1);
 </script>
 
-<Tools bind:text found={search && (foundPods?.length ?? 0) + (foundChips?.length ?? 0)} {zoom} onzoom={setZoom} onfirst={selectFirst} />
+<Tools bind:asText={() => asText, showAsText} bind:text found={search && (foundPods?.length ?? 0) + (foundChips?.length ?? 0)} {zoom} onzoom={setZoom} onfirst={selectFirst} />
 
+{#if asText}{#await import('./InWords.svelte') then { default: InWords }}<InWords {places} {shelves} />{/await}{/if}
 <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
-<div class="canvas scroll" tabindex="-1" onwheel={wheel}>
+<div class="canvas scroll" hidden={asText} tabindex="-1" onwheel={wheel}>
   <div class="drawing" style:--zoom={zoom} {@attach geometry.root}>
     <Links {geometry} services={threaded} {apart} {focus} />
     {#if page.processes.length === 0 && !(layout.window && page.serving)}

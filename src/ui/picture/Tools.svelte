@@ -6,6 +6,7 @@
 
   interface Props {
     text: string;
+    asText: boolean;
     /** How many pods and objects match; undefined while nothing is looked for. */
     found: number | undefined;
     zoom: number;
@@ -13,7 +14,7 @@
     /** The reader takes the first that was found. */
     onfirst: () => void;
   }
-  let { text = $bindable(), found, zoom, onzoom, onfirst }: Props = $props();
+  let { text = $bindable(), asText = $bindable(), found, zoom, onzoom, onfirst }: Props = $props();
   const page = useWorkspace();
   let breaking = $state(false);
 
@@ -28,6 +29,7 @@
 
 <div class="tools sized">
   <h2>Cluster</h2>
+  <button type="button" class="icon-btn" aria-label="Show as text" title="Show as text" aria-pressed={asText} onclick={() => (asText = !asText)}><Icon name="timeline" size={14} /></button>
   <ul class="legend" aria-label="Colours of pods">
     <li class="waiting">waiting</li>
     <li class="working">starting</li>
@@ -71,7 +73,7 @@
     container-type: inline-size;
     display: flex;
     align-items: center;
-    gap: 14px;
+    gap: 10px;
     height: 38px;
     padding: 0 16px;
   }
@@ -81,9 +83,15 @@
     font-weight: 650;
   }
 
+  [aria-pressed="true"] {
+    color: var(--accent);
+    box-shadow: inset 0 0 0 1px;
+  }
+
   .legend {
     display: flex;
     gap: 12px;
+    white-space: nowrap;
     font-size: var(--t-xs);
     color: var(--ink-2);
   }
@@ -169,14 +177,19 @@
     height: 26px;
   }
 
-  @container (max-width: 900px) {
-    .label,
+  @container (max-width: 1100px) {
+    .label {
+      display: none;
+    }
+  }
+
+  @container (max-width: 950px) {
     .break span {
       display: none;
     }
   }
 
-  @container (max-width: 820px) {
+  @container (max-width: 880px) {
     .legend {
       display: none;
     }
@@ -189,11 +202,12 @@
   @media (max-width: 820px) {
     .tools {
       height: 52px;
-      gap: 8px;
-      padding: 0 12px;
+      gap: 5px;
+      padding: 0 12px 0 4px;
     }
 
     h2,
+    .tools :global(.nodes svg),
     .zoom {
       display: none;
     }
@@ -216,7 +230,7 @@
     }
 
     select {
-      max-width: 31vw;
+      max-width: 27vw;
     }
   }
 </style>

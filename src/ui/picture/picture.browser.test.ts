@@ -37,3 +37,17 @@ test('many pods are squares under their owners, thousands a heat map', async () 
   fillPods(cluster, 1200);
   await expect.poll(() => document.querySelectorAll('canvas').length).toBeGreaterThan(0);
 });
+
+test('as text it tells what changes, and opens what it names', async () => {
+  const { screen, cluster } = await openReady();
+  const toggle = screen.getByRole('button', { name: 'Show as text' });
+  await toggle.click();
+  const news = screen.getByRole('log', { name: 'What changes' });
+  await expect.element(news).toBeVisible();
+  fillKinds(cluster);
+  await expect.element(news).toHaveTextContent(/Pod \S+ is new/);
+  await screen.getByRole('button', { name: 'StatefulSet db' }).click();
+  await expect.element(screen.getByRole('heading', { name: 'db' })).toBeVisible();
+  await toggle.click();
+  await expect.element(screen.getByRole('button', { name: /^Pod db 0/ })).toBeVisible();
+});

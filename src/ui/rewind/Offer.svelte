@@ -15,7 +15,7 @@
   const running = $derived(page.pods.allNow.some((pod) => !pod.metadata.namespace?.startsWith('kube-') && viewPod(pod).tone === 'ready'));
 </script>
 
-{#if first && running && !replay.offered && !page.past}
+{#if first && page.timeNow - first.time < 5 * 60_000 && running && !replay.offered && !page.past}
   <section aria-label="Offer">
     <p>That was quick.</p>
     <button type="button" class="btn primary" onclick={() => replay.start(first.time - 1)}>See that again, slowly</button>

@@ -2,6 +2,7 @@
 <script lang="ts">
   import { reasonInWords, seen } from '../../explain/seeing.ts';
   import { tell } from '../../explain/telling.ts';
+  import { cacheInWords, queueInWords } from '../../explain/workbench.ts';
   import type { WaitingGate } from '../../trace/conductor.ts';
   import Icon from '../common/Icon.svelte';
   import { keep, recall } from '../state/keep.ts';
@@ -26,6 +27,11 @@
   });
   let opened = $state<number | undefined>();
   const current = $derived(waiting.some((gate) => gate.id === opened) ? opened : waiting[0]?.id);
+
+  function workbench({ event }: WaitingGate): string {
+    const cache = page.cluster ? cacheInWords(event, page.cluster.trace, waiting.map((each) => each.event)) : '';
+    return `${queueInWords(event)} ${cache}`.trim();
+  }
 
   function because({ event }: WaitingGate): { key: string; family: string; what: string }[] {
     if ((event.detail as { user?: string } | undefined)?.user === 'kubernetes-admin') return [{ key: 'you', family: 'server', what: 'You asked for it.' }];
@@ -84,6 +90,7 @@
         </button>
         {#if current === gate.id}
           {@const sight = seen(gate.event)}
+          {@const tools = workbench(gate)}
           <div class="more">
             <p>{gateMeaning[gate.event.gate]}.</p>
             {#if sight}
@@ -94,6 +101,10 @@
               {#if i === 0}<h4>Because</h4>{/if}
               <p class="cause family {cause.family}"><i></i>{cause.what}</p>
             {/each}
+            {#if tools}
+              <h4>What it works with</h4>
+              <p>{tools}</p>
+            {/if}
             <Record event={gate.event} />
           </div>
         {/if}
