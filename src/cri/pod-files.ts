@@ -4,6 +4,7 @@ import type { PodSandboxConfig } from './runtime.ts';
 
 /** /etc/hosts as kubelet writes it. */
 export function hostsFile(config: PodSandboxConfig, ip: string, hostname: string): string {
+  const names = config.fqdn && !config.hostNetwork ? [config.fqdn, config.fqdn.split('.')[0]] : [hostname];
   const lines = [
     '# Kubernetes-managed hosts file.',
     '127.0.0.1\tlocalhost',
@@ -12,7 +13,7 @@ export function hostsFile(config: PodSandboxConfig, ip: string, hostname: string
     'fe00::0\tip6-mcastprefix',
     'fe00::1\tip6-allnodes',
     'fe00::2\tip6-allrouters',
-    `${ip}\t${hostname}`,
+    [ip, ...names].join('\t'),
   ];
   if (config.hostAliases.length > 0) lines.push('', '# Entries added by HostAliases.');
   for (const alias of config.hostAliases) lines.push(`${alias.ip}\t${alias.hostnames.join('\t')}`);

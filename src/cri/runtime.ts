@@ -73,6 +73,8 @@ export class RuntimeError extends Error {
 export interface PodSandboxConfig {
   metadata: { name: string; namespace: string; uid: string; attempt: number };
   hostname: string;
+  /** Of a pod with a subdomain: its name in DNS, which `hostname -f` finds in /etc/hosts. */
+  fqdn?: string;
   labels: Record<string, string>;
   annotations: Record<string, string>;
   dns: { servers: string[]; searches: string[]; options: string[] };

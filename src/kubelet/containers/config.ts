@@ -19,7 +19,7 @@ export function sandboxConfig(pod: Pod, attempt: number, dns: ClusterDns): PodSa
   const spec = pod.spec;
   return {
     metadata: { name, namespace, uid, attempt },
-    hostname: podHostname(pod, dns.domain),
+    ...podNames(pod, dns.domain),
     labels: {
       ...labels,
       [names.podNameLabel]: name,
@@ -40,16 +40,16 @@ export function sandboxConfig(pod: Pod, attempt: number, dns: ClusterDns): PodSa
 }
 
 /** Throws if the whole name is asked for and too long for a hostname. */
-function podHostname({ metadata, spec }: Pod, domain: string): string {
-  if (spec?.hostnameOverride) return spec.hostnameOverride;
+function podNames({ metadata, spec }: Pod, domain: string): Pick<PodSandboxConfig, 'hostname' | 'fqdn'> {
+  if (spec?.hostnameOverride) return { hostname: spec.hostnameOverride };
   const own = spec?.hostname ?? metadata.name.slice(0, 63).replace(/[-.]+$/, '');
-  if (!spec?.setHostnameAsFQDN || !spec.subdomain) return own;
+  if (!spec?.subdomain) return { hostname: own };
   const whole = `${own}.${spec.subdomain}.${metadata.namespace}.svc.${domain}`;
-  if (whole.length > 64)
+  if (spec.setHostnameAsFQDN && whole.length > 64)
     throw new Error(
       `failed to construct FQDN from pod hostname and cluster domain, FQDN ${whole} is too long (64 characters is the max, ${whole.length} characters requested)`,
     );
-  return whole;
+  return { hostname: spec.setHostnameAsFQDN ? whole : own, fqdn: whole };
 }
 
 function portMappings({ spec }: Pod): PortMapping[] {

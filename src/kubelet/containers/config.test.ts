@@ -1,0 +1,18 @@
+import { expect, test } from 'vitest';
+import type { Pod } from '../../api/generated/types.ts';
+import { hostsFile } from '../../cri/pod-files.ts';
+import { sandboxConfig } from './config.ts';
+
+const whole = 'db-0.db.shop.svc.cluster.local';
+
+test.each([
+  [{}, 'db-0', 'db-0'],
+  [{ subdomain: 'db' }, 'db-0', `${whole}\tdb-0`],
+  [{ subdomain: 'db', setHostnameAsFQDN: true }, whole, `${whole}\tdb-0`],
+  [{ subdomain: 'db', hostnameOverride: 'own.example' }, 'own.example', 'own.example'],
+])('hostname and line in /etc/hosts of a pod with %o', (spec, hostname, names) => {
+  const pod = { metadata: { name: 'db-0', namespace: 'shop' }, spec: { containers: [], ...spec } } as unknown as Pod;
+  const config = sandboxConfig(pod, 0, { servers: [], domain: 'cluster.local' });
+  expect(config.hostname).toBe(hostname);
+  expect(hostsFile(config, '10.244.1.2', config.hostname)).toContain(`\n10.244.1.2\t${names}\n`);
+});
