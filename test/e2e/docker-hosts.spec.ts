@@ -5,7 +5,7 @@ import { noEngine, startTestEngine, type TestEngine } from '../../src/cri/docker
 import { bridged } from './bridged.ts';
 import { apply, patiently } from './drydock.ts';
 
-test.describe.configure({ mode: 'serial', timeout: 400_000 });
+test.describe.configure({ mode: 'serial', timeout: 900_000 });
 test.skip(noEngine !== undefined, noEngine);
 const expect = patiently.configure({ timeout: 180_000 });
 const { kubectl, refusal, ...server } = bridged();

@@ -1,16 +1,19 @@
 // Comparing API values as upstream's Semantic.DeepEqual does: absent, null and empty lists are the same; the order of keys does not matter.
 
+const isNothing = (value: unknown) =>
+  value === undefined || value === null || (Array.isArray(value) && value.length === 0);
+
 /** JSON text with sorted keys, without null, undefined and empty lists: equal texts mean semantically equal values. */
 export function canonicalJson(value: unknown): string {
   if (Array.isArray(value)) return `[${value.map(canonicalJson).join(',')}]`;
   if (typeof value !== 'object' || value === null) return JSON.stringify(value) ?? 'null';
   const members = Object.entries(value)
-    .filter(([, member]) => member !== undefined && member !== null && !(Array.isArray(member) && member.length === 0))
+    .filter(([, member]) => !isNothing(member))
     .sort(([a], [b]) => (a < b ? -1 : a > b ? 1 : 0))
     .map(([key, member]) => `${JSON.stringify(key)}:${canonicalJson(member)}`);
   return `{${members.join(',')}}`;
 }
 
 export function semanticEqual(a: unknown, b: unknown): boolean {
-  return a === b || canonicalJson(a) === canonicalJson(b);
+  return a === b || (isNothing(a) && isNothing(b)) || canonicalJson(a) === canonicalJson(b);
 }
