@@ -92,6 +92,7 @@
   }
 
   .tabs {
+    flex-wrap: wrap;
     flex: none;
     display: flex;
     padding: 0 10px;

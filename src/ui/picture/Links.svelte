@@ -3,7 +3,7 @@
   import type { Apart } from '../../explain/policies.ts';
   import { linkKey } from '../state/traffic.svelte.ts';
   import { useWorkspace } from '../state/workspace.svelte.ts';
-  import { arcPath, type Box, type Geometry, serverTrack, trackPath } from './geometry.svelte.ts';
+  import { arcPath, type Box, type Geometry, serverTrack, sideTrack, trackPath } from './geometry.svelte.ts';
   import { wireInWords } from './in-words.ts';
   import type { ServiceView } from './model.ts';
   import { wayUp } from './way.ts';
@@ -35,12 +35,15 @@
     return Math.max(...row.map((box) => box.y + box.height)) + 12;
   });
 
+  const firstRow = $derived(Math.min(...page.processes.flatMap((each) => (each.role === 'node' ? (geometry.boxes.get(each.name)?.y ?? []) : []))));
+
   function path(from: string, to: string): string | undefined {
     const [a, b] = [geometry.boxes.get(from), geometry.boxes.get(to)];
     const [fromRole, toRole] = [role.get(from)?.role, role.get(to)?.role];
     // one above the other there is no room for tracks past the loops
     if (!a || !b || (geometry.width < 520 && (fromRole === 'node' || toRole === 'node'))) return undefined;
     if (fromRole === 'etcd' && toRole === 'etcd') return arcPath(a, b);
+    if (fromRole === 'kube-apiserver' && toRole === 'node' && b.y > firstRow + b.height) return sideTrack(a, b, track);
     if (fromRole === 'kube-apiserver') return serverTrack(a, b, track, isNeighbour(to), toRole === 'node' ? 0.5 : 0.85);
     // a track is drawn from the server; what comes towards it travels the same track backwards
     return undefined;

@@ -57,7 +57,7 @@
   <label>
     <span class="label" aria-hidden="true">Namespace</span>
     <select class="field" aria-label="Namespace" value={page.namespace} onchange={(event) => page.choose(event.currentTarget.value)}>
-      <option value="">{page.layout.narrow ? 'All of yours' : "All but the cluster's own"}</option>
+      <option value="">{page.layout.narrow ? 'Yours' : "All but the cluster's own"}</option>
       <option value="*">All</option>
       {#if page.namespace !== '' && page.namespace !== '*' && !page.namespaces.items.has(page.namespace)}<option value={page.namespace}>{page.namespace}</option>{/if}
       {#each page.namespaces.all as namespace (namespace.metadata.name)}

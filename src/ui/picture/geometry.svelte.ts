@@ -179,3 +179,15 @@ export function serverTrack(server: Box, other: Box, track: number, neighbour: b
     [edge, y],
   ]);
 }
+
+/** From the API server to a node that has others above it: down the gap on their left. */
+export function sideTrack(server: Box, node: Box, track: number): string {
+  const [[x], [, y], gap] = [middle(server), middle(node), node.x - 14];
+  return trackPath([
+    [x, server.y + server.height],
+    [x, track],
+    [gap, track],
+    [gap, y],
+    [node.x, y],
+  ]);
+}
