@@ -1,7 +1,7 @@
 // What an address means from this terminal: the API server, a Service, a node's port, a pod, an Ingress, a forwarded port; or the world outside.
 // What is in the cluster is reached through the API server's proxy.
 
-import type { Ingress, Node, Pod, Service } from '../../api/generated/types.ts';
+import type { EndpointSlice, Ingress, Node, Pod, Service } from '../../api/generated/types.ts';
 import { afterTlsPort } from '../../api/visitor.ts';
 import type { KubectlIo } from '../io.ts';
 
@@ -55,6 +55,21 @@ function backend(ingresses: readonly Ingress[], host: string, path: string) {
   return found.sort((a, b) => b.weight - a.weight)[0];
 }
 
+/** The terminal is outside: under the policy Local a node hears it only if it has an endpoint itself. */
+async function droppedAt(node: Node, { metadata }: Service, io: Surroundings): Promise<Route | undefined> {
+  const selector = encodeURIComponent(`kubernetes.io/service-name=${metadata.name}`);
+  const slices = await list<EndpointSlice>(
+    io,
+    `/apis/discovery.k8s.io/v1/namespaces/${metadata.namespace}/endpointslices?labelSelector=${selector}`,
+  );
+  const ready = slices.flatMap(({ endpoints }) => endpoints ?? []).filter((each) => each.conditions?.ready !== false);
+  const serving = new Set(ready.flatMap(({ nodeName }) => nodeName ?? []));
+  if (serving.size === 0 || serving.has(node.metadata.name)) return undefined;
+  return {
+    problem: `(28) Connection timed out\nWith externalTrafficPolicy: Local only nodes answer that run a pod of ${metadata.name}: ${[...serving].join(', ')}.`,
+  };
+}
+
 /** Finds the way to a URL. `host` is the Host header, where it differs from the address. */
 export async function routeTo(url: URL, host: string, io: Surroundings): Promise<Route> {
   const port = Number(url.port || (url.protocol === 'https:' ? 443 : 80));
@@ -81,9 +96,10 @@ export async function routeTo(url: URL, host: string, io: Surroundings): Promise
     list<Node>(io, '/api/v1/nodes'),
     list<Ingress>(io, '/apis/networking.k8s.io/v1/ingresses'),
   ]);
-  const onNode =
-    local ||
-    nodes.some((node) => node.metadata.name === name || node.status?.addresses?.some((each) => each.address === name));
+  const node = nodes.find(
+    ({ metadata, status }) => metadata.name === name || status?.addresses?.some((each) => each.address === name),
+  );
+  const onNode = local || node !== undefined;
   const inSandbox = nodes.some(({ status }) => status?.nodeInfo?.kernelVersion?.endsWith('-drydock'));
   const toController = async (): Promise<Route> => {
     const selector = encodeURIComponent('app.kubernetes.io/name=ingress-nginx');
@@ -101,6 +117,8 @@ export async function routeTo(url: URL, host: string, io: Surroundings): Promise
     const found = spec?.ports?.find((each) => (own && each.port === port) || (onNode && each.nodePort === port));
     if (!found) continue;
     if (metadata.name === 'kubernetes' && namespace === 'default') return api;
+    const dropped = node && spec?.externalTrafficPolicy === 'Local' && (await droppedAt(node, service, io));
+    if (dropped) return dropped;
     if (inSandbox && isController(spec?.selector) && found.port === 443 && scheme) return toController();
     return proxy('services', namespace, metadata.name, found.name ?? found.port);
   }

@@ -79,3 +79,18 @@ test('what is posted is encoded as the option says', async () => {
     /name="a"\r\n\r\n1\r\n.*name="f"; filename=.*hi\n/s,
   );
 });
+
+test('under the policy Local only a node with an endpoint answers', async () => {
+  const lists: Record<string, object[]> = {
+    services: [{ ...service, spec: { externalTrafficPolicy: 'Local', ports: [{ port: 80, nodePort: 30080 }] } }],
+    nodes: ['node-1', 'node-2'].map((name) => ({ metadata: { name } })),
+    endpointslices: [{ endpoints: [{ nodeName: 'node-2' }] }],
+  };
+  const { io, seen } = podsTerminal(async (path) =>
+    path.includes('/proxy') ? new Response('here') : Response.json({ items: lists[path.replace(/.*\/|\?.*/g, '')] }),
+  );
+  const { shell } = await openShell({ help: () => '', history: () => '' });
+  await shell.run('curl node-1:30080; echo $?; curl node-2:30080', io);
+  expect(seen.out).toBe('28\nhere');
+  expect(seen.err).toContain('only nodes answer that run a pod of blog: node-2.');
+});
