@@ -84,8 +84,8 @@ describe.each(table)('%s', (id, path, object, status) => {
     ]);
     const { code, body } = await api.call('POST', path, object);
     expect([code, refusal(body)]).toEqual([201, undefined]);
-    // Controllers that are part of the server may have their say.
-    await api.simulation.run(10);
+    // Controllers that are part of the server may have their say; that of availability takes a second.
+    await api.simulation.run(body.kind === 'APIService' ? 1100 : 10);
     made = (await api.call('GET', one)).body;
     expect(made).toMatchObject({
       metadata: {

@@ -33,6 +33,15 @@ describe('an event recorder', () => {
     ]);
   });
 
+  test('loses nothing to another one that speaks of the same object in the same millisecond', async () => {
+    const { cluster, recorder, list } = await setup();
+    const { env, client } = cluster.process('other');
+    newEventRecorder(env, client, { component: 'other' }).event(web, 'Normal', 'One', '');
+    recorder.event(web, 'Normal', 'Two', '');
+    await cluster.simulation.run(1000);
+    expect((await list()).map(({ reason }) => reason).sort()).toEqual(['One', 'Two']);
+  });
+
   test('counts repeats on one Event', async () => {
     const { cluster, recorder, list } = await setup();
     for (let i = 0; i < 4; i++) {

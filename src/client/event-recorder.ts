@@ -6,7 +6,7 @@ import type { CoreV1Event, ObjectReference } from '../api/generated/types.ts';
 import { rfc3339 } from '../env/clock.ts';
 import type { Env } from '../env/env.ts';
 import type { TraceContext } from '../env/trace.ts';
-import { isNotFound } from './errors.ts';
+import { isAlreadyExists, isNotFound } from './errors.ts';
 import { EventCorrelator } from './event-correlator.ts';
 import { events, type KubernetesObject } from './resources.ts';
 import type { RestClient } from './rest-client.ts';
@@ -40,6 +40,12 @@ export function newEventRecorder(
   let waiting = 0;
   let sequence = 0;
 
+  /** Upstream names an Event after its object and the nanosecond; our clock has milliseconds, so a counter takes the rest. */
+  function nameFor(object: string): string {
+    const stamp = BigInt(Math.floor(env.clock.now())) * 1_000_000n + BigInt(sequence++ % 1_000_000);
+    return `${object}.${stamp.toString(16)}`;
+  }
+
   async function write(event: CoreV1Event, trace: TraceContext | undefined): Promise<void> {
     const correlated = correlator.correlate(event);
     if (!correlated) return;
@@ -57,8 +63,14 @@ export function newEventRecorder(
       }
     }
     const { resourceVersion: _, uid: __, ...metadata } = correlated.event.metadata;
-    const fresh = { ...correlated.event, metadata: { ...metadata, name: event.metadata.name } };
-    correlator.remember(await client.create(events, fresh, { trace }));
+    const create = (name: string) =>
+      client.create(events, { ...correlated.event, metadata: { ...metadata, name } }, { trace });
+    const made = await create(event.metadata.name).catch((error) => {
+      if (!isAlreadyExists(error)) throw error;
+      // another recorder, with the same count in the same millisecond
+      return create(nameFor(event.involvedObject.name ?? ''));
+    });
+    correlator.remember(made);
   }
 
   return {
@@ -68,14 +80,11 @@ export function newEventRecorder(
       const { namespace, name, uid, resourceVersion } = object.metadata;
       const involvedObject: ObjectReference = { apiVersion: object.apiVersion, kind: object.kind, name };
       Object.assign(involvedObject, { namespace, uid, resourceVersion, fieldPath: options.fieldPath });
-      const now = env.clock.now();
-      // Upstream names an Event after its object and the nanosecond; our clock has milliseconds, so a counter takes the rest.
-      const stamp = BigInt(Math.floor(now)) * 1_000_000n + BigInt(sequence++ % 1_000_000);
-      const timestamp = rfc3339(now);
+      const timestamp = rfc3339(env.clock.now());
       const event: CoreV1Event = {
         apiVersion: 'v1',
         kind: 'Event',
-        metadata: { name: `${name}.${stamp.toString(16)}`, namespace: namespace || 'default' },
+        metadata: { name: nameFor(name), namespace: namespace || 'default' },
         involvedObject,
         type,
         reason,

@@ -41,30 +41,27 @@ test('disasters from their cards: each says what it means and is taken back', as
     await page.getByRole('button', { name: 'Break', exact: true }).click();
     await page.getByRole('dialog').getByRole('button', { name }).click();
   };
+  // a write that meets the member as it fails is not acknowledged, and may have been made all the same
+  const write = (name: string) =>
+    expect
+      .poll(async () => (await kubectl(page, `create configmap ${name}`)).stderr, { timeout: 180_000 })
+      .toMatch(/^$|already exists/);
   const broken = page.getByRole('list', { name: 'What is broken' });
   await play(/^Freeze etcd-\d/);
   await expect(broken).toContainText(/etcd-\d stands still/);
-  await expect
-    .poll(async () => (await kubectl(page, 'create configmap thawed --from-literal=a=1')).exitCode, {
-      timeout: 180_000,
-    })
-    .toBe(0);
+  await write('thawed');
   await play(/Freeze the leader/);
   await expect(broken).toHaveCount(0);
 
   await play(/^Disturb etcd-\d/);
   await expect(broken).toContainText(/etcd-\d is badly heard/);
-  await expect
-    .poll(async () => (await kubectl(page, 'create configmap repeated --from-literal=a=1')).exitCode, {
-      timeout: 180_000,
-    })
-    .toBe(0);
+  await write('repeated');
   await play(/Lose messages/);
   await expect(broken).toHaveCount(0);
 
   await play(/^Fill up etcd-\d/);
   await expect(broken).toContainText(/etcd-\d has a full disk/);
-  await ok(page, 'create configmap written --from-literal=a=1');
+  await write('written');
   await play(/Fill a disk/);
   await expect(broken).toHaveCount(0, { timeout: 180_000 });
   await expect(page.getByText('2 nodes ready', { exact: true })).toBeVisible({ timeout: 180_000 });
