@@ -123,6 +123,10 @@
   }
 
   @media (max-width: 820px) {
+    .tabs {
+      flex-wrap: nowrap;
+    }
+
     .tabs button {
       height: 44px;
       padding: 0 12px;

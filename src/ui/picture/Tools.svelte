@@ -83,6 +83,11 @@
     font-weight: 650;
   }
 
+  .icon-btn,
+  .break {
+    flex: none;
+  }
+
   [aria-pressed="true"] {
     color: var(--accent);
     box-shadow: inset 0 0 0 1px;
