@@ -1,4 +1,4 @@
-// npm run test:nodes: what Kubernetes' conformance suite asks of containers and of the network, and what a node must bear, on the page's Linux nodes in Chromium.
+// npm run test:nodes: what Kubernetes' conformance suite asks of containers and of the network, on the page's Linux nodes in Chromium.
 //
 //   npm run image && npm run build     what it opens
 //   npm run test:nodes -- dns          the files of behaviours/ whose names contain one of these words; without any, all
