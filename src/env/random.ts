@@ -3,7 +3,12 @@
 export interface Random {
   /** A float in [0, 1). */
   next(): number;
+  /** Where the cluster has a seed: a source that gives the same sequence for this topic in every cluster of that seed. */
+  about?(topic: string): Random;
 }
+
+/** The source for what a reader sees, and expects to see again in a cluster of the same seed. Not for secrets. */
+export const randomAbout = (random: Random, topic: string): Random => random.about?.(topic) ?? random;
 
 /** A whole number in [0, bound). */
 export function randomInt(random: Random, bound: number): number {

@@ -240,7 +240,8 @@ const together: Readonly<Record<string, Tell>> = {
   heal: (events) => wired(componentsOf(events), othersOf(events), true),
   process: (events) => {
     const names = componentsOf(events);
-    return names.length < 2 ? undefined : `${names.length} processes of the cluster have started.`;
+    if (names.length < 2) return undefined;
+    return `${names.length > 3 ? `${names.length} processes of the cluster` : listed(names)} have started.`;
   },
 };
 

@@ -110,7 +110,7 @@ function isScene(event: TraceEvent): boolean {
   // what every namespace and node is given at first
   if (
     gate === 'reconcile' &&
-    (/^give Node /.test(will) || (subject?.kind === 'Namespace' && !will.startsWith('delete ')))
+    (/^(give|tell) Node /.test(will) || (subject?.kind === 'Namespace' && !will.startsWith('delete ')))
   )
     return false;
   switch (gate) {

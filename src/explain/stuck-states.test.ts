@@ -1,9 +1,11 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import type { CoreV1Event } from '../api/generated/types.ts';
 import { findKind } from '../api/resources.ts';
 import { createMemoryDisks } from '../env/simulated/memory-disk.ts';
 import { defaultClusterConfig } from '../sandbox/config.ts';
 import { type SimulatedCluster, startSimulatedCluster } from '../sandbox/local-cluster.ts';
 import { createWorld, explain } from './index.ts';
+import { reportsOf } from './reports.ts';
 import { stuckStates } from './testing/stuck-states.ts';
 
 let cluster: SimulatedCluster;
@@ -69,6 +71,30 @@ describe('why? on states in which learners get stuck', () => {
     if (!/^$| (nodes?|pv|storageclass|ingressclass|clusterrole)\b| -A\b| -n dev$/.test(command))
       expect(command).toContain(` -n ${namespaceOf(state.index)}`);
     if (state.mend) expect(`${why?.mend?.words} ${why?.mend?.command}`).toMatch(state.mend);
+  });
+
+  it('their Events are told in sentences, each once', async () => {
+    const world = createWorld({ fetch: cluster.fetch, now: cluster.clock.now() });
+    const events = await cluster.simulation.finish(world.list<CoreV1Event>('Event'));
+    const about = ({ involvedObject: { kind, namespace, name } }: CoreV1Event) => `${kind} ${namespace} ${name}`;
+    const reports = [...new Set(events.map(about))].flatMap((one) =>
+      reportsOf(events.filter((each) => about(each) === one)),
+    );
+    expect(reports.flatMap((report) => report.events)).toHaveLength(events.length);
+    for (const { text } of reports) expect(text).not.toMatch(/undefined|NaN| {2}|\.\.$/);
+    expect(reports.map(({ text }) => text)).toEqual(
+      expect.arrayContaining([
+        expect.stringMatching(/^The scheduler found no node for it.*: too little CPU is free \(2 nodes\)\.$/),
+        expect.stringMatching(
+          /^node-\d (had|fetched) the image busybox\S* and started container \w+ (twice|\d times)\.$/,
+        ),
+        expect.stringMatching(
+          /^node-\d could not get the image \S+ for container \w+: .* It waits longer before each new try\.$/,
+        ),
+        expect.stringMatching(/^The ReplicaSet controller made \d pods \(.*\)\.$/),
+        expect.stringMatching(/^The Deployment controller told ReplicaSet \S+ to keep \d pods?\.$/),
+      ]),
+    );
   });
 
   it('a node that was switched off: first nobody knows, then its pods are about to be replaced', async () => {

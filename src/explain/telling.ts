@@ -180,6 +180,9 @@ const reasons: readonly (readonly [RegExp, string])[] = [
   [/untolerated taint/, 'a taint is in the way'],
   [/node affinity\/selector/, 'it asks for another kind of node'],
   [/unschedulable/, 'nothing new may start'],
+  [/pod affinity rules/, 'no pod runs there that it wants to be near'],
+  [/anti-affinity rules/, 'a pod runs there that it may not be near'],
+  [/topology spread constraints/, 'its pods would be spread too unevenly'],
   [/free ports/, 'its port is taken'],
 ];
 

@@ -86,22 +86,18 @@ export async function find<T extends KubeObject>(
   return (await world.list<T>(kind, namespace)).find((each) => each.metadata.name === name);
 }
 
+/** When an Event was last seen, in cluster ms. */
+export const timeOfEvent = ({ series, lastTimestamp, eventTime, metadata }: CoreV1Event): number =>
+  Date.parse(series?.lastObservedTime ?? lastTimestamp ?? eventTime ?? metadata.creationTimestamp ?? '') || 0;
+
 /** Events about an object, newest first. */
 export async function eventsAbout(world: World, object: KubeObject): Promise<readonly CoreV1Event[]> {
   const events = await world.list<CoreV1Event>('Event', object.metadata.namespace ?? 'default');
-  const time = (event: CoreV1Event) =>
-    Date.parse(
-      event.series?.lastObservedTime ??
-        event.lastTimestamp ??
-        event.eventTime ??
-        event.metadata.creationTimestamp ??
-        '',
-    );
   return events
     .filter(({ involvedObject: about }) =>
       about.uid ? about.uid === object.metadata.uid : about.name === object.metadata.name && about.kind === object.kind,
     )
-    .sort((a, b) => time(b) - time(a));
+    .sort((a, b) => timeOfEvent(b) - timeOfEvent(a));
 }
 
 export const keyOf = (object: KubeObject): ObjectKey => ({

@@ -16,13 +16,7 @@ export type { KubectlFiles, KubectlIo, KubectlTty } from './io.ts';
 export { createKubeconfig, type Kubeconfig, type KubeconfigStore } from './kubeconfig.ts';
 export { runKubectl } from './run.ts';
 
-/** Everything people made in the cluster, as one clean YAML text. */
-export async function exportObjects(io: KubectlIo): Promise<string> {
-  const { madeObjects, textOf } = await import('./export/objects.ts');
-  return textOf(await madeObjects(io, true));
-}
-
-/** The same for another cluster, with what it needs there. `loaded`: images that were given to the nodes as files. */
+/** Everything people made in the cluster, for another one, with what it needs there. `loaded`: images that were given to the nodes as files. */
 export async function takeAlong(io: KubectlIo, loaded: readonly string[]): Promise<TakenAlong> {
   return (await import('./export/take-along.ts')).takeAlong(io, loaded);
 }

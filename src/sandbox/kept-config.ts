@@ -23,3 +23,11 @@ export function keptStore(read: (key: string) => string | null): { etcd?: Extern
   const kept = read(externalStoreKey);
   return kept === null ? {} : { etcd: JSON.parse(kept) };
 }
+
+export const seedKey = 'drydock/seed';
+
+export interface KeptSeed {
+  seed: number;
+  /** The cluster has been started with it. */
+  used?: boolean;
+}

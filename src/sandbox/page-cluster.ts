@@ -3,13 +3,13 @@
 //
 // Invariant: of all tabs that show the cluster one runs it; the others change over in place when that one ends or hands it over.
 
-import { randomUuid } from '../env/random.ts';
+import { randomInt, randomUuid } from '../env/random.ts';
 import { realNow, ScaledClock } from '../env/scaled-clock.ts';
 import { systemRandom } from '../env/system-random.ts';
 import type { Cluster } from './cluster.ts';
 import { type ClusterConfig, withDockerHosts } from './config.ts';
 import { FollowedCluster } from './followed-cluster.ts';
-import { configKey, keptConfig, keptStore } from './kept-config.ts';
+import { configKey, type KeptSeed, keptConfig, keptStore, seedKey } from './kept-config.ts';
 import { nodePoolOf } from './node-pool.ts';
 import { localServer, PageBridge } from './page-bridge.ts';
 import { type ClusterLock, lockCluster } from './page-lock.ts';
@@ -92,6 +92,7 @@ async function run(options: PageClusterOptions, lock: ClusterLock): Promise<Clus
       return id;
     },
     localServer,
+    seed: unusedSeed(),
   });
   const storage = new PageStorage(cluster);
   cluster.storage = storage;
@@ -144,6 +145,13 @@ async function run(options: PageClusterOptions, lock: ClusterLock): Promise<Clus
   const nodeImage = image ? Promise.resolve() : wantsLinux ? adoptImageWhenBuilt(cluster, options.base) : undefined;
   if (import.meta.env.PROD) void import('./offline.ts').then(({ keepOffline }) => keepOffline(options.base, nodeImage));
   return cluster;
+}
+
+/** The sandbox's seed, at its first start. */
+function unusedSeed(): number | undefined {
+  const kept: KeptSeed = JSON.parse(readSetting(seedKey) ?? 'null') ?? { seed: randomInt(systemRandom, 2 ** 32) };
+  writeSetting(seedKey, JSON.stringify({ ...kept, used: true }));
+  return kept.used ? undefined : kept.seed;
 }
 
 async function hasNodeImage(base: string): Promise<boolean> {

@@ -12,7 +12,8 @@ import type { ClusterStorage, TakeUp } from './cluster.ts';
 import { type ClusterConfig, type ExternalStore, type ProcessRole, processes, withoutOwnMachines } from './config.ts';
 import { externalStoreKey, keptConfig } from './kept-config.ts';
 import { localServer } from './page-bridge.ts';
-import { packSandbox, type SandboxRecipe, unpackSandbox } from './sandbox-file.ts';
+import { packSandbox, unpackSandbox } from './sandbox-file.ts';
+import type { SandboxRecipe } from './sandbox-recipe.ts';
 import type { StoreAccess } from './store-move.ts';
 import type { WorkerCluster } from './worker-cluster.ts';
 
@@ -306,11 +307,12 @@ export class PageStorage implements ClusterStorage {
 }
 
 /** What the page finds when it is loaded next: it makes the rest (see `arriving` in src/ui/share). */
-function settingsOf({ config, files, note, manifests, faults }: SandboxRecipe): Record<string, string> {
+function settingsOf({ config, files, seed, ...arriving }: SandboxRecipe): Record<string, string> {
   const settings: Record<string, unknown> = {
     files: Object.keys(files),
     config,
-    arriving: { note, manifests, faults },
+    arriving,
+    ...(seed !== undefined && { seed: { seed } }),
     // the first steps are for who begins with the page's own files
     'guide-away': true,
   };

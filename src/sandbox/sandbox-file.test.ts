@@ -1,7 +1,8 @@
 import { expect, test } from 'vitest';
 import { collect, gunzip, streamOf, toBytes } from '../env/bytes.ts';
 import { defaultClusterConfig } from './config.ts';
-import { packSandbox, type SandboxRecipe, unpackSandbox } from './sandbox-file.ts';
+import { packSandbox, unpackSandbox } from './sandbox-file.ts';
+import type { SandboxRecipe } from './sandbox-recipe.ts';
 
 const content = {
   now: 1_800_000_000_000,
@@ -28,7 +29,7 @@ test.each([
   ['nothing', new Blob([]), /no sandbox/],
   ['another program’s file', () => pack({ kind: 'Save' }), /no sandbox/],
   ['JSON that is no object', () => pack(null), /no sandbox/],
-  ['a later format', () => pack({ kind: 'DrydockSandbox', format: 3 }), /newer version/],
+  ['a later format', () => pack({ kind: 'DrydockSandbox', format: 4 }), /newer version/],
   ['parts missing', () => pack({ kind: 'DrydockSandbox', format: 1, now: 1, store: '' }), /parts of it are missing/],
   ['wrong parts', () => pack({ kind: 'DrydockSandbox', format: 1, now: 1, store: '', kept: { a: 1 } }), /missing/],
 ])('%s is refused with a reason', async (_, file, reason) => {
@@ -47,6 +48,22 @@ test('a recipe gives back what went into it', async () => {
   expect(await unpackSandbox(await packSandbox(recipe))).toEqual(recipe);
 });
 
+test('files and links of format 2 stay readable', async () => {
+  expect(await unpackSandbox(await pack({ kind: 'DrydockSandbox', format: 2, ...recipe }))).toEqual(recipe);
+});
+
+test('a seed, actions and troubles are format 3, which a version that would leave them out refuses', async () => {
+  const faults = { killed: [], cuts: [], troubles: { 'node-1': { frozen: true, loss: 0.5 } } };
+  const actions = [
+    { after: 0, ready: 0, apply: 'kind: Pod', remove: 'kind: Secret' },
+    { after: 9, ready: 1, faults },
+  ];
+  const file = await packSandbox({ ...recipe, seed: 7, actions });
+  expect(await unpackSandbox(file)).toEqual({ ...recipe, seed: 7, actions });
+  expect(new TextDecoder().decode(await gunzip(new Uint8Array(await file.arrayBuffer())))).toContain('"format":3');
+});
+
+const suffering = (troubles: object) => ({ faults: { killed: [], cuts: [], troubles } });
 const config = (changes: object) => ({ ...defaultClusterConfig, ...changes });
 test.each([
   ['parts missing', { manifests: undefined }, /parts of it are missing/],
@@ -58,6 +75,12 @@ test.each([
   ],
   ['a process that is not there', { faults: { killed: ['node-9'], cuts: [] } }, /does not have/],
   ['everything killed', { faults: { killed: ['*'], cuts: [] } }, /does not have/],
+  ['a trouble of nobody', suffering({ 'node-9': { frozen: true } }), /does not have/],
+  ['a trouble that is none', suffering({ 'node-1': { toString: 1 } }), /damaged/],
+  ['more lost than there is', suffering({ 'node-1': { loss: 2 } }), /damaged/],
+  ['a seed that is no number', { seed: '7' }, /damaged/],
+  ['an action out of time', { actions: [{ after: -1, ready: 0 }] }, /damaged/],
+  ['actions without end', { actions: Array(41).fill({ after: 0, ready: 0 }) }, /more than 40 things/],
   ['a cut that is none', { faults: { killed: [], cuts: [{ a: 'node-1' }] } }, /does not have/],
 ])('a recipe with %s is refused with a reason', async (_, changes, reason) => {
   await expect(unpackSandbox(await packSandbox({ ...recipe, ...changes } as never))).rejects.toThrow(reason);

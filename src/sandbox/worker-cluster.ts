@@ -45,6 +45,8 @@ export interface WorkerClusterOptions {
    * else can hold its Lease then, and it need not wait until that runs out. After a kill it is a new process, as upstream.
    */
   electionId?: (process: string, restarted: boolean) => string;
+  /** Of a new cluster. A process that is started again goes without: it would draw the names of the first pods once more. */
+  seed?: number | undefined;
   /** The way to Docker hosts and to an external etcd, if there is one now. */
   localServer?: () => LocalServer | undefined;
 }
@@ -99,6 +101,7 @@ export class WorkerCluster implements Cluster {
   readonly #subscribers = new Set<(processes: readonly ProcessStatus[]) => void>();
   readonly #cuts: CutList;
   readonly #volumes: string;
+  readonly #seed: number | undefined;
   readonly #electionId: WorkerClusterOptions['electionId'];
   readonly #localServer: WorkerClusterOptions['localServer'];
   readonly #pki: Promise<ClusterPki | undefined>;
@@ -112,6 +115,7 @@ export class WorkerCluster implements Cluster {
       ...(options.assets ? { assets: options.assets } : {}),
     };
     this.#volumes = options.volumes ?? `drydock/${config.name}/disks/`;
+    this.#seed = options.seed;
     this.#electionId = options.electionId;
     this.#localServer = options.localServer;
     this.#pki = options.pki ?? Promise.resolve(undefined);
@@ -278,6 +282,9 @@ export class WorkerCluster implements Cluster {
     const birth = {
       ...this.#birth(name),
       trouble: this.#troubles.get(name) ?? {},
+      // two API servers must not draw the same names; whichever scheduler leads decides alike
+      ...(this.#seed !== undefined &&
+        !this.#started.has(name) && { seed: `${this.#seed} ${role === 'kube-apiserver' ? name : role}` }),
       // elections of the store are about real disks and wires: they do not speed up
       ...(entry.status.role === 'etcd' ? { maxRate: 1 } : {}),
     };

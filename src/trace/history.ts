@@ -3,6 +3,8 @@
 //
 // Invariants: moments ascend by revision and by time; nothing in here is older than `span`, nor older than what the store still has.
 
+import type { ObjectReference } from '../env/trace.ts';
+import type { Trouble } from '../env/trouble.ts';
 import type { TraceEvent } from './event.ts';
 
 /** A revision and when it was made. */
@@ -18,6 +20,8 @@ export interface Mark {
   time: number;
   kind: 'you' | 'fault' | 'warning' | 'bookmark';
   text: string;
+  /** Of the reader's own: what was done to which object. */
+  wrote?: { verb: string; object: ObjectReference };
 }
 
 /** How the processes were, from a time on. */
@@ -27,6 +31,9 @@ export interface Surroundings {
   down: readonly string[];
   /** Names of processes that nobody could reach. */
   cut: readonly string[];
+  /** The wires that were cut, and what processes suffered from. */
+  cuts?: readonly { a: string; b: string }[];
+  troubles?: Readonly<Record<string, Trouble>>;
   /** Of the store's members. */
   leader?: string | undefined;
   term?: number | undefined;
@@ -72,6 +79,10 @@ export class History {
 
   get marks(): readonly Mark[] {
     return this.#marks;
+  }
+
+  get surroundings(): readonly Surroundings[] {
+    return this.#surroundings;
   }
 
   get oldest(): Moment | undefined {
@@ -145,6 +156,11 @@ export class History {
       else high = middle;
     }
     return this.#moments[low - 1];
+  }
+
+  /** The newest revision that was made earlier than something that happened at a time. */
+  before(time: number): Moment | undefined {
+    return this.at(time - 0.001);
   }
 
   /** The nearest change that a reader may see before (-1) or after (1) a revision. */

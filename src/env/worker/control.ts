@@ -41,4 +41,6 @@ export interface WorkerBirth {
   blocks?: string;
   cuts: string[];
   trouble?: Trouble;
+  /** Of what it draws about a topic (env/seeded-topics.ts). */
+  seed?: string | undefined;
 }

@@ -4,6 +4,7 @@ import type { Disk } from '../disk.ts';
 import type { Env } from '../env.ts';
 import { fillable } from '../full-disk.ts';
 import { realNow, ScaledClock } from '../scaled-clock.ts';
+import { withSeed } from '../seeded-topics.ts';
 import { systemRandom } from '../system-random.ts';
 import { ProcessTrace, type StampedRecord } from '../traces.ts';
 import type { Trouble } from '../trouble.ts';
@@ -75,5 +76,6 @@ export function createWorkerEnv(birth: WorkerBirth, control: MessagePort, openDi
 
   const disk = fillable(openDisk(birth.disk), () => trouble.diskFull === true);
   const blocks = openIndexedDbBlocks(birth.blocks ?? `${birth.disk}/disks/`);
-  return { name: birth.name, clock, random: systemRandom, network, disk, blocks, trace };
+  const random = birth.seed === undefined ? systemRandom : withSeed(systemRandom, birth.seed);
+  return { name: birth.name, clock, random, network, disk, blocks, trace };
 }

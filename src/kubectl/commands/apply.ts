@@ -110,6 +110,9 @@ async function run(context: CommandContext): Promise<number> {
       refused.push(error);
     }
   }
+  for (const { metadata } of applied)
+    if (metadata.deletionTimestamp)
+      kube.err(`Warning: Detected changes to resource ${metadata.name} which is currently being deleted.\n`);
   if (!print && collected.length > 0) {
     const render = (await machineFormat(kube, flags))!;
     const clean = collected.map((object) => asJson(withoutManagedFields(object, flags)));

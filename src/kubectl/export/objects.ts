@@ -207,7 +207,7 @@ export async function madeObjects(io: KubectlIo, changes = false): Promise<KubeO
   const byPeople = (object: KubeObject): boolean => {
     const { ownerReferences = [], managedFields, namespace = '' } = object.metadata;
     // nobody is named as the writer of an object that has nothing but a name: it is of those who made the namespace
-    const bare = managedFields === undefined && brought.has(namespace);
+    const bare = managedFields === undefined && namespace !== 'default' && brought.has(namespace);
     return (
       ownerReferences.length === 0 &&
       !bare &&

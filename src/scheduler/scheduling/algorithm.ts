@@ -1,7 +1,7 @@
 // One scheduling decision: which nodes can take a pod, and which of them is best. Runs in one turn, reads the cache, changes nothing. Upstream: schedulePod.
 
 import type { Pod } from '../../api/generated/types.ts';
-import { type Random, randomInt } from '../../env/random.ts';
+import { pick, type Random, randomInt } from '../../env/random.ts';
 import type { NodeInfo } from '../cache/node-info.ts';
 import { KnownAnswers } from '../framework/answers.ts';
 import type { Framework, Scored } from '../framework/framework.ts';
@@ -77,7 +77,7 @@ export class Algorithm {
       for (const [i, score] of part.entries()) (scored.totals[i] as number) += score;
       scored.parts.set(name, part);
     }
-    return { nodeName: this.#best(scored), evaluated, scored, rejected: diagnosis.rejected };
+    return { nodeName: this.#best(pod, scored), evaluated, scored, rejected: diagnosis.rejected };
   }
 
   #findFeasible(state: CycleState, pod: Pod, only: ReadonlySet<string> | undefined, diagnosis: Diagnosis) {
@@ -122,7 +122,13 @@ export class Algorithm {
   }
 
   /** The highest total; among equals, any. */
-  #best({ nodes, totals }: Scored): string {
+  #best({ metadata }: Pod, { nodes, totals }: Scored): string {
+    const seeded = this.#random.about?.(`node ${metadata.namespace} ${metadata.name}`);
+    if (seeded) {
+      // by name: the order in which nodes joined and are looked at differs from run to run
+      const highest = Math.max(...totals);
+      return pick(seeded, nodes.flatMap(({ name }, i) => (totals[i] === highest ? name : [])).sort());
+    }
     let best = 0;
     let equals = 1;
     for (let i = 1; i < totals.length; i++) {

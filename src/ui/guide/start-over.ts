@@ -4,7 +4,7 @@ import { forget, keep, kept, recall } from '../state/keep.ts';
 
 export function forgetCluster(): void {
   // the new store counts its revisions anew
-  for (const key of ['guide-away', 'etcd', 'rewind']) forget(key);
+  for (const key of ['guide-away', 'etcd', 'rewind', 'seed']) forget(key);
   for (const key of kept('lesson/')) {
     const progress = recall<{ passed?: string[] }>(key, {});
     // else it would wait for tasks about objects that are gone

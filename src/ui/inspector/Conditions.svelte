@@ -1,8 +1,11 @@
 <!-- An object's conditions: what it says is true of itself, in a sentence each, and why. -->
 <script lang="ts">
+  import type { Snippet } from 'svelte';
   import { type Condition, conditionInWords } from '../../explain/conditions.ts';
+  import Ask from './Ask.svelte';
 
-  let { conditions }: { conditions: readonly Condition[] } = $props();
+  let { conditions, why }: { conditions: readonly Condition[]; why?: Snippet<[type: string]> | undefined } = $props();
+  let opened = $state<string | undefined>();
   // pressure and problems are good news when they are false
   const good = (condition: Condition) =>
     /Pressure|Unavailable|Failure|Problem/.test(condition.type) ? condition.status === 'False' : condition.status === 'True';
@@ -12,10 +15,13 @@
   <h3>Conditions</h3>
   <ul>
     {#each conditions as condition (condition.type)}
+      {@const open = opened === condition.type}
       <li class:good={good(condition)}>
+        {#if why}<Ask about="condition {condition.type}" {open} ontoggle={() => (opened = open ? undefined : condition.type)} />{/if}
         <span class="words">{conditionInWords(condition)}</span>
         <span class="raw">{condition.type}: {condition.status}</span>
         {#if condition.message || condition.reason}<p>{condition.message || condition.reason}</p>{/if}
+        {#if open}{@render why?.(condition.type)}{/if}
       </li>
     {/each}
   </ul>
@@ -52,5 +58,11 @@
   p {
     color: var(--ink-3);
     overflow-wrap: anywhere;
+  }
+
+  @media (max-width: 820px) {
+    ul {
+      gap: 20px;
+    }
   }
 </style>

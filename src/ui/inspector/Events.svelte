@@ -1,36 +1,55 @@
-<!-- What the cluster reported about an object, newest first. -->
+<!-- What the cluster reported about an object, in sentences, the newest first. "Why?" shows the Events behind one, and how it came to them. -->
 <script lang="ts">
-  import { ageOf } from '../state/kube.ts';
+  import { type Report, reportsOf } from '../../explain/reports.ts';
+  import { sourceOf, timesOf } from '../../explain/told.ts';
+  import { timeOfEvent } from '../../explain/world.ts';
+  import Explained from '../glossary/Explained.svelte';
+  import { ageOf, type KubeObject } from '../state/kube.ts';
   import { useWorkspace } from '../state/workspace.svelte.ts';
+  import Ask from './Ask.svelte';
+  import Story from './Story.svelte';
 
-  let { kind, namespace, name }: { kind: string; namespace: string | undefined; name: string } = $props();
+  let { kind, object }: { kind: string; object: KubeObject } = $props();
   const page = useWorkspace();
+  let opened = $state<string | undefined>();
 
-  const events = $derived(
-    page.events.all
-      .filter(
-        ({ involvedObject: at }) =>
-          at.kind === kind && at.name === name && (kind === 'Node' || (at.namespace ?? '') === (namespace ?? '')),
-      )
-      .sort((a, b) => stamp(b) - stamp(a)),
-  );
+  const reports = $derived.by(() => {
+    const { namespace = '', name, uid } = object.metadata;
+    // a kubelet does not know its Node's uid; of all else a namesake may have been there before
+    return reportsOf(
+      page.events.all.filter(
+        ({ involvedObject: at }) => at.kind === kind && at.name === name && (kind === 'Node' || ((at.namespace ?? '') === namespace && (at.uid ?? uid) === uid)),
+      ),
+    );
+  });
 
-  function stamp(event: (typeof page.events.all)[number]): number {
-    return Date.parse(event.lastTimestamp ?? event.series?.lastObservedTime ?? event.eventTime ?? event.metadata.creationTimestamp ?? '') || 0;
+  /** Where in the log the newest Event of a report came from: its own write where that names a cause, else the state of the object that it speaks of. */
+  function causeOf({ events }: Report) {
+    const log = page.cluster?.trace;
+    const { metadata, involvedObject } = events.at(-1)!;
+    const own = log?.commitOf(metadata.resourceVersion ?? '');
+    return own?.parentSpanId && log?.span(own.parentSpanId).length ? own : log?.commitOf(involvedObject.resourceVersion ?? '');
   }
-
-  /** How often it was seen: who writes series, as the scheduler does, counts there. */
-  const timesOf = ({ series, count }: (typeof page.events.all)[number]) => series?.count ?? count ?? 1;
 </script>
 
 <ul>
-  {#each events as event (event.metadata.uid)}
-    <li class:warning={event.type === 'Warning'}>
+  {#each reports as report (report.key)}
+    {@const open = opened === report.key}
+    <li class:warning={report.warning}>
       <p>
-        <strong>{event.reason}</strong>
-        <span>{ageOf(stamp(event), page.time)} ago{timesOf(event) > 1 ? `, ${timesOf(event)} times` : ''}{event.source?.component ? `, by ${event.source.component}` : event.reportingComponent ? `, by ${event.reportingComponent}` : ''}</span>
+        <Ask about={report.text} {open} ontoggle={() => (opened = open ? undefined : report.key)} />
+        <Explained text={report.text} />
       </p>
-      <p>{event.message}</p>
+      <p class="small">{ageOf(timeOfEvent(report.events.at(-1)!), page.time)} ago · {[...new Set(report.events.map(({ reason }) => reason))].join(', ')}</p>
+      {#if open}
+        {@const cause = causeOf(report)}
+        <section aria-label="Why this event">
+          {#if cause}<Story event={cause} />{/if}
+          {#each report.events.slice(-20) as event (event.metadata.uid)}
+            <p class="small raw"><strong>{event.reason}</strong>{timesOf(event) > 1 ? ` (x${timesOf(event)})` : ''}{sourceOf(event) && `, ${sourceOf(event)}`}: {event.message}</p>
+          {/each}
+        </section>
+      {/if}
     </li>
   {:else}
     <li class="none">Nothing has been reported about this {kind}.</li>
@@ -45,6 +64,7 @@
   }
 
   li {
+    min-width: 0;
     padding-left: 10px;
     border-left: 2px solid var(--line-2);
     overflow-wrap: anywhere;
@@ -54,14 +74,21 @@
     border-color: var(--waiting);
   }
 
-  .warning strong {
-    color: var(--waiting);
-  }
-
-  span {
-    margin-left: 6px;
+  .small {
     color: var(--ink-3);
     font-size: var(--t-xs);
+  }
+
+  section {
+    margin-top: 4px;
+    padding: 4px;
+    border-radius: var(--r-m);
+    background: var(--raised);
+  }
+
+  .raw {
+    padding: 3px 6px;
+    color: var(--ink-2);
   }
 
   .none {

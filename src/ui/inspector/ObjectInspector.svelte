@@ -7,12 +7,11 @@
   import Answer from './Answer.svelte';
   import Conditions from './Conditions.svelte';
   import Describe from './Describe.svelte';
-  import Events from './Events.svelte';
   import Frame from './Frame.svelte';
   import Logs from './Logs.svelte';
   import NodeActions from './NodeActions.svelte';
   import Rows from './Rows.svelte';
-  import { summaryOf } from './summary.ts';
+  import { readerOf, summaryOf } from './summary.ts';
   import Why from './Why.svelte';
 
   let { kind, namespace, name }: { kind: string; namespace: string | undefined; name: string } = $props();
@@ -69,7 +68,7 @@
         ]
       : [],
   );
-  const conditions = $derived(((object as Pod | undefined)?.status?.conditions ?? []) as { type: string; status: string }[]);
+  const conditionsOf = (of: KubeObject) => (of as Pod).status?.conditions ?? [];
   const replicas = $derived((object as { spec?: { replicas?: number } } | undefined)?.spec?.replicas ?? 1);
   const scalable = $derived(['Deployment', 'ReplicaSet', 'StatefulSet', 'ReplicationController'].includes(kind));
 
@@ -120,7 +119,11 @@
     {#if !missing}<Why {kind} {namespace} {name} />{/if}
   {:else if tab === 'summary'}
     <Answer {kind} {namespace} {name} resourceVersion={object.metadata.resourceVersion} quiet />
-    <Rows rows={summaryOf(kind, object, page.time)} />
+    <Rows rows={summaryOf(kind, object, page.time)}>
+      {#snippet why(figure)}
+        {#await import('./WhyValue.svelte') then { default: WhyValue }}<WhyValue {kind} {object} {figure} read={readerOf(kind, figure)} />{/await}
+      {/snippet}
+    </Rows>
     {#if kind === 'Service' && !page.past && !page.layout.window}{#await import('./LoadSlider.svelte') then { default: LoadSlider }}<LoadSlider service={object as Service} />{/await}{/if}
     {#if owner}
       <h3>Made by</h3>
@@ -134,13 +137,18 @@
         {/each}
       </ul>
     {/if}
-    <Conditions {conditions} />
+    {#snippet whyCondition(type: string)}
+      {#await import('./WhyValue.svelte') then { default: WhyValue }}
+        <WhyValue {kind} {object} read={(then) => conditionsOf(then).find((each) => each.type === type)?.status ?? ''} />
+      {/await}
+    {/snippet}
+    <Conditions conditions={conditionsOf(object)} why={page.layout.window ? undefined : whyCondition} />
   {:else if tab === 'logs'}
     <Logs pod={object as Pod} />
   {:else if tab === 'rules'}
     {#await import('./ProxyRules.svelte') then { default: ProxyRules }}<ProxyRules service={object as Service} />{/await}
   {:else if tab === 'events'}
-    <Events {kind} {namespace} {name} />
+    {#await import('./Events.svelte') then { default: Events }}<Events {kind} {object} />{/await}
   {:else if tab === 'why'}
     <Why {kind} {namespace} {name} resourceVersion={object.metadata.resourceVersion} />
   {:else if tab === 'describe'}

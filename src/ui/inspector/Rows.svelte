@@ -1,15 +1,20 @@
-<!-- Names and values, in two columns. -->
+<!-- Names and values, in two columns. With `why`, each can be asked about. -->
 <script lang="ts">
+  import type { Snippet } from 'svelte';
   import Words from '../glossary/Words.svelte';
+  import Ask from './Ask.svelte';
+  import type { Row } from './summary.ts';
 
-  let { rows }: { rows: readonly (readonly [string, string | number | undefined])[] } = $props();
+  let { rows, why }: { rows: readonly Row[]; why?: Snippet<[name: string]> } = $props();
   const shown = $derived(rows.filter(([, value]) => value !== undefined && value !== ''));
+  let opened = $state<string | undefined>();
 </script>
 
 <dl>
   {#each shown as [name, value] (name)}
     <dt><Words text={name} all /></dt>
-    <dd>{value}</dd>
+    <dd>{#if why}<Ask about={name} open={opened === name} ontoggle={() => (opened = opened === name ? undefined : name)} />{/if}{value}</dd>
+    {#if why && opened === name}<dd class="answer">{@render why(name)}</dd>{/if}
   {/each}
 </dl>
 
@@ -17,7 +22,7 @@
   dl {
     display: grid;
     grid-template-columns: minmax(84px, auto) 1fr;
-    gap: 4px 16px;
+    gap: 6px 16px;
     font-size: var(--t-s);
   }
 
@@ -28,5 +33,15 @@
   dd {
     overflow-wrap: anywhere;
     font-variant-numeric: tabular-nums;
+  }
+
+  .answer {
+    grid-column: 1 / -1;
+  }
+
+  @media (max-width: 820px) {
+    dl {
+      row-gap: 20px;
+    }
   }
 </style>

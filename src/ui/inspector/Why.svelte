@@ -1,11 +1,10 @@
 <!-- Why an object is as it is: the answer in a sentence, how it came to this in a few rows, and everything that the log knows folded away below. -->
 <script lang="ts">
-  import { storyOf } from '../../explain/story.ts';
-  import { isYours, type TraceEvent } from '../../trace/event.ts';
+  import type { TraceEvent } from '../../trace/event.ts';
   import { useWorkspace } from '../state/workspace.svelte.ts';
-  import { sinceOf } from '../timeline/describe.ts';
   import Answer from './Answer.svelte';
   import EventRowSmall from './EventRowSmall.svelte';
+  import Story from './Story.svelte';
 
   interface Props {
     kind: string;
@@ -25,7 +24,6 @@
       log.events({ gates: ['committed'], subject: { kind, name, ...(namespace ? { namespace } : {}) } }, 1)[0]
     );
   });
-  const story = $derived(last && page.cluster ? storyOf(page.cluster.trace, last) : []);
   const chain = $derived.by((): readonly TraceEvent[] => {
     void page.timeline.total;
     return last ? (page.cluster?.trace.why(last).slice(-60) ?? []) : [];
@@ -41,20 +39,11 @@
 {#if kind === 'Pod' && resourceVersion}{#await import('./Reach.svelte') then { default: Reach }}<Reach {namespace} {name} />{/await}{/if}
 {#if page.layout.window}
   <p class="none">How it came to this is in its events: a real cluster keeps no log of causes.</p>
-{:else if story.length === 0}
+{:else if !last}
   <p class="none">The log does not reach back to the last change of this object. It begins when the page is opened.</p>
 {:else}
   <h3>How it came to this</h3>
-  <ol class="story">
-    {#each story as row, i (row.event.seq)}
-      <li>
-        <button type="button" onclick={() => open(row.event)} title="Open in the timeline">
-          <span class="what" class:you={isYours(row.event)}>{row.text}</span>
-          <span class="when">{i === 0 ? '' : `+${sinceOf(row.event.time - story[0]!.event.time)}`}</span>
-        </button>
-      </li>
-    {/each}
-  </ol>
+  <Story event={last} />
   <details>
     <summary>{chain.length === 1 ? 'The one step' : `All ${chain.length} steps`} that the log knows</summary>
     <ol>
@@ -76,37 +65,6 @@
     font-weight: 650;
   }
 
-  .story button {
-    width: 100%;
-    display: grid;
-    grid-template-columns: 1fr auto;
-    align-content: center;
-    gap: 8px;
-    padding: 5px 6px;
-    border-radius: var(--r-s);
-    text-align: left;
-    font-size: var(--t-s);
-  }
-
-  .story button:hover {
-    background: var(--sunken);
-  }
-
-  .you {
-    color: var(--accent);
-    font-weight: 600;
-  }
-
-  .what {
-    min-width: 0;
-    overflow-wrap: anywhere;
-  }
-
-  .when {
-    color: var(--ink-3);
-    font-variant-numeric: tabular-nums;
-  }
-
   details {
     margin-top: 12px;
   }
@@ -119,7 +77,6 @@
   }
 
   @media (max-width: 820px) {
-    .story button,
     summary {
       min-height: 40px;
     }

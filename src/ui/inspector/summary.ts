@@ -1,6 +1,23 @@
 // The few lines that matter about each kind of object.
 
-import type { Deployment, EndpointSlice, Lease, Node, Pod, ReplicaSet, Service } from '../../api/generated/types.ts';
+import type {
+  CronJob,
+  DaemonSet,
+  Deployment,
+  EndpointSlice,
+  Job,
+  Lease,
+  Node,
+  PersistentVolumeClaim,
+  Pod,
+  PodDisruptionBudget,
+  PodTemplateSpec,
+  ReplicaSet,
+  ReplicationController,
+  Service,
+  StatefulSet,
+  V2HorizontalPodAutoscaler,
+} from '../../api/generated/types.ts';
 import { ageOf, type KubeObject, viewNode, viewPod } from '../state/kube.ts';
 
 export type Row = readonly [string, string | number | undefined];
@@ -9,6 +26,9 @@ const labels = (record: Record<string, string> | undefined) =>
   Object.entries(record ?? {})
     .map(([name, value]) => `${name}=${value}`)
     .join(', ');
+
+const images = (template: PodTemplateSpec | undefined) =>
+  template?.spec?.containers.map(({ image }) => image).join(', ');
 
 const byKind: Record<string, (object: never) => Row[]> = {
   Pod: (pod: Pod) => {
@@ -49,13 +69,62 @@ const byKind: Record<string, (object: never) => Row[]> = {
     ['Available', deployment.status?.availableReplicas ?? 0],
     ['Selects', labels(deployment.spec?.selector.matchLabels)],
     ['Strategy', deployment.spec?.strategy?.type],
-    ['Image', deployment.spec?.template.spec?.containers.map((each) => each.image).join(', ')],
+    ['Image', images(deployment.spec?.template)],
   ],
   ReplicaSet: (set: ReplicaSet) => [
     ['Wanted', set.spec?.replicas ?? 1],
     ['Has', set.status?.replicas ?? 0],
     ['Ready', set.status?.readyReplicas ?? 0],
     ['Selects', labels(set.spec?.selector?.matchLabels)],
+  ],
+  ReplicationController: ({ spec, status }: ReplicationController) => [
+    ['Wanted', spec?.replicas ?? 1],
+    ['Has', status?.replicas ?? 0],
+    ['Ready', status?.readyReplicas ?? 0],
+    ['Selects', labels(spec?.selector)],
+  ],
+  StatefulSet: ({ spec, status }: StatefulSet) => [
+    ['Wanted', spec?.replicas ?? 1],
+    ['Has', status?.replicas ?? 0],
+    ['Ready', status?.readyReplicas ?? 0],
+    ['Up to date', status?.updatedReplicas ?? 0],
+    ['Selects', labels(spec?.selector.matchLabels)],
+    ['Image', images(spec?.template)],
+  ],
+  DaemonSet: ({ spec, status }: DaemonSet) => [
+    ['Wanted', status?.desiredNumberScheduled ?? 0],
+    ['Has', status?.currentNumberScheduled ?? 0],
+    ['Ready', status?.numberReady ?? 0],
+    ['Up to date', status?.updatedNumberScheduled ?? 0],
+    ['Selects', labels(spec?.selector.matchLabels)],
+    ['Image', images(spec?.template)],
+  ],
+  Job: ({ status }: Job) => [
+    ['Succeeded', status?.succeeded ?? 0],
+    ['Running', status?.active ?? 0],
+    ['Failed', status?.failed ?? 0],
+  ],
+  CronJob: ({ spec, status }: CronJob) => [
+    ['Schedule', `${spec?.schedule}${spec?.suspend ? ', suspended' : ''}`],
+    ['Running', status?.active?.length ?? 0],
+    ['Last turn', status?.lastScheduleTime],
+  ],
+  HorizontalPodAutoscaler: ({ spec, status }: V2HorizontalPodAutoscaler) => [
+    ['Wanted', status?.desiredReplicas ?? 0],
+    ['Has', status?.currentReplicas ?? 0],
+    ['Between', `${spec?.minReplicas ?? 1} and ${spec?.maxReplicas}`],
+  ],
+  PodDisruptionBudget: ({ status }: PodDisruptionBudget) => [
+    ['May go', status?.disruptionsAllowed ?? 0],
+    ['Ready', status?.currentHealthy ?? 0],
+    ['Needed', status?.desiredHealthy ?? 0],
+  ],
+  PersistentVolumeClaim: ({ spec, status }: PersistentVolumeClaim) => [
+    ['Status', status?.phase],
+    ['Asks for', spec?.resources?.requests?.['storage']],
+    ['Has', status?.capacity?.['storage']],
+    ['Volume', spec?.volumeName],
+    ['Class', spec?.storageClassName],
   ],
   Service: (service: Service) => [
     ['Type', service.spec?.type ?? 'ClusterIP'],
@@ -91,3 +160,7 @@ export function summaryOf(kind: string, object: KubeObject, now: number): Row[] 
     ['Revision', object.metadata.resourceVersion],
   ];
 }
+
+/** Reads one row's value from any revision of an object; undefined for the age, which changes without a write. */
+export const readerOf = (kind: string, name: string): ((object: KubeObject) => string) | undefined =>
+  name === 'Age' ? undefined : (object) => `${summaryOf(kind, object, 0).find(([each]) => each === name)?.[1] ?? ''}`;

@@ -1,11 +1,13 @@
 <!-- The caption of a replay, and its controls. -->
 <script lang="ts">
+  import { untrack } from 'svelte';
   import Icon from '../common/Icon.svelte';
   import { type Replay, speeds } from './replay.svelte.ts';
   import { clockTime } from './times.ts';
 
   let { replay }: { replay: Replay } = $props();
   const scene = $derived(replay.scene);
+  let card: HTMLElement | undefined = $state();
   let play: HTMLElement | undefined = $state();
 
   $effect(() => {
@@ -13,6 +15,17 @@
     // at either end the button that led there loses the focus, and the card its keys
     if (document.activeElement?.matches(':disabled')) play?.focus();
   });
+
+  function takeFocus(button: HTMLElement) {
+    if (!untrack(() => replay.unasked)) button.focus();
+  }
+
+  /** Who touches the card has taken the replay up; who touches anything else wants the present. */
+  function touched({ target }: Event) {
+    if (!replay.unasked) return;
+    if (target instanceof Node && card?.contains(target)) replay.unasked = false;
+    else replay.stop();
+  }
 
   function key(event: KeyboardEvent) {
     if (event.key === 'ArrowLeft') replay.step(-1);
@@ -24,14 +37,16 @@
   }
 </script>
 
+<svelte:window onpointerdowncapture={touched} onkeydowncapture={touched} />
+
 {#if scene}
   <!-- svelte-ignore a11y_no_noninteractive_element_interactions -->
-  <section aria-label="Replay" onkeydown={key}>
-    <p class="when"><span>{clockTime(scene.from)}</span><span>{replay.at + 1} of {replay.scenes.length}</span></p>
+  <section aria-label="Replay" onkeydown={key} bind:this={card}>
+    <p class="when"><span>{replay.unasked ? 'That was quick. Once more, slowly' : clockTime(scene.from)}</span><span>{replay.at + 1} of {replay.scenes.length}</span></p>
     <p class="text" role="status">{scene.text}</p>
     <div class="controls">
       <button type="button" class="icon-btn" disabled={replay.at === 0} aria-label="Step back" title="Step back (←)" onclick={() => replay.step(-1)}><Icon name="back" /></button>
-      <button type="button" class="btn" onclick={() => replay.toggle()} bind:this={play} {@attach (button) => button.focus()}><Icon name={replay.playing ? 'pause' : 'play'} size={14} />{replay.playing ? 'Hold' : 'Play'}</button>
+      <button type="button" class="btn" onclick={() => replay.toggle()} bind:this={play} {@attach takeFocus}><Icon name={replay.playing ? 'pause' : 'play'} size={14} />{replay.playing ? 'Hold' : 'Play'}</button>
       <button type="button" class="icon-btn" disabled={replay.at === replay.scenes.length - 1} aria-label="Next step" title="Next step (→)" onclick={() => replay.step(1)}><Icon name="chevron" /></button>
       <div class="bar" aria-hidden="true"><i style:width="{((replay.at + 1) / replay.scenes.length) * 100}%"></i></div>
       <select class="field" aria-label="Speed of the replay" value={replay.speed} onchange={(event) => replay.setSpeed(Number(event.currentTarget.value))}>

@@ -22,7 +22,7 @@
   let wasAway = false;
 
   $effect(() => {
-    const isAway = replaying || past !== undefined;
+    const isAway = !replay.unasked && (replaying || past !== undefined);
     // the button that led back to now has gone with the past
     if (wasAway && !isAway && document.activeElement === document.body) again?.focus();
     wasAway = isAway;

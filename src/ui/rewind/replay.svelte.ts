@@ -25,6 +25,8 @@ export class Replay {
   speed = $state(recall('replay-speed', 1));
   /** The reader's first deed is offered once. */
   offered = $state(recall('replay-known', false));
+  /** It began by itself: it takes no focus, and ends by itself or as soon as the reader turns to something else. */
+  unasked = $state(false);
   readonly #page: Workspace;
   readonly #rewind: Rewind;
   #cancel = () => {};
@@ -39,10 +41,11 @@ export class Replay {
   }
 
   /** Plays the minute that ends at the moment on view, or at the last thing that happened; with `from`, everything since then. */
-  start(from?: number): void {
+  start(from?: number, unasked = false): void {
     const log = this.#page.cluster?.trace;
     if (!log) return;
     this.decline();
+    this.unasked = unasked;
     const until = this.#page.past?.time ?? Number.POSITIVE_INFINITY;
     const all = scenesOf(
       log.events().filter(({ time }) => time <= until && time >= (from ?? 0)),
@@ -76,8 +79,9 @@ export class Replay {
     if (!this.playing) return;
     const last = this.at === this.scenes.length - 1;
     this.#cancel = later((glance + scene.text.length * perCharacter) / this.speed, () => {
-      if (last) this.playing = false;
-      else this.go(this.at + 1);
+      if (!last) this.go(this.at + 1);
+      else if (this.unasked) this.stop();
+      else this.playing = false;
     });
   }
 
@@ -112,6 +116,7 @@ export class Replay {
   stop(): void {
     this.#cancel();
     this.playing = false;
+    this.unasked = false;
     this.scenes = [];
     this.#rewind.now();
   }

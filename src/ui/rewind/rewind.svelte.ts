@@ -5,7 +5,6 @@
 import { untrack } from 'svelte';
 import { fetchAt } from '../../client/at-revision.ts';
 import { messageOf } from '../../env/errors.ts';
-import { deedOf } from '../../explain/who.ts';
 import type { Cluster } from '../../sandbox/cluster.ts';
 import { isYours, type TraceEvent } from '../../trace/event.ts';
 import { History, type KeptHistory, type Mark, type Moment, span } from '../../trace/history.ts';
@@ -15,6 +14,7 @@ import { Expired, type LiveList } from '../state/live-list.svelte.ts';
 import { repeat } from '../state/page-time.ts';
 import type { Past, Workspace } from '../state/workspace.svelte.ts';
 import { asInPicture } from '../timeline/components.ts';
+import { markOf } from './marks.ts';
 
 /** The shortest time that the scrubber spans, ms. */
 const shortest = 60_000;
@@ -47,6 +47,11 @@ export class Rewind {
         const { cluster } = page;
         if (cluster) return untrack(() => this.#follow(cluster));
       });
+      // at once: whether a fault came before a write or after it matters to who does both again
+      $effect(() => {
+        void [page.breaking.cuts, page.breaking.troubles];
+        untrack(() => this.#pulse());
+      });
     });
   }
 
@@ -76,7 +81,7 @@ export class Rewind {
     this.history.take(events);
     this.told = Math.min(this.told, events[0]?.time ?? this.told);
     for (const event of events) {
-      if (isYours(event)) this.history.mark({ time: event.time, kind: 'you', text: `You ${deedOf(event)}` });
+      if (isYours(event)) this.history.mark(markOf(event));
       else if (event.gate === 'process') this.#readFault(event);
     }
   }
@@ -119,9 +124,11 @@ export class Rewind {
       .filter(([, { role }]) => role === 'leader')
       .sort(([, a], [, b]) => (b.term ?? 0) - (a.term ?? 0))[0];
     history.surround({
-      time: now,
+      time: page.cluster?.clock.now() ?? now,
       down: page.processesNow.filter(({ state }) => state === 'killed' || state === 'failed').map(({ name }) => name),
       cut: [...page.cutOffNow],
+      cuts: page.breaking.cuts.map(({ a, b }) => ({ a, b })),
+      troubles: Object.fromEntries(page.breaking.troubles),
       leader: leader?.[0],
       term: leader?.[1].term,
     });

@@ -14,7 +14,7 @@
   const offered = $derived(sharing.offered);
   const content = $derived(offered?.content);
   const note = $derived(content && 'note' in content ? content.note : '');
-  const manifests = $derived(content && 'manifests' in content ? content.manifests : '');
+  const manifests = $derived(offered?.manifests);
   const canOpen = $derived(page.cluster?.storage !== undefined && !page.readOnly);
 
   onMount(() => {
@@ -60,7 +60,7 @@
     {:else if offered}
       {#if note}<blockquote>{note}</blockquote>{/if}
       <ul>
-        {#each offered.sentences as sentence (sentence)}<li>{sentence}</li>{/each}
+        {#each offered.sentences as sentence, i (i)}<li>{sentence}</li>{/each}
       </ul>
       {#if manifests}
         <details>

@@ -14,38 +14,45 @@
   const sharing = sharingOf(page);
   let note = $state('');
   let faulty = $state(true);
-  let made = $state.raw<{ file: Blob; link: string; secrets: number; objects: number } | undefined>();
+  let stepwise = $state(true);
+  let made = $state.raw<{ file: Blob; link: string; secrets: number; objects: number; steps: number } | undefined>();
   let trouble = $state('');
   let copied = $state(false);
   let field: HTMLInputElement | undefined = $state();
   let turn = 0;
   /** Once: it is the same for every word of the note. */
-  let read: ReturnType<typeof sharing.recipe> | undefined;
+  const read = new Map<boolean, ReturnType<typeof sharing.recipe>>();
   /** What a page that this one is put into shows of it. */
   let shown = $state<Part[]>(['bar', 'picture', 'terminal']);
   const names = Object.entries(parts) as [Part, string][];
 
   const then = $derived(page.past);
-  const broken = $derived(page.processes.filter(({ state }) => state === 'killed').length + page.cutOff.size);
+  const broken = $derived(page.processes.filter(({ state }) => state === 'killed').length + page.breaking.cuts.length + page.cutOff.size + page.breaking.troubles.size);
   const fits = $derived(made !== undefined && made.link.length <= longestLink);
   const length = $derived(made?.link.length.toLocaleString('en') ?? '');
 
   $effect(() => {
-    void make(note, faulty);
+    void make(note, faulty, stepwise);
   });
 
-  async function make(words: string, withFaults: boolean) {
+  async function make(words: string, withFaults: boolean, bySteps: boolean) {
     const mine = ++turn;
     copied = false;
     try {
-      read ??= sharing.recipe(then?.fetch);
-      const whole = await read;
-      const recipe = { ...whole, note: words.trim(), ...(withFaults ? {} : { faults: { killed: [], cuts: [] } }) };
+      const reading = read.get(bySteps) ?? sharing.recipe(bySteps);
+      read.set(bySteps, reading);
+      const whole = await reading;
+      const sound = { faults: { killed: [], cuts: [] }, ...(whole.actions && { actions: whole.actions.filter(({ faults }) => !faults) }) };
+      const recipe = { ...whole, note: words.trim(), ...(withFaults ? {} : sound) };
       const file = await packSandbox(recipe);
       const link = await sharing.linkTo(file);
       if (mine !== turn) return;
-      const kinds = recipe.manifests.match(/^kind: .+$/gm) ?? [];
-      made = { file, link, objects: kinds.length, secrets: kinds.filter((line) => line === 'kind: Secret').length };
+      const { manifests, actions = [] } = recipe;
+      const objects = [manifests, ...actions.map(({ apply = '' }) => apply)].flatMap((text) => text.split(/^---$/m));
+      const names = new Set(objects.map((text) => text.match(/^(kind| {2}name| {2}namespace): .+$/gm)?.join(' ') ?? ''));
+      names.delete('');
+      const secrets = [...names].filter((name) => name.startsWith('kind: Secret ')).length;
+      made = { file, link, objects: names.size, secrets, steps: actions.filter(({ apply, remove, faults }) => apply || remove || faults).length };
       trouble = '';
     } catch (error) {
       if (mine === turn) trouble = messageOf(error);
@@ -93,14 +100,15 @@
     <span>What you say to them</span>
     <textarea class="field" rows="2" maxlength="500" placeholder="It is broken. Can you mend it?" bind:value={note}></textarea>
   </label>
-  {#if broken > 0}<label class="check"><input type="checkbox" bind:checked={faulty} />Break there what is broken here: processes that are down, wires that are cut</label>{/if}
+  <label class="check"><input type="checkbox" bind:checked={stepwise} />Do there what was done here, step by step: a rollout that is stuck half way needs that</label>
+  {#if broken > 0}<label class="check"><input type="checkbox" bind:checked={faulty} />Break there what is broken here: processes that are down or ail, wires that are cut</label>{/if}
   {#if made}
     {#if fits}
       <div class="link">
         <input class="field mono" aria-label="Link" readonly value={made.link} bind:this={field} onfocus={() => field?.select()} />
         <button type="button" class="btn primary" onclick={copy}><Icon name={copied ? 'check' : 'copy'} size={14} />{copied ? 'Copied' : 'Copy'}</button>
       </div>
-      <p class="small">{made.objects} object{made.objects === 1 ? '' : 's'} in {length} characters.{made.link.length > safeLink ? ' Some chats cut links this long: the file is safe.' : ''}</p>
+      <p class="small">{made.objects} object{made.objects === 1 ? '' : 's'}{made.steps > 1 ? ` and ${made.steps} steps` : ''} in {length} characters.{made.link.length > safeLink ? ' Some chats cut links this long: the file is safe.' : ''}</p>
       <details>
         <summary>Put it into a page</summary>
         <fieldset>
@@ -112,7 +120,7 @@
     {:else}
       <p class="small">This cluster makes a link of {length} characters, and {longestLink.toLocaleString('en')} is the most that is passed on whole: share the file.</p>
     {/if}
-    {#if made.secrets > 0}<p class="warn"><Icon name="warning" size={14} />{made.secrets === 1 ? 'A Secret goes' : `${made.secrets} Secrets go`} along with what is in {made.secrets === 1 ? 'it' : 'them'}.</p>{/if}
+    {#if made.secrets > 0}<p class="warn"><Icon name="warning" size={14} />{made.secrets === 1 ? 'A Secret goes' : `${made.secrets} Secrets go`} along with what is in {made.secrets === 1 ? 'it' : 'them'}{made.steps > 1 ? ', and with what was' : ''}.</p>{/if}
     <details>
       <summary>Take it to a cluster of your own</summary>
       <p class="small">One file with its objects, for kind or any other cluster.</p>

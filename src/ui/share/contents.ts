@@ -1,7 +1,10 @@
 // What a sandbox will do when it is opened, in sentences: read from its own data, before anything of it runs.
 
 import { parseAllDocuments } from 'yaml';
-import type { SandboxContent, SandboxRecipe } from '../../sandbox/sandbox-file.ts';
+import type { Trouble } from '../../env/trouble.ts';
+import { span } from '../../explain/explanation.ts';
+import type { SandboxContent } from '../../sandbox/sandbox-file.ts';
+import type { Broken, SandboxRecipe } from '../../sandbox/sandbox-recipe.ts';
 import { counted } from '../common/counted.ts';
 
 type Loose = Readonly<Record<string, unknown>>;
@@ -30,33 +33,83 @@ function contentsOfWhole({ now, kept, store }: SandboxContent, wasHere: boolean)
   ];
 }
 
-function contentsOfRecipe({ config, files, manifests, faults }: SandboxRecipe): string[] {
+function contentsOfRecipe({ config, files, manifests, faults, actions = [] }: SandboxRecipe): string[] {
   const workers = config.nodes.filter(({ role }) => role === 'worker').length;
   const sentences = [
     `It starts an empty cluster: ${counted(config.controlPlane.etcd, 'member')} of etcd and ${counted(workers, 'node')}.`,
   ];
-  const objects = parseAllDocuments(manifests)
-    .map((document) => document.toJS({ maxAliasCount: 20 }) as unknown)
-    .filter(isLoose)
-    .flatMap(withItems);
-  if (objects.length > 0) {
-    const names = objects.map(({ kind, metadata }) => `${kind} ${isLoose(metadata) ? metadata['name'] : ''}`);
-    sentences.push(`It makes ${counted(objects.length, 'object')} in it: ${listed(names)}.`);
+  const names = Object.keys(files);
+  if (names.length > 0) sentences.push(`It puts ${counted(names.length, 'file')} into the editor: ${listed(names)}.`);
+  const objects = objectsIn(manifests);
+  if (objects.length > 0)
+    sentences.push(`It makes ${counted(objects.length, 'object')} in it: ${listed(objects.map(nameOf))}.`);
+  let broken = faultsInWords(faults);
+  if (broken.length > 0) sentences.push(`Then it ${listed(broken)}.`);
+
+  const there = new Set(objects.map(nameOf));
+  for (const action of actions) {
+    const applied = objectsIn(action.apply ?? '');
+    objects.push(...applied);
+    const isThere = (name: string) => there.has(name) || name.startsWith('Node ');
+    const [all, removed] = [applied.map(nameOf), objectsIn(action.remove ?? '').map(nameOf)];
+    const verbs = { makes: all.filter((name) => !isThere(name)), changes: all.filter(isThere), deletes: removed };
+    const deeds = Object.entries(verbs).flatMap(([verb, what]) => (what.length > 0 ? `${verb} ${listed(what)}` : []));
+    for (const name of all) there.add(name);
+    for (const name of removed) there.delete(name);
+    if (action.faults) {
+      const now = faultsInWords(action.faults);
+      if (broken.some((words) => !now.includes(words))) deeds.push('mends what it broke', ...now);
+      else deeds.push(...now.filter((words) => !broken.includes(words)));
+      broken = now;
+    }
+    if (deeds.length > 0) sentences.push(`Then it ${listed(deeds)}.`);
   }
+
   const images = [...new Set(objects.flatMap(imagesIn))].sort();
   if (images.length > 0)
     sentences.push(
       `Containers run there, inside this page, from ${images.length === 1 ? 'the image' : 'the images'} ${listed(images)}.`,
     );
-  const names = Object.keys(files);
-  if (names.length > 0) sentences.push(`It puts ${counted(names.length, 'file')} into the editor: ${listed(names)}.`);
-  const cuts = faults.cuts.map(({ a, b }) =>
-    a === '*' || b === '*' ? `${a === '*' ? b : a} from all others` : `${a} from ${b}`,
-  );
-  if (faults.killed.length > 0) sentences.push(`Then it kills ${listed(faults.killed)}.`);
-  if (cuts.length > 0) sentences.push(`Then it cuts ${listed(cuts)}.`);
   return sentences;
 }
+
+/** Every manifest of a recipe, in the order in which it is used. */
+export const manifestsOf = ({ manifests, actions = [] }: SandboxRecipe): string =>
+  [
+    manifests,
+    ...actions.flatMap(({ apply, remove }) => [
+      apply && `# then applied:\n${apply}`,
+      remove && `# then deleted:\n${remove}`,
+    ]),
+  ]
+    .filter(Boolean)
+    .join('---\n');
+
+/** One phrase for each thing that is broken: "kills etcd-2". */
+export function faultsInWords({ killed, cuts, troubles = {} }: Broken): string[] {
+  const suffering = (name: string, { frozen, delay, loss, skew, diskFull }: Trouble) => [
+    frozen && `freezes ${name}`,
+    delay && `delays the messages of ${name} by ${delay} ms`,
+    loss && `loses ${Math.round(loss * 100)} % of the messages of ${name}`,
+    skew && `puts the clock of ${name} forward by ${span(skew)}`,
+    diskFull && `fills the disk of ${name}`,
+  ];
+  return [
+    ...killed.map((name) => `kills ${name}`),
+    ...cuts.map(
+      ({ a, b }) => `cuts ${a === '*' || b === '*' ? `${a === '*' ? b : a} from all others` : `${a} from ${b}`}`,
+    ),
+    ...Object.entries(troubles).flatMap(([name, trouble]) => suffering(name, trouble).flatMap((words) => words || [])),
+  ];
+}
+
+const objectsIn = (manifests: string): Loose[] =>
+  parseAllDocuments(manifests)
+    .map((document) => document.toJS({ maxAliasCount: 20 }) as unknown)
+    .filter(isLoose)
+    .flatMap(withItems);
+
+const nameOf = ({ kind, metadata }: Loose): string => `${kind} ${isLoose(metadata) ? metadata['name'] : ''}`;
 
 /** A List stands for what is in it. */
 const withItems = (object: Loose): Loose[] =>

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { defaultClusterConfig } from '../../sandbox/config.ts';
-import { packSandbox, type SandboxRecipe, unpackSandbox } from '../../sandbox/sandbox-file.ts';
+import { packSandbox, unpackSandbox } from '../../sandbox/sandbox-file.ts';
+import type { SandboxRecipe } from '../../sandbox/sandbox-recipe.ts';
 import { contentsOf } from './contents.ts';
 import { linkTo, sandboxIn } from './link.ts';
 
@@ -35,10 +36,9 @@ test('a link carries a sandbox in its fragment', async () => {
 test('what a sandbox will do is said in sentences, down to what hides in lists and templates', () => {
   expect(contentsOf(recipe)).toEqual([
     'It starts an empty cluster: 3 members of etcd and 2 nodes.',
-    'It makes 3 objects in it: Secret key, CronJob tick and Pod web.',
-    'Containers run there, inside this page, from the images alpine, busybox:1.36 and nginx.',
     'It puts 1 file into the editor: web.yaml.',
-    'Then it kills etcd-1.',
-    'Then it cuts node-2 from all others.',
+    'It makes 3 objects in it: Secret key, CronJob tick and Pod web.',
+    'Then it kills etcd-1 and cuts node-2 from all others.',
+    'Containers run there, inside this page, from the images alpine, busybox:1.36 and nginx.',
   ]);
 });

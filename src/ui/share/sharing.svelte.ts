@@ -3,28 +3,32 @@
 // Invariant: nothing of an offered sandbox runs before `accept`.
 
 import { messageOf } from '../../env/errors.ts';
-import type { Cut } from '../../sandbox/cluster.ts';
 import { processes, withoutOwnMachines } from '../../sandbox/config.ts';
-import type { SandboxContent, SandboxRecipe } from '../../sandbox/sandbox-file.ts';
+import type { KeptSeed } from '../../sandbox/kept-config.ts';
+import type { SandboxContent } from '../../sandbox/sandbox-file.ts';
+import type { SandboxRecipe, Way } from '../../sandbox/sandbox-recipe.ts';
+import { rewindOf } from '../rewind/rewind.svelte.ts';
 import { forget, keep, recall } from '../state/keep.ts';
-import { pageNow, pause } from '../state/page-time.ts';
 import type { Workspace } from '../state/workspace.svelte.ts';
 import { linkTo, sandboxIn } from './link.ts';
 
-interface Arriving {
+interface Arriving extends Way {
   note: string;
-  manifests: string;
-  faults: { killed: string[]; cuts: Cut[] };
+  /** How many of its actions are done: the page may be loaded anew in between. */
+  done?: number;
 }
 
-/** Real ms for which manifests are applied again, when what they need is not there yet. */
-const patience = 40_000;
-/** Cluster ms between the last object and the first fault: its pods are to have their nodes. */
-const headStart = 10_000;
+interface Offered {
+  file: Blob;
+  content: SandboxContent | SandboxRecipe;
+  sentences: string[];
+  /** All YAML in it, to be read first. */
+  manifests: string;
+}
 
 export class Sharing {
   /** What is offered, and the words for it. */
-  offered = $state.raw<{ file: Blob; content: SandboxContent | SandboxRecipe; sentences: string[] } | undefined>();
+  offered = $state.raw<Offered | undefined>();
   /** Why what came cannot be opened. */
   refused = $state('');
   /** How far an opened sandbox is. */
@@ -51,12 +55,13 @@ export class Sharing {
     this.refused = '';
     this.offered = undefined;
     try {
-      const [{ unpackSandbox }, { contentsOf }] = await Promise.all([
+      const [{ unpackSandbox }, { contentsOf, manifestsOf }] = await Promise.all([
         import('../../sandbox/sandbox-file.ts'),
         import('./contents.ts'),
       ]);
       const content = await unpackSandbox(file);
-      this.offered = { file, content, sentences: contentsOf(content, this.#page.cluster?.storage?.wasHere(file)) };
+      const sentences = contentsOf(content, this.#page.cluster?.storage?.wasHere(file));
+      this.offered = { file, content, sentences, manifests: 'store' in content ? '' : manifestsOf(content) };
     } catch (error) {
       const why = messageOf(error);
       this.refused =
@@ -84,30 +89,31 @@ export class Sharing {
     location.reload();
   }
 
-  /** What makes this cluster anew, with all that is broken in it: as it is, or, with `fetch`, as it was. */
-  async recipe(fetch?: (path: string, init?: RequestInit) => Promise<Response>): Promise<SandboxRecipe> {
+  /** What makes this cluster anew as it is at the moment on view, with all that is broken in it; `stepwise`: by what was done to it. */
+  async recipe(stepwise: boolean): Promise<SandboxRecipe> {
     const page = this.#page;
-    const { cluster } = page;
+    const { cluster, past } = page;
     if (!cluster) throw new Error('the cluster is still starting');
-    const program = await page.program();
-    const manifests = await program.exportObjects({ ...page.kubectlIo(fetch), stdout: () => {}, stderr: () => {} });
+    const { retrace, stateAt } = await import('./retrace.ts');
     const config = withoutOwnMachines(cluster.config);
-    const names = new Set(['*', ...processes(config).map(({ name }) => name)]);
-    const down = page.processes.filter(({ name, state }) => state === 'killed' && names.has(name));
-    const cuts = page.past
-      ? [...page.past.cutOff].map((a) => ({ a, b: '*' }))
-      : cluster.faults.cuts.map(({ a, b }) => ({ a, b }));
+    const traces = {
+      io: { ...page.kubectlIo(past?.fetch), stdout: () => {}, stderr: () => {} },
+      fetch: page.kubectlIo().fetch,
+      history: rewindOf(page).history,
+      until: past?.time ?? cluster.clock.now(),
+      processes: new Set(processes(config).map(({ name }) => name)),
+    };
+    // the store may forget a revision at any time
+    const way = await (stepwise ? retrace(traces).catch(() => stateAt(traces)) : stateAt(traces));
+    const seed = recall<KeptSeed | undefined>('seed', undefined)?.seed;
     return {
       note: '',
       config,
       files: Object.fromEntries(
         page.files.list.filter(({ passing }) => !passing).map(({ name, text }) => [name, text]),
       ),
-      manifests,
-      faults: {
-        killed: down.map(({ name }) => name),
-        cuts: cuts.filter(({ a, b }) => names.has(a) && names.has(b)),
-      },
+      ...way,
+      ...(seed !== undefined && { seed }),
     };
   }
 
@@ -123,40 +129,21 @@ export class Sharing {
     this.note = arriving.note;
     keep('shared-note', arriving.note);
     this.progress = 'The shared cluster is being set up.';
-    const trouble = arriving.manifests.trim() ? await this.#apply(arriving.manifests) : '';
-    const { killed, cuts } = arriving.faults;
-    if (killed.length + cuts.length > 0) {
-      this.progress = 'Its pods start; then it breaks as it was shared.';
-      const until = cluster.clock.now() + headStart;
-      while (cluster.clock.now() < until) await pause(200);
-      for (const name of killed) cluster.faults.kill(name);
-      for (const { a, b } of cuts) cluster.faults.cut(a, b);
+    const [{ actionsOf, enact, nodesJoined }, program] = await Promise.all([
+      import('./enact.ts'),
+      this.#page.program(),
+    ]);
+    const stage = { cluster, program, io: this.#page.kubectlIo() };
+    const actions = actionsOf(arriving);
+    if (actions.length > 0) await nodesJoined(stage);
+    let trouble = '';
+    for (const [i, action] of [...actions.entries()].slice(arriving.done)) {
+      if (actions.length > 1) this.progress = `The shared cluster is being set up: step ${i + 1} of ${actions.length}.`;
+      trouble = (await enact(stage, action)) || trouble;
+      keep('arriving', { ...arriving, done: i + 1 });
     }
     forget('arriving');
     this.progress = trouble ? `Not all of the shared cluster could be made: ${trouble}` : '';
-  }
-
-  /** Applies manifests until all are taken. Returns what was said against them in the end. */
-  async #apply(manifests: string): Promise<string> {
-    const page = this.#page;
-    const program = await page.program();
-    const name = 'shared.yaml';
-    const until = pageNow() + patience;
-    for (;;) {
-      let said = '';
-      const io = {
-        ...page.kubectlIo(),
-        files: { read: async () => manifests, list: async () => [name] },
-        stdout: () => {},
-        stderr: (data: string | Uint8Array) => {
-          said += typeof data === 'string' ? data : new TextDecoder().decode(data);
-        },
-      };
-      const code = page.serving ? await program.runKubectl(['apply', '-f', name], io).catch(messageOf) : 1;
-      if (code === 0) return '';
-      if (pageNow() > until) return said.trim() || String(code);
-      await pause(700);
-    }
   }
 
   putAway(): void {

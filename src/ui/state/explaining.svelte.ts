@@ -26,6 +26,16 @@ export class Explaining {
     return world && explain(world, key);
   }
 
+  /** What a value of an object's summary means. */
+  async figure(object: KubeObject, name: string): Promise<string | undefined> {
+    const [{ createWorld }, { meaningOfFigure }] = await Promise.all([
+      import('../../explain/index.ts'),
+      import('../../explain/figures.ts'),
+    ]);
+    const world = this.#world(createWorld);
+    return world && meaningOfFigure(world, object, name);
+  }
+
   /** Whether a pod reaches another one or a Service, and why not. */
   async reach(from: ObjectKey, to: ObjectKey): Promise<Explanation | undefined> {
     const [{ createWorld }, { explainReach }] = await Promise.all([

@@ -12,9 +12,7 @@ export interface KubectlProgram {
   runKubectl(args: string[] | string, io: KubectlIo): Promise<number>;
   /** A line with pipes and redirections. */
   runShell(line: string, io: KubectlIo): Promise<number>;
-  /** Everything people made in the cluster, as one clean YAML text. */
-  exportObjects(io: KubectlIo): Promise<string>;
-  /** The same for another cluster, with what it needs there. `loaded`: images that were given to the nodes as files. */
+  /** Everything people made in the cluster, for another one, with what it needs there. `loaded`: images that were given to the nodes as files. */
   takeAlong(io: KubectlIo, loaded: readonly string[]): Promise<TakenAlong>;
   /** A shell that remembers. `words` are commands that print a text of the page. */
   openShell(words?: Record<string, () => string>): Promise<ShellProgram>;

@@ -3,6 +3,7 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { readSnippets, snippetFiles, unseen } from '../../../test/corpus/snippets.ts';
 import { createMemoryDisks } from '../../env/simulated/memory-disk.ts';
+import { madeObjects, textOf } from '../../kubectl/export/objects.ts';
 import * as kubectl from '../../kubectl/index.ts';
 import type { KubectlFiles } from '../../kubectl/io.ts';
 import { defaultClusterConfig } from '../../sandbox/config.ts';
@@ -56,7 +57,7 @@ test('a cluster in which nobody made anything has nothing to export', async () =
     stdout() {},
     stderr() {},
   };
-  expect(await kubectl.exportObjects(io)).toBe('');
+  expect(textOf(await madeObjects(io, true))).toBe('');
 });
 
 test('what people changed of what came with the cluster is exported, whole', async () => {
@@ -76,11 +77,11 @@ test('what people changed of what came with the cluster is exported, whole', asy
     stdout() {},
     stderr() {},
   };
-  expect(await kubectl.exportObjects(io)).toBe('');
+  expect(textOf(await madeObjects(io, true))).toBe('');
   await send('PATCH', `${path}/coredns?fieldManager=kubectl-edit`, 'application/merge-patch+json', {
     data: { mine: 'yes' },
   });
-  const text = await kubectl.exportObjects(io);
+  const text = textOf(await madeObjects(io, true));
   expect(text).toMatch(/^ {2}mine: "yes"$/m);
   expect(text).toMatch(/^ {2}Corefile:/m);
   expect(text.match(/^kind: .*/gm)).toEqual(['kind: ConfigMap']);

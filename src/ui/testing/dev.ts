@@ -19,7 +19,6 @@ const program: KubectlProgram = {
   runShell: (line, io) => program.runKubectl(line, io),
   complete: async (line) => ({ start: line.length, candidates: [], space: true }),
   openShell,
-  exportObjects: async () => '',
   takeAlong: async () => ({ text: '', command: '', needs: [] }),
   async runKubectl(args, io) {
     const words = typeof args === 'string' ? args.split(/\s+/) : args;

@@ -26,7 +26,6 @@ export async function openPage(options: { delay?: number; kubectl?: KubectlProgr
     runShell: (line, io) => runKubectl(line.replace(/^kubectl\s+/, ''), io),
     complete: async (line) => ({ start: line.length, candidates: [], space: true }),
     openShell,
-    exportObjects: async () => '',
     takeAlong: async () => ({ text: '', command: '', needs: [] }),
   };
   const workspace = new Workspace({ kubectl: async () => program, plainEditor: true });

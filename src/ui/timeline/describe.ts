@@ -20,7 +20,7 @@ export function weightOf(event: UnplacedEvent): Weight {
   if (event.gate === 'request') return resourceOf(event) === 'leases' ? 'heartbeat' : 'detail';
   if (isDetail(event)) return 'detail';
   const { namespace = '', name = '' } = event.subject ?? {};
-  if (event.gate === 'reconcile' && event.will?.startsWith('give Node ')) return 'own';
+  if (event.gate === 'reconcile' && /^(give|tell) Node /.test(event.will ?? '')) return 'own';
   return !isYours(event) && (namespace.startsWith('kube-') || (kind === 'Namespace' && name !== '')) ? 'own' : 'main';
 }
 
@@ -37,7 +37,9 @@ function isDetail(event: UnplacedEvent): boolean {
       return will === 'nothing';
     case 'reconcile':
       // the older Endpoints repeat what the EndpointSlices say
-      return will === 'nothing' || will.includes(' Endpoints ') || subject?.kind === 'ResourceQuota';
+      return (
+        will === 'nothing' || will.includes(' Endpoints ') || subject?.kind === 'ResourceQuota' || isNewcomer(event)
+      );
     case 'schedule':
       // then the scheduler binds it
       return will.startsWith('bind to ');
@@ -48,6 +50,12 @@ function isDetail(event: UnplacedEvent): boolean {
     default:
       return false;
   }
+}
+
+/** A node that joins is tainted as not ready from its first moment: that it still is, is no news. */
+function isNewcomer({ will = '', saw }: UnplacedEvent): boolean {
+  const taint = 'node.kubernetes.io/not-ready:NoSchedule';
+  return will.startsWith('taint Node ') && will.includes(taint) && [plain(saw)?.['taints']].flat().includes(taint);
 }
 
 /** What components write follows from what they decided, which has a row already; but for these. */

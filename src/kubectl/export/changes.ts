@@ -1,0 +1,90 @@
+// What leads from one state of a cluster to another, as objects to apply and objects to delete.
+
+import type { Node } from '../../api/generated/types.ts';
+import type { ObjectReference } from '../../env/trace.ts';
+import type { KubectlIo } from '../io.ts';
+import type { KubeObject } from '../object.ts';
+import { madeObjects } from './objects.ts';
+
+export interface Changes {
+  apply: KubeObject[];
+  /** Nothing but their names. */
+  remove: KubeObject[];
+}
+
+/** What somebody is known to have done on the way. Two states alone do not show a deletion that is under way, nor one of what a controller had made. */
+export interface Known {
+  created: readonly ObjectReference[];
+  deleted: readonly ObjectReference[];
+}
+
+/** What people made and changed, and of the nodes that `has` names what people said of them. */
+export async function stateOf(io: KubectlIo, has: (node: string) => boolean): Promise<KubeObject[]> {
+  const [objects, response] = await Promise.all([madeObjects(io, true), io.fetch('/api/v1/nodes')]);
+  const { items, message } = (await response.json()) as { items?: Node[]; message?: string };
+  if (!items) throw new Error(message);
+  return [...items.filter(({ metadata }) => has(metadata.name)).flatMap(saidOf), ...objects];
+}
+
+/** A node's cordon, taints and labels, without those of the kubelet and the controllers; nothing if there are none. */
+function saidOf({ metadata, spec }: Node): KubeObject[] {
+  const labels = Object.entries(metadata.labels ?? {}).filter(
+    ([key]) => !/^(beta\.)?kubernetes\.io\/(arch|os|hostname)$/.test(key),
+  );
+  const taints = (spec?.taints ?? [])
+    .filter(({ key }) => !key.startsWith('node.kubernetes.io/') || key.endsWith('/out-of-service'))
+    .map(({ key, value, effect }) => ({ key, ...(value && { value }), effect }));
+  if (labels.length + taints.length === 0 && !spec?.unschedulable) return [];
+  return [
+    {
+      apiVersion: 'v1',
+      kind: 'Node',
+      metadata: { name: metadata.name, labels: Object.fromEntries(labels) },
+      spec: { ...(taints.length > 0 && { taints }), ...(spec?.unschedulable && { unschedulable: true }) },
+    },
+  ];
+}
+
+const idOf = ({ apiVersion, kind, metadata }: KubeObject): string =>
+  `${apiVersion.replace(/\/?[^/]*$/, '')} ${kind} ${metadata.namespace ?? ''} ${metadata.name}`;
+
+const named = ({ apiVersion = 'v1', kind, namespace, name }: Partial<ObjectReference> & { kind: string }) => ({
+  apiVersion,
+  kind,
+  metadata: { ...(name && { name }), ...(namespace && { namespace }) },
+});
+const nameOnly = ({ apiVersion, kind, metadata }: KubeObject): KubeObject =>
+  named({ apiVersion, kind, ...(metadata as Partial<ObjectReference>) });
+
+/** Follows a cluster from state to state. */
+export class Changing {
+  #before = new Map<string, KubeObject>();
+  /** Deleted, and not made again since: they may be there for a while yet. */
+  readonly #deleted = new Set<string>();
+
+  /** What leads to this state from the one before; for the first one, from an empty cluster. */
+  to(state: readonly KubeObject[], known: Known = { created: [], deleted: [] }): Changes {
+    const after = new Map(state.map((object) => [idOf(object), object]));
+    const created = new Set(known.created.map((each) => idOf(named(each))));
+    const isNews = ([id, object]: [string, KubeObject]) =>
+      created.has(id) || JSON.stringify(object) !== JSON.stringify(this.#before.get(id));
+    const apply = [...after].filter(isNews).map(([, object]) => object);
+    for (const id of created) this.#deleted.delete(id);
+    const remove = new Map<string, KubeObject>();
+    for (const [id, object] of this.#before) {
+      if (after.has(id)) continue;
+      const { finalizers, ...metadata } = object.metadata;
+      if (object.kind === 'Node') apply.push({ ...nameOnly(object), spec: {} });
+      // it cannot have gone before somebody took them off
+      else if (finalizers) apply.push({ ...object, metadata });
+      if (object.kind !== 'Node' && (finalizers || !this.#deleted.has(id))) remove.set(id, nameOnly(object));
+      this.#deleted.delete(id);
+    }
+    for (const object of known.deleted.map(named).filter(({ kind }) => kind !== 'Node')) {
+      remove.set(idOf(object), object);
+      if (after.has(idOf(object))) this.#deleted.add(idOf(object));
+    }
+    this.#before = after;
+    return { apply, remove: [...remove.values()] };
+  }
+}

@@ -1,0 +1,38 @@
+<!-- The small "Why?" beside a value, a condition or an event. -->
+<script lang="ts">
+  interface Props {
+    /** For who does not see what it stands beside. */
+    about: string;
+    open: boolean;
+    ontoggle: () => void;
+  }
+  let { about, open, ontoggle }: Props = $props();
+</script>
+
+<button type="button" aria-expanded={open} aria-label="Why: {about}" onclick={ontoggle}>Why?</button>
+
+<style>
+  button {
+    float: right;
+    min-height: 24px;
+    margin: -3px 0 -3px 6px;
+    padding: 0 6px;
+    border-radius: var(--r-s);
+    color: var(--ink-3);
+    font-size: var(--t-xs);
+  }
+
+  button:hover,
+  button[aria-expanded='true'] {
+    background: var(--accent-soft);
+    color: var(--accent);
+  }
+
+  @media (max-width: 820px) {
+    button {
+      min-width: 48px;
+      min-height: 40px;
+      margin-block: -10px;
+    }
+  }
+</style>

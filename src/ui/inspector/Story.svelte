@@ -1,0 +1,66 @@
+<!-- How it came to an event of the log, in a few rows from the reader's own action; each opens the timeline. -->
+<script lang="ts">
+  import { storyOf } from '../../explain/story.ts';
+  import { isYours, type TraceEvent } from '../../trace/event.ts';
+  import { useWorkspace } from '../state/workspace.svelte.ts';
+  import { sinceOf } from '../timeline/describe.ts';
+
+  let { event }: { event: TraceEvent } = $props();
+  const page = useWorkspace();
+  const story = $derived(page.cluster ? storyOf(page.cluster.trace, event) : []);
+
+  function open(asked: TraceEvent) {
+    page.timeline.ask(asked);
+    page.layout.showBench('timeline');
+  }
+</script>
+
+<ol class="story">
+  {#each story as row, i (row.event.seq)}
+    <li>
+      <button type="button" onclick={() => open(row.event)} title="Open in the timeline">
+        <span class="what" class:you={isYours(row.event)}>{row.text}</span>
+        <span class="when">{i === 0 ? '' : `+${sinceOf(row.event.time - story[0]!.event.time)}`}</span>
+      </button>
+    </li>
+  {/each}
+</ol>
+
+<style>
+  button {
+    width: 100%;
+    display: grid;
+    grid-template-columns: 1fr auto;
+    align-content: center;
+    gap: 8px;
+    padding: 5px 6px;
+    border-radius: var(--r-s);
+    text-align: left;
+    font-size: var(--t-s);
+  }
+
+  button:hover {
+    background: var(--sunken);
+  }
+
+  .you {
+    color: var(--accent);
+    font-weight: 600;
+  }
+
+  .what {
+    min-width: 0;
+    overflow-wrap: anywhere;
+  }
+
+  .when {
+    color: var(--ink-3);
+    font-variant-numeric: tabular-nums;
+  }
+
+  @media (max-width: 820px) {
+    button {
+      min-height: 40px;
+    }
+  }
+</style>

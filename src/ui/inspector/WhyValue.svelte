@@ -1,0 +1,71 @@
+<!-- Why one value of an object is what it is: what it means, when it became so, and how it came to that. -->
+<script lang="ts">
+  import { fetchAt } from '../../client/at-revision.ts';
+  import { type LastChange, lastChange } from '../../explain/last-change.ts';
+  import Explained from '../glossary/Explained.svelte';
+  import { type KubeObject, pathOf } from '../state/kube.ts';
+  import { useWorkspace } from '../state/workspace.svelte.ts';
+  import Story from './Story.svelte';
+
+  interface Props {
+    kind: string;
+    object: KubeObject;
+    /** Its name in the summary. Left out: what it means is said already. */
+    figure?: string;
+    /** Reads it from any revision of the object. Left out: it changes without a write. */
+    read?: ((object: KubeObject) => string) | undefined;
+  }
+  let { kind, object, figure, read }: Props = $props();
+  const page = useWorkspace();
+  let answer = $state.raw<{ meaning?: string | undefined; change?: LastChange | undefined }>({});
+  // times in the answer run on
+  const beat = $derived(Math.floor(page.time / 5000));
+
+  $effect(() => {
+    void beat;
+    let current = true;
+    const meaning = figure ? page.explaining.figure({ ...object, kind }, figure) : undefined;
+    void Promise.all([meaning, changeOf(object)]).then(([said, change]) => {
+      if (current) answer = { meaning: said, change };
+    });
+    return () => {
+      current = false;
+    };
+  });
+
+  function changeOf(now: KubeObject): Promise<LastChange> | undefined {
+    const { cluster } = page;
+    const { namespace, name, resourceVersion } = now.metadata;
+    const path = pathOf({ kind, namespace, name });
+    if (!cluster || !read || !path || page.layout.window) return undefined;
+    const time = page.past?.time ?? cluster.clock.now();
+    const valueAt = async (revision: number) => {
+      const response = await fetchAt((at, init) => cluster.fetch(at, init), { revision, time })(path);
+      if (!response.ok) throw new Error(await response.text());
+      return read(await response.json());
+    };
+    return lastChange({ log: cluster.trace, now: time, valueAt }, { kind, namespace, name }, Number(resourceVersion), read(now));
+  }
+</script>
+
+<section aria-label="Why this value">
+  <p><Explained text={[answer.meaning, answer.change?.sentence].filter(Boolean).join(' ')} /></p>
+  {#if answer.change?.event}<Story event={answer.change.event} />{/if}
+</section>
+
+<style>
+  section {
+    margin: 2px 0 6px;
+    padding: 8px 4px 4px;
+    border-left: 3px solid var(--accent);
+    border-radius: 0 var(--r-m) var(--r-m) 0;
+    background: var(--raised);
+    color: var(--ink);
+  }
+
+  p {
+    padding: 0 6px 4px;
+    line-height: 1.5;
+    overflow-wrap: anywhere;
+  }
+</style>

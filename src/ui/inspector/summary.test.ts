@@ -1,0 +1,113 @@
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { fetchAt } from '../../client/at-revision.ts';
+import { createMemoryDisks } from '../../env/simulated/memory-disk.ts';
+import { meaningOfFigure } from '../../explain/figures.ts';
+import { lastChange } from '../../explain/last-change.ts';
+import { storyOf } from '../../explain/story.ts';
+import { createWorld, find } from '../../explain/world.ts';
+import { createKubeconfig, runKubectl } from '../../kubectl/index.ts';
+import { type SimulatedCluster, startSimulatedCluster } from '../../sandbox/local-cluster.ts';
+import { kinds, pathOf } from '../state/kube.ts';
+import { collect } from '../state/kubectl.ts';
+import { readerOf, summaryOf } from './summary.ts';
+
+const pods = 'template: {metadata: {labels: {app: a}}, spec: {containers: [{name: a, image: nginx}]}}';
+const others = `
+{apiVersion: apps/v1, kind: StatefulSet, metadata: {name: a}, spec: {selector: {matchLabels: {app: a}}, ${pods}}}
+---
+{apiVersion: apps/v1, kind: DaemonSet, metadata: {name: a}, spec: {selector: {matchLabels: {app: a}}, ${pods}}}
+---
+{apiVersion: v1, kind: ReplicationController, metadata: {name: a}, spec: {${pods}}}
+---
+{apiVersion: v1, kind: PersistentVolumeClaim, metadata: {name: a}, spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}}
+`;
+let cluster: SimulatedCluster;
+
+async function type(...lines: string[]): Promise<void> {
+  const { simulation } = cluster;
+  const io = {
+    fetch: cluster.fetch,
+    config: createKubeconfig(),
+    files: { read: async () => others, list: async () => ['others.yaml'] },
+    clock: { now: () => simulation.now(), after: (ms: number, then: () => void) => simulation.after(ms, then) },
+  };
+  for (const line of lines) {
+    expect((await simulation.finish(collect((all) => runKubectl(line, all), io))).stderr).toBe('');
+    await simulation.run(10_000);
+  }
+}
+
+const world = () => createWorld({ fetch: cluster.fetch, now: cluster.clock.now() });
+
+async function why(kind: string, name: string, figure: string) {
+  const key = { kind, namespace: 'default', name };
+  const object = await find(world(), key);
+  const read = readerOf(kind, figure);
+  if (!object || !read) throw new Error(`no ${figure} of ${kind} ${name}`);
+  const valueAt = async (revision: number) =>
+    read(await (await fetchAt(cluster.fetch, { revision, time: 0 })(pathOf(key) ?? '')).json());
+  const looking = { log: cluster.trace, now: cluster.clock.now(), valueAt };
+  const { sentence, event } = await lastChange(looking, key, Number(object.metadata.resourceVersion), read(object));
+  const story = event ? storyOf(cluster.trace, event).map(({ text }) => text) : [];
+  return { meaning: await meaningOfFigure(world(), object, figure), sentence, story };
+}
+const ask = (...what: Parameters<typeof why>) => cluster.simulation.finish(why(...what));
+
+beforeAll(async () => {
+  const disks = createMemoryDisks();
+  cluster = startSimulatedCluster({ openDisk: (process) => disks.open(process), simulation: { seed: 1 } });
+  await cluster.simulation.run(20_000);
+  await type('create deployment web --image=nginx --replicas=2', 'run crash --image=busybox -- sh -c "exit 3"');
+});
+afterAll(() => cluster.stop());
+
+test('a number is traced to the write that last changed it, past later writes and though it was the same before', async () => {
+  expect(await ask('Deployment', 'web', 'Wanted')).toMatchObject({
+    sentence: expect.stringMatching(/^It has been so since the Deployment was made, \d+ \w+ ago\.$/),
+    story: ['You created Deployment web.'],
+  });
+  await type('scale deployment web --replicas=3', 'scale deployment web --replicas=2', 'label deployment web a=b');
+  expect(await ask('Deployment', 'web', 'Wanted')).toMatchObject({
+    sentence: expect.stringMatching(/^It went from 3 to 2, \d+ \w+ ago\.$/),
+    story: ['You scaled Deployment web.'],
+  });
+  const ready = await ask('Deployment', 'web', 'Ready');
+  expect(ready.meaning).toMatch(/^All 2 of its pods are ready/);
+  expect(ready.sentence).toMatch(/^It went from 3 to 2, /);
+  expect(ready.story[0]).toBe('You scaled Deployment web.');
+});
+
+test('its meaning names what it is made of', async () => {
+  expect((await ask('Pod', 'crash', 'Restarts')).meaning).toMatch(
+    /^Container crash has ended and was started again (once|\d times), last with exit code 3\./,
+  );
+  await type('set image deployment/web nginx=nginx:1.161', 'autoscale deployment web --min=2 --max=5');
+  expect((await ask('Deployment', 'web', 'Ready')).meaning).toMatch(
+    /^1 of its 3 pods is not ready\. web-\S+: .*1\.161/,
+  );
+  expect((await ask('Deployment', 'web', 'Wanted')).meaning).toMatch(
+    /^HorizontalPodAutoscaler web .* between 2 and 5\.$/,
+  );
+});
+
+test('every value of every summary has a meaning', async () => {
+  await type(
+    'apply -f others.yaml',
+    'expose deployment web --port=80',
+    'create cronjob tick --image=busybox --schedule="* * * * *" -- true',
+    'create job once --from=cronjob/tick',
+    'create pdb web --selector=app=web --min-available=1',
+  );
+  let asked = 0;
+  for (const kind of Object.keys(kinds)) {
+    const now = world();
+    for (const object of (await cluster.simulation.finish(now.list(kind))).slice(0, 8))
+      for (const [name, value] of summaryOf(kind, object, now.now)) {
+        if (value === undefined || value === '') continue;
+        const meaning = await cluster.simulation.finish(meaningOfFigure(now, object, name));
+        expect(meaning, `${name} of ${kind} ${object.metadata.name}`).toMatch(/^(?!.*(undefined|NaN)).{10,}\.$/s);
+        asked++;
+      }
+  }
+  expect(asked).toBeGreaterThan(200);
+});

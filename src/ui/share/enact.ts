@@ -1,0 +1,113 @@
+// Does to a new cluster what a recipe says, one action after the other.
+//
+// Machines differ in speed, so an action waits for what was so when its maker did it, as many pods ready, and not for as long as it took them. Only while something is
+// broken does time itself count, since leases run out and pods are evicted by it: then the clock runs ahead by as much.
+
+import type { Node, Pod } from '../../api/generated/types.ts';
+import { messageOf } from '../../env/errors.ts';
+import type { KubectlIo } from '../../kubectl/io.ts';
+import type { Cluster } from '../../sandbox/cluster.ts';
+import type { Action, Broken, Way } from '../../sandbox/sandbox-recipe.ts';
+import { collect, type KubectlProgram } from '../state/kubectl.ts';
+import { faultsInWords } from './contents.ts';
+
+export interface Stage {
+  cluster: Pick<Cluster, 'clock' | 'faults' | 'fetch' | 'processes'>;
+  program: Pick<KubectlProgram, 'runKubectl'>;
+  /** Its clock's timers are the reader's patience. */
+  io: Omit<KubectlIo, 'stdout' | 'stderr'>;
+}
+
+/** Cluster ms: for nodes and pods to be ready; for what manifests need to be there; for controllers to hear of an action; and enough for the pods of a dead node to be replaced. */
+const [starting, needed, hearing, evicting] = [120_000, 45_000, 2000, 420_000];
+/** Cluster ms between objects and a fault: their pods are to have their nodes. */
+const headStart = 10_000;
+
+const isReady = ({ status }: Pod | Node) =>
+  status?.conditions?.some((each) => each.type === 'Ready' && each.status === 'True') === true;
+
+export const readyPods = (pods: readonly Pod[]): number =>
+  pods.filter((pod) => isReady(pod) && !pod.metadata.deletionTimestamp && !pod.metadata.namespace?.startsWith('kube-'))
+    .length;
+
+/** The beginning of a recipe and its actions, as one list. */
+export function actionsOf({ manifests, faults, actions = [] }: Way): Action[] {
+  return [
+    ...(manifests.trim() ? [{ after: 0, ready: 0, apply: manifests }] : []),
+    ...(faultsInWords(faults).length > 0 ? [{ after: headStart, ready: 0, faults }] : []),
+    ...actions,
+  ];
+}
+
+/** Resolves when every node has joined: else the first pods would all go to the quickest. */
+export async function nodesJoined(stage: Stage): Promise<void> {
+  const wanted = stage.cluster.processes().filter(({ role }) => role === 'node').length;
+  const takesPods = (node: Node) => isReady(node) && !node.spec?.taints?.some(({ key }) => key.endsWith('/not-ready'));
+  await until(stage, starting, async () => (await list<Node>(stage, 'nodes')).filter(takesPods).length >= wanted);
+}
+
+/** Resolves, with what the cluster said against it, if anything, when an action was done. */
+export async function enact(stage: Stage, action: Action): Promise<string> {
+  const { clock } = stage.cluster;
+  const { after, ready, apply, remove, faults } = action;
+  const begun = clock.now();
+  const left = (most: number) => begun + Math.min(after, most) - clock.now();
+  const areReady = async () => readyPods(await list<Pod>(stage, 'pods')) >= ready;
+  await until(stage, Math.min(after, faults ? headStart : hearing), async () => false);
+  // a pod that crashes may have been ready for that moment only
+  if (ready > 0) await until(stage, Math.min(starting, 20_000 + 3 * after), areReady);
+  if (faultsInWords(brokenIn(stage.cluster)).length > 0 && left(evicting) > 0) await clock.fastForward(left(evicting));
+  if (faults) breakAs(stage.cluster, faults);
+  const said = [
+    apply && (await insist(stage, ['apply', '--force'], apply)),
+    remove && (await insist(stage, ['delete', '--wait=false', '--ignore-not-found'], remove)),
+  ];
+  return said.filter(Boolean).join('\n');
+}
+
+function brokenIn(cluster: Stage['cluster']): Broken {
+  return {
+    killed: cluster.processes().flatMap(({ name, state }) => (state === 'killed' ? name : [])),
+    cuts: [...cluster.faults.cuts],
+    troubles: Object.fromEntries(cluster.faults.troubles ?? []),
+  };
+}
+
+function breakAs(cluster: Stage['cluster'], { killed, cuts, troubles = {} }: Broken): void {
+  const { faults } = cluster;
+  const now = brokenIn(cluster);
+  for (const cut of now.cuts) if (!cuts.some(({ a, b }) => a === cut.a && b === cut.b)) faults.heal(cut.a, cut.b);
+  for (const name of Object.keys({ ...now.troubles, ...troubles })) faults.setTrouble?.(name, troubles[name] ?? {});
+  for (const name of now.killed) if (!killed.includes(name)) faults.start(name);
+  for (const name of killed) if (!now.killed.includes(name)) faults.kill(name);
+  for (const { a, b } of cuts) faults.cut(a, b);
+}
+
+/** Runs kubectl on manifests until all are taken. Returns what was said against them in the end. */
+async function insist(stage: Stage, command: readonly string[], manifests: string): Promise<string> {
+  const name = 'shared.yaml';
+  const io = { ...stage.io, files: { read: async () => manifests, list: async () => [name] } };
+  let against = '';
+  await until(stage, needed, async () => {
+    const { exitCode, stderr } = await collect(
+      (all) => stage.program.runKubectl([...command, '-f', name], all),
+      io,
+    ).catch((error) => ({ exitCode: 1, stderr: messageOf(error) }));
+    against = exitCode === 0 ? '' : stderr.trim();
+    // a namesake that was deleted before has yet to go
+    return exitCode === 0 && !stderr.includes('currently being deleted');
+  });
+  return against;
+}
+
+async function list<T>({ cluster }: Stage, plural: string): Promise<T[]> {
+  const read = async () => ((await (await cluster.fetch(`/api/v1/${plural}`)).json()) as { items?: T[] }).items;
+  return (await read().catch(() => undefined)) ?? [];
+}
+
+/** Asks until the answer is yes, or for so many cluster ms. */
+async function until({ cluster, io }: Stage, patience: number, ask: () => Promise<boolean>): Promise<void> {
+  const end = cluster.clock.now() + patience;
+  while (!(await ask()) && cluster.clock.now() < end)
+    await new Promise<void>((resolve) => io.clock.after(400, resolve));
+}

@@ -1,0 +1,113 @@
+// What the reader did, read back from the store's old revisions: how the cluster was before each of their deeds, and what was broken when. Nothing has to be recorded for it.
+//
+// Invariant: done in order to an empty cluster, `manifests` and the actions lead to the objects and faults of the last moment, however little of the way is known.
+
+import type { Pod } from '../../api/generated/types.ts';
+import { fetchAt } from '../../client/at-revision.ts';
+import { type Changes, Changing, stateOf } from '../../kubectl/export/changes.ts';
+import { textOf } from '../../kubectl/export/objects.ts';
+import type { KubectlIo } from '../../kubectl/io.ts';
+import { type Action, type Broken, mostActions, type Way } from '../../sandbox/sandbox-recipe.ts';
+import type { History, Mark } from '../../trace/history.ts';
+import { readyPods } from './enact.ts';
+
+export interface Traces {
+  /** Its fetch reads the last moment. */
+  io: KubectlIo;
+  /** Reads the present, and so any revision. */
+  fetch: KubectlIo['fetch'];
+  history: History;
+  /** The last moment, in cluster ms. */
+  until: number;
+  /** The processes that the other cluster will have. */
+  processes: ReadonlySet<string>;
+}
+
+/** Cluster ms within which writes of different objects are one deed, as those of one Apply. */
+const together = 1000;
+
+/** The last moment alone, without the way there. */
+export async function stateAt(traces: Traces): Promise<Way> {
+  const state = await stateOf(traces.io, (node) => traces.processes.has(node));
+  return { manifests: textOf(state), faults: brokenAt(traces, traces.until) };
+}
+
+/** The way to the last moment, from as far back as the store and a link reach. */
+export async function retrace(traces: Traces): Promise<Way> {
+  const { io, history, until, processes } = traces;
+  const turns = turnsOf(traces).slice(1 - mostActions);
+  const before = (time: number | undefined) => {
+    const moment = time === undefined ? undefined : history.before(time);
+    return moment ? fetchAt(traces.fetch, moment) : io.fetch;
+  };
+  const state = (fetch: KubectlIo['fetch']) => stateOf({ ...io, fetch }, (node) => processes.has(node));
+  const [first] = turns;
+  if (!first) return stateAt(traces);
+
+  const changing = new Changing();
+  const manifests = textOf(changing.to(await state(before(first.time))).apply);
+  const actions: Action[] = [];
+  let last = first.time;
+  const add = async (time: number, fetch: KubectlIo['fetch'], deed: Partial<Action>) => {
+    const { items = [] } = (await (await fetch('/api/v1/pods')).json()) as { items?: Pod[] };
+    actions.push({ after: Math.max(0, Math.round(time - last)), ready: readyPods(items), ...deed });
+    last = time;
+  };
+  for (const [i, { time, marks }] of turns.entries()) {
+    const known = {
+      created: marks.flatMap(({ wrote }) => (wrote?.verb === 'create' ? wrote.object : [])),
+      deleted: marks.flatMap(({ wrote }) => (wrote?.verb === 'delete' ? wrote.object : [])),
+    };
+    const deed =
+      marks.length > 0
+        ? textsOf(changing.to(await state(before(turns[i + 1]?.time)), known))
+        : { faults: brokenAt(traces, time) };
+    if (Object.keys(deed).length > 0) await add(time, before(time), deed);
+  }
+  await add(until, io.fetch, textsOf(changing.to(await state(io.fetch))));
+  return { manifests, faults: brokenAt(traces, first.time - 1), actions };
+}
+
+const textsOf = ({ apply, remove }: Changes): Partial<Action> => ({
+  ...(apply.length > 0 && { apply: textOf(apply) }),
+  ...(remove.length > 0 && { remove: textOf(remove) }),
+});
+
+/** The reader's writes that belong together; without any, a change in what is broken. */
+interface Turn {
+  time: number;
+  marks: Mark[];
+}
+
+function turnsOf(traces: Traces): Turn[] {
+  const { history, until } = traces;
+  const within = ({ time }: { time: number }) => time <= until && history.before(time) !== undefined;
+  const breaks = history.surroundings.filter(
+    ({ time }) => JSON.stringify(brokenAt(traces, time)) !== JSON.stringify(brokenAt(traces, time - 0.001)),
+  );
+  const all: Turn[] = [
+    ...history.marks.filter(({ kind }) => kind === 'you').map((mark) => ({ time: mark.time, marks: [mark] })),
+    ...breaks.map(({ time }) => ({ time, marks: [] })),
+  ];
+  const about = ({ wrote }: Mark) => `${wrote?.object.kind} ${wrote?.object.namespace} ${wrote?.object.name}`;
+  const turns: Turn[] = [];
+  for (const turn of all.filter(within).sort((a, b) => a.time - b.time)) {
+    const [mark] = turn.marks;
+    const open = turns.at(-1)?.marks ?? [];
+    const newest = open.at(-1);
+    if (mark && newest && mark.time - newest.time < together && !open.some((each) => about(each) === about(mark)))
+      open.push(mark);
+    else turns.push(turn);
+  }
+  return turns;
+}
+
+function brokenAt({ history, processes }: Traces, time: number): Broken {
+  const { down = [], cut = [], cuts = cut.map((a) => ({ a, b: '*' })), troubles = {} } = history.around(time) ?? {};
+  const suffering = Object.entries(troubles).filter(([name]) => processes.has(name));
+  return {
+    killed: down.filter((name) => processes.has(name)),
+    cuts: cuts.filter(({ a, b }) => [a, b].every((end) => end === '*' || processes.has(end))),
+    ...(suffering.length > 0 && { troubles: Object.fromEntries(suffering) }),
+  };
+}
