@@ -169,8 +169,10 @@ function schemaField(property, fact) {
 }
 
 const facts = readFacts();
+/** Of what is not stable, only what the facts name is served. */
+const isLeftOut = (type) => /alpha|beta/.test(type) && !facts.types.has(type);
 const stable = all.filter(
-  ({ name }) => !/alpha|beta/.test(name) && !(name.endsWith('List') && facts.types.get(shortName(name)) === undefined),
+  ({ name }) => !isLeftOut(name) && !(name.endsWith('List') && facts.types.get(shortName(name)) === undefined),
 );
 const schema = { types: {}, enums: facts.enums };
 const descriptions = {};
@@ -179,7 +181,7 @@ for (const { name, properties, description } of stable) {
   // The facts have the fields as Go's types do, and so have objects on the wire and in messages.
   const place = new Map([...(type?.fields.keys() ?? [])].map((field, i) => [field, i]));
   const fields = properties
-    .filter((property) => !/beta|alpha/.test(property.type))
+    .filter((property) => !isLeftOut(property.type))
     .sort((a, b) => (place.get(a.name) ?? -1) - (place.get(b.name) ?? -1))
     .map((property) => schemaField(property, type?.fields.get(property.name)));
   schema.types[shortName(name)] = {

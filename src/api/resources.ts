@@ -223,6 +223,10 @@ export const resources: readonly Resource[] = [
   dra.cluster('ResourceSlice', 'resourceslices'),
   flow.cluster('FlowSchema', 'flowschemas', { own: 'status' }),
   flow.cluster('PriorityLevelConfiguration', 'prioritylevelconfigurations', { own: 'status' }),
+  define('storagemigration.k8s.io', 'v1beta1').cluster('StorageVersionMigration', 'storageversionmigrations', {
+    own: 'status',
+    type: 'V1beta1StorageVersionMigration',
+  }),
 ];
 
 const byResource = new Map(resources.map((r) => [`${r.group}/${r.version}/${r.plural}`, r]));

@@ -11,6 +11,7 @@ import type {
   CronJob,
   CSIDriver,
   CSINode,
+  CustomResourceDefinition,
   DaemonSet,
   Deployment,
   DeviceClass,
@@ -46,6 +47,7 @@ import type {
   ServiceAccount,
   StatefulSet,
   StorageClass,
+  V1beta1StorageVersionMigration,
   V2HorizontalPodAutoscaler,
   ValidatingAdmissionPolicy,
   VolumeAttachment,
@@ -227,4 +229,18 @@ export const resourceClaimTemplates = resource<ResourceClaimTemplate>(
   'v1',
   'resourceclaimtemplates',
   'ResourceClaimTemplate',
+);
+export const storageVersionMigrations = resource<V1beta1StorageVersionMigration>(
+  'storagemigration.k8s.io',
+  'v1beta1',
+  'storageversionmigrations',
+  'StorageVersionMigration',
+  false,
+);
+export const customResourceDefinitions = resource<CustomResourceDefinition>(
+  'apiextensions.k8s.io',
+  'v1',
+  'customresourcedefinitions',
+  'CustomResourceDefinition',
+  false,
 );

@@ -36,6 +36,7 @@ import { initServiceLbController } from './service/service-lb-controller.ts';
 import { initServiceAccountController } from './serviceaccount/serviceaccount-controller.ts';
 import type { InitController } from './shared/context.ts';
 import { initStatefulSetController } from './statefulset/statefulset-controller.ts';
+import { initStorageVersionMigrator } from './storageversionmigrator/storage-version-migrator-controller.ts';
 import { initTaintEvictionController } from './tainteviction/taint-eviction-controller.ts';
 import { initTtlController } from './ttl/ttl-controller.ts';
 import { initTtlAfterFinishedController } from './ttlafterfinished/ttl-after-finished-controller.ts';
@@ -83,6 +84,7 @@ export const controllers: Readonly<Record<string, InitController>> = {
   // upstream's has a Deployment of its own
   'snapshot-controller': initSnapshotController,
   'statefulset-controller': initStatefulSetController,
+  'storage-version-migrator-controller': initStorageVersionMigrator,
   'taint-eviction-controller': initTaintEvictionController,
   'token-cleaner-controller': initTokenCleaner,
   'ttl-after-finished-controller': initTtlAfterFinishedController,

@@ -18,6 +18,8 @@ export interface NodeOs {
   usage?(): Promise<{ cpuUsageNanos: number; memoryWorkingSetBytes: number }>;
   /** Of the file systems that pods write to the one with the least room. Left out: they cannot fill any. */
   disk?(): Promise<{ capacityBytes: number; availableBytes: number }>;
+  /** How many processes and threads there may be, and how many more. Left out: pods cannot use them up. */
+  pids?(): Promise<{ capacity: number; available: number }>;
 
   /** Gives the node its name, address and the pod range it owns; called once before the first sandbox and again when they change. */
   configureNetwork(config: NodeNetworkConfig): Promise<void>;

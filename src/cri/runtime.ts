@@ -280,6 +280,8 @@ export interface ContainerStats {
   /** Cumulative CPU time in nanoseconds. */
   cpuUsageNanos: number;
   memoryWorkingSetBytes: number;
+  /** Threads counted. Left out: not known. */
+  processCount?: number;
   /** On the node: what it wrote to its own root file system, and its logs. */
   directories?: readonly string[];
 }

@@ -118,6 +118,7 @@ export async function startKubelet(env: Env, options: KubeletOptions): Promise<R
       observeNode(registered);
       await Promise.all([registerDriver(client, registered, info), network.settled()]);
     },
+    tell: (reason) => recorder.event(self, 'Normal', reason, `Node ${nodeName} status is now: ${reason}`),
     signal,
   });
 

@@ -104,7 +104,7 @@ const canBe: Readonly<Record<string, (value: unknown) => boolean>> = {
   delay: (value) => isUpTo(value, day),
   skew: (value) => isUpTo(value, day),
   loss: (value) => isUpTo(value, 1),
-} satisfies Record<keyof Trouble, unknown>;
+} satisfies Record<keyof Trouble, (value: unknown) => boolean>;
 
 const isTrouble = (trouble: unknown): trouble is Trouble =>
   isFields(trouble) && Object.entries(trouble).every(([how, much]) => Object.hasOwn(canBe, how) && canBe[how]?.(much));

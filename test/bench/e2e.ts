@@ -5,13 +5,15 @@
 // Serves dist/ (run `npm run build` and `npm run image` first), opens a persistent profile so that IndexedDB is on disk, warms the cache with one visit, then
 // measures. Peer figures of the same kind are none: aims are those of the issue that asked for them.
 
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { type BrowserContext, chromium, type Page } from '@playwright/test';
 import { preview } from 'vite';
 import { chromiumArgs, chromiumPath } from '../../scripts/chromium.mjs';
+import type {} from '../../src/ui/automation.ts';
+import { browserPid, usage } from './browser-usage.ts';
 
 const rounds = Number(process.argv.find((arg) => arg.startsWith('--rounds='))?.slice(9) ?? 3);
 
@@ -124,49 +126,14 @@ async function whenWarm(page: Page): Promise<[string, string, string][]> {
   ];
 }
 
-/** CPU seconds and proportional memory of a browser and all its children. */
-function usage(pid: number): { cpu: number; memory: number } {
-  const children = new Map<number, number[]>();
-  const stats = new Map<number, number>();
-  for (const entry of readdirSync('/proc')) {
-    if (!/^\d+$/.test(entry)) continue;
-    try {
-      const fields = readFileSync(`/proc/${entry}/stat`, 'utf8')
-        .replace(/^.*\) /, '')
-        .split(' ');
-      const parent = Number(fields[1]);
-      children.set(parent, [...(children.get(parent) ?? []), Number(entry)]);
-      stats.set(Number(entry), (Number(fields[11]) + Number(fields[12])) / 100);
-    } catch {
-      // it ended meanwhile
-    }
-  }
-  let cpu = 0;
-  let memory = 0;
-  const open = [pid];
-  for (let next = open.pop(); next !== undefined; next = open.pop()) {
-    cpu += stats.get(next) ?? 0;
-    try {
-      memory += Number(/^Pss:\s+(\d+)/m.exec(readFileSync(`/proc/${next}/smaps_rollup`, 'utf8'))?.[1] ?? 0) / 1024;
-    } catch {
-      // gone, or not ours to read
-    }
-    open.push(...(children.get(next) ?? []));
-  }
-  return { cpu, memory };
-}
-
-function browserPid(profile: string): number {
-  for (const entry of readdirSync('/proc')) {
-    if (!/^\d+$/.test(entry)) continue;
-    try {
-      const command = readFileSync(`/proc/${entry}/cmdline`, 'utf8');
-      if (command.includes(profile) && !command.includes('--type=')) return Number(entry);
-    } catch {
-      // it ended meanwhile
-    }
-  }
-  throw new Error('no browser process');
+/** Ms from asking for one more Linux node until it takes pods. */
+async function addNode(page: Page): Promise<number> {
+  const name = await page.evaluate(() => window.drydock.cluster?.nodePool?.add());
+  const state = `get node ${name} -o jsonpath='{.status.conditions[?(@.type=="Ready")].status}{.spec.taints}'`;
+  const took = await until(page, state, (stdout) => stdout === 'True');
+  await page.waitForTimeout(3000);
+  await page.evaluate(() => window.drydock.cluster?.nodePool?.remove());
+  return took;
 }
 
 const profile = mkdtempSync(join(tmpdir(), 'drydock-bench-'));
@@ -237,6 +204,9 @@ try {
     'under 600 MiB',
   ]);
   rows.push(...(await whenWarm(page)));
+  const added: number[] = [];
+  for (let round = 0; round < rounds; round++) added.push(await addNode(page));
+  rows.push(['a Linux node added -> takes pods', `${median(added)} ms`, '2000 ms']);
 } finally {
   await context.close();
   await server.close();

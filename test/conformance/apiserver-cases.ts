@@ -40,7 +40,7 @@ const remove = (path: string, body?: unknown): Call => ({
 // Kinds that 1.34 does not serve or shows with other columns, those whose objects the servers themselves write to, and those of devices and disks of which ours
 // differs: lists deep inside that were never given, a claimRef owned as a whole, the finalizer of VolumeAttributesClasses.
 const left =
-  /MutatingAdmissionPolic|mutatingadmissionpolic|customresourcedefinitions|apiservices|flowschemas|servicecidrs|ingressclasses|certificatesigningrequests|resourceslices|persistentvolumes|volumeattributesclasses|csinodes|csistoragecapacities/;
+  /MutatingAdmissionPolic|mutatingadmissionpolic|customresourcedefinitions|apiservices|flowschemas|servicecidrs|ingressclasses|certificatesigningrequests|resourceslices|persistentvolumes|volumeattributesclasses|csinodes|csistoragecapacities|storageversionmigrations/;
 
 /** Each kind: made, given a status, seen as a table, applied to, deleted. */
 export const kinds: Session[] = [...workloads, ...network, ...cluster, ...storageKinds]

@@ -43,6 +43,13 @@ export function notBuilt(): string | undefined {
   return missing && `There is no ${dist}/${missing}: run \`npm run image && npm run build\` first`;
 }
 
+export async function nodesTakePods(page: Page): Promise<void> {
+  await page.waitForFunction(() => 'drydock' in window);
+  await page.evaluate(() => window.drydock.ready);
+  const nodes = `kubectl get nodes -o custom-columns='OS:.status.nodeInfo.osImage,TAINTS:.spec.taints' --no-headers`;
+  await until(page, nodes, (said) => said.match(/Debian.* <none>$/gm)?.length === 2);
+}
+
 /** Opens the page, runs `work` when both nodes take pods, and closes everything. */
 export async function withCluster(work: (page: Page) => Promise<void>): Promise<void> {
   const server = await preview({
@@ -54,9 +61,7 @@ export async function withCluster(work: (page: Page) => Promise<void>): Promise<
   try {
     const page = await browser.newPage({ viewport: { width: 1440, height: 900 } });
     await page.goto(server.resolvedUrls?.local[0] as string);
-    await page.waitForFunction(() => 'drydock' in window);
-    const nodes = `kubectl get nodes -o custom-columns='OS:.status.nodeInfo.osImage,TAINTS:.spec.taints' --no-headers`;
-    await until(page, nodes, (said) => said.match(/Debian.* <none>$/gm)?.length === 2);
+    await nodesTakePods(page);
     await work(page);
   } finally {
     await browser.close();

@@ -105,6 +105,7 @@ export const kindSupport: Readonly<Record<string, Readonly<Record<string, KindSu
       'kube-apiserver',
       'what it serves itself, as `metrics.k8s.io`, is not passed on to a Service',
     ),
+    'storageversionmigrations.storagemigration.k8s.io': actedOnBy('storage-version-migrator-controller'),
     'flowschemas.flowcontrol.apiserver.k8s.io': actedOnBy('kube-apiserver', 'requests are told apart and never queued'),
     'prioritylevelconfigurations.flowcontrol.apiserver.k8s.io': actedOnBy(
       'kube-apiserver',

@@ -26,6 +26,7 @@ import type {
   Secret,
   ServiceAccount,
   StorageClass,
+  V1beta1StorageVersionMigration,
   ValidatingAdmissionPolicy,
   ValidatingAdmissionPolicyBinding,
   VolumeAttachment,
@@ -353,4 +354,9 @@ export const resourceSliceColumns = columns<ResourceSlice>('Name|Node|Driver|Poo
   s.spec.driver,
   s.spec.pool.name,
   age(s, now),
+]);
+
+export const migrationColumns = columns<V1beta1StorageVersionMigration>('Name~|Resource', ({ metadata, spec }) => [
+  metadata.name,
+  [spec.resource.resource, spec.resource.group].filter(Boolean).join('.'),
 ]);

@@ -185,6 +185,7 @@ const tables: Record<string, Record<string, string>> = {
     Node: 'VolumeAttachmentSpec.nodeName',
     Attached: 'VolumeAttachmentStatus.attached',
   },
+  V1beta1StorageVersionMigration: { Resource: 'The resource whose objects are stored anew, with its group.' },
   VolumeAttributesClass: { DriverName: 'VolumeAttributesClass.driverName' },
   CSINode: { Drivers: 'How many CSI drivers are registered on the node.' },
   CSIDriver: {

@@ -69,6 +69,7 @@ const tables: Record<string, Columns> = {
   DeviceClass: cluster.nameAndAgeColumns,
   ResourceClaimTemplate: cluster.nameAndAgeColumns,
   ResourceSlice: cluster.resourceSliceColumns,
+  V1beta1StorageVersionMigration: cluster.migrationColumns,
 };
 
 /** The columns of a schema type ("Pod", "V2HorizontalPodAutoscaler"); name and time of creation for kinds without their own. */

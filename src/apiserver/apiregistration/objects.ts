@@ -29,6 +29,7 @@ const priorities: Record<string, [group: number, version?: number]> = {
   'discovery.k8s.io/v1': [16_200],
   'flowcontrol.apiserver.k8s.io/v1': [16_100, 21],
   'resource.k8s.io/v1': [15_900],
+  'storagemigration.k8s.io/v1beta1': [15_800, 2],
   'metrics.k8s.io/v1beta1': [100, 100],
 };
 

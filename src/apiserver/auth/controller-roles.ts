@@ -1,5 +1,5 @@
 // The roles of the controllers, one service account of kube-system each, by the names of the accounts (bootstrappolicy/controller_policy.go): those that are on by default
-// in v1.36. Ours run under one identity and need none of them; they are there for whoever reads or binds them.
+// in v1.36, and the storage version migrator. Ours run under one identity and need none of them; they are there for whoever reads or binds them.
 
 import { eventsRule, read } from './role-notation.ts';
 
@@ -208,6 +208,11 @@ export const controllerRoles: Record<string, string[]> = {
     'delete,update | core | persistentvolumeclaims',
     'update | core | pods/finalizers',
     eventsRule,
+  ],
+  'storage-version-migrator-controller': [
+    'create,list,patch | * | *',
+    'update | storagemigration.k8s.io | storageversionmigrations/status',
+    'update | apiextensions.k8s.io | customresourcedefinitions/status',
   ],
   'ttl-after-finished-controller': [`delete,${read} | batch | jobs`, eventsRule],
   'ttl-controller': ['list,patch,update,watch | core | nodes', eventsRule],

@@ -53,6 +53,7 @@ const controllers = [
   'service-cidrs-controller',
   'service-controller',
   'statefulset-controller',
+  'storage-version-migrator-controller',
   'ttl-after-finished-controller',
   'ttl-controller',
   'validatingadmissionpolicy-status-controller',

@@ -13,14 +13,6 @@ import {
   volumeSnapshots,
 } from '../../client/index.ts';
 
-export const customResourceDefinitions: Resource<CustomResourceDefinition> = {
-  group: 'apiextensions.k8s.io',
-  version: 'v1',
-  resource: 'customresourcedefinitions',
-  kind: 'CustomResourceDefinition',
-  namespaced: false,
-};
-
 type Schema = JSONSchemaProps;
 type Column = [name: string, jsonPath: string, type?: string, format?: string];
 

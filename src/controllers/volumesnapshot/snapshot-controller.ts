@@ -6,6 +6,7 @@
 import {
   causeOf,
   csiDrivers,
+  customResourceDefinitions,
   diskDriver,
   InformerFactory,
   isAlreadyExists,
@@ -26,7 +27,7 @@ import {
 } from '../../client/index.ts';
 import { type Clock, sleep } from '../../env/clock.ts';
 import type { InitController } from '../shared/context.ts';
-import { customResourceDefinitions, defaultClass, installedMark, snapshotDefinitions } from './definitions.ts';
+import { defaultClass, installedMark, snapshotDefinitions } from './definitions.ts';
 import type { SnapshotStore } from './store.ts';
 import { syncContent } from './sync-content.ts';
 import { syncSnapshot } from './sync-snapshot.ts';

@@ -121,6 +121,17 @@ export class V86Os implements NodeOs {
     return systems.sort((a, b) => share(a) - share(b))[0] ?? rough;
   }
 
+  async pids(): Promise<{ capacity: number; available: number }> {
+    const files = await this.machine.agent.read([
+      '/proc/sys/kernel/pid_max',
+      '/proc/sys/kernel/threads-max',
+      '/proc/loadavg',
+    ]);
+    const [numbers, threads, load = ''] = files.map((file) => decoder.decode(file));
+    const capacity = Math.min(Number(numbers), Number(threads));
+    return { capacity, available: Math.max(0, capacity - Number(/\/(\d+)/.exec(load)?.[1] ?? 0)) };
+  }
+
   async configureNetwork(config: NodeNetworkConfig): Promise<void> {
     const previous = this.network;
     const steps: (string | Uint8Array)[] = ['hostname', config.nodeName];

@@ -232,15 +232,16 @@ export class V86Runtime implements cri.ContainerRuntime {
     const running = this.containers.list().filter((container) => container.stream);
     const files = await this.agent.read(
       running.flatMap(({ cgroup }) =>
-        ['cpu.stat', 'memory.current', 'memory.stat'].map((name) => `/sys/fs/cgroup${cgroup}/${name}`),
+        ['cpu.stat', 'memory.current', 'memory.stat', 'pids.current'].map((name) => `/sys/fs/cgroup${cgroup}/${name}`),
       ),
     );
     const number = (index: number, pattern: RegExp) => Number(pattern.exec(decoder.decode(files[index]))?.[1] ?? 0);
     return running.map((container, i) => ({
       containerId: container.status.id,
       podUid: container.sandbox.config.metadata.uid,
-      cpuUsageNanos: number(3 * i, /usage_usec (\d+)/) * 1000,
-      memoryWorkingSetBytes: Math.max(0, number(3 * i + 1, /(\d+)/) - number(3 * i + 2, /inactive_file (\d+)/)),
+      cpuUsageNanos: number(4 * i, /usage_usec (\d+)/) * 1000,
+      memoryWorkingSetBytes: Math.max(0, number(4 * i + 1, /(\d+)/) - number(4 * i + 2, /inactive_file (\d+)/)),
+      processCount: number(4 * i + 3, /(\d+)/),
       directories: [`${container.bundle}/upper`, container.log.replace(/\/[^/]*$/, '')],
     }));
   }

@@ -13,7 +13,7 @@ import { listAll } from '../resource/builder.ts';
 import { leaveOutDefaults } from './defaults.ts';
 
 const passing =
-  /^(events|endpoints|endpointslices|leases|controllerrevisions|bindings|nodes|csinodes|apiservices|componentstatuses|certificatesigningrequests|flowschemas|prioritylevelconfigurations|ipaddresses|servicecidrs|volumeattachments|resourceslices|podmetrics|nodemetrics)$/;
+  /^(events|endpoints|endpointslices|leases|controllerrevisions|bindings|nodes|csinodes|apiservices|componentstatuses|certificatesigningrequests|flowschemas|prioritylevelconfigurations|ipaddresses|servicecidrs|volumeattachments|resourceslices|storageversionmigrations|podmetrics|nodemetrics)$/;
 
 /** What must be there before the rest. */
 const first = [

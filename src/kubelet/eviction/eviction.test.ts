@@ -11,7 +11,15 @@ const Mi = 2 ** 20;
 
 /** A node of 1000 MiB memory and disk where a pod's container and its volume "cache" hold as many MiB as told. */
 function node(
-  pods: { name: string; memory?: number; root?: number; cache?: number; spec?: object; annotations?: object }[],
+  pods: {
+    name: string;
+    memory?: number;
+    processes?: number;
+    root?: number;
+    cache?: number;
+    spec?: object;
+    annotations?: object;
+  }[],
   stored = 100,
 ) {
   const killed = new Map<string, KillRequest>();
@@ -37,11 +45,12 @@ function node(
   const manager = new EvictionManager({
     meter: {
       read: async () =>
-        pods.map(({ name, memory = 1 }) => ({
+        pods.map(({ name, memory = 1, processes = 1 }) => ({
           containerId: name,
           podUid: name,
           cpuUsageNanos: 0,
           memoryWorkingSetBytes: memory * Mi,
+          processCount: processes,
           directories: [`/root/${name}`],
         })),
     } as unknown as UsageMeter,
@@ -58,6 +67,10 @@ function node(
     },
     os: {
       disk: async () => ({ capacityBytes: 1000 * Mi, availableBytes: free * Mi }),
+      pids: async () => ({
+        capacity: 1000,
+        available: pods.reduce((left, { processes = 1 }) => left - processes, 1000),
+      }),
       run: async ([, , ...paths]) => {
         measured.push(paths);
         const lines = paths.map((path) => `${(sizes.get(path) ?? 0) * 1024}\t${path}\n`);
@@ -156,4 +169,17 @@ test('short of memory, who uses more than it asked for goes before who has low p
   await manager.synchronize();
   expect([...killed.keys()]).toEqual(['greedy']);
   expect(manager.pressures()).toEqual(['MemoryPressure']);
+});
+
+test('short of process numbers, who has the most among those of the lowest priority goes', async () => {
+  const { manager, killed } = node([
+    { name: 'important', processes: 600, spec: { priority: 10 } },
+    { name: 'few', processes: 20 },
+    { name: 'many', processes: 300 },
+  ]);
+  await manager.synchronize();
+  expect(manager.pressures()).toEqual(['PIDPressure']);
+  expect([...killed].map(([name, { message }]) => [name, message])).toEqual([
+    ['many', 'The node was low on resource: pids. Threshold quantity: 100, available: 80. '],
+  ]);
 });

@@ -1,26 +1,24 @@
-// Evicts pods when the node's memory or disk runs out, and those that store more than they may. Upstream: pkg/kubelet/eviction (signals memory.available and
-// nodefs.available, hard thresholds).
+// Evicts pods when the node's memory, disk or process numbers run out, and those that store more than they may. Upstream: pkg/kubelet/eviction (signals memory.available,
+// nodefs.available and pid.available, hard thresholds).
 //
-// Invariants: one pod at a time goes for the node's sake, and only when the last one is gone and what ended pods left on the disk is not enough; those that use more than they asked for go first, then by priority, then by how much they are over; the
-// node reports the pressure while it is below the threshold and for five minutes after.
+// Invariants: one pod at a time goes for the node's sake, and only when the last one is gone and what ended pods left on the disk is not enough;
+// the node reports the pressure while it is below the threshold and for five minutes after.
 
 import type { Node, Pod } from '../../api/generated/types.ts';
-import { formatQuantity, quantityOf } from '../../api/quantity.ts';
 import type { EventRecorder } from '../../client/event-recorder.ts';
 import type { NodeOs } from '../../cri/node-os.ts';
 import type { ContainerRuntime } from '../../cri/runtime.ts';
 import { type Clock, every } from '../../env/clock.ts';
-import { amountOf, podRequests } from '../containers/resources.ts';
-import { isCritical } from '../pods/pod.ts';
 import type { PodWorkers } from '../pods/pod-workers.ts';
 import { containerNameLabel, podUidLabel } from '../pods/runtime-pod.ts';
 import type { ContainerUsage, UsageMeter } from '../stats/usage.ts';
 import { hasStorageLimit, measureStorage, type PodStorage, storageExcess } from './local-storage.ts';
+import { evictionMessage, rankForEviction, type Scarce, usageOf } from './ranking.ts';
 
 export interface EvictionOptions {
   meter: UsageMeter;
   runtime: Pick<ContainerRuntime, 'listContainers' | 'removeContainer'>;
-  os: Pick<NodeOs, 'run' | 'disk'>;
+  os: Pick<NodeOs, 'run' | 'disk' | 'pids'>;
   /** The machine's: what is watched is real memory. */
   clock: Clock;
   workers: PodWorkers;
@@ -36,16 +34,16 @@ export interface EvictionOptions {
   signal: AbortSignal;
 }
 
-export type Pressure = 'MemoryPressure' | 'DiskPressure';
+export type Pressure = 'MemoryPressure' | 'DiskPressure' | 'PIDPressure';
 
 const period = 10_000;
 const transitionPeriod = 300_000;
-/** Share of the disk that must be free: nodefs.available<10%. */
-const diskShare = 0.1;
+/** Share of the disk and of the process numbers that must be free: nodefs.available<10%, pid.available<10%. */
+const freeShare = 0.1;
 
 interface Shortage {
   pressure: Pressure;
-  resource: 'memory' | 'ephemeral-storage';
+  resource: Scarce;
   available: number;
   threshold: number;
 }
@@ -101,7 +99,8 @@ export class EvictionManager {
       const left = await this.shortages(stats);
       if (!left.some((shortage) => shortage.resource === resource)) return;
     }
-    const usage = resource === 'memory' ? memoryOf(await this.named(stats)) : await this.storageOf(pods, stats);
+    const usage =
+      resource === 'ephemeral-storage' ? await this.storageOf(pods, stats) : usageOf(await this.named(stats), resource);
     const [victim] = rankForEviction(
       pods.filter(({ metadata }) => workers.phase(metadata.uid ?? '') === 'sync'),
       usage,
@@ -116,6 +115,7 @@ export class EvictionManager {
   private async shortages(stats: readonly ContainerUsage[]): Promise<Shortage[]> {
     const memoryBytes = this.options.memoryBytes();
     const disk = (await this.options.os.disk?.()) ?? { capacityBytes: 0, availableBytes: 0 };
+    const pids = (await this.options.os.pids?.()) ?? { capacity: 0, available: 0 };
     const used = stats.reduce((sum, stat) => sum + stat.memoryWorkingSetBytes, 0);
     const all: Shortage[] = [
       {
@@ -128,8 +128,9 @@ export class EvictionManager {
         pressure: 'DiskPressure',
         resource: 'ephemeral-storage',
         available: disk.availableBytes,
-        threshold: disk.capacityBytes * diskShare,
+        threshold: disk.capacityBytes * freeShare,
       },
+      { pressure: 'PIDPressure', resource: 'pids', available: pids.available, threshold: pids.capacity * freeShare },
     ];
     return all.filter(({ available, threshold }) => available < threshold);
   }
@@ -161,58 +162,4 @@ export class EvictionManager {
     const disruption = forNode ? { disruption: 'TerminationByKubelet' } : {};
     this.options.workers.kill(pod.metadata.uid ?? '', { graceSeconds: 0, reason: 'Evicted', message, ...disruption });
   }
-}
-
-/** Bytes. */
-interface PodUsage {
-  total: number;
-  containers: ReadonlyMap<string, number>;
-}
-
-function memoryOf(stats: readonly (ContainerUsage & { name: string })[]): Map<string, PodUsage> {
-  const usage = new Map<string, PodUsage>();
-  for (const { podUid, name, memoryWorkingSetBytes } of stats) {
-    const { total = 0, containers = new Map() } = usage.get(podUid) ?? {};
-    usage.set(podUid, {
-      total: total + memoryWorkingSetBytes,
-      containers: new Map([...containers, [name, memoryWorkingSetBytes]]),
-    });
-  }
-  return usage;
-}
-
-/** Pods in the order in which they would be evicted. */
-function rankForEviction(
-  pods: readonly Pod[],
-  usage: ReadonlyMap<string, PodUsage>,
-  resource: Shortage['resource'],
-): Pod[] {
-  const asked = (pod: Pod) => podRequests(pod)[resource === 'memory' ? 'memory' : 'ephemeralStorage'];
-  const over = (pod: Pod) => (usage.get(pod.metadata.uid ?? '')?.total ?? 0) - asked(pod);
-  return pods
-    .filter((pod) => !isCritical(pod))
-    .sort(
-      (a, b) =>
-        Number(over(b) > 0) - Number(over(a) > 0) ||
-        (a.spec?.priority ?? 0) - (b.spec?.priority ?? 0) ||
-        over(b) - over(a),
-    );
-}
-
-function evictionMessage(
-  { spec }: Pod,
-  resource: Shortage['resource'],
-  used: ReadonlyMap<string, number>,
-  threshold: number,
-  available: number,
-): string {
-  const amount = (bytes: number) => formatQuantity(quantityOf(Math.floor(bytes), 'BinarySI'));
-  let message = `The node was low on resource: ${resource}. Threshold quantity: ${amount(threshold)}, available: ${amount(Math.floor(available / 1024) * 1024)}. `;
-  for (const { name, resources } of [...(spec.initContainers ?? []), ...spec.containers]) {
-    const request = amountOf(resources?.requests, resource);
-    const usage = used.get(name) ?? 0;
-    if (usage > request)
-      message += `Container ${name} was using ${amount(usage)}, request is ${resources?.requests?.[resource] ?? '0'}, has larger consumption of ${resource}. `;
-  }
-  return message;
 }

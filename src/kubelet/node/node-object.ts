@@ -110,7 +110,9 @@ function conditions(facts: NodeFacts, before: NodeCondition[]): NodeCondition[] 
     facts.pressures.includes('DiskPressure')
       ? make('DiskPressure', true, 'KubeletHasDiskPressure', 'kubelet has disk pressure')
       : make('DiskPressure', false, 'KubeletHasNoDiskPressure', 'kubelet has no disk pressure'),
-    make('PIDPressure', false, 'KubeletHasSufficientPID', 'kubelet has sufficient PID available'),
+    facts.pressures.includes('PIDPressure')
+      ? make('PIDPressure', true, 'KubeletHasInsufficientPID', 'kubelet has insufficient PID available')
+      : make('PIDPressure', false, 'KubeletHasSufficientPID', 'kubelet has sufficient PID available'),
     facts.problems.length === 0
       ? make('Ready', true, 'KubeletReady', 'kubelet is posting ready status')
       : make(
@@ -120,6 +122,22 @@ function conditions(facts: NodeFacts, before: NodeCondition[]): NodeCondition[] 
           facts.problems.length === 1 ? (facts.problems[0] as string) : `[${facts.problems.join(', ')}]`,
         ),
   ];
+}
+
+/** Reasons of the Events by which a kubelet tells that one of its conditions has become true, or false. */
+const turns: Readonly<Record<string, readonly [whenTrue: string, whenFalse: string]>> = {
+  MemoryPressure: ['NodeHasInsufficientMemory', 'NodeHasSufficientMemory'],
+  DiskPressure: ['NodeHasDiskPressure', 'NodeHasNoDiskPressure'],
+  PIDPressure: ['NodeHasInsufficientPID', 'NodeHasSufficientPID'],
+  Ready: ['NodeReady', 'NodeNotReady'],
+};
+
+/** What is news about a node's conditions, as reasons of Events. */
+export function turnsOf(before: NodeStatus | undefined, now: NodeStatus): string[] {
+  return (now.conditions ?? []).flatMap(({ type, status }) => {
+    const old = before?.conditions?.find((condition) => condition.type === type);
+    return old && old.status !== status ? (turns[type]?.[status === 'True' ? 0 : 1] ?? []) : [];
+  });
 }
 
 function kibibytes(bytes: number): string {

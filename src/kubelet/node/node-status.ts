@@ -10,7 +10,7 @@ import { rfc3339Micro, sleep } from '../../env/clock.ts';
 import type { Env } from '../../env/env.ts';
 import type { KubeletOptions } from '../config.ts';
 import { jsonEqual } from '../status/json-equal.ts';
-import { type NodeFacts, newNode, nodeStatus } from './node-object.ts';
+import { type NodeFacts, newNode, nodeStatus, turnsOf } from './node-object.ts';
 
 export interface NodeStatusOptions {
   env: Env;
@@ -19,6 +19,8 @@ export interface NodeStatusOptions {
   facts(): Promise<NodeFacts>;
   /** The Node is there: prepares what its status will tell of. */
   prepare(node: Node): Promise<void>;
+  /** Something about the node has changed: the reason of an Event. */
+  tell(reason: string): void;
   signal: AbortSignal;
 }
 
@@ -34,6 +36,7 @@ export class NodeStatusManager {
   private reportedAt = 0;
   private writing: Promise<void> | undefined;
   private again = false;
+  private cordoned = false;
 
   constructor(options: NodeStatusOptions) {
     this.options = options;
@@ -101,6 +104,9 @@ export class NodeStatusManager {
 
   /** The node as another reader saw it: our next comparison starts from there. */
   observe(node: Node): void {
+    const cordoned = node.spec?.unschedulable === true;
+    if (cordoned !== this.cordoned) this.options.tell(cordoned ? 'NodeNotSchedulable' : 'NodeSchedulable');
+    this.cordoned = cordoned;
     this.node = node;
   }
 
@@ -131,6 +137,7 @@ export class NodeStatusManager {
       { subresource: 'status', signal },
     );
     this.reportedAt = env.clock.now();
+    for (const reason of turnsOf(before, wanted)) this.options.tell(reason);
   }
 
   /** Labels that the kubelet owns are corrected on an existing node; the rest of it stays. */

@@ -14,7 +14,7 @@ export interface Rejection {
   message: string;
 }
 
-/** Undefined if the pod may run here. `others`: the pods that are admitted already; `pressures`: the node is short of memory or disk. */
+/** Undefined if the pod may run here. `others`: the pods that are admitted already; `pressures`: the node is short of memory, disk or process numbers. */
 export function admitPod(
   pod: Pod,
   others: Pod[],
@@ -58,7 +58,7 @@ export function admitPod(
 /** Upstream's Admit of the eviction manager. */
 function bearsPressure(pod: Pod, pressures: readonly Pressure[]): boolean {
   if (pressures.length === 0 || isCritical(pod)) return true;
-  if (pressures.includes('DiskPressure')) return false;
+  if (pressures.some((pressure) => pressure !== 'MemoryPressure')) return false;
   const taint = { key: 'node.kubernetes.io/memory-pressure', effect: 'NoSchedule' };
   return qosClass(pod) !== 'BestEffort' || (pod.spec.tolerations ?? []).some((each) => tolerates(each, taint));
 }

@@ -103,7 +103,10 @@ function turnsOf(traces: Traces): Turn[] {
 }
 
 function brokenAt({ history, processes }: Traces, time: number): Broken {
-  const { down = [], cut = [], cuts = cut.map((a) => ({ a, b: '*' })), troubles = {} } = history.around(time) ?? {};
+  const around = history.around(time);
+  const { down = [], troubles = {} } = around ?? {};
+  // what an earlier release noted has no wires
+  const cuts = around?.cuts ?? around?.cut.map((a) => ({ a, b: '*' })) ?? [];
   const suffering = Object.entries(troubles).filter(([name]) => processes.has(name));
   return {
     killed: down.filter((name) => processes.has(name)),

@@ -9,6 +9,7 @@ import * as drivers from './drivers.ts';
 import * as endpoints from './endpoints.ts';
 import * as events from './events.ts';
 import * as ingresses from './ingresses.ts';
+import * as migrations from './migrations.ts';
 import * as namespaces from './namespaces.ts';
 import * as policies from './network-policies.ts';
 import * as nodes from './nodes.ts';
@@ -77,6 +78,11 @@ export const clusterRules: RulesByType = {
     update: drivers.validateVolumeAttachmentUpdate,
     status: drivers.validateVolumeAttachmentUpdate,
     changesOnly,
+  },
+  V1beta1StorageVersionMigration: {
+    create: migrations.validateMigration,
+    update: migrations.validateMigrationUpdate,
+    status: migrations.validateMigrationStatus,
   },
   CSIDriver: { create: drivers.validateCsiDriver, update: drivers.validateCsiDriverUpdate },
   CSINode: { create: drivers.validateCsiNode, update: drivers.validateCsiNodeUpdate },

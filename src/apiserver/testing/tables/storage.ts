@@ -107,4 +107,10 @@ export const storageKinds: TableCase[] = [
     columns: 'Name string(name)|StorageClassName string|Capacity string',
     cells: ['cap', 'standard', '10Gi'],
   },
+  {
+    path: '/apis/storagemigration.k8s.io/v1beta1/storageversionmigrations',
+    object: { ...meta('anew'), spec: { resource: { group: 'apps', resource: 'deployments' } } },
+    columns: 'Name string|Resource string',
+    cells: ['anew', 'deployments.apps'],
+  },
 ];

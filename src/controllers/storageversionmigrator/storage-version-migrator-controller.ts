@@ -1,0 +1,151 @@
+// Has every object of a resource stored anew, in the version that is the storage version now: a write that changes nothing does that. Upstream:
+// pkg/controller/storageversionmigrator.
+//
+// Invariants: Succeeded is set only after one whole pass during which the definition of the resource stayed as it was, and only then are its older versions taken out of
+// status.storedVersions; a pass that broke off begins again, since what is stored anew already is not written twice.
+
+import type {
+  Condition,
+  CustomResourceDefinition,
+  V1beta1StorageVersionMigration as Migration,
+} from '../../api/generated/types.ts';
+import {
+  ApiError,
+  causeOf,
+  customResourceDefinitions,
+  discoverResources,
+  isConflict,
+  isNotFound,
+  keyOf,
+  newController,
+  type ReconcileContext,
+  type ReconcileResult,
+  type Resource,
+  referenceTo,
+  storageVersionMigrations,
+  WorkQueue,
+} from '../../client/index.ts';
+import { rfc3339 } from '../../env/clock.ts';
+import { messageOf } from '../../env/errors.ts';
+import type { TraceContext } from '../../env/trace.ts';
+import { findCondition, setCondition } from '../shared/conditions.ts';
+import type { InitController } from '../shared/context.ts';
+
+const name = 'storage-version-migrator-controller';
+const pageSize = 500;
+/** For which a resource may be missing from discovery: its definition may have come in the same apply. */
+const discoveryMs = 60_000;
+
+const reasons = {
+  Running: 'StorageVersionMigrationInProgress',
+  Succeeded: 'StorageVersionMigrationSucceeded',
+  Failed: 'StorageVersionMigrationFailed',
+};
+
+const isOver = ({ status }: Migration) =>
+  ['Succeeded', 'Failed'].some((type) => findCondition(status?.conditions, type)?.status === 'True');
+
+/** Whether the same request would be refused again. */
+const isFinal = (error: unknown) => error instanceof ApiError && [400, 403, 405, 413, 422].includes(error.code);
+
+export const initStorageVersionMigrator: InitController = ({ env, client, informers, config, onError }) => {
+  const queue = new WorkQueue({ clock: env.clock });
+  const informer = informers.of(storageVersionMigrations);
+  informer.addHandler({
+    onAdd(migration) {
+      if (!isOver(migration)) queue.add(keyOf(migration), causeOf(migration));
+    },
+  });
+
+  async function report(
+    migration: Migration,
+    state: keyof typeof reasons,
+    { trace, message = '', resourceVersion }: { trace: TraceContext; message?: string; resourceVersion?: string },
+  ): Promise<Migration> {
+    const now = rfc3339(env.clock.now());
+    const set = (conditions: Condition[] | undefined, type: keyof typeof reasons) => {
+      const own = type === state;
+      const condition = { type, status: own ? 'True' : 'False', reason: reasons[type], message: own ? message : '' };
+      return setCondition(conditions, { ...condition, lastTransitionTime: now }, now);
+    };
+    const old = migration.status;
+    const conditions = set(findCondition(old?.conditions, 'Running') ? set(old?.conditions, 'Running') : [], state);
+    const status = { ...(resourceVersion && { resourceVersion }), ...old, conditions };
+    if (JSON.stringify(status) === JSON.stringify(old)) return migration;
+    return client.updateStatus(storageVersionMigrations, { ...migration, status }, { trace });
+  }
+
+  async function storeAnew(resource: Resource, trace: TraceContext): Promise<void> {
+    let next: string | undefined;
+    do {
+      const options = { trace, metadataOnly: true, limit: pageSize, ...(next && { continue: next }) };
+      const { items, metadata } = await client.list(resource, '', options);
+      for (const { metadata: object } of items) {
+        const same = { metadata: { resourceVersion: object.resourceVersion } };
+        // whoever changed or deleted it meanwhile has done the work
+        await client.patch(resource, object, 'application/merge-patch+json', same, { trace }).catch((error) => {
+          if (!isConflict(error) && !isNotFound(error)) throw error;
+        });
+      }
+      next = metadata.continue;
+    } while (next);
+  }
+
+  const definitionOf = ({ group, resource }: Resource, trace: TraceContext) =>
+    client
+      .get(customResourceDefinitions, { name: `${resource}.${group}` }, { trace })
+      .catch((error): CustomResourceDefinition | undefined => {
+        if (isNotFound(error)) return undefined;
+        throw error;
+      });
+
+  async function reconcile(key: string, context: ReconcileContext): Promise<ReconcileResult> {
+    const { trace } = context;
+    if (!informer.lister.getByKey(key)) return {};
+    // the cache may not have our own last report yet
+    let migration = await client.get(storageVersionMigrations, { name: key }, { trace });
+    if (isOver(migration)) return {};
+    const { group = '', resource: plural } = migration.spec.resource;
+    const wanted = group ? `${plural}.${group}` : plural;
+    const { resources } = await discoverResources(client, { trace });
+    const resource = resources.find((each) => each.group === group && each.resource === plural);
+    if (!resource && env.clock.now() - Date.parse(migration.metadata.creationTimestamp ?? '') < discoveryMs)
+      return { requeueAfterMs: 5000 };
+    if (!resource || !['list', 'patch', 'update'].every((verb) => resource.verbs.includes(verb))) {
+      const message = resource
+        ? `resource "${wanted}" does not support discovery operations: list, patch, update`
+        : `resource "${wanted}" does not exist in discovery`;
+      await report(migration, 'Failed', { trace, message });
+      return {};
+    }
+
+    await context.plan({ subject: referenceTo(migration), will: `store all ${wanted} anew` });
+    const before = await definitionOf(resource, trace);
+    try {
+      if (!migration.status?.resourceVersion) {
+        const { resourceVersion } = (await client.list(resource, '', { trace, metadataOnly: true, limit: 1 })).metadata;
+        migration = await report(migration, 'Running', { trace, resourceVersion });
+      }
+      await storeAnew(resource, trace);
+    } catch (error) {
+      if (isConflict(error)) throw error;
+      await report(migration, isFinal(error) ? 'Failed' : 'Running', { trace, message: messageOf(error) });
+      if (isFinal(error)) return {};
+      throw error;
+    }
+    const after = before && (await definitionOf(resource, trace));
+    if (after && after.metadata.generation !== before?.metadata.generation) return { requeueAfterMs: 1000 };
+    if (after?.status?.storedVersions && after.status.storedVersions.length > 1) {
+      const storedVersions = after.spec.versions.filter(({ storage }) => storage).map((version) => version.name);
+      await client.updateStatus(
+        customResourceDefinitions,
+        { ...after, status: { ...after.status, storedVersions } },
+        { trace },
+      );
+    }
+    await report(migration, 'Succeeded', { trace });
+    return {};
+  }
+
+  return newController({ env, name, queue, reconcile, workers: config.workers, onError: onError(name) });
+};

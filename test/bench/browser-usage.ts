@@ -1,0 +1,49 @@
+// What a browser costs, read from /proc.
+
+import { readdirSync, readFileSync } from 'node:fs';
+
+/** CPU seconds and proportional memory of a browser and all its children. */
+export function usage(pid: number): { cpu: number; memory: number } {
+  const children = new Map<number, number[]>();
+  const stats = new Map<number, number>();
+  for (const entry of readdirSync('/proc')) {
+    if (!/^\d+$/.test(entry)) continue;
+    try {
+      const fields = readFileSync(`/proc/${entry}/stat`, 'utf8')
+        .replace(/^.*\) /, '')
+        .split(' ');
+      const parent = Number(fields[1]);
+      children.set(parent, [...(children.get(parent) ?? []), Number(entry)]);
+      stats.set(Number(entry), (Number(fields[11]) + Number(fields[12])) / 100);
+    } catch {
+      // it ended meanwhile
+    }
+  }
+  let cpu = 0;
+  let memory = 0;
+  const open = [pid];
+  for (let next = open.pop(); next !== undefined; next = open.pop()) {
+    cpu += stats.get(next) ?? 0;
+    try {
+      memory += Number(/^Pss:\s+(\d+)/m.exec(readFileSync(`/proc/${next}/smaps_rollup`, 'utf8'))?.[1] ?? 0) / 1024;
+    } catch {
+      // gone, or not ours to read
+    }
+    open.push(...(children.get(next) ?? []));
+  }
+  return { cpu, memory };
+}
+
+/** Of the browser that was started with this profile. */
+export function browserPid(profile: string): number {
+  for (const entry of readdirSync('/proc')) {
+    if (!/^\d+$/.test(entry)) continue;
+    try {
+      const command = readFileSync(`/proc/${entry}/cmdline`, 'utf8');
+      if (command.includes(profile) && !command.includes('--type=')) return Number(entry);
+    } catch {
+      // it ended meanwhile
+    }
+  }
+  throw new Error('no browser process');
+}
