@@ -6,12 +6,13 @@ import { defineConfig } from 'vitest/config';
 import { chromiumArgs, chromiumPath } from './scripts/chromium.mjs';
 import { notices } from './scripts/lib/notices.mjs';
 import { offline } from './scripts/lib/offline.mjs';
+import { previewFrame } from './scripts/lib/preview-frame.mjs';
 
 const licences = notices();
 
 export default defineConfig({
   base: './',
-  plugins: [svelte(), licences.write, offline()],
+  plugins: [svelte(), licences.write, previewFrame(), offline()],
   resolve: {
     alias: [
       // monaco-editor >= 0.56 maps './*.js' to './esm/vs/*.js'; monaco-worker-manager (under monaco-yaml) still asks for the old path

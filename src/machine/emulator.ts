@@ -1,9 +1,10 @@
 // The thin layer over v86: one emulated computer with a virtio network card, a virtio console and a clock that can stand still.
 //
-// Facts about v86 this relies on (version pinned in package.json, held by machine.test.ts):
+// Facts about v86 this relies on (version pinned in package.json, held by the tests beside this file):
 // - console ports from 2 on stay raw (/dev/vport*) only if the guest is never told that they are consoles, so SendEvent drops that event while booting;
 // - an input chunk takes one guest buffer, at most 4096 bytes, and is dropped when none is free (agent.ts counts them);
 // - the file system behind `filesystem: {}` is the property `fs9p`, whose methods keep their names in the published build (shared-files.ts);
+// - a restore first writes zeros over all memory, by the processor's `zero_memory`, though a new machine has nothing but its BIOS there;
 // - all guest time comes from `microtick`, which is imported by the wasm module and also a static of the class behind `emulator.v86`.
 
 import type { V86 as V86Class, V86Options } from 'v86';
@@ -58,11 +59,15 @@ export interface LocalEmulator extends Emulator {
 const agentPort = 2;
 const diskPort = 3;
 const consolePortEvent = 4;
+const biosEnd = 1 << 20;
 
 interface Internals {
   fs9p: EmulatedFileSystem;
   v86: {
-    cpu: { devices: { virtio_console?: { SendEvent(port: number, event: number, value: number): void } } };
+    cpu: {
+      devices: { virtio_console?: { SendEvent(port: number, event: number, value: number): void } };
+      zero_memory(address: number, bytes: number): void;
+    };
     constructor: { microtick: () => number };
     /** Asks for `yield_callback(tick)` after a delay; a tick that is no longer the last one is ignored. */
     yield(delay: number, tick: number): void;
@@ -76,6 +81,15 @@ interface Internals {
 async function unpacked(state: ArrayBuffer): Promise<ArrayBuffer> {
   const bytes = new Uint8Array(state);
   return isGzip(bytes) ? (await gunzip(bytes)).buffer : state;
+}
+
+/** Into a machine that has not run. Pages that the state does not have are left untouched, so they cost nothing until the guest uses them. */
+async function restore(emulator: V86Class, state: ArrayBuffer): Promise<void> {
+  const { cpu } = (emulator as unknown as Internals).v86;
+  const zero = cpu.zero_memory;
+  cpu.zero_memory = (address, bytes) => zero(address, Math.min(bytes, biosEnd));
+  await emulator.restore_state(state);
+  cpu.zero_memory = zero;
 }
 
 /** Builds the computer in this thread. While it is busy, nothing else in the thread has a turn more often than every few dozen milliseconds. */
@@ -127,7 +141,7 @@ export async function createEmulator(parts: EmulatorParts, listeners: EmulatorLi
   const ready = new Promise<void>((resolve) => emulator.add_listener('emulator-ready', () => resolve()));
   await Promise.race([ready, refused]);
   if ('state' in parts.start) {
-    await emulator.restore_state(await unpacked(parts.start.state));
+    await restore(emulator, await unpacked(parts.start.state));
     // the state and v86's copy of it are waste now; engines look for waste when much memory was asked for, and what is never touched costs none
     void new ArrayBuffer(128 << 20);
   }

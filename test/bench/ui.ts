@@ -1,6 +1,6 @@
 // npm run bench:ui: how the page keeps up with a busy cluster, in Chromium on this machine, printed and never asserted.
 //
-//   npm run bench:ui [-- --seconds=8]
+//   npm run bench:ui [-- --seconds=8 --revisions=100000]
 //
 // The picture is measured over the stand-in cluster (src/ui/testing), so that nothing but the page works; rewinding and answers over a real cluster with hollow nodes.
 // Main-thread time is the processor's, not the clock's: what else runs on the machine does not count. Aims are those of the issue that asked for them.
@@ -13,13 +13,15 @@ import { runInNewContext } from 'node:vm';
 import { type BrowserContext, chromium, type Page } from '@playwright/test';
 import { build, preview } from 'vite';
 import { chromiumArgs, chromiumPath } from '../../scripts/chromium.mjs';
+import { wholeOption } from '../../scripts/lib/whole-option.ts';
 import { defaultClusterConfig } from '../../src/sandbox/config.ts';
 import type { TraceEvent } from '../../src/trace/event.ts';
 import { History } from '../../src/trace/history.ts';
 import { TraceLog } from '../../src/trace/log.ts';
 import type {} from '../../src/ui/automation.ts';
 
-const seconds = Number(process.argv.find((arg) => arg.startsWith('--seconds='))?.slice(10) ?? 8);
+const seconds = wholeOption(process.argv, 'seconds', 8);
+const writes = wholeOption(process.argv, 'revisions', 100_000);
 const median = (values: number[]) => [...values].sort((a, b) => a - b)[values.length >> 1] ?? Number.NaN;
 /** Printed at once: what comes later may take long on a busy machine. */
 const note = (what: string, figure: string, aim: string) => console.log(`${what}: ${figure} (aim: ${aim})`);
@@ -97,9 +99,7 @@ async function picture(browser: BrowserContext, url: string, pods: number): Prom
   await page.close();
 }
 
-const manifest = `{apiVersion: v1, kind: ConfigMap, metadata: {name: busy}}
----
-apiVersion: apps/v1
+const manifest = `apiVersion: apps/v1
 kind: Deployment
 metadata: {name: web}
 spec:
@@ -117,7 +117,7 @@ spec: {containers: [{name: big, image: nginx, resources: {requests: {cpu: "64"}}
 /** What really happened: the events of the measured cluster. */
 let sample: readonly TraceEvent[] = [];
 
-/** A cluster of the page itself, with some thousand revisions behind it. */
+/** A cluster of the page itself, with many revisions behind it. */
 async function answers(browser: BrowserContext, url: string): Promise<void> {
   const page = await browser.newPage();
   const worker = { role: 'worker' as const, runtime: 'hollow' as const };
@@ -127,22 +127,25 @@ async function answers(browser: BrowserContext, url: string): Promise<void> {
   await page.waitForFunction(() => 'drydock' in window);
   await page.evaluate(() => window.drydock.ready);
   await page.getByText(/^\d+ nodes ready/).waitFor({ timeout: 120_000 });
-  const revisions = await page.evaluate(async (text) => {
-    const { drydock } = window;
-    window.drydock.files.write('bench.yaml', text);
-    await drydock.kubectl('apply -f bench.yaml');
-    const patch = (i: number) =>
-      drydock.fetch('/api/v1/namespaces/default/configmaps/busy', {
-        method: 'PATCH',
-        headers: { 'content-type': 'application/merge-patch+json' },
-        body: JSON.stringify({ data: { turn: String(i) } }),
-      });
-    for (let i = 0; i < 3000; i += 30) {
-      await Promise.all(Array.from({ length: 30 }, (_, j) => patch(i + j)));
-    }
-    const busy = await (await drydock.fetch('/api/v1/namespaces/default/configmaps/busy')).json();
-    return Number((busy as { metadata: { resourceVersion: string } }).metadata.resourceVersion);
-  }, manifest);
+  const revisions = await page.evaluate(
+    async ([text, count]) => {
+      const { drydock } = window;
+      window.drydock.files.write('bench.yaml', text);
+      await drydock.kubectl('apply -f bench.yaml');
+      const side = 50;
+      for (let i = 0; i < side; i++) await drydock.kubectl(`create configmap busy-${i}`);
+      const patch = (i: number) =>
+        drydock.fetch(`/api/v1/namespaces/default/configmaps/busy-${i % side}`, {
+          method: 'PATCH',
+          headers: { 'content-type': 'application/merge-patch+json' },
+          body: JSON.stringify({ data: { turn: String(i) } }),
+        });
+      for (let i = 0; i < count; i += side) await Promise.all(Array.from({ length: side }, (_, j) => patch(i + j)));
+      const busy = await (await drydock.fetch('/api/v1/namespaces/default/configmaps/busy-0')).json();
+      return Number((busy as { metadata: { resourceVersion: string } }).metadata.resourceVersion);
+    },
+    [manifest, writes] as const,
+  );
 
   // of now: in the past there is no way to mend it, and not always an answer
   await page.locator('.pod[title^="big"], .square[title^="big"]').waitFor();
@@ -171,23 +174,33 @@ async function answers(browser: BrowserContext, url: string): Promise<void> {
     'under 100 ms',
   );
 
-  const revision = await page
+  const label = await page
     .getByText(/^revision \d+/)
     .first()
     .elementHandle();
-  const shown = await page.evaluate(async (label) => {
-    const times: number[] = [];
-    for (let i = 0; i < 9; i++) {
-      const before = label?.textContent;
+  const track = page.getByRole('slider', { name: 'Moment on view' });
+  const { width = 0 } = (await track.boundingBox()) ?? {};
+  const jumps: { ms: number; revision: number }[] = [];
+  // to and fro over the whole line
+  for (const share of [0.5, 0.1, 0.9, 0.3, 0.7, 0.2, 0.8, 0.4, 0.6, 0.05]) {
+    const shown = page.evaluate(async (of) => {
+      const before = of?.textContent;
+      await new Promise((resolve) => addEventListener('pointerdown', resolve, { once: true, capture: true }));
       const from = performance.now();
-      document.querySelector<HTMLElement>('[aria-label="To the change before"]')?.click();
-      while (label?.textContent === before && performance.now() - from < 5000)
+      const isThere = () => of?.textContent !== before && document.querySelector('.scrubber.past');
+      while (!isThere() && performance.now() - from < 5000)
         await new Promise((resolve) => requestAnimationFrame(resolve));
-      times.push(performance.now() - from);
-    }
-    return times;
-  }, revision);
-  note(`a past moment shown, of ${revisions} revisions`, `${median(shown).toFixed(0)} ms`, 'under 300 ms');
+      return { ms: performance.now() - from, revision: Number(of?.textContent?.replace(/\D/g, '')) };
+    }, label);
+    await track.click({ position: { x: share * width, y: 8 }, delay: 50 });
+    jumps.push(await shown);
+  }
+  const [times, seen] = [jumps.map(({ ms }) => ms), jumps.map(({ revision }) => revision)];
+  note(
+    `a past moment shown, of ${revisions} revisions (asked between ${Math.min(...seen)} and ${Math.max(...seen)})`,
+    `${median(times).toFixed(0)} ms, at most ${Math.max(...times).toFixed(0)}`,
+    'under 300 ms',
+  );
   sample = await page.evaluate(() => window.drydock.cluster?.trace.events() ?? []);
   await page.close();
 }

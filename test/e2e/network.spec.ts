@@ -77,6 +77,43 @@ test('the preview opens the host of an Ingress, sends a form and keeps its cooki
   await patiently(shown.getByText('shop.test knows name=Bo')).toBeVisible();
 });
 
+test('it runs a page’s scripts, whose requests and WebSockets reach pods and nothing else', async () => {
+  await ok(page, 'create ingress live -n shop --rule=shop.test/live=web:81');
+  await patiently.poll(() => typed('curl -s -m 3 shop.test/live')).toBe('no upgrade\n');
+  await page.getByRole('textbox', { name: 'Path' }).fill('/app.html');
+  await page.keyboard.press('Enter');
+  const shown = page.frameLocator('iframe');
+  for (const line of [
+    'fetch: it answers',
+    'xhr: 200 it answers',
+    'socket: 5 bytes came',
+    'closed: 1000',
+    'event: tick',
+    'cookie: taste=salt',
+    'storage: kept',
+    'API server: refused',
+    'parent: hidden',
+  ])
+    await patiently(shown.getByText(line)).toBeVisible();
+  await expect(page.getByText('kubernetes.default is the API server')).toBeVisible();
+  await shown.getByRole('button', { name: 'Knock as Cy' }).click();
+  await patiently(shown.getByText('shop.test knows name=Cy; taste=salt')).toBeVisible();
+});
+
+test('the frame for scripts takes no page outside its sandbox', async () => {
+  const title = await page.evaluate(async () => {
+    const frame = Object.assign(document.createElement('iframe'), { src: './preview.html' });
+    await new Promise((resolve) => document.body.appendChild(frame).addEventListener('load', resolve));
+    const showing = { html: '<title>taken</title>', url: 'http://shop.test/', cookies: '' };
+    frame.contentWindow?.postMessage(showing, '*', [new MessageChannel().port1]);
+    await new Promise((resolve) => setTimeout(resolve, 1000));
+    const seen = frame.contentDocument?.title;
+    frame.remove();
+    return seen;
+  });
+  expect(title).toBe('');
+});
+
 test("a Service's rules are told beside it, and it is found by name in each mode of kube-proxy", async () => {
   await page.getByTitle('Service web', { exact: true }).click();
   await page.getByRole('tab', { name: 'Rules' }).click();
@@ -208,14 +245,40 @@ spec:
       echo 'Content-Type: text/html'; echo
       echo "<p>$HTTP_HOST knows $HTTP_COOKIE<form method=post><input name=name><button>Knock</button></form>"
       END
-      chmod +x cgi-bin/door; exec httpd -f -p 8080
+      cat > cgi-bin/ticks <<'END'
+      #!/bin/sh
+      echo 'Content-Type: text/event-stream'; echo; echo 'data: tick'; echo
+      END
+      cat > /live <<'END'
+      #!/bin/sh
+      while read -r name value && [ -n "$value" ]; do case $name in [Ss]ec-[Ww]eb[Ss]ocket-[Kk]ey:) key=$(echo $value | tr -d '\\r');; esac; done
+      [ -z "$key" ] && printf 'HTTP/1.0 200 OK\\r\\n\\r\\nno upgrade\\n' && exit
+      proof=$(printf %s "$key"258EAFA5-E914-47DA-95CA-C5AB0DC85B11 | sha1sum | cut -c1-40 | xxd -r -p | base64)
+      printf 'HTTP/1.1 101 Switching\\r\\nUpgrade: websocket\\r\\nConnection: upgrade\\r\\nSec-WebSocket-Accept: %s\\r\\n\\r\\n' $proof
+      set -- $(dd bs=1 count=11 2>/dev/null | od -An -tu1)
+      printf '\\201\\014%d bytes came\\210\\002\\003\\350' $(($2 - 128)); sleep 5
+      END
+      echo '<script src=app.js defer></script><form method=post action=cgi-bin/door><input type=hidden name=name value=Cy></form><button onclick="document.forms[0].submit()">Knock as Cy</button>' > app.html
+      cat > app.js <<'END'
+      const say = (what, how) => document.body.appendChild(document.createElement('p')).append(what + ': ' + how);
+      fetch('index.html').then((answer) => answer.text()).then((text) => say('fetch', text));
+      const xhr = new XMLHttpRequest(); xhr.open('GET', location.origin + '/'); xhr.onload = () => say('xhr', xhr.status + ' ' + xhr.responseText); xhr.send();
+      const socket = new WebSocket('ws://' + location.host + '/live');
+      socket.onopen = () => socket.send('hello'); socket.onmessage = ({ data }) => say('socket', data); socket.onclose = ({ code }) => say('closed', code);
+      const ticks = new EventSource('cgi-bin/ticks'); ticks.onmessage = ({ data }) => { say('event', data); ticks.close(); };
+      localStorage.setItem('a', 'kept'); say('storage', localStorage.a); document.cookie = 'taste=salt'; say('cookie', document.cookie);
+      fetch('http://kubernetes.default/api/v1/secrets').catch(() => say('API server', 'refused'));
+      try { say('parent', parent.drydock); } catch { say('parent', 'hidden'); }
+      END
+      chmod +x cgi-bin/* /live; nc -ll -p 8081 -e /live &
+      exec httpd -f -p 8080
 ---
 apiVersion: v1
 kind: Service
 metadata: {name: web, namespace: shop}
 spec:
   selector: {run: web}
-  ports: [{port: 80, targetPort: 8080}]
+  ports: [{name: http, port: 80, targetPort: 8080}, {name: live, port: 81, targetPort: 8081}]
 ---
 apiVersion: v1
 kind: Pod

@@ -1,6 +1,7 @@
 // A cluster travels in a link: opened in another browser it is the same one, broken where it was broken, and the cluster that was there comes back.
 
 import { type Page, test } from '@playwright/test';
+import { defaultClusterConfig } from '../../src/sandbox/config.ts';
 import { apply, patiently as expect, kubectl, ok, openPage, waitFor } from './drydock.ts';
 
 /** A page with a ConfigMap. Nothing here needs a node. */
@@ -61,6 +62,46 @@ test('a broken cluster is shared by link, mended elsewhere, and the reader’s o
   expect((await kubectl(page, 'get configmap letter')).exitCode).toBe(1);
   await ok(page, 'get nodes');
   await context.close();
+});
+
+test('a link does again what was done: a stuck rollout, with the same pods on the same nodes', async ({ browser }) => {
+  test.setTimeout(300_000);
+  const worker = { role: 'worker' as const, runtime: 'hollow' as const };
+  const config = { ...defaultClusterConfig, nodes: [{ role: 'control-plane' }, worker, worker] };
+  const open = async () => {
+    const page = await browser.newPage();
+    await page.addInitScript((text) => localStorage.setItem('drydock/config', text), JSON.stringify(config));
+    await openPage(page);
+    await waitFor(page, 'get nodes -o jsonpath={..taints}{..podCIDR}', (text) => /^10\S+ 10\S+$/.test(text));
+    return page;
+  };
+  const maker = await open();
+  await ok(maker, 'create deployment web --image=nginx:1.22');
+  await ok(maker, 'expose deployment web --port=80 --type=NodePort');
+  await ok(maker, 'rollout status deployment/web');
+  await ok(maker, 'set image deployment/web nginx=nginx:does-not-exist');
+  await waitFor(maker, 'get pods', (text) => /ErrImagePull|ImagePullBackOff/.test(text));
+  await ok(maker, 'cordon node-1');
+  await maker.evaluate(() => window.drydock.cluster?.faults.setTrouble?.('etcd-3', { frozen: true }));
+  const all =
+    'get pods,services,nodes -o custom-columns=:.metadata.name,:.spec.nodeName,:.spec.clusterIP,:.spec.unschedulable,:.status.phase';
+  const made = await ok(maker, all);
+  await maker.getByRole('button', { name: 'Share this cluster' }).click();
+  const link = await maker.getByLabel('Link', { exact: true }).inputValue();
+  await maker.context().close();
+
+  const page = await open();
+  await page.goto(link);
+  const dialog = page.getByRole('dialog', { name: 'Open this cluster?' });
+  await expect(dialog).toContainText(
+    /Then it makes .*Deployment web.*Then it changes Deployment web.*Node node-1.*Then it freezes etcd-3\./s,
+  );
+  await dialog.getByRole('button', { name: 'Open it' }).click();
+  await waitFor(page, all, (text) => text === made);
+  await expect
+    .poll(() => page.evaluate(() => window.drydock.cluster?.faults.troubles?.get('etcd-3')))
+    .toEqual({ frozen: true });
+  await page.context().close();
 });
 
 test('a page in another page shows the parts that its address names', async ({ page }) => {

@@ -157,6 +157,16 @@ test('the inspector asks the same question of a pod, and shows it whole', async 
     .click();
   const inspector = page.getByRole('complementary', { name: 'Inspector' });
   await expect(inspector.getByText('busybox:1.36')).toBeVisible();
+  for (const [about, answer] of [
+    ['Node', /^It was given node-\d once, .* It went from none yet to node-\d, .*You \w+ Deployment crew/s],
+    ['condition Ready', /^It (went from False to True|was set).*You \w+ Deployment crew/s],
+  ] as const) {
+    const ask = inspector.getByRole('button', { name: `Why: ${about}`, exact: true });
+    await ask.press('Enter');
+    await expect(inspector.getByRole('region', { name: 'Why this value' })).toHaveText(answer);
+    expect(await seriousProblems(page)).toEqual([]);
+    await ask.press('Enter');
+  }
   await inspector.getByRole('tab', { name: 'Why?' }).click();
   await expect(inspector.getByText(/^It runs on node-\d and is ready/)).toBeVisible();
   await expect(inspector.getByRole('button', { name: /^You \w+ Deployment crew/ })).toBeVisible();
@@ -165,7 +175,10 @@ test('the inspector asks the same question of a pod, and shows it whole', async 
   await inspector.getByRole('tab', { name: 'YAML' }).click();
   await expect(inspector.getByText('apiVersion').first()).toBeVisible();
   await inspector.getByRole('tab', { name: 'Events' }).click();
-  await expect(inspector.getByText('Scheduled').first()).toBeVisible();
+  await inspector.getByRole('button', { name: /^Why: The scheduler put it on node-\d\.$/ }).click();
+  await expect(inspector.getByRole('region', { name: 'Why this event' })).toHaveText(
+    /^You \w+ Deployment crew.*Scheduled, default-scheduler: Successfully assigned/s,
+  );
   await inspector.getByRole('tab', { name: 'Describe' }).click();
   await expect(inspector.getByText(/Controlled By: +ReplicaSet\/crew-/)).toBeVisible({ timeout: 180_000 });
   expect(await seriousProblems(page)).toEqual([]);

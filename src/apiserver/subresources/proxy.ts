@@ -4,6 +4,7 @@ import type { EndpointSlice, Pod, Service } from '../../api/generated/types.ts';
 import { newBadRequest, newServiceUnavailable } from '../../api/status.ts';
 import { unwrap, visitorHeader, wrap, wrappedHeaders } from '../../api/visitor.ts';
 import { randomInt } from '../../env/random.ts';
+import { channelStreamType } from '../../env/streams.ts';
 import { certificateHeader } from '../auth/authenticator.ts';
 import type { Served } from '../registry/served.ts';
 import { readBody } from '../server/body.ts';
@@ -11,7 +12,7 @@ import type { RequestContext } from '../server/context.ts';
 import type { Core, SpecialHandler } from '../server/core.ts';
 import { dialFrom } from '../streams/dial.ts';
 import { exchangeHttp } from '../streams/http1.ts';
-import { askKubelet } from '../streams/kubelet.ts';
+import { askKubelet, connectStream } from '../streams/kubelet.ts';
 import { admitConnect } from './admission.ts';
 
 /** "https:web:http" or "web:80" or "web". */
@@ -66,6 +67,9 @@ async function relay(
   path: string,
 ): Promise<Response> {
   const { request, url } = context;
+  // as a connection that is upgraded upstream: from here on the bytes are the client's and the server's
+  if (request.headers.get('content-type') === channelStreamType)
+    return connectStream(core, context, node, `/dial?host=${encodeURIComponent(host)}&port=${port}`);
   const headers = headersFor(request);
   headers.set('host', `${host}:${port}`);
   for (const [name, value] of unwrap(request.headers)) if (wrappedHeaders.includes(name)) headers.set(name, value);

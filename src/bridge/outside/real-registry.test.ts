@@ -55,7 +55,7 @@ async function writeLayout(folder: string, architectures: string[]): Promise<voi
 }
 
 test.skipIf(!hasPrograms)(
-  'a real registry: the build for 386 comes through the local server',
+  'a real registry: the build for 386 comes through the local server, and without one',
   { timeout: 60_000 },
   async () => {
     const folder = mkdtempSync(join(tmpdir(), 'drydock-registry-'));
@@ -68,6 +68,7 @@ test.skipIf(!hasPrograms)(
     );
     const registry = spawn('docker-registry', ['serve', config], { stdio: 'ignore' });
     const site = await openSite({ directory: folder, port: 0, outside: { allow: [host], offline: true } });
+    const withoutServer = await openSite({ directory: folder, port: 0, routes: [] });
     try {
       const upload = async (name: string, architectures: string[]) => {
         const layout = join(folder, name);
@@ -85,9 +86,16 @@ test.skipIf(!hasPrograms)(
       expect(new TextDecoder().decode(layer)).toBe('a layer for 386');
       await expect(client('big').resolve('1.0')).rejects.toThrow('it is built for linux/amd64');
       await expect(client('shop').resolve('2.0')).rejects.toThrow('not found');
+
+      const direct = (at: string) => new RegistryClient(outsideOf(withoutServer.url), `${at}/acme/shop`).resolve('1.0');
+      expect((await direct(host)).descriptor).toEqual(descriptor);
+      await expect(direct(`127.0.0.1:${await freePort()}`)).rejects.toThrow(
+        'does not let other sites read, or cannot be reached',
+      );
     } finally {
       registry.kill();
       await site.close();
+      await withoutServer.close();
       rmSync(folder, { recursive: true, force: true });
     }
   },

@@ -63,6 +63,10 @@ export function userOf({ securityContext }: ContainerConfig, own: { uid: number;
   return { uid: runAsUser ?? own.uid, gid, groups: [...new Set([gid, ...supplementalGroups])] };
 }
 
+/** The directory of a pod's logs, which all its sandboxes share. */
+export const logsOf = ({ config: { metadata } }: Sandbox): string =>
+  `/var/log/pods/${metadata.namespace}_${metadata.name}_${metadata.uid}`;
+
 export class Containers {
   private readonly env: Env;
   private readonly agent: Agent;
@@ -158,7 +162,7 @@ export class Containers {
     const id = randomHex(this.env.random, 64);
     const bundle = `/run/containers/${id}`;
     const cgroup = `${sandbox.config.cgroupParent}/${id}`;
-    const logs = `/var/log/pods/${metadata.namespace}_${metadata.name}_${metadata.uid}/${config.metadata.name}`;
+    const logs = `${logsOf(sandbox)}/${config.metadata.name}`;
     const spec = containerSpec({
       config,
       image: image.config,

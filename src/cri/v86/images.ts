@@ -121,7 +121,7 @@ export class ImageStore {
       return { choice: found, source: { ...found.source, blob } };
     } catch (error) {
       if (error instanceof NoWayOut)
-        throw unresolved(`${name}: not found (${instead}; this page can ask no registry: ${error.message})`, true);
+        throw unresolved(`${name}: not found (${instead}; this page cannot ask its registry: ${error.message})`, true);
       const missing = error instanceof PullError && error.missing;
       const why = messageOf(error);
       throw unresolved(`${why === 'not found' ? `${name}: ${why}` : why} (${instead})`, missing);

@@ -6,7 +6,7 @@ import { AgentError, type AgentStream, errno } from '../../machine/agent-stream.
 import { EventStream } from '../event-stream.ts';
 import { type Programs, programLabel } from '../program.ts';
 import * as cri from '../runtime.ts';
-import { Containers } from './containers.ts';
+import { Containers, logsOf } from './containers.ts';
 import { describeImage, type ImageStore } from './images.ts';
 import { asDuplex, asProcess, dialError, logLines } from './process.ts';
 import { programHost } from './programs.ts';
@@ -72,6 +72,8 @@ export class V86Runtime implements cri.ContainerRuntime {
     await this.stopPodSandbox(podSandboxId);
     await Promise.all(this.containers.of(sandbox).map((container) => this.containers.remove(container)));
     await this.sandboxes.remove(sandbox);
+    const logs = logsOf(sandbox);
+    if (!this.sandboxes.list().some((other) => logsOf(other) === logs)) await this.agent.batch(['remove', logs]);
   }
 
   async listPodSandboxes(): Promise<cri.PodSandboxStatus[]> {

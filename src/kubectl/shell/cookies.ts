@@ -35,6 +35,15 @@ export class Cookies {
     return this.#jar.getCookieStringSync(url.href);
   }
 
+  /** The same without those that are HttpOnly. */
+  forScripts(url: URL): string {
+    return this.#jar.getCookieStringSync(url.href, { http: false });
+  }
+
+  setByScript(cookie: string, url: URL): void {
+    this.#jar.setCookieSync(cookie, url.href, { http: false, ignoreError: true });
+  }
+
   keep(response: Response, url: URL): void {
     for (const cookie of cookiesOf(response)) this.#jar.setCookieSync(cookie, url.href, { ignoreError: true });
   }

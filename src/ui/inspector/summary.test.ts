@@ -81,9 +81,9 @@ test('its meaning names what it is made of', async () => {
   expect((await ask('Pod', 'crash', 'Restarts')).meaning).toMatch(
     /^Container crash has ended and was started again (once|\d times), last with exit code 3\./,
   );
-  await type('set image deployment/web nginx=nginx:1.161', 'autoscale deployment web --min=2 --max=5');
+  await type('set image deployment/web nginx=nginx:does-not-exist', 'autoscale deployment web --min=2 --max=5');
   expect((await ask('Deployment', 'web', 'Ready')).meaning).toMatch(
-    /^1 of its 3 pods is not ready\. web-\S+: .*1\.161/,
+    /^1 of its 3 pods is not ready\. web-\S+: .*does-not-exist/,
   );
   expect((await ask('Deployment', 'web', 'Wanted')).meaning).toMatch(
     /^HorizontalPodAutoscaler web .* between 2 and 5\.$/,

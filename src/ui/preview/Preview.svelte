@@ -6,10 +6,18 @@
   import Icon from '../common/Icon.svelte';
   import { later } from '../state/page-time.ts';
   import { useWorkspace } from '../state/workspace.svelte.ts';
-  import { assemble } from './assemble.ts';
+  import { assemble, hasScripts } from './assemble.ts';
   import type { Browser, Wish } from './browser.ts';
   import { siteOf, sitesOf } from './sites.ts';
   import { takeWishes } from './wishes.ts';
+
+  interface Shown {
+    /** Without scripts. */
+    html: string;
+    url?: URL;
+    /** With them, if it has any and they can run. */
+    scripted?: string | undefined;
+  }
 
   const page = useWorkspace();
   const layout = page.layout;
@@ -19,11 +27,13 @@
   let typed = $state('/');
   let status = $state('');
   let ok = $state(true);
-  let body = $state.raw<{ html: string; url?: URL; scripted?: boolean } | { text: string } | undefined>();
+  let body = $state.raw<Shown | { text: string } | undefined>();
+  /** What the page wanted and did not get. */
+  let trouble = $state('');
   let loading = $state(false);
   let auto = $state(false);
   let turn = 0;
-  let browser: Browser | undefined;
+  let browser = $state.raw<Browser | undefined>();
 
   const isListed = ({ metadata }: { metadata: { namespace?: string; name: string } }) => page.inNamespace(metadata.namespace) && metadata.name !== 'kubernetes';
   const sites = $derived(sitesOf(page.services.allNow.filter(isListed), (page.further['Ingress']?.allNow ?? []).filter(isListed) as Ingress[]));
@@ -50,7 +60,7 @@
 
   $effect(() => {
     void endpoints;
-    if (visible && key && page.cluster) untrack(() => void load());
+    if (visible && key && page.cluster) untrack(() => void load({ gently: true }));
   });
 
   $effect(() => {
@@ -70,13 +80,14 @@
 
   const shortened = (url: URL) => (url.origin === site?.origin && !url.username ? url.pathname + url.search : url.href);
 
-  async function load({ quiet = false, posted }: { quiet?: boolean; posted?: Wish['posted'] } = {}) {
+  /** `gently`: nobody asked for it, so scripts that run are left running if the page is the same. */
+  async function load({ quiet = false, gently = false, posted }: { quiet?: boolean; gently?: boolean; posted?: Wish['posted'] } = {}) {
     if (!site || (quiet && loading)) return;
     const [at, asked, mine] = [site, address, ++turn];
     if (!quiet) loading = true;
     try {
       if (!URL.canParse(asked, at.origin)) throw new Error(`${asked} is no address.`);
-      const { Browser } = await import('./browser.ts');
+      const { Browser, messageIn } = await import('./browser.ts');
       const visitor = browser ?? new Browser(() => page.terminalIo());
       browser = visitor;
       const { response, url } = await visitor.open({ url: new URL(asked, at.origin), posted }, at);
@@ -87,13 +98,21 @@
       status = `${response.status}${response.statusText ? ` ${response.statusText}` : ''}`;
       ok = response.ok;
       if (type.includes('html')) {
-        const html = await assemble(text, async (link) => (await visitor.open({ url: new URL(link, url) }, at)).response);
-        const same = body && 'html' in body && body.html === html && body.url?.href === url.href && !posted;
-        if (mine === turn && !same) body = { html, url, scripted: /<script\b/i.test(text) };
+        let missing = '';
+        const fetched = new Map<string, Promise<Response>>();
+        const get = async (link: string) => {
+          const asking = fetched.get(link) ?? visitor.open({ url: new URL(link, url) }, at).then((answer) => answer.response);
+          fetched.set(link, asking);
+          asking.catch((error) => (missing ||= messageOf(error)));
+          return (await asking).clone();
+        };
+        const [html, scripted] = await Promise.all([assemble(text, get), hasScripts(text) ? assemble(text, get, url) : undefined]);
+        const isSame = body && 'html' in body && body.html === html && body.url?.href === url.href && !posted && (gently || !scripted);
+        if (mine === turn && !isSame) [body, trouble] = [{ html, url, scripted }, missing];
       } else if (target && /\bhollow node\b/.test(text) && !response.ok) {
         const { standInFor } = await import('./stand-in.ts');
         if (mine !== turn) return;
-        body = { html: standInFor(page, target, mine) };
+        [body, trouble] = [{ html: standInFor(page, target, mine) }, ''];
         status = 'Stand-in';
         ok = true;
       } else body = { text: messageIn(text) };
@@ -104,15 +123,6 @@
       body = { text: messageOf(error) };
     } finally {
       if (mine === turn) loading = false;
-    }
-  }
-
-  function messageIn(text: string): string {
-    try {
-      const parsed = JSON.parse(text) as { kind?: string; message?: string };
-      return parsed.kind === 'Status' && parsed.message ? parsed.message : text;
-    } catch {
-      return text;
     }
   }
 
@@ -136,7 +146,17 @@
   }
 
   function intercept({ contentDocument }: HTMLIFrameElement, shown: URL | undefined) {
-    if (contentDocument && shown) takeWishes(contentDocument, shown, ({ url, posted }) => go(shortened(url), posted));
+    if (contentDocument && shown) takeWishes(contentDocument, shown, follow);
+  }
+
+  const follow = ({ url, posted }: Wish) => go(shortened(url), posted);
+
+  function withoutScripts(why: 'missing' | 'left') {
+    if (body && 'html' in body) body = { ...body, scripted: undefined };
+    trouble =
+      why === 'left'
+        ? 'A script has sent the page to another address, and the browser does not tell the preview which: type it above.'
+        : 'The scripts of this page do not run: the preview needs the server of this site for that. Links and forms work.';
   }
 </script>
 
@@ -168,15 +188,22 @@
   </form>
   <div class="view" class:loading>
     {#if body && 'html' in body}
-      {@const { html, url } = body}
+      {@const { html, url, scripted } = body}
+      {@const title = `Preview of ${site.target.name}`}
       {#key body}
-        <iframe title="Preview of {site.target.name}" sandbox="allow-same-origin allow-forms" srcdoc={html} onload={(event) => intercept(event.currentTarget as HTMLIFrameElement, url)}></iframe>
+        {#if scripted && url && browser}
+          {#await import('./ScriptedFrame.svelte') then { default: ScriptedFrame }}
+            <ScriptedFrame {title} {browser} {site} {url} html={scripted} go={follow} trouble={(said) => (trouble = said)} lost={withoutScripts} />
+          {/await}
+        {:else}
+          <iframe {title} sandbox="allow-same-origin allow-forms" srcdoc={html} onload={(event) => intercept(event.currentTarget as HTMLIFrameElement, url)}></iframe>
+        {/if}
       {/key}
     {:else if body}
       <pre class="mono scroll" class:bad={!ok}>{body.text}</pre>
     {/if}
   </div>
-  {#if body && 'html' in body && body.scripted}<p class="note">This page has scripts, which the preview does not run. Its links and forms work.</p>{/if}
+  {#if body && 'html' in body && trouble}<p class="note" role="status">{trouble}</p>{/if}
 {/if}
 
 <style>
@@ -186,6 +213,7 @@
     border-top: 1px solid var(--line);
     font-size: var(--t-s);
     color: var(--ink-2);
+    overflow-wrap: anywhere;
   }
 
   .bar {
@@ -229,7 +257,7 @@
     background: #fff;
   }
 
-  iframe {
+  .view :global(iframe) {
     flex: 1;
     border: 0;
     background: #fff;

@@ -1,5 +1,5 @@
 // Turns a page that a Service serves into one that can be shown in a sandboxed frame: pictures and style sheets are fetched through the API server's
-// proxy and put inline; links and forms are kept, for the preview to follow. Scripts are left out.
+// proxy and put inline; links and forms are kept, for the preview to follow. Scripts are put inline too, or left out.
 //
 // Invariant: the result asks the network for nothing.
 
@@ -10,13 +10,29 @@ const policy = "default-src 'none'; style-src 'unsafe-inline'; img-src data:; fo
 /** Fetches what a link of the page names. */
 type Fetch = (link: string) => Promise<Response>;
 
-/** The page with all it needs inside. */
-export async function assemble(html: string, get: Fetch): Promise<string> {
+/** Whether a page would do anything with scripts. */
+export const hasScripts = (html: string): boolean =>
+  /<script\b|\son[a-z]+\s*=|\shref\s*=\s*["']?javascript:/i.test(html);
+
+/** The page with all it needs inside. With `base`, its address, it keeps its scripts. */
+export async function assemble(html: string, get: Fetch, base?: URL): Promise<string> {
   const document = new DOMParser().parseFromString(html, 'text/html');
-  for (const gone of document.querySelectorAll('script, base, iframe, object, embed, meta[http-equiv]')) gone.remove();
-  for (const element of document.querySelectorAll('*'))
-    for (const { name } of [...element.attributes]) if (name.startsWith('on')) element.removeAttribute(name);
+  for (const gone of document.querySelectorAll('base, iframe, object, embed, meta[http-equiv]')) gone.remove();
+  if (!base) {
+    for (const script of document.querySelectorAll('script')) script.remove();
+    for (const element of document.querySelectorAll('*'))
+      for (const { name } of [...element.attributes]) if (name.startsWith('on')) element.removeAttribute(name);
+  }
   const jobs: Promise<void>[] = [];
+  for (const script of [...document.querySelectorAll('script[src]')].slice(0, most)) {
+    jobs.push(
+      // by an address, so that `defer` and `async` hold
+      dataOf(script.getAttribute('src') ?? '', get, 'text/javascript;charset=utf-8').then((data) => {
+        if (data) script.setAttribute('src', data);
+        else script.remove();
+      }),
+    );
+  }
   for (const sheet of [...document.querySelectorAll<HTMLLinkElement>('link[rel~="stylesheet"][href]')].slice(0, most)) {
     jobs.push(
       textOf(sheet.getAttribute('href') ?? '', get).then((css) => {
@@ -39,7 +55,9 @@ export async function assemble(html: string, get: Fetch): Promise<string> {
   await Promise.all(jobs);
   for (const link of document.querySelectorAll('link')) link.remove();
   document.head.prepend(
-    Object.assign(document.createElement('meta'), { httpEquiv: 'Content-Security-Policy', content: policy }),
+    base
+      ? Object.assign(document.createElement('base'), { href: base.href })
+      : Object.assign(document.createElement('meta'), { httpEquiv: 'Content-Security-Policy', content: policy }),
   );
   return `<!doctype html>${document.documentElement.outerHTML}`;
 }
@@ -49,11 +67,11 @@ async function textOf(link: string, get: Fetch): Promise<string | undefined> {
   return response?.ok ? response.text() : undefined;
 }
 
-async function dataOf(link: string, get: Fetch): Promise<string | undefined> {
+async function dataOf(link: string, get: Fetch, type?: string): Promise<string | undefined> {
   if (link.startsWith('data:')) return link;
   const response = await get(link).catch(() => undefined);
   if (!response?.ok) return undefined;
-  const blob = await response.blob();
+  const blob = type ? new Blob([await response.arrayBuffer()], { type }) : await response.blob();
   return new Promise((resolve) => {
     const reader = new FileReader();
     reader.onload = () => resolve(String(reader.result));

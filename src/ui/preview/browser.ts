@@ -2,15 +2,22 @@
 //
 // Invariant: it asks servers in pods only. Neither the world outside nor the API server, where it would be the administrator, is asked, whatever a page links to.
 
+import { messageOf } from '../../env/errors.ts';
 import { routeTo, type Surroundings } from '../../kubectl/shell/addresses.ts';
 import { Cookies } from '../../kubectl/shell/cookies.ts';
 import { multipart, redirectOf, visit } from '../../kubectl/shell/visit.ts';
+import { openChannelSession } from '../../sandbox/channel-session.ts';
 import type { Site } from './sites.ts';
+import type { Connection } from './websocket.ts';
 
 export interface Wish {
   url: URL;
   /** Left out: a GET. */
   posted?: URLSearchParams | FormData | undefined;
+  /** Of a script, in the place of `posted`. */
+  request?:
+    | { method: string; headers: [string, string][]; body: Uint8Array<ArrayBuffer>; signal: AbortSignal }
+    | undefined;
 }
 
 const mostRedirects = 20;
@@ -24,38 +31,84 @@ export class Browser {
   }
 
   /** The answer at the end of all redirects, and its address. Rejects with a sentence. */
-  async open({ url, posted }: Wish, site: Site): Promise<{ response: Response; url: URL }> {
+  async open({ url, posted, request }: Wish, site: Site): Promise<{ response: Response; url: URL }> {
     for (let redirects = 0; redirects <= mostRedirects; redirects++) {
-      const response = await this.#ask({ url, posted }, site);
+      const response = await this.#ask({ url, posted, request }, site);
       const to = redirectOf(response, url);
       if (!to) return { response, url };
       await response.body?.cancel();
       url = new URL(to);
-      if (response.status < 307) posted = undefined;
+      if (response.status >= 307) continue;
+      posted = undefined;
+      if (request?.method === 'POST' || response.status === 303)
+        request &&= { ...request, method: 'GET', body: new Uint8Array() };
     }
     throw new Error(`${url.host} has sent you on ${mostRedirects} times, and there is no end to it.`);
   }
 
-  async #ask({ url, posted }: Wish, site: Site): Promise<Response> {
+  /** A raw connection to the server of an address, and the headers that a request to it has. Rejects with a sentence. */
+  async connect(url: URL, site: Site): Promise<{ connection: Connection; headers: Record<string, string> }> {
     const io = this.#io();
-    const path =
-      site.proxy && url.origin === site.origin ? site.proxy + url.pathname + url.search : await pathTo(url, io);
-    const headers = new Headers({ accept: 'text/html,*/*;q=0.8', 'user-agent': 'Mozilla/5.0 (Drydock preview)' });
-    const cookies = this.#cookies.for(url);
-    if (cookies) headers.set('cookie', cookies);
-    if (url.username) headers.set('authorization', `Basic ${btoa(unescape(`${url.username}:${url.password}`))}`);
+    const connection = await openChannelSession(io.fetch, await pathTo(url, site, io)).catch((error) => {
+      throw new Error(messageIn(messageOf(error)));
+    });
+    return { connection, headers: this.#headers(url) };
+  }
+
+  /** document.cookie of a page. */
+  scriptCookies(url: URL): string {
+    return this.#cookies.forScripts(url);
+  }
+
+  setScriptCookie(text: string, url: URL): void {
+    this.#cookies.setByScript(text, url);
+  }
+
+  #headers(url: URL): Record<string, string> {
+    const cookie = this.#cookies.for(url);
+    return {
+      'user-agent': 'Mozilla/5.0 (Drydock preview)',
+      ...(cookie && { cookie }),
+      ...(url.username && { authorization: `Basic ${btoa(unescape(`${url.username}:${url.password}`))}` }),
+    };
+  }
+
+  async #ask({ url, posted, request }: Wish, site: Site): Promise<Response> {
+    const io = this.#io();
+    const path = await pathTo(url, site, io);
+    const headers = new Headers(request ? request.headers : { accept: 'text/html,*/*;q=0.8' });
+    for (const [name, value] of Object.entries(this.#headers(url))) headers.set(name, value);
     const sent =
       posted instanceof FormData
         ? await multipart(posted)
         : posted && { type: 'application/x-www-form-urlencoded', body: `${posted}` };
     if (sent) headers.set('content-type', sent.type);
-    const response = await visit(io.fetch, path, url, { headers, ...(sent && { method: 'POST', body: sent.body }) });
+    const response = await visit(io.fetch, path, url, {
+      headers,
+      ...(sent && { method: 'POST', body: sent.body }),
+      ...(request && {
+        method: request.method,
+        signal: request.signal,
+        ...(request.body.length > 0 && { body: request.body }),
+      }),
+    });
     this.#cookies.keep(response, url);
     return response;
   }
 }
 
-async function pathTo(url: URL, io: Surroundings): Promise<string> {
+/** The message of a Status of the API server; any other text as it is. */
+export function messageIn(text: string): string {
+  try {
+    const parsed = JSON.parse(text) as { kind?: string; message?: string };
+    return parsed.kind === 'Status' && parsed.message ? parsed.message : text;
+  } catch {
+    return text;
+  }
+}
+
+async function pathTo(url: URL, site: Site, io: Surroundings): Promise<string> {
+  if (site.proxy && url.origin === site.origin) return site.proxy + url.pathname + url.search;
   const route = /^https?:$/.test(url.protocol) ? await routeTo(url, url.host, io) : { outside: true };
   if ('problem' in route) throw new Error(route.problem.replace(/^\(\d+\) /, ''));
   if ('outside' in route)

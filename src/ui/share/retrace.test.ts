@@ -82,17 +82,17 @@ test('a rollout that is stuck half way is stuck half way there, and can be undon
   const [maker, reader] = [await open(1), await open(2)];
   await maker.type(
     'create deployment web --image=nginx:1.22 --replicas=3',
-    'set image deployment/web nginx=nginx:1.161',
+    'set image deployment/web nginx=nginx:does-not-exist',
   );
   const way = await maker.way();
   expect(told(way)).toEqual([
     'Then it makes Deployment web.',
     'Then it changes Deployment web.',
-    'Containers run there, inside this page, from the images nginx:1.161 and nginx:1.22.',
+    'Containers run there, inside this page, from the images nginx:1.22 and nginx:does-not-exist.',
   ]);
   await reader.follow(way);
   const sets = 'get replicasets -o custom-columns=:metadata.name,:spec.replicas,:status.readyReplicas';
-  expect(await reader.kubectl(sets)).toMatch(/ 3 +3\n/);
+  expect(await reader.kubectl(sets)).toMatch(/ 1 +<none>\n/);
   expect(await reader.kubectl(sets)).toBe(await maker.kubectl(sets));
   expect(await reader.state()).toEqual(await maker.state());
   await reader.type('rollout undo deployment/web');

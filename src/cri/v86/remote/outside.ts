@@ -1,21 +1,36 @@
-// The way out of the page: its local server (src/bridge/outside/route.ts) asks others for it. On a static host there is none.
+// The way out of the page: its local server (src/bridge/outside/route.ts) asks others for it. On a static host the page asks by itself, which only
+// servers answer that let other sites read.
+//
+// Invariant: once a host has shown that it is no local server, it is sent nothing more, so never a registry's credentials.
 
 /** GETs a URL. Rejects with a sentence if nobody answers or the URL may not be asked, and with NoWayOut if none may. */
 export type Outside = (url: string, headers?: Record<string, string>) => Promise<Response>;
 
 export class NoWayOut extends Error {}
 
-/** By way of the server that the page at `base` came from. */
+/** By way of the server that the page at `base` came from, if that offers it. */
 export function outsideOf(base: string): Outside {
+  let isStatic = false;
   return async (url, headers = {}) => {
+    if (isStatic) return directly(url, headers);
     const answer = await fetch(new URL(`fetch?url=${encodeURIComponent(url)}`, base), { headers });
     const how = answer.headers.get('x-drydock-fetch');
     if (how === 'answered') return answer;
     if (how === 'refused' || how === 'failed') throw new Error((await answer.text()).trim());
-    throw new NoWayOut(
-      how === 'offline'
-        ? 'its local server was started offline'
-        : 'it has no local server behind it, as npm start and drydock bring one',
-    );
+    await answer.body?.cancel();
+    if (how === 'offline') throw new NoWayOut('its local server was started offline');
+    isStatic = true;
+    return directly(url, headers);
   };
+}
+
+async function directly(url: string, headers: Record<string, string>): Promise<Response> {
+  try {
+    return await fetch(url, { headers, credentials: 'omit', referrerPolicy: 'no-referrer' });
+  } catch {
+    // browsers do not tell the two apart
+    throw new NoWayOut(
+      `${new URL(url).host} does not let other sites read, or cannot be reached, and there is no local server behind the page, as npm start and drydock bring one`,
+    );
+  }
 }

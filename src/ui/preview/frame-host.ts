@@ -1,0 +1,125 @@
+// The preview's end of a frame that runs a page's scripts: does for them what a browser's network would.
+//
+// Invariants: what the frame says is the word of a stranger's script, and goes nowhere but through `Browser`, so to servers in pods; nothing of it outlives the page.
+
+import { messageOf } from '../../env/errors.ts';
+import type { Browser, Wish } from './browser.ts';
+import type { Answer, FromFrame, Showing, SocketNews } from './messages.ts';
+import type { Site } from './sites.ts';
+import { speakWebSocket } from './websocket.ts';
+
+export interface Hosting {
+  browser: Browser;
+  site: Site;
+  html: string;
+  url: URL;
+  shown(): void;
+  go(wish: Wish): void;
+  /** Something that the page asked for could not be had: a sentence. */
+  trouble(sentence: string): void;
+}
+
+/** Requests and WebSockets of one page at a time. */
+const mostOpen = 64;
+
+/** Shows a page in the frame, and serves it until `signal` aborts. */
+export function hostFrame(frame: Window, hosting: Hosting, signal: AbortSignal): void {
+  const { browser, site, html, url } = hosting;
+  const { port1: port, port2 } = new MessageChannel();
+  signal.addEventListener('abort', () => port.close());
+  let open = 0;
+
+  async function counted(work: () => Promise<void>): Promise<void> {
+    if (open >= mostOpen) throw new Error(`The page has more than ${mostOpen} requests open at once.`);
+    open++;
+    await work().finally(() => open--);
+  }
+
+  async function answer(asked: Extract<FromFrame, { type: 'fetch' }>, line: MessagePort): Promise<void> {
+    const say = (answered: Answer) => line.postMessage(answered);
+    const own = new AbortController();
+    const ended = AbortSignal.any([signal, own.signal]);
+    let more = () => {};
+    ended.addEventListener('abort', () => more());
+    line.onmessage = ({ data }) => (data === 'more' ? more() : own.abort());
+    try {
+      await counted(async () => {
+        const request = {
+          method: asked.method,
+          headers: asked.headers,
+          body: new Uint8Array(asked.body),
+          signal: ended,
+        };
+        const { response, url: at } = await browser.open({ url: new URL(asked.url), request }, site);
+        const headers = [...response.headers].filter(([name]) => !name.startsWith('x-drydock-'));
+        say({ type: 'head', status: response.status, headers, url: at.href, cookies: browser.scriptCookies(url) });
+        const reader = response.body?.getReader();
+        for (let next = await reader?.read(); next?.value && !ended.aborted; next = await reader?.read()) {
+          const bytes = next.value;
+          await new Promise<void>((resolve) => {
+            more = resolve;
+            say({ type: 'chunk', bytes });
+          });
+        }
+        await reader?.cancel();
+        say({ type: 'end' });
+      });
+    } catch (error) {
+      say({ type: 'error', message: messageOf(error) });
+      if (!ended.aborted) hosting.trouble(messageOf(error));
+    }
+    own.abort();
+    line.close();
+  }
+
+  async function connect({ url: to, protocols }: Extract<FromFrame, { type: 'socket' }>, line: MessagePort) {
+    const hear = (news: SocketNews) => {
+      line.postMessage(news);
+      if (news.type === 'close' && news.code === 1006 && !signal.aborted)
+        hosting.trouble(`WebSocket to ${to}: ${news.reason}`);
+    };
+    try {
+      await counted(async () => {
+        const at = new URL(to.replace(/^ws/, 'http'));
+        const { connection, headers } = await browser.connect(at, site);
+        const all = {
+          ...headers,
+          origin: url.origin,
+          ...(protocols.length > 0 && { 'sec-websocket-protocol': protocols.join(', ') }),
+        };
+        if (signal.aborted) return connection.close();
+        signal.addEventListener('abort', connection.close);
+        await new Promise<void>((resolve) => {
+          const say = speakWebSocket(connection, at, all, (news) => {
+            hear(news);
+            if (news.type === 'close') resolve();
+          });
+          line.onmessage = ({ data }) => say(data);
+        });
+        signal.removeEventListener('abort', connection.close);
+      });
+    } catch (error) {
+      hear({ type: 'close', code: 1006, reason: messageOf(error) });
+    }
+    line.close();
+  }
+
+  port.onmessage = ({ data, ports: [line] }: MessageEvent<FromFrame>) => {
+    if (data.type === 'shown') hosting.shown();
+    else if (data.type === 'fetch' && line) void answer(data, line);
+    else if (data.type === 'socket' && line) void connect(data, line);
+    else if (data.type === 'cookie') browser.setScriptCookie(String(data.text), url);
+    else if (data.type === 'blocked')
+      hosting.trouble(`The page loads ${String(data.url).slice(0, 200)} in a way that the preview cannot follow.`);
+    else if (data.type === 'go' && URL.canParse(data.url))
+      hosting.go({ url: new URL(data.url), posted: postedOf(data) });
+  };
+  frame.postMessage({ html, url: url.href, cookies: browser.scriptCookies(url) } satisfies Showing, '*', [port2]);
+}
+
+function postedOf({ posted }: Extract<FromFrame, { type: 'go' }>): Wish['posted'] {
+  if (!posted?.multipart) return posted && new URLSearchParams(posted.entries as [string, string][]);
+  const form = new FormData();
+  for (const [name, value] of posted.entries) form.append(name, value);
+  return form;
+}

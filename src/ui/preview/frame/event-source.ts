@@ -1,0 +1,77 @@
+// EventSource for a page in the frame, on its fetch.
+
+import { pause } from '../../state/page-time.ts';
+import { Teller, withStates } from './events.ts';
+
+export const eventSourceOver = (fetch: typeof window.fetch) =>
+  withStates(
+    class EventSource extends Teller {
+      readonly url: string;
+      readyState = 0;
+      readonly #closed = new AbortController();
+      #lastId = '';
+      #retryMs = 3000;
+
+      constructor(url: string | URL) {
+        super();
+        this.url = String(url);
+        void this.#follow();
+      }
+
+      close(): void {
+        this.readyState = 2;
+        this.#closed.abort();
+      }
+
+      async #follow(): Promise<void> {
+        const { signal } = this.#closed;
+        while (!signal.aborted) {
+          const goesOn = await this.#read().catch(() => true);
+          if (signal.aborted) return;
+          if (goesOn) this.readyState = 0;
+          else this.close();
+          this.tell(new Event('error'));
+          await pause(this.#retryMs);
+        }
+      }
+
+      /** Reads one response. Whether it was a stream of events. */
+      async #read(): Promise<boolean> {
+        const headers = { accept: 'text/event-stream', ...(this.#lastId && { 'last-event-id': this.#lastId }) };
+        const response = await fetch(this.url, { headers, signal: this.#closed.signal });
+        if (
+          !response.body ||
+          response.status !== 200 ||
+          !response.headers.get('content-type')?.startsWith(headers.accept)
+        )
+          return false;
+        this.readyState = 1;
+        this.tell(new Event('open'));
+        const reader = response.body.pipeThrough(new TextDecoderStream()).getReader();
+        let rest = '';
+        for (let next = await reader.read(); !next.done; next = await reader.read()) {
+          const blocks = (rest + next.value).split(/\r?\n\r?\n/);
+          rest = blocks.pop() ?? '';
+          for (const block of blocks) this.#take(block);
+        }
+        return true;
+      }
+
+      #take(block: string): void {
+        const data: string[] = [];
+        let type = '';
+        for (const line of block.split(/\r?\n/)) {
+          const [, field, value = ''] = /^([^:]*)(?:: ?(.*))?$/s.exec(line) ?? [];
+          if (field === 'data') data.push(value);
+          else if (field === 'event') type = value;
+          else if (field === 'id') this.#lastId = value;
+          else if (field === 'retry' && /^\d+$/.test(value)) this.#retryMs = Number(value);
+        }
+        if (data.length > 0 && this.readyState === 1)
+          this.tell(new MessageEvent(type || 'message', { data: data.join('\n'), lastEventId: this.#lastId }));
+      }
+    },
+    'CONNECTING',
+    'OPEN',
+    'CLOSED',
+  );

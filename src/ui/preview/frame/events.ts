@@ -1,0 +1,21 @@
+// What the frame's stand-ins for a browser's classes share.
+
+/** Tells each event to its listeners and to the property `on<type>`. */
+export class Teller extends EventTarget {
+  protected tell(event: Event): void {
+    this.dispatchEvent(event);
+    const handler = (this as unknown as Record<string, unknown>)[`on${event.type}`];
+    try {
+      if (typeof handler === 'function') handler.call(this, event);
+    } catch (error) {
+      reportError(error);
+    }
+  }
+}
+
+/** Numbers the states of a class, on itself and on its objects. */
+export function withStates<T extends { prototype: object }>(type: T, ...names: string[]): T {
+  const states = Object.fromEntries(names.map((name, i) => [name, i]));
+  Object.assign(type.prototype, states);
+  return Object.assign(type, states);
+}

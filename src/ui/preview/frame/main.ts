@@ -1,0 +1,82 @@
+// The program of preview.html (scripts/lib/preview-frame.mjs): takes one page from the preview and becomes it, with a network that leads to the preview.
+//
+// Invariant: it does so only in a sandbox without an origin. Opened in any other way it would lend the site's origin to whoever sends it a page.
+
+import type { FromFrame, Showing } from '../messages.ts';
+import { takeWishes } from '../wishes.ts';
+import { eventSourceOver } from './event-source.ts';
+import { fetchOver, type Line } from './fetch.ts';
+import { keepCookies, keepStorage } from './storage.ts';
+import { webSocketOver } from './web-socket.ts';
+import { xmlHttpRequestOver } from './xml-http-request.ts';
+
+function become({ html, url, cookies }: Showing, port: MessagePort): void {
+  const shown = new URL(url);
+  const say = (message: FromFrame, ...ports: MessagePort[]) => port.postMessage(message, ports);
+  const line: Line = {
+    open(message) {
+      const { port1, port2 } = new MessageChannel();
+      say(message, port2);
+      return port1;
+    },
+    resolve(link) {
+      const to = new URL(link, shown);
+      // scripts build addresses from `location`, which cannot be made to tell another than the frame's
+      if (to.host !== location.host) return to;
+      const scheme = to.protocol.startsWith('ws') ? shown.protocol.replace('http', 'ws') : shown.protocol;
+      return new URL(
+        `${scheme}//${shown.host}${to.pathname === location.pathname ? shown.pathname : to.pathname}${to.search}`,
+      );
+    },
+    setCookies: keepCookies(cookies, (text) => say({ type: 'cookie', text })),
+  };
+  const fetch = fetchOver(line);
+  Object.assign(window, {
+    fetch,
+    XMLHttpRequest: xmlHttpRequestOver(fetch),
+    EventSource: eventSourceOver(fetch),
+    WebSocket: webSocketOver(line),
+  });
+  keepStorage();
+
+  // this forgets all listeners
+  document.open();
+  const send = takeWishes(document, shown, ({ url: to, posted }) => {
+    const form = posted && { multipart: posted instanceof FormData, entries: [...posted] };
+    say({ type: 'go', url: line.resolve(to).href, ...(form && { posted: form }) });
+  });
+  HTMLFormElement.prototype.submit = function (this: HTMLFormElement) {
+    send(this);
+  };
+  addEventListener('securitypolicyviolation', ({ effectiveDirective, blockedURI }) => {
+    if (effectiveDirective !== 'img-src') say({ type: 'blocked', url: blockedURI });
+  });
+  fetchImages(fetch);
+  say({ type: 'shown' });
+  document.write(html);
+  document.close();
+}
+
+/** Pictures that scripts put into the page. */
+function fetchImages(fetch: typeof window.fetch): void {
+  const load = async (image: Element) => {
+    const link = image.getAttribute('src') ?? '';
+    if (/^(data:|blob:|$)/.test(link)) return;
+    const response = await fetch(link);
+    const blob = await response.blob();
+    if (response.ok && image.getAttribute('src') === link) image.setAttribute('src', URL.createObjectURL(blob));
+  };
+  new MutationObserver((changes) => {
+    const changed = changes.flatMap(({ type, target, addedNodes }) =>
+      type === 'attributes' ? [target] : [...addedNodes],
+    );
+    const elements = changed.filter((node) => node instanceof Element);
+    const images = elements.flatMap((each) => (each.matches('img') ? [each] : [...each.querySelectorAll('img')]));
+    for (const image of new Set(images)) load(image).catch(() => {});
+  }).observe(document, { subtree: true, childList: true, attributeFilter: ['src'] });
+}
+
+if (origin === 'null')
+  addEventListener('message', ({ source, data, ports: [port] }) => {
+    if (source === parent && port) become(data, port);
+  });

@@ -1,0 +1,46 @@
+// Cookies and storage for a page in the frame, where the browser's own throw.
+
+/** Makes document.cookie work; `set` is told what scripts write. Returns what takes the cookies as they are after a response. */
+export function keepCookies(first: string, set: (text: string) => void): (cookies: string) => void {
+  let cookies = first;
+  const nameOf = (pair: string) => pair.split('=')[0]?.trim();
+  Object.defineProperty(document, 'cookie', {
+    get: () => cookies,
+    set(written: unknown) {
+      const text = String(written);
+      set(text);
+      const [pair = ''] = text.split(';');
+      const isGone = /;\s*(max-age=(0|-)|expires=[^;]*\b19\d\d\b)/i.test(text);
+      const others = cookies.split('; ').filter((each) => each !== '' && nameOf(each) !== nameOf(pair));
+      cookies = [...others, ...(isGone ? [] : [pair.trim()])].join('; ');
+    },
+  });
+  return (now) => {
+    cookies = now;
+  };
+}
+
+/** localStorage and sessionStorage, for as long as the page is shown. */
+export function keepStorage(): void {
+  for (const name of ['localStorage', 'sessionStorage']) {
+    // what is stored is a property, as in the browser's; the methods lie below
+    const methods = {
+      getItem: (key: string) => (Object.hasOwn(items, key) ? String(items[key]) : null),
+      setItem: (key: string, value: unknown) => {
+        items[key] = String(value);
+      },
+      removeItem: (key: string) => {
+        delete items[key];
+      },
+      clear: () => {
+        for (const key of Object.keys(items)) delete items[key];
+      },
+      key: (index: number) => Object.keys(items)[index] ?? null,
+      get length() {
+        return Object.keys(items).length;
+      },
+    };
+    const items: Record<string, unknown> = Object.create(methods);
+    Object.defineProperty(window, name, { value: items });
+  }
+}

@@ -1,0 +1,97 @@
+// XMLHttpRequest for a page in the frame, on its fetch. It does not block, and tells no progress.
+
+import { later } from '../../state/page-time.ts';
+import { Teller, withStates } from './events.ts';
+
+export const xmlHttpRequestOver = (fetch: typeof window.fetch) =>
+  withStates(
+    class XMLHttpRequest extends Teller {
+      readyState = 0;
+      status = 0;
+      statusText = '';
+      response: unknown = '';
+      responseText = '';
+      responseURL = '';
+      responseType: XMLHttpRequestResponseType = '';
+      timeout = 0;
+      withCredentials = false;
+      readonly upload = new EventTarget();
+      // libraries look for these to know what they may rely on
+      onload = null;
+      onloadend = null;
+      onabort = null;
+      #asked = { method: 'GET', url: '', headers: new Headers() };
+      #answered = new Headers();
+      #sending: AbortController | undefined;
+
+      open(method: string, url: string | URL, async = true): void {
+        if (!async) throw new DOMException('The preview makes no synchronous requests.', 'NotSupportedError');
+        this.#sending?.abort('replaced');
+        this.#asked = { method: method.toUpperCase(), url: String(url), headers: new Headers() };
+        this.#reach(1);
+      }
+
+      setRequestHeader(name: string, value: string): void {
+        this.#asked.headers.append(name, value);
+      }
+
+      getResponseHeader(name: string): string | null {
+        return this.#answered.get(name);
+      }
+
+      getAllResponseHeaders(): string {
+        return [...this.#answered].map(([name, value]) => `${name}: ${value}\r\n`).join('');
+      }
+
+      abort(): void {
+        this.#sending?.abort('abort');
+      }
+
+      send(body: BodyInit | null = null): void {
+        const sending = new AbortController();
+        this.#sending = sending;
+        const inTime = this.timeout > 0 ? later(this.timeout, () => sending.abort('timeout')) : undefined;
+        this.tell(new ProgressEvent('loadstart'));
+        void this.#exchange(body, sending.signal)
+          .then(
+            () => 'load',
+            () => (sending.signal.reason as string | undefined) ?? 'error',
+          )
+          .then((end) => {
+            inTime?.();
+            if (end === 'replaced') return;
+            if (end !== 'load') this.status = 0;
+            this.#reach(4);
+            for (const type of [end, 'loadend']) this.tell(new ProgressEvent(type));
+          });
+      }
+
+      async #exchange(body: BodyInit | null, signal: AbortSignal): Promise<void> {
+        const { method, url, headers } = this.#asked;
+        const response = await fetch(url, { method, headers, signal, body: /^(GET|HEAD)$/.test(method) ? null : body });
+        [this.status, this.responseURL, this.#answered] = [response.status, response.url, response.headers];
+        this.#reach(2);
+        const { responseType: type } = this;
+        if (type === 'blob') this.response = await response.blob();
+        else if (type === 'arraybuffer') this.response = await response.arrayBuffer();
+        else if (type === 'json') this.response = await response.json().catch(() => null);
+        else {
+          this.responseText = await response.text();
+          this.response =
+            type === 'document' ? new DOMParser().parseFromString(this.responseText, 'text/html') : this.responseText;
+        }
+        signal.throwIfAborted();
+        this.#reach(3);
+      }
+
+      #reach(state: number): void {
+        this.readyState = state;
+        this.tell(new Event('readystatechange'));
+      }
+    },
+    'UNSENT',
+    'OPENED',
+    'HEADERS_RECEIVED',
+    'LOADING',
+    'DONE',
+  );

@@ -1,0 +1,33 @@
+// What the preview and a frame that runs a page's scripts say to each other. The frame has no origin and no network: all it wants it asks for here.
+//
+// Each request and each WebSocket has a port of its own, which comes with the message that begins it.
+
+/** The first message, from the preview; with it comes the port for all others. */
+export interface Showing {
+  html: string;
+  url: string;
+  /** Those that scripts may read. */
+  cookies: string;
+}
+
+export type FromFrame =
+  | { type: 'shown' }
+  | { type: 'go'; url: string; posted?: { multipart: boolean; entries: [string, FormDataEntryValue][] } }
+  | { type: 'fetch'; url: string; method: string; headers: [string, string][]; body: ArrayBuffer }
+  | { type: 'socket'; url: string; protocols: string[] }
+  | { type: 'cookie'; text: string }
+  /** The browser kept it from loading something by itself. */
+  | { type: 'blocked'; url: string };
+
+/** On the port of a request. The frame answers each chunk with 'more', or says 'abort'. */
+export type Answer =
+  | { type: 'head'; status: number; headers: [string, string][]; url: string; cookies: string }
+  | { type: 'chunk'; bytes: Uint8Array }
+  | { type: 'end' }
+  | { type: 'error'; message: string };
+
+/** On the port of a WebSocket, both ways. */
+export type SocketNews =
+  | { type: 'open'; protocol: string }
+  | { type: 'message'; data: string | Uint8Array<ArrayBuffer> }
+  | { type: 'close'; code: number; reason: string };
