@@ -117,7 +117,7 @@ test('the frame for scripts takes no page outside its sandbox', async () => {
 test("a Service's rules are told beside it, and it is found by name in each mode of kube-proxy", async () => {
   await page.getByTitle('Service web', { exact: true }).click();
   await page.getByRole('tab', { name: 'Rules' }).click();
-  await patiently(page.getByText('No machine has the address')).toBeVisible();
+  await patiently(page.getByText('No machine has the address').first()).toBeVisible();
   for (const mode of ['iptables', 'userspace', 'nftables']) {
     await page.getByLabel('Mode of all proxies').selectOption(mode);
     await waitFor(page, 'get events', (stdout) => count(stdout, new RegExp(`mode ${mode} now`)) === 2);

@@ -117,26 +117,30 @@ test('a real etcd holds the objects, and gives them back', async () => {
       return kvs.map(({ key }) => atob(key).split('/').at(-1));
     };
     const dialog = page.getByRole('dialog', { name: 'Your sandbox' });
+    /** Only once the page was loaded anew: a write before that may be stored and lose its answer. */
+    const moveAndCreate = async (button: string, name: string) => {
+      await Promise.all([
+        page.waitForEvent('load', { timeout: 120_000 }),
+        dialog.getByRole('button', { name: button }).click(),
+      ]);
+      await expect
+        .poll(() => kubectl('create', 'configmap', name).catch(() => ''), { timeout: 120_000 })
+        .toContain('created');
+    };
     await kubectl('create', 'configmap', 'before');
     await page.getByRole('button', { name: 'Save or open a sandbox' }).click();
     await dialog.getByLabel('etcd.external.endpoints').fill('http://127.0.0.1:9');
     await dialog.getByRole('button', { name: 'Move them there' }).click();
     await expect(dialog.getByRole('alert')).toContainText('http://127.0.0.1:9 does not answer');
     await dialog.getByLabel('etcd.external.endpoints').fill(endpoint);
-    await dialog.getByRole('button', { name: 'Move them there' }).click();
-    await expect
-      .poll(() => kubectl('create', 'configmap', 'there').catch(() => ''), { timeout: 120_000 })
-      .toContain('created');
+    await moveAndCreate('Move them there', 'there');
     expect(await keys()).toEqual(expect.arrayContaining(['before', 'there']));
     await page.getByRole('button', { name: /^etcd-1/ }).click();
     await expect(page.getByText('The line to an etcd outside this page')).toBeVisible();
     await expect(page.getByRole('button', { name: 'Kill' })).toHaveCount(0);
 
     await page.getByRole('button', { name: 'Save or open a sandbox' }).click();
-    await dialog.getByRole('button', { name: 'Move them back' }).click();
-    await expect
-      .poll(() => kubectl('create', 'configmap', 'back').catch(() => ''), { timeout: 120_000 })
-      .toContain('created');
+    await moveAndCreate('Move them back', 'back');
     expect(await kubectl('get', 'configmaps', '-o', 'name')).toMatch(/before[\s\S]*there/);
     expect(await keys()).not.toContain('back');
   } finally {

@@ -77,7 +77,12 @@ test('storage that is cleared under the running cluster is written again', async
   const devtools = await context.newCDPSession(first);
   const origin = new URL(first.url()).origin;
   await devtools.send('Storage.clearDataForOrigin', { origin, storageTypes: 'indexeddb' });
-  await ok(first, 'create configmap after --from-literal=a=1');
+  // while the members write all of it again, a write may time out, stored or not
+  await expect
+    .poll(async () => (await apply(first, '{apiVersion: v1, kind: ConfigMap, metadata: {name: after}}')).exitCode, {
+      timeout: 60_000,
+    })
+    .toBe(0);
   await first.reload();
   await waitFor(first, 'get configmaps -o name', (stdout) => /after.*kept.*mine/s.test(stdout), 240_000);
 });

@@ -119,6 +119,19 @@ describe('claims and volumes', () => {
     expect(cluster.errors).toEqual([]);
   });
 
+  test('a claim whose driver is not there says whom it waits for', async () => {
+    const cluster = await start();
+    const it = new Volumes(cluster);
+    await it.storageClass('far', { provisioner: 'disk.example.com' });
+    await it.claim('data', { storageClassName: 'far' });
+    await cluster.run(3000);
+    expect(await it.said('data')).toContainEqual(
+      expect.stringContaining(
+        "ExternalProvisioning: Waiting for a volume to be created either by the external provisioner 'disk.example.com'",
+      ),
+    );
+  });
+
   test('a claim without a class gets a disk of the default one; deleting it deletes the disk, or keeps it if the class says so', async () => {
     const cluster = await start();
     const it = new Volumes(cluster);
@@ -130,10 +143,8 @@ describe('claims and volumes', () => {
     await cluster.run(3000);
     const names = [data, kept].map(({ metadata }) => `pvc-${metadata.uid}`);
     expect(await it.claims()).toEqual({ data: `Bound ${names[0]}`, kept: `Bound ${names[1]}` });
-    expect((await it.said('data')).slice(0, 3).sort()).toEqual([
-      expect.stringContaining(
-        `ExternalProvisioning: Waiting for a volume to be created either by the external provisioner '${diskDriver}'`,
-      ),
+    // the driver may be there before the binder says that it waits
+    expect((await it.said('data')).filter((said) => said.startsWith('Provisioning')).sort()).toEqual([
       'Provisioning: External provisioner is provisioning volume for claim "default/data"',
       `ProvisioningSucceeded: Successfully provisioned volume ${names[0]}`,
     ]);

@@ -67,7 +67,7 @@ const byKind: Record<string, (object: never) => Row[]> = {
     ['Ready', deployment.status?.readyReplicas ?? 0],
     ['Up to date', deployment.status?.updatedReplicas ?? 0],
     ['Available', deployment.status?.availableReplicas ?? 0],
-    ['Selects', labels(deployment.spec?.selector.matchLabels)],
+    ['Selects', labels(deployment.spec?.selector?.matchLabels)],
     ['Strategy', deployment.spec?.strategy?.type],
     ['Image', images(deployment.spec?.template)],
   ],
@@ -88,7 +88,7 @@ const byKind: Record<string, (object: never) => Row[]> = {
     ['Has', status?.replicas ?? 0],
     ['Ready', status?.readyReplicas ?? 0],
     ['Up to date', status?.updatedReplicas ?? 0],
-    ['Selects', labels(spec?.selector.matchLabels)],
+    ['Selects', labels(spec?.selector?.matchLabels)],
     ['Image', images(spec?.template)],
   ],
   DaemonSet: ({ spec, status }: DaemonSet) => [
@@ -96,7 +96,7 @@ const byKind: Record<string, (object: never) => Row[]> = {
     ['Has', status?.currentNumberScheduled ?? 0],
     ['Ready', status?.numberReady ?? 0],
     ['Up to date', status?.updatedNumberScheduled ?? 0],
-    ['Selects', labels(spec?.selector.matchLabels)],
+    ['Selects', labels(spec?.selector?.matchLabels)],
     ['Image', images(spec?.template)],
   ],
   Job: ({ status }: Job) => [

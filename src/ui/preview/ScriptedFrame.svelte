@@ -15,6 +15,7 @@
   const leaving = new AbortController();
   let begun = false;
   onDestroy(() => leaving.abort());
+  document.addEventListener('securitypolicyviolation', refused, { signal: leaving.signal });
 
   function loaded({ contentWindow }: HTMLIFrameElement) {
     if (!contentWindow || begun) return;
@@ -28,7 +29,5 @@
     if (effectiveDirective === 'frame-src') lost('left');
   }
 </script>
-
-<svelte:document onsecuritypolicyviolation={refused} />
 
 <iframe {title} sandbox="allow-scripts allow-forms allow-modals" src="./preview.html" onload={(event) => loaded(event.currentTarget as HTMLIFrameElement)}></iframe>

@@ -89,17 +89,27 @@ function turnsOf(traces: Traces): Turn[] {
     ...history.marks.filter(({ kind }) => kind === 'you').map((mark) => ({ time: mark.time, marks: [mark] })),
     ...breaks.map(({ time }) => ({ time, marks: [] })),
   ];
-  const about = ({ wrote }: Mark) => `${wrote?.object.kind} ${wrote?.object.namespace} ${wrote?.object.name}`;
   const turns: Turn[] = [];
   for (const turn of all.filter(within).sort((a, b) => a.time - b.time)) {
     const [mark] = turn.marks;
     const open = turns.at(-1)?.marks ?? [];
-    const newest = open.at(-1);
-    if (mark && newest && mark.time - newest.time < together && !open.some((each) => about(each) === about(mark)))
-      open.push(mark);
+    if (mark && belongs(mark, open)) open.push(mark);
     else turns.push(turn);
   }
   return turns;
+}
+
+/** Whether a write is of one deed with those before it. A node's is not: whether it was cordoned before or after decides where pods are. */
+function belongs(mark: Mark, others: readonly Mark[]): boolean {
+  const about = ({ wrote }: Mark) => `${wrote?.object.kind} ${wrote?.object.namespace} ${wrote?.object.name}`;
+  const isOfNode = ({ wrote }: Mark) => wrote?.object.kind === 'Node';
+  const newest = others.at(-1);
+  return (
+    newest !== undefined &&
+    mark.time - newest.time < together &&
+    isOfNode(mark) === isOfNode(newest) &&
+    !others.some((other) => about(other) === about(mark))
+  );
 }
 
 function brokenAt({ history, processes }: Traces, time: number): Broken {

@@ -251,6 +251,8 @@ export class Workspace {
         this.processesNow = processes;
         this.breaking.read();
       }),
+      // wires and troubles, whoever changed them
+      cluster.trace.subscribe((events) => events.some(({ gate }) => gate === 'process') && this.breaking.read()),
       cluster.conductor.subscribe((state) => {
         const stopped = state.paused && !this.conductor.paused;
         this.conductor = state;

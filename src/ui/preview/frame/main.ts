@@ -48,7 +48,7 @@ function become({ html, url, cookies }: Showing, port: MessagePort): void {
   HTMLFormElement.prototype.submit = function (this: HTMLFormElement) {
     send(this);
   };
-  addEventListener('securitypolicyviolation', ({ effectiveDirective, blockedURI }) => {
+  document.addEventListener('securitypolicyviolation', ({ effectiveDirective, blockedURI }) => {
     if (effectiveDirective !== 'img-src') say({ type: 'blocked', url: blockedURI });
   });
   fetchImages(fetch);
