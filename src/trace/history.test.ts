@@ -102,3 +102,11 @@ describe('history', () => {
     expect(history.marks.at(-1)?.text).toBe('500');
   });
 });
+
+test('a bookmark outlasts any number of writes', () => {
+  const history = new History();
+  history.mark({ time: 0, kind: 'bookmark', text: 'here' });
+  for (let time = 1; time <= 500; time++) history.mark({ time, kind: 'you', text: 'You changed ConfigMap a' });
+  expect(history.marks).toHaveLength(400);
+  expect(history.marks[0]?.text).toBe('here');
+});

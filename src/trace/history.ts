@@ -125,8 +125,9 @@ export class History {
     this.#marks.push(mark);
     this.#marks.sort((a, b) => a.time - b.time);
     if (this.#marks.length <= mostMarks) return;
-    // what the reader put there goes last
-    const first = this.#marks.findIndex(({ kind }) => kind === 'warning');
+    // warnings go first, bookmarks last
+    const warning = this.#marks.findIndex(({ kind }) => kind === 'warning');
+    const first = warning >= 0 ? warning : this.#marks.findIndex(({ kind }) => kind !== 'bookmark');
     this.#marks.splice(Math.max(0, first), 1);
   }
 

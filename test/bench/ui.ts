@@ -179,10 +179,9 @@ async function answers(browser: BrowserContext, url: string): Promise<void> {
     .first()
     .elementHandle();
   const track = page.getByRole('slider', { name: 'Moment on view' });
-  const { width = 0 } = (await track.boundingBox()) ?? {};
   const jumps: { ms: number; revision: number }[] = [];
   // to and fro over the whole line
-  for (const share of [0.5, 0.1, 0.9, 0.3, 0.7, 0.2, 0.8, 0.4, 0.6, 0.05]) {
+  for (const share of [0.5, 0.1, 0.9, 0.3, 0.7, 0.2, 0.8, 0.4, 0.6]) {
     const shown = page.evaluate(async (of) => {
       const before = of?.textContent;
       await new Promise((resolve) => addEventListener('pointerdown', resolve, { once: true, capture: true }));
@@ -192,8 +191,9 @@ async function answers(browser: BrowserContext, url: string): Promise<void> {
         await new Promise((resolve) => requestAnimationFrame(resolve));
       return { ms: performance.now() - from, revision: Number(of?.textContent?.replace(/\D/g, '')) };
     }, label);
-    await track.click({ position: { x: share * width, y: 8 }, delay: 50 });
-    jumps.push(await shown);
+    const { x = 0, y = 0, width = 0, height = 0 } = (await track.boundingBox()) ?? {};
+    const [jump] = await Promise.all([shown, page.mouse.click(x + share * width, y + height / 2)]);
+    jumps.push(jump);
   }
   const [times, seen] = [jumps.map(({ ms }) => ms), jumps.map(({ revision }) => revision)];
   note(

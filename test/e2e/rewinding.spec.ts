@@ -26,8 +26,12 @@ test('one goes on from a past moment, and comes back to what was left', async ({
 
   const open = scrubber.getByRole('button', { name: 'Go on from here' });
   await expect(open).toHaveCount(0);
+  const width = async () => (await scrubber.getByRole('slider').boundingBox())?.width ?? 0;
+  const widthNow = await width();
   await scrubber.getByRole('button', { name: 'To the change before' }).click();
   await expect(open).toBeVisible();
+  // it would shrink under a pointer that drags along it
+  expect(Math.abs((await width()) - widthNow)).toBeLessThan(10);
   await scrubber.getByRole('button', { name: 'Back to now' }).click();
   const later = page.getByRole('button', { name: /^cm later/ });
   await expect(later).toBeVisible();

@@ -86,8 +86,11 @@
     border-top-color: var(--accent);
   }
 
+  /* as long now as in the past, which has more buttons: the line must not shrink under the pointer that drags along it */
   .way {
     flex: 1;
+    max-width: max(17em, 100% - var(--beside, 50em));
+    margin-right: auto;
     display: flex;
     align-items: center;
     gap: 8px;
@@ -137,6 +140,12 @@
     }
   }
 
+  @media (min-width: 1601px) {
+    .way {
+      --beside: 62em;
+    }
+  }
+
   @media (max-width: 820px) {
     .scrubber {
       flex-wrap: wrap;
@@ -147,6 +156,7 @@
 
     .way {
       flex-basis: 100%;
+      max-width: none;
     }
 
     .end {
