@@ -31,3 +31,13 @@ export interface KeptSeed {
   /** The cluster has been started with it. */
   used?: boolean;
 }
+
+/** It may have come with somebody's file: what is no seed is none. */
+export function keptSeed(read: (key: string) => string | null): KeptSeed | undefined {
+  try {
+    const kept = JSON.parse(read(seedKey) ?? '');
+    return kept.seed === kept.seed >>> 0 ? kept : undefined;
+  } catch {
+    return undefined;
+  }
+}

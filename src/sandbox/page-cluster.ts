@@ -9,7 +9,7 @@ import { systemRandom } from '../env/system-random.ts';
 import type { Cluster } from './cluster.ts';
 import { type ClusterConfig, withDockerHosts } from './config.ts';
 import { FollowedCluster } from './followed-cluster.ts';
-import { configKey, type KeptSeed, keptConfig, keptStore, seedKey } from './kept-config.ts';
+import { configKey, type KeptSeed, keptConfig, keptSeed, keptStore, seedKey } from './kept-config.ts';
 import { nodePoolOf } from './node-pool.ts';
 import { localServer, PageBridge } from './page-bridge.ts';
 import { type ClusterLock, lockCluster } from './page-lock.ts';
@@ -149,7 +149,7 @@ async function run(options: PageClusterOptions, lock: ClusterLock): Promise<Clus
 
 /** The sandbox's seed, at its first start. */
 function unusedSeed(): number | undefined {
-  const kept: KeptSeed = JSON.parse(readSetting(seedKey) ?? 'null') ?? { seed: randomInt(systemRandom, 2 ** 32) };
+  const kept: KeptSeed = keptSeed(readSetting) ?? { seed: randomInt(systemRandom, 2 ** 32) };
   writeSetting(seedKey, JSON.stringify({ ...kept, used: true }));
   return kept.used ? undefined : kept.seed;
 }

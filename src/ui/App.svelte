@@ -144,12 +144,12 @@
             <Splitter
               axis="x"
               label="Width of the inspector"
-              value={(layout.inspector / width) * 100}
-              onmove={(pixels) => (layout.inspector = clamp(layout.inspector - pixels, 280, 760))}
+              value={((layout.inspector * layout.scale) / width) * 100}
+              onmove={(pixels) => (layout.inspector = clamp(layout.inspector - pixels / layout.scale, 280, 760))}
               ondone={() => layout.save()}
             />
             {/if}
-            <aside class="inspector" class:past={page.past !== undefined} style:width={benched ? `${layout.inspector}px` : '100%'} aria-label="Inspector">{@render inspect()}</aside>
+            <aside class="inspector" class:past={page.past !== undefined} style:width={benched ? `min(${layout.inspector * layout.scale}px, 70%)` : '100%'} aria-label="Inspector">{@render inspect()}</aside>
           {/if}
         </div>
         {/if}

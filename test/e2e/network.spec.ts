@@ -89,15 +89,21 @@ test('it runs a page’s scripts, whose requests and WebSockets reach pods and n
     'socket: 5 bytes came',
     'closed: 1000',
     'event: tick',
-    'cookie: taste=salt',
+    'visit: 1',
     'storage: kept',
     'API server: refused',
     'parent: hidden',
   ])
     await patiently(shown.getByText(line)).toBeVisible();
   await expect(page.getByText('kubernetes.default is the API server')).toBeVisible();
+  await shown.getByRole('button', { name: 'Anew' }).click();
+  await patiently(shown.getByText('visit: 2')).toBeVisible();
+  await shown.getByRole('button', { name: 'Away' }).click();
+  await patiently(page.getByText('A script has sent the page to another address')).toBeVisible();
+  await page.getByRole('button', { name: 'Reload', exact: true }).click();
+  await patiently(shown.getByText('visit: 3')).toBeVisible();
   await shown.getByRole('button', { name: 'Knock as Cy' }).click();
-  await patiently(shown.getByText('shop.test knows name=Cy; taste=salt')).toBeVisible();
+  await patiently(shown.getByText('shop.test knows name=Cy; visit=3')).toBeVisible();
 });
 
 test('the frame for scripts takes no page outside its sandbox', async () => {
@@ -258,7 +264,7 @@ spec:
       set -- $(dd bs=1 count=11 2>/dev/null | od -An -tu1)
       printf '\\201\\014%d bytes came\\210\\002\\003\\350' $(($2 - 128)); sleep 5
       END
-      echo '<script src=app.js defer></script><form method=post action=cgi-bin/door><input type=hidden name=name value=Cy></form><button onclick="document.forms[0].submit()">Knock as Cy</button>' > app.html
+      echo '<script src=app.js defer></script><form method=post action=cgi-bin/door><input type=hidden name=name value=Cy></form><button onclick="document.forms[0].submit()">Knock as Cy</button><button onclick="location.reload()">Anew</button><button onclick="location.href = 1">Away</button>' > app.html
       cat > app.js <<'END'
       const say = (what, how) => document.body.appendChild(document.createElement('p')).append(what + ': ' + how);
       fetch('index.html').then((answer) => answer.text()).then((text) => say('fetch', text));
@@ -266,7 +272,7 @@ spec:
       const socket = new WebSocket('ws://' + location.host + '/live');
       socket.onopen = () => socket.send('hello'); socket.onmessage = ({ data }) => say('socket', data); socket.onclose = ({ code }) => say('closed', code);
       const ticks = new EventSource('cgi-bin/ticks'); ticks.onmessage = ({ data }) => { say('event', data); ticks.close(); };
-      localStorage.setItem('a', 'kept'); say('storage', localStorage.a); document.cookie = 'taste=salt'; say('cookie', document.cookie);
+      localStorage.setItem('a', 'kept'); say('storage', localStorage.a); document.cookie = 'visit=' + (Number(document.cookie.slice(6)) + 1); say('visit', document.cookie.slice(6));
       fetch('http://kubernetes.default/api/v1/secrets').catch(() => say('API server', 'refused'));
       try { say('parent', parent.drydock); } catch { say('parent', 'hidden'); }
       END

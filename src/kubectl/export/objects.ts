@@ -108,6 +108,12 @@ function withoutAdmitted(spec: Loose): void {
   else delete spec['tolerations'];
 }
 
+/** Whether a pod's maker named its node. What the scheduler binds has no owner among the fields. */
+const isPinned = ({ metadata }: KubeObject): boolean =>
+  ((metadata.managedFields ?? []) as { fieldsV1?: Record<string, Loose> }[]).some(
+    ({ fieldsV1 }) => fieldsV1?.['f:spec']?.['f:nodeName'] !== undefined,
+  );
+
 /** An object without status, identity and what the cluster chose for it. */
 function clean(object: KubeObject): KubeObject {
   const copy = structuredClone(object) as KubeObject & { spec?: Loose };
@@ -144,7 +150,9 @@ function clean(object: KubeObject): KubeObject {
       for (const field of ['ipFamilies', 'ipFamilyPolicy']) delete spec[field];
   }
   if (spec && copy.kind === 'Pod') {
-    delete spec['nodeName'];
+    if (!isPinned(object)) delete spec['nodeName'];
+    // they can only be added to a pod that runs
+    delete spec['ephemeralContainers'];
     withoutAdmitted(spec);
     const token = (each: unknown) => /^kube-api-access-/.test(String((each as Loose)['name']));
     const volumes = ((spec['volumes'] ?? []) as Json[]).filter((each) => !token(each));

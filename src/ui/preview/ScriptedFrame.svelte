@@ -3,31 +3,40 @@
   import { onDestroy } from 'svelte';
   import { later } from '../state/page-time.ts';
   import { type Hosting, hostFrame } from './frame-host.ts';
+  import { readySign } from './messages.ts';
 
-  interface Props extends Omit<Hosting, 'shown'> {
+  interface Props extends Omit<Hosting, 'leaving'> {
     title: string;
     /** The frame's program is not there, as without the site's server; or a script has sent the frame elsewhere. */
     lost(why: 'missing' | 'left'): void;
   }
   let { title, lost, ...hosting }: Props = $props();
-  /** Real ms from the frame's load to its answer. */
-  const patience = 5000;
-  const leaving = new AbortController();
+  /** Real ms from the frame's load, or its leaving, until it says that it is ready. */
+  const patience = 3000;
+  const over = new AbortController();
+  let frame: HTMLIFrameElement | undefined = $state();
   let begun = false;
-  onDestroy(() => leaving.abort());
-  document.addEventListener('securitypolicyviolation', refused, { signal: leaving.signal });
+  let inTime = () => {};
+  onDestroy(() => {
+    over.abort();
+    inTime();
+  });
 
-  function loaded({ contentWindow }: HTMLIFrameElement) {
-    if (!contentWindow || begun) return;
-    begun = true;
-    const inTime = later(patience, () => lost('missing'));
-    leaving.signal.addEventListener('abort', inTime);
-    hostFrame(contentWindow, { ...hosting, shown: inTime }, leaving.signal);
+  function expectReady(otherwise: 'missing' | 'left') {
+    inTime();
+    inTime = later(patience, () => lost(otherwise));
   }
 
-  function refused({ effectiveDirective }: SecurityPolicyViolationEvent) {
-    if (effectiveDirective === 'frame-src') lost('left');
+  function heard({ source, data }: MessageEvent) {
+    if (data !== readySign || !frame?.contentWindow || source !== frame.contentWindow) return;
+    inTime();
+    // once more: a script has loaded the page anew
+    if (begun) hosting.go({ url: hosting.url });
+    else hostFrame(frame.contentWindow, { ...hosting, leaving: () => expectReady('left') }, over.signal);
+    begun = true;
   }
 </script>
 
-<iframe {title} sandbox="allow-scripts allow-forms allow-modals" src="./preview.html" onload={(event) => loaded(event.currentTarget as HTMLIFrameElement)}></iframe>
+<svelte:window onmessage={heard} />
+
+<iframe {title} sandbox="allow-scripts allow-forms allow-modals" src="./preview.html" bind:this={frame} onload={() => begun || expectReady('missing')}></iframe>

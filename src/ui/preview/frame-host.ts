@@ -13,7 +13,7 @@ export interface Hosting {
   site: Site;
   html: string;
   url: URL;
-  shown(): void;
+  leaving(): void;
   go(wish: Wish): void;
   /** Something that the page asked for could not be had: a sentence. */
   trouble(sentence: string): void;
@@ -105,7 +105,7 @@ export function hostFrame(frame: Window, hosting: Hosting, signal: AbortSignal):
   }
 
   port.onmessage = ({ data, ports: [line] }: MessageEvent<FromFrame>) => {
-    if (data.type === 'shown') hosting.shown();
+    if (data.type === 'leaving') hosting.leaving();
     else if (data.type === 'fetch' && line) void answer(data, line);
     else if (data.type === 'socket' && line) void connect(data, line);
     else if (data.type === 'cookie') browser.setScriptCookie(String(data.text), url);

@@ -2,7 +2,10 @@
 //
 // Each request and each WebSocket has a port of its own, which comes with the message that begins it.
 
-/** The first message, from the preview; with it comes the port for all others. */
+/** What the frame says to its parent when it is ready for a page. */
+export const readySign = 'drydock preview frame';
+
+/** The answer to that; with it comes the port for all others. */
 export interface Showing {
   html: string;
   url: string;
@@ -11,7 +14,8 @@ export interface Showing {
 }
 
 export type FromFrame =
-  | { type: 'shown' }
+  /** A script sends the frame to another address, or loads it anew. */
+  | { type: 'leaving' }
   | { type: 'go'; url: string; posted?: { multipart: boolean; entries: [string, FormDataEntryValue][] } }
   | { type: 'fetch'; url: string; method: string; headers: [string, string][]; body: ArrayBuffer }
   | { type: 'socket'; url: string; protocols: string[] }

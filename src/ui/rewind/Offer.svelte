@@ -1,5 +1,5 @@
 <!--
-  After the reader's first deed: it went by in a blink, and is shown again, slowly. That begins by itself for who has only watched since; who has gone on, follows a lesson
+  After the reader's first deed: it went by in a blink, and is shown again, slowly. That begins by itself for who pressed Apply and has only watched since; who has gone on, follows a lesson
   or asked for less motion is offered it in the bar, in the place of `children`.
 -->
 <script lang="ts">
@@ -19,7 +19,7 @@
   const tones = $derived(page.pods.allNow.filter((pod) => !pod.metadata.namespace?.startsWith('kube-')).map((pod) => viewPod(pod).tone));
   const due = $derived(first !== undefined && page.timeNow - first.time < 5 * 60_000 && tones.includes('ready') && !replay.offered && !page.past);
   const settled = $derived(due && tones.every((tone) => tone === 'ready'));
-  /** Cluster ms of the reader's last key or click. */
+  /** Cluster ms of the reader's last key or click, if that was in the editor, as Apply is. */
   let touched = 0;
   /** Cluster ms from a click to its write; real ms for which the result is seen first. */
   const [applying, glance] = [10_000, 2500];
@@ -29,13 +29,15 @@
     return later(glance, () => {
       const watches = first && touched < first.time && first.time - touched < applying;
       const isFree = !page.layout.lessonOpen && !page.conductor.paused && !matchMedia('(prefers-reduced-motion: reduce)').matches;
-      if (watches && isFree) replay.start(first.time - 1, true);
+      const isSeen = !page.layout.narrow || page.layout.pane === 'picture';
+      if (watches && isFree && isSeen) replay.start(first.time - 1, true);
     });
   });
 
-  const touch = () => {
-    touched = page.cluster?.clock.now() ?? 0;
-  };
+  function touch({ target }: Event) {
+    const isInEditor = target instanceof Element && target.closest('[aria-label="Editor"]');
+    touched = isInEditor ? (page.cluster?.clock.now() ?? 0) : 0;
+  }
 </script>
 
 <svelte:window onpointerdowncapture={touch} onkeydowncapture={touch} />

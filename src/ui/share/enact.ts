@@ -59,7 +59,7 @@ export async function enact(stage: Stage, action: Action): Promise<string> {
   if (faultsInWords(brokenIn(stage.cluster)).length > 0 && left(evicting) > 0) await clock.fastForward(left(evicting));
   if (faults) breakAs(stage.cluster, faults);
   const said = [
-    apply && (await insist(stage, ['apply', '--force'], apply)),
+    apply && (await insist(stage, ['apply', '--force', '--timeout=45s'], apply)),
     remove && (await insist(stage, ['delete', '--wait=false', '--ignore-not-found'], remove)),
   ];
   return said.filter(Boolean).join('\n');

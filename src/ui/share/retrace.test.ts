@@ -115,6 +115,9 @@ test('what was deleted, made again, held by a finalizer or said of nodes ends th
     finalizers('freed', 'null'),
     'label node node-1 disk=fast',
     'cordon node-1',
+    `run pinned --image=nginx --overrides='{"spec":{"nodeName":"node-1"}}'`,
+    'debug pinned --image=busybox',
+    'create serviceaccount nothing-but-a-name',
     'taint node node-2 team=a:NoSchedule',
     'taint node node-2 team-',
   );
@@ -125,6 +128,8 @@ test('what was deleted, made again, held by a finalizer or said of nodes ends th
     'held',
   ]);
   expect(await reader.kubectl('get pod once')).toContain('Running');
+  expect(await reader.kubectl('get pod pinned -o jsonpath={.spec.nodeName}')).toBe('node-1');
+  await reader.kubectl('get serviceaccount nothing-but-a-name');
   const nodes = await reader.items<Node>('nodes');
   expect(
     nodes.map(({ metadata, spec }) => [metadata.labels?.['disk'], spec?.unschedulable, spec?.taints?.length]),

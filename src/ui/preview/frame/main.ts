@@ -2,7 +2,7 @@
 //
 // Invariant: it does so only in a sandbox without an origin. Opened in any other way it would lend the site's origin to whoever sends it a page.
 
-import type { FromFrame, Showing } from '../messages.ts';
+import { type FromFrame, readySign, type Showing } from '../messages.ts';
 import { takeWishes } from '../wishes.ts';
 import { eventSourceOver } from './event-source.ts';
 import { fetchOver, type Line } from './fetch.ts';
@@ -52,7 +52,7 @@ function become({ html, url, cookies }: Showing, port: MessagePort): void {
     if (effectiveDirective !== 'img-src') say({ type: 'blocked', url: blockedURI });
   });
   fetchImages(fetch);
-  say({ type: 'shown' });
+  addEventListener('pagehide', () => say({ type: 'leaving' }));
   document.write(html);
   document.close();
 }
@@ -76,7 +76,9 @@ function fetchImages(fetch: typeof window.fetch): void {
   }).observe(document, { subtree: true, childList: true, attributeFilter: ['src'] });
 }
 
-if (origin === 'null')
+if (origin === 'null') {
   addEventListener('message', ({ source, data, ports: [port] }) => {
     if (source === parent && port) become(data, port);
   });
+  parent.postMessage(readySign, '*');
+}
