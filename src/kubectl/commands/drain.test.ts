@@ -10,18 +10,20 @@ const nodes = {
   verbs: ['get', 'list', 'patch'],
 };
 
-test('drain ends with its last pod, one that may not be evicted among them', async () => {
-  const ownerReferences = [{ kind: 'ReplicaSet', name: 'r', controller: true }];
-  const pod = (name: string) => ({ metadata: { name, namespace: 'default', uid: name, ownerReferences }, spec: {} });
-  const refusal = (code: number, reason: string) =>
-    Response.json({ kind: 'Status', status: 'Failure', reason, code, message: reason }, { status: code });
-  let tries = 0;
+const ownerReferences = [{ kind: 'ReplicaSet', name: 'r', controller: true }];
+const pod = (name: string, more = {}) => ({
+  metadata: { name, namespace: 'default', uid: name, ownerReferences, ...more },
+  spec: {},
+});
+const refusal = (code: number, reason: string, details = {}) =>
+  Response.json({ kind: 'Status', status: 'Failure', reason, code, message: reason, details }, { status: code });
+
+/** Drains a node with these pods, each of which is gone when it is looked for. */
+async function drain(pods: object[], evict: (name: string) => Response) {
   const { io, seen } = podsTerminal(async (path) => {
     if (path.includes('/nodes/')) return Response.json({ kind: 'Node', metadata: { name: 'n' }, spec: {} });
-    if (path.includes('/a/eviction')) return refusal(403, 'Forbidden');
-    if (path.includes('/b/eviction')) return ++tries < 3 ? refusal(429, 'TooManyRequests') : Response.json({});
-    if (path.includes('/pods/')) return refusal(404, 'NotFound');
-    return Response.json({ items: [pod('a'), pod('b')] });
+    if (path.includes('/eviction')) return evict(path.split('/').at(-2) ?? '');
+    return path.includes('/pods/') ? refusal(404, 'NotFound') : Response.json({ items: pods });
   });
   const fetch: typeof io.fetch = async (path, init) =>
     path === '/api'
@@ -34,9 +36,31 @@ test('drain ends with its last pod, one that may not be evicted among them', asy
     const timer = setTimeout(then, 1);
     return () => clearTimeout(timer);
   };
-  expect(await runKubectl('drain n', { ...io, fetch, clock: { now: () => 0, after } })).toBe(1);
-  expect(tries).toBe(3);
+  return { code: await runKubectl('drain n', { ...io, fetch, clock: { now: () => 0, after } }), seen };
+}
+
+test('drain ends with its last pod, one that may not be evicted among them', async () => {
+  let tries = 0;
+  const { code, seen } = await drain([pod('a'), pod('b')], (name) => {
+    if (name === 'a') return refusal(403, 'Forbidden');
+    return ++tries < 3 ? refusal(429, 'TooManyRequests') : Response.json({});
+  });
+  expect([code, tries]).toEqual([1, 3]);
   expect(seen.out).toContain('pod/b evicted\n');
   expect(seen.out).not.toContain('drained');
   expect(seen.err).toContain('Forbidden');
+});
+
+test('it waits for pods that go with their namespace', async () => {
+  let tries = 0;
+  const { code, seen } = await drain([pod('a', { deletionTimestamp: '2026-01-01T00:00:00Z' }), pod('b')], (name) =>
+    name === 'b' && ++tries > 1
+      ? refusal(404, 'NotFound')
+      : refusal(403, 'Forbidden', { causes: [{ reason: 'NamespaceTerminating' }] }),
+  );
+  expect(code).toBe(0);
+  expect(seen.out).toMatch(/pod\/a evicted\n.*node\/n drained\n$/s);
+  expect(seen.err).toBe(
+    'error when evicting pod "b" from terminating namespace "default" (will retry after 5s): Forbidden\n',
+  );
 });

@@ -146,10 +146,14 @@ async function evictPod(context: CommandContext, pod: Pod, signal: AbortSignal):
       break;
     } catch (error) {
       if (isNotFound(error)) return;
-      if (!(error instanceof StatusError) || error.reason !== 'TooManyRequests') throw error;
-      kube.err(
-        `error when evicting pods/${JSON.stringify(name)} -n ${JSON.stringify(namespace)} (will retry after 5s): ${error.message}\n`,
-      );
+      if (!(error instanceof StatusError)) throw error;
+      // a namespace that is being deleted takes no Eviction, and deletes its pods by itself
+      const isClosing = error.status.details?.causes?.some(({ reason }) => reason === 'NamespaceTerminating');
+      if (isClosing && pod.metadata.deletionTimestamp) break;
+      if (!isClosing && error.reason !== 'TooManyRequests') throw error;
+      const [quoted, where] = [JSON.stringify(name), JSON.stringify(namespace)];
+      const which = isClosing ? `pod ${quoted} from terminating namespace ${where}` : `pods/${quoted} -n ${where}`;
+      kube.err(`error when evicting ${which} (will retry after 5s): ${error.message}\n`);
       await sleep(kube.io.clock, 5000, signal);
     }
   }
