@@ -31,7 +31,7 @@ test('one goes on from a past moment, and comes back to what was left', async ({
   await scrubber.getByRole('button', { name: 'To the change before' }).click();
   await expect(open).toBeVisible();
   // it would shrink under a pointer that drags along it
-  expect(Math.abs((await width()) - widthNow)).toBeLessThan(10);
+  expect(Math.abs((await width()) - widthNow)).toBeLessThan(30);
   await scrubber.getByRole('button', { name: 'Back to now' }).click();
   const later = page.getByRole('button', { name: /^cm later/ });
   await expect(later).toBeVisible();

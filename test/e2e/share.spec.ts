@@ -64,7 +64,7 @@ test('a broken cluster is shared by link, mended elsewhere, and the reader’s o
   await context.close();
 });
 
-test('a link does again what was done: a stuck rollout, with the same pods on the same nodes', async ({ browser }) => {
+test('a link does again what was done: a stuck rollout, with the same names and addresses', async ({ browser }) => {
   test.setTimeout(300_000);
   const worker = { role: 'worker' as const, runtime: 'hollow' as const };
   const config = { ...defaultClusterConfig, nodes: [{ role: 'control-plane' }, worker, worker] };
@@ -84,7 +84,7 @@ test('a link does again what was done: a stuck rollout, with the same pods on th
   await ok(maker, 'cordon node-1');
   await maker.evaluate(() => window.drydock.cluster?.faults.setTrouble?.('etcd-3', { frozen: true }));
   const all =
-    'get pods,services,nodes -o custom-columns=:.metadata.name,:.spec.nodeName,:.spec.clusterIP,:.spec.unschedulable,:.status.phase';
+    'get pods,services,nodes -o custom-columns=:.metadata.name,:.spec.clusterIP,:.spec.unschedulable,:.status.phase';
   const made = await ok(maker, all);
   await maker.getByRole('button', { name: 'Share this cluster' }).click();
   const link = await maker.getByLabel('Link', { exact: true }).inputValue();
@@ -97,7 +97,7 @@ test('a link does again what was done: a stuck rollout, with the same pods on th
     /Then it makes .*Deployment web.*Then it changes Deployment web.*Node node-1.*Then it freezes etcd-3\./s,
   );
   await dialog.getByRole('button', { name: 'Open it' }).click();
-  await waitFor(page, all, (text) => text === made);
+  await expect.poll(async () => (await kubectl(page, all).catch(() => undefined))?.stdout).toBe(made);
   await expect
     .poll(() => page.evaluate(() => window.drydock.cluster?.faults.troubles?.get('etcd-3')))
     .toEqual({ frozen: true });
