@@ -32,6 +32,7 @@ import { handle } from './server/handler.ts';
 import { validate } from './server/machinery.ts';
 import { Metrics } from './server/metrics.ts';
 import { startCompactor } from './storage/compactor.ts';
+import { expireEvents } from './storage/event-ttl.ts';
 import { keepHistory } from './storage/history.ts';
 import { Store } from './storage/store.ts';
 import { WatchCache } from './storage/watch-cache.ts';
@@ -92,6 +93,7 @@ export async function createApiServer(env: Env, config: ApiServerConfig): Promis
   const apiServices = keepApiServices(core);
   const availability = keepAvailability(core);
   const tokenSecrets = keepTokenSecrets(core);
+  const events = expireEvents(store);
   const compactor = config.compactionInterval
     ? startCompactor(config.etcd, env.clock, config.compactionInterval)
     : config.history && keepHistory(config.etcd, env.clock, config.history);
@@ -100,6 +102,7 @@ export async function createApiServer(env: Env, config: ApiServerConfig): Promis
     async stop() {
       core.stopping = true;
       compactor?.stop();
+      events.stop();
       flowControl.stop();
       ranges.stop();
       apiServices.stop();
