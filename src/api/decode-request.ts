@@ -112,7 +112,7 @@ export function decodeRequest<T = Record<string, unknown>>(
   }
   const strict = inTextOrder(document.value, [...document.strictErrors, ...decoded.strictErrors]);
   if (strict.length > 0 && validation === 'Strict') throw refusal(strictDecodingError(strict));
-  const object = { ...decoded.object, apiVersion, kind };
+  const object = Object.assign(decoded.object as T & object, { apiVersion, kind });
   return { object, warnings: validation === 'Warn' ? strict : [] };
 }
 

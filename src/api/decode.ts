@@ -52,6 +52,39 @@ export function setOwn(target: Record<string, unknown>, key: string, value: unkn
   else target[key] = value;
 }
 
+/** A field as the decoder needs it. */
+interface Member extends Pick<FieldSchema, 'name' | 'shape' | 'pointer' | 'always' | 'omitZero'> {
+  /** Of a scalar type of its own: v1.PullPolicy. */
+  goType: string | undefined;
+  /** It is written even when nothing was given. */
+  unasked: boolean;
+}
+
+/** The fields of a type in the order in which they are written, and where each name is among them. */
+interface Layout {
+  members: readonly Member[];
+  places: ReadonlyMap<string, number>;
+}
+
+const layouts = new Map<TypeSchema, Layout>();
+
+function layoutOf(type: TypeSchema): Layout {
+  const known = layouts.get(type);
+  if (known) return known;
+  const members = type.fields.map(({ name, shape, pointer, always, omitZero, goScalar }): Member => {
+    const goType = goScalar && `${type.goType.slice(0, type.goType.indexOf('.'))}.${goScalar}`;
+    // Times and quantities are structs.
+    const isStruct =
+      shape.kind === 'object' || isTime(shape) || (shape.kind === 'scalar' && shape.scalar === 'quantity');
+    const unasked =
+      !pointer && !omitZero && (isStruct || (always && shape.kind === 'scalar' && shape.scalar !== 'bytes'));
+    return { name, shape, pointer, always, omitZero, goType, unasked };
+  });
+  const layout = { members, places: new Map(members.map(({ name }, place) => [name, place])) };
+  layouts.set(type, layout);
+  return layout;
+}
+
 class Decoder {
   readonly unknown: string[] = [];
   private readonly path: (string | number)[] = [];
@@ -77,35 +110,36 @@ class Decoder {
       this.mismatch(value, type.goType);
       return out;
     }
-    const source = value ?? {};
-    for (const key in source) {
-      if (!type.byName.has(key)) this.unknown.push(`unknown field ${quote(formatJsonPath([...this.path, key]))}`);
-    }
-    for (const field of type.fields) {
-      const given = Object.hasOwn(source, field.name) ? source[field.name] : undefined;
-      this.path.push(field.name);
-      const outer = this.owner;
+    const { members, places } = layoutOf(type);
+    const given = new Array<unknown>(members.length);
+    if (value)
+      for (const key of Object.keys(value)) {
+        const place = places.get(key);
+        if (place === undefined) this.unknown.push(`unknown field ${quote(formatJsonPath([...this.path, key]))}`);
+        else given[place] = value[key];
+      }
+    const outer = this.owner;
+    for (let place = 0; place < members.length; place++) {
+      const member = members[place] as Member;
+      const item = given[place];
+      if (item === undefined && !member.unasked) continue;
+      this.path.push(member.name);
       this.owner = type.goName;
-      const decoded = this.field(type, field, given);
-      this.owner = outer;
+      const decoded = this.field(member, item);
       this.path.pop();
-      if (decoded !== undefined) out[field.name] = decoded;
+      if (decoded !== undefined) out[member.name] = decoded;
     }
+    this.owner = outer;
     return out;
   }
 
-  private field(type: TypeSchema, field: FieldSchema, given: unknown): unknown {
+  private field(field: Member, given: unknown): unknown {
     const { shape } = field;
     if (given === undefined || given === null) {
-      if (field.pointer || field.omitZero) return undefined;
-      if (shape.kind === 'object') return this.object(typeSchema(shape.type), undefined);
-      if (shape.kind !== 'scalar') return undefined;
-      if (isTime(shape)) return null;
-      // A quantity is a struct: it is written even when nothing was given.
-      return field.always || shape.scalar === 'quantity' ? zero(shape.scalar) : undefined;
+      if (!field.unasked) return undefined;
+      return isTime(shape) ? null : zeroOf(this, shape);
     }
-    const goType = field.goScalar ? `${type.goType.slice(0, type.goType.indexOf('.'))}.${field.goScalar}` : undefined;
-    const value = this.value(shape, given, goType);
+    const value = this.value(shape, given, field.goType);
     if (field.omitZero && isObject(value) && Object.keys(value).length === 0) return undefined;
     return field.pointer || field.always || !isZero(value, shape) ? value : undefined;
   }
@@ -289,9 +323,10 @@ export function decodeTyped<T = Record<string, unknown>>(type: string, value: un
 export function writeLists(type: string, object: Record<string, unknown>, emptied = false): void {
   for (const { name, always, shape } of findType(type)?.fields ?? []) {
     const value = object[name];
-    if (shape.kind === 'list' && always)
-      object[name] = emptied && !(value as unknown[] | null)?.length ? null : (value ?? null);
-    else if (name === 'status' && shape.kind === 'object' && isObject(value)) writeLists(shape.type, value, emptied);
+    if (shape.kind === 'list' && always) {
+      // A status may be that of the stored object, which is as it should be and is not to be written to.
+      if (value === undefined || (emptied && (value as unknown[] | null)?.length === 0)) object[name] = null;
+    } else if (name === 'status' && shape.kind === 'object' && isObject(value)) writeLists(shape.type, value, emptied);
   }
 }
 

@@ -3,6 +3,8 @@
 // A quantity is a whole number of billionths and the notation it is printed in. Parsing rounds away from zero to a billionth and caps at 2^63-1.
 // The canonical text has no fraction and the largest suffix that keeps it whole: "0.5" -> "500m", "1024Mi" -> "1Gi", "1.5Gi" -> "1536Mi".
 
+import { remembered } from '../env/remembered.ts';
+
 export type QuantityFormat = 'DecimalSI' | 'BinarySI' | 'DecimalExponent';
 
 export interface Quantity {
@@ -23,7 +25,7 @@ const max = ((1n << 63n) - 1n) * one;
 const quantityPattern = /^([+-]?)([0-9]*)(?:\.([0-9]*))?([eEinumkKMGTP]*[-+]?[0-9]*)$/;
 
 /** Throws a QuantityError with upstream's text. */
-export function parseQuantity(text: string): Quantity {
+export const parseQuantity = remembered((text): Quantity => {
   const match = quantityPattern.exec(text);
   if (!match || text === '') throw new QuantityError(formatError);
   const [, sign, whole = '', fraction = '', suffix = ''] = match;
@@ -59,7 +61,7 @@ export function parseQuantity(text: string): Quantity {
   if (nanos > max) nanos = max;
   if (format === 'BinarySI' && nanos < one && nanos > 0n) format = 'DecimalSI';
   return { nanos: sign === '-' ? -nanos : nanos, format };
-}
+});
 
 /** The canonical text. */
 export function formatQuantity(quantity: Quantity): string {

@@ -2,10 +2,12 @@
 //
 // Instants are milliseconds since the epoch; nothing here reads a clock.
 
+import { remembered } from '../env/remembered.ts';
+
 const rfc3339Pattern = /^(\d{4})-(\d{2})-(\d{2})T(\d{2}):(\d{2}):(\d{2})([.,]\d+)?(Z|[+-]\d{2}:\d{2})$/;
 
 /** Milliseconds of an RFC 3339 time, or undefined if it is not one (a real calendar date, seconds at most 59). */
-export function parseTime(text: string): number | undefined {
+export const parseTime = remembered((text): number | undefined => {
   const match = rfc3339Pattern.exec(text);
   if (!match) return undefined;
   const [, year, month, day, hour, minute, second, fraction, zone] = match;
@@ -22,7 +24,7 @@ export function parseTime(text: string): number | undefined {
     at += sign * (Number(zone.slice(1, 3)) * 60 + Number(zone.slice(4, 6))) * 60_000;
   }
   return at;
-}
+});
 
 /** metav1.Time as JSON writes it: whole seconds, UTC. */
 export const formatTime = (milliseconds: number): string => `${new Date(milliseconds).toISOString().slice(0, 19)}Z`;

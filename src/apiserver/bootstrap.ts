@@ -89,7 +89,8 @@ export function bootstrap(core: Core): Promise<void> {
 async function ensureRole(core: Core, resource: string, wanted: DefaultRole): Promise<void> {
   const registry = core.catalog.registry(rbac, resource);
   const { name, namespace = '' } = wanted.metadata;
-  const existing = (await registry.find(namespace, name))?.copy() as DefaultRole | undefined;
+  const found = (await registry.find(namespace, name))?.object as DefaultRole | undefined;
+  const existing = found && { ...found, metadata: { ...found.metadata } };
   if (existing && refersElsewhere(existing, wanted)) {
     const context = ownContext(core, 'DELETE', `${collectionPath(rbac, registry.resource, namespace)}/${name}`);
     await registry.delete(namespace, name, context, {});

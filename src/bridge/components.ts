@@ -69,6 +69,8 @@ export async function startComponents(
         runtime,
         os,
         configMapAndSecretChangeDetectionStrategy: hollowNodes > 100 ? 'Get' : 'Watch',
+        // what upstream's TTL controller allows the kubelets of such a cluster
+        ...(hollowNodes > 2000 && { syncFrequencyMs: 300_000 }),
       }),
     );
   }

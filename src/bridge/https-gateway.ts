@@ -11,9 +11,9 @@ import { gzipSync } from 'node:zlib';
 import { pushSourceOf } from '../apiserver/server/push.ts';
 import type { Clock } from '../env/clock.ts';
 import type { Handler } from '../env/network.ts';
+import { RequestHeaders } from '../env/request-headers.ts';
 import { contentOf, headersOf, WholeRequest } from '../env/whole.ts';
 import { sendPushed } from './pushed-output.ts';
-import { RequestHeaders } from './request-headers.ts';
 import { serveUpgrades } from './upgrades.ts';
 
 export interface GatewayOptions {

@@ -23,16 +23,16 @@ function handClock() {
   };
 }
 
-test('each work has a round of its own, in order, and requests have their turn between them', async () => {
+test('each work for many watchers has a round of its own, in order, and requests have their turn between them', async () => {
   const { pace } = new Pacer(handClock());
   const done: string[] = [];
-  pace(() => done.push('a'));
-  pace(() => done.push('b'));
+  pace(() => done.push('a'), 128);
+  pace(() => done.push('b'), 128);
   setImmediate(() => done.push('a request'));
   expect(done).toEqual([]);
   for (let i = 0; i < 3; i++) await immediate();
   expect(done).toEqual(['a', 'a request', 'b']);
-  pace(() => done.push('c'));
+  pace(() => done.push('c'), 128);
   await immediate();
   expect(done.at(-1)).toBe('c');
 });
@@ -41,10 +41,10 @@ test('after a round that took a while the next one waits for as long', async () 
   const clock = handClock();
   const { pace } = new Pacer(clock);
   const done: string[] = [];
-  pace(() => clock.advance(5));
+  pace(() => clock.advance(5), 128);
   await immediate();
   clock.advance(1);
-  pace(() => done.push('late'));
+  pace(() => done.push('late'), 128);
   await immediate();
   expect(done).toEqual([]);
   clock.advance(3);
@@ -57,13 +57,24 @@ test('no round waits for more than 8 ms, and none for one that was quick', async
   const clock = handClock();
   const { pace } = new Pacer(clock);
   const done: string[] = [];
-  pace(() => clock.advance(200));
+  pace(() => clock.advance(200), 128);
   await immediate();
-  pace(() => done.push('after a long one'));
+  pace(() => done.push('after a long one'), 128);
   clock.advance(8);
   expect(done).toEqual(['after a long one']);
   await immediate();
-  pace(() => done.push('after a quick one'));
+  pace(() => done.push('after a quick one'), 128);
   await immediate();
   expect(done.length).toBe(2);
+});
+
+test('works for few watchers share a round, but none that has begun', async () => {
+  const { pace } = new Pacer(handClock());
+  const done: string[] = [];
+  pace(() => pace(() => done.push('asked for within'), 1), 1);
+  for (let i = 0; i < 130; i++) pace(() => done.push(`node-${i}`), 1);
+  await immediate();
+  expect(done).toHaveLength(127);
+  await immediate();
+  expect(done.slice(127)).toEqual(['node-127', 'node-128', 'node-129', 'asked for within']);
 });

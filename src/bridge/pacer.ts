@@ -8,10 +8,14 @@ import type { Clock } from '../env/clock.ts';
 
 /** ms. */
 const longestRest = 8;
+/** Watchers who are served in one round, unless one piece of work has more. */
+const mostServed = 128;
 
 export class Pacer {
   readonly #clock: Clock;
-  readonly #waiting: (() => void)[] = [];
+  readonly #rounds: { works: (() => void)[]; watchers: number }[] = [];
+  /** The first of them is under way. */
+  #begun = false;
   /** The end of the last round, and of the rest after it. */
   #rested = 0;
 
@@ -20,10 +24,13 @@ export class Pacer {
     this.#clock = clock;
   }
 
-  /** Does `work` in a round of its own, soon. */
-  readonly pace = (work: () => void): void => {
-    this.#waiting.push(work);
-    if (this.#waiting.length === 1) this.#plan();
+  /** Does `work`, which sends to so many watchers, in a round soon. */
+  readonly pace = (work: () => void, watchers: number): void => {
+    const last = this.#begun && this.#rounds.length === 1 ? undefined : this.#rounds.at(-1);
+    if (last && last.watchers + watchers <= mostServed) {
+      last.works.push(work);
+      last.watchers += watchers;
+    } else if (this.#rounds.push({ works: [work], watchers }) === 1) this.#plan();
   };
 
   #plan(): void {
@@ -34,13 +41,15 @@ export class Pacer {
 
   #round(): void {
     const began = this.#clock.now();
-    this.#waiting[0]?.();
+    this.#begun = true;
+    for (const work of this.#rounds[0]?.works ?? []) work();
     // What was written to an answer goes to its socket after this turn: most of the work is still to come.
     process.nextTick(() => {
       const ended = this.#clock.now();
       this.#rested = ended + Math.min(ended - began, longestRest);
-      this.#waiting.shift();
-      if (this.#waiting.length > 0) this.#plan();
+      this.#begun = false;
+      this.#rounds.shift();
+      if (this.#rounds.length > 0) this.#plan();
     });
   }
 }

@@ -32,7 +32,14 @@ export interface ReconcileContext {
 /** What reconcile may answer: look at the key again after a while, though nothing failed. */
 export interface ReconcileResult {
   requeueAfterMs?: number;
+  /** How many objects this look went through. After many the key rests, so that the next look answers many events at once and not each. */
+  lookedAt?: number;
 }
+
+/** A look at fewer objects costs less than the event that asked for it. */
+const manyObjects = 50;
+const longestRestMs = 1000;
+const restAfter = (objects = 0) => (objects < manyObjects ? 0 : Math.min(objects / 2, longestRestMs));
 
 // biome-ignore lint/suspicious/noConfusingVoidType: a reconcile that has nothing to say just returns
 export type Reconcile = (key: string, context: ReconcileContext) => Promise<ReconcileResult | void>;
@@ -65,15 +72,17 @@ export function newController(options: ControllerOptions): Controller {
     for (;;) {
       const item = await queue.get();
       if (!item || signal.aborted) return;
+      let lookedAt: number | undefined;
       try {
-        await attempt(item.key, item.causes, signal);
+        lookedAt = await attempt(item.key, item.causes, signal);
       } finally {
-        queue.done(item.key);
+        queue.done(item.key, restAfter(lookedAt));
       }
     }
   }
 
-  async function attempt(key: string, causes: Cause[], signal: AbortSignal): Promise<void> {
+  /** Resolves with the number of objects that were looked at, if it is known. */
+  async function attempt(key: string, causes: Cause[], signal: AbortSignal): Promise<number | undefined> {
     const trace = env.trace.span();
     const [queued, failures] = [queue.length, queue.numRequeues(key)];
     const taken = { controller: name, key, ...(queued > 0 && { queued }), ...(failures > 0 && { failures }) };
@@ -100,11 +109,13 @@ export function newController(options: ControllerOptions): Controller {
       const result = await reconcile(key, context);
       queue.forget(key);
       if (result?.requeueAfterMs !== undefined) queue.addAfter(key, result.requeueAfterMs);
+      return result?.lookedAt;
     } catch (error) {
-      if (signal.aborted) return;
+      if (signal.aborted) return undefined;
       if (!isConflict(error)) onError?.(key, error);
       if (queue.numRequeues(key) < maxRetries) queue.addRateLimited(key, { spanId: trace.spanId });
       else queue.forget(key);
+      return undefined;
     }
   }
 

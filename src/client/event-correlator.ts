@@ -15,14 +15,23 @@ const spamRefillMs = 300_000;
 /** What to do with an event. */
 export interface Correlated {
   event: CoreV1Event;
-  /** The event written before that this one only counts up. */
-  previous?: CoreV1Event;
+  /** Where the event written before is, which this one only counts up. */
+  previous: { namespace: string | undefined; name: string } | undefined;
+  /** To be told under which name it is written: the next count goes there. */
+  named(name: string): void;
+}
+
+/** All that is kept of an event: a node has thousands. */
+interface Seen {
+  name: string;
+  firstTimestamp: CoreV1Event['firstTimestamp'];
+  count: number;
 }
 
 export class EventCorrelator {
   readonly #clock: Clock;
   readonly #similar = new Map<string, { messages: Set<string>; at: number }>();
-  readonly #seen = new Map<string, CoreV1Event>();
+  readonly #seen = new Map<string, Seen>();
   readonly #spam = new Map<string, { tokens: number; at: number }>();
 
   constructor(clock: Clock) {
@@ -32,30 +41,22 @@ export class EventCorrelator {
   /** Undefined: drop it. */
   correlate(event: CoreV1Event): Correlated | undefined {
     const combined = this.#aggregate(event);
-    const key = identity(combined.key, combined.event);
-    const previous = this.#seen.get(key);
-    const counted: CoreV1Event = previous
-      ? {
-          ...combined.event,
-          metadata: previous.metadata,
-          firstTimestamp: previous.firstTimestamp,
-          count: (previous.count ?? 1) + 1,
-        }
-      : combined.event;
-    this.#keep(key, counted);
-    if (this.#isSpam(event)) return undefined;
-    return previous ? { event: counted, previous } : { event: counted };
-  }
-
-  /** What the server answered: the base for the next count. */
-  remember(event: CoreV1Event): void {
-    this.#keep(identity(event.message?.startsWith(combinedPrefix) ? groupOf(event) : messageOf(event), event), event);
-  }
-
-  #keep(key: string, event: CoreV1Event): void {
+    const { key } = combined;
+    const before = this.#seen.get(key);
+    const { name, namespace } = event.metadata;
+    const seen = before ?? { name, firstTimestamp: event.firstTimestamp, count: 0 };
+    seen.count++;
     this.#seen.delete(key);
-    this.#seen.set(key, event);
+    this.#seen.set(key, seen);
     forgetOldest(this.#seen);
+    if (this.#isSpam(event)) return undefined;
+    return {
+      event: before ? { ...combined.event, firstTimestamp: seen.firstTimestamp, count: seen.count } : combined.event,
+      previous: before && { namespace, name: before.name },
+      named: (written) => {
+        seen.name = written;
+      },
+    };
   }
 
   #isSpam(event: CoreV1Event): boolean {
@@ -81,7 +82,7 @@ export class EventCorrelator {
     }
     similar.messages.add(event.message ?? '');
     similar.at = now;
-    if (similar.messages.size < maxSimilar) return { key: messageOf(event), event };
+    if (similar.messages.size < maxSimilar) return { key: `${group} ${event.message}`, event };
     similar.messages.delete(similar.messages.values().next().value as string);
     // upstream's combined ones do not say who reports
     const { reportingComponent: _, reportingInstance: __, ...rest } = event;
@@ -98,14 +99,6 @@ function objectOf(event: CoreV1Event): string {
 
 function groupOf(event: CoreV1Event): string {
   return [event.source?.component, event.source?.host, objectOf(event), event.type, event.reason].join(' ');
-}
-
-function messageOf(event: CoreV1Event): string {
-  return `${groupOf(event)} ${event.message}`;
-}
-
-function identity(key: string, event: CoreV1Event): string {
-  return `${event.metadata.namespace} ${key}`;
 }
 
 function forgetOldest(map: Map<string, unknown>): void {

@@ -53,24 +53,31 @@ export function newEventRecorder(
     if (previous) {
       const { count, message, lastTimestamp } = correlated.event;
       try {
-        const patch = { count, message, lastTimestamp };
-        correlator.remember(
-          await client.patch(events, previous.metadata, 'application/merge-patch+json', patch, { trace }),
+        await client.patch(
+          events,
+          previous,
+          'application/merge-patch+json',
+          { count, message, lastTimestamp },
+          { trace },
         );
         return;
       } catch (error) {
         if (!isNotFound(error)) return;
       }
     }
-    const { resourceVersion: _, uid: __, ...metadata } = correlated.event.metadata;
-    const create = (name: string) =>
-      client.create(events, { ...correlated.event, metadata: { ...metadata, name } }, { trace });
-    const made = await create(event.metadata.name).catch((error) => {
+    const create = (name: string) => {
+      correlated.named(name);
+      return client.createUnread(
+        events,
+        { ...correlated.event, metadata: { name, namespace: event.metadata.namespace } },
+        { trace },
+      );
+    };
+    await create(event.metadata.name).catch((error) => {
       if (!isAlreadyExists(error)) throw error;
       // another recorder, with the same count in the same millisecond
       return create(nameFor(event.involvedObject.name ?? ''));
     });
-    correlator.remember(made);
   }
 
   return {
@@ -78,8 +85,16 @@ export function newEventRecorder(
       if (waiting >= maxWaiting) return;
       waiting++;
       const { namespace, name, uid, resourceVersion } = object.metadata;
-      const involvedObject: ObjectReference = { apiVersion: object.apiVersion, kind: object.kind, name };
-      Object.assign(involvedObject, { namespace, uid, resourceVersion, fieldPath: options.fieldPath });
+      const { apiVersion, kind } = object;
+      const involvedObject: ObjectReference = {
+        apiVersion,
+        kind,
+        name,
+        namespace,
+        uid,
+        resourceVersion,
+        fieldPath: options.fieldPath,
+      };
       const timestamp = rfc3339(env.clock.now());
       const event: CoreV1Event = {
         apiVersion: 'v1',

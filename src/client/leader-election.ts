@@ -88,8 +88,8 @@ export class LeaderElector {
       const left = renewedAt + renewDeadlineMs - env.clock.now();
       if (left <= 0) break;
       const startedAt = env.clock.now();
-      const deadline = timeoutSignal(env.clock, left);
-      const renewed = await this.#attempt(AbortSignal.any([signal, deadline.signal]));
+      const deadline = timeoutSignal(env.clock, left, signal);
+      const renewed = await this.#attempt(deadline.signal);
       deadline.cancel();
       if (renewed) renewedAt = startedAt;
       else if (!this.isLeader()) break;
@@ -124,10 +124,9 @@ export class LeaderElector {
   /** One try to take or keep the lease. False also for every error: the next try may do better. */
   async #attempt(signal: AbortSignal): Promise<boolean> {
     const { env } = this.#options;
-    const timeout = timeoutSignal(env.clock, this.#options.renewDeadlineMs);
-    const either = AbortSignal.any([signal, timeout.signal]);
+    const timeout = timeoutSignal(env.clock, this.#options.renewDeadlineMs, signal);
     try {
-      return await this.#tryAcquireOrRenew(either);
+      return await this.#tryAcquireOrRenew(timeout.signal);
     } catch {
       return false;
     } finally {

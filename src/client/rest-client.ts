@@ -80,7 +80,7 @@ export class RestClient {
   }
 
   get<T extends KubernetesObject>(of: Resource<T>, key: ObjectKey, options: CallOptions = {}): Promise<T> {
-    return this.#object<T>('GET', this.path(of, key.namespace, key.name), options);
+    return this.request<T>('GET', this.path(of, key.namespace, key.name), options);
   }
 
   /** One page (all of it unless `limit` is given), in the namespace or, with '', in all. */
@@ -90,7 +90,7 @@ export class RestClient {
     options: ListOptions = {},
   ): Promise<ObjectList<T>> {
     const { trace, signal, metadataOnly, ...query } = options;
-    const list = await this.#object<{ metadata?: ListMeta; items?: T[] | null }>('GET', this.path(of, namespace), {
+    const list = await this.request<{ metadata?: ListMeta; items?: T[] | null }>('GET', this.path(of, namespace), {
       trace,
       signal,
       query,
@@ -102,13 +102,25 @@ export class RestClient {
   /** Creates in the object's own namespace. `metadata.generateName` does as upstream. */
   create<T extends KubernetesObject>(of: Resource<T>, object: Draft<T>, options: CallOptions = {}): Promise<T> {
     const body = { ...object, apiVersion: apiVersionOf(of), kind: of.kind };
-    return this.#object<T>('POST', this.path(of, object.metadata.namespace), { ...options, body });
+    return this.request<T>('POST', this.path(of, object.metadata.namespace), { ...options, body });
+  }
+
+  /** The same for one who does not read what became of it. */
+  async createUnread<T extends KubernetesObject>(
+    of: Resource<T>,
+    object: Draft<T>,
+    { trace, signal }: CallOptions = {},
+  ): Promise<void> {
+    const body = withKind(of, object as T);
+    await this.#exchange('POST', this.path(of, object.metadata.namespace), { trace, signal, body }, (answer) =>
+      answer.text(),
+    );
   }
 
   /** Replaces; with metadata.resourceVersion set, only that revision (409 Conflict otherwise). */
   update<T extends KubernetesObject>(of: Resource<T>, object: T, options: CallOptions = {}): Promise<T> {
     const { namespace, name } = object.metadata;
-    return this.#object<T>('PUT', this.path(of, namespace, name), { ...options, body: withKind(of, object) });
+    return this.request<T>('PUT', this.path(of, namespace, name), { ...options, body: withKind(of, object) });
   }
 
   /** Replaces the status and nothing else. */
@@ -124,7 +136,7 @@ export class RestClient {
   ): Promise<T> {
     const { namespace, name } = object.metadata;
     const body = withKind(of, object);
-    return this.#object<T>('PUT', this.path(of, namespace, name, subresource), { ...options, body });
+    return this.request<T>('PUT', this.path(of, namespace, name, subresource), { ...options, body });
   }
 
   patch<T extends KubernetesObject>(
@@ -136,7 +148,7 @@ export class RestClient {
   ): Promise<T> {
     const { subresource, ...call } = options;
     const path = this.path(of, key.namespace, key.name, subresource);
-    return this.#object<T>('PATCH', path, { ...call, body: patch, contentType: type });
+    return this.request<T>('PATCH', path, { ...call, body: patch, contentType: type });
   }
 
   /** Deletes by name; resolves with what the server answered (the object being deleted, or a Status). */
@@ -147,7 +159,7 @@ export class RestClient {
     options: CallOptions = {},
   ): Promise<T | Status> {
     const body = { kind: 'DeleteOptions', apiVersion: 'v1', ...deleteOptions };
-    return this.#object<T | Status>('DELETE', this.path(of, key.namespace, key.name), { ...options, body });
+    return this.request<T | Status>('DELETE', this.path(of, key.namespace, key.name), { ...options, body });
   }
 
   /** Deletes all that match, in one namespace. */
@@ -185,15 +197,24 @@ export class RestClient {
   }
 
   /** Any request whose answer is JSON ("/apis", subresources). Rejects with ApiError outside 2xx. */
-  async request<T = unknown>(method: string, path: string, options: RequestOptions = {}): Promise<T> {
+  request<T = unknown>(method: string, path: string, options: RequestOptions = {}): Promise<T> {
+    return this.#exchange(method, path, options, (answer) => answer.json() as Promise<T>);
+  }
+
+  async #exchange<T>(
+    method: string,
+    path: string,
+    options: RequestOptions,
+    read: (answer: Response) => Promise<T>,
+  ): Promise<T> {
     const { clock, timeoutSeconds = 30 } = this.#config;
-    if (!clock) return await this.#answer<T>(await this.#send(method, path, options));
-    const timeout = timeoutSignal(clock, timeoutSeconds * 1000);
+    const timeout = clock && timeoutSignal(clock, timeoutSeconds * 1000, options.signal);
     try {
-      const signal = options.signal ? AbortSignal.any([options.signal, timeout.signal]) : timeout.signal;
-      return await this.#answer<T>(await this.#send(method, path, { ...options, signal }));
+      const response = await this.#send(method, path, options, timeout?.signal ?? options.signal);
+      if (!response.ok) throw await errorOf(response);
+      return await read(response);
     } finally {
-      timeout.cancel();
+      timeout?.cancel();
     }
   }
 
@@ -205,16 +226,7 @@ export class RestClient {
     return `${root}${scope}/${of.resource}${tail}${subresource === undefined ? '' : `/${subresource}`}`;
   }
 
-  #object<T>(method: string, path: string, options: RequestOptions): Promise<T> {
-    return this.request<T>(method, path, options);
-  }
-
-  async #answer<T>(response: Response): Promise<T> {
-    if (!response.ok) throw await errorOf(response);
-    return (await response.json()) as T;
-  }
-
-  #send(method: string, path: string, options: RequestOptions): Promise<Response> {
+  #send(method: string, path: string, options: RequestOptions, signal = options.signal): Promise<Response> {
     const { fetch, server, token, userAgent } = this.#config;
     const headers: Record<string, string> = {
       Accept: options.accept ?? 'application/json',
@@ -222,18 +234,15 @@ export class RestClient {
     };
     if (token !== undefined) headers['Authorization'] = `Bearer ${token}`;
     if (options.trace) headers['traceparent'] = formatTraceparent(options.trace);
-    const init: RequestInit = { method, headers };
-    if (options.body !== undefined) {
-      headers['Content-Type'] = options.contentType ?? 'application/json';
-      init.body = JSON.stringify(options.body);
-    }
-    if (options.signal) init.signal = options.signal;
-    return fetch(server + path + queryString(options.query), init);
+    const body = options.body === undefined ? null : JSON.stringify(options.body);
+    if (body !== null) headers['Content-Type'] = options.contentType ?? 'application/json';
+    return fetch(server + path + queryString(options.query), { method, headers, body, signal: signal ?? null });
   }
 }
 
 function queryString(query: RequestOptions['query']): string {
-  const parts = Object.entries(query ?? {}).flatMap(([key, value]) =>
+  if (!query) return '';
+  const parts = Object.entries(query).flatMap(([key, value]) =>
     value === undefined || value === '' ? [] : [`${key}=${encodeURIComponent(String(value))}`],
   );
   return parts.length === 0 ? '' : `?${parts.join('&')}`;

@@ -74,7 +74,7 @@ export function newSeriesRecorder(
     } catch (error) {
       if (!isNotFound(error)) throw error;
     }
-    await client.create(seriesEvents, event, { trace });
+    await client.createUnread(seriesEvents, event, { trace });
   }
 
   const cancel = every(env.clock, finishMs, () => {

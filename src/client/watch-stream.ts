@@ -1,9 +1,10 @@
 // Cuts the body of a watch into events: newline-delimited JSON, however the bytes were chunked. Upstream: client-go rest/watch.
 //
 // Invariants: events come in the server's order; an ERROR event is thrown; a line cut off by a dying connection is dropped (it was never complete).
-// A caller that stops iterating, or whose signal aborts, releases the connection at once.
+// A caller that stops iterating, or whose signal aborts, releases the connection at once. Objects may be those of other watchers, too: nobody changes them.
 
 import type { Status } from '../api/generated/types.ts';
+import { valuesOf } from '../env/json-lines.ts';
 import { ApiError } from './errors.ts';
 import type { KubernetesObject } from './resources.ts';
 
@@ -28,6 +29,11 @@ export async function* readWatchEvents<T extends KubernetesObject>(
     while (!signal?.aborted) {
       const { done, value } = await reader.read();
       if (done) return;
+      const shared = rest === '' ? valuesOf(value) : undefined;
+      if (shared) {
+        for (const event of shared) yield event as WatchEvent<T>;
+        continue;
+      }
       const text = rest + decoder.decode(value, { stream: true });
       let start = 0;
       for (let end = text.indexOf('\n'); end >= 0; end = text.indexOf('\n', start)) {

@@ -98,8 +98,12 @@ export class WorkQueue {
     return new Promise((resolve) => this.#waiters.push(resolve));
   }
 
-  /** The worker has finished with a key; if it was added meanwhile it is queued again. */
-  done(key: string): void {
+  /** The worker has finished with a key; if it was added meanwhile it is queued again, after a rest of so many ms. */
+  done(key: string, restMs = 0): void {
+    if (restMs > 0 && !this.#shuttingDown) {
+      this.#clock.after(restMs, () => this.done(key));
+      return;
+    }
     if (!this.#processing.delete(key)) return;
     if (this.#dirty.has(key)) this.#enqueue(key);
   }

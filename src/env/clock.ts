@@ -1,6 +1,8 @@
 // The cluster's clock. It can be paused, slowed, sped up and, in simulation, advanced by hand; so nobody elects, expires or times out on
 // anything else. A paused clock fires no timers.
 
+import { onAbort } from './on-abort.ts';
+
 export type Cancel = () => void;
 
 export interface Clock {
@@ -17,15 +19,16 @@ export function sleep(clock: Clock, milliseconds: number, signal?: AbortSignal):
       reject(signal.reason);
       return;
     }
-    const onAbort = () => {
-      cancel();
-      reject(signal?.reason);
-    };
     const cancel = clock.after(milliseconds, () => {
-      signal?.removeEventListener('abort', onAbort);
+      unfollow?.();
       resolve();
     });
-    signal?.addEventListener('abort', onAbort, { once: true });
+    const unfollow =
+      signal &&
+      onAbort(signal, () => {
+        cancel();
+        reject(signal.reason);
+      });
   });
 }
 
@@ -44,18 +47,34 @@ export function every(clock: Clock, milliseconds: number, callback: () => void):
   };
 }
 
-/** A signal that aborts with a TimeoutError after `milliseconds` of cluster time; `cancel` when the work is done, so that the timer goes. */
-export function timeoutSignal(clock: Clock, milliseconds: number): { signal: AbortSignal; cancel: Cancel } {
+/**
+ * A signal that aborts with a TimeoutError after `milliseconds` of cluster time, or with `sooner`; `cancel` when the work is done, so that nothing of it stays.
+ */
+export function timeoutSignal(
+  clock: Clock,
+  milliseconds: number,
+  sooner?: AbortSignal,
+): { signal: AbortSignal; cancel: Cancel } {
   const controller = new AbortController();
-  const cancel = clock.after(milliseconds, () => {
+  const cancelTimer = clock.after(milliseconds, () => {
     controller.abort(new DOMException(`timed out after ${milliseconds} ms`, 'TimeoutError'));
   });
+  const unfollow = sooner && onAbort(sooner, () => controller.abort(sooner.reason));
+  const cancel = () => {
+    cancelTimer();
+    unfollow?.();
+  };
   return { signal: controller.signal, cancel };
 }
 
+let lastPrinted = { second: Number.NaN, text: '' };
+
 /** Cluster time as metav1.Time prints it: RFC 3339, whole seconds, UTC ("2026-11-21T09:30:00Z"). */
 export function rfc3339(milliseconds: number): string {
-  return `${new Date(milliseconds).toISOString().slice(0, 19)}Z`;
+  const second = Math.floor(milliseconds / 1000);
+  if (second !== lastPrinted.second)
+    lastPrinted = { second, text: `${new Date(milliseconds).toISOString().slice(0, 19)}Z` };
+  return lastPrinted.text;
 }
 
 /** Cluster time as metav1.MicroTime prints it: six decimals ("2026-11-21T09:30:00.123000Z"). */

@@ -287,7 +287,6 @@ function splitBody(body: BodyInit | null | undefined): { body?: Body; stream?: R
 
 function headerPairs(headers: HeadersInit | undefined, body: BodyInit | null | undefined): [string, string][] {
   const iterable = headers !== undefined && Symbol.iterator in headers;
-  // the server's Headers are stricter than this: what they refuse fails there
   const pairs: [string, string][] = iterable
     ? [...new Headers(headers)]
     : Object.entries(headers ?? {}).map(([name, value]) => [name.toLowerCase(), value]);

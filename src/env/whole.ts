@@ -2,10 +2,14 @@
 //
 // Invariants: to a reader they behave as Request and Response do, except that a body may be read more than once; a WholeResponse states its Content-Length.
 
+import { RequestHeaders } from './request-headers.ts';
+
 const encoder = new TextEncoder();
 const decoder = new TextDecoder();
 
 type Bytes = Uint8Array<ArrayBuffer>;
+
+const textOf = (content: string | Bytes): string => (typeof content === 'string' ? content : decoder.decode(content));
 
 function streamOf(bytes: Bytes): ReadableStream<Bytes> {
   return new ReadableStream({
@@ -41,18 +45,23 @@ export class WholeResponse {
   readonly url = '';
   readonly redirected = false;
   readonly bodyUsed = false;
-  /** The body. Not to be changed. */
-  readonly content: Bytes;
+  readonly #given: string | Bytes;
+  #encoded: Bytes | undefined;
   readonly #fields: Record<string, string>;
   #headers: Headers | undefined;
   #stream: ReadableStream<Bytes> | undefined;
 
   constructor(content: string | Bytes, init: WholeResponseInit) {
-    this.content = typeof content === 'string' ? encoder.encode(content) : content;
+    this.#given = content;
     this.status = init.status ?? 200;
     this.statusText = init.statusText ?? '';
     this.#fields = init.headers;
-    this.#fields['content-length'] = String(this.content.byteLength);
+  }
+
+  /** The body. Not to be changed. */
+  get content(): Bytes {
+    this.#encoded ??= typeof this.#given === 'string' ? encoder.encode(this.#given) : this.#given;
+    return this.#encoded;
   }
 
   get asResponse(): Response {
@@ -64,13 +73,15 @@ export class WholeResponse {
   }
 
   get headers(): Headers {
-    this.#headers ??= new Headers(this.#fields);
+    this.#headers ??= new Headers(this.fields);
     return this.#headers;
   }
 
   /** The headers, for whoever sends them on; undefined once they have been given out as Headers. */
   get fields(): Record<string, string> | undefined {
-    return this.#headers ? undefined : this.#fields;
+    if (this.#headers) return undefined;
+    this.#fields['content-length'] = String(this.content.byteLength);
+    return this.#fields;
   }
 
   setHeader(name: string, value: string): void {
@@ -84,11 +95,11 @@ export class WholeResponse {
   }
 
   async text(): Promise<string> {
-    return decoder.decode(this.content);
+    return textOf(this.#given);
   }
 
   async json(): Promise<unknown> {
-    return JSON.parse(decoder.decode(this.content));
+    return JSON.parse(textOf(this.#given));
   }
 
   async arrayBuffer(): Promise<ArrayBuffer> {
@@ -163,7 +174,7 @@ export class WholeRequest {
   }
 
   get headers(): Headers {
-    if (Array.isArray(this.#headers)) this.#headers = new Headers(this.#headers);
+    if (Array.isArray(this.#headers)) this.#headers = RequestHeaders.of(this.#headers).asHeaders;
     return this.#headers;
   }
 
@@ -189,7 +200,7 @@ export class WholeRequest {
   }
 
   async text(): Promise<string> {
-    return typeof this.#given === 'string' ? this.#given : decoder.decode(this.#given);
+    return textOf(this.#given);
   }
 
   async json(): Promise<unknown> {
@@ -200,6 +211,8 @@ export class WholeRequest {
     return bufferOf(this.content);
   }
 }
+
+export const isWhole = (response: Response): boolean => (response as unknown) instanceof WholeResponse;
 
 /** The bytes of a message that has them all, or undefined. */
 export function contentOf(message: Request | Response): Uint8Array<ArrayBuffer> | undefined {

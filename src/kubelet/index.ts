@@ -178,7 +178,7 @@ export async function startKubelet(env: Env, options: KubeletOptions): Promise<R
     if (signal.aborted) return;
     podInformer.addHandler({
       onAdd: (pod: Pod) => kubelet.onPodAdded(pod),
-      onUpdate: (_: Pod, pod: Pod) => kubelet.onPodUpdated(pod),
+      onUpdate: (old: Pod, pod: Pod) => kubelet.onPodUpdated(old, pod),
       onDelete: (pod: Pod) => {
         kubelet.onPodRemoved(pod);
         statics.observe(pod);

@@ -22,7 +22,7 @@ import type { Pressure } from './eviction/manager.ts';
 import { admitPod } from './pods/admission.ts';
 import { computePodActions } from './pods/compute-actions.ts';
 import { decideToStop, decideToSync, noteFailure } from './pods/decisions.ts';
-import { containerFieldPath, gracePeriodOf, isTerminalPhase } from './pods/pod.ts';
+import { asksTheSame, containerFieldPath, gracePeriodOf, isTerminalPhase } from './pods/pod.ts';
 import { PodInputs } from './pods/pod-inputs.ts';
 import { PodRuntime } from './pods/pod-runtime.ts';
 import { type PodSyncer, PodWorkers, type SyncOutcome, type SyncRequest } from './pods/pod-workers.ts';
@@ -204,7 +204,7 @@ export class Kubelet implements PodSyncer {
     );
   }
 
-  onPodUpdated(pod: Pod): void {
+  onPodUpdated(old: Pod, pod: Pod): void {
     const uid = pod.metadata.uid ?? '';
     this.statuses.observe(pod);
     if (this.workers.phase(uid) === 'finished') {
@@ -212,7 +212,8 @@ export class Kubelet implements PodSyncer {
         this.statuses.set(pod, this.statuses.get(uid) ?? pod.status ?? {});
       return;
     }
-    this.workers.update(pod);
+    if (this.statuses.wrote(pod) && asksTheSame(old, pod)) this.workers.note(pod);
+    else this.workers.update(pod);
   }
 
   onPodRemoved(pod: Pod): void {

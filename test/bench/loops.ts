@@ -1,76 +1,23 @@
 // npm run bench:loops: how fast the loops are, headless with hollow nodes. Printed beside the aims, never asserted.
-// `-- rollout growth decisions scheduling namespace failover` chooses; DRYDOCK_BENCH_SCALE=0.1 makes everything a tenth.
+// `-- rollout growth decisions scheduling namespace failover` chooses, and `-- limit` is the largest cluster, which takes an hour and 16 GiB.
+// DRYDOCK_BENCH_SCALE=0.1 makes everything a tenth.
 
 import { loadavg } from 'node:os';
 import { startControllerManager } from '../../src/controllers/index.ts';
 import { startInside, server as url } from './inside.ts';
+import { ask, deployment, deployments, type Row, seconds, sleep, startCluster, until } from './loops-cluster.ts';
 import { decide } from './loops-decisions.ts';
+import { limit } from './loops-limit.ts';
 import { schedule } from './loops-scheduling.ts';
 import { inParallel } from './parallel.ts';
-import { call, type Server, startServer, stopServer, usage } from './served.ts';
+import { call, type Server, stopServer, usage } from './served.ts';
 
 const scale = Number(process.env['DRYDOCK_BENCH_SCALE'] ?? 1);
 const scaled = (count: number) => Math.max(1, Math.round(count * scale));
-const seconds = (ms: number) => `${(ms / 1000).toFixed(2)} s`;
-const sleep = (ms: number) => new Promise((resolve) => setTimeout(resolve, ms));
-
-interface Row {
-  what: string;
-  measured: string;
-  aim: string;
-  /** CPU of the process that did the work: it says more than the time where others use the machine too. */
-  cpu: string;
-}
 
 function print({ what, measured, aim, cpu }: Row): void {
   console.log(`${what.padEnd(52)} ${measured.padStart(14)}   ${aim.padEnd(16)} ${cpu}`);
 }
-
-async function ask(server: Server, method: string, path: string, body?: unknown) {
-  const { code, text } = await call(server, method, path, body === undefined ? undefined : JSON.stringify(body));
-  if (code >= 300) throw new Error(`${method} ${path}: ${text}`);
-  return JSON.parse(text);
-}
-
-async function until(what: () => Promise<boolean>): Promise<void> {
-  while (!(await what())) await sleep(50);
-}
-
-/** Starts a cluster and resolves when all its nodes are ready. */
-async function startCluster(nodes: number): Promise<Server> {
-  const server = await startServer([`--hollow-nodes=${nodes}`]);
-  await until(async () => {
-    const { items } = await ask(server, 'GET', '/api/v1/nodes');
-    const ready = items.filter(
-      ({ spec, status }: { spec: { taints?: unknown }; status: { conditions?: Condition[] } }) =>
-        status.conditions?.some(({ type, status: value }) => type === 'Ready' && value === 'True' && !spec.taints),
-    );
-    return ready.length === nodes;
-  });
-  await until(
-    async () => (await call(server, 'GET', '/api/v1/namespaces/default/serviceaccounts/default')).code === 200,
-  );
-  return server;
-}
-
-interface Condition {
-  type: string;
-  status: string;
-}
-
-const deployments = (namespace: string) => `/apis/apps/v1/namespaces/${namespace}/deployments`;
-
-const deployment = (name: string, replicas: number) => ({
-  metadata: { name },
-  spec: {
-    replicas,
-    selector: { matchLabels: { app: name } },
-    template: {
-      metadata: { labels: { app: name } },
-      spec: { containers: [{ name: 'web', image: 'nginx', resources: { requests: { cpu: '10m' } } }] },
-    },
-  },
-});
 
 /** Creates Deployments of at most 500 pods each; resolves when all pods are Ready. */
 async function rollOut(server: Server, pods: number, namespace = 'default'): Promise<{ ms: number; cpu: number }> {
@@ -216,4 +163,5 @@ const wanted = process.argv.slice(2);
 console.log(`load ${loadavg()[0]?.toFixed(1)}`);
 print({ what: '', measured: 'measured', aim: 'aim', cpu: 'CPU' });
 for (const [name, part] of Object.entries(parts)) if (wanted.length === 0 || wanted.includes(name)) await part();
+if (wanted.includes('limit')) await limit(scaled(5000), scaled(150_000), print);
 process.exit(0);

@@ -16,9 +16,9 @@ export interface Server {
   idle: Connection[];
 }
 
-/** Starts it with these flags of `npm run serve`; resolves when it answers. */
-export async function startServer(flags: readonly string[]): Promise<Server> {
-  const child = spawn('node', [...nodeFlags, 'scripts/serve.mjs', '--secure-port=0', ...flags], {
+/** Starts it with these flags of `npm run serve` and of Node; resolves when it answers. */
+export async function startServer(flags: readonly string[], ofNode: readonly string[] = []): Promise<Server> {
+  const child = spawn('node', [...ofNode, ...nodeFlags, 'scripts/serve.mjs', '--secure-port=0', ...flags], {
     stdio: ['ignore', 'pipe', 'inherit'],
   });
   let text = '';

@@ -2,14 +2,28 @@
 //
 // Invariant: a FieldSet is not changed once made; operations return new ones. A node that is a member itself is marked "." in the JSON form; a leaf is {}.
 
+type Written = Record<string, unknown>;
+
 export class FieldSet {
   /** The path that leads here is a member. */
   readonly self: boolean;
-  readonly children: ReadonlyMap<string, FieldSet>;
+  #children: ReadonlyMap<string, FieldSet> | undefined;
+  /** What it was read from, if that is known to be as `toJson` writes it: most of a set is only passed on, and never looked into. */
+  #written: Written | undefined;
 
-  constructor(self: boolean, children: ReadonlyMap<string, FieldSet> = new Map()) {
+  constructor(self: boolean, children?: ReadonlyMap<string, FieldSet>) {
     this.self = self;
-    this.children = children;
+    this.#children = children;
+  }
+
+  get children(): ReadonlyMap<string, FieldSet> {
+    if (this.#children) return this.#children;
+    const children = new Map<string, FieldSet>();
+    const written = this.#written ?? {};
+    for (const key of Object.keys(written))
+      if (key !== '.') children.set(key, FieldSet.fromWritten(written[key], false));
+    this.#children = children;
+    return children;
   }
 
   get empty(): boolean {
@@ -82,11 +96,21 @@ export class FieldSet {
       yield* (this.children.get(key) as FieldSet).paths([...prefix, key]);
   }
 
-  toJson(): Record<string, unknown> {
-    const out: Record<string, unknown> = {};
-    if (this.self && this.children.size > 0) out['.'] = {};
+  toJson(): Written {
+    if (this.#written) return this.#written;
+    const out: Written = {};
+    if (this.children.size === 0) return out;
+    if (this.self) out['.'] = {};
     for (const key of [...this.children.keys()].sort()) out[key] = (this.children.get(key) as FieldSet).toJson();
     return out;
+  }
+
+  /** Reads what `toJson` has written, as far as it is asked for. */
+  static fromWritten(value: unknown, root = true): FieldSet {
+    if (typeof value !== 'object' || value === null || !hasMembers(value)) return root ? FieldSet.none : FieldSet.leaf;
+    const set = new FieldSet(!root && '.' in value);
+    set.#written = value as Written;
+    return set;
   }
 
   static fromJson(value: unknown, root = true): FieldSet {
@@ -97,6 +121,11 @@ export class FieldSet {
       .map(([key, child]): [string, FieldSet] => [key, FieldSet.fromJson(child, false)]);
     return new FieldSet(!root && (children.length === 0 || entries.some(([key]) => key === '.')), new Map(children));
   }
+}
+
+function hasMembers(value: object): boolean {
+  for (const key in value) if (key !== '.') return true;
+  return false;
 }
 
 /** A path as conflict messages write it: .spec.containers[name="web"].image */

@@ -51,8 +51,11 @@ const isReset = (entries: readonly ManagedFieldsEntry[] | undefined): boolean =>
 
 /** The owners that a write starts from: those it brings along if they make sense, else those of the live object. */
 export function givenOwners(object: ManagedObject, old: ManagedObject | undefined, subresource = ''): Owner[] {
+  const stored = old?.metadata.managedFields ?? [];
   const live = () =>
-    old && managedFieldsProblem(old.metadata.managedFields) === undefined ? readOwners(old.metadata) : [];
+    managedFieldsProblem(stored) === undefined
+      ? stored.map((entry) => ({ entry, fields: FieldSet.fromWritten(entry.fieldsV1) }))
+      : [];
   if (subresource !== '') return live();
   const { managedFields } = object.metadata;
   if (isReset(managedFields)) return [];

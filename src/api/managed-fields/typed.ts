@@ -3,6 +3,7 @@
 // Lists are atomic (one leaf), sets of scalars (v: keys) or maps by key fields (k: keys); objects are granular unless the schema calls them atomic.
 // A list of maps whose items lack their keys, or repeat them, counts as atomic.
 
+import { remembered } from '../../env/remembered.ts';
 import { isObject, setOwn } from '../decode.ts';
 import type { JSONSchemaProps } from '../generated/types.ts';
 import { cloneJson, equalJson } from '../patch/json-patch.ts';
@@ -45,10 +46,19 @@ export const viewOf = (type: string): View => {
   return schema ? { type: schema } : {};
 };
 
+/** A shape belongs to one field, or to one list or map. */
+const views = new Map<Shape, View>();
+
 function viewOfShape(shape: Shape, field?: FieldSchema): View {
-  const type = shape.kind === 'object' ? findType(shape.type) : undefined;
-  return { shape, ...(type ? { type } : {}), ...(field ? { field } : {}) };
+  let view = views.get(shape);
+  if (!view) {
+    view = { shape, type: shape.kind === 'object' ? findType(shape.type) : undefined, field };
+    views.set(shape, view);
+  }
+  return view;
 }
+
+const fieldKey = remembered((name) => `f:${name}`);
 
 export const childView = (view: View, name: string): View => {
   if (view.schema) return schemaChild(view, name);
@@ -74,7 +84,7 @@ const rootFields = ['apiVersion', 'kind', 'metadata'];
 /** Objects that own their fields one by one. Values without a schema (custom resources) do so too. */
 function isGranular(view: View, value: unknown): value is Record<string, unknown> {
   if (!isObject(value)) return false;
-  const { listType } = view.field ?? {};
+  const listType = view.field?.listType;
   // a field may say otherwise than its type
   if (listType === 'atomic' || (view.type?.atomic && listType !== 'granular')) return false;
   return view.shape?.kind !== 'any' && view.shape?.kind !== 'scalar';
@@ -123,7 +133,7 @@ export function fieldsOf(view: View, value: unknown): FieldSet {
     const child = value[name];
     const set = fieldsOf(childView(view, name), child);
     const own = child === null || (isObject(child) && Object.keys(child).length === 0) || !isDeclared(view, name);
-    return [`f:${name}`, own ? FieldSet.leaf.union(set) : set];
+    return [fieldKey(name), own ? FieldSet.leaf.union(set) : set];
   });
   return FieldSet.of(false, entries);
 }
@@ -136,17 +146,13 @@ export interface Comparison {
 
 /** Everything at and under a value, containers included: what appears or goes with it. */
 function allOf(view: View, value: unknown): FieldSet {
+  if (typeof value !== 'object') return FieldSet.leaf;
   const items = itemsOf(view, value);
-  if (items)
-    return FieldSet.of(
-      true,
-      [...items].map(([key, item]): [string, FieldSet] => [key, allOf(itemView(view), item)]),
-    );
-  if (!isGranular(view, value)) return FieldSet.leaf;
-  return FieldSet.of(
-    true,
-    Object.keys(value).map((name): [string, FieldSet] => [`f:${name}`, allOf(childView(view, name), value[name])]),
-  );
+  const children = new Map<string, FieldSet>();
+  if (items) for (const [key, item] of items) children.set(key, allOf(itemView(view), item));
+  else if (isGranular(view, value))
+    for (const name of Object.keys(value)) children.set(fieldKey(name), allOf(childView(view, name), value[name]));
+  return new FieldSet(true, children);
 }
 
 const same: Comparison = { added: FieldSet.none, modified: FieldSet.none, removed: FieldSet.none };
@@ -204,11 +210,11 @@ function compareObjects(view: View, old: Record<string, unknown>, now: Record<st
   const out = new Gathered();
   for (const name of Object.keys(now)) {
     const value = now[name];
-    if (!Object.hasOwn(old, name)) out.put('added', `f:${name}`, newlyAdded(childView(view, name), value));
-    else if (old[name] !== value) out.putAll(`f:${name}`, compare(childView(view, name), old[name], value));
+    if (!Object.hasOwn(old, name)) out.put('added', fieldKey(name), newlyAdded(childView(view, name), value));
+    else if (old[name] !== value) out.putAll(fieldKey(name), compare(childView(view, name), old[name], value));
   }
   for (const name of Object.keys(old))
-    if (!Object.hasOwn(now, name)) out.put('removed', `f:${name}`, allOf(childView(view, name), old[name]));
+    if (!Object.hasOwn(now, name)) out.put('removed', fieldKey(name), allOf(childView(view, name), old[name]));
   return out.comparison;
 }
 
@@ -246,7 +252,7 @@ export function remove(view: View, value: unknown, last: FieldSet, keep: FieldSe
   if (!isGranular(view, value)) return value;
   const out: Record<string, unknown> = {};
   for (const name of Object.keys(value))
-    if (stays(`f:${name}`)) setOwn(out, name, deeper(`f:${name}`, childView(view, name), value[name]));
+    if (stays(fieldKey(name))) setOwn(out, name, deeper(fieldKey(name), childView(view, name), value[name]));
   return out;
 }
 
@@ -260,7 +266,7 @@ export function extract(view: View, value: unknown, set: FieldSet): unknown {
   if (!isGranular(view, value) || (set.self && set.children.size === 0)) return value;
   const out: Record<string, unknown> = {};
   for (const name of Object.keys(value)) {
-    const mine = set.children.get(`f:${name}`);
+    const mine = set.children.get(fieldKey(name));
     if (mine) setOwn(out, name, extract(childView(view, name), value[name], mine));
   }
   return out;

@@ -3,7 +3,7 @@
 // rbac.authorization.kubernetes.io/autoupdate=false is left alone.
 
 import type { ClusterRole, RbacV1Subject, RoleBinding } from '../../api/generated/types.ts';
-import { deepCopy, deepEqual } from '../object.ts';
+import { deepEqual } from '../object.ts';
 import { compacted, uncovered } from './rules.ts';
 
 export type DefaultRole = ClusterRole | RoleBinding;
@@ -22,11 +22,11 @@ const isKept = ({ metadata }: DefaultRole) => metadata.annotations?.[autoUpdate]
 const sameSubject = (one: RbacV1Subject, other: RbacV1Subject) =>
   one.kind === other.kind && one.name === other.name && (one.namespace ?? '') === (other.namespace ?? '');
 
-/** Adds to `existing` what it lacks of `wanted`; says whether that was anything. */
+/** Adds to `existing` what it lacks of `wanted`; says whether that was anything. Only its own members and those of its metadata are set. */
 export function addMissing(existing: DefaultRole, wanted: DefaultRole): boolean {
   if (!isKept(existing)) return false;
-  const before = deepCopy(existing);
   const { metadata } = existing;
+  const before = { ...existing, metadata: { ...metadata } };
   if (wanted.metadata.labels) metadata.labels = { ...wanted.metadata.labels, ...metadata.labels };
   if (wanted.metadata.annotations) metadata.annotations = { ...wanted.metadata.annotations, ...metadata.annotations };
   if ('subjects' in wanted) {
@@ -46,7 +46,7 @@ export function addMissing(existing: DefaultRole, wanted: DefaultRole): boolean 
   } else if ('rules' in wanted) {
     const role = existing as ClusterRole;
     const held = role.rules ?? [];
-    const lacking = uncovered(held, wanted.rules ?? []);
+    const lacking = deepEqual(held, wanted.rules) ? [] : uncovered(held, wanted.rules ?? []);
     if (lacking.length > 0) role.rules = [...held, ...compacted(lacking)];
   }
   return !deepEqual(before, existing);

@@ -4,7 +4,8 @@
 // Invariants: each watcher is given every event after the revision it has reached, once and in order, or is cut off; whoever joins or sends a bookmark first has
 // what has gathered delivered.
 
-import type { Collection, EventSink } from '../storage/collection.ts';
+import { noteValues } from '../../env/json-lines.ts';
+import { type Collection, type EventSink, nameOf } from '../storage/collection.ts';
 import type { Entry, StoreEvent } from '../storage/entry.ts';
 import type { Representation } from './representation.ts';
 import type { Selection } from './selection.ts';
@@ -29,6 +30,8 @@ export interface View {
 /** An event as watchers are shown it. */
 export interface Shown {
   revision: number;
+  type: EventType;
+  entry: Entry;
   /** In the form of the view, or in another one. */
   encode(form?: Representation): Bytes;
 }
@@ -48,6 +51,7 @@ function sharedEncoding(event: StoreEvent, type: EventType, entry: Entry, repres
 /** What one event means to a selection: its type there, or undefined if it does not concern it. */
 function seen(event: StoreEvent, selection: Selection): EventType | undefined {
   if (selection.all) return event.type;
+  if (selection.name !== undefined && selection.name !== nameOf(event.entry)) return undefined;
   const before = event.previous !== undefined && selection.matches(event.previous.object);
   const after = event.type !== 'DELETED' && selection.matches(event.entry.object);
   if (after) return before ? 'MODIFIED' : 'ADDED';
@@ -62,16 +66,23 @@ export function shownAs(event: StoreEvent, { prefix, selection, representation }
   // An object that leaves the selection is shown as it last was in it, at the revision at which it left.
   const entry =
     type === 'DELETED' && event.type !== 'DELETED' && event.previous ? event.previous.at(event.revision) : event.entry;
-  return { revision: event.revision, encode: (form = representation) => sharedEncoding(event, type, entry, form) };
+  return {
+    revision: event.revision,
+    type,
+    entry,
+    encode: (form = representation) => sharedEncoding(event, type, entry, form),
+  };
 }
 
 /** What has gathered for all watchers of an audience. */
 export class Batch {
   readonly events: readonly Shown[];
+  readonly #form: Representation;
   #bytes: Bytes | undefined;
 
-  constructor(events: readonly Shown[]) {
+  constructor(events: readonly Shown[], form: Representation) {
     this.events = events;
+    this.#form = form;
   }
 
   get first(): number {
@@ -84,7 +95,11 @@ export class Batch {
 
   /** All of it; made once. */
   get bytes(): Bytes {
-    this.#bytes ??= join(this.events.map((event) => event.encode()));
+    if (this.#bytes) return this.#bytes;
+    const { events } = this;
+    this.#bytes = join(events.map((event) => event.encode()));
+    if (this.#form.asStored)
+      noteValues(this.#bytes, () => events.map(({ type, entry }) => ({ type, object: entry.object })));
     return this.#bytes;
   }
 }
@@ -108,8 +123,8 @@ export interface Listener {
   cut(): void;
 }
 
-/** Runs work soon: at once, or after others have gathered. */
-export type Pace = (work: () => void) => void;
+/** Runs work that sends to so many watchers soon: at once, or after others have gathered. */
+export type Pace = (work: () => void, watchers: number) => void;
 
 /** Of an audience: a round of sending to more would keep everybody else waiting for too long. */
 const seats = 128;
@@ -143,7 +158,7 @@ export class Audience implements EventSink {
         unfollow();
       });
       all.set(id, made);
-      const unfollow = collection.follow(made, view.selection.node);
+      const unfollow = collection.follow(made, view.selection);
       return made;
     }
   }
@@ -161,14 +176,14 @@ export class Audience implements EventSink {
     const shown = shownAs(event, this.#view);
     if (!shown) return true;
     this.#gathered.push(shown);
-    if (this.#gathered.length === 1) this.#pace(() => this.deliver());
+    if (this.#gathered.length === 1) this.#pace(() => this.deliver(), this.#listeners.size);
     return true;
   }
 
   /** Gives everybody what has gathered. */
   deliver(): void {
     if (this.#gathered.length === 0) return;
-    const batch = new Batch(this.#gathered);
+    const batch = new Batch(this.#gathered, this.#view.representation);
     this.#gathered = [];
     for (const listener of this.#listeners) {
       if (listener.take(batch)) continue;

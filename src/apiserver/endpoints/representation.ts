@@ -2,12 +2,13 @@
 //
 // Invariant: `id` names the representation whole, so that an event encoded for one watcher serves all watchers with the same id.
 
-import type { KubeObject } from '../object.ts';
 import type { ResourceInfo } from '../registry/resource.ts';
 import type { Entry } from '../storage/entry.ts';
 
 export interface Representation {
   readonly id: string;
+  /** An object looks as its entry has it. */
+  readonly asStored?: boolean;
   /** JSON text of one object. */
   one(entry: Entry): string;
   /** JSON text of one item in a list. */
@@ -28,6 +29,7 @@ export function nativeRepresentation(resource: ResourceInfo): Representation {
   const text = fromStorage ? (entry: Entry) => JSON.stringify(fromStorage(entry.copy())) : (entry: Entry) => entry.json;
   return {
     id: `${apiVersion} native`,
+    asStored: !fromStorage,
     one: text,
     // Items of built-in lists carry no kind and apiVersion: they are those of the list.
     item: custom ? text : (entry) => withoutType(text(entry)),
@@ -46,9 +48,9 @@ function withoutType(text: string): string {
 /** metadata alone (meta.k8s.io PartialObjectMetadata). */
 export function metadataRepresentation(resource: ResourceInfo, version: string): Representation {
   const apiVersion = `meta.k8s.io/${version}`;
-  const native = resource.fromStorage ?? ((object: KubeObject) => object);
+  const metadataOf = (entry: Entry) => (resource.fromStorage?.(entry.copy()) ?? entry.object).metadata;
   const text = (entry: Entry) =>
-    JSON.stringify({ kind: 'PartialObjectMetadata', apiVersion, metadata: native(entry.copy()).metadata });
+    JSON.stringify({ kind: 'PartialObjectMetadata', apiVersion, metadata: metadataOf(entry) });
   return {
     id: `metadata ${version} ${resource.apiVersion}`,
     one: text,

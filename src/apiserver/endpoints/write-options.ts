@@ -34,7 +34,7 @@ export function readWriteQuery({ url, request, info }: RequestContext, optionsKi
     if (apply && manager === '') errors.push(required(path('fieldManager'), 'is required for apply patch'));
     if (!apply && query.has('force')) errors.push(forbidden(path('force'), 'may not be specified for non-apply patch'));
   }
-  errors.push(...managerErrors(manager));
+  if (manager !== '') errors.push(...managerErrors(manager));
   const dryRun = query.getAll('dryRun');
   if (dryRun.some((value) => value !== 'All')) errors.push(notSupported(path('dryRun'), dryRun, ['All']));
   const validation = query.get('fieldValidation') ?? '';

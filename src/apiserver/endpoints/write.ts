@@ -220,7 +220,16 @@ export async function patch(environment: WriteEnvironment): Promise<Written> {
   if (type === applyType) return apply(environment, query, bytes);
   const text = bodyText(bytes);
   const { entry, created } = await modify(environment, query, async (current) => {
-    const patched = machinery.patchObject(resource, type, current, text, query.fieldValidation, context.warnings);
+    const { warnings, info } = context;
+    const patched = machinery.patchObject(
+      resource,
+      type,
+      current,
+      text,
+      query.fieldValidation,
+      warnings,
+      info.subresource,
+    );
     checkNames(patched, environment);
     return patched;
   });

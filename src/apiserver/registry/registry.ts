@@ -417,17 +417,19 @@ function desiredChanged(object: KubeObject, old: KubeObject): boolean {
 
 /** Whether a write would change nothing but when its fields' owners last wrote (fieldmanager's skipNonApplied timestamps). */
 function sameButForTimes(object: KubeObject, old: KubeObject): boolean {
-  const { metadata, ...rest } = object;
-  const { metadata: oldMetadata, ...oldRest } = old;
-  if (!deepEqual(rest, oldRest)) return false;
-  const { managedFields = [], ...others } = metadata;
-  const { managedFields: oldFields = [], ...oldOthers } = oldMetadata;
-  const timeless = ({ time: _, ...entry }: ManagedFieldsEntry) => entry;
+  const [owners, oldOwners] = [object.metadata.managedFields ?? [], old.metadata.managedFields ?? []];
   return (
-    managedFields.length === oldFields.length &&
-    deepEqual(others, oldOthers) &&
-    deepEqual(managedFields.map(timeless), oldFields.map(timeless))
+    equalBut('metadata', object, old) &&
+    equalBut('managedFields', object.metadata, old.metadata) &&
+    owners.length === oldOwners.length &&
+    owners.every((owner, i) => equalBut('time', owner, oldOwners[i] as ManagedFieldsEntry))
   );
+}
+
+function equalBut<T extends object>(field: keyof T, a: T, b: T): boolean {
+  for (const key in a) if (key !== field && !deepEqual(a[key], b[key])) return false;
+  for (const key in b) if (key !== field && a[key] === undefined && b[key] !== undefined) return false;
+  return true;
 }
 
 function nothingHoldsIt({ metadata, spec }: KubeObject): boolean {

@@ -52,7 +52,7 @@ export async function handle(core: Core, request: Request): Promise<Response> {
     response = errorResponse(error, errorForm(core, context));
   }
   core.metrics.end(core, context, response.status);
-  warn(response, context.warnings);
+  if (context.warnings.size > 0) warn(response, context.warnings);
   if (env.trace.wants('request')) audit(core, context, response, auditId, began);
   setHeader(response, 'audit-id', auditId);
   if (response.status === 401 || response.status === 403) setHeader(response, 'x-content-type-options', 'nosniff');

@@ -187,6 +187,7 @@ export function patchObject(
   patch: string,
   validation: FieldValidation,
   warnings: Set<string>,
+  subresource = '',
 ): KubeObject {
   if (current.kind !== resource.kind) return readOther(applyPatch(mediaType, '', current, patch).object);
   const { object, strictErrors } = applyPatch(mediaType, resource.type, current, patch);
@@ -196,7 +197,13 @@ export function patchObject(
     const complaint = strategic ? conversionError(why) : why;
     return newInvalid({ group: '', kind: '' }, '', [invalid(path('patch'), shown, complaint)]);
   };
-  return typed(resource, { value: object, strictErrors }, validation, warnings, refuse);
+  const { spec } = current;
+  if (subresource !== 'status' || resource.type !== 'Pod' || !isObject(object) || object['spec'] !== spec)
+    return typed(resource, { value: object, strictErrors }, validation, warnings, refuse);
+  // What kubelets send all day. The spec has its type, nothing changes it on the way of a status, and no default of the status depends on it.
+  const patched = typed(resource, { value: { ...object, spec: null }, strictErrors }, validation, warnings, refuse);
+  patched['spec'] = spec;
+  return patched;
 }
 
 const inKeyOrder = (object: object): object =>

@@ -1,6 +1,7 @@
 // Content negotiation: which form and encoding the Accept header asks for (apiserver/pkg/endpoints/handlers/negotiation).
 
 import { newNotAcceptable } from '../../api/status.ts';
+import { remembered } from '../../env/remembered.ts';
 
 export type Encoding = 'json' | 'yaml' | 'protobuf';
 
@@ -27,7 +28,7 @@ interface Clause {
   q: number;
 }
 
-function parseAccept(header: string): Clause[] {
+const parseAccept = remembered((header): readonly Clause[] => {
   const clauses = header.split(',').map((part): Clause => {
     const [type = '', ...rest] = part.split(';').map((piece) => piece.trim());
     const parameters = new Map(rest.map((piece) => [piece.split('=')[0] ?? '', piece.split('=')[1] ?? '']));
@@ -35,7 +36,7 @@ function parseAccept(header: string): Clause[] {
   });
   // The sort is stable: among equals what is named comes before what is left open, and then the client's order holds.
   return clauses.filter(({ q }) => !(q <= 0)).sort((a, b) => b.q - a.q || openness(a.type) - openness(b.type));
-}
+});
 
 const openness = (type: string): number => (type.startsWith('*/') ? 2 : type.endsWith('/*') ? 1 : 0);
 

@@ -9,19 +9,19 @@ import { yaml } from './yaml.ts';
 
 export const protobufType = 'application/vnd.kubernetes.protobuf';
 export const jsonType = 'application/json';
-const common = { 'cache-control': 'no-cache, private' };
+const uncached = 'no-cache, private';
 
 /** A body that is whole carries its length: by that hosts tell it from a stream. */
-function whole(body: string | Uint8Array<ArrayBuffer>, status: number, headers: Record<string, string>): Response {
-  return wholeResponse(body, { status, headers: { ...common, ...headers } });
+function whole(body: string | Uint8Array<ArrayBuffer>, status: number, type: string): Response {
+  return wholeResponse(body, { status, headers: { 'cache-control': uncached, 'content-type': type } });
 }
 
 /** A complete JSON text as an answer, turned into YAML, protobuf or lines for the eye if that was asked for. */
 export function textResponse(json: string, code: number, accept?: Negotiated, mediaType = jsonType): Response {
   if (accept?.encoding === 'yaml') return yamlResponse(json, code);
   const binary = accept?.encoding === 'protobuf' ? encodeProtobuf(JSON.parse(json)) : undefined;
-  if (binary) return whole(binary, code, { 'content-type': protobufType });
-  return whole(accept?.pretty ? indented(JSON.parse(json)) : json, code, { 'content-type': mediaType });
+  if (binary) return whole(binary, code, protobufType);
+  return whole(accept?.pretty ? indented(JSON.parse(json)) : json, code, mediaType);
 }
 
 const indented = (value: unknown): string => JSON.stringify(value, null, 2);
@@ -32,16 +32,16 @@ export function jsonResponse(value: unknown, code = 200, accept?: Negotiated): R
 
 /** JSON in lines, whatever was asked for (responsewriters.WriteRawJSON). */
 export function rawJsonResponse(value: unknown): Response {
-  return whole(indented(value), 200, { 'content-type': jsonType });
+  return whole(indented(value), 200, jsonType);
 }
 
 function yamlResponse(json: string, code: number): Response {
-  return whole(yaml().toYaml(JSON.parse(json)), code, { 'content-type': 'application/yaml' });
+  return whole(yaml().toYaml(JSON.parse(json)), code, 'application/yaml');
 }
 
 /** A body that is sent as it is made. */
 export function streamResponse(body: ReadableStream<Uint8Array<ArrayBuffer>>, mediaType: string): Response {
-  return new Response(body, { headers: { ...common, 'content-type': mediaType } });
+  return new Response(body, { headers: { 'cache-control': uncached, 'content-type': mediaType } });
 }
 
 /** Whether a client reads gzip: said as such, without a weight, as upstream wants it. */
@@ -53,7 +53,7 @@ const longBody = 128 * 1024;
 
 /** A complete answer, compressed if it is long and the client reads that. */
 export function packed(response: Response, request: Request): Response {
-  if (Number(response.headers.get('content-length')) <= longBody || !readsGzip(request)) return response;
+  if (!readsGzip(request) || Number(response.headers.get('content-length')) <= longBody) return response;
   response.headers.set('vary', 'Accept-Encoding');
   return compressed(response, request);
 }

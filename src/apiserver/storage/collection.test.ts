@@ -19,9 +19,9 @@ function ear() {
 test('who follows a node hears of what comes to it, changes there and leaves it, once each', () => {
   const collection = new Collection(prefix, 1);
   const [a, b, unbound] = [ear(), ear(), ear()];
-  const leave = collection.follow(a.sink, 'a');
-  collection.follow(b.sink, 'b');
-  collection.follow(unbound.sink, '');
+  const leave = collection.follow(a.sink, { node: 'a' });
+  collection.follow(b.sink, { node: 'b' });
+  collection.follow(unbound.sink, { node: '' });
   collection.put(pod('x', 2));
   collection.put(pod('x', 3, 'a'));
   collection.put(pod('x', 4, 'a'));
@@ -38,11 +38,22 @@ test('who follows a node hears of what comes to it, changes there and leaves it,
 test('who can take no more is cut off, and all are when the collection ends', () => {
   const collection = new Collection(prefix, 1);
   const [full, other] = [ear(), ear()];
-  collection.follow(full.sink, 'a');
-  collection.follow(other.sink, 'b');
+  collection.follow(full.sink, { node: 'a' });
+  collection.follow(other.sink, { node: 'b' });
   for (let revision = 2; revision < 9; revision++) collection.put(pod('x', revision, 'a'));
   expect(full.heard.slice(4)).toEqual(['MODIFIED 6', 'cut']);
   collection.cutAll();
   collection.put(pod('y', 9, 'b'));
   expect(other.heard).toEqual(['cut']);
+});
+
+test('who follows a name hears of that object alone', () => {
+  const collection = new Collection(prefix, 1);
+  const { heard, sink } = ear();
+  collection.follow(sink, { name: 'x' });
+  collection.put(pod('x', 2));
+  collection.put(pod('xx', 3));
+  collection.remove(`${prefix}x`, (last) => last.at(4));
+  collection.cutAll();
+  expect(heard).toEqual(['ADDED 2', 'DELETED 4', 'cut']);
 });

@@ -1,8 +1,9 @@
 // The watch cache of one resource: its objects in key order, the recent events, and the watchers that follow them.
 //
-// Invariants: `keys` is sorted and holds exactly the keys of `entries`; `history` is ordered by revision and complete for revisions > `historyStart`;
+// Invariants: `keys` holds exactly the keys of `entries`; `history` is ordered by revision and complete for revisions > `historyStart`;
 // each watcher gets every event after the revision it began at, once, in order, or is cut off.
 
+import { type Keyed, KeyIndex } from '../../env/key-index.ts';
 import type { Entry, StoreEvent } from './entry.ts';
 
 /** Receives events in order. Returns false when it can take no more: it is then dropped. */
@@ -10,6 +11,14 @@ export interface EventSink {
   event(event: StoreEvent): boolean;
   /** The watch cannot go on (the cache was rebuilt, or the sink fell behind). */
   cut(): void;
+}
+
+type SinksBy = Map<string, Set<EventSink>>;
+
+/** All that a sink wants is bound to this node, or has this name. */
+export interface Interest {
+  node?: string | undefined;
+  name?: string | undefined;
 }
 
 const historyCapacity = 4096;
@@ -21,30 +30,31 @@ export class Collection {
   readonly entries = new Map<string, Entry>();
   /** Counts changes: whoever derives something from the objects knows by it when that is stale. */
   changes = 0;
-  #keys: string[] = [];
+  readonly #keys = new KeyIndex<Keyed>();
   #history: StoreEvent[] = [];
   #historyStart: number;
   /** Those who follow all events. */
   readonly sinks = new Set<EventSink>();
-  /** Those who follow what is bound to a node, by its name: with thousands of nodes nobody could ask each of them about every event. */
-  readonly #sinksOfNodes = new Map<string, Set<EventSink>>();
+  /** Those who follow what is bound to a node, and what has one name: with thousands of nodes nobody could ask each of them about every event. */
+  readonly #sinksOfNodes: SinksBy = new Map();
+  readonly #sinksOfNames: SinksBy = new Map();
 
   constructor(prefix: string, revision: number) {
     this.prefix = prefix;
     this.#historyStart = revision;
   }
 
-  /** Puts an entry in without an event: for filling a fresh cache. Keys must come in order. */
+  /** Puts an entry in without an event: for filling a fresh cache. */
   fill(entry: Entry): void {
     this.entries.set(entry.key, entry);
-    this.#keys.push(entry.key);
+    this.#keys.insert({ key: entry.key });
     this.changes++;
   }
 
   put(entry: Entry): StoreEvent {
     const previous = this.entries.get(entry.key);
     this.entries.set(entry.key, entry);
-    if (!previous) this.#keys.splice(lowerBound(this.#keys, entry.key), 0, entry.key);
+    if (!previous) this.#keys.insert({ key: entry.key });
     return this.#record(
       previous
         ? { type: 'MODIFIED', revision: entry.revision, entry, previous }
@@ -57,7 +67,7 @@ export class Collection {
     const previous = this.entries.get(key);
     if (!previous) return undefined;
     this.entries.delete(key);
-    this.#keys.splice(lowerBound(this.#keys, key), 1);
+    this.#keys.delete(key);
     const entry = last(previous);
     return this.#record({ type: 'DELETED', revision: entry.revision, entry, previous });
   }
@@ -66,12 +76,13 @@ export class Collection {
     this.changes++;
     this.#history.push(event);
     const stale = this.#history[this.#history.length - encodingsKept];
-    if (stale) delete stale.encodings;
+    if (stale?.encodings) stale.encodings = undefined;
     if (this.#history.length > historyCapacity * 2) {
       const dropped = this.#history.splice(0, historyCapacity);
       this.#historyStart = dropped[dropped.length - 1]?.revision ?? this.#historyStart;
     }
     tell(this.sinks, event);
+    if (this.#sinksOfNames.size > 0) tell(this.#sinksOfNames.get(nameOf(event.entry)), event);
     if (this.#sinksOfNodes.size > 0) {
       const { entry, previous = entry } = event;
       const before = nodeNameOf(previous);
@@ -82,28 +93,22 @@ export class Collection {
     return event;
   }
 
-  /** Hands a sink all events to come or, with `node`, those of objects that are or were bound to it. Returns how to end that. */
-  follow(sink: EventSink, node?: string): () => void {
-    if (node === undefined) {
-      this.sinks.add(sink);
-      return () => this.sinks.delete(sink);
-    }
-    const sinks = this.#sinksOfNodes.get(node) ?? new Set();
-    this.#sinksOfNodes.set(node, sinks.add(sink));
-    return () => {
-      sinks.delete(sink);
-      if (sinks.size === 0 && this.#sinksOfNodes.get(node) === sinks) this.#sinksOfNodes.delete(node);
-    };
+  /** Hands a sink all events to come, or those of objects that are or were of interest to it. Returns how to end that. */
+  follow(sink: EventSink, { node, name }: Interest = {}): () => void {
+    if (name !== undefined) return enter(this.#sinksOfNames, name, sink);
+    if (node !== undefined) return enter(this.#sinksOfNodes, node, sink);
+    this.sinks.add(sink);
+    return () => this.sinks.delete(sink);
   }
 
   /** Entries whose keys begin with `prefix`, in key order. */
   list(prefix: string): Entry[] {
     const out: Entry[] = [];
-    for (let i = lowerBound(this.#keys, prefix); i < this.#keys.length; i++) {
-      const key = this.#keys[i] as string;
-      if (!key.startsWith(prefix)) break;
+    this.#keys.scan(prefix, undefined, ({ key }) => {
+      if (!key.startsWith(prefix)) return false;
       out.push(this.entries.get(key) as Entry);
-    }
+      return true;
+    });
     return out;
   }
 
@@ -127,12 +132,24 @@ export class Collection {
 
   /** Ends all watches. Who watches again may see the same events in another form. */
   cutAll(): void {
-    const all = [this.sinks, ...this.#sinksOfNodes.values()].flatMap((sinks) => [...sinks]);
+    const all = [this.sinks, ...this.#sinksOfNodes.values(), ...this.#sinksOfNames.values()].flatMap((sinks) => [
+      ...sinks,
+    ]);
     this.sinks.clear();
     this.#sinksOfNodes.clear();
+    this.#sinksOfNames.clear();
     for (const sink of all) sink.cut();
-    for (const event of this.#history) delete event.encodings;
+    for (const event of this.#history) event.encodings = undefined;
   }
+}
+
+function enter(all: SinksBy, under: string, sink: EventSink): () => void {
+  const sinks = all.get(under) ?? new Set();
+  all.set(under, sinks.add(sink));
+  return () => {
+    sinks.delete(sink);
+    if (sinks.size === 0 && all.get(under) === sinks) all.delete(under);
+  };
 }
 
 function tell(sinks: Set<EventSink> | undefined, event: StoreEvent): void {
@@ -143,18 +160,8 @@ function tell(sinks: Set<EventSink> | undefined, event: StoreEvent): void {
   }
 }
 
+export const nameOf = ({ key }: Entry): string => key.slice(key.lastIndexOf('/') + 1);
+
 /** The node that an object is bound to, '' if to none. */
 export const nodeNameOf = ({ object }: Entry): string =>
   String((object['spec'] as { nodeName?: unknown } | undefined)?.nodeName ?? '');
-
-/** Index of the first key >= `key`. */
-function lowerBound(keys: readonly string[], key: string): number {
-  let low = 0;
-  let high = keys.length;
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if ((keys[middle] as string) < key) low = middle + 1;
-    else high = middle;
-  }
-  return low;
-}

@@ -64,7 +64,6 @@ export class WatchCache {
       found = new Collection(prefix, this.#revision);
       this.#collections.set(prefix, found);
       const claimed = [...this.#unclaimed.values()].filter((entry) => entry.key.startsWith(prefix));
-      claimed.sort((a, b) => (a.key < b.key ? -1 : 1));
       for (const entry of claimed) {
         found.fill(entry);
         this.#unclaimed.delete(entry.key);

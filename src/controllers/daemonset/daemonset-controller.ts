@@ -138,7 +138,7 @@ export const initDaemonSetController: InitController = (controllerContext) => {
     }
     if (failure !== undefined) throw failure;
     // A second more than the wait, since times in conditions have whole seconds.
-    return wait === undefined ? {} : { requeueAfterMs: wait + 1000 };
+    return { lookedAt: allNodes.length, ...(wait !== undefined && { requeueAfterMs: wait + 1000 }) };
   }
 
   /** Puts pods where they lack and takes them from where they are too many; if all are in place, moves an update on. Returns when to look again. */

@@ -124,7 +124,8 @@ export const initDisruptionController: InitController = (controllerContext) => {
     if (!statusEqual(budget.status, status)) {
       await client.updateStatus(podDisruptionBudgets, { ...budget, status }, { trace });
     }
-    return disrupted.recheckMs === undefined ? {} : { requeueAfterMs: disrupted.recheckMs + 1 };
+    const { recheckMs } = disrupted;
+    return { lookedAt: selected.length, ...(recheckMs !== undefined && { requeueAfterMs: recheckMs + 1 }) };
   }
 
   /** Milliseconds until a pod that was to be disrupted, and was not, no longer says that it will be. */

@@ -83,7 +83,7 @@ export const initEndpointsController: InitController = (controllerContext) => {
       semanticEqual(current.metadata.labels ?? {}, wanted.metadata.labels) &&
       current.metadata.annotations?.[overCapacity] === wanted.metadata.annotations?.[overCapacity]
     ) {
-      return {};
+      return { lookedAt: members.length };
     }
     const ready = subsets.reduce((sum, subset) => sum + (subset.addresses?.length ?? 0), 0);
     await context.plan({
@@ -93,7 +93,7 @@ export const initEndpointsController: InitController = (controllerContext) => {
     });
     if (current) await client.update(endpointsResource, wanted, { trace });
     else await client.create(endpointsResource, wanted, { trace });
-    return {};
+    return { lookedAt: members.length };
   }
 
   return newController({

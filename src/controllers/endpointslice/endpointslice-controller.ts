@@ -3,7 +3,7 @@
 // Invariants: touches only slices it manages (label endpointslice.kubernetes.io/managed-by); a Service without endpoints keeps one empty slice, so that readers can
 // tell "none" from "not yet"; it does not act while its cache lacks slices it wrote itself, so a stale cache makes no duplicates.
 
-import type { EndpointSlice, Node, Service } from '../../api/generated/types.ts';
+import type { EndpointSlice, Node, Pod, Service } from '../../api/generated/types.ts';
 import {
   causeOf,
   type Draft,
@@ -98,22 +98,23 @@ export const initEndpointSliceController: InitController = (controllerContext) =
       if (queue.numRequeues(key) < maxStaleLooks) throw new Error('EndpointSlice informer cache is out of date');
       tracker.forget(key);
     }
+    const members = podInformer.lister.list(service.metadata.namespace).filter((pod) => selectsPod(service, pod));
     try {
-      await reconcileService(service, existing, context);
+      await reconcileService(service, members, existing, context);
     } catch (error) {
       const message = `Error updating Endpoint Slices for Service ${key}: ${messageOf(error)}`;
       recorder.event(service, 'Warning', 'FailedToUpdateEndpointSlices', message, { trace: context.trace });
       throw error;
     }
-    return {};
+    return { lookedAt: members.length };
   }
 
   async function reconcileService(
     service: Service,
+    members: Pod[],
     existing: EndpointSlice[],
     context: ReconcileContext,
   ): Promise<void> {
-    const members = podInformer.lister.list(service.metadata.namespace).filter((pod) => selectsPod(service, pod));
     const types = addressTypesOf(service);
     const triggerTime = triggerTimes.next(service, members);
     for (const type of types) {

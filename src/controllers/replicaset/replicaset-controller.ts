@@ -143,7 +143,7 @@ export function initReplicaController<T extends ReplicaOwner>(
     }
     if (failure !== undefined) throw failure;
     const wait = nextAvailability(active, owner.spec?.minReadySeconds ?? 0, now);
-    return wait === undefined ? {} : { requeueAfterMs: wait + 1000 };
+    return { lookedAt: claimed.length, ...(wait !== undefined && { requeueAfterMs: wait + 1000 }) };
   }
 
   /** Creates what is missing or deletes what is too much; returns the first error. */

@@ -15,5 +15,14 @@ export function canonicalJson(value: unknown): string {
 }
 
 export function semanticEqual(a: unknown, b: unknown): boolean {
-  return a === b || (isNothing(a) && isNothing(b)) || canonicalJson(a) === canonicalJson(b);
+  if (a === b) return true;
+  if (isNothing(a) || isNothing(b)) return isNothing(a) && isNothing(b);
+  if (typeof a !== 'object' || typeof b !== 'object' || Array.isArray(a) !== Array.isArray(b)) return false;
+  if (Array.isArray(a) && a.length !== (b as unknown[]).length) return false;
+  const [left, right] = [a, b] as [Record<string, unknown>, Record<string, unknown>];
+  const member = (of: Record<string, unknown>, key: string) => (Object.hasOwn(of, key) ? of[key] : undefined);
+  return (
+    Object.keys(left).every((key) => semanticEqual(left[key], member(right, key))) &&
+    Object.keys(right).every((key) => Object.hasOwn(left, key) || isNothing(right[key]))
+  );
 }

@@ -41,6 +41,7 @@ export function isPodAvailable(pod: Pod, minReadySeconds: number, now: number): 
 
 /** Milliseconds until the first ready pod that is not yet available will be; undefined if there is none. */
 export function nextAvailability(pods: readonly Pod[], minReadySeconds: number, now: number): number | undefined {
+  if (minReadySeconds === 0) return undefined;
   let next: number | undefined;
   for (const pod of pods) {
     const since = readySince(pod);

@@ -5,7 +5,8 @@
 
 import { connectionError, takeApart } from '../http-link.ts';
 import type { Channel, Closable, Handler, Network } from '../network.ts';
-import { contentOf, WholeRequest } from '../whole.ts';
+import { remembered } from '../remembered.ts';
+import { isWhole, WholeRequest } from '../whole.ts';
 
 interface Endpoint {
   process: string;
@@ -76,7 +77,7 @@ export class LocalNetwork {
     }
     const url = String(input);
     const target = (this.#servers.get(hostOf(url)) ?? []).find(
-      (endpoint) => !this.#cuts.has(`${process}|${endpoint.process}`),
+      (endpoint) => this.#cuts.size === 0 || !this.#cuts.has(`${process}|${endpoint.process}`),
     );
     const caller = this.#alive.get(process);
     const callee = target && this.#alive.get(target.process);
@@ -100,7 +101,7 @@ export class LocalNetwork {
       };
       target.handler(request).then(
         (response) => {
-          if (contentOf(response) || response.body === null || response.headers.has('content-length')) {
+          if (isWhole(response) || response.body === null || response.headers.has('content-length')) {
             finished();
             resolve(response);
             return;
@@ -213,7 +214,12 @@ function guarded(
   );
 }
 
-function hostOf(url: string): string {
-  const { host, port, protocol } = new URL(url);
+const hostOfOrigin = remembered((origin) => {
+  const { host, port, protocol } = new URL(origin);
   return port === '' ? `${host}:${protocol === 'https:' ? 443 : 80}` : host;
+});
+
+function hostOf(url: string): string {
+  const path = url.indexOf('/', url.indexOf('//') + 2);
+  return hostOfOrigin(path < 0 ? url : url.slice(0, path));
 }

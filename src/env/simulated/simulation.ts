@@ -5,7 +5,7 @@
 // run to its end (one turn of the real event loop), and goes on. No component waits for real time or real I/O, so nothing else can happen in between.
 
 import type { Cancel, Clock } from '../clock.ts';
-import { cryptoIdle } from '../crypto.ts';
+import { cryptoIdle, orderCrypto } from '../crypto.ts';
 import type { Disk } from '../disk.ts';
 import type { Env } from '../env.ts';
 import { type Random, seededRandom } from '../random.ts';
@@ -56,6 +56,7 @@ export class Simulation {
   #held: readonly Gate[] = [];
 
   constructor(options: SimulationOptions = {}) {
+    orderCrypto();
     this.#options = options;
     this.seed = options.seed ?? 1;
     this.random = seededRandom(this.seed);

@@ -169,18 +169,18 @@ function toRange(request: RangeRequest): wire.RangeRequest {
 const results = { equal: 'EQUAL', greater: 'GREATER', less: 'LESS', notEqual: 'NOT_EQUAL' } as const;
 
 function toCompare(compare: Compare): wire.Compare {
-  const base = { key: utf8ToBytes(compare.key), result: results[compare.result] };
+  const [key, result] = [utf8ToBytes(compare.key), results[compare.result]];
   switch (compare.target) {
     case 'version':
-      return { ...base, target: 'VERSION', version: compare.value };
+      return { key, result, target: 'VERSION', version: compare.value };
     case 'createRevision':
-      return { ...base, target: 'CREATE', createRevision: compare.value };
+      return { key, result, target: 'CREATE', createRevision: compare.value };
     case 'modRevision':
-      return { ...base, target: 'MOD', modRevision: compare.value };
+      return { key, result, target: 'MOD', modRevision: compare.value };
     case 'lease':
-      return { ...base, target: 'LEASE', lease: compare.value };
+      return { key, result, target: 'LEASE', lease: compare.value };
     case 'value':
-      return { ...base, target: 'VALUE', value: utf8ToBytes(compare.value) };
+      return { key, result, target: 'VALUE', value: utf8ToBytes(compare.value) };
   }
 }
 

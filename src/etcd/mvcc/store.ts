@@ -4,9 +4,9 @@
 // Invariants: `events` holds every version of revisions (compactRevision, currentRevision], in order; a key's versions ascend; a write transaction that changes
 // something makes exactly one revision; after compaction a key keeps, of the revisions up to the compacted one, only the version that is visible there.
 
+import { KeyIndex } from '../../env/key-index.ts';
 import { ownCopy } from '../bytes.ts';
 import { etcdError } from '../errors.ts';
-import { KeyIndex } from './key-index.ts';
 import { gatherEntries, sortEvents } from './restore.ts';
 
 /** One version of a key. `version` 0 is a tombstone: the deletion of the key. */

@@ -102,6 +102,11 @@ export class PodWorkers {
     this.enqueue(worker, causeOf(pod));
   }
 
+  /** A newer revision of a pod, which asks for nothing new. */
+  note(pod: Pod): void {
+    this.worker(pod.metadata.uid ?? '').pod = pod;
+  }
+
   /** Takes a pod that is not to run here at all (rejected, or ended long ago): there is nothing to do for it. */
   finish(pod: Pod): void {
     const worker = this.worker(pod.metadata.uid ?? '');

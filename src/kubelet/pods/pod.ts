@@ -1,6 +1,7 @@
 // Small questions about a Pod's spec that many parts of the kubelet ask.
 
 import type { Container, EphemeralContainer, Pod } from '../../api/generated/types.ts';
+import { jsonEqual } from '../status/json-equal.ts';
 
 /** Marks the pods that stand for manifests on the node. */
 export const mirrorAnnotation = 'kubernetes.io/config.mirror';
@@ -90,4 +91,17 @@ export function isCritical({ metadata, spec }: Pod): boolean {
 /** Seconds a stop may take: the deletion's, else the spec's, else 30. A deletion by force takes the object at once, not the containers' time. */
 export function gracePeriodOf(pod: Pod): number {
   return pod.metadata.deletionGracePeriodSeconds || (pod.spec?.terminationGracePeriodSeconds ?? 30);
+}
+
+/** Whether all that a sync acts on is the same in two revisions of a pod. Readiness gates are opened in the status, by others. */
+export function asksTheSame({ metadata: before }: Pod, pod: Pod): boolean {
+  const { generation, deletionTimestamp, labels, annotations } = pod.metadata;
+  return (
+    !isTerminalPhase(pod) &&
+    !pod.spec.readinessGates &&
+    generation === before.generation &&
+    deletionTimestamp === undefined &&
+    jsonEqual(labels, before.labels) &&
+    jsonEqual(annotations, before.annotations)
+  );
 }

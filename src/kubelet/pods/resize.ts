@@ -45,7 +45,7 @@ export class Allocations {
   /** The pod with the resources that it has. */
   given(pod: Pod): Pod {
     const resources = this.#given.get(pod.metadata.uid ?? '') ?? rememberedIn(pod);
-    return resources ? withResources(pod, resources) : pod;
+    return resources && !hasAll(pod, resources) ? withResources(pod, resources) : pod;
   }
 
   /** Why the pod does not have what it asks for; undefined: it does. */
@@ -57,7 +57,7 @@ export class Allocations {
   async allocate(pod: Pod, { node, others, memory }: Surroundings): Promise<ResizeNews | undefined> {
     const uid = pod.metadata.uid ?? '';
     const before = this.given(pod);
-    const changed = !jsonEqual([...resourcesOf(pod)], [...resourcesOf(before)]);
+    const changed = before !== pod && !jsonEqual([...resourcesOf(pod)], [...resourcesOf(before)]);
     const problem =
       changed && node ? (obstacle(pod, others(), node) ?? (await tooFull(pod, before, memory))) : undefined;
     const known = this.#problems.get(uid);
@@ -159,6 +159,9 @@ function rememberedIn(pod: Pod): Resources | undefined {
   const known = [...(status.initContainerStatuses ?? []), ...(status.containerStatuses ?? [])];
   return new Map(resizable(pod).map(({ name }) => [name, known.find((each) => each.name === name)?.resources]));
 }
+
+const hasAll = (pod: Pod, given: Resources): boolean =>
+  resizable(pod).every(({ name, resources }) => !given.has(name) || jsonEqual(resources, given.get(name)));
 
 function withResources(pod: Pod, given: Resources): Pod {
   const take = (container: Container): Container => {

@@ -30,6 +30,8 @@ interface Entry {
   status: PodStatus;
   /** What the API server holds as far as is known. */
   reported: PodStatus | undefined;
+  /** The revision that its last write made. */
+  revision?: string | undefined;
   /** The span that made the status. */
   trace: TraceContext | undefined;
   dirty: boolean;
@@ -100,6 +102,11 @@ export class StatusManager {
     }
   }
 
+  /** Whether this revision of the pod is what the last write made of it. */
+  wrote({ metadata }: Pod): boolean {
+    return this.entries.get(metadata.uid ?? '')?.revision === metadata.resourceVersion;
+  }
+
   /** Writes now what waits for something outside (the pod has been cleaned up). */
   poke(uid: string): void {
     const entry = this.entries.get(uid);
@@ -161,6 +168,7 @@ export class StatusManager {
               { ...options, subresource: 'status' },
             );
             entry.reported = written.status;
+            entry.revision = written.metadata.resourceVersion;
           }
           // How it ended is said first: whoever holds the pod by a finalizer wants to know.
           if (!entry.dirty && this.finalDeleteDue(entry)) {

@@ -7,6 +7,7 @@ import type { Container, Pod, Volume } from '../../api/generated/types.ts';
 import { quantityValue, tryParseQuantity } from '../../api/quantity.ts';
 import type { DeviceNumber, NodeOs, VolumeFile } from '../../cri/node-os.ts';
 import type { Mount } from '../../cri/runtime.ts';
+import { sameBytes } from '../../env/bytes.ts';
 import { messageOf } from '../../env/errors.ts';
 import { expand } from '../containers/expansion.ts';
 import { type ClaimVolumes, VolumeError, VolumeWait } from './claims.ts';
@@ -15,7 +16,7 @@ import { type PayloadInputs, volumePayload } from './payload.ts';
 interface Mounted {
   path: string;
   /** What was last written, to be compared. */
-  signature: string;
+  files?: readonly VolumeFile[];
   /** Directories that containers may write, where a subPath is made if it is not there. */
   writable: boolean;
   /** However the container mounts it. */
@@ -139,16 +140,16 @@ export class VolumeManager {
         ...(bytes === undefined ? {} : { sizeLimit: bytes }),
         ...group,
       });
-      mounted.set(volume.name, { path, signature: '', writable: true });
+      mounted.set(volume.name, { path, writable: true });
       return undefined;
     }
     if (volume.hostPath) {
       const path = await this.os.hostPath(volume.hostPath.path, volume.hostPath.type ?? '');
-      mounted.set(volume.name, { path, signature: '', writable: true });
+      mounted.set(volume.name, { path, writable: true });
       return undefined;
     }
     if (volume.persistentVolumeClaim || volume.ephemeral) {
-      mounted.set(volume.name, { ...(await this.claims.mount(inputs.pod, volume)), signature: '', writable: true });
+      mounted.set(volume.name, { ...(await this.claims.mount(inputs.pod, volume)), writable: true });
       return undefined;
     }
     const payload = await volumePayload(inputs, volume);
@@ -159,17 +160,22 @@ export class VolumeManager {
     // the group may read what belongs to it
     const files =
       gid === undefined ? payload.files : payload.files.map((file) => ({ ...file, mode: file.mode | 0o440, gid }));
-    const signature = signatureOf(files);
-    if (known?.signature !== signature) {
+    if (!known?.files || !sameFiles(known.files, files)) {
       const path = known?.path ?? (await this.os.volumePath(uid, volume.name, group));
       await this.os.writeVolume(path, files);
-      mounted.set(volume.name, { path, signature, writable: false });
+      mounted.set(volume.name, { path, files, writable: false });
     }
     return payload.refreshAt;
   }
 }
 
-function signatureOf(files: VolumeFile[]): string {
-  const decoder = new TextDecoder('latin1');
-  return JSON.stringify(files.map((file) => [file.path, file.mode, decoder.decode(file.content)]).sort());
+function sameFiles(before: readonly VolumeFile[], now: readonly VolumeFile[]): boolean {
+  const byPath = new Map(before.map((file) => [file.path, file]));
+  return (
+    before.length === now.length &&
+    now.every(({ path, mode, content }) => {
+      const old = byPath.get(path);
+      return old?.mode === mode && sameBytes(old.content, content);
+    })
+  );
 }

@@ -78,17 +78,32 @@ interface KeySource {
 async function configMapFiles(inputs: PayloadInputs, source: KeySource, mode: number): Promise<VolumeFile[]> {
   const configMap = await inputs.configMap(source.name ?? '');
   if (!configMap) return absent('configmap', source);
-  const content = new Map<string, Uint8Array>();
-  for (const [key, text] of Object.entries(configMap.data ?? {})) content.set(key, encoder.encode(text));
-  for (const [key, base64] of Object.entries(configMap.binaryData ?? {})) content.set(key, bytesOfBase64(base64));
+  const content = contentOf(configMap, configMap.data, configMap.binaryData);
   return selectItems(content, source, mode, 'configmap references non-existent config key');
 }
 
 async function secretFiles(inputs: PayloadInputs, source: KeySource, mode: number): Promise<VolumeFile[]> {
   const secret = await inputs.secret(source.name ?? '');
   if (!secret) return absent('secret', source);
-  const content = new Map(Object.entries(secret.data ?? {}).map(([key, base64]) => [key, bytesOfBase64(base64)]));
+  const content = contentOf(secret, {}, secret.data);
   return selectItems(content, source, mode, 'references non-existent secret key');
+}
+
+/** All pods of a node that mount an object share its bytes. */
+const contents = new WeakMap<ConfigMap | Secret, Map<string, Uint8Array>>();
+
+function contentOf(
+  object: ConfigMap | Secret,
+  texts: Record<string, string> = {},
+  encoded: Record<string, string> = {},
+): Map<string, Uint8Array> {
+  const known = contents.get(object);
+  if (known) return known;
+  const content = new Map<string, Uint8Array>();
+  for (const [key, text] of Object.entries(texts)) content.set(key, encoder.encode(text));
+  for (const [key, base64] of Object.entries(encoded)) content.set(key, bytesOfBase64(base64));
+  contents.set(object, content);
+  return content;
 }
 
 function absent(kind: string, { name, optional }: KeySource): VolumeFile[] {

@@ -25,6 +25,8 @@ export class SchedulerCache {
   readonly #clock: Clock;
   readonly #nodes = new Map<string, NodeInfo>();
   readonly #pods = new Map<string, KnownPod>();
+  /** Assumed pods whose binding is finished; some may have been confirmed since. */
+  readonly #awaited = new Set<KnownPod>();
   /** Image name -> nodes that have it. */
   readonly #images = new Map<string, number>();
   #list: NodeInfo[] | undefined;
@@ -80,7 +82,9 @@ export class SchedulerCache {
   /** The binding is written: from now on the watch must confirm it. */
   finishBinding(uid: string): void {
     const known = this.#pods.get(uid);
-    if (known?.assumed) known.expires = this.#clock.now() + assumedTtl;
+    if (!known?.assumed) return;
+    known.expires = this.#clock.now() + assumedTtl;
+    this.#awaited.add(known);
   }
 
   /** The binding failed. */
@@ -105,9 +109,9 @@ export class SchedulerCache {
   /** Drops assumed pods whose confirmation never came. Returns them. */
   expire(): Pod[] {
     const now = this.#clock.now();
-    const expired = [...this.#pods.values()].filter(
-      (known) => known.assumed && known.expires !== undefined && known.expires < now,
-    );
+    for (const known of this.#awaited)
+      if (this.#pods.get(known.pod.metadata.uid ?? '') !== known) this.#awaited.delete(known);
+    const expired = [...this.#awaited].filter(({ expires = now }) => expires < now);
     for (const { pod } of expired) this.#take(pod.metadata.uid ?? '');
     return expired.map(({ pod }) => pod);
   }

@@ -48,15 +48,17 @@ export interface SchedulerParts {
   waiting: WaitingPods;
 }
 
-/** ms of deciding after which others get a turn: answers, news from the API server, the Lease. */
-const longestTurn = 10;
+/** ms of deciding after which others get a turn: answers, news from the API server, the Lease. Where theirs are long, the next one is as long, up to a point. */
+const shortestTurn = 10;
+const longestTurn = 200;
 
 export async function runScheduler(parts: SchedulerParts, signal: AbortSignal): Promise<void> {
   const { clock } = parts.env;
-  for (let began = clock.now(); !signal.aborted; ) {
-    if (clock.now() - began > longestTurn) {
+  for (let ends = clock.now() + shortestTurn; !signal.aborted; ) {
+    const paused = clock.now();
+    if (paused > ends) {
       await sleep(clock, 0, signal).catch(() => {});
-      began = clock.now();
+      ends = clock.now() + Math.min(Math.max(clock.now() - paused, shortestTurn), longestTurn);
     }
     let queued: QueuedPod;
     try {

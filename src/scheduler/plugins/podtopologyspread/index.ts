@@ -81,8 +81,9 @@ export function podTopologySpread(handle: Handle, args: PodTopologySpreadArgs = 
   };
 }
 
-/** How many values a label has on the nodes that count. */
+/** How many values a label has on the nodes that count. Each is a host of its own. */
 function domainsOf(nodes: readonly NodeInfo[], ignored: ReadonlySet<NodeInfo>, topologyKey: string): number {
+  if (topologyKey === 'kubernetes.io/hostname') return nodes.length - ignored.size;
   const values = new Set<string>();
   for (const info of nodes) {
     const value = info.node?.metadata.labels?.[topologyKey];

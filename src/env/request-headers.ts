@@ -2,6 +2,10 @@
 //
 // Invariant: to a reader it behaves as Headers does: names without regard to case, several values of a name joined by ", "; nobody writes to it.
 
+import { remembered } from './remembered.ts';
+
+const lowerCase = remembered((name) => name.toLowerCase());
+
 export class RequestHeaders {
   readonly #values: ReadonlyMap<string, string>;
 
@@ -10,13 +14,23 @@ export class RequestHeaders {
     this.#values = values;
   }
 
+  static of(pairs: readonly (readonly [string, string])[]): RequestHeaders {
+    const values = new Map<string, string>();
+    for (const [given, value] of pairs) {
+      const name = lowerCase(given);
+      const before = values.get(name);
+      values.set(name, before === undefined ? value.trim() : `${before}, ${value.trim()}`);
+    }
+    return new RequestHeaders(values);
+  }
+
   /** As the Headers that a request has. */
   get asHeaders(): Headers {
     return this as unknown as Headers;
   }
 
   get(name: string): string | null {
-    return this.#values.get(name) ?? this.#values.get(name.toLowerCase()) ?? null;
+    return this.#values.get(lowerCase(name)) ?? null;
   }
 
   has(name: string): boolean {

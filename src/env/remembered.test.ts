@@ -1,0 +1,14 @@
+import { expect, test, vi } from 'vitest';
+import { remembered } from './remembered.ts';
+
+test('an answer is computed once, unless its text is long or very many others came since', () => {
+  const compute = vi.fn((text: string) => text.length);
+  const lengthOf = remembered(compute);
+  const long = 'x'.repeat(1000);
+  expect(['a', 'a', long, long].map(lengthOf)).toEqual([1, 1, 1000, 1000]);
+  expect(compute).toHaveBeenCalledTimes(3);
+  for (let i = 0; i < 5000; i++) lengthOf(String(i));
+  compute.mockClear();
+  lengthOf('a');
+  expect(compute).toHaveBeenCalledTimes(1);
+});

@@ -1,0 +1,60 @@
+// A headless cluster with hollow nodes, and the Deployments that benchmarks of the loops give it.
+
+import { call, type Server, startServer } from './served.ts';
+
+export const seconds = (ms: number) => `${(ms / 1000).toFixed(2)} s`;
+export const sleep = (ms: number) => new Promise((resolve) => setTimeout(resolve, ms));
+
+export interface Row {
+  what: string;
+  measured: string;
+  aim: string;
+  /** CPU of the process that did the work: it says more than the time where others use the machine too. */
+  cpu: string;
+}
+
+export async function ask(server: Server, method: string, path: string, body?: unknown) {
+  const { code, text } = await call(server, method, path, body === undefined ? undefined : JSON.stringify(body));
+  if (code >= 300) throw new Error(`${method} ${path}: ${text}`);
+  return JSON.parse(text);
+}
+
+export async function until(what: () => Promise<boolean>, pause = 50): Promise<void> {
+  while (!(await what())) await sleep(pause);
+}
+
+/** Starts a cluster and resolves when all its nodes are ready. */
+export async function startCluster(nodes: number, nodeFlags: readonly string[] = []): Promise<Server> {
+  const server = await startServer([`--hollow-nodes=${nodes}`], nodeFlags);
+  await until(async () => {
+    const { items } = await ask(server, 'GET', '/api/v1/nodes');
+    const ready = items.filter(
+      ({ spec, status }: { spec: { taints?: unknown }; status: { conditions?: Condition[] } }) =>
+        status.conditions?.some(({ type, status: value }) => type === 'Ready' && value === 'True' && !spec.taints),
+    );
+    return ready.length === nodes;
+  }, 50 + nodes);
+  await until(
+    async () => (await call(server, 'GET', '/api/v1/namespaces/default/serviceaccounts/default')).code === 200,
+  );
+  return server;
+}
+
+interface Condition {
+  type: string;
+  status: string;
+}
+
+export const deployments = (namespace: string) => `/apis/apps/v1/namespaces/${namespace}/deployments`;
+
+export const deployment = (name: string, replicas: number) => ({
+  metadata: { name },
+  spec: {
+    replicas,
+    selector: { matchLabels: { app: name } },
+    template: {
+      metadata: { labels: { app: name } },
+      spec: { containers: [{ name: 'web', image: 'nginx', resources: { requests: { cpu: '10m' } } }] },
+    },
+  },
+});
