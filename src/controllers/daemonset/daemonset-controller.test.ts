@@ -168,6 +168,17 @@ describe('a DaemonSet', () => {
     expect(most).toBe(5);
   });
 
+  test('an update does not surge onto a node that is gone, whose old pod is still there', async () => {
+    const cluster = await start({
+      updateStrategy: { type: 'RollingUpdate', rollingUpdate: { maxUnavailable: 0, maxSurge: 1 } },
+    });
+    await settled(cluster, 3);
+    await cluster.do(cluster.client.delete(nodes, { name: 'node-1' }));
+    await cluster.change(daemonSets, 'agent', setImage('agent:2'));
+    await cluster.run(10_000);
+    expect(await placed(cluster)).toEqual(['node-1 agent:1', 'node-2 agent:2', 'node-3 agent:2']);
+  });
+
   test('OnDelete waits for the pods to be deleted', async () => {
     const cluster = await start({ updateStrategy: { type: 'OnDelete' } });
     await settled(cluster, 3);

@@ -37,7 +37,13 @@ export function nextUpdate(view: View): Changes {
     return { node, fresh: fresh[0], old: old[0], crowded: fresh.length > 1 || old.length > 1 };
   });
   const available = (pod: Pod) => isPodAvailable(pod, set.spec.minReadySeconds ?? 0, now);
-  return surge === 0 ? replace(states, unavailable, available) : surgeOnto(states, surge, available);
+  if (surge === 0) return replace(states, unavailable, available);
+  // A node that is gone, or takes no new daemon, gets none: the placement would take it away at once, again and again.
+  return surgeOnto(
+    states.filter(({ node }) => fits.get(node)?.run),
+    surge,
+    available,
+  );
 }
 
 function replace(states: OnNode[], maxUnavailable: number, available: (pod: Pod) => boolean): Changes {

@@ -22,8 +22,9 @@ import {
 import { rfc3339 } from '../../env/clock.ts';
 import { findCondition, setCondition } from '../shared/conditions.ts';
 import { type InitController, together } from '../shared/context.ts';
+import { CurrentPods } from '../shared/current-pods.ts';
 import { semanticEqual } from '../shared/equality.ts';
-import { ownedPodHandler, podsByController, podsToClaim } from '../shared/owned-pods.ts';
+import { ownedPodHandler, podsByController } from '../shared/owned-pods.ts';
 import { isPodReady, isPodTerminating } from '../shared/pods.ts';
 import { JobBackoff } from './job-backoff.ts';
 import { newPodManager } from './job-manage.ts';
@@ -47,12 +48,20 @@ export const initJobController: InitController = (manager) => {
   const jobInformer = informers.of(jobs);
   const podInformer = informers.of(podResource);
   podInformer.addIndex(podsByController, controllerUidIndex);
+  const currentPods = new CurrentPods(client, podInformer);
+  /** By the Job's key, while it runs: the status that this manager last wrote or went on from. */
+  const familiar = new Map<string, JobStatus>();
+  const forget = (job: Job) => {
+    backoff.forget(job);
+    currentPods.forget(job);
+    familiar.delete(keyOf(job));
+  };
   jobInformer.addHandler({
     onAdd: (job) => queue.add(keyOf(job), causeOf(job)),
     onUpdate: (_, job) => queue.add(keyOf(job), causeOf(job)),
     onDelete: (job) => {
       expectations.delete(keyOf(job));
-      backoff.forget(job);
+      forget(job);
     },
   });
   podInformer.addHandler(ownedPodHandler(jobInformer, queue, expectations, selectorOf));
@@ -75,7 +84,7 @@ export const initJobController: InitController = (manager) => {
         finalizer: trackingFinalizer,
         trace,
       },
-      podsToClaim(podInformer, job, matches),
+      await currentPods.of(job, selector, matches, trace),
     );
   }
 
@@ -84,9 +93,12 @@ export const initJobController: InitController = (manager) => {
     if (writes.awaited(key, cached)) return {};
     if (!cached || !isOurs(cached)) return {};
     if (isFinished(cached)) {
-      backoff.forget(cached);
+      forget(cached);
       return {};
     }
+    // Another manager has counted pods, which the cache here may show as they were before: they would be counted twice.
+    if (cached.status?.startTime && !statusEqual(familiar.get(key), cached.status)) currentPods.doubt(cached);
+    familiar.set(key, cached.status ?? {});
     const now = env.clock.now();
     const suspended = cached.spec?.suspend === true;
     const startTime = cached.status?.startTime ?? (suspended ? undefined : rfc3339(now));
@@ -130,6 +142,7 @@ export const initJobController: InitController = (manager) => {
     }
     if (!statusEqual(cached.status, status)) {
       writes.note(await client.updateStatus(jobs, { ...job, status }, { trace: context.trace }));
+      familiar.set(key, status);
       if (final && verdict) recordEnd(job, status, verdict, context);
     }
     // Only now that the uids are on record may the pods go.

@@ -1,4 +1,4 @@
-// Pods whose Job is gone: the finalizer that kept them until they were counted is taken off, or they would stay for ever. Upstream: syncOrphanPod in pkg/controller/job.
+// Pods whose Job is gone or has ended: the finalizer that kept them until they were counted is taken off, or they would stay for ever. Upstream: syncOrphanPod in pkg/controller/job.
 
 import type { Job, Pod } from '../../api/generated/types.ts';
 import {
@@ -54,14 +54,14 @@ export function initOrphanPods(
     const owner = getControllerOf(pod.metadata);
     if (owner && owner.kind !== jobs.kind) return;
     const job = owner && jobInformer.lister.get(pod.metadata.namespace, owner.name);
-    if (!job || job.metadata.uid !== owner.uid) queue.add(keyOf(pod));
+    if (!job || job.metadata.uid !== owner.uid || mayRelease(job)) queue.add(keyOf(pod));
   };
+  const lookAtPodsOf = (job: Job) => podInformer.lister.byIndex(podsByController, job.metadata.uid ?? '').forEach(look);
   podInformer.addHandler({ onAdd: look, onUpdate: (_, pod) => look(pod) });
   jobInformer.addHandler({
-    onDelete: (job) => {
-      for (const pod of podInformer.lister.byIndex(podsByController, job.metadata.uid ?? ''))
-        if (hasTrackingFinalizer(pod)) queue.add(keyOf(pod));
-    },
+    onAdd: (job) => mayRelease(job) && lookAtPodsOf(job),
+    onUpdate: (_, job) => mayRelease(job) && lookAtPodsOf(job),
+    onDelete: lookAtPodsOf,
   });
 
   async function reconcile(key: string, { trace }: ReconcileContext): Promise<void> {

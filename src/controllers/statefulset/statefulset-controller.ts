@@ -21,7 +21,8 @@ import {
   WorkQueue,
 } from '../../client/index.ts';
 import type { InitController } from '../shared/context.ts';
-import { ownedPodHandler, podsByController, podsToClaim } from '../shared/owned-pods.ts';
+import { CurrentPods } from '../shared/current-pods.ts';
+import { ownedPodHandler, podsByController } from '../shared/owned-pods.ts';
 import { nextAvailability } from '../shared/pods.ts';
 import { claimRevisions, isRevisionOf } from '../shared/revision-history.ts';
 import { ordinalOf } from './identity.ts';
@@ -42,11 +43,15 @@ export const initStatefulSetController: InitController = (controllerContext) => 
   const claimInformer = informers.of(persistentVolumeClaims);
   const revisionInformer = informers.of(controllerRevisions);
   podInformer.addIndex(podsByController, controllerUidIndex);
+  const currentPods = new CurrentPods(client, podInformer);
 
   sets.addHandler({
     onAdd: (set) => queue.add(keyOf(set), causeOf(set)),
     onUpdate: (_, set) => queue.add(keyOf(set), causeOf(set)),
-    onDelete: (set) => queue.add(keyOf(set), causeOf(set)),
+    onDelete(set) {
+      currentPods.forget(set);
+      queue.add(keyOf(set), causeOf(set));
+    },
   });
   podInformer.addHandler(ownedPodHandler(sets, queue, undefined, selectorOf));
   claimInformer.addHandler({ onDelete: enqueueClaimant });
@@ -77,7 +82,7 @@ export const initStatefulSetController: InitController = (controllerContext) => 
     const matches = (pod: Pod) => selectorMatches(selector, pod.metadata.labels) && ordinalOf(set, pod) !== undefined;
     return claimObjects(
       { client, owner: set, ownerResource: statefulSets, dependentResource: pods, matches, trace: context.trace },
-      podsToClaim(podInformer, set, matches),
+      await currentPods.of(set, selector, matches, context.trace),
     );
   }
 
@@ -94,7 +99,7 @@ export const initStatefulSetController: InitController = (controllerContext) => 
     const now = env.clock.now();
     let failure: unknown;
     if (!set.metadata.deletionTimestamp) {
-      const control = { client, claims: claimInformer.lister, recorder, trace };
+      const control = { client, claims: claimInformer.lister, currentPods, recorder, trace };
       const sync = new StatefulSetSync(set, claimed, revisions, control, context, now);
       await sync.run().catch((error: unknown) => {
         failure = error;
@@ -107,7 +112,7 @@ export const initStatefulSetController: InitController = (controllerContext) => 
     await truncateHistory(client, set, all, revisions, claimed, context);
     const wait = nextAvailability(claimed, set.spec.minReadySeconds ?? 0, now);
     // A second more than the wait, since times in conditions have whole seconds.
-    return wait === undefined ? {} : { requeueAfterMs: wait + 1000 };
+    return { lookedAt: claimed.length, ...(wait !== undefined && { requeueAfterMs: wait + 1000 }) };
   }
 
   return newController({

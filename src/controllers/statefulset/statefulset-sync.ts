@@ -14,6 +14,7 @@ import {
   referenceTo,
 } from '../../client/index.ts';
 import { messageOf } from '../../env/errors.ts';
+import type { CurrentPods } from '../shared/current-pods.ts';
 import { slowStartBatch } from '../shared/pod-control.ts';
 import { isPodAvailable, isPodTerminal } from '../shared/pods.ts';
 import { applyRetentionPolicy, type ClaimControl, createMissingClaims, hasStaleClaim } from './claims.ts';
@@ -31,6 +32,8 @@ import {
 import type { Revisions } from './revisions.ts';
 import { newStatefulPod, revisionFor, revisionOf, withClaims } from './stateful-pod.ts';
 
+type Control = ClaimControl & { currentPods: CurrentPods };
+
 interface Member {
   ordinal: number;
   /** Absent: it is to be made. */
@@ -40,7 +43,7 @@ interface Member {
 export class StatefulSetSync {
   readonly #set: StatefulSet;
   readonly #revisions: Revisions;
-  readonly #control: ClaimControl;
+  readonly #control: Control;
   readonly #context: ReconcileContext;
   readonly #now: number;
   readonly #replicas: Member[];
@@ -52,7 +55,7 @@ export class StatefulSetSync {
     set: StatefulSet,
     pods: readonly Pod[],
     revisions: Revisions,
-    control: ClaimControl,
+    control: Control,
     context: ReconcileContext,
     now: number,
   ) {
@@ -169,7 +172,10 @@ export class StatefulSetSync {
     try {
       await createMissingClaims(this.#control, set, ordinal);
       const revision = revisionFor(set, this.#revisions, ordinal, old.length);
-      await client.create(podResource, newStatefulPod(set, revision, ordinal), { trace });
+      await this.#control.currentPods.after(
+        set,
+        client.create(podResource, newStatefulPod(set, revision, ordinal), { trace }),
+      );
       this.#note('create', name);
     } catch (error) {
       if (isAlreadyExists(error)) throw error;
@@ -185,7 +191,10 @@ export class StatefulSetSync {
     const { name, uid } = pod.metadata;
     await this.#plan(`delete Pod ${name}`);
     try {
-      await client.delete(podResource, pod.metadata, { preconditions: { uid } }, { trace });
+      await this.#control.currentPods.after(
+        this.#set,
+        client.delete(podResource, pod.metadata, { preconditions: { uid } }, { trace }),
+      );
       this.#note('delete', name);
     } catch (error) {
       if (isNotFound(error)) return;

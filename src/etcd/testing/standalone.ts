@@ -16,6 +16,7 @@ import { State } from '../server/state.ts';
 export interface StandaloneEtcd {
   client: EtcdClient;
   handler: Handler;
+  backend: Backend;
   state: State;
   /** Ends expired leases; call after advancing the clock. */
   expireLeases(): void;
@@ -32,7 +33,7 @@ export function startStandaloneEtcd(env: Pick<Env, 'clock' | 'random'>): Standal
     clock: env.clock,
     random: env.random,
   });
-  return { client, handler, state: backend.state, expireLeases: () => backend.expireLeases() };
+  return { client, handler, backend, state: backend.state, expireLeases: () => backend.expireLeases() };
 }
 
 class StandaloneBackend implements Backend {

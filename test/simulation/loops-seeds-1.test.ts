@@ -1,0 +1,3 @@
+import { loopsUnderFaults } from './loops/seeds.ts';
+
+loopsUnderFaults(0);

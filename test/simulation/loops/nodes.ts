@@ -1,0 +1,105 @@
+// Stands in for scheduler and kubelets, in few writes: pods get a node, wait for their disks, become ready or run to an end, and go when they are deleted. All of it
+// takes a drawn time; disks are let go of late.
+
+import type { Pod, PodStatus } from '../../../src/api/generated/types.ts';
+import {
+  attachableName,
+  isConflict,
+  isNotFound,
+  nodes,
+  persistentVolumeClaims,
+  persistentVolumes,
+  pods,
+} from '../../../src/client/index.ts';
+import { rfc3339 } from '../../../src/env/clock.ts';
+import { pick } from '../../../src/env/random.ts';
+import type { Stage } from './story.ts';
+
+const merge = 'application/merge-patch+json';
+
+/** The node whose name the pod's affinity asks for: a daemon's. */
+const requiredNode = ({ spec }: Pod) =>
+  spec.affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms[0]?.matchFields?.[0]
+    ?.values?.[0];
+
+/** `succeeds`: how a pod that runs to an end does so. */
+export function playNodes(stage: Stage, succeeds: (pod: Pod) => boolean): void {
+  const { client, mirror, random, wait, until, simulation } = stage;
+  /** The disks of each pod that has or waits for some, by its uid. */
+  const mounted = new Map<string, { node: string; disks: string[] }>();
+  let addresses = 1;
+
+  const current = ({ metadata }: Pod) => {
+    const pod = mirror.get(pods, metadata.name);
+    return pod?.metadata.uid === metadata.uid ? pod : undefined;
+  };
+  const isWanted = (pod: Pod) => current(pod) !== undefined && !current(pod)?.metadata.deletionTimestamp;
+  const report = ({ metadata }: Pod, status: PodStatus) =>
+    client.patch(pods, metadata, merge, { metadata: { uid: metadata.uid }, status }, { subresource: 'status' });
+  const readiness = (status: string) => [{ type: 'Ready', status, lastTransitionTime: rfc3339(simulation.now()) }];
+
+  /** Undefined for a claim that is not bound yet. */
+  const disksOf = ({ spec }: Pod) =>
+    (spec.volumes ?? []).flatMap(({ persistentVolumeClaim }) => {
+      if (!persistentVolumeClaim) return [];
+      const claim = mirror.get(persistentVolumeClaims, persistentVolumeClaim.claimName);
+      const volume = claim?.status?.phase === 'Bound' && mirror.get(persistentVolumes, claim.spec.volumeName ?? '');
+      return [volume ? attachableName(volume) : undefined];
+    });
+
+  function reportDisks(name: string): Promise<unknown> {
+    const volumesInUse = [...new Set([...mounted.values()].flatMap(({ node, disks }) => (node === name ? disks : [])))];
+    return client.patch(nodes, { name }, merge, { status: { volumesInUse } }, { subresource: 'status' });
+  }
+
+  async function mount(pod: Pod, node: string): Promise<void> {
+    const disks = disksOf(pod) as string[];
+    if (disks.length === 0) return;
+    mounted.set(pod.metadata.uid ?? '', { node, disks });
+    await reportDisks(node);
+    const isAttached = (disk: string) =>
+      mirror.get(nodes, node)?.status?.volumesAttached?.some(({ name }) => name === disk);
+    await until(() => !isWanted(pod) || disks.every(isAttached));
+  }
+
+  async function run(pod: Pod): Promise<void> {
+    await wait(200);
+    await until(() => !isWanted(pod) || !disksOf(pod).includes(undefined));
+    const node = requiredNode(pod) ?? pick(random, mirror.all(nodes)).metadata.name;
+    if (!isWanted(pod) || !mirror.get(nodes, node)) return;
+    const { name, uid } = pod.metadata;
+    const binding = { metadata: { name, uid }, target: { kind: 'Node', name: node } };
+    await client.request('POST', client.path(pods, 'default', name, 'binding'), { body: binding });
+    await mount(pod, node);
+    await wait(3000);
+    if (!isWanted(pod) || !mirror.get(nodes, node)) return;
+    const podIP = `10.244.0.${++addresses}`;
+    if (pod.spec.restartPolicy === 'Always')
+      await report(pod, { phase: 'Running', podIP, conditions: readiness('True') });
+    else await report(pod, { phase: succeeds(pod) ? 'Succeeded' : 'Failed', conditions: readiness('False') });
+  }
+
+  async function end(pod: Pod): Promise<void> {
+    await wait(3000);
+    const { metadata, spec, status } = current(pod) ?? {};
+    if (!metadata || !mirror.get(nodes, spec?.nodeName ?? '')) return;
+    if (metadata.finalizers && status?.phase === 'Pending') await report(pod, { phase: 'Failed' });
+    await client.delete(pods, metadata, { gracePeriodSeconds: 0, preconditions: { uid: metadata.uid } });
+  }
+
+  async function unmount({ metadata: { uid = '' } }: Pod): Promise<void> {
+    const { node } = mounted.get(uid) ?? {};
+    if (node === undefined) return;
+    await wait(20_000);
+    mounted.delete(uid);
+    await reportDisks(node);
+  }
+
+  const begin = (work: Promise<void>) =>
+    void work.catch((error) => isNotFound(error) || isConflict(error) || stage.violation(`a node failed: ${error}`));
+  mirror.on(pods, (pod, old, gone) => {
+    if (gone) begin(unmount(pod));
+    else if (!old) begin(run(pod));
+    else if (pod.metadata.deletionTimestamp && !old.metadata.deletionTimestamp) begin(end(pod));
+  });
+}

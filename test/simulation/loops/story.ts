@@ -1,0 +1,66 @@
+// What a story of the loops is, and the words that all of them use.
+
+import type { Pod, PodSpec } from '../../../src/api/generated/types.ts';
+import { type KubernetesObject, pods, type Resource, type RestClient } from '../../../src/client/index.ts';
+import { isPodReady } from '../../../src/controllers/shared/pods.ts';
+import type { Random } from '../../../src/env/random.ts';
+import type { Simulation } from '../../../src/env/simulated/simulation.ts';
+import type { Mirror } from './server.ts';
+
+export interface Stage {
+  simulation: Simulation;
+  random: Random;
+  client: RestClient;
+  mirror: Mirror;
+  /** Two managers act at once: only what the server's compare-and-swap guards can hold on the way. */
+  split: boolean;
+  /** Aborts when the run is over. */
+  ended: AbortSignal;
+  addNode(name: string): Promise<void>;
+  pause(ms: number): Promise<void>;
+  /** A drawn time of at most so many ms. */
+  wait(most: number): Promise<void>;
+  /** Resolves at the first revision at which it holds. */
+  until(condition: () => unknown): Promise<void>;
+  /** Something is that may never be. */
+  violation(text: string): void;
+}
+
+/** Each is drawn anew for a seed. */
+export type Story = (stage: Stage) => {
+  controllers: string[];
+  /** About how many writes its controllers make: a kill may fall on any of them. */
+  writes: number;
+  user(): Promise<void>;
+  /** How a pod that runs to an end does so. */
+  succeeds?(pod: Pod): boolean;
+  state(): unknown;
+  /** Written down by hand: what the state must come to, with faults and without. */
+  expected: unknown;
+};
+
+export const inDefault = (name: string) => ({ name, namespace: 'default' });
+export const selector = { matchLabels: { app: 'it' } };
+
+export const template = (image: string, spec: Partial<PodSpec> = {}) => ({
+  metadata: { name: '', labels: selector.matchLabels },
+  spec: { automountServiceAccountToken: false, containers: [{ name: 'main', image }], ...spec },
+});
+
+/** Changes the spec of the story's object, which is called "it". */
+export const change = <T extends KubernetesObject>({ client }: Stage, of: Resource<T>, spec: object) =>
+  client.patch(of, inDefault('it'), 'application/merge-patch+json', { spec });
+export const newImage = { template: { spec: { containers: [{ name: 'main', image: 'new' }] } } };
+
+export const isServing = (pod: Pod) => isPodReady(pod) && !pod.metadata.deletionTimestamp;
+export const serving = ({ mirror }: Stage) => mirror.all(pods).filter(isServing);
+
+/** Each pod there is, in a few words. */
+export const podsInWords = ({ mirror }: Stage, who: (pod: Pod) => string | undefined = () => 'pod') =>
+  mirror
+    .all(pods)
+    .map((pod) => `${who(pod)} ${pod.spec.containers[0]?.image} ${isServing(pod) ? 'ready' : 'not ready'}`)
+    .sort();
+
+export const times = <T>(count: number, make: (i: number) => T): T[] =>
+  Array.from({ length: count }, (_, i) => make(i));
