@@ -31,7 +31,7 @@ export interface ReconcileContext {
 
 /** What reconcile may answer: look at the key again after a while, though nothing failed. */
 export interface ReconcileResult {
-  requeueAfterMs?: number;
+  requeueAfterMs?: number | undefined;
   /** How many objects this look went through. After many the key rests, so that the next look answers many events at once and not each. */
   lookedAt?: number;
 }

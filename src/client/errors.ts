@@ -21,3 +21,9 @@ export function hasStatusCause(error: unknown, type: string): boolean {
 export function isTooLargeResourceVersion(error: unknown): boolean {
   return hasStatusCause(error, 'ResourceVersionTooLarge');
 }
+
+/** Whether the same call may do better later: the server failed or is busy, or no answer came. */
+export const isTransient = (error: unknown): boolean =>
+  error instanceof ApiError
+    ? error.code >= 500 || error.code === 429
+    : error instanceof TypeError || error instanceof DOMException;

@@ -61,6 +61,12 @@ export class Expectations {
     return this.#clock.now() - expectation.setAt > expireAfterMs;
   }
 
+  /** Ms after which to look again at an owner that waits: of an object that came and went while a watch was away, no event ever tells. */
+  expiresIn(owner: KubernetesObject): number | undefined {
+    const setAt = this.satisfied(owner) ? undefined : this.#byKey.get(keyOf(owner))?.setAt;
+    return setAt === undefined ? undefined : setAt + expireAfterMs + 1 - this.#clock.now();
+  }
+
   /** The owner with this key is gone. */
   delete(key: string): void {
     this.#byKey.delete(key);

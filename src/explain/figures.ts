@@ -17,6 +17,7 @@ import type {
   V2HorizontalPodAutoscaler,
 } from '../api/generated/types.ts';
 import { quantityMilliValue } from '../api/quantity.ts';
+import { isReady } from '../api/readiness.ts';
 import { counted, listed } from './explanation.ts';
 import { explain } from './index.ts';
 import { explainPod } from './pod.ts';
@@ -28,8 +29,6 @@ type Meanings<T> = Readonly<Record<string, Meaning<T>>>;
 /** The answer about the object as a whole is the answer about this value. */
 const whole = async (object: KubeObject, world: World) => (await explain(world, keyOf(object)))?.sentence ?? '';
 
-const isReady = ({ status }: Pod) =>
-  status?.conditions?.some((each) => each.type === 'Ready' && each.status === 'True');
 const hasEnded = ({ status }: Pod) => status?.phase === 'Succeeded' || status?.phase === 'Failed';
 const namesOf = (objects: readonly KubeObject[]) =>
   listed(

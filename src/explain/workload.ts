@@ -9,6 +9,7 @@ import type {
   ReplicationController,
   StatefulSet,
 } from '../api/generated/types.ts';
+import { isReady } from '../api/readiness.ts';
 import { explainDeletion } from './deletion.ts';
 import { counted, type Explanation, inNamespace, sentence } from './explanation.ts';
 import { explainPod } from './pod.ts';
@@ -107,9 +108,6 @@ export async function explainDaemonSet(world: World, set: DaemonSet): Promise<Ex
   }
   return explainPods(world, set, await podsOf(world, set), { wanted, ready: status?.numberReady ?? 0 });
 }
-
-const isReady = (pod: Pod) =>
-  pod.status?.conditions?.some(({ type, status }) => type === 'Ready' && status === 'True') ?? false;
 
 const podsOf = async (world: World, owner: KubeObject) =>
   ownedBy(await world.list<Pod>('Pod', owner.metadata.namespace), owner).filter(

@@ -10,6 +10,7 @@
 import type { V86 as V86Class, V86Options } from 'v86';
 import { gunzip, isGzip } from '../env/bytes.ts';
 import { createTurns } from '../env/turns.ts';
+import { collectWaste } from '../env/worker/waste.ts';
 import { type GuestClock, startGuestClock } from './guest-clock.ts';
 import { keepTranslationsSmall } from './guest-code.ts';
 import { type EmulatedFileSystem, SharedFiles } from './shared-files.ts';
@@ -142,8 +143,8 @@ export async function createEmulator(parts: EmulatorParts, listeners: EmulatorLi
   await Promise.race([ready, refused]);
   if ('state' in parts.start) {
     await restore(emulator, await unpacked(parts.start.state));
-    // the state and v86's copy of it are waste now; engines look for waste when much memory was asked for, and what is never touched costs none
-    void new ArrayBuffer(128 << 20);
+    // the state and v86's copy of it are waste now
+    collectWaste();
   }
   const internals = emulator as unknown as Internals;
   const time = clock as unknown as GuestClock;

@@ -59,6 +59,9 @@ interface Entry {
   computer?: Worker;
 }
 
+/** Real ms within which an API server is there if all is well. */
+const firstStartMs = 5000;
+
 const spawn: Record<ProcessRole, (name: string) => Worker> = {
   etcd: (name) => new Worker(new URL('../../workers/etcd.ts', import.meta.url), { type: 'module', name }),
   'kube-apiserver': (name) =>
@@ -123,6 +126,7 @@ export class WorkerCluster implements Cluster {
       trace: (records) => this.trace.append(records),
       arrived: (process, id, record) => this.conductor.arrived(process, id, record),
     });
+    this.#switchboard.expect(new URL(apiServerUrl).host, firstStartMs);
     const { fetch, nodeShell } = requestsTo((input, init) => this.#switchboard.network.fetch(input, init), this.#plan);
     this.fetch = (path, init) => {
       if (!['GET', 'HEAD'].includes(init?.method ?? 'GET')) this.onWrite();

@@ -57,3 +57,15 @@ test('who follows a name hears of that object alone', () => {
   collection.cutAll();
   expect(heard).toEqual(['ADDED 2', 'DELETED 4', 'cut']);
 });
+
+test('the history of large objects is short, and says from where on it is whole', () => {
+  const collection = new Collection(prefix, 1);
+  const large = 'x'.repeat(100_000);
+  for (let revision = 2; revision <= 500; revision++) collection.put(new Entry(`${prefix}x`, revision, large));
+  const kept = collection.eventsAfter(collection.oldest) ?? [];
+  expect(kept.length).toBeGreaterThan(15);
+  expect(kept.length).toBeLessThan(45);
+  expect(kept.map(({ revision }) => revision)).toEqual(kept.map((_, i) => collection.oldest + 1 + i));
+  expect(kept.at(-1)?.revision).toBe(500);
+  expect(collection.eventsAfter(collection.oldest - 1)).toBeUndefined();
+});

@@ -21,7 +21,9 @@ export interface Interest {
   name?: string | undefined;
 }
 
-const historyCapacity = 4096;
+/** When history has more events, or more characters than this and than the objects themselves, its older half goes. */
+const mostEvents = 8192;
+const mostText = 4 << 20;
 // Watchers read an event soon after it happened or not at all: its encodings need not live as long as the event.
 const encodingsKept = 512;
 
@@ -33,6 +35,9 @@ export class Collection {
   readonly #keys = new KeyIndex<Keyed>();
   #history: StoreEvent[] = [];
   #historyStart: number;
+  /** Characters of the objects, and of those in the history. */
+  #text = 0;
+  #historyText = 0;
   /** Those who follow all events. */
   readonly sinks = new Set<EventSink>();
   /** Those who follow what is bound to a node, and what has one name: with thousands of nodes nobody could ask each of them about every event. */
@@ -48,6 +53,7 @@ export class Collection {
   fill(entry: Entry): void {
     this.entries.set(entry.key, entry);
     this.#keys.insert({ key: entry.key });
+    this.#text += entry.value.length;
     this.changes++;
   }
 
@@ -74,23 +80,30 @@ export class Collection {
 
   #record(event: StoreEvent): StoreEvent {
     this.changes++;
-    this.#history.push(event);
-    const stale = this.#history[this.#history.length - encodingsKept];
-    if (stale?.encodings) stale.encodings = undefined;
-    if (this.#history.length > historyCapacity * 2) {
-      const dropped = this.#history.splice(0, historyCapacity);
-      this.#historyStart = dropped[dropped.length - 1]?.revision ?? this.#historyStart;
-    }
+    const { type, entry, previous } = event;
+    this.#text += (type === 'DELETED' ? 0 : entry.value.length) - (previous?.value.length ?? 0);
+    this.#remember(event);
     tell(this.sinks, event);
-    if (this.#sinksOfNames.size > 0) tell(this.#sinksOfNames.get(nameOf(event.entry)), event);
+    if (this.#sinksOfNames.size > 0) tell(this.#sinksOfNames.get(nameOf(entry)), event);
     if (this.#sinksOfNodes.size > 0) {
-      const { entry, previous = entry } = event;
-      const before = nodeNameOf(previous);
-      const now = event.type === 'DELETED' ? before : nodeNameOf(entry);
+      const before = nodeNameOf(previous ?? entry);
+      const now = type === 'DELETED' ? before : nodeNameOf(entry);
       tell(this.#sinksOfNodes.get(before), event);
       if (now !== before) tell(this.#sinksOfNodes.get(now), event);
     }
     return event;
+  }
+
+  #remember(event: StoreEvent): void {
+    const length = this.#history.push(event);
+    this.#historyText += event.entry.value.length;
+    const stale = this.#history[length - encodingsKept];
+    if (stale?.encodings) stale.encodings = undefined;
+    if (length <= mostEvents && this.#historyText <= Math.max(mostText, this.#text)) return;
+    for (const { entry, revision } of this.#history.splice(0, length >> 1)) {
+      this.#historyText -= entry.value.length;
+      this.#historyStart = revision;
+    }
   }
 
   /** Hands a sink all events to come, or those of objects that are or were of interest to it. Returns how to end that. */

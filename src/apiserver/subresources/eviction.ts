@@ -4,6 +4,7 @@
 
 import type { Condition, Pod, PodDisruptionBudget } from '../../api/generated/types.ts';
 import { labelSelectorAsSelector, selectorMatches } from '../../api/labels.ts';
+import { isReady } from '../../api/readiness.ts';
 import { ApiError, newBadRequest, newForbidden, newTooManyRequests, successStatus } from '../../api/status.ts';
 import { rfc3339 } from '../../env/clock.ts';
 import { type DeleteOptions, readDeleteOptions } from '../registry/preconditions.ts';
@@ -69,9 +70,6 @@ async function budgetsOf(core: Core, { metadata }: Pod): Promise<PodDisruptionBu
     .map((entry) => entry.object as unknown as PodDisruptionBudget)
     .filter(({ spec }) => spec?.selector && selectorMatches(labelSelectorAsSelector(spec.selector), metadata.labels));
 }
-
-const isReady = ({ status }: Pod): boolean =>
-  status?.conditions?.some((condition) => condition.type === 'Ready' && condition.status === 'True') ?? false;
 
 /** Pods that are not ready count for nothing: they may go while the others are enough, or at any time where the budget says so. */
 function mayGoUnhealthy({ spec, status }: PodDisruptionBudget): boolean {

@@ -31,6 +31,7 @@ import { ownedPodHandler, podsByController, podsToClaim } from '../shared/owned-
 import { podFromTemplate } from '../shared/pod-control.ts';
 import { nextAvailability } from '../shared/pods.ts';
 import { claimRevisions } from '../shared/revision-history.ts';
+import { soonest } from '../shared/soonest.ts';
 import { daemonTemplate, type Fit, fitOf, forNode } from './daemon-pod.ts';
 import { calculateStatus, statusEqual } from './daemonset-status.ts';
 import { FailedPodsBackoff } from './failed-pods.ts';
@@ -138,7 +139,10 @@ export const initDaemonSetController: InitController = (controllerContext) => {
     }
     if (failure !== undefined) throw failure;
     // A second more than the wait, since times in conditions have whole seconds.
-    return { lookedAt: allNodes.length, ...(wait !== undefined && { requeueAfterMs: wait + 1000 }) };
+    return {
+      lookedAt: allNodes.length,
+      requeueAfterMs: soonest([wait === undefined ? undefined : wait + 1000, expectations.expiresIn(set)]),
+    };
   }
 
   /** Puts pods where they lack and takes them from where they are too many; if all are in place, moves an update on. Returns when to look again. */

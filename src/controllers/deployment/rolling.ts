@@ -11,7 +11,6 @@ import {
   maxUnavailable,
   newReplicaSetSize,
   sumReplicas,
-  sumStatus,
   wantedReplicas,
 } from './deployment-math.ts';
 import type { DeploymentSync } from './deployment-sync.ts';
@@ -35,11 +34,14 @@ async function growNew(sync: DeploymentSync, newOne: ReplicaSet): Promise<boolea
   return scaleReplicaSet(sync, newOne, newReplicaSetSize(sync.deployment, sync.replicaSets, newOne));
 }
 
+/** Its available pods, without those beyond its size: they are about to go. */
+const staying = (set: ReplicaSet): number => Math.min(set.status?.availableReplicas ?? 0, wantedReplicas(set));
+
 async function shrinkOld(sync: DeploymentSync, newOne: ReplicaSet, old: readonly ReplicaSet[]): Promise<boolean> {
   const oldest = activeReplicaSets(old).sort(byCreation);
   if (oldest.length === 0) return false;
   const minAvailable = wantedReplicas(sync.deployment) - maxUnavailable(sync.deployment);
-  const newUnavailable = wantedReplicas(newOne) - (newOne.status?.availableReplicas ?? 0);
+  const newUnavailable = wantedReplicas(newOne) - staying(newOne);
   // New pods that are not available yet might never be: they do not count as a reason to take old ones away.
   const room = sumReplicas([...oldest, newOne]) - minAvailable - newUnavailable;
   if (room <= 0) return false;
@@ -70,7 +72,7 @@ async function removeAvailable(
   newOne: ReplicaSet,
   minAvailable: number,
 ): Promise<number> {
-  const available = sumStatus([...old, newOne], 'availableReplicas');
+  const available = [...old, newOne].reduce((sum, each) => sum + staying(each), 0);
   let left = available - minAvailable;
   let removed = 0;
   for (const each of old) {

@@ -52,6 +52,12 @@ export const initDiskDriverController: InitController = ({
     if (attachment.spec.attacher === diskDriver) queue.add(`attachment ${keyOf(attachment)}`, causeOf(attachment));
   };
   claimInformer.addHandler({ onAdd: onClaim, onUpdate: (_, claim) => onClaim(claim) });
+  classInformer.addHandler({
+    onAdd(storageClass) {
+      for (const claim of claimInformer.lister.list())
+        if (classOf(claim) === storageClass.metadata.name) onClaim(claim);
+    },
+  });
   volumeInformer.addHandler({ onAdd: onVolume, onUpdate: (_, volume) => onVolume(volume) });
   attachmentInformer.addHandler({
     onAdd: onAttachment,

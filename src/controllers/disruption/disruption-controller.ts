@@ -9,6 +9,7 @@ import { parseTime } from '../../api/time.ts';
 import {
   causeOf,
   isConflict,
+  isTransient,
   keyOf,
   newController,
   podDisruptionBudgets,
@@ -86,6 +87,8 @@ export const initDisruptionController: InitController = (controllerContext) => {
       if (!statusEqual(budget.status, status)) {
         await client.updateStatus(podDisruptionBudgets, { ...budget, status }, { trace });
       }
+      // Nothing else would bring the next look.
+      if (isTransient(error)) throw error;
       return {};
     }
   }
@@ -125,7 +128,7 @@ export const initDisruptionController: InitController = (controllerContext) => {
       await client.updateStatus(podDisruptionBudgets, { ...budget, status }, { trace });
     }
     const { recheckMs } = disrupted;
-    return { lookedAt: selected.length, ...(recheckMs !== undefined && { requeueAfterMs: recheckMs + 1 }) };
+    return { lookedAt: selected.length, requeueAfterMs: recheckMs === undefined ? undefined : recheckMs + 1 };
   }
 
   /** Milliseconds until a pod that was to be disrupted, and was not, no longer says that it will be. */

@@ -10,6 +10,7 @@ import {
   claimObjects,
   controllerUidIndex,
   Expectations,
+  isTransient,
   jobs,
   keyOf,
   newController,
@@ -26,6 +27,7 @@ import { CurrentPods } from '../shared/current-pods.ts';
 import { semanticEqual } from '../shared/equality.ts';
 import { ownedPodHandler, podsByController } from '../shared/owned-pods.ts';
 import { isPodReady, isPodTerminating } from '../shared/pods.ts';
+import { soonest } from '../shared/soonest.ts';
 import { JobBackoff } from './job-backoff.ts';
 import { newPodManager } from './job-manage.ts';
 import { initOrphanPods } from './job-orphans.ts';
@@ -103,10 +105,12 @@ export const initJobController: InitController = (manager) => {
     const suspended = cached.spec?.suspend === true;
     const startTime = cached.status?.startTime ?? (suspended ? undefined : rfc3339(now));
     const job: Job = { ...cached, status: { ...cached.status, ...(startTime ? { startTime } : {}) } };
-    const pods = (await claimPods(cached, context)).map(released.known);
+    // Both before the pods are read: what is seen later is not in this look.
+    const ready = expectations.satisfied(job);
+    const known = released.known();
+    const pods = (await claimPods(cached, context)).map(known);
     const survey = surveyOf(job, pods);
     backoff.note(job, pods);
-    const ready = expectations.satisfied(job);
 
     let verdict = verdictOf(job, survey, now);
     let resumed: JobStatus = {};
@@ -123,6 +127,9 @@ export const initJobController: InitController = (manager) => {
       if (enough && survey.active.length === deleted.length) verdict = completed;
       else if (managed) resumed = noteSuspension(job, now);
     }
+
+    // A pod whose making was not answered may be there all the same.
+    if (isTransient(error)) currentPods.doubt(job);
 
     const tracked = track(job, survey, verdict);
     const status: JobStatus = { ...tracked.status, ...resumed };
@@ -145,12 +152,13 @@ export const initJobController: InitController = (manager) => {
       familiar.set(key, status);
       if (final && verdict) recordEnd(job, status, verdict, context);
     }
-    // Only now that the uids are on record may the pods go.
-    await Promise.all(tracked.release.map((pod) => released.release(pod, context.trace)));
+    // Only now that the uids are on record may the pods go. None may be under way in the next look, which would take it for done.
+    const releases = await Promise.allSettled(tracked.release.map((pod) => released.release(pod, context.trace)));
+    error ??= releases.find((release) => release.status === 'rejected')?.reason;
     if (error !== undefined) throw error;
     const deadline = verdict ? undefined : deadlineOf({ ...job, status });
-    if (deadline !== undefined) requeueAfterMs = Math.min(requeueAfterMs ?? deadline - now, deadline - now);
-    return requeueAfterMs === undefined ? {} : { requeueAfterMs };
+    const waits = [requeueAfterMs, deadline && deadline - now, expectations.expiresIn(job), currentPods.recheckIn(job)];
+    return { requeueAfterMs: soonest(waits) };
   }
 
   /** What changes in the status when a Job is suspended or goes on. */

@@ -16,12 +16,12 @@ test('a pod that was let go is known to be free before the cache tells so', asyn
   await simulation.finish(client.create(pods, { metadata, spec: { containers: [] } }));
   await simulation.run(1000);
   const cached = informer.lister.get('default', 'work-x')!;
-  expect(released.known(cached)).toBe(cached);
+  expect(released.known()(cached)).toBe(cached);
   const releasing = released.release(cached, env.trace.span());
-  expect(released.known(cached).metadata.finalizers).toEqual(['example.com/hold']);
+  expect(released.known()(cached).metadata.finalizers).toEqual(['example.com/hold']);
   await simulation.finish(releasing);
   await simulation.run(1000);
   const fresh = informer.lister.get('default', 'work-x')!;
-  expect(released.known(fresh)).toBe(fresh);
+  expect(released.known()(fresh)).toBe(fresh);
   expect(fresh.metadata.finalizers).toEqual(['example.com/hold']);
 });

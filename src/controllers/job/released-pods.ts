@@ -34,10 +34,13 @@ export class ReleasedPods {
     }
   }
 
-  /** The pod as it is by now: without the finalizer if that was taken off. */
-  readonly known = (pod: Pod): Pod => {
-    if (!this.#uids.has(pod.metadata.uid ?? '')) return pod;
-    const finalizers = pod.metadata.finalizers?.filter((each) => each !== trackingFinalizer);
-    return { ...pod, metadata: { ...pod.metadata, finalizers } };
-  };
+  /** Makes of pods that are read from now on what they are by now: without the finalizer if that was taken off. */
+  known(): (pod: Pod) => Pod {
+    const uids = new Set(this.#uids);
+    return (pod) => {
+      if (!uids.has(pod.metadata.uid ?? '')) return pod;
+      const finalizers = pod.metadata.finalizers?.filter((each) => each !== trackingFinalizer);
+      return { ...pod, metadata: { ...pod.metadata, finalizers } };
+    };
+  }
 }

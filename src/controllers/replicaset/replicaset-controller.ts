@@ -12,6 +12,7 @@ import {
   Expectations,
   getControllerOf,
   isNotFound,
+  isTransient,
   keyOf,
   newController,
   newControllerRef,
@@ -23,10 +24,12 @@ import {
   WorkQueue,
 } from '../../client/index.ts';
 import type { ControllerContext, InitController, Runnable } from '../shared/context.ts';
+import { CurrentPods } from '../shared/current-pods.ts';
 import { createExpected, deleteExpected } from '../shared/expected-pods.ts';
-import { podsByController, podsToClaim } from '../shared/owned-pods.ts';
+import { podsByController } from '../shared/owned-pods.ts';
 import { podFromTemplate } from '../shared/pod-control.ts';
 import { isPodActive, isPodReady, isPodTerminating, nextAvailability } from '../shared/pods.ts';
+import { soonest } from '../shared/soonest.ts';
 import { podsToDelete } from './pod-ranking.ts';
 import { type ReplicaOwner, type ReplicaOwnerKind, replicaSetKind } from './replica-owner.ts';
 import { calculateStatus, statusEqual } from './replica-status.ts';
@@ -48,12 +51,14 @@ export function initReplicaController<T extends ReplicaOwner>(
   const podInformer = informers.of(pods);
   owners.addIndex(podsByController, controllerUidIndex);
   podInformer.addIndex(podsByController, controllerUidIndex);
+  const currentPods = new CurrentPods(client, podInformer);
 
   owners.addHandler({
     onAdd: (owner) => queue.add(keyOf(owner), causeOf(owner)),
     onUpdate: (_, owner) => queue.add(keyOf(owner), causeOf(owner)),
     onDelete(owner) {
       expectations.delete(keyOf(owner));
+      currentPods.forget(owner);
       queue.add(keyOf(owner), causeOf(owner));
     },
   });
@@ -126,12 +131,14 @@ export function initReplicaController<T extends ReplicaOwner>(
         matches,
         trace: context.trace,
       },
-      podsToClaim(podInformer, owner, matches),
+      await currentPods.of(owner, selector, matches, context.trace),
     );
     const active = claimed.filter(isPodActive);
     const terminating = claimed.filter(isPodTerminating);
     let failure: unknown;
     if (needsSync && !owner.metadata.deletionTimestamp) failure = await manage(owner, active, context);
+    // A pod whose making was not answered may be there all the same.
+    if (isTransient(failure)) currentPods.doubt(owner);
     const now = env.clock.now();
     const status = calculateStatus(owner, active, terminating, failure, now);
     if (!statusEqual(owner.status, status)) {
@@ -143,7 +150,14 @@ export function initReplicaController<T extends ReplicaOwner>(
     }
     if (failure !== undefined) throw failure;
     const wait = nextAvailability(active, owner.spec?.minReadySeconds ?? 0, now);
-    return { lookedAt: claimed.length, ...(wait !== undefined && { requeueAfterMs: wait + 1000 }) };
+    return {
+      lookedAt: claimed.length,
+      requeueAfterMs: soonest([
+        wait === undefined ? undefined : wait + 1000,
+        expectations.expiresIn(owner),
+        currentPods.recheckIn(owner),
+      ]),
+    };
   }
 
   /** Creates what is missing or deletes what is too much; returns the first error. */

@@ -10,6 +10,7 @@ import type { TraceContext } from '../../env/trace.ts';
 import { podsToClaim } from './owned-pods.ts';
 
 const unknown = Number.POSITIVE_INFINITY;
+const recheckMs = 5000;
 
 export class CurrentPods {
   readonly #client: RestClient;
@@ -38,6 +39,11 @@ export class CurrentPods {
   /** Somebody may have seen more of the owner's pods than the cache has. */
   doubt(owner: KubernetesObject): void {
     this.#needed.set(keyOf(owner), unknown);
+  }
+
+  /** Ms after which to look again while the cache is behind: of a pod that it never had, it will not tell that it is gone. */
+  recheckIn(owner: KubernetesObject): number | undefined {
+    return this.#needed.has(keyOf(owner)) ? recheckMs : undefined;
   }
 
   forget(owner: KubernetesObject): void {

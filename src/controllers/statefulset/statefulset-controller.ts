@@ -25,6 +25,7 @@ import { CurrentPods } from '../shared/current-pods.ts';
 import { ownedPodHandler, podsByController } from '../shared/owned-pods.ts';
 import { nextAvailability } from '../shared/pods.ts';
 import { claimRevisions, isRevisionOf } from '../shared/revision-history.ts';
+import { soonest } from '../shared/soonest.ts';
 import { ordinalOf } from './identity.ts';
 import { syncRevisions, truncateHistory } from './revisions.ts';
 import { calculateStatus, statusEqual } from './statefulset-status.ts';
@@ -112,7 +113,10 @@ export const initStatefulSetController: InitController = (controllerContext) => 
     await truncateHistory(client, set, all, revisions, claimed, context);
     const wait = nextAvailability(claimed, set.spec.minReadySeconds ?? 0, now);
     // A second more than the wait, since times in conditions have whole seconds.
-    return { lookedAt: claimed.length, ...(wait !== undefined && { requeueAfterMs: wait + 1000 }) };
+    return {
+      lookedAt: claimed.length,
+      requeueAfterMs: soonest([wait === undefined ? undefined : wait + 1000, currentPods.recheckIn(set)]),
+    };
   }
 
   return newController({

@@ -2,6 +2,9 @@ import { expect, test } from 'vitest';
 import type { ValidatingAdmissionPolicySpec } from '../../api/generated/types.ts';
 import { validatingAdmissionPolicies } from '../../client/index.ts';
 import { ControllerCluster } from '../testing/controller-cluster.ts';
+// The controller loads these when it needs them, and simulated time does not wait for that.
+import './open-api-types.ts';
+import './type-checking.ts';
 
 test('expressions that do not fit the objects are named in the status, once for a generation', async () => {
   const cluster = await ControllerCluster.served({

@@ -172,3 +172,13 @@ test('the clock follows the page, and gates wait for release', async () => {
   await vi.waitFor(async () => expect(await remote.passed()).toBe(2), 30_000);
   expect(records.every((record) => record.component === 'a' && record.gate === 'reconcile')).toBe(true);
 });
+
+test('who dials an address that is expected waits until it is served, or is refused when patience ends', async () => {
+  const { switchboard, spawn } = makeSwitchboard();
+  switchboard.expect('late:80', 60_000);
+  switchboard.expect('never:80', 50);
+  const early = switchboard.network.fetch('http://late/echo');
+  await expect(switchboard.network.fetch('http://never/echo')).rejects.toThrow('ECONNREFUSED');
+  await spawn('late');
+  expect(await (await early).json()).toMatchObject({ from: 'late' });
+});

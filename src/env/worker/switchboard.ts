@@ -22,6 +22,8 @@ export class Switchboard {
   /** Address -> the processes that serve it, in order of their coming. */
   readonly #addresses = new Map<string, string[]>();
   readonly #cuts = new Set<string>();
+  /** Addresses that are about to be served, and the dials that wait for that. */
+  readonly #expected = new Map<string, (() => void)[]>();
   /** The network as the page itself uses it. */
   readonly network: PortNetwork;
 
@@ -42,6 +44,21 @@ export class Switchboard {
     this.#processes.set(name, say);
     this.#tellOthers(name, true);
     return port2;
+  }
+
+  /**
+   * Lets those who dial an address wait until it is served, for `patience` real ms at most. When all processes start at once, those who were refused would still
+   * be backing off when their server is there.
+   */
+  expect(address: string, patience: number): void {
+    this.#expected.set(address, []);
+    setTimeout(() => this.#stopExpecting(address), patience);
+  }
+
+  #stopExpecting(address: string): void {
+    const dials = this.#expected.get(address) ?? [];
+    this.#expected.delete(address);
+    for (const dial of dials) dial();
   }
 
   /** A process is gone. */
@@ -109,6 +126,7 @@ export class Switchboard {
         return;
       case 'serve':
         this.#addresses.set(message.address, [...(this.#addresses.get(message.address) ?? []), from]);
+        this.#stopExpecting(message.address);
         return;
       case 'unserve':
         this.#addresses.set(
@@ -127,6 +145,11 @@ export class Switchboard {
 
   #dial(from: string, dial: number, address: string): void {
     const say = this.#processes.get(from);
+    const waiting = this.#expected.get(address);
+    if (waiting) {
+      waiting.push(() => this.#processes.get(from) === say && this.#dial(from, dial, address));
+      return;
+    }
     const server = (this.#addresses.get(address) ?? []).find((name) => !this.#cuts.has(pairKey(from, name)));
     const sayServer = server === undefined ? undefined : this.#processes.get(server);
     if (!server || !sayServer) {

@@ -11,6 +11,7 @@ import type { Trouble } from '../trouble.ts';
 import type { ToPage, ToWorker, WorkerBirth } from './control.ts';
 import { openIndexedDbBlocks } from './indexeddb-blocks.ts';
 import { PortNetwork } from './port-network.ts';
+import { collectWasteRegularly } from './waste.ts';
 
 /** Real ms for which trace records are gathered into one message. */
 const traceDelay = 30;
@@ -74,6 +75,7 @@ export function createWorkerEnv(birth: WorkerBirth, control: MessagePort, openDi
     else if (message.type === 'release') trace.release(message.id);
   };
 
+  collectWasteRegularly();
   const disk = fillable(openDisk(birth.disk), () => trouble.diskFull === true);
   const blocks = openIndexedDbBlocks(birth.blocks ?? `${birth.disk}/disks/`);
   const random = birth.seed === undefined ? systemRandom : withSeed(systemRandom, birth.seed);

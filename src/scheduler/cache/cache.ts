@@ -21,7 +21,7 @@ interface KnownPod {
 }
 
 export class SchedulerCache {
-  readonly journal = new Journal();
+  readonly journal = new Journal(() => this.#pods.size);
   readonly #clock: Clock;
   readonly #nodes = new Map<string, NodeInfo>();
   readonly #pods = new Map<string, KnownPod>();

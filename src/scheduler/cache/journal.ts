@@ -11,11 +11,17 @@ export interface Change {
   by: 1 | -1;
 }
 
-const most = 10_000;
+const [fewest, most] = [200, 10_000];
 
 export class Journal {
+  readonly #pods: () => number;
   #changes: Change[] = [];
   #first = 0;
+
+  /** `pods`: how many there are. Counting them anew is cheaper than going through more changes than that. */
+  constructor(pods: () => number) {
+    this.#pods = pods;
+  }
 
   /** The number of the change to come. */
   get next(): number {
@@ -23,10 +29,9 @@ export class Journal {
   }
 
   note(pod: Pod, node: NodeInfo, by: 1 | -1): void {
-    if (this.#changes.length >= most) {
-      this.#changes = this.#changes.slice(most / 2);
-      this.#first += most / 2;
-    }
+    const { length } = this.#changes;
+    if (length >= Math.min(Math.max(this.#pods(), fewest), most))
+      this.#first += this.#changes.splice(0, length >> 1).length;
     this.#changes.push({ pod, node, by });
   }
 

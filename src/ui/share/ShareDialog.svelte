@@ -5,6 +5,7 @@
   import Icon from '../common/Icon.svelte';
   import { addressOf, type Part, parts } from '../state/parts.ts';
   import { useWorkspace } from '../state/workspace.svelte.ts';
+  import { countObjects } from './contents.ts';
   import { download } from './download.ts';
   import { longestLink, safeLink } from './link.ts';
   import { sharingOf } from './sharing.svelte.ts';
@@ -47,12 +48,8 @@
       const file = await packSandbox(recipe);
       const link = await sharing.linkTo(file);
       if (mine !== turn) return;
-      const { manifests, actions = [] } = recipe;
-      const objects = [manifests, ...actions.map(({ apply = '' }) => apply)].flatMap((text) => text.split(/^---$/m));
-      const names = new Set(objects.map((text) => text.match(/^(kind| {2}name| {2}namespace): .+$/gm)?.join(' ') ?? ''));
-      names.delete('');
-      const secrets = [...names].filter((name) => name.startsWith('kind: Secret ')).length;
-      made = { file, link, objects: names.size, secrets, steps: actions.filter(({ apply, remove, faults }) => apply || remove || faults).length };
+      const { actions = [] } = recipe;
+      made = { file, link, ...countObjects(recipe), steps: actions.filter(({ apply, remove, faults }) => apply || remove || faults).length };
       trouble = '';
     } catch (error) {
       if (mine === turn) trouble = messageOf(error);

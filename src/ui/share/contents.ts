@@ -85,6 +85,14 @@ export const manifestsOf = ({ manifests, actions = [] }: SandboxRecipe): string 
     .filter(Boolean)
     .join('---\n');
 
+/** How many objects a recipe makes or changes, and how many of them are Secrets. */
+export function countObjects({ manifests, actions = [] }: SandboxRecipe): { objects: number; secrets: number } {
+  const all = [manifests, ...actions.map(({ apply = '' }) => apply)].flatMap(objectsIn);
+  const namespaceOf = ({ metadata }: Loose) => (isLoose(metadata) ? metadata['namespace'] : '');
+  const distinct = [...new Map(all.map((object) => [`${nameOf(object)} ${namespaceOf(object)}`, object])).values()];
+  return { objects: distinct.length, secrets: distinct.filter(({ kind }) => kind === 'Secret').length };
+}
+
 /** One phrase for each thing that is broken: "kills etcd-2". */
 export function faultsInWords({ killed, cuts, troubles = {} }: Broken): string[] {
   const suffering = (name: string, { frozen, delay, loss, skew, diskFull }: Trouble) => [

@@ -4,6 +4,7 @@
 // broken does time itself count, since leases run out and pods are evicted by it: then the clock runs ahead by as much.
 
 import type { Node, Pod } from '../../api/generated/types.ts';
+import { isReady } from '../../api/readiness.ts';
 import { messageOf } from '../../env/errors.ts';
 import type { KubectlIo } from '../../kubectl/io.ts';
 import type { Cluster } from '../../sandbox/cluster.ts';
@@ -22,9 +23,6 @@ export interface Stage {
 const [starting, needed, hearing, evicting] = [120_000, 45_000, 2000, 420_000];
 /** Cluster ms between objects and a fault: their pods are to have their nodes. */
 const headStart = 10_000;
-
-const isReady = ({ status }: Pod | Node) =>
-  status?.conditions?.some((each) => each.type === 'Ready' && each.status === 'True') === true;
 
 export const readyPods = (pods: readonly Pod[]): number =>
   pods.filter((pod) => isReady(pod) && !pod.metadata.deletionTimestamp && !pod.metadata.namespace?.startsWith('kube-'))

@@ -123,8 +123,8 @@ export const completions: Story = (stage) => {
     state() {
       const { succeeded: counted = 0, conditions = [], uncountedTerminatedPods } = mirror.get(jobs, 'it')?.status ?? {};
       return {
-        // A pod whose making was not answered may succeed beside its replacement: that is upstream's way, too.
-        enough: completionMode === 'Indexed' ? counted === wanted : counted >= wanted,
+        // Two managers may each make the last pod.
+        enough: stage.split && completionMode !== 'Indexed' ? counted >= wanted : counted === wanted,
         told: conditions.map(({ type }) => type),
         uncounted: uncountedTerminatedPods,
         heldOrRunning: mirror

@@ -26,7 +26,8 @@ export const rollout: Story = (stage) => {
   let rolling = false;
   mirror.on(replicaSets, () => {
     const asked = mirror.all(replicaSets).reduce((sum, { spec }) => sum + (spec?.replicas ?? 0), 0);
-    if (asked > replicas + maxSurge) violation(`${asked} pods are asked for, with maxSurge ${maxSurge}`);
+    if (asked > replicas + maxSurge && !stage.split)
+      violation(`${asked} pods are asked for, with maxSurge ${maxSurge}`);
   });
   mirror.on(pods, () => {
     const { length } = serving(stage);

@@ -12,7 +12,7 @@ export interface Stage {
   random: Random;
   client: RestClient;
   mirror: Mirror;
-  /** Two managers act at once: only what the server's compare-and-swap guards can hold on the way. */
+  /** Two managers act at once. While their caches differ they undo each other's work, as upstream's do: only counts and the end must be right. */
   split: boolean;
   /** Aborts when the run is over. */
   ended: AbortSignal;

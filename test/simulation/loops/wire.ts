@@ -31,7 +31,7 @@ export interface Life {
   die(): void;
 }
 
-const never = new Promise<never>(() => {});
+const never = () => new Promise<never>(() => {});
 const statusOf = (code: number, reason: string) =>
   JSON.stringify({ kind: 'Status', apiVersion: 'v1', status: 'Failure', code, reason, message: 'says the wire' });
 const answer = (status: number, text: string) =>
@@ -61,7 +61,7 @@ export class Wire {
     // Events are best effort, and no loop reads them.
     if (path.includes('/events')) return answer(201, '{}');
     await this.#wait(1);
-    if (!life.alive) return never;
+    if (!life.alive) return never();
     const send = () => this.#handle(requestOf(url, init));
     const isLease = path.includes('/leases');
     if (isLease && life.mute) return answer(503, statusOf(503, 'ServiceUnavailable'));
@@ -70,7 +70,7 @@ export class Wire {
     // as often as not the news of a write is there before its answer
     await this.#wait(3 * this.#random.next());
     if (source) return new Response(this.#watch(life, path, source));
-    return life.alive ? response : never;
+    return life.alive ? response : never();
   }
 
   async #write(life: Life, what: string, send: () => Promise<Response>): Promise<Response> {
@@ -79,17 +79,17 @@ export class Wire {
       const after = this.#chance(0.5);
       this.#note(`kill ${life.name} ${after ? 'after' : 'before'} ${what}`);
       life.die();
-      return after ? send() : never;
+      return after ? send() : never();
     }
     const fault = this.#chance(this.troubles?.write) ? pick(this.#random, writeFaults) : undefined;
     if (!fault || (fault === 'conflict with' && !what.startsWith('PUT'))) return send();
     this.#note(`${fault} ${what}`);
     if (fault === 'refuse') return answer(500, statusOf(500, 'InternalError'));
     if (fault === 'conflict with') return answer(409, statusOf(409, 'Conflict'));
-    if (fault === 'delay') return this.#wait(4000 * this.#random.next()).then(() => (life.alive ? send() : never));
+    if (fault === 'delay') return this.#wait(4000 * this.#random.next()).then(() => (life.alive ? send() : never()));
     await send();
     await this.#wait(this.#chance(0.5) ? 1 : 3000 * this.#random.next());
-    if (!life.alive) return never;
+    if (!life.alive) return never();
     throw new TypeError('fetch failed: connection lost');
   }
 

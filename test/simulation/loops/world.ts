@@ -133,7 +133,8 @@ export async function runLoops(seed: number, { faults = true, story = storyOf(se
       written = wire.writes.length;
       await simulation.run(stands() ? quietMs : quietMs / 4);
     }
-    if (wire.writes.length > 10 * writes) broken.push(`${wire.writes.length} writes, where ${writes} would do`);
+    if (wire.writes.length > 10 * writes && !stage.split)
+      broken.push(`${wire.writes.length} writes, where ${writes} would do`);
     if (broken.length > 0) throw new Error(broken[0]);
   } catch (error) {
     const message = error instanceof Error ? error.message : error;

@@ -1,0 +1,8 @@
+// The condition that Pods and Nodes have in common.
+
+/** Whether it says that it is Ready. */
+export const isReady = ({
+  status,
+}: {
+  status?: { conditions?: readonly { type: string; status: string }[] };
+}): boolean => status?.conditions?.some((each) => each.type === 'Ready' && each.status === 'True') ?? false;
