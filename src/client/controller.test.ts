@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { Simulation } from '../env/simulated/simulation.ts';
 import type { StampedRecord } from '../env/traces.ts';
-import { newController } from './controller.ts';
+import { newController, type Reconcile } from './controller.ts';
 import { WorkQueue } from './work-queue.ts';
 
 function setup() {
@@ -116,4 +116,21 @@ describe('a controller', () => {
     await simulation.run(1);
     expect(done).toBe(true);
   });
+});
+
+test('after a look at many objects a key rests, and one look answers all that came meanwhile', async () => {
+  const { simulation, env, queue, stop } = setup();
+  const looks: [key: string, causes: number][] = [];
+  const reconcile: Reconcile = async (key, { causes }) => {
+    looks.push([key, causes.length]);
+    return { lookedAt: key === 'many' ? 400 : 3 };
+  };
+  void newController({ env, name: 'test', queue, reconcile }).run(stop.signal);
+  for (let event = 0; event < 3; event++) {
+    for (const key of ['many', 'few']) queue.add(key, { reason: 'event' });
+    await simulation.run(50);
+  }
+  expect(looks.map(([key]) => key)).toEqual(['many', 'few', 'few', 'few']);
+  await simulation.run(60);
+  expect(looks.slice(4)).toEqual([['many', 2]]);
 });

@@ -1,7 +1,10 @@
 import { describe, expect, test } from 'vitest';
 import type { Pod } from '../api/generated/types.ts';
+import { streamOf } from '../env/bytes.ts';
+import { noteValues } from '../env/json-lines.ts';
 import { pods } from './resources.ts';
 import { TestCluster, type TestProcess } from './testing/test-cluster.ts';
+import { readWatchEvents } from './watch-stream.ts';
 
 const pod = (name: string, labels: Record<string, string> = {}) => ({
   metadata: { name, namespace: 'default', labels },
@@ -125,4 +128,13 @@ describe('a shared informer', () => {
     expect(informer.lister.byIndex('app', 'db')).toHaveLength(1);
     expect(() => informer.lister.byIndex('nope', '')).toThrow(RangeError);
   });
+});
+
+test('watchers in the thread of their server share its objects; a piece that was copied is parsed', async () => {
+  const event = { type: 'ADDED', object: { metadata: { name: 'web' } } };
+  const piece = new TextEncoder().encode(`${JSON.stringify(event)}\n`);
+  noteValues(piece, () => [event]);
+  const read = async (bytes: Uint8Array) => (await readWatchEvents(new Response(streamOf(bytes))).next()).value;
+  expect(await read(piece)).toBe(event);
+  expect(await read(piece.slice())).toEqual(event);
 });

@@ -26,3 +26,10 @@ test('so is a broken invariant, though all ends well', async () => {
   };
   await expect(runLoops(1, { faults: false, story })).rejects.toThrow(/pods serve, with maxUnavailable/);
 });
+
+test.each([1164, 1231, 1246, 2072, 2152, 2174, 5939])(
+  'seed %i, beyond those of every run, has a rare order of events',
+  async (seed) => {
+    await expect(runLoops(seed)).resolves.toBeUndefined();
+  },
+);

@@ -144,3 +144,14 @@ describe('PodDisruptionBudgets', () => {
     ]);
   });
 });
+
+test('a status that the server refuses again and again is written in the end', async () => {
+  const cluster = new ControllerCluster({ controllers: ['disruption-controller'], pods: false });
+  let refusals = 0;
+  // the second write says that the look failed, so the next failure has nothing new to say
+  cluster.api.intercept = ({ method }) =>
+    method === 'PUT' && [1, 3].includes(++refusals) ? new Response('busy', { status: 500 }) : undefined;
+  await cluster.do(cluster.client.create(podDisruptionBudgets, budget('b', 'web', { minAvailable: 1 })));
+  await cluster.run(5000);
+  expect(condition(await cluster.get(podDisruptionBudgets, 'b'))?.reason).toBe('InsufficientPods');
+});

@@ -351,3 +351,14 @@ test('indexes are written as ranges and read back', () => {
   expect([...parseIndexes('1-3,7,x,9-10')]).toEqual([1, 2, 3, 7, 9, 10]);
   expect(formatIndexes(parseIndexes(undefined))).toBe('');
 });
+
+test('a pod that comes when its Job has ended is not held by the finalizer', async () => {
+  const cluster = await start({ completions: 1 });
+  const [{ metadata, spec }] = (await cluster.list(pods)) as [Pod];
+  await end(cluster, 'Succeeded');
+  const { namespace, labels, finalizers, ownerReferences } = metadata;
+  const late = { name: 'late', namespace, labels, finalizers, ownerReferences };
+  expect((await cluster.do(cluster.client.create(pods, { metadata: late, spec }))).metadata.finalizers).toHaveLength(1);
+  await cluster.run(500);
+  expect((await cluster.get(pods, 'late')).metadata.finalizers ?? []).toEqual([]);
+});
