@@ -1,11 +1,9 @@
 // The worker of one node's computer. Its first message is the line to the node, which owns it.
 
-import { collectWasteRegularly } from '../src/env/worker/waste.ts';
 import { serveEmulator } from '../src/machine/emulator-thread.ts';
 import { compileTranslationsAtOnce } from '../src/machine/guest-code.ts';
 
 // v86 would start a worker for its turns, which emulator.ts does without. Firefox lets workers that start workers stand still for good now and then
 Reflect.deleteProperty(globalThis, 'Worker');
 compileTranslationsAtOnce();
-collectWasteRegularly();
 addEventListener('message', ({ data }: MessageEvent<MessagePort>) => serveEmulator(data), { once: true });

@@ -1,5 +1,5 @@
 // npm run bench:loops: how fast the loops are, headless with hollow nodes. Printed beside the aims, never asserted.
-// `-- rollout growth decisions scheduling namespace failover` chooses, and `-- limit` is the largest cluster, which takes an hour and 16 GiB.
+// `-- rollout growth decisions scheduling namespace failover` chooses, and `-- limit` is the largest cluster, which takes hours and much memory.
 // DRYDOCK_BENCH_SCALE=0.1 makes everything a tenth.
 
 import { loadavg } from 'node:os';
