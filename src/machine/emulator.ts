@@ -10,7 +10,7 @@
 import type { V86 as V86Class, V86Options } from 'v86';
 import { gunzip, isGzip } from '../env/bytes.ts';
 import { createTurns } from '../env/turns.ts';
-import { collectWaste } from '../env/worker/waste.ts';
+import { collectWaste } from '../env/waste.ts';
 import { type GuestClock, startGuestClock } from './guest-clock.ts';
 import { keepTranslationsSmall } from './guest-code.ts';
 import { type EmulatedFileSystem, SharedFiles } from './shared-files.ts';

@@ -8,10 +8,10 @@ import { withSeed } from '../seeded-topics.ts';
 import { systemRandom } from '../system-random.ts';
 import { ProcessTrace, type StampedRecord } from '../traces.ts';
 import type { Trouble } from '../trouble.ts';
+import { collectWasteRegularly } from '../waste.ts';
 import type { ToPage, ToWorker, WorkerBirth } from './control.ts';
 import { openIndexedDbBlocks } from './indexeddb-blocks.ts';
 import { PortNetwork } from './port-network.ts';
-import { collectWasteRegularly } from './waste.ts';
 
 /** Real ms for which trace records are gathered into one message. */
 const traceDelay = 30;
