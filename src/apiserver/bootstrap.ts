@@ -89,8 +89,7 @@ export function bootstrap(core: Core): Promise<void> {
 async function ensureRole(core: Core, resource: string, wanted: DefaultRole): Promise<void> {
   const registry = core.catalog.registry(rbac, resource);
   const { name, namespace = '' } = wanted.metadata;
-  const found = (await registry.find(namespace, name))?.object as DefaultRole | undefined;
-  const existing = found && { ...found, metadata: { ...found.metadata } };
+  const existing = (await registry.find(namespace, name))?.copy() as DefaultRole | undefined;
   if (existing && refersElsewhere(existing, wanted)) {
     const context = ownContext(core, 'DELETE', `${collectionPath(rbac, registry.resource, namespace)}/${name}`);
     await registry.delete(namespace, name, context, {});

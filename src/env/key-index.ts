@@ -94,12 +94,13 @@ export class KeyIndex<T extends Keyed> {
   }
 }
 
-function lowerBound<T extends Keyed>(entries: T[], key: string): number {
+/** Of entries in key order: the index of the first whose key is >= `key`. */
+export function lowerBound(entries: readonly Keyed[], key: string): number {
   let low = 0;
   let high = entries.length;
   while (low < high) {
     const middle = (low + high) >> 1;
-    if ((entries[middle] as T).key < key) low = middle + 1;
+    if ((entries[middle] as Keyed).key < key) low = middle + 1;
     else high = middle;
   }
   return low;

@@ -3,7 +3,7 @@
 // rbac.authorization.kubernetes.io/autoupdate=false is left alone.
 
 import type { ClusterRole, RbacV1Subject, RoleBinding } from '../../api/generated/types.ts';
-import { deepEqual } from '../object.ts';
+import { deepCopy, deepEqual } from '../object.ts';
 import { compacted, uncovered } from './rules.ts';
 
 export type DefaultRole = ClusterRole | RoleBinding;
@@ -22,11 +22,11 @@ const isKept = ({ metadata }: DefaultRole) => metadata.annotations?.[autoUpdate]
 const sameSubject = (one: RbacV1Subject, other: RbacV1Subject) =>
   one.kind === other.kind && one.name === other.name && (one.namespace ?? '') === (other.namespace ?? '');
 
-/** Adds to `existing` what it lacks of `wanted`; says whether that was anything. Only its own members and those of its metadata are set. */
+/** Adds to `existing` what it lacks of `wanted`; says whether that was anything. */
 export function addMissing(existing: DefaultRole, wanted: DefaultRole): boolean {
   if (!isKept(existing)) return false;
+  const before = deepCopy(existing);
   const { metadata } = existing;
-  const before = { ...existing, metadata: { ...metadata } };
   if (wanted.metadata.labels) metadata.labels = { ...wanted.metadata.labels, ...metadata.labels };
   if (wanted.metadata.annotations) metadata.annotations = { ...wanted.metadata.annotations, ...metadata.annotations };
   if ('subjects' in wanted) {

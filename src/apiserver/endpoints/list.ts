@@ -5,6 +5,7 @@
 import { parseJson } from '../../api/json-text.ts';
 import { newBadRequest, newExpired, newTooLargeResourceVersion } from '../../api/status.ts';
 import { base64UrlOfBytes, bytesOfBase64Url } from '../../env/base64.ts';
+import { lowerBound } from '../../env/key-index.ts';
 import { EtcdError, prefixEnd } from '../../etcd/client/types.ts';
 import type { Registry } from '../registry/registry.ts';
 import { Entry } from '../storage/entry.ts';
@@ -140,7 +141,7 @@ function page(
   { limit }: ListOptions,
 ): ListResult {
   const entries: Entry[] = [];
-  for (let i = start === prefix ? 0 : firstFrom(all, start); i < all.length; i++) {
+  for (let i = start === prefix ? 0 : lowerBound(all, start); i < all.length; i++) {
     const entry = all[i] as Entry;
     if (!selection.all && !selection.matches(entry.object)) continue;
     if (limit > 0 && entries.length === limit) {
@@ -151,17 +152,6 @@ function page(
     entries.push(entry);
   }
   return { revision, entries, continue: '', remaining: undefined };
-}
-
-function firstFrom(all: readonly Entry[], key: string): number {
-  let low = 0;
-  let high = all.length;
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if ((all[middle] as Entry).key < key) low = middle + 1;
-    else high = middle;
-  }
-  return low;
 }
 
 async function fromStore(

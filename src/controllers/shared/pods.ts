@@ -1,15 +1,14 @@
 // Questions about pods. Upstream: pkg/api/v1/pod and pkg/controller/controller_utils.go.
 
 import type { Pod, PodCondition } from '../../api/generated/types.ts';
+import { isReady } from '../../api/readiness.ts';
 import { parseTime } from '../../api/time.ts';
 
 export function podCondition(pod: Pod, type: string): PodCondition | undefined {
   return pod.status?.conditions?.find((condition) => condition.type === type);
 }
 
-export function isPodReady(pod: Pod): boolean {
-  return podCondition(pod, 'Ready')?.status === 'True';
-}
+export const isPodReady: (pod: Pod) => boolean = isReady;
 
 /** Whether its containers have ended for good. */
 export function isPodTerminal(pod: Pod): boolean {
