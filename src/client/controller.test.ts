@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { Simulation } from '../env/simulated/simulation.ts';
+import { silentTrace } from '../env/trace.ts';
 import type { StampedRecord } from '../env/traces.ts';
 import { newController, type Reconcile } from './controller.ts';
 import { WorkQueue } from './work-queue.ts';
@@ -125,7 +126,8 @@ test('after a look at many objects a key rests, and one look answers all that ca
     looks.push([key, causes.length]);
     return { lookedAt: key === 'many' ? 400 : 3 };
   };
-  void newController({ env, name: 'test', queue, reconcile }).run(stop.signal);
+  const headless = Object.create(env, { trace: { value: silentTrace() } });
+  void newController({ env: headless, name: 'test', queue, reconcile }).run(stop.signal);
   for (let event = 0; event < 3; event++) {
     for (const key of ['many', 'few']) queue.add(key, { reason: 'event' });
     await simulation.run(50);
@@ -133,4 +135,19 @@ test('after a look at many objects a key rests, and one look answers all that ca
   expect(looks.map(([key]) => key)).toEqual(['many', 'few', 'few', 'few']);
   await simulation.run(60);
   expect(looks.slice(4)).toEqual([['many', 2]]);
+});
+
+test('where it can be stepped no key rests: the clock may stand still', async () => {
+  const { simulation, env, queue, stop } = setup();
+  let looks = 0;
+  const reconcile: Reconcile = async () => {
+    looks++;
+    return { lookedAt: 400 };
+  };
+  void newController({ env, name: 'test', queue, reconcile }).run(stop.signal);
+  for (let event = 0; event < 3; event++) {
+    queue.add('many');
+    await simulation.run(0);
+  }
+  expect(looks).toBe(3);
 });
