@@ -1,11 +1,11 @@
 // A cluster's disks in IndexedDB, one database each, written with strict durability. Each opening has a name that stands on the disk itself: who reads another one there
 // while writing has lost the disk. So nothing changes any more once the next owner has read what there is.
 
-import { type DBSchema, deleteDB, type IDBPDatabase, openDB } from 'idb';
+import { type DBSchema, deleteDB, type IDBPDatabase } from 'idb';
 import { type BlockStore, ChunkedDevice, type Chunks } from '../block-store.ts';
 import { randomHex } from '../random.ts';
 import { systemRandom } from '../system-random.ts';
-import { isOfClosedConnection, reopenPause, reopenTries } from './indexeddb-disk.ts';
+import { Connection, isOfClosedConnection, reopenPause, reopenTries } from './indexeddb-connection.ts';
 
 interface Schema extends DBSchema {
   /** Pieces by number, and under `openingKey` the name of the newest opening. */
@@ -18,11 +18,7 @@ const openingKey = -1;
 /** Pieces that are read at once, and that may wait to be written, while a disk is copied. */
 const copiedAtOnce = 256;
 
-const openDisk = (name: string) =>
-  openDB<Schema>(name, 1, {
-    upgrade: (fresh) => void fresh.createObjectStore('chunks'),
-    blocking: (_current, _blocked, event) => (event.target as IDBDatabase).close(),
-  });
+const openDisk = (name: string) => new Connection<Schema>(name, (fresh) => void fresh.createObjectStore('chunks'));
 
 type Database = IDBPDatabase<Schema>;
 
@@ -30,49 +26,42 @@ type Database = IDBPDatabase<Schema>;
  * The connection of whoever has a disk open. Browsers close it when they like: then it is opened again and the work done once more, which is why that must be such as may be
  * done twice. A disk that was deleted is not made anew.
  */
-class Connection {
+class Reconnecting {
   readonly #name: string;
-  #database: Promise<Database>;
+  #connection: Connection<Schema>;
   /** Closed by its owner, or the disk is no more. */
   #over = false;
 
-  constructor(name: string, database: Database) {
+  constructor(name: string, connection: Connection<Schema>) {
     this.#name = name;
-    this.#database = Promise.resolve(database);
+    this.#connection = connection;
   }
 
   async use<T>(work: (database: Database) => Promise<T>): Promise<T> {
     for (let tries = 1; ; tries++) {
-      const used = this.#database;
+      const used = this.#connection;
       try {
-        return await work(await used);
+        return await used.use(work);
       } catch (error) {
         if (this.#over || !isOfClosedConnection(error) || tries === reopenTries) throw error;
         if (tries > 1) await new Promise((resolve) => setTimeout(resolve, reopenPause));
-        if (this.#database === used && !this.#over) this.#reopen();
+        if (this.#connection === used && !this.#over) this.#reopen();
       }
     }
   }
 
   #reopen(): void {
-    this.#release();
-    this.#database = openDB<Schema>(this.#name, 1, {
-      upgrade: (_database, _old, _new, tx) => {
-        this.#over = true;
-        tx.done.catch(() => {});
-        tx.abort();
-      },
-      blocking: (_current, _blocked, event) => (event.target as IDBDatabase).close(),
+    this.#connection.close();
+    this.#connection = new Connection<Schema>(this.#name, (_database, _old, _new, tx) => {
+      this.#over = true;
+      tx.done.catch(() => {});
+      tx.abort();
     });
-  }
-
-  #release(): void {
-    this.#database.then((database) => database.close()).catch(() => {});
   }
 
   close(): void {
     this.#over = true;
-    this.#release();
+    this.#connection.close();
   }
 }
 
@@ -81,12 +70,12 @@ export function openIndexedDbBlocks(prefix: string): BlockStore {
   return {
     async open(disk) {
       const name = `${prefix}${disk}`;
-      const database = await openDisk(name);
-      const opening = await takeOver(database).catch((error: unknown) => {
-        database.close();
+      const first = openDisk(name);
+      const opening = await first.use(takeOver).catch((error: unknown) => {
+        first.close();
         throw error;
       });
-      const connection = new Connection(name, database);
+      const connection = new Reconnecting(name, first);
       const chunks: Chunks = {
         keys: () => connection.use((current) => current.getAllKeys('chunks', IDBKeyRange.lowerBound(0))),
         read: (from, to) =>
@@ -119,9 +108,9 @@ export function openIndexedDbBlocks(prefix: string): BlockStore {
     delete: (disk) => deleteDB(`${prefix}${disk}`),
     async copy(from, to) {
       await deleteDB(`${prefix}${to}`);
-      const [source, target] = await Promise.all([openDisk(`${prefix}${from}`), openDisk(`${prefix}${to}`)]);
+      const [source, target] = [openDisk(`${prefix}${from}`), openDisk(`${prefix}${to}`)];
       try {
-        await copyChunks(source, target);
+        await source.use((read) => target.use((written) => copyChunks(read, written)));
       } finally {
         source.close();
         target.close();

@@ -3,9 +3,10 @@
 // Records and blobs carry a checksum (four bytes in front), since a database that survives a power cut may still hold what a failing disk made of it; reading stops at
 // a last record that is not right.
 
-import { type DBSchema, deleteDB, type IDBPDatabase, openDB } from 'idb';
+import { type DBSchema, deleteDB, type IDBPDatabase } from 'idb';
 import { CorruptLogError, type Disk, FullDiskError, type Log, type LogRecord, LostDiskError } from '../disk.ts';
 import { checksum, isIntact } from '../disk-checksum.ts';
+import { Connection, isNamed, isOfClosedConnection, reopenPause, reopenTries } from './indexeddb-connection.ts';
 
 interface Schema extends DBSchema {
   /** Key [log, index]. */
@@ -64,22 +65,10 @@ function unseal(sealed: Uint8Array): Uint8Array | undefined {
   return isIntact(data, sum) ? data : undefined;
 }
 
-/** ms between tries to open a database whose connection the browser closed, and how many there are. */
-export const reopenPause = 200;
-export const reopenTries = 10;
-
-/** What a transaction fails with when its connection is gone: by the standard, and in Safari when its storage process ended. */
-const ofClosedConnections = ['InvalidStateError', 'AbortError', 'UnknownError'];
-const isNamed = (error: unknown, names: readonly string[]) => error instanceof Error && names.includes(error.name);
-export const isOfClosedConnection = (error: unknown) => isNamed(error, ofClosedConnections);
-
-/**
- * The connection to one database. Browsers close it when they like (their storage process ends, site data is cleared, the computer slept): then it is opened again and
- * the work done once more, so each piece of work must be one that may be done twice.
- */
-class Connection {
+/** One database. When the browser closes the connection, it is opened again and the work done once more, so each piece of work must be one that may be done twice. */
+class Reconnecting {
   readonly #name: string;
-  #opened: Promise<Database> | undefined;
+  #connection: Connection<Schema> | undefined;
   #known = false;
   #lost = false;
 
@@ -89,16 +78,20 @@ class Connection {
 
   async use<T>(work: (database: Database) => Promise<T>, evenLost = false): Promise<T> {
     for (let tries = 1; ; tries++) {
+      this.#connection ??= this.#connect();
+      const used = this.#connection;
       try {
-        const database = await this.#open();
-        if (this.#lost && !evenLost) throw new LostDiskError(this.#name);
-        const result = await work(database);
+        const result = await used.use((database) => {
+          if (this.#lost && !evenLost) throw new LostDiskError(this.#name);
+          return work(database);
+        });
         this.#known = true;
         return result;
       } catch (error) {
         if (isNamed(error, ['QuotaExceededError'])) throw new FullDiskError(await storageUse());
         if (!isOfClosedConnection(error) || tries === reopenTries) throw error;
-        this.#close();
+        used.close();
+        if (this.#connection === used) this.#connection = undefined;
         if (tries > 1) await new Promise((resolve) => setTimeout(resolve, reopenPause));
       }
     }
@@ -109,25 +102,13 @@ class Connection {
     this.#lost = false;
   }
 
-  #open(): Promise<Database> {
-    this.#opened ??= openDB<Schema>(this.#name, 1, {
-      upgrade: (database) => {
-        this.#lost = this.#known;
-        database.createObjectStore('records');
-        database.createObjectStore('next');
-        database.createObjectStore('blobs');
-      },
-      // somebody wants to delete it
-      blocking: () => this.#close(),
-      terminated: () => this.#close(),
+  #connect(): Connection<Schema> {
+    return new Connection<Schema>(this.#name, (database) => {
+      this.#lost = this.#known;
+      database.createObjectStore('records');
+      database.createObjectStore('next');
+      database.createObjectStore('blobs');
     });
-    return this.#opened;
-  }
-
-  #close(): void {
-    const opened = this.#opened;
-    this.#opened = undefined;
-    opened?.then((database) => database.close()).catch(() => {});
   }
 }
 
@@ -139,10 +120,10 @@ async function storageUse(): Promise<string> {
 }
 
 class IndexedDbDisk implements Disk {
-  private readonly connection: Connection;
+  private readonly connection: Reconnecting;
 
   constructor(name: string) {
-    this.connection = new Connection(name);
+    this.connection = new Reconnecting(name);
   }
 
   openLog(name: string): Promise<Log> {
@@ -196,11 +177,11 @@ class IndexedDbDisk implements Disk {
 }
 
 class IndexedDbLog implements Log {
-  private readonly connection: Connection;
+  private readonly connection: Reconnecting;
   private readonly name: string;
   private next: number;
 
-  constructor(connection: Connection, name: string, next: number) {
+  constructor(connection: Reconnecting, name: string, next: number) {
     this.connection = connection;
     this.name = name;
     this.next = next;

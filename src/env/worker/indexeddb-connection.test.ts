@@ -1,0 +1,16 @@
+import 'fake-indexeddb/auto';
+import { forceCloseDatabase } from 'fake-indexeddb';
+import { unwrap } from 'idb';
+import { expect, test } from 'vitest';
+import { Connection, isOfClosedConnection } from './indexeddb-connection.ts';
+
+test('work that the browser leaves without an answer when it closes the connection fails, as does all after it', async () => {
+  const connection = new Connection('unanswered', (database) => void database.createObjectStore('all' as never));
+  const unanswered = connection.use((database) => {
+    forceCloseDatabase(unwrap(database) as never);
+    return new Promise(() => {});
+  });
+  await expect(unanswered).rejects.toSatisfy(isOfClosedConnection);
+  const later = connection.use((database) => database.count('all' as never));
+  await expect(later).rejects.toSatisfy(isOfClosedConnection);
+});

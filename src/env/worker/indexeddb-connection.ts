@@ -1,0 +1,49 @@
+// A connection to IndexedDB that the browser may close when it likes: its storage process ends, site data is cleared, the computer slept.
+//
+// Invariant: no work waits for ever on a closed connection. Chromium tells a transaction that it closes in mid-commit neither that it is complete nor that it was aborted.
+
+import { type DBSchema, type IDBPDatabase, type OpenDBCallbacks, openDB } from 'idb';
+
+/** ms between tries to open a database whose connection the browser closed, and how many there are. */
+export const reopenPause = 200;
+export const reopenTries = 10;
+
+/** What work fails with when its connection is gone: by the standard, and in Safari when its storage process ended. */
+const ofClosedConnections = ['InvalidStateError', 'AbortError', 'UnknownError'];
+export const isNamed = (error: unknown, names: readonly string[]) =>
+  error instanceof Error && names.includes(error.name);
+export const isOfClosedConnection = (error: unknown) => isNamed(error, ofClosedConnections);
+
+export class Connection<Schema extends DBSchema> {
+  readonly #database: Promise<IDBPDatabase<Schema>>;
+  /** How to fail each piece of work that is under way. */
+  readonly #working = new Set<(error: Error) => void>();
+
+  /** It gives way to whoever wants to delete the database. */
+  constructor(name: string, upgrade: NonNullable<OpenDBCallbacks<Schema>['upgrade']>) {
+    this.#database = openDB<Schema>(name, 1, {
+      upgrade,
+      blocking: (_current, _blocked, event) => (event.target as IDBDatabase).close(),
+      terminated: () => {
+        for (const fail of this.#working) fail(new DOMException(`the browser closed ${name}`, 'AbortError'));
+        this.#working.clear();
+      },
+    });
+    // whoever uses it is told
+    this.#database.catch(() => {});
+  }
+
+  use<T>(work: (database: IDBPDatabase<Schema>) => Promise<T>): Promise<T> {
+    return new Promise((resolve, reject) => {
+      this.#working.add(reject);
+      this.#database
+        .then(work)
+        .then(resolve, reject)
+        .finally(() => this.#working.delete(reject));
+    });
+  }
+
+  close(): void {
+    this.#database.then((database) => database.close()).catch(() => {});
+  }
+}
