@@ -55,7 +55,7 @@
         <p>Nothing yet. What you change, what breaks and what the cluster warns of is noted here.</p>
       {:else}
         <ul>
-          {#each newest as mark, i (i)}
+          {#each newest as mark (mark)}
             <li>
               <button type="button" onclick={() => rewind.visit(mark)}>
                 <time>{clockTime(mark.time)}</time>

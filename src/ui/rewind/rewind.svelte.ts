@@ -84,6 +84,7 @@ export class Rewind {
       if (isYours(event)) this.history.mark(markOf(event));
       else if (event.gate === 'process') this.#readFault(event);
     }
+    this.#showMarks();
   }
 
   #readFault({ component, time, will = '' }: TraceEvent): void {
@@ -133,8 +134,12 @@ export class Rewind {
       term: leader?.[1].term,
     });
     this.from = Math.min(Math.max(history.oldest?.time ?? now, now - span), now - shortest);
-    if (this.marks.length !== history.marks.length || this.marks.at(-1) !== history.marks.at(-1))
-      this.marks = [...history.marks];
+    this.#showMarks();
+  }
+
+  #showMarks(): void {
+    const { marks } = this.history;
+    if (this.marks.length !== marks.length || this.marks.at(-1) !== marks.at(-1)) this.marks = [...marks];
   }
 
   /** Puts a bookmark at the moment on view. */
