@@ -49,7 +49,7 @@ export interface ApiServerConfig {
   /** TLS over a connection to a webhook's Service. Left out where there is no TLS, as in a page: Services are then spoken to in plain HTTP. */
   secure?: (connection: Connection, trust: { serverName: string; ca?: string }) => Promise<Connection>;
   /** Runs what sends watchers their events: later, if more may gather meanwhile and go out with it. Default: at once. */
-  pace?: (work: () => void, watchers: number) => void;
+  pace?: (work: () => void, watchers: number, narrow: boolean) => void;
   /** Who is asked for ComponentStatuses. Default: nobody. */
   components?: ComponentServer[];
   /** Version in /version. Default v1.36.0. */

@@ -12,6 +12,7 @@ import type { ServeOptions } from './cluster-options.ts';
 import { openDockerLog } from './docker-log.ts';
 import { dockerNodeName } from './docker-place.ts';
 import { podRange } from './pod-range.ts';
+import { tuningFor } from './tuning.ts';
 
 export interface SystemUser {
   token: string;
@@ -45,15 +46,22 @@ export async function startComponents(
 ): Promise<Running[]> {
   const token = (user: string) => users.find((each) => each.user === user)?.token as string;
   const clusterCidr = podRange(hollowNodes + (docker?.sockets.length ?? 0));
+  const { leaderElect, kubelet } = tuningFor(hollowNodes);
   const running: Running[] = [
     await startControllerManager(envOf('kube-controller-manager-1'), {
       server,
       token: token('system:kube-controller-manager'),
       clusterCidr,
+      leaderElect,
       rootCa: authority.certificate,
       certificateSigner: authority.signer,
     }),
-    await startScheduler(envOf('kube-scheduler-1'), { server, token: token('system:kube-scheduler'), configuration }),
+    await startScheduler(envOf('kube-scheduler-1'), {
+      server,
+      token: token('system:kube-scheduler'),
+      configuration,
+      leaderElect,
+    }),
   ];
   for (let i = 1; i <= hollowNodes; i++) {
     const nodeName = `node-${i}`;
@@ -68,9 +76,7 @@ export async function startComponents(
         clusterCidr,
         runtime,
         os,
-        configMapAndSecretChangeDetectionStrategy: hollowNodes > 100 ? 'Get' : 'Watch',
-        // what upstream's TTL controller allows the kubelets of such a cluster
-        ...(hollowNodes > 2000 && { syncFrequencyMs: 300_000 }),
+        ...kubelet,
       }),
     );
   }

@@ -22,11 +22,12 @@ import { lockDirectory } from './directory-lock.ts';
 import { forgetfulDisk } from './forgetful-disk.ts';
 import { type Gateway, openHttpsGateway } from './https-gateway.ts';
 import { kubeconfig } from './kubeconfig.ts';
-import { Pacer } from './pacer.ts';
+import { pacing } from './pacer.ts';
 import { writePrivateFile } from './private-file.ts';
 import { servingNames } from './serving-names.ts';
 import { type ClusterStore, checkMemberCount, localStore, remoteStore } from './store.ts';
 import { fetchTrusting, secureConnection } from './tls-client.ts';
+import { tuningFor } from './tuning.ts';
 
 export interface Headless extends Running {
   url: string;
@@ -134,7 +135,7 @@ async function start(options: ServeOptions, clock: ScaledClock): Promise<Headles
     compactionInterval: options.compactionInterval ?? compactionInterval,
     fetch: fetchTrusting,
     secure: secureConnection,
-    pace: new Pacer(env.clock).pace,
+    pace: pacing(env.clock),
   });
   running.push(server);
   const gateway = await openGateway(options, authority, frontKey, env.clock, server.handle);
@@ -193,11 +194,11 @@ async function openGateway(
 
 /** The store this cluster uses: those it is pointed to, or members in this process: three on disks, one in memory. */
 function openStore(
-  { etcdServers, etcdMembers, dataDir }: ServeOptions,
+  { etcdServers, etcdMembers, dataDir, hollowNodes }: ServeOptions,
   envOf: (name: string) => Env,
 ): Promise<ClusterStore> | ClusterStore {
   if (etcdServers.length > 0) return remoteStore(etcdServers, envOf('kube-apiserver-1'));
   const count = etcdMembers ?? (dataDir === undefined ? 1 : 3);
   if (dataDir !== undefined) checkMemberCount(dataDir, count);
-  return localStore(count, dataDir !== undefined, envOf);
+  return localStore(count, dataDir !== undefined, envOf, tuningFor(hollowNodes).quotaBytes);
 }

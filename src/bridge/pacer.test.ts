@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { Pacer } from './pacer.ts';
+import { Pacer, pacing } from './pacer.ts';
 
 const immediate = () => new Promise((resolve) => setImmediate(resolve));
 
@@ -77,4 +77,13 @@ test('works for few watchers share a round, but none that has begun', async () =
   expect(done).toHaveLength(127);
   await immediate();
   expect(done.slice(127)).toEqual(['node-127', 'node-128', 'node-129', 'asked for within']);
+});
+
+test('a controller does not wait behind thousands of kubelets', async () => {
+  const pace = pacing(handClock());
+  const done: string[] = [];
+  for (let i = 0; i < 5000; i++) pace(() => done.push('kubelet'), 1, true);
+  pace(() => done.push('controller'), 1, false);
+  await immediate();
+  expect(done.indexOf('controller')).toBe(128);
 });

@@ -2,7 +2,7 @@
 // the bytes in it; with a thousand watchers it is all that costs.
 //
 // Invariants: rounds come in the order in which they were asked for, with time for requests between them; after one that took a while the next waits for as long,
-// but never for more than `longestRest`.
+// but never for more than `longestRest`. Those who follow one node or one name stand in a line of their own: thousands of kubelets do not keep a controller from its news.
 
 import type { Clock } from '../env/clock.ts';
 
@@ -10,6 +10,12 @@ import type { Clock } from '../env/clock.ts';
 const longestRest = 8;
 /** Watchers who are served in one round, unless one piece of work has more. */
 const mostServed = 128;
+
+/** `clock`: one that runs at the pace of the sockets. */
+export function pacing(clock: Clock): (work: () => void, watchers: number, narrow: boolean) => void {
+  const [ofNarrow, ofOthers] = [new Pacer(clock), new Pacer(clock)];
+  return (work, watchers, narrow) => (narrow ? ofNarrow : ofOthers).pace(work, watchers);
+}
 
 export class Pacer {
   readonly #clock: Clock;
@@ -19,7 +25,6 @@ export class Pacer {
   /** The end of the last round, and of the rest after it. */
   #rested = 0;
 
-  /** `clock`: one that runs at the pace of the sockets. */
   constructor(clock: Clock) {
     this.#clock = clock;
   }

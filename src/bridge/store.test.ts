@@ -63,3 +63,11 @@ test('a directory with more members than are to run is refused: they would wait 
   );
   for (const count of [3, 5]) expect(() => checkMemberCount(directory, count)).not.toThrow();
 });
+
+test('a quota that is given holds', async () => {
+  const { clock, envOf } = environments();
+  const { client, members } = await localStore(1, false, envOf, 100_000);
+  await expect(client.put('k', 'x'.repeat(200_000))).rejects.toThrow('database space exceeded');
+  await members[0]?.stop();
+  clock.close();
+});

@@ -42,12 +42,17 @@ export function checkMemberCount(directory: string, count: number): void {
 }
 
 /** Starts `count` members, each on the disk of its own env, which keeps what is written or (not `durable`) does not. Resolves when their disks are read. */
-export async function localStore(count: number, durable: boolean, envOf: (name: string) => Env): Promise<ClusterStore> {
+export async function localStore(
+  count: number,
+  durable: boolean,
+  envOf: (name: string) => Env,
+  quotaBytes?: number,
+): Promise<ClusterStore> {
   const names = Array.from({ length: count }, (_, i) => `etcd-${i + 1}`);
   const members = names.map((name) => ({ name, client: `${name}:2379` }));
-  // A snapshot is for a disk to be read after.
-  const snapshots = durable ? {} : { snapshotBytes: Number.POSITIVE_INFINITY };
-  const started = names.map((name) => new EtcdMember(envOf(name), { name, members, tick, ...snapshots }));
+  // A snapshot is for a disk to be read after, a log for that or for a peer.
+  const sparing = durable ? {} : { snapshotBytes: Number.POSITIVE_INFINITY, logIsUnread: count === 1 };
+  const started = names.map((name) => new EtcdMember(envOf(name), { name, members, tick, quotaBytes, ...sparing }));
   await Promise.all(started.map((member) => member.start()));
   const client = createDirectEtcdClient({
     member: () => leaderOf(started),

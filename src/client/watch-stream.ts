@@ -4,7 +4,7 @@
 // A caller that stops iterating, or whose signal aborts, releases the connection at once. Objects may be those of other watchers, too: nobody changes them.
 
 import type { Status } from '../api/generated/types.ts';
-import { valuesOf } from '../env/json-lines.ts';
+import { acceptValues, valuesOf } from '../env/json-lines.ts';
 import { ApiError } from './errors.ts';
 import type { KubernetesObject } from './resources.ts';
 
@@ -20,6 +20,7 @@ export async function* readWatchEvents<T extends KubernetesObject>(
   signal?: AbortSignal,
 ): AsyncGenerator<WatchEvent<T>> {
   if (!response.body) return;
+  acceptValues(response);
   const reader = response.body.getReader();
   const release = () => void reader.cancel().catch(() => {});
   signal?.addEventListener('abort', release, { once: true });
@@ -29,7 +30,7 @@ export async function* readWatchEvents<T extends KubernetesObject>(
     while (!signal?.aborted) {
       const { done, value } = await reader.read();
       if (done) return;
-      const shared = rest === '' ? valuesOf(value) : undefined;
+      const shared = valuesOf(value);
       if (shared) {
         for (const event of shared) yield event as WatchEvent<T>;
         continue;

@@ -168,6 +168,11 @@ export class WholeRequest {
     return this.#encoded;
   }
 
+  /** The body, if it was given as text. */
+  get givenText(): string | undefined {
+    return typeof this.#given === 'string' ? this.#given : undefined;
+  }
+
   /** As the Request that handlers take. */
   get asRequest(): Request {
     return this as unknown as Request;

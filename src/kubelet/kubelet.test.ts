@@ -40,6 +40,24 @@ describe('node', () => {
     expect(Date.parse((await read()).spec?.renewTime ?? '')).toBeGreaterThan(Date.parse(before.spec?.renewTime ?? ''));
   });
 
+  test('that started with others does not report with them', async () => {
+    const { world } = await worldWithNode();
+    const names = ['node-2', 'node-3', 'node-4', 'node-5'];
+    for (const name of names) await world.node(name);
+    const beats = async () => {
+      const { items } = await world.call(world.client.list(nodes));
+      return items.map(({ status }) => Date.parse(status?.conditions?.[0]?.lastHeartbeatTime ?? ''));
+    };
+    await world.simulation.run(20_000);
+    const first = await beats();
+    await world.simulation.run(120_000);
+    expect(await beats()).toEqual(first);
+    await world.simulation.run(330_000);
+    const next = await beats();
+    for (const [i, time] of next.entries()) expect(time).toBeGreaterThan(first[i] as number);
+    expect(Math.max(...next) - Math.min(...next)).toBeGreaterThan(60_000);
+  });
+
   test('that comes back stays ready while its network is set up anew', async () => {
     const { world, node } = await worldWithNode();
     world.simulation.kill('node-1');

@@ -1,6 +1,6 @@
-// A headless cluster with hollow nodes, and the Deployments that benchmarks of the loops give it.
+// A cluster with hollow nodes, and the Deployments that benchmarks of the loops give it.
 
-import { call, type Server, startServer } from './served.ts';
+import { call, startServer, stopServer, usage } from './served.ts';
 
 export const seconds = (ms: number) => `${(ms / 1000).toFixed(2)} s`;
 export const sleep = (ms: number) => new Promise((resolve) => setTimeout(resolve, ms));
@@ -13,8 +13,15 @@ export interface Row {
   cpu: string;
 }
 
-export async function ask(server: Server, method: string, path: string, body?: unknown) {
-  const { code, text } = await call(server, method, path, body === undefined ? undefined : JSON.stringify(body));
+export interface Cluster {
+  call(method: string, path: string, body?: string): Promise<{ code: number; text: string }>;
+  /** CPU milliseconds so far, and megabytes. */
+  usage(): { cpu: number; memory: number };
+  stop(): Promise<void>;
+}
+
+export async function ask(server: Cluster, method: string, path: string, body?: unknown) {
+  const { code, text } = await server.call(method, path, body === undefined ? undefined : JSON.stringify(body));
   if (code >= 300) throw new Error(`${method} ${path}: ${text}`);
   return JSON.parse(text);
 }
@@ -23,9 +30,17 @@ export async function until(what: () => Promise<boolean>, pause = 50): Promise<v
   while (!(await what())) await sleep(pause);
 }
 
-/** Starts a cluster and resolves when all its nodes are ready. */
-export async function startCluster(nodes: number, nodeFlags: readonly string[] = []): Promise<Server> {
+/** Starts a headless cluster and resolves when all its nodes are ready. */
+export async function startCluster(nodes: number, nodeFlags: readonly string[] = []): Promise<Cluster> {
   const server = await startServer([`--hollow-nodes=${nodes}`], nodeFlags);
+  return whenReady(nodes, {
+    call: (method, path, body) => call(server, method, path, body),
+    usage: () => usage(server),
+    stop: () => stopServer(server),
+  });
+}
+
+export async function whenReady(nodes: number, server: Cluster): Promise<Cluster> {
   await until(async () => {
     const { items } = await ask(server, 'GET', '/api/v1/nodes');
     const ready = items.filter(
@@ -35,7 +50,7 @@ export async function startCluster(nodes: number, nodeFlags: readonly string[] =
     return ready.length === nodes;
   }, 50 + nodes);
   await until(
-    async () => (await call(server, 'GET', '/api/v1/namespaces/default/serviceaccounts/default')).code === 200,
+    async () => (await server.call('GET', '/api/v1/namespaces/default/serviceaccounts/default')).code === 200,
   );
   return server;
 }

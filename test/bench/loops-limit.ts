@@ -1,28 +1,37 @@
 // A cluster of the size that upstream promises to bear: what its heartbeats cost, how long its pods take to come, and what it all weighs.
 
-import { ask, deployment, deployments, type Row, seconds, sleep, startCluster, until } from './loops-cluster.ts';
+import {
+  ask,
+  type Cluster,
+  deployment,
+  deployments,
+  type Row,
+  seconds,
+  sleep,
+  startCluster,
+  until,
+} from './loops-cluster.ts';
 import { inParallel } from './parallel.ts';
-import { call, type Server, stopServer, usage } from './served.ts';
 
 /** Node's own limit is about 4 GiB. */
-const room = ['--max-old-space-size=14000', '--max-semi-space-size=64'];
+const room = ['--max-old-space-size=14000', '--max-semi-space-size=192'];
 const perDeployment = 500;
 const perNamespace = 10;
 
 /** The share of a core that the server takes in a minute in which nobody asks for anything, and its memory. */
-async function atRest(server: Server): Promise<string> {
+async function atRest(server: Cluster): Promise<string> {
   await sleep(20_000);
-  const before = usage(server).cpu;
+  const before = server.usage().cpu;
   await sleep(60_000);
-  const { cpu, memory } = usage(server);
+  const { cpu, memory } = server.usage();
   return `${Math.round((cpu - before) / 600)} % of a core, ${(memory / 1024).toFixed(1)} GiB`;
 }
 
-async function rollOutOne(server: Server, index: number): Promise<void> {
+async function rollOutOne(server: Cluster, index: number): Promise<void> {
   const namespace = `team-${Math.floor(index / perNamespace)}`;
-  await call(server, 'POST', '/api/v1/namespaces', JSON.stringify({ metadata: { name: namespace } }));
+  await server.call('POST', '/api/v1/namespaces', JSON.stringify({ metadata: { name: namespace } }));
   const account = `/api/v1/namespaces/${namespace}/serviceaccounts/default`;
-  await until(async () => (await call(server, 'GET', account)).code === 200);
+  await until(async () => (await server.call('GET', account)).code === 200);
   const name = `web-${index}`;
   await ask(server, 'POST', deployments(namespace), deployment(name, perDeployment));
   await until(
@@ -38,17 +47,17 @@ export async function limit(nodes: number, pods: number, print: (row: Row) => vo
   print({ what: `${nodes} nodes, all Ready`, measured: since(), aim: 'under one core', cpu: await atRest(server) });
   began = performance.now();
   const count = Math.ceil(pods / perDeployment);
-  const before = usage(server).cpu;
+  const before = server.usage().cpu;
   let done = 0;
   await inParallel(2, count, async (index) => {
     await rollOutOne(server, index);
     if (++done % Math.ceil(count / 10) !== 0 || done === count) return;
-    const { cpu, memory } = usage(server);
+    const { cpu, memory } = server.usage();
     const cost = `${seconds(cpu - before)}, ${(memory / 1024).toFixed(1)} GiB`;
     print({ what: `  with ${done * perDeployment} pods`, measured: since(), aim: '', cpu: cost });
   });
   print({ what: `  with ${count * perDeployment} pods`, measured: since(), aim: '16 GiB', cpu: await atRest(server) });
   const lost = await ask(server, 'GET', '/api/v1/namespaces/default/events?fieldSelector=reason%3DNodeNotReady');
   print({ what: '  nodes that were taken for dead meanwhile', measured: `${lost.items.length}`, aim: '0', cpu: '' });
-  await stopServer(server);
+  await server.stop();
 }

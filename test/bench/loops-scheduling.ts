@@ -10,6 +10,8 @@ interface Shape {
   there: (node: number) => object[];
   /** The nth that waits. */
   waiting: (i: number) => object;
+  /** The nth of those that come meanwhile, five a second, and are not counted. */
+  churn?: (i: number) => object;
 }
 
 const zone = 'topology.kubernetes.io/zone';
@@ -26,6 +28,8 @@ const pod = (name: string, cpu: string, spec: object = {}) => ({
   },
 });
 const one = (node: number) => [pod(`there-${node}`, '100m')];
+const four = (node: number) => [0, 1, 2, 3].map((i) => pod(`there-${node}-${i}`, '900m'));
+const preemptor = (name: string) => pod(name, '3000m', { priorityClassName: 'high' });
 
 export const shapes: Record<string, Shape> = {
   basic: { there: (node) => (node % 5 === 0 ? one(node) : []), waiting: (i) => pod(`p-${i}`, '100m') },
@@ -49,10 +53,10 @@ export const shapes: Record<string, Shape> = {
         },
       }),
   },
-  preemption: {
-    there: (node) => [0, 1, 2, 3].map((i) => pod(`there-${node}-${i}`, '900m')),
-    waiting: (i) => pod(`p-${i}`, '3000m', { priorityClassName: 'high' }),
-  },
+  // PreemptionAsync, which upstream's threshold is for
+  'beside preemption': { there: four, waiting: (i) => pod(`p-${i}`, '100m'), churn: (i) => preemptor(`churn-${i}`) },
+  // PreemptionBasic: each takes the place of three
+  preemption: { there: four, waiting: (i) => preemptor(`p-${i}`) },
 };
 
 export interface Scheduled {
@@ -63,15 +67,24 @@ export interface Scheduled {
 
 /** Schedules `count` pods of a shape. */
 export async function schedule(shape: string, nodes: number, count: number): Promise<Scheduled> {
-  const { there, waiting } = shapes[shape] as Shape;
+  const { there, waiting, churn } = shapes[shape] as Shape;
   const inside = await startInside();
+  let churning: NodeJS.Timeout | undefined;
   try {
     await prepare(inside, nodes, there);
     await inParallel(16, count, async (i) => {
       await inside.ask('POST', '/api/v1/namespaces/default/pods', waiting(i));
     });
+    const began = performance.now();
+    let churned = 0;
+    churning = setInterval(() => {
+      // by the clock: a timer that comes late does not make it fewer
+      while (churn && churned < (performance.now() - began) / 200)
+        void inside.ask('POST', '/api/v1/namespaces/default/pods', churn(churned++));
+    }, 200);
     return await untilBound(inside, count);
   } finally {
+    clearInterval(churning);
     await inside.stop();
   }
 }
@@ -105,7 +118,7 @@ async function untilBound(inside: Inside, count: number): Promise<Scheduled> {
   let before = process.cpuUsage();
   const finished = new Promise<Scheduled>((resolve) => {
     inside.answered = (method, url, status) => {
-      if (method !== 'POST' || !url.endsWith('/binding') || status >= 300 || ++bound < count) return;
+      if (method !== 'POST' || !/\/p-\d+\/binding$/.test(url) || status >= 300 || ++bound < count) return;
       const { user, system } = process.cpuUsage(before);
       resolve({ perSecond: (count * 1000) / (performance.now() - began), cpuMsPerPod: (user + system) / 1000 / count });
     };

@@ -1,27 +1,41 @@
-// npm run bench:loops: how fast the loops are, headless with hollow nodes. Printed beside the aims, never asserted.
-// `-- rollout growth decisions scheduling namespace failover` chooses, and `-- limit` is the largest cluster, which takes hours and much memory.
+// npm run bench:loops: how fast the loops are, with hollow nodes. Printed beside the aims, never asserted.
+// `-- rollout growth decisions scheduling namespace failover` chooses, and `-- limit` is the largest cluster, which takes an hour at most and 16 GiB.
+// `-- --chromium` runs rollout, growth and namespace in the page (from dist/: `npm run build` first) instead of headless.
 // DRYDOCK_BENCH_SCALE=0.1 makes everything a tenth.
 
 import { loadavg } from 'node:os';
 import { startControllerManager } from '../../src/controllers/index.ts';
 import { startInside, server as url } from './inside.ts';
-import { ask, deployment, deployments, type Row, seconds, sleep, startCluster, until } from './loops-cluster.ts';
+import {
+  ask,
+  type Cluster,
+  deployment,
+  deployments,
+  type Row,
+  seconds,
+  sleep,
+  startCluster,
+  until,
+} from './loops-cluster.ts';
 import { decide } from './loops-decisions.ts';
 import { limit } from './loops-limit.ts';
+import { startInPage } from './loops-page.ts';
 import { schedule } from './loops-scheduling.ts';
 import { inParallel } from './parallel.ts';
-import { call, type Server, stopServer, usage } from './served.ts';
 
 const scale = Number(process.env['DRYDOCK_BENCH_SCALE'] ?? 1);
 const scaled = (count: number) => Math.max(1, Math.round(count * scale));
+
+const inChromium = process.argv.includes('--chromium');
+const start = inChromium ? startInPage : startCluster;
 
 function print({ what, measured, aim, cpu }: Row): void {
   console.log(`${what.padEnd(52)} ${measured.padStart(14)}   ${aim.padEnd(16)} ${cpu}`);
 }
 
 /** Creates Deployments of at most 500 pods each; resolves when all pods are Ready. */
-async function rollOut(server: Server, pods: number, namespace = 'default'): Promise<{ ms: number; cpu: number }> {
-  const before = usage(server).cpu;
+async function rollOut(server: Cluster, pods: number, namespace = 'default'): Promise<{ ms: number; cpu: number }> {
+  const before = server.usage().cpu;
   const began = performance.now();
   const names: string[] = [];
   for (let left = pods; left > 0; left -= 500) {
@@ -34,11 +48,11 @@ async function rollOut(server: Server, pods: number, namespace = 'default'): Pro
       const { spec, status } = await ask(server, 'GET', `${deployments(namespace)}/${name}`);
       return status.readyReplicas === spec.replicas;
     });
-  return { ms: performance.now() - began, cpu: usage(server).cpu - before };
+  return { ms: performance.now() - began, cpu: server.usage().cpu - before };
 }
 
 async function rollout(): Promise<void> {
-  const server = await startCluster(10);
+  const server = await start(10);
   const { ms, cpu } = await rollOut(server, scaled(200));
   print({
     what: `Deployment of ${scaled(200)} pods, all Ready`,
@@ -46,25 +60,33 @@ async function rollout(): Promise<void> {
     aim: '1.5 s',
     cpu: seconds(cpu),
   });
-  await stopServer(server);
+  await server.stop();
 }
 
 async function growth(): Promise<void> {
-  for (const [pods, nodes, aim] of [
-    [1000, 100, ''],
-    [2000, 200, ''],
-    [5000, 500, '25 s, linear'],
-  ] as const) {
-    const server = await startCluster(scaled(nodes));
+  // every node of a page is a thread
+  const sizes = inChromium
+    ? ([
+        [500, 10],
+        [1000, 20],
+        [2000, 20],
+      ] as const)
+    : ([
+        [1000, 100],
+        [2000, 200],
+        [5000, 500],
+      ] as const);
+  for (const [pods, nodes] of sizes) {
+    const server = await start(scaled(nodes));
     const { ms, cpu } = await rollOut(server, scaled(pods));
     const each = (cpu / scaled(pods)).toFixed(1);
     print({
       what: `${scaled(pods)} pods on ${scaled(nodes)} nodes, all Ready`,
       measured: seconds(ms),
-      aim,
+      aim: pods === 5000 ? '25 s, linear' : '',
       cpu: `${seconds(cpu)}, ${each} ms a pod`,
     });
-    await stopServer(server);
+    await server.stop();
   }
 }
 
@@ -85,22 +107,23 @@ async function scheduling(): Promise<void> {
     ['basic', 2000, 800],
     ['spread', 1000, 250],
     ['affinity', 1000, 100],
-    ['preemption', 500, 400],
+    ['beside preemption', 5000, 400],
+    ['preemption', 500, undefined],
   ] as const) {
     const { perSecond, cpuMsPerPod } = await schedule(shape, nodes, scaled(pods));
     print({
       what: `scheduling alone, ${nodes} nodes: ${shape}`,
       measured: `${perSecond.toFixed(0)} pods/s`,
-      aim: `${aim} pods/s`,
+      aim: aim ? `${aim} pods/s` : '',
       cpu: `${cpuMsPerPod.toFixed(2)} ms a pod, API server included`,
     });
   }
 }
 
 async function namespace(): Promise<void> {
-  const server = await startCluster(20);
+  const server = await start(20);
   await ask(server, 'POST', '/api/v1/namespaces', { metadata: { name: 'full' } });
-  await until(async () => (await call(server, 'GET', '/api/v1/namespaces/full/serviceaccounts/default')).code === 200);
+  await until(async () => (await server.call('GET', '/api/v1/namespaces/full/serviceaccounts/default')).code === 200);
   await rollOut(server, scaled(1000), 'full');
   await inParallel(16, scaled(4000), async (i) => {
     await ask(server, 'POST', '/api/v1/namespaces/full/configmaps', {
@@ -108,17 +131,17 @@ async function namespace(): Promise<void> {
       data: { n: `${i}` },
     });
   });
-  const before = usage(server).cpu;
+  const before = server.usage().cpu;
   const began = performance.now();
   await ask(server, 'DELETE', '/api/v1/namespaces/full');
-  await until(async () => (await call(server, 'GET', '/api/v1/namespaces/full')).code === 404);
+  await until(async () => (await server.call('GET', '/api/v1/namespaces/full')).code === 404);
   print({
     what: `a namespace of ${scaled(1000)} running pods and ${scaled(4000)} others, deleted`,
     measured: seconds(performance.now() - began),
     aim: '10 s',
-    cpu: seconds(usage(server).cpu - before),
+    cpu: seconds(server.usage().cpu - before),
   });
-  await stopServer(server);
+  await server.stop();
 }
 
 /** Kills the controller manager that leads, in the midst of a Deployment's pods; the other has to finish them, and make none twice. */
@@ -158,8 +181,8 @@ async function failover(): Promise<void> {
   await inside.stop();
 }
 
-const parts = { rollout, growth, decisions, scheduling, namespace, failover };
-const wanted = process.argv.slice(2);
+const parts = { rollout, growth, namespace, ...(!inChromium && { decisions, scheduling, failover }) };
+const wanted = process.argv.slice(2).filter((word) => word !== '--chromium');
 console.log(`load ${loadavg()[0]?.toFixed(1)}`);
 print({ what: '', measured: 'measured', aim: 'aim', cpu: 'CPU' });
 for (const [name, part] of Object.entries(parts)) if (wanted.length === 0 || wanted.includes(name)) await part();

@@ -4,7 +4,7 @@
 // Invariants: each watcher is given every event after the revision it has reached, once and in order, or is cut off; whoever joins or sends a bookmark first has
 // what has gathered delivered.
 
-import { noteValues } from '../../env/json-lines.ts';
+import { blankPiece, noteValues } from '../../env/json-lines.ts';
 import { type Collection, type EventSink, nameOf } from '../storage/collection.ts';
 import type { Entry, StoreEvent } from '../storage/entry.ts';
 import type { Representation } from './representation.ts';
@@ -15,9 +15,10 @@ type EventType = StoreEvent['type'];
 
 const encoder = new TextEncoder();
 
-export function encodeEvent(type: string, object: string): Bytes {
-  return encoder.encode(`{"type":"${type}","object":${object}}\n`);
-}
+export const eventLine = (type: string, object: string): string => `{"type":"${type}","object":${object}}\n`;
+
+/** Lines as one piece: encoding costs by the call more than by the byte. */
+export const pieceOf = (lines: readonly string[]): Bytes => encoder.encode(lines.join(''));
 
 /** What watchers see. */
 export interface View {
@@ -33,19 +34,17 @@ export interface Shown {
   type: EventType;
   entry: Entry;
   /** In the form of the view, or in another one. */
-  encode(form?: Representation): Bytes;
+  line(form?: Representation): string;
 }
 
-/** An event that is sent in one form to watchers with different selections is encoded for the first of them. */
-function sharedEncoding(event: StoreEvent, type: EventType, entry: Entry, representation: Representation): Bytes {
+/** An event that is sent in one form to watchers with different selections is written out for the first of them. */
+function sharedLine(event: StoreEvent, type: EventType, entry: Entry, representation: Representation): string {
+  if (representation.asStored) return eventLine(type, representation.one(entry));
   event.encodings ??= new Map();
   const id = `${type} ${entry === event.entry ? '' : 'previous '}${representation.id}`;
-  let bytes = event.encodings.get(id);
-  if (!bytes) {
-    bytes = encodeEvent(type, representation.one(entry));
-    event.encodings.set(id, bytes);
-  }
-  return bytes;
+  const line = event.encodings.get(id) ?? eventLine(type, representation.one(entry));
+  event.encodings.set(id, line);
+  return line;
 }
 
 /** What one event means to a selection: its type there, or undefined if it does not concern it. */
@@ -70,7 +69,7 @@ export function shownAs(event: StoreEvent, { prefix, selection, representation }
     revision: event.revision,
     type,
     entry,
-    encode: (form = representation) => sharedEncoding(event, type, entry, form),
+    line: (form = representation) => sharedLine(event, type, entry, form),
   };
 }
 
@@ -96,23 +95,23 @@ export class Batch {
   /** All of it; made once. */
   get bytes(): Bytes {
     if (this.#bytes) return this.#bytes;
-    const { events } = this;
-    this.#bytes = join(events.map((event) => event.encode()));
-    if (this.#form.asStored)
-      noteValues(this.#bytes, () => events.map(({ type, entry }) => ({ type, object: entry.object })));
+    const { value } = this.#form;
+    this.#bytes = pieceOf(this.events.map((event) => event.line()));
+    if (value) noteValues(this.#bytes, () => this.#parsed(value));
     return this.#bytes;
   }
-}
 
-export function join(pieces: readonly Bytes[]): Bytes {
-  if (pieces.length === 1) return pieces[0] as Bytes;
-  const joined = new Uint8Array(pieces.reduce((size, piece) => size + piece.byteLength, 0));
-  let at = 0;
-  for (const piece of pieces) {
-    joined.set(piece, at);
-    at += piece.byteLength;
+  /** The same without its bytes, if the form has values. */
+  get values(): Bytes {
+    const { value } = this.#form;
+    if (!value) return this.bytes;
+    const length = this.events.reduce((sum, { entry }) => sum + entry.value.length, 0);
+    return blankPiece(length, () => this.#parsed(value));
   }
-  return joined;
+
+  #parsed(value: (entry: Entry) => object): object[] {
+    return this.events.map(({ type, entry }) => ({ type, object: value(entry) }));
+  }
 }
 
 /** One of an audience. */
@@ -123,8 +122,8 @@ export interface Listener {
   cut(): void;
 }
 
-/** Runs work that sends to so many watchers soon: at once, or after others have gathered. */
-export type Pace = (work: () => void, watchers: number) => void;
+/** Runs work that sends to so many watchers soon: at once, or after others have gathered. `narrow`: they follow one node or one name. */
+export type Pace = (work: () => void, watchers: number, narrow: boolean) => void;
 
 /** Of an audience: a round of sending to more would keep everybody else waiting for too long. */
 const seats = 128;
@@ -176,7 +175,9 @@ export class Audience implements EventSink {
     const shown = shownAs(event, this.#view);
     if (!shown) return true;
     this.#gathered.push(shown);
-    if (this.#gathered.length === 1) this.#pace(() => this.deliver(), this.#listeners.size);
+    if (this.#gathered.length > 1) return true;
+    const { node, name } = this.#view.selection;
+    this.#pace(() => this.deliver(), this.#listeners.size, (node ?? name) !== undefined);
     return true;
   }
 

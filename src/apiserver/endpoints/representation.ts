@@ -9,6 +9,8 @@ export interface Representation {
   readonly id: string;
   /** An object looks as its entry has it. */
   readonly asStored?: boolean;
+  /** What parsing `one` would give, where that is at hand. Shared: nobody changes it. */
+  readonly value?: ((entry: Entry) => object) | undefined;
   /** JSON text of one object. */
   one(entry: Entry): string;
   /** JSON text of one item in a list. */
@@ -30,6 +32,7 @@ export function nativeRepresentation(resource: ResourceInfo): Representation {
   return {
     id: `${apiVersion} native`,
     asStored: !fromStorage,
+    value: fromStorage ? undefined : (entry) => entry.object,
     one: text,
     // Items of built-in lists carry no kind and apiVersion: they are those of the list.
     item: custom ? text : (entry) => withoutType(text(entry)),
@@ -49,10 +52,11 @@ function withoutType(text: string): string {
 export function metadataRepresentation(resource: ResourceInfo, version: string): Representation {
   const apiVersion = `meta.k8s.io/${version}`;
   const metadataOf = (entry: Entry) => (resource.fromStorage?.(entry.copy()) ?? entry.object).metadata;
-  const text = (entry: Entry) =>
-    JSON.stringify({ kind: 'PartialObjectMetadata', apiVersion, metadata: metadataOf(entry) });
+  const value = (entry: Entry) => ({ kind: 'PartialObjectMetadata', apiVersion, metadata: metadataOf(entry) });
+  const text = (entry: Entry) => JSON.stringify(value(entry));
   return {
     id: `metadata ${version} ${resource.apiVersion}`,
+    value: resource.fromStorage ? undefined : value,
     one: text,
     item: text,
     list: (metadata) => ({

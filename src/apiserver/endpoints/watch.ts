@@ -6,7 +6,7 @@
 import { ApiError, newTooLargeResourceVersion, newTooOldResourceVersion } from '../../api/status.ts';
 import type { PushSource } from '../server/push.ts';
 import type { Entry } from '../storage/entry.ts';
-import { encodeEvent, shownAs } from './audience.ts';
+import { eventLine, shownAs } from './audience.ts';
 import { parseResourceVersion } from './list-options.ts';
 import { type WatchEnvironment, Watcher } from './watcher.ts';
 
@@ -31,7 +31,7 @@ export async function watch(environment: WatchEnvironment): Promise<PushSource> 
       const add = (entries: readonly Entry[]) => {
         for (const entry of entries)
           if (selection.all || selection.matches(entry.object))
-            watcher.push((form) => encodeEvent('ADDED', form.one(entry)));
+            watcher.push((form) => eventLine('ADDED', form.one(entry)));
       };
       const entries = collection.list(prefix);
       if (registry.converts) watcher.later(async () => add(await registry.view(entries)));
@@ -56,7 +56,7 @@ export async function watch(environment: WatchEnvironment): Promise<PushSource> 
   } catch (error) {
     if (!(error instanceof ApiError)) throw error;
     if (error.code !== 410 && error.code !== 504) throw error;
-    watcher.push(() => encodeEvent('ERROR', JSON.stringify(error.status)));
+    watcher.push(() => eventLine('ERROR', JSON.stringify(error.status)));
     watcher.end();
   }
   return watcher;

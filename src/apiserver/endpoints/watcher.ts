@@ -13,10 +13,10 @@ import {
   Audience,
   type Batch,
   type Bytes,
-  encodeEvent,
-  join,
+  eventLine,
   type Listener,
   type Pace,
+  pieceOf,
   type Shown,
   shownAs,
   type View,
@@ -41,8 +41,8 @@ export interface WatchEnvironment {
   pace: Pace;
 }
 
-/** Makes an event's bytes in the form in which it is due. */
-type Encode = (form: Representation) => Bytes;
+/** Makes an event's line in the form in which it is due. */
+type Encode = (form: Representation) => string;
 
 export class Watcher implements Listener, EventSink, PushSource {
   reached = 0;
@@ -56,6 +56,7 @@ export class Watcher implements Listener, EventSink, PushSource {
   #pending = 0;
   #sink: ByteSink | undefined;
   #hasRoom = false;
+  #sparesBytes = false;
   /** Where events come from. */
   #following: { settle(): void; leave(): void } | undefined;
   #ended = false;
@@ -77,6 +78,10 @@ export class Watcher implements Listener, EventSink, PushSource {
   resume(): void {
     this.#hasRoom = true;
     this.#flush();
+  }
+
+  spareBytes(): void {
+    this.#sparesBytes = true;
   }
 
   cancel(): void {
@@ -154,8 +159,7 @@ export class Watcher implements Listener, EventSink, PushSource {
       resourceVersion: String(this.reached),
       ...(initialEventsEnd && { annotations: { 'k8s.io/initial-events-end': 'true' } }),
     };
-    return (form) =>
-      encodeEvent('BOOKMARK', form.bookmark?.(metadata) ?? JSON.stringify({ kind, apiVersion, metadata }));
+    return (form) => eventLine('BOOKMARK', form.bookmark?.(metadata) ?? JSON.stringify({ kind, apiVersion, metadata }));
   }
 
   take(batch: Batch): boolean {
@@ -163,7 +167,7 @@ export class Watcher implements Listener, EventSink, PushSource {
     const sharesForm = this.#form === this.#view.representation;
     if (this.reached < batch.first && this.#sink && this.#hasRoom && this.#queue.length === 0 && sharesForm) {
       this.reached = batch.last;
-      this.#hasRoom = this.#sink.write(batch.bytes);
+      this.#hasRoom = this.#sink.write(this.#sparesBytes ? batch.values : batch.bytes);
       return true;
     }
     for (const shown of batch.events) {
@@ -179,7 +183,7 @@ export class Watcher implements Listener, EventSink, PushSource {
     this.#pending++;
     this.push((form) => {
       this.#pending--;
-      return shown.encode(form);
+      return shown.line(form);
     });
   }
 
@@ -207,7 +211,7 @@ export class Watcher implements Listener, EventSink, PushSource {
   later(work: () => Promise<void>): void {
     this.#work = this.#work.then(work).catch((error) => {
       if (this.#ended) return;
-      this.push(() => encodeEvent('ERROR', JSON.stringify(asApiError(error).status)));
+      this.push(() => eventLine('ERROR', JSON.stringify(asApiError(error).status)));
       this.end();
     });
   }
@@ -228,16 +232,16 @@ export class Watcher implements Listener, EventSink, PushSource {
 
   /** What waits, in one piece unless that is long. */
   #nextPiece(): Bytes {
-    const pieces: Bytes[] = [];
+    const lines: string[] = [];
     let size = 0;
-    while (pieces.length < this.#queue.length && size < chunkTarget) {
-      const piece = (this.#queue[pieces.length] as Encode)(this.#form);
+    while (lines.length < this.#queue.length && size < chunkTarget) {
+      const line = (this.#queue[lines.length] as Encode)(this.#form);
       this.#form = this.#form.following ?? this.#form;
-      pieces.push(piece);
-      size += piece.byteLength;
+      lines.push(line);
+      size += line.length;
     }
-    this.#queue = pieces.length === this.#queue.length ? [] : this.#queue.slice(pieces.length);
-    return join(pieces);
+    this.#queue = lines.length === this.#queue.length ? [] : this.#queue.slice(lines.length);
+    return pieceOf(lines);
   }
 
   /** Ends after what is queued. */

@@ -14,7 +14,7 @@ import type { Catalog } from '../registry/catalog.ts';
 import type { ResourceInfo } from '../registry/resource.ts';
 import { fromStorage, type Served, toStorage } from '../registry/served.ts';
 import { checkName, settleNamespace, wipeSystemFields } from '../registry/system-fields.ts';
-import { bodyText, bodyType, contentType, readBody } from '../server/body.ts';
+import { bodyText, bodyType, type Content, contentType, readContent } from '../server/body.ts';
 import type { RequestContext } from '../server/context.ts';
 import * as machinery from '../server/machinery.ts';
 import type { Entry } from '../storage/entry.ts';
@@ -132,9 +132,9 @@ async function createObject(
 export async function create(environment: WriteEnvironment): Promise<Written> {
   const { context, served } = environment;
   const query = readWriteQuery(context, 'CreateOptions');
-  const bytes = await readBody(context.request);
+  const content = await readContent(context.request);
   const object = machinery.decodeObject(
-    bytes,
+    content,
     bodyType(context.request),
     served.resource,
     query.fieldValidation,
@@ -173,10 +173,10 @@ export async function update(environment: WriteEnvironment): Promise<Written> {
   const { info } = context;
   const { resource } = served;
   const query = readWriteQuery(context, 'UpdateOptions');
-  const bytes = await readBody(context.request);
+  const content = await readContent(context.request);
   const decode = () => {
     const object = machinery.decodeObject(
-      bytes,
+      content,
       bodyType(context.request),
       resource,
       query.fieldValidation,
@@ -216,9 +216,9 @@ export async function patch(environment: WriteEnvironment): Promise<Written> {
       resource.custom ? patchTypes.filter((known) => known !== 'application/strategic-merge-patch+json') : patchTypes,
     );
   const query = readWriteQuery(context, 'PatchOptions');
-  const bytes = await readBody(context.request);
-  if (type === applyType) return apply(environment, query, bytes);
-  const text = bodyText(bytes);
+  const content = await readContent(context.request);
+  if (type === applyType) return apply(environment, query, content);
+  const text = bodyText(content);
   const { entry, created } = await modify(environment, query, async (current) => {
     const { warnings, info } = context;
     const patched = machinery.patchObject(
@@ -236,10 +236,10 @@ export async function patch(environment: WriteEnvironment): Promise<Written> {
   return { entry, code: created ? 201 : 200 };
 }
 
-async function apply(environment: WriteEnvironment, query: WriteQuery, bytes: Uint8Array): Promise<Written> {
+async function apply(environment: WriteEnvironment, query: WriteQuery, content: Content): Promise<Written> {
   const { context, served } = environment;
   const { resource } = served;
-  const applied = await machinery.readConfiguration(bytes, resource, query.fieldValidation, context.warnings);
+  const applied = await machinery.readConfiguration(content, resource, query.fieldValidation, context.warnings);
   const run = async (live: KubeObject | undefined) => {
     const object = await machinery.serverSideApply(
       resource,

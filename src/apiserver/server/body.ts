@@ -1,7 +1,7 @@
 // Request bodies: size, media type, and text.
 
 import { newBadRequest, newRequestEntityTooLarge, newUnsupportedMediaType } from '../../api/status.ts';
-import { contentOf } from '../../env/whole.ts';
+import { contentOf, WholeRequest } from '../../env/whole.ts';
 
 const limit = 3 * 1024 * 1024;
 
@@ -38,12 +38,29 @@ export async function readBody(request: Request): Promise<Uint8Array> {
   return out;
 }
 
+/** A body: as text if its sender in this thread had it so. */
+export type Content = string | Uint8Array;
+
+/** What means the same after a way through UTF-8, and is within the limit however many bytes that takes. */
+const isPlain = (text: string) => 3 * text.length <= limit && !/^\ufeff|[\ud800-\udfff]/.test(text);
+
+/** The body, for whoever needs no bytes of a text. Throws as `readBody`. */
+export function readContent(request: Request): Content | Promise<Content> {
+  const it: unknown = request;
+  const text = it instanceof WholeRequest ? it.givenText : undefined;
+  return text !== undefined && isPlain(text) ? text : readBody(request);
+}
+
+export const bodyBytes = (content: Content): Uint8Array =>
+  typeof content === 'string' ? new TextEncoder().encode(content) : content;
+
 const decoder = new TextDecoder('utf-8', { fatal: true });
 
 /** The body as text. Throws BadRequest when it is not UTF-8. */
-export function bodyText(bytes: Uint8Array): string {
+export function bodyText(content: Content): string {
+  if (typeof content === 'string') return content;
   try {
-    return decoder.decode(bytes);
+    return decoder.decode(content);
   } catch {
     throw newBadRequest('the body of the request is not valid UTF-8');
   }

@@ -35,7 +35,7 @@ import { validateCreate, validateStatusUpdate, validateUpdate } from '../../api/
 import { applyDefaults, prune } from '../crd/structural.ts';
 import { deepCopy, type KubeObject } from '../object.ts';
 import type { ResourceInfo } from '../registry/resource.ts';
-import { type BodyType, bodyText } from './body.ts';
+import { type BodyType, bodyBytes, bodyText, type Content } from './body.ts';
 import { decodeProtobuf } from './protobuf.ts';
 import { loadYaml, yaml } from './yaml.ts';
 
@@ -56,12 +56,12 @@ const otherTypes: Record<string, string> = {
 };
 
 /** A body as plain data, with what strict decoding has to say of its text. Throws BadRequest. */
-export function readDocument(bytes: Uint8Array, type: BodyType): RawDocument {
+export function readDocument(content: Content, type: BodyType): RawDocument {
   if (type === 'protobuf') {
     const typeOf = (apiVersion: string, kind: string) => findKind(apiVersion, kind)?.type ?? otherTypes[kind] ?? '';
-    return { value: decodeProtobuf(bytes, typeOf), strictErrors: [] };
+    return { value: decodeProtobuf(bodyBytes(content), typeOf), strictErrors: [] };
   }
-  const text = bodyText(bytes);
+  const text = bodyText(content);
   return type === 'yaml' ? yaml().parseDocument(text, type) : parseJsonDocument(text);
 }
 
@@ -144,17 +144,17 @@ function customObject(
 
 /** Decodes a body into an object of `resource`, defaults filled in. Throws BadRequest. */
 export function decodeObject(
-  bytes: Uint8Array,
+  content: Content,
   type: BodyType,
   resource: ResourceInfo,
   validation: FieldValidation,
   warnings: Set<string>,
 ): KubeObject {
   try {
-    return typed(resource, readDocument(bytes, type), validation, warnings);
+    return typed(resource, readDocument(content, type), validation, warnings);
   } catch (error) {
     if (!(error instanceof ApiError) || !/^(couldn't get version\/kind|Object 'Kind')/.test(error.message)) throw error;
-    throw unrecognized(resource.kind, bytes, error.message);
+    throw unrecognized(resource.kind, bodyBytes(content), error.message);
   }
 }
 
@@ -226,12 +226,12 @@ function writeOf(resource: ResourceInfo, { manager, subresource, time }: Writer)
 
 /** Reads the body of a server-side apply: sparse, as its author wrote it, checked against the schema. Throws BadRequest. */
 export async function readConfiguration(
-  bytes: Uint8Array,
+  content: Content,
   resource: ResourceInfo,
   validation: FieldValidation,
   warnings: Set<string>,
 ): Promise<KubeObject> {
-  const { value, strictErrors } = await readYamlPatch(bodyText(bytes));
+  const { value, strictErrors } = await readYamlPatch(bodyText(content));
   const config = deepCopy(value ?? {}) as KubeObject;
   const { apiVersion = '', kind = '', metadata } = config;
   if (apiVersion !== resource.apiVersion || kind !== resource.kind) {

@@ -4,6 +4,7 @@
 // Invariants: pieces are given in order, each once; a sink that has said that it is full is given nothing until it asks for more; a piece may be given to many
 // sinks and is never changed.
 
+import { offerValues } from '../../env/json-lines.ts';
 import { streamResponse } from './respond.ts';
 
 type Bytes = Uint8Array<ArrayBuffer>;
@@ -21,6 +22,8 @@ export interface PushSource {
   start(sink: ByteSink): void;
   /** The sink takes more again. */
   resume(): void;
+  /** Its reader needs no bytes where it is given values (env/json-lines.ts). */
+  spareBytes?(): void;
   /** Nobody listens any more. */
   cancel(): void;
 }
@@ -56,6 +59,7 @@ const sources = new WeakMap<Response, PushSource>();
 export function pushResponse(source: PushSource, mediaType: string): Response {
   const response = streamResponse(streamOf(source), mediaType);
   sources.set(response, source);
+  offerValues(response, () => source.spareBytes?.());
   return response;
 }
 

@@ -56,5 +56,5 @@ export interface StoreEvent {
   /** The object before the event; absent when ADDED. */
   previous?: Entry;
   /** Encodings for watchers, made once each by representation; forgotten when the event is no longer fresh. */
-  encodings?: Map<string, Uint8Array<ArrayBuffer>> | undefined;
+  encodings?: Map<string, string> | undefined;
 }

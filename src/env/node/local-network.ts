@@ -4,6 +4,7 @@
 // exchanges break off, and its channels fall silent.
 
 import { connectionError, takeApart } from '../http-link.ts';
+import { acceptValues, offerValues } from '../json-lines.ts';
 import type { Channel, Closable, Handler, Network } from '../network.ts';
 import { remembered } from '../remembered.ts';
 import { isWhole, WholeRequest } from '../whole.ts';
@@ -107,7 +108,9 @@ export class LocalNetwork {
             return;
           }
           const { status, statusText, headers } = response;
-          resolve(new Response(guarded(response.body, exchange, finished), { status, statusText, headers }));
+          const handedOn = new Response(guarded(response.body, exchange, finished), { status, statusText, headers });
+          offerValues(handedOn, () => acceptValues(response));
+          resolve(handedOn);
         },
         (error) => {
           finished();

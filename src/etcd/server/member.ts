@@ -30,7 +30,7 @@ export interface EtcdMemberConfig {
   /** All founding members, this one included. */
   members: MemberConfig[];
   /** Bytes above which writes are refused (etcd --quota-backend-bytes). Default 2 GiB. */
-  quotaBytes?: number;
+  quotaBytes?: number | undefined;
   /** Bytes of log after which a snapshot is written; grows with the state. Default 16 MiB. */
   snapshotBytes?: number;
   /** ms between progress notifications of watches. Default 10 minutes. */
@@ -45,6 +45,8 @@ export interface EtcdMemberConfig {
   maxClockRatio?: number;
   /** ms between the leader's comparisons of all members' hashes (etcd --experimental-corrupt-check-time). Default 0: only on request. */
   corruptCheckInterval?: number;
+  /** It stays the only member, and its disk keeps nothing. */
+  logIsUnread?: boolean;
 }
 
 const electionTicks = 10;
@@ -203,7 +205,7 @@ export class EtcdMember {
         confChanging: (change) => this.confChanging(change),
         changed: () => this.changed(),
       },
-      { tag: randomHex(env.random, 6), timeout: this.timeout },
+      { tag: randomHex(env.random, 6), timeout: this.timeout, unread: this.config.logIsUnread },
     );
     this.replica = replica;
     const beat = () => {

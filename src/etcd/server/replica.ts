@@ -34,6 +34,13 @@ export interface SnapshotData {
   chunks: string[];
 }
 
+export interface ReplicaOptions {
+  tag: string;
+  timeout: number;
+  /** No disk and no peer will ever read the log: its entries only name their commands, which wait here for as long as it takes. */
+  unread?: boolean | undefined;
+}
+
 interface Pending {
   command: Command | undefined;
   deadline: number;
@@ -67,6 +74,7 @@ export class Replica {
   private readonly tag: string;
   /** Milliseconds until a request is given up (etcd: 5 s and two election timeouts). */
   private readonly timeout: number;
+  private readonly unread: boolean;
   private counter = 0;
   private writing = false;
   private scheduled = false;
@@ -83,13 +91,14 @@ export class Replica {
   /** Index up to which the state is applied: within a batch, ahead of raft's own account of it. */
   applied: number;
 
-  constructor(raft: Raft, state: State, hub: WatchHub, host: ReplicaHost, options: { tag: string; timeout: number }) {
+  constructor(raft: Raft, state: State, hub: WatchHub, host: ReplicaHost, options: ReplicaOptions) {
     this.raft = raft;
     this.state = state;
     this.hub = hub;
     this.host = host;
     this.tag = options.tag;
     this.timeout = options.timeout;
+    this.unread = options.unread ?? false;
     this.applied = raft.log.applied;
   }
 
@@ -110,8 +119,8 @@ export class Replica {
       return;
     }
     const id = `${this.tag}.${++this.counter}`;
-    this.pending.set(id, { command, deadline: this.host.now() + this.timeout, done });
-    const proposal: Proposal = { id, data: `${id} ${JSON.stringify(command)}`, kind: 0 };
+    this.pending.set(id, { command, deadline: this.unread ? Infinity : this.host.now() + this.timeout, done });
+    const proposal: Proposal = { id, data: `${id} ${this.unread ? '' : JSON.stringify(command)}`, kind: 0 };
     if (term !== undefined) proposal.term = term;
     this.queue.push(proposal);
     this.schedule();

@@ -1,6 +1,7 @@
 // Registers the node and keeps its status and its Lease. Upstream: kubelet_node_status.go, component-helpers/apimachinery/lease.
 //
-// Invariants: the Lease is renewed every quarter of its duration; the status is written when it changed, and otherwise every five minutes; no failure stops it.
+// Invariants: the Lease is renewed every quarter of its duration; the status is written when it changed, and otherwise every five minutes (the first time after a change
+// sooner or later by up to a half, so that nodes that changed together do not report together for ever); no failure stops it.
 
 import type { Lease, Node } from '../../api/generated/types.ts';
 import { isAlreadyExists, isNotFound } from '../../client/errors.ts';
@@ -33,7 +34,7 @@ export class NodeStatusManager {
   private readonly options: NodeStatusOptions;
   private node: Node | undefined;
   private lease: Lease | undefined;
-  private reportedAt = 0;
+  private reportDue = 0;
   private writing: Promise<void> | undefined;
   private again = false;
   private cordoned = false;
@@ -58,7 +59,7 @@ export class NodeStatusManager {
         // a node that comes back was ready, and says so as soon as it is again: not ready in between would only taint it
         const late = sleep(env.clock, maxPrepareWait, signal).catch(() => {});
         await Promise.race([this.options.prepare(this.node), late]);
-        this.reportedAt = 0;
+        this.reportDue = 0;
         await this.report();
         return;
       } catch {
@@ -127,8 +128,7 @@ export class NodeStatusManager {
           old?.status !== condition.status || old?.reason !== condition.reason || old?.message !== condition.message
         );
       });
-    const due = facts.now - this.reportedAt >= (kubelet.nodeStatusReportFrequencyMs ?? 300_000);
-    if (!changed && !due) return;
+    if (!changed && facts.now < this.reportDue) return;
     this.node = await client.patch(
       nodes,
       { name: kubelet.nodeName },
@@ -136,7 +136,8 @@ export class NodeStatusManager {
       { status: wanted },
       { subresource: 'status', signal },
     );
-    this.reportedAt = env.clock.now();
+    const frequency = kubelet.nodeStatusReportFrequencyMs ?? 300_000;
+    this.reportDue = env.clock.now() + frequency * (changed ? 0.5 + env.random.next() : 1);
     for (const reason of turnsOf(before, wanted)) this.options.tell(reason);
   }
 

@@ -12,7 +12,8 @@ export class Nominator {
 
   /** The pods nominated to a node. */
   on(nodeName: string): readonly Pod[] {
-    return this.#byNode.get(nodeName) ?? none;
+    // asked about every node for every pod
+    return this.#byNode.size === 0 ? none : (this.#byNode.get(nodeName) ?? none);
   }
 
   set(pod: Pod, nodeName: string): void {

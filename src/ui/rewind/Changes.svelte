@@ -101,7 +101,7 @@
     <h3>Between <span>{clockTime(here)}</span> and</h3>
     <select class="field" aria-label="The other moment" bind:value={other} bind:this={chooser}>
       <option value={0}>now</option>
-      {#each rewind.marks.toReversed() as mark, i (i)}<option value={beside(mark)}>{clockTime(mark.time)}{mark.kind === 'bookmark' ? '' : ', before:'} {mark.text}</option>{/each}
+      {#each rewind.marks.toReversed() as mark (mark)}<option value={beside(mark)}>{clockTime(mark.time)}{mark.kind === 'bookmark' ? '' : ', before:'} {mark.text}</option>{/each}
     </select>
     <button type="button" class="icon-btn" aria-label="Close" onclick={close}><Icon name="close" /></button>
   </header>

@@ -1,0 +1,53 @@
+// Clients in the server's own thread are spared bytes, both ways, and are told the same as those behind a socket.
+
+import { expect, test } from 'vitest';
+import { configMaps, RestClient } from '../../client/index.ts';
+import { LocalNetwork } from '../../env/node/local-network.ts';
+import { adminToken, startHarness } from '../testing/harness.ts';
+
+const server = 'http://kube-apiserver:6443';
+const path = '/api/v1/namespaces/default/configmaps';
+const headers = { authorization: `Bearer ${adminToken}`, 'content-type': 'application/json' };
+
+async function start() {
+  const harness = await startHarness();
+  const network = new LocalNetwork();
+  network.for('server').serve('kube-apiserver:6443', harness.server.handle);
+  return { harness, fetch: network.for('client').fetch };
+}
+
+test('watchers share one object, whole or its metadata; who reads the bytes gets them', async () => {
+  const { harness, fetch } = await start();
+  const client = new RestClient({ fetch, server, token: adminToken, userAgent: 'test' });
+  const { resourceVersion = '' } = (await client.list(configMaps, 'default')).metadata;
+  const watch = (metadataOnly: boolean) =>
+    client.watch(configMaps, 'default', { resourceVersion, metadataOnly }).next();
+  const watching = Promise.all([watch(false), watch(true)]);
+  const { body } = await fetch(`${server}${path}?watch=true&resourceVersion=${resourceVersion}`, { headers });
+  const reading = body?.getReader().read();
+  await harness.simulation.run(10);
+
+  const made = await client.create(configMaps, { metadata: { namespace: 'default', name: 'a' }, data: { a: 'ü' } });
+  const [whole, partial] = await watching;
+  expect(whole.value).toEqual({ type: 'ADDED', object: made });
+  expect(partial.value.object.data).toBeUndefined();
+  expect(partial.value.object.metadata).toBe(whole.value.object.metadata);
+  expect(JSON.parse(new TextDecoder().decode((await reading)?.value))).toEqual(whole.value);
+});
+
+test.each([
+  ['plain', '{"metadata":{"name":"a"},"data":{"a":"ü"}}'],
+  ['with a byte order mark', '\ufeff{"metadata":{"name":"a"},"data":{"a":"b"}}'],
+  ['with half a character', '{"metadata":{"name":"a"},"data":{"a":"\ud83d"}}'],
+  ['too large in bytes only', `{"metadata":{"name":"a"},"data":{"a":"${'€'.repeat(1_100_000)}"}}`],
+  ['no JSON', 'ü, and more than thirty bytes of it'],
+  ['empty', ''],
+])('a body that is %s means as text what it means as bytes', async (_, body) => {
+  const { harness, fetch } = await start();
+  const told = async (answer: Response) => {
+    const { data, message } = await answer.json();
+    return { code: answer.status, data, message };
+  };
+  const asText = await told(await fetch(`${server}${path}?dryRun=All`, { method: 'POST', headers, body }));
+  expect(asText).toEqual(await told(await harness.raw('POST', `${path}?dryRun=All`, { headers, body })));
+});
