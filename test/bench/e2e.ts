@@ -3,7 +3,7 @@
 //   npm run bench:e2e [-- --rounds=3]
 //
 // Serves dist/ (run `npm run build` and `npm run image` first), opens a persistent profile so that IndexedDB is on disk, warms the cache with one visit, then
-// measures. Peer figures of the same kind are none: aims are those of the issue that asked for them.
+// measures. The only peer is the empty browser: aims are those of the issue that asked for them.
 
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -148,6 +148,8 @@ const context: BrowserContext = await chromium.launchPersistentContext(profile, 
 const rows: [string, string, string][] = [];
 try {
   const page = await context.newPage();
+  await page.waitForTimeout(2000);
+  const empty = usage(browserPid(profile)).memory;
   await visit(page, url);
   const interactive: number[] = [];
   const ready: number[] = [];
@@ -203,6 +205,7 @@ try {
     `${after.memory.toFixed(0)} MiB`,
     'under 600 MiB',
   ]);
+  rows.push(['  of which the browser had before it opened the page', `${empty.toFixed(0)} MiB`, 'none']);
   rows.push(...(await whenWarm(page)));
   const added: number[] = [];
   for (let round = 0; round < rounds; round++) added.push(await addNode(page));

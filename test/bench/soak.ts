@@ -3,7 +3,8 @@
 //
 //   npm run image && npm run build                    what it opens
 //   npm run bench:soak -- --minutes=480
-//   npm run bench:soak -- --minutes=480 --hurried     on hollow nodes, with the clock put forward: as many pods and minutes of the cluster in far less time
+//   npm run bench:soak -- --minutes=480 --hurried     with the clock put forward by five minutes after each round: log and history fill and expire in far less time
+//   npm run bench:soak -- --minutes=480 --hurried --hollow     on hollow nodes, with as many pods as those minutes would have
 
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -17,48 +18,53 @@ import { nodesTakePods, shell } from '../docs/cluster.ts';
 import { browserPid, usage } from './browser-usage.ts';
 
 const minutes = wholeOption(process.argv, 'minutes', 30);
+const [isHurried, isHollow] = [process.argv.includes('--hurried'), process.argv.includes('--hollow')];
 
-const round = `
+/** What is done again and again, how many pods that makes, and what it prints when it went well. */
+const round = isHollow
+  ? {
+      pods: 50,
+      good: 'successfully rolled out',
+      script: `
+kubectl create deployment web --image=nginx --replicas=50 && kubectl expose deployment web --port=80
+kubectl rollout status deployment/web
+kubectl delete deployment/web service/web --cascade=foreground`,
+    }
+  : {
+      pods: 3,
+      good: 'Welcome to nginx',
+      script: `
 kubectl create deployment web --image=nginx --replicas=2 && kubectl expose deployment web --port=80
 kubectl run client --image=busybox -- sh -c 'trap exit TERM; sleep 9999 & wait'
 kubectl rollout status deployment/web && kubectl wait --for=condition=Ready pod/client
 kubectl exec client -- sh -c 'for try in 1 2 3 4 5 6 7 8 9; do wget -qO- web && break; sleep 1; done'
-kubectl delete deployment/web service/web pod/client --cascade=foreground`;
+kubectl delete deployment/web service/web pod/client --cascade=foreground`,
+    };
 
-/** The pods of five minutes. */
-const hurriedRound = `
-kubectl create deployment web --image=nginx --replicas=50 && kubectl expose deployment web --port=80
-kubectl rollout status deployment/web
-kubectl delete deployment/web service/web --cascade=foreground`;
-
-type Tell = (minute: number, pods: number, good: number, rounds: number) => void;
-
-async function inRealTime(page: Page, url: string, tell: Tell): Promise<void> {
-  await page.goto(url);
-  await nodesTakePods(page);
-  const begun = Date.now();
-  let [rounds, good] = [0, 0];
-  for (let minute = 0; minute <= minutes; minute++) {
-    for (; Date.now() < begun + minute * 60_000; rounds++)
-      if ((await shell(page, round, 300)).includes('Welcome to nginx')) good++;
-    tell(minute, 3 * rounds, good, rounds);
-  }
-}
-
-async function hurried(page: Page, url: string, tell: Tell): Promise<void> {
+async function open(page: Page, url: string): Promise<void> {
   const nodes = defaultClusterConfig.nodes.map((node) =>
     node.role === 'worker' ? { ...node, runtime: 'hollow' } : node,
   );
   const config = JSON.stringify({ ...defaultClusterConfig, nodes });
-  await page.addInitScript((text) => window === top && localStorage.setItem('drydock/config', text), config);
+  if (isHollow)
+    await page.addInitScript((text) => window === top && localStorage.setItem('drydock/config', text), config);
   await page.goto(url);
   await page.waitForFunction(() => 'drydock' in window);
   await page.evaluate(() => window.drydock.ready);
-  let good = 0;
-  for (let rounds = 1; rounds * 5 <= minutes; rounds++) {
-    if ((await shell(page, hurriedRound, 300)).includes('successfully rolled out')) good++;
-    await page.evaluate(() => window.drydock.cluster?.clock.fastForward(300_000));
-    if (rounds % 3 === 0) tell(rounds * 5, rounds * 50, good, rounds);
+  if (!isHollow) await nodesTakePods(page);
+}
+
+async function soak(page: Page, memory: () => number): Promise<void> {
+  const now = () => page.evaluate(() => window.drydock.cluster?.clock.now() ?? 0);
+  const begun = await now();
+  let [rounds, good] = [0, 0];
+  for (let minute = 0; minute <= minutes; minute += isHurried ? 15 : 1) {
+    for (; (await now()) < begun + minute * 60_000; rounds++) {
+      if ((await shell(page, round.script, 300)).includes(round.good)) good++;
+      if (isHurried) await page.evaluate(() => window.drydock.cluster?.clock.fastForward(300_000));
+    }
+    const done = `${rounds * round.pods} pods, ${good} of ${rounds} rounds went well`;
+    console.log(`minute ${minute}: ${memory().toFixed(0)} MiB, ${done}`);
   }
 }
 
@@ -67,12 +73,9 @@ const build = { outDir: process.env['DOCS_DIST'] ?? 'dist' };
 const server = await preview({ logLevel: 'error', build, preview: { port: 0, host: '127.0.0.1' } });
 const browser = await chromium.launchPersistentContext(profile, { executablePath: chromiumPath, args: chromiumArgs });
 try {
-  const tell: Tell = (minute, pods, good, rounds) => {
-    const { memory } = usage(browserPid(profile));
-    console.log(`minute ${minute}: ${memory.toFixed(0)} MiB, ${pods} pods, ${good} of ${rounds} rounds went well`);
-  };
-  const soak = process.argv.includes('--hurried') ? hurried : inRealTime;
-  await soak(await browser.newPage(), server.resolvedUrls?.local[0] as string, tell);
+  const page = await browser.newPage();
+  await open(page, server.resolvedUrls?.local[0] as string);
+  await soak(page, () => usage(browserPid(profile)).memory);
 } finally {
   await browser.close();
   await server.close();
