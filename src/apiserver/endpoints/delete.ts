@@ -63,8 +63,12 @@ export async function deleteOne(context: RequestContext, served: Served, admissi
   return { status: successStatus({ name, ...(group && { group }), kind, ...(uid && { uid }) }) };
 }
 
+/** Of a large collection several objects are deleted at a time (--delete-collection-workers): they share a write to the store's disks. */
+const objectsPerWorker = 50;
+const mostWorkers = 64;
+
 /**
- * DELETE on a collection: each object of the list as if alone, in its order; those that are gone already are passed over, the first that fails ends it. Returns the
+ * DELETE on a collection: each object of the list as if alone, begun in its order; those that are gone already are passed over, the first that fails ends it. Returns the
  * list as it was: with a limit one page of it, with the token for the rest.
  */
 export async function deleteCollection(
@@ -78,11 +82,20 @@ export async function deleteCollection(
   const options = await optionsOf(context, served);
   const result = await list(registry, context.info.namespace, selection, listOptions);
   const admit = admitDelete(context, served, admission, options);
-  for (const { object } of result.entries) {
-    const { namespace = '', name } = object.metadata;
-    await registry.delete(namespace, name, context, structuredClone(options), admit).catch((error) => {
-      if (!isNotFound(error)) throw error;
-    });
-  }
+  const { entries } = result;
+  let next = 0;
+  const work = async () => {
+    for (let entry = entries[next++]; entry; entry = entries[next++]) {
+      const { namespace = '', name } = entry.object.metadata;
+      await registry.delete(namespace, name, context, structuredClone(options), admit).catch((error) => {
+        if (isNotFound(error)) return;
+        next = entries.length;
+        throw error;
+      });
+    }
+  };
+  const workers = Math.min(Math.ceil(entries.length / objectsPerWorker), mostWorkers);
+  const ends = await Promise.allSettled(Array.from({ length: workers }, work));
+  for (const end of ends) if (end.status === 'rejected') throw end.reason;
   return result;
 }
