@@ -66,6 +66,19 @@ describe('leader election', () => {
     expect(log).toEqual(['+a', '+b']);
   });
 
+  test.each([1, 2, 3, 4])('it is taken at the moment at which it runs out, seed %i', async (seed) => {
+    const cluster = new TestCluster({ seed });
+    const log: string[] = [];
+    candidate(cluster, 'a', new Set(), log);
+    await cluster.simulation.run(1000);
+    cluster.simulation.kill('a');
+    candidate(cluster, 'b', new Set(), log);
+    await cluster.simulation.run(14_900);
+    expect(log).toEqual(['+a']);
+    await cluster.simulation.run(300);
+    expect(log).toEqual(['+a', '+b']);
+  });
+
   test('a process started again under the identity it had before leads at once', async () => {
     const { cluster, log, stand } = election();
     stand('a');

@@ -35,7 +35,7 @@ export interface LeaderElectionOptions {
 // Share by which waiting between tries is lengthened at random.
 const jitterShare = 1.2;
 
-/** Stands for election until the signal aborts: waits, leads, loses, waits again. A lease in hand is released on the way out. */
+/** Stands for election until the signal aborts: waits, leads, loses, waits again. Who waits tries at the very moment at which a lease runs out. A lease in hand is released on the way out. */
 export async function runLeaderElection(options: LeaderElectionOptions, signal: AbortSignal): Promise<void> {
   const elector = new LeaderElector(options);
   while (!signal.aborted) {
@@ -73,9 +73,18 @@ export class LeaderElector {
         this.#note('became leader', 'the lease was free, had run out or was still its own');
         return true;
       }
-      await sleep(env.clock, jittered(env.random, retryPeriodMs, jitterShare), signal).catch(() => {});
+      const [wait, left] = [jittered(env.random, retryPeriodMs, jitterShare), this.#heldFor()];
+      await sleep(env.clock, left > 0 ? Math.min(wait, Math.ceil(left)) : wait, signal).catch(() => {});
     }
     return false;
+  }
+
+  /** ms for which the lease, as last seen, is still another's. */
+  #heldFor(): number {
+    const { env, identity, leaseDurationMs } = this.#options;
+    const { holderIdentity, leaseDurationSeconds } = this.#observed?.spec ?? {};
+    if (!holderIdentity || holderIdentity === identity) return 0;
+    return this.#observedAt + (leaseDurationSeconds ?? leaseDurationMs / 1000) * 1000 - env.clock.now();
   }
 
   /** Renews until that fails for the renew deadline, or the lease is another's, or the signal aborts. */
@@ -164,11 +173,9 @@ export class LeaderElector {
       return true;
     }
     if (this.#observed?.metadata.resourceVersion !== lease.metadata.resourceVersion) this.#observe(lease);
-    const holder = lease.spec.holderIdentity ?? '';
-    const heldMs = (lease.spec.leaseDurationSeconds ?? leaseDurationMs / 1000) * 1000;
-    if (holder !== '' && holder !== identity && this.#observedAt + heldMs > env.clock.now()) return false;
+    if (this.#heldFor() > 0) return false;
     const transitions = lease.spec.leaseTransitions ?? 0;
-    const ours = holder === identity;
+    const ours = lease.spec.holderIdentity === identity;
     const taken = {
       ...lease,
       spec: {
