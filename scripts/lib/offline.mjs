@@ -17,7 +17,8 @@ export function offline() {
       order: 'post',
       async handler(_, bundle) {
         const html = bundle['index.html'];
-        if (html?.type !== 'asset') this.error('the page is not in the build');
+        // benchmarks build pages of their own
+        if (html?.type !== 'asset') return;
         const page = html.source.toString();
         const files = [...Object.keys(bundle).filter((name) => name.startsWith('assets/')), ...besides].sort();
         const name = createHash('sha256')
