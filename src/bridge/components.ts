@@ -46,13 +46,14 @@ export async function startComponents(
 ): Promise<Running[]> {
   const token = (user: string) => users.find((each) => each.user === user)?.token as string;
   const clusterCidr = podRange(hollowNodes + (docker?.sockets.length ?? 0));
-  const { leaderElect, kubelet } = tuningFor(hollowNodes);
+  const { leaderElect, manager, kubelet } = tuningFor(hollowNodes);
   const running: Running[] = [
     await startControllerManager(envOf('kube-controller-manager-1'), {
       server,
       token: token('system:kube-controller-manager'),
       clusterCidr,
       leaderElect,
+      ...manager,
       rootCa: authority.certificate,
       certificateSigner: authority.signer,
     }),

@@ -1,11 +1,13 @@
 // What is set differently in a headless cluster of many hollow nodes, all of which share one thread with the control plane.
 
+import type { ControllerManagerOptions } from '../controllers/index.ts';
 import type { KubeletOptions } from '../kubelet/index.ts';
 
 export interface Tuning {
   /** Of the store. Left out: its own. */
   quotaBytes?: number;
   leaderElect: boolean;
+  manager?: Pick<ControllerManagerOptions, 'nodeMonitorGracePeriodMs'>;
   kubelet: Pick<KubeletOptions, 'configMapAndSecretChangeDetectionStrategy' | 'syncFrequencyMs'>;
 }
 
@@ -17,6 +19,8 @@ export function tuningFor(hollowNodes: number): Tuning {
     quotaBytes: 8 * 2 ** 30,
     // Nobody else stands for election, and who misses a renewal in a busy moment reads the whole cluster anew, which makes for the next busy moment.
     leaderElect: false,
+    // collecting the waste of 10 GiB was seen to stop all heartbeats for 50 s
+    manager: { nodeMonitorGracePeriodMs: 180_000 },
     // 150,000 pods that are looked at without a cause once a minute would take more than the thread
     kubelet: { ...kubelet, syncFrequencyMs: 1_800_000 },
   };
