@@ -190,7 +190,7 @@ export function patchObject(
   subresource = '',
 ): KubeObject {
   if (current.kind !== resource.kind) return readOther(applyPatch(mediaType, '', current, patch).object);
-  const { object, strictErrors } = applyPatch(mediaType, resource.type, current, patch);
+  const { object, strictErrors } = patchAs(mediaType, resource.type, current, patch);
   const strategic = mediaType === patchTypes.strategic;
   const refuse = (why: string) => {
     const shown = strategic ? goMap(JSON.parse(patch)) : JSON.stringify(inKeyOrder(object));
@@ -204,6 +204,13 @@ export function patchObject(
   const patched = typed(resource, { value: { ...object, spec: null }, strictErrors }, validation, warnings, refuse);
   patched['spec'] = spec;
   return patched;
+}
+
+/** What a strategic patch makes is read as the type that was patched, whatever it says of its kind: Ansible scales by one that says "Deployment". */
+function patchAs(mediaType: string, type: string, current: KubeObject, patch: string): ReturnType<typeof applyPatch> {
+  const patched = applyPatch(mediaType, type, current, patch);
+  if (mediaType !== patchTypes.strategic || !isObject(patched.object)) return patched;
+  return { ...patched, object: { ...patched.object, kind: current.kind, apiVersion: current.apiVersion } };
 }
 
 const inKeyOrder = (object: object): object =>
@@ -356,5 +363,5 @@ export function validate(
 
 /** A patch of a Scale. */
 export function patchScale(mediaType: string, current: KubeObject, bytes: Uint8Array): unknown {
-  return applyPatch(mediaType, 'Scale', current, bodyText(bytes)).object;
+  return patchAs(mediaType, 'Scale', current, bodyText(bytes)).object;
 }
