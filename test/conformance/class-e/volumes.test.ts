@@ -1,7 +1,8 @@
 // Class E of the official conformance suite, the part about volumes. Named as the official tests; those that look at the same files of one pod stand in one table.
 
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { configMaps, pods, secrets } from '../../../src/client/index.ts';
+import { quantityValue } from '../../../src/api/quantity.ts';
+import { configMaps, namespaces, nodes, pods, secrets } from '../../../src/client/index.ts';
 import { imageIsBuilt, notBuilt } from '../../../src/machine/testing/image.ts';
 import { isRunning, type LinuxNode, startLinuxNode, waits } from './linux-node.ts';
 
@@ -144,6 +145,39 @@ describe.skipIf(!imageIsBuilt)(
       await node.client.patch(pods, { namespace: 'default', name: 'self' }, 'application/merge-patch+json', patch);
       const now = () => node.sh('self', 'cat /v/0/labels /v/0/annotations /v/1/labels /v/1/annotations');
       await expect.poll(now, { timeout: 90_000 }).toBe('a="3"b="4"a="3"b="4"');
+    });
+
+    test('... should set mode on item file, and provide node allocatable as the limit that is not set', async () => {
+      const files = [{ ...resource('cpu', 'limits.cpu'), mode: 0o440 }, resource('memory', 'limits.memory')];
+      await mountAll('unlimited', [
+        { downwardAPI: { items: files } },
+        { projected: { sources: [{ downwardAPI: { items: files } }] } },
+      ]);
+      const { cpu = '', memory = '' } = (await node.client.list(nodes)).items[0]?.status?.allocatable ?? {};
+      const allocatable = [cpu, memory].map((amount) => String(quantityValue(amount)));
+      for (const i of [0, 1]) {
+        const seen = await node.sh('unlimited', `cd /v/${i}; stat -Lc %a cpu; cat cpu; echo; cat memory`);
+        expect(seen.split('\n')).toEqual(['440', ...allocatable]);
+      }
+    });
+
+    test('Secrets should be able to mount in a volume regardless of a different secret existing with same name in different namespace', async () => {
+      await node.client.create(namespaces, { metadata: { name: 'other' } });
+      const metadata = { namespace: 'other', name: 'hidden' };
+      await node.client.create(secrets, { metadata, data: { 'data-1': base64('theirs') } });
+      await mountAll('ours', [{ secret: { secretName: 'hidden' } }]);
+      expect(await node.sh('ours', 'cat /v/0/data-1')).toBe('value-1');
+    });
+
+    test('EmptyDir wrapper volumes should not conflict, and should not cause race condition when used for configmaps', async () => {
+      const names = Array.from({ length: 20 }, (_, i) => `many-${i}`);
+      for (const name of names)
+        await node.client.create(configMaps, { metadata: { namespace: 'default', name }, data: { k: name } });
+      const volumes = [...names.map((name) => ({ configMap: { name } })), { secret: { secretName: 'hidden' } }];
+      const racing = ['racing-1', 'racing-2', 'racing-3'];
+      await Promise.all(racing.map((pod) => mountAll(pod, volumes)));
+      const script = `cat ${names.map((_, i) => `/v/${i}/k`).join(' ')} /v/${names.length}/data-1`;
+      for (const pod of racing) expect(await node.sh(pod, script)).toBe(`${names.join('')}value-1`);
     });
 
     test('ConfigMap, Secrets and their projections: updates and optional updates should be reflected in volume', async () => {
