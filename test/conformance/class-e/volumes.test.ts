@@ -162,7 +162,7 @@ describe.skipIf(!imageIsBuilt)(
     });
 
     test('Secrets should be able to mount in a volume regardless of a different secret existing with same name in different namespace', async () => {
-      await node.client.create(namespaces, { metadata: { name: 'other' } });
+      await node.client.create(namespaces, { metadata: { name: 'other' }, spec: {} });
       const metadata = { namespace: 'other', name: 'hidden' };
       await node.client.create(secrets, { metadata, data: { 'data-1': base64('theirs') } });
       await mountAll('ours', [{ secret: { secretName: 'hidden' } }]);
