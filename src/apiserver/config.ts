@@ -2,7 +2,7 @@
 
 import type { EtcdClient } from '../etcd/client/types.ts';
 import type { AdmissionConfiguration } from './admission/configuration.ts';
-import type { StaticToken } from './auth/authenticator.ts';
+import type { Certified, StaticToken } from './auth/authenticator.ts';
 import type { HistoryLimits } from './storage/history.ts';
 import type { Connection } from './streams/http1.ts';
 
@@ -40,6 +40,8 @@ export interface ApiServerConfig {
   history?: HistoryLimits;
   /** The secret by which a TLS front proves that it has verified a client's certificate. */
   frontKey?: string;
+  /** Where there is no TLS: judges a client certificate that comes as a token. */
+  verifyCertificate?: (token: string) => Promise<Certified | undefined>;
   /** --authorization-mode: AlwaysAllow lets everyone do everything but those who do not say who they are. Default RBAC with the node authorizer. */
   authorizationMode?: 'RBAC' | 'AlwaysAllow';
   /** --admission-control-config-file, read. */

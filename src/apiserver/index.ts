@@ -7,7 +7,7 @@ import { registrationStrategyFor } from './admission/registration-validation.ts'
 import { keepAvailability } from './apiregistration/availability.ts';
 import { keepApiServices } from './apiregistration/keeper.ts';
 import { apiServiceStrategyFor } from './apiregistration/strategy.ts';
-import { Authenticator } from './auth/authenticator.ts';
+import { Authenticator, certificateTokens } from './auth/authenticator.ts';
 import { allowAll, mastersAuthorizer, union } from './auth/authorizer.ts';
 import { bootstrapTokens } from './auth/bootstrap-tokens.ts';
 import { nodeAuthorizer } from './auth/node.ts';
@@ -72,7 +72,11 @@ export async function createApiServer(env: Env, config: ApiServerConfig): Promis
     // As upstream: where everyone may do everything, it has to be someone.
     authenticator: new Authenticator(
       config.tokens,
-      [(token) => tokens.verify(token), bootstrapTokens(catalog, env.clock)],
+      [
+        (token) => tokens.verify(token),
+        bootstrapTokens(catalog, env.clock),
+        certificateTokens(config.verifyCertificate),
+      ],
       config.frontKey,
       !allowsAll,
     ),

@@ -121,6 +121,7 @@ function servicesOf(env: Env, { server, dnsToken, gateway }: DockerNodeStart): N
         {
           ...ports,
           namespace: 'kube-system',
+          command: ['coredns'],
           read: async (path) => files.get(path.slice(path.lastIndexOf('/') + 1)),
           write: async () => {},
           kill: () => {},

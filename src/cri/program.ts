@@ -22,6 +22,8 @@ export interface DatagramPort {
 export interface ProgramHost {
   /** The pod's. */
   namespace: string;
+  /** The container's command line. */
+  command: readonly string[];
   /** Aborts when the container has ended. */
   signal: AbortSignal;
   /** A UDP port. Rejects if the port is taken. */

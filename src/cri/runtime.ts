@@ -132,6 +132,8 @@ export interface Mount {
   propagation?: 'HostToContainer' | 'Bidirectional';
   /** The path is a block device of this number, which the container may open. */
   device?: { major: number; minor: number };
+  /** Instead of a path on the node: the files of a present image, or those below `subPath` in it. */
+  image?: { reference: string; subPath: string };
 }
 
 export interface ContainerConfig {
@@ -186,6 +188,8 @@ export interface ContainerStatus {
   image: string;
   /** Resolved image id ("docker.io/library/busybox@sha256:..."). */
   imageRef: string;
+  /** The same of the images that it mounts. */
+  mountedImageRefs?: readonly string[];
   labels: Record<string, string>;
   annotations: Record<string, string>;
   /** PID in the node's own namespace; 0 unless running. Hollow containers have made-up ones. */

@@ -47,3 +47,6 @@ export const isGzip = (bytes: Uint8Array): boolean => bytes[0] === 0x1f && bytes
 export function gunzip(bytes: Uint8Array): Promise<Uint8Array<ArrayBuffer>> {
   return collect(streamOf(bytes).pipeThrough(new DecompressionStream('gzip')));
 }
+
+export const hexOf = (bytes: Uint8Array): string =>
+  Array.from(bytes, (byte) => byte.toString(16).padStart(2, '0')).join('');

@@ -134,14 +134,14 @@ async function explainWaiting(
     case 'InvalidImageName':
       return {
         state: 'stuck',
-        sentence: `\`${spec.image}\` is no name that an image can have.`,
+        sentence: `\`${imageMeant(of, message)}\` is no name that an image can have.`,
         facts: [message],
         mend: { words: 'Correct the image name.' },
       };
     case 'ErrImageNeverPull':
       return {
         state: 'stuck',
-        sentence: `The image \`${spec.image}\` is not on the node, and imagePullPolicy Never forbids to fetch it.`,
+        sentence: `The image \`${imageMeant(of, message)}\` is not on the node, and imagePullPolicy Never forbids to fetch it.`,
         mend: { words: 'Use imagePullPolicy: IfNotPresent.' },
       };
     case 'CreateContainerConfigError':
@@ -150,14 +150,19 @@ async function explainWaiting(
     case 'RunContainerError':
       return {
         state: 'stuck',
-        sentence: /not found|no such file/i.test(message)
-          ? `${who} cannot start: its command ${[...(spec.command ?? []), ...(spec.args ?? [])]
-              .slice(0, 1)
-              .map((word) => `\`${word}\` `)
-              .join('')}is not in the image \`${spec.image}\`.`
-          : `${who} cannot start: ${sentence(message)}`,
+        sentence:
+          /not found|no such file/i.test(message) && !message.includes('ImageVolumeMountFailed')
+            ? `${who} cannot start: its command ${[...(spec.command ?? []), ...(spec.args ?? [])]
+                .slice(0, 1)
+                .map((word) => `\`${word}\` `)
+                .join('')}is not in the image \`${spec.image}\`.`
+            : `${who} cannot start: ${sentence(message)}`,
         facts: [message],
-        mend: { words: 'Correct command and args, or use an image that has the program.' },
+        mend: {
+          words: message.includes('ImageVolumeMountFailed')
+            ? 'Correct the volume or its subPath.'
+            : 'Correct command and args, or use an image that has the program.',
+        },
       };
     case 'ContainerCreating':
     case 'PodInitializing':
@@ -179,8 +184,18 @@ function outOfMemory({ spec, who, status }: ContainerOf, end: ContainerStateTerm
   };
 }
 
-async function explainPull(world: World, { pod, spec, who }: ContainerOf, message: string): Promise<Explanation> {
-  const image = spec.image ?? '';
+/** The image of a volume if the kubelet's words are about one, else the container's own. */
+function imageMeant({ pod, spec }: ContainerOf, message: string): string {
+  const named = /image "([^"]*)"/.exec(message)?.[1] ?? '';
+  const mounted = (pod.spec.volumes ?? []).flatMap(({ image }) => image?.reference ?? []);
+  return (
+    mounted.find((each) => named.replace(/:latest$/, '').endsWith(each.replace(/:latest$/, ''))) ?? spec.image ?? ''
+  );
+}
+
+async function explainPull(world: World, of: ContainerOf, message: string): Promise<Explanation> {
+  const { pod, who } = of;
+  const image = imageMeant(of, message);
   const [name = '', tag] = image.split(/:(?!.*\/)/);
   const had = (await world.list<Node>('Node'))
     .flatMap((node) => node.status?.images ?? [])

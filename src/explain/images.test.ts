@@ -15,7 +15,7 @@ const pod = (image: string, message: string) =>
   ({
     kind: 'Pod',
     metadata: { name: 'web', namespace: 'default' },
-    spec: { nodeName: 'node-1', containers: [{ name: 'main', image }] },
+    spec: { nodeName: 'node-1', containers: [{ name: 'main', image }], volumes: [{ image: { reference: 'data:1' } }] },
     status: {
       phase: 'Pending',
       containerStatuses: [{ name: 'main', state: { waiting: { reason: 'ImagePullBackOff', message } } }],
@@ -38,4 +38,10 @@ it('an image that cannot be fetched: a typo, a tag, a password and a silent regi
   expect(await why('ghcr.io/a/b', 'no match for platform in manifest: not found')).toMatch(/linux\/386\.$/);
   expect(await why('example.com/app', 'pull access denied')).toMatch(/asks for a password, or has no such image\.$/);
   expect(await why('registry.example:5000/app', 'dial tcp: no such host')).toMatch(/its registry does not answer\.$/);
+});
+
+it("the image of a volume is not taken for the container's", async () => {
+  expect(await why('nginx', 'Back-off pulling image "data:1": ErrImagePull: not found')).toBe(
+    'Its image `data:1` cannot be fetched: there is no image of this name and tag.',
+  );
 });

@@ -2,6 +2,7 @@
 
 import { CliError, PlainError } from './cli/errors.ts';
 import { bool, type FlagSpec, type Flags, int, parseGoDuration, strings, text } from './cli/flags.ts';
+import { fetchAs, hasCertificate } from './client-certificate.ts';
 import type { KubectlIo } from './io.ts';
 import { contextOf, type KubeconfigStore } from './kubeconfig.ts';
 import { ApiClient } from './rest/client.ts';
@@ -22,9 +23,6 @@ export const globalFlags: FlagSpec[] = [
   int('v', 'Verbosity of the log', { short: 'v' }),
   bool('warnings-as-errors', 'Treat warnings of the server as errors and exit with a non-zero code'),
 ];
-
-export const noCertificates =
-  'a page has no TLS connection to show a certificate on. To act as somebody, use --as and --as-group, or a token: kubectl create token';
 
 export class Kube {
   readonly io: KubectlIo;
@@ -64,15 +62,12 @@ export class Kube {
     if (cluster && !config.value.clusters.some((each) => each.name === cluster))
       throw new CliError(`no server found for cluster ${JSON.stringify(cluster)}`);
     const token = flags.string('token') || credentials?.token;
-    const hasCertificate = credentials?.['client-certificate'] || credentials?.['client-certificate-data'];
     if (token) headers['Authorization'] = `Bearer ${token}`;
     else if (credentials?.['username']) headers['Authorization'] = 'Basic';
     const server = config.value.clusters.find((each) => each.name === context?.cluster)?.server ?? '';
     const limit = /^[\d.]+$/.test(timeout) ? Number(timeout) * 1000 : (parseGoDuration(timeout) ?? 0);
-    const refused = async () => {
-      throw new CliError(noCertificates);
-    };
-    this.client = new ApiClient(hasCertificate && !token ? { ...io, fetch: refused } : io, headers, server, limit);
+    const certified = !token && credentials && hasCertificate(credentials) && { fetch: fetchAs(credentials, io) };
+    this.client = new ApiClient({ ...io, ...certified }, headers, server, limit);
     this.discovery = new Discovery(this.client, io);
     const given = flags.has('namespace') ? flags.string('namespace') : '';
     this.namespaceGiven = given !== '';

@@ -1,4 +1,6 @@
 import { expect, test } from 'vitest';
+import { openAuthority } from '../controllers/certificates/authority.ts';
+import { userOfProof } from '../controllers/certificates/client-proof.ts';
 import type { KubectlIo } from './io.ts';
 import { runKubectl } from './run.ts';
 import { podsTerminal } from './testing/pods-server.ts';
@@ -77,9 +79,23 @@ test("of several files each keeps its entries; ~/.kube/config is the page's", as
   expect(own.config.value.contexts[0]?.namespace).toBe('y');
 });
 
-test('who has a certificate only is told what can be done, and is not the administrator', async () => {
-  const { run, asked } = terminal();
-  await run('config --kubeconfig=demo set-credentials bob --client-certificate=bob.crt --client-key=bob.key');
-  expect(await run('--kubeconfig=demo --user=bob get pods')).toContain('no TLS connection');
+test('a user with a certificate proves it, and is never the administrator', async () => {
+  const { run, files, asked } = terminal();
+  const authority = await openAuthority(Date.now());
+  const [bob, other] = [await authority.issueClient('bob', ['crew']), await authority.issueClient('eve', [])];
+  await run('config set-credentials bob --client-certificate=bob.crt');
+  expect(await run('--user=bob get pods')).toBe(
+    'error: unable to read client-cert bob.crt for bob due to open bob.crt: no such file or directory\n',
+  );
+  Object.assign(files, { 'bob.crt': bob.certificate, 'bob.key': other.key });
+  expect(await run('--user=bob get pods')).toContain('client-key-data or client-key must be specified for bob');
+  await run('config set-credentials bob --client-key=bob.key');
+  expect(await run('--user=bob get pods')).toBe('error: tls: private key does not match public key\n');
   expect(asked).toEqual([]);
+  files['bob.key'] = bob.key;
+  await run('config set-credentials bob --client-certificate=bob.crt --client-key=bob.key --embed-certs');
+  files['bob.key'] = '';
+  await run('--user=bob get pods');
+  const token = asked.at(-1)?.split('Bearer ')[1] ?? '';
+  expect(await userOfProof(token, authority.certificate, Date.now())).toMatchObject({ user: 'bob', groups: ['crew'] });
 });

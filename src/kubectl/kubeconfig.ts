@@ -12,7 +12,7 @@ export interface KubeconfigCluster extends Named {
   server: string;
 }
 
-/** Without a token a user is the administrator of this page. */
+/** Without a token or a certificate a user is the administrator of this page. */
 export interface KubeconfigUser extends Named {
   token?: string | undefined;
 }

@@ -3,7 +3,7 @@
 //   npm run image && npm run build     what it opens
 //   npm run test:nodes -- dns          the files of behaviours/ whose names contain one of these words; without any, all
 //
-// Files are written as test/docs/follow.ts says, with the functions of kit.sh. A snippet that fails does not end its file.
+// Files are written as test/docs/follow.ts says, with the functions of kit.sh. A snippet that fails does not end its file. checklist.tsv says which official test each stands for.
 
 import { readdirSync, readFileSync } from 'node:fs';
 import { parseSnippets } from '../corpus/snippets.ts';
@@ -21,7 +21,8 @@ if (missing) {
   process.exit(1);
 }
 
-let [passed, failed] = [0, 0];
+const passed: { file: string; title: string }[] = [];
+let failed = 0;
 await withCluster(async (page) => {
   await shell(page, read('kit.sh'));
   for (const file of files)
@@ -29,10 +30,22 @@ await withCluster(async (page) => {
       for (const snippet of parseSnippets(read(`behaviours/${file}`))) {
         const wrong = await attempt(page, snippet);
         if (wrong) failed++;
-        else if (snippet.seen.length > 0) passed++;
+        else if (snippet.seen.length > 0) passed.push({ file, title: snippet.title });
         console.log(wrong ? `FAIL ${file}: ${wrong}` : `ok   ${file}: ${snippet.title}`);
       }
     });
 });
-console.log(`${passed} passed, ${failed} failed`);
+console.log(`${passed.length} passed, ${failed} failed`);
+const rows = read('checklist.tsv')
+  .split('\n')
+  .map((line) => line.split('\t'));
+const isMet = ([, , file, begins]: string[]) =>
+  begins !== undefined && passed.some((each) => each.file === `${file}.txt` && each.title.startsWith(begins));
+for (const name of ['C', 'D']) {
+  const all = rows.filter(([of]) => of === name);
+  const elsewhere = all.filter(([, , file]) => file === undefined).length;
+  console.log(
+    `class ${name}: ${all.filter(isMet).length} of ${all.length}${elsewhere ? `; ${elsewhere} more are npm test's` : ''}`,
+  );
+}
 process.exitCode = failed === 0 ? 0 : 1;

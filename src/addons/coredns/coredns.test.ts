@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import type { EndpointSlice, Namespace, Service } from '../../api/generated/types.ts';
 import { Indexer } from '../../client/index.ts';
 import { CorefileError, parseCorefile } from './corefile.ts';
-import { answer } from './index.ts';
+import { answer, corefileOf } from './index.ts';
 import { readQuery, writeAnswer } from './message.ts';
 import { serverOf } from './plugins.ts';
 import { serveTcp } from './tcp.ts';
@@ -207,4 +207,9 @@ it('over TCP each query has its length before it, however the bytes come, and lo
     [1, 60],
     [2, 60],
   ]);
+});
+
+it('reads the Corefile that -conf names', () => {
+  const commands = [['/coredns'], ['/coredns', '-conf', '/c/file'], ['/coredns', '--conf=c/file']];
+  expect(commands.map(corefileOf)).toEqual(['/Corefile', '/c/file', '/c/file']);
 });

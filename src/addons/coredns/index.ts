@@ -15,7 +15,6 @@ import { serverOf } from './plugins.ts';
 import { serveTcp } from './tcp.ts';
 import { Upstreams } from './upstreams.ts';
 
-const corefilePath = '/etc/coredns/Corefile';
 const reloadEvery = 15_000;
 
 const notYet: Answered = {
@@ -25,6 +24,13 @@ const notYet: Answered = {
 };
 
 type Server = { zones: readonly string[]; answer: (question: Question) => Promise<Answered> };
+
+/** What `-conf` names, else the file Corefile at the root. */
+export function corefileOf(command: readonly string[]): string {
+  const at = command.findIndex((word) => /^--?conf(=|$)/.test(word));
+  const path = at < 0 ? undefined : (command[at]?.split('=')[1] ?? command[at + 1]);
+  return `/${(path ?? 'Corefile').replace(/^\/+/, '')}`;
+}
 
 export async function startCoreDns(env: Env, host: ProgramHost, apiServer: string): Promise<void> {
   const { signal } = host;
@@ -52,6 +58,7 @@ export async function startCoreDns(env: Env, host: ProgramHost, apiServer: strin
   const upstreams = new Upstreams(env, port);
   let text: string | undefined;
   let servers: Server[] = [];
+  const corefilePath = corefileOf(host.command);
   const load = async () => {
     const read = await host.read(corefilePath);
     if (signal.aborted || read === undefined || read === text) return;
@@ -69,6 +76,8 @@ export async function startCoreDns(env: Env, host: ProgramHost, apiServer: strin
     }
   };
   await load();
+  if (text === undefined)
+    host.log(`[ERROR] loading Corefile: open ${corefilePath}: no such file or directory; every question is refused`);
   informers.start(signal);
   let listed = false;
   void informers.waitForCacheSync(signal).then((synced) => {

@@ -90,7 +90,11 @@ const deployment: Draft<Deployment> = {
 };
 
 const service = (clusterIP: string): Draft<Service> => ({
-  metadata: { name: 'kube-dns', namespace, labels: { ...labels, 'kubernetes.io/name': 'CoreDNS' } },
+  metadata: {
+    name: 'kube-dns',
+    namespace,
+    labels: { ...labels, 'kubernetes.io/cluster-service': 'true', 'kubernetes.io/name': 'CoreDNS' },
+  },
   spec: {
     clusterIP,
     selector: labels,

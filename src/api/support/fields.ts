@@ -22,7 +22,6 @@ export const unusedFields: readonly UnusedField[] = [
   { of: 'pods', field: 'spec.volumes[].nfs', missing: noMount },
   { of: 'pods', field: 'spec.volumes[].iscsi', missing: noMount },
   { of: 'pods', field: 'spec.volumes[].fc', missing: noMount },
-  { of: 'pods', field: 'spec.volumes[].image', missing: noMount },
   { of: 'pods', field: 'spec.hostUsers', values: [false], missing: 'the pod runs in the user namespace of the node' },
   {
     of: 'pods',

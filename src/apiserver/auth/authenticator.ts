@@ -69,7 +69,7 @@ export class Authenticator {
     const [given, encoded = ''] = header.split(' ');
     if (given !== this.#frontKey) return undefined;
     if (encoded === '-') return 'worthless';
-    const user = certified(encoded);
+    const user = certified(JSON.parse(textOfBase64(encoded)) as Certified);
     if (this.#certified.size >= 1000) this.#certified.clear();
     this.#certified.set(header, user);
     return user;
@@ -87,13 +87,22 @@ export class Authenticator {
   }
 }
 
-/** From base64 of JSON of {user, groups, fingerprint}. */
-function certified(encoded: string): UserInfo {
-  const { user, groups, fingerprint } = JSON.parse(textOfBase64(encoded)) as {
-    user: string;
-    groups: string[];
-    fingerprint?: string;
+/** What a client certificate that holds says. */
+export interface Certified {
+  user: string;
+  groups: string[];
+  fingerprint?: string;
+}
+
+/** For tokens that carry a client certificate, which `verify` judges. */
+export const certificateTokens =
+  (verify: ((token: string) => Promise<Certified | undefined>) | undefined): TokenAuthenticator =>
+  async (token) => {
+    const holder = token.startsWith('x509.') ? await verify?.(token) : undefined;
+    return holder && certified(holder);
   };
+
+function certified({ user, groups, fingerprint }: Certified): UserInfo {
   return {
     name: user,
     uid: '',

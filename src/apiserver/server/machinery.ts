@@ -32,6 +32,7 @@ import { applyPatch, conversionError, goMap, patchTypes } from '../../api/patch/
 import { findKind, parseGroupVersion } from '../../api/resources.ts';
 import { ApiError, newBadRequest, newInvalid } from '../../api/status.ts';
 import { validateCreate, validateStatusUpdate, validateUpdate } from '../../api/validation/index.ts';
+import { hexOf } from '../../env/bytes.ts';
 import { applyDefaults, prune } from '../crd/structural.ts';
 import { deepCopy, type KubeObject } from '../object.ts';
 import type { ResourceInfo } from '../registry/resource.ts';
@@ -162,7 +163,7 @@ export function decodeObject(
 function unrecognized(kind: string, bytes: Uint8Array, why: string): ApiError {
   const start = bytes.subarray(0, 30);
   const isJson = bytes[0] === 0x7b;
-  const hex = () => [...start].map((byte) => byte.toString(16).padStart(2, '0')).join('');
+  const hex = () => hexOf(start);
   const shown = isJson ? new TextDecoder().decode(start) : hex();
   const summary = bytes.length === 0 ? '<empty>' : bytes.length > 30 ? `${shown} ...` : shown;
   return newBadRequest(`the object provided is unrecognized (must be of type ${kind}): ${why} (${summary})`);

@@ -25,6 +25,7 @@ import {
   volumeAttachments,
   WorkQueue,
 } from '../../client/index.ts';
+import { hexOf } from '../../env/bytes.ts';
 import { withCrypto } from '../../env/crypto.ts';
 import type { InitController } from '../shared/context.ts';
 import { isPodTerminal } from '../shared/pods.ts';
@@ -271,5 +272,5 @@ const isHealthy = ({ status }: Node): boolean =>
 async function attachmentName(handle: string, driver: string, nodeName: string): Promise<string> {
   const text = new TextEncoder().encode(`${handle}${driver}${nodeName}`);
   const hash = new Uint8Array(await withCrypto((subtle) => subtle.digest('SHA-256', text)));
-  return `csi-${[...hash].map((byte) => byte.toString(16).padStart(2, '0')).join('')}`;
+  return `csi-${hexOf(hash)}`;
 }

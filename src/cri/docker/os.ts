@@ -119,7 +119,11 @@ export class DockerOs implements NodeOs {
 
   async hostPath(path: string, type: string): Promise<string> {
     const kind = hostPathKinds[type];
-    if (!kind) return path;
+    if (!kind) {
+      // containerd makes a directory of what is not there
+      await runOnHost(await this.host.node(), ['sh', '-c', '[ -e "$1" ] || mkdir -p "$1"; true', 'sh', path]);
+      return path;
+    }
     const make = { DirectoryOrCreate: 'mkdir -p "$1"', FileOrCreate: '[ -e "$1" ] || : >"$1"' }[type] ?? ':';
     try {
       await runOnHost(await this.host.node(), ['sh', '-c', `${make}; [ ${kind.test} "$1" ]`, 'sh', path]);

@@ -94,6 +94,11 @@ export class DockerRuntime implements cri.ContainerRuntime {
     if (!sandbox) throw new RuntimeError('NotFound', `failed to find sandbox id "${podSandboxId}": not found`);
     if (!sandbox.State.Running)
       throw new RuntimeError('FailedPrecondition', `sandbox container "${podSandboxId}" is not running`);
+    if (config.mounts.some(({ image }) => image))
+      throw new RuntimeError(
+        'InvalidArgument',
+        'ImageVolumeMountFailed: a Docker host does not mount images as volumes',
+      );
     await this.setup.ensure(sandbox);
     const pod = sandboxConfigOf(sandbox);
     const body = containerRequest(config, {

@@ -21,7 +21,7 @@ export interface Wanted {
 /** Registries that hold copies of others' images, and where these come from. */
 const mirrors: readonly [RegExp, string][] = [
   [/^(?:k8s\.gcr\.io|(?:[\w.-]+\/)+google[-_]containers)\//, 'registry.k8s.io/'],
-  [/^(?:us-docker\.pkg\.dev|gcr\.io)\/google-samples\/(?:containers\/gke\/)?/, 'gcr.io/google-samples/'],
+  [/^(?:us-docker\.pkg\.dev|gcr\.io)\/google[-_]samples\/(?:containers\/gke\/)?/, 'gcr.io/google-samples/'],
   [/^(?:[\w.:-]+\/)+library\/(?=[^/]+$)/, 'docker.io/library/'],
   [/^(?:mirror\.gcr\.io|registry\.hub\.docker\.com|registry-1\.docker\.io)\//, 'docker.io/'],
 ];
@@ -39,8 +39,13 @@ export const repositoryOf = (entry: Descriptor) => annotation(entry, 'org.openco
 const versionOf = (entry: Descriptor) => annotation(entry, 'org.opencontainers.image.version');
 export const tagsOf = (entry: Descriptor) =>
   words(`${annotation(entry, 'dev.drydock.tags')} ${annotation(entry, 'dev.drydock.aliases')}`);
-const isNamed = (entry: Descriptor, repository: string) =>
-  repositoryOf(entry) === repository || words(annotation(entry, 'dev.drydock.names')).includes(repository);
+/** Other programs that it runs for; one whose versions are not its own has them after an "@": "docker.io/library/ubuntu@12.04-26.10". */
+const othersOf = (entry: Descriptor) => words(annotation(entry, 'dev.drydock.names')).map((each) => each.split('@'));
+export const namesOf = (entry: Descriptor) => [repositoryOf(entry), ...othersOf(entry).map(([name = '']) => name)];
+const isNamed = (entry: Descriptor, repository: string) => namesOf(entry).includes(repository);
+/** The versions that there were under one of its names: "1.7-1.31". */
+const rangesOf = (entry: Descriptor, repository: string) =>
+  words(othersOf(entry).find(([name]) => name === repository)?.[1] ?? annotation(entry, 'dev.drydock.versions'));
 /** "nginx" of "docker.io/library/nginx". */
 export const shortName = (repository: string) => repository.slice(repository.lastIndexOf('/') + 1);
 
@@ -101,7 +106,7 @@ export function chooseImage(entries: readonly Descriptor[], { repository, tag, d
   const descriptor =
     candidates.find((entry) => tagsOf(entry).includes(tag)) ??
     (version === undefined ? undefined : tagged(version || 'latest')) ??
-    byVersion(pool, version);
+    byVersion(pool, original, version);
   if (!descriptor) return undefined;
   const same =
     digest === '' &&
@@ -119,11 +124,9 @@ function ofUse(candidates: Descriptor[], tag: string): Descriptor[] {
   return made.length > 0 ? made : candidates;
 }
 
-function byVersion(candidates: Descriptor[], version: string | undefined): Descriptor | undefined {
+function byVersion(candidates: Descriptor[], repository: string, version: string | undefined): Descriptor | undefined {
   if (version === undefined) return undefined;
-  const known = candidates.filter(
-    (entry) => version === '' || existed(version, words(annotation(entry, 'dev.drydock.versions'))),
-  );
+  const known = candidates.filter((entry) => version === '' || existed(version, rangesOf(entry, repository)));
   return known.length > 0 ? nearest(known, version) : undefined;
 }
 
@@ -155,16 +158,14 @@ export function whatElse(
   const name = shortName(original);
   const named = entries.filter((entry) => isNamed(entry, original));
   if (named.length > 0) {
-    const ranges = new Set(named.flatMap((entry) => words(annotation(entry, 'dev.drydock.versions'))));
+    const ranges = new Set(named.flatMap((entry) => rangesOf(entry, original)));
     const tags = [...new Set(named.flatMap((entry) => words(annotation(entry, 'dev.drydock.tags'))))];
     const versions = [...ranges].map((range) => range.replace('-', ' to ')).join(', ') || tags.join(', ');
     return `${name} has no tag "${tag}"; versions that can be had: ${versions}`;
   }
   const why = absent[original.replace(/^docker\.io\//, '')] ?? absent[name];
   if (why) return why;
-  const names = [
-    ...new Set(entries.flatMap((entry) => [repositoryOf(entry), ...words(annotation(entry, 'dev.drydock.names'))])),
-  ];
+  const names = [...new Set(entries.flatMap(namesOf))];
   const close = names.find((each) => shortName(each) === name);
   if (close) return `this cluster has it as ${close.replace(/^docker\.io\/(?:library\/)?/, '')}`;
   const typo = names

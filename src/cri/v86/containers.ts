@@ -9,7 +9,9 @@ import { type Agent, exitCodeOf } from '../../machine/agent.ts';
 import type { AgentStream } from '../../machine/agent-stream.ts';
 import type { EventStream } from '../event-stream.ts';
 import { type ContainerConfig, type ContainerStatus, type LinuxContainerResources, RuntimeError } from '../runtime.ts';
+import { makeBundle, removeBundle } from './bundle.ts';
 import { capabilityMask, containerCapabilities } from './capabilities.ts';
+import { mountImages, unmountImages } from './image-mounts.ts';
 import { type ImageStore, imageUser, type StoredImage } from './images.ts';
 import type { Sandbox } from './sandboxes.ts';
 import { defaultSeccomp } from './seccomp.ts';
@@ -163,19 +165,8 @@ export class Containers {
     const bundle = `/run/containers/${id}`;
     const cgroup = `${sandbox.config.cgroupParent}/${id}`;
     const logs = `${logsOf(sandbox)}/${config.metadata.name}`;
-    const spec = containerSpec({
-      config,
-      image: image.config,
-      user,
-      hostname: sandbox.hostname,
-      cgroup,
-      sandbox: sandbox.directory,
-      hostNetwork: sandbox.config.hostNetwork,
-      hostIpc: sandbox.config.hostIpc ?? false,
-      seccomp: await this.seccompOf(config),
-      pausePid: this.pidOfTarget(config) ?? sandbox.pausePid,
-    });
-    const overlay = `lowerdir=${image.layers.join(':')},upperdir=${bundle}/upper,workdir=${bundle}/work`;
+    const seccomp = await this.seccompOf(config);
+    const pausePid = this.pidOfTarget(config) ?? sandbox.pausePid;
     const container: Container = {
       status: {
         id,
@@ -205,35 +196,26 @@ export class Containers {
     };
     this.all.set(id, container); // reserves the name
     try {
-      await this.agent.batch([
-        'mkdir',
-        `${bundle}/rootfs`,
-        '755',
-        'mkdir',
-        `${bundle}/upper`,
-        '755',
-        'mkdir',
-        `${bundle}/work`,
-        '755',
-        'mount',
-        'overlay',
-        `${bundle}/rootfs`,
-        'overlay',
-        overlay,
-        'file',
-        `${bundle}/config.json`,
-        '600',
-        JSON.stringify(spec),
-        'mkdir',
-        logs,
-        '755',
-        'file',
-        container.log,
-        '640',
-        '',
-      ]);
+      const { mounts, references } = await mountImages(this.agent, this.images, bundle, config.mounts);
+      if (references.length > 0) container.status.mountedImageRefs = references;
+      const spec = containerSpec({
+        config: { ...config, mounts },
+        image: image.config,
+        user,
+        hostname: sandbox.hostname,
+        cgroup,
+        sandbox: sandbox.directory,
+        hostNetwork: sandbox.config.hostNetwork,
+        hostIpc: sandbox.config.hostIpc ?? false,
+        seccomp,
+        pausePid,
+      });
+      const log = ['mkdir', logs, '755', 'file', container.log, '640', ''];
+      await this.agent.batch([...makeBundle(bundle, image, spec), ...log]);
     } catch (error) {
       this.all.delete(id);
+      await this.agent.batch([...unmountImages(bundle, config.mounts), ...removeBundle(bundle, id)]).catch(() => {});
+      if (error instanceof RuntimeError) throw error;
       throw new RuntimeError('Internal', `failed to create containerd container: ${messageOf(error)}`);
     }
     return id;
@@ -334,16 +316,9 @@ export class Containers {
     const { status, bundle, cgroup, log } = container;
     if (!this.all.delete(status.id)) return;
     await this.agent.batch([
-      'umount',
-      `${bundle}/rootfs`,
-      'remove',
-      bundle,
-      'remove',
-      `/run/crun/${status.id}`,
-      'remove',
-      log,
-      'remove',
-      `${log}.1`,
+      ...unmountImages(bundle, container.config.mounts),
+      ...removeBundle(bundle, status.id),
+      ...['remove', log, 'remove', `${log}.1`],
     ]);
     await this.agent.batch(['rmdir', `/sys/fs/cgroup${cgroup}`]).catch(() => {});
     this.events.publish({

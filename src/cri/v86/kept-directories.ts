@@ -46,8 +46,10 @@ export class KeptDirectories {
   /** Sees to it that a path is on the node's disk, unless it is the system's. */
   async keep(path: string): Promise<void> {
     const [, top = ''] = path.split('/');
-    if (top === '' || system.includes(top)) return;
+    if (system.includes(top)) return;
+    // who has the root has all of them: what was written before they were mounted would be hidden
     await this.ready();
+    if (top === '') return;
     const known = this.#kept.get(top);
     if (known) return known;
     const adopted = this.#shell(adopt, top);

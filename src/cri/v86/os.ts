@@ -147,6 +147,7 @@ export class V86Os implements NodeOs {
         macAddress(config.nodeIp),
       );
       steps.push('file', '/etc/hosts', '644', `127.0.0.1 localhost\n${config.nodeIp} ${config.nodeName}\n`);
+      steps.push('file', '/etc/machine-id', '444', `${this.machineId}\n`);
       steps.push('address', 'eth0', `${config.nodeIp}/16`, 'link-up', 'eth0', 'bridge', bridge, '1500');
       if (this.memory) steps.push('file', '/sys/fs/cgroup/kubepods/memory.max', '644', String(this.memory * 2 ** 20));
       // Service addresses need a route before netfilter can rewrite them
@@ -278,6 +279,8 @@ export class V86Os implements NodeOs {
       case 'BlockDevice':
         return check('b', 'block device').then(() => path);
       default:
+        // containerd makes a directory of what is not there
+        await agent.batch(['mkdir', path, '755']).catch(() => {});
         return path;
     }
   }

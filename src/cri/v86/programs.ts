@@ -4,6 +4,7 @@ import type { Agent } from '../../machine/agent.ts';
 import type { Datagram, DatagramPort, ProgramHost } from '../program.ts';
 import { takeConnections } from './connections.ts';
 import type { Container } from './containers.ts';
+import { containerCommand } from './spec.ts';
 
 const encoder = new TextEncoder();
 const decoder = new TextDecoder();
@@ -18,6 +19,7 @@ export function programHost(agent: Agent, container: Container): ProgramHost {
   const netns = sandbox.config.hostNetwork ? '' : `${sandbox.directory}/net`;
   return {
     namespace: sandbox.config.metadata.namespace,
+    command: containerCommand(container.config, container.image.config),
     signal: ended.signal,
     listen: (port) => openDatagrams(agent, netns, port, ended.signal),
     accept: (port, take) => takeConnections(agent, ['port', String(port), 'netns', netns], ended.signal, take),

@@ -2,6 +2,7 @@
 //
 // Invariants: what is named by a digest has that digest; a small document (manifest, config) is fetched once. What was fetched is kept, for when the site is out of reach.
 
+import { hexOf } from '../../env/bytes.ts';
 import type { FetchFile } from '../../machine/image.ts';
 import type { KeptBlobs } from './remote/kept-blobs.ts';
 
@@ -125,5 +126,5 @@ export async function checked(bytes: Uint8Array<ArrayBuffer>, digest: string): P
 /** "sha256:..." of some bytes. */
 export async function digestOf(bytes: Uint8Array<ArrayBuffer>): Promise<string> {
   const hash = new Uint8Array(await crypto.subtle.digest('SHA-256', bytes));
-  return `sha256:${Array.from(hash, (byte) => byte.toString(16).padStart(2, '0')).join('')}`;
+  return `sha256:${hexOf(hash)}`;
 }

@@ -65,6 +65,8 @@ function resources(
   if (wanted.cpuPeriod) cpu.period = wanted.cpuPeriod;
   if (Object.keys(cpu).length > 0) out.cpu = cpu;
   if (wanted.memoryLimitInBytes) out.memory = { limit: wanted.memoryLimitInBytes };
+  // out of memory, all its processes are killed, not the largest alone
+  out.unified = { 'memory.oom.group': '1' };
   return out;
 }
 

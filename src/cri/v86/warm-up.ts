@@ -3,6 +3,7 @@
 
 import type { Agent } from '../../machine/agent.ts';
 import { plainContainer } from '../plain-config.ts';
+import { makeBundle, removeBundle } from './bundle.ts';
 import type { StoredImage } from './images.ts';
 import { containerSpec } from './spec.ts';
 
@@ -21,24 +22,10 @@ export async function warmUp(agent: Agent, image: StoredImage): Promise<void> {
     hostNetwork: true,
     pausePid: 0,
   });
-  const directories = ['rootfs', 'upper', 'work', 'sandbox/shm'].flatMap((name) => ['mkdir', `${base}/${name}`, '755']);
   const files = ['hostname', 'hosts', 'resolv.conf'].flatMap((name) => ['file', `${sandbox}/${name}`, '644', '']);
-  const overlay = `lowerdir=${image.layers.join(':')},upperdir=${base}/upper,workdir=${base}/work`;
   try {
     await agent.open(['sandbox', 'dir', sandbox, 'hostname', 'warm-up', 'hostnetwork', '1'], true).result;
-    await agent.batch([
-      ...directories,
-      ...files,
-      'mount',
-      'overlay',
-      `${base}/rootfs`,
-      'overlay',
-      overlay,
-      'file',
-      `${base}/config.json`,
-      '600',
-      JSON.stringify(spec),
-    ]);
+    await agent.batch(['mkdir', `${sandbox}/shm`, '755', ...files, ...makeBundle(base, image, spec)]);
     await agent.open(['container', 'id', 'warm-up', 'bundle', base, 'log', `${base}/log`, 'cgroup', cgroup], true)
       .result;
   } catch {
@@ -46,13 +33,9 @@ export async function warmUp(agent: Agent, image: StoredImage): Promise<void> {
   }
   await agent
     .batch([
-      ...['rootfs', 'sandbox/uts', 'sandbox/ipc'].flatMap((name) => ['umount', `${base}/${name}`]),
-      'remove',
-      base,
-      'remove',
-      '/run/crun/warm-up',
-      'rmdir',
-      `/sys/fs/cgroup${cgroup}`,
+      ...['uts', 'ipc'].flatMap((name) => ['umount', `${sandbox}/${name}`]),
+      ...removeBundle(base, 'warm-up'),
+      ...['rmdir', `/sys/fs/cgroup${cgroup}`],
     ])
     .catch(() => {});
 }

@@ -5,7 +5,7 @@ import type { Json } from '../../env/env.ts';
 import type { Command } from '../cli/command.ts';
 import { CliError } from '../cli/errors.ts';
 import { array, bool, type Flags, text } from '../cli/flags.ts';
-import { type Kube, noCertificates } from '../kube.ts';
+import type { Kube } from '../kube.ts';
 import type { KubeconfigStore } from '../kubeconfig.ts';
 
 /** Takes over what the flags say about an entry; a path to a file becomes its content with --embed-certs. */
@@ -19,7 +19,11 @@ async function settle(kube: Kube, flags: Flags, entry: { [setting: string]: Json
       const content = await kube.io.files.read(String(value));
       if (content === undefined) throw new CliError(`could not read ${name} data from ${value}: no such file`);
       entry[`${name}-data`] = base64OfBytes(typeof content === 'string' ? new TextEncoder().encode(content) : content);
-    } else entry[name] = value || undefined;
+      entry[name] = undefined;
+    } else {
+      entry[name] = value || undefined;
+      if (isFile) entry[`${name}-data`] = undefined;
+    }
   }
 }
 
@@ -55,7 +59,7 @@ function settlePlugins(flags: Flags, user: { [setting: string]: Json | undefined
 export const setCredentials: Command = {
   use: 'set-credentials NAME [--client-certificate=path/to/certfile] [--client-key=path/to/keyfile] [--token=bearer_token] [--username=basic_user] [--password=basic_password] [--auth-provider=provider_name] [--auth-provider-arg=key=value] [--exec-command=exec_command] [--exec-api-version=exec_api_version] [--exec-arg=arg] [--exec-env=key=value]',
   short: 'Set a user entry in kubeconfig',
-  long: 'Set a user and the token by which the API server knows it. Certificates are kept in files only: to show one takes a connection of its own, which a page does not have.',
+  long: 'Set a user and the token, or the certificate and key, by which the API server knows it.',
   examples: ['kubectl config set-credentials reader --token=$(kubectl create token reader)'],
   arguments: 'none',
   flags: [
@@ -79,8 +83,6 @@ export const setCredentials: Command = {
   ],
   async run({ kube, flags, args, usage }) {
     if (args.length !== 1) throw usage(`Unexpected args: [${args.join(' ')}]`);
-    if ((flags.string('client-certificate') || flags.string('client-key')) && !kube.config.place)
-      throw new CliError(noCertificates);
     const { users } = kube.config.value;
     const known = users.find((each) => each.name === args[0]);
     const user = known ?? { name: args[0]! };

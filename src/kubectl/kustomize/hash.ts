@@ -2,6 +2,7 @@
 //
 // Two hashers of upstream differ in what they read: kustomize's leaves the name out, that of `kubectl create --append-hash` has it and `immutable`.
 
+import { hexOf } from '../../env/bytes.ts';
 import { withCrypto } from '../../env/crypto.ts';
 import type { Json } from '../../env/env.ts';
 import { asJson, type KubeObject } from '../object.ts';
@@ -12,7 +13,7 @@ const letters: Record<string, string> = { '0': 'g', '1': 'h', '3': 'k', a: 'm', 
 async function hash(content: { [key: string]: Json }): Promise<string> {
   const bytes = new TextEncoder().encode(toCompactJson(content));
   const digest = await withCrypto((subtle) => subtle.digest('SHA-256', bytes));
-  const hex = [...new Uint8Array(digest)].map((byte) => byte.toString(16).padStart(2, '0')).join('');
+  const hex = hexOf(new Uint8Array(digest));
   // no vowels that would make words
   return [...hex.slice(0, 10)].map((digit) => letters[digit] ?? digit).join('');
 }

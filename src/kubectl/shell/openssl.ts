@@ -1,5 +1,6 @@
 // The openssl commands of the Kubernetes docs: keys, signing requests, self-signed and signed certificates, random text. Keys are made by the browser.
 
+import { hexOf } from '../../env/bytes.ts';
 import '../../env/reflect-metadata.ts';
 import * as x509 from '@peculiar/x509';
 import { filesIn } from './folder.ts';
@@ -18,7 +19,6 @@ const elliptic: Algorithm = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256
 const random = (length: number): Uint8Array =>
   // biome-ignore lint/plugin: keys and serial numbers must not be foreseeable
   crypto.getRandomValues(new Uint8Array(length));
-const hex = (bytes: Uint8Array): string => [...bytes].map((byte) => byte.toString(16).padStart(2, '0')).join('');
 const base64 = (bytes: Uint8Array): string => btoa(String.fromCharCode(...bytes));
 
 /** "-out x -days 3 -nodes" as a map; switches without a value are ''. */
@@ -131,7 +131,7 @@ async function request(found: Map<string, string>, run: Run): Promise<void> {
   const name = subjectOf(subject);
   if (found.has('-x509')) {
     const certificate = await x509.X509CertificateGenerator.createSelfSigned({
-      serialNumber: hex(random(8)).replace(/^./, '1'),
+      serialNumber: hexOf(random(8)).replace(/^./, '1'),
       name,
       ...validity(found, run),
       signingAlgorithm: algorithm,
@@ -163,7 +163,7 @@ async function certificate(found: Map<string, string>, run: Run): Promise<void> 
     const issuer = own === undefined ? new x509.X509Certificate(await textOf(found.get('-CA'), run)) : undefined;
     const { keys, algorithm } = await readKeys(own ?? found.get('-CAkey'), run);
     const signed = await x509.X509CertificateGenerator.create({
-      serialNumber: hex(random(8)).replace(/^./, '1'),
+      serialNumber: hexOf(random(8)).replace(/^./, '1'),
       subject: csr.subject,
       issuer: issuer?.subject ?? csr.subject,
       ...validity(found, run),
@@ -201,7 +201,7 @@ export const openssl: Program = async (args, run) => {
   x509.cryptoProvider.set(crypto);
   if (command === 'rand') {
     const bytes = random(Number(found.get('') ?? found.get('-hex') ?? found.get('-base64') ?? 16) || 16);
-    await write(found.get('-out'), found.has('-hex') ? `${hex(bytes)}\n` : `${base64(bytes)}\n`, run);
+    await write(found.get('-out'), found.has('-hex') ? `${hexOf(bytes)}\n` : `${base64(bytes)}\n`, run);
   } else if (command === 'genrsa')
     await write(found.get('-out'), (await makeKeys(rsa(Number(found.get('') ?? 2048)))).pem, run);
   else if (command === 'genpkey' || command === 'ecparam') {

@@ -63,7 +63,7 @@ export class ImageCollector {
   async #unused(now: number): Promise<string[]> {
     const { runtime } = this.#options;
     const [images, containers] = await Promise.all([runtime.listImages(), runtime.listContainers()]);
-    const inUse = new Set(containers.map(({ imageRef }) => imageRef));
+    const inUse = new Set(containers.flatMap(({ imageRef, mountedImageRefs = [] }) => [imageRef, ...mountedImageRefs]));
     const there = new Set(images.map(({ id }) => id));
     for (const id of this.#used.keys()) if (!there.has(id)) this.#used.delete(id);
     const free: string[] = [];

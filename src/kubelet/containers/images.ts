@@ -22,6 +22,18 @@ export interface ImageCalls {
   imageStatus(image: string): Promise<{ id: string; size: number; insteadOf?: string } | undefined>;
 }
 
+type WantedImage = Pick<Container, 'image' | 'imagePullPolicy'>;
+
+/** What a container needs before it is made: the images that it mounts as volumes, then its own. */
+export function imagesOf({ spec }: Pod, container: Container): WantedImage[] {
+  const mounted = (spec.volumes ?? []).flatMap(({ name, image }) =>
+    image && container.volumeMounts?.some((mount) => mount.name === name)
+      ? [{ image: image.reference ?? '', imagePullPolicy: image.pullPolicy ?? 'IfNotPresent' }]
+      : [],
+  );
+  return [...mounted, container];
+}
+
 export class ImageManager {
   private readonly clock: Clock;
   private readonly backoff: ItemBackoff;
@@ -34,8 +46,8 @@ export class ImageManager {
   }
 
   /** Resolves when the image can be used. Rejects with StartError ErrImagePull, ImagePullBackOff, ErrImageNeverPull, InvalidImageName or ImageInspectError. */
-  async ensureImageExists(pod: Pod, container: Container, calls: ImageCalls, events: ContainerEvents): Promise<void> {
-    const image = container.image ?? '';
+  async ensureImageExists(pod: Pod, wanted: WantedImage, calls: ImageCalls, events: ContainerEvents): Promise<void> {
+    const image = wanted.image ?? '';
     const parsed = parseImageReference(image);
     if ('error' in parsed) {
       const message = `Failed to apply default image tag "${image}": couldn't parse image name "${image}": ${parsed.error}`;
@@ -50,7 +62,7 @@ export class ImageManager {
       events('Warning', 'InspectFailed', message);
       throw new StartError('ImageInspectError', message);
     }
-    const policy = container.imagePullPolicy ?? (parsed.tag === 'latest' ? 'Always' : 'IfNotPresent');
+    const policy = wanted.imagePullPolicy ?? (parsed.tag === 'latest' ? 'Always' : 'IfNotPresent');
     if (present && policy !== 'Always') {
       events(
         'Normal',

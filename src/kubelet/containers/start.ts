@@ -10,7 +10,7 @@ import type { CallContext, RuntimeService } from '../runtime-service.ts';
 import type { VolumeManager } from '../volumes/manager.ts';
 import { containerConfig, verifyRunAsNonRoot } from './config.ts';
 import { type HookContext, runHook } from './hooks.ts';
-import { type ImageManager, rpcMessage } from './images.ts';
+import { type ImageCalls, type ImageManager, imagesOf, rpcMessage } from './images.ts';
 import { type Killer, killContainer } from './kill.ts';
 import { pullCredentials } from './pull-secrets.ts';
 import { type ContainerEvents, StartError } from './start-error.ts';
@@ -59,22 +59,20 @@ export async function startContainer(starter: Starter, context: CallContext, req
   };
 
   try {
-    const present = starter.images.ensureImageExists(
-      pod,
-      container,
-      {
-        pullImage: async (image, progress) => {
-          ending.throwIfAborted();
-          const credentials = pullCredentials(await starter.pullSecrets(pod), image);
-          return service.pullImage(context, image, { credentials, progress });
-        },
-        imageStatus: (image) => service.runtime.imageStatus(image),
+    const calls: ImageCalls = {
+      pullImage: async (image, progress) => {
+        ending.throwIfAborted();
+        const credentials = pullCredentials(await starter.pullSecrets(pod), image);
+        return service.pullImage(context, image, { credentials, progress });
       },
-      events,
-    );
-    // one that fails when its pod has gone leaves nothing behind
-    void present.catch(() => ending.aborted && starter.images.forget(pod.metadata.uid ?? ''));
-    await unless(ending, present);
+      imageStatus: (image) => service.runtime.imageStatus(image),
+    };
+    for (const wanted of imagesOf(pod, container)) {
+      const present = starter.images.ensureImageExists(pod, wanted, calls, events);
+      // one that fails when its pod has gone leaves nothing behind
+      void present.catch(() => ending.aborted && starter.images.forget(pod.metadata.uid ?? ''));
+      await unless(ending, present);
+    }
   } catch (error) {
     if (error instanceof StartError && !error.repeated) events('Warning', 'Failed', `Error: ${error.reason}`);
     throw error;

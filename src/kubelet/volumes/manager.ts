@@ -1,5 +1,5 @@
 // The volumes of pods: made before containers start, kept up to date while they run, removed afterwards. Upstream: pkg/kubelet/volumemanager and the plugins
-// emptyDir, configMap, secret, projected, downwardAPI and hostPath; claims have a file of their own (claims.ts).
+// emptyDir, configMap, secret, projected, downwardAPI, hostPath and image; claims have a file of their own (claims.ts).
 //
 // Invariant: a volume's files are rewritten only when their content changed, all at once.
 
@@ -23,6 +23,8 @@ interface Mounted {
   readonly?: boolean;
   /** It is no directory but a bare disk. */
   device?: DeviceNumber;
+  /** It has no path: the runtime mounts this image. */
+  image?: string;
 }
 
 /** A volume that cannot be set up; `message` is that of upstream's FailedMount event. */
@@ -93,19 +95,20 @@ export class VolumeManager {
       if (subPath.startsWith('/')) throw new Error(`error SubPath \`${subPath}\` must not be an absolute path`);
       if (subPath.split('/').includes('..'))
         throw new Error(`unable to provision SubPath \`${subPath}\`: must not contain '..'`);
-      const hostPath = subPath === '' ? volume.path : await this.subPath(volume, subPath);
+      const hostPath = subPath === '' || volume.image ? volume.path : await this.subPath(volume, subPath);
       const containerPath = mount.mountPath.startsWith('/') ? mount.mountPath : `/${mount.mountPath}`;
       const readonly = (mount.readOnly ?? false) || (volume.readonly ?? false);
       const { mountPropagation = 'None' } = mount;
       const propagation = mountPropagation === 'None' ? {} : { propagation: mountPropagation as 'Bidirectional' };
-      mounts.push({ containerPath, hostPath, readonly, ...propagation });
+      const image = volume.image === undefined ? {} : { image: { reference: volume.image, subPath } };
+      mounts.push({ containerPath, hostPath, readonly, ...propagation, ...image });
     }
     return mounts;
   }
 
   /** Where a volume of a pod is on the node, once it is there. */
   pathOf(podUid: string, volume: string): string | undefined {
-    return this.pods.get(podUid)?.get(volume)?.path;
+    return this.pods.get(podUid)?.get(volume)?.path || undefined;
   }
 
   /** A file of an emptyDir volume (env files). */
@@ -148,6 +151,10 @@ export class VolumeManager {
       mounted.set(volume.name, { path, writable: true });
       return undefined;
     }
+    if (volume.image) {
+      mounted.set(volume.name, { path: '', image: volume.image.reference ?? '', writable: false, readonly: true });
+      return undefined;
+    }
     if (volume.persistentVolumeClaim || volume.ephemeral) {
       mounted.set(volume.name, { ...(await this.claims.mount(inputs.pod, volume)), writable: true });
       return undefined;
@@ -155,7 +162,7 @@ export class VolumeManager {
     const payload = await volumePayload(inputs, volume);
     if (!payload)
       throw new Error(
-        `no volume plugin matched (this node has emptyDir, configMap, secret, projected, downwardAPI, hostPath and claims)`,
+        `no volume plugin matched (this node has emptyDir, configMap, secret, projected, downwardAPI, hostPath, image and claims)`,
       );
     // the group may read what belongs to it
     const files =

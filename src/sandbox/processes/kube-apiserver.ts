@@ -1,6 +1,7 @@
 // One API server in front of all members of the store.
 
 import { startApiServer } from '../../apiserver/index.ts';
+import type { Env } from '../../env/env.ts';
 import { createEtcdClient } from '../../etcd/client/index.ts';
 import { type ProcessRole, processes } from '../config.ts';
 import { advertised } from '../pki.ts';
@@ -30,6 +31,14 @@ export const startKubeApiserver: StartProcess = async (env, plan) => {
     serviceCidr: plan.config.networking.serviceSubnet,
     advertiseAddress: advertised.address,
     advertisePort: advertised.port,
-    ...(plan.pki ? { caBundle: plan.pki.authority.certificate } : {}),
+    ...(plan.pki ? trusting(env, plan.pki.authority.certificate) : {}),
   });
 };
+
+const trusting = ({ clock }: Env, caBundle: string) => ({
+  caBundle,
+  async verifyCertificate(token: string) {
+    const { userOfProof } = await import('../../controllers/certificates/client-proof.ts');
+    return userOfProof(token, caBundle, clock.now());
+  },
+});

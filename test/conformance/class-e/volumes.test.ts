@@ -270,5 +270,27 @@ describe.skipIf(!imageIsBuilt)(
       await node.client.patch(pods, { namespace: 'default', name: 'absolute' }, 'application/merge-patch+json', mended);
       await node.until('absolute', isRunning);
     });
+
+    test('ImageVolume should succeed with pod and pull policy of Always, and fail for an image or a subPath that is not there', async () => {
+      const start = (name: string, reference: string, subPath: string) => {
+        const volumeMounts = [
+          { name: 'v', mountPath: '/whole' },
+          { name: 'v', mountPath: '/part', subPath },
+        ];
+        const volumes = [{ name: 'v', image: { reference, pullPolicy: 'Always' } }];
+        return node.sleeper(name, { volumes }, { volumeMounts });
+      };
+      await start('layers', 'alpine:3.22', 'etc/os-release');
+      await start('no-image', 'alpine:0.1', 'etc');
+      await start('no-path', 'alpine:3.22', 'nothing');
+      await start('way-out', 'alpine:3.22', 'var/run');
+      await node.until('layers', isRunning);
+      expect(await node.sh('layers', 'grep ^ID= /part; ls /whole/bin/busybox; touch /whole/x')).toBe(
+        'ID=alpine\n/whole/bin/busybox\ntouch: /whole/x: Read-only file system',
+      );
+      await node.until('no-image', (pod) => /ImagePull.*alpine:0\.1/.test(waits(pod)));
+      await node.until('no-path', (pod) => /ImageVolumeMountFailed.*no such file/.test(waits(pod)));
+      await node.until('way-out', (pod) => /ImageVolumeMountFailed.*leads out/.test(waits(pod)));
+    });
   },
 );

@@ -136,6 +136,7 @@ int run_agnhost(int argc, char **argv) {
   if (!strcmp(command, "dns-suffix")) return resolver("search");
   if (!strcmp(command, "dns-server-list")) return resolver("nameserver");
   if (!strcmp(command, "logs-generator")) return generate_logs(argc, argv);
+  if (!strcmp(command, "grpc-health-checking")) return serve_grpc_health(argc, argv);
   if (!strcmp(command, "porter")) return porter(environ);
   if (!strcmp(command, "etc-hosts")) return execlp("cat", "cat", "/etc/hosts", NULL);
   if (!strcmp(command, "entrypoint-tester")) {
@@ -146,7 +147,7 @@ int run_agnhost(int argc, char **argv) {
   }
   FILE *out = strcmp(command, "help") ? stderr : stdout;
   if (out == stderr) fprintf(out, "agnhost: \"%s\" is not in this build, which Drydock brings. ", command);
-  fputs("Subcommands: connect, dns-server-list, dns-suffix, entrypoint-tester, etc-hosts, help, liveness, logs-generator, netexec, pause, porter, "
-        "serve-hostname, test-webserver\n", out);
+  fputs("Subcommands: connect, dns-server-list, dns-suffix, entrypoint-tester, etc-hosts, grpc-health-checking, help, liveness, logs-generator, "
+        "netexec, pause, porter, serve-hostname, test-webserver\n", out);
   return out == stderr;
 }

@@ -59,6 +59,7 @@ int run_guestbook(void);                               // guestbook.c
 int run_kuard(int argc, char **argv);                  // kuard.c
 int run_agnhost(int argc, char **argv);                // agnhost.c
 int netexec(int argc, char **argv);                    // netexec.c
+int serve_grpc_health(int argc, char **argv);          // grpc.c
 int run_load(int argc, char **argv);                   // load.c
 // Keeps that many more bytes in memory, every page written; NULL if there are none left to give.
 void *eat_memory(size_t bytes);

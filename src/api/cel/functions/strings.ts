@@ -1,5 +1,6 @@
 // String functions: cel-go's ext.Strings (version 2) and Kubernetes' find and findAll.
 
+import { hexOf } from '../../../env/bytes.ts';
 import type { Declaration } from '../environment.ts';
 import { findMatches } from '../regexp.ts';
 import {
@@ -147,10 +148,7 @@ function format(text: string, values: Value[]): string {
       case 'x':
       case 'X': {
         const bytes = typeof value === 'string' ? new TextEncoder().encode(value) : value;
-        const hex =
-          bytes instanceof Uint8Array
-            ? Array.from(bytes, (byte) => byte.toString(16).padStart(2, '0')).join('')
-            : integer(value).toString(16);
+        const hex = bytes instanceof Uint8Array ? hexOf(bytes) : integer(value).toString(16);
         return verb === 'x' ? hex : hex.toUpperCase();
       }
       default:

@@ -4,6 +4,7 @@
 import { DerError, derChildren, derElement, pemBytes } from '../../../api/der.ts';
 import type { CertificateSigningRequest } from '../../../api/generated/types.ts';
 import { newForbidden } from '../../../api/status.ts';
+import { hexOf } from '../../../env/bytes.ts';
 import type { Authorizer } from '../../auth/authorizer.ts';
 import { deepEqual } from '../../object.ts';
 import type { AdmissionAttributes, AdmissionPlugin } from '../admission.ts';
@@ -60,8 +61,7 @@ function organizationsOf(pem: string): string[] {
   const [info] = derChildren(bytes, derElement(bytes, 0));
   const [, subject] = info ? derChildren(bytes, info) : [];
   if (!subject) throw new DerError('malformed certificate request');
-  const hex = (from: number, to: number) =>
-    [...bytes.subarray(from, to)].map((byte) => byte.toString(16).padStart(2, '0')).join('');
+  const hex = (from: number, to: number) => hexOf(bytes.subarray(from, to));
   const out: string[] = [];
   for (const names of derChildren(bytes, subject))
     for (const name of derChildren(bytes, names)) {

@@ -74,6 +74,12 @@ export const imageCases: readonly ImageCase[] = [
     check: curl('":8080/dial?host=127.0.0.1&port=8081&request=hostname&protocol=udp"'),
     prints: /"responses":\["pod"\]/,
   },
+  {
+    image: 'registry.k8s.io/etcd:3.5.1-0',
+    check: sh('etcdctl put a 42 && etcdctl get a'),
+    prints: /^OK\na\n42/,
+    within: 300,
+  },
   { image: 'hashicorp/http-echo', args: ['-text=hi'], check: wget(':5678'), prints: /^hi\n$/ },
   { image: 'registry.k8s.io/hpa-example', check: curl(''), prints: /^OK!$/ },
   { image: 'httpd:2.4-alpine', check: curl(''), prints: /It works!/ },

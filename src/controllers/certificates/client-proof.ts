@@ -1,0 +1,65 @@
+// Client certificates where there is no TLS to show them on, as within a page: the client sends its certificate with a signature by its key, as a bearer token, and the
+// server judges it as it would a handshake. Upstream: apiserver/pkg/authentication/request/x509.
+//
+// Invariant: a certificate names its user only with the signature, and only while the cluster's authority vouches for it as a client's.
+
+import '../../env/reflect-metadata.ts';
+import * as x509 from '@peculiar/x509';
+import { base64OfBytes, bytesOfBase64 } from '../../env/base64.ts';
+import { hexOf } from '../../env/bytes.ts';
+
+export interface CertifiedUser {
+  user: string;
+  groups: string[];
+  /** SHA-256 of the certificate, in hexadecimal. */
+  fingerprint: string;
+}
+
+const signed = new TextEncoder().encode('I have the key of this certificate');
+const algorithmOf = ({ publicKey }: x509.X509Certificate) => ({ ...publicKey.algorithm, hash: 'SHA-256' });
+
+async function holds(certificate: x509.X509Certificate, signature: BufferSource): Promise<boolean> {
+  const algorithm = algorithmOf(certificate);
+  return crypto.subtle.verify(algorithm, await certificate.publicKey.export(algorithm, ['verify']), signature, signed);
+}
+
+/** The token for a certificate and its key, both PEM. Rejects in the words of Go's crypto/tls. */
+export async function proofOf(certificatePem: string, keyPem: string): Promise<string> {
+  const blockOf = (pem: string, type: RegExp, what: string) => {
+    const block = x509.PemConverter.decodeWithHeaders(pem).find((each) => type.test(each.type));
+    if (!block) throw new Error(`tls: failed to find any PEM data in ${what} input`);
+    return block;
+  };
+  const certificate = new x509.X509Certificate(blockOf(certificatePem, /^CERTIFICATE$/, 'certificate').rawData);
+  const { type, rawData } = blockOf(keyPem, /PRIVATE KEY$/, 'key');
+  if (type !== 'PRIVATE KEY')
+    throw new Error(`tls: a key is read here as PKCS #8 ("BEGIN PRIVATE KEY"), and this one is "BEGIN ${type}"`);
+  const algorithm = algorithmOf(certificate);
+  const key = await crypto.subtle.importKey('pkcs8', rawData, algorithm, false, ['sign']).catch(() => undefined);
+  const signature = key && (await crypto.subtle.sign(algorithm, key, signed));
+  if (!signature || !(await holds(certificate, signature)))
+    throw new Error('tls: private key does not match public key');
+  return ['x509', ...[certificate.rawData, signature].map((part) => base64OfBytes(new Uint8Array(part)))].join('.');
+}
+
+/** Whom a token of `proofOf` names at this time, in ms; undefined if it proves nothing. */
+export async function userOfProof(
+  token: string,
+  authorityPem: string,
+  now: number,
+): Promise<CertifiedUser | undefined> {
+  try {
+    const [, shown = '', signature = ''] = token.split('.');
+    const certificate = new x509.X509Certificate(bytesOfBase64(shown));
+    const { publicKey } = new x509.X509Certificate(authorityPem);
+    const usages = certificate.getExtension(x509.ExtendedKeyUsageExtension)?.usages;
+    const user = certificate.subjectName.getField('CN').at(-1);
+    if (!user || usages?.includes(x509.ExtendedKeyUsage.clientAuth) === false) return undefined;
+    if (!(await certificate.verify({ publicKey, date: new Date(now) }))) return undefined;
+    if (!(await holds(certificate, bytesOfBase64(signature)))) return undefined;
+    const fingerprint = hexOf(new Uint8Array(await certificate.getThumbprint('SHA-256')));
+    return { user, groups: certificate.subjectName.getField('O'), fingerprint };
+  } catch {
+    return undefined; // it is no certificate
+  }
+}
