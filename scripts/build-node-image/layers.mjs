@@ -32,7 +32,7 @@ const format = 1;
  * @property {string} [suite] of Debian, default trixie
  * @property {string[]} [packages] are unpacked with what they depend on
  * @property {boolean} [alone] without that: the layers below have the libraries
- * @property {string[]} [programs] of these, and libraries by name, with the libraries they need
+ * @property {string[]} [programs] of these, and libraries by name, with the libraries they need; one that ends threads loads libgcc_s.so.1 unasked
  * @property {string[]} [copy] files and directories of these as they are (programs in them with their libraries)
  * @property {string[]} [without] regular expressions of paths that are not copied
  * @property {boolean} [minified] nor scripts and style sheets that lie beside their minified forms

@@ -79,6 +79,7 @@ function ownTree(agent) {
   tree.link('/usr/local', '.');
   tree.file('/lib/libsystemd.so.0', readFileSync(join(agent, 'libsystemd.so.0')), 0o755);
   tree.file('/init', readFileSync(join(agent, 'agent')), 0o755);
+  tree.file('/sbin/nft-server', readFileSync(join(agent, 'nft-server')), 0o755);
   tree.file('/sbin/node-start', readFileSync(join(node, 'start.sh')), 0o755);
   return tree;
 }

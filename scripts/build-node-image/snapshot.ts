@@ -5,6 +5,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { unpackBytes } from '../../src/cri/v86/layer-bytes.ts';
+import { applyNftables } from '../../src/cri/v86/nftables.ts';
 import { streamOf } from '../../src/env/bytes.ts';
 import { Agent } from '../../src/machine/agent.ts';
 import { createEmulator } from '../../src/machine/emulator.ts';
@@ -146,7 +147,11 @@ for (let i = 0; i < 2; i++) {
   if (end.get('exit') !== '0') throw new Error(`the first container failed: ${JSON.stringify([...end])}`);
   await guest.batch(['remove', '/run/crun/warm', 'rmdir', '/sys/fs/cgroup/kubepods/warm']);
 }
-await shell('nft list tables; iptables -V > /dev/null');
+await applyNftables(
+  guest,
+  'table ip warm { chain c { type nat hook postrouting priority 0; ip saddr 10.0.0.0/8 masquerade; }; }; delete table ip warm\n',
+);
+await shell('pidof nft-server && nft list tables && iptables -V');
 await guest.batch(['umount', '/tmp/w/rootfs', 'remove', '/tmp/w']);
 const version = await shell('crun --version | head -1; uname -r');
 // the smaller the state, the faster it loads: give back caches of what is not needed and clear what is free

@@ -14,6 +14,8 @@ export interface ContainerRuntime {
   stopPodSandbox(podSandboxId: string): Promise<void>;
   removePodSandbox(podSandboxId: string): Promise<void>;
   listPodSandboxes(): Promise<PodSandboxStatus[]>;
+  /** Changes the bounds of its containers together; the same again cost nothing. Left out: the runtime has no such bounds. */
+  updatePodSandboxResources?(podSandboxId: string, resources: PodBounds): Promise<void>;
 
   createContainer(podSandboxId: string, config: ContainerConfig): Promise<string>;
   startContainer(containerId: string): Promise<void>;
@@ -90,8 +92,12 @@ export interface PodSandboxConfig {
   /** Parent cgroup under kubepods by QoS class, e.g. "/kubepods/burstable/pod<uid>". */
   cgroupParent: string;
   /** Bounds of its containers together. */
-  resources?: Pick<LinuxContainerResources, 'cpuQuota' | 'cpuPeriod' | 'memoryLimitInBytes'> & { pids?: number };
+  resources?: PodBounds;
 }
+
+export type PodBounds = Pick<LinuxContainerResources, 'cpuQuota' | 'cpuPeriod' | 'memoryLimitInBytes'> & {
+  pids?: number;
+};
 
 export interface PortMapping {
   protocol: 'TCP' | 'UDP' | 'SCTP';

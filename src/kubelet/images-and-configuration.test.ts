@@ -73,6 +73,14 @@ describe('configuration', () => {
     );
   });
 
+  test("a pod's first container is told the address that the pod has just got", async () => {
+    const { world } = await sharedWorld();
+    const env = [{ name: 'IP', valueFrom: { fieldRef: { fieldPath: 'status.podIP' } } }];
+    await world.create(pods, boundPod('address', { command: ['sh', '-c', 'echo $IP; sleep 1000'], env }));
+    const pod = await world.until('address', running);
+    expect(await world.logs('address')).toBe(`${pod.status?.podIP}\n`);
+  });
+
   test('service variables are those of the services that are there', async () => {
     const { world, node } = await sharedWorld();
     const ports = [{ name: 'http', port: 80, targetPort: 8080 }];

@@ -143,7 +143,7 @@ export class Kubelet implements PodSyncer {
         os,
         killer: this.killer,
         nodeInfo: parts.nodeInfo,
-        environment: (pod, container) => makeEnvironment(this.environmentOf(pod), pod, container),
+        environment: (pod, container, podIp) => makeEnvironment(this.environmentOf(pod, podIp), pod, container),
         pullSecrets: (pod) =>
           pullSecretsOf(
             pod,
@@ -441,10 +441,11 @@ export class Kubelet implements PodSyncer {
     return (start ? Date.parse(start) : now) + seconds * 1000 - now;
   }
 
-  private environmentOf(pod: Pod): EnvironmentInputs {
+  /** `podIp`: of a sandbox that may be newer than what is known of the pod. */
+  private environmentOf(pod: Pod, podIp = ''): EnvironmentInputs {
     const uid = pod.metadata.uid ?? '';
     const status = this.statuses.get(uid) ?? pod.status ?? {};
-    const podIP = readySandbox(this.cache.get(uid))?.ip || status.podIP;
+    const podIP = podIp || status.podIP;
     return this.inputs.environment(pod, { ...status, ...(podIP ? { podIP } : {}) });
   }
 }

@@ -143,6 +143,10 @@ void open_wait(uint32_t id, const struct list *l);
 void open_sandbox(uint32_t id, const struct list *l);
 void open_disk(uint32_t id, const struct list *l);
 
+// In a child: takes the three streams, drops privileges and becomes the program that the keys of "exec" name; or says on `report` what failed, and ends.
+_Noreturn void run_program(const struct list *l, const int *streams, int report);
+_Noreturn void report_failure(int report, const char *what);
+
 // Shared helpers.
 int set_nonblocking(int fd);
 int make_directories(const char *path, int mode);

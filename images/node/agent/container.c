@@ -1,4 +1,4 @@
-// "container": starts a container with crun, is its log driver, and ends with it. "attach" joins its streams.
+// "container": starts a container, by launch.c if it has the keys for that and else with crun, is its log driver, and ends with it. "attach" joins its streams.
 //
 // container: id bundle log cgroup tty stdin once. STARTED "pid" N when its process runs; RESULT "ok" "exit" code | "signal" n, "oom" 0|1; if crun
 // refused, RESULT "error" "0" crun's words. CONTROL signal (number) goes to the process, kill to all of its cgroup.
@@ -94,7 +94,14 @@ static void update_reading(struct container *c) {
   watch_set(&c->errors, may ? EPOLLIN : 0);
 }
 
+static void close_streams(struct container *c) {
+  for (int i = 0; i < 3; i++)
+    if (c->streams[i] > 0) close(c->streams[i]), c->streams[i] = 0;
+}
+
 static void destroy(struct container *c) {
+  close_streams(c);
+  watch_close(&c->report);
   for (struct container **p = &containers; *p; p = &(*p)->next)
     if (*p == c) {
       *p = c->next;
@@ -180,6 +187,19 @@ static void refuse(struct container *c, int status) {
   stream_result(c->stream, "error", "0", words, NULL);
 }
 
+static void started(struct container *c, pid_t pid) {
+  char text[12];
+  int status;
+  snprintf(text, sizeof text, "%d", pid);
+  stream_started(c->stream, "pid", text, NULL);
+  child_watch(&c->child, pid, ended, c);
+  c->running = true;
+  if (orphan_status(pid, &status)) {
+    child_forget(&c->child);
+    ended(&c->child, status);
+  }
+}
+
 static void crun_ended(struct child *child, int status) {
   struct container *c = child->owner;
   char path[4096], text[32];
@@ -197,14 +217,7 @@ static void crun_ended(struct child *child, int status) {
     refuse(c, status);
     return;
   }
-  snprintf(text, sizeof text, "%d", pid);
-  stream_started(c->stream, "pid", text, NULL);
-  child_watch(&c->child, pid, ended, c);
-  c->running = true;
-  if (orphan_status(pid, &status)) {
-    child_forget(&c->child);
-    ended(&c->child, status);
-  }
+  started(c, pid);
 }
 
 static void output_ready(struct watch *w, uint32_t events);
@@ -295,6 +308,61 @@ static int sealed_crun(void) {
   return -1;
 }
 
+// `console`: the socket to which it sends the terminal, if there is to be one.
+static void run_crun(struct container *c, char *console) {
+  char pidfile[4096], crunlog[4096];
+  snprintf(pidfile, sizeof pidfile, "%s/pid", c->bundle);
+  snprintf(crunlog, sizeof crunlog, "%s/crun.log", c->bundle);
+  int crun = sealed_crun();
+  pid_t pid = fork();
+  if (pid == 0) {
+    sigset_t none;
+    sigemptyset(&none);
+    sigprocmask(SIG_SETMASK, &none, NULL);
+    signal(SIGPIPE, SIG_DFL);
+    for (int i = 0; i < 3; i++) dup2(c->streams[c->terminal ? 0 : i], i);
+    char *argv[20] = {"crun", "--root", "/run/crun", "--cgroup-manager", "cgroupfs", "--log", crunlog, "run", "-d", "--bundle", c->bundle, "--pid-file", pidfile};
+    int n = 13;
+    if (c->terminal) argv[n++] = "--console-socket", argv[n++] = console;
+    argv[n++] = c->id;
+    char *envp[] = {"PATH=/usr/sbin:/usr/bin:/sbin:/bin", NULL};
+    if (crun >= 0) syscall(SYS_execveat, crun, "", argv, envp, AT_EMPTY_PATH);
+    execve("/usr/bin/crun", argv, envp);
+    _exit(127);
+  }
+  int error = errno;
+  close_streams(c);
+  if (pid < 0) stream_error(c->stream, error, "fork");
+  else child_watch(&c->child, pid, crun_ended, c);
+}
+
+static void launch_failed(struct child *child, int status) { (void)status, run_crun(child->owner, NULL); }
+
+// Silence on the report means that the program runs.
+static void launch_reported(struct watch *w, uint32_t events) {
+  (void)events;
+  struct container *c = w->owner;
+  char word;
+  int status;
+  bool failed = read(w->fd, &word, 1) > 0;
+  watch_close(w);
+  if (!failed) {
+    close_streams(c);
+    started(c, c->child.pid);
+  } else if (orphan_status(c->child.pid, &status)) run_crun(c, NULL);
+  else child_watch(&c->child, c->child.pid, launch_failed, c);
+}
+
+static bool try_launch(struct container *c, const struct list *l) {
+  int report[2];
+  if (!list_get(l, "arg") || pipe2(report, O_CLOEXEC) < 0) return false;
+  c->child.pid = launch(l, c->streams, report[1]);
+  close(report[1]);
+  if (c->child.pid < 0) close(report[0]);
+  else watch_add(&c->report, report[0], EPOLLIN, launch_reported, c);
+  return c->child.pid > 0;
+}
+
 static char *copy(const char *text) { return strdup(text ? text : ""); }
 
 void open_container(uint32_t id, const struct list *l) {
@@ -309,9 +377,7 @@ void open_container(uint32_t id, const struct list *l) {
   c->next = containers;
   containers = c;
   c->stream = stream_new(id, &container_operation, c);
-  char pidfile[4096], crunlog[4096], console[4096] = "";
-  snprintf(pidfile, sizeof pidfile, "%s/pid", c->bundle);
-  snprintf(crunlog, sizeof crunlog, "%s/crun.log", c->bundle);
+  char console[4096] = "";
   int in[2] = {-1, -1}, out[2] = {-1, -1}, err[2] = {-1, -1};
   int r = c->log < 0 ? -errno : c->terminal ? listen_for_console(c, console, sizeof console) : 0;
   if (r < 0) {
@@ -322,28 +388,7 @@ void open_container(uint32_t id, const struct list *l) {
   if (list_number(l, "stdin", 0) && !c->terminal) {
     if (pipe2(in, O_CLOEXEC) < 0) abort();
   } else in[0] = open("/dev/null", O_RDWR | O_CLOEXEC);
-  int crun = sealed_crun();
-  pid_t pid = fork();
-  if (pid == 0) {
-    sigset_t none;
-    sigemptyset(&none);
-    sigprocmask(SIG_SETMASK, &none, NULL);
-    signal(SIGPIPE, SIG_DFL);
-    dup2(in[0], 0);
-    dup2(c->terminal ? in[0] : out[1], 1);
-    dup2(c->terminal ? in[0] : err[1], 2);
-    char *argv[20] = {"crun", "--root", "/run/crun", "--cgroup-manager", "cgroupfs", "--log", crunlog, "run", "-d", "--bundle", c->bundle, "--pid-file", pidfile};
-    int n = 13;
-    if (c->terminal) argv[n++] = "--console-socket", argv[n++] = console;
-    argv[n++] = c->id;
-    char *envp[] = {"PATH=/usr/sbin:/usr/bin:/sbin:/bin", NULL};
-    if (crun >= 0) syscall(SYS_execveat, crun, "", argv, envp, AT_EMPTY_PATH);
-    execve("/usr/bin/crun", argv, envp);
-    _exit(127);
-  }
-  close(in[0]);
-  close(out[1]);
-  close(err[1]);
+  c->streams[0] = in[0], c->streams[1] = out[1], c->streams[2] = err[1];
   if (c->terminal) close(out[0]), close(err[0]);
   else {
     set_nonblocking(out[0]);
@@ -356,8 +401,7 @@ void open_container(uint32_t id, const struct list *l) {
       watch_set(&c->input, 0);
     }
   }
-  if (pid < 0) stream_error(c->stream, errno, "fork");
-  else child_watch(&c->child, pid, crun_ended, c);
+  if (!try_launch(c, l)) run_crun(c, console);
 }
 
 static void attach_data(struct stream *s, const uint8_t *bytes, size_t length) {

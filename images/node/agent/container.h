@@ -14,6 +14,8 @@ struct container {
   struct stream *stream;
   struct child child;
   struct watch input, output, errors, console;
+  struct watch report;       // of launch.c, while it is at work
+  int streams[3];            // the process's ends, until it runs
   struct buffer lines[2];    // unfinished line of stdout, stderr
   struct buffer pending_log; // whole lines not yet in the file
   struct buffer pending;     // stdin not yet taken
@@ -28,3 +30,5 @@ struct container *container_find(const char *id);
 // log.c: the container wrote to its log; it is over.
 void log_grew(struct container *c);
 void log_ended(struct container *c);
+// launch.c: forks the container's process, or -1. If that fails later, it writes to `report` and ends.
+pid_t launch(const struct list *l, const int *streams, int report);

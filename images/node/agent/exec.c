@@ -52,7 +52,7 @@ int receive_descriptor(int socket) {
   return fd;
 }
 
-static void fail(int report, const char *what) {
+_Noreturn void report_failure(int report, const char *what) {
   char words[600];
   int n = snprintf(words, sizeof words, "%d %s", errno, what);
   if (write(report, words, n) < 0) _exit(127);
@@ -69,10 +69,10 @@ static void enter_namespaces(int report, const char *pid) {
     char path[64];
     snprintf(path, sizeof path, "/proc/%s/ns/%s", pid, kinds[i].name);
     fds[i] = open(path, O_RDONLY | O_CLOEXEC);
-    if (fds[i] < 0) fail(report, "open namespace");
+    if (fds[i] < 0) report_failure(report, "open namespace");
   }
   for (int i = 0; i < 5; i++)
-    if (setns(fds[i], kinds[i].flag) < 0) fail(report, "setns");
+    if (setns(fds[i], kinds[i].flag) < 0) report_failure(report, "setns");
 }
 
 static void drop_privileges(int report, const struct list *l) {
@@ -82,13 +82,13 @@ static void drop_privileges(int report, const struct list *l) {
     for (int c = 0; c <= 40; c++)
       if (!(keep >> c & 1)) prctl(PR_CAPBSET_DROP, c, 0, 0, 0);
   }
-  gid_t groups[32];
+  gid_t *groups = calloc(l->count, sizeof *groups);
   int count = 0;
   for (int i = 1; i + 1 < l->count; i += 2)
-    if (!strcmp(l->item[i], "group") && count < 32) groups[count++] = atoi(l->item[i + 1]);
+    if (!strcmp(l->item[i], "group")) groups[count++] = strtoul(l->item[i + 1], NULL, 10);
   uid_t uid = list_number(l, "uid", 0);
   gid_t gid = list_number(l, "gid", 0);
-  if (setgroups(count, groups) < 0 || setresgid(gid, gid, gid) < 0 || setresuid(uid, uid, uid) < 0) fail(report, "set user");
+  if (setgroups(count, groups) < 0 || setresgid(gid, gid, gid) < 0 || setresuid(uid, uid, uid) < 0) report_failure(report, "set user");
   if (caps && uid == 0) {
     uint64_t keep = strtoull(caps, NULL, 16);
     struct __user_cap_header_struct head = {_LINUX_CAPABILITY_VERSION_3, 0};
@@ -98,12 +98,44 @@ static void drop_privileges(int report, const struct list *l) {
   if (list_number(l, "nnp", 0)) prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0);
 }
 
-// The child's life until exec; `report` is close-on-exec, so silence on it means success.
-static void become(const struct list *l, int in, int out, int err, int report, int terminal) {
+// "HOME=" and the user's directory in /etc/passwd, or the root; as runtimes set it where the image does not.
+static char *home_of(uid_t uid) {
+  char line[1024], *variable;
+  FILE *users = fopen("/etc/passwd", "re");
+  while (users && fgets(line, sizeof line, users)) {
+    char *fields[6] = {0}, *rest = line;
+    for (int i = 0; i < 6; i++) fields[i] = strsep(&rest, ":\n");
+    if (fields[5] && *fields[5] && strtoul(fields[2], NULL, 10) == uid) return asprintf(&variable, "HOME=%s", fields[5]) < 0 ? NULL : variable;
+  }
+  return "HOME=/";
+}
+
+_Noreturn void run_program(const struct list *l, const int *streams, int report) {
   signal(SIGPIPE, SIG_DFL);
   sigset_t none;
   sigemptyset(&none);
   sigprocmask(SIG_SETMASK, &none, NULL);
+  for (int i = 0; i < 3; i++) dup2(streams[i], i);
+  int socket = list_number(l, "socket", -1);
+  if (socket > 3) dup2(socket, 3); // 3 itself is the event loop's
+  const char *cwd = list_get(l, "cwd");
+  int argc = 0, envc = 0;
+  char **argv = calloc(l->count + 1, sizeof *argv), **envp = calloc(l->count + 1, sizeof *envp);
+  for (int i = 1; i + 1 < l->count; i += 2) {
+    if (!strcmp(l->item[i], "arg")) argv[argc++] = l->item[i + 1];
+    if (!strcmp(l->item[i], "env")) envp[envc++] = l->item[i + 1];
+  }
+  extern char **environ;
+  environ = envp;
+  if (list_get(l, "cgroup") && !getenv("HOME")) envp[envc] = home_of(list_number(l, "uid", 0));
+  drop_privileges(report, l);
+  if (chdir(cwd && *cwd ? cwd : "/") < 0) report_failure(report, "chdir");
+  execvp(argv[0], argv);
+  report_failure(report, "exec");
+}
+
+// The child's life until exec; `report` is close-on-exec, so silence on it means success.
+static void become(const struct list *l, int in, int out, int err, int report, int terminal) {
   const char *cgroup = list_get(l, "cgroup"), *pid = list_get(l, "pid");
   if (cgroup) {
     char path[512];
@@ -114,35 +146,18 @@ static void become(const struct list *l, int in, int out, int err, int report, i
   setsid();
   if (terminal >= 0) {
     int master = open("/dev/ptmx", O_RDWR | O_NOCTTY | O_CLOEXEC), unlock = 0;
-    if (master < 0) fail(report, "open /dev/ptmx");
+    if (master < 0) report_failure(report, "open /dev/ptmx");
     ioctl(master, TIOCSPTLCK, &unlock);
     struct winsize size = {.ws_row = list_number(l, "rows", 24), .ws_col = list_number(l, "cols", 80)};
     ioctl(master, TIOCSWINSZ, &size);
     in = ioctl(master, TIOCGPTPEER, O_RDWR | O_NOCTTY);
-    if (in < 0) fail(report, "open terminal");
+    if (in < 0) report_failure(report, "open terminal");
     fchown(in, list_number(l, "uid", 0), -1);
     ioctl(in, TIOCSCTTY, 0);
     send_descriptor(terminal, master);
     out = err = in;
   }
-  dup2(in, 0);
-  dup2(out, 1);
-  dup2(err, 2);
-  int socket = list_number(l, "socket", -1);
-  if (socket > 3) dup2(socket, 3); // 3 itself is the event loop's
-  const char *cwd = list_get(l, "cwd");
-  int argc = 0, envc = 0;
-  char **argv = calloc(l->count + 1, sizeof *argv), **envp = calloc(l->count + 1, sizeof *envp);
-  for (int i = 1; i + 1 < l->count; i += 2) {
-    if (!strcmp(l->item[i], "arg")) argv[argc++] = l->item[i + 1];
-    if (!strcmp(l->item[i], "env")) envp[envc++] = l->item[i + 1];
-  }
-  drop_privileges(report, l);
-  if (chdir(cwd && *cwd ? cwd : "/") < 0) fail(report, "chdir");
-  extern char **environ;
-  environ = envp;
-  execvp(argv[0], argv);
-  fail(report, "exec");
+  run_program(l, (int[]){in, out, err}, report);
 }
 
 static void update_reading(struct process *p) {

@@ -1,4 +1,4 @@
-// "tcp": one TCP connection from the node's or another network namespace.
+// "tcp": one TCP connection from the node's or another network namespace; or, with the key path, to a socket in the node's files.
 //
 // Keys: host (IPv4) port netns deadline (ms of guest time for the whole connection; a probe's timeout). STARTED once connected; DATA both ways; END is a
 // half close. RESULT "ok" when both sides have ended; "error" errno words: ETIMEDOUT after the deadline.
@@ -7,6 +7,7 @@
 #include <sched.h>
 #include <sys/epoll.h>
 #include <sys/socket.h>
+#include <sys/un.h>
 
 struct connection {
   struct stream *stream;
@@ -134,7 +135,23 @@ struct stream *relay_socket(uint32_t id, int fd) {
   return c->stream;
 }
 
+static void open_local(uint32_t id, const char *path) {
+  struct sockaddr_un address = {.sun_family = AF_UNIX};
+  snprintf(address.sun_path, sizeof address.sun_path, "%s", path);
+  int fd = socket(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
+  if (fd >= 0 && connect(fd, (struct sockaddr *)&address, sizeof address) == 0) {
+    stream_started(relay_socket(id, fd), NULL);
+    return;
+  }
+  stream_error_id(id, errno, "connect");
+  if (fd >= 0) close(fd);
+}
+
 void open_tcp(uint32_t id, const struct list *l) {
+  if (list_get(l, "path")) {
+    open_local(id, list_get(l, "path"));
+    return;
+  }
   const char *host = list_get(l, "host");
   struct sockaddr_in address = {.sin_family = AF_INET, .sin_port = htons(list_number(l, "port", 0))};
   if (!host || inet_pton(AF_INET, host, &address.sin_addr) != 1) {

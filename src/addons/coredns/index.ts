@@ -1,7 +1,8 @@
 // The cluster's DNS server, as the program of a `coredns` container: it answers on port 53 of its pod what the Corefile says. It reads Services and endpoints with the
 // token of its pod, so that a learner who takes its rights away, breaks its Corefile or deletes its pods sees what that does. Upstream: coredns.io.
 //
-// Invariants: a Corefile that cannot be read or parsed changes nothing; names are answered only once the objects have been listed.
+// Invariants: a Corefile that cannot be read or parsed changes nothing; a server block with the plugin `kubernetes` answers only once the objects have been listed, and
+// without one the API server is not asked.
 
 import { endpointSlices, InformerFactory, namespaces, services } from '../../client/index.ts';
 import type { DatagramPort, ProgramHost } from '../../cri/program.ts';
@@ -58,6 +59,15 @@ export async function startCoreDns(env: Env, host: ProgramHost, apiServer: strin
   const upstreams = new Upstreams(env, port);
   let text: string | undefined;
   let servers: Server[] = [];
+  let listed: boolean | undefined;
+  const watch = () => {
+    if (listed !== undefined) return;
+    listed = false;
+    informers.start(signal);
+    void informers.waitForCacheSync(signal).then((synced) => {
+      listed = synced;
+    });
+  };
   const corefilePath = corefileOf(host.command);
   const load = async () => {
     const read = await host.read(corefilePath);
@@ -66,10 +76,12 @@ export async function startCoreDns(env: Env, host: ProgramHost, apiServer: strin
     text = read;
     try {
       const ask = (server: string, question: Question) => upstreams.ask(server, question);
-      servers = parseCorefile(read).map((block) => ({
-        zones: block.zones,
-        answer: serverOf(block, { objects, log: (line) => host.log(line), ask }),
-      }));
+      servers = parseCorefile(read).map((block) => {
+        const answer = serverOf(block, { objects, log: (line) => host.log(line), ask });
+        if (!block.plugins.some(({ name }) => name === 'kubernetes')) return { zones: block.zones, answer };
+        watch();
+        return { zones: block.zones, answer: async (question) => (listed ? answer(question) : notYet) };
+      });
       if (!first) host.log('[INFO] Reloading complete');
     } catch (error) {
       host.log(`[ERROR] ${messageOf(error)}`);
@@ -78,18 +90,13 @@ export async function startCoreDns(env: Env, host: ProgramHost, apiServer: strin
   await load();
   if (text === undefined)
     host.log(`[ERROR] loading Corefile: open ${corefilePath}: no such file or directory; every question is refused`);
-  informers.start(signal);
-  let listed = false;
-  void informers.waitForCacheSync(signal).then((synced) => {
-    listed = synced;
-  });
   const stop = every(env.clock, reloadEvery, () => void load());
   signal.addEventListener('abort', stop, { once: true });
   const respond = async (message: Uint8Array, over: 'udp' | 'tcp'): Promise<Uint8Array | undefined> => {
     const query = readQuery(message, over);
     if (!query) return undefined;
     try {
-      return writeAnswer(query, listed ? await answer(servers, query.question) : notYet);
+      return writeAnswer(query, await answer(servers, query.question));
     } catch (error) {
       host.log(`[ERROR] ${query.question.name}: ${messageOf(error)}`);
       return undefined;

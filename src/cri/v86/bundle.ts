@@ -1,9 +1,9 @@
-// The directory from which crun starts a container: its root file system, which is an overlay on the image's layers, and its specification. As steps for the agent.
+// The directory from which a container is started: its root file system, which is an overlay on the image's layers, and its specification. As steps for the agent.
 
-import type { Json } from '../../env/env.ts';
 import type { StoredImage } from './images.ts';
+import type { ContainerSpec } from './spec.ts';
 
-export function makeBundle(bundle: string, { layers }: Pick<StoredImage, 'layers'>, spec: Json): string[] {
+export function makeBundle(bundle: string, { layers }: Pick<StoredImage, 'layers'>, spec: ContainerSpec): string[] {
   const overlay = `lowerdir=${layers.join(':')},upperdir=${bundle}/upper,workdir=${bundle}/work`;
   return [
     ...['rootfs', 'upper', 'work'].flatMap((name) => ['mkdir', `${bundle}/${name}`, '755']),

@@ -1,4 +1,4 @@
-// Containers of a v86 node: bundles on an overlay, started with crun, ended by signals, watched through their agent streams.
+// Containers of a v86 node: bundles on an overlay, started by the agent or with crun, ended by signals, watched through their agent streams.
 //
 // A container's agent stream lives as long as its process: STARTED is the start, the result is the exit, and nothing polls.
 
@@ -13,6 +13,7 @@ import { makeBundle, removeBundle } from './bundle.ts';
 import { capabilityMask, containerCapabilities } from './capabilities.ts';
 import { mountImages, unmountImages } from './image-mounts.ts';
 import { type ImageStore, imageUser, type StoredImage } from './images.ts';
+import { cgroupFiles, launchKeys } from './launch.ts';
 import type { Sandbox } from './sandboxes.ts';
 import { defaultSeccomp } from './seccomp.ts';
 import { type ContainerUser, containerEnvironment, containerSpec } from './spec.ts';
@@ -26,6 +27,8 @@ export interface Container {
   bundle: string;
   cgroup: string;
   log: string;
+  /** Until it is started: how the agent does that without crun, if it can. */
+  launch: string[];
   /** While it runs. */
   stream?: AgentStream;
   /** Resolves when the process is gone. */
@@ -192,6 +195,7 @@ export class Containers {
       bundle,
       cgroup,
       log: `${logs}/${config.metadata.attempt}.log`,
+      launch: [],
       killed: false,
     };
     this.all.set(id, container); // reserves the name
@@ -210,6 +214,7 @@ export class Containers {
         seccomp,
         pausePid,
       });
+      container.launch = launchKeys(spec);
       const log = ['mkdir', logs, '755', 'file', container.log, '640', ''];
       await this.agent.batch([...makeBundle(bundle, image, spec), ...log]);
     } catch (error) {
@@ -235,7 +240,7 @@ export class Containers {
     if (config.stdinOnce) items.push('once', '1');
     // the guest's clock stamps the log lines: keep it with the cluster's, which may have been fast-forwarded
     void this.agent.batch(['clock', String(Math.floor(this.env.clock.now()))]).catch(() => {});
-    const stream = this.agent.open(items, 'started');
+    const stream = this.agent.open([...items, ...container.launch.splice(0)], 'started');
     try {
       const started = await stream.started;
       status.pid = Number(started.get('pid') ?? 0);
@@ -352,21 +357,10 @@ export class Containers {
 
   async update(container: Container, resources: LinuxContainerResources): Promise<void> {
     const base = `/sys/fs/cgroup${container.cgroup}`;
-    const steps: string[] = [];
-    const put = (name: string, value: string) => steps.push('file', `${base}/${name}`, '644', value);
-    if (resources.memoryLimitInBytes !== undefined)
-      put('memory.max', resources.memoryLimitInBytes > 0 ? String(resources.memoryLimitInBytes) : 'max');
-    if (resources.cpuShares !== undefined) put('cpu.weight', String(sharesToWeight(resources.cpuShares)));
-    if (resources.cpuQuota !== undefined)
-      put('cpu.max', `${resources.cpuQuota > 0 ? resources.cpuQuota : 'max'} ${resources.cpuPeriod || 100000}`);
+    const steps = cgroupFiles(resources).flatMap(([name, value]) => ['file', `${base}/${name}`, '644', value]);
     container.config.resources = { ...container.config.resources, ...resources };
     if (container.stream) await this.agent.batch(steps);
   }
-}
-
-/** The conversion that runtimes use between cgroup v1 shares and v2 weight. */
-function sharesToWeight(shares: number): number {
-  return Math.floor(1 + ((Math.max(shares, 2) - 2) * 9999) / 262142);
 }
 
 /** crun's own words without its timestamp. */

@@ -2,8 +2,9 @@
 //
 // Invariant: the table holds the ports of the sandboxes that are there; it is written anew, whole, when one with ports comes or goes.
 
-import { type Agent, exitCodeOf } from '../../machine/agent.ts';
+import type { Agent } from '../../machine/agent.ts';
 import type { PortMapping } from '../runtime.ts';
+import { applyNftables } from './nftables.ts';
 
 interface Mapped extends PortMapping {
   ip: string;
@@ -38,13 +39,7 @@ export class HostPorts {
   }
 
   #write(): Promise<void> {
-    const written = this.#last.then(async () => {
-      const script = hostPortRules([...this.#mapped.values()].flat());
-      const stream = this.#agent.exec({ command: ['nft', '-f', '-'], env: ['PATH=/usr/sbin:/usr/bin'], stdin: true });
-      await stream.write(new TextEncoder().encode(script));
-      stream.end();
-      if (exitCodeOf(await stream.result) !== 0) throw new Error('nft refused the rules of the host ports');
-    });
+    const written = this.#last.then(() => applyNftables(this.#agent, hostPortRules([...this.#mapped.values()].flat())));
     this.#last = written.catch(() => {});
     return written;
   }

@@ -24,6 +24,7 @@ import { takeConnections } from './connections.ts';
 import { NodeDisks } from './disks.ts';
 import { grpcProbe } from './grpc-probe.ts';
 import { KeptDirectories } from './kept-directories.ts';
+import { applyNftables, feed } from './nftables.ts';
 import { httpProbe } from './probe.ts';
 import { asProcess, dial, tcpProbe } from './process.ts';
 import { openDatagrams } from './programs.ts';
@@ -165,27 +166,18 @@ export class V86Os implements NodeOs {
   }
 
   applyNftables(script: string): Promise<void> {
-    return this.feed(['nft', '-f', '-'], script);
+    return applyNftables(this.machine.agent, script);
   }
 
   readonly iptables: Iptables = {
     save: async () => decoder.decode((await this.run(['iptables-save'])).stdout),
-    restore: (rules) => this.feed(['iptables-restore', '--noflush'], rules),
+    restore: (rules) => feed(this.machine.agent, ['iptables-restore', '--noflush'], rules),
   };
 
   readonly ports: NodePorts = {
     accept: (port, signal, take) => takeConnections(this.machine.agent, ['port', String(port)], signal, take),
     listen: (port, signal) => openDatagrams(this.machine.agent, '', port, signal),
   };
-
-  private async feed(command: string[], input: string): Promise<void> {
-    const stream = this.machine.agent.exec({ command, env: nodeEnvironment, stdin: true });
-    const said = new Response(stream.stderr).text();
-    await stream.write(new TextEncoder().encode(input));
-    stream.end();
-    const end = await stream.result;
-    if (end.get('exit') !== '0') throw new RuntimeError('InvalidArgument', `${command[0]}: ${(await said).trim()}`);
-  }
 
   async volumePath(
     podUid: string,

@@ -80,6 +80,11 @@ export class V86Runtime implements cri.ContainerRuntime {
     return this.sandboxes.list().map(({ status }) => ({ ...status }));
   }
 
+  async updatePodSandboxResources(podSandboxId: string, resources: cri.PodBounds): Promise<void> {
+    const sandbox = this.sandboxes.get(podSandboxId);
+    if (sandbox) await this.sandboxes.resize(sandbox, resources);
+  }
+
   async createContainer(podSandboxId: string, config: cri.ContainerConfig): Promise<string> {
     const sandbox = this.sandboxes.get(podSandboxId);
     if (!sandbox) throw new RuntimeError('NotFound', `failed to find sandbox id "${podSandboxId}": not found`);

@@ -8,7 +8,7 @@ import type { Agent } from '../../machine/agent.ts';
 import { AddressPool } from '../hollow/addresses.ts';
 import type { NodeNetworkConfig } from '../node-os.ts';
 import { hostsFile, resolvConf } from '../pod-files.ts';
-import { type PodSandboxConfig, type PodSandboxStatus, RuntimeError } from '../runtime.ts';
+import { type PodBounds, type PodSandboxConfig, type PodSandboxStatus, RuntimeError } from '../runtime.ts';
 import { HostPorts } from './host-ports.ts';
 
 export const bridge = 'cni0';
@@ -134,6 +134,12 @@ export class Sandboxes {
     }
   }
 
+  async resize(sandbox: Sandbox, resources: PodBounds): Promise<void> {
+    const config = { ...sandbox.config, resources };
+    if (bounds(config).join() !== bounds(sandbox.config).join()) await this.agent.batch(bounds(config));
+    sandbox.config = config;
+  }
+
   /** Gives back the network, once. Its containers must be gone. What fails is tried again by the next call. */
   stop(sandbox: Sandbox): Promise<void> {
     sandbox.status.state = 'notready';
@@ -161,7 +167,7 @@ export class Sandboxes {
 
 const teardown = (directory: string) => ['net', 'uts', 'ipc'].flatMap((name) => ['umount', `${directory}/${name}`]);
 
-/** Makes the pod's cgroup, in which crun will make those of its containers. */
+/** Makes the pod's cgroup, in which those of its containers will be. */
 function bounds({ cgroupParent, resources }: PodSandboxConfig): string[] {
   if (!resources) return [];
   const { cpuQuota, cpuPeriod = 100_000, memoryLimitInBytes, pids } = resources;

@@ -27,6 +27,15 @@ export interface ContainerUser {
   groups: number[];
 }
 
+export interface SpecMount {
+  destination: string;
+  type: string;
+  source: string;
+  options: string[];
+}
+
+export type ContainerSpec = ReturnType<typeof containerSpec>;
+
 const defaultPath = 'PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
 
 /** What runs: the image's entrypoint and cmd under Kubernetes' rules for command and args. */
@@ -52,27 +61,24 @@ const deviceMounts = (mounts: readonly Mount[]) =>
     device ? [{ path: containerPath, access: readonly ? 'rm' : 'rwm', ...device }] : [],
   );
 
-function resources(
-  wanted: LinuxContainerResources,
-  privileged: boolean,
-  mounts: readonly Mount[],
-): { [key: string]: Json } {
+function resources(wanted: LinuxContainerResources, privileged: boolean, mounts: readonly Mount[]) {
+  const { cpuShares: shares, cpuQuota: quota, cpuPeriod: period, memoryLimitInBytes: limit } = wanted;
   const devices = deviceMounts(mounts).map(({ path: _, ...device }) => ({ allow: true, type: 'b', ...device }));
-  const out: { [key: string]: Json } = { devices: [{ allow: privileged, access: 'rwm' }, ...devices] };
-  const cpu: { [key: string]: Json } = {};
-  if (wanted.cpuShares) cpu.shares = wanted.cpuShares;
-  if (wanted.cpuQuota) cpu.quota = wanted.cpuQuota;
-  if (wanted.cpuPeriod) cpu.period = wanted.cpuPeriod;
-  if (Object.keys(cpu).length > 0) out.cpu = cpu;
-  if (wanted.memoryLimitInBytes) out.memory = { limit: wanted.memoryLimitInBytes };
-  // out of memory, all its processes are killed, not the largest alone
-  out.unified = { 'memory.oom.group': '1' };
-  return out;
+  const cpu = { ...(shares ? { shares } : {}), ...(quota ? { quota } : {}), ...(period ? { period } : {}) };
+  return {
+    devices: [{ allow: privileged, access: 'rwm' }, ...devices],
+    ...(Object.keys(cpu).length > 0 ? { cpu } : {}),
+    ...(limit ? { memory: { limit } } : {}),
+    // out of memory, all its processes are killed, not the largest alone
+    unified: { 'memory.oom.group': '1' },
+  };
 }
 
 const propagation = { None: 'rprivate', HostToContainer: 'rslave', Bidirectional: 'rshared' } as const;
 
-const bind = (mount: Mount): Json => ({
+const depthOf = ({ containerPath }: Mount) => containerPath.split('/').filter(Boolean).length;
+
+const bind = (mount: Mount): SpecMount => ({
   destination: mount.containerPath,
   type: 'bind',
   source: mount.hostPath,
@@ -80,7 +86,7 @@ const bind = (mount: Mount): Json => ({
 });
 
 /** The specification; `root.path` is "rootfs" beside it. */
-export function containerSpec(input: SpecInput): Json {
+export function containerSpec(input: SpecInput) {
   const { config, image, sandbox } = input;
   const { securityContext: security } = config;
   const capabilities = containerCapabilities(
@@ -142,7 +148,11 @@ export function containerSpec(input: SpecInput): Json {
         options: ['nosuid', 'noexec', 'nodev', 'relatime', ...locked],
       },
       ...own,
-      ...config.mounts.filter(({ device }) => !device).map(bind),
+      // one within another comes after it
+      ...config.mounts
+        .filter(({ device }) => !device)
+        .sort((a, b) => depthOf(a) - depthOf(b))
+        .map(bind),
     ],
     linux: {
       cgroupsPath: input.cgroup,
@@ -161,7 +171,7 @@ export function containerSpec(input: SpecInput): Json {
         ...(input.hostIpc ? [] : [{ type: 'ipc', path: `${sandbox}/ipc` }]),
         { type: 'uts', path: `${sandbox}/uts` },
         ...(input.hostNetwork ? [] : [{ type: 'network', path: `${sandbox}/net` }]),
-      ],
+      ] as { type: string; path?: string }[],
       ...(input.seccomp === undefined ? {} : { seccomp: input.seccomp }),
       ...(config.mounts.some((mount) => mount.propagation) ? { rootfsPropagation: 'rshared' } : {}),
       ...(security.privileged

@@ -5,6 +5,7 @@ import type { Agent } from '../../machine/agent.ts';
 import { plainContainer } from '../plain-config.ts';
 import { makeBundle, removeBundle } from './bundle.ts';
 import type { StoredImage } from './images.ts';
+import { launchKeys } from './launch.ts';
 import { containerSpec } from './spec.ts';
 
 /** Starts `true` from a present image in a namespace of its own, and removes every trace. Failures are of no consequence. */
@@ -26,8 +27,10 @@ export async function warmUp(agent: Agent, image: StoredImage): Promise<void> {
   try {
     await agent.open(['sandbox', 'dir', sandbox, 'hostname', 'warm-up', 'hostnetwork', '1'], true).result;
     await agent.batch(['mkdir', `${sandbox}/shm`, '755', ...files, ...makeBundle(base, image, spec)]);
-    await agent.open(['container', 'id', 'warm-up', 'bundle', base, 'log', `${base}/log`, 'cgroup', cgroup], true)
-      .result;
+    await agent.open(
+      ['container', 'id', 'warm-up', 'bundle', base, 'log', `${base}/log`, 'cgroup', cgroup, ...launchKeys(spec)],
+      true,
+    ).result;
   } catch {
     // the next container is a slow one, no more
   }

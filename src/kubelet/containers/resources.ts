@@ -4,7 +4,7 @@
 import type { Container, Pod } from '../../api/generated/types.ts';
 import { qosClass as qosOf } from '../../api/qos.ts';
 import { quantityMilliValue, quantityValue, tryParseQuantity } from '../../api/quantity.ts';
-import type { LinuxContainerResources, PodSandboxConfig } from '../../cri/runtime.ts';
+import type { LinuxContainerResources, PodBounds } from '../../cri/runtime.ts';
 import { isRestartableInit } from '../pods/pod.ts';
 
 type Amounts = Record<string, string> | undefined;
@@ -33,7 +33,7 @@ export function cgroupParent(pod: Pod): string {
 const podPids = 1024;
 
 /** What the spec allows all containers together (spec.resources). */
-export function podBounds({ spec }: Pod): NonNullable<PodSandboxConfig['resources']> {
+export function podBounds({ spec }: Pod): PodBounds {
   const { limits } = spec.resources ?? {};
   const cpu = milliCpu(limits);
   const memory = amountOf(limits, 'memory');
@@ -59,8 +59,9 @@ export function milliCpuToShares(milli: number): number {
 export function linuxResources(pod: Pod, container: Container, nodeMemoryBytes: number): LinuxContainerResources {
   const { requests, limits } = container.resources ?? {};
   const cpuRequest = requests?.['cpu'] === undefined ? milliCpu(limits) : milliCpu(requests);
-  const cpuLimit = milliCpu(limits);
-  const memoryLimit = amountOf(limits, 'memory');
+  // who has no limit of its own has the pod's
+  const cpuLimit = milliCpu(limits) || milliCpu(pod.spec?.resources?.limits);
+  const memoryLimit = amountOf(limits, 'memory') || amountOf(pod.spec?.resources?.limits, 'memory');
   return {
     cpuShares: milliCpuToShares(cpuRequest),
     cpuPeriod: quotaPeriod,

@@ -22,7 +22,7 @@ export interface Starter {
   os: NodeOs;
   killer: Killer;
   nodeInfo(): NodeInfo;
-  environment(pod: Pod, container: Container): Promise<{ key: string; value: string }[]>;
+  environment(pod: Pod, container: Container, podIp: string): Promise<{ key: string; value: string }[]>;
   /** Those of the pod's imagePullSecrets that are there. */
   pullSecrets(pod: Pod): Promise<Secret[]>;
   events(pod: Pod, container: Container): ContainerEvents;
@@ -82,7 +82,7 @@ export async function startContainer(starter: Starter, context: CallContext, req
   try {
     const image = await service.runtime.imageStatus(container.image ?? '');
     verifyRunAsNonRoot(pod, container, image);
-    const envs = await starter.environment(pod, container);
+    const envs = await starter.environment(pod, container, request.podIp);
     const mounts = await starter.volumes.mountsFor(pod, container, envs);
     const terminationFile = await makeTerminationFile(os, pod, container, restartCount);
     config = containerConfig({

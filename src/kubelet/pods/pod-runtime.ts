@@ -10,13 +10,14 @@ import { goDuration, ItemBackoff } from '../containers/backoff.ts';
 import { type ClusterDns, sandboxConfig } from '../containers/config.ts';
 import { rpcMessage } from '../containers/images.ts';
 import { killContainer, killPod } from '../containers/kill.ts';
-import { linuxResources } from '../containers/resources.ts';
+import { linuxResources, podBounds } from '../containers/resources.ts';
 import { type Starter, startContainer } from '../containers/start.ts';
 import { StartError } from '../containers/start-error.ts';
 import type { CallContext } from '../runtime-service.ts';
 import type { StartFailure } from '../status/container-statuses.ts';
 import type { PodActions } from './compute-actions.ts';
 import { formatPod, hashContainer } from './pod.ts';
+import { resizable } from './resize.ts';
 import { findContainer, type RuntimePod, readySandbox, resourcesAnnotation, restartCountOf } from './runtime-pod.ts';
 
 export interface PodRuntimeOptions {
@@ -154,7 +155,7 @@ export class PodRuntime {
     return result;
   }
 
-  /** Gives running containers the resources that the spec has by now. */
+  /** Gives the pod and its running containers the resources that the spec has by now. */
   private async resize(
     pod: Pod,
     runtimePod: RuntimePod | undefined,
@@ -163,7 +164,9 @@ export class PodRuntime {
   ): Promise<void> {
     const { service, nodeInfo } = this.options.starter;
     if (actions.killPod) return;
-    for (const container of pod.spec?.containers ?? []) {
+    const sandbox = pod.spec.resources && readySandbox(runtimePod);
+    if (sandbox) await service.runtime.updatePodSandboxResources?.(sandbox.id, podBounds(pod));
+    for (const container of resizable(pod)) {
       const status = findContainer(runtimePod, container.name);
       if (status?.state !== 'running' || actions.containersToKill.some((kill) => kill.container.id === status.id))
         continue;

@@ -46,3 +46,23 @@ test('a kubelet that starts anew goes on with what a waiting pod had', () => {
   expect(limitOf(new Allocations().given(pod('8Gi', {}, waiting)))).toBe('100Mi');
   expect(limitOf(new Allocations().given(pod('200Mi')))).toBe('200Mi');
 });
+
+test('the bounds of a whole pod change if the node has room and its containers fit in them', async () => {
+  const bounded = (memory: string) =>
+    ({ ...pod('10Mi'), spec: { ...pod('10Mi').spec, resources: { requests: { memory }, limits: { memory } } } }) as Pod;
+  const memory = async () =>
+    new Map([
+      ['main', 9 * 2 ** 20],
+      ['mate', 30 * 2 ** 20],
+    ]);
+  const allocations = new Allocations();
+  const outcome = async (size: string) => {
+    const news = await allocations.allocate(bounded(size), { node, others: () => [], memory });
+    return [news?.reason, allocations.given(bounded(size)).spec.resources?.limits?.['memory']];
+  };
+  expect(await outcome('100Mi')).toEqual([undefined, '100Mi']);
+  expect(await outcome('8Gi')).toEqual(['ResizeInfeasible', '100Mi']);
+  expect(await outcome('32Mi')).toEqual(['ResizeError', '100Mi']);
+  expect(allocations.problem('p')?.message).toContain('attempting to set pod memory limit');
+  expect(await outcome('64Mi')).toEqual(['ResizeStarted', '64Mi']);
+});

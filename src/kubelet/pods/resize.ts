@@ -33,6 +33,9 @@ export interface Surroundings {
   memory(): Promise<ReadonlyMap<string, number>>;
 }
 
+/** Stands for the pod as a whole among the names of its containers. */
+const whole = '';
+
 type Resources = ReadonlyMap<string, ResourceRequirements | undefined>;
 
 export class Allocations {
@@ -125,43 +128,52 @@ function obstacle(pod: Pod, others: Pod[], node: Node): ResizeProblem | undefine
 
 /** A limit below what is in use would have the kernel kill the container. */
 async function tooFull(pod: Pod, before: Pod, memory: Surroundings['memory']): Promise<ResizeProblem | undefined> {
-  const limitOf = (container: Container | undefined) => amountOf(container?.resources?.limits, 'memory') || Infinity;
-  const lowered = resizable(pod).filter(
+  const limitOf = (container: Pick<Container, 'resources'> | undefined) =>
+    amountOf(container?.resources?.limits, 'memory') || Infinity;
+  const lowered = partsOf(pod).filter(
     (container) =>
-      limitOf(container) < limitOf(resizable(before).find(({ name }) => name === container.name)) &&
+      limitOf(container) < limitOf(partsOf(before).find(({ name }) => name === container.name)) &&
       !container.resizePolicy?.some((each) => each.resourceName === 'memory' && each.restartPolicy !== 'NotRequired'),
   );
   if (lowered.length === 0) return undefined;
   const used = await memory();
   const messages = lowered.flatMap((container) => {
-    const [limit, usage] = [limitOf(container), used.get(container.name) ?? 0];
     const { name } = container;
-    return usage < limit
-      ? []
-      : [`attempting to set container "${name}" memory limit (${limit}) below current usage (${usage})`];
+    const usage = name === whole ? [...used.values()].reduce((sum, bytes) => sum + bytes, 0) : (used.get(name) ?? 0);
+    const [limit, whose] = [limitOf(container), name === whole ? 'pod' : `container "${name}"`];
+    return usage < limit ? [] : [`attempting to set ${whose} memory limit (${limit}) below current usage (${usage})`];
   });
   return messages.length === 0
     ? undefined
     : { type: 'PodResizeInProgress', reason: 'Error', message: messages.join(', ') };
 }
 
-const resizable = ({ spec }: Pod): Container[] => [
+export const resizable = ({ spec }: Pod): Container[] => [
   ...(spec.initContainers ?? []).filter(isRestartableInit),
   ...spec.containers,
 ];
 
-const resourcesOf = (pod: Pod): Resources => new Map(resizable(pod).map(({ name, resources }) => [name, resources]));
+const partsOf = (pod: Pod): Pick<Container, 'name' | 'resources' | 'resizePolicy'>[] => [
+  ...resizable(pod),
+  { name: whole, resources: pod.spec.resources },
+];
+
+const resourcesOf = (pod: Pod): Resources => new Map(partsOf(pod).map(({ name, resources }) => [name, resources]));
 
 /** What the status says that a pod has which waits for more. */
 function rememberedIn(pod: Pod): Resources | undefined {
   const { status } = pod;
   if (!status?.conditions?.some(({ type }) => resizeConditions.includes(type))) return undefined;
-  const known = [...(status.initContainerStatuses ?? []), ...(status.containerStatuses ?? [])];
-  return new Map(resizable(pod).map(({ name }) => [name, known.find((each) => each.name === name)?.resources]));
+  const known = [
+    ...(status.initContainerStatuses ?? []),
+    ...(status.containerStatuses ?? []),
+    { name: whole, resources: status.resources },
+  ];
+  return new Map(partsOf(pod).map(({ name }) => [name, known.find((each) => each.name === name)?.resources]));
 }
 
 const hasAll = (pod: Pod, given: Resources): boolean =>
-  resizable(pod).every(({ name, resources }) => !given.has(name) || jsonEqual(resources, given.get(name)));
+  partsOf(pod).every(({ name, resources }) => !given.has(name) || jsonEqual(resources, given.get(name)));
 
 function withResources(pod: Pod, given: Resources): Pod {
   const take = (container: Container): Container => {
@@ -169,11 +181,13 @@ function withResources(pod: Pod, given: Resources): Pod {
     const resources = given.get(container.name);
     return given.has(container.name) ? { ...rest, ...(resources ? { resources } : {}) } : container;
   };
-  const { initContainers, containers } = pod.spec;
+  const { initContainers, containers, resources: _, ...spec } = pod.spec;
+  const resources = given.get(whole);
   return {
     ...pod,
     spec: {
-      ...pod.spec,
+      ...spec,
+      ...(resources ? { resources } : {}),
       ...(initContainers ? { initContainers: initContainers.map(take) } : {}),
       containers: containers.map(take),
     },

@@ -54,6 +54,7 @@ export function generatePodStatus(inputs: PodStatusInputs): PodStatus {
     hostIPs: [{ ip: inputs.hostIp }],
     containerStatuses: regular,
   };
+  if (spec?.resources) status.resources = spec.resources;
   if (previous.reason) status.reason = previous.reason;
   if (previous.message) status.message = previous.message;
   if (init.length > 0) status.initContainerStatuses = init;

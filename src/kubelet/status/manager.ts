@@ -206,6 +206,7 @@ const ownedFields = [
   'message',
   'startTime',
   'qosClass',
+  'resources',
   'hostIP',
   'hostIPs',
   'podIP',

@@ -32,6 +32,13 @@ export const imageCases: readonly ImageCase[] = [
     prints: /^42\n$/,
     quick: true,
   },
+  {
+    image: 'busybox:1.36',
+    command: forever,
+    check: sh('tail -f /dev/null & sleep 1; pgrep -l sleep; pgrep -fo "^sleep 1+0"; pkill -9 -x tail; wait $!; echo $?; pgrep nobody; echo $?'),
+    prints: /^1 sleep\n1\n137\n1\n/,
+    quick: true,
+  },
   { image: 'hello-world', check: ['true'], prints: /Hello! .* has ended\.\nOne that stays: /, quick: true },
   {
     image: 'alpine:3.18',
@@ -82,7 +89,7 @@ export const imageCases: readonly ImageCase[] = [
   },
   { image: 'hashicorp/http-echo', args: ['-text=hi'], check: wget(':5678'), prints: /^hi\n$/ },
   { image: 'registry.k8s.io/hpa-example', check: curl(''), prints: /^OK!$/ },
-  { image: 'httpd:2.4-alpine', check: curl(''), prints: /It works!/ },
+  { image: 'httpd:2.4-alpine', check: sh('sleep 3; curl -s localhost'), prints: /It works!/, quick: true },
   { image: 'redis:6.0.5', check: sh('redis-cli set a 1; redis-cli get a'), prints: /OK\n1\n/, quick: true },
   {
     image: 'redis:7',

@@ -1,0 +1,32 @@
+// Changes a node's nftables, by the nft that stays loaded there (images/node/nft-server.c).
+
+import { collect } from '../../env/bytes.ts';
+import type { Agent } from '../../machine/agent.ts';
+import { RuntimeError } from '../runtime.ts';
+
+/** As `nft -f -`: all of the script or nothing. Rejects in nft's words. */
+export async function applyNftables(agent: Agent, script: string): Promise<void> {
+  const resident = agent.open(['tcp', 'path', '/run/nft.sock']);
+  const isThere = await resident.started.then(
+    () => true,
+    () => false,
+  );
+  // somebody may have killed it in the node's shell
+  if (!isThere) return feed(agent, ['nft', '-f', '-'], script);
+  const said = collect(resident.stdout);
+  await resident.write(new TextEncoder().encode(script));
+  resident.end();
+  await resident.result;
+  const answer = new TextDecoder().decode(await said);
+  if (answer !== '0') throw new RuntimeError('InvalidArgument', `nft: ${answer.slice(1).trim() || 'it has ended'}`);
+}
+
+/** Runs a program of the node on this input. Rejects with what it said if it fails. */
+export async function feed(agent: Agent, command: string[], input: string): Promise<void> {
+  const stream = agent.exec({ command, env: ['PATH=/usr/sbin:/usr/bin:/sbin:/bin'], stdin: true });
+  const said = new Response(stream.stderr).text();
+  await stream.write(new TextEncoder().encode(input));
+  stream.end();
+  const end = await stream.result;
+  if (end.get('exit') !== '0') throw new RuntimeError('InvalidArgument', `${command[0]}: ${(await said).trim()}`);
+}
