@@ -74,11 +74,13 @@ describe('configuration', () => {
   });
 
   test("a pod's first container is told the address that the pod has just got", async () => {
-    const { world } = await sharedWorld();
+    const { world, node } = await sharedWorld();
     const env = [{ name: 'IP', valueFrom: { fieldRef: { fieldPath: 'status.podIP' } } }];
-    await world.create(pods, boundPod('address', { command: ['sh', '-c', 'echo $IP; sleep 1000'], env }));
+    await world.create(pods, boundPod('address', { image: 'nginx', env }));
     const pod = await world.until('address', running);
-    expect(await world.logs('address')).toBe(`${pod.status?.podIP}\n`);
+    const [container] = await containersOf(node, 'address');
+    const { stdout } = await node.hollow.runtime.execSync(container?.id ?? '', ['sh', '-c', 'echo $IP'], 1);
+    expect(new TextDecoder().decode(stdout)).toBe(`${pod.status?.podIP}\n`);
   });
 
   test('service variables are those of the services that are there', async () => {

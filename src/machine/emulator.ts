@@ -12,7 +12,7 @@ import { gunzip, isGzip } from '../env/bytes.ts';
 import { createTurns } from '../env/turns.ts';
 import { collectWaste } from '../env/waste.ts';
 import { type GuestClock, startGuestClock } from './guest-clock.ts';
-import { keepTranslationsSmall } from './guest-code.ts';
+import { keepTranslationsSmall, translateUnderLoad } from './guest-code.ts';
 import { type EmulatedFileSystem, SharedFiles } from './shared-files.ts';
 
 /** What a computer is made of; plain data. */
@@ -98,6 +98,7 @@ export async function createEmulator(parts: EmulatorParts, listeners: EmulatorLi
   const { V86 } = await import('v86');
   const { wasm } = parts;
   let clock: GuestClock | undefined;
+  let setJitConfig = (_index: number, _value: number) => {};
 
   let refuse = (_: unknown) => {};
   const refused = new Promise<never>((_, reject) => {
@@ -134,7 +135,8 @@ export async function createEmulator(parts: EmulatorParts, listeners: EmulatorLi
         refuse(error); // v86 itself would tell nobody
         return new Promise<never>(() => {});
       });
-      keepTranslationsSmall(instance.exports);
+      setJitConfig = instance.exports['set_jit_config'] as typeof setJitConfig;
+      keepTranslationsSmall(setJitConfig);
       return instance.exports;
     },
   };
@@ -152,7 +154,11 @@ export async function createEmulator(parts: EmulatorParts, listeners: EmulatorLi
   if (typeof process === 'undefined') {
     // v86 would hand each turn to a worker of its own and take it back, which costs two changes of thread
     internals.v86.unregister_yield();
-    internals.v86.yield = createTurns((tick) => internals.v86.yield_callback(tick));
+    const noteWork = translateUnderLoad(setJitConfig);
+    internals.v86.yield = createTurns((tick) => {
+      noteWork(emulator.get_instruction_counter(), time.now());
+      internals.v86.yield_callback(tick);
+    });
   }
   const console = internals.v86.cpu.devices.virtio_console;
   if (!('state' in parts.start) && console) {

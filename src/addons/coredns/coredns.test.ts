@@ -44,15 +44,17 @@ const objects = {
 const standard =
   '.:53 {\n  kubernetes cluster.local in-addr.arpa {\n    pods insecure\n    ttl 30\n    short\n  }\n  forward . /etc/resolv.conf\n}\n';
 
+const namespaceAt = async (address: string) => (address === '10.244.1.9' ? 'shop' : 'other');
+
 /** Sends a real message through the server; resolves with what comes back. */
-async function ask(name: string, type = 'A', corefile = standard, log: string[] = []) {
-  const around = { objects, log: (line: string) => log.push(line), ask: async () => undefined };
+async function ask(name: string, type = 'A', corefile = standard, log: string[] = [], from = '10.244.1.9') {
+  const around = { objects, log: (line: string) => log.push(line), ask: async () => undefined, namespaceAt };
   const servers = parseCorefile(corefile).map((block) => ({ zones: block.zones, answer: serverOf(block, around) }));
   const question = { name, type: type as 'A' };
   const additionals = [{ type: 'OPT' as const, name: '.', udpPayloadSize: 1232, flags: 0, options: [] }];
   const query = readQuery(encode({ type: 'query', id: 7, questions: [question], additionals: additionals as never }));
   if (!query) throw new Error('not a query');
-  const packet = decode(writeAnswer(query, await answer(servers, query.question))) as Packet;
+  const packet = decode(writeAnswer(query, await answer(servers, { ...query.question, from }))) as Packet;
   expect(packet.id).toBe(7);
   return { code: String(packet.rcode), data: (packet.answers ?? []).map(({ data }) => data), packet };
 }
@@ -66,6 +68,14 @@ describe('the names of a cluster', () => {
     expect((await ask('web.shop')).packet.answers?.[0]).toMatchObject({ name: 'web.shop', data: '10.96.4.2' });
     expect((await ask('web.shop', 'AAAA')).code).toBe('NOERROR');
     expect((await ask('web.elsewhere')).code).toBe('SERVFAIL');
+  });
+
+  it("so is a pod of a headless Service: without a namespace, in the asker's", async () => {
+    const { data } = await ask('db-0.db.shop.svc.cluster.local');
+    expect(data).toHaveLength(1);
+    for (const name of ['db-0.db', 'db-0.db.shop', 'db-0.db.shop.svc']) expect((await ask(name)).data).toEqual(data);
+    expect((await ask('db-0.db', 'A', standard, [], '10.244.2.2')).code).toBe('SERVFAIL');
+    expect((await ask('db-9.db')).code).toBe('SERVFAIL');
   });
 
   it('hosts are looked up before other servers are asked, wherever they stand in the Corefile', async () => {

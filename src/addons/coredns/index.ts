@@ -4,7 +4,7 @@
 // Invariants: a Corefile that cannot be read or parsed changes nothing; a server block with the plugin `kubernetes` answers only once the objects have been listed, and
 // without one the API server is not asked.
 
-import { endpointSlices, InformerFactory, namespaces, services } from '../../client/index.ts';
+import { endpointSlices, InformerFactory, namespaces, pods, services } from '../../client/index.ts';
 import type { DatagramPort, ProgramHost } from '../../cri/program.ts';
 import { every } from '../../env/clock.ts';
 import type { Env } from '../../env/env.ts';
@@ -56,6 +56,11 @@ export async function startCoreDns(env: Env, host: ProgramHost, apiServer: strin
     services: informers.of(services).lister,
     slices: informers.of(endpointSlices).lister,
   };
+  const namespaceAt = async (address: string) => {
+    const found = await client.list(pods, { fieldSelector: `status.podIP=${address}` }).catch(() => undefined);
+    return found?.items.find(({ status }) => status?.phase !== 'Succeeded' && status?.phase !== 'Failed')?.metadata
+      .namespace;
+  };
   const upstreams = new Upstreams(env, port);
   let text: string | undefined;
   let servers: Server[] = [];
@@ -77,7 +82,7 @@ export async function startCoreDns(env: Env, host: ProgramHost, apiServer: strin
     try {
       const ask = (server: string, question: Question) => upstreams.ask(server, question);
       servers = parseCorefile(read).map((block) => {
-        const answer = serverOf(block, { objects, log: (line) => host.log(line), ask });
+        const answer = serverOf(block, { objects, log: (line) => host.log(line), ask, namespaceAt });
         if (!block.plugins.some(({ name }) => name === 'kubernetes')) return { zones: block.zones, answer };
         watch();
         return { zones: block.zones, answer: async (question) => (listed ? answer(question) : notYet) };
@@ -92,11 +97,11 @@ export async function startCoreDns(env: Env, host: ProgramHost, apiServer: strin
     host.log(`[ERROR] loading Corefile: open ${corefilePath}: no such file or directory; every question is refused`);
   const stop = every(env.clock, reloadEvery, () => void load());
   signal.addEventListener('abort', stop, { once: true });
-  const respond = async (message: Uint8Array, over: 'udp' | 'tcp'): Promise<Uint8Array | undefined> => {
+  const respond = async (message: Uint8Array, over: 'udp' | 'tcp', from?: string): Promise<Uint8Array | undefined> => {
     const query = readQuery(message, over);
     if (!query) return undefined;
     try {
-      return writeAnswer(query, await answer(servers, query.question));
+      return writeAnswer(query, await answer(servers, { ...query.question, ...(from ? { from } : {}) }));
     } catch (error) {
       host.log(`[ERROR] ${query.question.name}: ${messageOf(error)}`);
       return undefined;
@@ -108,7 +113,7 @@ export async function startCoreDns(env: Env, host: ProgramHost, apiServer: strin
   host.log('.:53\nCoreDNS, as a program of the page');
   for await (const { address, port: from, payload } of port.received) {
     if (upstreams.take(address, payload)) continue;
-    void respond(payload, 'udp').then((answered) => {
+    void respond(payload, 'udp', address).then((answered) => {
       if (answered) port.send({ address, port: from, payload: answered });
     });
   }

@@ -57,12 +57,25 @@ export class KubernetesRecords {
     return found ? { code: 'NOERROR', answers: found, zone } : { code: 'NXDOMAIN', answers: [], zone };
   }
 
-  /** `service.namespace` as it is typed: newer nslookups do not look through the search domains. Undefined if there is no such Service. */
-  answerShort({ name, type }: Question): Answered | undefined {
-    const [service = '', namespace = '', ...more] = name.split('.');
-    if (more.length > 0 || !this.#objects.services.get(namespace, service)) return undefined;
-    const found = this.answer({ name: `${name}.svc.${this.#options.zone}`, type });
-    return found && { ...found, answers: found.answers.map((each) => ({ ...each, name })) };
+  /**
+   * `service.namespace`, `pod.service` and `pod.service.namespace` as they are typed: newer nslookups do not look through the search domains. Undefined if there is no
+   * such Service. `namespaceOfAsker` is asked only where that matters.
+   */
+  async answerShort(
+    { name, type }: Question,
+    namespaceOfAsker: () => Promise<string | undefined>,
+  ): Promise<Answered | undefined> {
+    const { services } = this.#objects;
+    const labels = name.replace(/\.svc$/, '').split('.');
+    const [service = '', last = ''] = labels.slice(-2);
+    if (!services.get(last, service)) {
+      const own = services.list().some(({ metadata }) => metadata.name === last) && (await namespaceOfAsker());
+      if (!own || !services.get(own, last)) return undefined;
+      labels.push(own);
+    }
+    const found = this.answer({ name: `${labels.join('.')}.svc.${this.#options.zone}`, type });
+    if (found?.code !== 'NOERROR') return undefined;
+    return { ...found, answers: found.answers.map((each) => ({ ...each, name })) };
   }
 
   /** Records of a name; empty if it exists and has none of this type; undefined if it does not exist. */

@@ -16,6 +16,8 @@ export interface Question {
   /** Lower case, without the last dot. */
   name: string;
   type: string;
+  /** The address of who asks, where it is known. */
+  from?: string;
 }
 
 export type Resource = Answer;

@@ -10,6 +10,8 @@ type Answerer = (question: Question) => Promise<Answered | undefined> | Answered
 export interface Surroundings {
   objects: Objects;
   log(line: string): void;
+  /** Of the pod that has an address. */
+  namespaceAt(address: string): Promise<string | undefined>;
   /** Asks another DNS server; undefined if it does not answer in time. */
   ask(server: string, question: Question): Promise<Answered | undefined>;
 }
@@ -28,7 +30,7 @@ export function serverOf(block: ServerBlock, around: Surroundings): (question: Q
   const renames: ((name: string) => string)[] = [];
   let logs = false;
   for (const plugin of [...block.plugins].sort((a, b) => order.indexOf(a.name) - order.indexOf(b.name))) {
-    if (plugin.name === 'kubernetes') answerers.push(kubernetes(plugin, around.objects));
+    if (plugin.name === 'kubernetes') answerers.push(kubernetes(plugin, around));
     else if (plugin.name === 'hosts') answerers.push(hosts(plugin));
     else if (plugin.name === 'forward') answerers.push(forward(plugin, around));
     else if (plugin.name === 'rewrite') renames.push(rewrite(plugin));
@@ -67,7 +69,7 @@ async function followAlias(answered: Answered, { type }: Question, answerers: re
   return answered;
 }
 
-function kubernetes({ args, block }: Directive, objects: Objects): Answerer {
+function kubernetes({ args, block }: Directive, { objects, namespaceAt }: Surroundings): Answerer {
   const option = (name: string) => block.find(([word]) => word === name)?.[1];
   const zones = args.map(zoneOf).filter((zone) => !zone.endsWith('.arpa'));
   const records = (zones.length > 0 ? zones : ['cluster.local']).map(
@@ -79,9 +81,10 @@ function kubernetes({ args, block }: Directive, objects: Objects): Answerer {
       }),
   );
   const short = block.some(([word]) => word === 'short');
-  return (question) => {
+  return async (question) => {
+    const asker = async () => (question.from ? namespaceAt(question.from) : undefined);
     for (const each of records) {
-      const answered = each.answer(question) ?? (short ? each.answerShort(question) : undefined);
+      const answered = each.answer(question) ?? (short ? await each.answerShort(question, asker) : undefined);
       if (answered) return answered;
     }
     return undefined;
