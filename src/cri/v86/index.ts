@@ -16,7 +16,6 @@ import { type BlobStore, KeptBlobs } from './remote/kept-blobs.ts';
 import { outsideOf } from './remote/outside.ts';
 import { V86Runtime } from './runtime.ts';
 import { Sandboxes } from './sandboxes.ts';
-import { warmUp } from './warm-up.ts';
 
 export interface V86NodeOptions {
   /** Absolute URL of the folder with node/ and images/, or a function that fetches from it. */
@@ -27,8 +26,6 @@ export interface V86NodeOptions {
   peers: readonly string[];
   /** MiB that pods may use in all; at most what the image has. Left out: all of it. */
   memory?: number;
-  /** Ms after which an idle node starts a container that nobody sees, to have the emulator's code compiled. Default 4000. */
-  warmUpAfter?: number;
   /** What containers may ask the page to compute for them, by name. */
   programs?: Programs;
   /** How pods reach the API server. Left out: they do not. */
@@ -88,10 +85,6 @@ export async function createV86Node(env: Env, options: V86NodeOptions): Promise<
   );
   const os = new V86Os(env, machine, sandboxes, options.memory);
   if (options.apiServer) openApiGateway(env, machine.agent, images, options.apiServer).catch(() => {}); // the machine stopped
-  env.clock.after(options.warmUpAfter ?? 4000, async () => {
-    const [image] = await images.list();
-    if (image && !machine.isPaused && sandboxes.list().length === 0) await warmUp(machine.agent, image);
-  });
   return { runtime, os, machine, ethernet };
 }
 

@@ -156,6 +156,8 @@ export interface Lags {
 
 interface PeerPort {
   port?: MessagePort;
+  /** The port before, which is still listened to: two who open a channel at the same moment get two, and each changes over in its own time. */
+  former?: MessagePort | undefined;
   outbox: unknown[];
   scheduled: boolean;
 }
@@ -194,7 +196,8 @@ class PortChannel implements Channel {
   connect(name: string, port: MessagePort): void {
     const peer = this.#peers.get(name) ?? { outbox: [], scheduled: false };
     this.#peers.set(name, peer);
-    peer.port?.close();
+    peer.former?.close();
+    peer.former = peer.port;
     peer.port = port;
     port.onmessage = (event: MessageEvent<unknown[]>) => {
       const messages = event.data.filter(() => !this.#loses(name));
@@ -210,7 +213,7 @@ class PortChannel implements Channel {
     const peer = this.#peers.get(name);
     if (!peer) return;
     if (up && peer.port) return;
-    peer.port?.close();
+    hangUp(peer);
     this.#peers.delete(name);
   }
 
@@ -223,10 +226,15 @@ class PortChannel implements Channel {
   }
 
   close(): void {
-    for (const peer of this.#peers.values()) peer.port?.close();
+    for (const peer of this.#peers.values()) hangUp(peer);
     this.#peers.clear();
     this.#forget();
   }
+}
+
+function hangUp({ port, former }: PeerPort): void {
+  port?.close();
+  former?.close();
 }
 
 export function addressOf(url: string): string {

@@ -225,7 +225,7 @@ export class Replica {
         if (asked) this.confirmedReads.push({ index, reads: asked });
       }
       if (this.confirmedReads.length > 0) this.answerReads();
-      busy = unsaved !== undefined || committed.length > 0 || messages.length > 0;
+      busy = unsaved !== undefined || committed.length > 0 || messages.length > 0 || reads.length > 0;
     }
     this.noticeLeader();
   }

@@ -1,7 +1,7 @@
 // What the node itself checks before it runs a pod that was bound to it: room, node selector and affinity, host ports, the pod count, sysctls.
 // Upstream: pkg/kubelet/lifecycle/predicate.go (the scheduler's filters once more, because somebody may have bound the pod by hand).
 
-import type { Node, Pod } from '../../api/generated/types.ts';
+import type { ContainerPort, Node, Pod } from '../../api/generated/types.ts';
 import { requiredNodeAffinityMatches, tolerates } from '../../client/index.ts';
 import { amountOf, milliCpu, podRequests, qosClass } from '../containers/resources.ts';
 import type { Pressure } from '../eviction/manager.ts';
@@ -46,8 +46,8 @@ export function admitPod(
       reason: 'NodeAffinity',
       message: "Predicate NodeAffinity failed: node(s) didn't match Pod's node affinity/selector",
     };
-  const taken = new Set(others.flatMap(hostPorts));
-  if (hostPorts(pod).some((port) => taken.has(port)))
+  const taken = others.flatMap(hostPorts);
+  if (hostPorts(pod).some((port) => taken.some((other) => collide(port, other))))
     return {
       reason: 'NodePorts',
       message: "Predicate NodePorts failed: node(s) didn't have free ports for the requested pod ports",
@@ -74,8 +74,12 @@ function sum(values: number[]): number {
   return values.reduce((total, value) => total + value, 0);
 }
 
-function hostPorts(pod: Pod): string[] {
-  return (pod.spec?.containers ?? []).flatMap((container) =>
-    (container.ports ?? []).flatMap((port) => (port.hostPort ? [`${port.protocol ?? 'TCP'} ${port.hostPort}`] : [])),
-  );
-}
+const hostPorts = ({ spec }: Pod): ContainerPort[] =>
+  (spec?.containers ?? []).flatMap(({ ports = [] }) => ports.filter(({ hostPort }) => hostPort));
+
+const isEveryAddress = ({ hostIP }: ContainerPort) => !hostIP || hostIP === '0.0.0.0';
+
+const collide = (a: ContainerPort, b: ContainerPort): boolean =>
+  a.hostPort === b.hostPort &&
+  (a.protocol ?? 'TCP') === (b.protocol ?? 'TCP') &&
+  (a.hostIP === b.hostIP || isEveryAddress(a) || isEveryAddress(b));

@@ -45,7 +45,6 @@ export async function startLinuxNode() {
   } = await createV86Node(machine, {
     assets: fetchPublic,
     peers: ['node-1'],
-    warmUpAfter: 1e9,
   });
   const kubelet = await startKubelet(machine, {
     server,

@@ -35,7 +35,9 @@ export const imageCases: readonly ImageCase[] = [
   {
     image: 'busybox:1.36',
     command: forever,
-    check: sh('tail -f /dev/null & sleep 1; pgrep -l sleep; pgrep -fo "^sleep 1+0"; pkill -9 -x tail; wait $!; echo $?; pgrep nobody; echo $?'),
+    check: sh(
+      'tail -f /dev/null & sleep 1; pgrep -l sleep; pgrep -fo "^sleep 1+0"; pkill -9 -x tail; wait $!; echo $?; pgrep nobody; echo $?',
+    ),
     prints: /^1 sleep\n1\n137\n1\n/,
     quick: true,
   },

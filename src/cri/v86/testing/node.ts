@@ -22,7 +22,7 @@ export async function startTestNodes(
   return Promise.all(
     names.map(async (name, i) => {
       const env = createNodeEnv(name, { network, clock, disk: createMemoryDisks().open(name), blocks });
-      const node = await createV86Node(env, { assets: fetchPublic, peers: names, warmUpAfter: 1e9, ...options });
+      const node = await createV86Node(env, { assets: fetchPublic, peers: names, ...options });
       await node.os.configureNetwork({
         nodeName: name,
         nodeIp: `172.18.0.${i + 2}`,

@@ -1,0 +1,21 @@
+import { expect, test } from 'vitest';
+import { PortNetwork } from './port-network.ts';
+
+test('two who open a channel at the same moment lose nothing while they change to the second port', async () => {
+  const [a, b] = [new PortNetwork(() => {}), new PortNetwork(() => {})];
+  const [ofA, ofB] = [a.channel('raft'), b.channel('raft')];
+  const heard: unknown[] = [];
+  ofB.onmessage = (_, message) => heard.push(message);
+  const [first, second] = [new MessageChannel(), new MessageChannel()];
+  const give = (to: PortNetwork, peer: string, port: MessagePort) =>
+    to.receive({ type: 'channel', name: 'raft', peer, port });
+  give(b, 'a', first.port2);
+  give(b, 'a', second.port2);
+  ofA.send('b', 'early');
+  give(a, 'b', first.port1);
+  give(a, 'b', second.port1);
+  ofA.send('b', 'late');
+  await expect.poll(() => heard.sort()).toEqual(['early', 'late']);
+  ofA.close();
+  ofB.close();
+});

@@ -1,0 +1,21 @@
+import { expect, test } from 'vitest';
+import type { ContainerPort, Node, Pod } from '../../api/generated/types.ts';
+import { admitPod } from './admission.ts';
+
+const node = { metadata: { name: 'node-1' } } as Node;
+const holding = (port: Partial<ContainerPort>) =>
+  ({
+    metadata: {},
+    spec: { containers: [{ name: 'main', ports: [{ containerPort: 80, hostPort: 80, ...port }] }] },
+  }) as Pod;
+
+test.each([
+  [{}, {}, 'NodePorts'],
+  [{ hostIP: '10.0.0.1' }, { hostIP: '10.0.0.1' }, 'NodePorts'],
+  [{ hostIP: '10.0.0.1' }, { hostIP: '0.0.0.0' }, 'NodePorts'],
+  [{}, { hostIP: '10.0.0.1' }, 'NodePorts'],
+  [{ hostIP: '10.0.0.1' }, { hostIP: '10.0.0.2' }, undefined],
+  [{}, { protocol: 'UDP' }, undefined],
+])('the host port of %j beside that of %j: %s', (wanted, held, reason) => {
+  expect(admitPod(holding(wanted), [holding(held)], node)?.reason).toBe(reason);
+});
