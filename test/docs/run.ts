@@ -8,7 +8,7 @@
 //   DOCS_DIST=/tmp/dist                another build than dist/
 //
 // pages/ mirrors the docs: pages/tasks/job/indexed-parallel-processing-static.txt stands for kubernetes.io/docs/tasks/job/indexed-parallel-processing-static/. follow.ts
-// says how they are written.
+// says how they are written: with the images and commands of the docs, and manifests of our own. left-out.md names the pages that have none.
 
 import { readdirSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
