@@ -1,31 +1,23 @@
-import { expect, onTestFinished, test } from 'vitest';
-import { compileTranslationsAtOnce, translateUnderLoad } from './guest-code.ts';
+import { expect, test } from 'vitest';
+import { translateUnderLoad } from './guest-code.ts';
 
-const emptyModule = Uint8Array.of(0, 0x61, 0x73, 0x6d, 1, 0, 0, 0);
-
-test('the emulator translates nothing at its start, a little for bursts, and all during long work', async () => {
-  const { instantiate } = WebAssembly;
-  onTestFinished(() => void Object.assign(WebAssembly, { instantiate }));
-  compileTranslationsAtOnce();
-  // the count of instructions wraps on the way
-  let [instructions, now, may] = [2 ** 32 - 1e7, 0, true];
+test('the emulator translates during long work, not for a burst or a trickle, also where its counter wraps', () => {
+  let [instructions, now, translates] = [2 ** 32 - 1e7, 0, true];
   const note = translateUnderLoad((_, off) => {
-    may = off === 0;
+    translates = off === 0;
   });
-  /** Slices of 10 ms, in each of which there is something to translate. */
-  const made = async (ms: number, instructionsPerMs: number) => {
-    let count = 0;
+  const after = (ms: number, perMs: number) => {
     for (const end = now + ms; now < end; now += 10) {
-      instructions = (instructions + 10 * instructionsPerMs) >>> 0;
+      instructions = (instructions + 10 * perMs) >>> 0;
       note(instructions, now);
-      if (may && (await WebAssembly.instantiate(emptyModule))) count++;
     }
-    return count;
+    return translates;
   };
-  expect([await made(1000, 30_000), await made(4000, 0)]).toEqual([0, 0]);
-  expect([await made(1100, 4000), await made(60_000, 4000), await made(60_000, 4000)]).toEqual([10, 90, 0]);
-  await made(2000, 30_000);
-  expect(await made(1000, 200_000)).toBe(100);
-  await made(16_000, 0);
-  expect(await made(1000, 30_000)).toBe(0);
+  expect([after(1000, 30_000), after(600_000, 4000)]).toEqual([false, false]);
+  expect([after(2000, 30_000), after(60_000, 200_000), after(5000, 0), after(5000, 0)]).toEqual([
+    true,
+    true,
+    true,
+    false,
+  ]);
 });

@@ -5,7 +5,7 @@
 // the size of a function, so translations are kept small: one page of guest memory each instead of three.
 //
 // Still the optimizer takes 80 ms for a translation, and it takes nearly all, each of which then holds a quarter of a MiB. That pays for a program that computes, not for
-// the start of a node or a pod, which is over sooner: so the emulator translates freely only while its guest is hard at work, and else a little now and then.
+// the start of a node or a pod, which is over sooner: so the emulator translates only while its guest is hard at work.
 
 /** Modules larger than this are no translations: the emulator itself has 2 MB. */
 const largestTranslation = 1_000_000;
@@ -19,12 +19,6 @@ const maxExtraBasicBlocks = 3;
 const backlog = 40_000_000;
 const usual = 5000;
 
-/** Without load: so many translations in all, which go to the kernel's busiest pages; none in the first ms, and so many ms between two. */
-const atLeisure = { most: 100, after: 5000, apart: 100 };
-
-/** Made in this thread. */
-let translations = 0;
-
 type SetJitConfig = (index: number, value: number) => void;
 
 /** Sets the size of translations. `setJitConfig`: of v86's instantiated module. */
@@ -35,14 +29,13 @@ export function keepTranslationsSmall(setJitConfig: SetJitConfig): void {
 
 /** Gives what is to be called between slices of emulation, with v86's count of instructions, which has 32 bits, and the time in ms. Translations that are there stay in use. */
 export function translateUnderLoad(setJitConfig: SetJitConfig): (instructions: number, now: number) => void {
-  let last: { instructions: number; now: number; translations: number } | undefined;
-  let [load, next] = [0, 0];
+  let last: { instructions: number; now: number } | undefined;
+  let load = 0;
   return (instructions, now) => {
     if (last) load = Math.max(0, load - (now - last.now) * usual) + ((instructions - last.instructions) >>> 0);
     load = Math.min(load, 2 * backlog);
-    if (last?.translations !== translations) next = Math.max(next, now + (last ? atLeisure.apart : atLeisure.after));
-    last = { instructions, now, translations };
-    setJitConfig(disabled, Number(load < backlog && (now < next || translations >= atLeisure.most)));
+    last = { instructions, now };
+    setJitConfig(disabled, Number(load < backlog));
   };
 }
 
@@ -54,7 +47,6 @@ export function compileTranslationsAtOnce(): void {
   ) => Promise<WebAssembly.WebAssemblyInstantiatedSource>;
   const instantiate = async (source: BufferSource, imports?: WebAssembly.Imports) => {
     if (source.byteLength > largestTranslation) return inBackground(source, imports);
-    translations++;
     const module = new WebAssembly.Module(source);
     return { module, instance: new WebAssembly.Instance(module, imports) };
   };

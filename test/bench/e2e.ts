@@ -12,6 +12,7 @@ import { gzipSync } from 'node:zlib';
 import { type BrowserContext, chromium, type Page } from '@playwright/test';
 import { preview } from 'vite';
 import { chromiumArgs, chromiumPath } from '../../scripts/chromium.mjs';
+import type { Node } from '../../src/api/generated/types.ts';
 import type {} from '../../src/ui/automation.ts';
 import { browserPid, usage } from './browser-usage.ts';
 
@@ -43,34 +44,30 @@ async function until(page: Page, line: string, test: (stdout: string) => boolean
   }
 }
 
-const lines = (text: string, pattern: RegExp) => text.split('\n').filter((line) => pattern.test(line)).length;
-
-/** Resolves when both Linux nodes have reported Ready since the page was opened (what an earlier page wrote does not count) and take pods. */
-async function bothLinuxNodesReady(page: Page): Promise<void> {
-  interface Condition {
-    type: string;
-    status: string;
-    lastHeartbeatTime: string;
-  }
-  interface Node {
-    spec: { taints?: unknown[] };
-    status: { nodeInfo: { osImage: string }; conditions?: Condition[] };
-  }
-  const readyNodes = async () => {
-    const { drydock } = window as unknown as { drydock: { fetch(path: string): Promise<Response> } };
+/** Resolves when both Linux nodes have reported Ready since the page was opened (what an earlier page wrote does not count) and take pods. By a watch: asking again and again would take the cores from them. */
+function bothLinuxNodesReady(page: Page): Promise<void> {
+  return page.evaluate(async () => {
     const opened = Math.floor(performance.timeOrigin / 1000) * 1000;
-    const { items } = (await (await drydock.fetch('/api/v1/nodes')).json()) as { items: Node[] };
-    return items.filter(
-      ({ spec, status }) =>
-        (spec.taints ?? []).length === 0 &&
-        status.nodeInfo.osImage.includes('Debian') &&
-        status.conditions?.some(
-          ({ type, status, lastHeartbeatTime }) =>
-            type === 'Ready' && status === 'True' && Date.parse(lastHeartbeatTime) >= opened,
-        ),
-    ).length;
-  };
-  while ((await page.evaluate(readyNodes).catch(() => 0)) < 2) await page.waitForTimeout(25);
+    const ready = new Set<string | undefined>();
+    while (ready.size < 2) {
+      const answer = await window.drydock.fetch('/api/v1/nodes?watch=1').catch(() => undefined);
+      const reader = answer?.ok ? answer.body?.pipeThrough(new TextDecoderStream()).getReader() : undefined;
+      if (!reader) await new Promise((resolve) => setTimeout(resolve, 25));
+      for (let rest = ''; reader && ready.size < 2; ) {
+        const { done, value } = await reader.read();
+        if (done) break;
+        const events = (rest + value).split('\n');
+        rest = events.pop() ?? '';
+        for (const event of events) {
+          const { metadata, spec, status } = (JSON.parse(event) as { object: Node }).object;
+          const said = status?.conditions?.find(({ type }) => type === 'Ready');
+          const isNew = said?.status === 'True' && Date.parse(said.lastHeartbeatTime ?? '') >= opened;
+          if (isNew && !spec?.taints?.length && status?.nodeInfo?.osImage.includes('Debian')) ready.add(metadata.name);
+        }
+      }
+      await reader?.cancel();
+    }
+  });
 }
 
 async function visit(page: Page, url: string) {
@@ -167,7 +164,7 @@ try {
     await until(page, 'get pods -l app=bench', (stdout) => !stdout.includes('bench'));
     const applied = Date.now();
     await kubectl(page, 'create deployment bench --image=busybox:1.36 --replicas=2 -- sleep 3600');
-    await until(page, 'get pods -l app=bench', (stdout) => lines(stdout, /\sRunning\s/) === 2);
+    await until(page, 'rollout status deployment bench', (stdout) => stdout.includes('successfully rolled out'));
     running.push(Date.now() - applied);
 
     const reloaded = Date.now();
