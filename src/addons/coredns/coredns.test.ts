@@ -2,7 +2,7 @@ import { decode, encode, type Packet } from '@dnsquery/dns-packet';
 import { describe, expect, it } from 'vitest';
 import type { EndpointSlice, Namespace, Service } from '../../api/generated/types.ts';
 import { Indexer } from '../../client/index.ts';
-import { CorefileError, parseCorefile } from './corefile.ts';
+import { CorefileError, parseCorefile, type ServerBlock } from './corefile.ts';
 import { answer, corefileOf } from './index.ts';
 import { readQuery, writeAnswer } from './message.ts';
 import { serverOf } from './plugins.ts';
@@ -222,4 +222,22 @@ it('over TCP each query has its length before it, however the bytes come, and lo
 it('reads the Corefile that -conf names', () => {
   const commands = [['/coredns'], ['/coredns', '-conf', '/c/file'], ['/coredns', '--conf=c/file']];
   expect(commands.map(corefileOf)).toEqual(['/Corefile', '/c/file', '/c/file']);
+});
+
+it('a question that comes back is not passed on again', async () => {
+  const [log, passedOn]: [string[], string[]] = [[], []];
+  const [block] = parseCorefile('.:53 {\n  forward . 10.96.0.10\n}\n');
+  const server = serverOf(block as ServerBlock, {
+    objects,
+    namespaceAt,
+    log: (line) => log.push(line),
+    async ask(_, question) {
+      passedOn.push(question.name);
+      await Promise.resolve();
+      void server(question);
+      return undefined;
+    },
+  });
+  expect((await server({ name: 'example.test', type: 'A' })).code).toBe('SERVFAIL');
+  expect([passedOn, log]).toEqual([['example.test'], [expect.stringContaining('is that a loop?')]]);
 });

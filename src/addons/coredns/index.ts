@@ -6,7 +6,7 @@
 
 import { endpointSlices, InformerFactory, namespaces, pods, services } from '../../client/index.ts';
 import type { DatagramPort, ProgramHost } from '../../cri/program.ts';
-import { every } from '../../env/clock.ts';
+import { every, sleep } from '../../env/clock.ts';
 import type { Env } from '../../env/env.ts';
 import { messageOf } from '../../env/errors.ts';
 import { podClient } from '../pod-client.ts';
@@ -57,9 +57,14 @@ export async function startCoreDns(env: Env, host: ProgramHost, apiServer: strin
     slices: informers.of(endpointSlices).lister,
   };
   const namespaceAt = async (address: string) => {
-    const found = await client.list(pods, { fieldSelector: `status.podIP=${address}` }).catch(() => undefined);
-    return found?.items.find(({ status }) => status?.phase !== 'Succeeded' && status?.phase !== 'Failed')?.metadata
-      .namespace;
+    // a container may ask before its kubelet has told of the pod's address
+    for (let tries = 0; tries < 10; tries++) {
+      const found = await client.list(pods, { fieldSelector: `status.podIP=${address}` }).catch(() => undefined);
+      const pod = found?.items.find(({ status }) => status?.phase !== 'Succeeded' && status?.phase !== 'Failed');
+      if (pod || !found) return pod?.metadata.namespace;
+      await sleep(env.clock, 200);
+    }
+    return undefined;
   };
   const upstreams = new Upstreams(env, port);
   let text: string | undefined;

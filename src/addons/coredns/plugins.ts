@@ -106,21 +106,37 @@ function hosts({ args, block }: Directive): Answerer {
   };
 }
 
-function forward({ args }: Directive, { ask }: Surroundings): Answerer {
+/** A question that is under way is not passed on again, but waits for the same answer: so one that comes back goes round once. */
+function forward({ args }: Directive, { ask, log }: Surroundings): Answerer {
   const [from = '.', ...to] = args;
   const zone = zoneOf(from);
   const servers = to.filter((server) => /^\d+\.\d+\.\d+\.\d+(:\d+)?$/.test(server));
-  return async (question) => {
-    if (zone && question.name !== zone && !question.name.endsWith(`.${zone}`)) return undefined;
+  const underWay = new Map<string, Promise<Answered>>();
+  const askedAgain = new Set<string>();
+  async function passOn(question: Question, key: string): Promise<Answered> {
     for (const server of servers) {
       const answered = await ask(server, question);
       if (answered) return answered;
     }
-    return {
-      code: 'SERVFAIL',
-      answers: [],
-      words: servers.length > 0 ? `${servers.join(', ')} did not answer` : noWayOut,
-    };
+    const words = servers.length > 0 ? `${servers.join(', ')} did not answer` : noWayOut;
+    if (servers.length > 0 && askedAgain.has(key))
+      log(
+        `[ERROR] plugin/forward: ${words} for "${question.name}", which was asked here again meanwhile: is that a loop?`,
+      );
+    return { code: 'SERVFAIL', answers: [], words };
+  }
+  return (question) => {
+    if (zone && question.name !== zone && !question.name.endsWith(`.${zone}`)) return undefined;
+    const key = `${question.type} ${question.name}`;
+    if (underWay.has(key)) askedAgain.add(key);
+    else {
+      const answered = passOn(question, key).finally(() => {
+        underWay.delete(key);
+        askedAgain.delete(key);
+      });
+      underWay.set(key, answered);
+    }
+    return underWay.get(key);
   };
 }
 
