@@ -6,6 +6,7 @@
 import { randomInt, randomUuid } from '../env/random.ts';
 import { realNow, ScaledClock } from '../env/scaled-clock.ts';
 import { systemRandom } from '../env/system-random.ts';
+import { collectWasteAfterWork } from '../env/waste.ts';
 import type { Cluster } from './cluster.ts';
 import { type ClusterConfig, withDockerHosts } from './config.ts';
 import { FollowedCluster } from './followed-cluster.ts';
@@ -142,6 +143,8 @@ async function run(options: PageClusterOptions, lock: ClusterLock): Promise<Clus
   addEventListener('pagehide', endSharing, { signal });
   document.addEventListener('visibilitychange', look, { signal });
   look();
+  const noteWork = collectWasteAfterWork();
+  cluster.trace.subscribe((events) => noteWork(events.length));
   const nodeImage = image ? Promise.resolve() : wantsLinux ? adoptImageWhenBuilt(cluster, options.base) : undefined;
   if (import.meta.env.PROD) void import('./offline.ts').then(({ keepOffline }) => keepOffline(options.base, nodeImage));
   return cluster;

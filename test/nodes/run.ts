@@ -43,6 +43,7 @@ const isMet = ([, , file, begins]: string[]) =>
   begins !== undefined && passed.some((each) => each.file === `${file}.txt` && each.title.startsWith(begins));
 for (const name of ['C', 'D']) {
   const all = rows.filter(([of]) => of === name);
+  if (!all.some(([, , file]) => files.includes(`${file}.txt`))) continue;
   const elsewhere = all.filter(([, , file]) => file === undefined).length;
   console.log(
     `class ${name}: ${all.filter(isMet).length} of ${all.length}${elsewhere ? `; ${elsewhere} more are npm test's` : ''}`,

@@ -59,7 +59,9 @@ export async function startCoreDns(env: Env, host: ProgramHost, apiServer: strin
   const namespaceAt = async (address: string) => {
     // a container may ask before its kubelet has told of the pod's address
     for (let tries = 0; tries < 10; tries++) {
-      const found = await client.list(pods, { fieldSelector: `status.podIP=${address}` }).catch(() => undefined);
+      const found = await client
+        .list(pods, undefined, { fieldSelector: `status.podIP=${address}` })
+        .catch(() => undefined);
       const pod = found?.items.find(({ status }) => status?.phase !== 'Succeeded' && status?.phase !== 'Failed');
       if (pod || !found) return pod?.metadata.namespace;
       await sleep(env.clock, 200);
