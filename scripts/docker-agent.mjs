@@ -18,7 +18,7 @@ export const sourceHash = () =>
 
 if (process.argv[1] === import.meta.filename) {
   await install({ 'musl-tools': '/usr/bin/musl-gcc' });
-  const sources = readdirSync(shared).filter((name) => name.endsWith('.c') && name !== 'main.c');
+  const sources = readdirSync(shared).filter((name) => name.endsWith('.c') && !['main.c', 'launch.c'].includes(name));
   const files = [join(own, 'agent.c'), ...sources.sort().map((name) => join(shared, name))];
   const output = join(own, 'agent.o');
   await program('musl-gcc', [...options, ...headers, '-I', shared, '-o', output, ...files]);

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { streamOf, toBytes } from '../../env/bytes.ts';
 import type { Agent } from '../../machine/agent.ts';
 import { HostPorts, hostPortRules } from './host-ports.ts';
 
@@ -15,12 +16,13 @@ test('an IPv6 address of the node does not spoil the rules of the others', () =>
 
 test('after a failure the next ports are opened, and those that failed are forgotten', async () => {
   const scripts: string[] = [];
-  const results = [Promise.reject(new Error('fork: out of memory')), Promise.resolve(new Map())];
+  const answers = ['1Error: out of memory', '0'];
   const pretended = {
-    exec: () => ({
+    open: () => ({
+      started: Promise.resolve(),
       write: async (bytes: Uint8Array) => void scripts.push(new TextDecoder().decode(bytes)),
       end() {},
-      result: results.shift(),
+      stdout: streamOf(toBytes(answers.shift() ?? '')),
     }),
   };
   const ports = new HostPorts(pretended as unknown as Agent);

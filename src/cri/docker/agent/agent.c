@@ -133,6 +133,9 @@ static void part(void) {
 
 static void leave(int number) { _exit(128 + number); }
 
+// In the place of launch.c: containers are the engine's to start.
+pid_t launch(const struct list *l, const int *streams, int report) { return (void)l, (void)streams, (void)report, -1; }
+
 int main(int argc, char **argv) {
   if (argc > 1 && !strcmp(argv[1], "serve")) serve();
   if (argc > 2 && !strcmp(argv[1], "wire")) wire(argv[2]);
