@@ -34,7 +34,7 @@ const tagsOf = (version) => version.split('.').map((_, i, parts) => parts.slice(
 
 /**
  * Resolves with `directory`, which holds `index.json` (an OCI index whose manifests are annotated with names and tags), `oci-layout`, `blobs/sha256/`,
- * `packages.json` and `copyright`; and with `missing`, the layers that are not ready and may not be made here: images with these are not in it.
+ * `packages.json`, `copyright` and `copyright-small` (of the layers that go into the npm package); and with `missing`, the layers that are not ready and may not be made here: images with these are not in it.
  */
 export async function buildContainerImages() {
   const recipes = readRecipes();
@@ -76,10 +76,7 @@ export async function buildContainerImages() {
       return { mediaType, digest: `sha256:${digest}`, size: bytes.length };
     };
     const packages = new Map();
-    const copyrights = new Set();
     for (const layer of layers.values()) {
-      for (const each of readFileSync(join(layer.directory, 'copyright'), 'utf8').split(/^(?===== )/m))
-        copyrights.add(each);
       copyFileSync(join(layer.directory, 'layer.tar.zst'), join(blobs, layer.digest));
       for (const each of layer.packages) packages.set(`${each.name} ${each.version}`, each);
     }
@@ -137,7 +134,13 @@ export async function buildContainerImages() {
     };
     writeFileSync(join(out, 'index.json'), JSON.stringify(index, null, 1));
     writeFileSync(join(out, 'packages.json'), JSON.stringify([...packages.values()]));
-    writeFileSync(join(out, 'copyright'), [...copyrights].sort().join('\n'));
+    const copyrightOf = (names) => {
+      const texts = names.map((name) => readFileSync(join(layers.get(name).directory, 'copyright'), 'utf8'));
+      return [...new Set(texts.flatMap((text) => text.split(/^(?===== )/m)))].sort().join('\n');
+    };
+    const small = [...layers.keys()].filter((name) => !recipes.get(name).apart);
+    writeFileSync(join(out, 'copyright'), copyrightOf([...layers.keys()]));
+    writeFileSync(join(out, 'copyright-small'), copyrightOf(small.flatMap((name) => chain(recipes, name))));
     const total = [...layers.values()].reduce((sum, { size }) => sum + size, 0);
     say('images', `${manifests.length} images of ${layers.size} layers, ${(total / 1048576).toFixed(1)} MiB`);
   });

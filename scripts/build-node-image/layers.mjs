@@ -196,7 +196,9 @@ export function buildLayer(name, recipe, below) {
     writeFileSync(plain, archive);
     // an archive costs nothing where its files are still in sight
     const far = recipe.archives ? ['--long=27'] : [];
-    await program('zstd', ['-15', ...far, `-T${cpus().length}`, '--rm', '-q', plain]);
+    // a tenth smaller, which the npm package needs; for the large ones it would take minutes
+    const level = archive.length < 32 * 2 ** 20 ? '-19' : '-15';
+    await program('zstd', [level, ...far, `-T${cpus().length}`, '--rm', '-q', plain]);
     const packed = readFileSync(`${plain}.zst`);
     const all = { ...entries, ...Object.fromEntries([...tree.entries].map(([path, entry]) => [path, keyOf(entry)])) };
     const facts = { diffId: sha256(archive), digest: sha256(packed), size: packed.length, unpacked: archive.length };

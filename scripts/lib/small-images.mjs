@@ -1,6 +1,6 @@
 // The container images that go into the npm package: those without `"apart": true` in their recipe, which together fit into its size.
 
-import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 /**
@@ -26,5 +26,7 @@ export function keepSmallImages(layout) {
       used.add(part.slice('sha256:'.length));
   }
   for (const name of readdirSync(blobs)) if (!used.has(name)) rmSync(join(blobs, name));
+  if (existsSync(join(layout, 'copyright-small')))
+    renameSync(join(layout, 'copyright-small'), join(layout, 'copyright'));
   writeFileSync(join(layout, 'index.json'), JSON.stringify(index, null, 1));
 }
