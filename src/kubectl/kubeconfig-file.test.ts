@@ -81,7 +81,8 @@ test("of several files each keeps its entries; ~/.kube/config is the page's", as
 
 test('a user with a certificate proves it, and is never the administrator', async () => {
   const { run, files, asked } = terminal();
-  const authority = await openAuthority(Date.now());
+  const now = Date.UTC(2030, 0, 1);
+  const authority = await openAuthority(now);
   const [bob, other] = [await authority.issueClient('bob', ['crew']), await authority.issueClient('eve', [])];
   await run('config set-credentials bob --client-certificate=bob.crt');
   expect(await run('--user=bob get pods')).toBe(
@@ -97,5 +98,5 @@ test('a user with a certificate proves it, and is never the administrator', asyn
   files['bob.key'] = '';
   await run('--user=bob get pods');
   const token = asked.at(-1)?.split('Bearer ')[1] ?? '';
-  expect(await userOfProof(token, authority.certificate, Date.now())).toMatchObject({ user: 'bob', groups: ['crew'] });
+  expect(await userOfProof(token, authority.certificate, now)).toMatchObject({ user: 'bob', groups: ['crew'] });
 });

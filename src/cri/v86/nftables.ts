@@ -1,6 +1,6 @@
 // Changes a node's nftables, by the nft that stays loaded there (images/node/nft-server.c).
 
-import { collect } from '../../env/bytes.ts';
+import { collect, toBytes } from '../../env/bytes.ts';
 import type { Agent } from '../../machine/agent.ts';
 import { RuntimeError } from '../runtime.ts';
 
@@ -14,7 +14,7 @@ export async function applyNftables(agent: Agent, script: string): Promise<void>
   // somebody may have killed it in the node's shell
   if (!isThere) return feed(agent, ['nft', '-f', '-'], script);
   const said = collect(resident.stdout);
-  await resident.write(new TextEncoder().encode(script));
+  await resident.write(toBytes(script));
   resident.end();
   await resident.result;
   const answer = new TextDecoder().decode(await said);
@@ -25,7 +25,7 @@ export async function applyNftables(agent: Agent, script: string): Promise<void>
 export async function feed(agent: Agent, command: string[], input: string): Promise<void> {
   const stream = agent.exec({ command, env: ['PATH=/usr/sbin:/usr/bin:/sbin:/bin'], stdin: true });
   const said = new Response(stream.stderr).text();
-  await stream.write(new TextEncoder().encode(input));
+  await stream.write(toBytes(input));
   stream.end();
   const end = await stream.result;
   if (end.get('exit') !== '0') throw new RuntimeError('InvalidArgument', `${command[0]}: ${(await said).trim()}`);
