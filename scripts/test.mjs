@@ -32,12 +32,15 @@ async function browserTests() {
 
 const linesOf = (text) => stripVTControlCharacters(text).trimEnd().split('\n');
 
-/** The failed tests as Vitest and Playwright name them, each with the line below it, where Vitest says why. */
+/** The failed tests as Vitest ("FAIL name") and Playwright ("1) name") report them, each with the first lines that say why. */
 function failedTests(text) {
-  const lines = linesOf(text);
-  const named = lines.flatMap((line, at) =>
-    /^\s*(FAIL|✘)\s/.test(line) ? [`${line.trim()}\n       ${lines[at + 1]}`] : [],
-  );
+  const lines = linesOf(text)
+    .map((line) => line.trim().slice(0, 200))
+    .filter(Boolean);
+  const named = lines.flatMap((line, at) => {
+    const told = /^FAIL\s/.test(line) ? 2 : /^\d+\) .* › /.test(line) ? 10 : 0;
+    return told > 0 ? [lines.slice(at, at + told).join('\n       ')] : [];
+  });
   return [...new Set(named)];
 }
 

@@ -40,4 +40,5 @@ export interface ProgramHost {
   log(line: string): void;
 }
 
-export type Programs = Readonly<Record<string, (host: ProgramHost) => void>>;
+/** By name. The container counts as started when what a program returns has resolved: one without a readiness probe opens its ports by then. */
+export type Programs = Readonly<Record<string, (host: ProgramHost) => Promise<void> | void>>;

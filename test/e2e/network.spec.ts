@@ -28,7 +28,8 @@ async function inClient(command: string): Promise<string> {
 }
 
 test('Services are found by name, and the world outside is not', async () => {
-  await expect.poll(() => inClient('nslookup kubernetes.default'), { timeout: 60_000 }).toContain('10.96.0.1');
+  // with the line's end: the server's own address, which a failure prints too, begins the same
+  await expect.poll(() => inClient('nslookup kubernetes.default'), { timeout: 60_000 }).toContain(' 10.96.0.1\n');
   const address = (await ok(page, "get service web -n shop -o jsonpath='{.spec.clusterIP}'")).trim();
   expect(await inClient('nslookup web.shop.svc.cluster.local')).toContain(address);
   expect(await inClient('nslookup example.com')).toContain('SERVFAIL');

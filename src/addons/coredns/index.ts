@@ -1,8 +1,8 @@
 // The cluster's DNS server, as the program of a `coredns` container: it answers on port 53 of its pod what the Corefile says. It reads Services and endpoints with the
 // token of its pod, so that a learner who takes its rights away, breaks its Corefile or deletes its pods sees what that does. Upstream: coredns.io.
 //
-// Invariants: a Corefile that cannot be read or parsed changes nothing; a server block with the plugin `kubernetes` answers only once the objects have been listed, and
-// without one the API server is not asked.
+// Invariants: a Corefile that cannot be read or parsed changes nothing; a server block with the plugin `kubernetes` answers only once the objects have been listed (a
+// question that comes sooner waits for that, in the server's first five seconds), and without one the API server is not asked.
 
 import { endpointSlices, InformerFactory, namespaces, pods, services } from '../../client/index.ts';
 import type { DatagramPort, ProgramHost } from '../../cri/program.ts';
@@ -17,6 +17,7 @@ import { serveTcp } from './tcp.ts';
 import { Upstreams } from './upstreams.ts';
 
 const reloadEvery = 15_000;
+const startupTimeout = 5000;
 
 const notYet: Answered = {
   code: 'SERVFAIL',
@@ -33,6 +34,7 @@ export function corefileOf(command: readonly string[]): string {
   return `/${(path ?? 'Corefile').replace(/^\/+/, '')}`;
 }
 
+/** Resolves when it listens, or has said in its log why it does not; it serves until the container ends. */
 export async function startCoreDns(env: Env, host: ProgramHost, apiServer: string): Promise<void> {
   const { signal } = host;
   let port: DatagramPort;
@@ -71,14 +73,19 @@ export async function startCoreDns(env: Env, host: ProgramHost, apiServer: strin
   const upstreams = new Upstreams(env, port);
   let text: string | undefined;
   let servers: Server[] = [];
-  let listed: boolean | undefined;
+  let listed = false;
+  let starting: Promise<void> | undefined;
   const watch = () => {
-    if (listed !== undefined) return;
-    listed = false;
+    if (starting) return;
     informers.start(signal);
-    void informers.waitForCacheSync(signal).then((synced) => {
+    const listing = informers.waitForCacheSync(signal).then((synced) => {
       listed = synced;
     });
+    starting = Promise.race([listing, sleep(env.clock, startupTimeout, signal).catch(() => {})]);
+  };
+  const onceListed = (answer: Server['answer']) => async (question: Question) => {
+    await starting;
+    return listed ? answer(question) : notYet;
   };
   const corefilePath = corefileOf(host.command);
   const load = async () => {
@@ -92,7 +99,7 @@ export async function startCoreDns(env: Env, host: ProgramHost, apiServer: strin
         const answer = serverOf(block, { objects, log: (line) => host.log(line), ask, namespaceAt });
         if (!block.plugins.some(({ name }) => name === 'kubernetes')) return { zones: block.zones, answer };
         watch();
-        return { zones: block.zones, answer: async (question) => (listed ? answer(question) : notYet) };
+        return { zones: block.zones, answer: onceListed(answer) };
       });
       if (!first) host.log('[INFO] Reloading complete');
     } catch (error) {
@@ -118,12 +125,15 @@ export async function startCoreDns(env: Env, host: ProgramHost, apiServer: strin
     .accept(53, (connection) => void serveTcp(connection, (message) => respond(message, 'tcp')).catch(() => {}))
     .catch((error) => host.log(`Listen: listen tcp :53: ${messageOf(error)}`));
   host.log('.:53\nCoreDNS, as a program of the page');
-  for await (const { address, port: from, payload } of port.received) {
-    if (upstreams.take(address, payload)) continue;
-    void respond(payload, 'udp', address).then((answered) => {
-      if (answered) port.send({ address, port: from, payload: answered });
-    });
-  }
+  const serveUdp = async () => {
+    for await (const { address, port: from, payload } of port.received) {
+      if (upstreams.take(address, payload)) continue;
+      void respond(payload, 'udp', address).then((answered) => {
+        if (answered) port.send({ address, port: from, payload: answered });
+      });
+    }
+  };
+  serveUdp().catch(() => {}); // the machine stopped
 }
 
 /** The server block with the longest zone that fits answers. */

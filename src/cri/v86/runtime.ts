@@ -95,7 +95,7 @@ export class V86Runtime implements cri.ContainerRuntime {
     await this.containers.start(containerId);
     const container = this.containers.find(containerId);
     const program = this.programs[container.image.config.Labels?.[programLabel] ?? ''];
-    program?.(programHost(this.agent, container));
+    await program?.(programHost(this.agent, container));
   }
 
   async stopContainer(containerId: string, timeoutSeconds: number): Promise<void> {

@@ -24,7 +24,7 @@ export const startLinuxNode = nodeProcess(async (env, plan, node, progress, open
     progress,
     ...(openComputer ? { createEmulator: remoteEmulator(openComputer) } : {}),
     programs: {
-      coredns: (host) => void startCoreDns(env, host, apiServerUrl),
+      coredns: (host) => startCoreDns(env, host, apiServerUrl),
       'ingress-nginx': (host) => void startIngressNginx(env, host, apiServerUrl),
     },
     blobs: openIndexedDbDisk(imageDisk),

@@ -1,0 +1,55 @@
+import { decode, encode } from '@dnsquery/dns-packet';
+import { expect, it } from 'vitest';
+import type { Datagram, ProgramHost } from '../../cri/program.ts';
+import { sleep } from '../../env/clock.ts';
+import { Simulation } from '../../env/simulated/simulation.ts';
+import { startCoreDns } from './index.ts';
+
+const items: Record<string, object[]> = {
+  namespaces: [{ metadata: { name: 'shop' } }],
+  services: [{ metadata: { name: 'web', namespace: 'shop' }, spec: { clusterIP: '10.96.4.2' } }],
+};
+
+/** Asks a server for a Service as soon as it listens; its API server takes `listsAfter` ms. Gives what was answered, and after how many ms. */
+async function firstAnswer(listsAfter: number) {
+  const simulation = new Simulation({ seed: 1 });
+  const env = simulation.env('node');
+  const begun = env.clock.now();
+  const fetch = async (input: Request | URL | string) => {
+    const { pathname, searchParams } = new URL(input instanceof Request ? input.url : input);
+    if (searchParams.has('watch')) return new Response(new ReadableStream());
+    await sleep(env.clock, listsAfter);
+    return Response.json({ metadata: { resourceVersion: '1' }, items: items[pathname.split('/').at(-1) ?? ''] ?? [] });
+  };
+  async function* received(): AsyncGenerator<Datagram> {
+    const questions = [{ name: 'web.shop.svc.cluster.local', type: 'A' as const }];
+    yield { address: '10.244.1.9', port: 4000, payload: encode({ type: 'query', id: 7, questions }) };
+  }
+  const answers: object[] = [];
+  const send = ({ payload }: Datagram) => answers.push({ code: decode(payload).rcode, after: env.clock.now() - begun });
+  const ended = new AbortController();
+  const host: ProgramHost = {
+    namespace: 'kube-system',
+    command: ['coredns'],
+    signal: ended.signal,
+    listen: async () => ({ received: received(), send }),
+    accept: async () => {},
+    read: async (path) => (path === '/Corefile' ? '.:53 {\n  kubernetes cluster.local\n}\n' : 'token'),
+    write: async () => {},
+    kill() {},
+    log() {},
+  };
+  env.network.fetch = fetch;
+  await startCoreDns(env, host, 'https://api.test');
+  await simulation.run(10_000);
+  ended.abort();
+  return answers;
+}
+
+it('a question that comes before the Services are listed waits for them', async () => {
+  expect(await firstAnswer(800)).toEqual([{ code: 'NOERROR', after: 800 }]);
+});
+
+it('but not for longer than five seconds', async () => {
+  expect(await firstAnswer(60_000)).toEqual([{ code: 'SERVFAIL', after: 5000 }]);
+});
