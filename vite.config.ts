@@ -10,6 +10,9 @@ import { previewFrame } from './scripts/lib/preview-frame.mjs';
 
 const licences = notices();
 
+// browsers keep a script's text in each thread that runs it, at two bytes a character if a single one is beyond Latin-1
+const rolldownOptions = { output: { charset: 'ascii' as const } };
+
 export default defineConfig({
   base: './',
   plugins: [svelte(), licences.write, previewFrame(), offline()],
@@ -19,7 +22,7 @@ export default defineConfig({
       { find: /^monaco-editor\/esm\/vs\/(.+)$/, replacement: 'monaco-editor/$1' },
     ],
   },
-  worker: { format: 'es', plugins: () => [licences.note] },
+  worker: { format: 'es', plugins: () => [licences.note], rolldownOptions },
   optimizeDeps: {
     // workers are not crawled from index.html: unlisted, the dev server and the browser tests reload in mid-run
     entries: [
@@ -30,7 +33,7 @@ export default defineConfig({
       'test/browser/**/*.test.ts',
     ],
   },
-  build: { target: 'es2023', sourcemap: false, chunkSizeWarningLimit: 4500 },
+  build: { target: 'es2023', sourcemap: false, chunkSizeWarningLimit: 4500, rolldownOptions },
   test: {
     // a machine that runs everything at once may take long for anything
     expect: { poll: { timeout: 30_000 } },

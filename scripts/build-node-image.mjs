@@ -36,12 +36,12 @@ const wasmPath = join(root, 'node_modules', 'v86', 'build', 'v86.wasm');
 /** What public/images was made from, so that a build with nothing to do ends at once; absent while images are missing in it. */
 const imagesRecord = join(publicDirectory, 'images', 'recipe');
 
+/** Sources that decide what is in a saved machine. */
+const savers = ['src/machine/emulator.ts', 'src/machine/saved-state.ts', 'src/machine/frames.ts'];
+
 /** A hash over everything that goes into the images. */
 const everything = () =>
-  recipeHash(
-    ['images', 'scripts/build-node-image', 'src/machine/emulator.ts', 'src/machine/agent.ts', 'src/machine/frames.ts'],
-    sha256(readFileSync(wasmPath)),
-  );
+  recipeHash(['images', 'scripts/build-node-image', 'src/machine/agent.ts', ...savers], sha256(readFileSync(wasmPath)));
 
 const manifestPath = join(publicDirectory, 'node', 'manifest.json');
 
@@ -65,7 +65,7 @@ function preloaded(layouts) {
 async function buildSnapshot(rootfs, layouts) {
   if (preloaded(layouts).length < recipe.preload.length) throw new MissingProduct('images that the node starts with');
   const hash = recipeHash(
-    ['scripts/build-node-image/snapshot.ts', 'src/machine/emulator.ts', 'src/machine/frames.ts'],
+    ['scripts/build-node-image/snapshot.ts', ...savers],
     kernelHashes().bzImage,
     basename(rootfs),
     ...preloaded(layouts),

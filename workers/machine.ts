@@ -1,12 +1,9 @@
 // The worker of one node's computer. Its first message is the line to the node, which owns it.
 
-import { collectWasteRegularly } from '../src/env/waste.ts';
 import { serveEmulator } from '../src/machine/emulator-thread.ts';
 import { compileTranslationsAtOnce } from '../src/machine/guest-code.ts';
 
 // v86 would start a worker for its turns, which emulator.ts does without. Firefox lets workers that start workers stand still for good now and then
 Reflect.deleteProperty(globalThis, 'Worker');
 compileTranslationsAtOnce();
-// translations that v86 has replaced keep their machine code until they are collected
-collectWasteRegularly();
 addEventListener('message', ({ data }: MessageEvent<MessagePort>) => serveEmulator(data), { once: true });

@@ -2,8 +2,8 @@
 //
 // No call asks for that. But engines look for waste when much memory was asked for, and memory that is never touched costs none.
 
-/** Real ms. */
-const period = 30_000;
+/** Real ms from the work until it is cleared up after, at least; up to twice that, so that not all threads do it at the same moment. */
+const delay = 10_000;
 
 export function collectWaste(): void {
   try {
@@ -13,23 +13,18 @@ export function collectWaste(): void {
   }
 }
 
-/** For as long as the worker lives. */
-export function collectWasteRegularly(): void {
-  // not all workers at the same moment
-  setTimeout(() => setInterval(collectWaste, period), Math.random() * period);
-}
-
-/** For the page's own thread, where that takes a tenth of a second in small steps: gives what is told of work, counted in events, and collects when there was enough of it. */
-export function collectWasteAfterWork(): (events: number) => void {
-  let done = 0;
+/** Gives what is told of work, in any unit, and collects whenever there was `enough` of it: a collection takes 30 to 100 ms, which a thread at rest should not spend. Starting up is enough. */
+export function collectWasteAfterWork(enough: number): (work: number) => void {
+  let done = enough;
   let isDue = false;
-  return (events) => {
-    done += events;
-    if (done < 2000 || isDue) return;
+  const collect = () => {
+    [done, isDue] = [0, false];
+    collectWaste();
+  };
+  return (work) => {
+    done += work;
+    if (done < enough || isDue) return;
     isDue = true;
-    setTimeout(() => {
-      [done, isDue] = [0, false];
-      collectWaste();
-    }, period / 2);
+    setTimeout(collect, delay * (1 + Math.random()));
   };
 }

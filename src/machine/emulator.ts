@@ -4,15 +4,14 @@
 // - console ports from 2 on stay raw (/dev/vport*) only if the guest is never told that they are consoles, so SendEvent drops that event while booting;
 // - an input chunk takes one guest buffer, at most 4096 bytes, and is dropped when none is free (agent.ts counts them);
 // - the file system behind `filesystem: {}` is the property `fs9p`, whose methods keep their names in the published build (shared-files.ts);
-// - a restore first writes zeros over all memory, by the processor's `zero_memory`, though a new machine has nothing but its BIOS there;
 // - all guest time comes from `microtick`, which is imported by the wasm module and also a static of the class behind `emulator.v86`.
 
 import type { V86 as V86Class, V86Options } from 'v86';
-import { gunzip, isGzip } from '../env/bytes.ts';
 import { createTurns } from '../env/turns.ts';
-import { collectWaste } from '../env/waste.ts';
+import { collectWasteAfterWork } from '../env/waste.ts';
 import { type GuestClock, startGuestClock } from './guest-clock.ts';
 import { keepTranslationsSmall, translateUnderLoad } from './guest-code.ts';
+import { restoreState, type Saveable, saveState } from './saved-state.ts';
 import { type EmulatedFileSystem, SharedFiles } from './shared-files.ts';
 
 /** What a computer is made of; plain data. */
@@ -60,14 +59,13 @@ export interface LocalEmulator extends Emulator {
 const agentPort = 2;
 const diskPort = 3;
 const consolePortEvent = 4;
-const biosEnd = 1 << 20;
+const wastefulInstructions = 100_000_000;
 
 interface Internals {
   fs9p: EmulatedFileSystem;
   v86: {
     cpu: {
       devices: { virtio_console?: { SendEvent(port: number, event: number, value: number): void } };
-      zero_memory(address: number, bytes: number): void;
     };
     constructor: { microtick: () => number };
     /** Asks for `yield_callback(tick)` after a delay; a tick that is no longer the last one is ignored. */
@@ -76,21 +74,6 @@ interface Internals {
     unregister_yield(): void;
   };
   bus: { send(event: string, data: unknown): void };
-}
-
-/** Unpacks a state here, where it is used: on its way between threads it is a third of its size, and nothing of it stays behind in another thread. */
-async function unpacked(state: ArrayBuffer): Promise<ArrayBuffer> {
-  const bytes = new Uint8Array(state);
-  return isGzip(bytes) ? (await gunzip(bytes)).buffer : state;
-}
-
-/** Into a machine that has not run. Pages that the state does not have are left untouched, so they cost nothing until the guest uses them. */
-async function restore(emulator: V86Class, state: ArrayBuffer): Promise<void> {
-  const { cpu } = (emulator as unknown as Internals).v86;
-  const zero = cpu.zero_memory;
-  cpu.zero_memory = (address, bytes) => zero(address, Math.min(bytes, biosEnd));
-  await emulator.restore_state(state);
-  cpu.zero_memory = zero;
 }
 
 /** Builds the computer in this thread. While it is busy, nothing else in the thread has a turn more often than every few dozen milliseconds. */
@@ -143,20 +126,22 @@ export async function createEmulator(parts: EmulatorParts, listeners: EmulatorLi
   const emulator: V86Class = new V86(options as unknown as V86Options);
   const ready = new Promise<void>((resolve) => emulator.add_listener('emulator-ready', () => resolve()));
   await Promise.race([ready, refused]);
-  if ('state' in parts.start) {
-    await restore(emulator, await unpacked(parts.start.state));
-    // the state and v86's copy of it are waste now
-    collectWaste();
-  }
+  if ('state' in parts.start) await restoreState(emulator as unknown as Saveable, parts.start.state);
   const internals = emulator as unknown as Internals;
   const time = clock as unknown as GuestClock;
   internals.v86.constructor.microtick = time.now;
   if (typeof process === 'undefined') {
     // v86 would hand each turn to a worker of its own and take it back, which costs two changes of thread
     internals.v86.unregister_yield();
-    const noteWork = translateUnderLoad(setJitConfig);
+    const noteLoad = translateUnderLoad(setJitConfig);
+    // translations that v86 has replaced keep their machine code until they are collected
+    const noteWork = collectWasteAfterWork(wastefulInstructions);
+    let counted = emulator.get_instruction_counter();
     internals.v86.yield = createTurns((tick) => {
-      noteWork(emulator.get_instruction_counter(), time.now());
+      const count = emulator.get_instruction_counter();
+      noteLoad(count, time.now());
+      noteWork((count - counted) >>> 0);
+      counted = count;
       internals.v86.yield_callback(tick);
     });
   }
@@ -207,7 +192,7 @@ export async function createEmulator(parts: EmulatorParts, listeners: EmulatorLi
       for (const frame of frames) internals.bus.send('net0-receive', frame);
     },
     guestTime: time.now,
-    save: async () => (await emulator.save_state()) as ArrayBuffer,
+    save: () => saveState(emulator as unknown as Saveable),
     destroy: () => emulator.destroy() as unknown as Promise<void>,
   };
 }

@@ -143,7 +143,7 @@ async function run(options: PageClusterOptions, lock: ClusterLock): Promise<Clus
   addEventListener('pagehide', endSharing, { signal });
   document.addEventListener('visibilitychange', look, { signal });
   look();
-  const noteWork = collectWasteAfterWork();
+  const noteWork = collectWasteAfterWork(2000);
   cluster.trace.subscribe((events) => noteWork(events.length));
   const nodeImage = image ? Promise.resolve() : wantsLinux ? adoptImageWhenBuilt(cluster, options.base) : undefined;
   if (import.meta.env.PROD) void import('./offline.ts').then(({ keepOffline }) => keepOffline(options.base, nodeImage));

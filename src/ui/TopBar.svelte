@@ -243,7 +243,7 @@
 
   .status.wait i {
     background: #e6b450;
-    animation: breathe 1.4s ease-in-out infinite;
+    animation: breathe 1.4s steps(2) infinite;
   }
 
   .status.bad i {

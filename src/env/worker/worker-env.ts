@@ -8,7 +8,7 @@ import { withSeed } from '../seeded-topics.ts';
 import { systemRandom } from '../system-random.ts';
 import { ProcessTrace, type StampedRecord } from '../traces.ts';
 import type { Trouble } from '../trouble.ts';
-import { collectWasteRegularly } from '../waste.ts';
+import { collectWasteAfterWork } from '../waste.ts';
 import type { ToPage, ToWorker, WorkerBirth } from './control.ts';
 import { openIndexedDbBlocks } from './indexeddb-blocks.ts';
 import { PortNetwork } from './port-network.ts';
@@ -16,6 +16,8 @@ import { PortNetwork } from './port-network.ts';
 /** Real ms for which trace records are gathered into one message. */
 const traceDelay = 30;
 const traceBatch = 500;
+/** Trace records that stand for so much work that its waste is worth collecting. */
+const wastefulRecords = 300;
 
 /** Builds the Env of this worker's process. `control` is its line to the page's switchboard. */
 export function createWorkerEnv(birth: WorkerBirth, control: MessagePort, openDisk: (name: string) => Disk): Env {
@@ -41,6 +43,7 @@ export function createWorkerEnv(birth: WorkerBirth, control: MessagePort, openDi
   };
   if (birth.trouble) suffer(birth.trouble);
 
+  const noteWork = collectWasteAfterWork(wastefulRecords);
   let pending: StampedRecord[] = [];
   let scheduled: ReturnType<typeof setTimeout> | undefined;
   const flush = () => {
@@ -50,6 +53,7 @@ export function createWorkerEnv(birth: WorkerBirth, control: MessagePort, openDi
     const records = pending;
     pending = [];
     say({ type: 'trace', records });
+    noteWork(records.length);
   };
   const trace = new ProcessTrace(birth.name, clock, systemRandom, {
     append(record) {
@@ -75,7 +79,6 @@ export function createWorkerEnv(birth: WorkerBirth, control: MessagePort, openDi
     else if (message.type === 'release') trace.release(message.id);
   };
 
-  collectWasteRegularly();
   const disk = fillable(openDisk(birth.disk), () => trouble.diskFull === true);
   const blocks = openIndexedDbBlocks(birth.blocks ?? `${birth.disk}/disks/`);
   const random = birth.seed === undefined ? systemRandom : withSeed(systemRandom, birth.seed);

@@ -26,10 +26,16 @@
   const file = $derived(files.open);
   const outcome = $derived(file ? outcomes[file.name] : undefined);
   /** Nothing runs yet: this is the button to press. */
-  const invite = $derived(page.serving && !page.readOnly && page.deployments.now.size === 0 && outcome === undefined);
+  const invite = $derived(page.serving && page.hasStarted && !page.readOnly && page.deployments.now.size === 0 && outcome === undefined);
   const code = $derived(file !== undefined && isCode(file.name) ? file : undefined);
   let ownCode: OwnCode | undefined = $state();
   const isEdit = $derived(file !== undefined && page.editing.name === file.name);
+
+  /** The service that knows YAML and the schema is a worker of its own, which who only reads or uses the terminal does without. */
+  let touch = $state(() => {});
+  const touched = new Promise<void>((resolve) => {
+    touch = resolve;
+  });
 
   onMount(() => {
     let gone = false;
@@ -54,6 +60,7 @@
         await tick();
         if (!gone) opened.goOn(at);
       }
+      await touched;
       const [{ editorSchema }, { loadDescriptions }] = await Promise.all([
         import('../../api/editor-schema.ts'),
         import('../../api/openapi-v3.ts'),
@@ -196,8 +203,8 @@
 
 <FileTabs onremove={forget} />
 <!-- svelte-ignore a11y_no_static_element_interactions -->
-<!-- biome-ignore lint/a11y/noStaticElementInteractions: it only hears the keys of the field inside it -->
-<div class="text" onkeydown={editor ? undefined : key}>
+<!-- biome-ignore lint/a11y/noStaticElementInteractions: it only hears what is done to the field inside it -->
+<div class="text" onkeydown={editor ? undefined : key} onpointerenter={touch} onfocusin={touch}>
   {#if !file}
     <div class="empty">
       <Icon name="file" size={28} />

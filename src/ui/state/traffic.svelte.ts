@@ -2,7 +2,7 @@
 //
 // Invariants: at most `most` signals are in flight, later ones are not drawn (the timeline has them all); heartbeats (leases, Events, raft's own) are no signals:
 // they light up their link from one pulse to the next, because a cluster at rest beats all the time (measured: dots for them took half a core, a frame for each
-// change 3 % of one).
+// change 3 % of one). So it is with all that a cluster does while it starts, which needs the cores itself.
 
 import type { TraceEvent } from '../../trace/event.ts';
 import type { TraceLog } from '../../trace/log.ts';
@@ -36,9 +36,14 @@ export class Traffic {
   #nextId = 1;
 
   /** Draws what the log records from now on. `leader` names the store's leading member, `members` all of them. Returns a function that ends it. */
-  follow(log: TraceLog, store: () => { leader: string | undefined; members: readonly string[] }): () => void {
+  follow(
+    log: TraceLog,
+    store: () => { leader: string | undefined; members: readonly string[] },
+    hasStarted: () => boolean,
+  ): () => void {
     return log.subscribe((events) => {
-      if (!this.still && document.visibilityState !== 'hidden') this.draw(events.slice(-most), log, store());
+      if (!this.still && document.visibilityState !== 'hidden')
+        this.draw(events.slice(-most), log, store(), !hasStarted());
     });
   }
 
@@ -47,11 +52,12 @@ export class Traffic {
     events: readonly TraceEvent[],
     log: TraceLog,
     store: { leader: string | undefined; members: readonly string[] },
+    asBeats = false,
   ): void {
     const found: Found[] = [];
     for (const event of events) this.#read(event, log, store, found);
-    this.#send(found.filter(({ heartbeat }) => !heartbeat));
-    for (const { heartbeat, from, to } of found) if (heartbeat) this.#heard.add(linkKey(from, to));
+    if (!asBeats) this.#send(found.filter(({ heartbeat }) => !heartbeat));
+    for (const { heartbeat, from, to } of found) if (heartbeat || asBeats) this.#heard.add(linkKey(from, to));
   }
 
   #read(
@@ -101,6 +107,11 @@ export class Traffic {
     later(travel, () => {
       this.signals = this.signals.filter((signal) => !ids.has(signal.id));
     });
+  }
+
+  /** Whether there is nothing to see but heartbeats. */
+  get isCalm(): boolean {
+    return this.signals.length === 0 && this.active.size === 0;
   }
 
   /** Shows the heartbeats since the last pulse. */

@@ -81,6 +81,8 @@ export class Workspace {
   failure = $state('');
   /** The moment on view; undefined: now. What is named `...Now` is the present whatever is on view. */
   past = $state.raw<Past | undefined>();
+  /** From when, for the first time, none of the cluster's processes was still starting. */
+  hasStarted = $state(false);
   processesNow = $state.raw<readonly ProcessStatus[]>([]);
   etcdNow = $state.raw<Readonly<Record<string, EtcdView>>>({});
   conductor = $state.raw<ConductorState>({ paused: false, gates: [], waiting: [], steps: 0 });
@@ -219,7 +221,12 @@ export class Workspace {
     this.failure = '';
     this.readOnly = cluster.readOnly ?? false;
     if (cluster.real) this.kubeconfig.value = createKubeconfig(cluster.real).value;
-    this.processesNow = cluster.processes();
+    const show = (processes: readonly ProcessStatus[]) => {
+      this.processesNow = processes;
+      this.hasStarted ||= processes.every(({ state }) => state !== 'starting');
+    };
+    this.hasStarted = false;
+    show(cluster.processes());
     const clock = () => {
       this.rate = cluster.clock.rate;
       this.stopped = cluster.clock.paused;
@@ -228,7 +235,9 @@ export class Workspace {
     };
     // what changes all the time, also at rest, changes together: each change on its own would have the page drawn once more
     const pulse = () => {
+      const before = this.timeNow;
       clock();
+      if (this.timeNow === before && this.rate === 1 && !this.stopped && this.traffic.isCalm) return;
       this.traffic.pulse();
       if (JSON.stringify(this.#told) !== JSON.stringify(this.etcdNow)) this.etcdNow = this.#told;
       void this.#askEtcd(cluster);
@@ -248,7 +257,7 @@ export class Workspace {
     this.#endings = [
       served,
       cluster.onProcesses((processes) => {
-        this.processesNow = processes;
+        show(processes);
         this.breaking.read();
       }),
       // wires and troubles, whoever changed them
@@ -263,7 +272,11 @@ export class Workspace {
       repeat(500, pulse),
       this.timeline.connect(cluster.trace),
       this.explaining.follow(),
-      this.traffic.follow(cluster.trace, () => ({ leader: this.etcdLeader, members: Object.keys(this.etcd) })),
+      this.traffic.follow(
+        cluster.trace,
+        () => ({ leader: this.etcdLeader, members: Object.keys(this.etcd) }),
+        () => this.hasStarted,
+      ),
     ];
     this.stopping.apply();
     void this.#askEtcd(cluster);
