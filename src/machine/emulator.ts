@@ -8,7 +8,7 @@
 
 import type { V86 as V86Class, V86Options } from 'v86';
 import { createTurns } from '../env/turns.ts';
-import { collectWasteAfterWork } from '../env/waste.ts';
+import { collectWaste, collectWasteAfterWork } from '../env/waste.ts';
 import { type GuestClock, startGuestClock } from './guest-clock.ts';
 import { keepTranslationsSmall, translateUnderLoad } from './guest-code.ts';
 import { restoreState, type Saveable, saveState } from './saved-state.ts';
@@ -126,7 +126,11 @@ export async function createEmulator(parts: EmulatorParts, listeners: EmulatorLi
   const emulator: V86Class = new V86(options as unknown as V86Options);
   const ready = new Promise<void>((resolve) => emulator.add_listener('emulator-ready', () => resolve()));
   await Promise.race([ready, refused]);
-  if ('state' in parts.start) await restoreState(emulator as unknown as Saveable, parts.start.state);
+  if ('state' in parts.start) {
+    await restoreState(emulator as unknown as Saveable, parts.start.state);
+    // what was unpacked on the way is waste now
+    collectWaste();
+  }
   const internals = emulator as unknown as Internals;
   const time = clock as unknown as GuestClock;
   internals.v86.constructor.microtick = time.now;
