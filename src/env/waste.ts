@@ -7,7 +7,8 @@ const delay = 10_000;
 
 export function collectWaste(): void {
   try {
-    void new ArrayBuffer(128 << 20);
+    // the build would drop a `new` whose result nobody uses
+    Reflect.construct(ArrayBuffer, [128 << 20]);
   } catch {
     // an engine that cannot give so much has looked for waste already
   }

@@ -128,8 +128,8 @@ export async function createEmulator(parts: EmulatorParts, listeners: EmulatorLi
   await Promise.race([ready, refused]);
   if ('state' in parts.start) {
     await restoreState(emulator as unknown as Saveable, parts.start.state);
-    // what was unpacked on the way is waste now
-    collectWaste();
+    // what was unpacked on the way is waste now, but a collection that began meanwhile takes it for alive
+    setTimeout(collectWaste, 1000);
   }
   const internals = emulator as unknown as Internals;
   const time = clock as unknown as GuestClock;

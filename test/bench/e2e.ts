@@ -2,50 +2,42 @@
 //
 //   npm run bench:e2e [-- --rounds=3]
 //
-// Serves dist/ (run `npm run build` and `npm run image` first), opens a persistent profile so that IndexedDB is on disk, warms the cache with one visit, then
+// Serves dist/ (run `npm run build` and `npm run image` first), opens a browser that no test driver watches, warms the cache with one visit, then
 // measures. The only peer is the empty browser: aims are those of the issue that asked for them.
 
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { gzipSync } from 'node:zlib';
-import { type BrowserContext, chromium, type Page } from '@playwright/test';
 import { preview } from 'vite';
-import { chromiumArgs, chromiumPath } from '../../scripts/chromium.mjs';
 import type { Node } from '../../src/api/generated/types.ts';
 import type {} from '../../src/ui/automation.ts';
-import { browserPid, usage } from './browser-usage.ts';
+import { type BareBrowser, openBareBrowser } from './bare-browser.ts';
 
 const rounds = Number(process.argv.find((arg) => arg.startsWith('--rounds='))?.slice(9) ?? 3);
 
-interface KubectlResult {
-  stdout: string;
-  stderr: string;
-  exitCode: number;
-}
-
-const kubectl = (page: Page, line: string) =>
-  page.evaluate(
-    (text) =>
-      (window as unknown as { drydock: { kubectl(line: string): Promise<KubectlResult> } }).drydock.kubectl(text),
-    line,
-  );
+const kubectl = (page: BareBrowser, line: string) => page.evaluate((text) => window.drydock.kubectl(text), line);
 
 const median = (values: number[]) => [...values].sort((a, b) => a - b)[values.length >> 1] ?? Number.NaN;
 
 /** Polls in the page until kubectl's output satisfies `test`; resolves with the milliseconds since `from` (page time). */
-async function until(page: Page, line: string, test: (stdout: string) => boolean, limit = 90_000): Promise<number> {
+async function until(
+  page: BareBrowser,
+  line: string,
+  test: (stdout: string) => boolean,
+  limit = 90_000,
+): Promise<number> {
   const begun = Date.now();
   for (;;) {
     const { stdout } = await kubectl(page, line).catch(() => ({ stdout: '' }));
     if (test(stdout)) return Date.now() - begun;
     if (Date.now() - begun > limit) throw new Error(`waited ${limit} ms for: ${line}\n${stdout}`);
-    await page.waitForTimeout(25);
+    await sleep(25);
   }
 }
 
 /** Resolves when both Linux nodes have reported Ready since the page was opened (what an earlier page wrote does not count) and take pods. By a watch: asking again and again would take the cores from them. */
-function bothLinuxNodesReady(page: Page): Promise<void> {
+function bothLinuxNodesReady(page: BareBrowser): Promise<void> {
   return page.evaluate(async () => {
     const opened = Math.floor(performance.timeOrigin / 1000) * 1000;
     const ready = new Set<string | undefined>();
@@ -70,10 +62,10 @@ function bothLinuxNodesReady(page: Page): Promise<void> {
   });
 }
 
-async function visit(page: Page, url: string) {
+async function visit(page: BareBrowser, url: string) {
   const begun = Date.now();
-  await page.goto(url, { waitUntil: 'commit' });
-  await page.waitForFunction(
+  await page.goto(url);
+  await page.waitFor(
     () =>
       'drydock' in window && document.querySelector('[data-testid="editor"], [aria-label="Editor"], textarea') !== null,
   );
@@ -83,7 +75,7 @@ async function visit(page: Page, url: string) {
 }
 
 /** What is done again and again in a page that has been open for a while. */
-async function whenWarm(page: Page): Promise<[string, string, string][]> {
+async function whenWarm(page: BareBrowser): Promise<[string, string, string][]> {
   const often = async (measure: (round: number) => Promise<number>) => {
     const times: number[] = [];
     for (let round = 0; round < 7; round++) times.push(await measure(round));
@@ -98,7 +90,7 @@ async function whenWarm(page: Page): Promise<[string, string, string][]> {
     return Date.now() - begun;
   };
   const start = async (name: string, node: string, what: string) => {
-    await page.waitForTimeout(1500);
+    await sleep(1500);
     const spec = { nodeSelector: { 'kubernetes.io/hostname': node } };
     return timed(
       `run ${name} --overrides='${JSON.stringify({ spec })}' ${what}`,
@@ -111,42 +103,34 @@ async function whenWarm(page: Page): Promise<[string, string, string][]> {
   await start('client', 'node-1', '--image=nginx:1.22');
   const curl = "exec client -- curl -s -o /dev/null -w '%{http_code} %{time_total}' web-0";
   await until(page, curl, (stdout) => stdout.startsWith('200'));
+  const curled = async () => Number((await kubectl(page, curl)).stdout.slice(4)) * 1000;
   return [
     ['open for a while: apply -> one busybox pod Running', busybox, '400 ms'],
     ['apply -> nginx Running', nginx, '400 ms'],
     ['kubectl exec ... true', await often(() => timed('exec box-0 -- true')), '70 ms'],
-    [
-      'curl by Service name across nodes',
-      await often(async () => Number((await kubectl(page, curl)).stdout.slice(4)) * 1000),
-      '60 ms',
-    ],
+    ['curl by Service name across nodes: calls 1 to 7', await often(curled), '60 ms'],
+    ['  calls 8 to 14', await often(curled), '60 ms'],
+    ['  calls 15 to 21', await often(curled), '60 ms'],
   ];
 }
 
 /** Ms from asking for one more Linux node until it takes pods. */
-async function addNode(page: Page): Promise<number> {
+async function addNode(page: BareBrowser): Promise<number> {
   const name = await page.evaluate(() => window.drydock.cluster?.nodePool?.add());
   const state = `get node ${name} -o jsonpath='{.status.conditions[?(@.type=="Ready")].status}{.spec.taints}'`;
   const took = await until(page, state, (stdout) => stdout === 'True');
-  await page.waitForTimeout(3000);
+  await sleep(3000);
   await page.evaluate(() => window.drydock.cluster?.nodePool?.remove());
   return took;
 }
 
-const profile = mkdtempSync(join(tmpdir(), 'drydock-bench-'));
 const server = await preview({ root: process.cwd(), logLevel: 'error', preview: { port: 0, host: '127.0.0.1' } });
 const url = server.resolvedUrls?.local[0] as string;
-const context: BrowserContext = await chromium.launchPersistentContext(profile, {
-  executablePath: chromiumPath,
-  args: chromiumArgs,
-  headless: true,
-  viewport: { width: 1440, height: 900 },
-});
+const page = await openBareBrowser();
 const rows: [string, string, string][] = [];
 try {
-  const page = await context.newPage();
-  await page.waitForTimeout(2000);
-  const empty = usage(browserPid(profile)).memory;
+  await sleep(2000);
+  const empty = page.usage().memory;
   await visit(page, url);
   const interactive: number[] = [];
   const ready: number[] = [];
@@ -155,7 +139,7 @@ try {
   for (let round = 0; round < rounds; round++) {
     // heartbeats are told in whole seconds: what the last page wrote must not pass for this one's
     await page.goto('about:blank');
-    await page.waitForTimeout(1500);
+    await sleep(1500);
     const times = await visit(page, url);
     interactive.push(times.interactive);
     ready.push(times.ready);
@@ -168,8 +152,8 @@ try {
     running.push(Date.now() - applied);
 
     const reloaded = Date.now();
-    await page.reload({ waitUntil: 'commit' });
-    await page.waitForFunction(() => 'drydock' in window);
+    await page.goto(url);
+    await page.waitFor(() => 'drydock' in window);
     await until(page, 'get deployments', (stdout) => stdout.includes('bench'));
     relisted.push(Date.now() - reloaded);
     await bothLinuxNodesReady(page);
@@ -186,12 +170,11 @@ try {
   // idle is: the pods are gone (sleep takes no notice of SIGTERM: 30 s) and the page has settled
   await kubectl(page, 'delete deployment bench');
   await until(page, 'get pods -l app=bench', (stdout) => !stdout.includes('bench'));
-  await page.waitForTimeout(10_000);
-  const pid = browserPid(profile);
-  const before = usage(pid);
+  await sleep(10_000);
+  const before = page.usage();
   const seconds = 30;
-  await page.waitForTimeout(seconds * 1000);
-  const after = usage(pid);
+  await sleep(seconds * 1000);
+  const after = page.usage();
   rows.push([
     'idle cluster, 2 Linux nodes: CPU',
     `${(((after.cpu - before.cpu) / seconds) * 100).toFixed(1)} % of a core`,
@@ -208,9 +191,8 @@ try {
   for (let round = 0; round < rounds; round++) added.push(await addNode(page));
   rows.push(['a Linux node added -> takes pods', `${median(added)} ms`, '2000 ms']);
 } finally {
-  await context.close();
+  await page.close();
   await server.close();
-  rmSync(profile, { recursive: true, force: true });
 }
 
 const initial = [...readFileSync('dist/index.html', 'utf8').matchAll(/(?:src|href)="\.\/(assets\/[^"]+\.js)"/g)].map(

@@ -1,0 +1,96 @@
+// Chromium with one tab, and nothing that watches it. A test driver has the page and each of its workers report requests, scripts and console, and keep what
+// they reported: that is memory and time which no visitor's browser spends.
+
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { WebSocket } from 'ws';
+import { chromiumArgs, chromiumPath } from '../../scripts/chromium.mjs';
+import { usage } from './browser-usage.ts';
+
+export interface BareBrowser {
+  /** Resolves when the new document is there. */
+  goto(url: string): Promise<void>;
+  /** Runs a function in the page. What goes in and comes out is JSON. */
+  evaluate<A, R>(work: (argument: A) => R, argument?: A): Promise<Awaited<R>>;
+  /** Asks the page until it says yes. */
+  waitFor(test: () => boolean): Promise<void>;
+  /** Processor seconds so far and MiB now, of all its processes. */
+  usage(): { cpu: number; memory: number };
+  close(): Promise<void>;
+}
+
+interface Answer {
+  id: number;
+  error?: { message: string };
+  result: { result?: { value: unknown }; exceptionDetails?: { exception?: { description: string } } };
+}
+
+/** The page has 1440 by 900 pixels. Its profile is on disk, as a visitor's is. */
+export async function openBareBrowser(): Promise<BareBrowser> {
+  const profile = mkdtempSync(join(tmpdir(), 'drydock-bench-'));
+  const own = ['--headless', '--disable-extensions', '--disable-field-trial-config', '--disable-back-forward-cache'];
+  const where = ['--window-size=1440,1040', '--remote-debugging-port=0', `--user-data-dir=${profile}`, 'about:blank'];
+  const child = spawn(chromiumPath, [...chromiumArgs, ...own, ...where], { stdio: ['ignore', 'ignore', 'pipe'] });
+  process.once('exit', () => child.kill());
+  const address = await new Promise<string>((resolve, reject) => {
+    let said = '';
+    child.on('error', reject).on('exit', () => reject(new Error(`Chromium ended: ${said}`)));
+    child.stderr.on('data', (text) => {
+      said = (said + text).slice(-2000);
+      const found = /ws:\/\/([\d.:]+)\//.exec(said)?.[1];
+      if (found) resolve(found);
+    });
+  });
+  const socket = new WebSocket(await tabAt(address));
+  await once(socket, 'open');
+  const waiting = new Map<number, (answer: Omit<Answer, 'id'>) => void>();
+  socket.on('message', (text) => {
+    const answer = JSON.parse(String(text)) as Answer;
+    waiting.get(answer.id)?.(answer);
+    waiting.delete(answer.id);
+  });
+  socket.on('close', () => {
+    for (const answer of waiting.values()) answer({ error: { message: 'the tab is gone' }, result: {} });
+  });
+  let calls = 0;
+  async function call(method: string, params: object): Promise<unknown> {
+    const id = ++calls;
+    socket.send(JSON.stringify({ id, method, params }));
+    const { error, result } = await new Promise<Omit<Answer, 'id'>>((resolve) => waiting.set(id, resolve));
+    if (error || result.exceptionDetails)
+      throw new Error(error?.message ?? result.exceptionDetails?.exception?.description);
+    return result.result?.value;
+  }
+  const evaluate: BareBrowser['evaluate'] = (work, argument) => {
+    // tsx has functions named by a helper of its own
+    const expression = `((__name) => ${work})((each) => each)(${JSON.stringify(argument)})`;
+    return call('Runtime.evaluate', { expression, awaitPromise: true, returnByValue: true }) as never;
+  };
+  return {
+    evaluate,
+    goto: async (url) => void (await call('Page.navigate', { url })),
+    async waitFor(test) {
+      while (!(await evaluate(test))) await sleep(25);
+    },
+    usage: () => usage(child.pid as number),
+    async close() {
+      // all of its processes have ended when none holds its output any more
+      child.kill();
+      await once(child, 'close');
+      rmSync(profile, { recursive: true, force: true, maxRetries: 5 });
+    },
+  };
+}
+
+async function tabAt(address: string): Promise<string> {
+  for (; ; await sleep(100)) {
+    const answer = await fetch(`http://${address}/json`);
+    const targets = (await answer.json()) as { url: string; webSocketDebuggerUrl: string }[];
+    const tab = targets.find(({ url }) => url === 'about:blank');
+    if (tab) return tab.webSocketDebuggerUrl;
+  }
+}
