@@ -14,6 +14,11 @@ export function collectWaste(): void {
   }
 }
 
+/** Not at once: a collection that began while the waste was made takes it for alive. */
+export function collectWasteSoon(): void {
+  setTimeout(collectWaste, 1000);
+}
+
 /** Gives what is told of work, in any unit, and collects whenever there was `enough` of it: a collection takes 30 to 100 ms, which a thread at rest should not spend. Starting up is enough. */
 export function collectWasteAfterWork(enough: number): (work: number) => void {
   let done = enough;

@@ -4,13 +4,14 @@
 // - console ports from 2 on stay raw (/dev/vport*) only if the guest is never told that they are consoles, so SendEvent drops that event while booting;
 // - an input chunk takes one guest buffer, at most 4096 bytes, and is dropped when none is free (agent.ts counts them);
 // - the file system behind `filesystem: {}` is the property `fs9p`, whose methods keep their names in the published build (shared-files.ts);
+// - translations stand in the processor's table of functions, from 1024 on;
 // - all guest time comes from `microtick`, which is imported by the wasm module and also a static of the class behind `emulator.v86`.
 
 import type { V86 as V86Class, V86Options } from 'v86';
 import { createTurns } from '../env/turns.ts';
-import { collectWaste, collectWasteAfterWork } from '../env/waste.ts';
+import { collectWasteAfterWork, collectWasteSoon } from '../env/waste.ts';
 import { type GuestClock, startGuestClock } from './guest-clock.ts';
-import { keepTranslationsSmall, translateUnderLoad } from './guest-code.ts';
+import { keepTranslationsSmall, type Translations, translateUnderLoad } from './guest-code.ts';
 import { restoreState, type Saveable, saveState } from './saved-state.ts';
 import { type EmulatedFileSystem, SharedFiles } from './shared-files.ts';
 
@@ -59,6 +60,7 @@ export interface LocalEmulator extends Emulator {
 const agentPort = 2;
 const diskPort = 3;
 const consolePortEvent = 4;
+const firstTranslation = 1024;
 const wastefulInstructions = 100_000_000;
 
 interface Internals {
@@ -66,6 +68,8 @@ interface Internals {
   v86: {
     cpu: {
       devices: { virtio_console?: { SendEvent(port: number, event: number, value: number): void } };
+      wm: { wasm_table: WebAssembly.Table };
+      jit_clear_cache(): void;
     };
     constructor: { microtick: () => number };
     /** Asks for `yield_callback(tick)` after a delay; a tick that is no longer the last one is ignored. */
@@ -74,6 +78,22 @@ interface Internals {
     unregister_yield(): void;
   };
   bus: { send(event: string, data: unknown): void };
+}
+
+function translationsOf(cpu: Internals['v86']['cpu'], setJitConfig: Translations['setJitConfig']): Translations {
+  const table = cpu.wm.wasm_table;
+  return {
+    setJitConfig,
+    count() {
+      let count = 0;
+      for (let at = firstTranslation; at < table.length; at++) if (table.get(at)) count++;
+      return count;
+    },
+    clear() {
+      cpu.jit_clear_cache();
+      collectWasteSoon();
+    },
+  };
 }
 
 /** Builds the computer in this thread. While it is busy, nothing else in the thread has a turn more often than every few dozen milliseconds. */
@@ -128,8 +148,8 @@ export async function createEmulator(parts: EmulatorParts, listeners: EmulatorLi
   await Promise.race([ready, refused]);
   if ('state' in parts.start) {
     await restoreState(emulator as unknown as Saveable, parts.start.state);
-    // what was unpacked on the way is waste now, but a collection that began meanwhile takes it for alive
-    setTimeout(collectWaste, 1000);
+    // what was unpacked on the way is waste now
+    collectWasteSoon();
   }
   const internals = emulator as unknown as Internals;
   const time = clock as unknown as GuestClock;
@@ -137,15 +157,17 @@ export async function createEmulator(parts: EmulatorParts, listeners: EmulatorLi
   if (typeof process === 'undefined') {
     // v86 would hand each turn to a worker of its own and take it back, which costs two changes of thread
     internals.v86.unregister_yield();
-    const noteLoad = translateUnderLoad(setJitConfig);
+    const noteLoad = translateUnderLoad(translationsOf(internals.v86.cpu, setJitConfig));
     // translations that v86 has replaced keep their machine code until they are collected
     const noteWork = collectWasteAfterWork(wastefulInstructions);
     let counted = emulator.get_instruction_counter();
     internals.v86.yield = createTurns((tick) => {
       const count = emulator.get_instruction_counter();
-      noteLoad(count, time.now());
-      noteWork((count - counted) >>> 0);
+      // the counter has 32 bits
+      const instructions = (count - counted) >>> 0;
       counted = count;
+      noteLoad(instructions, time.now());
+      noteWork(instructions);
       internals.v86.yield_callback(tick);
     });
   }

@@ -1,18 +1,29 @@
 import { expect, test } from 'vitest';
 import { translateUnderLoad } from './guest-code.ts';
 
-test('the emulator translates during long work, not for a burst or a trickle, also where its counter wraps', () => {
-  let [instructions, now, translates] = [2 ** 32 - 1e7, 0, true];
-  const note = translateUnderLoad((_, off) => {
-    translates = off === 0;
+/** A guest whose emulator makes a translation in each 50 ms in which it may. `after`: works so many instructions a ms for a while; says whether it may then. */
+function guest() {
+  const made = { count: 0, cleared: 0 };
+  let [now, translates] = [0, true];
+  const note = translateUnderLoad({
+    setJitConfig(_, off) {
+      translates = off === 0;
+    },
+    count: () => made.count,
+    clear: () => Object.assign(made, { count: 0, cleared: made.cleared + 1 }),
   });
   const after = (ms: number, perMs: number) => {
     for (const end = now + ms; now < end; now += 10) {
-      instructions = (instructions + 10 * perMs) >>> 0;
-      note(instructions, now);
+      note(10 * perMs, now);
+      if (translates && perMs > 0 && now % 50 === 0) made.count++;
     }
     return translates;
   };
+  return { after, made };
+}
+
+test('the emulator translates during long work, not for a burst or a trickle', () => {
+  const { after } = guest();
   expect([after(1000, 30_000), after(600_000, 4000)]).toEqual([false, false]);
   expect([after(2000, 30_000), after(60_000, 200_000), after(5000, 0), after(5000, 0)]).toEqual([
     true,
@@ -20,4 +31,27 @@ test('the emulator translates during long work, not for a burst or a trickle, al
     true,
     false,
   ]);
+});
+
+test('what short spells leave behind does not pile up, and is not dropped more often than every two minutes', () => {
+  const { after, made } = guest();
+  let most = 0;
+  for (let spell = 0; spell < 240; spell++) {
+    after(2000, 30_000);
+    after(13_000, 0);
+    most = Math.max(most, made.count);
+  }
+  expect(most).toBeLessThan(80);
+  expect(made.cleared).toBeGreaterThan(25);
+  expect(made.cleared).toBeLessThanOrEqual(30);
+});
+
+test('what a long computation made outlasts a long rest and a short spell', () => {
+  const { after, made } = guest();
+  after(20_000, 100_000);
+  after(3_600_000, 0);
+  after(2000, 30_000);
+  after(60_000, 0);
+  expect(made.count).toBeGreaterThan(300);
+  expect(made.cleared).toBe(0);
 });

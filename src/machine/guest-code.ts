@@ -5,7 +5,8 @@
 // the size of a function, so translations are kept small: one page of guest memory each instead of three.
 //
 // Still the optimizer takes 80 ms for a translation, and it takes nearly all, each of which then holds a quarter of a MiB. That pays for a program that computes, not for
-// the start of a node or a pod, which is over sooner: so the emulator translates only while its guest is hard at work.
+// the start of a node or a pod, which is over sooner: so the emulator translates only while its guest is hard at work. Short spells of that, such as pods that
+// come and go all day, would in time have all of the kernel translated: what piles up so is dropped now and then. What a long computation made is left alone.
 
 /** Modules larger than this are no translations: the emulator itself has 2 MB. */
 const largestTranslation = 1_000_000;
@@ -19,6 +20,11 @@ const maxExtraBasicBlocks = 3;
 const backlog = 40_000_000;
 const usual = 5000;
 
+/** Instructions; ms; translations. */
+const longSpell = 300_000_000;
+const keptAtLeast = 120_000;
+const mostLeftovers = 48;
+
 type SetJitConfig = (index: number, value: number) => void;
 
 /** Sets the size of translations. `setJitConfig`: of v86's instantiated module. */
@@ -27,15 +33,36 @@ export function keepTranslationsSmall(setJitConfig: SetJitConfig): void {
   setJitConfig(maxExtraBasicBlocks, 20);
 }
 
-/** Gives what is to be called between slices of emulation, with v86's count of instructions, which has 32 bits, and the time in ms. Translations that are there stay in use. */
-export function translateUnderLoad(setJitConfig: SetJitConfig): (instructions: number, now: number) => void {
-  let last: { instructions: number; now: number } | undefined;
+/** What v86 has of translations. */
+export interface Translations {
+  setJitConfig: SetJitConfig;
+  count(): number;
+  clear(): void;
+}
+
+/** Gives what is to be called between slices of emulation, with the instructions since the last call and the time in ms. */
+export function translateUnderLoad(translations: Translations): (instructions: number, now: number) => void {
+  let last = 0;
   let load = 0;
+  /** From one rest to the next. */
+  let spell = { instructions: 0, translated: false };
+  let kept = { count: 0, since: 0 };
+  const rest = (now: number) => {
+    if (spell.instructions >= longSpell) kept = { count: translations.count(), since: now };
+    else if (spell.translated && now - kept.since >= keptAtLeast && translations.count() > kept.count + mostLeftovers) {
+      translations.clear();
+      kept = { count: 0, since: now };
+    }
+    spell = { instructions: 0, translated: false };
+  };
   return (instructions, now) => {
-    if (last) load = Math.max(0, load - (now - last.now) * usual) + ((instructions - last.instructions) >>> 0);
-    load = Math.min(load, 2 * backlog);
-    last = { instructions, now };
-    setJitConfig(disabled, Number(load < backlog));
+    load = Math.max(0, load - (now - last) * usual);
+    last = now;
+    if (load === 0) rest(now);
+    load = Math.min(load + instructions, 2 * backlog);
+    spell.instructions += instructions;
+    spell.translated ||= load >= backlog;
+    translations.setJitConfig(disabled, Number(load < backlog));
   };
 }
 
