@@ -20,8 +20,9 @@ const maxExtraBasicBlocks = 3;
 const backlog = 40_000_000;
 const usual = 5000;
 
-/** Instructions; ms; translations. */
-const longSpell = 300_000_000;
+/** A guest that does so much computes. Starting and ending pods without a pause is a quarter of it. */
+const computing = { instructions: 150_000_000, ms: 5000 };
+/** Ms after a computation or a clearing in which nothing is dropped, and translations that may come on top of theirs. */
 const keptAtLeast = 120_000;
 const mostLeftovers = 48;
 
@@ -42,27 +43,29 @@ export interface Translations {
 
 /** Gives what is to be called between slices of emulation, with the instructions since the last call and the time in ms. */
 export function translateUnderLoad(translations: Translations): (instructions: number, now: number) => void {
+  const sweep = dropLeftovers(translations);
   let last = 0;
   let load = 0;
-  /** From one rest to the next. */
-  let spell = { instructions: 0, translated: false };
+  return (instructions, now) => {
+    load = Math.min(Math.max(0, load - (now - last) * usual) + instructions, 2 * backlog);
+    last = now;
+    translations.setJitConfig(disabled, Number(load < backlog));
+    sweep(instructions, now);
+  };
+}
+
+function dropLeftovers({ count, clear }: Translations): (instructions: number, now: number) => void {
+  let done = { instructions: 0, since: 0 };
   let kept = { count: 0, since: 0 };
-  const rest = (now: number) => {
-    if (spell.instructions >= longSpell) kept = { count: translations.count(), since: now };
-    else if (spell.translated && now - kept.since >= keptAtLeast && translations.count() > kept.count + mostLeftovers) {
-      translations.clear();
+  return (instructions, now) => {
+    done.instructions += instructions;
+    if (now - done.since < computing.ms) return;
+    if (done.instructions >= computing.instructions) kept = { count: count(), since: now };
+    else if (now - kept.since >= keptAtLeast && count() > kept.count + mostLeftovers) {
+      clear();
       kept = { count: 0, since: now };
     }
-    spell = { instructions: 0, translated: false };
-  };
-  return (instructions, now) => {
-    load = Math.max(0, load - (now - last) * usual);
-    last = now;
-    if (load === 0) rest(now);
-    load = Math.min(load + instructions, 2 * backlog);
-    spell.instructions += instructions;
-    spell.translated ||= load >= backlog;
-    translations.setJitConfig(disabled, Number(load < backlog));
+    done = { instructions: 0, since: now };
   };
 }
 
