@@ -2,15 +2,15 @@
 //
 //   npm run bench:e2e [-- --rounds=3]
 //
-// Serves dist/ (run `npm run build` and `npm run image` first), opens a browser that no test driver watches, warms the cache with one visit, then
+// Serves dist/ as `npm start` does (run `npm run build` and `npm run image` first), opens a browser that no test driver watches, warms the cache with one visit, then
 // measures. The only peer is the empty browser: aims are those of the issue that asked for them.
 
 import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { gzipSync } from 'node:zlib';
-import { preview } from 'vite';
 import type { Node } from '../../src/api/generated/types.ts';
+import { openSite } from '../../src/bridge/site/site.ts';
 import type {} from '../../src/ui/automation.ts';
 import { type BareBrowser, openBareBrowser } from './bare-browser.ts';
 
@@ -124,8 +124,8 @@ async function addNode(page: BareBrowser): Promise<number> {
   return took;
 }
 
-const server = await preview({ root: process.cwd(), logLevel: 'error', preview: { port: 0, host: '127.0.0.1' } });
-const url = server.resolvedUrls?.local[0] as string;
+const server = await openSite({ directory: resolve('dist'), port: 0, routes: [] });
+const { url } = server;
 const page = await openBareBrowser();
 const rows: [string, string, string][] = [];
 try {
