@@ -13,7 +13,7 @@ function setUp() {
     maxBackoff: 10_000,
     less: (a, b) => (a.pod.spec.priority ?? 0) > (b.pod.spec.priority ?? 0),
     gatedBy: (each) => (each.spec.schedulingGates?.length ? 'gated' : undefined),
-    helps: (event, rejectedBy) => event.startsWith('node ') && rejectedBy.has('Fit'),
+    helps: (event, rejectedBy) => event === 'node add' && rejectedBy.has('Fit'),
   });
   const stop = new AbortController();
   return { simulation, queue, pop: () => queue.pop(stop.signal), stop };
@@ -51,7 +51,7 @@ describe('the scheduling queue', () => {
       queue.reject(await pop(), fit);
       queue.happened('pod delete');
       expect(queue.sizes).toEqual({ ...sizes, unschedulable: 1 });
-      queue.happened('node label');
+      queue.happened('node add');
       expect(queue.sizes).toEqual({ ...sizes, backoff: 1 });
       await simulation.run(seconds * 1000 - 1);
       expect(queue.sizes).toEqual({ ...sizes, backoff: 1 });
@@ -64,24 +64,9 @@ describe('the scheduling queue', () => {
     const { queue, pop } = setUp();
     queue.set(pod('a'));
     const attempt = await pop();
-    queue.happened('node label');
+    queue.happened('node add');
     queue.reject(attempt, fit);
     expect(queue.sizes).toEqual({ ...sizes, backoff: 1 });
-  });
-
-  test.each(['node add', 'node taint'] as const)('after a %s no rejected pod sits out its backoff', async (event) => {
-    const { simulation, queue, pop } = setUp();
-    for (const name of ['backing-off', 'unschedulable', 'failed', 'in-flight']) queue.set(pod(name));
-    queue.reject(await pop(), fit);
-    queue.happened('node label');
-    queue.reject(await pop(), fit);
-    queue.reject(await pop(), new Set());
-    const attempt = await pop();
-    queue.happened(event);
-    queue.reject(attempt, fit);
-    expect(queue.sizes).toEqual({ ...sizes, active: 3, backoff: 1 });
-    await simulation.run(1001);
-    expect(queue.sizes).toEqual({ ...sizes, active: 4 });
   });
 
   test('a change of the pod itself is worth a try; a change of its status is not', async () => {

@@ -2,8 +2,7 @@
 // Upstream: pkg/scheduler/backend/queue.
 //
 // Invariants: a pod is in at most one of the three (or in flight, being tried); events that happen while it is in flight are not lost on it; a pod that
-// failed waits 1 s, 2 s, 4 s ... at most 10 s before its next try, unless a node came or changed its taints;
-// nothing stays unschedulable for more than five minutes without a try.
+// failed waits 1 s, 2 s, 4 s ... at most 10 s before its next try; nothing stays unschedulable for more than five minutes without a try.
 
 import type { Pod } from '../../api/generated/types.ts';
 import type { Clock } from '../../env/clock.ts';
@@ -11,9 +10,6 @@ import type { ClusterEvent, QueuedPod } from '../framework/types.ts';
 import { Heap } from './heap.ts';
 
 const maxUnschedulable = 5 * 60_000;
-
-/** A node that begins to take pods finds them at once: a new cluster's DNS does not sit out a backoff while its first pods ask for names. */
-const opensNode = (event: ClusterEvent) => event === 'node add' || event === 'node taint';
 
 export interface QueueOptions {
   clock: Clock;
@@ -149,26 +145,17 @@ export class SchedulingQueue {
       rejectedBy,
       timestamp: this.#options.clock.now(),
     };
-    const helping = [...inFlight.events].filter((event) => this.#options.helps(event, rejectedBy));
-    if (rejectedBy.size > 0 && helping.some(opensNode)) this.#admit(again);
-    else if (rejectedBy.size === 0 || inFlight.changed || helping.length > 0) this.#backOff(again);
+    const helped = inFlight.changed || [...inFlight.events].some((event) => this.#options.helps(event, rejectedBy));
+    if (rejectedBy.size === 0 || helped) this.#backOff(again);
     else this.#unschedulable.set(uid, { queued: again, since: this.#options.clock.now() });
   }
 
   /** Something happened in the cluster. Left out, `concerns` means that it may help any pod. */
   happened(event: ClusterEvent, concerns: (pod: Pod) => boolean = () => true): void {
-    const isHelped = ({ rejectedBy, pod }: QueuedPod) => this.#options.helps(event, rejectedBy) && concerns(pod);
-    for (const [uid, { queued, cancel }] of opensNode(event) ? this.#backingOff : []) {
-      if (queued.rejectedBy.size === 0 || !isHelped(queued)) continue;
-      cancel();
-      this.#backingOff.delete(uid);
-      this.#admit(queued);
-    }
     for (const [uid, { queued }] of this.#unschedulable) {
-      if (!isHelped(queued)) continue;
+      if (!this.#options.helps(event, queued.rejectedBy) || !concerns(queued.pod)) continue;
       this.#unschedulable.delete(uid);
-      if (opensNode(event)) this.#admit(queued);
-      else this.#backOff(queued);
+      this.#backOff(queued);
     }
     for (const [uid, { queued, by }] of [...this.#gated]) {
       if (!this.#options.helps(event, new Set([by])) || !concerns(queued.pod)) continue;
