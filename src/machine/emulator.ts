@@ -11,7 +11,7 @@ import type { V86 as V86Class, V86Options } from 'v86';
 import { createTurns } from '../env/turns.ts';
 import { collectWasteAfterWork, collectWasteSoon } from '../env/waste.ts';
 import { type GuestClock, startGuestClock } from './guest-clock.ts';
-import { keepTranslationsSmall, type Translations, translateUnderLoad } from './guest-code.ts';
+import { instructionsSince, keepTranslationsSmall, type Translations, translateUnderLoad } from './guest-code.ts';
 import { restoreState, type Saveable, saveState } from './saved-state.ts';
 import { type EmulatedFileSystem, SharedFiles } from './shared-files.ts';
 
@@ -160,12 +160,9 @@ export async function createEmulator(parts: EmulatorParts, listeners: EmulatorLi
     const noteLoad = translateUnderLoad(translationsOf(internals.v86.cpu, setJitConfig));
     // translations that v86 has replaced keep their machine code until they are collected
     const noteWork = collectWasteAfterWork(wastefulInstructions);
-    let counted = emulator.get_instruction_counter();
+    const doneSince = instructionsSince(() => emulator.get_instruction_counter());
     internals.v86.yield = createTurns((tick) => {
-      const count = emulator.get_instruction_counter();
-      // the counter has 32 bits
-      const instructions = (count - counted) >>> 0;
-      counted = count;
+      const instructions = doneSince();
       noteLoad(instructions, time.now());
       noteWork(instructions);
       internals.v86.yield_callback(tick);

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { translateUnderLoad } from './guest-code.ts';
+import { instructionsSince, translateUnderLoad } from './guest-code.ts';
 
 /** A guest whose emulator makes a translation in each 50 ms in which it may. `after`: works so many instructions a ms for a while; says whether it may then. */
 function guest() {
@@ -54,4 +54,10 @@ test('what a long computation made outlasts a long rest and a short spell', () =
   after(60_000, 0);
   expect(made.count).toBeGreaterThan(300);
   expect(made.cleared).toBe(0);
+});
+
+test('instructions are counted also where the counter wraps', () => {
+  const counts = [2 ** 32 - 30, 2 ** 32 - 10, 5, 5];
+  const doneSince = instructionsSince(() => counts.shift() ?? 0);
+  expect([doneSince(), doneSince(), doneSince()]).toEqual([20, 15, 0]);
 });

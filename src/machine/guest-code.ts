@@ -34,6 +34,16 @@ export function keepTranslationsSmall(setJitConfig: SetJitConfig): void {
   setJitConfig(maxExtraBasicBlocks, 20);
 }
 
+/** Gives what says how many instructions were done since it was last asked. `counter`: v86's, which has 32 bits. */
+export function instructionsSince(counter: () => number): () => number {
+  let counted = counter();
+  return () => {
+    const before = counted;
+    counted = counter();
+    return (counted - before) >>> 0;
+  };
+}
+
 /** What v86 has of translations. */
 export interface Translations {
   setJitConfig: SetJitConfig;
