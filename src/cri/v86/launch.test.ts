@@ -78,14 +78,18 @@ describe.skipIf(!imageIsBuilt)(imageIsBuilt ? 'launch' : `launch (${notBuilt})`,
     expect((await run(config)).said).toBe('');
   });
 
-  test('rules are changed by the nft that stays loaded, past its renewal, and without it', async () => {
+  test('rules are changed by the nft that stays loaded, past its renewal, as it dies, and without it', async () => {
     const table = (port: number) =>
       `table ip t\ndelete table ip t\ntable ip t { chain c { tcp dport ${port} drop; }; }\n`;
     for (let port = 1; port <= 305; port++) await node.os.applyNftables(table(port));
     expect(await onNode('/usr/sbin/nft list table ip t; ps')).toMatch(/dport 305 [\s\S]*nft-server again/);
     await expect(node.os.applyNftables(`${table(1)}nonsense\n`)).rejects.toThrow(/nft: .*syntax error/);
-    expect(await onNode('/usr/sbin/nft list table ip t; killall nft-server')).toContain('dport 305 ');
-    await node.os.applyNftables(table(2));
+    expect(await onNode('/usr/sbin/nft list table ip t; killall -STOP nft-server')).toContain('dport 305 ');
+    const waiting = node.os.applyNftables(table(2));
+    await onNode('until [ $(grep -c /run/nft.sock /proc/net/unix) = 2 ]; do sleep 0.1; done; killall -KILL nft-server');
+    await waiting;
     expect(await onNode('/usr/sbin/nft list table ip t')).toContain('dport 2 ');
+    await node.os.applyNftables(table(3));
+    expect(await onNode('/usr/sbin/nft list table ip t')).toContain('dport 3 ');
   });
 });

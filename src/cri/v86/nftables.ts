@@ -7,16 +7,16 @@ import { RuntimeError } from '../runtime.ts';
 /** As `nft -f -`: all of the script or nothing. Rejects in nft's words. */
 export async function applyNftables(agent: Agent, script: string): Promise<void> {
   const resident = agent.open(['tcp', 'path', '/run/nft.sock']);
-  const isThere = await resident.started.then(
-    () => true,
-    () => false,
-  );
-  // somebody may have killed it in the node's shell
-  if (!isThere) return feed(agent, ['nft', '-f', '-'], script);
   const said = collect(resident.stdout);
-  await resident.write(toBytes(script));
-  resident.end();
-  await resident.result;
+  try {
+    await resident.started;
+    await resident.write(toBytes(script));
+    resident.end();
+    await resident.result;
+  } catch {
+    // Somebody may have killed it in the node's shell, a while or a moment ago. A connection is refused or reset only with the script unread
+    return feed(agent, ['nft', '-f', '-'], script);
+  }
   const answer = new TextDecoder().decode(await said);
   if (answer !== '0') throw new RuntimeError('InvalidArgument', `nft: ${answer.slice(1).trim() || 'it has ended'}`);
 }
