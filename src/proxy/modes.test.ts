@@ -154,6 +154,53 @@ describe.skipIf(!imageIsBuilt)(
       });
     });
 
+    test('a table that is changed step by step is the one that is written whole, and no change makes half a table', async () => {
+      const sticky = (timeoutSeconds: number) => ({
+        sessionAffinity: 'ClientIP',
+        sessionAffinityConfig: { clientIP: { timeoutSeconds } },
+      });
+      const other = routes(
+        ['near'],
+        { type: 'ClusterIP', clusterIP: '10.96.0.6', ports: [{ name: 'tcp', protocol: 'TCP', port: 80 }] },
+        ['default', 'other'],
+      );
+      const steps = [
+        routes(['near']),
+        [...routes(['near', 'far'], sticky(60)), ...other],
+        routes(['near', 'far'], sticky(90)),
+        routes(['far'], { internalTrafficPolicy: 'Local', externalTrafficPolicy: 'Local' }),
+        routes([], { internalTrafficPolicy: 'Local' }),
+        routes(['far'], { loadBalancerSourceRanges: ['10.0.0.0/8'] }),
+        other,
+      ];
+      // nft lists chains and elements in the order of their coming
+      const listed = async ({ os }: TestNode) => {
+        const text = new TextDecoder().decode(
+          (await os.run(['nft', '-s', 'list', 'table', 'ip', 'kube-proxy'])).stdout,
+        );
+        const sorted = text.replace(/elements = \{([^}]*)\}/g, (_, all: string) =>
+          all.trim().split(/,\s+/).sort().join(),
+        );
+        return sorted
+          .split(/\n\t(?=set|map|chain)/)
+          .map((part) => part.replace(/[\s}]+$/, ''))
+          .sort();
+      };
+      const changed = nftablesBackend(one.os);
+      for (const step of steps) {
+        await changed.next(step, node)?.write();
+        await nftablesBackend(two.os).next(step, node)?.write();
+        const whole = await listed(two);
+        expect(whole.length).toBeGreaterThan(20);
+        expect(await listed(one)).toEqual(whole);
+      }
+      await run('nft delete table ip kube-proxy');
+      await expect(changed.next([...other, ...routes([])], node)?.write()).rejects.toThrow('No such file');
+      await changed.next(other, node)?.write();
+      expect(await listed(one)).toEqual(await listed(two));
+      for (const { os } of [one, two]) await nftablesBackend(os).remove();
+    });
+
     test('the health check says whether the node has endpoints, as long as the Service asks for it', async () => {
       const checks = new HealthChecks(one.os.ports!, (_, error) => expect.fail(String(error)));
       const spec = { externalTrafficPolicy: 'Local', healthCheckNodePort: 31000 };

@@ -1,4 +1,4 @@
-// An nftables table as data, and its text for `nft -f`: made anew as a whole, or changed into another in one transaction.
+// An nftables table as data, and its text for `nft -f`: made anew as a whole. nft-change.ts turns one into another.
 
 export interface Chain {
   name: string;
@@ -31,28 +31,6 @@ export function renderTable(table: Table): string {
 
 /** The script that deletes a table if it is there. */
 export const renderRemoval = (name: string): string => `add table ip ${name}\ndelete table ip ${name}\n`;
-
-/** The script that turns one table into another. What the kernel put into dynamic sets stays: clients keep the endpoint they had. */
-export function renderChange(from: Table, to: Table): string {
-  const { name } = to;
-  const shape = ({ kind, name: of, type, options = [] }: NftSet) => [kind, of, type, ...options].join(' ');
-  const kept = new Set(to.sets.map(shape));
-  const stay = new Set(to.chains.map((chain) => chain.name));
-  return [
-    // without rules nothing refers to what goes
-    `flush table ip ${name}`,
-    ...from.sets.flatMap((set) =>
-      !kept.has(shape(set))
-        ? [`delete ${set.kind} ip ${name} ${set.name}`]
-        : set.options
-          ? []
-          : [`flush ${set.kind} ip ${name} ${set.name}`],
-    ),
-    ...from.chains.filter((chain) => !stay.has(chain.name)).map((chain) => `delete chain ip ${name} ${chain.name}`),
-    ...bodyOf(to),
-    '',
-  ].join('\n');
-}
 
 function bodyOf(table: Table): string[] {
   const lines = [`table ip ${table.name} {`, `  comment "${table.comment}"`];

@@ -2,7 +2,8 @@
 
 import type { NodeOs } from '../../cri/node-os.ts';
 import type { Backend } from '../backend.ts';
-import { renderChange, renderRemoval, renderTable, type Table } from '../nft.ts';
+import { renderRemoval, renderTable, type Table } from '../nft.ts';
+import { renderChange } from '../nft-change.ts';
 import { buildTable } from './rules.ts';
 
 export function nftablesBackend(os: NodeOs): Backend {

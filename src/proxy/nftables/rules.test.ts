@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { Endpoint, EndpointSlice, Service, ServiceSpec } from '../../api/generated/types.ts';
-import { chainName, renderChange, renderTable } from '../nft.ts';
+import { chainName, renderTable } from '../nft.ts';
+import { renderChange } from '../nft-change.ts';
 import { type ProxyNode, routesOf } from '../routes.ts';
 import { buildTable as tableOf } from './rules.ts';
 
@@ -322,10 +323,9 @@ test('a change keeps the clients that a set remembers, and takes away what is no
       node,
     );
   const script = renderChange(table('10.244.1.2', '10.244.1.3'), table('10.244.1.2'));
-  expect(script).toMatch(/^flush table ip kube-proxy\n/);
   expect(script.match(/^delete set ip kube-proxy affinity-\S+__10\.244\.1\.3\/8080$/gm)).toHaveLength(1);
   expect(script.match(/^delete chain ip kube-proxy endpoint-\S+__10\.244\.1\.3\/8080$/gm)).toHaveLength(1);
-  expect(script).toContain('flush map ip kube-proxy service-ips\n');
+  expect(script).not.toMatch(/service-ips|masquerading|chain ip kube-proxy endpoint-\S+__10\.244\.1\.2/);
   expect(script).not.toMatch(/^(flush|delete) set ip kube-proxy affinity-\S+__10\.244\.1\.2/m);
   const sooner = { ...spec, sessionAffinityConfig: { clientIP: { timeoutSeconds: 60 } } };
   const other = buildTable([service('web', sooner)], [slice('web', [here('10.244.1.2')])], node);
