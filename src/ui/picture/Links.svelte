@@ -1,4 +1,4 @@
-<!-- The lines between the boxes, and what travels along them. Every moving dot is one trace event; a link lights up when a heartbeat passes. -->
+<!-- The lines between the boxes, and what travels along them. A link lights up when a heartbeat passes. -->
 <script lang="ts">
   import type { Apart } from '../../explain/policies.ts';
   import { linkKey } from '../state/traffic.svelte.ts';
@@ -6,6 +6,7 @@
   import { arcPath, type Box, type Geometry, serverTrack, sideTrack, trackPath } from './geometry.svelte.ts';
   import { wireInWords } from './in-words.ts';
   import type { ServiceView } from './model.ts';
+  import Signals from './Signals.svelte';
   import { wayUp } from './way.ts';
 
   interface Props {
@@ -53,7 +54,6 @@
     return name === members[members.length - 1]?.name || role.get(name)?.role === 'kube-controller-manager';
   }
 
-  /** The way of a signal, and whether it is travelled backwards. */
   function way(from: string, to: string): { d: string; back: boolean } | undefined {
     const ahead = path(from, to);
     if (ahead) return { d: ahead, back: false };
@@ -138,11 +138,8 @@
     <path class="apart" d={cut.d} />
     <path class="cross" d={cut.cross} />
   {/each}
-  {#each page.traffic.signals as signal (signal.id)}
-    {@const on = way(signal.from, signal.to)}
-    {#if on}<circle class="signal {signal.tone}" class:back={on.back} r="3.5" style:offset-path="path('{on.d}')" />{/if}
-  {/each}
 </svg>
+<Signals signals={page.traffic.signals} {way} />
 
 <style>
   svg {
@@ -228,43 +225,5 @@
     offset-distance: 50%;
     offset-rotate: 0deg;
     stroke-width: 2.5;
-  }
-
-  .signal {
-    fill: var(--accent);
-    stroke: var(--surface);
-    stroke-width: 1;
-    offset-distance: 0%;
-    animation: travel 0.65s cubic-bezier(0.4, 0, 0.3, 1) forwards;
-  }
-
-  .signal.store,
-  .signal.raft {
-    fill: var(--pennant);
-  }
-
-  .signal.watch {
-    fill: var(--ready);
-  }
-
-  .signal.back {
-    animation-direction: reverse;
-    animation-fill-mode: both;
-  }
-
-  @keyframes travel {
-    from {
-      offset-distance: 0%;
-    }
-
-    to {
-      offset-distance: 100%;
-    }
-  }
-
-  @media (prefers-reduced-motion: reduce) {
-    .signal {
-      display: none;
-    }
   }
 </style>

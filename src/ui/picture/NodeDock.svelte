@@ -175,7 +175,6 @@
     height: 5px;
     border-radius: 3px;
     background: linear-gradient(var(--accent), var(--accent)) 0 0 / calc(var(--share) * 100%) 100% no-repeat, var(--line);
-    transition: background-size 0.4s;
   }
 
   /* the basin: stepped walls, open at the top */
@@ -193,7 +192,6 @@
     border-radius: 0 0 4px 4px;
     margin: 0 8px;
     background: linear-gradient(to bottom, transparent, color-mix(in srgb, var(--surface) 75%, transparent) 45%);
-    transition: border-color 0.2s;
   }
 
   .basin::before,
@@ -205,7 +203,6 @@
     height: 10px;
     border: solid var(--wall);
     border-width: 2px 0 0;
-    transition: border-color 0.2s;
   }
 
   .basin::before {

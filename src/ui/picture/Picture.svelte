@@ -208,9 +208,6 @@
     padding: 9px;
     border: 1px dashed var(--line-2);
     border-radius: var(--r-s);
-    transition:
-      border-color 0.3s,
-      background 0.3s;
   }
 
   .dense {

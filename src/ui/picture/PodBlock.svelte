@@ -59,11 +59,7 @@ ${block.view.message}` : ''}"
     text-align: left;
     line-height: 1.25;
     overflow: hidden;
-    transition:
-      background-color 0.4s,
-      border-color 0.4s,
-      opacity 0.3s,
-      box-shadow 0.15s;
+    transition: opacity 0.3s;
   }
 
   .pod::before {
@@ -72,7 +68,6 @@ ${block.view.message}` : ''}"
     inset: 0 auto 0 0;
     width: 4px;
     background: var(--tone);
-    transition: background 0.4s;
   }
 
   .pod:hover {

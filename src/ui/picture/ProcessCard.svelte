@@ -61,10 +61,6 @@
     box-shadow: var(--shadow-1);
     text-align: left;
     line-height: 1.3;
-    transition:
-      border-color 0.2s,
-      background 0.3s,
-      box-shadow 0.2s;
   }
 
   .card:hover {

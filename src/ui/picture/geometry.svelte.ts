@@ -1,7 +1,6 @@
 // Where things stand in the picture, measured from the page itself, so that links can be drawn between boxes that CSS laid out.
 
 import type { Attachment } from 'svelte/attachments';
-import { pageNow } from '../state/page-time.ts';
 
 export interface Box {
   x: number;
@@ -10,6 +9,9 @@ export interface Box {
   height: number;
 }
 
+/** A movement begins a frame or two after its cause. */
+const stillFrames = 4;
+
 export class Geometry {
   boxes = $state.raw<ReadonlyMap<string, Box>>(new Map());
   width = $state(0);
@@ -17,8 +19,7 @@ export class Geometry {
   readonly #elements = new Map<string, HTMLElement>();
   readonly #anchors = new Map<string, Attachment<HTMLElement>>();
   #root: HTMLElement | undefined;
-  #until = 0;
-  #measuring = false;
+  #framesLeft = 0;
 
   /** The element everything is measured in. */
   root: Attachment<HTMLElement> = (element) => {
@@ -49,22 +50,20 @@ export class Geometry {
     return anchor;
   }
 
-  /** Measures now and until movements have ended. */
+  /** Measures in the next frames, and for as long as something moves. */
   settle(): void {
-    this.#until = pageNow() + 500;
-    if (this.#measuring) return;
-    this.#measuring = true;
     const frame = () => {
-      this.#measure();
-      if (pageNow() < this.#until && this.#root) requestAnimationFrame(frame);
-      else this.#measuring = false;
+      this.#framesLeft = this.#measure() ? stillFrames : this.#framesLeft - 1;
+      if (this.#framesLeft > 0) requestAnimationFrame(frame);
     };
-    requestAnimationFrame(frame);
+    if (this.#framesLeft === 0) requestAnimationFrame(frame);
+    this.#framesLeft = stillFrames;
   }
 
-  #measure(): void {
+  /** Whether anything has moved. */
+  #measure(): boolean {
     const root = this.#root;
-    if (!root) return;
+    if (!root) return false;
     const origin = root.getBoundingClientRect();
     // what is drawn inside a zoomed element is drawn in its own, smaller units
     const zoom = origin.width / (root.offsetWidth || origin.width) || 1;
@@ -80,7 +79,9 @@ export class Geometry {
     }
     this.width = origin.width / zoom;
     this.height = origin.height / zoom;
-    if (changed(this.boxes, boxes)) this.boxes = boxes;
+    if (!changed(this.boxes, boxes)) return false;
+    this.boxes = boxes;
+    return true;
   }
 }
 

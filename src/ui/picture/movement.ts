@@ -1,4 +1,6 @@
-// How pods move from one place of the picture to another: the same block, carried over, unless the reader asked for less motion.
+// How things move in the picture. A pod is the same block, carried over to its new place, unless the reader asked for less motion.
+//
+// Only transforms and opacity are animated, which the compositor does by itself: a colour that fades has the page painted in every frame, while nodes need the cores.
 
 import { cubicOut } from 'svelte/easing';
 import { type CrossfadeParams, crossfade, fade } from 'svelte/transition';
@@ -16,3 +18,27 @@ export function createMovement() {
 }
 
 export type Movement = ReturnType<typeof createMovement>;
+
+const known = new Map<string, Keyframe[]>();
+const mostKnown = 200;
+/** Pixels between the points at which a path is looked at. */
+const stride = 4;
+
+/** Keyframes that carry an element along an SVG path at an even pace: its ends, and the points where it bends. */
+export function stepsAlong(d: string): Keyframe[] {
+  const before = known.get(d);
+  if (before) return before;
+  const path = document.createElementNS('http://www.w3.org/2000/svg', 'path');
+  path.setAttribute('d', d);
+  const length = path.getTotalLength();
+  const count = Math.max(1, Math.ceil(length / stride));
+  const points = Array.from({ length: count + 1 }, (_, at) => path.getPointAtLength((length * at) / count));
+  const steps = points.flatMap(({ x, y }, at) => {
+    const [a, b] = [points[at - 1], points[at + 1]];
+    const isStraight = a && b && Math.hypot(a.x + b.x - 2 * x, a.y + b.y - 2 * y) < 0.01;
+    return isStraight ? [] : [{ offset: at / count, transform: `translate(${x}px, ${y}px)` }];
+  });
+  if (known.size >= mostKnown) known.clear();
+  known.set(d, steps);
+  return steps;
+}

@@ -1,0 +1,53 @@
+<!-- What travels along the lines: every moving dot is one trace event. The compositor alone moves them, since a dot that the page must paint anew in every frame
+     takes more of the processor than the pod whose start it tells of. -->
+<script lang="ts">
+  import { untrack } from 'svelte';
+  import type { Signal } from '../state/traffic.svelte.ts';
+  import { stepsAlong } from './movement.ts';
+
+  interface Props {
+    signals: readonly Signal[];
+    /** The way of a signal, and whether it is travelled backwards. */
+    way(from: string, to: string): { d: string; back: boolean } | undefined;
+  }
+  let { signals, way }: Props = $props();
+
+  function travel(dot: HTMLElement, { from, to }: Signal): void {
+    const on = untrack(() => way(from, to));
+    if (!on) dot.hidden = true;
+    else dot.animate(stepsAlong(on.d), { duration: 650, easing: 'cubic-bezier(0.4, 0, 0.3, 1)', direction: on.back ? 'reverse' : 'normal', fill: 'both' });
+  }
+</script>
+
+{#each signals as signal (signal.id)}
+  <span class="signal {signal.tone}" {@attach (dot) => travel(dot, signal)}></span>
+{/each}
+
+<style>
+  .signal {
+    position: absolute;
+    inset: -4px auto auto -4px;
+    z-index: 3;
+    width: 8px;
+    height: 8px;
+    border: 1px solid var(--surface);
+    border-radius: 50%;
+    background: var(--accent);
+    pointer-events: none;
+  }
+
+  .store,
+  .raft {
+    background: var(--pennant);
+  }
+
+  .watch {
+    background: var(--ready);
+  }
+
+  @media (prefers-reduced-motion: reduce) {
+    .signal {
+      display: none;
+    }
+  }
+</style>
