@@ -144,8 +144,6 @@ try {
     interactive.push(times.interactive);
     ready.push(times.ready);
 
-    await kubectl(page, 'delete deployment bench --ignore-not-found');
-    await until(page, 'get pods -l app=bench', (stdout) => !stdout.includes('bench'));
     const applied = Date.now();
     await kubectl(page, 'create deployment bench --image=busybox:1.36 --replicas=2 -- sleep 3600');
     await until(page, 'rollout status deployment bench', (stdout) => stdout.includes('successfully rolled out'));
@@ -157,6 +155,9 @@ try {
     await until(page, 'get deployments', (stdout) => stdout.includes('bench'));
     relisted.push(Date.now() - reloaded);
     await bothLinuxNodesReady(page);
+    // sleep takes no notice of SIGTERM
+    await kubectl(page, 'delete deployment bench');
+    await kubectl(page, 'delete pods -l app=bench --grace-period=1');
   }
   rows.push(['navigation, assets cached -> shell interactive', `${median(interactive)} ms`, '1500 ms']);
   rows.push([
@@ -167,10 +168,8 @@ try {
   rows.push(['apply (image present) -> 2 busybox pods Running', `${median(running)} ms`, '1000 ms']);
   rows.push(['reload -> previous objects listed', `${median(relisted)} ms`, '3000 ms']);
 
-  // idle is: the pods are gone (sleep takes no notice of SIGTERM: 30 s) and the page has settled
-  await kubectl(page, 'delete deployment bench');
-  await until(page, 'get pods -l app=bench', (stdout) => !stdout.includes('bench'));
-  await sleep(10_000);
+  // idle is: the page has settled and collected its waste
+  await sleep(40_000);
   const before = page.usage();
   const seconds = 30;
   await sleep(seconds * 1000);
