@@ -36,7 +36,8 @@ spec:
         - -c
         - |
           trap exit TERM; echo $NODE > /tmp/index.html; httpd -h /tmp
-          while sleep 0.4; do printf 'GET / HTTP/1.0\r\n\r\n' | nc -w 2 crew 80 2>&1 | grep ^node || echo nobody; done
+          # -w limits only the connecting: for a peer that vanishes after it, nc waits for ever
+          while sleep 0.4; do printf 'GET / HTTP/1.0\r\n\r\n' | timeout 10 nc -w 2 crew 80 2>&1 | grep ^node || echo nobody; done
 ---
 apiVersion: v1
 kind: Service
