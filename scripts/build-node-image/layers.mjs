@@ -21,6 +21,7 @@ import { cached, images, program, recipeHash, say, sha256 } from './context.mjs'
 import { copyrightsOf, unpackPackages, unpackWithDependencies } from './debian.mjs';
 import { prepare } from './prepare.mjs';
 import { standIn } from './stand-in.mjs';
+import { blankUnwindTables } from './unwind-tables.mjs';
 
 const source = join(images, 'containers');
 // raise it when the same recipe gives another layer than before: layers are kept by their recipes
@@ -40,6 +41,7 @@ const format = 1;
  * @property {string} [files] folder of files of ours, default <name>/files
  * @property {Record<string, string>} [compile] program -> folder of C files
  * @property {string} [prepared] where that goes which the script <name>/prepare.sh makes with the layer's programs
+ * @property {string[]} [neverUnwind] static programs that do without their unwind tables
  * @property {boolean} [applets] links for busybox's applets
  * @property {Record<string, string>} [links]
  * @property {Record<string, string>} [archives] tar -> directory whose files it holds once more: a node reads one file many times quicker than a thousand
@@ -107,6 +109,7 @@ async function fill(tree, name, recipe, users) {
       const script = join(source, name, 'prepare.sh');
       await prepare(tree, { path: recipe.prepared, script, whole, programs });
     }
+    blankUnwindTables(tree, recipe.neverUnwind);
     if (recipe.applets) addBusyboxLinks(tree, base);
     const files = join(source, recipe.files ?? join(name, 'files'));
     if (existsSync(files)) tree.copy(files);

@@ -8,6 +8,7 @@ import { buildAgent } from './agent.mjs';
 import { addBusyboxLinks, addPrograms, cpio, Tree } from './archive.mjs';
 import { assembled, cached, images, recipeHash, say } from './context.mjs';
 import { commonLicences, copyrightsOf, unpackBusybox, unpackPackages } from './debian.mjs';
+import { blankUnwindTables } from './unwind-tables.mjs';
 
 const node = join(images, 'node');
 const iptables = ['iptables', 'iptables-save', 'iptables-restore', 'ip6tables', 'ip6tables-save', 'ip6tables-restore'];
@@ -31,6 +32,7 @@ function baseTree(recipe, packages, agent) {
   for (const path of [...empty, '/var/lib', '/var/log']) tree.directory(path);
   const provided = new Map([['libsystemd.so.0', readFileSync(join(agent, 'libsystemd.so.0'))]]);
   addPrograms(tree, packages, ['/bin/busybox', ...Object.values(recipe.programs).flat()], provided);
+  blankUnwindTables(tree, recipe.neverUnwind);
   addBusyboxLinks(tree, packages);
   for (const name of iptables) tree.link(`/usr/sbin/${name}`, 'xtables-nft-multi');
   const extensions = recipe.xtables.map((name) => `/usr/lib/i386-linux-gnu/xtables/${name}.so`);
@@ -41,8 +43,8 @@ function baseTree(recipe, packages, agent) {
 
 /** Resolves with a directory that holds `base.cpio.br`, `packages.json`, `copyright` and the two BIOS images. */
 function buildBase(recipe, agent) {
-  const { suite, programs, libraries, files, xtables } = recipe;
-  const hash = recipeHash([], JSON.stringify({ suite, programs, libraries, files, xtables }));
+  const { suite, programs, libraries, files, xtables, neverUnwind } = recipe;
+  const hash = recipeHash([], JSON.stringify({ suite, programs, libraries, files, xtables, neverUnwind }));
   return cached('node-base', hash, async (out) => {
     const work = mkdtempSync(join(tmpdir(), 'drydock-base-'));
     try {
