@@ -9,7 +9,7 @@ export interface Box {
   height: number;
 }
 
-/** A movement begins a frame or two after its cause. */
+/** So many frames without a change end the measuring. */
 const stillFrames = 4;
 
 export class Geometry {
@@ -54,10 +54,20 @@ export class Geometry {
   settle(): void {
     const frame = () => {
       this.#framesLeft = this.#measure() ? stillFrames : this.#framesLeft - 1;
+      if (this.#framesLeft === 0 && this.#isAnimated()) this.#framesLeft = stillFrames;
       if (this.#framesLeft > 0) requestAnimationFrame(frame);
     };
     if (this.#framesLeft === 0) requestAnimationFrame(frame);
     this.#framesLeft = stillFrames;
+  }
+
+  /** On a busy machine a movement may be long in beginning. */
+  #isAnimated(): boolean {
+    const anchors = [...this.#elements.values()];
+    return (this.#root?.getAnimations({ subtree: true }) ?? []).some(({ effect, playState }) => {
+      const { target, pseudoElement } = effect as KeyframeEffect;
+      return playState === 'running' && !pseudoElement && anchors.some((anchor) => target?.contains(anchor));
+    });
   }
 
   /** Whether anything has moved. */

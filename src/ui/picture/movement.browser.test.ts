@@ -1,0 +1,47 @@
+import { expect, onTestFinished, test } from 'vitest';
+import { Geometry, trackPath } from './geometry.svelte.ts';
+import { stepsAlong } from './movement.ts';
+
+function boxInRoot() {
+  const root = document.body.appendChild(document.createElement('div'));
+  const box = root.appendChild(document.createElement('div'));
+  root.style.cssText = 'position: fixed; inset: 0';
+  box.style.cssText = 'width: 8px; height: 8px';
+  onTestFinished(() => root.remove());
+  return { root, box };
+}
+
+test('a dot keeps to its track, round the corner and at an even pace, in few steps', () => {
+  const steps = stepsAlong(
+    trackPath([
+      [10, 10],
+      [10, 110],
+      [310, 110],
+    ]),
+  );
+  const { box } = boxInRoot();
+  const animation = box.animate(steps, { duration: 400, fill: 'both' });
+  animation.pause();
+  const at = (time: number) => {
+    animation.currentTime = time;
+    const { x, y } = box.getBoundingClientRect();
+    return [x, y].map((pixels) => Math.round(pixels / 10) * 10);
+  };
+  expect([0, 50, 100, 200, 400].map(at)).toEqual([
+    [10, 10],
+    [10, 60],
+    [10, 110],
+    [110, 110],
+    [310, 110],
+  ]);
+  expect(steps.length).toBeLessThan(10);
+});
+
+test('a box is followed to the end of its movement, however late that begins', async () => {
+  const { root, box } = boxInRoot();
+  const geometry = new Geometry();
+  geometry.root(root);
+  geometry.anchor('box')(box);
+  await box.animate({ transform: 'translateX(300px)' }, { delay: 600, duration: 300, fill: 'both' }).finished;
+  await expect.poll(() => geometry.boxes.get('box')?.x).toBe(300);
+});
