@@ -21,6 +21,9 @@ import { startWorkerCluster, type WorkerCluster } from './worker-cluster.ts';
 
 export { acceptInvitations } from './page-bridge.ts';
 
+/** Trace events whose drawing leaves so much waste that it is worth collecting. */
+const wastefulEvents = 500;
+
 export interface PageClusterOptions {
   config?: ClusterConfig;
   /** A phone: no emulated machines. */
@@ -143,7 +146,7 @@ async function run(options: PageClusterOptions, lock: ClusterLock): Promise<Clus
   addEventListener('pagehide', endSharing, { signal });
   document.addEventListener('visibilitychange', look, { signal });
   look();
-  const noteWork = collectWasteAfterWork(2000);
+  const noteWork = collectWasteAfterWork(wastefulEvents);
   cluster.trace.subscribe((events) => noteWork(events.length));
   const nodeImage = image ? Promise.resolve() : wantsLinux ? adoptImageWhenBuilt(cluster, options.base) : undefined;
   if (import.meta.env.PROD) void import('./offline.ts').then(({ keepOffline }) => keepOffline(options.base, nodeImage));
