@@ -12,10 +12,10 @@
   }
   let { signals, way }: Props = $props();
 
+  // No `fill`: Chromium looks at every ended animation that has one in each frame, which keeps it and its dot from being collected for as long as the page is busy.
   function travel(dot: HTMLElement, { from, to }: Signal): void {
     const on = untrack(() => way(from, to));
-    if (!on) dot.hidden = true;
-    else dot.animate(stepsAlong(on.d), { duration: 650, easing: 'cubic-bezier(0.4, 0, 0.3, 1)', direction: on.back ? 'reverse' : 'normal', fill: 'both' });
+    if (on) dot.animate(stepsAlong(on.d), { duration: 650, easing: 'cubic-bezier(0.4, 0, 0.3, 1)', direction: on.back ? 'reverse' : 'normal' });
   }
 </script>
 
@@ -34,6 +34,8 @@
     border-radius: 50%;
     background: var(--accent);
     pointer-events: none;
+    /* seen only while it travels */
+    transform: scale(0);
   }
 
   .store,
