@@ -1,6 +1,8 @@
+import { flushSync, mount, unmount } from 'svelte';
 import { expect, onTestFinished, test } from 'vitest';
 import { Geometry, trackPath } from './geometry.svelte.ts';
 import { stepsAlong } from './movement.ts';
+import Signals from './Signals.svelte';
 
 function boxInRoot() {
   const root = document.body.appendChild(document.createElement('div'));
@@ -35,6 +37,18 @@ test('a dot keeps to its track, round the corner and at an even pace, in few ste
     [310, 110],
   ]);
   expect(steps.length).toBeLessThan(10);
+});
+
+test('a dot that has arrived is not seen, and has no animation left that would keep it in memory', async () => {
+  const { box } = boxInRoot();
+  const signals = [{ id: 1, from: 'a', to: 'b', tone: 'write' as const }];
+  const shown = mount(Signals, { target: box, props: { signals, way: () => ({ d: 'M0 0L50 0', back: false }) } });
+  onTestFinished(() => unmount(shown));
+  flushSync();
+  const dot = box.firstElementChild as Element;
+  const seen = () => [dot.getAnimations().length, dot.getBoundingClientRect().width > 0];
+  expect(seen()).toEqual([1, true]);
+  await expect.poll(seen).toEqual([0, false]);
 });
 
 test('a box is followed to the end of its movement, however late that begins', async () => {
