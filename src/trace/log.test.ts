@@ -57,6 +57,20 @@ describe('TraceLog', () => {
     expect(log.consequences(user!).map((found) => found.spanId)).toEqual(chain);
   });
 
+  test('what came of a write is found although the writer heard of a pause late, so that its clock is ahead of the others', () => {
+    const log = new TraceLog();
+    log.append([{ ...committed('write', 'user', '10'), time: 900 }]);
+    log.append([event('kubelet', { gate: 'sync pod', time: 0, causes: [{ resourceVersion: '10' }] })]);
+    expect(log.consequences(log.commitOf('10')!).map((found) => found.spanId)).toEqual(['write', 'kubelet']);
+  });
+
+  test('a request is found as the cause of a write although it was reported later, by a clock that is ahead', () => {
+    const log = new TraceLog();
+    log.append([committed('write', 'loop', '10')]);
+    log.append([event('loop', { time: 900 })]);
+    expect(log.why(log.commitOf('10')!).map((found) => found.spanId)).toEqual(['loop', 'write']);
+  });
+
   test('an event that waits at a gate has causes too', () => {
     const log = new TraceLog();
     log.append([committed('write', 'none', '10')]);

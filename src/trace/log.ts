@@ -8,7 +8,7 @@
 import type { Cause, Gate, ObjectReference } from '../env/trace.ts';
 import type { TraceEvent, UnplacedEvent } from './event.ts';
 
-/** How far the clocks of two processes may differ, in ms. */
+/** How far the clocks of two processes differ as a rule, in ms. One that hears of a pause late stays further ahead until the pause ends, so time alone decides nothing. */
 const skew = 250;
 
 export interface TraceFilter {
@@ -164,7 +164,7 @@ export class TraceLog {
     const effects = new Map<TraceEvent, TraceEvent[]>();
     for (const later of this.#events) {
       // an effect may have arrived a little before its cause, but has not happened long before it
-      if (later.time < event.time - skew) continue;
+      if (later.seq < event.seq && later.time < event.time - skew) continue;
       for (const cause of this.causesOf(later)) {
         const known = effects.get(cause);
         if (known) known.push(later);
@@ -215,11 +215,11 @@ function isOutcome({ gate, detail }: UnplacedEvent): boolean {
   return status === 403 || status === 422;
 }
 
-/** The last event of another span before `event`: by arrival, or by time where its batch came later. */
+/** The last event of another span before `event`: by arrival, or by time where its batch came later, or else the one that began the span. */
 function lastBefore(span: readonly TraceEvent[], event: UnplacedEvent & { seq?: number }): TraceEvent | undefined {
   const seq = event.seq ?? Number.POSITIVE_INFINITY;
   const arrived = span.filter((other) => other.seq < seq);
-  return arrived[arrived.length - 1] ?? span.filter((other) => other.time <= event.time + skew).at(-1);
+  return arrived[arrived.length - 1] ?? span.findLast((other) => other.time <= event.time + skew) ?? span[0];
 }
 
 function matches(event: TraceEvent, filter: TraceFilter): boolean {
