@@ -66,6 +66,7 @@ class ClusterRun {
         members,
         snapshotBytes: 20_000,
         readMode: this.seed % 2 === 0 ? 'safe' : 'lease',
+        heartbeatTicks: this.seed % 3 === 0 ? 1 : 3,
         // as far apart as the saboteur sets clocks
         maxClockRatio: 4,
       }),

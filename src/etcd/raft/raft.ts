@@ -154,6 +154,15 @@ export class Raft {
     }
   }
 
+  /** How many ticks may be given together: up to a leader's next heartbeat; for its follower one more than between two, and never past its election timeout. */
+  get slack(): number {
+    const { heartbeatTicks } = this.config;
+    if (this.role === 'leader') return Math.max(1, heartbeatTicks - this.heartbeatElapsed);
+    return this.leader === ''
+      ? 1
+      : Math.max(1, Math.min(heartbeatTicks + 1, this.electionTimeout - this.electionElapsed));
+  }
+
   /** Stands for election at once, with a pre-vote: where there is a leader that disturbs nobody. */
   campaign(): void {
     if (this.role !== 'leader' && this.promotable && !this.keepsVote) hup(this, 'preVote');

@@ -3,7 +3,7 @@
 //
 // Invariants: nothing is served from before the disk was read; a member whose disk is damaged forgets everything and joins anew.
 
-import { type Cancel, every } from '../../env/clock.ts';
+import type { Cancel } from '../../env/clock.ts';
 import { CorruptLogError, LostDiskError } from '../../env/disk.ts';
 import type { Env, Json } from '../../env/env.ts';
 import { messageOf } from '../../env/errors.ts';
@@ -24,6 +24,7 @@ import { Replica } from './replica.ts';
 import { loadSnapshot, takeSnapshot } from './snapshot.ts';
 import { State } from './state.ts';
 import { type Loaded, Storage } from './storage.ts';
+import { Ticker } from './ticker.ts';
 
 export interface EtcdMemberConfig {
   name: string;
@@ -50,6 +51,8 @@ export interface EtcdMemberConfig {
 }
 
 const electionTicks = 10;
+/** From one look for leases that ran out to the next. */
+const leaseTicks = 5;
 /** How often a member that just started tries to be elected before its time. */
 const maxEarlyTries = 8;
 /** Entries kept in memory for followers that lag, and their bytes. */
@@ -84,6 +87,7 @@ export class EtcdMember {
   private readonly replies = new Map<string, HelloReply>();
   private resolveUp!: (replica: Replica) => void;
   private resolveFailed!: (error: unknown) => void;
+  private ticker: Ticker | undefined;
   private cancels: Cancel[] = [];
   private stopped = false;
   private shown = '';
@@ -111,7 +115,10 @@ export class EtcdMember {
     this.peers = new Peers(env.network.channel('raft'), env, {
       nameOf: (id) => this.state.attributes.get(id)?.name,
       clusterId: () => this.identity?.clusterId ?? '',
-      receive: (message) => this.replica?.receive(message),
+      receive: (message) => {
+        this.ticker?.catchUp();
+        this.replica?.receive(message);
+      },
       hello: (from, incarnation) => this.hello(from, incarnation),
       helloReply: (reply) => void this.replies.set(reply.name, reply),
       call: (method, args) => answerCall(this, method, args),
@@ -208,14 +215,8 @@ export class EtcdMember {
       { tag: randomHex(env.random, 6), timeout: this.timeout, unread: this.config.logIsUnread },
     );
     this.replica = replica;
-    const beat = () => {
-      if (this.stopped) return;
-      this.cancels[0] = this.clock.after(this.tick / this.own.rate, beat);
-      if (this.peers.paused) return;
-      replica.tick();
-      this.watchLeader();
-    };
-    this.cancels = [this.clock.after(this.tick, beat), () => {}, every(this.clock, 500, () => this.leases.tick())];
+    this.ticker = this.startTicker(replica);
+    this.cancels = [() => {}];
     const { corruptCheckInterval = 0 } = this.config;
     if (corruptCheckInterval > 0) this.cancels.push(checkRegularly(this, corruptCheckInterval));
     if (identity.initial.length === 1) raft.campaign();
@@ -223,6 +224,25 @@ export class EtcdMember {
     replica.drain();
     if (identity.joined) void this.promoteSelf();
     this.resolveUp(replica);
+  }
+
+  private startTicker(replica: Replica): Ticker {
+    let ticks = 0;
+    const tick = () => {
+      if (++ticks % leaseTicks === 0) this.leases.tick();
+      if (this.peers.paused) return;
+      replica.tick();
+      this.watchLeader();
+    };
+    return new Ticker(
+      {
+        now: () => this.now(),
+        after: (milliseconds, callback) => this.clock.after(milliseconds / this.own.rate, callback),
+        slack: () => replica.raft.slack,
+        tick,
+      },
+      this.tick,
+    );
   }
 
   /**
@@ -234,14 +254,14 @@ export class EtcdMember {
     let { term } = raft;
     const stand = () => {
       if (this.stopped || raft.leader !== '' || raft.role === 'leader' || tries++ === maxEarlyTries) return;
-      this.cancels[1] = this.clock.after((2 + 3 * this.random.next()) * this.tick, stand);
+      this.cancels[0] = this.clock.after((2 + 3 * this.random.next()) * this.tick, stand);
       const isNews = raft.term !== term;
       term = raft.term;
       if (isNews || this.peers.paused || raft.role === 'candidate') return;
       raft.campaign();
       this.replica?.drain();
     };
-    this.cancels[1] = this.clock.after((0.2 + 2 * this.random.next()) * this.tick, stand);
+    this.cancels[0] = this.clock.after((0.2 + 2 * this.random.next()) * this.tick, stand);
   }
 
   /** Index, term and configuration that the state stands at. */
@@ -364,6 +384,7 @@ export class EtcdMember {
   /** Ends at once. */
   halt(): void {
     this.stopped = true;
+    this.ticker?.stop();
     for (const cancel of this.cancels) cancel();
     this.replica?.stop();
     for (const stream of [...this.streams]) stream.noLeader();
