@@ -12,6 +12,7 @@ import { createTurns } from '../env/turns.ts';
 import { collectWasteAfterWork, collectWasteSoon } from '../env/waste.ts';
 import { type GuestClock, startGuestClock } from './guest-clock.ts';
 import { instructionsSince, keepTranslationsSmall, type Translations, translateUnderLoad } from './guest-code.ts';
+import { restOf } from './guest-rest.ts';
 import { restoreState, type Saveable, saveState } from './saved-state.ts';
 import { type EmulatedFileSystem, SharedFiles } from './shared-files.ts';
 
@@ -70,11 +71,14 @@ interface Internals {
       devices: { virtio_console?: { SendEvent(port: number, event: number, value: number): void } };
       wm: { wasm_table: WebAssembly.Table };
       jit_clear_cache(): void;
+      /** Fires the timer if it is due; ms until it is. */
+      apic_timer(now: number): number;
     };
     constructor: { microtick: () => number };
     /** Asks for `yield_callback(tick)` after a delay; a tick that is no longer the last one is ignored. */
     yield(delay: number, tick: number): void;
     yield_callback(tick: number): void;
+    next_tick(delay: number): void;
     unregister_yield(): void;
   };
   bus: { send(event: string, data: unknown): void };
@@ -161,12 +165,14 @@ export async function createEmulator(parts: EmulatorParts, listeners: EmulatorLi
     // translations that v86 has replaced keep their machine code until they are collected
     const noteWork = collectWasteAfterWork(wastefulInstructions);
     const doneSince = instructionsSince(() => emulator.get_instruction_counter());
-    internals.v86.yield = createTurns((tick) => {
+    const askForTurn = createTurns((tick) => {
       const instructions = doneSince();
       noteLoad(instructions, time.now());
       noteWork(instructions);
       internals.v86.yield_callback(tick);
     });
+    const untilTimer = () => internals.v86.cpu.apic_timer(time.now());
+    internals.v86.yield = (delay, tick) => askForTurn(restOf(delay, untilTimer), tick);
   }
   const console = internals.v86.cpu.devices.virtio_console;
   if (!('state' in parts.start) && console) {
@@ -199,13 +205,19 @@ export async function createEmulator(parts: EmulatorParts, listeners: EmulatorLi
     );
   }
 
+  /** v86 ends what it is told to end in its next turn, which a guest at rest would not have for a while. */
+  const atOnce = (ending: Promise<void>) => {
+    if (emulator.is_running()) internals.v86.next_tick(0);
+    return ending;
+  };
+
   return {
     run() {
       time.run();
       void emulator.run();
     },
     async stop() {
-      await emulator.stop();
+      await atOnce(emulator.stop());
       time.stop();
     },
     sendAgentBytes: (bytes) => internals.bus.send(`virtio-console${agentPort}-input-bytes`, bytes),
@@ -216,6 +228,6 @@ export async function createEmulator(parts: EmulatorParts, listeners: EmulatorLi
     },
     guestTime: time.now,
     save: () => saveState(emulator as unknown as Saveable),
-    destroy: () => emulator.destroy() as unknown as Promise<void>,
+    destroy: () => atOnce(emulator.destroy() as unknown as Promise<void>),
   };
 }
