@@ -1,7 +1,7 @@
 // "container": starts a container, by launch.c if it has the keys for that and else with crun, is its log driver, and ends with it. "attach" joins its streams.
 //
 // container: id bundle log cgroup tty stdin once. STARTED "pid" N when its process runs; RESULT "ok" "exit" code | "signal" n, "oom" 0|1; if crun
-// refused, RESULT "error" "0" crun's words. CONTROL signal (number) goes to the process, kill to all of its cgroup.
+// refused, RESULT "error" "0" crun's words. CONTROL signal (number) goes to the process, kill to all of its cgroup. DATA counts as its standard output.
 // attach: id stdin. DATA both ways until the container ends; CLOSE detaches.
 // Log lines are written as the CRI asks: "<RFC 3339 nanoseconds> stdout|stderr F|P <text>"; P marks a piece of a line longer than 16 KiB.
 #include "agent.h"
@@ -134,15 +134,19 @@ static bool out_of_memory(struct container *c) {
   return at && atoi(at + 9) > 0;
 }
 
+// `which`: 0 for stdout, 1 for stderr.
+static void pass_on(struct container *c, int which, const uint8_t *bytes, size_t length) {
+  take_output(c, &c->lines[which], which ? "stderr" : "stdout", bytes, length);
+  flush_log(c);
+  for (struct attachment *a = c->attachments; a; a = a->next) stream_data(a->stream, which ? T_DATA_ERR : T_DATA, bytes, length);
+  update_reading(c);
+}
+
 static void read_source(struct container *c, struct watch *w, int which) {
   uint8_t bytes[CHUNK];
   ssize_t n = read(w->fd, bytes, sizeof bytes);
-  if (n > 0) {
-    take_output(c, &c->lines[which], which ? "stderr" : "stdout", bytes, n);
-    flush_log(c);
-    for (struct attachment *a = c->attachments; a; a = a->next) stream_data(a->stream, which ? T_DATA_ERR : T_DATA, bytes, n);
-    update_reading(c);
-  } else if (n == 0 || (errno != EAGAIN && errno != EINTR)) watch_close(w);
+  if (n > 0) pass_on(c, which, bytes, n);
+  else if (n == 0 || (errno != EAGAIN && errno != EINTR)) watch_close(w);
 }
 
 static void ended(struct child *child, int status) {
@@ -276,6 +280,10 @@ static int listen_for_console(struct container *c, char *path, size_t size) {
   return 0;
 }
 
+static void on_data(struct stream *s, const uint8_t *bytes, size_t length) {
+  pass_on(s->state, 0, bytes, length);
+  stream_credit(s, length);
+}
 static void on_control(struct stream *s, const struct list *l) {
   struct container *c = s->state;
   if (!strcmp(l->item[0], "signal") && c->running) kill(c->child.pid, list_number(l, "number", SIGTERM));
@@ -291,7 +299,7 @@ static void on_free(struct stream *s) {
   child_forget(&c->child);
   destroy(c);
 }
-static const struct operation container_operation = {.control = on_control, .free = on_free};
+static const struct operation container_operation = {.data = on_data, .control = on_control, .free = on_free};
 
 // crun in a sealed memfd. Started from anywhere else it first copies itself into one and starts again (CVE-2019-5736), before every container.
 static int sealed_crun(void) {

@@ -2,6 +2,8 @@
 //
 // Keys: dir hostname hostnetwork(1) sharepid(1) ip (cidr) gateway link (host end of the veth) bridge mtu sysctl* ("net/ipv4/x=v").
 // Makes dir/net (unless hostnetwork), dir/uts, dir/ipc. RESULT "ok" "pid" N: the process that holds a shared pid namespace, or 0.
+//
+// Invariant: the agent itself enters the namespaces to set them up, which saves a process, and is back in its own before it does anything else.
 #include "agent.h"
 #include <sched.h>
 #include <signal.h>
@@ -15,39 +17,74 @@ static int set_sysctl(const char *assignment) {
   return write_file(path, equals + 1, strlen(equals + 1), 0644);
 }
 
-// The holder's side: enters new namespaces, sets them up, says so with an errno on `report`, then waits to be killed.
-static void hold(const struct list *l, int report) {
-  const char *hostname = list_get(l, "hostname");
-  bool host_network = list_number(l, "hostnetwork", 0);
-  int error = 0;
-  if (unshare(CLONE_NEWUTS | CLONE_NEWIPC | (host_network ? 0 : CLONE_NEWNET)) < 0) error = errno;
-  if (!error && hostname && sethostname(hostname, strlen(hostname)) < 0) error = errno;
-  if (!error && !host_network) {
-    error = -link_up("lo");
-    write_file("/proc/sys/net/ipv4/ip_unprivileged_port_start", "0", 1, 0644);
-    write_file("/proc/sys/net/ipv4/ping_group_range", "0 2147483647", 12, 0644);
-  }
-  for (int i = 1; !error && i + 1 < l->count; i += 2)
-    if (!strcmp(l->item[i], "sysctl")) error = -set_sysctl(l->item[i + 1]);
-  if (write(report, &error, sizeof error) < 0) _exit(1);
-  close(report);
-  if (list_number(l, "sharepid", 0)) {
-    sigset_t none;
-    sigemptyset(&none);
-    sigprocmask(SIG_SETMASK, &none, NULL);
-    execl("/init", "/pause", NULL);
-  }
-  for (;;) pause();
-}
+static const struct {
+  const char *name;
+  int flag;
+} kinds[] = {{"uts", CLONE_NEWUTS}, {"ipc", CLONE_NEWIPC}, {"net", CLONE_NEWNET}};
 
-static int keep_namespace(pid_t pid, const char *dir, const char *kind) {
+static int keep_namespace(const char *dir, const char *kind) {
   char from[64], to[300];
-  snprintf(from, sizeof from, "/proc/%d/ns/%s", pid, kind);
+  snprintf(from, sizeof from, "/proc/self/ns/%s", kind);
   snprintf(to, sizeof to, "%s/%s", dir, kind);
   int fd = open(to, O_CREAT | O_WRONLY | O_CLOEXEC, 0444);
   if (fd < 0) return -errno;
   close(fd);
   return mount(from, to, NULL, MS_BIND, NULL) < 0 ? -errno : 0;
+}
+
+// Takes the agent into new namespaces of the first `count` kinds, sets them up and keeps them in `dir`.
+static int enter_new(const struct list *l, const char *dir, int count) {
+  const char *hostname = list_get(l, "hostname");
+  int flags = 0, r = 0;
+  for (int i = 0; i < count; i++) flags |= kinds[i].flag;
+  if (unshare(flags) < 0 || (hostname && sethostname(hostname, strlen(hostname)) < 0)) return -errno;
+  if (flags & CLONE_NEWNET) {
+    r = link_up("lo");
+    write_file("/proc/sys/net/ipv4/ip_unprivileged_port_start", "0", 1, 0644);
+    write_file("/proc/sys/net/ipv4/ping_group_range", "0 2147483647", 12, 0644);
+  }
+  for (int i = 1; !r && i + 1 < l->count; i += 2)
+    if (!strcmp(l->item[i], "sysctl")) r = set_sysctl(l->item[i + 1]);
+  for (int i = 0; !r && i < count; i++) r = keep_namespace(dir, kinds[i].name);
+  return r;
+}
+
+static int own_namespace(const char *kind) {
+  char path[64];
+  snprintf(path, sizeof path, "/proc/self/ns/%s", kind);
+  return open(path, O_RDONLY | O_CLOEXEC);
+}
+
+static void return_to(int namespace) {
+  if (setns(namespace, 0) < 0) abort();
+  close(namespace);
+}
+
+// The first process of a new pid namespace, or -errno.
+static pid_t start_pause(void) {
+  int home = own_namespace("pid");
+  if (home < 0) return -errno;
+  pid_t pid = unshare(CLONE_NEWPID) < 0 ? -1 : vfork();
+  if (pid == 0) {
+    sigset_t none;
+    sigemptyset(&none);
+    sigprocmask(SIG_SETMASK, &none, NULL);
+    execl("/init", "/pause", NULL);
+    _exit(127);
+  }
+  if (pid < 0) pid = -errno;
+  return_to(home);
+  return pid;
+}
+
+// The pid that holds a shared pid namespace, 0 without one, or -errno.
+static pid_t make_namespaces(const struct list *l, const char *dir, int count) {
+  int home[3], opened = 0;
+  while (opened < count && (home[opened] = own_namespace(kinds[opened].name)) >= 0) opened++;
+  int r = opened < count ? -errno : enter_new(l, dir, count);
+  if (!r && list_number(l, "sharepid", 0)) r = start_pause();
+  while (opened) return_to(home[--opened]);
+  return r;
 }
 
 struct addressing {
@@ -76,45 +113,17 @@ static int connect_pod(const struct list *l, const char *dir) {
 
 void open_sandbox(uint32_t id, const struct list *l) {
   const char *dir = list_get(l, "dir");
-  bool host_network = list_number(l, "hostnetwork", 0), share_pid = list_number(l, "sharepid", 0);
-  int report[2], here = -1, r;
-  if (!dir || (r = make_directories(dir, 0755)) < 0) {
-    stream_error_id(id, dir ? -r : EINVAL, "sandbox directory");
-    return;
-  }
-  if (pipe2(report, O_CLOEXEC) < 0) abort();
-  if (share_pid) {
-    here = open("/proc/self/ns/pid", O_RDONLY | O_CLOEXEC);
-    unshare(CLONE_NEWPID); // for the next child only: put back below
-  }
-  pid_t pid = fork();
-  if (pid == 0) hold(l, report[1]);
-  if (here >= 0) {
-    setns(here, CLONE_NEWPID);
-    close(here);
-  }
-  close(report[1]);
-  int error = 0;
-  if (pid < 0) error = EAGAIN;
-  else if (read(report[0], &error, sizeof error) != sizeof error) error = ECHILD;
-  close(report[0]);
-  const char *what = "sandbox namespaces";
-  const char *kinds[] = {"uts", "ipc", "net"};
-  for (int i = 0; !error && i < (host_network ? 2 : 3); i++) error = -keep_namespace(pid, dir, kinds[i]);
-  if (!error && !host_network) {
-    what = "sandbox network";
-    error = -connect_pod(l, dir);
-  }
-  if (pid > 0 && (error || !share_pid)) {
-    kill(pid, SIGKILL);
-    waitpid(pid, NULL, 0);
-  }
-  if (error) {
-    stream_error_id(id, error, what);
-    return;
+  bool host_network = list_number(l, "hostnetwork", 0);
+  int r = dir ? make_directories(dir, 0755) : -EINVAL;
+  if (r < 0) return stream_error_id(id, -r, "sandbox directory");
+  pid_t pid = make_namespaces(l, dir, host_network ? 2 : 3);
+  if (pid < 0) return stream_error_id(id, -pid, "sandbox namespaces");
+  if (!host_network && (r = connect_pod(l, dir)) < 0) {
+    if (pid > 0 && kill(pid, SIGKILL) == 0) waitpid(pid, NULL, 0);
+    return stream_error_id(id, -r, "sandbox network");
   }
   static const struct operation none;
   char number[12];
-  snprintf(number, sizeof number, "%d", share_pid ? pid : 0);
+  snprintf(number, sizeof number, "%d", pid);
   stream_result(stream_new(id, &none, NULL), "ok", "pid", number, NULL);
 }

@@ -12,10 +12,9 @@ const head = 8;
 
 /** The host of a container that runs. */
 export function programHost(agent: Agent, container: Container): ProgramHost {
-  const { status, sandbox } = container;
+  const { sandbox } = container;
   const ended = new AbortController();
   void container.ended?.then(() => ended.abort());
-  let log: ReturnType<Agent['exec']> | undefined;
   const netns = sandbox.config.hostNetwork ? '' : `${sandbox.directory}/net`;
   return {
     namespace: sandbox.config.metadata.namespace,
@@ -34,12 +33,7 @@ export function programHost(agent: Agent, container: Container): ProgramHost {
       await agent.batch(['mkdir', directory, '755', 'file', file, '600', content, 'chown', file, `${uid}`, `${gid}`]);
     },
     kill: (number) => container.stream?.control('signal', 'number', String(number)),
-    log(line) {
-      // to where the container's own process writes
-      const command = ['sh', '-c', 'exec cat > /proc/1/fd/1'];
-      log ??= agent.exec({ command, env: ['PATH=/bin:/usr/bin'], pid: status.pid, stdin: true, background: true });
-      void log.write(encoder.encode(`${line}\n`));
-    },
+    log: (line) => void container.stream?.write(encoder.encode(`${line}\n`)),
   };
 }
 

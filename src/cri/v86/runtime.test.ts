@@ -85,6 +85,23 @@ describe.skipIf(!imageIsBuilt)(
       expect(decoder.decode((await node.os.run(['ps'])).stdout)).not.toContain('/pause');
     });
 
+    test('making a sandbox, or failing to, leaves the agent in the namespaces of the node', async () => {
+      const home = async () =>
+        decoder.decode(
+          (await node.os.run(['sh', '-c', 'hostname; for n in uts ipc net pid; do readlink /proc/self/ns/$n; done']))
+            .stdout,
+        );
+      const before = await home();
+      expect(before).toContain('net:[');
+      const refused = node.runtime.runPodSandbox(sandboxConfig('pod', { sysctls: { 'net.ipv4.no_such': '1' } }));
+      await expect(refused).rejects.toThrow('sandbox namespaces: No such file or directory');
+      const pod = { shareProcessNamespace: true, sysctls: { 'kernel.shm_rmid_forced': '1' } };
+      const { sandbox, id } = await start(['sleep', '99'], {}, pod);
+      expect(await run(id, 'cat /proc/sys/kernel/shm_rmid_forced')).toBe('1\n');
+      expect(await home()).toBe(before);
+      await node.runtime.removePodSandbox(sandbox);
+    });
+
     test('user, group, read-only root and dropped capabilities hold for the process and for exec', async () => {
       const { sandbox, id } = await start(['sh', '-c', 'id; touch /x; sleep 1000'], {
         securityContext: {

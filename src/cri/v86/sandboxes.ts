@@ -130,6 +130,7 @@ export class Sandboxes {
     } catch (error) {
       if (ip) pool?.release(ip);
       await this.agent.batch(teardown(directory)).catch(() => {});
+      await this.removeFiles(directory, config).catch(() => {});
       throw new RuntimeError('Internal', `failed to create sandbox: ${error instanceof Error ? error.message : error}`);
     }
   }
@@ -159,9 +160,14 @@ export class Sandboxes {
 
   async remove(sandbox: Sandbox): Promise<void> {
     await this.stop(sandbox);
-    await this.agent.batch(['remove', sandbox.directory]);
-    await this.agent.batch(['rmdir', `/sys/fs/cgroup${sandbox.config.cgroupParent}`]).catch(() => {});
+    await this.removeFiles(sandbox.directory, sandbox.config);
     this.all.delete(sandbox.status.id);
+  }
+
+  /** The pod's cgroup stays while another of its sandboxes has containers in it. */
+  private async removeFiles(directory: string, { cgroupParent }: PodSandboxConfig): Promise<void> {
+    await this.agent.batch(['remove', directory]);
+    await this.agent.batch(['rmdir', `/sys/fs/cgroup${cgroupParent}`]).catch(() => {});
   }
 }
 
