@@ -2,7 +2,7 @@
      takes more of the processor than the pod whose start it tells of. -->
 <script lang="ts">
   import { untrack } from 'svelte';
-  import type { Signal } from '../state/traffic.svelte.ts';
+  import { type Signal, travelTime } from '../state/traffic.svelte.ts';
   import { stepsAlong } from './movement.ts';
 
   interface Props {
@@ -15,7 +15,7 @@
   // No `fill`: Chromium looks at every ended animation that has one in each frame, which keeps it and its dot from being collected for as long as the page is busy.
   function travel(dot: HTMLElement, { from, to }: Signal): void {
     const on = untrack(() => way(from, to));
-    if (on) dot.animate(stepsAlong(on.d), { duration: 650, easing: 'cubic-bezier(0.4, 0, 0.3, 1)', direction: on.back ? 'reverse' : 'normal' });
+    if (on) dot.animate(stepsAlong(on.d), { duration: travelTime, easing: 'cubic-bezier(0.4, 0, 0.3, 1)', direction: on.back ? 'reverse' : 'normal' });
   }
 </script>
 

@@ -20,7 +20,8 @@ interface Found extends Omit<Signal, 'id'> {
 }
 
 const most = 24;
-const travel = 700;
+/** Ms that a signal travels. It is kept a little longer, since it sets out only with the next frame. */
+export const travelTime = 650;
 /** Steps too many to light anything up. */
 const quiet: ReadonlySet<string> = new Set(['request', 'write', 'dequeue']);
 
@@ -104,7 +105,7 @@ export class Traffic {
     const sent = chosen.map(({ from, to, tone }) => ({ from, to, tone, id: this.#nextId++ }));
     this.signals = [...this.signals, ...sent];
     const ids = new Set(sent.map((signal) => signal.id));
-    later(travel, () => {
+    later(travelTime + 50, () => {
       this.signals = this.signals.filter((signal) => !ids.has(signal.id));
     });
   }
