@@ -2,6 +2,10 @@
 //
 // No call asks for that. But engines look for waste when much memory was asked for, and memory that is never touched costs none.
 
+import { realNow } from './scaled-clock.ts';
+
+/** Real ms in which `enough` work is forgotten: so little is the heartbeat of a cluster at rest, whose waste the engine finds by itself. */
+const forgetting = 50_000;
 /** Real ms from the work until it is cleared up after, at least; up to twice that, so that not all threads do it at the same moment. */
 const delay = 10_000;
 
@@ -22,13 +26,16 @@ export function collectWasteSoon(): void {
 /** Gives what is told of work, in any unit, and collects whenever there was `enough` of it: a collection takes 30 to 100 ms, which a thread at rest should not spend. Starting up is enough. */
 export function collectWasteAfterWork(enough: number): (work: number) => void {
   let done = enough;
+  let toldAt: number | undefined;
   let isDue = false;
   const collect = () => {
     [done, isDue] = [0, false];
     collectWaste();
   };
   return (work) => {
-    done += work;
+    const now = realNow();
+    done = Math.max(0, done - (enough * (now - (toldAt ?? now))) / forgetting) + work;
+    toldAt = now;
     if (done < enough || isDue) return;
     isDue = true;
     setTimeout(collect, delay * (1 + Math.random()));

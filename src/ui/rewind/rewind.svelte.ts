@@ -23,8 +23,6 @@ const pace = 2000;
 export class Rewind {
   /** Why a moment cannot be shown. */
   trouble = $state('');
-  /** What the scrubber reaches: cluster ms. */
-  from = $state(0);
   marks = $state.raw<readonly Mark[]>([]);
   /** When the causal log begins: what was before it, in an earlier visit, can be looked at and not replayed. */
   told = Number.POSITIVE_INFINITY;
@@ -32,6 +30,8 @@ export class Rewind {
   opening = $state(false);
   history = new History();
   readonly #page: Workspace;
+  /** Of the oldest moment that can be shown: cluster ms. */
+  #oldest = $state<number | undefined>();
   #wanted: Moment | undefined;
   #reading = false;
   /** Warnings that were marked already. */
@@ -53,6 +53,12 @@ export class Rewind {
         untrack(() => this.#pulse());
       });
     });
+  }
+
+  /** What the scrubber reaches: cluster ms. */
+  get from(): number {
+    const now = this.#page.timeNow;
+    return now && Math.min(Math.max(this.#oldest ?? now, now - span), now - shortest);
   }
 
   #follow(cluster: Cluster): () => void {
@@ -133,7 +139,7 @@ export class Rewind {
       leader: leader?.[0],
       term: leader?.[1].term,
     });
-    this.from = Math.min(Math.max(history.oldest?.time ?? now, now - span), now - shortest);
+    this.#oldest = history.oldest?.time;
     this.#showMarks();
   }
 

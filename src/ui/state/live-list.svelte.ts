@@ -1,6 +1,6 @@
 // A list of objects kept up to date: one list request, then a watch from its resourceVersion, again and again while it is open.
 //
-// Invariants: `now` is replaced, never changed in place, at most once per animation frame; a 410 or a broken watch lists anew; retries wait on the
+// Invariants: `now` is replaced, never changed in place, at most once in `gathering`; a 410 or a broken watch lists anew; retries wait on the
 // reader's watch, because the cluster's own clock may be paused.
 
 import { messageOf } from '../../env/errors.ts';
@@ -10,6 +10,9 @@ import { later, pause } from './page-time.ts';
 
 type Fetch = (path: string, init?: RequestInit) => Promise<Response>;
 type WatchEvent<T> = { type: 'ADDED' | 'MODIFIED' | 'DELETED' | 'BOOKMARK' | 'ERROR'; object: T };
+
+/** Ms for which changes are gathered. Not until the next frame: asking for one has it made, also for a renewed Lease that changes nothing on view. */
+const gathering = 30;
 
 export class LiveList<T extends KubeObject> {
   /** What is there now, by "namespace/name". */
@@ -135,15 +138,11 @@ export class LiveList<T extends KubeObject> {
   #publish(): void {
     if (this.#publishing) return;
     this.#publishing = true;
-    const show = () => {
-      if (!this.#publishing) return;
+    later(gathering, () => {
       this.#publishing = false;
       this.now = new Map(this.#next);
       for (const subscriber of this.#subscribers) subscriber();
-    };
-    // a hidden tab has no animation frames
-    if (typeof requestAnimationFrame === 'function') requestAnimationFrame(show);
-    later(60, show);
+    });
   }
 }
 
