@@ -38,6 +38,8 @@ ip link set lo up
 sysctl -q -w net.ipv4.ip_forward=1 net.bridge.bridge-nf-call-iptables=1 net.bridge.bridge-nf-call-ip6tables=1 \
   net.ipv4.conf.all.rp_filter=0 net.ipv4.conf.default.rp_filter=0 vm.overcommit_memory=1 kernel.panic=10 \
   net.netfilter.nf_conntrack_tcp_be_liberal=1 2>&1
+# the kernel walks all buckets every minute and when a pod's link goes: 2 million instructions for the 65,536 that it chooses itself
+sysctl -q -w net.netfilter.nf_conntrack_buckets=8192 2>&1
 /sbin/nft-server > /dev/console 2>&1 < /dev/null &
 echo 'node: started'
 exec /init > /dev/console 2>&1 < /dev/null
