@@ -1,8 +1,8 @@
 // What a program's last line means, for somebody who reads it the first time, and the way to mend it.
 
-import type { ClusterRole, Pod, PolicyRule, Service } from '../api/generated/types.ts';
+import type { ClusterRole, Node, Pod, PolicyRule, Service } from '../api/generated/types.ts';
 import { inNamespace, type Mend, nearest } from './explanation.ts';
-import type { World } from './world.ts';
+import { find, type World } from './world.ts';
 
 export interface Meaning {
   /** A sentence. */
@@ -86,7 +86,14 @@ async function forbiddenIn(world: World, line: string): Promise<Meaning | undefi
   };
 }
 
-async function unknownHost(world: World, pod: Pod, host: string): Promise<Meaning> {
+/** Whether a pod runs on one of the page's own Linux machines, whose network ends at the page. */
+export async function isShutIn(world: World, pod: Pod): Promise<boolean> {
+  const node = await find<Node>(world, { kind: 'Node', name: pod.spec.nodeName ?? '' });
+  return node?.status?.nodeInfo?.kernelVersion?.endsWith('-drydock') ?? false;
+}
+
+/** Why a pod found no address for a name. */
+export async function unknownHost(world: World, pod: Pod, host: string): Promise<Meaning> {
   const home = pod.metadata.namespace ?? 'default';
   const [name = '', namespace = home, third] = host.split('.');
   const services = await world.list<Service>('Service');
@@ -101,7 +108,7 @@ async function unknownHost(world: World, pod: Pod, host: string): Promise<Meanin
   const isHere = (await world.list('Namespace')).some(({ metadata }) => metadata.name === namespace);
   if ((third ?? 'svc') !== 'svc' || !(isHere || services.some(({ metadata }) => metadata.name === name)))
     return {
-      words: `\`${host}\` is no name of this cluster, and nobody outside answered for it.`,
+      words: `\`${host}\` is no name of this cluster, and ${(await isShutIn(world, pod)) ? 'this cluster has no way out' : 'nobody outside answered for it'}.`,
       mend: { words: 'Ask for a Service of the cluster: NAME, or NAME.NAMESPACE.' },
     };
   const here = services.filter(({ metadata }) => metadata.namespace === namespace).map(({ metadata }) => metadata.name);

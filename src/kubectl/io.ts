@@ -32,6 +32,13 @@ export interface KubectlTty {
 /** Where a port of this terminal's localhost leads: to the API server, or to a port of a pod. */
 export type LocalPort = { kind: 'api' } | { kind: 'pod'; namespace: string; pod: string; port: number };
 
+/** A container whose output kubectl passes on. `command`: what it was asked to run, if not its own. */
+export interface Speaker {
+  namespace: string;
+  pod: string;
+  command: readonly string[];
+}
+
 export interface KubectlIo {
   /** Sends a request to the API server; `path` begins with a slash. */
   fetch(path: string, init?: RequestInit): Promise<Response>;
@@ -41,6 +48,8 @@ export interface KubectlIo {
   tty?: KubectlTty | undefined;
   /** Takes what can be said about a refused manifest beyond kubectl's own words: one sentence, no newline. */
   hint?(sentence: string): void;
+  /** Told that what is printed from now on is a container's; undefined: no longer. */
+  quoting?(speaker: Speaker | undefined): void;
   /** Aborted by Ctrl-C. */
   signal?: AbortSignal | undefined;
   files: KubectlFiles;

@@ -48,6 +48,7 @@ export async function runKubectl(args: string | string[], io: KubectlIo): Promis
     return exitCode;
   } finally {
     forgetManifests(io);
+    io.quoting?.(undefined);
   }
 }
 

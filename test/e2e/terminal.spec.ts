@@ -131,6 +131,19 @@ test('exec -it: a shell with its size, Ctrl-C within, exit', async () => {
   await seeOnScreen(page, /command terminated with exit code 4\n\$$/);
 });
 
+test('below a name or a connection that failed in a container it says why, before the next prompt', async () => {
+  await ok(page, 'create service clusterip empty --tcp=80');
+  await enter('kubectl exec -it deploy/shell -- sh');
+  await seeOnScreen(page, /\/ #$/);
+  await enter('wget -q example.com');
+  await seeOnScreen(page, /bad address 'example\.com'\n→ `example\.com` is no name .*\s*has no way out\.\n\/ #$/s);
+  await enter('clear; wget -q -T 3 empty:81');
+  await seeOnScreen(page, /\n→ The Service `empty` has no port 81; it has 80\.\n\/ #$/);
+  await enter('exit 0');
+  await seeOnScreen(page, /\n\$$/);
+  await ok(page, 'delete service empty');
+});
+
 test('attach follows the process and is left by Ctrl-C', async () => {
   await enter('kubectl attach -it deploy/shell');
   await seeOnScreen(page, /Unable to use a TTY - container main did not allocate one[\s\S]*tick/);

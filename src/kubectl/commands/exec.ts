@@ -75,6 +75,7 @@ async function join(
     tty = false;
   }
   if (subresource === 'attach' && !flags.bool('quiet')) kube.err(attachNotice);
+  kube.io.quoting?.({ namespace: namespace ?? kube.namespace, pod: name ?? '', command });
   const code = await runRemote(kube, {
     path: `/api/v1/namespaces/${namespace}/pods/${name}/${subresource}`,
     query: { command, container, stdin: stdin !== undefined, stdout: true, stderr: !tty, tty },

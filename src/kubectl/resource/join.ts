@@ -18,6 +18,7 @@ const pathOf = ({ namespace, pod }: Place): string => `/api/v1/namespaces/${name
 export async function printLog(kube: Kube, place: Place): Promise<void> {
   const { container } = place;
   const response = await kube.client.request(`${pathOf(place)}/log`, { query: { container }, accept: '*/*' });
+  kube.io.quoting?.({ ...place, command: [] });
   for await (const chunk of chunksOf(response, kube.signal)) kube.out(chunk);
 }
 
@@ -36,6 +37,7 @@ export async function join({ kube, flags }: CommandContext, place: Place): Promi
   if (flags.bool('tty') && !tty) kube.err('Unable to use a TTY - input is not a terminal or the right kind of file\n');
   const stdin = flags.bool('stdin') ? kube.io.stdin : undefined;
   if (!flags.bool('quiet') && stdin) kube.err(attachNotice);
+  kube.io.quoting?.({ ...place, command: [] });
   const output = new JoinedOutput();
   const print = kube.out.bind(kube);
   // what it printed before we were there is in its log

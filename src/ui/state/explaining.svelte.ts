@@ -1,5 +1,6 @@
 // Answers to "why?" for the page: from the lists that it follows anyway, else from the API. The explanations are loaded when first asked for.
 
+import type { Call } from '../../explain/connection.ts';
 import type { Explanation, ObjectKey, World } from '../../explain/index.ts';
 import type { Stuck } from '../../explain/stuck.ts';
 import type { KubeObject } from './kube.ts';
@@ -44,6 +45,17 @@ export class Explaining {
     ]);
     const world = this.#world(createWorld);
     return world && explainReach(world, from, to);
+  }
+
+  /** Why a program in a pod did not get through. Nobody asked, so nothing is said to who wants to find out for themselves. */
+  async call(call: Call): Promise<string | undefined> {
+    if (this.onlyAsked || this.#page.past) return undefined;
+    const [{ createWorld }, { explainCall }] = await Promise.all([
+      import('../../explain/index.ts'),
+      import('../../explain/connection.ts'),
+    ]);
+    const world = this.#world(createWorld);
+    return world && explainCall(world, call);
   }
 
   /** Looks for what is stuck until the returned function is called: now and then, and when something changes that was called stuck. */

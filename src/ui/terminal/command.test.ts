@@ -4,13 +4,16 @@ import { Command } from './command.ts';
 
 function start(program: (io: KubectlIo) => Promise<number>) {
   let shown = '';
-  const command = new Command({
-    write: (data) => {
-      shown += typeof data === 'string' ? data : new TextDecoder().decode(data);
+  const command = new Command(
+    {
+      write: (data) => {
+        shown += typeof data === 'string' ? data : new TextDecoder().decode(data);
+      },
+      columns: () => 80,
+      rows: () => 24,
     },
-    columns: () => 80,
-    rows: () => 24,
-  });
+    async () => undefined,
+  );
   const code = command.run((_line: string, io) => program(io), '', {} as KubectlIo);
   return { command, code, shown: () => shown };
 }

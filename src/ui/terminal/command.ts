@@ -3,6 +3,7 @@
 // Invariant: what was typed and never read by the command stays with the terminal (`unread`), as it stays in a tty's buffer; Ctrl-C empties that buffer.
 
 import type { KubectlIo, KubectlTty } from '../../kubectl/io.ts';
+import { type ExplainCall, Remarks, remark } from './remarks.ts';
 
 export interface Screen {
   write(data: string | Uint8Array): void;
@@ -12,6 +13,7 @@ export interface Screen {
 
 export class Command {
   readonly #screen: Screen;
+  readonly #remarks: Remarks;
   readonly #abort = new AbortController();
   readonly #resizes = new Set<(columns: number, rows: number) => void>();
   #stdin: ReadableStreamDefaultController<Uint8Array> | undefined;
@@ -23,8 +25,9 @@ export class Command {
   #raw = false;
   #line = '';
 
-  constructor(screen: Screen) {
+  constructor(screen: Screen, explain: ExplainCall) {
     this.#screen = screen;
+    this.#remarks = new Remarks((data) => screen.write(data), explain);
   }
 
   /** Runs to the end; resolves with the exit code. */
@@ -34,6 +37,7 @@ export class Command {
     io: Omit<KubectlIo, 'stdout' | 'stderr'>,
   ): Promise<number> {
     const screen = this.#screen;
+    const remarks = this.#remarks;
     const tty: KubectlTty = {
       get columns() {
         return screen.columns();
@@ -66,10 +70,13 @@ export class Command {
       stdin,
       tty,
       signal: this.#abort.signal,
-      stdout: (data) => screen.write(data),
-      stderr: (data) => screen.write(data),
-      hint: (sentence) => screen.write(`\x1b[33m→ ${sentence}\x1b[0m\n`),
-    });
+      stdout: (data) => remarks.write(data),
+      stderr: (data) => remarks.write(data),
+      hint: (sentence) => remarks.write(remark(sentence)),
+      quoting: (speaker) => {
+        remarks.speaker = speaker;
+      },
+    }).finally(() => remarks.shown);
   }
 
   /** Keys typed while it runs. */

@@ -88,7 +88,7 @@ export function kubectlSession(page: Workspace, screen: Screen): Session {
       screen.write('The cluster is still starting.\r\n');
       return undefined;
     }
-    const current = new Command(shown);
+    const current = new Command(shown, (call) => page.explaining.call(call));
     running = current;
     within = false;
     screen.write(pastes.plain);

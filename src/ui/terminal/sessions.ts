@@ -19,7 +19,7 @@ export const grey = (text: string) => `\x1b[38;5;246m${text}\x1b[0m`;
 export function execSession(page: Workspace, screen: Screen, namespace: string, pod: string): Session {
   let running: Command | undefined;
   async function open(): Promise<void> {
-    running = new Command(screen);
+    running = new Command(screen, (call) => page.explaining.call(call));
     const current = running;
     try {
       screen.write(`${grey(`kubectl exec -it -n ${namespace} ${pod} -- sh`)}\r\n`);

@@ -1,0 +1,36 @@
+// The lines in which wget, curl, nc, ping and their like say that they did not get through. Small, since a terminal holds every line against it.
+
+export interface Complaint {
+  /** What failed: looking up the name; the connection, turned away or never answered; a ping. */
+  of: 'name' | 'refusal' | 'silence' | 'ping';
+  /** Where the line says so. */
+  host?: string | undefined;
+  port?: number | undefined;
+}
+
+const patterns: readonly (readonly [Complaint['of'], RegExp])[] = [
+  ['name', /^\w+: bad address '(?<host>[\w.-]+)/],
+  ['name', /^curl: \(6\) Could not resolve host: (?<host>[\w.-]+)/],
+  ['name', /^ping: (?<host>[\w.-]+): (?:Temporary failure in name resolution|Name or service not known)/],
+  ['name', /^nc: getaddrinfo for host "(?<host>[\w.-]+)"/],
+  // nslookup says NXDOMAIN of each search domain that it tries, also on its way to an answer
+  ['name', /^\*\* server can't find (?<host>[\w-]+(?:\.[\w-]+)+)\.?: SERVFAIL/],
+  ['name', /^Host (?<host>[\w.-]+) not found/],
+  ['refusal', /^\w+: can't connect to remote host \((?<host>[\d.]+)\)/],
+  ['refusal', /^curl: \(7\) Failed to connect to (?<host>[\w.-]+) port (?<port>\d+)/],
+  ['refusal', /^nc: \S+ \((?<host>[\d.]+):(?<port>\d+)\): (?:Connection refused|No route to host)/],
+  ['refusal', /^nc: connect to (?<host>[\w.-]+) (?:\S+ )?port (?<port>\d+) \(tcp\) failed/],
+  ['silence', /^curl: \(28\) Failed to connect to (?<host>[\w.-]+) port (?<port>\d+)/],
+  ['silence', /^nc: \S+ \((?<host>[\d.]+):(?<port>\d+)\): Connection timed out/],
+  ['silence', /^nc: connect to (?<host>[\w.-]+) (?:\S+ )?port (?<port>\d+) \(tcp\) timed out/],
+  ['silence', /^(?:wget: download timed out|curl: \(28\) Connection timed out)/],
+  ['ping', /^\d+ packets transmitted, 0 (?:packets )?received/],
+];
+
+export function complaintIn(line: string): Complaint | undefined {
+  for (const [of, pattern] of patterns) {
+    const found = pattern.exec(line);
+    if (found) return { of, host: found.groups?.['host'], port: Number(found.groups?.['port']) || undefined };
+  }
+  return undefined;
+}
