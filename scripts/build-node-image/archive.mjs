@@ -140,7 +140,7 @@ export function busyboxApplets(bytes) {
   const begin = bytes.indexOf('[\0[[\0', 0, 'latin1');
   const end = bytes.indexOf('\0\0', begin, 'latin1');
   const names = begin < 0 ? [] : bytes.toString('latin1', begin, end).split('\0');
-  if (!names.includes('sh') || names.some((name) => !/^[\w[-]+$/.test(name)))
+  if (!names.includes('sh') || names.some((name) => !/^[\w.[-]+$/.test(name)))
     throw new Error('no list of applets in this busybox');
   return names.filter((name) => name !== 'busybox' && name !== 'linuxrc');
 }

@@ -6,14 +6,9 @@ const program = (...names: string[]) =>
 
 describe('busyboxApplets', () => {
   it('reads the names out of the program, without running it', () => {
-    expect(busyboxApplets(program('ash', 'busybox', 'linuxrc', 'sh', 'start-stop-daemon', 'zcat'))).toEqual([
-      '[',
-      '[[',
-      'ash',
-      'sh',
-      'start-stop-daemon',
-      'zcat',
-    ]);
+    expect(
+      busyboxApplets(program('ash', 'busybox', 'linuxrc', 'mkfs.ext2', 'sh', 'start-stop-daemon', 'zcat')),
+    ).toEqual(['[', '[[', 'ash', 'mkfs.ext2', 'sh', 'start-stop-daemon', 'zcat']);
   });
 
   it('refuses a program that has no such list', () => {

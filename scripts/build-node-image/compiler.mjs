@@ -20,3 +20,11 @@ export async function gcc(...args) {
   await ready;
   await program('gcc', [...target, ...args]);
 }
+
+/** The arguments that have `make` compile with it; installs both first. */
+export async function compilerForMake() {
+  ready ??= installCompiler();
+  await ready;
+  await install({ make: '/usr/bin/make' });
+  return [`CC=gcc ${target.join(' ')}`];
+}

@@ -63,14 +63,14 @@ function mirror() {
   throw new Error('no Debian mirror in /etc/apt');
 }
 
-/** apt-get for i386 packages of a suite, with a state of its own; package lists are fetched once. */
-async function aptOf(suite) {
+/** apt-get for i386 packages of a suite, or with `kind` deb-src for its sources, with a state of its own; package lists are fetched once. */
+async function aptOf(suite, kind = 'deb') {
   await install();
-  const state = join(cache, `apt-${suite}-i386`);
+  const state = join(cache, `apt-${suite}-${kind === 'deb' ? 'i386' : 'source'}`);
   for (const part of ['lists/partial', 'archives/partial', 'debs']) mkdirSync(join(state, part), { recursive: true });
   writeFileSync(join(state, 'status'), '');
   const key = '/usr/share/keyrings/debian-archive-keyring.gpg';
-  writeFileSync(join(state, 'sources.list'), `deb [signed-by=${key}] ${mirror()} ${suite} main\n`);
+  writeFileSync(join(state, 'sources.list'), `${kind} [signed-by=${key}] ${mirror()} ${suite} main\n`);
   const settings = {
     'APT::Architecture': 'i386',
     'APT::Architectures': 'i386',
@@ -83,12 +83,12 @@ async function aptOf(suite) {
     'Dir::Etc::sourceparts': '/dev/null',
     'Dir::Etc::preferencesparts': '/dev/null',
   };
-  const apt = (args) =>
+  const apt = (args, cwd = join(state, 'debs')) =>
     program('apt-get', [...Object.entries(settings).flatMap(([k, v]) => ['-o', `${k}=${v}`]), ...args], {
-      cwd: join(state, 'debs'),
+      cwd,
     });
-  if (!updated.has(suite)) await apt(['update', '-qq']);
-  updated.add(suite);
+  if (!updated.has(state)) await apt(['update', '-qq']);
+  updated.add(state);
   return { apt, state };
 }
 
@@ -160,11 +160,16 @@ export async function unpackPackages(suite, names, directory) {
   return versions;
 }
 
-/**
- * Unpacks the busybox that the node and all images share. It is trixie's, static: bookworm's crashes on `wget -T`, which the Kubernetes docs tell people to
- * type.
- */
-export const unpackBusybox = (directory) => unpackPackages('trixie', ['busybox-static'], directory);
+/** Unpacks the source of a package below `directory`, with Debian's patches applied. Resolves with where it is and its version. */
+export async function unpackSource(suite, name, directory) {
+  await install({ 'dpkg-dev': '/usr/bin/dpkg-source', bzip2: '/bin/bzip2' });
+  const { apt } = await aptOf(suite, 'deb-src');
+  await apt(['source', '-qq', name], directory);
+  const files = readdirSync(directory, { withFileTypes: true });
+  const description = readFileSync(join(directory, files.find((file) => file.name.endsWith('.dsc')).name), 'utf8');
+  const source = files.find((file) => file.isDirectory()).name;
+  return { directory: join(directory, source), version: /^Version: (\S+)/m.exec(description)[1] };
+}
 
 /** What Debian says of the copyright in these unpacked packages: it goes with every copy of them. */
 export function copyrightsOf(directory, names) {

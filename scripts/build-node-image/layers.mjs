@@ -16,12 +16,12 @@ import {
 import { cpus, tmpdir } from 'node:os';
 import { basename, join, posix } from 'node:path';
 import { addBusyboxLinks, addPrograms, isElf, Tree, tar } from './archive.mjs';
+import { busyboxHash, unpackBusybox } from './busybox.mjs';
 import { gcc } from './compiler.mjs';
 import { cached, images, program, recipeHash, say, sha256 } from './context.mjs';
 import { copyrightsOf, unpackPackages, unpackWithDependencies } from './debian.mjs';
 import { prepare } from './prepare.mjs';
 import { standIn } from './stand-in.mjs';
-import { blankUnwindTables } from './unwind-tables.mjs';
 
 const source = join(images, 'containers');
 // raise it when the same recipe gives another layer than before: layers are kept by their recipes
@@ -41,8 +41,8 @@ const format = 1;
  * @property {string} [files] folder of files of ours, default <name>/files
  * @property {Record<string, string>} [compile] program -> folder of C files
  * @property {string} [prepared] where that goes which the script <name>/prepare.sh makes with the layer's programs
- * @property {string[]} [neverUnwind] static programs that do without their unwind tables
- * @property {boolean} [applets] links for busybox's applets
+ * @property {boolean} [busybox] it has busybox, and links for its applets
+ * @property {string} [appletsAlsoIn] a directory that gets those links too, where no program has the name: manifests say /usr/bin/tail
  * @property {Record<string, string>} [links]
  * @property {Record<string, string>} [archives] tar -> directory whose files it holds once more: a node reads one file many times quicker than a thousand
  * @property {Record<string, number | [number, string]>} [directories] owner, or owner and mode
@@ -109,8 +109,11 @@ async function fill(tree, name, recipe, users) {
       const script = join(source, name, 'prepare.sh');
       await prepare(tree, { path: recipe.prepared, script, whole, programs });
     }
-    blankUnwindTables(tree, recipe.neverUnwind);
-    if (recipe.applets) addBusyboxLinks(tree, base);
+    if (recipe.busybox) {
+      unpacked.packages.push(await unpackBusybox(base));
+      addPrograms(tree, base, ['/bin/busybox'], provided);
+      addBusyboxLinks(tree, base);
+    }
     const files = join(source, recipe.files ?? join(name, 'files'));
     if (existsSync(files)) tree.copy(files);
     for (const [path, target] of Object.entries(recipe.links ?? {})) tree.link(path, target);
@@ -154,6 +157,14 @@ const keyOf = (entry) =>
       ? `link ${entry.link}`
       : `file ${entry.mode} ${sha256(entry.content)}`;
 
+/** Links in `directory` for the applets that the layers below have in /bin. */
+function linkApplets(tree, below, directory) {
+  for (const [path, key] of Object.entries(below)) {
+    const link = posix.join(directory, posix.basename(path));
+    if (key === 'link busybox' && !tree.entries.has(link)) tree.link(link, '/bin/busybox');
+  }
+}
+
 /** Takes out what the layers below have just so, except the directories that lead to something new: their modes would be lost. */
 function removePresent(tree, below) {
   for (const [path, entry] of [...tree.entries])
@@ -181,6 +192,7 @@ export function buildLayer(name, recipe, below) {
     JSON.stringify(recipe),
     basename(below.directory ?? ''),
     JSON.stringify(below.users),
+    ...(recipe.busybox ? [busyboxHash()] : []),
   );
   return cached(`layer-${name}`, hash, async (out) => {
     const entries = below.directory
@@ -191,6 +203,7 @@ export function buildLayer(name, recipe, below) {
     for (const [path, key] of Object.entries(entries))
       if (!key.startsWith('link')) tree.entries.set(path, { below: true });
     const { packages, copyright } = await fill(tree, name, recipe, below.users);
+    if (recipe.appletsAlsoIn) linkApplets(tree, entries, recipe.appletsAlsoIn);
     writeFileSync(join(out, 'copyright'), copyright);
     removePresent(tree, entries);
     const archive = tar(tree);

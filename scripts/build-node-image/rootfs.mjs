@@ -6,9 +6,9 @@ import { basename, join } from 'node:path';
 import { brotliCompressSync, brotliDecompressSync, constants } from 'node:zlib';
 import { buildAgent } from './agent.mjs';
 import { addBusyboxLinks, addPrograms, cpio, Tree } from './archive.mjs';
+import { busyboxHash, unpackBusybox } from './busybox.mjs';
 import { assembled, cached, images, recipeHash, say } from './context.mjs';
-import { commonLicences, copyrightsOf, unpackBusybox, unpackPackages } from './debian.mjs';
-import { blankUnwindTables } from './unwind-tables.mjs';
+import { commonLicences, copyrightsOf, unpackPackages } from './debian.mjs';
 
 const node = join(images, 'node');
 const iptables = ['iptables', 'iptables-save', 'iptables-restore', 'ip6tables', 'ip6tables-save', 'ip6tables-restore'];
@@ -32,7 +32,6 @@ function baseTree(recipe, packages, agent) {
   for (const path of [...empty, '/var/lib', '/var/log']) tree.directory(path);
   const provided = new Map([['libsystemd.so.0', readFileSync(join(agent, 'libsystemd.so.0'))]]);
   addPrograms(tree, packages, ['/bin/busybox', ...Object.values(recipe.programs).flat()], provided);
-  blankUnwindTables(tree, recipe.neverUnwind);
   addBusyboxLinks(tree, packages);
   for (const name of iptables) tree.link(`/usr/sbin/${name}`, 'xtables-nft-multi');
   const extensions = recipe.xtables.map((name) => `/usr/lib/i386-linux-gnu/xtables/${name}.so`);
@@ -43,13 +42,13 @@ function baseTree(recipe, packages, agent) {
 
 /** Resolves with a directory that holds `base.cpio.br`, `packages.json`, `copyright` and the two BIOS images. */
 function buildBase(recipe, agent) {
-  const { suite, programs, libraries, files, xtables, neverUnwind } = recipe;
-  const hash = recipeHash([], JSON.stringify({ suite, programs, libraries, files, xtables, neverUnwind }));
+  const { suite, programs, libraries, files, xtables } = recipe;
+  const hash = recipeHash([], JSON.stringify({ suite, programs, libraries, files, xtables }), busyboxHash());
   return cached('node-base', hash, async (out) => {
     const work = mkdtempSync(join(tmpdir(), 'drydock-base-'));
     try {
       const names = [...new Set([...Object.keys(programs), ...libraries, ...Object.keys(files)])];
-      const versions = [...(await unpackPackages(suite, names, work)), ...(await unpackBusybox(work))];
+      const versions = [...(await unpackPackages(suite, names, work)), await unpackBusybox(work)];
       writeFileSync(join(out, 'packages.json'), JSON.stringify(versions, null, 1));
       const packages = versions.map(({ name }) => name);
       const copyrights = [copyrightsOf(work, packages), copyrightsOf('/', ['seabios']), commonLicences()];

@@ -10,11 +10,16 @@
 #include <sys/mount.h>
 #include <sys/wait.h>
 
+// What was being done when making the namespaces failed.
+static char doing[320];
+
 static int set_sysctl(const char *assignment) {
   char path[300];
   const char *equals = strchr(assignment, '=');
   if (!equals || snprintf(path, sizeof path, "/proc/sys/%.*s", (int)(equals - assignment), assignment) >= (int)sizeof path) return -EINVAL;
-  return write_file(path, equals + 1, strlen(equals + 1), 0644);
+  int r = write_file(path, equals + 1, strlen(equals + 1), 0644);
+  if (r < 0) snprintf(doing, sizeof doing, "write %s", path);
+  return r;
 }
 
 static const struct {
@@ -116,8 +121,9 @@ void open_sandbox(uint32_t id, const struct list *l) {
   bool host_network = list_number(l, "hostnetwork", 0);
   int r = dir ? make_directories(dir, 0755) : -EINVAL;
   if (r < 0) return stream_error_id(id, -r, "sandbox directory");
+  strcpy(doing, "sandbox namespaces");
   pid_t pid = make_namespaces(l, dir, host_network ? 2 : 3);
-  if (pid < 0) return stream_error_id(id, -pid, "sandbox namespaces");
+  if (pid < 0) return stream_error_id(id, -pid, doing);
   if (!host_network && (r = connect_pod(l, dir)) < 0) {
     if (pid > 0 && kill(pid, SIGKILL) == 0) waitpid(pid, NULL, 0);
     return stream_error_id(id, -r, "sandbox network");

@@ -94,7 +94,7 @@ describe.skipIf(!imageIsBuilt)(
       const before = await home();
       expect(before).toContain('net:[');
       const refused = node.runtime.runPodSandbox(sandboxConfig('pod', { sysctls: { 'net.ipv4.no_such': '1' } }));
-      await expect(refused).rejects.toThrow('sandbox namespaces: No such file or directory');
+      await expect(refused).rejects.toThrow('write /proc/sys/net/ipv4/no_such: No such file or directory');
       const pod = { shareProcessNamespace: true, sysctls: { 'kernel.shm_rmid_forced': '1' } };
       const { sandbox, id } = await start(['sleep', '99'], {}, pod);
       expect(await run(id, 'cat /proc/sys/kernel/shm_rmid_forced')).toBe('1\n');

@@ -41,6 +41,14 @@ export const imageCases: readonly ImageCase[] = [
     prints: /^1 sleep\n1\n137\n1\n/,
     quick: true,
   },
+  {
+    image: 'busybox',
+    command: sh('nc -ll -p 7000 -e echo hello'),
+    check: sh(`exec 2>&1; nc -zv -w 2 127.0.0.1 7000; nc -z 127.0.0.1 7001 || echo closed; nc 127.0.0.1 7000 < /dev/null
+netstat -ltnp | grep -o 1/nc; touch /tmp/old; find /tmp -name old -delete; ls /tmp; adduser -D ada && nice flock /tmp ls /home; deluser ada 2> /dev/null; nohup printenv HOME`),
+    prints: /7000\) open\nclosed\nhello\n1\/nc\nada\n\/root\n$/,
+    quick: true,
+  },
   { image: 'hello-world', check: ['true'], prints: /Hello! .* has ended\.\nOne that stays: /, quick: true },
   {
     image: 'alpine:3.18',
@@ -54,12 +62,31 @@ export const imageCases: readonly ImageCase[] = [
     prints: /Welcome to nginx[\s\S]*1\.22/,
     quick: true,
   },
+  {
+    image: 'nginx:1.22',
+    configs: {
+      '/etc/nginx/conf.d': {
+        'php.conf': `server { listen 80; error_page 502 /50x.html; location = /50x.html { root /usr/share/nginx/html; }
+location / { include fastcgi_params; fastcgi_pass 127.0.0.1:9000; } }`,
+      },
+    },
+    check: curl('/index.php'),
+    prints: /An error occurred/,
+    quick: true,
+  },
   { image: 'nginx', check: sh('printenv NGINX_VERSION; curl -s localhost'), prints: /^1\.26[\s\S]*Welcome to nginx/ },
   {
     image: 'debian:12',
     command: forever,
     check: ['bash', '-c', 'apt-get install -y curl; ps | tail -1'],
     prints: /there already/,
+  },
+  {
+    image: 'ubuntu',
+    command: ['/usr/bin/tail', '-f', '/dev/null'],
+    check: sh(`echo 'at $HOME' | envsubst; date +%N; getent services http; echo exit | bash -i 2>&1`),
+    prints: /^at \/root\n\d{9}\nhttp +80\/tcp[\s\S]*root@pod:\/# /,
+    quick: true,
   },
   { image: 'curlimages/curl', command: forever, check: sh('curl --version'), prints: /^curl 8/ },
   {

@@ -3,7 +3,6 @@
 case "$1" in
 -* | *.conf) set -- redis-server "$@" ;;
 esac
-# setpriv by its path: in busybox the shell has one of its own
 if [ "$1" = redis-server ] && [ "$(id -u)" = 0 ]; then
   find . \! -user redis -exec chown redis '{}' + 2> /dev/null
   exec /usr/bin/setpriv --reuid=redis --regid=redis --clear-groups "$@"

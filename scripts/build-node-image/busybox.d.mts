@@ -1,0 +1,1 @@
+export function withChanges(configuration: string, changes: string): string;
