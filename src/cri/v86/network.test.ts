@@ -53,6 +53,17 @@ describe.skipIf(!imageIsBuilt)(
     }, 180_000);
     afterAll(() => Promise.all((nodes ?? []).map(({ machine }) => machine.stop())));
 
+    test('a pod keeps its way out while its neighbours come and go', async () => {
+      const neighbours: string[] = [];
+      for (let i = 0; i < 8; i++) neighbours.push(await one.runtime.runPodSandbox(sandboxConfig(`neighbour-${i}`)));
+      const ping = `ping -c 1 -W 5 ${serverIp}`;
+      expect((await shell(one, client, ping)).exitCode).toBe(0);
+      for (const each of neighbours) await one.runtime.removePodSandbox(each);
+      const links = async () => decoder.decode((await one.os.run(['ls', '/sys/class/net/cni0/brif'])).stdout);
+      await expect.poll(links, { timeout: 30_000 }).toMatch(/^veth\w+\n$/);
+      expect((await shell(one, client, ping)).exitCode).toBe(0);
+    });
+
     test('a pod gets the page of a web server on another node', async () => {
       const { text } = await shell(one, client, `wget -q -O - http://${serverIp}/`);
       expect(text).toContain('Welcome to nginx!');
