@@ -103,7 +103,7 @@ describe('configuration', () => {
 
   test('a ConfigMap volume waits for its object and follows its changes', async () => {
     const { world, node } = await sharedWorld();
-    await world.create(
+    const { metadata } = await world.create(
       pods,
       boundPod(
         'app-16',
@@ -121,6 +121,7 @@ describe('configuration', () => {
       data: { color: 'blue' },
     });
     await world.until('app-16', running, 3000);
+    expect(world.startOf('app-16')?.causes?.[0]).toMatchObject({ resourceVersion: metadata.resourceVersion });
     const cat = async () => {
       const [container] = await containersOf(node, 'app-16');
       const result = await node.hollow.runtime.execSync(container?.id ?? '', ['cat', '/etc/app/color'], 1);

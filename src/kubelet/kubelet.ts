@@ -306,7 +306,7 @@ export class Kubelet implements PodSyncer {
   private waitForVolumes(pod: Pod): SyncOutcome {
     const complaint = this.waits.wait(pod, this.parts.env.clock.now());
     if (complaint) this.parts.recorder.event(pod, 'Warning', 'FailedMount', complaint);
-    return { terminal: false, requeueAfterMs: 10_000 };
+    return { terminal: false, requeueAfterMs: 10_000, postponed: true };
   }
 
   async syncTerminatingPod(request: SyncRequest): Promise<void> {

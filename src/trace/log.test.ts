@@ -57,6 +57,18 @@ describe('TraceLog', () => {
     expect(log.consequences(user!).map((found) => found.spanId)).toEqual(chain);
   });
 
+  test('a list that a process reads just after a change does not stand in for its hearing of that change', () => {
+    const log = new TraceLog();
+    const causes = [{ resourceVersion: '10' }];
+    log.append([
+      committed('binding', 'scheduler', '10'),
+      event('heard', { gate: 'watch event', subject: { kind: 'Pod', name: 'p', resourceVersion: '10' }, causes }),
+      event('listed', { gate: 'watch event', subject: { kind: 'ConfigMap', name: '', resourceVersion: '10' } }),
+      event('start', { gate: 'sync pod', causes }),
+    ]);
+    expect(log.consequences(log.commitOf('10')!).map((found) => found.spanId)).toEqual(['binding', 'heard', 'start']);
+  });
+
   test('what came of a write is found although the writer heard of a pause late, so that its clock is ahead of the others', () => {
     const log = new TraceLog();
     log.append([{ ...committed('write', 'user', '10'), time: 900 }]);

@@ -53,7 +53,9 @@ export class TraceLog {
       }
       const revision = event.subject?.resourceVersion;
       if (revision && event.gate === 'committed') this.#byRevision.set(revision, event);
-      else if (revision && event.gate === 'watch event') this.#learned.set(`${event.component} ${revision}`, event);
+      // a list has the store's newest revision, whatever that was a change of
+      else if (revision && event.gate === 'watch event' && event.subject?.name)
+        this.#learned.set(`${event.component} ${revision}`, event);
     }
     // dropping in large slices keeps the cost per event constant
     if (this.#events.length > this.#capacity * 1.25) this.#drop(this.#events.length - this.#capacity);

@@ -1,7 +1,8 @@
 // One worker per pod: its syncs never overlap, and it goes through sync -> terminating -> terminated -> finished and never back. Upstream: pkg/kubelet/pod_workers.go.
 //
 // Invariants: once termination began no container of the pod is started again; a pod is finished only when nothing of it runs and its volumes are gone;
-// a failed step is tried again with backoff; what asked for a sync while one ran makes one more sync, with all its causes.
+// a failed step is tried again with backoff; what asked for a sync while one ran makes one more sync, with all its causes; causes that could not
+// be acted on are those of the next try as well.
 
 import type { Pod } from '../../api/generated/types.ts';
 import { causeOf } from '../../client/keys.ts';
@@ -37,6 +38,8 @@ export interface SyncOutcome {
   terminal: boolean;
   /** Cluster ms until the next look; undefined: the usual resync. */
   requeueAfterMs?: number;
+  /** What was asked for is still to be done. */
+  postponed?: boolean;
 }
 
 /** The steps, in Kubelet. */
@@ -72,6 +75,11 @@ const maxErrorWait = 60_000;
 function terminate(worker: Worker): void {
   worker.phase = 'terminating';
   worker.ending.abort();
+}
+
+/** Timers and the like are left out: they would pile up, and push out what it all began with. */
+function keepCauses(worker: Worker, { causes }: SyncRequest): void {
+  worker.causes = [...causes.filter((cause) => !('reason' in cause)), ...worker.causes].slice(-maxCauses);
 }
 
 export class PodWorkers {
@@ -239,6 +247,7 @@ export class PodWorkers {
       } catch (error) {
         if (this.stopped) break;
         this.syncer.onError(request, error);
+        keepCauses(worker, request);
         this.later(worker, Math.min(maxErrorWait, minErrorWait * 2 ** worker.failures++));
       }
     }
@@ -249,6 +258,7 @@ export class PodWorkers {
     switch (worker.phase) {
       case 'sync': {
         const outcome = await this.syncer.syncPod(request);
+        if (outcome.postponed) keepCauses(worker, request);
         if (worker.phase !== 'sync') worker.dirty = true;
         else if (outcome.terminal) {
           terminate(worker);

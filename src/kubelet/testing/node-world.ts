@@ -94,6 +94,13 @@ export class NodeWorld {
     return this.call(this.client.create(resource, object as T));
   }
 
+  /** The kubelet's decision to start a pod. */
+  startOf(name: string): StampedRecord | undefined {
+    return this.records.find(
+      ({ gate, subject, will }) => gate === 'sync pod' && subject?.name === name && will?.includes('start '),
+    );
+  }
+
   pod(name: string, namespace = 'default'): Promise<Pod> {
     return this.call(this.client.get(pods, { namespace, name }));
   }

@@ -32,7 +32,7 @@ test('a disk is used once it is attached, and the node says so before and after'
     { name: 'disk.csi.drydock.dev', nodeID: 'node-1', allocatable: { count: 16 } },
   ]);
   await bind(world, 'data', disk('h'));
-  await world.create(pods, user('db', 'data'));
+  const { resourceVersion } = (await world.create(pods, user('db', 'data'))).metadata;
   await world.simulation.run(20_000);
   expect((await world.pod('db')).status?.phase).toBe('Pending');
   const unique = 'kubernetes.io/csi/disk.csi.drydock.dev^h';
@@ -46,6 +46,8 @@ test('a disk is used once it is attached, and the node says so before and after'
   const options = { subresource: 'status' };
   await world.call(world.client.patch(nodes, { name: 'node-1' }, 'application/merge-patch+json', patch, options));
   await world.until('db', (pod) => pod.status?.phase === 'Running');
+  // who asks why it started comes to the pod's making, however long it has waited
+  expect(world.startOf('db')?.causes?.[0]).toMatchObject({ resourceVersion });
   await world.call(world.client.delete(pods, { namespace: 'default', name: 'db' }, { gracePeriodSeconds: 1 }));
   await world.simulation.run(10_000);
   expect((await status())?.volumesInUse).toBeUndefined();
