@@ -15,6 +15,8 @@ export interface StoryRow {
 
 /** The one event that best answers "why did this happen?": what its component was doing, else what it had learned, else what is wanted of its object. */
 function reasonFor(log: TraceLog, event: TraceEvent): TraceEvent | undefined {
+  const origin = event.gate === 'reconcile' && log.originOf(event);
+  if (origin) return origin;
   const causes = log.causesOf(event);
   const doing = causes.filter((cause) => cause.spanId === event.spanId || cause.spanId === event.parentSpanId);
   return (doing.length > 0 ? doing : causes).at(-1) ?? wishFor(log, event);

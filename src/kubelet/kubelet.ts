@@ -285,7 +285,11 @@ export class Kubelet implements PodSyncer {
     const problem = this.allocations.problem(uid);
     if (problem && problem.reason !== 'Infeasible') waits.push(10_000);
     const next = waits.filter((wait) => wait !== undefined);
-    return { terminal: false, ...(next.length > 0 ? { requeueAfterMs: Math.max(1, Math.min(...next)) } : {}) };
+    return {
+      terminal: false,
+      postponed: result.failed,
+      ...(next.length > 0 ? { requeueAfterMs: Math.max(1, Math.min(...next)) } : {}),
+    };
   }
 
   /** The directory of a pod's volume, once it is there. */

@@ -11,6 +11,9 @@ import type { TraceEvent, UnplacedEvent } from './event.ts';
 /** How far the clocks of two processes differ as a rule, in ms. One that hears of a pause late stays further ahead until the pause ends, so time alone decides nothing. */
 const skew = 250;
 
+/** Steps that timers bring about, too. */
+const byThemselves: readonly Gate[] = ['reconcile', 'sync pod', 'probe'];
+
 export interface TraceFilter {
   gates?: readonly Gate[];
   component?: string;
@@ -29,6 +32,8 @@ export class TraceLog {
   readonly #byRevision = new Map<string, TraceEvent>();
   /** When a process learned of a revision: its watch event, by "component revision". */
   readonly #learned = new Map<string, TraceEvent>();
+  /** The commit that made an object, by its uid. */
+  readonly #made = new Map<string, TraceEvent>();
   /** What came of the requests of a span, by that span: changes, and requests that were refused. */
   readonly #came = new Map<string, TraceEvent[]>();
   readonly #subscribers = new Set<(events: readonly TraceEvent[]) => void>();
@@ -51,7 +56,8 @@ export class TraceLog {
         if (came) came.push(event);
         else this.#came.set(event.parentSpanId, [event]);
       }
-      const revision = event.subject?.resourceVersion;
+      const { resourceVersion: revision, uid } = event.subject ?? {};
+      if (uid && event.gate === 'committed' && /^create \w+ /.test(event.will ?? '')) this.#made.set(uid, event);
       if (revision && event.gate === 'committed') this.#byRevision.set(revision, event);
       // a list has the store's newest revision, whatever that was a change of
       else if (revision && event.gate === 'watch event' && event.subject?.name)
@@ -70,7 +76,8 @@ export class TraceLog {
       const came = event.parentSpanId === undefined ? undefined : this.#came.get(event.parentSpanId);
       if (came?.[0] === event) came.shift();
       if (came?.length === 0) this.#came.delete(event.parentSpanId as string);
-      const revision = event.subject?.resourceVersion;
+      const { resourceVersion: revision, uid } = event.subject ?? {};
+      if (uid && this.#made.get(uid) === event) this.#made.delete(uid);
       if (revision && this.#byRevision.get(revision) === event) this.#byRevision.delete(revision);
       const learned = `${event.component} ${revision}`;
       if (this.#learned.get(learned) === event) this.#learned.delete(learned);
@@ -130,6 +137,18 @@ export class TraceLog {
     return [...found].sort((a, b) => a.seq - b.seq);
   }
 
+  /** For what a component does about an object when the time has come, and nothing has happened: the commit that made the object. */
+  originOf({ gate, causes = [], subject }: UnplacedEvent): TraceEvent | undefined {
+    const unprompted = byThemselves.includes(gate) && causes.every((cause) => 'reason' in cause);
+    return unprompted && subject?.uid ? this.#made.get(subject.uid) : undefined;
+  }
+
+  /** The links of a chain. */
+  #before(event: TraceEvent): TraceEvent[] {
+    const origin = this.originOf(event);
+    return origin ? [origin, ...this.causesOf(event)] : this.causesOf(event);
+  }
+
   /** An event's place, also of one that waits at a gate: it may have been reported already. */
   #seqOf(event: UnplacedEvent & { seq?: number }): number {
     if (event.seq !== undefined) return event.seq;
@@ -152,7 +171,7 @@ export class TraceLog {
     const seen = new Set<TraceEvent>([event]);
     const open = [event];
     for (let next = open.pop(); next; next = open.pop()) {
-      for (const cause of this.causesOf(next)) {
+      for (const cause of this.#before(next)) {
         if (seen.has(cause)) continue;
         seen.add(cause);
         open.push(cause);
@@ -167,7 +186,7 @@ export class TraceLog {
     for (const later of this.#events) {
       // an effect may have arrived a little before its cause, but has not happened long before it
       if (later.seq < event.seq && later.time < event.time - skew) continue;
-      for (const cause of this.causesOf(later)) {
+      for (const cause of this.#before(later)) {
         const known = effects.get(cause);
         if (known) known.push(later);
         else effects.set(cause, [later]);
@@ -195,7 +214,7 @@ export class TraceLog {
       const visit = (next: TraceEvent) => {
         if (placed.has(next)) return;
         placed.add(next);
-        open.push({ event: next, causes: this.causesOf(next).filter((cause) => events.has(cause)) });
+        open.push({ event: next, causes: this.#before(next).filter((cause) => events.has(cause)) });
       };
       visit(event);
       for (let top = open[open.length - 1]; top; top = open[open.length - 1]) {

@@ -62,7 +62,7 @@ export const initDiskDriverController: InitController = ({
   attachmentInformer.addHandler({
     onAdd: onAttachment,
     onUpdate: (_, attachment) => onAttachment(attachment),
-    onDelete: ({ spec }) => queue.add(`volume ${spec.source.persistentVolumeName}`),
+    onDelete: (attachment) => queue.add(`volume ${attachment.spec.source.persistentVolumeName}`, causeOf(attachment)),
   });
 
   async function syncClaim(claim: PersistentVolumeClaim, context: ReconcileContext): Promise<ReconcileResult> {

@@ -2,6 +2,7 @@
 
 import type { Job, Pod } from '../../api/generated/types.ts';
 import {
+  causeOf,
   getControllerOf,
   isNotFound,
   jobs,
@@ -54,7 +55,7 @@ export function initOrphanPods(
     const owner = getControllerOf(pod.metadata);
     if (owner && owner.kind !== jobs.kind) return;
     const job = owner && jobInformer.lister.get(pod.metadata.namespace, owner.name);
-    if (!job || job.metadata.uid !== owner.uid || mayRelease(job)) queue.add(keyOf(pod));
+    if (!job || job.metadata.uid !== owner.uid || mayRelease(job)) queue.add(keyOf(pod), causeOf(pod));
   };
   const lookAtPodsOf = (job: Job) => podInformer.lister.byIndex(podsByController, job.metadata.uid ?? '').forEach(look);
   podInformer.addHandler({ onAdd: look, onUpdate: (_, pod) => look(pod) });

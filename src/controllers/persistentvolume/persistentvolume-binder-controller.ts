@@ -40,8 +40,8 @@ export const initPersistentVolumeBinder: InitController = ({ env, client, inform
   const classInformer = informers.of(storageClasses);
   const podInformer = informers.of(pods);
   podInformer.addIndex(podsByClaim, claimKeysOf);
-  const lookAtClaim = (key: string, cause?: Cause) => queue.add(`claim ${key}`, cause);
-  const lookAtVolume = (key: string, cause?: Cause) => queue.add(`volume ${key}`, cause);
+  const lookAtClaim = (key: string, cause: Cause) => queue.add(`claim ${key}`, cause);
+  const lookAtVolume = (key: string, cause: Cause) => queue.add(`volume ${key}`, cause);
   const parts: BinderParts = {
     client,
     recorder: recorder('persistentvolume-controller'),
@@ -50,7 +50,6 @@ export const initPersistentVolumeBinder: InitController = ({ env, client, inform
     classes: classInformer.lister,
     podsOf: (key) => podInformer.lister.byIndex(podsByClaim, key),
     lookAtClaim,
-    lookAtVolume,
   };
 
   const isWaiting = (claim: PersistentVolumeClaim) => !hasAnnotation(claim, volumeAnnotations.bindCompleted);

@@ -12,6 +12,7 @@ import {
   type RestClient,
   referenceTo,
 } from '../../client/index.ts';
+import type { Cause } from '../../env/trace.ts';
 
 export interface BinderParts {
   client: RestClient;
@@ -21,8 +22,7 @@ export interface BinderParts {
   classes: Lister<StorageClass>;
   /** Pods that use a claim, by its key. */
   podsOf(claimKey: string): Pod[];
-  lookAtClaim(key: string): void;
-  lookAtVolume(name: string): void;
+  lookAtClaim(key: string, cause: Cause): void;
 }
 
 /** The writes of one reconcile. */

@@ -2,6 +2,7 @@
 
 import type { PersistentVolume, PersistentVolumeClaim } from '../../api/generated/types.ts';
 import {
+  causeOf,
   hasAnnotation,
   isNotFound,
   keyOf,
@@ -23,7 +24,7 @@ export async function syncVolume(
   if (!claimRef?.uid) {
     // free, or kept by its author for a claim that has not found it yet
     await store.setVolumePhase(volume, 'Available');
-    if (claimRef) parts.lookAtClaim(namespacedKey(claimRef.namespace, claimRef.name ?? ''));
+    if (claimRef) parts.lookAtClaim(namespacedKey(claimRef.namespace, claimRef.name ?? ''), causeOf(volume));
     return {};
   }
   const claim = await claimOf(parts, volume);
@@ -34,7 +35,7 @@ export async function syncVolume(
       store.event(volume, 'Warning', 'VolumeMismatch', message);
       return {};
     }
-    parts.lookAtClaim(keyOf(claim));
+    parts.lookAtClaim(keyOf(claim), causeOf(volume));
     return {};
   }
   if (claim.spec.volumeName === volume.metadata.name) {

@@ -258,7 +258,7 @@ export class PodWorkers {
     switch (worker.phase) {
       case 'sync': {
         const outcome = await this.syncer.syncPod(request);
-        if (outcome.postponed) keepCauses(worker, request);
+        if (outcome.postponed || outcome.terminal) keepCauses(worker, request);
         if (worker.phase !== 'sync') worker.dirty = true;
         else if (outcome.terminal) {
           terminate(worker);

@@ -104,19 +104,20 @@ export class ProbeWorker {
       this.lastResult = '';
       this.onHold = false;
       this.seenAt = 0;
-      this.set(initialVerdict[kind]);
+      this.verdict = initialVerdict[kind];
     }
     if (this.onHold) return undefined;
     // made and not begun yet: there is nothing to judge, and its start triggers this worker
     if (status.state === 'created') return undefined;
     if (status.state === 'running') this.seenAt ||= clock.now();
     else {
-      this.set('failure', status.state === 'exited');
+      if (status.state === 'exited') this.verdict = 'failure';
+      else this.set('failure');
       if (status.state === 'exited' && !shouldRestart(pod, container, status.exitCode)) this.stop();
       return undefined;
     }
     if (pod.metadata.deletionTimestamp !== undefined && kind !== 'readiness') {
-      this.set('success');
+      this.verdict = 'success';
       this.stop();
       return undefined;
     }
@@ -148,9 +149,10 @@ export class ProbeWorker {
     return this.period();
   }
 
-  private set(verdict: ProbeVerdict, silent = false): void {
+  /** For what was found out. What is only assumed is not told: it would read as the result of a probe. */
+  private set(verdict: ProbeVerdict): void {
     if (this.verdict === verdict) return;
     this.verdict = verdict;
-    if (!silent) this.options.onVerdict(this.containerId, verdict);
+    this.options.onVerdict(this.containerId, verdict);
   }
 }
