@@ -212,6 +212,13 @@ async function explainConfig(world: World, pod: Pod, who: string, message: strin
       missing[1]?.toLowerCase() === 'secret' ? 'Secret' : 'ConfigMap',
       missing[2] ?? '',
     );
+  if (/runAsUser breaks non-root policy/.test(message))
+    return {
+      state: 'stuck',
+      sentence: `${who} cannot start: runAsNonRoot forbids it to run as root, and its runAsUser is 0, which is root.`,
+      facts: [message],
+      mend: { words: 'Set securityContext.runAsUser to another user than 0.' },
+    };
   if (/runAsNonRoot/.test(message))
     return {
       state: 'stuck',

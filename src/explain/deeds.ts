@@ -5,7 +5,8 @@
 import { isYours, type TraceEvent, type UnplacedEvent } from '../trace/event.ts';
 import { counted, listed } from './explanation.ts';
 import { type Log, probed, routed, tell, unplaced, wired } from './telling.ts';
-import { whereEvicted, whyTainted } from './telling-loops.ts';
+import { whereEvicted, whyTainted } from './telling-grounds.ts';
+import { endedBecause } from './telling-kubelet.ts';
 import { isMany, objectOf, plain, podsInWords, setOf, startsIn } from './who.ts';
 
 interface Way {
@@ -28,13 +29,18 @@ const headStart = 100;
 export const placeOf = (event: UnplacedEvent): number => event.time - (isYours(event) ? headStart : 0);
 
 /** Whether a deed is tried again and again until somebody mends it. */
-export const isFailing = (key: string): boolean => /^(end|wait|unfetched) /.test(key);
+export const isFailing = (key: string): boolean => /^(end|wait|unstarted) /.test(key);
 /** Whether a deed goes on however long the last time is ago. */
 export const isTried = (key: string): boolean => isFailing(key) || key.startsWith('same ');
+/** Whether each event of a deed is that deed done once more. What can be done only once may take a loop several looks. */
+export const isCounted = (key: string): boolean =>
+  key.startsWith('same ') && !/ reconcile (delete the disk|delete all content of|finish deleting) /.test(key);
 
 /** Whether a kubelet starts a container that has ended, and not the next one after it. */
 const isRestart = ({ gate, will = '', saw }: UnplacedEvent): boolean =>
   gate === 'sync pod' && startsIn(will).some((name) => plain(plain(saw)['found'])[name] === 'exited');
+
+const isNoStart = ({ will = '' }: UnplacedEvent): boolean => will.startsWith('do without container ');
 
 /** The deeds that an event may be part of, the likeliest first: it joins one that is under way, else it begins the last. */
 export function waysOf(event: UnplacedEvent): readonly Way[] {
@@ -42,7 +48,7 @@ export function waysOf(event: UnplacedEvent): readonly Way[] {
   const { kind = '', name = '' } = subject ?? {};
   const set = `${subject?.namespace} ${setOf(subject)}`;
   const [start, end, stop] = [{ key: `start ${set}` }, { key: `end ${set}` }, { key: `stop ${set}` }];
-  const unfetched = { key: `unfetched ${set}` };
+  const unstarted = { key: `unstarted ${set}` };
   const after = () => true;
   const again = { ...end, after: isRestart };
   switch (gate) {
@@ -68,10 +74,12 @@ export function waysOf(event: UnplacedEvent): readonly Way[] {
     case 'sync pod':
       if (plain(detail)['error']) break;
       if (plain(saw)['deleted']) return [stop];
+      if (endedBecause(event)) return [stop];
       if (!will.includes('start ')) return [{ ...end, after }, stop];
-      return isRestart(event) ? [end] : [{ ...unfetched, after }, start];
+      if (/\(Container \S+ (definition changed|resize)/.test(will)) break;
+      return isRestart(event) ? [{ ...unstarted, after: isNoStart }, end] : [{ ...unstarted, after }, start];
     case 'runtime':
-      return plain(detail)['error'] ? [unfetched] : [{ ...unfetched, after }, again, start];
+      return plain(detail)['error'] ? [unstarted] : [{ ...unstarted, after }, again, start];
     case 'container':
       return will.endsWith(' runs') ? [again, start] : [{ ...stop, after }, end];
     case 'probe': {
@@ -116,7 +124,7 @@ const verb = (names: readonly string[], one: string, many: string) => (names.len
 
 /** Whether the sentence rests on the deed's events alone: else it changes as the log learns what came of them. */
 export const isTold = ({ key, events }: Deed): boolean =>
-  events.length > 1 && /^(cut|end|heal|join|place|probe|start|stop|sync|unfetched|wait)\b/.test(key);
+  events.length > 1 && /^(cut|end|heal|join|place|probe|start|stop|sync|unstarted|wait)\b/.test(key);
 
 /** The sentence of all events of a deed. */
 export function tellDeed({ key, events }: Deed, log?: Log): string {
@@ -160,7 +168,7 @@ const together: Readonly<Record<string, Tell>> = {
     if (!isMany(pods)) return undefined;
     return `${pods} are on ${whereEvicted(events[0]?.saw, 'they do')}, so the taint eviction controller deleted them: controllers make others for those that they made.`;
   },
-  unfetched: (events) => {
+  unstarted: (events) => {
     const failures = events.filter(({ detail }) => plain(detail)['error']);
     const failure = failures.at(-1);
     if (!failure) return undefined;
@@ -169,7 +177,10 @@ const together: Readonly<Record<string, Tell>> = {
       () => `for ${podsInWords(failures)}:`,
     );
     return isRepeated(failures)
-      ? said.replace(/\.$/, `. Tried ${failures.length} times so far, after a longer pause each time.`)
+      ? said.replace(
+          /\.$/,
+          `. Tried ${failures.length} times so far${isNoStart(failure) ? '' : ', after a longer pause each time'}.`,
+        )
       : said;
   },
   join: (events) => `${listed(distinct(events.map(({ subject }) => subject?.name ?? '')))} joined the cluster.`,
@@ -199,14 +210,17 @@ const together: Readonly<Record<string, Tell>> = {
     }
     const left = podCount(events) - podCount(runs);
     const part = left === 0 ? '' : `; the other${left === 1 ? ' is' : 's are'} about to start`;
-    return `Container${containers.includes(' ') ? 's' : ''} ${containers} ${containers.includes(' ') ? 'run' : 'runs'} in ${running}, on ${listed(nodes)}${part}.`;
+    return `Container${containers.includes(' ') ? 's' : ''} ${containers} ${containers.includes(' ') ? 'run' : 'runs'} in ${running}, on ${listed(componentsOf(runs))}${part}.`;
   },
   stop: (events) => {
     const all = podsInWords(events);
     const gone = podsInWords(events.filter(({ gate }) => gate === 'committed'));
     const nodes = componentsOf(events.filter(({ gate }) => gate !== 'committed'));
     const many = isMany(all);
-    if (!events.some(({ saw }) => plain(saw)['deleted'])) return undefined;
+    if (!events.some(({ saw }) => plain(saw)['deleted'])) {
+      const decided = events.findLast(endedBecause);
+      return decided && tell(decided);
+    }
     return gone === all
       ? `${all} ${many ? 'were' : 'was'} deleted and ${many ? 'are' : 'is'} gone: ${listed(nodes)} stopped ${many ? 'them' : 'it'}.`
       : `${all} ${many ? 'were' : 'was'} deleted, so ${listed(nodes)} ${verb(nodes, 'stops', 'stop')} ${many ? 'them' : 'it'}.`;
@@ -214,7 +228,7 @@ const together: Readonly<Record<string, Tell>> = {
   end: (events) => {
     const last = events.findLast(({ will = '' }) => will.endsWith(' ended'));
     if (!last) return undefined;
-    const { container, exitCode, reason } = plain(last.detail);
+    const { container, exitCode, reason, stopped } = plain(last.detail);
     const ends = events.filter(({ will }) => will === last.will);
     const how =
       reason === 'OOMKilled'
@@ -223,11 +237,9 @@ const together: Readonly<Record<string, Tell>> = {
           ? ` with exit code ${exitCode}`
           : '';
     const again = events.some(isRestart);
-    const next = again
-      ? `, so ${listed(componentsOf(events))} ${verb(componentsOf(events), 'starts', 'start')} it again`
-      : exitCode === 0
-        ? ': it has done its work'
-        : '';
+    const nodes = componentsOf(events);
+    const done = stopped ? `: ${listed(nodes)} stopped it` : exitCode === 0 && ': it has done its work';
+    const next = again ? `, so ${listed(nodes)} ${verb(nodes, 'starts', 'start')} it again` : done || '';
     const where = podsInWords(ends);
     return !again || !isRepeated(ends)
       ? `Container ${container} in ${where} ended${how}${next}.`

@@ -59,10 +59,17 @@ function containersOf(pod: Pod): [Container, ContainerStatus, string][] {
 async function explainReadiness(world: World, pod: Pod): Promise<Explanation> {
   const { spec, status = {} } = pod;
   const running = status.initContainerStatuses?.find(({ state, ready }) => state?.running && !ready);
+  const { name, namespace = 'default' } = pod.metadata;
+  const sidecar = spec.initContainers?.find((each) => each.name === running?.name)?.restartPolicy === 'Always';
+  const line = running && (await world.lastLine(namespace, name, running.name, false));
   if (running)
     return {
       state: 'waiting',
-      sentence: `Its init container \`${running.name}\` is still at work; the others start when it has ended.`,
+      sentence: `${
+        sidecar
+          ? `Its sidecar \`${running.name}\` runs, but has not passed its probe.`
+          : `Its init container \`${running.name}\` is still at work; the others start when it has ended.`
+      }${line ? ` Its last line is \`${line}\`.` : ''}`,
       mend: {
         words: 'See what it waits for.',
         command: `kubectl logs ${pod.metadata.name}${inNamespace(pod.metadata.namespace)} -c ${running.name}`,

@@ -55,7 +55,7 @@ export function scenesOf(events: readonly TraceEvent[], log?: TraceLog): Scene[]
 
 /** What pods go through one after the other, whatever their ReplicaSet; '' for what is always news. */
 const stageOf = ({ key }: Deed): string =>
-  /^(create|delete|scale|place|start|stop|probe|slices|end|orphan|unfetched) /.test(key)
+  /^(create|delete|scale|place|start|stop|probe|slices|end|orphan|unstarted) /.test(key)
     ? key.replace(/-[bcdfghjklmnpqrstvwxz2456789]{7,10}\b/, '')
     : (/^sync\b/.exec(key)?.[0] ?? '');
 

@@ -127,6 +127,10 @@ const comparisons: readonly (readonly [facts: string, words: (saw: Facts, kind: 
       `${are(active, 'pod')} at work, and ${succeeded || 'none'} ended well${completions === null ? '' : `; ${completions} have to`}.`,
   ],
   [
+    'succeeded failed verdict',
+    ({ succeeded, failed }) => `${some(succeeded, 'pod')} ended well, and ${failed || 'none'} failed.`,
+  ],
+  [
     'due active',
     ({ due, active }) =>
       `The next Job was due at ${String(due).replace(/^.*T(\d\d:\d\d:\d\d).*$/, '$1')} UTC. ${are(active, 'Job')} at work.`,

@@ -5,7 +5,7 @@ import { sentence } from './explanation.ts';
 import type { Meaning } from './last-words.ts';
 
 /** The runtime's own words, without who passed them on. */
-const innermost = (message: string): string =>
+export const innermost = (message: string): string =>
   message
     .replace(/^.*(?:crun \w+ failed|unable to start container process|OCI runtime \w+ failed): /s, '')
     .replace(/: unknown$/, '');

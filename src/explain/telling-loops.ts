@@ -1,9 +1,9 @@
 // What a control loop did or wants to do, as a sentence. Loops say what they are about to do; what came of it is read from what they wrote.
 
-import type { Json } from '../env/env.ts';
 import type { TraceEvent, UnplacedEvent } from '../trace/event.ts';
 import { counted } from './explanation.ts';
-import { controllerName, objectOf, plain } from './who.ts';
+import { sinceIn } from './telling-grounds.ts';
+import { controllerName, objectOf, plain, withShortIds } from './who.ts';
 
 interface Deed {
   /** "made 2 pods" */
@@ -23,8 +23,8 @@ export function tellLoop(event: UnplacedEvent, came: readonly TraceEvent[]): str
   const first = who.replace('the', 'The');
   if (will === 'nothing') return `${first} found ${objectOf(subject)} as it should be.`;
   const changes = came.filter(({ gate, subject: changed }) => gate === 'committed' && changed?.kind !== 'Event');
-  const deed = deedIn(event, changes);
   const since = sinceIn(event);
+  const deed = deedIn(event, changes, since);
   const about =
     !since && subject && ![subject.name, objectOf(subject)].some((name) => deed.does.includes(name))
       ? ` for ${objectOf(subject)}`
@@ -36,9 +36,9 @@ export function tellLoop(event: UnplacedEvent, came: readonly TraceEvent[]): str
   return `${since ? `${since}, so ${who}` : first} wants to ${deed.does}${end}`;
 }
 
-function deedIn({ will = '', subject, saw }: UnplacedEvent, changes: readonly TraceEvent[]): Deed {
+function deedIn({ will = '', subject, saw }: UnplacedEvent, changes: readonly TraceEvent[], since: string): Deed {
   const both = (did: string, does: string, rest: string) => ({ did: `${did} ${rest}`, does: `${does} ${rest}` });
-  if (will.startsWith('delete all content of ')) return both('told', 'tell', `what is in ${objectOf(subject)} to go`);
+  if (will.startsWith('delete all content of ')) return both('told', 'tell', 'what is in it to go');
   const set = /^create (ReplicaSet \S+) with (\d+) replicas?/.exec(will);
   if (set)
     return {
@@ -47,6 +47,12 @@ function deedIn({ will = '', subject, saw }: UnplacedEvent, changes: readonly Tr
     };
   const scale = /^scale (?:up |down )?(\w+ \S+) to (\d+)/.exec(will);
   if (scale) return both('told', 'tell', `${scale[1]} to keep ${counted(Number(scale[2]), 'pod')}`);
+  const exchange = /^create (\d+) Pods?, delete (\d+) Pods?$/.exec(will);
+  if (exchange)
+    return {
+      did: `made ${exchange[1]} and deleted ${exchange[2]}`,
+      does: `make ${exchange[1]} and delete ${exchange[2]}`,
+    };
   const pods = /^(create|delete) (\d+) Pods?(?:: (.+))?$/.exec(will);
   if (pods) {
     const [, verb = '', number, next] = pods;
@@ -60,7 +66,7 @@ function deedIn({ will = '', subject, saw }: UnplacedEvent, changes: readonly Tr
       did: `${past} ${done < count ? `${done} of ${wanted}` : wanted}`,
       does: `${now} ${wanted}`,
       isIt,
-      ...(next && { next }),
+      ...(next && !since && { next }),
     };
   }
   if (/^EndpointSlices: | Endpoints /.test(will)) {
@@ -96,13 +102,29 @@ function deedIn({ will = '', subject, saw }: UnplacedEvent, changes: readonly Tr
   if (/^mark Node \S+ Unknown$/.test(will)) return both('called', 'call', 'it NotReady: nobody knows how its pods are');
   const addresses = /^give Node (\S+) (\S+)$/.exec(will);
   if (addresses) return both('gave', 'give', `${addresses[1]} the addresses ${addresses[2]} for its pods`);
-  if (will.endsWith(': its owner is gone')) return both('deleted', 'delete', 'it');
+  if (/: its (owner is gone|owner waits for it to go|time to live is over)$/.test(will))
+    return both('deleted', 'delete', 'it');
+  if (will.startsWith('let go of ')) return both('let', 'let', 'it go');
+  const verdict = /^mark Job \S+ (\w+)$/.exec(will)?.[1];
+  if (verdict) return { ...both('marked', 'mark', `it ${verdict}`), next: 'it gets no more pods' };
+  const version = `as version ${/to revision (\d+)$/.exec(will)?.[1] ?? plain(saw)['revision']}`;
+  if (/^update ReplicaSet \S+ to revision /.test(will)) return both('took', 'take', `that up again, ${version}`);
+  if (will.startsWith('orphan the dependents of '))
+    return { ...both('set', 'set', `free what belongs to ${objectOf(subject)}`), next: 'it stays, without an owner' };
+  if (/^create (a )?ControllerRevision/.test(will))
+    return { ...both('kept', 'keep', `its template ${version}`), isIt: wrote('create', 'ControllerRevision') };
   if (/^delete Pod \S+$/.test(will) && plain(saw)['node'])
     return { ...both('deleted', 'delete', 'it'), next: 'if a controller made it, that makes another' };
   if (/^ask \S+ for a volume$/.test(will)) return both('asked', 'ask', `${will.split(' ')[1]} for one`);
   if (/^create PersistentVolume /.test(will)) return both('made', 'make', 'a disk');
-  if (/^bind PersistentVolume /.test(will)) return both('gave', 'give', 'it one');
-  const [verb = '', ...rest] = will
+  const bound = /^bind PersistentVolume (\S+) and PersistentVolumeClaim (\S+)\/(\S+)$/.exec(will);
+  if (bound) {
+    const [, volume = '', namespace = '', name = ''] = bound;
+    return subject?.kind === 'PersistentVolume'
+      ? both('kept', 'keep', `${objectOf(subject)} for ${objectOf({ kind: 'PersistentVolumeClaim', namespace, name })}`)
+      : both('gave', 'give', `it PersistentVolume ${withShortIds(volume)}`);
+  }
+  const [verb = '', ...rest] = withShortIds(will)
     .replace(/ \((Background|Foreground|Orphan)\)/, '')
     .replace(/\bdefault\//g, '')
     .replace(/ it\b(?! )|(?<=^\w+) it\b/, ` ${objectOf(subject)}`)
@@ -131,7 +153,6 @@ const pasts: Readonly<Record<string, string>> = {
   give: 'gave',
   let: 'let',
   mark: 'marked',
-  orphan: 'orphaned',
   protect: 'protected',
   refuse: 'refused',
   resize: 'resized',
@@ -140,44 +161,3 @@ const pasts: Readonly<Record<string, string>> = {
   take: 'took',
   update: 'updated',
 };
-
-/** Why new pods are kept away from a node, or from many. */
-export function whyTainted(will = '', many = false): string {
-  const is = many ? 'are' : 'is';
-  if (will.includes('unreachable')) return `${is} out of reach`;
-  if (will.includes('pressure')) return `${many ? 'run' : 'runs'} short of something`;
-  return will.includes('unschedulable') ? `${is} closed for new pods` : `${is} not ready`;
-}
-
-/** The node that a pod had to leave, and why: what the node lifecycle controller says of it, else a taint that somebody gave it. */
-export function whereEvicted(saw: Json | undefined, itDoes: 'it does' | 'they do'): string {
-  const { node, taints } = plain(saw);
-  const evicting = [taints].flat().flatMap((taint) => /^(.+):NoExecute$/.exec(String(taint))?.[1] ?? []);
-  if (evicting.includes('node.kubernetes.io/unreachable')) return `${node}, which has been out of reach for too long`;
-  if (evicting.includes('node.kubernetes.io/not-ready')) return `${node}, which has not been ready for too long`;
-  return `${node}, which has a taint that ${itDoes} not tolerate (${evicting.join(', ')})`;
-}
-
-/** What was so, for which the loop did something about it: "ReplicaSet web wants 3 pods and has 2". */
-function sinceIn({ subject, saw, will = '' }: UnplacedEvent): string {
-  const { wanted, replicas, total, completions, succeeded, silentSeconds, replicaSets, owners, node } = plain(saw);
-  const object = objectOf(subject);
-  if (will.startsWith('create ReplicaSet '))
-    return replicaSets === 0 ? `${object} has no ReplicaSet yet` : `${object} describes its pods differently now`;
-  if (will.startsWith('scale ') && typeof wanted === 'number')
-    return total === replicas && typeof total === 'number' && total !== wanted
-      ? `${object} wants ${counted(wanted, 'pod')} instead of ${total}`
-      : `${object} gets new pods for old ones`;
-  if (/^(create|delete) /.test(will) && typeof wanted === 'number' && typeof replicas === 'number')
-    return `${object} wants ${counted(wanted, 'pod')} and has ${replicas || 'none'}`;
-  if (typeof completions === 'number')
-    return `${object} needs ${counted(completions, 'success', 'successes')} and has ${succeeded || 'none'}`;
-  if (typeof silentSeconds === 'number') return `${object} has been silent for ${silentSeconds} s`;
-  if (will.endsWith(': none') && will.startsWith('taint ')) return `${subject?.name} is well`;
-  if (will.startsWith('taint Node ')) return `${subject?.name} ${whyTainted(will)}`;
-  if (will.endsWith(': its owner is gone')) return `${object} belonged to ${[owners].flat()[0]}, which is gone`;
-  if (/^delete Pod \S+$/.test(will) && node) return `${object} is on ${whereEvicted(saw, 'it does')}`;
-  if (/^ask \S+ for a volume$|^bind PersistentVolume |^create PersistentVolume /.test(will))
-    return `${object} needs a volume`;
-  return '';
-}

@@ -5,20 +5,11 @@
 import type { UnplacedEvent } from '../trace/event.ts';
 import type { TraceLog } from '../trace/log.ts';
 import { counted, listed } from './explanation.ts';
+import { obstacle, tellKubelet } from './telling-kubelet.ts';
 import { tellLoop } from './telling-loops.ts';
-import {
-  controllerName,
-  deedOf,
-  isMany,
-  objectOf,
-  plain,
-  requestInWords,
-  startsIn,
-  userFirst,
-  userInWords,
-} from './who.ts';
+import { controllerName, deedOf, isMany, objectOf, plain, requestInWords, userFirst, userInWords } from './who.ts';
 
-export type Log = Pick<TraceLog, 'cameOf' | 'causesOf'>;
+export type Log = Pick<TraceLog, 'cameOf' | 'causesOf' | 'span'>;
 
 /** The sentence of an event. Without a log, or for a step that waits, nothing is known to have come of it. */
 export function tell(event: UnplacedEvent, log?: Log): string {
@@ -32,6 +23,10 @@ export function tell(event: UnplacedEvent, log?: Log): string {
     case 'write':
       return `What ${userInWords(detail['user'])} sent for ${object} passed every check and goes to the store.`;
     case 'committed':
+      if (isPreemption(event)) {
+        const other = log?.span(event.parentSpanId ?? '')[0]?.subject;
+        return `The scheduler deleted ${object} to make room for ${other ? objectOf(other) : 'a pod'}, which has a higher priority.`;
+      }
       return committed(event, detail, object);
     case 'watch event': {
       const { type, count } = plain(event.saw);
@@ -56,8 +51,10 @@ export function tell(event: UnplacedEvent, log?: Log): string {
       return `The scheduler ${done ? 'put' : 'wants to put'} ${object} on ${node}${choice ? `: ${couldTake(choice)}` : ''}.`;
     }
     case 'sync pod':
-      return synced(event);
+      return tellKubelet(event);
     case 'runtime':
+      if (detail['error'] && detail['container'])
+        return `${component} could not start container ${detail['container']} for ${object}: ${obstacle(String(detail['error']))}.`;
       if (detail['error']) {
         const why = String(detail['error']).replace(/^(failed to [^"]*"[^"]*": )*(\S+: )?/, '');
         return `${component} could not fetch the image ${detail['image']} for ${object}: ${why}.`;
@@ -65,9 +62,9 @@ export function tell(event: UnplacedEvent, log?: Log): string {
       if (will.startsWith('pull image ')) return `${component} fetches the image ${will.slice(11)} for ${object}.`;
       return `${component} asks its container runtime to ${will}, for ${object}.`;
     case 'container': {
-      const { container, exitCode } = detail;
+      const { container, exitCode, stopped } = detail;
       if (will.endsWith(' runs')) return `Container ${container} runs in ${object}.`;
-      return `Container ${container} ended in ${object}${typeof exitCode === 'number' ? `, with exit code ${exitCode}` : ''}.`;
+      return `Container ${container} ended in ${object}${typeof exitCode === 'number' ? `, with exit code ${exitCode}` : ''}${stopped ? `: ${component} stopped it` : ''}.`;
     }
     case 'probe':
       return probed(event, object);
@@ -142,6 +139,9 @@ const consequences: readonly (readonly [string, string])[] = [
   ['kube-', ': if it led, another of its kind takes over in about 15 s'],
   ['', ', and the cluster does not know yet: it waits some 50 s for word from it'],
 ];
+
+export const isPreemption = ({ gate, will = '', detail }: UnplacedEvent): boolean =>
+  gate === 'committed' && will.startsWith('delete Pod ') && plain(detail)['user'] === 'system:kube-scheduler';
 
 function committed(event: UnplacedEvent, detail: ReturnType<typeof plain>, object: string): string {
   const user = String(detail['user'] ?? event.component);
@@ -229,20 +229,4 @@ export function routed({ will = '' }: UnplacedEvent, nodes: string): string {
   return will.includes('policies')
     ? `${nodes} ${have} new rules of which pods may talk to each other.`
     : `${nodes} ${have} new rules: what is sent to a Service goes to the pods that are ready now.`;
-}
-
-function synced({ component, subject, saw, detail, will = 'nothing' }: UnplacedEvent): string {
-  const name = objectOf(subject);
-  if (will === 'nothing') return `${component} found ${name} as it should be.`;
-  const { error } = plain(detail);
-  if (error) return `${component} could not go on with ${name} and tries again: ${error}.`;
-  const { deleted, found } = plain(saw);
-  if (deleted) return `${name} was deleted, so ${component} stops it.`;
-  const starts = /^(create the sandbox, )?start /.test(will) ? startsIn(will) : [];
-  if (starts.length === 0) return `${component} has to ${will}, for ${name}.`;
-  const ended = starts.filter((each) => plain(found)[each] === 'exited');
-  if (ended.length === 0) return `${name} belongs to ${component} now, which is to start ${listed(starts)} in it.`;
-  return ended.length === 1
-    ? `Container ${ended[0]} in ${name} has ended, so ${component} is to start it again.`
-    : `Containers ${listed(ended)} in ${name} have ended, so ${component} is to start them again.`;
 }

@@ -10,12 +10,14 @@ export const plain = (value: Json | undefined): Readonly<Record<string, Json>> =
 /** What makes the names of events differ, which are named after what they are about. */
 const noteId = /\.[0-9a-f]+$/;
 
+/** What a machine named after an id is known by its beginning: "pvc-5e0a41c2…". */
+export const withShortIds = (text: string): string => text.replace(/(-[0-9a-f]{8})-[0-9a-f-]{27}(?![\w.-])/g, '$1…');
+
 /** "Pod web-1", "Service kube-dns in kube-system". */
 export function objectOf(subject: ObjectReference | undefined): string {
   if (!subject) return '';
   const { kind, namespace } = subject;
-  // what a machine named after an id is known by its beginning
-  const name = subject.name.replace(/(-[0-9a-f]{8})-[0-9a-f-]{27}$/, '$1…').replace(kind === 'Event' ? noteId : '', '');
+  const name = withShortIds(subject.name).replace(kind === 'Event' ? noteId : '', '');
   return `${kind === 'Node' ? '' : `${kind} `}${name}${namespace && namespace !== 'default' ? ` in ${namespace}` : ''}`.trim();
 }
 
@@ -46,9 +48,9 @@ export const isMany = (pods: string): boolean => /^\d/.test(pods);
 /** "scaled Deployment web", for a change that the reader made. */
 export function deedOf(event: UnplacedEvent): string {
   const verb = String(plain(event.detail)['verb'] ?? '');
-  const { kind = '', name = '' } = event.subject ?? {};
-  const object = `${kind === 'Node' ? '' : kind} ${name}`.trim();
+  const object = objectOf(event.subject);
   if (event.will?.includes('/scale ')) return `scaled ${object}`;
+  if (event.will?.includes('/eviction ')) return `evicted ${object}`;
   if (event.will?.includes('/binding ')) return `chose a node for ${object}`;
   const verbs: Record<string, string> = { create: 'created', delete: 'deleted', update: 'changed', patch: 'changed' };
   return `${verbs[verb] ?? verb} ${object}`;
@@ -92,6 +94,8 @@ const named = new Map([...kinds.map((kind) => [kind.toLowerCase(), kind] as cons
 
 const special: Readonly<Record<string, string>> = {
   'garbage-collector': 'garbage collector',
+  'horizontal-pod-autoscaler': 'autoscaler',
+  'ttl-after-finished': 'TTL controller',
   'node-ipam': 'node IPAM controller',
   'persistentvolume-attach-detach': 'attach/detach controller',
 };

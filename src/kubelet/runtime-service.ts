@@ -7,6 +7,12 @@ import type { Env, Json } from '../env/env.ts';
 import { messageOf } from '../env/errors.ts';
 import type { ObjectReference, TraceContext } from '../env/trace.ts';
 
+/** The last call that started or stopped a container: what its beginning or end comes from. */
+export interface LastCall {
+  spanId: string;
+  stopped: boolean;
+}
+
 /** On whose behalf a call is made. */
 export interface CallContext {
   trace: TraceContext;
@@ -17,7 +23,7 @@ export class RuntimeService {
   readonly runtime: cri.ContainerRuntime;
   private readonly env: Env;
   private readonly signal: AbortSignal;
-  private readonly lastCalls = new Map<string, string>();
+  private readonly lastCalls = new Map<string, LastCall>();
 
   constructor(env: Env, runtime: cri.ContainerRuntime, signal: AbortSignal) {
     this.env = env;
@@ -25,8 +31,7 @@ export class RuntimeService {
     this.signal = signal;
   }
 
-  /** The span of the last call that started or stopped a container: what its beginning or end comes from. */
-  lastCall(containerId: string): string | undefined {
+  lastCall(containerId: string): LastCall | undefined {
     return this.lastCalls.get(containerId);
   }
 
@@ -56,14 +61,14 @@ export class RuntimeService {
 
   startContainer(context: CallContext, id: string, name: string): Promise<void> {
     return this.gated(context, 'StartContainer', `start container ${name}`, { id }, (spanId) => {
-      this.lastCalls.set(id, spanId);
+      this.lastCalls.set(id, { spanId, stopped: false });
       return this.runtime.startContainer(id);
     });
   }
 
   stopContainer(context: CallContext, id: string, name: string, graceSeconds: number): Promise<void> {
     return this.gated(context, 'StopContainer', `stop container ${name}`, { id, graceSeconds }, (spanId) => {
-      this.lastCalls.set(id, spanId);
+      this.lastCalls.set(id, { spanId, stopped: true });
       return this.runtime.stopContainer(id, graceSeconds);
     });
   }

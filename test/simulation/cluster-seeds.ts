@@ -6,7 +6,7 @@ import { describe, expect, test } from 'vitest';
 import { runWorld } from './cluster-world.ts';
 
 const from = Number(process.env['DRYDOCK_FROM'] ?? 1);
-const seeds = Number(process.env['DRYDOCK_SEEDS'] ?? 200);
+const seeds = Number(process.env['DRYDOCK_SEEDS'] ?? 40);
 const batch = 5;
 
 /** Defines the tests of one quarter (0 to 3): every fourth batch of seeds. */

@@ -37,3 +37,10 @@ export const loopbackUser: UserInfo = {
   groups: ['system:authenticated', 'system:masters'],
   extra: {},
 };
+
+/** For a status that the component writes on its own account while it serves a request: that is not the deed of who asked. */
+export const ownStatusWrite = (context: RequestContext): RequestContext => ({
+  ...context,
+  user: loopbackUser,
+  info: { ...context.info, verb: 'update', subresource: 'status' },
+});

@@ -9,7 +9,7 @@ import { ApiError, newBadRequest, newForbidden, newTooManyRequests, successStatu
 import { rfc3339 } from '../../env/clock.ts';
 import { type DeleteOptions, readDeleteOptions } from '../registry/preconditions.ts';
 import type { Served } from '../registry/served.ts';
-import type { RequestContext } from '../server/context.ts';
+import { ownStatusWrite, type RequestContext } from '../server/context.ts';
 import type { Core, SpecialHandler } from '../server/core.ts';
 import { jsonResponse } from '../server/respond.ts';
 import { readReview } from '../server/review.ts';
@@ -87,7 +87,7 @@ async function markAndDelete(core: Core, context: RequestContext, pod: Pod, opti
     : await pods.update(
         namespace,
         name,
-        context,
+        ownStatusWrite(context),
         async (current) => {
           const object = current.copy();
           const { uid, resourceVersion } = preconditions ?? {};
@@ -141,7 +141,7 @@ async function countDisruption(
   await registry.update(
     metadata.namespace ?? '',
     metadata.name,
-    context,
+    ownStatusWrite(context),
     async (current) => {
       const object = current.copy();
       const it = object as unknown as PodDisruptionBudget;

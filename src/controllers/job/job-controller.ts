@@ -18,6 +18,7 @@ import {
   pods as podResource,
   type ReconcileContext,
   type ReconcileResult,
+  referenceTo,
   WorkQueue,
 } from '../../client/index.ts';
 import { rfc3339 } from '../../env/clock.ts';
@@ -148,6 +149,10 @@ export const initJobController: InitController = (manager) => {
       }
     }
     if (!statusEqual(cached.status, status)) {
+      if (final) {
+        const saw = { succeeded: status.succeeded ?? 0, failed: status.failed ?? 0, verdict: final.reason ?? '' };
+        await context.plan({ subject: referenceTo(job), saw, will: `mark Job ${key} ${final.type}` });
+      }
       writes.note(await client.updateStatus(jobs, { ...job, status }, { trace: context.trace }));
       familiar.set(key, status);
       if (final && verdict) recordEnd(job, status, verdict, context);

@@ -114,7 +114,7 @@ export class StatefulSetSync {
     }
     if (isPodTerminal(pod)) {
       // Whatever its exit code: it is made anew once it is gone.
-      if (!pod.metadata.deletionTimestamp) await this.#delete(pod);
+      if (!pod.metadata.deletionTimestamp) await this.#delete(pod, 'ended');
       return false;
     }
     if (pod.status?.phase === 'Pending') await createMissingClaims(this.#control, this.#set, ordinal);
@@ -130,14 +130,14 @@ export class StatefulSetSync {
     // One that is not available itself may go if it is the first that is not: nothing else is being waited for.
     const unavailable = [...this.#replicas, ...this.#condemned.toReversed()].find((each) => !this.#isAvailable(each));
     if (this.#ordered && !this.#isAvailable(member) && member !== unavailable) return false;
-    await this.#delete(pod);
+    await this.#delete(pod, 'surplus');
     return false;
   }
 
   /** The highest pod of an old revision goes, once all above it are available. */
   async #updateOne(): Promise<void> {
     for (const member of this.#updatable()) {
-      if (this.#isOutdated(member)) return this.#delete(member.pod!);
+      if (this.#isOutdated(member)) return this.#delete(member.pod!, 'outdated');
       if (!this.#isAvailable(member)) return;
     }
   }
@@ -146,7 +146,7 @@ export class StatefulSetSync {
   async #updateSome(maxUnavailable: number): Promise<void> {
     const missing = this.#replicas.filter((member) => !this.#isAvailable(member) && !this.#isOutdated(member)).length;
     const victims = this.#updatable().filter((member) => this.#isOutdated(member));
-    for (const { pod } of victims.slice(0, Math.max(0, maxUnavailable - missing))) await this.#delete(pod!);
+    for (const { pod } of victims.slice(0, Math.max(0, maxUnavailable - missing))) await this.#delete(pod!, 'outdated');
   }
 
   /** Highest first, down to the partition. */
@@ -168,7 +168,7 @@ export class StatefulSetSync {
     const old = this.#replicas.filter(
       ({ pod }) => pod && !pod.metadata.deletionTimestamp && revisionOf(pod) === current.metadata.name,
     );
-    await this.#plan(`create Pod ${name}`);
+    await this.#plan(`create Pod ${name}`, { inTurn: this.#ordered && ordinal > startOrdinal(set) });
     try {
       await createMissingClaims(this.#control, set, ordinal);
       const revision = revisionFor(set, this.#revisions, ordinal, old.length);
@@ -186,10 +186,10 @@ export class StatefulSetSync {
     }
   }
 
-  async #delete(pod: Pod): Promise<void> {
+  async #delete(pod: Pod, why: 'ended' | 'surplus' | 'outdated'): Promise<void> {
     const { client, recorder, trace } = this.#control;
     const { name, uid } = pod.metadata;
-    await this.#plan(`delete Pod ${name}`);
+    await this.#plan(`delete Pod ${name}`, { pod: why });
     try {
       await this.#control.currentPods.after(
         this.#set,
@@ -231,9 +231,9 @@ export class StatefulSetSync {
     recorder.event(this.#set, 'Normal', reason, message, { trace });
   }
 
-  #plan(will: string): Promise<void> {
+  #plan(will: string, more: Record<string, string | boolean> = {}): Promise<void> {
     const available = this.#replicas.filter((member) => this.#isAvailable(member)).length;
-    const saw = { available, wanted: this.#replicas.length };
+    const saw = { available, wanted: this.#replicas.length, ...more };
     return this.#context.plan({ subject: referenceTo(this.#set), saw, will });
   }
 }

@@ -76,14 +76,28 @@ describe.skipIf(!imageIsBuilt)(
       await two.os.unstageDisk('raw');
     });
 
+    test('the type of a hostPath is checked against what is there, and the check makes nothing', async () => {
+      await expect(two.os.hostPath('/nope', 'Directory')).rejects.toThrow('/nope is not a directory');
+      await expect(two.os.hostPath('/nope/a', 'File')).rejects.toThrow('/nope/a is not a file');
+      await expect(two.os.hostPath('/nope/a', 'FileOrCreate')).rejects.toThrow('/nope/a is not a file');
+      expect(await run(two, '[ -e /nope ] || echo none')).toBe('none');
+      await two.os.hostPath('/nope/a', 'DirectoryOrCreate');
+      await two.os.hostPath('/nope', 'Directory');
+    });
+
     test('directories that pods mount from the node outlive its machine', async () => {
       await run(two, 'mkdir -p /disks/ssd && echo early > /disks/ssd/a');
       await two.os.hostPath('/disks/ssd', 'Directory');
+      await two.os.hostPath('/note', 'FileOrCreate');
+      await run(two, 'echo file > /note');
+      await two.os.hostPath('/note', '');
       await run(two, 'echo late > /disks/ssd/b; mkdir -p /mnt/data; echo page > /mnt/data/index.html; sync');
       await two.machine.stop();
       [one, two] = (await startTestNodes(2, blocks)) as [TestNode, TestNode];
       await two.os.hostPath('/mnt/data', 'Directory');
-      expect(await run(two, 'cat /disks/ssd/a /disks/ssd/b /mnt/data/index.html')).toBe('early\nlate\npage');
+      expect(await run(two, 'cat /disks/ssd/a /disks/ssd/b /mnt/data/index.html /note')).toBe(
+        'early\nlate\npage\nfile',
+      );
     });
   },
 );

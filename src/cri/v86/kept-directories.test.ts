@@ -12,12 +12,16 @@ test('whoever uses a directory waits until it is on the disk, the second as the 
   const machine = { agent: { run } } as unknown as Machine;
   const directories = new KeptDirectories(machine, { stage: async () => ({}) } as unknown as NodeDisks, 'node-1');
   const there: string[] = [];
-  const first = directories.keep('/export/a').then(() => there.push('a'));
-  const second = directories.keep('/export/b').then(() => there.push('b'));
+  const made: string[] = [];
+  const use = (name: string) =>
+    directories.keep(`/export/${name}`, async () => void made.push(name)).then(() => there.push(name));
+  const [first, second] = [use('a'), use('b')];
   await new Promise((resolve) => setTimeout(resolve, 5));
   expect(there).toEqual([]);
-  expect(moves).toHaveLength(1);
+  // what is made meanwhile would be hidden by the mount
+  expect(made).toEqual(['a']);
   moves[0]?.();
   await Promise.all([first, second]);
   expect(there.sort()).toEqual(['a', 'b']);
+  expect(moves).toHaveLength(1);
 });

@@ -1,7 +1,7 @@
 // Directories of a node that outlive its machine, as those on a real node's disk do: what pods mount by hostPath, and what somebody puts there in the node's shell.
 // The machine's own files are restored from an image at every start.
 //
-// Each node has a disk of its own for them. A top-level directory that is used (/data, /mnt) moves onto it and is mounted back in its place.
+// Each node has a disk of its own for them. A top-level directory that is used (/data, /mnt), or such a file, moves onto it and is mounted back in its place.
 
 import { messageOf } from '../../env/errors.ts';
 import type { Machine } from '../../machine/machine.ts';
@@ -16,17 +16,19 @@ const system = ['bin', 'dev', 'etc', 'init', 'lib', 'proc', 'root', 'run', 'sbin
 
 const mountAll = `cd ${at} && mkdir -p ${usual.join(' ')} && for d in *; do
   [ "$d" = lost+found ] && continue
-  mkdir -p "/$d" && mount -o bind "${at}/$d" "/$d" || exit 1
+  if [ -d "$d" ]; then mkdir -p "/$d"; else : >> "/$d"; fi && mount -o bind "${at}/$d" "/$d" || exit 1
 done`;
-/** $1: the directory's name. */
-const adopt = `mkdir -p "${at}/$1" "/$1" && cp -a "/$1/." "${at}/$1/" && mount -o bind "${at}/$1" "/$1"`;
+/** $1: the name. A link, a socket or a device stays where it is. */
+const adopt = `[ ! -L "/$1" ] && { [ -d "/$1" ] || [ -f "/$1" ]; } || exit 0
+mkdir -p ${at} && cp -a "/$1" ${at}/ && mount -o bind "${at}/$1" "/$1"`;
 
 export class KeptDirectories {
   readonly #machine: Machine;
   readonly #disks: NodeDisks;
   readonly #name: string;
-  /** By top-level directory: settles when it is in its place. */
-  readonly #kept = new Map<string, Promise<void>>(usual.map((name) => [name, Promise.resolve()]));
+  /** The top-level names that need not move any more. */
+  readonly #kept = new Set(usual);
+  #moved: Promise<void> = Promise.resolve();
   #mounted: Promise<void> | undefined;
 
   constructor(machine: Machine, disks: NodeDisks, nodeName: string) {
@@ -43,29 +45,28 @@ export class KeptDirectories {
     return this.#mounted;
   }
 
-  /** Sees to it that a path is on the node's disk, unless it is the system's. */
-  async keep(path: string): Promise<void> {
+  /** Has `prepare` check a path, or make it, and then sees to it that it is on the node's disk, unless it is the system's. Nothing is made here. */
+  async keep(path: string, prepare: () => Promise<void>): Promise<void> {
     const [, top = ''] = path.split('/');
-    if (system.includes(top)) return;
+    if (system.includes(top)) return prepare();
     // who has the root has all of them: what was written before they were mounted would be hidden
     await this.ready();
-    if (top === '') return;
-    const known = this.#kept.get(top);
-    if (known) return known;
-    const adopted = this.#shell(adopt, top);
-    // who comes later does without, if it failed
-    this.#kept.set(
-      top,
-      adopted.catch(() => {}),
-    );
-    await adopted;
+    if (top === '' || this.#kept.has(top)) return prepare();
+    // one at a time: what is made in a directory while it moves would be hidden
+    const moved = this.#moved.then(async () => {
+      await prepare();
+      // who comes later does without, if it failed
+      if (!this.#kept.has(top)) await this.#shell(adopt, top).finally(() => this.#kept.add(top));
+    });
+    this.#moved = moved.catch(() => {});
+    return moved;
   }
 
   async #mount(): Promise<void> {
     await this.#disks.stage({ name: this.#name, bytes, block: false, path: at });
     await this.#shell(mountAll);
     const { stdout } = await this.#machine.agent.run({ command: ['/bin/ls', at] });
-    for (const name of new TextDecoder().decode(stdout).split('\n')) this.#kept.set(name, Promise.resolve());
+    for (const name of new TextDecoder().decode(stdout).split('\n')) this.#kept.add(name);
   }
 
   async #shell(script: string, ...args: string[]): Promise<void> {

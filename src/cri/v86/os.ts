@@ -241,8 +241,12 @@ export class V86Os implements NodeOs {
   }
 
   async hostPath(path: string, type: string): Promise<string> {
+    await this.directories.keep(path, () => this.prepareHostPath(path, type));
+    return path;
+  }
+
+  private async prepareHostPath(path: string, type: string): Promise<void> {
     const { agent } = this.machine;
-    await this.directories.keep(path);
     const check = async (kind: string, name: string) => {
       try {
         await agent.batch(['exists', path, kind]);
@@ -253,29 +257,28 @@ export class V86Os implements NodeOs {
     switch (type) {
       case 'DirectoryOrCreate':
         await agent.batch(['mkdir', path, '755']).catch(() => {});
-        return check('d', 'directory').then(() => path);
+        return check('d', 'directory');
       case 'Directory':
-        return check('d', 'directory').then(() => path);
+        return check('d', 'directory');
       case 'FileOrCreate': {
         const present = await agent.batch(['exists', path, '']).then(
           () => true,
           () => false,
         );
         if (!present) await agent.batch(['file', path, '644', '']).catch(() => {});
-        return check('f', 'file').then(() => path);
+        return check('f', 'file');
       }
       case 'File':
-        return check('f', 'file').then(() => path);
+        return check('f', 'file');
       case 'Socket':
-        return check('s', 'socket').then(() => path);
+        return check('s', 'socket');
       case 'CharDevice':
-        return check('c', 'character device').then(() => path);
+        return check('c', 'character device');
       case 'BlockDevice':
-        return check('b', 'block device').then(() => path);
+        return check('b', 'block device');
       default:
         // containerd makes a directory of what is not there
         await agent.batch(['mkdir', path, '755']).catch(() => {});
-        return path;
     }
   }
 

@@ -4,6 +4,7 @@ import type { Pod } from '../../api/generated/types.ts';
 import { referenceTo } from '../../client/keys.ts';
 import type { Env } from '../../env/env.ts';
 import { messageOf } from '../../env/errors.ts';
+import type { StartError } from '../containers/start-error.ts';
 import type { CallContext } from '../runtime-service.ts';
 import { describeActions, type PodActions } from './compute-actions.ts';
 import { gracePeriodOf } from './pod.ts';
@@ -55,7 +56,10 @@ export async function decideToStop(
     causes,
     saw: { running, deleted: pod?.metadata.deletionTimestamp ?? null },
     will: running.length > 0 ? `stop ${running.join(', ')}` : 'stop the pod',
-    detail: { graceSeconds: kill?.graceSeconds ?? (pod ? gracePeriodOf(pod) : null) },
+    detail: {
+      graceSeconds: kill?.graceSeconds ?? (pod ? gracePeriodOf(pod) : null),
+      ...(kill?.message && { message: kill.message }),
+    },
   });
   if (held) await held;
 }
@@ -67,5 +71,18 @@ export function noteFailure(env: Env, { causes, pod, uid }: SyncRequest, error: 
     causes,
     will: 'try again later',
     detail: { error: messageOf(error) },
+  });
+}
+
+/** That a container could not be started. Images that cannot be fetched are told of where they are pulled, and a back-off is no attempt. */
+export function noteNoStart(env: Env, context: CallContext, container: string, { reason, message }: StartError): void {
+  if (/BackOff$|^ErrImagePull$/.test(reason)) return;
+  env.trace.record({
+    gate: 'runtime',
+    context: env.trace.span(context.trace),
+    subject: context.subject,
+    causes: [{ spanId: context.trace.spanId }],
+    will: `do without container ${container}`,
+    detail: { container, error: message },
   });
 }

@@ -16,6 +16,7 @@ import { StartError } from '../containers/start-error.ts';
 import type { CallContext } from '../runtime-service.ts';
 import type { StartFailure } from '../status/container-statuses.ts';
 import type { PodActions } from './compute-actions.ts';
+import { noteNoStart } from './decisions.ts';
 import { formatPod, hashContainer } from './pod.ts';
 import { resizable } from './resize.ts';
 import { findContainer, type RuntimePod, readySandbox, resourcesAnnotation, restartCountOf } from './runtime-pod.ts';
@@ -145,6 +146,7 @@ export class PodRuntime {
         if (ending.aborted) break;
         if (!(error instanceof StartError)) throw error;
         this.failures.set(`${pod.metadata.uid} ${container.name}`, { reason: error.reason, message: error.message });
+        noteNoStart(this.options.env, context, container.name, error);
         const wait = error.retryAfter ?? defaultRetry;
         result.failed = true;
         result.retryAfter = Math.min(result.retryAfter ?? wait, wait);

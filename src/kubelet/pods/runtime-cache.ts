@@ -6,6 +6,7 @@
 import type { ContainerRuntime, ContainerStatus } from '../../cri/runtime.ts';
 import { type Cancel, sleep } from '../../env/clock.ts';
 import type { Env } from '../../env/env.ts';
+import type { LastCall } from '../runtime-service.ts';
 import { containerNameLabel, groupByPod, podNameLabel, podNamespaceLabel, type RuntimePod } from './runtime-pod.ts';
 
 export interface RuntimeCacheOptions {
@@ -14,7 +15,7 @@ export interface RuntimeCacheOptions {
   /** A pod's containers or sandboxes changed; `spanId` is that of the trace record about it. */
   onChange(podUid: string, spanId: string): void;
   /** The span that last started or stopped a container, if this kubelet did. */
-  causeOf?(containerId: string): string | undefined;
+  causeOf?(containerId: string): LastCall | undefined;
   /** A listing failed or worked again. */
   onHealth(error: unknown): void;
   /** ms between relists while events flow. Default 300 s, as upstream's evented PLEG. */
@@ -165,11 +166,17 @@ export class RuntimeCache {
         name: container.labels[podNameLabel] ?? '',
         uid,
       },
-      ...(cause ? { causes: [{ spanId: cause }] } : {}),
+      ...(cause ? { causes: [{ spanId: cause.spanId }] } : {}),
       will: running ? `container ${name} runs` : `container ${name} ended`,
       detail: running
         ? { container: name, id: container.id, pid: container.pid }
-        : { container: name, id: container.id, exitCode: container.exitCode, reason: container.reason },
+        : {
+            container: name,
+            id: container.id,
+            exitCode: container.exitCode,
+            reason: container.reason,
+            ...(cause?.stopped && { stopped: true }),
+          },
     });
     return context.spanId;
   }

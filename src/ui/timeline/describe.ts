@@ -1,6 +1,7 @@
 // What the timeline says of an event in a few words, and how much an event matters to somebody who reads along.
 
 import type { Json } from '../../env/env.ts';
+import { isPreemption } from '../../explain/telling.ts';
 import { isYours, type TraceEvent, type UnplacedEvent } from '../../trace/event.ts';
 
 /**
@@ -21,6 +22,7 @@ export function weightOf(event: UnplacedEvent): Weight {
   if (isDetail(event)) return 'detail';
   const { namespace = '', name = '' } = event.subject ?? {};
   if (event.gate === 'reconcile' && /^(give|tell) Node /.test(event.will ?? '')) return 'own';
+  if (event.will?.startsWith('delete all content of ')) return 'main';
   return !isYours(event) && (namespace.startsWith('kube-') || (kind === 'Namespace' && name !== '')) ? 'own' : 'main';
 }
 
@@ -28,7 +30,7 @@ function isDetail(event: UnplacedEvent): boolean {
   const { gate, will = 'nothing', subject } = event;
   switch (gate) {
     case 'committed':
-      return !isYours(event) && !tellsMore(event);
+      return !isYours(event) && !tellsMore(event) && !isPreemption(event);
     case 'write':
     case 'dequeue':
     case 'watch event':

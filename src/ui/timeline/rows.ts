@@ -3,7 +3,7 @@
 //
 // Invariants: rows are in order of time, though processes report in batches and an effect may arrive before its cause; a quiet line stands where its calm ended; every event of a row is an event of the log.
 
-import { type Deed, isFailing, isTried, joined, placeOf, waysOf } from '../../explain/deeds.ts';
+import { type Deed, isCounted, isFailing, isTried, joined, placeOf, waysOf } from '../../explain/deeds.ts';
 import { listed } from '../../explain/explanation.ts';
 import { isYours, type TraceEvent } from '../../trace/event.ts';
 import { type Quiet, quietOf } from './describe.ts';
@@ -80,7 +80,7 @@ export class Rows {
     const row = same ?? { key: waysOf(event).at(-1)?.key ?? '', seq: event.seq, events: [], times: 0 };
     row.events.push(event);
     if (row.events.length > mostEvents) row.events.shift();
-    if (row.times === 0 || row.key.startsWith('same ')) row.times++;
+    if (row.times === 0 || isCounted(row.key)) row.times++;
     let at = this.#rows.length;
     for (
       let before = this.#rows[at - 1];

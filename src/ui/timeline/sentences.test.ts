@@ -1,56 +1,10 @@
 // What the timeline tells of real traces: each line is read by somebody who sees it for the first time.
 
-import { afterAll, beforeAll, expect, it } from 'vitest';
-import { createMemoryDisks } from '../../env/simulated/memory-disk.ts';
-import { isTold, tellDeed } from '../../explain/deeds.ts';
-import { reasonInWords, seen } from '../../explain/seeing.ts';
-import { tell } from '../../explain/telling.ts';
-import { type SimulatedCluster, startSimulatedCluster } from '../../sandbox/local-cluster.ts';
-import { weightOf } from './describe.ts';
-import { Rows } from './rows.ts';
+import { expect, it } from 'vitest';
+import { container, core, image, pod, toldCluster } from './testing/told-cluster.ts';
 
 const deployment = '/apis/apps/v1/namespaces/default/deployments';
-const core = '/api/v1/namespaces/default';
-let cluster: SimulatedCluster;
-let seq = 0;
-
-async function send(method: string, path: string, body?: object): Promise<void> {
-  const type = method === 'PATCH' ? 'application/strategic-merge-patch+json' : 'application/json';
-  const init = body ? { body: JSON.stringify(body), headers: { 'content-type': type } } : {};
-  const response = await cluster.simulation.finish(cluster.fetch(path, { method, ...init }));
-  if (!response.ok) throw new Error(`${method} ${path}: ${await response.text()}`);
-}
-
-/** The rows since the last call, without what is quiet. Names drawn by lot are "new", "old" and "x", nodes are N. */
-async function told(milliseconds = 10_000): Promise<string[]> {
-  await cluster.simulation.run(milliseconds);
-  const events = cluster.trace.events({ afterSeq: seq });
-  seq = events.at(-1)?.seq ?? seq;
-  const rows = new Rows({ folds: true, keeps: (event) => weightOf(event) === 'main' });
-  rows.add(events);
-  const deeds = rows.newest(200).flatMap((row) => ('key' in row ? [row] : []));
-  const lines = deeds.map((deed) => tellDeed(deed, cluster.trace));
-  expect(deeds.filter(isTold).map((deed) => tellDeed(deed))).toEqual(lines.filter((_, i) => isTold(deeds[i]!)));
-  const sets = [...new Set(lines.join(' ').match(/\bweb-\w{7,10}\b/g))];
-  return lines.map((line) =>
-    sets
-      .reduce((text, set, i) => text.replaceAll(set, ['new', 'old', 'older'][i] ?? 'oldest'), line)
-      .replace(/\b(\w+)-\w{5}\b/g, (name, set) => (/^(new|old|sum)$/.test(set) ? `${set}-x` : name))
-      .replace(/\bnode-\d( and node-\d)?/g, 'N')
-      .replace(/pvc-\w+…/g, 'pvc-x'),
-  );
-}
-
-const container = (image: string, more: object = {}) => ({ name: 'main', image, ...more });
-const pod = (name: string, spec: object) => ({ apiVersion: 'v1', kind: 'Pod', metadata: { name }, spec });
-const image = (text: string) => ({ spec: { template: { spec: { containers: [container(text)] } } } });
-
-beforeAll(async () => {
-  cluster = startSimulatedCluster({ openDisk: createMemoryDisks().open, simulation: { seed: 1 } });
-  await told(20_000);
-}, 60_000);
-
-afterAll(() => cluster.stop());
+const { send, told, expectSentences, cluster } = toldCluster();
 
 it('a first Apply', async () => {
   const readinessProbe = { httpGet: { path: '/', port: 80 } };
@@ -149,6 +103,7 @@ it('a Job', async () => {
     'The scheduler put 2 pods of sum on N.',
     'Container main runs in 2 pods of sum, on N.',
     'Container main in 2 pods of sum ended with exit code 0: it has done its work.',
+    'Job sum has its 2 successes, so the Job controller marked it Complete: it gets no more pods.',
   ]);
 });
 
@@ -215,7 +170,7 @@ it('a claim, and a pod that waits for its disk', async () => {
       'PersistentVolumeClaim data needs a volume, so the PersistentVolume binder controller asked disk.csi.drydock.dev for one.',
       'No node can take Pod db, so it waits: its claim has no volume yet.',
       'PersistentVolumeClaim data needs a volume, so the disk driver controller made a disk.',
-      'PersistentVolumeClaim data needs a volume, so the PersistentVolume binder controller gave it one.',
+      'PersistentVolumeClaim data needs a volume, so the PersistentVolume binder controller gave it PersistentVolume pvc-x.',
       'The scheduler put Pod db on N: 2 of 2 nodes could take it.',
       'The attach/detach controller attached PersistentVolume pvc-x to N.',
       'Container main runs in Pod db, on N.',
@@ -225,15 +180,15 @@ it('a claim, and a pod that waits for its disk', async () => {
 
 it('the leader of the store is killed, then a node', async () => {
   for (const name of ['etcd-1', 'etcd-2', 'etcd-3'])
-    if (((await cluster.simulation.finish(cluster.inspect(name))) as { role?: string }).role === 'leader') {
-      cluster.faults.kill(name);
+    if (((await cluster().simulation.finish(cluster().inspect(name))) as { role?: string }).role === 'leader') {
+      cluster().faults.kill(name);
       break;
     }
   expect(await told()).toEqual([
     expect.stringMatching(/^etcd-\d was killed: the store goes on as long as a majority of its members is there\.$/),
     expect.stringMatching(/^etcd-\d leads the store now, in term 2: a majority of the members voted for it\.$/),
   ]);
-  cluster.faults.kill('node-2');
+  cluster().faults.kill('node-2');
   const lines = await told(400_000);
   for (const [i, line] of [
     /^N was killed, and the cluster does not know yet: it waits some 50 s for word from it\.$/,
@@ -248,17 +203,4 @@ it('the leader of the store is killed, then a node', async () => {
     ).toBeGreaterThanOrEqual(i);
 }, 60_000);
 
-it('all of this, step by step: what each saw and why it looked are sentences of their own', () => {
-  const events = cluster.trace.events();
-  const reasons = events.flatMap(({ causes = [] }) =>
-    causes.flatMap((cause) => ('reason' in cause ? cause.reason : [])),
-  );
-  const said = new Set([
-    ...events.map((event) => tell(event, cluster.trace)),
-    ...events.map(seen).filter(Boolean),
-    ...[...new Set(reasons)].map(reasonInWords),
-  ]);
-  expect(said.size).toBeGreaterThan(200);
-  const raw = /^It noted: |^[a-z ]+\.$|undefined|NaN|\[object|[{}]|[^.!?)]$/;
-  expect([...said].filter((sentence) => raw.test(sentence))).toEqual([]);
-});
+it('all of this, step by step: what each saw and why it looked are sentences of their own', () => expectSentences());

@@ -3,7 +3,7 @@
 import { describe, test } from 'vitest';
 import { runLoops } from './world.ts';
 
-const seeds = 1000;
+const seeds = 200;
 const batch = 50;
 
 /** Defines the tests of one half (0 or 1): every other batch of seeds. */

@@ -12,6 +12,7 @@ import { type ApiError, isNotFound, newForbidden } from '../../../api/status.ts'
 import { rfc3339 } from '../../../env/clock.ts';
 import type { KubeObject } from '../../object.ts';
 import type { Catalog } from '../../registry/catalog.ts';
+import { ownStatusWrite } from '../../server/context.ts';
 import { trackWrite } from '../../server/machinery.ts';
 import { type AdmissionAttributes, type AdmissionPlugin, calledIn } from '../admission.ts';
 
@@ -111,7 +112,7 @@ async function charge(
     await registry.update(
       namespace,
       quota.metadata.name,
-      context,
+      ownStatusWrite(context),
       async (current) => {
         const copy = current.copy();
         const it = copy as unknown as ResourceQuota;

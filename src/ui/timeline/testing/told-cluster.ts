@@ -1,0 +1,72 @@
+// A simulated cluster for the tests of one file, and what its timeline tells.
+
+import { afterAll, beforeAll, expect } from 'vitest';
+import { createMemoryDisks } from '../../../env/simulated/memory-disk.ts';
+import { isTold, tellDeed } from '../../../explain/deeds.ts';
+import { reasonInWords, seen } from '../../../explain/seeing.ts';
+import { tell } from '../../../explain/telling.ts';
+import { type SimulatedCluster, startSimulatedCluster } from '../../../sandbox/local-cluster.ts';
+import { weightOf } from '../describe.ts';
+import { Rows } from '../rows.ts';
+
+export const core = '/api/v1/namespaces/default';
+export const container = (image: string, more: object = {}) => ({ name: 'main', image, ...more });
+export const pod = (name: string, spec: object) => ({ apiVersion: 'v1', kind: 'Pod', metadata: { name }, spec });
+export const image = (text: string) => ({ spec: { template: { spec: { containers: [container(text)] } } } });
+
+export function toldCluster() {
+  let cluster: SimulatedCluster;
+  let seq = 0;
+
+  async function send(method: string, path: string, body?: object): Promise<void> {
+    const type = method === 'PATCH' ? 'application/strategic-merge-patch+json' : 'application/json';
+    const init = body ? { body: JSON.stringify(body), headers: { 'content-type': type } } : {};
+    const response = await cluster.simulation.finish(cluster.fetch(path, { method, ...init }));
+    if (!response.ok) throw new Error(`${method} ${path}: ${await response.text()}`);
+  }
+
+  /** The rows since the last call, without what is quiet. Names drawn by lot are "new", "old" and "x", nodes are N. */
+  async function told(milliseconds = 10_000): Promise<string[]> {
+    await cluster.simulation.run(milliseconds);
+    const events = cluster.trace.events({ afterSeq: seq });
+    seq = events.at(-1)?.seq ?? seq;
+    const rows = new Rows({ folds: true, keeps: (event) => weightOf(event) === 'main' });
+    rows.add(events);
+    const deeds = rows.newest(200).flatMap((row) => ('key' in row ? [row] : []));
+    const lines = deeds.map((deed) => tellDeed(deed, cluster.trace));
+    expect(deeds.filter(isTold).map((deed) => tellDeed(deed))).toEqual(lines.filter((_, i) => isTold(deeds[i]!)));
+    const sets = [...new Set(lines.join(' ').match(/\bweb-\w{7,10}\b/g))];
+    return lines.map((line) =>
+      sets
+        .reduce((text, set, i) => text.replaceAll(set, ['new', 'old', 'older'][i] ?? 'oldest'), line)
+        .replace(/\b(\w+)-\w{5}\b/g, (name, set) => (/^(new|old|sum)$/.test(set) ? `${set}-x` : name))
+        .replace(/\bnode-\d( and node-\d)?/g, 'N')
+        .replace(/pvc-\w+…/g, 'pvc-x'),
+    );
+  }
+
+  beforeAll(async () => {
+    cluster = startSimulatedCluster({ openDisk: createMemoryDisks().open, simulation: { seed: 1 } });
+    await told(20_000);
+  }, 60_000);
+
+  afterAll(() => cluster.stop());
+
+  /** Of all that has happened, what each saw and why it looked are sentences of their own. */
+  function expectSentences(): void {
+    const events = cluster.trace.events();
+    const reasons = events.flatMap(({ causes = [] }) =>
+      causes.flatMap((cause) => ('reason' in cause ? cause.reason : [])),
+    );
+    const said = new Set([
+      ...events.map((event) => tell(event, cluster.trace)),
+      ...events.map(seen).filter(Boolean),
+      ...[...new Set(reasons)].map(reasonInWords),
+    ]);
+    expect(said.size).toBeGreaterThan(200);
+    const raw = /^It noted: |^[a-z ]+\.$|undefined|NaN|\[object|[{}]|[^.!?)]$/;
+    expect([...said].filter((sentence) => raw.test(sentence))).toEqual([]);
+  }
+
+  return { send, told, expectSentences, cluster: () => cluster };
+}
