@@ -21,7 +21,7 @@ import type {
 import { explainClaim } from './claim.ts';
 import { explainConfiguration } from './configuration.ts';
 import { explainDeletion } from './deletion.ts';
-import type { Explanation, ObjectKey } from './explanation.ts';
+import { type Explanation, listed, type ObjectKey } from './explanation.ts';
 import { explainCronJob, explainJob } from './job.ts';
 import { explainNode } from './node.ts';
 import { explainAutoscaler, explainBudget, explainIngress, explainNamespace, explainVolume } from './others.ts';
@@ -61,5 +61,8 @@ export async function explain(world: World, key: ObjectKey): Promise<Explanation
   const object = await find(world, key);
   if (!object) return undefined;
   const own = byKind[key.kind];
-  return own ? own(world, { ...object, kind: key.kind }) : explainDeletion({ ...object, kind: key.kind });
+  const why = await (own ? own(world, { ...object, kind: key.kind }) : explainDeletion({ ...object, kind: key.kind }));
+  if (!why || why.state === 'well' || !world.unread?.size) return why;
+  const blind = `Objects of kind ${listed([...world.unread].sort())} could not be read, so this was said without them.`;
+  return { ...why, facts: [...(why.facts ?? []), blind] };
 }

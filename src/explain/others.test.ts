@@ -65,3 +65,76 @@ it('a program that was started a moment ago need not listen yet; later, or at an
   expect(await say(10_000, 81)).toBe('stuck');
   expect(await say(60_000)).toBe('stuck');
 });
+
+/** Asks a cluster of these objects; of other kinds it answers with `status`. */
+function askAmong(objects: Record<string, object[]>, kind: string, name: string, status = 404) {
+  const fetch = async () => new Response(null, { status });
+  const world = createWorld({ fetch, now: 0, known: (each) => objects[each] as KubeObject[] | undefined });
+  return explain(world, { kind, namespace: 'default', name });
+}
+
+it('what may not be read is not called missing', async () => {
+  const metadata = { name: 'front', namespace: 'default' };
+  const status = { loadBalancer: { ingress: [{ ip: '10.0.0.1' }] } };
+  const sealed = { Ingress: [{ metadata, spec: { tls: [{ secretName: 'seal' }] }, status }] };
+  expect((await askAmong(sealed, 'Ingress', 'front', 403))?.state).toBe('well');
+  const waiting = await askAmong({ Ingress: [{ metadata, spec: {} }] }, 'Ingress', 'front', 403);
+  expect(waiting?.facts?.at(-1)).toMatch(/^Objects of kind .*IngressClass.* could not be read, /);
+});
+
+const readyPod = (container: object) => ({
+  metadata: {
+    name: 'db-0',
+    namespace: 'default',
+    labels: { app: 'db' },
+    ownerReferences: [{ uid: 'db', controller: true }],
+  },
+  spec: { nodeName: 'node-1', containers: [{ name: 'main', ...container }] },
+  status: { phase: 'Running', conditions: [{ type: 'Ready', status: 'True' }] },
+});
+
+it('a StatefulSet says so if the Service is missing that gives its pods their names', async () => {
+  const metadata = { name: 'db', namespace: 'default', uid: 'db' };
+  const objects = {
+    StatefulSet: [{ metadata, spec: { replicas: 1, serviceName: 'db' }, status: { readyReplicas: 1 } }],
+    Pod: [readyPod({})],
+  };
+  expect(await askAmong(objects, 'StatefulSet', 'db')).toMatchObject({
+    state: 'well',
+    sentence: expect.stringMatching(/no names in DNS: its serviceName is `db`, and there is no such Service\.$/),
+  });
+  expect((await askAmong({ ...objects, Service: [{ metadata }] }, 'StatefulSet', 'db'))?.sentence).not.toMatch(/DNS/);
+});
+
+it('a Service whose pods name no ports says that it cannot know whether they listen', async () => {
+  const Service = [
+    {
+      metadata: { name: 'db', namespace: 'default' },
+      spec: { selector: { app: 'db' }, ports: [{ port: 80, targetPort: 8080 }] },
+    },
+  ];
+  const EndpointSlice = [
+    { metadata: { namespace: 'default', labels: { 'kubernetes.io/service-name': 'db' } }, endpoints: [{}] },
+  ];
+  expect((await askAmong({ Service, EndpointSlice, Pod: [readyPod({})] }, 'Service', 'db'))?.facts).toEqual([
+    'Its pods name no ports: whether they listen on 8080 shows only when somebody asks.',
+  ]);
+  const named = await askAmong(
+    { Service, EndpointSlice, Pod: [readyPod({ ports: [{ containerPort: 8080 }] })] },
+    'Service',
+    'db',
+  );
+  expect(named).toMatchObject({ state: 'well' });
+  expect(named?.facts).toBeUndefined();
+});
+
+it.each([
+  ['container has runAsNonRoot and image will run as root', /and its image does\.$/],
+  ['container has runAsNonRoot and image has non-numeric user (app)', /gives its user by name, /],
+  ["container's runAsUser breaks non-root policy", /its runAsUser is 0, which is root\.$/],
+])('%s', async (message, says) => {
+  const state = { waiting: { reason: 'CreateContainerConfigError', message } };
+  const Pod = [{ ...readyPod({}), status: { phase: 'Pending', containerStatuses: [{ name: 'main', state }] } }];
+  const Node = [{ metadata: { name: 'node-1' }, status: { conditions: [{ type: 'Ready', status: 'True' }] } }];
+  expect((await askAmong({ Pod, Node }, 'Pod', 'db-0'))?.sentence).toMatch(says);
+});

@@ -163,7 +163,11 @@ export async function explainIngress(world: World, ingress: Ingress): Promise<Ex
       mend: { words: 'Correct ingressClassName.', command: 'kubectl get ingressclass' },
     };
   for (const { secretName: name } of spec?.tls ?? [])
-    if (name && !(await find(world, { kind: 'Secret', namespace: metadata.namespace, name })))
+    if (
+      name &&
+      !(await find(world, { kind: 'Secret', namespace: metadata.namespace, name })) &&
+      !world.unread?.has('Secret')
+    )
       return {
         state: 'stuck',
         sentence: `Its certificate is to be in the Secret \`${name}\`, which does not exist, so its hosts have no HTTPS that a visitor would trust.`,

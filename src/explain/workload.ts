@@ -13,7 +13,7 @@ import { isReady } from '../api/readiness.ts';
 import { explainDeletion } from './deletion.ts';
 import { counted, type Explanation, inNamespace, sentence } from './explanation.ts';
 import { explainPod } from './pod.ts';
-import { eventsAbout, type KubeObject, keyOf, ownedBy, type World } from './world.ts';
+import { eventsAbout, find, type KubeObject, keyOf, ownedBy, type World } from './world.ts';
 
 interface Counts {
   wanted: number;
@@ -84,12 +84,20 @@ export async function explainStatefulSet(world: World, set: StatefulSet): Promis
   const pods = await podsOf(world, set);
   const counts = { wanted: spec?.replicas ?? 1, ready: status?.readyReplicas ?? 0 };
   const why = await explainPods(world, set, pods, counts);
+  if (why.state === 'well') return { ...why, sentence: `${why.sentence}${await withoutNames(world, set)}` };
   const blocked = counts.wanted - pods.length;
-  if (why.state === 'well' || blocked <= 0 || pods.length === 0 || spec?.podManagementPolicy === 'Parallel') return why;
+  if (blocked <= 0 || pods.length === 0 || spec?.podManagementPolicy === 'Parallel') return why;
   return {
     ...why,
     sentence: `${why.sentence} The other ${blocked === 1 ? 'pod is' : `${blocked} pods are`} made only after it is ready: a StatefulSet starts its pods in order.`,
   };
+}
+
+/** Nothing checks that the Service is there, under whose name the pods are to be found. */
+async function withoutNames(world: World, { metadata: { namespace }, spec }: StatefulSet): Promise<string> {
+  const name = spec?.serviceName;
+  if (!name || (await find(world, { kind: 'Service', namespace, name })) || world.unread?.has('Service')) return '';
+  return ` Its pods have no names in DNS: its serviceName is \`${name}\`, and there is no such Service.`;
 }
 
 export async function explainDaemonSet(world: World, set: DaemonSet): Promise<Explanation> {

@@ -24,6 +24,8 @@ export interface World {
   readonly processes: readonly Process[];
   /** All objects of a built-in kind, in a namespace if given. Empty if they cannot be read. */
   list<T extends KubeObject>(kind: string, namespace?: string): Promise<readonly T[]>;
+  /** The kinds that were asked for and could not be read: of these, nothing is known to be missing. */
+  readonly unread?: ReadonlySet<string>;
   /** The last line that a container said, of its running or (`previous`) its last ended process. */
   lastLine(namespace: string, pod: string, container: string, previous: boolean): Promise<string | undefined>;
 }
@@ -42,6 +44,7 @@ export interface WorldParts {
 
 export function createWorld({ fetch, now, processes = [], known }: WorldParts): World {
   const lists = new Map<string, Promise<readonly KubeObject[]>>();
+  const unread = new Set<string>();
   const read = async (kind: string, namespace: string | undefined): Promise<readonly KubeObject[]> => {
     const followed = known?.(kind);
     if (followed) return namespace ? followed.filter(({ metadata }) => metadata.namespace === namespace) : followed;
@@ -51,18 +54,23 @@ export function createWorld({ fetch, now, processes = [], known }: WorldParts): 
     const base = group === '' ? `/api/${version}` : `/apis/${group}/${version}`;
     const scope = namespaced && namespace ? `/namespaces/${encodeURIComponent(namespace)}` : '';
     const response = await fetch(`${base}${scope}/${plural}`);
-    if (!response.ok) return [];
+    if (response.status === 404) return [];
+    if (!response.ok) throw new Error(`${plural}: ${response.status}`);
     const { items } = (await response.json()) as { items?: KubeObject[] };
     return (items ?? []).map((item) => ({ ...item, kind }));
   };
   return {
     now,
     processes,
+    unread,
     list<T extends KubeObject>(kind: string, namespace?: string) {
       const key = `${kind} ${namespace ?? ''}`;
       let list = lists.get(key);
       if (!list) {
-        list = read(kind, namespace).catch(() => []);
+        list = read(kind, namespace).catch(() => {
+          unread.add(kind);
+          return [];
+        });
         lists.set(key, list);
       }
       return list as Promise<readonly T[]>;
