@@ -457,6 +457,40 @@ export function testContainerRuntime(
       });
     });
 
+    real('a subPath that is not there is made as open as its volume; one that leads out of it is refused', async () => {
+      await withPod(async (pod, uid) => {
+        const path = await subject.os.volumePath(uid, 'parts');
+        await subject.os.prepareSubPath(path, 'new/part');
+        const mounts = [{ containerPath: '/v', hostPath: path, readonly: false }];
+        const script = 'cd /v; stat -c %a new new/part; ln -s /etc out; ln -s new/part in; touch file';
+        const id = await start(pod, ['sh', '-c', script], { mounts });
+        await exited(id);
+        expect(await logText(id)).toBe('777\n777\n');
+        for (const inside of ['in', 'in/more', 'file', '.', 'new/']) await subject.os.prepareSubPath(path, inside);
+        for (const outside of ['out', 'out/more', 'out/passwd'])
+          await expect(subject.os.prepareSubPath(path, outside)).rejects.toThrow('it leads out of the volume');
+        await expect(subject.os.prepareSubPath(path, 'file/below')).rejects.toThrow();
+      });
+    });
+
+    real('a file that comes after the subPath that names it takes the place of that directory', async () => {
+      await withPod(async (_, uid) => {
+        const path = await subject.os.volumePath(uid, 'late');
+        await subject.os.writeVolume(path, []);
+        await subject.os.prepareSubPath(path, 'key');
+        await subject.os.writeVolume(path, [{ path: 'key', content: new TextEncoder().encode('here'), mode: 0o644 }]);
+        expect(decoder.decode(await subject.os.readFile(`${path}/key`, 100))).toBe('here');
+      });
+    });
+
+    real('shared memory has 64 MiB', async () => {
+      await withPod(async (pod) => {
+        const id = await start(pod, ['sh', '-c', "df -m /dev/shm | awk 'END {print $2}'"]);
+        await exited(id);
+        expect(await logText(id)).toBe('64\n');
+      });
+    });
+
     real('containers of one pod share its network', async () => {
       await withPod(async (pod) => {
         const server = await start(pod, ['sh', '-c', 'echo shared | nc -l -p 7000']);

@@ -49,6 +49,8 @@ export interface NodeOs {
   removeVolumes(podUid: string): Promise<void>;
   /** Makes sure a hostPath exists as its type demands; rejects with kubelet's words. Resolves with the path to mount. */
   hostPath(path: string, type: string): Promise<string>;
+  /** Makes sure that a volume has a path below it: what is missing becomes a directory. Rejects if a link leads out of the volume. */
+  prepareSubPath(path: string, subPath: string): Promise<void>;
 
   /** Makes a disk of the cluster usable here, once for all pods of this node; asked again it answers the same. Rejects with what mount or mkfs said. */
   stageDisk(disk: DiskRequest): Promise<StagedDisk>;

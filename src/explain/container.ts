@@ -5,6 +5,7 @@ import { missingClaim } from './claim.ts';
 import { type Explanation, inNamespace, listed, type Mend, nearest, sentence, span } from './explanation.ts';
 import { explainPull, imageMeant } from './image.ts';
 import { meaningOf } from './last-words.ts';
+import { mountFailure } from './mount-failure.ts';
 import { startFailure } from './start-failure.ts';
 import { hookFails, stoppedFor } from './stopped.ts';
 import { eventsAbout, find, type KubeObject, type World } from './world.ts';
@@ -212,6 +213,14 @@ async function explainConfig(world: World, pod: Pod, who: string, message: strin
       missing[1]?.toLowerCase() === 'secret' ? 'Secret' : 'ConfigMap',
       missing[2] ?? '',
     );
+  const escaping = /subPath for volumeMount "(.+?)" .*it leads out of the volume/.exec(message)?.[1];
+  if (escaping)
+    return {
+      state: 'stuck',
+      sentence: `${who} cannot start: its subPath in the volume \`${escaping}\` is a link that leads out of that volume, to files of the node.`,
+      facts: [message],
+      mend: { words: 'Make the link a relative one that stays in the volume, or mount the whole volume.' },
+    };
   if (/runAsUser breaks non-root policy/.test(message))
     return {
       state: 'stuck',
@@ -261,14 +270,8 @@ async function explainCreating(world: World, pod: Pod): Promise<Explanation> {
         missing[1]?.toLowerCase() === 'secret' ? 'Secret' : 'ConfigMap',
         missing[2] ?? '',
       );
-    const key = /references non-existent (?:config|secret) key: (\S+)/i.exec(message);
-    if (key)
-      return {
-        state: 'stuck',
-        sentence: `It cannot start: a volume asks for the key \`${key[1]}\`, which its ConfigMap or Secret does not have.`,
-        facts: [message],
-        mend: { words: 'Add the key, or correct `items` of the volume.' },
-      };
+    const unmounted = mountFailure(pod, message);
+    if (unmounted) return unmounted;
     for (const { persistentVolumeClaim: source } of pod.spec.volumes ?? [])
       if (
         source &&

@@ -20,7 +20,7 @@ const known: readonly (readonly [RegExp, string, string])[] = [
   ],
   [
     /read-only file ?system/i,
-    'Nothing can be written there: readOnlyRootFilesystem is set, or it is a mounted ConfigMap or Secret.',
+    'Nothing can be written there: readOnlyRootFilesystem is set, or it is mounted readOnly, as a ConfigMap or Secret always is.',
     'Mount an emptyDir where the program writes.',
   ],
   [

@@ -127,6 +127,23 @@ async function explainReadiness(world: World, pod: Pod): Promise<Explanation> {
   };
 }
 
+const rejected = 'Pod was rejected: ';
+
+/** A node checks for itself what it is given, and a pod that it turns away is not tried elsewhere. */
+function explainRejected({ metadata, spec, status }: Pod, message: string): Explanation {
+  const sysctl = /forbidden sysctl: "(.+)" not allowlisted/.exec(message)?.[1];
+  const why =
+    status?.reason === 'PodOSNotSupported'
+      ? `it is for ${spec.os?.name}, and all nodes here run Linux.`
+      : sysctl
+        ? `it sets the sysctl \`${sysctl}\`, which is not among those that are safe for the other pods of a node.`
+        : sentence(message.slice(rejected.length));
+  const owner = metadata.ownerReferences?.find(({ controller }) => controller)?.kind;
+  const again =
+    owner === 'ReplicaSet' ? ' Its ReplicaSet makes another for each that is turned away, without end.' : '';
+  return { state: 'stuck', sentence: `${spec.nodeName} turned it away: ${why}${again}`, facts: [message] };
+}
+
 async function explainFailed(world: World, pod: Pod): Promise<Explanation> {
   const { reason, message } = pod.status ?? {};
   if (reason === 'Evicted')
@@ -137,6 +154,7 @@ async function explainFailed(world: World, pod: Pod): Promise<Explanation> {
     };
   if (reason === 'DeadlineExceeded')
     return { state: 'stuck', sentence: 'It ran longer than its activeDeadlineSeconds allow, and was ended.' };
+  if (message?.startsWith(rejected)) return explainRejected(pod, message);
   for (const [container, state, who] of containersOf(pod)) {
     const found = await explainContainer(world, { pod, spec: container, status: state, who });
     if (found) return { ...found, state: 'stuck' };

@@ -1,7 +1,14 @@
 import { expect, test } from 'vitest';
 import { startFailure } from './start-failure.ts';
 
-const spec = { name: 'main', image: 'busybox', volumeMounts: [{ name: 'scripts', mountPath: '/opt/' }] };
+const spec = {
+  name: 'main',
+  image: 'busybox',
+  volumeMounts: [
+    { name: 'scripts', mountPath: '/opt/' },
+    { name: 'conf', mountPath: '/etc/app.conf', subPath: 'ap.conf' },
+  ],
+};
 const wrapped = (words: string) =>
   `failed to create containerd task: failed to create shim task: OCI runtime create failed: ${words}: unknown`;
 const crun = (program: string) =>
@@ -23,6 +30,16 @@ test.each([
     wrapped('crun create failed: mount `/var/lib/kubelet/v` to `etc/nginx/nginx.conf`: Not a directory'),
     '/etc/nginx/nginx.conf is a file of the image',
     'subPath',
+  ],
+  [
+    wrapped('crun create failed: mount `/var/lib/kubelet/v/ap.conf` to `etc/app.conf`: Not a directory'),
+    '`ap.conf` is no file of its volume',
+    'name of a key',
+  ],
+  [
+    'cannot load seccomp profile "/p/x.json": open /p/x.json: no such file or directory',
+    'the file /p/x.json of its node, which is not there',
+    'RuntimeDefault',
   ],
   [wrapped('crun create failed: open executable: Permission denied'), /^open executable: Permission denied\.$/, '0755'],
 ])('%s', (message, words, mend) => {

@@ -53,9 +53,21 @@ function notFound(spec: Container, program: string): Meaning {
 export function startFailure(spec: Container, message: string): Meaning {
   if (message.includes('ImageVolumeMountFailed'))
     return meaning(sentence(message), 'Correct the volume or its subPath.');
+  const profile = /cannot load seccomp profile "(.+?)": (open )?/.exec(message);
+  if (profile)
+    return meaning(
+      `its seccomp profile is to be the file ${profile[1]} of its node, which ${profile[2] ? 'is not there' : 'is not JSON'}.`,
+      'Write that file in the shell of each node, or use the type RuntimeDefault.',
+    );
   const program = missingProgram(message);
   if (program) return notFound(spec, program);
   const file = /mount.* to (?:rootfs at )?[`"]\/?([^`"]+)[`"].*not a directory/is.exec(message)?.[1];
+  const part = spec.volumeMounts?.find(({ mountPath }) => mountPath === `/${file}`)?.subPath;
+  if (part)
+    return meaning(
+      `/${file} is a file of the image, and \`${part}\` is no file of its volume: a subPath that is not there becomes a directory.`,
+      'Make the subPath the name of a key, or of a file in the volume.',
+    );
   if (file)
     return meaning(
       `a volume is a directory, and /${file} is a file of the image.`,

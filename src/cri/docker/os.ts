@@ -18,7 +18,7 @@ import { type Duplex, type ExecOptions, type ExecResult, type Process, RuntimeEr
 import { grpcProbe } from '../v86/grpc-probe.ts';
 import { httpProbe } from '../v86/probe.ts';
 import { asProcess, dial, tcpProbe } from '../v86/process.ts';
-import { atomicWrite, groupCommand } from '../v86/volumes.ts';
+import { atomicWrite, groupCommand, subPathCommand } from '../v86/volumes.ts';
 import type { DockerHost } from './host.ts';
 import { runOnHost, startOnHost } from './host-tools.ts';
 import type { PodRules } from './pod-rules.ts';
@@ -117,6 +117,10 @@ export class DockerOs implements NodeOs {
     await runOnHost(await this.host.node(), groupCommand(path, gid, onlyIfNeeded));
   }
 
+  async prepareSubPath(path: string, subPath: string): Promise<void> {
+    await runOnHost(await this.host.node(), subPathCommand(path, subPath));
+  }
+
   async hostPath(path: string, type: string): Promise<string> {
     const kind = hostPathKinds[type];
     if (!kind) {
@@ -183,7 +187,7 @@ const hostPathKinds: Readonly<Record<string, { test: string; name: string }>> = 
   Directory: { test: '-d', name: 'directory' },
   FileOrCreate: { test: '-f', name: 'file' },
   File: { test: '-f', name: 'file' },
-  Socket: { test: '-S', name: 'socket' },
+  Socket: { test: '-S', name: 'socket file' },
   CharDevice: { test: '-c', name: 'character device' },
   BlockDevice: { test: '-b', name: 'block device' },
 };

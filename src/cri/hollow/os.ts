@@ -92,6 +92,8 @@ export class HollowOs implements node.NodeOs {
 
   async setVolumeGroup(): Promise<void> {}
 
+  async prepareSubPath(): Promise<void> {}
+
   /** What nobody runs on can be of any kind. */
   hasDeviceDriver(): boolean {
     return true;

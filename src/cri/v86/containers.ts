@@ -73,6 +73,12 @@ export function userOf({ securityContext }: ContainerConfig, own: { uid: number;
 export const logsOf = ({ config: { metadata } }: Sandbox): string =>
   `/var/log/pods/${metadata.namespace}_${metadata.name}_${metadata.uid}`;
 
+/** The link to a container's log, where those look who collect logs. A name has 255 bytes at most. */
+function linkToLog({ sandbox, status }: Container): string {
+  const { name, namespace } = sandbox.config.metadata;
+  return `/var/log/containers/${`${name}_${namespace}_${status.metadata.name}`.slice(0, 186)}-${status.id}.log`;
+}
+
 export class Containers {
   private readonly env: Env;
   private readonly agent: Agent;
@@ -216,7 +222,18 @@ export class Containers {
         pausePid,
       });
       container.launch = launchKeys(spec);
-      const log = ['mkdir', logs, '755', 'file', container.log, '640', ''];
+      const log = [
+        'mkdir',
+        logs,
+        '755',
+        'file',
+        container.log,
+        '640',
+        '',
+        'symlink',
+        container.log,
+        linkToLog(container),
+      ];
       await this.agent.batch([...makeBundle(bundle, image, spec), ...log]);
     } catch (error) {
       this.all.delete(id);
@@ -324,7 +341,7 @@ export class Containers {
     await this.agent.batch([
       ...unmountImages(bundle, container.config.mounts),
       ...removeBundle(bundle, status.id),
-      ...['remove', log, 'remove', `${log}.1`],
+      ...['remove', log, 'remove', `${log}.1`, 'remove', linkToLog(container)],
     ]);
     await this.agent.batch(['rmdir', `/sys/fs/cgroup${cgroup}`]).catch(() => {});
     this.events.publish({

@@ -29,7 +29,7 @@ import { httpProbe } from './probe.ts';
 import { asProcess, dial, tcpProbe } from './process.ts';
 import { openDatagrams } from './programs.ts';
 import { bridge, type Sandboxes } from './sandboxes.ts';
-import { atomicWrite, groupCommand } from './volumes.ts';
+import { atomicWrite, groupCommand, subPathCommand } from './volumes.ts';
 import { watchFiles } from './watched-files.ts';
 
 const podsRoot = '/var/lib/kubelet/pods';
@@ -149,6 +149,8 @@ export class V86Os implements NodeOs {
       );
       steps.push('file', '/etc/hosts', '644', `127.0.0.1 localhost\n${config.nodeIp} ${config.nodeName}\n`);
       steps.push('file', '/etc/machine-id', '444', `${this.machineId}\n`);
+      // what collects logs mounts these, and may be the node's first pod
+      steps.push('mkdir', '/var/log/pods', '755', 'mkdir', '/var/log/containers', '755');
       steps.push('address', 'eth0', `${config.nodeIp}/16`, 'link-up', 'eth0', 'bridge', bridge, '1500');
       // a bridge without an address of its own takes the lowest of its ports: when that pod went, the others would speak to a gateway that is gone
       steps.push('mac', bridge, macAddress(config.nodeIp, '02:43'));
@@ -240,6 +242,12 @@ export class V86Os implements NodeOs {
     if (exitCode !== 0) throw new RuntimeError('Internal', `applyFSGroup failed: ${decoder.decode(stderr).trim()}`);
   }
 
+  async prepareSubPath(path: string, subPath: string): Promise<void> {
+    const command = subPathCommand(path, subPath);
+    const { exitCode, stderr } = await this.machine.agent.run({ command, env: nodeEnvironment });
+    if (exitCode !== 0) throw new RuntimeError('InvalidArgument', decoder.decode(stderr).trim());
+  }
+
   async hostPath(path: string, type: string): Promise<string> {
     await this.directories.keep(path, () => this.prepareHostPath(path, type));
     return path;
@@ -271,7 +279,7 @@ export class V86Os implements NodeOs {
       case 'File':
         return check('f', 'file');
       case 'Socket':
-        return check('s', 'socket');
+        return check('s', 'socket file');
       case 'CharDevice':
         return check('c', 'character device');
       case 'BlockDevice':

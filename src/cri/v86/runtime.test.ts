@@ -149,6 +149,14 @@ describe.skipIf(!imageIsBuilt)(
       await node.runtime.removePodSandbox(sandbox);
     });
 
+    test('who collects logs finds them under /var/log/containers', async () => {
+      const { sandbox, id } = await start(['echo', 'hello']);
+      const read = async () =>
+        (await node.os.run(['sh', '-c', `cat /var/log/containers/pod*_default_*-${id}.log`])).stdout;
+      await expect.poll(async () => decoder.decode(await read())).toMatch(/Z stdout F hello\n$/);
+      await node.runtime.removePodSandbox(sandbox);
+    });
+
     test('a paused machine stands still, yet answers who asks it', async () => {
       const { sandbox, id } = await start(['sleep', '1000']);
       await node.machine.pause();
@@ -163,7 +171,7 @@ describe.skipIf(!imageIsBuilt)(
 
     test('nothing is left of a removed pod', async () => {
       const script =
-        'ls /run/sandboxes /run/containers /run/crun; ls /sys/class/net | grep veth; find /sys/fs/cgroup/kubepods -name "pod*"';
+        'ls /run/sandboxes /run/containers /run/crun; ls /sys/class/net | grep veth; find /sys/fs/cgroup/kubepods -name "pod*"; ls /var/log/containers; grep /run/sandboxes /proc/mounts';
       const left = async () => {
         const { stdout } = await node.os.run(['sh', '-c', script]);
         return decoder

@@ -95,6 +95,7 @@ export class Sandboxes {
           'mkdir',
           `${directory}/shm`,
           '1777',
+          ...['mount', 'shm', `${directory}/shm`, 'tmpfs', 'mode=1777,size=65536k'],
           'file',
           `${directory}/hostname`,
           '644',
@@ -171,7 +172,8 @@ export class Sandboxes {
   }
 }
 
-const teardown = (directory: string) => ['net', 'uts', 'ipc'].flatMap((name) => ['umount', `${directory}/${name}`]);
+const teardown = (directory: string) =>
+  ['net', 'uts', 'ipc', 'shm'].flatMap((name) => ['umount', `${directory}/${name}`]);
 
 /** Makes the pod's cgroup, in which those of its containers will be. */
 function bounds({ cgroupParent, resources }: PodSandboxConfig): string[] {

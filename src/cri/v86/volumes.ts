@@ -43,7 +43,11 @@ export async function atomicWrite(agent: Agent, path: string, files: VolumeFile[
   }
   steps.push('symlink', directory, `${path}/..data_tmp`, 'rename', `${path}/..data_tmp`, `${path}/..data`);
   const names = [...new Set(files.map((file) => file.path.split('/')[0] as string))];
-  for (const name of names) if (!old?.names.includes(name)) steps.push('symlink', `..data/${name}`, `${path}/${name}`);
+  for (const name of names.filter((each) => !old?.names.includes(each))) {
+    // a subPath that named it too early has become a directory
+    if (old) steps.push('remove', `${path}/${name}`);
+    steps.push('symlink', `..data/${name}`, `${path}/${name}`);
+  }
   for (const name of old?.names ?? []) if (!names.includes(name)) steps.push('remove', `${path}/${name}`);
   if (old) steps.push('remove', `${path}/${old.directory}`);
   await agent.batch(steps);
@@ -55,4 +59,17 @@ export function groupCommand(path: string, gid: number, onlyIfNeeded: boolean): 
   const script =
     '[ -n "$3" ] && [ "$(stat -c %g "$1")" = "$2" ] || { chgrp -R "$2" "$1" && chmod -R ug+rwX "$1" && find "$1" -type d -exec chmod g+s {} +; }';
   return ['/bin/sh', '-c', script, 'sh', path, String(gid), onlyIfNeeded ? 'yes' : ''];
+}
+
+/** The command that fails if a subPath leads out of its volume, and makes what is missing of it, as open to others as the volume is. */
+export function subPathCommand(path: string, subPath: string): string[] {
+  const script = `root=$(realpath "$1") || exit
+there="$root/$2"
+while [ ! -e "$there" ] && [ ! -L "$there" ]; do missing=$there; there=\${there%/*}; done
+case "$(realpath "$there")/" in
+  "\${root%/}"/*) ;;
+  *) echo "it leads out of the volume" >&2; exit 1 ;;
+esac
+[ -z "$missing" ] || { mkdir -p "$root/$2" && chmod -R "$(stat -c %a "$root")" "$missing"; }`;
+  return ['/bin/sh', '-c', script, 'sh', path, subPath];
 }

@@ -39,6 +39,7 @@ export const osCalls = [
   'readFile',
   'removeVolumes',
   'hostPath',
+  'prepareSubPath',
   'stageDisk',
   'unstageDisk',
   'growDisk',

@@ -114,6 +114,18 @@ export const stuckPods: readonly StuckState[] = [
     says: /the Secret `db` has no key `pasword` \(it has `password`\)\. Did you mean `password`\?$/,
   },
   {
+    name: 'a pod for Windows',
+    objects: [pod('windows', {}, { os: { name: 'windows' } })],
+    ask: 'Pod windows',
+    says: /^node-\d turned it away: it is for windows, and all nodes here run Linux\.$/,
+  },
+  {
+    name: 'a sysctl that is not safe',
+    objects: [pod('tuned', {}, { securityContext: { sysctls: [{ name: 'kernel.msgmax', value: '1' }] } })],
+    ask: 'Pod tuned',
+    says: /turned it away: it sets the sysctl `kernel\.msgmax`, which is not among those that are safe/,
+  },
+  {
     name: 'a volume of a Secret that is missing',
     objects: [pod('mount', {}, { volumes: [{ name: 's', secret: { secretName: 'tls' } }] })],
     ask: 'Pod mount',

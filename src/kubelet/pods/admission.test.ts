@@ -19,3 +19,11 @@ test.each([
 ])('the host port of %j beside that of %j: %s', (wanted, held, reason) => {
   expect(admitPod(holding(wanted), [holding(held)], node)?.reason).toBe(reason);
 });
+
+test.each([
+  ['linux', undefined],
+  ['windows', 'PodOSNotSupported'],
+])('a pod for %s: %s', (name, reason) => {
+  const pod = holding({});
+  expect(admitPod({ ...pod, spec: { ...pod.spec, os: { name } } }, [], node)?.reason).toBe(reason);
+});

@@ -1,4 +1,4 @@
-// What the node itself checks before it runs a pod that was bound to it: room, node selector and affinity, host ports, the pod count, sysctls.
+// What the node itself checks before it runs a pod that was bound to it: its operating system, room, node selector and affinity, host ports, the pod count, sysctls.
 // Upstream: pkg/kubelet/lifecycle/predicate.go (the scheduler's filters once more, because somebody may have bound the pod by hand).
 
 import type { ContainerPort, Node, Pod } from '../../api/generated/types.ts';
@@ -23,6 +23,8 @@ export function admitPod(
 ): Rejection | undefined {
   if (!bearsPressure(pod, pressures))
     return { reason: 'Evicted', message: `The node had condition: [${pressures.join(' ')}]. ` };
+  if ((pod.spec.os?.name ?? 'linux') !== 'linux')
+    return { reason: 'PodOSNotSupported', message: "Failed to admit pod as the OS field doesn't match node OS" };
   const allocatable = node.status?.allocatable;
   const maxPods = amountOf(allocatable, 'pods');
   if (allocatable?.['pods'] !== undefined && others.length + 1 > maxPods)

@@ -17,8 +17,6 @@ interface Mounted {
   path: string;
   /** What was last written, to be compared. */
   files?: readonly VolumeFile[];
-  /** Directories that containers may write, where a subPath is made if it is not there. */
-  writable: boolean;
   /** However the container mounts it. */
   readonly?: boolean;
   /** It is no directory but a bare disk. */
@@ -95,7 +93,8 @@ export class VolumeManager {
       if (subPath.startsWith('/')) throw new Error(`error SubPath \`${subPath}\` must not be an absolute path`);
       if (subPath.split('/').includes('..'))
         throw new Error(`unable to provision SubPath \`${subPath}\`: must not contain '..'`);
-      const hostPath = subPath === '' || volume.image ? volume.path : await this.subPath(volume, subPath);
+      const whose = `volumeMount "${mount.name}" of container "${container.name}"`;
+      const hostPath = subPath === '' || volume.image ? volume.path : await this.subPath(volume, subPath, whose);
       const containerPath = mount.mountPath.startsWith('/') ? mount.mountPath : `/${mount.mountPath}`;
       const readonly = (mount.readOnly ?? false) || (volume.readonly ?? false);
       const { mountPropagation = 'None' } = mount;
@@ -118,11 +117,13 @@ export class VolumeManager {
     return bytes && new TextDecoder().decode(bytes);
   }
 
-  private async subPath(volume: Mounted, subPath: string): Promise<string> {
-    const path = `${volume.path}/${subPath}`;
-    if (!volume.writable) return path;
-    // what is there already may be a file: then it is mounted as it is
-    return this.os.hostPath(path, 'DirectoryOrCreate').catch(() => path);
+  /** `whose`: the mount and its container, for the error. */
+  private async subPath({ path, files }: Mounted, subPath: string, whose: string): Promise<string> {
+    if (!files?.some((file) => file.path === subPath))
+      await this.os.prepareSubPath(path, subPath).catch((error) => {
+        throw new Error(`failed to prepare subPath for ${whose}: ${messageOf(error)}`);
+      });
+    return `${path}/${subPath}`;
   }
 
   private async ensureOne(
@@ -143,20 +144,20 @@ export class VolumeManager {
         ...(bytes === undefined ? {} : { sizeLimit: bytes }),
         ...group,
       });
-      mounted.set(volume.name, { path, writable: true });
+      mounted.set(volume.name, { path });
       return undefined;
     }
     if (volume.hostPath) {
       const path = await this.os.hostPath(volume.hostPath.path, volume.hostPath.type ?? '');
-      mounted.set(volume.name, { path, writable: true });
+      mounted.set(volume.name, { path });
       return undefined;
     }
     if (volume.image) {
-      mounted.set(volume.name, { path: '', image: volume.image.reference ?? '', writable: false, readonly: true });
+      mounted.set(volume.name, { path: '', image: volume.image.reference ?? '', readonly: true });
       return undefined;
     }
     if (volume.persistentVolumeClaim || volume.ephemeral) {
-      mounted.set(volume.name, { ...(await this.claims.mount(inputs.pod, volume)), writable: true });
+      mounted.set(volume.name, await this.claims.mount(inputs.pod, volume));
       return undefined;
     }
     const payload = await volumePayload(inputs, volume);
@@ -170,7 +171,7 @@ export class VolumeManager {
     if (!known?.files || !sameFiles(known.files, files)) {
       const path = known?.path ?? (await this.os.volumePath(uid, volume.name, group));
       await this.os.writeVolume(path, files);
-      mounted.set(volume.name, { path, files, writable: false });
+      mounted.set(volume.name, { path, files });
     }
     return payload.refreshAt;
   }
