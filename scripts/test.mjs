@@ -92,6 +92,7 @@ if (chosen.some(([step]) => step === 'e2e')) {
 }
 if (chosen.some(([step]) => step === 'unit')) {
   await ensureDebian('etcd', ['etcd-server']);
+  await ensureDebian('nginx', ['nginx']);
   await ensureDebian('docker-registry', ['docker-registry', 'skopeo']);
 }
 

@@ -143,3 +143,29 @@ test('warnings longer than headers may be are cut short', async () => {
   expect(texts[0]).toBe(String.raw`299 - "unknown field \"0${'‘'.repeat(240)}"`);
   await server.stop();
 });
+
+test("an Ingress's annotations that its controller lacks, or does not take so, are named once", async () => {
+  const { call, server } = await startHarness();
+  const path = '/apis/networking.k8s.io/v1/namespaces/default/ingresses';
+  const annotated = (name: string, value: string) => ({
+    annotations: { [`nginx.ingress.kubernetes.io/${name}`]: value },
+  });
+  const spec = { defaultBackend: { service: { name: 'web', port: { number: 80 } } } };
+  const made = await call('POST', path, { metadata: { name: 'a', ...annotated('server-snippet', 'x') }, spec });
+  expect(made.headers.get('warning')).toMatch(
+    /annotations\[nginx\.ingress\.kubernetes\.io\/server-snippet\]: stored and .* lacks that/,
+  );
+  const warned = async (name: string, value: string) =>
+    (
+      await call(
+        'PATCH',
+        `${path}/a`,
+        { metadata: annotated(name, value) },
+        { 'content-type': 'application/merge-patch+json' },
+      )
+    ).headers.get('warning');
+  expect(await warned('canary-weight', '20')).toBeNull();
+  expect(await warned('canary-weight', '20%')).toMatch(/canary-weight.* does not take this value"$/);
+  expect(await warned('whitelist-source-range', '10.0.0.0/33')).toMatch(/, and lets nobody in"$/);
+  await server.stop();
+});

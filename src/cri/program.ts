@@ -32,8 +32,8 @@ export interface ProgramHost {
   accept(port: number, take: (connection: Duplex) => void): Promise<void>;
   /** A file as the container sees it; undefined if it cannot be read. */
   read(path: string): Promise<string | undefined>;
-  /** Writes a file of the container's own, with the directories it is in. */
-  write(path: string, content: string): Promise<void>;
+  /** Writes a file of the container's own, with the directories it is in; without a mode only the container's user may read it. */
+  write(path: string, content: string, mode?: number): Promise<void>;
   /** Sends a signal to the container's process. */
   kill(signalNumber: number): void;
   /** A line in the container's log. */

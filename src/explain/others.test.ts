@@ -138,3 +138,64 @@ it.each([
   const Node = [{ metadata: { name: 'node-1' }, status: { conditions: [{ type: 'Ready', status: 'True' }] } }];
   expect((await askAmong({ Pod, Node }, 'Pod', 'db-0'))?.sentence).toMatch(says);
 });
+
+it.each([
+  [{ loadBalancerClass: 'example.com/lb' }, /it waits for a load balancer of the class `example.com\/lb`\.$/],
+  [{ loadBalancerIP: '192.0.2.9' }, /it asks for 192\.0\.2\.9, which /],
+])('a LoadBalancer without an address says why: %j', async (more, says) => {
+  const spec = { type: 'LoadBalancer', selector: { app: 'db' }, ...more };
+  const labels = { 'kubernetes.io/service-name': 'db' };
+  const objects = {
+    Service: [{ metadata: { name: 'db', namespace: 'default' }, spec }],
+    EndpointSlice: [{ metadata: { namespace: 'default', labels }, endpoints: [{}] }],
+    Pod: [readyPod({})],
+  };
+  expect((await askAmong(objects, 'Service', 'db'))?.sentence).toMatch(says);
+});
+
+it.each([
+  ['strconv.Atoi: parsing "web": invalid syntax', 'the port named `web`, and the container has none'],
+  ['Get "https://10.0.0.1:80/": http: server gave HTTP response to HTTPS client', 'it speaks HTTPS'],
+  ['Get "http://10.0.0.1:81/": dial tcp 10.0.0.1:81: connect: connection refused', 'nothing listens on port 81'],
+  ['command timed out: "sleep 5" timed out after 1s', 'within its timeoutSeconds'],
+  ['HTTP probe failed with statuscode: 503', 'with the status 503.'],
+  ['cat: /tmp/ready: No such file', 'fails: cat: /tmp/ready: No such file.'],
+])('a probe of which the kubelet says %s', async (said, says) => {
+  const state = { running: { startedAt: new Date(-60_000).toISOString() } };
+  const objects = {
+    Pod: [{ ...readyPod({}), status: { phase: 'Running', containerStatuses: [{ name: 'main', state }] } }],
+    Node: [{ metadata: { name: 'node-1' }, status: { conditions: [{ type: 'Ready', status: 'True' }] } }],
+    Event: [
+      {
+        metadata: { namespace: 'default' },
+        involvedObject: { kind: 'Pod', name: 'db-0' },
+        reason: 'Unhealthy',
+        message: `Readiness probe failed: ${said}`,
+      },
+    ],
+  };
+  expect((await askAmong(objects, 'Pod', 'db-0'))?.sentence).toContain(says);
+});
+
+it.each<[Record<string, string>, string, RegExp]>([
+  [{ canary: 'true' }, 'stuck', /no other Ingress has its host and path/],
+  [{ 'auth-type': 'basic', 'auth-secret': 'users' }, 'stuck', /the Secret `users` does not exist/],
+  [{ 'auth-type': 'basic', 'auth-secret': 'odd' }, 'stuck', /has none under the key `auth`/],
+  [{ 'auth-type': 'basic', 'auth-secret': 'other/odd' }, 'stuck', /names no Secret of its namespace/],
+  [{ 'auth-type': 'basic', 'auth-secret': 'odd', 'auth-secret-type': 'auth-map' }, 'well', /^It routes 0 paths/],
+  [{ 'whitelist-source-range': 'office' }, 'stuck', /`whitelist-source-range` is to keep somebody out/],
+  [{ 'server-snippet': 'x' }, 'well', /passes over `server-snippet`/],
+])('an Ingress with the annotations %j', async (given, state, says) => {
+  const annotations = Object.fromEntries(
+    Object.entries(given).map(([name, value]) => [`nginx.ingress.kubernetes.io/${name}`, value]),
+  );
+  const status = { loadBalancer: { ingress: [{ ip: '10.0.0.1' }] } };
+  const objects = {
+    Ingress: [{ metadata: { name: 'front', namespace: 'default', annotations }, spec: {}, status }],
+    Secret: [{ metadata: { name: 'odd', namespace: 'default' }, data: { ann: 'eA==' } }],
+    Node: [
+      { metadata: { name: 'node-1' }, status: { nodeInfo: { architecture: '386', kernelVersion: '6.1-drydock' } } },
+    ],
+  };
+  expect(await askAmong(objects, 'Ingress', 'front')).toMatchObject({ state, sentence: expect.stringMatching(says) });
+});

@@ -1,21 +1,13 @@
 // Short answers for the kinds that have one question each.
 
 import type {
-  Deployment,
-  Ingress,
-  IngressClass,
   Namespace,
-  Node,
   PersistentVolume,
-  Pod,
   PodDisruptionBudget,
   V2HorizontalPodAutoscaler,
 } from '../api/generated/types.ts';
 import { explainDeletion } from './deletion.ts';
-import { counted, type Explanation, inNamespace, listed, sentence } from './explanation.ts';
-import { explainBackend } from './service.ts';
-import { explainDeployment } from './workload.ts';
-import { find, keyOf, type World } from './world.ts';
+import { counted, type Explanation, inNamespace, sentence } from './explanation.ts';
 
 export function explainNamespace({ metadata, status }: Namespace): Explanation {
   if (!metadata.deletionTimestamp) return { state: 'well', sentence: 'It is there.' };
@@ -139,70 +131,5 @@ export function explainBudget(budget: PodDisruptionBudget): Explanation {
           ? 'Mend the pods that are not healthy, or run more of them.'
           : 'Run more pods, or lower minAvailable.',
     },
-  };
-}
-
-export async function explainIngress(world: World, ingress: Ingress): Promise<Explanation> {
-  const { metadata, spec, status } = ingress;
-  const backends = [
-    ...(spec?.defaultBackend?.service ? [spec.defaultBackend.service] : []),
-    ...(spec?.rules ?? [])
-      .flatMap(({ http }) => http?.paths ?? [])
-      .flatMap(({ backend }) => (backend.service ? [backend.service] : [])),
-  ];
-  for (const { name, port } of backends) {
-    const why = await explainBackend(world, metadata.namespace, name, port);
-    if (why) return why;
-  }
-  const classes = await world.list<IngressClass>('IngressClass');
-  const wanted = spec?.ingressClassName;
-  if (wanted && !(await find(world, { kind: 'IngressClass', name: wanted })))
-    return {
-      state: 'stuck',
-      sentence: `It asks for the ingress class \`${wanted}\`, which does not exist${classes.length > 0 ? ` (there is ${listed(classes.map(({ metadata: { name } }) => `\`${name}\``))})` : ''}.`,
-      mend: { words: 'Correct ingressClassName.', command: 'kubectl get ingressclass' },
-    };
-  for (const { secretName: name } of spec?.tls ?? [])
-    if (
-      name &&
-      !(await find(world, { kind: 'Secret', namespace: metadata.namespace, name })) &&
-      !world.unread?.has('Secret')
-    )
-      return {
-        state: 'stuck',
-        sentence: `Its certificate is to be in the Secret \`${name}\`, which does not exist, so its hosts have no HTTPS that a visitor would trust.`,
-        mend: {
-          words: 'Make the Secret from a certificate and its key.',
-          command: `kubectl create secret tls ${name}${inNamespace(metadata.namespace)} --cert=tls.crt --key=tls.key`,
-        },
-      };
-  if (status?.loadBalancer?.ingress?.length)
-    return { state: 'well', sentence: `It routes ${counted(backends.length, 'path')} from outside to Services.` };
-  const controller = await find<Deployment>(world, {
-    kind: 'Deployment',
-    namespace: 'ingress-nginx',
-    name: 'ingress-nginx-controller',
-  });
-  const own = classes.find(({ metadata: { name } }) => name === wanted)?.spec?.controller === 'k8s.io/ingress-nginx';
-  if (own && controller) {
-    const why = await explainDeployment(world, controller);
-    if (why.state !== 'well')
-      return {
-        ...why,
-        sentence: `Its ingress controller does not run yet. ${why.sentence}`,
-        about: why.about ?? keyOf(controller),
-      };
-    // where none is wanted, or a hollow node only plays it, nobody acts
-    const real = (await world.list<Node>('Node'))
-      .filter(({ status: is }) => !is?.nodeInfo?.containerRuntimeVersion?.startsWith('hollow://'))
-      .map((node) => node.metadata.name);
-    const pods = await world.list<Pod>('Pod', 'ingress-nginx');
-    if (pods.some((pod) => real.includes(pod.spec.nodeName ?? '')))
-      return { state: 'waiting', sentence: 'Its ingress controller runs, and takes it up soon.' };
-  }
-  return {
-    state: 'stuck',
-    sentence: 'No ingress controller acts on it, so nothing listens for it.',
-    mend: { words: 'Install an ingress controller; until then, open the Service itself.' },
   };
 }

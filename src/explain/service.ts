@@ -41,7 +41,7 @@ export async function explainService(world: World, service: Service): Promise<Ex
     return (
       closed ?? {
         state: 'well',
-        sentence: `${counted(ready.length, 'pod')} ${ready.length === 1 ? 'answers' : 'answer'} for it.`,
+        sentence: `${counted(ready.length, 'pod')} ${ready.length === 1 ? 'answers' : 'answer'} for it.${withoutAddress(service)}`,
         ...unknownPorts(service, chosen),
       }
     );
@@ -193,4 +193,15 @@ function unknownPorts({ spec }: Service, pods: readonly Pod[]): Pick<Explanation
   if (pods.some((pod) => pod.spec.containers.some(({ ports }) => ports?.length)) || !spec?.ports?.length) return {};
   const targets = listed(spec.ports.map(({ port, targetPort }) => String(targetPort ?? port)));
   return { facts: [`Its pods name no ports: whether they listen on ${targets} shows only when somebody asks.`] };
+}
+
+/** Why the EXTERNAL-IP of a LoadBalancer is <pending>. */
+function withoutAddress({ spec, status }: Service): string {
+  if (spec.type !== 'LoadBalancer' || status?.loadBalancer?.ingress?.length) return '';
+  const why = spec.loadBalancerClass
+    ? `: it waits for a load balancer of the class \`${spec.loadBalancerClass}\``
+    : spec.loadBalancerIP
+      ? `: it asks for ${spec.loadBalancerIP}, which the load balancer has not given it. Without loadBalancerIP any will do`
+      : ' yet';
+  return ` It has no address for the outside${why}.`;
 }

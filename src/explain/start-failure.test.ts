@@ -4,6 +4,7 @@ import { startFailure } from './start-failure.ts';
 const spec = {
   name: 'main',
   image: 'busybox',
+  workingDir: '/etc/passwd',
   volumeMounts: [
     { name: 'scripts', mountPath: '/opt/' },
     { name: 'conf', mountPath: '/etc/app.conf', subPath: 'ap.conf' },
@@ -40,6 +41,11 @@ test.each([
     'cannot load seccomp profile "/p/x.json": open /p/x.json: no such file or directory',
     'the file /p/x.json of its node, which is not there',
     'RuntimeDefault',
+  ],
+  [
+    wrapped('crun create failed: chdir `/etc/passwd`: Not a directory'),
+    'workingDir /etc/passwd is a file',
+    'workingDir',
   ],
   [wrapped('crun create failed: open executable: Permission denied'), /^open executable: Permission denied\.$/, '0755'],
 ])('%s', (message, words, mend) => {

@@ -53,6 +53,8 @@ function notFound(spec: Container, program: string): Meaning {
 export function startFailure(spec: Container, message: string): Meaning {
   if (message.includes('ImageVolumeMountFailed'))
     return meaning(sentence(message), 'Correct the volume or its subPath.');
+  if (/chdir .*not a directory/i.test(message))
+    return meaning(`its workingDir ${spec.workingDir} is a file.`, 'Make workingDir a directory.');
   const profile = /cannot load seccomp profile "(.+?)": (open )?/.exec(message);
   if (profile)
     return meaning(

@@ -1,11 +1,11 @@
 // Sites as nginx's configuration. What people wrote (hosts, paths, rewrites) stands in quotes, and stays what it is.
 
 import { afterTlsPort } from '../../api/visitor.ts';
+import { locationBody, toHttps } from './location.ts';
 import type { Route, Site } from './routes.ts';
+import { block, Declarations, literally, quoted } from './words.ts';
 
 export const certificatePath = (secret: string): string => `/tmp/certificates/${secret.replace('/', '_')}.pem`;
-
-const quoted = (text: string): string => `"${text.replace(/[\r\n\0]/g, '').replace(/[\\"]/g, '\\$&')}"`;
 
 const admitted =
   '{"apiVersion":"admission.k8s.io/v1","kind":"AdmissionReview","response":{"uid":"$http_x_uid","allowed":true}}';
@@ -38,14 +38,8 @@ const ownServers = [
 
 /** All but the PID file. `certificates`: Secrets whose files are there. */
 export function nginxConfig(sites: readonly Site[], certificates: ReadonlySet<string>): string {
-  const upstreams = new Map<string, string>();
-  const upstream = (endpoints: readonly string[]) => {
-    const key = endpoints.join(' ');
-    const name = upstreams.get(key) ?? `endpoints-${upstreams.size + 1}`;
-    upstreams.set(key, name);
-    return name;
-  };
-  const servers = sites.map((site) => server(site, certificates, upstream));
+  const declared = new Declarations();
+  const servers = sites.map((site) => server(site, certificates, declared));
   const unnamed = sites.some(({ host }) => host === '')
     ? []
     : [
@@ -63,37 +57,25 @@ export function nginxConfig(sites: readonly Site[], certificates: ReadonlySet<st
     'log_format short \'$remote_addr "$request" $status $host $upstream_addr\';',
     'access_log /dev/stdout short;',
     'server_names_hash_bucket_size 128;',
+    'variables_hash_max_size 4096;',
     'client_max_body_size 1m;',
     `map $server_port $asked_by { default $scheme; ${afterTlsPort} https; }`,
     'map $http_host $asked_for { default $http_host; "" $host; }',
     'map $http_upgrade $connection_upgrade { default upgrade; "" ""; }',
-    ...[...upstreams].flatMap(([endpoints, name]) => [
-      `upstream ${name} {`,
-      ...endpoints.split(' ').map((endpoint) => `  server ${endpoint};`),
-      '}',
-    ]),
+    ...declared.lines,
     ...ownServers,
     ...unnamed,
     ...secure,
     ...servers.flat(),
   ];
-  return [
-    'worker_processes 1;',
-    'error_log stderr warn;',
-    'events {}',
-    'http {',
-    ...lines.map((line) => `  ${line}`),
-    '}',
-    '',
-  ].join('\n');
+  return ['worker_processes 1;', 'error_log stderr warn;', 'events {}', ...block('http', lines), ''].join('\n');
 }
 
-function server(
-  site: Site,
-  certificates: ReadonlySet<string>,
-  upstream: (endpoints: readonly string[]) => string,
-): string[] {
-  const { host, certificate } = site;
+/** The star of a host stands for one label, and nginx's own for any number. */
+const serverName = (host: string) => quoted(host.startsWith('*') ? `~^[^.]+${literally(host.slice(1))}$` : host);
+
+function server(site: Site, certificates: ReadonlySet<string>, declared: Declarations): string[] {
+  const { host, certificate, appRoot } = site;
   const first = host === '' ? ' default_server' : '';
   const secure = certificate !== undefined && certificates.has(certificate);
   const tls = secure
@@ -103,31 +85,32 @@ function server(
         `ssl_certificate_key ${certificatePath(certificate)};`,
       ]
     : [];
-  const redirect = secure && site.redirect ? ['if ($asked_by = http) { return 308 https://$host$request_uri; }'] : [];
+  const redirect = secure && site.redirect ? [toHttps] : [];
   const heads = new Set<string>();
   // An exact path comes before a prefix that means it too.
   const routes = [
     ...site.routes.filter(({ kind }) => kind === 'Exact'),
     ...site.routes.filter(({ kind }) => kind !== 'Exact'),
-  ].flatMap((route) => locations(route, upstream, heads));
+  ].flatMap((route) => locations(route, declared, heads));
   const body = [
     `listen 80${first};`,
     `listen ${afterTlsPort}${first};`,
-    ...(host === '' ? [] : [`server_name ${quoted(host)};`]),
+    ...(host === '' ? [] : [`server_name ${serverName(host)};`]),
     ...tls,
     ...redirect,
+    ...(appRoot ? [`if ($uri = /) { return 302 ${quoted(`$asked_by://$asked_for${appRoot}`)}; }`] : []),
     ...routes,
     ...(heads.has('/') ? [] : ['location / { return 404; }']),
   ];
-  return ['server {', ...body.map((line) => `  ${line}`), '}'];
+  return block('server', body);
 }
 
 /**
  * /shop means /shop and everything below /shop/, and not /shopping.
  * @param taken heads of locations that are there: nginx refuses a configuration that has one twice. New ones are added.
  */
-function locations(route: Route, upstream: (endpoints: readonly string[]) => string, taken: Set<string>): string[] {
-  const { path, kind, rewrite, endpoints } = route;
+function locations(route: Route, declared: Declarations, taken: Set<string>): string[] {
+  const { path, kind } = route;
   const whole = path.replace(/\/+$/, '');
   const heads =
     kind === 'Regex'
@@ -139,20 +122,6 @@ function locations(route: Route, upstream: (endpoints: readonly string[]) => str
           : [`= ${quoted(whole)}`, quoted(`${whole}/`)];
   const free = heads.filter((head) => !taken.has(head));
   for (const head of free) taken.add(head);
-  const body =
-    endpoints.length === 0
-      ? ['return 503;']
-      : [
-          ...(rewrite === undefined ? [] : [`rewrite ${quoted(`(?i)${path}`)} ${quoted(rewrite)} break;`]),
-          'proxy_http_version 1.1;',
-          'proxy_set_header Host $asked_for;',
-          'proxy_set_header Upgrade $http_upgrade;',
-          'proxy_set_header Connection $connection_upgrade;',
-          'proxy_set_header X-Real-IP $remote_addr;',
-          'proxy_set_header X-Forwarded-For $remote_addr;',
-          'proxy_set_header X-Forwarded-Host $asked_for;',
-          'proxy_set_header X-Forwarded-Proto $asked_by;',
-          `proxy_pass http://${upstream(endpoints)};`,
-        ];
-  return free.flatMap((head) => [`location ${head} {`, ...body.map((line) => `  ${line}`), '}']);
+  const body = locationBody(route, declared);
+  return free.flatMap((head) => block(`location ${head}`, body));
 }

@@ -19,8 +19,9 @@ import { messageOf } from '../../env/errors.ts';
 import { podClient } from '../pod-client.ts';
 import { nginxConfig } from './config.ts';
 import { Configuration } from './configuration.ts';
+import { passwordsPath } from './location.ts';
 import { Nginx } from './nginx.ts';
-import { sitesOf } from './routes.ts';
+import { passwordsOf, sitesOf } from './routes.ts';
 
 export const controllerName = 'k8s.io/ingress-nginx';
 const settle = 300;
@@ -43,12 +44,27 @@ export async function startIngressNginx(env: Env, host: ProgramHost, apiServer: 
     classes: informers.of(ingressClasses),
     services: informers.of(services),
     slices: informers.of(endpointSlices),
-    secrets: informers.of(secrets, { fieldSelector: 'type=kubernetes.io/tls' }),
+    secrets: informers.of(secrets),
   };
   const configuration = new Configuration(host, new Nginx(env.clock, host), (own, certificates) => {
-    const sites = sitesOf({ ingresses: own, services: all.services.lister.list(), slices: all.slices.lister.list() });
+    const sites = sitesOf({
+      ingresses: own,
+      services: all.services.lister.list(),
+      slices: all.slices.lister.list(),
+      secrets: all.secrets.lister.list(),
+    });
     return nginxConfig(sites, new Set(certificates.map(({ secret }) => secret)));
   });
+
+  /** nginx reads these files at each request, as a user without rights. */
+  const written = new Map<string, string>();
+  async function writePasswords(ingress: Ingress): Promise<void> {
+    const path = passwordsPath(`${ingress.metadata.namespace}/${ingress.metadata.name}`);
+    const passwords = passwordsOf(ingress, all.secrets.lister.list());
+    if (passwords === undefined || passwords === written.get(path)) return;
+    await host.write(path, passwords, 0o644);
+    written.set(path, passwords);
+  }
 
   async function sync(): Promise<void> {
     const classes = new Set(
@@ -62,6 +78,7 @@ export async function startIngressNginx(env: Env, host: ProgramHost, apiServer: 
       .list()
       .filter((secret) => wanted.has(keyOf(secret)) && secret.data?.['tls.crt'])
       .map((secret) => ({ secret: keyOf(secret), pem: pemOf(secret) }));
+    for (const ingress of own) await writePasswords(ingress);
     await configuration.update(own, certificates);
     await tellAddress(
       client,

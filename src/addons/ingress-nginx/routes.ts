@@ -1,23 +1,34 @@
 // Ingresses to what a server needs to know: for each host its paths, in order, and where each leads. Upstream: networking.k8s.io/v1 and ingress-nginx's store.
 //
 // Of two Ingresses that claim one path of one host, the older has it. Where one path of a host is a regular expression, prefixes are read as such too, and the longest
-// is tried first.
+// is tried first. A canary has no route of its own: it joins the one of the same host and path.
 
-import type {
-  EndpointSlice,
-  Ingress,
-  IngressBackend,
-  IngressServiceBackend,
-  Service,
-} from '../../api/generated/types.ts';
+import type { EndpointSlice, Ingress, IngressBackend, Secret, Service } from '../../api/generated/types.ts';
+import {
+  type IngressOptions,
+  passwordSecretOf,
+  readIngressAnnotations,
+} from '../../api/support/ingress-annotations.ts';
+import { textOfBase64 } from '../../env/base64.ts';
 
-export interface Route {
-  path: string;
-  kind: 'Exact' | 'Prefix' | 'Regex';
+export interface Backend {
   /** "10.244.1.5:8080"; none: nobody is ready. */
   endpoints: readonly string[];
+  /** Instead, for a Service of the type ExternalName: "db.shop.svc.cluster.local:80", and who is asked for that name. */
+  named?: { address: string; resolver: string };
+}
+
+export interface Route extends Backend {
+  path: string;
+  kind: 'Exact' | 'Prefix' | 'Regex';
   /** What the path is rewritten to ("/$2"), if it is. */
   rewrite?: string;
+  /** "namespace/name". */
+  ingress: string;
+  options: IngressOptions;
+  /** Somebody is to be kept out, and it cannot be told who. */
+  shut: boolean;
+  canary?: Backend & { options: IngressOptions };
 }
 
 export interface Site {
@@ -28,18 +39,34 @@ export interface Site {
   certificate?: string;
   /** Plain requests are sent on to HTTPS. */
   redirect: boolean;
+  /** Where who asks for / is sent. */
+  appRoot?: string;
 }
 
 export interface IngressObjects {
   ingresses: readonly Ingress[];
   services: readonly Service[];
   slices: readonly EndpointSlice[];
+  secrets?: readonly Secret[];
 }
 
-const annotation = (ingress: Ingress, name: string) =>
-  ingress.metadata.annotations?.[`nginx.ingress.kubernetes.io/${name}`];
+const optionsOf = ({ metadata }: Ingress) => readIngressAnnotations(metadata.annotations).options;
+const isCanary = (ingress: Ingress) => optionsOf(ingress)['canary'] === 'true';
 
-export function sitesOf({ ingresses, services, slices }: IngressObjects): Site[] {
+/** The lines of users and passwords that an Ingress asks for; undefined if there are none. */
+export function passwordsOf(ingress: Ingress, secrets: readonly Secret[]): string | undefined {
+  const { namespace } = ingress.metadata;
+  const options = optionsOf(ingress);
+  const name = passwordSecretOf(options, namespace);
+  const { data } = secrets.find(({ metadata }) => metadata.namespace === namespace && metadata.name === name) ?? {};
+  const lines =
+    options['auth-secret-type'] === 'auth-map'
+      ? Object.entries(data ?? {}).map(([user, hash]) => `${user}:${textOfBase64(hash).trim()}\n`)
+      : [textOfBase64(data?.['auth'] ?? '')];
+  return lines.join('') || undefined;
+}
+
+export function sitesOf(objects: IngressObjects): Site[] {
   const sites = new Map<string, Site>();
   const siteOf = (host: string) => {
     let site = sites.get(host);
@@ -50,21 +77,29 @@ export function sitesOf({ ingresses, services, slices }: IngressObjects): Site[]
     return site;
   };
   const stamp = ({ metadata }: Ingress) => `${metadata.creationTimestamp} ${metadata.namespace}/${metadata.name}`;
-  for (const ingress of [...ingresses].sort((a, b) => (stamp(a) < stamp(b) ? -1 : 1))) {
+  const ingresses = [...objects.ingresses].sort((a, b) => (stamp(a) < stamp(b) ? -1 : 1));
+  for (const ingress of ingresses.filter((each) => !isCanary(each))) {
     const { spec, metadata } = ingress;
-    const endpoints = (backend: IngressBackend | undefined) =>
-      backend?.service ? endpointsOf(metadata.namespace ?? '', backend.service, services, slices) : [];
-    const rewrite = annotation(ingress, 'rewrite-target');
-    const useRegex = annotation(ingress, 'use-regex') === 'true';
+    const { options, shutBy } = readIngressAnnotations(metadata.annotations);
+    const shut = Boolean(shutBy || (options['auth-type'] && !passwordsOf(ingress, objects.secrets ?? [])));
+    const to = (backend: IngressBackend | undefined) => ({
+      ...backendOf(ingress, backend, objects),
+      ingress: `${metadata.namespace}/${metadata.name}`,
+      options,
+      shut,
+    });
+    const rewrite = options['rewrite-target'];
     for (const rule of spec?.rules ?? []) {
       const site = siteOf(rule.host ?? '');
+      // "/" would lead to itself for ever
+      if (options['app-root'] && options['app-root'] !== '/') site.appRoot ??= options['app-root'];
       for (const { path = '/', pathType, backend } of rule.http?.paths ?? []) {
         // "/" on "/" is no rewriting: it would make one page of all
         const rewrites = rewrite !== undefined && rewrite !== path;
-        const regex = useRegex || rewrites;
+        const regex = options['use-regex'] === 'true' || rewrites;
         const kind = regex && pathType !== 'Exact' ? 'Regex' : pathType === 'Exact' ? 'Exact' : 'Prefix';
         if (site.routes.some((route) => route.path === path && route.kind === kind)) continue;
-        site.routes.push({ path, kind, endpoints: endpoints(backend), ...(rewrites ? { rewrite } : {}) });
+        site.routes.push({ path, kind, ...to(backend), ...(rewrites ? { rewrite } : {}) });
       }
     }
     if (spec?.defaultBackend) {
@@ -72,16 +107,17 @@ export function sitesOf({ ingresses, services, slices }: IngressObjects): Site[]
       for (const host of new Set(hosts)) {
         const site = siteOf(host);
         if (!site.routes.some(({ path, kind }) => path === '/' && kind === 'Prefix'))
-          site.routes.push({ path: '/', kind: 'Prefix', endpoints: endpoints(spec.defaultBackend) });
+          site.routes.push({ path: '/', kind: 'Prefix', ...to(spec.defaultBackend) });
       }
     }
     for (const { hosts, secretName } of spec?.tls ?? [])
       for (const host of secretName ? (hosts ?? ['']) : []) {
         const site = siteOf(host);
         site.certificate ??= `${metadata.namespace}/${secretName}`;
-        site.redirect = annotation(ingress, 'ssl-redirect') !== 'false';
+        site.redirect = options['ssl-redirect'] !== 'false';
       }
   }
+  for (const ingress of ingresses.filter(isCanary)) joinCanary(ingress, sites, objects);
   for (const site of sites.values())
     if (site.routes.some(({ kind }) => kind === 'Regex')) site.routes = asRegex(site.routes);
   return [...sites.values()].sort((a, b) => (a.host < b.host ? -1 : 1));
@@ -93,19 +129,35 @@ const asRegex = (routes: readonly Route[]): Route[] =>
     .map((route): Route => (route.kind === 'Prefix' ? { ...route, kind: 'Regex' } : route))
     .sort((a, b) => b.path.length - a.path.length);
 
+function joinCanary(ingress: Ingress, sites: ReadonlyMap<string, Site>, objects: IngressObjects): void {
+  const { rules = [], defaultBackend: backend } = ingress.spec ?? {};
+  const paths = rules.flatMap(({ host = '', http }) => (http?.paths ?? []).map((each) => ({ host, ...each })));
+  for (const { host, path = '/', backend: to } of rules.length > 0 ? paths : [{ host: '', path: '/', backend }])
+    for (const route of sites.get(host)?.routes ?? [])
+      if (route.path === path) route.canary ??= { ...backendOf(ingress, to, objects), options: optionsOf(ingress) };
+}
+
 /** Ready addresses behind a port of a Service, by its name or number. */
-function endpointsOf(
-  namespace: string,
-  { name, port: wanted }: IngressServiceBackend,
-  services: readonly Service[],
-  slices: readonly EndpointSlice[],
-): string[] {
-  const service = services.find(({ metadata }) => metadata.namespace === namespace && metadata.name === name);
+function backendOf(
+  { metadata: { namespace } }: Ingress,
+  backend: IngressBackend | undefined,
+  { services, slices }: IngressObjects,
+): Backend {
+  const { name, port: wanted } = backend?.service ?? {};
+  const serviceOf = (space?: string, called?: string) =>
+    services.find(({ metadata }) => metadata.namespace === space && metadata.name === called);
+  const service = serviceOf(namespace, name);
   const port = service?.spec?.ports?.find((each) =>
     wanted?.name ? each.name === wanted.name : each.port === wanted?.number,
   );
-  if (!port) return [];
-  return slices
+  if (service?.spec?.type === 'ExternalName') {
+    const number = Number(port?.targetPort) || (port?.port ?? wanted?.number);
+    const resolver = serviceOf('kube-system', 'kube-dns')?.spec?.clusterIP;
+    const address = `${service.spec.externalName}:${number}`;
+    return { endpoints: [], ...(number && resolver && { named: { address, resolver } }) };
+  }
+  if (!port) return { endpoints: [] };
+  const endpoints = slices
     .filter(
       ({ metadata }) => metadata.namespace === namespace && metadata.labels?.['kubernetes.io/service-name'] === name,
     )
@@ -115,4 +167,5 @@ function endpointsOf(
       return number ? ready.flatMap(({ addresses }) => addresses.map((ip) => `${ip}:${number}`)) : [];
     })
     .sort();
+  return { endpoints };
 }

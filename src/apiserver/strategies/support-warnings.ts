@@ -3,6 +3,7 @@
 
 import { type FieldPath, path } from '../../api/field-error.ts';
 import { type UnusedField, unusedFields } from '../../api/support/fields.ts';
+import { annotationPrefix, readIngressAnnotations } from '../../api/support/ingress-annotations.ts';
 import { kindSupport } from '../../api/support/kinds.ts';
 import type { KubeObject } from '../object.ts';
 import type { Strategy } from '../registry/strategy.ts';
@@ -49,21 +50,34 @@ function fieldWarnings({ at, rows }: ReturnType<typeof rowsOf>, object: KubeObje
   return out;
 }
 
+function annotationWarnings({ metadata }: KubeObject): string[] {
+  const { ignored, shutBy } = readIngressAnnotations(metadata.annotations);
+  return ignored.map(({ name, hasOtherValues }) => {
+    const why = hasOtherValues
+      ? 'its ingress controller does not take this value'
+      : 'its ingress controller lacks that';
+    const shut = name === shutBy ? ', and lets nobody in' : '';
+    return `${path('metadata', 'annotations').key(annotationPrefix + name)}: ${stored}: ${why}${shut}`;
+  });
+}
+
 /** Adds these warnings to those that the strategy of a resource ("plural.group") has. */
 export function withSupportWarnings(resource: string, strategy: Strategy): Strategy {
   const support = Object.values(kindSupport).find((area) => area[resource])?.[resource];
   const fields = rowsOf(resource);
   const { warnings } = strategy;
-  if (!support?.missing && fields.rows.length === 0) return strategy;
+  const isIngress = resource === 'ingresses.networking.k8s.io';
+  if (!support?.missing && fields.rows.length === 0 && !isIngress) return strategy;
+  const warningsOf = (object: KubeObject) => (isIngress ? annotationWarnings(object) : fieldWarnings(fields, object));
   return {
     ...strategy,
     warnings(object, old) {
       const out = warnings?.call(strategy, object, old) ?? [];
       if (!old && support?.missing) out.push(`${object.kind} is ${stored}: ${support.missing}`);
       // a write of the status alone takes over the rest as it is
-      const found = old && old['spec'] === object['spec'] ? [] : fieldWarnings(fields, object);
+      const found = old && old['spec'] === object['spec'] && !isIngress ? [] : warningsOf(object);
       if (found.length === 0) return out;
-      const known = new Set(old && fieldWarnings(fields, old));
+      const known = new Set(old && warningsOf(old));
       return [...out, ...found.filter((text) => !known.has(text))];
     },
   };

@@ -149,6 +149,7 @@ export class V86Os implements NodeOs {
       );
       steps.push('file', '/etc/hosts', '644', `127.0.0.1 localhost\n${config.nodeIp} ${config.nodeName}\n`);
       steps.push('file', '/etc/machine-id', '444', `${this.machineId}\n`);
+      steps.push('file', '/etc/localtime', '644', utcZone);
       // what collects logs mounts these, and may be the node's first pod
       steps.push('mkdir', '/var/log/pods', '755', 'mkdir', '/var/log/containers', '755');
       steps.push('address', 'eth0', `${config.nodeIp}/16`, 'link-up', 'eth0', 'bridge', bridge, '1500');
@@ -341,3 +342,6 @@ table ip drydock-masquerade {
 }
 `;
 }
+
+/** UTC as a zone file (RFC 8536): no transitions, one type of time, its name. Many manifests mount the node's. */
+const utcZone = new TextEncoder().encode(`TZif${'\0'.repeat(35)}\x01\0\0\0\x04${'\0'.repeat(6)}UTC\0`);

@@ -26,11 +26,23 @@ export function programHost(agent: Agent, container: Container): ProgramHost {
       const [content] = await agent.read([onNode(container, path)]);
       return content && decoder.decode(content);
     },
-    async write(path, content) {
+    async write(path, content, mode = 0o600) {
       const file = onNode(container, path);
       const { uid, gid } = container.user;
       const directory = file.slice(0, file.lastIndexOf('/'));
-      await agent.batch(['mkdir', directory, '755', 'file', file, '600', content, 'chown', file, `${uid}`, `${gid}`]);
+      await agent.batch([
+        'mkdir',
+        directory,
+        '755',
+        'file',
+        file,
+        mode.toString(8),
+        content,
+        'chown',
+        file,
+        `${uid}`,
+        `${gid}`,
+      ]);
     },
     kill: (number) => container.stream?.control('signal', 'number', String(number)),
     log: (line) => void container.stream?.write(encoder.encode(`${line}\n`)),

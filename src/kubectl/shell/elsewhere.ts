@@ -28,6 +28,7 @@ const reasons: Record<string, string> = {
   apt: 'Nothing can be installed in this terminal; "help" lists what it knows.',
   yum: 'Nothing can be installed in this terminal; "help" lists what it knows.',
   brew: 'Nothing can be installed in this terminal; "help" lists what it knows.',
+  htpasswd: "For the passwords of an Ingress a plain line does: echo 'ann:{PLAIN}secret' > auth",
   helm: 'Charts cannot be unpacked here. Render them where you have helm (helm template ...), drop the YAML on the editor, and apply it.',
   git: 'Repositories cannot be cloned here. Drop the files or the folder on the editor, or apply them by address: kubectl apply -f https://...',
   bc: "Whole numbers: echo $((7 / 2)). Others: awk 'BEGIN {print 7 / 2}'",

@@ -44,6 +44,16 @@ export function podBounds({ spec }: Pod): PodBounds {
   };
 }
 
+/** The memory that a pod may take in all; Infinity if one of its containers has no limit. */
+export function memoryLimitOf({ spec }: Pod): number {
+  const limits = (containers: readonly Container[]) =>
+    containers.map(({ resources }) => amountOf(resources?.limits, 'memory') || Infinity);
+  const { containers, initContainers = [] } = spec;
+  const sidecars = initContainers.filter(({ restartPolicy }) => restartPolicy === 'Always');
+  const together = limits([...containers, ...sidecars]).reduce((sum, limit) => sum + limit, 0);
+  return amountOf(spec.resources?.limits, 'memory') || Math.max(together, ...limits(initContainers));
+}
+
 const minShares = 2;
 const maxShares = 262144;
 const quotaPeriod = 100_000;

@@ -10,6 +10,7 @@ import type { Mount } from '../../cri/runtime.ts';
 import { sameBytes } from '../../env/bytes.ts';
 import { messageOf } from '../../env/errors.ts';
 import { expand } from '../containers/expansion.ts';
+import { memoryLimitOf } from '../containers/resources.ts';
 import { type ClaimVolumes, VolumeError, VolumeWait } from './claims.ts';
 import { type PayloadInputs, volumePayload } from './payload.ts';
 
@@ -138,10 +139,11 @@ export class VolumeManager {
     if (volume.emptyDir) {
       if (known) return undefined;
       const { medium, sizeLimit } = volume.emptyDir;
-      const bytes = sizeLimit !== undefined && tryParseQuantity(sizeLimit) ? quantityValue(sizeLimit) : undefined;
+      const own = sizeLimit !== undefined && tryParseQuantity(sizeLimit) ? quantityValue(sizeLimit) : Infinity;
+      const bytes = Math.min(own, medium === 'Memory' ? memoryLimitOf(inputs.pod) : Infinity);
       const path = await this.os.volumePath(uid, volume.name, {
         ...(medium === 'Memory' ? { medium } : {}),
-        ...(bytes === undefined ? {} : { sizeLimit: bytes }),
+        ...(bytes === Infinity ? {} : { sizeLimit: bytes }),
         ...group,
       });
       mounted.set(volume.name, { path });

@@ -1,0 +1,113 @@
+// The annotations of ingress-nginx that this cluster's controller acts on, each with the values that it takes. Of any other the API server warns.
+//
+// Invariant: a value that nginx's configuration has without quotes cannot be more than one word there.
+
+import { isIp, parseCidr } from '../names.ts';
+
+export const annotationPrefix = 'nginx.ingress.kubernetes.io/';
+
+interface Values {
+  test(value: string): boolean;
+}
+
+/** The items of a value that is a list. */
+export const itemsOf = (value = ''): string[] =>
+  value
+    .split(',')
+    .map((item) => item.trim())
+    .filter(Boolean);
+
+const listOf = (fits: (item: string) => boolean): Values => ({
+  test: (value) => itemsOf(value).length > 0 && itemsOf(value).every(fits),
+});
+
+const any = /^/;
+const flag = /^(true|false)$/;
+const count = /^\d{1,9}$/;
+const word = /^[\w.-]+$/;
+const path = /^\/[\w./~%#?=&-]*$/;
+const url = /^https?:\/\/[^\s"\\]+$/;
+const words = listOf((item) => /^[\w*-]+$/.test(item));
+const addresses = listOf((item) => isIp(item) || parseCidr(item) !== undefined);
+
+const known = {
+  'rewrite-target': any,
+  'use-regex': flag,
+  'ssl-redirect': flag,
+  'force-ssl-redirect': flag,
+  'app-root': path,
+  'permanent-redirect': url,
+  'permanent-redirect-code': /^30[12378]$/,
+  'temporal-redirect': url,
+  canary: flag,
+  'canary-weight': count,
+  'canary-weight-total': /^[1-9]\d{0,8}$/,
+  'canary-by-header': /^[\w-]+$/,
+  'canary-by-header-value': /^.+$/,
+  'canary-by-header-pattern': /^.+$/,
+  'canary-by-cookie': word,
+  affinity: /^cookie$/,
+  'affinity-mode': /^balanced$/,
+  'session-cookie-name': word,
+  'session-cookie-path': path,
+  'session-cookie-max-age': count,
+  'session-cookie-expires': count,
+  'upstream-hash-by': /^[\w${}.-]+$/,
+  'auth-type': /^basic$/,
+  'auth-secret': /^([a-z0-9-]+\/)?[a-z0-9.-]+$/,
+  'auth-secret-type': /^auth-(file|map)$/,
+  'auth-realm': /^(?!off$)[^$]*$/,
+  'whitelist-source-range': addresses,
+  'allowlist-source-range': addresses,
+  'denylist-source-range': addresses,
+  'limit-rps': count,
+  'limit-rpm': count,
+  'limit-burst-multiplier': /^[1-9]\d{0,3}$/,
+  'limit-connections': /^\d{1,4}$/,
+  'enable-cors': flag,
+  'cors-allow-origin': listOf((item) => /^(\*|[a-z]+:\/\/(\*\.)?[\w.-]+(:\d+)?)$/.test(item)),
+  'cors-allow-methods': words,
+  'cors-allow-headers': words,
+  'cors-expose-headers': words,
+  'cors-allow-credentials': flag,
+  'cors-max-age': count,
+  'backend-protocol': /^https?$/i,
+  'upstream-vhost': /^[\w.:-]+$/,
+  'x-forwarded-prefix': path,
+  'proxy-body-size': /^\d{1,9}[kmg]?$/i,
+  'proxy-connect-timeout': /^\d{1,6}$/,
+  'proxy-read-timeout': /^\d{1,6}$/,
+  'proxy-send-timeout': /^\d{1,6}$/,
+} satisfies Record<string, Values>;
+
+type Name = keyof typeof known;
+export type IngressOptions = Readonly<Partial<Record<Name, string>>>;
+
+export interface IngressAnnotations {
+  options: IngressOptions;
+  /** Names that are not acted on, or not with the value that they have. */
+  ignored: { name: string; hasOtherValues: boolean }[];
+  /** One of those, if it was to keep somebody out: then nobody gets in. */
+  shutBy?: string;
+}
+
+const guards = /^(auth-(type|secret)|(white|allow|deny)list-source-range)$/;
+
+export function readIngressAnnotations(annotations: Readonly<Record<string, string>> = {}): IngressAnnotations {
+  const options: Partial<Record<Name, string>> = {};
+  const ignored: IngressAnnotations['ignored'] = [];
+  for (const [key, value] of Object.entries(annotations)) {
+    if (!key.startsWith(annotationPrefix)) continue;
+    const name = key.slice(annotationPrefix.length) as Name;
+    const isKnown = Object.hasOwn(known, name);
+    if (isKnown && known[name].test(value.trim())) options[name] = value.trim();
+    else ignored.push({ name, hasOtherValues: isKnown });
+  }
+  const shutBy = ignored.find(({ name }) => guards.test(name))?.name;
+  return { options, ignored, ...(shutBy && { shutBy }) };
+}
+
+/** The Secret with the passwords that an Ingress asks for: '' if it names none of its own namespace, undefined if it asks for no password. */
+export function passwordSecretOf({ 'auth-type': type, 'auth-secret': secret = '' }: IngressOptions, namespace = '') {
+  return type && (secret.includes('/') && !secret.startsWith(`${namespace}/`) ? '' : secret.replace(/^.*\//, ''));
+}
