@@ -8,6 +8,7 @@ import type {
   Ingress,
   Job,
   Namespace,
+  NetworkPolicy,
   Node,
   PersistentVolume,
   Pod,
@@ -24,6 +25,7 @@ import { explainDeletion } from './deletion.ts';
 import { type Explanation, listed, type ObjectKey } from './explanation.ts';
 import { explainIngress } from './ingress.ts';
 import { explainCronJob, explainJob } from './job.ts';
+import { explainPolicy } from './network-policy.ts';
 import { explainNode } from './node.ts';
 import { explainAutoscaler, explainBudget, explainNamespace, explainVolume } from './others.ts';
 import { explainPod } from './pod.ts';
@@ -46,6 +48,7 @@ const byKind: Readonly<Record<string, Explain>> = {
   Job: (world, object) => explainJob(world, object as Job),
   CronJob: (world, object) => explainCronJob(world, object as CronJob),
   Service: (world, object) => explainService(world, object as Service),
+  NetworkPolicy: (world, object) => explainPolicy(world, object as NetworkPolicy),
   Ingress: (world, object) => explainIngress(world, object as Ingress),
   ConfigMap: explainConfiguration,
   Secret: explainConfiguration,

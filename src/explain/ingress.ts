@@ -69,13 +69,39 @@ export async function explainIngress(world: World, ingress: Ingress): Promise<Ex
       .map((node) => node.metadata.name);
     const pods = await world.list<Pod>('Pod', 'ingress-nginx');
     if (pods.some((pod) => real.includes(pod.spec.nodeName ?? '')))
-      return { state: 'waiting', sentence: 'Its ingress controller runs, and takes it up soon.' };
+      return (
+        badExpression(ingress) ?? {
+          state: 'waiting',
+          sentence: 'Its ingress controller runs, and takes it up soon.',
+          mend: {
+            words: 'If it does not, its log says why.',
+            command: 'kubectl logs -n ingress-nginx deploy/ingress-nginx-controller',
+          },
+        }
+      );
   }
   return {
     state: 'stuck',
     sentence: 'No ingress controller acts on it, so nothing listens for it.',
     mend: { words: 'Install an ingress controller; until then, open the Service itself.' },
   };
+}
+
+function badExpression({ metadata, spec }: Ingress): Explanation | undefined {
+  const { options } = readIngressAnnotations(metadata.annotations);
+  if (options['use-regex'] !== 'true' && options['rewrite-target'] === undefined) return undefined;
+  for (const { path = '/' } of (spec?.rules ?? []).flatMap(({ http }) => http?.paths ?? []))
+    try {
+      // flags within an expression are nginx's, and not the page's
+      new RegExp(path.replace(/\(\?[a-z]+\)/g, ''));
+    } catch {
+      return {
+        state: 'stuck',
+        sentence: `Its annotations make its paths regular expressions, and \`${path}\` is none, so nginx refuses it.`,
+        mend: { words: 'Correct the path: look at its brackets.' },
+      };
+    }
+  return undefined;
 }
 
 /** "host path" of each rule. */
@@ -100,7 +126,7 @@ async function explainAnnotations(world: World, ingress: Ingress): Promise<Expla
       ? {
           state: 'well',
           sentence: `It is a canary: it gets those requests to the Ingress \`${main.metadata.name}\` that its annotations choose.`,
-          about: keyOf(main),
+          about: keyOf({ ...main, kind: 'Ingress' }),
         }
       : {
           state: 'stuck',
@@ -108,6 +134,8 @@ async function explainAnnotations(world: World, ingress: Ingress): Promise<Expla
           mend: { words: 'Give it the very host and path of the Ingress that it stands beside.' },
         };
   }
+  const taken = isOurs && (await takenByOlder(world, ingress));
+  if (taken) return taken;
   if (isOurs && shutBy)
     return {
       state: 'stuck',
@@ -129,4 +157,24 @@ async function explainAnnotations(world: World, ingress: Ingress): Promise<Expla
   if (!isOurs || ignored.length === 0) return undefined;
   const names = listed(ignored.map((each) => `\`${each.name}\``));
   return { state: 'well', sentence: `It routes, but its controller passes over ${names} of its annotations.` };
+}
+
+async function takenByOlder(world: World, ingress: Ingress): Promise<Explanation | undefined> {
+  const claims = ({ spec }: Ingress) =>
+    (spec?.rules ?? []).flatMap(({ host = '', http }) =>
+      (http?.paths ?? []).map(({ path = '/', pathType }) => `${host}${path}${pathType === 'Exact' ? '$' : ''}`),
+    );
+  const stamp = ({ metadata }: Ingress) => `${metadata.creationTimestamp} ${metadata.namespace}/${metadata.name}`;
+  for (const other of await world.list<Ingress>('Ingress')) {
+    const isRival = stamp(other) < stamp(ingress) && !isCanary(other) && other.status?.loadBalancer?.ingress?.length;
+    const taken = isRival && claims(other).find((claim) => claims(ingress).includes(claim));
+    if (taken)
+      return {
+        state: 'stuck',
+        sentence: `The Ingress \`${other.metadata.name}\` has \`${taken.replace(/\$$/, '')}\` too, and gets all its requests, for it is older.`,
+        mend: { words: 'Give one of them another host or path, or make this one a canary.' },
+        about: keyOf({ ...other, kind: 'Ingress' }),
+      };
+  }
+  return undefined;
 }

@@ -159,6 +159,7 @@ it.each([
   ['Get "http://10.0.0.1:81/": dial tcp 10.0.0.1:81: connect: connection refused', 'nothing listens on port 81'],
   ['command timed out: "sleep 5" timed out after 1s', 'within its timeoutSeconds'],
   ['HTTP probe failed with statuscode: 503', 'with the status 503.'],
+  ['', 'its command ends with an error, and says nothing.'],
   ['cat: /tmp/ready: No such file', 'fails: cat: /tmp/ready: No such file.'],
 ])('a probe of which the kubelet says %s', async (said, says) => {
   const state = { running: { startedAt: new Date(-60_000).toISOString() } };
@@ -198,4 +199,24 @@ it.each<[Record<string, string>, string, RegExp]>([
     ],
   };
   expect(await askAmong(objects, 'Ingress', 'front')).toMatchObject({ state, sentence: expect.stringMatching(says) });
+});
+
+it('of two Ingresses with one host and path the younger is told; an ExternalName is no address', async () => {
+  const status = { loadBalancer: { ingress: [{ ip: '10.0.0.1' }] } };
+  const spec = { rules: [{ host: 'a.test', http: { paths: [{ path: '/', pathType: 'Prefix', backend: {} }] } }] };
+  const made = (name: string, day: number) => ({
+    metadata: { name, namespace: 'default', creationTimestamp: `2026-01-0${day}` },
+    spec,
+    status,
+  });
+  const objects = {
+    Ingress: [made('late', 2), made('old', 1)],
+    Node: [{ metadata: { name: 'node-1' }, status: { nodeInfo: { kernelVersion: '6.1-drydock' } } }],
+    Service: [
+      { metadata: { name: 'db', namespace: 'default' }, spec: { type: 'ExternalName', externalName: '10.0.0.9' } },
+    ],
+  };
+  expect((await askAmong(objects, 'Ingress', 'late'))?.sentence).toMatch(/^The Ingress `old` has `a\.test\/` too/);
+  expect((await askAmong(objects, 'Ingress', 'old'))?.state).toBe('well');
+  expect((await askAmong(objects, 'Service', 'db'))?.sentence).toMatch(/is taken for a name, not for an address/);
 });

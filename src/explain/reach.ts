@@ -1,16 +1,9 @@
 // Why can't this pod reach that one? From the Service over the NetworkPolicies on both sides to DNS.
 
-import type {
-  LabelSelector,
-  Namespace,
-  NetworkPolicy,
-  NetworkPolicyPeer,
-  NetworkPolicyPort,
-  Pod,
-  Service,
-} from '../api/generated/types.ts';
+import type { Namespace, NetworkPolicy, NetworkPolicyPort, Pod, Service } from '../api/generated/types.ts';
 import { formatLabels, selectorFromSet, selectorMatches } from '../api/labels.ts';
 import { type Explanation, listed, type ObjectKey } from './explanation.ts';
+import { peerInWords, portInWords } from './network-policy.ts';
 import { explainPod } from './pod.ts';
 import { keptApart, limits } from './policies.ts';
 import { explainService, portsOf } from './service.ts';
@@ -142,10 +135,7 @@ function closed(caller: Pod, target: Pod, bar: Bar, doors: readonly Door[]): Exp
   const { side, policies } = bar;
   const open = rulesOf(bar)
     .flatMap(({ ports = [] }) => ports)
-    .map(
-      ({ port, endPort, protocol = 'TCP' }) =>
-        `${protocol}${port === undefined ? '' : ` ${port}`}${endPort ? ` to ${endPort}` : ''}`,
-    );
+    .map(portInWords);
   const one = side === 'Ingress' ? target : caller;
   return {
     state: 'stuck',
@@ -169,7 +159,8 @@ function forbidden(caller: Pod, target: Pod, { side, policies: closing }: Bar): 
   );
   const [one, other] = side === 'Ingress' ? [target, caller] : [caller, target];
   const only = peers.length === 0 ? 'nobody' : `only ${listed([...new Set(peers.map(peerInWords))])}`;
-  const labels = formatLabels((other.metadata.labels ?? {}) as Record<string, string>);
+  const own = (other.metadata.labels ?? {}) as Record<string, string>;
+  const labels = Object.keys(own).length > 0 && formatLabels(own);
   return {
     state: 'stuck',
     sentence: `${policiesInWords(closing).replace(/^t/, 'T')} ${closing.length === 1 ? 'lets' : 'let'} ${one.metadata.name} ${side === 'Ingress' ? 'be called by' : 'call'} ${only}; ${other.metadata.name} has ${labels ? `the labels \`${labels}\`` : 'no labels'}${other.metadata.namespace === one.metadata.namespace ? '' : ` and is in the namespace ${other.metadata.namespace}`}.`,
@@ -179,19 +170,4 @@ function forbidden(caller: Pod, target: Pod, { side, policies: closing }: Bar): 
     },
     about: keyOf({ ...closing[0]!, kind: 'NetworkPolicy' }),
   };
-}
-
-function peerInWords({ ipBlock, podSelector, namespaceSelector }: NetworkPolicyPeer): string {
-  if (ipBlock) return `addresses in ${ipBlock.cidr}`;
-  const pods = `pods${selectorInWords(podSelector)}`;
-  return namespaceSelector ? `${pods} of namespaces${selectorInWords(namespaceSelector) || ' of any name'}` : pods;
-}
-
-function selectorInWords(selector: LabelSelector | undefined): string {
-  const labels = formatLabels((selector?.matchLabels ?? {}) as Record<string, string>);
-  const rest = (selector?.matchExpressions ?? []).map(({ key, operator, values }) =>
-    `${key} ${operator} ${(values ?? []).join(', ')}`.trim(),
-  );
-  const all = [...(labels ? [labels] : []), ...rest];
-  return all.length > 0 ? ` with \`${all.join(', ')}\`` : '';
 }

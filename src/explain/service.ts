@@ -2,6 +2,7 @@
 
 import type { EndpointSlice, Pod, Service } from '../api/generated/types.ts';
 import { formatLabels, selectorFromSet, selectorMatches } from '../api/labels.ts';
+import { isIp } from '../api/names.ts';
 import { counted, type Explanation, inNamespace, listed } from './explanation.ts';
 import { explainPod } from './pod.ts';
 import { find, keyOf, type World } from './world.ts';
@@ -12,7 +13,13 @@ export async function explainService(world: World, service: Service): Promise<Ex
   const { metadata, spec } = service;
   const namespace = metadata.namespace;
   if (spec?.type === 'ExternalName')
-    return { state: 'well', sentence: `It is another name for \`${spec.externalName}\`, and has no pods of its own.` };
+    return isIp(spec.externalName ?? '')
+      ? {
+          state: 'stuck',
+          sentence: `Its externalName \`${spec.externalName}\` is taken for a name, not for an address, and nobody has that name.`,
+          mend: { words: 'For an address, use a Service without a selector, and write an EndpointSlice for it.' },
+        }
+      : { state: 'well', sentence: `It is another name for \`${spec.externalName}\`, and has no pods of its own.` };
   const slices = (await world.list<EndpointSlice>('EndpointSlice', namespace)).filter(
     (slice) => slice.metadata.labels?.['kubernetes.io/service-name'] === metadata.name,
   );

@@ -21,13 +21,14 @@ export async function probeSays(
   );
   const program = missingProgram(event?.message ?? '');
   if (program) return `its command \`${program}\` is not in the image`;
-  const said = event?.message?.replace(/^\w+ probe (failed|errored and resulted in unknown state): /, '').trim();
+  const said = event?.message?.replace(/^\w+ probe (failed|errored and resulted in unknown state): ?/, '').trim();
   const [pattern, words] = failures.find(([each]) => each.test(said ?? '')) ?? [];
   return pattern && words ? said?.replace(pattern, words) : said;
 }
 
 /** The kubelet's own complaints about a probe; what a probe's command printed stays as it is. */
 const failures: readonly (readonly [RegExp, string])[] = [
+  [/^$/, 'its command ends with an error, and says nothing'],
   [/^strconv\.Atoi: parsing "(.*)".*/, 'it asks the port named `$1`, and the container has none of that name'],
   [/^Get .*server gave HTTP response to HTTPS client$/, 'it speaks HTTPS, and the program plain HTTP'],
   [/^(?:Get .*: )?dial tcp \S+:(\d+): connect: connection refused$/, 'nothing listens on port $1 (connection refused)'],

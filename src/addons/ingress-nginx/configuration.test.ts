@@ -10,7 +10,11 @@ function container(simulation: Simulation, listensAt: number, refuses = /$^/) {
   const { clock } = simulation.env('node');
   const files = new Map<string, string>();
   let served = '503';
-  clock.after(listensAt, () => files.set('/tmp/nginx.conf', 'its own'));
+  let runs = false;
+  clock.after(listensAt, () => {
+    runs = !refuses.test(files.get('/tmp/nginx.conf') ?? '');
+    files.set('/tmp/nginx.conf', 'its own');
+  });
   const lines: string[] = [];
   const host = {
     signal: new AbortController().signal,
@@ -19,13 +23,12 @@ function container(simulation: Simulation, listensAt: number, refuses = /$^/) {
     log: (line: string) => lines.push(line),
     kill() {
       const text = files.get('/tmp/nginx.conf') ?? '';
-      if (clock.now() < start + listensAt || refuses.test(text)) return;
+      if (!runs || refuses.test(text)) return;
       served = text;
       const pid = /^pid (.*);/.exec(text)?.[1];
       if (pid) files.set(pid, '7');
     },
   } as unknown as ProgramHost;
-  const start = clock.now();
   return { host, lines, served: () => served, nginx: new Nginx(clock, host) };
 }
 
@@ -38,6 +41,13 @@ describe('what nginx is told', () => {
     const { nginx, served } = container(simulation, 4000);
     expect(await simulation.finish(nginx.take('events {}'))).toBe(true);
     expect(served()).toContain('events {}');
+  });
+
+  it('is nothing that could end it before it runs', async () => {
+    const simulation = new Simulation();
+    const { nginx } = container(simulation, 1000, /bad/);
+    expect(await simulation.finish(nginx.take('bad'))).toBe(false);
+    expect(await simulation.finish(nginx.take('good'))).toBe(true);
   });
 
   it('leaves out the Ingress and the certificate that nginx refuses, by name, and serves the others', async () => {
@@ -53,5 +63,11 @@ describe('what nginx is told', () => {
       'E: Ingress shop/bad',
       'E: Secret shop/bad-pem',
     ]);
+    expect(['web', 'bad'].map((name) => configuration.isLeftOut(ingress(name)))).toEqual([false, true]);
+    // one that comes later does not wait until the bad one has been refused again
+    const later = configuration.update(['web', 'bad', 'new'].map(ingress), []);
+    await simulation.run(500);
+    expect(served()).toMatch(/\nweb new$/);
+    await simulation.finish(later);
   });
 });

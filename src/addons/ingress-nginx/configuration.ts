@@ -24,6 +24,7 @@ export class Configuration {
   readonly #render: Render;
   readonly #accepted = new Set<string>();
   #wanted = '';
+  #refused: readonly string[] = [];
 
   constructor(host: Pick<ProgramHost, 'write' | 'log'>, nginx: Pick<Nginx, 'take'>, render: Render) {
     this.#host = host;
@@ -31,14 +32,23 @@ export class Configuration {
     this.#render = render;
   }
 
+  /** Whether nginx has refused this Ingress, as it is now. */
+  isLeftOut(ingress: Ingress): boolean {
+    return this.#refused.includes(contentOf(ingress));
+  }
+
   /** Rejects if nginx takes nothing at all. */
   async update(ingresses: readonly Ingress[], certificates: readonly Certificate[]): Promise<void> {
     const wanted = JSON.stringify([this.#render(ingresses, certificates), certificates]);
     if (wanted === this.#wanted) return;
     for (const { secret, pem } of certificates) await this.#host.write(certificatePath(secret), pem);
-    if (await this.#nginx.take(this.#render(ingresses, certificates)))
+    // finding that nginx refuses takes seconds, for which the others need not wait
+    const others = ingresses.filter((one) => !this.isLeftOut(one));
+    if (others.length < ingresses.length) await this.#nginx.take(this.#render(others, certificates));
+    if (await this.#nginx.take(this.#render(ingresses, certificates))) {
       for (const one of [...ingresses, ...certificates]) this.#accepted.add(contentOf(one));
-    else await this.#leaveOut(ingresses, certificates);
+      this.#refused = [];
+    } else await this.#leaveOut(ingresses, certificates);
     this.#wanted = wanted;
     this.#host.log(`I: configuration changed: ${ingresses.length} Ingresses`);
   }
@@ -46,6 +56,7 @@ export class Configuration {
   async #leaveOut(ingresses: readonly Ingress[], certificates: readonly Certificate[]): Promise<void> {
     const routed = await this.#takeable(ingresses, (those) => this.#render(those, []));
     const secured = await this.#takeable(certificates, (those) => this.#render(routed, those));
+    this.#refused = ingresses.filter((one) => !routed.includes(one)).map(contentOf);
     for (const one of ingresses)
       if (!routed.includes(one))
         this.#host.log(`E: Ingress ${one.metadata.namespace}/${one.metadata.name} is left out: nginx refuses it`);

@@ -1,7 +1,7 @@
 // The ingress controller: a real nginx in a pod, whose configuration is written here. It watches Ingresses of its class, and what they name, with its pod's own token.
 // Upstream: kubernetes/ingress-nginx.
 //
-// Invariants: nginx is told its configuration only when that changed; an Ingress has an address once it is routed.
+// Invariants: nginx is told its configuration only when that changed; an Ingress has an address while it is routed.
 
 import type { Ingress, Secret } from '../../api/generated/types.ts';
 import {
@@ -80,11 +80,9 @@ export async function startIngressNginx(env: Env, host: ProgramHost, apiServer: 
       .map((secret) => ({ secret: keyOf(secret), pem: pemOf(secret) }));
     for (const ingress of own) await writePasswords(ingress);
     await configuration.update(own, certificates);
-    await tellAddress(
-      client,
-      own,
-      all.services.lister.get(host.namespace, 'ingress-nginx-controller')?.status?.loadBalancer?.ingress,
-    );
+    const { status } = all.services.lister.get(host.namespace, 'ingress-nginx-controller') ?? {};
+    const ips = (status?.loadBalancer?.ingress ?? []).flatMap(({ ip }) => (ip ? [{ ip }] : []));
+    if (ips.length > 0) for (const one of own) await tellAddress(client, one, configuration.isLeftOut(one) ? [] : ips);
   }
 
   // One sync at a time; what changes meanwhile is seen by the next.
@@ -122,14 +120,10 @@ const secretsOf = ({ metadata, spec }: Ingress) =>
 const classOf = ({ metadata, spec }: Ingress) =>
   spec?.ingressClassName ?? metadata.annotations?.['kubernetes.io/ingress.class'] ?? '';
 
-async function tellAddress(
-  client: RestClient,
-  own: readonly Ingress[],
-  addresses: readonly { ip?: string }[] | undefined,
-): Promise<void> {
-  const ips = (addresses ?? []).flatMap(({ ip }) => (ip ? [{ ip }] : []));
-  if (ips.length === 0) return;
-  for (const ingress of own)
-    if (JSON.stringify(ingress.status?.loadBalancer?.ingress) !== JSON.stringify(ips))
-      await client.updateStatus(ingresses, { ...ingress, status: { loadBalancer: { ingress: ips } } });
+async function tellAddress(client: RestClient, ingress: Ingress, ips: { ip: string }[]): Promise<void> {
+  if (JSON.stringify(ingress.status?.loadBalancer?.ingress ?? []) === JSON.stringify(ips)) return;
+  await client.updateStatus(ingresses, {
+    ...ingress,
+    status: { loadBalancer: ips.length > 0 ? { ingress: ips } : {} },
+  });
 }

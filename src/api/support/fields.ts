@@ -43,4 +43,9 @@ export const unusedFields: readonly UnusedField[] = [
     values: ['Unmasked'],
     missing: '/proc stays masked',
   },
+  {
+    of: 'runtimeclasses.node.k8s.io',
+    field: 'handler',
+    missing: 'pods of the class run in the one runtime of the node',
+  },
 ];

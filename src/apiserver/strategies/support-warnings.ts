@@ -40,7 +40,6 @@ function walk(value: unknown, steps: readonly string[], at: FieldPath, found: (a
 function fieldWarnings({ at, rows }: ReturnType<typeof rowsOf>, object: KubeObject): string[] {
   let pod: unknown = object;
   for (const step of at) pod = (pod as Fields | undefined)?.[step];
-  if (!(pod as Fields | undefined)?.['spec']) return [];
   const out: string[] = [];
   for (const { steps, values, missing } of rows) {
     walk(pod, steps, path(...at), (where, value) => {
