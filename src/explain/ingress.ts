@@ -125,12 +125,12 @@ async function explainAnnotations(world: World, ingress: Ingress): Promise<Expla
     return main
       ? {
           state: 'well',
-          sentence: `It is a canary: it gets those requests to the Ingress \`${main.metadata.name}\` that its annotations choose.`,
+          sentence: `It is a canary: it gets those visitors of the Ingress \`${main.metadata.name}\` whom its annotations choose.`,
           about: keyOf({ ...main, kind: 'Ingress' }),
         }
       : {
           state: 'stuck',
-          sentence: 'It is a canary, and no other Ingress has its host and path, whose requests it could share.',
+          sentence: 'It is a canary, and no other Ingress has its host and path, whose visitors it could share.',
           mend: { words: 'Give it the very host and path of the Ingress that it stands beside.' },
         };
   }
@@ -171,7 +171,7 @@ async function takenByOlder(world: World, ingress: Ingress): Promise<Explanation
     if (taken)
       return {
         state: 'stuck',
-        sentence: `The Ingress \`${other.metadata.name}\` has \`${taken.replace(/\$$/, '')}\` too, and gets all its requests, for it is older.`,
+        sentence: `The Ingress \`${other.metadata.name}\` has \`${taken.replace(/\$$/, '')}\` too, and gets all its visitors, for it is older.`,
         mend: { words: 'Give one of them another host or path, or make this one a canary.' },
         about: keyOf({ ...other, kind: 'Ingress' }),
       };

@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import { createWorld, explain } from './index.ts';
+import { findStuck } from './stuck.ts';
 import type { KubeObject } from './world.ts';
 
 it('an Ingress whose controller is being started waits for that, and nobody is told to install one', async () => {
@@ -205,6 +206,7 @@ it('of two Ingresses with one host and path the younger is told; an ExternalName
   const status = { loadBalancer: { ingress: [{ ip: '10.0.0.1' }] } };
   const spec = { rules: [{ host: 'a.test', http: { paths: [{ path: '/', pathType: 'Prefix', backend: {} }] } }] };
   const made = (name: string, day: number) => ({
+    kind: 'Ingress',
     metadata: { name, namespace: 'default', creationTimestamp: `2026-01-0${day}` },
     spec,
     status,
@@ -217,6 +219,9 @@ it('of two Ingresses with one host and path the younger is told; an ExternalName
     ],
   };
   expect((await askAmong(objects, 'Ingress', 'late'))?.sentence).toMatch(/^The Ingress `old` has `a\.test\/` too/);
+  const known = (kind: string) => ((objects as Record<string, object[]>)[kind] ?? []) as KubeObject[];
+  const world = createWorld({ fetch: async () => new Response(), now: Date.parse('2026-02-01'), known });
+  expect((await findStuck(world, () => true))?.key).toMatchObject({ kind: 'Ingress', name: 'late' });
   expect((await askAmong(objects, 'Ingress', 'old'))?.state).toBe('well');
   expect((await askAmong(objects, 'Service', 'db'))?.sentence).toMatch(/is taken for a name, not for an address/);
 });

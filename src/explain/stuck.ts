@@ -47,5 +47,6 @@ async function candidates(world: World, inView: (namespace: string | undefined) 
       !status?.conditions?.some(({ type, status: on }) => type === 'Ready' && on === 'True'),
   );
   const services = seen(await world.list<Service>('Service')).filter(({ spec }) => spec?.selector);
-  return [...nodes, ...deployments, ...pods, ...services].slice(0, 30);
+  const ingresses = seen(await world.list('Ingress'));
+  return [...nodes, ...deployments, ...pods, ...services, ...ingresses].slice(0, 30);
 }

@@ -11,7 +11,7 @@
   import Logs from './Logs.svelte';
   import NodeActions from './NodeActions.svelte';
   import Rows from './Rows.svelte';
-  import { readerOf, summaryOf } from './summary.ts';
+  import { readerOf, summaryOf, toldInWords } from './summary.ts';
   import Why from './Why.svelte';
 
   let { kind, namespace, name }: { kind: string; namespace: string | undefined; name: string } = $props();
@@ -118,7 +118,7 @@
     <p class="gone">{missing || (page.past ? `There was no ${kind} of this name then.` : page.serving ? `There is no ${kind} of this name any more.` : 'Waiting for the API server.')}</p>
     {#if !missing}<Why {kind} {namespace} {name} />{/if}
   {:else if tab === 'summary'}
-    <Answer {kind} {namespace} {name} resourceVersion={object.metadata.resourceVersion} quiet />
+    <Answer {kind} {namespace} {name} resourceVersion={object.metadata.resourceVersion} quiet={!toldInWords.includes(kind)} />
     <Rows rows={summaryOf(kind, object, page.time)}>
       {#snippet why(figure)}
         {#await import('./WhyValue.svelte') then { default: WhyValue }}<WhyValue {kind} {object} {figure} read={readerOf(kind, figure)} />{/await}
