@@ -111,9 +111,6 @@ describe.each(lessonFolders())('%s', (id) => {
     const { journeys, mistakes } = planJourneys(loaded.lesson, loaded.checks);
     expect([...loaded.slips, ...mistakes].map(({ message }) => message)).toEqual([]);
     // the first one is the solution alone, and every step's solution is in the others too
-    const [, whole, ...others] = journeys;
-    // one on a new cluster as the page has it, the others on a copy that is quicker to have
-    if (whole) await travelSimulated(loaded, whole, 7);
-    for (const journey of others) await travelSimulated(loaded, journey, 7, true);
+    for (const journey of journeys.slice(1)) await travelSimulated(loaded, journey, 7);
   });
 });
