@@ -44,16 +44,6 @@ export function podBounds({ spec }: Pod): PodBounds {
   };
 }
 
-/** The memory that a pod may take in all; Infinity if one of its containers has no limit. */
-export function memoryLimitOf({ spec }: Pod): number {
-  const limits = (containers: readonly Container[]) =>
-    containers.map(({ resources }) => amountOf(resources?.limits, 'memory') || Infinity);
-  const { containers, initContainers = [] } = spec;
-  const sidecars = initContainers.filter(({ restartPolicy }) => restartPolicy === 'Always');
-  const together = limits([...containers, ...sidecars]).reduce((sum, limit) => sum + limit, 0);
-  return amountOf(spec.resources?.limits, 'memory') || Math.max(together, ...limits(initContainers));
-}
-
 const minShares = 2;
 const maxShares = 262144;
 const quotaPeriod = 100_000;
@@ -110,8 +100,30 @@ export function podRequests(pod: Pod): PodRequests {
       ephemeralStorage: amountOf(wanted, 'ephemeral-storage'),
     };
   };
-  const add = (a: PodRequests, b: PodRequests): PodRequests => combine(a, b, (x, y) => x + y);
-  const zero = { milliCpu: 0, memory: 0, ephemeralStorage: 0 };
+  const { overhead, resources } = pod.spec ?? {};
+  const whole = atOnce(pod, of);
+  const asked = resources?.requests;
+  // what the pod asks for as a whole takes the place of the sum
+  if (asked?.['cpu'] !== undefined) whole.milliCpu = milliCpu(asked);
+  if (asked?.['memory'] !== undefined) whole.memory = amountOf(asked, 'memory');
+  return add(whole, {
+    milliCpu: milliCpu(overhead),
+    memory: amountOf(overhead, 'memory'),
+    ephemeralStorage: amountOf(overhead, 'ephemeral-storage'),
+  });
+}
+
+/** The memory that a pod may take in all; Infinity if one of its containers has no limit. */
+export function memoryLimitOf(pod: Pod): number {
+  const of = ({ resources }: Container) => ({ ...zero, memory: amountOf(resources?.limits, 'memory') || Infinity });
+  return amountOf(pod.spec.resources?.limits, 'memory') || atOnce(pod, of).memory;
+}
+
+const zero: PodRequests = { milliCpu: 0, memory: 0, ephemeralStorage: 0 };
+const add = (a: PodRequests, b: PodRequests): PodRequests => combine(a, b, (x, y) => x + y);
+
+/** The most that those containers of a pod come to which run at the same time. */
+function atOnce(pod: Pod, of: (container: Container) => PodRequests): PodRequests {
   let running = (pod.spec?.containers ?? []).map(of).reduce(add, zero);
   let sidecars = zero;
   let peak = zero;
@@ -122,17 +134,7 @@ export function podRequests(pod: Pod): PodRequests {
       peak = combine(peak, sidecars, Math.max);
     } else peak = combine(peak, add(sidecars, of(container)), Math.max);
   }
-  const { overhead, resources } = pod.spec ?? {};
-  const whole = combine(running, peak, Math.max);
-  const asked = resources?.requests;
-  // what the pod asks for as a whole takes the place of the sum
-  if (asked?.['cpu'] !== undefined) whole.milliCpu = milliCpu(asked);
-  if (asked?.['memory'] !== undefined) whole.memory = amountOf(asked, 'memory');
-  return add(whole, {
-    milliCpu: milliCpu(overhead),
-    memory: amountOf(overhead, 'memory'),
-    ephemeralStorage: amountOf(overhead, 'ephemeral-storage'),
-  });
+  return combine(running, peak, Math.max);
 }
 
 function combine(a: PodRequests, b: PodRequests, by: (x: number, y: number) => number): PodRequests {
