@@ -6,6 +6,8 @@
 import type { EndpointSlice, Ingress, IngressBackend, Secret, Service } from '../../api/generated/types.ts';
 import {
   type IngressOptions,
+  isCanary,
+  isOlder,
   passwordSecretOf,
   readIngressAnnotations,
 } from '../../api/support/ingress-annotations.ts';
@@ -51,7 +53,6 @@ export interface IngressObjects {
 }
 
 const optionsOf = ({ metadata }: Ingress) => readIngressAnnotations(metadata.annotations).options;
-const isCanary = (ingress: Ingress) => optionsOf(ingress)['canary'] === 'true';
 
 /** The lines of users and passwords that an Ingress asks for; undefined if there are none. */
 export function passwordsOf(ingress: Ingress, secrets: readonly Secret[]): string | undefined {
@@ -76,8 +77,7 @@ export function sitesOf(objects: IngressObjects): Site[] {
     }
     return site;
   };
-  const stamp = ({ metadata }: Ingress) => `${metadata.creationTimestamp} ${metadata.namespace}/${metadata.name}`;
-  const ingresses = [...objects.ingresses].sort((a, b) => (stamp(a) < stamp(b) ? -1 : 1));
+  const ingresses = [...objects.ingresses].sort((a, b) => (isOlder(a, b) ? -1 : 1));
   for (const ingress of ingresses.filter((each) => !isCanary(each))) {
     const { spec, metadata } = ingress;
     const { options, shutBy } = readIngressAnnotations(metadata.annotations);

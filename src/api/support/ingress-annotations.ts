@@ -2,6 +2,7 @@
 //
 // Invariant: a value that nginx's configuration has without quotes cannot be more than one word there.
 
+import type { Ingress } from '../generated/types.ts';
 import { isIp, parseCidr } from '../names.ts';
 
 export const annotationPrefix = 'nginx.ingress.kubernetes.io/';
@@ -110,4 +111,13 @@ export function readIngressAnnotations(annotations: Readonly<Record<string, stri
 /** The Secret with the passwords that an Ingress asks for: '' if it names none of its own namespace, undefined if it asks for no password. */
 export function passwordSecretOf({ 'auth-type': type, 'auth-secret': secret = '' }: IngressOptions, namespace = '') {
   return type && (secret.includes('/') && !secret.startsWith(`${namespace}/`) ? '' : secret.replace(/^.*\//, ''));
+}
+
+export const isCanary = ({ metadata }: Ingress): boolean =>
+  readIngressAnnotations(metadata.annotations).options.canary === 'true';
+
+/** Whether `one` comes first where both claim a path. */
+export function isOlder(one: Ingress, other: Ingress): boolean {
+  const stamp = ({ metadata }: Ingress) => `${metadata.creationTimestamp} ${metadata.namespace}/${metadata.name}`;
+  return stamp(one) < stamp(other);
 }
