@@ -37,7 +37,7 @@ const wasmPath = join(root, 'node_modules', 'v86', 'build', 'v86.wasm');
 const imagesRecord = join(publicDirectory, 'images', 'recipe');
 
 /** Sources that decide what is in a saved machine. */
-const savers = ['src/machine/emulator.ts', 'src/machine/saved-state.ts', 'src/machine/frames.ts'];
+const savers = ['emulator', 'saved-state', 'cold-pages', 'frames'].map((name) => `src/machine/${name}.ts`);
 
 /** A hash over everything that goes into the images. */
 const everything = () =>
@@ -65,7 +65,7 @@ function preloaded(layouts) {
 async function buildSnapshot(rootfs, layouts) {
   if (preloaded(layouts).length < recipe.preload.length) throw new MissingProduct('images that the node starts with');
   const hash = recipeHash(
-    ['scripts/build-node-image/snapshot.ts', ...savers],
+    ['scripts/build-node-image/snapshot.ts', 'scripts/build-node-image/rehearsal.ts', ...savers],
     kernelHashes().bzImage,
     basename(rootfs),
     ...preloaded(layouts),
@@ -130,6 +130,7 @@ function installNode({ rootfs, layouts, snapshot }) {
     runtimeVersion: /version (\S+)/.exec(facts.crun)?.[1] ?? 'unknown',
     files: {
       state: put('state.bin.gz', join(snapshot, 'state.bin.gz')),
+      coldPages: put('cold-pages.bin', join(snapshot, 'state.bin.cold')),
       bios: put('bios.bin', join(rootfs, 'bios.bin')),
       vgaBios: put('vgabios.bin', join(rootfs, 'vgabios.bin')),
       wasm: put('v86.wasm', wasmPath),

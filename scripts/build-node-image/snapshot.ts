@@ -1,4 +1,4 @@
-// Boots the node once under Node.js, warms what every container start needs, and saves the machine's state.
+// Boots the node once under Node.js, warms what every container start needs, and saves the machine: its state, and beside it the cold pages.
 //
 //   tsx snapshot.ts <kernel> <initramfs> <bios> <vga bios> <v86.wasm> <images directory> <memory MiB> <images to preload, comma-separated> <out>
 
@@ -8,7 +8,11 @@ import { unpackBytes } from '../../src/cri/v86/layer-bytes.ts';
 import { applyNftables } from '../../src/cri/v86/nftables.ts';
 import { streamOf } from '../../src/env/bytes.ts';
 import { Agent } from '../../src/machine/agent.ts';
+import { packColdPages } from '../../src/machine/cold-pages.ts';
 import { createEmulator } from '../../src/machine/emulator.ts';
+import type { NodeImageManifest } from '../../src/machine/image.ts';
+import { splitState } from '../../src/machine/saved-state.ts';
+import { usedPages } from './rehearsal.ts';
 
 const [
   kernel = '',
@@ -42,12 +46,11 @@ const ready = new Promise<void>((resolve) => {
   onReady = resolve;
 });
 let agent: Agent | undefined;
+const hardware = { wasm: file(wasm), bios: file(bios), vgaBios: file(vgaBios) };
 const emulator = await createEmulator(
   {
     memoryMiB,
-    wasm: file(wasm),
-    bios: file(bios),
-    vgaBios: file(vgaBios),
+    ...hardware,
     start: { kernel: file(kernel), initrd: file(initrd), commandLine },
   },
   {
@@ -84,6 +87,7 @@ interface Descriptor {
 const blob = (digest: string) => readFileSync(join(imagesDirectory, 'blobs', 'sha256', digest.slice(7)));
 const index = JSON.parse(readFileSync(join(imagesDirectory, 'index.json'), 'utf8')) as { manifests: Descriptor[] };
 const unpacked: string[] = [];
+const preloaded: string[] = [];
 for (const wanted of preload.split(',').filter(Boolean)) {
   const [name, tag] = wanted.split(':') as [string, string];
   const found = index.manifests.find(
@@ -92,6 +96,7 @@ for (const wanted of preload.split(',').filter(Boolean)) {
       annotations['dev.drydock.tags']?.split(' ').includes(tag),
   );
   if (!found) throw new Error(`image ${wanted} is not there`);
+  preloaded.push(found.digest);
   const manifest = JSON.parse(blob(found.digest).toString()) as { config: Descriptor; layers: Descriptor[] };
   const config = JSON.parse(blob(manifest.config.digest).toString()) as { rootfs: { diff_ids: string[] } };
   for (const [i, layer] of manifest.layers.entries()) {
@@ -152,6 +157,8 @@ await applyNftables(
   'table ip warm { chain c { type nat hook postrouting priority 0; ip saddr 10.0.0.0/8 masquerade; }; }; delete table ip warm\n',
 );
 await shell('pidof nft-server && nft list tables && iptables -V');
+// at its first connection the kernel draws 256 KiB of random numbers for the choice of ports: 10 million instructions
+await shell('! wget -q 127.0.0.1:1');
 await guest.batch(['umount', '/tmp/w/rootfs', 'remove', '/tmp/w']);
 const version = await shell('crun --version | head -1; uname -r');
 // the smaller the state, the faster it loads: give back caches of what is not needed and clear what is free
@@ -161,9 +168,13 @@ await shell(
 say(`warm; ${(await shell('awk \'/MemFree|MemAvailable/{printf "%s %d MiB  ", $1, $2/1024}\' /proc/meminfo')).trim()}`);
 await new Promise((resolve) => setTimeout(resolve, 300));
 await emulator.stop();
-const state = await emulator.save();
+const whole = await emulator.save();
+const manifest = { memoryMiB, preloaded } as NodeImageManifest;
+const { state, cold } = splitState(whole, await usedPages({ ...hardware, manifest, state: whole }, imagesDirectory));
+say('rehearsed');
+writeFileSync(`${out}.cold`, packColdPages(cold));
 writeFileSync(out, new Uint8Array(state));
 writeFileSync(`${out}.json`, JSON.stringify({ crun: version.split('\n')[0], kernel: version.split('\n')[1] }));
-say(`saved ${(state.byteLength / 1048576).toFixed(1)} MiB`);
+say(`saved ${(state.byteLength / 1048576).toFixed(1)} MiB, and ${(cold.size / 256).toFixed(1)} MiB of cold pages`);
 clearTimeout(limit);
 process.exit(0);

@@ -2,11 +2,11 @@
 
 import { messageOf } from '../env/errors.ts';
 import { realNow } from '../env/scaled-clock.ts';
-import { createEmulator, type LocalEmulator } from './emulator.ts';
+import { createEmulator, type EmulatorListeners, type LocalEmulator, type LocalOptions } from './emulator.ts';
 import { type EmulatorPort, type EmulatorReport, type EmulatorRequest, owned } from './emulator-messages.ts';
 
 /** Serves one emulator at a port; the first request must be `start`. */
-export function serveEmulator(port: EmulatorPort<EmulatorReport, EmulatorRequest>): void {
+export function serveEmulator(port: EmulatorPort<EmulatorReport, EmulatorRequest>, options?: LocalOptions): void {
   let emulator: LocalEmulator | undefined;
   const report = (message: EmulatorReport, transfer: ArrayBuffer[] = []) => port.postMessage(message, transfer);
 
@@ -26,7 +26,7 @@ export function serveEmulator(port: EmulatorPort<EmulatorReport, EmulatorRequest
 
   async function start({ parts, console }: Extract<EmulatorRequest, { type: 'start' }>): Promise<void> {
     try {
-      emulator = await createEmulator(parts, {
+      const listeners: EmulatorListeners = {
         onAgentBytes: gather('agent'),
         onDiskBytes: gather('disks'),
         onFrames: (frames) => {
@@ -34,7 +34,8 @@ export function serveEmulator(port: EmulatorPort<EmulatorReport, EmulatorRequest
           report({ type: 'frames', frames: arrays }, buffers);
         },
         ...(console ? { onConsole: (text: string) => report({ type: 'console', text }) } : {}),
-      });
+      };
+      emulator = await createEmulator(parts, listeners, options);
       report({ type: 'started' });
     } catch (error) {
       report({ type: 'failed', message: messageOf(error) });

@@ -10,9 +10,12 @@
 import type { V86 as V86Class, V86Options } from 'v86';
 import { createTurns } from '../env/turns.ts';
 import { collectWasteAfterWork, collectWasteSoon } from '../env/waste.ts';
+import type { PutAside } from '../env/worker/scratch-file.ts';
+import { type ColdPages, openColdPages } from './cold-pages.ts';
 import { type GuestClock, startGuestClock } from './guest-clock.ts';
 import { instructionsSince, keepTranslationsSmall, type Translations, translateUnderLoad } from './guest-code.ts';
 import { restOf } from './guest-rest.ts';
+import { type Processor, pageWalkPort, reportingPageWalks, watchPages } from './page-watch.ts';
 import { restoreState, type Saveable, saveState } from './saved-state.ts';
 import { type EmulatedFileSystem, SharedFiles } from './shared-files.ts';
 
@@ -22,8 +25,10 @@ export interface EmulatorParts {
   wasm: ArrayBuffer;
   bios: ArrayBuffer;
   vgaBios: ArrayBuffer;
-  /** A saved state (gzip or not), or what to boot from. */
-  start: { state: ArrayBuffer } | { kernel: ArrayBuffer; initrd: ArrayBuffer; commandLine: string };
+  /** A saved state (gzip or not) with the pages that were taken out of it, or what to boot from. */
+  start:
+    | { state: ArrayBuffer; coldPages?: ArrayBuffer | undefined }
+    | { kernel: ArrayBuffer; initrd: ArrayBuffer; commandLine: string };
 }
 
 /** What comes out of it. */
@@ -54,6 +59,14 @@ export interface Emulator {
 /** Builds a computer that does not run yet: in this thread (createEmulator) or in another (remote-emulator.ts). */
 export type CreateEmulator = (parts: EmulatorParts, listeners: EmulatorListeners) => Promise<Emulator>;
 
+/** What only who shares the computer's thread can ask for. */
+export interface LocalOptions {
+  /** Where cold pages wait; left out: in memory. */
+  putAside?: PutAside;
+  /** Told of each page of memory that a restored guest uses. */
+  onPage?(page: number): void;
+}
+
 export interface LocalEmulator extends Emulator {
   save(): Promise<ArrayBuffer>;
 }
@@ -64,11 +77,16 @@ const consolePortEvent = 4;
 const firstTranslation = 1024;
 const wastefulInstructions = 100_000_000;
 
+interface Imports {
+  env: { microtick(): number; io_port_write32(port: number, value: number): void };
+}
+
 interface Internals {
   fs9p: EmulatedFileSystem;
   v86: {
-    cpu: {
+    cpu: Processor & {
       devices: { virtio_console?: { SendEvent(port: number, event: number, value: number): void } };
+      io: { ports: { device?: object }[] };
       wm: { wasm_table: WebAssembly.Table };
       jit_clear_cache(): void;
       /** Fires the timer if it is due; ms until it is. */
@@ -100,10 +118,21 @@ function translationsOf(cpu: Internals['v86']['cpu'], setJitConfig: Translations
   };
 }
 
+/** v86 has an object for each of 65,536 ports, 3 MiB in all. Once its devices are made it changes none of them, so one does for all that lead nowhere. */
+function shareEmptyPorts({ ports }: Internals['v86']['cpu']['io']): void {
+  const empty = ports.at(-1) ?? {};
+  for (let at = 0; at < ports.length; at++) if (!ports[at]?.device) ports[at] = empty;
+}
+
 /** Builds the computer in this thread. While it is busy, nothing else in the thread has a turn more often than every few dozen milliseconds. */
-export async function createEmulator(parts: EmulatorParts, listeners: EmulatorListeners): Promise<LocalEmulator> {
+export async function createEmulator(
+  parts: EmulatorParts,
+  listeners: EmulatorListeners,
+  { putAside, onPage }: LocalOptions = {},
+): Promise<LocalEmulator> {
   const { V86 } = await import('v86');
-  const { wasm } = parts;
+  let wasm = reportingPageWalks(parts.wasm);
+  let onPageWalk = (_address: number) => {};
   let clock: GuestClock | undefined;
   let setJitConfig = (_index: number, _value: number) => {};
 
@@ -134,10 +163,14 @@ export async function createEmulator(parts: EmulatorParts, listeners: EmulatorLi
     disable_keyboard: true,
     disable_mouse: true,
     autostart: false,
-    wasm_fn: async (imports: { env: { microtick: () => number } }) => {
+    wasm_fn: async (imports: Imports) => {
       clock = startGuestClock(imports.env.microtick);
       imports.env.microtick = clock.now;
+      const writePort = imports.env.io_port_write32;
+      imports.env.io_port_write32 = (port, value) =>
+        port === pageWalkPort ? onPageWalk(value) : writePort(port, value);
       const program = WebAssembly.instantiate(wasm, imports as unknown as WebAssembly.Imports);
+      wasm = new Uint8Array(); // v86 keeps this function, and what it sees
       const { instance } = await program.catch((error) => {
         refuse(error); // v86 itself would tell nobody
         return new Promise<never>(() => {});
@@ -150,12 +183,20 @@ export async function createEmulator(parts: EmulatorParts, listeners: EmulatorLi
   const emulator: V86Class = new V86(options as unknown as V86Options);
   const ready = new Promise<void>((resolve) => emulator.add_listener('emulator-ready', () => resolve()));
   await Promise.race([ready, refused]);
+  const internals = emulator as unknown as Internals;
+  let cold: ColdPages | undefined;
   if ('state' in parts.start) {
+    const { cpu } = internals.v86;
+    cold = parts.start.coldPages && openColdPages(parts.start.coldPages, cpu.mem8, putAside);
+    onPageWalk = watchPages(cpu, (page) => {
+      cold?.bring(page);
+      onPage?.(page);
+    });
     await restoreState(emulator as unknown as Saveable, parts.start.state);
+    shareEmptyPorts(cpu.io);
     // what was unpacked on the way is waste now
     collectWasteSoon();
   }
-  const internals = emulator as unknown as Internals;
   const time = clock as unknown as GuestClock;
   internals.v86.constructor.microtick = time.now;
   if (typeof process === 'undefined') {
@@ -227,7 +268,10 @@ export async function createEmulator(parts: EmulatorParts, listeners: EmulatorLi
       for (const frame of frames) internals.bus.send('net0-receive', frame);
     },
     guestTime: time.now,
-    save: () => saveState(emulator as unknown as Saveable),
+    save() {
+      cold?.bringAll();
+      return saveState(emulator as unknown as Saveable);
+    },
     destroy: () => atOnce(emulator.destroy() as unknown as Promise<void>),
   };
 }

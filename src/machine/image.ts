@@ -1,5 +1,7 @@
 // What scripts/build-node-image.mjs leaves in public/node: a manifest and the files it names.
 
+import { hexOf } from '../env/bytes.ts';
+
 export interface ImageFile {
   name: string;
   size: number;
@@ -13,7 +15,8 @@ export interface NodeImageManifest {
   kernelVersion: string;
   osImage: string;
   runtimeVersion: string;
-  files: { state: ImageFile; bios: ImageFile; vgaBios: ImageFile; wasm: ImageFile };
+  /** Without `coldPages` the state has all of them. */
+  files: { state: ImageFile; coldPages?: ImageFile; bios: ImageFile; vgaBios: ImageFile; wasm: ImageFile };
   /** Debian packages inside, for the notice. */
   packages: { name: string; version: string; suite?: string }[];
   /** Container images whose layers are unpacked in the snapshot: manifest digests. */
@@ -25,6 +28,7 @@ export interface NodeImage {
   manifest: NodeImageManifest;
   /** As it was fetched: packed, unless a server unpacked it. */
   state: ArrayBuffer;
+  coldPages?: ArrayBuffer | undefined;
   bios: ArrayBuffer;
   vgaBios: ArrayBuffer;
   wasm: ArrayBuffer;
@@ -35,7 +39,7 @@ export const fileOf = ({ name, sha256 }: ImageFile): string => `node/${name}?${s
 
 export type FetchFile = (path: string) => Promise<Response>;
 
-/** Fetches a node image; undefined if there is none (no manifest). Rejects if the manifest's files are missing. */
+/** Fetches a node image; undefined if there is none (no manifest). Rejects if the manifest's files are missing or damaged. */
 export async function loadNodeImage(fetchFile: FetchFile): Promise<NodeImage | undefined> {
   const answer = await fetchFile('node/manifest.json');
   if (!answer.ok || !(answer.headers.get('content-type') ?? '').includes('json')) return undefined;
@@ -45,11 +49,19 @@ export async function loadNodeImage(fetchFile: FetchFile): Promise<NodeImage | u
     if (!response.ok) throw new Error(`node image: ${file.name}: ${response.status} ${response.statusText}`);
     return response.arrayBuffer();
   };
-  const [state, bios, vgaBios, wasm] = await Promise.all([
+  // damage there would show long after the start, as a program that crashes
+  const checked = async (file: ImageFile) => {
+    const bytes = await get(file);
+    const found = hexOf(new Uint8Array(await crypto.subtle.digest('SHA-256', bytes)));
+    if (found !== file.sha256) throw new Error(`node image: ${file.name} is damaged`);
+    return bytes;
+  };
+  const [state, coldPages, bios, vgaBios, wasm] = await Promise.all([
     get(manifest.files.state),
+    manifest.files.coldPages && checked(manifest.files.coldPages),
     get(manifest.files.bios),
     get(manifest.files.vgaBios),
     get(manifest.files.wasm),
   ]);
-  return { manifest, state, bios, vgaBios, wasm };
+  return { manifest, state, coldPages, bios, vgaBios, wasm };
 }

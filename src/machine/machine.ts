@@ -97,7 +97,7 @@ export class Machine {
         wasm: image.wasm,
         bios: image.bios,
         vgaBios: image.vgaBios,
-        start: { state: image.state },
+        start: { state: image.state, coldPages: image.coldPages },
       },
       {
         onAgentBytes: (bytes) => agent?.receive(bytes),

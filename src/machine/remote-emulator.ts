@@ -55,7 +55,7 @@ class RemoteEmulator implements Emulator {
 
   start(parts: EmulatorParts): Promise<void> {
     const { wasm, bios, vgaBios, start } = parts;
-    const boot = 'state' in start ? [start.state] : [start.kernel, start.initrd];
+    const boot = 'state' in start ? [start.state, start.coldPages ?? []].flat() : [start.kernel, start.initrd];
     const console = this.listeners.onConsole !== undefined;
     return new Promise((resolve, reject) => {
       this.starting = { resolve, reject };

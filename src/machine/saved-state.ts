@@ -5,9 +5,9 @@
 //
 // Of v86 this uses the processor's `mem8`, `pack_memory` and `unpack_memory`.
 
-import { concat, isGzip } from '../env/bytes.ts';
+import { concat, isGzip, wordBytes } from '../env/bytes.ts';
+import { pageSize } from './page-watch.ts';
 
-const pageSize = 4096;
 const biosEnd = 1 << 20;
 /** Of packed bytes at a time: what is unpacked and not yet in its place stays small. */
 const portion = 1 << 17;
@@ -23,7 +23,8 @@ export interface Saveable {
   restore_state(state: ArrayBuffer): Promise<void>;
 }
 
-const asBytes = (numbers: number[]) => new Uint8Array(Uint32Array.from(numbers).buffer);
+const fileOf = (state: Uint8Array, numbers: number[], pages: Uint8Array[]) =>
+  concat([wordBytes([state.length, numbers.length]), state, wordBytes(numbers), ...pages]).buffer;
 
 export async function saveState(emulator: Saveable): Promise<ArrayBuffer> {
   const { cpu } = emulator.v86;
@@ -34,7 +35,19 @@ export async function saveState(emulator: Saveable): Promise<ArrayBuffer> {
   cpu.pack_memory = pack_memory;
   const numbers: number[] = [];
   for (let page = 0; numbers.length < pages.length / pageSize; page++) if (bitmap.get(page)) numbers.push(page);
-  return concat([asBytes([state.length, numbers.length]), state, asBytes(numbers), pages]).buffer;
+  return fileOf(state, numbers, [pages]);
+}
+
+/** Parts a plain file in two: one with the `used` pages and the BIOS's, and the other pages by their numbers. */
+export function splitState(file: ArrayBuffer, used: ReadonlySet<number>) {
+  const [length = 0, count = 0] = new Uint32Array(file, 0, 2);
+  const pagesAt = 8 + length + 4 * count;
+  const [hot, cold] = [new Map<number, Uint8Array>(), new Map<number, Uint8Array>()];
+  for (const [at, page] of new Uint32Array(file.slice(8 + length, pagesAt)).entries()) {
+    const isHot = used.has(page) || page * pageSize < biosEnd;
+    (isHot ? hot : cold).set(page, new Uint8Array(file, pagesAt + at * pageSize, pageSize));
+  }
+  return { state: fileOf(new Uint8Array(file, 8, length), [...hot.keys()], [...hot.values()]), cold };
 }
 
 /** Into a computer that has not run. `file`: gzip or not. Rejects if it is damaged. */

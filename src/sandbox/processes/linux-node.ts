@@ -18,11 +18,13 @@ export const startLinuxNode = nodeProcess(async (env, plan, node, progress, open
   if (plan.assets === undefined || node.runtime === 'hollow') {
     return { ...createHollowNode(env), kind: 'hollow', stop: async () => {} };
   }
+  // its thread starts while the image is fetched
+  const computer = openComputer?.();
   const { runtime, os, machine, ethernet } = await createV86Node(env, {
     assets: plan.assets,
     peers: workerNodes(plan.config).map(({ name }) => name),
     progress,
-    ...(openComputer ? { createEmulator: remoteEmulator(openComputer) } : {}),
+    ...(computer ? { createEmulator: remoteEmulator(() => computer) } : {}),
     programs: {
       coredns: (host) => startCoreDns(env, host, apiServerUrl),
       'ingress-nginx': (host) => void startIngressNginx(env, host, apiServerUrl),

@@ -1,0 +1,54 @@
+// Bytes that a worker seldom needs, but then without waiting: they go from memory to a file of the origin's private file system.
+//
+// Invariants: they stay in memory where there is no such file system or little room, which the cluster's disks need more; a file belongs to the worker that has it
+// open, and who makes one removes those that nobody has.
+
+import { collectWasteSoon } from '../waste.ts';
+
+/** Takes the bytes, and gives what reads a part of them. */
+export type PutAside = (bytes: Uint8Array) => (from: number, to: number) => Uint8Array;
+
+const folderName = 'scratch';
+/** Bytes of the origin's quota that must be free. */
+const leastRoom = 1 << 30;
+
+/** `delay`: real ms for which the bytes stay in memory, while there is more urgent work. Reading throws if the browser has taken the file away. */
+export function inScratchFile(delay: number): PutAside {
+  return (bytes) => {
+    let place: Uint8Array | FileSystemSyncAccessHandle = bytes;
+    setTimeout(async () => {
+      place = (await write(place as Uint8Array).catch(() => undefined)) ?? place;
+      collectWasteSoon();
+    }, delay);
+    return (from, to) => {
+      if (place instanceof Uint8Array) return place.subarray(from, to);
+      const part = new Uint8Array(to - from);
+      if (place.read(part, { at: from }) < part.length) throw new Error("the browser has cleared this site's files");
+      return part;
+    };
+  };
+}
+
+async function write(bytes: Uint8Array): Promise<FileSystemSyncAccessHandle | undefined> {
+  // a file is made before it is opened: nobody may clear up in between
+  const file = await navigator.locks.request('drydock/scratch', openNew);
+  try {
+    if (file?.write(bytes) === bytes.length) return file;
+  } catch {
+    // the disk is fuller than the browser said
+  }
+  file?.truncate(0);
+  file?.close();
+  return undefined;
+}
+
+async function openNew(): Promise<FileSystemSyncAccessHandle | undefined> {
+  const folder = await (await navigator.storage.getDirectory()).getDirectoryHandle(folderName, { create: true });
+  const names: string[] = [];
+  for await (const name of folder.keys()) names.push(name);
+  // one that is open cannot be removed
+  await Promise.allSettled(names.map((name) => folder.removeEntry(name)));
+  const { quota = 0, usage = 0 } = await navigator.storage.estimate();
+  if (quota - usage < leastRoom) return undefined;
+  return (await folder.getFileHandle(crypto.randomUUID(), { create: true })).createSyncAccessHandle();
+}

@@ -1,0 +1,12 @@
+import { expect, test } from 'vitest';
+import { loadNodeImage } from './image.ts';
+import { fetchPublic, imageIsBuilt } from './testing/image.ts';
+
+test.skipIf(!imageIsBuilt)('cold pages with one wrong bit start no machine', async () => {
+  const damaging = async (path: string) => {
+    if (!path.includes('cold-pages')) return fetchPublic(path);
+    const bytes = new Uint8Array(await (await fetchPublic(path)).arrayBuffer());
+    return new Response(bytes.with(-1, (bytes.at(-1) ?? 0) ^ 1));
+  };
+  await expect(loadNodeImage(damaging)).rejects.toThrow('node image: cold-pages.bin is damaged');
+});
