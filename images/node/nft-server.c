@@ -4,6 +4,7 @@
 // Invariant: it begins anew after some hundred scripts, with the socket as descriptor 3, so that what the library forgets to free does not add up.
 #define _GNU_SOURCE
 #include <dlfcn.h>
+#include <malloc.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -39,6 +40,7 @@ int main(int argc, char **argv) {
   ctx_new = dlsym(library, "nft_ctx_new"), ctx_free = dlsym(library, "nft_ctx_free"), run_cmd = dlsym(library, "nft_run_cmd_from_buffer");
   buffer_error = dlsym(library, "nft_ctx_buffer_error"), error_buffer = dlsym(library, "nft_ctx_get_error_buffer");
   signal(SIGPIPE, SIG_IGN);
+  mallopt(M_TRIM_THRESHOLD, 4 << 20); // or each script takes from the kernel, page by page, what the last gave back
   if (argc == 1) {
     struct sockaddr_un address = {AF_UNIX, "/run/nft.sock"};
     umask(077);

@@ -141,6 +141,7 @@ void open_write(uint32_t id, const struct list *l);
 void open_untar(uint32_t id, const struct list *l);
 void open_wait(uint32_t id, const struct list *l);
 void open_sandbox(uint32_t id, const struct list *l);
+void make_spare_networks(void);
 void open_disk(uint32_t id, const struct list *l);
 
 // In a child: takes the three streams, drops privileges and becomes the program that the keys of "exec" name; or says on `report` what failed, and ends.

@@ -10,18 +10,22 @@
 
 int set_nonblocking(int fd) { return fcntl(fd, F_SETFL, fcntl(fd, F_GETFL) | O_NONBLOCK); }
 
+// As mkdir(2), with -errno. The parents are mostly there, so they are looked at last.
+static int make_with_parents(const char *path, int mode) {
+  if (mkdir(path, mode) == 0) return 0;
+  const char *last = strrchr(path, '/');
+  if (errno != ENOENT || !last || last == path) return -errno;
+  char *parent = strndup(path, last - path);
+  int r = parent ? make_with_parents(parent, 0755) : -ENOMEM;
+  free(parent);
+  if (r < 0 && r != -EEXIST) return r;
+  return mkdir(path, mode) < 0 ? -errno : 0;
+}
+
 int make_directories(const char *path, int mode) {
-  char copy[4096];
-  if (snprintf(copy, sizeof copy, "%s", path) >= (int)sizeof copy) return -ENAMETOOLONG;
-  for (char *p = copy + 1; *p; p++)
-    if (*p == '/') {
-      *p = 0;
-      if (mkdir(copy, 0755) < 0 && errno != EEXIST) return -errno;
-      *p = '/';
-    }
-  if (mkdir(copy, mode) < 0) return errno == EEXIST ? 0 : -errno;
-  chmod(copy, mode);
-  return 0;
+  int r = make_with_parents(path, mode);
+  if (r == 0) chmod(path, mode);
+  return r == -EEXIST ? 0 : r;
 }
 
 static int remove_at(int parent, const char *name, dev_t device) {

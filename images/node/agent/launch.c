@@ -17,7 +17,7 @@
 
 #define EACH(l, key, value) \
   for (int i = 1; i + 1 < (l)->count; i += 2) \
-    for (const char *value = (l)->item[i + 1]; value && !strcmp((l)->item[i], key); value = NULL)
+    for (const char *value = (l)->item[i + 1]; value && *(l)->item[i] == *key && !strcmp((l)->item[i], key); value = NULL)
 
 static const struct {
   const char *path;
@@ -69,7 +69,7 @@ static bool set(int cgroup, const char *assignment) {
 static int make_cgroup(const struct list *l) {
   char path[600];
   snprintf(path, sizeof path, "/sys/fs/cgroup%s", list_get(l, "cgroup"));
-  if (mkdir(path, 0755) < 0 && make_directories(path, 0755) < 0) return -1;
+  if (make_directories(path, 0755) < 0) return -1;
   int cgroup = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
   if (cgroup < 0) return -1;
   union bpf_attr filter;

@@ -55,7 +55,7 @@ void list_free(struct list *l) {
 
 const char *list_get(const struct list *l, const char *key) {
   for (int i = 1; i + 1 < l->count; i += 2)
-    if (strcmp(l->item[i], key) == 0) return l->item[i + 1];
+    if (*l->item[i] == *key && strcmp(l->item[i], key) == 0) return l->item[i + 1];
   return NULL;
 }
 

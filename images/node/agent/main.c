@@ -194,6 +194,7 @@ int main(int argc, char **argv) {
   }
   bool disks = fork() == 0;
   if (disks) serve_disks();
+  else make_spare_networks();
   epoll = epoll_create1(EPOLL_CLOEXEC);
   sigset_t set;
   sigemptyset(&set);

@@ -37,23 +37,6 @@ static int keep_namespace(const char *dir, const char *kind) {
   return mount(from, to, NULL, MS_BIND, NULL) < 0 ? -errno : 0;
 }
 
-// Takes the agent into new namespaces of the first `count` kinds, sets them up and keeps them in `dir`.
-static int enter_new(const struct list *l, const char *dir, int count) {
-  const char *hostname = list_get(l, "hostname");
-  int flags = 0, r = 0;
-  for (int i = 0; i < count; i++) flags |= kinds[i].flag;
-  if (unshare(flags) < 0 || (hostname && sethostname(hostname, strlen(hostname)) < 0)) return -errno;
-  if (flags & CLONE_NEWNET) {
-    r = link_up("lo");
-    write_file("/proc/sys/net/ipv4/ip_unprivileged_port_start", "0", 1, 0644);
-    write_file("/proc/sys/net/ipv4/ping_group_range", "0 2147483647", 12, 0644);
-  }
-  for (int i = 1; !r && i + 1 < l->count; i += 2)
-    if (!strcmp(l->item[i], "sysctl")) r = set_sysctl(l->item[i + 1]);
-  for (int i = 0; !r && i < count; i++) r = keep_namespace(dir, kinds[i].name);
-  return r;
-}
-
 static int own_namespace(const char *kind) {
   char path[64];
   snprintf(path, sizeof path, "/proc/self/ns/%s", kind);
@@ -63,6 +46,57 @@ static int own_namespace(const char *kind) {
 static void return_to(int namespace) {
   if (setns(namespace, 0) < 0) abort();
   close(namespace);
+}
+
+// Network namespaces that nobody has used yet. Making one is most of a sandbox's work, so it is done ahead, when no sandbox was asked for for a while.
+enum { SPARES = 4, QUIET_MS = 1000 };
+static int spares[SPARES], spare_count;
+static struct timer replenishing;
+
+static int enter_new_network(void) {
+  if (unshare(CLONE_NEWNET) < 0) return -errno;
+  write_file("/proc/sys/net/ipv4/ip_unprivileged_port_start", "0", 1, 0644);
+  write_file("/proc/sys/net/ipv4/ping_group_range", "0 2147483647", 12, 0644);
+  return link_up("lo");
+}
+
+static bool make_spare(void) {
+  int home = spare_count < SPARES ? own_namespace("net") : -1;
+  if (home < 0) return false;
+  int made = enter_new_network() < 0 ? -1 : own_namespace("net");
+  return_to(home);
+  if (made >= 0) spares[spare_count++] = made;
+  return made >= 0;
+}
+
+void make_spare_networks(void) {
+  while (make_spare()) {}
+}
+
+static void replenish(struct timer *t) {
+  if (make_spare()) timer_start(t, QUIET_MS, replenish, NULL);
+}
+
+static int enter_unused_network(void) {
+  timer_start(&replenishing, QUIET_MS, replenish, NULL);
+  if (!spare_count) return enter_new_network();
+  int spare = spares[--spare_count];
+  int r = setns(spare, CLONE_NEWNET) < 0 ? -errno : 0;
+  close(spare);
+  return r;
+}
+
+// Takes the agent into new namespaces of the first `count` kinds, sets them up and keeps them in `dir`.
+static int enter_new(const struct list *l, const char *dir, int count) {
+  const char *hostname = list_get(l, "hostname");
+  int flags = 0, r = 0;
+  for (int i = 0; i < count; i++) flags |= kinds[i].flag;
+  if (unshare(flags & ~CLONE_NEWNET) < 0 || (hostname && sethostname(hostname, strlen(hostname)) < 0)) return -errno;
+  if (flags & CLONE_NEWNET) r = enter_unused_network();
+  for (int i = 1; !r && i + 1 < l->count; i += 2)
+    if (!strcmp(l->item[i], "sysctl")) r = set_sysctl(l->item[i + 1]);
+  for (int i = 0; !r && i < count; i++) r = keep_namespace(dir, kinds[i].name);
+  return r;
 }
 
 // The first process of a new pid namespace, or -errno.
