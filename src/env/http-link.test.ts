@@ -49,6 +49,20 @@ test('bodies stream both ways at once, in a browser whose Request takes no strea
   expect((await reader.read()).done).toBe(true);
 });
 
+test.each([
+  ['empty', () => new Response(null)],
+  ['whole', () => new Response('ok', { headers: { 'content-length': '2' } })],
+  ['streamed', () => new Response('ok')],
+])('who still reads a request after its %s answer does not wait for ever', async (_, answer) => {
+  let read: Promise<unknown> | undefined;
+  const client = connect(async (request) => {
+    read = request.text().catch((error: Error) => error.message);
+    return answer();
+  });
+  await (await client.fetch('http://node-1:10250/exec', { method: 'POST', body: new ReadableStream() })).text();
+  expect(await read).toBe('the request was answered');
+});
+
 test('a handler may also read a streamed request whole, and hears when its client gives up', async () => {
   let gone: Promise<unknown> | undefined;
   const client = connect(async (request) => {

@@ -210,9 +210,15 @@ export class HttpServerLink {
   }
 
   async #serve(message: MessageOf<'request'>): Promise<void> {
-    const { id } = message;
     const exchange: ServerExchange = {};
-    this.#exchanges.set(id, exchange);
+    this.#exchanges.set(message.id, exchange);
+    await this.#answer(message, exchange);
+    // no more of the request will come, and a browser keeps whoever waits for a stream, with all that they hold
+    exchange.receiver?.end('the request was answered');
+  }
+
+  async #answer(message: MessageOf<'request'>, exchange: ServerExchange): Promise<void> {
+    const { id } = message;
     let response: Response;
     try {
       response = await this.#handler(this.#request(message, exchange));

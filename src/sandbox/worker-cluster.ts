@@ -55,6 +55,8 @@ interface Entry {
   status: ProcessStatus;
   worker?: Worker;
   remote?: Comlink.Remote<WorkerProcess>;
+  /** Taken from `remote` once: each taking makes a proxy, which Comlink keeps track of. */
+  inspect?: WorkerProcess['inspect'];
   /** The thread of a node's computer. */
   computer?: Worker;
 }
@@ -212,7 +214,7 @@ export class WorkerCluster implements Cluster {
   async inspect(process: string): Promise<Json | undefined> {
     const entry = this.#entries.get(process);
     if (entry?.status.state !== 'running') return undefined;
-    return entry.remote?.inspect();
+    return entry.inspect?.();
   }
 
   /** Tries anew what failed, without a word: it counts as failed until it has something else to say. */
@@ -277,6 +279,7 @@ export class WorkerCluster implements Cluster {
     const remote = Comlink.wrap<WorkerProcess>(worker);
     entry.worker = worker;
     entry.remote = remote;
+    entry.inspect = remote.inspect;
     const fail = (message: string) => {
       if (entry.worker !== worker) return;
       this.#end(entry, 'failed', message);
@@ -367,6 +370,7 @@ export class WorkerCluster implements Cluster {
     delete entry.computer;
     delete entry.worker;
     delete entry.remote;
+    delete entry.inspect;
     this.#detach(entry.status.name);
     // who starts again does so awake, and asks what time it is; wires and disks stay as they are
     const { delay, loss, diskFull } = this.#troubles.get(entry.status.name) ?? {};

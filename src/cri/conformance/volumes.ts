@@ -29,6 +29,16 @@ export function testVolumes({ subject, real, withPod, start, exited, logText }: 
     });
   });
 
+  test('a volume that was removed can be made again, as for a static pod that comes back', async () => {
+    const uid = '00000000-0000-4000-8000-eeeeeeeeeeee';
+    for (const text of ['first', 'second']) {
+      const path = await subject.os.volumePath(uid, 'v');
+      await subject.os.writeVolume(path, [{ path: 'key', content: new TextEncoder().encode(text), mode: 0o644 }]);
+      expect(decoder.decode(await subject.os.readFile(`${path}/key`, 100))).toBe(text);
+      await subject.os.removeVolumes(uid);
+    }
+  });
+
   test('one file can be mounted and written by the container, as termination messages are', async () => {
     await withPod(async (pod, uid) => {
       const path = await subject.os.volumePath(uid, 'termination-log.main.0');

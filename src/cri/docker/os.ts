@@ -18,7 +18,7 @@ import { type Duplex, type ExecOptions, type ExecResult, type Process, RuntimeEr
 import { grpcProbe } from '../v86/grpc-probe.ts';
 import { httpProbe } from '../v86/probe.ts';
 import { asProcess, dial, tcpProbe } from '../v86/process.ts';
-import { atomicWrite, groupCommand, subPathCommand } from '../v86/volumes.ts';
+import { atomicWrite, forgetWritten, groupCommand, subPathCommand } from '../v86/volumes.ts';
 import type { DockerHost } from './host.ts';
 import { runOnHost, startOnHost } from './host-tools.ts';
 import type { PodRules } from './pod-rules.ts';
@@ -110,7 +110,9 @@ export class DockerOs implements NodeOs {
   async removeVolumes(podUid: string): Promise<void> {
     const script = 'for each in "$1"/memory/*; do [ -e "$each" ] && umount -l "$each"; done; rm -rf "$1"';
     const path = `${await this.host.directory()}/pods/${podUid}`;
-    await runOnHost(await this.host.node(), ['sh', '-c', script, 'sh', path]);
+    const node = await this.host.node();
+    forgetWritten(node.agent, this.host.seen(node, path));
+    await runOnHost(node, ['sh', '-c', script, 'sh', path]);
   }
 
   async setVolumeGroup(path: string, gid: number, onlyIfNeeded: boolean): Promise<void> {

@@ -29,7 +29,7 @@ import { httpProbe } from './probe.ts';
 import { asProcess, dial, tcpProbe } from './process.ts';
 import { openDatagrams } from './programs.ts';
 import { bridge, type Sandboxes } from './sandboxes.ts';
-import { atomicWrite, groupCommand, subPathCommand } from './volumes.ts';
+import { atomicWrite, forgetWritten, groupCommand, subPathCommand } from './volumes.ts';
 import { watchFiles } from './watched-files.ts';
 
 const podsRoot = '/var/lib/kubelet/pods';
@@ -222,6 +222,7 @@ export class V86Os implements NodeOs {
   async removeVolumes(podUid: string): Promise<void> {
     const steps = (this.volumes.get(podUid) ?? []).flatMap((path) => ['umount', path]);
     this.volumes.delete(podUid);
+    forgetWritten(this.machine.agent, `${podsRoot}/${podUid}`);
     await this.machine.agent.batch([...steps, 'remove', `${podsRoot}/${podUid}`]);
   }
 

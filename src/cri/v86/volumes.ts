@@ -54,6 +54,12 @@ export async function atomicWrite(agent: Agent, path: string, files: VolumeFile[
   volumes.set(path, { directory, names });
 }
 
+/** The volumes below `directory` are gone: one that is made there again is empty, as a static pod's that comes back. */
+export function forgetWritten(agent: Agent, directory: string): void {
+  const volumes = written.get(agent);
+  for (const path of volumes?.keys() ?? []) if (path.startsWith(`${directory}/`)) volumes?.delete(path);
+}
+
 /** The command that gives a volume's files to a group (fsGroup). */
 export function groupCommand(path: string, gid: number, onlyIfNeeded: boolean): string[] {
   const script =

@@ -104,11 +104,14 @@ export async function streamDuplex(connect: () => Promise<Duplex>, request: Requ
   const inbound = request.body;
   void (async () => {
     if (!inbound) return;
-    for await (const { channel, payload } of decodeFrames(inbound)) {
-      if (channel === channels.stdin) await writer.write(payload);
-      else if (channel === channels.close && payload[0] === channels.stdin) break;
+    try {
+      for await (const { channel, payload } of decodeFrames(inbound)) {
+        if (channel === channels.stdin) await writer.write(payload);
+        else if (channel === channels.close && payload[0] === channels.stdin) break;
+      }
+    } finally {
+      await writer.close();
     }
-    await writer.close();
   })().catch(() => {});
   void reading.then(() => {
     send(encodeFrame(channels.close, new Uint8Array([channels.stdout])));

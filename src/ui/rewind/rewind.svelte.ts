@@ -34,7 +34,7 @@ export class Rewind {
   #oldest = $state<number | undefined>();
   #wanted: Moment | undefined;
   #reading = false;
-  /** Warnings that were marked already. */
+  /** Warnings that were marked already, for as long as their Events are there. */
   #warned = new Set<string>();
   /** Killed, and not yet seen to run again. */
   #fallen = new Set<string>();
@@ -105,13 +105,15 @@ export class Rewind {
   }
 
   #readWarnings(): void {
+    const before = this.#warned;
+    this.#warned = new Set();
     for (const event of this.#page.events.now.values()) {
       if (event.type !== 'Warning') continue;
       const { uid = '', namespace = '' } = event.metadata;
       const about = event.involvedObject;
       const time = Date.parse(event.firstTimestamp ?? event.eventTime ?? event.metadata.creationTimestamp ?? '');
-      if (this.#warned.has(uid) || Number.isNaN(time) || namespace.startsWith('kube-')) continue;
       this.#warned.add(uid);
+      if (before.has(uid) || Number.isNaN(time) || namespace.startsWith('kube-')) continue;
       const text = `${about.kind} ${about.name}: ${event.reason}`;
       // noted in an earlier visit
       if (this.history.marks.some((mark) => mark.time === time && mark.text === text)) continue;
