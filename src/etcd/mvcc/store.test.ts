@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { pick, type Random, randomInt, seededRandom } from '../../env/random.ts';
+import { FoldedVersion } from './folded.ts';
 import { Store } from './store.ts';
 
 interface Shown {
@@ -41,9 +42,12 @@ class Model {
 
 const keys = ['a', 'ab', 'abc', 'b', 'ba', 'c', '\xff'];
 
+const objectText = (n: number) => JSON.stringify({ kind: 'Something \xff long', state: `number ${n} of some` });
+
 function change(random: Random): { key: string; value?: string } {
   const key = pick(random, keys);
-  return random.next() < 0.3 ? { key } : { key, value: String(randomInt(random, 100)) };
+  const value = pick(random, [String, objectText])(randomInt(random, 100));
+  return random.next() < 0.3 ? { key } : { key, value };
 }
 
 describe.each([1, 2, 3, 4])('a store against every state there was, seed %i', (seed) => {
@@ -71,6 +75,7 @@ describe.each([1, 2, 3, 4])('a store against every state there was, seed %i', (s
         expect(() => store.compact(at)).toThrow('required revision has been compacted');
         expect(() => store.compact(newest + 1)).toThrow('required revision is a future revision');
       }
+      if (seed > 1) store.fold(randomInt(random, 10), 5);
       const revision = Math.max(1, newest - randomInt(random, 30));
       const [key, end] = pick(random, [
         ['a', undefined],
@@ -103,6 +108,20 @@ describe.each([1, 2, 3, 4])('a store against every state there was, seed %i', (s
     store.defragment();
     expect(store.size).toBe(0);
   });
+});
+
+test('replaced versions are folded, also those from a disk, and read as before', () => {
+  const written = new Store();
+  const values = Array.from({ length: 9 }, (_, n) => objectText(n));
+  for (const [n, value] of values.entries()) written.write(() => written.put(n === 0 ? 'a' : 'b', value, '0'));
+  const restored = new Store();
+  restored.restore(10, -1, structuredClone(written.events));
+  for (const store of [written, restored]) {
+    store.fold(2, 100);
+    expect(store.events.map((each) => Number(each instanceof FoldedVersion)).join('')).toBe('011111100');
+    expect(store.events.map(({ value }) => value)).toEqual(values);
+    expect(store.read('b', undefined, { revision: 4 }).kvs[0]).toBe(store.events[2]);
+  }
 });
 
 test('a transaction that changes nothing makes no revision', () => {

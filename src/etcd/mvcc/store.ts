@@ -7,6 +7,7 @@
 import { KeyIndex } from '../../env/key-index.ts';
 import { ownCopy } from '../bytes.ts';
 import { etcdError } from '../errors.ts';
+import { createFolder, FoldedVersion } from './folded.ts';
 import { gatherEntries, sortEvents } from './restore.ts';
 
 /** One version of a key. `version` 0 is a tombstone: the deletion of the key. */
@@ -62,6 +63,9 @@ export class Store {
   /** Values that are parts of larger texts: those of versions up to that revision; bytes of all that were and of those that went. */
   private borrowed = { upTo: 0, bytes: 0, gone: 0 };
   private changes = 0;
+  private readonly folder = createFolder();
+  /** So many of `events` were looked at by `fold`. */
+  private folded = 0;
 
   /** Number of keys known, tombstones included. */
   get keyCount(): number {
@@ -195,6 +199,21 @@ export class Store {
     return pin;
   }
 
+  /** Folds versions that were replaced since (folded.ts), but not the `newest`; looks at `most`. Nothing that can be read changes, the sizes included. */
+  fold(newest: number, most: number): void {
+    for (const end = Math.min(this.events.length - newest, this.folded + most); this.folded < end; this.folded++) {
+      const version = this.events[this.folded] as Version;
+      const versions = this.index.get(version.key)?.versions ?? [];
+      const at = versions.lastIndexOf(version, countUpTo(versions, version.modRevision) - 1);
+      if (at < 0 || at === versions.length - 1) continue;
+      const folded = this.folder(version);
+      versions[at] = folded;
+      this.events[this.folded] = folded;
+      if (version.modRevision <= this.borrowed.upTo) this.borrowed.gone += cost(version);
+    }
+    if (this.borrowed.gone * 2 > this.borrowed.bytes) this.own();
+  }
+
   /** Gives freed space back: the size becomes what is in use. */
   defragment(): void {
     this.size = this.sizeInUse;
@@ -202,14 +221,7 @@ export class Store {
 
   /** Position in `events` of the first version with modRevision >= revision. */
   eventsFrom(revision: number): number {
-    let low = 0;
-    let high = this.events.length;
-    while (low < high) {
-      const middle = (low + high) >> 1;
-      if ((this.events[middle] as Version).modRevision < revision) low = middle + 1;
-      else high = middle;
-    }
-    return low;
+    return countUpTo(this.events, revision - 1);
   }
 
   /** The version of a key that was visible just before `revision`, if it is still held. */
@@ -255,6 +267,7 @@ export class Store {
     this.sizeInUse = 0;
     this.pins.clear();
     this.graves.clear();
+    this.folded = 0;
     this.sweepTo = -1;
     this.currentRevision = currentRevision;
     this.compactRevision = compactRevision;
@@ -300,6 +313,7 @@ export class Store {
     const touched = new Set<string>();
     for (let i = 0; i < cut; i++) touched.add((this.events[i] as Version).key);
     this.events = this.events.slice(cut);
+    this.folded = Math.max(0, this.folded - cut);
     for (const key of touched) {
       const entry = this.index.get(key);
       if (!entry) continue;
@@ -316,7 +330,7 @@ export class Store {
     this.index.scan('', undefined, ({ versions }) => {
       for (const version of versions) {
         if (version.modRevision > upTo) break;
-        Object.assign(version, { value: ownCopy(version.value) });
+        if (!(version instanceof FoldedVersion)) Object.assign(version, { value: ownCopy(version.value) });
       }
       return undefined;
     });
@@ -331,7 +345,8 @@ function firstKept(versions: Version[], compacted: number): number {
   return first.version === 0 && first.modRevision <= compacted ? keep + 1 : keep;
 }
 
-function visibleAt(versions: Version[], revision: number): Version | undefined {
+/** How many of these versions, which ascend, are of that revision or older. */
+function countUpTo(versions: Version[], revision: number): number {
   let after = versions.length;
   // the newest as a rule; an hour of a Lease is two thousand
   if ((versions[after - 1]?.modRevision ?? 0) > revision) {
@@ -341,7 +356,11 @@ function visibleAt(versions: Version[], revision: number): Version | undefined {
       else after = middle;
     }
   }
-  const found = versions[after - 1];
+  return after;
+}
+
+function visibleAt(versions: Version[], revision: number): Version | undefined {
+  const found = versions[countUpTo(versions, revision) - 1];
   return found && found.version > 0 ? found : undefined;
 }
 

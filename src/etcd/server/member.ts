@@ -46,6 +46,8 @@ export interface EtcdMemberConfig {
   maxClockRatio?: number;
   /** ms between the leader's comparisons of all members' hashes (etcd --experimental-corrupt-check-time). Default 0: only on request. */
   corruptCheckInterval?: number;
+  /** Keeps old versions folded (mvcc/folded.ts): for a long history in little memory, at some work for each write. */
+  foldsHistory?: boolean;
   /** It stays the only member, and its disk keeps nothing. */
   logIsUnread?: boolean;
 }
@@ -58,6 +60,8 @@ const maxEarlyTries = 8;
 /** Entries kept in memory for followers that lag, and their bytes. */
 const keepEntries = 5000;
 const keepBytes = 8 << 20;
+/** Versions that stay unfolded, and that are folded at one time. */
+const folding = { newest: 1000, most: 200 };
 
 export class EtcdMember {
   readonly clock: Env['clock'];
@@ -329,6 +333,7 @@ export class EtcdMember {
       this.shown = now;
     }
     this.compact(raft);
+    if (this.config.foldsHistory) this.state.store.fold(folding.newest, folding.most);
   }
 
   private brief(raft: Raft): { [key: string]: Json } {

@@ -12,7 +12,7 @@ export const startEtcd: StartProcess = async (env, plan) => {
   const members = processes(plan.config)
     .filter(({ role }) => role === 'etcd')
     .map(({ name }) => ({ name, client: `${name}:2379` }));
-  const member = await startEtcdMember(env, { name: env.name, members, heartbeatTicks });
+  const member = await startEtcdMember(env, { name: env.name, members, heartbeatTicks, foldsHistory: true });
   return {
     inspect: () => ({ ...member.inspect() }) as unknown as Json,
     failed: member.failed,
