@@ -26,7 +26,7 @@
   const file = $derived(files.open);
   const outcome = $derived(file ? outcomes[file.name] : undefined);
   /** Nothing runs yet: this is the button to press. */
-  const invite = $derived(page.serving && page.hasStarted && !page.readOnly && page.deployments.now.size === 0 && outcome === undefined);
+  const invite = $derived(page.serving && page.hasStarted && !page.readOnly && !page.deployments.allNow.some(({ metadata }) => page.inNamespace(metadata.namespace)) && outcome === undefined);
   const code = $derived(file !== undefined && isCode(file.name) ? file : undefined);
   let ownCode: OwnCode | undefined = $state();
   const isEdit = $derived(file !== undefined && page.editing.name === file.name);
@@ -343,17 +343,30 @@
   }
 
   .invite {
-    animation: invite 1.6s ease-out 4;
+    position: relative;
+  }
+
+  /* moved by the compositor alone: the cluster is still starting its own pods */
+  .invite::after {
+    content: "";
+    position: absolute;
+    inset: 0;
+    border-radius: inherit;
+    box-shadow: 0 0 0 3px var(--accent);
+    opacity: 0;
+    pointer-events: none;
+    animation: invite 1.6s ease-out 1s 4;
   }
 
   @keyframes invite {
     from {
-      box-shadow: 0 0 0 0 color-mix(in srgb, var(--accent) 55%, transparent);
+      opacity: 0.55;
     }
 
     70%,
     to {
-      box-shadow: 0 0 0 10px transparent;
+      opacity: 0;
+      transform: scale(1.1, 1.3);
     }
   }
 

@@ -188,6 +188,13 @@ const uriOf = (name: string) =>
     name.startsWith('/') ? { scheme: 'file', authority: 'machine', path: name } : { scheme: 'file', path: `/${name}` },
   );
 
+/** What Monaco starts a worker for, which who only reads or uses the terminal does without. */
+const byItsWorker = (wanted: boolean): monaco.editor.IEditorOptions => ({
+  links: wanted,
+  colorDecorators: wanted,
+  unicodeHighlight: { nonBasicASCII: false, ambiguousCharacters: wanted, invisibleCharacters: wanted },
+});
+
 /** Opens an editor in an element. */
 export function openEditor(
   element: HTMLElement,
@@ -203,7 +210,8 @@ export function openEditor(
     lineHeight: 19,
     tabSize: 2,
     insertSpaces: true,
-    minimap: { enabled: false },
+    minimap: { enabled: false, showMarkSectionHeaders: false, showRegionSectionHeaders: false },
+    ...byItsWorker(false),
     scrollBeyondLastLine: false,
     renderLineHighlight: 'line',
     lineNumbersMinChars: 3,
@@ -222,6 +230,7 @@ export function openEditor(
     ariaLabel: 'YAML editor',
     scrollbar: { verticalScrollbarSize: 10, horizontalScrollbarSize: 10 },
   });
+  editor.onDidFocusEditorText(() => editor.updateOptions(byItsWorker(true)));
   editor.addAction({
     id: 'drydock.apply',
     label: 'Apply to the cluster',

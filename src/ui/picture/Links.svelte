@@ -83,6 +83,9 @@
   const labels = $derived([...geometry.boxes].filter(([key]) => /^(pod|chip|label) /.test(key) || role.get(key)?.role === 'node'));
   const around = (...ends: (Box | undefined)[]) => labels.flatMap(([, box]) => (ends.includes(box) ? [] : [box]));
 
+  const reachesPods = $derived(apart.length > 0 || services.some(({ endpoints }) => endpoints.length > 0));
+  $effect(() => geometry.follow(reachesPods));
+
   const threads = $derived(
     services.flatMap((service) =>
       service.endpoints.flatMap((endpoint) => {

@@ -20,6 +20,7 @@ export class Geometry {
   readonly #anchors = new Map<string, Attachment<HTMLElement>>();
   #root: HTMLElement | undefined;
   #framesLeft = 0;
+  #isFollowing = false;
 
   /** The element everything is measured in. */
   root: Attachment<HTMLElement> = (element) => {
@@ -50,11 +51,18 @@ export class Geometry {
     return anchor;
   }
 
-  /** Measures in the next frames, and for as long as something moves. */
+  /** Whether lines end at things that move. If none does, their movement is the compositor's alone. */
+  follow(wanted: boolean): void {
+    this.#isFollowing = wanted;
+    this.settle();
+  }
+
+  /** Measures in the next frame; while following, for as long as something moves. */
   settle(): void {
     const frame = () => {
       this.#framesLeft = this.#measure() ? stillFrames : this.#framesLeft - 1;
-      if (this.#framesLeft === 0 && this.#isAnimated()) this.#framesLeft = stillFrames;
+      if (!this.#isFollowing) this.#framesLeft = 0;
+      else if (this.#framesLeft === 0 && this.#isAnimated()) this.#framesLeft = stillFrames;
       if (this.#framesLeft > 0) requestAnimationFrame(frame);
     };
     if (this.#framesLeft === 0) requestAnimationFrame(frame);

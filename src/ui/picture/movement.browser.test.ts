@@ -55,6 +55,7 @@ test('a box is followed to the end of its movement, however late that begins', a
   const { root, box } = boxInRoot();
   const geometry = new Geometry();
   geometry.root(root);
+  geometry.follow(true);
   geometry.anchor('box')(box);
   await box.animate({ transform: 'translateX(300px)' }, { delay: 600, duration: 300, fill: 'both' }).finished;
   await expect.poll(() => geometry.boxes.get('box')?.x).toBe(300);

@@ -1,18 +1,15 @@
 // A list of objects kept up to date: one list request, then a watch from its resourceVersion, again and again while it is open.
 //
-// Invariants: `now` is replaced, never changed in place, at most once in `gathering`; a 410 or a broken watch lists anew; retries wait on the
+// Invariants: `now` is replaced, never changed in place, together with other news; a 410 or a broken watch lists anew; retries wait on the
 // reader's watch, because the cluster's own clock may be paused.
 
 import { messageOf } from '../../env/errors.ts';
 import { linesOf } from '../../env/lines.ts';
 import { type KubeObject, keyOf } from './kube.ts';
-import { later, pause } from './page-time.ts';
+import { pause, withOtherNews } from './page-time.ts';
 
 type Fetch = (path: string, init?: RequestInit) => Promise<Response>;
 type WatchEvent<T> = { type: 'ADDED' | 'MODIFIED' | 'DELETED' | 'BOOKMARK' | 'ERROR'; object: T };
-
-/** Ms for which changes are gathered. Not until the next frame: asking for one has it made, also for a renewed Lease that changes nothing on view. */
-const gathering = 30;
 
 export class LiveList<T extends KubeObject> {
   /** What is there now, by "namespace/name". */
@@ -25,7 +22,6 @@ export class LiveList<T extends KubeObject> {
   readonly #kind: { apiVersion: string; kind: string };
   readonly #subscribers = new Set<() => void>();
   #next = new Map<string, T>();
-  #publishing = false;
   #reached = false;
   #abort: AbortController | undefined;
 
@@ -95,7 +91,7 @@ export class LiveList<T extends KubeObject> {
   async #list(fetch: Fetch, signal: AbortSignal): Promise<string> {
     const { items, resourceVersion } = await this.read(fetch, signal);
     this.#next = items;
-    this.#publish();
+    withOtherNews(this.#publish);
     this.#reached = true;
     this.state = 'live';
     this.error = '';
@@ -128,22 +124,17 @@ export class LiveList<T extends KubeObject> {
       const key = keyOf(event.object);
       if (event.type === 'DELETED') this.#next.delete(key);
       else this.#next.set(key, event.object);
-      this.#publish();
+      withOtherNews(this.#publish);
     }
     // a server that hangs up at once must not be asked in a tight loop
     if (events === 0) await pause(500);
     return latest;
   }
 
-  #publish(): void {
-    if (this.#publishing) return;
-    this.#publishing = true;
-    later(gathering, () => {
-      this.#publishing = false;
-      this.now = new Map(this.#next);
-      for (const subscriber of this.#subscribers) subscriber();
-    });
-  }
+  readonly #publish = () => {
+    this.now = new Map(this.#next);
+    for (const subscriber of this.#subscribers) subscriber();
+  };
 }
 
 const inOrder = <T extends KubeObject>(items: ReadonlyMap<string, T>): T[] =>

@@ -21,6 +21,30 @@ export function repeat(milliseconds: number, callback: () => void): () => void {
   return () => clearInterval(timer);
 }
 
+/** Ms for which news of the cluster is gathered: after a quiet spell, and while it keeps coming. */
+const gathering = { first: 30, further: 120 };
+const news = new Set<() => void>();
+let isGathering = false;
+
+/**
+ * Calls back soon, once however often it is asked meanwhile, and together with all other news: each change on its own has the page laid out and painted, while the
+ * cluster needs the cores. Not in the next frame: asking for one has it made, also for a renewed Lease that changes nothing on view.
+ */
+export function withOtherNews(show: () => void): void {
+  news.add(show);
+  if (!isGathering) later(gathering.first, showNews);
+  isGathering = true;
+}
+
+function showNews(): void {
+  const due = [...news];
+  news.clear();
+  isGathering = due.length > 0;
+  if (isGathering) later(gathering.further, showNews);
+  // one that throws must not keep the others from being shown
+  for (const show of due) queueMicrotask(show);
+}
+
 /** Resolves after `milliseconds`. */
 export function pause(milliseconds: number): Promise<void> {
   return new Promise((resolve) => later(milliseconds, resolve));

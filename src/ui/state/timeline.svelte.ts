@@ -4,7 +4,7 @@
 import type { Gate } from '../../env/trace.ts';
 import type { TraceEvent } from '../../trace/event.ts';
 import type { TraceLog } from '../../trace/log.ts';
-import { later } from './page-time.ts';
+import { withOtherNews } from './page-time.ts';
 
 const page = 200;
 
@@ -29,21 +29,18 @@ export class Timeline {
   total = $state(0);
   asked = $state.raw<Asked | undefined>();
   log = $state.raw<TraceLog | undefined>();
-  #waiting = false;
 
   /** Reads from a log until the returned function is called. */
   connect(log: TraceLog): () => void {
     this.log = log;
     this.asked = undefined;
     let total = this.total;
+    const show = () => {
+      this.total = total;
+    };
     return log.subscribe((batch) => {
       total += batch.length;
-      if (this.#waiting) return;
-      this.#waiting = true;
-      later(150, () => {
-        this.#waiting = false;
-        this.total = total;
-      });
+      withOtherNews(show);
     });
   }
 

@@ -6,7 +6,7 @@
 
 import type { TraceEvent } from '../../trace/event.ts';
 import type { TraceLog } from '../../trace/log.ts';
-import { later } from './page-time.ts';
+import { later, withOtherNews } from './page-time.ts';
 
 export interface Signal {
   id: number;
@@ -22,6 +22,7 @@ interface Found extends Omit<Signal, 'id'> {
 const most = 24;
 /** Ms that a signal travels. It is kept a little longer, since it sets out only with the next frame. */
 export const travelTime = 650;
+const flashTime = 900;
 /** Steps too many to light anything up. */
 const quiet: ReadonlySet<string> = new Set(['request', 'write', 'dequeue']);
 
@@ -34,6 +35,8 @@ export class Traffic {
   /** Nothing of the present is drawn while the past is on view. */
   still = false;
   #heard = new Set<string>();
+  readonly #doing = new Map<string, { what: string; cancel: () => void }>();
+  readonly #waiting = new Map<string, Found>();
   #nextId = 1;
 
   /** Draws what the log records from now on. `leader` names the store's leading member, `members` all of them. Returns a function that ends it. */
@@ -90,25 +93,36 @@ export class Traffic {
   }
 
   #flash(process: string, what: string): void {
-    this.active = new Map(this.active).set(process, what);
-    later(900, () => {
-      if (this.active.get(process) !== what) return;
-      const next = new Map(this.active);
-      next.delete(process);
-      this.active = next;
+    this.#doing.get(process)?.cancel();
+    const cancel = later(flashTime, () => {
+      this.#doing.delete(process);
+      withOtherNews(this.#showActive);
     });
+    this.#doing.set(process, { what, cancel });
+    withOtherNews(this.#showActive);
   }
 
+  readonly #showActive = () => {
+    this.active = new Map([...this.#doing].map(([process, { what }]) => [process, what]));
+  };
+
   #send(found: readonly Found[]): void {
-    const chosen = found.slice(0, Math.max(0, most - this.signals.length));
+    // those that set out together on one way would hide each other
+    for (const each of found) this.#waiting.set(`${each.from} ${each.to}`, each);
+    if (found.length > 0) withOtherNews(this.#setOut);
+  }
+
+  readonly #setOut = () => {
+    const chosen = [...this.#waiting.values()].slice(0, most - this.signals.length);
+    this.#waiting.clear();
     if (chosen.length === 0) return;
     const sent = chosen.map(({ from, to, tone }) => ({ from, to, tone, id: this.#nextId++ }));
     this.signals = [...this.signals, ...sent];
-    const ids = new Set(sent.map((signal) => signal.id));
-    later(travelTime + 50, () => {
-      this.signals = this.signals.filter((signal) => !ids.has(signal.id));
-    });
-  }
+    const arrive = () => {
+      this.signals = this.signals.filter((signal) => !sent.includes(signal));
+    };
+    later(travelTime + 20, () => withOtherNews(arrive));
+  };
 
   /** Whether there is nothing to see but heartbeats. */
   get isCalm(): boolean {
