@@ -25,19 +25,20 @@ test('waste is collected after the start and after enough work, and not at rest'
   expect([collectionsAfter(1), collectionsAfter(50, 49), collectionsAfter(1, 500, 500)]).toEqual([1, 0, 1]);
 });
 
-test('work that only trickles never adds up to a collection', () => {
+test('work that only trickles is cleared up after every two minutes or so', () => {
   vi.useFakeTimers();
   const noteWork = collectWasteAfterWork(100);
   noteWork(1);
   vi.advanceTimersByTime(60_000);
   const asked = vi.spyOn(Reflect, 'construct');
   const collectionsAt = (perSecond: number) => {
+    asked.mockClear();
     for (let second = 0; second < 600; second++) {
       noteWork(perSecond);
       vi.advanceTimersByTime(1000);
     }
     return asked.mock.calls.filter(([made]) => made === ArrayBuffer).length;
   };
-  expect(collectionsAt(1.9)).toBe(0);
+  expect(collectionsAt(1.9)).toBeOneOf([4, 5]);
   expect(collectionsAt(4)).toBeGreaterThan(5);
 });

@@ -4,8 +4,10 @@
 
 import { realNow } from './scaled-clock.ts';
 
-/** Real ms in which `enough` work is forgotten: so little is the heartbeat of a cluster at rest, whose waste the engine finds by itself. */
+/** Real ms in which `enough` work is forgotten: so little is the heartbeat of a cluster at rest. */
 const forgetting = 50_000;
+/** Real ms after which any work is enough: the threads of a cluster at rest leave 15 MiB a minute. */
+const longestWait = 120_000;
 /** Real ms from the work until it is cleared up after, at least; up to twice that, so that not all threads do it at the same moment. */
 const delay = 10_000;
 
@@ -23,20 +25,21 @@ export function collectWasteSoon(): void {
   setTimeout(collectWaste, 1000);
 }
 
-/** Gives what is told of work, in any unit, and collects whenever there was `enough` of it: a collection takes 30 to 100 ms, which a thread at rest should not spend. Starting up is enough. */
+/** Gives what is told of work, in any unit, and collects whenever there was `enough` of it: a collection takes 30 to 100 ms, which a thread at rest should seldom spend. Starting up is enough. */
 export function collectWasteAfterWork(enough: number): (work: number) => void {
   let done = enough;
   let toldAt: number | undefined;
   let isDue = false;
+  let collectedAt = realNow();
   const collect = () => {
-    [done, isDue] = [0, false];
+    [done, isDue, collectedAt] = [0, false, realNow()];
     collectWaste();
   };
   return (work) => {
     const now = realNow();
     done = Math.max(0, done - (enough * (now - (toldAt ?? now))) / forgetting) + work;
     toldAt = now;
-    if (done < enough || isDue) return;
+    if (isDue || (done < enough && now - collectedAt < longestWait)) return;
     isDue = true;
     setTimeout(collect, delay * (1 + Math.random()));
   };

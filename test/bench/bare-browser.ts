@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { WebSocket } from 'ws';
 import { chromiumArgs, chromiumPath } from '../../scripts/chromium.mjs';
-import { usage } from './browser-usage.ts';
+import { type Usage, usage } from './browser-usage.ts';
 
 export interface BareBrowser {
   /** Resolves when the new document is there. */
@@ -18,8 +18,7 @@ export interface BareBrowser {
   evaluate<A, R>(work: (argument: A) => R, argument?: A): Promise<Awaited<R>>;
   /** Asks the page until it says yes. */
   waitFor(test: () => boolean): Promise<void>;
-  /** Processor seconds so far and MiB now, of all its processes. */
-  usage(): { cpu: number; memory: number };
+  usage(): Usage;
   close(): Promise<void>;
 }
 

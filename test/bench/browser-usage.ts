@@ -2,8 +2,17 @@
 
 import { readdirSync, readFileSync } from 'node:fs';
 
-/** CPU seconds and proportional memory of a browser and all its children. */
-export function usage(pid: number): { cpu: number; memory: number } {
+export interface Usage {
+  /** Processor seconds so far. */
+  cpu: number;
+  /** Proportional MiB, which are fewer while another browser runs. */
+  memory: number;
+  /** Private MiB of the largest process, which is the page's. */
+  page: number;
+}
+
+/** Of a browser and all its children. */
+export function usage(pid: number): Usage {
   const children = new Map<number, number[]>();
   const stats = new Map<number, number>();
   for (const entry of readdirSync('/proc')) {
@@ -21,17 +30,21 @@ export function usage(pid: number): { cpu: number; memory: number } {
   }
   let cpu = 0;
   let memory = 0;
+  let page = 0;
   const open = [pid];
   for (let next = open.pop(); next !== undefined; next = open.pop()) {
     cpu += stats.get(next) ?? 0;
     try {
-      memory += Number(/^Pss:\s+(\d+)/m.exec(readFileSync(`/proc/${next}/smaps_rollup`, 'utf8'))?.[1] ?? 0) / 1024;
+      const sums = readFileSync(`/proc/${next}/smaps_rollup`, 'utf8');
+      const mebibytes = (line: RegExp) => Number(line.exec(sums)?.[1] ?? 0) / 1024;
+      memory += mebibytes(/^Pss:\s+(\d+)/m);
+      page = Math.max(page, mebibytes(/^Pss_Anon:\s+(\d+)/m));
     } catch {
       // gone, or not ours to read
     }
     open.push(...(children.get(next) ?? []));
   }
-  return { cpu, memory };
+  return { cpu, memory, page };
 }
 
 /** Of the browser that was started with this profile. */

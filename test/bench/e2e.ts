@@ -5,7 +5,7 @@
 // Serves dist/ as `npm start` does (run `npm run build` and `npm run image` first), opens a browser that no test driver watches, warms the cache with one visit, then
 // measures. The only peer is the empty browser: aims are those of the issue that asked for them.
 
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { gzipSync } from 'node:zlib';
@@ -74,6 +74,20 @@ async function visit(page: BareBrowser, url: string) {
   return { interactive, ready: Date.now() - begun };
 }
 
+/** What half a minute costs after `rest` seconds, in which the page settles and collects its waste. */
+async function whenIdle(page: BareBrowser, rest: number, when: string): Promise<[string, string, string][]> {
+  await sleep(rest * 1000);
+  const before = page.usage();
+  const seconds = 30;
+  await sleep(seconds * 1000);
+  const { cpu, memory } = page.usage();
+  const what = `idle cluster, 2 Linux nodes, ${when}`;
+  return [
+    [`${what}: CPU`, `${(((cpu - before.cpu) / seconds) * 100).toFixed(1)} % of a core`, 'under 5 %'],
+    [`${what}: memory (PSS, whole browser)`, `${memory.toFixed(0)} MiB`, 'under 600 MiB'],
+  ];
+}
+
 /** What is done again and again in a page that has been open for a while. */
 async function whenWarm(page: BareBrowser): Promise<[string, string, string][]> {
   const often = async (measure: (round: number) => Promise<number>) => {
@@ -124,6 +138,7 @@ async function addNode(page: BareBrowser): Promise<number> {
   return took;
 }
 
+if (!existsSync('dist/node/manifest.json')) throw new Error('dist/ has no Linux node: npm run image && npm run build');
 const server = await openSite({ directory: resolve('dist'), port: 0, routes: [] });
 const { url } = server;
 const page = await openBareBrowser();
@@ -132,6 +147,13 @@ try {
   await sleep(2000);
   const empty = page.usage().memory;
   await visit(page, url);
+  // the first visit stores the site meanwhile
+  await sleep(15_000);
+  await page.goto('about:blank');
+  await sleep(1500);
+  await visit(page, url);
+  rows.push(['the browser before it opens the page', `${empty.toFixed(0)} MiB`, 'none']);
+  rows.push(...(await whenIdle(page, 40, 'second minute')), ...(await whenIdle(page, 110, 'fourth minute')));
   const interactive: number[] = [];
   const ready: number[] = [];
   const running: number[] = [];
@@ -168,23 +190,7 @@ try {
   rows.push(['apply (image present) -> 2 busybox pods Running', `${median(running)} ms`, '1000 ms']);
   rows.push(['reload -> previous objects listed', `${median(relisted)} ms`, '3000 ms']);
 
-  // idle is: the page has settled and collected its waste
-  await sleep(40_000);
-  const before = page.usage();
-  const seconds = 30;
-  await sleep(seconds * 1000);
-  const after = page.usage();
-  rows.push([
-    'idle cluster, 2 Linux nodes: CPU',
-    `${(((after.cpu - before.cpu) / seconds) * 100).toFixed(1)} % of a core`,
-    'under 5 %',
-  ]);
-  rows.push([
-    'idle cluster, 2 Linux nodes: memory (PSS, whole browser)',
-    `${after.memory.toFixed(0)} MiB`,
-    'under 600 MiB',
-  ]);
-  rows.push(['  of which the browser had before it opened the page', `${empty.toFixed(0)} MiB`, 'none']);
+  rows.push(...(await whenIdle(page, 40, 'after those reloads')));
   rows.push(...(await whenWarm(page)));
   const added: number[] = [];
   for (let round = 0; round < rounds; round++) added.push(await addNode(page));

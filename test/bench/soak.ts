@@ -1,5 +1,5 @@
 // npm run bench:soak: whether a page that stays open and busy grows. Pods are made, asked and deleted on its two Linux nodes all the time; every minute the least and
-// the most memory that the whole browser had after a round are printed. Nothing is asserted.
+// the most memory that the whole browser and the page's process had after a round are printed. Nothing is asserted.
 //
 //   npm run image && npm run build                    what it opens
 //   npm run bench:soak -- --minutes=480
@@ -11,6 +11,7 @@ import { wholeOption } from '../../scripts/lib/whole-option.ts';
 import { defaultClusterConfig } from '../../src/sandbox/config.ts';
 import type {} from '../../src/ui/automation.ts';
 import { type BareBrowser, openBareBrowser } from './bare-browser.ts';
+import type { Usage } from './browser-usage.ts';
 
 const minutes = wholeOption(process.argv, 'minutes', 30);
 const skipped = wholeOption(process.argv, 'skip', 300);
@@ -57,16 +58,18 @@ async function soak(page: BareBrowser): Promise<void> {
   const begun = await now();
   let [rounds, good] = [0, 0];
   for (let minute = 0; minute <= minutes; minute += isHurried ? 15 : 1) {
-    const seen = [];
+    const seen: Usage[] = [];
     for (; (await now()) < begun + minute * 60_000; rounds++) {
       const { stdout } = await page.evaluate((script) => window.drydock.shell(script), round.script);
       if (stdout.includes(round.good)) good++;
       if (isHurried) await page.evaluate((time) => window.drydock.cluster?.clock.fastForward(time), skipped * 1000);
-      seen.push(page.usage().memory);
+      seen.push(page.usage());
     }
     if (seen.length === 0) continue;
     const done = `${rounds * round.pods} pods, ${good} of ${rounds} rounds went well`;
-    console.log(`minute ${minute}: ${Math.min(...seen).toFixed(0)} to ${Math.max(...seen).toFixed(0)} MiB, ${done}`);
+    const range = (of: keyof Usage) =>
+      [Math.min, Math.max].map((end) => end(...seen.map((each) => each[of])).toFixed(0)).join(' to ');
+    console.log(`minute ${minute}: ${range('memory')} MiB, the page's own ${range('page')}, ${done}`);
   }
 }
 
