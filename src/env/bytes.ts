@@ -1,6 +1,9 @@
 // Bytes as streams and back, within the thread. A Blob's bytes come from the browser's storage, through tasks of the lowest priority: on a busy machine
 // each chunk of 64 KiB was seen to take seconds.
 
+/** Takes the bytes, and gives what reads a part of them. */
+export type PutAside = (bytes: Uint8Array) => (from: number, to: number) => Uint8Array;
+
 /** Text as UTF-8; bytes as they are. */
 export const toBytes = (content: string | Uint8Array): Uint8Array =>
   typeof content === 'string' ? new TextEncoder().encode(content) : content;

@@ -5,8 +5,7 @@
 // Invariant: a page is brought once; what the guest writes to it afterwards stays.
 
 import { deflateSync, inflateSync } from 'fflate';
-import { concat, wordBytes } from '../env/bytes.ts';
-import type { PutAside } from '../env/worker/scratch-file.ts';
+import { concat, type PutAside, wordBytes } from '../env/bytes.ts';
 import { pageSize } from './page-watch.ts';
 
 /** Pages that are packed, and brought, together. */

@@ -8,9 +8,9 @@
 // - all guest time comes from `microtick`, which is imported by the wasm module and also a static of the class behind `emulator.v86`.
 
 import type { V86 as V86Class, V86Options } from 'v86';
+import type { PutAside } from '../env/bytes.ts';
 import { createTurns } from '../env/turns.ts';
 import { collectWasteAfterWork, collectWasteSoon } from '../env/waste.ts';
-import type { PutAside } from '../env/worker/scratch-file.ts';
 import { type ColdPages, openColdPages } from './cold-pages.ts';
 import { type GuestClock, startGuestClock } from './guest-clock.ts';
 import { instructionsSince, keepTranslationsSmall, type Translations, translateUnderLoad } from './guest-code.ts';
