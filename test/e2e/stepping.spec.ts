@@ -108,7 +108,8 @@ test('the timeline tells the whole chain in sentences, and every row is a trace 
   await expect(page.getByText('What came of it? You scaled Deployment crew.')).toBeVisible();
 
   const rows = page.locator('.event');
-  await expect.poll(() => rows.count()).toBeGreaterThan(12);
+  // how many rows come after this one depends on which process reported last
+  await expect(rows.filter({ hasText: 'Container main runs in Pod crew-' })).toBeVisible();
   const texts = await rows.evaluateAll((elements) =>
     elements.map((each) => (each.querySelector('.what')?.textContent ?? '').trim()),
   );
