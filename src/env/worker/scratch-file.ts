@@ -21,7 +21,8 @@ export function inScratchFile(delay: number): PutAside {
     return (from, to) => {
       if (place instanceof Uint8Array) return place.subarray(from, to);
       const part = new Uint8Array(to - from);
-      if (place.read(part, { at: from }) < part.length) throw new Error("the browser has cleared this site's files");
+      // not `<`: of a file that is gone, Chromium's private windows report no short count
+      if (place.read(part, { at: from }) !== part.length) throw new Error("the browser has cleared this site's files");
       return part;
     };
   };
