@@ -15,6 +15,7 @@ import { type ColdPages, openColdPages } from './cold-pages.ts';
 import { type GuestClock, startGuestClock } from './guest-clock.ts';
 import { instructionsSince, keepTranslationsSmall, type Translations, translateUnderLoad } from './guest-code.ts';
 import { restOf } from './guest-rest.ts';
+import { attachInterpreter, callingInterpreter } from './interpreter/index.ts';
 import { type Processor, pageWalkPort, reportingPageWalks, watchPages } from './page-watch.ts';
 import { restoreState, type Saveable, saveState } from './saved-state.ts';
 import { type EmulatedFileSystem, SharedFiles } from './shared-files.ts';
@@ -78,7 +79,11 @@ const firstTranslation = 1024;
 const wastefulInstructions = 100_000_000;
 
 interface Imports {
-  env: { microtick(): number; io_port_write32(port: number, value: number): void };
+  env: {
+    microtick(): number;
+    io_port_write32(port: number, value: number): void;
+    __indirect_function_table: WebAssembly.Table;
+  };
 }
 
 interface Internals {
@@ -131,7 +136,7 @@ export async function createEmulator(
   { putAside, onPage }: LocalOptions = {},
 ): Promise<LocalEmulator> {
   const { V86 } = await import('v86');
-  let wasm = reportingPageWalks(parts.wasm);
+  let wasm = callingInterpreter(reportingPageWalks(parts.wasm));
   let onPageWalk = (_address: number) => {};
   let clock: GuestClock | undefined;
   let setJitConfig = (_index: number, _value: number) => {};
@@ -169,9 +174,11 @@ export async function createEmulator(
       const writePort = imports.env.io_port_write32;
       imports.env.io_port_write32 = (port, value) =>
         port === pageWalkPort ? onPageWalk(value) : writePort(port, value);
-      const program = WebAssembly.instantiate(wasm, imports as unknown as WebAssembly.Imports);
+      const program = WebAssembly.instantiate(wasm, imports as unknown as WebAssembly.Imports).then(({ instance }) =>
+        attachInterpreter(instance, imports.env.__indirect_function_table),
+      );
       wasm = new Uint8Array(); // v86 keeps this function, and what it sees
-      const { instance } = await program.catch((error) => {
+      const instance = await program.catch((error) => {
         refuse(error); // v86 itself would tell nobody
         return new Promise<never>(() => {});
       });

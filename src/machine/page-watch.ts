@@ -7,7 +7,7 @@
 //
 // Invariant: a page is told of before its first use since the restore, page tables included; mostly again later.
 
-import { leb128, withPrologue } from './wasm-prologue.ts';
+import { leb128, withInsertion } from './wasm-insertion.ts';
 
 export const pageSize = 4096;
 
@@ -32,11 +32,13 @@ export interface Processor {
 /** v86's module, so that it calls its import `io_port_write32(pageWalkPort, address)` before it looks up a virtual address. */
 export function reportingPageWalks(wasm: ArrayBuffer): Uint8Array<ArrayBuffer> {
   const [i32Const, localGet, call] = [0x41, 0x20, 0x10];
-  return withPrologue(new Uint8Array(wasm), 'do_page_walk', (indexOf) => [
-    ...[i32Const, pageWalkPort & 127],
-    ...[localGet, 0],
-    ...[call, ...leb128(indexOf('io_port_write32'))],
-  ]);
+  return withInsertion(new Uint8Array(wasm), 'do_page_walk', (indexOf) => ({
+    instructions: [
+      ...[i32Const, pageWalkPort & 127],
+      ...[localGet, 0],
+      ...[call, ...leb128(indexOf('io_port_write32'))],
+    ],
+  }));
 }
 
 /** Has the devices call `onPage` with the numbers of pages. Gives what does so for the processor: it is to be called with the address of each page walk. */

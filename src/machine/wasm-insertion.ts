@@ -1,4 +1,4 @@
-// Puts instructions in front of one function of a WebAssembly module. Nothing else in the module changes, and no index moves.
+// Puts instructions into one function of a WebAssembly module. Nothing else in the module changes, and no index moves.
 
 import { concat } from '../env/bytes.ts';
 
@@ -53,14 +53,29 @@ const sized = (parts: Uint8Array[]) => [
 const endsWith = (name: Uint8Array, end: string) =>
   [...end].every((letter, at) => name[name.length - end.length + at] === letter.charCodeAt(0));
 
+export interface Insertion {
+  instructions: number[];
+  /** Bytes that the function's code has once. Left out: the instructions come first. */
+  behind?: number[];
+}
+
+/** Where `wanted` ends in `code`. Throws unless it is there once. */
+function endOf(wanted: readonly number[], code: Uint8Array): number {
+  const ends: number[] = [];
+  for (let at = 0; at < code.length; at++)
+    if (wanted.every((byte, offset) => code[at + offset] === byte)) ends.push(at + wanted.length);
+  if (ends.length !== 1) throw new Error(`the WebAssembly module has ${ends.length} places for what needs one`);
+  return ends[0] as number;
+}
+
 /**
- * The module with `prologue` as the first instructions of the function `name`. Functions are found by how their names end, since compilers put much in front;
+ * The module with further instructions in the function `name`. Functions are found by how their names end, since compilers put much in front;
  * all of them must have one. Throws if there is no such function.
  */
-export function withPrologue(
+export function withInsertion(
   module: Uint8Array,
   name: string,
-  prologue: (indexOf: (name: string) => number) => number[],
+  insertion: (indexOf: (name: string) => number) => Insertion,
 ): Uint8Array<ArrayBuffer> {
   const sections = new Cursor(module, headerLength).sections();
   const code = sections.find(({ id }) => id === sectionIds.code);
@@ -84,7 +99,9 @@ export function withPrologue(
   const body = new Cursor(bodies.sized());
   // its locals: pairs of count and type
   for (let left = 2 * body.number(); left > 0; left--) body.number();
-  const changed = [body.bytes.subarray(0, body.at), Uint8Array.from(prologue(indexOf)), body.bytes.subarray(body.at)];
+  const { instructions, behind } = insertion(indexOf);
+  const at = behind ? endOf(behind, body.bytes) : body.at;
+  const changed = [body.bytes.subarray(0, at), Uint8Array.from(instructions), body.bytes.subarray(at)];
   return concat([
     module.subarray(0, code.from),
     ...sized([before, ...sized(changed), bodies.bytes.subarray(bodies.at)]),

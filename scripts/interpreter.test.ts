@@ -1,0 +1,7 @@
+import { expect, it } from 'vitest';
+import { madeFrom } from '../src/machine/interpreter/program.ts';
+import { sourceHash } from './interpreter.mjs';
+
+it('the interpreter was compiled from the sources beside it (if not: npm run interpreter)', () => {
+  expect(madeFrom).toBe(sourceHash());
+});

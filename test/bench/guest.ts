@@ -1,0 +1,60 @@
+// npm run bench:guest: how fast a node does short work, which is interpreted, with our interpreter and with v86's own. One machine under Node; they take turns.
+// Printed, never asserted. Run `npm run image` first.
+
+import { slot } from '../../src/machine/interpreter/index.ts';
+import { Machine } from '../../src/machine/machine.ts';
+import { builtImage } from '../../src/machine/testing/image.ts';
+
+const rounds = 9;
+const works = {
+  'programs start': 'for i in 1 2 3 4 5 6 7 8 9; do /bin/true; done',
+  'namespaces come and go': 'for i in 1 2 3; do unshare -n -m true; done',
+  'nft loads and lists': 'nft list tables',
+  'a shell counts': 'i=0; while [ $i -lt 1000 ]; do i=$((i + 1)); done',
+};
+
+/** A module whose function `f` gives back its argument: in our interpreter's place it leaves everything to v86. */
+const identity = Buffer.from('0061736d0100000001060160017f017f03020100070501016600000a0601040020000b', 'hex');
+
+interface V86Module {
+  table: WebAssembly.Table;
+  exports: { memory: WebAssembly.Memory; set_jit_config(index: number, value: number): void };
+}
+
+/** A machine that translates nothing, with the insides of its emulator. */
+async function boot(): Promise<V86Module & { machine: Machine }> {
+  const { instantiate } = WebAssembly;
+  let v86!: V86Module;
+  WebAssembly.instantiate = (async (bytes: BufferSource, imports: WebAssembly.Imports) => {
+    const made = await instantiate(bytes, imports);
+    v86 ??= { table: imports['env']?.['__indirect_function_table'], exports: made.instance.exports } as V86Module;
+    return made;
+  }) as typeof instantiate;
+  const machine = await Machine.boot({ image: await builtImage() });
+  WebAssembly.instantiate = instantiate;
+  v86.exports.set_jit_config(0, 1);
+  return { ...v86, machine };
+}
+
+const { machine, table, exports } = await boot();
+const interpreters = [table.get(slot), new WebAssembly.Instance(new WebAssembly.Module(identity)).exports['f']];
+const counter = () => new DataView(exports.memory.buffer).getUint32(664, true);
+const median = (values: number[]) => values.toSorted((a, b) => a - b)[values.length >> 1] ?? Number.NaN;
+
+console.log(`millions of instructions a second, medians of ${rounds}\n${''.padEnd(24)}  ours   v86`);
+for (const [name, script] of Object.entries(works)) {
+  const speeds = interpreters.map((): number[] => []);
+  for (let round = 0; round < rounds; round++)
+    for (const [at, interpreter] of interpreters.entries()) {
+      table.set(slot, interpreter);
+      const [counted, begun] = [counter(), performance.now()];
+      const { exitCode, stderr } = await machine.agent.run({
+        command: ['sh', '-c', script],
+        env: ['PATH=/usr/sbin:/usr/bin:/sbin:/bin'],
+      });
+      if (exitCode !== 0) throw new Error(new TextDecoder().decode(stderr));
+      speeds[at]?.push(((counter() - counted) >>> 0) / (performance.now() - begun) / 1000);
+    }
+  console.log(name.padEnd(24) + speeds.map((each) => median(each).toFixed(0).padStart(6)).join(''));
+}
+await machine.stop();
