@@ -130,7 +130,7 @@ function installNode({ rootfs, layouts, snapshot }) {
     runtimeVersion: /version (\S+)/.exec(facts.crun)?.[1] ?? 'unknown',
     files: {
       state: put('state.bin.gz', join(snapshot, 'state.bin.gz')),
-      coldPages: put('cold-pages.bin', join(snapshot, 'state.bin.cold')),
+      coldPages: { ...put('cold-pages.bin', join(snapshot, 'state.bin.cold')), checksum: facts.coldChecksum },
       bios: put('bios.bin', join(rootfs, 'bios.bin')),
       vgaBios: put('vgabios.bin', join(rootfs, 'vgabios.bin')),
       wasm: put('v86.wasm', wasmPath),

@@ -1,7 +1,8 @@
-// Finds the pages of a saved machine that every node uses, by having one join a network and run pods. A page that is missed here costs a moment when it is first used.
+// Finds the pages of a saved machine that every node uses, by having two join a network, run pods and call each other's. A page that is missed here costs a moment when it is first used.
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import type { EndpointSlice, Service } from '../../src/api/generated/types.ts';
 import { plainContainer, plainSandbox } from '../../src/cri/plain-config.ts';
 import { ImageStore } from '../../src/cri/v86/images.ts';
 import { V86Os } from '../../src/cri/v86/os.ts';
@@ -16,50 +17,57 @@ import { createMemoryDisks } from '../../src/env/simulated/memory-disk.ts';
 import { createEmulator } from '../../src/machine/emulator.ts';
 import type { NodeImage } from '../../src/machine/image.ts';
 import { Machine } from '../../src/machine/machine.ts';
+import { nftablesBackend } from '../../src/proxy/nftables/backend.ts';
+import { routesOf } from '../../src/proxy/routes.ts';
 
-/** Of the kinds that kube-proxy writes. */
-const rules = `table ip rehearsal {
-  comment "rules"
-  set addresses { type ipv4_addr; elements = { 10.96.0.2 comment "one" }; }
-  chain service {
-    ip saddr != 10.244.0.0/16 meta mark set meta mark | 0x4000
-    meta l4proto tcp dnat ip addr . port to numgen random mod 2 map { 0 : 10.244.1.2 . 80, 1 : 10.244.1.3 . 80 }
-  }
-  map services { type ipv4_addr . inet_proto . inet_service : verdict; elements = { 10.96.0.2 . tcp . 80 : goto service }; }
-  chain output { type nat hook output priority -100; ip daddr . meta l4proto . th dport vmap @services; }
-  chain input { type filter hook input priority -110; ct state new fib daddr type local tcp dport 1 reject; }
+interface Node {
+  /** 1 or 2. */
+  number: number;
+  machine: Machine;
+  runtime: V86Runtime;
+  os: V86Os;
 }
-`;
+
+const clusterCidr = '10.244.0.0/16';
+const serviceIp = '10.96.0.10';
+const addressOf = (number: number) => `172.18.0.${number + 1}`;
+const rangeOf = (number: number) => `10.244.${number}.0/24`;
 
 /** `layouts`: the directory of the container images. */
 export async function usedPages(image: NodeImage, layouts: string): Promise<Set<number>> {
   const used = new Set<number>();
-  const machine = await Machine.boot({
-    image,
-    createEmulator: (parts, listeners) => createEmulator(parts, listeners, { onPage: (page) => used.add(page) }),
-  });
-  const disk = createMemoryDisks().open('node');
-  const env = createNodeEnv('node', { network: new LocalNetwork(), clock: new ScaledClock(), disk });
   const registry = new Registry(
     async (path) => new Response(readFileSync(join(layouts, path.slice('images/'.length)))),
   );
-  const images = new ImageStore(machine, registry, image.manifest.preloaded);
-  const sandboxes = new Sandboxes(env, machine.agent);
-  await rehearse(new V86Runtime(env, machine.agent, images, sandboxes, ''), new V86Os(env, machine, sandboxes));
-  await machine.stop();
+  const nodes: Node[] = [];
+  for (const number of [1, 2]) {
+    const machine = await Machine.boot({
+      image,
+      onFrames: (frames) => nodes.find((node) => node.number !== number)?.machine.receiveFrames(frames),
+      createEmulator: (parts, listeners) => createEmulator(parts, listeners, { onPage: (page) => used.add(page) }),
+    });
+    const disk = createMemoryDisks().open('node');
+    const env = createNodeEnv('node', { network: new LocalNetwork(), clock: new ScaledClock(), disk });
+    const images = new ImageStore(machine, registry, image.manifest.preloaded);
+    const sandboxes = new Sandboxes(env, machine.agent);
+    const runtime = new V86Runtime(env, machine.agent, images, sandboxes, '');
+    nodes.push({ number, machine, runtime, os: new V86Os(env, machine, sandboxes) });
+  }
+  for (const act of [start, call, end]) await Promise.all(nodes.map(act));
   return used;
 }
 
-async function rehearse(runtime: V86Runtime, os: V86Os): Promise<void> {
-  const ranges = { podCidr: '10.244.1.0/24', clusterCidr: '10.244.0.0/16' };
+async function start({ number, machine, runtime, os }: Node): Promise<void> {
+  const { signal } = new AbortController();
+  await machine.agent.batch(['address', 'lo', '172.18.0.1/32']);
   await os.configureNetwork({
     nodeName: 'node',
-    nodeIp: '172.18.0.2',
-    ...ranges,
-    routes: [{ podCidr: '10.244.2.0/24', via: '172.18.0.3' }],
+    nodeIp: addressOf(number),
+    podCidr: rangeOf(number),
+    clusterCidr,
+    routes: [{ podCidr: rangeOf(3 - number), via: addressOf(3 - number) }],
   });
-  const { signal } = new AbortController();
-  await Promise.all([os.info(), os.applyNftables(rules), os.watchFiles('/tmp/watched', signal, () => {})]);
+  await Promise.all([os.info(), os.watchFiles('/tmp/watched', signal, () => {})]);
   await Promise.all([os.ports.listen(53, signal), os.ports.accept(53, signal, () => {})]);
   for (const name of ['a', 'b', 'c', 'd', 'e']) {
     const hostPath = await os.volumePath(name, 'files');
@@ -71,12 +79,39 @@ async function rehearse(runtime: V86Runtime, os: V86Os): Promise<void> {
     await runtime.startContainer(container);
     await runtime.execSync(container, ['httpd', '-h', '/files'], 60);
   }
-  await os.run(['timeout', '5', 'wget', '-qO-', '10.96.0.2']);
+}
+
+/** A Service's endpoints come and go; then it leads to the other node. */
+async function call({ number, os }: Node): Promise<void> {
+  const proxy = nftablesBackend(os);
+  const node = { nodeName: 'node', nodeIp: addressOf(number), clusterCidr };
+  const ports = ['TCP', 'UDP'].map((protocol) => ({ name: protocol.toLowerCase(), protocol, port: 80 }));
+  const service: Service = {
+    apiVersion: 'v1',
+    kind: 'Service',
+    metadata: { namespace: 'default', name: 'web' },
+    spec: { clusterIP: serviceIp, ports },
+  };
+  for (const pods of [[2, 3], [], [2], [2, 3]]) {
+    const slice: EndpointSlice = {
+      apiVersion: 'discovery.k8s.io/v1',
+      kind: 'EndpointSlice',
+      metadata: { namespace: 'default', name: 'web', labels: { 'kubernetes.io/service-name': 'web' } },
+      addressType: 'IPv4',
+      ports,
+      endpoints: pods.map((pod) => ({ addresses: [`10.244.${3 - number}.${pod}`] })),
+    };
+    await proxy.next(routesOf([service], [slice], node), node)?.write();
+  }
+  const { exitCode } = await os.run(['timeout', '120', 'wget', '-qO-', serviceIp]);
+  if (exitCode !== 0) throw new Error("a node did not reach the other's pods");
+}
+
+async function end({ machine, runtime, os }: Node): Promise<void> {
   await Promise.all([runtime.stats(), os.usage(), os.pids()]);
-  await os.applyNftables('flush chain ip rehearsal service; delete element ip rehearsal addresses { 10.96.0.2 }\n');
-  await os.applyNftables('delete table ip rehearsal\n');
   for (const { id } of await runtime.listPodSandboxes()) {
     await runtime.stopPodSandbox(id);
     await runtime.removePodSandbox(id);
   }
+  await machine.stop();
 }

@@ -4,9 +4,11 @@
 
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { deflateRawSync } from 'node:zlib';
 import { unpackBytes } from '../../src/cri/v86/layer-bytes.ts';
 import { applyNftables } from '../../src/cri/v86/nftables.ts';
 import { streamOf } from '../../src/env/bytes.ts';
+import { checksum } from '../../src/env/disk-checksum.ts';
 import { Agent } from '../../src/machine/agent.ts';
 import { packColdPages } from '../../src/machine/cold-pages.ts';
 import { createEmulator } from '../../src/machine/emulator.ts';
@@ -172,9 +174,11 @@ const whole = await emulator.save();
 const manifest = { memoryMiB, preloaded } as NodeImageManifest;
 const { state, cold } = splitState(whole, await usedPages({ ...hardware, manifest, state: whole }, imagesDirectory));
 say('rehearsed');
-writeFileSync(`${out}.cold`, packColdPages(cold));
+const packed = packColdPages(cold, (bytes) => deflateRawSync(bytes, { level: 9 }));
+writeFileSync(`${out}.cold`, packed);
 writeFileSync(out, new Uint8Array(state));
-writeFileSync(`${out}.json`, JSON.stringify({ crun: version.split('\n')[0], kernel: version.split('\n')[1] }));
+const [crun, release] = version.split('\n');
+writeFileSync(`${out}.json`, JSON.stringify({ crun, kernel: release, coldChecksum: checksum(packed) }));
 say(`saved ${(state.byteLength / 1048576).toFixed(1)} MiB, and ${(cold.size / 256).toFixed(1)} MiB of cold pages`);
 clearTimeout(limit);
 process.exit(0);

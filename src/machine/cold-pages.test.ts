@@ -1,3 +1,4 @@
+import { deflateRawSync } from 'node:zlib';
 import { expect, test } from 'vitest';
 import { openColdPages, packColdPages } from './cold-pages.ts';
 import { pageSize } from './page-watch.ts';
@@ -5,7 +6,10 @@ import { pageSize } from './page-watch.ts';
 /** Every second of 80 pages is cold, and filled with its number: two groups and a half. */
 function open() {
   const numbers = Array.from({ length: 40 }, (_, at) => 2 * at + 1);
-  const file = packColdPages(new Map(numbers.map((page) => [page, new Uint8Array(pageSize).fill(page)])));
+  const file = packColdPages(
+    new Map(numbers.map((page) => [page, new Uint8Array(pageSize).fill(page)])),
+    deflateRawSync,
+  );
   const memory = new Uint8Array(80 * pageSize);
   const lastBytes = (...pages: number[]) => pages.map((page) => memory[(page + 1) * pageSize - 1]);
   return { cold: openColdPages(file.buffer, memory), memory, lastBytes };

@@ -4,7 +4,7 @@
 //
 // Invariant: a page is brought once; what the guest writes to it afterwards stays.
 
-import { deflateSync, inflateSync } from 'fflate';
+import { inflateSync } from 'fflate';
 import { concat, type PutAside, wordBytes } from '../env/bytes.ts';
 import { pageSize } from './page-watch.ts';
 
@@ -17,13 +17,16 @@ export interface ColdPages {
   bringAll(): void;
 }
 
-/** `pages`: by their numbers, ascending. */
-export function packColdPages(pages: ReadonlyMap<number, Uint8Array>): Uint8Array<ArrayBuffer> {
+/** `pages`: by their numbers, ascending. `deflate`: RFC 1951, without a wrapper. */
+export function packColdPages(
+  pages: ReadonlyMap<number, Uint8Array>,
+  deflate: (bytes: Uint8Array) => Uint8Array,
+): Uint8Array<ArrayBuffer> {
   const all = [...pages.values()];
   const groups: Uint8Array[] = [];
   const ends: number[] = [];
   for (let at = 0; at < all.length; at += groupSize) {
-    const group = deflateSync(concat(all.slice(at, at + groupSize)), { level: 9 });
+    const group = deflate(concat(all.slice(at, at + groupSize)));
     groups.push(group);
     ends.push((ends.at(-1) ?? 0) + group.length);
   }

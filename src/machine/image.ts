@@ -1,11 +1,13 @@
 // What scripts/build-node-image.mjs leaves in public/node: a manifest and the files it names.
 
-import { hexOf } from '../env/bytes.ts';
+import { checksum } from '../env/disk-checksum.ts';
 
 export interface ImageFile {
   name: string;
   size: number;
   sha256: string;
+  /** Of a file whose damage would show long after the start, as a program that crashes. A tenth of the work of SHA-256. */
+  checksum?: number;
 }
 
 export interface NodeImageManifest {
@@ -47,18 +49,14 @@ export async function loadNodeImage(fetchFile: FetchFile): Promise<NodeImage | u
   const get = async (file: ImageFile) => {
     const response = await fetchFile(fileOf(file));
     if (!response.ok) throw new Error(`node image: ${file.name}: ${response.status} ${response.statusText}`);
-    return response.arrayBuffer();
-  };
-  // damage there would show long after the start, as a program that crashes
-  const checked = async (file: ImageFile) => {
-    const bytes = await get(file);
-    const found = hexOf(new Uint8Array(await crypto.subtle.digest('SHA-256', bytes)));
-    if (found !== file.sha256) throw new Error(`node image: ${file.name} is damaged`);
+    const bytes = await response.arrayBuffer();
+    if (file.checksum !== undefined && checksum(new Uint8Array(bytes)) !== file.checksum)
+      throw new Error(`node image: ${file.name} is damaged`);
     return bytes;
   };
   const [state, coldPages, bios, vgaBios, wasm] = await Promise.all([
     get(manifest.files.state),
-    manifest.files.coldPages && checked(manifest.files.coldPages),
+    manifest.files.coldPages && get(manifest.files.coldPages),
     get(manifest.files.bios),
     get(manifest.files.vgaBios),
     get(manifest.files.wasm),

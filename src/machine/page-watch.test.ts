@@ -1,5 +1,6 @@
 // That nothing reaches a guest's memory unseen is judged on the real machine.
 
+import { deflateRawSync } from 'node:zlib';
 import { expect, onTestFinished, test } from 'vitest';
 import { sameBytes } from '../env/bytes.ts';
 import { packColdPages } from './cold-pages.ts';
@@ -46,7 +47,7 @@ test.skipIf(!imageIsBuilt)(
       untold.flatMap(([page, bytes]) => (sameBytes(bytes, cold.get(page) ?? Uint8Array.of()) ? [] : page)),
     ).toEqual([]);
     expect(said).toMatch(/^\d+ \d{7,}\n$/);
-    expect((await work({ ...image, state, coldPages: packColdPages(cold).buffer })).said).toBe(said);
+    expect((await work({ ...image, state, coldPages: packColdPages(cold, deflateRawSync).buffer })).said).toBe(said);
   },
   240_000,
 );
