@@ -35,6 +35,18 @@ describe.skipIf(!imageIsBuilt)(
       return decoder.decode(stdout) + decoder.decode(stderr);
     };
 
+    test('the kernel does not keep the names of pods that are gone', async () => {
+      const kept: number[] = [];
+      for (let made = 0; made < 100; made++) {
+        const config = sandboxConfig('pod', { hostNetwork: true, resources: { pids: 9 } });
+        await node.runtime.removePodSandbox(await node.runtime.runPodSandbox(config));
+        const state = await node.os.readFile('/proc/sys/fs/dentry-state', 100);
+        kept.push(Number(decoder.decode(state).split('\t')[1]));
+      }
+      expect(Math.max(...kept)).toBeGreaterThan(200);
+      expect(Math.min(...kept)).toBeLessThan(50);
+    });
+
     test('the machine tells what it uses: no less than a container that never rests', async () => {
       const { sandbox, id } = await start(['sh', '-c', 'while :; do :; done']);
       const look = async () => {

@@ -13,6 +13,10 @@ import { HostPorts } from './host-ports.ts';
 
 export const bridge = 'cni0';
 
+/** The kernel remembers names in /proc and /sys of pods that are gone, 3.5 KiB for each, until memory runs short: after so many pods it is told to forget. */
+const forgottenTogether = 100;
+const forgetNames = ['file', '/proc/sys/vm/drop_caches', '200', '2'];
+
 export interface Sandbox {
   status: PodSandboxStatus;
   config: PodSandboxConfig;
@@ -32,6 +36,7 @@ export class Sandboxes {
   private readonly ports: HostPorts;
   private network: NodeNetworkConfig | undefined;
   private pool: AddressPool | undefined;
+  private removed = 0;
 
   constructor(env: Env, agent: Agent) {
     this.env = env;
@@ -163,6 +168,8 @@ export class Sandboxes {
     await this.stop(sandbox);
     await this.removeFiles(sandbox.directory, sandbox.config);
     this.all.delete(sandbox.status.id);
+    // twice: a name that was used since the last time is spared once
+    if (++this.removed % forgottenTogether === 0) await this.agent.batch([...forgetNames, ...forgetNames]);
   }
 
   /** The pod's cgroup stays while another of its sandboxes has containers in it. */
