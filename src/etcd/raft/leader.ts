@@ -37,6 +37,7 @@ export function broadcastAppend(raft: Raft): void {
 }
 
 export function broadcastHeartbeat(raft: Raft, context = raft.pendingReads.at(-1)?.context): void {
+  raft.heartbeatElapsed = 0;
   const sent = raft.config.readMode === 'lease' ? raft.time : undefined;
   for (const [id, progress] of raft.progress) {
     if (id === raft.id) continue;
@@ -164,9 +165,16 @@ function handleAppendResponse(raft: Raft, m: Message): void {
   if (maybeCommit(raft)) {
     for (const read of raft.earlyReads.splice(0)) readIndex(raft, read);
     broadcastAppend(raft);
+    if (!needsHeartbeat(raft)) raft.heartbeatElapsed = 0;
   } else if (wasPaused && m.from !== raft.id) sendAppend(raft, m.from, true);
   if (m.from !== raft.id) while (sendAppend(raft, m.from, false));
   if (m.from === raft.transferee && progress.match === raft.log.lastIndex) handOver(raft, m.from);
+}
+
+/** Whether a heartbeat would do more than an append to all: confirm a read, or find out what a follower has missed. */
+function needsHeartbeat({ id, pendingReads, progress }: Raft): boolean {
+  const isBehind = ({ state, inflight }: Progress) => state !== 'replicate' || inflight.length > 1;
+  return pendingReads.length > 0 || [...progress].some(([member, its]) => member !== id && isBehind(its));
 }
 
 function handleHeartbeatResponse(raft: Raft, m: Message): void {

@@ -141,10 +141,7 @@ export class Raft {
         checkQuorum(this);
         this.transferee = '';
       }
-      if (this.role === 'leader' && this.heartbeatElapsed >= this.config.heartbeatTicks) {
-        this.heartbeatElapsed = 0;
-        broadcastHeartbeat(this);
-      }
+      if (this.role === 'leader' && this.heartbeatElapsed >= this.config.heartbeatTicks) broadcastHeartbeat(this);
       return;
     }
     this.electionElapsed++;
