@@ -117,10 +117,10 @@ ${block.view.message}` : ''}"
     width: 50%;
     height: 2px;
     background: linear-gradient(90deg, transparent, var(--tone), transparent);
-    animation: work 1.1s linear infinite;
+    animation: work 1.1s steps(22) infinite;
   }
 
-  /* moved by the compositor alone: nodes that start containers need the processor more than this */
+  /* moved by the compositor alone, in every third frame: nodes that start containers need the processor more than this */
   @keyframes work {
     from {
       transform: translateX(-100%);

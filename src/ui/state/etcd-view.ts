@@ -1,6 +1,7 @@
 // An etcd member's account of itself (Cluster.inspect) as the picture reads it. Fields a member does not tell are left out.
 
 import type { Json } from '../../env/env.ts';
+import type { Cluster } from '../../sandbox/cluster.ts';
 
 export interface EtcdView {
   role?: 'leader' | 'follower' | 'candidate' | 'learner' | undefined;
@@ -39,4 +40,29 @@ export function viewEtcd(said: Json | undefined): EtcdView | undefined {
     revision: number('revision', 'currentRevision'),
     compactRevision: number('compactRevision'),
   };
+}
+
+/** The newest word of each member that runs. */
+export class MemberViews {
+  told: Readonly<Record<string, EtcdView>> = {};
+  readonly #cluster: Pick<Cluster, 'processes' | 'inspect'>;
+  #turn = 0;
+
+  constructor(cluster: Pick<Cluster, 'processes' | 'inspect'>) {
+    this.#cluster = cluster;
+  }
+
+  /** Unless `all`, it asks those that have said nothing and one more, in turn: at rest only the revision moves, which each knows, and a question wakes two threads. */
+  async ask(all: boolean): Promise<void> {
+    const members = this.#cluster.processes().filter(({ role, state }) => role === 'etcd' && state === 'running');
+    const turn = this.#turn++ % members.length;
+    const said = await Promise.all(
+      members.map(async ({ name }, at) => {
+        const known = all || at === turn ? undefined : this.told[name];
+        const view = known ?? viewEtcd(await this.#cluster.inspect(name).catch(() => undefined));
+        return view ? [[name, view] as const] : [];
+      }),
+    );
+    this.told = Object.fromEntries(said.flat());
+  }
 }

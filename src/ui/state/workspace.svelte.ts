@@ -22,7 +22,7 @@ import type { ConductorState } from '../../trace/conductor.ts';
 import { isDecision } from '../../trace/decisions.ts';
 import { Breaking } from './breaking.svelte.ts';
 import { Editing } from './editing.svelte.ts';
-import { type EtcdView, viewEtcd } from './etcd-view.ts';
+import { type EtcdView, MemberViews } from './etcd-view.ts';
 import { Explaining } from './explaining.svelte.ts';
 import { EditorFiles } from './files.svelte.ts';
 import { createFurtherLists } from './further-lists.ts';
@@ -73,8 +73,6 @@ export class Workspace {
   readonly explaining = new Explaining(this);
   readonly breaking = new Breaking(this);
   readonly stopping = new Stopping(this);
-  /** The members' newest answers, shown with the next pulse. */
-  #told: Readonly<Record<string, EtcdView>> = {};
 
   cluster = $state.raw<Cluster | undefined>();
   /** Why there is no cluster, when it could not be started. */
@@ -233,14 +231,18 @@ export class Workspace {
       this.behind = Math.floor(cluster.clock.behind / 1000) * 1000;
       this.timeNow = Math.floor(cluster.clock.now() / 1000) * 1000;
     };
+    // their answers are shown with the next pulse
+    const members = new MemberViews(cluster);
+    const askMembers = (all: boolean) => document.visibilityState !== 'hidden' && void members.ask(all);
     // what changes all the time, also at rest, changes together: each change on its own would have the page drawn once more
     const pulse = () => {
       const before = this.timeNow;
       clock();
-      if (this.timeNow === before && this.rate === 1 && !this.stopped && this.traffic.isCalm) return;
+      const isAtRest = this.rate === 1 && !this.stopped && this.traffic.isCalm;
+      if (this.timeNow === before && isAtRest) return;
       this.traffic.pulse();
-      if (JSON.stringify(this.#told) !== JSON.stringify(this.etcdNow)) this.etcdNow = this.#told;
-      void this.#askEtcd(cluster);
+      if (JSON.stringify(members.told) !== JSON.stringify(this.etcdNow)) this.etcdNow = members.told;
+      askMembers(!isAtRest);
     };
     const promise = () => {
       this.promised = cluster.storage?.promised;
@@ -279,7 +281,7 @@ export class Workspace {
       ),
     ];
     this.stopping.apply();
-    void this.#askEtcd(cluster);
+    askMembers(true);
   }
 
   release(): void {
@@ -287,16 +289,6 @@ export class Workspace {
     this.#endings = [];
     for (const list of this.lists) list.close();
     this.cluster = undefined;
-  }
-
-  async #askEtcd(cluster: Cluster): Promise<void> {
-    if (document.visibilityState === 'hidden') return;
-    const members = cluster.processes().filter((process) => process.role === 'etcd' && process.state === 'running');
-    const said = await Promise.all(
-      members.map(async ({ name }) => [name, viewEtcd(await cluster.inspect(name).catch(() => undefined))] as const),
-    );
-    if (this.cluster !== cluster) return;
-    this.#told = Object.fromEntries(said.filter((entry): entry is [string, EtcdView] => entry[1] !== undefined));
   }
 
   /** Whether the store is an etcd outside the page: only the lines to it are the cluster's. */
