@@ -4,18 +4,16 @@
 // - console ports from 2 on stay raw (/dev/vport*) only if the guest is never told that they are consoles, so SendEvent drops that event while booting;
 // - an input chunk takes one guest buffer, at most 4096 bytes, and is dropped when none is free (agent.ts counts them);
 // - the file system behind `filesystem: {}` is the property `fs9p`, whose methods keep their names in the published build (shared-files.ts);
-// - translations stand in the processor's table of functions, from 1024 on;
 // - all guest time comes from `microtick`, which is imported by the wasm module and also a static of the class behind `emulator.v86`.
 
 import type { V86 as V86Class, V86Options } from 'v86';
 import type { PutAside } from '../env/bytes.ts';
-import { createTurns } from '../env/turns.ts';
-import { collectWasteAfterWork, collectWasteSoon } from '../env/waste.ts';
+import { collectWasteSoon } from '../env/waste.ts';
 import { type ColdPages, openColdPages } from './cold-pages.ts';
 import { type GuestClock, startGuestClock } from './guest-clock.ts';
-import { instructionsSince, keepTranslationsSmall, type Translations, translateUnderLoad } from './guest-code.ts';
-import { restOf } from './guest-rest.ts';
+import { keepTranslationsSmall } from './guest-code.ts';
 import { attachInterpreter, callingInterpreter } from './interpreter/index.ts';
+import { type Paced, pace } from './pace.ts';
 import { type Processor, pageWalkPort, reportingPageWalks, watchPages } from './page-watch.ts';
 import { restoreState, type Saveable, saveState } from './saved-state.ts';
 import { type EmulatedFileSystem, SharedFiles } from './shared-files.ts';
@@ -75,8 +73,6 @@ export interface LocalEmulator extends Emulator {
 const agentPort = 2;
 const diskPort = 3;
 const consolePortEvent = 4;
-const firstTranslation = 1024;
-const wastefulInstructions = 100_000_000;
 
 interface Imports {
   env: {
@@ -88,39 +84,15 @@ interface Imports {
 
 interface Internals {
   fs9p: EmulatedFileSystem;
-  v86: {
+  v86: Paced & {
     cpu: Processor & {
       devices: { virtio_console?: { SendEvent(port: number, event: number, value: number): void } };
       io: { ports: { device?: object }[] };
-      wm: { wasm_table: WebAssembly.Table };
-      jit_clear_cache(): void;
-      /** Fires the timer if it is due; ms until it is. */
-      apic_timer(now: number): number;
     };
     constructor: { microtick: () => number };
-    /** Asks for `yield_callback(tick)` after a delay; a tick that is no longer the last one is ignored. */
-    yield(delay: number, tick: number): void;
-    yield_callback(tick: number): void;
     next_tick(delay: number): void;
-    unregister_yield(): void;
   };
   bus: { send(event: string, data: unknown): void };
-}
-
-function translationsOf(cpu: Internals['v86']['cpu'], setJitConfig: Translations['setJitConfig']): Translations {
-  const table = cpu.wm.wasm_table;
-  return {
-    setJitConfig,
-    count() {
-      let count = 0;
-      for (let at = firstTranslation; at < table.length; at++) if (table.get(at)) count++;
-      return count;
-    },
-    clear() {
-      cpu.jit_clear_cache();
-      collectWasteSoon();
-    },
-  };
 }
 
 /** v86 has an object for each of 65,536 ports, 3 MiB in all. Once its devices are made it changes none of them, so one does for all that lead nowhere. */
@@ -191,9 +163,9 @@ export async function createEmulator(
   const ready = new Promise<void>((resolve) => emulator.add_listener('emulator-ready', () => resolve()));
   await Promise.race([ready, refused]);
   const internals = emulator as unknown as Internals;
+  const { cpu } = internals.v86;
   let cold: ColdPages | undefined;
   if ('state' in parts.start) {
-    const { cpu } = internals.v86;
     cold = parts.start.coldPages && openColdPages(parts.start.coldPages, cpu.mem8, putAside);
     onPageWalk = watchPages(cpu, (page) => {
       cold?.bring(page);
@@ -206,23 +178,8 @@ export async function createEmulator(
   }
   const time = clock as unknown as GuestClock;
   internals.v86.constructor.microtick = time.now;
-  if (typeof process === 'undefined') {
-    // v86 would hand each turn to a worker of its own and take it back, which costs two changes of thread
-    internals.v86.unregister_yield();
-    const noteLoad = translateUnderLoad(translationsOf(internals.v86.cpu, setJitConfig));
-    // translations that v86 has replaced keep their machine code until they are collected
-    const noteWork = collectWasteAfterWork(wastefulInstructions);
-    const doneSince = instructionsSince(() => emulator.get_instruction_counter());
-    const askForTurn = createTurns((tick) => {
-      const instructions = doneSince();
-      noteLoad(instructions, time.now());
-      noteWork(instructions);
-      internals.v86.yield_callback(tick);
-    });
-    const untilTimer = () => internals.v86.cpu.apic_timer(time.now());
-    internals.v86.yield = (delay, tick) => askForTurn(restOf(delay, untilTimer), tick);
-  }
-  const console = internals.v86.cpu.devices.virtio_console;
+  pace(internals.v86, time, setJitConfig);
+  const console = cpu.devices.virtio_console;
   if (!('state' in parts.start) && console) {
     const sendEvent = console.SendEvent;
     console.SendEvent = function (port, event, value) {

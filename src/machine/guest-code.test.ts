@@ -1,26 +1,34 @@
 import { expect, test } from 'vitest';
 import { instructionsSince, translateUnderLoad } from './guest-code.ts';
 
-/** A guest whose emulator makes a translation in each 50 ms in which it may. `after`: works so many instructions a ms for a while; says whether it may then. */
+/** A guest whose emulator makes a translation in each second slice that it is shown. `after`: works so many instructions a ms for a while; says whether one was shown near the end. */
 function guest() {
-  const made = { count: 0, all: 0, cleared: 0 };
-  let [now, translates] = [0, true];
+  const made = { count: 0, all: 0, cleared: 0, shown: 0 };
+  let [now, shownAt] = [0, Number.NEGATIVE_INFINITY];
   const note = translateUnderLoad({
     setJitConfig(_, off) {
-      translates = off === 0;
+      if (off) return;
+      shownAt = now;
+      if (++made.shown % 2 === 0) Object.assign(made, { count: made.count + 1, all: made.all + 1 });
     },
     count: () => made.count,
     clear: () => Object.assign(made, { count: 0, cleared: made.cleared + 1 }),
   });
   const after = (ms: number, perMs: number) => {
-    for (const end = now + ms; now < end; now += 10) {
-      note(10 * perMs, now);
-      if (translates && perMs > 0 && now % 50 === 0) Object.assign(made, { count: made.count + 1, all: made.all + 1 });
-    }
-    return translates;
+    const slice = perMs > 5000 ? 1 : 10;
+    for (const end = now + ms; now < end; now += slice) note(slice * perMs, now);
+    return now - shownAt < 500;
   };
   return { after, made };
 }
+
+test('of long work the emulator is shown one slice in 32', () => {
+  const { after, made } = guest();
+  after(5000, 60_000);
+  const before = made.shown;
+  after(3200, 60_000);
+  expect(made.shown - before).toBe(100);
+});
 
 test('the emulator translates during long work, not for a burst or a trickle', () => {
   const { after } = guest();

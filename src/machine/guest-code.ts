@@ -5,7 +5,8 @@
 // the size of a function, so translations are kept small: one page of guest memory each instead of three.
 //
 // Still the optimizer takes 80 ms for a translation, and it takes nearly all, each of which then holds a quarter of a MiB. That pays for a program that computes, not for
-// the start of a node or a pod, which is over sooner: so the emulator translates only while its guest is hard at work. Short spells of that, such as pods that
+// the start of a node, a pod or a database, which is over sooner: so the emulator translates only while its guest is hard at work, and only pages whose
+// interpreting has cost as much as that. Short spells of that, such as pods that
 // come and go all day, would in time have all of the kernel translated: what piles up so is dropped now and then. What a long computation made is left alone.
 
 /** Modules larger than this are no translations: the emulator itself has 2 MB. */
@@ -16,9 +17,11 @@ const disabled = 0;
 const maxPages = 1;
 const maxExtraBasicBlocks = 3;
 
-/** Hard at work is who has done so many instructions beyond the usual number a millisecond. Interpreted, 30,000 are done in one. */
+/** Hard at work is who has done so many instructions beyond the usual number a millisecond. Interpreted, 60,000 are done in one. */
 const backlog = 40_000_000;
 const usual = 5000;
+/** v86 translates a page in which it has seen 200,000 instructions, and that number is fixed: so it is shown one slice of emulation in so many. */
+const shownOneIn = 32;
 
 /** A guest that does so much computes. Starting and ending pods without a pause is a quarter of it. */
 const computing = { instructions: 150_000_000, ms: 5000 };
@@ -56,10 +59,11 @@ export function translateUnderLoad(translations: Translations): (instructions: n
   const sweep = dropLeftovers(translations);
   let last = 0;
   let load = 0;
+  let slices = 0;
   return (instructions, now) => {
     load = Math.min(Math.max(0, load - (now - last) * usual) + instructions, 2 * backlog);
     last = now;
-    translations.setJitConfig(disabled, Number(load < backlog));
+    translations.setJitConfig(disabled, Number(load < backlog || ++slices % shownOneIn !== 0));
     sweep(instructions, now);
   };
 }

@@ -16,29 +16,28 @@ const works = {
 /** A module whose function `f` gives back its argument: in our interpreter's place it leaves everything to v86. */
 const identity = Buffer.from('0061736d0100000001060160017f017f03020100070501016600000a0601040020000b', 'hex');
 
-interface V86Module {
-  table: WebAssembly.Table;
-  exports: { memory: WebAssembly.Memory; set_jit_config(index: number, value: number): void };
-}
-
-/** A machine that translates nothing, with the insides of its emulator. */
-async function boot(): Promise<V86Module & { machine: Machine }> {
+/** A machine that translates nothing, with its emulator's table of functions and memory. */
+async function boot() {
   const { instantiate } = WebAssembly;
-  let v86!: V86Module;
+  let v86!: { table: WebAssembly.Table; memory: WebAssembly.Memory };
   WebAssembly.instantiate = (async (bytes: BufferSource, imports: WebAssembly.Imports) => {
     const made = await instantiate(bytes, imports);
-    v86 ??= { table: imports['env']?.['__indirect_function_table'], exports: made.instance.exports } as V86Module;
-    return made;
+    const table = imports?.['env']?.['__indirect_function_table'];
+    if (!table) return made;
+    const { exports } = made.instance;
+    v86 = { table, memory: exports['memory'] } as typeof v86;
+    (exports['set_jit_config'] as (disabled: 0, value: 1) => void)(0, 1);
+    return { instance: { exports: { ...exports, set_jit_config() {} } } };
   }) as typeof instantiate;
   const machine = await Machine.boot({ image: await builtImage() });
   WebAssembly.instantiate = instantiate;
-  v86.exports.set_jit_config(0, 1);
   return { ...v86, machine };
 }
 
-const { machine, table, exports } = await boot();
+const { machine, table, memory } = await boot();
 const interpreters = [table.get(slot), new WebAssembly.Instance(new WebAssembly.Module(identity)).exports['f']];
-const counter = () => new DataView(exports.memory.buffer).getUint32(664, true);
+/** v86's count of instructions. */
+const counter = () => new DataView(memory.buffer).getUint32(664, true);
 const median = (values: number[]) => values.toSorted((a, b) => a - b)[values.length >> 1] ?? Number.NaN;
 
 console.log(`millions of instructions a second, medians of ${rounds}\n${''.padEnd(24)}  ours   v86`);
