@@ -10,7 +10,9 @@ const usage = `usage: drydock [flags]            serve the page: a whole Kuberne
          --open                   open it in the browser
          --allow=HOST             images and manifests may come from this host though it is on this machine or its
                                   network (may be repeated)
-         --offline                fetch nothing from outside for the page but from such hosts
+         --registry-mirror=URL    images of Docker Hub are asked for there first; REGISTRY=URL: those of another
+                                  registry (may be repeated)
+         --offline                fetch nothing from outside for the page but from such hosts and mirrors
          --directory=DIR          serve another built page
          --docker=ADDRESSES       the page may make nodes of these Docker Engines (unix:///var/run/docker.sock,...)
          --etcd-servers=URLS      the page may keep its objects in these etcds, besides those on this machine's loopback

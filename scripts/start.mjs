@@ -1,7 +1,7 @@
 // npm start: from a fresh clone to the page in the browser. Installs; then builds and serves the page and boots the first Linux node side by side, which the page
 // takes in by itself. Container images that have to be made first come last.
 //
-//   npm start [-- --port=4173 --host=127.0.0.1 --open --allow=registry.lan:5000 --offline --docker=/var/run/docker.sock --etcd-servers=http://10.0.0.5:2379]
+//   npm start [-- --port=4173 --host=127.0.0.1 --open --allow=registry.lan:5000 --registry-mirror=https://mirror.lan --offline --docker=/var/run/docker.sock --etcd-servers=http://10.0.0.5:2379]
 
 import { cpSync, existsSync, readFileSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
@@ -14,7 +14,7 @@ async function servePage() {
   const { openPage, readPageFlags, showPage } = await import(
     pathToFileURL(await bundle('src/bridge/site/command.ts')).href
   );
-  const { host, port, open, allow, offline, docker, etcd } = readPageFlags(process.argv.slice(2));
+  const { host, port, open, outside, docker, etcd } = readPageFlags(process.argv.slice(2));
   console.log('building the page ...');
   // v86 names Node's modules, which a browser does not have and v86 does not use there: not a newcomer's worry
   await must(process.execPath, [bin('vite'), 'build', '--logLevel=error']);
@@ -23,7 +23,7 @@ async function servePage() {
     host,
     port,
     others: 100,
-    outside: { allow, offline },
+    outside,
     docker,
     etcd,
   });

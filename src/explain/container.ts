@@ -6,6 +6,7 @@ import { type Explanation, inNamespace, listed, type Mend, nearest, sentence, sp
 import { explainPull, imageMeant } from './image.ts';
 import { meaningOf } from './last-words.ts';
 import { mountFailure } from './mount-failure.ts';
+import { pullIn } from './pulls.ts';
 import { startFailure } from './start-failure.ts';
 import { hookFails, stoppedFor } from './stopped.ts';
 import { eventsAbout, find, type KubeObject, type World } from './world.ts';
@@ -290,8 +291,13 @@ async function explainCreating(world: World, pod: Pod): Promise<Explanation> {
       };
     return { state: 'stuck', sentence: `It cannot start on ${pod.spec.nodeName}: ${sentence(message)}` };
   }
-  if (latest?.reason === 'Pulling')
-    return { state: 'waiting', sentence: `${pod.spec.nodeName} is fetching its image.` };
+  if (latest?.reason === 'Pulling') {
+    const far = pullIn(message)?.words;
+    return {
+      state: 'waiting',
+      sentence: `${pod.spec.nodeName} is fetching its image${far ? `, and has ${far}` : ''}.`,
+    };
+  }
   const hooked = pod.spec.containers.find(
     ({ name, lifecycle }) => lifecycle?.postStart && latest?.involvedObject.fieldPath === `spec.containers{${name}}`,
   );

@@ -41,7 +41,7 @@ export async function serveClass(args: string[]): Promise<void> {
   const flags = readPageFlags(['--host=0.0.0.0', ...args.filter((arg) => arg !== '--new')]);
   if (flags.kubeconfig !== undefined) throw new CommandError('drydock class shows no cluster of a kubeconfig');
   if (flags.docker) throw new CommandError('drydock class serves clusters of students, which get no Docker hosts');
-  const { host, port, directory = builtSite(), allow, offline } = flags;
+  const { host, port, directory = builtSite(), outside } = flags;
   const clock = new ScaledClock();
   const certificate = isLoopback(host) ? undefined : await pageCertificate(host, realNow());
   const secrets = keptSecrets(join(stateFolder(), 'class.json'), anew);
@@ -52,7 +52,7 @@ export async function serveClass(args: string[]): Promise<void> {
     host,
     port,
     certificate,
-    routes: [classRoute({ ...secrets, clock, links: () => links }), ...routes({ allow, offline })],
+    routes: [classRoute({ ...secrets, clock, links: () => links }), ...routes(outside)],
   }).catch((error: NodeJS.ErrnoException) => {
     throw listenProblem(error, host, port);
   });

@@ -55,7 +55,7 @@ async function writeLayout(folder: string, architectures: string[]): Promise<voi
 }
 
 test.skipIf(!hasPrograms)(
-  'a real registry: the build for 386 comes through the local server, and without one',
+  'a real registry: the build for 386 comes through the local server, also as a mirror, and without one',
   { timeout: 60_000 },
   async () => {
     const folder = mkdtempSync(join(tmpdir(), 'drydock-registry-'));
@@ -67,7 +67,8 @@ test.skipIf(!hasPrograms)(
       `version: 0.1\nlog: { level: error }\nstorage: { filesystem: { rootdirectory: ${folder}/storage } }\nhttp: { addr: "${host}" }\n`,
     );
     const registry = spawn('docker-registry', ['serve', config], { stdio: 'ignore' });
-    const site = await openSite({ directory: folder, port: 0, outside: { allow: [host], offline: true } });
+    const mirrors = [{ registry: 'docker.io', url: `http://${host}` }];
+    const site = await openSite({ directory: folder, port: 0, outside: { allow: [host], offline: true, mirrors } });
     const withoutServer = await openSite({ directory: folder, port: 0, routes: [] });
     try {
       const upload = async (name: string, architectures: string[]) => {
@@ -86,6 +87,10 @@ test.skipIf(!hasPrograms)(
       expect(new TextDecoder().decode(layer)).toBe('a layer for 386');
       await expect(client('big').resolve('1.0')).rejects.toThrow('it is built for linux/amd64');
       await expect(client('shop').resolve('2.0')).rejects.toThrow('not found');
+
+      const mirrored = new RegistryClient(outsideOf(site.url), 'docker.io/acme/shop');
+      expect((await mirrored.resolve('1.0')).descriptor).toEqual(descriptor);
+      await expect(mirrored.resolve('2.0')).rejects.toThrow('started offline');
 
       const direct = (at: string) => new RegistryClient(outsideOf(withoutServer.url), `${at}/acme/shop`).resolve('1.0');
       expect((await direct(host)).descriptor).toEqual(descriptor);

@@ -5,15 +5,18 @@
 // Every answer has `x-drydock-fetch`: "answered", or "failed", "refused" or "offline" with a sentence as its body.
 
 import type { Route } from '../site/routes.ts';
-import { createOutside, OutsideError, type OutsideOptions } from './outside.ts';
+import { createMirroredOutside, type Mirror } from './mirrors.ts';
+import { OutsideError, type OutsideOptions } from './outside.ts';
+
+export type OutsideRouteOptions = OutsideOptions & { mirrors?: readonly Mirror[] };
 
 const passedOn = ['accept', 'authorization', 'range'];
 const passedBack = ['content-type', 'content-length', 'content-range', 'docker-content-digest', 'etag'];
 /** Layers of images are large. */
 const maxBytes = 2 ** 31;
 
-export function outsideRoute(options: OutsideOptions = {}): Route {
-  const outside = createOutside(options);
+export function outsideRoute({ mirrors = [], ...options }: OutsideRouteOptions = {}): Route {
+  const outside = createMirroredOutside(options, mirrors);
   return async (request) => {
     const asked = new URL(request.url);
     if (asked.pathname !== '/fetch') return undefined;

@@ -4,6 +4,12 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { readPageFlags } from './command.ts';
 
+test('mirrors are read in their order, and one without a scheme is refused', () => {
+  const flags = ['--registry-mirror=https://a.lan', '--registry-mirror', 'ghcr.io=https://b.lan'];
+  expect(readPageFlags(flags).outside.mirrors.map(({ registry }) => registry)).toEqual(['docker.io', 'ghcr.io']);
+  expect(() => readPageFlags(['--registry-mirror=a.lan'])).toThrow('or REGISTRY=https://HOST, not "a.lan"');
+});
+
 test('a folder without a page is refused', () => {
   const directory = mkdtempSync(join(tmpdir(), 'drydock-page-'));
   onTestFinished(() => rmSync(directory, { recursive: true, force: true }));

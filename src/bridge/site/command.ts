@@ -7,6 +7,7 @@ import open from 'open';
 import { timeoutSignal } from '../../env/clock.ts';
 import { realNow, ScaledClock } from '../../env/scaled-clock.ts';
 import { dockerSockets } from '../cluster-options.ts';
+import { readMirror } from '../outside/mirrors.ts';
 import { type BridgedSite, type BridgedSiteOptions, openBridgedSite } from '../page.ts';
 import { etcdServers } from '../tab/etcd-servers.ts';
 import { readAccess } from '../window/access.ts';
@@ -39,6 +40,7 @@ export function readPageFlags(args: string[]) {
       open: { type: 'boolean', default: false },
       directory: { type: 'string' },
       allow: { type: 'string', multiple: true, default: [] },
+      'registry-mirror': { type: 'string', multiple: true, default: [] },
       offline: { type: 'boolean', default: false },
       kubeconfig: { type: 'string' },
       context: { type: 'string' },
@@ -64,7 +66,13 @@ export function readPageFlags(args: string[]) {
   if (values['etcd-servers'] !== undefined && values.kubeconfig !== undefined)
     throw new CommandError('--etcd-servers is for a cluster of the page: leave out --kubeconfig, or --etcd-servers');
   const docker = values.docker && dockerSockets(values.docker, true);
-  return { ...values, port: Number(values.port), docker, etcd: etcdServers(values) };
+  const mirrors = values['registry-mirror'].map((text) => {
+    const mirror = readMirror(text);
+    if (mirror) return mirror;
+    throw new CommandError(`--registry-mirror must be https://HOST or REGISTRY=https://HOST, not "${text}"`);
+  });
+  const outside = { allow: values.allow, offline: values.offline, mirrors };
+  return { ...values, port: Number(values.port), outside, docker, etcd: etcdServers(values) };
 }
 
 const reasons: Record<string, string> = {
@@ -123,17 +131,7 @@ async function lookThrough({ access, write }: NonNullable<PageOptions['window']>
 
 /** Serves the page until the process is ended. */
 export async function servePage(args: string[]): Promise<void> {
-  const {
-    port,
-    host,
-    directory = builtSite(),
-    open: show,
-    allow,
-    offline,
-    docker,
-    etcd,
-    ...flags
-  } = readPageFlags(args);
+  const { port, host, directory = builtSite(), open: show, outside, docker, etcd, ...flags } = readPageFlags(args);
   const window =
     flags.kubeconfig === undefined
       ? undefined
@@ -142,7 +140,7 @@ export async function servePage(args: string[]): Promise<void> {
     directory,
     host,
     port,
-    outside: { allow, offline },
+    outside,
     window,
     docker,
     etcd,

@@ -1,7 +1,6 @@
 // What the local server answers besides its files.
 
-import type { OutsideOptions } from '../outside/outside.ts';
-import { outsideRoute } from '../outside/route.ts';
+import { type OutsideRouteOptions, outsideRoute } from '../outside/route.ts';
 
 /**
  * Answers a request, or leaves it to the next route with undefined, and after the last one to the files. Bodies may be streams both ways; `request.signal`
@@ -10,4 +9,4 @@ import { outsideRoute } from '../outside/route.ts';
 export type Route = (request: Request) => Promise<Response | undefined>;
 
 /** Asked in this order, by `npm start` and `drydock` alike. */
-export const routes = (outside: OutsideOptions = {}): readonly Route[] => [outsideRoute(outside)];
+export const routes = (outside: OutsideRouteOptions = {}): readonly Route[] => [outsideRoute(outside)];

@@ -12,7 +12,7 @@ import { toNodeHandler } from 'srvx/node';
 import { staticMiddleware } from 'srvx/static';
 import type { KeyPairPem } from '../../controllers/certificates/authority.ts';
 import { messageOf } from '../../env/errors.ts';
-import type { OutsideOptions } from '../outside/outside.ts';
+import type { OutsideRouteOptions } from '../outside/route.ts';
 import { eitherProtocol } from './either-protocol.ts';
 import { isFromElsewhere, isLoopback, isOurHost, isThisMachine } from './hosts.ts';
 import { routes as ours, type Route } from './routes.ts';
@@ -29,7 +29,7 @@ export interface SiteOptions {
   /** How many ports after it may be taken instead, if it is in use. Default: none. */
   others?: number;
   /** Which requests it makes for the page to the outside. */
-  outside?: OutsideOptions;
+  outside?: OutsideRouteOptions;
   /** Default: those of routes.ts. */
   routes?: readonly Route[];
   /** Takes connections that its own pages on this machine, and no others, want to be WebSockets. */

@@ -21,14 +21,14 @@ async function blob(content: string | Uint8Array<ArrayBuffer>): Promise<string> 
   return digest;
 }
 
-async function addImage(name: string, tags: string, layers: string[], config: object = {}) {
+async function addImage(name: string, tags: string, layers: string[], config: object = {}, size = 100) {
   const packed = await Promise.all(layers.map((layer) => blob(new Uint8Array(gzipSync(layer)))));
   const diffs = await Promise.all(layers.map((layer) => digestOf(new TextEncoder().encode(layer))));
   const configDigest = await blob(JSON.stringify({ config, rootfs: { diff_ids: diffs } }));
   const manifest = await blob(
     JSON.stringify({
       config: { digest: configDigest, size: 10 },
-      layers: packed.map((digest) => ({ mediaType: 'application/vnd.oci.image.layer.v1.tar+gzip', digest, size: 100 })),
+      layers: packed.map((digest) => ({ mediaType: 'application/vnd.oci.image.layer.v1.tar+gzip', digest, size })),
     }),
   );
   return {
@@ -83,6 +83,20 @@ beforeEach(() => {
 });
 
 describe('ImageStore', () => {
+  test('tells how much of all layers has come, while it comes', async () => {
+    const { entry } = await addImage('docker.io/library/web', 'latest', ['below', 'above'], {}, 400_000);
+    index(entry);
+    const inParts = async (path: string) => {
+      const bytes = new Uint8Array(await (await fetchFile(path)).arrayBuffer());
+      const parts = [bytes.slice(0, 9), bytes.slice(9)];
+      const pull = (to: ReadableStreamDefaultController) => (parts[0] ? to.enqueue(parts.shift()) : to.close());
+      return new Response(new ReadableStream({ pull }));
+    };
+    const heard: string[] = [];
+    await new ImageStore(node, new Registry(inParts), []).pull('web', { progress: (words) => heard.push(words) });
+    expect(heard).toEqual(['0.0', '0.0', '0.4', '0.4'].map((done) => `${done} MB of 0.8 MB`));
+  });
+
   test('pulls once: layers unpacked in order, uppermost first for the overlay', async () => {
     const { entry, diffs, configDigest } = await addImage('docker.io/library/web', '1.0 latest', ['below', 'above']);
     index(entry);

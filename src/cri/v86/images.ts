@@ -12,7 +12,14 @@ import { formatImageReference, imageRepository, parseImageReference } from '../i
 import { type Image, type PullOptions, RuntimeError } from '../runtime.ts';
 import { type Choice, chooseImage, repositoryOf, tagsOf, type Wanted, whatElse } from './catalogue.ts';
 import { unpackBytes } from './layer-bytes.ts';
-import type { Descriptor, ImageConfig, ImageSource, Registry } from './registry.ts';
+import {
+  type Descriptor,
+  type ImageConfig,
+  type ImageSource,
+  inMegabytes,
+  type OnBytes,
+  type Registry,
+} from './registry.ts';
 import type { KeptBlobs } from './remote/kept-blobs.ts';
 import { NoWayOut, type Outside } from './remote/outside.ts';
 import { PullError, RegistryClient } from './remote/registry-client.ts';
@@ -40,6 +47,9 @@ export interface ImageWays {
   outside?: Outside;
   kept?: KeptBlobs;
 }
+
+/** Resolves with the layer's directory on the node. */
+type Unpack = (diffId: string, layer: Descriptor, onBytes: OnBytes) => Promise<string>;
 
 export class ImageStore {
   private readonly ways: ImageWays;
@@ -79,7 +89,8 @@ export class ImageStore {
     if (present) return present;
     try {
       const { choice, source } = await this.locate(wanted, options);
-      return await this.store(choice, wanted, source, (diffId, layer) => this.unpack(diffId, layer, source));
+      const unpack: Unpack = (diffId, layer, onBytes) => this.unpack(diffId, () => source.blob(layer.digest, onBytes));
+      return await this.store(choice, wanted, source, unpack, options.progress);
     } catch (error) {
       const missing = error instanceof PullError && error.missing;
       throw new RuntimeError(
@@ -92,7 +103,7 @@ export class ImageStore {
   /** Where an image is to be had: loaded from a file, beside the page, or in its registry. Rejects with PullError. */
   private async locate(
     wanted: Wanted & { name: string },
-    { credentials = [], progress }: PullOptions,
+    { credentials = [] }: PullOptions,
   ): Promise<{ choice: Choice; source: ImageSource }> {
     const { name, repository, tag, digest } = wanted;
     const { kept, outside } = this.ways;
@@ -113,9 +124,9 @@ export class ImageStore {
     const instead = whatElse(entries, wanted, await this.registry.absent());
     if (!outside) throw unresolved(`${name}: not found (${instead})`, true);
     try {
-      const found = await new RegistryClient(outside, repository, credentials).resolve(digest || tag, progress);
-      const blob = (id: string) => {
-        const fetch = () => found.source.blob(id);
+      const found = await new RegistryClient(outside, repository, credentials).resolve(digest || tag);
+      const blob = (id: string, onBytes?: OnBytes) => {
+        const fetch = () => found.source.blob(id, onBytes);
         return kept ? kept.get(id, fetch) : fetch();
       };
       return { choice: found, source: { ...found.source, blob } };
@@ -189,7 +200,8 @@ export class ImageStore {
     choice: Choice,
     { name, repository }: Wanted & { name: string },
     source: ImageSource,
-    unpack: (diffId: string, layer: Descriptor) => Promise<string>,
+    unpack: Unpack,
+    progress?: PullOptions['progress'],
   ): Promise<StoredImage> {
     const { digest } = choice.descriptor;
     const manifest = await source.manifest(digest);
@@ -197,8 +209,12 @@ export class ImageStore {
     if (known) return nameImage(known, name, choice);
     const config = await source.config(manifest.config.digest);
     const layers: string[] = [];
+    const total = manifest.layers.reduce((sum, layer) => sum + layer.size, 0);
+    let done = 0;
+    const onBytes = (sum: number) => progress?.(`${inMegabytes(done + sum)} of ${inMegabytes(total)}`);
     for (const [i, layer] of manifest.layers.entries()) {
-      layers.unshift(await unpack((config.rootfs.diff_ids[i] ?? layer.digest).slice('sha256:'.length), layer));
+      layers.unshift(await unpack((config.rootfs.diff_ids[i] ?? layer.digest).slice('sha256:'.length), layer, onBytes));
+      done += layer.size;
     }
     const image: StoredImage = this.stored.get(manifest.config.digest) ?? {
       id: manifest.config.digest,
@@ -206,7 +222,7 @@ export class ImageStore {
       repository,
       tags: new Set(),
       instead: new Map(),
-      size: manifest.layers.reduce((sum, layer) => sum + layer.size, manifest.config.size),
+      size: total + manifest.config.size,
       config: config.config ?? {},
       layers,
     };
@@ -214,18 +230,17 @@ export class ImageStore {
     return nameImage(image, name, choice);
   }
 
-  private unpack(diffId: string, layer: Descriptor, source: ImageSource): Promise<string> {
+  private unpack(diffId: string, fetch: () => Promise<Uint8Array<ArrayBuffer>>): Promise<string> {
     let directory = this.unpacked.get(diffId);
     if (!directory) {
-      directory = this.unpackLayer(diffId, layer, source);
+      directory = fetch().then((bytes) => this.unpackLayer(diffId, bytes));
       this.unpacked.set(diffId, directory);
       directory.catch(() => this.unpacked.delete(diffId)); // a later pull tries again
     }
     return directory;
   }
 
-  private async unpackLayer(diffId: string, layer: Descriptor, source: ImageSource): Promise<string> {
-    const bytes = await source.blob(layer.digest);
+  private async unpackLayer(diffId: string, bytes: Uint8Array<ArrayBuffer>): Promise<string> {
     const archive = await unpackBytes(bytes);
     const { length } = archive;
     const directory = (await this.files.unpack(diffId, archive)) ?? (await this.unpackInGuest(diffId, bytes));

@@ -2,7 +2,7 @@
 //
 // Invariants: what is named by a digest has that digest; a small document (manifest, config) is fetched once. What was fetched is kept, for when the site is out of reach.
 
-import { hexOf } from '../../env/bytes.ts';
+import { concat, hexOf } from '../../env/bytes.ts';
 import type { FetchFile } from '../../machine/image.ts';
 import type { KeptBlobs } from './remote/kept-blobs.ts';
 
@@ -33,11 +33,14 @@ export interface ImageDocument {
   rootfs: { diff_ids: string[] };
 }
 
+/** Hears how many bytes have come so far. If it throws, no more are fetched. */
+export type OnBytes = (sum: number) => void;
+
 /** Where an image's parts come from, by digest. Each is checked against it. */
 export interface ImageSource {
   manifest(digest: string): Promise<Manifest>;
   config(digest: string): Promise<ImageDocument>;
-  blob(digest: string): Promise<Uint8Array<ArrayBuffer>>;
+  blob(digest: string, onBytes?: OnBytes): Promise<Uint8Array<ArrayBuffer>>;
 }
 
 interface ImageIndex {
@@ -89,14 +92,15 @@ export class Registry implements ImageSource {
   }
 
   /** The bytes of a digest, checked. Rejects as containerd does. */
-  blob(digest: string): Promise<Uint8Array<ArrayBuffer>> {
-    return this.kept ? this.kept.get(digest, () => this.fetchBlob(digest)) : this.fetchBlob(digest);
+  blob(digest: string, onBytes?: OnBytes): Promise<Uint8Array<ArrayBuffer>> {
+    const fetch = () => this.fetchBlob(digest, onBytes);
+    return this.kept ? this.kept.get(digest, fetch) : fetch();
   }
 
-  private async fetchBlob(digest: string): Promise<Uint8Array<ArrayBuffer>> {
+  private async fetchBlob(digest: string, onBytes?: OnBytes): Promise<Uint8Array<ArrayBuffer>> {
     const response = await this.fetchAsset(`images/blobs/sha256/${digest.slice('sha256:'.length)}`);
     if (!response.ok) throw new Error(`failed to copy: unexpected status code ${response.status} for ${digest}`);
-    return checked(new Uint8Array(await response.arrayBuffer()), digest);
+    return checked(await bodyOf(response, onBytes), digest);
   }
 
   private async fetchIndex(): Promise<ImageIndex> {
@@ -115,6 +119,24 @@ export class Registry implements ImageSource {
     return document;
   }
 }
+
+export async function bodyOf(response: Response, onBytes: OnBytes = () => {}): Promise<Uint8Array<ArrayBuffer>> {
+  const reader = response.body?.getReader();
+  const parts: Uint8Array[] = [];
+  try {
+    for (let sum = 0, part = await reader?.read(); part?.value; part = await reader?.read()) {
+      sum += part.value.length;
+      onBytes(sum);
+      parts.push(part.value);
+    }
+  } catch (error) {
+    await reader?.cancel().catch(() => {});
+    throw error;
+  }
+  return concat(parts);
+}
+
+export const inMegabytes = (bytes: number): string => `${(bytes / 1e6).toFixed(bytes < 1e7 ? 1 : 0)} MB`;
 
 /** Gives the bytes back if they have that digest; else rejects as containerd does. */
 export async function checked(bytes: Uint8Array<ArrayBuffer>, digest: string): Promise<Uint8Array<ArrayBuffer>> {

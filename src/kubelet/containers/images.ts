@@ -14,8 +14,8 @@ import { type ContainerEvents, StartError } from './start-error.ts';
 /** ms after a failed pull until the pod is looked at again, which then shows ImagePullBackOff. */
 const backOffShownAfter = 3000;
 
-/** ms between events that say how far a long pull is. */
-const progressEvery = 5000;
+/** ms until an event says how far a pull is, and by what the wait grows: after 25 events about one pod, the next are dropped. */
+const progressWait = { first: 1500, factor: 1.5 };
 
 export interface ImageCalls {
   pullImage(image: string, progress: (message: string) => void): Promise<string>;
@@ -93,10 +93,10 @@ export class ImageManager {
     let began = asked;
     const pull = this.queue.then(() => {
       began = this.clock.now();
-      let told = began;
+      let [told, wait] = [began, progressWait.first];
       return calls.pullImage(image, (message) => {
-        if (this.clock.now() < told + progressEvery) return;
-        told = this.clock.now();
+        if (this.clock.now() < told + wait) return;
+        [told, wait] = [this.clock.now(), wait * progressWait.factor];
         events('Normal', 'Pulling', `Pulling image "${image}": ${message}`);
       });
     });

@@ -1,5 +1,6 @@
 <!-- A pod, drawn as what it is named after people's picture of containers: a ribbed box. Its colour is what it is doing. -->
 <script lang="ts">
+  import type { Pull } from '../../explain/pulls.ts';
   import { counted } from '../common/counted.ts';
   import { useWorkspace } from '../state/workspace.svelte.ts';
   import type { Geometry } from './geometry.svelte.ts';
@@ -11,13 +12,17 @@
     dim?: boolean;
     lit?: boolean;
     unreachable?: boolean;
+    /** Of the image that it waits for. */
+    pull?: Pull | undefined;
   }
-  let { block, geometry, dim = false, lit = false, unreachable = false }: Props = $props();
+  let { block, geometry, dim = false, lit = false, unreachable = false, pull }: Props = $props();
   const page = useWorkspace();
   const name = $derived(block.pod.metadata.name);
   const namespace = $derived(block.pod.metadata.namespace);
   const selected = $derived(page.isSelected('Pod', namespace, name));
   const ready = $derived(`${block.view.readyContainers}/${block.view.containers}`);
+  const message = $derived(pull ? `Pulling image ${pull.image}: ${pull.words}` : block.view.message);
+  const word = $derived(block.view.word === 'Running' ? `Running ${ready}` : block.view.word);
 </script>
 
 <button type="button"
@@ -26,16 +31,18 @@
   class:lit
   class:selected
   class:unreachable
+  class:pulling={pull}
+  style:--pulled={pull && `${pull.percent}%`}
   title="{name}
-{block.view.word}, {ready} ready{block.view.restarts ? `, ${counted(block.view.restarts, 'restart')}` : ''}{block.view.message ? `
-${block.view.message}` : ''}"
+{block.view.word}, {ready} ready{block.view.restarts ? `, ${counted(block.view.restarts, 'restart')}` : ''}{message ? `
+${message}` : ''}"
   onclick={() => page.selectObject('Pod', namespace, name)}
   {@attach geometry.anchor(`pod ${block.key}`)}
 >
   <span class="visually-hidden">Pod</span>
   <span class="owner">{block.owner}</span>
   {#if block.rest}<span class="rest mono">{block.rest}</span>{/if}
-  <span class="word">{block.view.word}{block.view.word === 'Running' ? ` ${ready}` : ''}</span>
+  <span class="word">{pull ? `Pulling ${pull.percent} %` : word}</span>
 </button>
 
 <style>
@@ -118,6 +125,13 @@ ${block.view.message}` : ''}"
     height: 2px;
     background: linear-gradient(90deg, transparent, var(--tone), transparent);
     animation: work 1.1s steps(22) infinite;
+  }
+
+  .pulling::after {
+    width: var(--pulled);
+    height: 3px;
+    background: var(--tone);
+    animation: none;
   }
 
   /* moved by the compositor alone, in every third frame: nodes that start containers need the processor more than this */

@@ -1,6 +1,7 @@
 <!-- Pods at one place, in as much detail as there is room for: boxes with names, squares under their owner's name, or a field of points. -->
 <script lang="ts">
   import { flip } from 'svelte/animate';
+  import { pullsOf } from '../../explain/pulls.ts';
   import { useWorkspace } from '../state/workspace.svelte.ts';
   import type { Geometry } from './geometry.svelte.ts';
   import HeatMap from './HeatMap.svelte';
@@ -27,6 +28,7 @@
   const selected = $derived(
     page.selection?.type === 'object' && page.selection.kind === 'Pod' ? `${page.selection.namespace}/${page.selection.name}` : '',
   );
+  const pulls = $derived(pullsOf(page.events.items.values()));
   const dense = $derived(detail === 'blocks' && place.blocks.length > most ? 'squares' : detail);
 </script>
 
@@ -46,6 +48,7 @@
         {block}
         {geometry}
         {unreachable}
+        pull={block.view.tone === 'working' ? pulls.get(block.uid) : undefined}
         lit={focus?.has(block.key) ?? false}
         dim={focus !== undefined && !focus.has(block.key)}
       />

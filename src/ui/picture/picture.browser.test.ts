@@ -29,6 +29,19 @@ test('opening the inspector moves nothing in the picture', async () => {
   expect(pod.element().getBoundingClientRect()).toEqual(before);
 });
 
+test('a pod that waits for its image shows how much of it is there', async () => {
+  const { screen, cluster } = await openReady();
+  const metadata = { name: 'slow', namespace: 'default', uid: 'uid-slow' };
+  const spec = { nodeName: 'node-1', containers: [{ name: 'main', image: 'node' }] };
+  cluster.put('pods', { metadata, spec, status: { phase: 'Pending' } });
+  const tell = (name: string, reason: string, message: string) =>
+    cluster.put('events', { metadata: { name, namespace: 'default' }, involvedObject: metadata, reason, message });
+  tell('slow.1', 'Pulling', 'Pulling image "node": 10 MB of 40 MB');
+  await expect.element(screen.getByRole('button', { name: 'Pod slow Pulling 25 %' })).toBeVisible();
+  tell('slow.2', 'Pulled', 'Successfully pulled image "node"');
+  await expect.element(screen.getByRole('button', { name: 'Pod slow ContainerCreating' })).toBeVisible();
+});
+
 test('many pods are squares under their owners, thousands a heat map', async () => {
   const { screen, cluster } = await openReady();
   fillPods(cluster, 80);

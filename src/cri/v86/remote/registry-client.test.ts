@@ -66,11 +66,11 @@ describe('a registry', () => {
     const [, ours] = [await push('amd64'), await push('386')];
     const builds = [{ ...(await push('amd64')) }, ours];
     await serve(encode({ manifests: builds }), 'manifests', '1.0');
-    const heard: string[] = [];
-    const { descriptor, source } = await client().resolve('1.0', (message) => heard.push(message));
+    const heard: number[] = [];
+    const { descriptor, source } = await client().resolve('1.0');
     expect(descriptor.digest).toBe(ours.digest);
-    expect((await source.blob(ours.layer.digest))[0]).toBe(0x1f);
-    expect(heard).toEqual(['0.0 MB of 0.0 MB']);
+    expect((await source.blob(ours.layer.digest, (sum) => heard.push(sum)))[0]).toBe(0x1f);
+    expect(heard).toEqual([ours.layer.size]);
     expect(asked.filter(({ url }) => url.includes('auth.test'))).toHaveLength(1);
     expect(asked[0]?.url).toBe('https://registry-1.docker.io/v2/acme/shop/manifests/1.0');
   });

@@ -3,18 +3,21 @@
 // Invariants: what is named by a digest has that digest and the size its manifest says; errors are worded as containerd's, with a sentence after them on
 // what can be done; credentials go only to the registry they are for and to the token server it names.
 
-import { concat } from '../../../env/bytes.ts';
 import { messageOf } from '../../../env/errors.ts';
 import type { Credentials } from '../../runtime.ts';
 import {
+  bodyOf,
   checked,
   type Descriptor,
   digestOf,
   type ImageDocument,
   type ImageSource,
+  inMegabytes,
   type Manifest,
+  type OnBytes,
 } from '../registry.ts';
 import { NoWayOut, type Outside } from './outside.ts';
+import { bearerOf, tokenUrl } from './tokens.ts';
 
 /** `missing`: the registry answered, and there is no such image for us; else it did not answer as it should. */
 export class PullError extends Error {
@@ -47,8 +50,6 @@ const manifestTypes = [
 const largestImage = 2 ** 30;
 const largestDocument = 4 * 2 ** 20;
 
-const inMegabytes = (bytes: number) => `${(bytes / 1e6).toFixed(bytes < 1e7 ? 1 : 0)} MB`;
-
 export interface Found {
   descriptor: Descriptor;
   source: ImageSource;
@@ -75,8 +76,8 @@ export class RegistryClient {
     this.credentials = [...credentials, undefined];
   }
 
-  /** Finds the build for 386 behind a tag or digest. Rejects with PullError. `progress` hears how much of its layers is there. */
-  async resolve(reference: string, progress: (message: string) => void = () => {}): Promise<Found> {
+  /** Finds the build for 386 behind a tag or digest. Rejects with PullError. */
+  async resolve(reference: string): Promise<Found> {
     const first = await this.document(reference);
     let { descriptor } = first;
     let manifest = first.content as Manifest | Index;
@@ -101,17 +102,13 @@ export class RegistryClient {
     const { architecture, os } = config as ImageDocument & Partial<Platform>;
     if (architecture !== '386') throw this.noBuild([`${os}/${architecture}`]);
 
-    let done = 0;
     const source: ImageSource = {
       manifest: async () => found,
       config: async () => config,
-      blob: async (digest) => {
+      blob: async (digest, onBytes) => {
         const layer = found.layers.find((each) => each.digest === digest);
         if (!layer) throw new Error(`${digest} is no layer of this image`);
-        const bytes = await this.blob(layer);
-        done += layer.size;
-        progress(`${inMegabytes(done)} of ${inMegabytes(total)}`);
-        return bytes;
+        return this.blob(layer, onBytes);
       },
     };
     return { descriptor, source };
@@ -144,8 +141,8 @@ export class RegistryClient {
     return document;
   }
 
-  private async blob({ digest, size }: Descriptor): Promise<Uint8Array<ArrayBuffer>> {
-    const bytes = await read(await this.get(`/blobs/${digest}`, '*/*'), size);
+  private async blob({ digest, size }: Descriptor, onBytes?: OnBytes): Promise<Uint8Array<ArrayBuffer>> {
+    const bytes = await read(await this.get(`/blobs/${digest}`, '*/*'), size, onBytes);
     if (bytes.length !== size)
       throw new PullError(`failed size validation: ${bytes.length} != ${size}: failed precondition`, false);
     return checked(bytes, digest);
@@ -185,20 +182,14 @@ export class RegistryClient {
     const basic =
       who && `Basic ${btoa(String.fromCharCode(...new TextEncoder().encode(`${who.username}:${who.password}`)))}`;
     if (/^basic/i.test(challenge)) return basic;
-    const words = Object.fromEntries([...challenge.matchAll(/(\w+)="([^"]*)"/g)].map(([, key, value]) => [key, value]));
-    if (!/^bearer/i.test(challenge) || !words.realm || !URL.canParse(words.realm)) return undefined;
-    const url = new URL(words.realm);
-    if (words.service) url.searchParams.set('service', words.service);
-    const path = this.repository.slice(this.repository.indexOf('/') + 1);
-    url.searchParams.set('scope', words.scope ?? `repository:${path}:pull`);
-    const response = await this.outside(url.href, basic ? { authorization: basic } : {});
+    const url = tokenUrl(challenge, this.repository.slice(this.repository.indexOf('/') + 1));
+    if (!url) return undefined;
+    const response = await this.outside(url, basic ? { authorization: basic } : {});
     if (!response.ok) {
       await response.body?.cancel();
       return undefined;
     }
-    const answer = parse(await read(response, largestDocument)) as { token?: string; access_token?: string };
-    const token = answer.token ?? answer.access_token;
-    return token && `Bearer ${token}`;
+    return bearerOf(parse(await read(response, largestDocument)));
   }
 }
 
@@ -211,18 +202,10 @@ const parse = (bytes: Uint8Array): unknown => {
 };
 
 /** A body of at most so many bytes. */
-async function read(response: Response, limit: number): Promise<Uint8Array<ArrayBuffer>> {
-  const parts: Uint8Array[] = [];
-  let sum = 0;
-  const reader = response.body?.getReader();
-  for (;;) {
-    const { done, value } = (await reader?.read()) ?? { done: true, value: undefined };
-    if (done || !value) return concat(parts);
-    sum += value.length;
-    if (sum > limit) {
-      await reader?.cancel();
+function read(response: Response, limit: number, onBytes?: OnBytes): Promise<Uint8Array<ArrayBuffer>> {
+  return bodyOf(response, (sum) => {
+    if (sum > limit)
       throw new PullError(`failed size validation: more than ${limit} bytes came: failed precondition`, false);
-    }
-    parts.push(value);
-  }
+    onBytes?.(sum);
+  });
 }

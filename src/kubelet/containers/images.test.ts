@@ -1,0 +1,21 @@
+import { expect, test } from 'vitest';
+import type { Pod } from '../../api/generated/types.ts';
+import { ImageManager } from './images.ts';
+
+test('a pull of an hour tells how far it is soon, and leaves the pod events for what comes after', async () => {
+  let now = 0;
+  const told: number[] = [];
+  const calls = {
+    imageStatus: async () => undefined,
+    async pullImage(_: string, progress: (message: string) => void) {
+      for (; now < 3_600_000; now += 100) progress('1.0 MB of 9.0 MB');
+      return 'id';
+    },
+  };
+  const images = new ImageManager({ now: () => now, after: () => () => {} });
+  await images.ensureImageExists({ metadata: { uid: 'u' } } as Pod, { image: 'node' }, calls, (_, __, message) => {
+    if (message === 'Pulling image "node": 1.0 MB of 9.0 MB') told.push(now);
+  });
+  expect(told.slice(0, 3)).toEqual([1500, 3800, 7200]);
+  expect(told).toHaveLength(17);
+});
