@@ -6,6 +6,7 @@ import type { Trouble } from '../env/trouble.ts';
 import type { Conductor } from '../trace/conductor.ts';
 import type { TraceLog } from '../trace/log.ts';
 import type { ClusterConfig, MachineKind, ProcessRole } from './config.ts';
+import type { NodeResources } from './node-resources.ts';
 
 export interface ProcessStatus {
   name: string;
@@ -154,8 +155,8 @@ export interface ClusterBridge {
 export interface NodePool {
   /** Undefined: it can be done now. Otherwise `add` and `remove` throw this. */
   whyNot(change: 'add' | 'remove'): string | undefined;
-  /** Starts one more; returns its name. */
-  add(): string;
+  /** Starts one more; returns its name. Throws, naming the field, for resources that a node cannot have. */
+  add(node?: { resources?: NodeResources }): string;
   /** Switches off the last one and deletes its Node; resolves with its name. Rejects, and starts it again, if the API server does not take that. */
   remove(): Promise<string>;
 }

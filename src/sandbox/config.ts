@@ -50,7 +50,7 @@ export interface NodeConfig {
   runtime?: MachineKind;
   /** The unix socket of a Docker Engine. */
   engine?: string;
-  /** MiB of an emulated machine. */
+  /** MiB that it offers, unless it is a Docker host. People write `resources: {memory: 512Mi}` (node-resources.ts). */
   memory?: number;
   labels?: Record<string, string>;
 }

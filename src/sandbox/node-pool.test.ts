@@ -24,6 +24,16 @@ test('nodes come up to the limit, and what is kept opens again', () => {
   expect(parseClusterConfig(JSON.stringify(kept.at(-1)))).toEqual({ config: kept.at(-1) });
 });
 
+test('a node offers the memory that it is given, also when what was kept opens again', () => {
+  const { pool, kept } = start();
+  expect(() => pool.add({ resources: { memory: 512 } })).toThrow(
+    'resources.memory: Invalid value: 512: must be a quantity between 72Mi and 1024Mi',
+  );
+  expect(pool.add({ resources: { memory: '0.5Gi' } })).toBe('node-3');
+  expect(kept.at(-1)?.nodes.at(-1)).toEqual({ role: 'worker', memory: 512 });
+  expect(parseClusterConfig(JSON.stringify(kept.at(-1)))).toEqual({ config: kept.at(-1) });
+});
+
 test('they go one at a time, down to one', async () => {
   const { pool } = start();
   const removing = pool.remove();

@@ -4,6 +4,7 @@
 
 import type { NodePool } from './cluster.ts';
 import { type ClusterConfig, limits, withoutOwnMachines, workerNodes } from './config.ts';
+import { readResources } from './node-resources.ts';
 import type { WorkerCluster } from './worker-cluster.ts';
 
 type Changeable = Pick<WorkerCluster, 'config' | 'addNode' | 'removeNode' | 'fetch' | 'faults'>;
@@ -30,9 +31,12 @@ export function nodePoolOf(cluster: Changeable, keep: (config: ClusterConfig) =>
 
   return {
     whyNot,
-    add() {
+    add({ resources } = {}) {
       demand('add');
-      cluster.addNode({ role: 'worker' });
+      const errors: string[] = [];
+      const offered = readResources(resources, 'resources', errors);
+      if (errors.length > 0) throw new Error(errors.join('; '));
+      cluster.addNode({ role: 'worker', ...offered });
       keep(withoutOwnMachines(cluster.config));
       return last();
     },

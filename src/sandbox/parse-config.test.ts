@@ -52,6 +52,23 @@ networking: {podSubnet: 10.0.0.0/33, serviceSubnet: 300.96.0.0/16}
     ]);
   });
 
+  test.each([
+    ['resources: {memory: 300M}', 286],
+    ['resources: {}', undefined],
+    ['resources: {memory: 2Gi}', 'resources.memory: Invalid value: "2Gi": must be a quantity between 72Mi and 1024Mi'],
+    [
+      'resources: {memory: [1Gi]}',
+      'resources.memory: Invalid value: ["1Gi"]: must be a quantity between 72Mi and 1024Mi',
+    ],
+    ['resources: {cpu: 2}', 'resources: Unsupported value: "cpu": supported values: "memory"'],
+    ['resources: 1Gi', 'resources: Invalid value: "1Gi": must be an object'],
+    ['memory: 99, resources: {memory: 1Gi}', 'memory: Forbidden: may not be set together with resources.memory'],
+  ])('a worker with %s', (fields, wanted) => {
+    const parsed = parseClusterConfig(`${head}nodes: [{role: control-plane}, {role: worker, ${fields}}]`);
+    if (typeof wanted === 'string') expect(parsed).toEqual({ errors: [`nodes[1].${wanted}`] });
+    else expect('config' in parsed && parsed.config.nodes[1]).toEqual({ role: 'worker', memory: wanted });
+  });
+
   test('broken YAML and wrong shapes are errors, not exceptions', () => {
     expect(parseClusterConfig('kind: [')).toHaveProperty('errors');
     expect(parseClusterConfig('just text')).toHaveProperty('errors');

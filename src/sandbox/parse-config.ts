@@ -3,6 +3,7 @@
 import { parse, YAMLParseError } from 'yaml';
 import { proxyModes } from '../proxy/backend.ts';
 import { type ClusterConfig, defaultClusterConfig, limits, type NodeConfig } from './config.ts';
+import { nodeMemory, readResources } from './node-resources.ts';
 
 export type ParsedConfig = { config: ClusterConfig } | { errors: string[] };
 
@@ -68,11 +69,15 @@ function readNodes(value: unknown, errors: string[]): NodeConfig[] {
 }
 
 function readNode(value: unknown, path: string, errors: string[]): NodeConfig {
-  const fields = object(value, path, ['role', 'runtime', 'memory', 'labels'], errors);
+  const fields = object(value, path, ['role', 'runtime', 'resources', 'memory', 'labels'], errors);
   const node: NodeConfig = { role: oneOf(fields['role'], `${path}.role`, ['control-plane', 'worker'], errors) };
   if (fields['runtime'] !== undefined)
     node.runtime = oneOf<'linux' | 'hollow'>(fields['runtime'], `${path}.runtime`, ['linux', 'hollow'], errors);
-  if (fields['memory'] !== undefined) node.memory = whole(fields['memory'], `${path}.memory`, 72, 1024, errors);
+  if (fields['memory'] !== undefined)
+    node.memory = whole(fields['memory'], `${path}.memory`, nodeMemory.least, nodeMemory.most, errors);
+  const { memory } = readResources(fields['resources'], `${path}.resources`, errors);
+  if (memory && node.memory) errors.push(`${path}.memory: Forbidden: may not be set together with resources.memory`);
+  if (memory) node.memory = memory;
   if (fields['labels'] !== undefined)
     node.labels = object(fields['labels'], `${path}.labels`, undefined, errors) as Record<string, string>;
   for (const [key, label] of Object.entries(node.labels ?? {})) {

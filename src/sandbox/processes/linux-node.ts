@@ -2,7 +2,6 @@
 
 import { startCoreDns } from '../../addons/coredns/index.ts';
 import { startIngressNginx } from '../../addons/ingress-nginx/index.ts';
-import { createHollowNode } from '../../cri/hollow/index.ts';
 import { createV86Node } from '../../cri/v86/index.ts';
 import { every } from '../../env/clock.ts';
 import { openIndexedDbDisk } from '../../env/worker/indexeddb-disk.ts';
@@ -11,13 +10,11 @@ import { workerNodes } from '../config.ts';
 import { imageDisk } from '../load-image.ts';
 import { advertised } from '../pki.ts';
 import { apiServerUrl } from '../plan.ts';
-import { nodeProcess } from './node.ts';
+import { hollowMachine, nodeProcess } from './node.ts';
 
 export const startLinuxNode = nodeProcess(async (env, plan, node, progress, openComputer) => {
   if (node.runtime === 'docker') return (await import('./docker-machine.ts')).openDockerMachine(env, plan, node);
-  if (plan.assets === undefined || node.runtime === 'hollow') {
-    return { ...createHollowNode(env), kind: 'hollow', stop: async () => {} };
-  }
+  if (plan.assets === undefined || node.runtime === 'hollow') return hollowMachine(env, node);
   // its thread starts while the image is fetched
   const computer = openComputer?.();
   const { runtime, os, machine, ethernet } = await createV86Node(env, {

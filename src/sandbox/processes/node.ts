@@ -77,9 +77,11 @@ export function nodeProcess(
   };
 }
 
-/** A node without a machine: for threads that have no emulator at hand. */
-export const startNode: StartProcess = nodeProcess(async (env) => ({
-  ...createHollowNode(env),
+export const hollowMachine = (env: Env, { memory }: WorkerNode): Machine => ({
+  ...createHollowNode(env, memory ? { capacity: { memoryBytes: memory * 2 ** 20 } } : {}),
   kind: 'hollow',
   stop: async () => {},
-}));
+});
+
+/** A node without a machine: for threads that have no emulator at hand. */
+export const startNode: StartProcess = nodeProcess(async (env, _, node) => hollowMachine(env, node));

@@ -8,6 +8,7 @@
 
   let { pool }: { pool: NodePool } = $props();
   const page = useWorkspace();
+  const small = { memory: '256Mi' };
   let tries = $state(0);
 
   async function remove(name: string) {
@@ -22,6 +23,7 @@
     const [noMore, noFewer] = [pool.whyNot('add'), pool.whyNot('remove')];
     return [
       { label: 'Add a node', note: noMore ?? 'Another machine, which joins by itself', disabled: noMore !== undefined, action: () => void pool.add() },
+      { label: 'Add a small node', note: noMore ?? `With ${small.memory} of memory: pods soon wait, or are evicted`, disabled: noMore !== undefined, action: () => void pool.add({ resources: small }) },
       { label: `Remove ${last}`, note: noFewer ?? 'Switched off, and taken out of the cluster', disabled: noFewer !== undefined, action: () => void remove(last) },
     ];
   });
