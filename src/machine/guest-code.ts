@@ -6,8 +6,8 @@
 //
 // Still the optimizer takes 80 ms for a translation, and it takes nearly all, each of which then holds a quarter of a MiB. That pays for a program that computes, not for
 // the start of a node, a pod or a database, which is over sooner: so the emulator translates only while its guest is hard at work, and only pages whose
-// interpreting has cost as much as that. Short spells of that, such as pods that
-// come and go all day, would in time have all of the kernel translated: what piles up so is dropped now and then. What a long computation made is left alone.
+// interpreting has cost as much. Short spells of hard work, such as pods that come and go all day, would in time have all of the kernel translated: what piles
+// up so is dropped now and then. What a long computation made is left alone.
 
 /** Modules larger than this are no translations: the emulator itself has 2 MB. */
 const largestTranslation = 1_000_000;

@@ -4,6 +4,8 @@
 //   npm run image && npm run build                    what it opens
 //   npm run bench:soak -- --minutes=480
 //   npm run bench:soak -- --minutes=480 --hurried     with the clock put forward by five minutes (or --skip=SECONDS) after each round: log and history fill and expire in far less time
+//   npm run bench:soak -- --minutes=60 --lanes=12     so many rounds side by side, each in a namespace that takes its Events along: log and history are full in minutes, and
+//                                                     what grows after that grows with the pods
 //   npm run bench:soak -- --minutes=480 --hurried --hollow     on hollow nodes, with as many pods as those minutes would have
 
 import { preview } from 'vite';
@@ -15,6 +17,7 @@ import type { Usage } from './browser-usage.ts';
 
 const minutes = wholeOption(process.argv, 'minutes', 30);
 const skipped = wholeOption(process.argv, 'skip', 300);
+const lanes = wholeOption(process.argv, 'lanes', 1);
 const [isHurried, isHollow] = [process.argv.includes('--hurried'), process.argv.includes('--hollow')];
 
 /** What is done again and again, how many pods that makes, and what it prints when it went well. */
@@ -29,7 +32,7 @@ kubectl delete deployment/web service/web --cascade=foreground`,
     }
   : {
       pods: 3,
-      good: 'Welcome to nginx',
+      good: '<title>Welcome to nginx',
       script: `
 kubectl create deployment web --image=nginx --replicas=2 && kubectl expose deployment web --port=80
 kubectl run client --image=busybox -- sh -c 'trap exit TERM; sleep 9999 & wait'
@@ -37,6 +40,17 @@ kubectl rollout status deployment/web && kubectl wait --for=condition=Ready pod/
 kubectl exec client -- sh -c 'for try in 1 2 3 4 5 6 7 8 9; do wget -qO- web && break; sleep 1; done'
 kubectl delete deployment/web service/web pod/client --cascade=foreground`,
     };
+
+/** The next rounds, of which `done` came before. */
+function nextRounds(done: number): string {
+  if (lanes === 1) return round.script;
+  const inNamespace = (name: string) => `(
+kubectl create namespace ${name} && kubectl -n ${name} wait --for=create serviceaccount/default
+${round.script.replaceAll('kubectl ', `kubectl -n ${name} `)}
+kubectl delete namespace ${name} --wait=false
+) &`;
+  return `${Array.from({ length: lanes }, (_, lane) => inNamespace(`round-${done + lane}`)).join('\n')}\nwait`;
+}
 
 async function open(page: BareBrowser, url: string): Promise<void> {
   if (isHollow) {
@@ -59,9 +73,9 @@ async function soak(page: BareBrowser): Promise<void> {
   let [rounds, good] = [0, 0];
   for (let minute = 0; minute <= minutes; minute += isHurried ? 15 : 1) {
     const seen: Usage[] = [];
-    for (; (await now()) < begun + minute * 60_000; rounds++) {
-      const { stdout } = await page.evaluate((script) => window.drydock.shell(script), round.script);
-      if (stdout.includes(round.good)) good++;
+    for (; (await now()) < begun + minute * 60_000; rounds += lanes) {
+      const { stdout } = await page.evaluate((script) => window.drydock.shell(script), nextRounds(rounds));
+      good += stdout.split(round.good).length - 1;
       if (isHurried) await page.evaluate((time) => window.drydock.cluster?.clock.fastForward(time), skipped * 1000);
       seen.push(page.usage());
     }
