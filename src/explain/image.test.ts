@@ -40,6 +40,11 @@ it('an image that cannot be fetched: a typo, a tag, a password and a silent regi
   expect(await why('registry.example:5000/app', 'dial tcp: no such host')).toMatch(/its registry does not answer\.$/);
 });
 
+it('so are an image that is too large and a damaged one', async () => {
+  expect(await why('a/b', 'unpacked it is too large: a page takes at most 1074 MB')).toMatch(/too large for a page\.$/);
+  expect(await why('a/b', 'failed commit on ref: unexpected digest sha256:1')).toMatch(/its manifest describes\.$/);
+});
+
 it("the image of a volume is not taken for the container's", async () => {
   expect(await why('nginx', 'Back-off pulling image "data:1": ErrImagePull: not found')).toBe(
     'Its image `data:1` cannot be fetched: there is no image of this name and tag.',

@@ -22,6 +22,8 @@ const password = /unauthorized|denied|authentication/i;
 function causeIn(message: string, hasTag: boolean): string {
   if (unasked.test(message)) return 'it is not among the images of this page, which cannot ask its registry';
   if (/no match for platform/.test(message)) return 'it has no build for these nodes, which are linux/386';
+  if (/a page takes at most/.test(message)) return 'it is too large for a page';
+  if (/unexpected digest|failed size validation/.test(message)) return 'what came is not what its manifest describes';
   if (password.test(message)) return 'its registry asks for a password, or has no such image';
   if (/no such host|unreachable|unavailable|refused|timeout/i.test(message)) return 'its registry does not answer';
   if (/manifest unknown|not found/i.test(message)) return `there is no image of this name${hasTag ? ' and tag' : ''}`;

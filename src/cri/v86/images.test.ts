@@ -3,7 +3,8 @@
 import { gzipSync } from 'node:zlib';
 import { beforeEach, describe, expect, test } from 'vitest';
 import type { Agent } from '../../machine/agent.ts';
-import { describeImage, ImageStore, imageUser } from './images.ts';
+import { imageUser } from './image-user.ts';
+import { describeImage, ImageStore } from './images.ts';
 import { Registry } from './registry.ts';
 
 let files: Map<string, Uint8Array<ArrayBuffer>>;
@@ -95,6 +96,17 @@ describe('ImageStore', () => {
     const heard: string[] = [];
     await new ImageStore(node, new Registry(inParts), []).pull('web', { progress: (words) => heard.push(words) });
     expect(heard).toEqual(['0.0', '0.0', '0.4', '0.4'].map((done) => `${done} MB of 0.8 MB`));
+  });
+
+  test('a pull that fails takes away the layers that only it has', async () => {
+    const web = await addImage('docker.io/library/web', 'latest', ['shared']);
+    const broken = await addImage('docker.io/library/broken', 'latest', ['shared', 'own', 'lost']);
+    index(web.entry, broken.entry);
+    files.delete(`images/blobs/sha256/${(await digestOf(new Uint8Array(gzipSync('lost')))).slice(7)}`);
+    const store = new ImageStore(node, new Registry(fetchFile), []);
+    await store.pull('web');
+    await expect(store.pull('broken')).rejects.toThrow('404');
+    expect([removed, store.usedBytes()]).toEqual([[broken.diffs[1]], 'shared'.length]);
   });
 
   test('pulls once: layers unpacked in order, uppermost first for the overlay', async () => {

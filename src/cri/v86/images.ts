@@ -2,7 +2,7 @@
 // unpacked into the node's memory.
 //
 // A pull fetches manifest, config and layers by digest and unpacks on this side into the files that the guest sees by 9p; the guest
-// unpacks only layers that 9p cannot hold. Invariant: an image is present once all of its layers are unpacked; pulling it again does nothing.
+// unpacks only layers that 9p cannot hold. Invariant: an image is present once all of its layers are unpacked; pulling it again does nothing; one that fails leaves no layer.
 
 import { streamOf } from '../../env/bytes.ts';
 import { messageOf } from '../../env/errors.ts';
@@ -11,7 +11,7 @@ import type { SharedFiles } from '../../machine/shared-files.ts';
 import { formatImageReference, imageRepository, parseImageReference } from '../image-reference.ts';
 import { type Image, type PullOptions, RuntimeError } from '../runtime.ts';
 import { type Choice, chooseImage, repositoryOf, tagsOf, type Wanted, whatElse } from './catalogue.ts';
-import { unpackBytes } from './layer-bytes.ts';
+import { largestImage, unpackBytes } from './layer-bytes.ts';
 import {
   type Descriptor,
   type ImageConfig,
@@ -61,6 +61,8 @@ export class ImageStore {
   /** Bytes of the layers that were unpacked here, by directory; those of the snapshot are not counted. */
   private readonly sizes = new Map<string, number>();
   private readonly stored = new Map<string, StoredImage>();
+  /** Of each pull under way: the layers that it has. */
+  private readonly coming = new Set<string[]>();
   private readonly preloaded: string[];
   /** Of the images in the snapshot: id by digest of the manifest. */
   private readonly held = new Map<string, string>();
@@ -87,16 +89,27 @@ export class ImageStore {
     await this.loadPreloaded();
     const present = await this.find(wanted);
     if (present) return present;
+    const layers: string[] = [];
+    this.coming.add(layers);
     try {
       const { choice, source } = await this.locate(wanted, options);
-      const unpack: Unpack = (diffId, layer, onBytes) => this.unpack(diffId, () => source.blob(layer.digest, onBytes));
+      const unpack: Unpack = async (diffId, layer, onBytes) => {
+        const room = layers.reduce((left, each) => left - (this.sizes.get(each) ?? 0), largestImage);
+        const directory = await this.unpack(diffId, () => source.blob(layer.digest, onBytes), room);
+        layers.push(directory);
+        return directory;
+      };
       return await this.store(choice, wanted, source, unpack, options.progress);
     } catch (error) {
+      // of half an image nothing would ever be collected
+      await this.removeUnused(layers.splice(0)).catch(() => {});
       const missing = error instanceof PullError && error.missing;
       throw new RuntimeError(
         missing ? 'NotFound' : 'Unavailable',
         `failed to pull and unpack image "${name}": ${messageOf(error)}`,
       );
+    } finally {
+      this.coming.delete(layers);
     }
   }
 
@@ -162,8 +175,12 @@ export class ImageStore {
     const image = await this.get(text);
     if (!image) return;
     this.stored.delete(image.id);
-    const used = new Set([...this.stored.values()].flatMap((other) => other.layers));
-    for (const directory of image.layers) {
+    await this.removeUnused(image.layers);
+  }
+
+  private async removeUnused(layers: readonly string[]): Promise<void> {
+    const used = new Set([...this.stored.values()].flatMap((other) => other.layers).concat(...this.coming));
+    for (const directory of layers) {
       if (used.has(directory)) continue;
       this.unpacked.delete(directory.slice(directory.lastIndexOf('/') + 1));
       this.sizes.delete(directory);
@@ -230,18 +247,18 @@ export class ImageStore {
     return nameImage(image, name, choice);
   }
 
-  private unpack(diffId: string, fetch: () => Promise<Uint8Array<ArrayBuffer>>): Promise<string> {
+  private unpack(diffId: string, fetch: () => Promise<Uint8Array<ArrayBuffer>>, room: number): Promise<string> {
     let directory = this.unpacked.get(diffId);
     if (!directory) {
-      directory = fetch().then((bytes) => this.unpackLayer(diffId, bytes));
+      directory = fetch().then((bytes) => this.unpackLayer(diffId, bytes, room));
       this.unpacked.set(diffId, directory);
       directory.catch(() => this.unpacked.delete(diffId)); // a later pull tries again
     }
     return directory;
   }
 
-  private async unpackLayer(diffId: string, bytes: Uint8Array<ArrayBuffer>): Promise<string> {
-    const archive = await unpackBytes(bytes);
+  private async unpackLayer(diffId: string, bytes: Uint8Array<ArrayBuffer>, room: number): Promise<string> {
+    const archive = await unpackBytes(bytes, room);
     const { length } = archive;
     const directory = (await this.files.unpack(diffId, archive)) ?? (await this.unpackInGuest(diffId, bytes));
     this.sizes.set(directory, length);
@@ -295,26 +312,4 @@ export function describeImage(image: StoredImage): Image {
     size: image.size,
     ...(/^\d+$/.test(user) ? { uid: Number(user) } : { username: user }),
   };
-}
-
-/** Numbers for an image's User ("101", "nginx", "101:101", "nginx:nginx"), read from its own passwd and group files. */
-export async function imageUser(agent: Agent, image: StoredImage): Promise<{ uid: number; gid: number }> {
-  const [user = '', group = ''] = (image.config.User ?? '').split(':');
-  if (user === '' || user === '0' || user === 'root') return { uid: 0, gid: Number(group) || 0 };
-  if (/^\d+$/.test(user) && /^\d+$/.test(group)) return { uid: Number(user), gid: Number(group) };
-  const files = await agent.read(image.layers.flatMap((layer) => [`${layer}/etc/passwd`, `${layer}/etc/group`]));
-  const text = (index: number) => {
-    for (let i = index; i < files.length; i += 2) if (files[i]) return new TextDecoder().decode(files[i]);
-    return '';
-  };
-  const entry = (content: string, name: string) =>
-    content
-      .split('\n')
-      .map((line) => line.split(':'))
-      .find((fields) => fields[0] === name || fields[2] === name);
-  const passwd = entry(text(0), user);
-  if (!passwd && !/^\d+$/.test(user))
-    throw new RuntimeError('InvalidArgument', `failed to get user "${user}": no users found`);
-  const named = group === '' ? passwd?.[3] : (entry(text(1), group)?.[2] ?? group);
-  return { uid: Number(passwd?.[2] ?? user), gid: Number(named ?? 0) };
 }

@@ -1,13 +1,63 @@
 // Image layers as plain tar archives, whatever they are packed with.
+//
+// Invariant: no more than a given number of bytes is unpacked, since 20 MB may hold 20 GB.
 
 import { decompress } from 'fzstd';
-import { gunzip, isGzip } from '../../env/bytes.ts';
+import { isGzip, streamOf } from '../../env/bytes.ts';
+import { bodyOf, inMegabytes } from './registry.ts';
 
-const isZstd = (bytes: Uint8Array) => bytes[0] === 0x28 && bytes[1] === 0xb5 && bytes[2] === 0x2f && bytes[3] === 0xfd;
+/** Bytes of one image, packed and unpacked alike: it is in the page's memory, which the nodes share. */
+export const largestImage = 2 ** 30;
 
-/** The archive, in bytes of its own. Looks at how they begin: media types lie. Rejects if they are damaged. */
-export async function unpackBytes(bytes: Uint8Array<ArrayBuffer>): Promise<Uint8Array<ArrayBuffer>> {
-  if (isGzip(bytes)) return gunzip(bytes);
-  if (isZstd(bytes)) return decompress(bytes) as Uint8Array<ArrayBuffer>;
-  return bytes.slice();
+export class TooLargeError extends Error {}
+
+const zstdFrame = 0xfd2fb528;
+const largestBlock = 1 << 17;
+
+/** What frames of zstd (RFC 8878) take at most when they are unpacked: what they promise, which the unpacker keeps to, or what their blocks can hold. */
+function zstdBound(bytes: Uint8Array): number {
+  const number = (at: number, length: number) =>
+    bytes.subarray(at, at + length).reduceRight((value, byte) => value * 256 + byte, 0);
+  let bound = 0;
+  for (let at = 0; at < bytes.length; ) {
+    if (number(at, 4) !== zstdFrame) {
+      // one that is to be skipped, or damage
+      at += 8 + number(at + 4, 4);
+      continue;
+    }
+    const flags = number(at + 4, 1);
+    const isSingle = (flags >> 5) & 1;
+    const sizeBytes = flags >> 6 ? 1 << (flags >> 6) : isSingle;
+    const window = isSingle ? 0 : 2 ** (10 + (number(at + 5, 1) >> 3));
+    at += 6 - isSingle + ((1 << (flags & 3)) >> 1) + sizeBytes;
+    const promised = number(at - sizeBytes, sizeBytes);
+    let blocks = 0;
+    for (let isLast = 0; !isLast && at < bytes.length; ) {
+      const head = number(at, 3);
+      const [kind, size] = [(head >> 1) & 3, head >> 3];
+      const [isRepeated, isPacked] = [kind === 1, kind === 2];
+      isLast = head & 1;
+      blocks += isPacked ? largestBlock : size;
+      at += 3 + (isRepeated ? 1 : size);
+    }
+    bound += promised || Math.max(blocks, window);
+    // its checksum
+    at += flags & 4;
+  }
+  return bound;
+}
+
+/** The archive, in bytes of its own. Looks at how they begin: media types lie. Rejects if they are damaged, and with TooLargeError if they need more than `room`. */
+export async function unpackBytes(
+  bytes: Uint8Array<ArrayBuffer>,
+  room = largestImage,
+): Promise<Uint8Array<ArrayBuffer>> {
+  const demand = (size: number) => {
+    if (size > room)
+      throw new TooLargeError(`unpacked it is too large: a page takes at most ${inMegabytes(largestImage)}`);
+  };
+  if (isGzip(bytes)) return bodyOf(new Response(streamOf(bytes).pipeThrough(new DecompressionStream('gzip'))), demand);
+  const isZstd = bytes.length >= 4 && new DataView(bytes.buffer, bytes.byteOffset).getUint32(0, true) === zstdFrame;
+  demand(isZstd ? zstdBound(bytes) : bytes.length);
+  return isZstd ? (decompress(bytes) as Uint8Array<ArrayBuffer>) : bytes.slice();
 }

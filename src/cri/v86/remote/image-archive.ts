@@ -3,7 +3,7 @@
 import { unpackTar } from 'modern-tar';
 import { messageOf } from '../../../env/errors.ts';
 import { formatImageReference, parseImageReference } from '../../image-reference.ts';
-import { unpackBytes } from '../layer-bytes.ts';
+import { TooLargeError, unpackBytes } from '../layer-bytes.ts';
 import { type Descriptor, digestOf, type ImageDocument, type Manifest } from '../registry.ts';
 import type { KeptBlobs, LoadedImage } from './kept-blobs.ts';
 
@@ -32,6 +32,7 @@ export async function loadImageArchive(archive: Bytes, fallback: string, kept: K
       if (header.type === 'symlink' || header.type === 'link') links.set(name, header.linkname ?? '');
     }
   } catch (error) {
+    if (error instanceof TooLargeError) throw error;
     throw new Error(`this is no image: it is no tar archive (${messageOf(error)})`);
   }
   // old archives name a layer that two images share by a link: "../<id>/layer.tar"

@@ -5,6 +5,7 @@
 
 import { messageOf } from '../../../env/errors.ts';
 import type { Credentials } from '../../runtime.ts';
+import { largestImage } from '../layer-bytes.ts';
 import {
   bodyOf,
   checked,
@@ -46,8 +47,6 @@ const manifestTypes = [
   'application/vnd.docker.distribution.manifest.v2+json',
 ].join(', ');
 
-/** An image is unpacked in the page's memory, and the nodes share that. */
-const largestImage = 2 ** 30;
 const largestDocument = 4 * 2 ** 20;
 
 export interface Found {
