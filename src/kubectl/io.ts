@@ -57,6 +57,8 @@ export interface KubectlIo {
   edit?(text: string, name: string): Promise<string | undefined>;
   /** Shows where a forwarded port can be seen; the page opens its preview, or with `quietly` only sets it up. */
   preview?(target: { namespace: string; pod: string; port: number; quietly?: boolean }): Promise<string | undefined>;
+  /** Sets the page's preview up for the port that `proxy` holds open. */
+  previewApi?(port: number): void;
   /** Sends a request to the world outside the cluster; rejects with a sentence where that cannot be. */
   web?(url: string, init?: RequestInit): Promise<Response>;
   /** The ports that `port-forward` and `proxy` hold open on localhost, for `curl` in this terminal. */

@@ -121,6 +121,22 @@ test('the frame for scripts takes no page outside its sandbox', async () => {
   expect(title).toBe('');
 });
 
+test('while kubectl proxy runs, the preview opens the API, and a Service by way of it', async () => {
+  await typed('kubectl proxy &');
+  await patiently(page.getByText('"/apis/apps/v1"')).toBeVisible();
+  const go = async (path: string) => {
+    await page.getByRole('textbox', { name: 'Path' }).fill(path);
+    await page.keyboard.press('Enter');
+  };
+  await go('localhost:8001/api/v1/namespaces/shop');
+  await patiently(page.getByText('"phase": "Active"')).toBeVisible();
+  await go('/api/v1/namespaces/shop/services/web:80/proxy/');
+  await patiently(page.frameLocator('iframe').getByText('it answers')).toBeVisible();
+  await typed('kill %1');
+  await go('/version');
+  await patiently(page.getByText('Failed to connect to localhost port 8001')).toBeVisible();
+});
+
 test("a Service's rules are told beside it, and it is found by name in each mode of kube-proxy", async () => {
   await page.getByTitle('Service web', { exact: true }).click();
   await page.getByRole('tab', { name: 'Rules' }).click();

@@ -1,15 +1,15 @@
-// kubectl proxy: the API on a port of localhost. In a page that is the terminal's own localhost: `curl localhost:8001/api` works there while it runs.
+// kubectl proxy: the API on a port of localhost. In a page that is the terminal's own localhost: `curl localhost:8001/api` works there while it runs, and so does the preview.
 
 import type { Command } from '../cli/command.ts';
 import { CliError } from '../cli/errors.ts';
 import { bool, duration, int, text } from '../cli/flags.ts';
 
-const noUse = 'Has no use here: only this terminal reaches the port.';
+const noUse = 'Has no use here: only this page reaches the port.';
 
 export const command: Command = {
   use: 'proxy [--port=PORT] [--www=static-dir] [--www-prefix=prefix] [--api-prefix=prefix]',
   short: 'Run a proxy to the Kubernetes API server',
-  long: 'Open the API server on a port of localhost, without credentials, until it is stopped. The port is that of this terminal: curl reaches it, the browser does not.',
+  long: 'Open the API server on a port of localhost, without credentials, until it is stopped. The port is that of this page: curl in its terminals and the tab Preview reach it, other tabs of the browser do not.',
   examples: ['kubectl proxy --port=8080 &', 'curl http://localhost:8080/api/'],
   arguments: 'none',
   flags: [
@@ -39,6 +39,8 @@ export const command: Command = {
     if (ports.has(port)) throw new CliError(`listen tcp 127.0.0.1:${port}: bind: address already in use`);
     ports.set(port, { kind: 'api' });
     kube.out(`Starting to serve on 127.0.0.1:${port}\n`);
+    kube.io.previewApi?.(port);
+    if (kube.io.previewApi) kube.io.hint?.(`The tab Preview opens localhost:${port} as a browser does.`);
     const { signal } = kube;
     await new Promise<void>((resolve) => {
       if (signal?.aborted) resolve();

@@ -9,8 +9,8 @@ import type { KubectlIo } from '../io.ts';
 export type Surroundings = Pick<KubectlIo, 'fetch' | 'config' | 'ports'>;
 
 export type Route =
-  /** A path of the API server; `direct`: it is the API server that was asked. */
-  { path: string; direct?: boolean; name: string } | { outside: true } | { problem: string };
+  /** A path of the API server; `direct`: it is the API server that was asked; `proxied`: by way of `kubectl proxy`. */
+  { path: string; direct?: boolean; proxied?: boolean; name: string } | { outside: true } | { problem: string };
 
 const refused = (host: string, port: number): Route => ({
   problem: `(7) Failed to connect to ${host} port ${port} after 0 ms: Couldn't connect to server`,
@@ -81,7 +81,7 @@ export async function routeTo(url: URL, host: string, io: Surroundings): Promise
     path: `/api/v1/namespaces/${namespace}/${kind}/${scheme}${target}:${to}/proxy${rest}`,
     name: `${name} port ${port}`,
   });
-  const api: Route = { path: rest, direct: true, name: `${name} port ${port}` };
+  const api = { path: rest, direct: true, name: `${name} port ${port}` };
   const servers = io.config.value.clusters.flatMap(({ server }) =>
     URL.canParse(server) ? [new URL(server).host] : [],
   );
@@ -89,7 +89,7 @@ export async function routeTo(url: URL, host: string, io: Surroundings): Promise
     return api;
   const local = /^(localhost|127\.\d+\.\d+\.\d+|::1|0\.0\.0\.0)$/.test(name);
   const opened = local ? io.ports?.get(port) : undefined;
-  if (opened?.kind === 'api') return api;
+  if (opened?.kind === 'api') return { ...api, proxied: true };
   if (opened) return proxy('pods', opened.namespace, opened.pod, opened.port);
   const address = /^\d+\.\d+\.\d+\.\d+$/.test(name);
   const [services, nodes, ingresses] = await Promise.all([

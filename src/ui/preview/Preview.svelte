@@ -33,6 +33,8 @@
   let loading = $state(false);
   let auto = $state(false);
   let turn = 0;
+  /** The addresses that the reader has typed. */
+  const own = new Set<string>();
   let browser = $state.raw<Browser | undefined>();
 
   const isListed = ({ metadata }: { metadata: { namespace?: string; name: string } }) => page.inNamespace(metadata.namespace) && metadata.name !== 'kubernetes';
@@ -55,6 +57,7 @@
     void key;
     address = typed = '/';
     before = [];
+    own.clear();
     body = undefined;
   });
 
@@ -87,13 +90,16 @@
     if (!quiet) loading = true;
     try {
       if (!URL.canParse(asked, at.origin)) throw new Error(`${asked} is no address.`);
-      const { Browser, messageIn } = await import('./browser.ts');
+      const wanted = new URL(asked, at.origin);
+      const isTyped = asked === '/' || own.has(asked);
+      const { Browser, indented, messageIn } = await import('./browser.ts');
       const visitor = browser ?? new Browser(() => page.terminalIo());
       browser = visitor;
-      const { response, url } = await visitor.open({ url: new URL(asked, at.origin), posted }, at);
+      const { response, url } = await visitor.open({ url: wanted, posted, isTyped }, at);
       const type = response.headers.get('content-type') ?? '';
       const text = await response.text();
       if (mine !== turn) return;
+      if (isTyped && url.href === wanted.href) own.add(shortened(url));
       if (address !== shortened(url)) address = typed = shortened(url);
       status = `${response.status}${response.statusText ? ` ${response.statusText}` : ''}`;
       ok = response.ok;
@@ -115,7 +121,7 @@
         [body, trouble] = [{ html: standInFor(page, target, mine) }, ''];
         status = 'Stand-in';
         ok = true;
-      } else body = { text: messageIn(text) };
+      } else body = { text: at.target.kind === 'api' ? indented(text) : messageIn(text) };
     } catch (error) {
       if (mine !== turn) return;
       status = 'no answer';
@@ -170,7 +176,9 @@
     class="bar"
     onsubmit={(event) => {
       event.preventDefault();
-      go(meant(typed.trim()));
+      const to = meant(typed.trim());
+      own.add(to);
+      go(to);
     }}
   >
     <button type="button" class="icon-btn" aria-label="The page before" title="The page before" disabled={before.length === 0} onclick={back}><Icon name="back" /></button>

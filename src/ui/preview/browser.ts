@@ -1,6 +1,7 @@
 // The preview's way to a page: finds where an address leads in the cluster, keeps cookies, follows redirects.
 //
-// Invariant: it asks servers in pods only. Neither the world outside nor the API server, where it would be the administrator, is asked, whatever a page links to.
+// Invariant: whatever a page links to, redirects to or fetches, only servers in pods are asked: neither the world outside nor the API server, where the preview would be
+// the administrator. The API is read for the reader alone, at an address that they typed, while `kubectl proxy` runs.
 
 import { messageOf } from '../../env/errors.ts';
 import { routeTo, type Surroundings } from '../../kubectl/shell/addresses.ts';
@@ -14,6 +15,8 @@ export interface Wish {
   url: URL;
   /** Left out: a GET. */
   posted?: URLSearchParams | FormData | undefined;
+  /** The reader typed this address. */
+  isTyped?: boolean;
   /** Of a script, in the place of `posted`. */
   request?:
     | { method: string; headers: [string, string][]; body: Uint8Array<ArrayBuffer>; signal: AbortSignal }
@@ -21,6 +24,7 @@ export interface Wish {
 }
 
 const mostRedirects = 20;
+const toServerInPod = /^\/api\/v1\/namespaces\/[\w-]+\/(pods|services)\/[\w.:-]+\/proxy(\/|$)/;
 
 export class Browser {
   readonly #cookies = new Cookies();
@@ -31,9 +35,9 @@ export class Browser {
   }
 
   /** The answer at the end of all redirects, and its address. Rejects with a sentence. */
-  async open({ url, posted, request }: Wish, site: Site): Promise<{ response: Response; url: URL }> {
+  async open({ url, posted, request, isTyped = false }: Wish, site: Site): Promise<{ response: Response; url: URL }> {
     for (let redirects = 0; redirects <= mostRedirects; redirects++) {
-      const response = await this.#ask({ url, posted, request }, site);
+      const response = await this.#ask({ url, posted, request, isTyped: isTyped && redirects === 0 }, site);
       const to = redirectOf(response, url);
       if (!to) return { response, url };
       await response.body?.cancel();
@@ -73,9 +77,9 @@ export class Browser {
     };
   }
 
-  async #ask({ url, posted, request }: Wish, site: Site): Promise<Response> {
+  async #ask({ url, posted, request, isTyped }: Wish, site: Site): Promise<Response> {
     const io = this.#io();
-    const path = await pathTo(url, site, io);
+    const path = await pathTo(url, site, io, isTyped && !posted && !request);
     const headers = new Headers(request ? request.headers : { accept: 'text/html,*/*;q=0.8' });
     for (const [name, value] of Object.entries(this.#headers(url))) headers.set(name, value);
     const sent =
@@ -97,6 +101,15 @@ export class Browser {
   }
 }
 
+/** JSON as the API server prints it for browsers; any other text as it is. */
+export function indented(text: string): string {
+  try {
+    return JSON.stringify(JSON.parse(text), null, 2);
+  } catch {
+    return text;
+  }
+}
+
 /** The message of a Status of the API server; any other text as it is. */
 export function messageIn(text: string): string {
   try {
@@ -107,12 +120,15 @@ export function messageIn(text: string): string {
   }
 }
 
-async function pathTo(url: URL, site: Site, io: Surroundings): Promise<string> {
+async function pathTo(url: URL, site: Site, io: Surroundings, mayReadApi = false): Promise<string> {
   if (site.proxy && url.origin === site.origin) return site.proxy + url.pathname + url.search;
   const route = /^https?:$/.test(url.protocol) ? await routeTo(url, url.host, io) : { outside: true };
   if ('problem' in route) throw new Error(route.problem.replace(/^\(\d+\) /, ''));
   if ('outside' in route)
     throw new Error(`${url.href} is outside the cluster. The preview shows only what pods serve.`);
-  if (route.direct) throw new Error(`${url.host} is the API server. Ask it in the terminal, with kubectl or curl.`);
-  return route.path;
+  if (!route.direct) return route.path;
+  if (!route.proxied)
+    throw new Error(`${url.host} is the API server. Run kubectl proxy and open its port here, or ask in the terminal.`);
+  if (mayReadApi || toServerInPod.test(url.pathname)) return route.path;
+  throw new Error(`${url.pathname} is a part of the API: the preview opens that only if you type it above.`);
 }

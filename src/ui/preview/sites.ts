@@ -1,4 +1,4 @@
-// What the preview offers to open: each port of a Service, each host of an Ingress, a pod's port that is forwarded.
+// What the preview offers to open: each port of a Service, each host of an Ingress, a pod's port that is forwarded, the port of `kubectl proxy`.
 
 import type { Ingress, Service } from '../../api/generated/types.ts';
 import type { PreviewTarget } from '../state/layout.svelte.ts';
@@ -17,6 +17,7 @@ export function siteOf(target: PreviewTarget, service?: Service): Site {
   const { kind, namespace, name, port } = target;
   const key = `${kind}/${namespace}/${name}:${port}`;
   if (kind === 'ingresses') return { target, key, label: `${name} (Ingress)`, origin: `http://${name}` };
+  if (kind === 'api') return { target, key, label: `localhost:${port} (${name})`, origin: `http://localhost:${port}` };
   const number = service?.spec?.ports?.find((each) => each.name === port)?.port ?? (Number(port) || 80);
   const address = service?.status?.loadBalancer?.ingress?.[0]?.ip ?? service?.spec?.clusterIP ?? '';
   const host = /^[\d.]+$/.test(address) ? address : 'localhost';

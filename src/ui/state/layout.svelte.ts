@@ -9,9 +9,9 @@ export type Theme = 'system' | 'light' | 'dark';
 /** 'screen': as large as the window suggests. 'projector': to be read from the last row. */
 export type TextSize = 'screen' | 'projector';
 
-/** What the preview shows: a port of a Service or a Pod, by way of the API server's proxy. */
+/** What the preview shows: a port of a Service or a Pod, by way of the API server's proxy; or the API itself, at the port of `kubectl proxy`. */
 export interface PreviewTarget {
-  kind: 'services' | 'pods' | 'ingresses';
+  kind: 'services' | 'pods' | 'ingresses' | 'api';
   namespace: string;
   /** Of Ingresses: the host. */
   name: string;

@@ -353,6 +353,9 @@ export class Workspace {
         if (!quietly) this.layout.showBench('preview');
         return undefined;
       },
+      previewApi: (port) => {
+        this.layout.previewTarget = { kind: 'api', namespace: '', name: 'kubectl proxy', port: String(port) };
+      },
     };
   }
 
