@@ -11,9 +11,10 @@ export async function loadedImages(): Promise<string[]> {
   return (await new KeptBlobs(openIndexedDbDisk(imageDisk)).loaded()).map(({ name }) => name);
 }
 
-/** Resolves with the names that pods can use. Rejects with a sentence if the file is no image, or none for these nodes. */
+/** Resolves with the names that pods can use. Rejects with a sentence if the file is no image, too large, or none for these nodes. */
 export async function loadImage(file: File): Promise<string[]> {
-  const { loadImageArchive } = await import('../cri/v86/remote/image-archive.ts');
+  const { loadImageArchive, checkArchiveSize } = await import('../cri/v86/remote/image-archive.ts');
+  checkArchiveSize(file.size);
   const name = file.name
     .replace(/\.(?:tar|tgz|tar\.(?:gz|zst))$/, '')
     .toLowerCase()

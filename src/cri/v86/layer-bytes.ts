@@ -9,7 +9,11 @@ import { bodyOf, inMegabytes } from './registry.ts';
 /** Bytes of one image, packed and unpacked alike: it is in the page's memory, which the nodes share. */
 export const largestImage = 2 ** 30;
 
-export class TooLargeError extends Error {}
+export class TooLargeError extends Error {
+  constructor(what: string) {
+    super(`${what}: a page takes at most ${inMegabytes(largestImage)}`);
+  }
+}
 
 const zstdFrame = 0xfd2fb528;
 const largestBlock = 1 << 17;
@@ -53,8 +57,7 @@ export async function unpackBytes(
   room = largestImage,
 ): Promise<Uint8Array<ArrayBuffer>> {
   const demand = (size: number) => {
-    if (size > room)
-      throw new TooLargeError(`unpacked it is too large: a page takes at most ${inMegabytes(largestImage)}`);
+    if (size > room) throw new TooLargeError('unpacked it is too large');
   };
   if (isGzip(bytes)) return bodyOf(new Response(streamOf(bytes).pipeThrough(new DecompressionStream('gzip'))), demand);
   const isZstd = bytes.length >= 4 && new DataView(bytes.buffer, bytes.byteOffset).getUint32(0, true) === zstdFrame;

@@ -3,8 +3,8 @@
 import { unpackTar } from 'modern-tar';
 import { messageOf } from '../../../env/errors.ts';
 import { formatImageReference, parseImageReference } from '../../image-reference.ts';
-import { TooLargeError, unpackBytes } from '../layer-bytes.ts';
-import { type Descriptor, digestOf, type ImageDocument, type Manifest } from '../registry.ts';
+import { largestImage, TooLargeError, unpackBytes } from '../layer-bytes.ts';
+import { type Descriptor, digestOf, type ImageDocument, inMegabytes, type Manifest } from '../registry.ts';
 import type { KeptBlobs, LoadedImage } from './kept-blobs.ts';
 
 type Bytes = Uint8Array<ArrayBuffer>;
@@ -17,6 +17,11 @@ interface DockerEntry {
 
 const manifestType = 'application/vnd.oci.image.manifest.v1+json';
 const encode = (value: unknown): Bytes => new TextEncoder().encode(JSON.stringify(value));
+
+/** Throws TooLargeError for a file that is better not read at all. */
+export function checkArchiveSize(bytes: number): void {
+  if (bytes > largestImage) throw new TooLargeError(`it has ${inMegabytes(bytes)}`);
+}
 
 /**
  * Keeps the images of an archive (packed or not); resolves with their names. `fallback` names an image without a name: "shop" of shop.tar.
