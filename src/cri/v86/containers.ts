@@ -12,8 +12,7 @@ import { type ContainerConfig, type ContainerStatus, type LinuxContainerResource
 import { makeBundle, removeBundle } from './bundle.ts';
 import { capabilityMask, containerCapabilities } from './capabilities.ts';
 import { mountImages, unmountImages } from './image-mounts.ts';
-import { imageUser } from './image-user.ts';
-import type { ImageStore, StoredImage } from './images.ts';
+import { type ImageStore, imageUser, type StoredImage } from './images.ts';
 import { cgroupFiles, launchKeys } from './launch.ts';
 import { untilListening } from './listening.ts';
 import type { Sandbox } from './sandboxes.ts';

@@ -2,10 +2,13 @@
 
 import type { Agent } from '../../machine/agent.ts';
 import { RuntimeError } from '../runtime.ts';
-import type { StoredImage } from './images.ts';
+import type { ImageConfig } from './registry.ts';
 
 /** Numbers for an image's User ("101", "nginx", "101:101", "nginx:nginx"), read from its own passwd and group files. */
-export async function imageUser(agent: Agent, image: StoredImage): Promise<{ uid: number; gid: number }> {
+export async function imageUser(
+  agent: Agent,
+  image: { config: ImageConfig; layers: string[] },
+): Promise<{ uid: number; gid: number }> {
   const [user = '', group = ''] = (image.config.User ?? '').split(':');
   if (user === '' || user === '0' || user === 'root') return { uid: 0, gid: Number(group) || 0 };
   if (/^\d+$/.test(user) && /^\d+$/.test(group)) return { uid: Number(user), gid: Number(group) };

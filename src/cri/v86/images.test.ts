@@ -3,8 +3,7 @@
 import { gzipSync } from 'node:zlib';
 import { beforeEach, describe, expect, test } from 'vitest';
 import type { Agent } from '../../machine/agent.ts';
-import { imageUser } from './image-user.ts';
-import { describeImage, ImageStore } from './images.ts';
+import { describeImage, ImageStore, imageUser } from './images.ts';
 import { Registry } from './registry.ts';
 
 let files: Map<string, Uint8Array<ArrayBuffer>>;

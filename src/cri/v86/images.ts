@@ -24,6 +24,8 @@ import type { KeptBlobs } from './remote/kept-blobs.ts';
 import { NoWayOut, type Outside } from './remote/outside.ts';
 import { PullError, RegistryClient } from './remote/registry-client.ts';
 
+export { imageUser } from './image-user.ts';
+
 export interface StoredImage {
   /** Digest of the config, "sha256:...", as containerd identifies images. */
   id: string;
