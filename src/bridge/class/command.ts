@@ -61,7 +61,7 @@ export async function serveClass(args: string[]): Promise<void> {
   console.log(`
 ${certificate ? greeting(host, site, certificate, undefined, link) : `Drydock is at ${site.url}${link}`}
 
-That is the link for your students. Who opens it may send you a name and the progress in the lessons${offline ? '' : ', and fetch images and manifests from the internet through this computer (--offline: none)'}.
+That is the link for your students. Who opens it may send you a name and the progress in the lessons${outside.offline ? '' : ', and fetch images and manifests from the internet through this computer (--offline: none)'}.
 Your board, for you alone: ${board}
 
 It listens at ${host}, port ${site.port}${isLoopback(host) ? ': only this machine reaches it' : ': everybody on your network reaches the page'}. Ctrl-C ends the class; --new gives the next one another link.
