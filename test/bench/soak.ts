@@ -4,8 +4,7 @@
 //   npm run image && npm run build                    what it opens
 //   npm run bench:soak -- --minutes=480
 //   npm run bench:soak -- --minutes=480 --hurried     with the clock put forward by five minutes (or --skip=SECONDS) after each round: log and history fill and expire in far less time
-//   npm run bench:soak -- --minutes=60 --lanes=12     so many rounds side by side, each in a namespace that takes its Events along: log and history are full in minutes, and
-//                                                     what grows after that grows with the pods
+//   npm run bench:soak -- --minutes=60 --lanes=12     so many rounds side by side, each in a namespace of its own: the nodes are never at rest
 //   npm run bench:soak -- --minutes=480 --hurried --hollow     on hollow nodes, with as many pods as those minutes would have
 
 import { preview } from 'vite';
@@ -74,8 +73,10 @@ async function soak(page: BareBrowser): Promise<void> {
   for (let minute = 0; minute <= minutes; minute += isHurried ? 15 : 1) {
     const seen: Usage[] = [];
     for (; (await now()) < begun + minute * 60_000; rounds += lanes) {
-      const { stdout } = await page.evaluate((script) => window.drydock.shell(script), nextRounds(rounds));
-      good += stdout.split(round.good).length - 1;
+      const { stdout, stderr } = await page.evaluate((script) => window.drydock.shell(script), nextRounds(rounds));
+      const well = stdout.split(round.good).length - 1;
+      good += well;
+      if (well < lanes) console.log(stderr.trimEnd().replace(/^/gm, '  '));
       if (isHurried) await page.evaluate((time) => window.drydock.cluster?.clock.fastForward(time), skipped * 1000);
       seen.push(page.usage());
     }
