@@ -148,6 +148,10 @@ export const topics: readonly Topic[] = [
       )}`;
     },
   },
+  {
+    is: /^Rebooted: /,
+    tell: () => 'Its machine was started anew, which ends all containers; a reload of the page does that too',
+  },
   { is: /^LeaderElection: /, tell: (told) => told.message.replace(/_[0-9a-f-]{36}/, '') },
 ];
 

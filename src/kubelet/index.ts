@@ -119,6 +119,8 @@ export async function startKubelet(env: Env, options: KubeletOptions): Promise<R
       await Promise.all([registerDriver(client, registered, info), network.settled()]);
     },
     tell: (reason) => recorder.event(self, 'Normal', reason, `Node ${nodeName} status is now: ${reason}`),
+    tellReboot: (id) =>
+      recorder.event(self, 'Warning', 'Rebooted', `Node ${nodeName} has been rebooted, boot id: ${id}`),
     signal,
   });
 

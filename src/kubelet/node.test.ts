@@ -78,6 +78,20 @@ describe('node', () => {
     await back;
   });
 
+  test('says that its machine was rebooted, and not when only the kubelet starts anew', async () => {
+    const { world, node } = await worldWithNode();
+    const reboots = async () => {
+      world.simulation.kill('node-1');
+      await world.node('node-1', { on: node });
+      await world.simulation.run(30_000);
+      return (await world.events('node-1')).filter((event) => event.startsWith('Rebooted'));
+    };
+    expect(await reboots()).toEqual([]);
+    node.hollow.reboot();
+    const { bootId } = await node.hollow.os.info();
+    expect(await reboots()).toEqual([`Rebooted Node node-1 has been rebooted, boot id: ${bootId}`]);
+  });
+
   test('is not ready until it has a pod range', async () => {
     const { world } = await worldWithNode({ kubelet: { podCidr: undefined } });
     const ready = async () =>

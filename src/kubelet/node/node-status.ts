@@ -22,6 +22,8 @@ export interface NodeStatusOptions {
   prepare(node: Node): Promise<void>;
   /** Something about the node has changed: the reason of an Event. */
   tell(reason: string): void;
+  /** The machine is in another boot than its Node said. */
+  tellReboot(bootId: string): void;
   signal: AbortSignal;
 }
 
@@ -138,6 +140,8 @@ export class NodeStatusManager {
     );
     const frequency = kubelet.nodeStatusReportFrequencyMs ?? 300_000;
     this.reportDue = env.clock.now() + frequency * (changed ? 0.5 + env.random.next() : 1);
+    const { bootId } = facts.info;
+    if (before?.nodeInfo?.bootID && before.nodeInfo.bootID !== bootId) this.options.tellReboot(bootId);
     for (const reason of turnsOf(before, wanted)) this.options.tell(reason);
   }
 
