@@ -63,7 +63,7 @@ async function open(page: BareBrowser, url: string): Promise<void> {
   }
   await page.goto(url);
   await page.waitFor(() => 'drydock' in window);
-  await page.evaluate(async () => void (await window.drydock.ready));
+  await page.evaluate(() => window.drydock.shell('until kubectl get serviceaccount default; do sleep 1; done'));
 }
 
 async function soak(page: BareBrowser): Promise<void> {
