@@ -243,7 +243,6 @@
 
   .status.wait i {
     background: #e6b450;
-    animation: breathe 1.4s steps(2) infinite;
   }
 
   .status.bad i {
@@ -252,12 +251,6 @@
 
   .status.bad {
     color: #fbb3ad;
-  }
-
-  @keyframes breathe {
-    50% {
-      opacity: 0.35;
-    }
   }
 
   .clock {

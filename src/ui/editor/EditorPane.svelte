@@ -5,12 +5,12 @@
   import type { Problem } from '../../kubectl/advice/locate.ts';
   import { isYours } from '../../trace/event.ts';
   import Icon from '../common/Icon.svelte';
-  import { later } from '../state/page-time.ts';
   import { useWorkspace } from '../state/workspace.svelte.ts';
   import Answer from './Answer.svelte';
   import { act, type Outcome } from './apply.ts';
   import FileTabs from './FileTabs.svelte';
   import type { TextEditor } from './monaco.ts';
+  import { turnOfMonaco } from './monaco-turn.ts';
   import OwnCode from './OwnCode.svelte';
   import { isCode } from './own-code.ts';
 
@@ -42,8 +42,9 @@
     const theme = matchMedia('(prefers-color-scheme: dark)');
     const retint = () => editor?.setDark(page.layout.dark);
     theme.addEventListener('change', retint);
-    const stop = page.layout.narrow || page.plainEditor ? () => {} : later(250, () => void load());
+    if (!page.layout.narrow && !page.plainEditor) void load();
     async function load() {
+      await Promise.race([touched, turnOfMonaco(() => page.hasStarted && page.traffic.isCalm)]);
       const { openEditor, useSchema } = await import('./monaco.ts');
       if (gone) return;
       const opened = openEditor(box, {
@@ -71,7 +72,6 @@
     const ends = files.onReplaced((name, text) => editor?.replace(name, text));
     return () => {
       gone = true;
-      stop();
       ends();
       theme.removeEventListener('change', retint);
       editor?.close();

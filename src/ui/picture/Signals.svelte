@@ -2,6 +2,7 @@
      takes more of the processor than the pod whose start it tells of. -->
 <script lang="ts">
   import { untrack } from 'svelte';
+  import { hasFewCores } from '../state/few-cores.ts';
   import { type Signal, travelTime } from '../state/traffic.svelte.ts';
   import { stepsAlong } from './movement.ts';
 
@@ -12,10 +13,17 @@
   }
   let { signals, way }: Props = $props();
 
+  /** Ms between the moves of dots on few cores. All move in the same frames, so that two in three need not be drawn. */
+  const beat = 50;
+  const onBeats = hasFewCores();
+  const easing = onBeats ? `steps(${travelTime / beat})` : 'cubic-bezier(0.4, 0, 0.3, 1)';
+
   // No `fill`: Chromium looks at every ended animation that has one in each frame, which keeps it and its dot from being collected for as long as the page is busy.
   function travel(dot: HTMLElement, { from, to }: Signal): void {
     const on = untrack(() => way(from, to));
-    if (on) dot.animate(stepsAlong(on.d), { duration: travelTime, easing: 'cubic-bezier(0.4, 0, 0.3, 1)', direction: on.back ? 'reverse' : 'normal' });
+    if (!on) return;
+    const animation = dot.animate(stepsAlong(on.d), { duration: travelTime, easing, direction: on.back ? 'reverse' : 'normal' });
+    if (onBeats) animation.startTime = Math.floor(Number(document.timeline.currentTime) / beat) * beat;
   }
 </script>
 

@@ -1,5 +1,5 @@
 import { flushSync, mount, unmount } from 'svelte';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { Geometry, trackPath } from './geometry.svelte.ts';
 import { stepsAlong } from './movement.ts';
 import Signals from './Signals.svelte';
@@ -39,16 +39,37 @@ test('a dot keeps to its track, round the corner and at an even pace, in few ste
   expect(steps.length).toBeLessThan(10);
 });
 
-test('a dot that has arrived is not seen, and has no animation left that would keep it in memory', async () => {
+function sendDot(): Element {
   const { box } = boxInRoot();
   const signals = [{ id: 1, from: 'a', to: 'b', tone: 'write' as const }];
   const shown = mount(Signals, { target: box, props: { signals, way: () => ({ d: 'M0 0L50 0', back: false }) } });
   onTestFinished(() => unmount(shown));
   flushSync();
-  const dot = box.firstElementChild as Element;
+  return box.firstElementChild as Element;
+}
+
+test('a dot that has arrived is not seen, and has no animation left that would keep it in memory', async () => {
+  const dot = sendDot();
   const seen = () => [dot.getAnimations().length, dot.getBoundingClientRect().width > 0];
   expect(seen()).toEqual([1, true]);
   await expect.poll(seen).toEqual([0, false]);
+});
+
+test('on two cores, dots that set out at different times move in the same frames', async () => {
+  const cores = vi.spyOn(navigator, 'hardwareConcurrency', 'get').mockReturnValue(2);
+  onTestFinished(() => cores.mockRestore());
+  for (const wait of [0, 20, 70]) {
+    await new Promise((resolve) => setTimeout(resolve, wait));
+    const dot = sendDot();
+    const animation = dot.getAnimations()[0] as Animation;
+    expect(Math.round(Number(animation.startTime)) % 50).toBe(0);
+    const [first, second, third] = [101, 149, 151].map((time) => {
+      animation.currentTime = time;
+      return dot.getBoundingClientRect().x;
+    });
+    expect(second).toBe(first);
+    expect(third).toBeGreaterThan(second as number);
+  }
 });
 
 test('a box is followed to the end of its movement, however late that begins', async () => {

@@ -1,6 +1,8 @@
 // The page's own time: debouncing, retries, how long a flash stays. It runs on while the cluster's clock is paused, which is why nothing that
 // belongs to the cluster may use it. The only place in the page that touches ambient timers.
 
+import { hasFewCores } from './few-cores.ts';
+
 /** Milliseconds since the Unix epoch, on the reader's watch. */
 export function pageNow(): number {
   // biome-ignore lint/plugin: the reader's watch, not the cluster's clock
@@ -22,7 +24,7 @@ export function repeat(milliseconds: number, callback: () => void): () => void {
 }
 
 /** Ms for which news of the cluster is gathered: after a quiet spell, and while it keeps coming. */
-const gathering = { first: 30, further: 120 };
+const gathering = { first: 30, further: hasFewCores() ? 200 : 120 };
 const news = new Set<() => void>();
 let isGathering = false;
 

@@ -1,0 +1,16 @@
+// When Monaco is loaded unasked. On few cores that would hold up the cluster's start, and the plain field does meanwhile.
+
+import { hasFewCores } from '../state/few-cores.ts';
+import { pause } from '../state/page-time.ts';
+
+/** Ms between looks at the cluster, and after which one that never rests is no longer waited for. */
+const lookEvery = 250;
+const longestWait = 10_000;
+
+export async function turnOfMonaco(isClusterAtRest: () => boolean): Promise<void> {
+  let waited = 0;
+  do {
+    await pause(lookEvery);
+    waited += lookEvery;
+  } while (hasFewCores() && !isClusterAtRest() && waited < longestWait);
+}
