@@ -3,7 +3,7 @@ import { turnOfMonaco } from './monaco-turn.ts';
 
 test.each([
   { cores: 8, restsAfter: 4000, comesAfter: 250 },
-  { cores: 2, restsAfter: 4000, comesAfter: 4000 },
+  { cores: 2, restsAfter: 4000, comesAfter: 4500 },
   { cores: 2, restsAfter: Number.POSITIVE_INFINITY, comesAfter: 10_000 },
 ])('on $cores cores, with a cluster busy for $restsAfter ms, Monaco comes after $comesAfter', async (each) => {
   vi.useFakeTimers({ now: 0 }).stubGlobal('navigator', { hardwareConcurrency: each.cores });

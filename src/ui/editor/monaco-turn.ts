@@ -3,14 +3,16 @@
 import { hasFewCores } from '../state/few-cores.ts';
 import { pause } from '../state/page-time.ts';
 
-/** Ms between looks at the cluster, and after which one that never rests is no longer waited for. */
+/** Ms between looks at the cluster, of a rest that is more than a gap in its start, and after which one that never rests is no longer waited for. */
 const lookEvery = 250;
+const shortestRest = 750;
 const longestWait = 10_000;
 
 export async function turnOfMonaco(isClusterAtRest: () => boolean): Promise<void> {
-  let waited = 0;
+  let [waited, rested] = [0, 0];
   do {
     await pause(lookEvery);
     waited += lookEvery;
-  } while (hasFewCores() && !isClusterAtRest() && waited < longestWait);
+    rested = isClusterAtRest() ? rested + lookEvery : 0;
+  } while (hasFewCores() && rested < shortestRest && waited < longestWait);
 }
