@@ -1,6 +1,7 @@
 // Has a thread's engine collect its waste. Left alone, each lets its heap grow to several times what is in use before it looks, and a page has a dozen of them.
 //
 // No call asks for that. But engines look for waste when much memory was asked for, and memory that is never touched costs none.
+// It is given back at once: V8 would take it for alive in the collection it caused, and let the heap grow by several times as much before the next.
 
 import { realNow } from './scaled-clock.ts';
 
@@ -11,18 +12,28 @@ const longestWait = 120_000;
 /** Real ms from the work until it is cleared up after, at least; up to twice that, so that not all threads do it at the same moment. */
 const delay = 10_000;
 
-export function collectWaste(): void {
+/** Bytes to ask for. It takes about three times what is alive, which a thread cannot measure: so it asks for more until that helps. */
+const asked = { least: 128 << 20, most: 1024 << 20 };
+/** Real ms in which a collection that has begun is over. */
+const collecting = 2000;
+
+let collections = 0;
+const witnesses = new FinalizationRegistry(() => collections++);
+
+export function collectWaste(bytes = asked.least): void {
+  const before = collections;
+  witnesses.register({}, undefined);
   try {
-    // the build would drop a `new` whose result nobody uses
-    Reflect.construct(ArrayBuffer, [128 << 20]);
+    new ArrayBuffer(bytes).transfer(0);
   } catch {
-    // an engine that cannot give so much has looked for waste already
+    return; // an engine that cannot give so much has looked for waste already, and one that cannot take it back is not asked for more
   }
+  if (bytes < asked.most) setTimeout(() => collections === before && collectWaste(2 * bytes), collecting);
 }
 
 /** Not at once: a collection that began while the waste was made takes it for alive. */
 export function collectWasteSoon(): void {
-  setTimeout(collectWaste, 1000);
+  setTimeout(() => collectWaste(), 1000);
 }
 
 /** Gives what is told of work, in any unit, and collects whenever there was `enough` of it: a collection takes 30 to 100 ms, which a thread at rest should seldom spend. Starting up is enough. */
