@@ -39,9 +39,6 @@
 
   onMount(() => {
     let gone = false;
-    const theme = matchMedia('(prefers-color-scheme: dark)');
-    const retint = () => editor?.setDark(page.layout.dark);
-    theme.addEventListener('change', retint);
     if (!page.layout.narrow && !page.plainEditor) void load();
     async function load() {
       await Promise.race([touched, turnOfMonaco(() => page.hasStarted && page.traffic.isCalm)]);
@@ -73,7 +70,6 @@
     return () => {
       gone = true;
       ends();
-      theme.removeEventListener('change', retint);
       editor?.close();
     };
   });
@@ -92,7 +88,6 @@
   });
 
   $effect(() => {
-    void page.layout.theme;
     editor?.setDark(page.layout.dark);
   });
 

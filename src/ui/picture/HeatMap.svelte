@@ -2,6 +2,7 @@
 <script lang="ts">
   import type { Pod } from '../../api/generated/types.ts';
   import { counted } from '../common/counted.ts';
+  import { useWorkspace } from '../state/workspace.svelte.ts';
   import { toneCounts } from './in-words.ts';
   import type { PodBlock } from './model.ts';
 
@@ -12,6 +13,7 @@
     onpick: (pod: Pod) => void;
   }
   let { blocks, focus, selected, onpick }: Props = $props();
+  const { layout } = useWorkspace();
   let canvas: HTMLCanvasElement | undefined = $state();
   let width = $state(0);
   /** The field is as high as this, while points stay large enough to be hit. */
@@ -28,6 +30,7 @@
     canvas.width = width * scale;
     canvas.height = rows * size * scale;
     context.scale(scale, scale);
+    void layout.dark; // the colours are the theme's
     const style = getComputedStyle(canvas);
     const colours = new Map<string, string>();
     for (const [i, { key, view }] of blocks.entries()) {

@@ -1,5 +1,6 @@
 // How the page is laid out: sizes of panes, which tab is open where, theme. Kept on this device.
 
+import { MediaQuery } from 'svelte/reactivity';
 import { keep, recall } from './keep.ts';
 import { type Part, partsIn } from './parts.ts';
 
@@ -62,6 +63,7 @@ export class Layout {
   terminalFocus = $state(0);
   /** Raised to put the cursor into the editor. */
   editorFocus = $state(0);
+  readonly #systemIsDark = new MediaQuery('prefers-color-scheme: dark');
 
   /** What this page shows; the rest is not there at all. */
   readonly parts: readonly Part[];
@@ -135,6 +137,6 @@ export class Layout {
   }
 
   get dark(): boolean {
-    return this.theme === 'system' ? matchMedia('(prefers-color-scheme: dark)').matches : this.theme === 'dark';
+    return this.theme === 'system' ? this.#systemIsDark.current : this.theme === 'dark';
   }
 }

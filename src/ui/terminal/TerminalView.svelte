@@ -89,6 +89,10 @@
     height: 100%;
   }
 
+  .box :global(.xterm .xterm-viewport) {
+    background: none;
+  }
+
   p {
     position: absolute;
     color: #a3b7c9;

@@ -5,7 +5,8 @@ import { Terminal } from '@xterm/xterm';
 import '@xterm/xterm/css/xterm.css';
 
 const theme = {
-  background: '#0c1a28',
+  // the frame shows through, whichever theme the page has; inverse text takes this colour without its transparency
+  background: '#0c1a2800',
   foreground: '#d9e5ee',
   cursor: '#ef7a4e',
   cursorAccent: '#0c1a28',
@@ -32,6 +33,7 @@ const theme = {
 export function openXterm(element: HTMLElement): { terminal: Terminal; fit: () => void; close: () => void } {
   const style = getComputedStyle(document.documentElement);
   const terminal = new Terminal({
+    allowTransparency: true,
     convertEol: true,
     cursorBlink: !matchMedia('(prefers-reduced-motion: reduce)').matches,
     fontFamily: style.getPropertyValue('--mono').trim() || 'monospace',
@@ -39,7 +41,7 @@ export function openXterm(element: HTMLElement): { terminal: Terminal; fit: () =
     lineHeight: 1.2,
     scrollback: 5000,
     screenReaderMode: true,
-    theme: { ...theme, background: style.getPropertyValue('--term-bg').trim() || theme.background },
+    theme,
   });
   const addon = new FitAddon();
   terminal.loadAddon(addon);
