@@ -17,23 +17,28 @@ const asked = { least: 128 << 20, most: 1024 << 20 };
 /** Real ms in which a collection that has begun is over. */
 const collecting = 2000;
 
-let collections = 0;
-const witnesses = new FinalizationRegistry(() => collections++);
+/** Its end shows that a whole collection took place. It is kept from one to the next, since a young object ends in the small ones too. */
+let witness = {};
+const witnesses = new FinalizationRegistry<() => void>((onEnd) => onEnd());
 
-export function collectWaste(bytes = asked.least): void {
-  const before = collections;
-  witnesses.register({}, undefined);
-  try {
-    new ArrayBuffer(bytes).transfer(0);
-  } catch {
-    return; // an engine that cannot give so much has looked for waste already, and one that cannot take it back is not asked for more
-  }
-  if (bytes < asked.most) setTimeout(() => collections === before && collectWaste(2 * bytes), collecting);
+export function collectWaste(): void {
+  let next: ReturnType<typeof setTimeout> | undefined;
+  witnesses.register(witness, () => clearTimeout(next));
+  witness = {};
+  const ask = (bytes: number) => {
+    try {
+      new ArrayBuffer(bytes).transfer(0);
+    } catch {
+      return; // an engine that cannot give so much has looked for waste already, and one that cannot take it back is not asked for more
+    }
+    if (bytes < asked.most) next = setTimeout(ask, collecting, 2 * bytes);
+  };
+  ask(asked.least);
 }
 
 /** Not at once: a collection that began while the waste was made takes it for alive. */
 export function collectWasteSoon(): void {
-  setTimeout(() => collectWaste(), 1000);
+  setTimeout(collectWaste, 1000);
 }
 
 /** Gives what is told of work, in any unit, and collects whenever there was `enough` of it: a collection takes 30 to 100 ms, which a thread at rest should seldom spend. Starting up is enough. */
