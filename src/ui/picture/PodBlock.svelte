@@ -40,8 +40,10 @@ ${message}` : ''}"
   {@attach geometry.anchor(`pod ${block.key}`)}
 >
   <span class="visually-hidden">Pod</span>
-  <span class="owner">{block.owner}</span>
-  {#if block.rest}<span class="rest mono">{block.rest}</span>{/if}
+  <span class="names">
+    <span class="owner">{block.owner}</span>
+    {#if block.rest}<span class="rest mono">{block.rest}</span>{/if}
+  </span>
   <span class="word">{pull ? `Pulling ${pull.percent} %` : word}</span>
 </button>
 
@@ -51,11 +53,11 @@ ${message}` : ''}"
     --soft: var(--ended-soft);
     position: relative;
     z-index: 2;
-    display: grid;
-    grid-template-columns: auto 1fr;
-    column-gap: 6px;
-    align-items: baseline;
-    align-content: center;
+    /* no grid, nor around it: Chromium measures every such grid anew when one pod changes */
+    display: flex;
+    flex-direction: column;
+    align-items: stretch;
+    justify-content: center;
     width: 148px;
     height: 44px;
     padding: 3px 10px 3px 12px;
@@ -81,6 +83,12 @@ ${message}` : ''}"
     box-shadow: 0 0 0 2px color-mix(in srgb, var(--tone) 30%, transparent);
   }
 
+  .names {
+    display: flex;
+    align-items: baseline;
+    gap: 6px;
+  }
+
   .owner {
     font-weight: 600;
     font-size: var(--t-s);
@@ -90,6 +98,7 @@ ${message}` : ''}"
   }
 
   .rest {
+    flex: 1 1 0;
     font-size: var(--t-xs);
     color: var(--ink-2);
     overflow: hidden;
@@ -98,7 +107,6 @@ ${message}` : ''}"
   }
 
   .word {
-    grid-column: 1 / -1;
     font-size: var(--t-xs);
     font-weight: 500;
     color: var(--tone);

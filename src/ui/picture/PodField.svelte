@@ -80,8 +80,9 @@
 
 <style>
   .slot {
-    display: grid;
-    align-content: end;
+    display: flex;
+    flex-direction: column;
+    justify-content: flex-end;
     max-width: 100%;
   }
 
