@@ -89,8 +89,9 @@
     height: 100%;
   }
 
-  .box :global(.xterm .xterm-viewport) {
-    background: none;
+  /* a black ground with a scroll bar that does nothing */
+  .box :global(.xterm-viewport) {
+    visibility: hidden;
   }
 
   p {
