@@ -92,10 +92,13 @@ test('what was synced is there after pods, a node and the page were lost', async
   await check();
 
   await note();
+  const machines = () => ok(page, 'get nodes -o jsonpath={..machineID}');
+  const before = await machines();
   await page.reload();
   await page.waitForFunction(() => 'drydock' in window);
   await waitFor(page, 'get nodes', (stdout) => count(stdout, /\sReady\s/) === 2, 300_000);
   await expect.poll(async () => (await kubectl(page, 'exec ledger-0 -- true')).exitCode, { timeout: 300_000 }).toBe(0);
   await expect.poll(async () => (await kubectl(page, 'exec ledger-1 -- true')).exitCode, { timeout: 300_000 }).toBe(0);
   await check();
+  expect(await machines()).toBe(before);
 });

@@ -1,9 +1,10 @@
 // What kubelet and kube-proxy do to a v86 node beside containers: network, packet rules, volumes, probes, a shell.
 
 import type { Clock } from '../../env/clock.ts';
+import { crc32 } from '../../env/disk-checksum.ts';
 import type { Env } from '../../env/env.ts';
 import { messageOf } from '../../env/errors.ts';
-import { randomHex, randomUuid } from '../../env/random.ts';
+import { randomHex, randomUuid, seededRandom } from '../../env/random.ts';
 import type { Machine } from '../../machine/machine.ts';
 import type {
   DiskRequest,
@@ -69,7 +70,8 @@ export class V86Os implements NodeOs {
     this.machine = machine;
     this.memory = memory;
     this.sandboxes = sandboxes;
-    this.machineId = randomHex(env.random, 32);
+    // the same at every boot, though the node's root keeps nothing
+    this.machineId = randomHex(seededRandom(crc32(new TextEncoder().encode(env.name))), 32);
     this.bootId = randomUuid(env.random);
     this.clock = machine.clock;
     this.disks = new NodeDisks(machine, env.blocks);
