@@ -36,7 +36,7 @@ kubectl delete deployment/web service/web --cascade=foreground`,
 kubectl create deployment web --image=nginx --replicas=2 && kubectl expose deployment web --port=80
 kubectl run client --image=busybox -- sh -c 'trap exit TERM; sleep 9999 & wait'
 kubectl rollout status deployment/web && kubectl wait --for=condition=Ready pod/client
-kubectl exec client -- sh -c 'for try in 1 2 3 4 5 6 7 8 9; do wget -qO- web && break; sleep 1; done'
+kubectl exec client -- sh -c 'for try in $(seq 40); do wget -qO- web && break; sleep 1; done'
 kubectl delete deployment/web service/web pod/client --cascade=foreground`,
     };
 
