@@ -94,6 +94,7 @@ test('what was synced is there after pods, a node and the page were lost', async
   await note();
   const machines = () => ok(page, 'get nodes -o jsonpath={..machineID}');
   const before = await machines();
+  expect(new Set(before.match(/[0-9a-f]{32}/g)).size).toBe(2);
   await page.reload();
   await page.waitForFunction(() => 'drydock' in window);
   await waitFor(page, 'get nodes', (stdout) => count(stdout, /\sReady\s/) === 2, 300_000);
