@@ -6,6 +6,8 @@ import { messageOf } from './errors.ts';
 import type { Link } from './link.ts';
 
 const windowBytes = 1 << 20;
+/** Bytes that are read before the sender hears of it: a word for each chunk would wake a server once more for every event of every watch. */
+const reportBytes = windowBytes / 16;
 
 /** The sending half of one streamed body. */
 export class BodySender {
@@ -74,7 +76,7 @@ export class BodyReceiver {
           // everything queued before has been handed to the reader
           for (const size of this.#queued) this.#unreported += size;
           this.#queued = [];
-          if (this.#unreported > 0 && !this.#ended) {
+          if (this.#unreported >= reportBytes && !this.#ended) {
             link.send({ type: 'consumed', id, up, bytes: this.#unreported });
             this.#unreported = 0;
           }

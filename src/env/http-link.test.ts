@@ -116,3 +116,17 @@ test('lines come whole however the bytes were cut, also from streams that cannot
   for await (const line of linesOf(body)) lines.push(line);
   expect(lines).toEqual(['größe', 'zwei', 'und drei']);
 });
+
+test('a long stream of small chunks arrives whole, and its sender seldom hears of them', async () => {
+  const [near, far] = wire();
+  const chunks = 3000;
+  let sent = 0;
+  const body = new ReadableStream({
+    pull: (stream) => (sent++ < chunks ? stream.enqueue(new Uint8Array(1024)) : stream.close()),
+  });
+  new HttpServerLink(far, async () => new Response(body));
+  const said = vi.spyOn(near, 'send');
+  const response = await new HttpClientLink(near).fetch('http://server/watch');
+  expect((await response.arrayBuffer()).byteLength).toBe(chunks * 1024);
+  expect(said.mock.calls.length).toBeLessThan(chunks / 50);
+});
