@@ -224,8 +224,9 @@ export class EtcdMember {
     const { corruptCheckInterval = 0 } = this.config;
     if (corruptCheckInterval > 0) this.cancels.push(checkRegularly(this, corruptCheckInterval));
     if (identity.initial.length === 1) raft.campaign();
-    else this.standSoon(replica);
     replica.drain();
+    // not before the log is applied: that outlasts the random waits, and all would stand at the same moment
+    if (identity.initial.length > 1) this.standSoon(replica);
     if (identity.joined) void this.promoteSelf();
     this.resolveUp(replica);
   }
@@ -250,8 +251,8 @@ export class EtcdMember {
   }
 
   /**
-   * When all members start at once, nobody has to wait an election timeout to find out that nobody leads: a pre-vote does no harm if somebody does. Whoever sees a new
-   * term waits for what comes of it.
+   * When all members start at once, nobody has to wait an election timeout to find out that nobody leads: a pre-vote does no harm if somebody does. Whoever sees another's
+   * new term waits for what comes of it.
    */
   private standSoon({ raft }: Replica): void {
     let tries = 0;
@@ -259,7 +260,7 @@ export class EtcdMember {
     const stand = () => {
       if (this.stopped || raft.leader !== '' || raft.role === 'leader' || tries++ === maxEarlyTries) return;
       this.cancels[0] = this.clock.after((2 + 3 * this.random.next()) * this.tick, stand);
-      const isNews = raft.term !== term;
+      const isNews = raft.term !== term && raft.vote !== raft.id;
       term = raft.term;
       if (isNews || this.peers.paused || raft.role === 'candidate') return;
       raft.campaign();
