@@ -4,7 +4,7 @@
 
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { deflateRawSync } from 'node:zlib';
+import { Zstd } from '@hpcc-js/wasm-zstd';
 import { unpackBytes } from '../../src/cri/v86/layer-bytes.ts';
 import { applyNftables } from '../../src/cri/v86/nftables.ts';
 import { streamOf } from '../../src/env/bytes.ts';
@@ -174,7 +174,8 @@ const whole = await emulator.save();
 const manifest = { memoryMiB, preloaded } as NodeImageManifest;
 const { state, cold } = splitState(whole, await usedPages({ ...hardware, manifest, state: whole }, imagesDirectory));
 say('rehearsed');
-const packed = packColdPages(cold, (bytes) => deflateRawSync(bytes, { level: 9 }));
+const zstd = await Zstd.load();
+const packed = packColdPages(cold, (bytes) => zstd.compress(bytes, 15));
 writeFileSync(`${out}.cold`, packed);
 writeFileSync(out, new Uint8Array(state));
 const [crun, release] = version.split('\n');

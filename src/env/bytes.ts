@@ -56,3 +56,6 @@ export function gunzip(bytes: Uint8Array): Promise<Uint8Array<ArrayBuffer>> {
 
 export const hexOf = (bytes: Uint8Array): string =>
   Array.from(bytes, (byte) => byte.toString(16).padStart(2, '0')).join('');
+
+/** Whether they begin as a frame of zstd (RFC 8878) does. */
+export const isZstd = (bytes: Uint8Array): boolean => [0x28, 0xb5, 0x2f, 0xfd].every((byte, at) => bytes[at] === byte);

@@ -166,7 +166,7 @@ export async function createEmulator(
   const { cpu } = internals.v86;
   let cold: ColdPages | undefined;
   if ('state' in parts.start) {
-    cold = parts.start.coldPages && openColdPages(parts.start.coldPages, cpu.mem8, putAside);
+    cold = parts.start.coldPages && (await openColdPages(parts.start.coldPages, cpu.mem8, putAside));
     onPageWalk = watchPages(cpu, (page) => {
       cold?.bring(page);
       onPage?.(page);

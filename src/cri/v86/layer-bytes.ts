@@ -3,7 +3,7 @@
 // Invariant: no more than a given number of bytes is unpacked, since 20 MB may hold 20 GB.
 
 import { decompress } from 'fzstd';
-import { isGzip, streamOf } from '../../env/bytes.ts';
+import { isGzip, isZstd, streamOf } from '../../env/bytes.ts';
 import { bodyOf, inMegabytes } from './registry.ts';
 
 /** Bytes of one image, packed and unpacked alike: it is in the page's memory, which the nodes share. */
@@ -15,7 +15,6 @@ export class TooLargeError extends Error {
   }
 }
 
-const zstdFrame = 0xfd2fb528;
 const largestBlock = 1 << 17;
 
 /** What frames of zstd (RFC 8878) take at most when they are unpacked: what they promise, which the unpacker keeps to, or what their blocks can hold. */
@@ -24,7 +23,7 @@ function zstdBound(bytes: Uint8Array): number {
     bytes.subarray(at, at + length).reduceRight((value, byte) => value * 256 + byte, 0);
   let bound = 0;
   for (let at = 0; at < bytes.length; ) {
-    if (number(at, 4) !== zstdFrame) {
+    if (!isZstd(bytes.subarray(at))) {
       // one that is to be skipped, or damage
       at += 8 + number(at + 4, 4);
       continue;
@@ -60,7 +59,6 @@ export async function unpackBytes(
     if (size > room) throw new TooLargeError('unpacked it is too large');
   };
   if (isGzip(bytes)) return bodyOf(new Response(streamOf(bytes).pipeThrough(new DecompressionStream('gzip'))), demand);
-  const isZstd = bytes.length >= 4 && new DataView(bytes.buffer, bytes.byteOffset).getUint32(0, true) === zstdFrame;
-  demand(isZstd ? zstdBound(bytes) : bytes.length);
-  return isZstd ? (decompress(bytes) as Uint8Array<ArrayBuffer>) : bytes.slice();
+  demand(isZstd(bytes) ? zstdBound(bytes) : bytes.length);
+  return isZstd(bytes) ? (decompress(bytes) as Uint8Array<ArrayBuffer>) : bytes.slice();
 }
