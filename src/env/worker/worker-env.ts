@@ -6,16 +6,14 @@ import { fillable } from '../full-disk.ts';
 import { realNow, ScaledClock } from '../scaled-clock.ts';
 import { withSeed } from '../seeded-topics.ts';
 import { systemRandom } from '../system-random.ts';
-import { ProcessTrace, type StampedRecord } from '../traces.ts';
+import { ProcessTrace } from '../traces.ts';
 import type { Trouble } from '../trouble.ts';
 import { collectWasteAfterWork } from '../waste.ts';
 import type { ToPage, ToWorker, WorkerBirth } from './control.ts';
 import { openIndexedDbBlocks } from './indexeddb-blocks.ts';
 import { PortNetwork } from './port-network.ts';
+import { batchTrace } from './trace-batches.ts';
 
-/** Real ms for which trace records are gathered into one message. */
-const traceDelay = 30;
-const traceBatch = 500;
 /** Trace records that stand for so much work that its waste is worth collecting. */
 const wastefulRecords = 300;
 
@@ -44,23 +42,12 @@ export function createWorkerEnv(birth: WorkerBirth, control: MessagePort, openDi
   if (birth.trouble) suffer(birth.trouble);
 
   const noteWork = collectWasteAfterWork(wastefulRecords);
-  let pending: StampedRecord[] = [];
-  let scheduled: ReturnType<typeof setTimeout> | undefined;
-  const flush = () => {
-    clearTimeout(scheduled);
-    scheduled = undefined;
-    if (pending.length === 0) return;
-    const records = pending;
-    pending = [];
+  const { append, flush } = batchTrace((records) => {
     say({ type: 'trace', records });
     noteWork(records.length);
-  };
+  });
   const trace = new ProcessTrace(birth.name, clock, systemRandom, {
-    append(record) {
-      pending.push(record);
-      if (pending.length >= traceBatch) flush();
-      else scheduled ??= setTimeout(flush, traceDelay);
-    },
+    append,
     arrived(id, record) {
       flush();
       say({ type: 'arrived', id, record });

@@ -341,7 +341,7 @@
     position: relative;
   }
 
-  /* moved by the compositor alone: the cluster is still starting its own pods */
+  /* moved by the compositor alone, in every third frame: the cluster is still starting its own pods */
   .invite::after {
     content: "";
     position: absolute;
@@ -350,7 +350,7 @@
     box-shadow: 0 0 0 3px var(--accent);
     opacity: 0;
     pointer-events: none;
-    animation: invite 1.6s ease-out 1s 4;
+    animation: invite 1.6s steps(22) 1s 4;
   }
 
   @keyframes invite {

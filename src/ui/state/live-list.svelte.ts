@@ -9,6 +9,7 @@ import { type KubeObject, keyOf } from './kube.ts';
 import { pause, withOtherNews } from './page-time.ts';
 
 type Fetch = (path: string, init?: RequestInit) => Promise<Response>;
+type IsRoutine = (before: KubeObject, after: KubeObject) => boolean;
 type WatchEvent<T> = { type: 'ADDED' | 'MODIFIED' | 'DELETED' | 'BOOKMARK' | 'ERROR'; object: T };
 
 export class LiveList<T extends KubeObject> {
@@ -22,10 +23,14 @@ export class LiveList<T extends KubeObject> {
   readonly #kind: { apiVersion: string; kind: string };
   readonly #subscribers = new Set<() => void>();
   #next = new Map<string, T>();
+  readonly #isRoutine: IsRoutine | undefined;
+  #isBehind = false;
   #reached = false;
   #abort: AbortController | undefined;
 
-  constructor(path: string, apiVersion: string, kind: string) {
+  /** `isRoutine`: whether a change may wait for the next `catchUp`. */
+  constructor(path: string, apiVersion: string, kind: string, isRoutine?: IsRoutine) {
+    this.#isRoutine = isRoutine;
     this.#path = path;
     this.#kind = { apiVersion, kind };
   }
@@ -63,6 +68,11 @@ export class LiveList<T extends KubeObject> {
     this.state = 'loading';
     this.#reached = false;
     void this.#follow(fetch, abort.signal);
+  }
+
+  /** Shows the routine changes that wait. */
+  catchUp(): void {
+    if (this.#isBehind) this.#publish();
   }
 
   close(): void {
@@ -122,9 +132,11 @@ export class LiveList<T extends KubeObject> {
       latest = event.object.metadata.resourceVersion ?? latest;
       if (event.type === 'BOOKMARK') continue;
       const key = keyOf(event.object);
+      const before = event.type === 'MODIFIED' ? this.#next.get(key) : undefined;
       if (event.type === 'DELETED') this.#next.delete(key);
       else this.#next.set(key, event.object);
-      withOtherNews(this.#publish);
+      if (before && this.#isRoutine?.(before, event.object)) this.#isBehind = true;
+      else withOtherNews(this.#publish);
     }
     // a server that hangs up at once must not be asked in a tight loop
     if (events === 0) await pause(500);
@@ -132,6 +144,7 @@ export class LiveList<T extends KubeObject> {
   }
 
   readonly #publish = () => {
+    this.#isBehind = false;
     this.now = new Map(this.#next);
     for (const subscriber of this.#subscribers) subscriber();
   };

@@ -1,6 +1,7 @@
 // The timeline's view of the causal log: the filter, and what the reader asked of one event: what led to it ("why?") or what came of it. The rows are made where
 // they are shown (timeline/rows.ts).
 
+import { createSubscriber } from 'svelte/reactivity';
 import type { Gate } from '../../env/trace.ts';
 import type { TraceEvent } from '../../trace/event.ts';
 import type { TraceLog } from '../../trace/log.ts';
@@ -25,22 +26,31 @@ export class Timeline {
   /** Whether the newest events stay in view. */
   follow = $state(true);
   limit = $state(page);
-  /** Events so far, told a few times a second. */
-  total = $state(0);
   asked = $state.raw<Asked | undefined>();
   log = $state.raw<TraceLog | undefined>();
+  #total = 0;
+  /** Set while something on view depends on `total`. */
+  #showTotal: (() => void) | undefined;
+  readonly #followTotal = createSubscriber((show) => {
+    this.#showTotal = show;
+    return () => {
+      this.#showTotal = undefined;
+    };
+  });
+
+  /** Events so far, told a few times a second. */
+  get total(): number {
+    this.#followTotal();
+    return this.#total;
+  }
 
   /** Reads from a log until the returned function is called. */
   connect(log: TraceLog): () => void {
     this.log = log;
     this.asked = undefined;
-    let total = this.total;
-    const show = () => {
-      this.total = total;
-    };
     return log.subscribe((batch) => {
-      total += batch.length;
-      withOtherNews(show);
+      this.#total += batch.length;
+      if (this.#showTotal) withOtherNews(this.#showTotal);
     });
   }
 

@@ -124,6 +124,7 @@ export class Workspace {
     '/apis/coordination.k8s.io/v1/namespaces/kube-system/leases',
     'coordination.k8s.io/v1',
     'Lease',
+    (before, after) => (before as Lease).spec?.holderIdentity === (after as Lease).spec?.holderIdentity,
   );
   readonly endpointSlices = new LiveList<EndpointSlice>(
     '/apis/discovery.k8s.io/v1/endpointslices',
@@ -241,6 +242,7 @@ export class Workspace {
       const isAtRest = this.rate === 1 && !this.stopped && this.traffic.isCalm;
       if (this.timeNow === before && isAtRest) return;
       this.traffic.pulse();
+      this.leases.catchUp();
       if (JSON.stringify(members.told) !== JSON.stringify(this.etcdNow)) this.etcdNow = members.told;
       askMembers(!isAtRest);
     };

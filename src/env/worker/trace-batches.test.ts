@@ -1,0 +1,24 @@
+import { afterEach, expect, test, vi } from 'vitest';
+import type { StampedRecord } from '../traces.ts';
+import { batchTrace } from './trace-batches.ts';
+
+const progress: StampedRecord = { gate: 'raft', time: 0, component: 'etcd-1', traceId: 't', spanId: 's' };
+const election = { ...progress, will: 'be leader in term 2' };
+
+afterEach(() => vi.useRealTimers());
+
+test("a member's progress waits for seconds, unless news takes it along", () => {
+  vi.useFakeTimers();
+  const sent: StampedRecord[][] = [];
+  const { append } = batchTrace((records) => sent.push(records));
+  append(progress);
+  vi.advanceTimersByTime(2000);
+  expect(sent).toEqual([]);
+  append(election);
+  append(progress);
+  vi.advanceTimersByTime(30);
+  expect(sent.splice(0)).toEqual([[progress, election, progress]]);
+  append(progress);
+  vi.advanceTimersByTime(3000);
+  expect(sent).toEqual([[progress]]);
+});

@@ -1,0 +1,36 @@
+// Gathers a worker's trace records into few messages: each one wakes the page.
+//
+// Invariant: records leave in the order in which they were made.
+
+import type { StampedRecord } from '../traces.ts';
+
+/** Real ms for which a record waits for others. */
+const waits = { news: 30, progress: 3000 };
+const largestBatch = 500;
+
+/** How far a member of the store has applied its log. Each says so after every write, and nothing names it as a cause. */
+const isProgress = ({ gate, will }: StampedRecord) => gate === 'raft' && will === undefined;
+
+export function batchTrace(send: (records: StampedRecord[]) => void) {
+  let pending: StampedRecord[] = [];
+  let scheduled: { wait: number; timer: ReturnType<typeof setTimeout> } | undefined;
+
+  function flush(): void {
+    clearTimeout(scheduled?.timer);
+    scheduled = undefined;
+    const records = pending;
+    pending = [];
+    if (records.length > 0) send(records);
+  }
+
+  function append(record: StampedRecord): void {
+    const wait = isProgress(record) ? waits.progress : waits.news;
+    if (pending.push(record) >= largestBatch) flush();
+    else if (!scheduled || wait < scheduled.wait) {
+      clearTimeout(scheduled?.timer);
+      scheduled = { wait, timer: setTimeout(flush, wait) };
+    }
+  }
+
+  return { append, flush };
+}
