@@ -64,6 +64,14 @@ test('what a long computation made outlasts a long rest and a short spell', () =
   expect(made.cleared).toBe(0);
 });
 
+test('what work without end leaves behind is dropped every ten minutes', () => {
+  const { after, made } = guest();
+  after(590_000, 60_000);
+  expect(made.cleared).toBe(0);
+  after(1_220_000, 60_000);
+  expect(made.cleared).toBe(3);
+});
+
 test('instructions are counted also where the counter wraps', () => {
   const counts = [2 ** 32 - 30, 2 ** 32 - 10, 5, 5];
   const doneSince = instructionsSince(() => counts.shift() ?? 0);
