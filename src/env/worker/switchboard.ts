@@ -9,6 +9,7 @@ import type { StampedRecord } from '../traces.ts';
 import type { Trouble } from '../trouble.ts';
 import type { ToPage, ToWorker } from './control.ts';
 import { PortNetwork } from './port-network.ts';
+import { shareTexts } from './trace-batches.ts';
 
 export interface SwitchboardEvents {
   trace(records: StampedRecord[]): void;
@@ -119,6 +120,7 @@ export class Switchboard {
   #heard(from: string, message: ToPage): void {
     switch (message.type) {
       case 'trace':
+        shareTexts(message.records);
         this.#events.trace(message.records);
         return;
       case 'arrived':
