@@ -80,6 +80,7 @@
 </script>
 
 <svelte:window onkeydown={keys} onkeydowncapture={leaving.hear} onpointerdown={leaving.stay} />
+<svelte:document onpointermove={page.pulse.rouse} onpointerdowncapture={page.pulse.rouse} onkeydowncapture={page.pulse.rouse} />
 
 {#snippet rewind()}
   {#if !layout.window}<div class="rewind">{#await scrubber then { default: Scrubber }}<Scrubber />{/await}</div>{/if}

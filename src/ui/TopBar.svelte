@@ -83,7 +83,7 @@
       <span class="wide">Step{page.steps.length > 0 ? ` · ${page.steps.length}` : ''}</span>
     </button>
     <time class="mono" datetime={page.timeNow ? new Date(page.timeNow).toISOString() : undefined} title="Time in the cluster (UTC)">
-      {time}
+      {time.slice(0, 5)}<span style:visibility={page.pulse.isDozing ? 'hidden' : undefined}>{time.slice(5)}</span>
     </time>
     <Menu
       label={layout.narrow ? "The cluster's clock" : "Speed of the cluster's clock"}

@@ -154,6 +154,9 @@ try {
   await visit(page, url);
   rows.push(['the browser before it opens the page', `${empty.toFixed(0)} MiB`, 'none']);
   rows.push(...(await whenIdle(page, 40, 'second minute')), ...(await whenIdle(page, 110, 'fourth minute')));
+  // with a reader at it the page does not doze
+  await page.evaluate(() => setInterval(() => document.dispatchEvent(new PointerEvent('pointermove')), 5000));
+  rows.push(...(await whenIdle(page, 5, 'with a reader at it')).slice(0, 1));
   const interactive: number[] = [];
   const ready: number[] = [];
   const running: number[] = [];

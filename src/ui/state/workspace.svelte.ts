@@ -22,7 +22,7 @@ import type { ConductorState } from '../../trace/conductor.ts';
 import { isDecision } from '../../trace/decisions.ts';
 import { Breaking } from './breaking.svelte.ts';
 import { Editing } from './editing.svelte.ts';
-import { type EtcdView, MemberViews } from './etcd-view.ts';
+import type { EtcdView } from './etcd-view.ts';
 import { Explaining } from './explaining.svelte.ts';
 import { EditorFiles } from './files.svelte.ts';
 import { createFurtherLists } from './further-lists.ts';
@@ -33,7 +33,7 @@ import { Layout } from './layout.svelte.ts';
 import { LiveList } from './live-list.svelte.ts';
 import type { ServiceLoad } from './load.svelte.ts';
 import { fetchOutside } from './outside.ts';
-import { repeat } from './page-time.ts';
+import { Pulse } from './pulse.svelte.ts';
 import { Stopping } from './stopping.svelte.ts';
 import { Timeline } from './timeline.svelte.ts';
 import { Traffic } from './traffic.svelte.ts';
@@ -70,6 +70,7 @@ export class Workspace {
   readonly layout = new Layout();
   readonly timeline = new Timeline();
   readonly traffic = new Traffic();
+  readonly pulse = new Pulse(this);
   readonly explaining = new Explaining(this);
   readonly breaking = new Breaking(this);
   readonly stopping = new Stopping(this);
@@ -226,30 +227,9 @@ export class Workspace {
     };
     this.hasStarted = false;
     show(cluster.processes());
-    const clock = () => {
-      this.rate = cluster.clock.rate;
-      this.stopped = cluster.clock.paused;
-      this.behind = Math.floor(cluster.clock.behind / 1000) * 1000;
-      this.timeNow = Math.floor(cluster.clock.now() / 1000) * 1000;
-    };
-    // their answers are shown with the next pulse
-    const members = new MemberViews(cluster);
-    const askMembers = (all: boolean) => document.visibilityState !== 'hidden' && void members.ask(all);
-    // what changes all the time, also at rest, changes together: each change on its own would have the page drawn once more
-    const pulse = () => {
-      const before = this.timeNow;
-      clock();
-      const isAtRest = this.rate === 1 && !this.stopped && this.traffic.isCalm;
-      if (this.timeNow === before && isAtRest) return;
-      this.traffic.pulse();
-      this.leases.catchUp();
-      if (JSON.stringify(members.told) !== JSON.stringify(this.etcdNow)) this.etcdNow = members.told;
-      askMembers(!isAtRest);
-    };
     const promise = () => {
       this.promised = cluster.storage?.promised;
     };
-    clock();
     promise();
     const fetch: Cluster['fetch'] = (path, init) => cluster.fetch(path, init);
     const further = Object.values(this.further);
@@ -271,9 +251,8 @@ export class Workspace {
         this.conductor = state;
         if (stopped) this.#stoodStill();
       }),
-      cluster.clock.subscribe(clock),
       cluster.storage?.subscribe(promise) ?? (() => {}),
-      repeat(500, pulse),
+      this.pulse.follow(cluster),
       this.timeline.connect(cluster.trace),
       this.explaining.follow(),
       this.traffic.follow(
@@ -283,7 +262,6 @@ export class Workspace {
       ),
     ];
     this.stopping.apply();
-    askMembers(true);
   }
 
   release(): void {

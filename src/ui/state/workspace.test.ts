@@ -27,7 +27,7 @@ function adopt(readOnly: boolean) {
     readOnly,
     conductor,
     trace: new TraceLog(),
-    clock: { now: () => 0, rate: 1, paused: false, behind: 0, subscribe: () => () => {} },
+    clock: { now: () => Date.now(), rate: 1, paused: false, behind: 0, subscribe: () => () => {} },
     faults: { cuts: [] },
     processes: () => [],
     onProcesses: () => () => {},
@@ -61,4 +61,33 @@ test('a tab that only follows the cluster does not say that it paused it', () =>
   page.togglePause();
   expect(page.conductor.paused).toBe(false);
   page.release();
+});
+
+/** How many different times the page shows in the next seconds. */
+function timesShown(page: Workspace, seconds: number): number {
+  const shown = new Set([page.timeNow]);
+  for (let second = 0; second < seconds; second++) {
+    vi.advanceTimersByTime(1000);
+    shown.add(page.timeNow);
+  }
+  return shown.size - 1;
+}
+
+test('a page that is left alone for half a minute dozes, and is up to date as soon as the reader is back', () => {
+  const { page } = adopt(false);
+  expect([timesShown(page, 30), timesShown(page, 23), page.pulse.isDozing]).toEqual([30, 4, true]);
+  page.pulse.rouse();
+  expect(Date.now() - page.timeNow).toBeLessThan(1000);
+  expect([page.pulse.isDozing, timesShown(page, 20)]).toEqual([false, 20]);
+});
+
+test.each<[string, (page: Workspace) => unknown]>([
+  ['the cluster works', ({ traffic }) => Object.assign(traffic, { active: new Map([['node-1', 'start a pod']]) })],
+  ['a wire is cut', ({ breaking }) => Object.assign(breaking, { cuts: [{ a: 'etcd-1', b: 'etcd-2' }] })],
+  ['something is selected', (page) => page.select({ type: 'process', name: 'etcd-1' })],
+])('it does not doze while %s', (_, begin) => {
+  const { page } = adopt(false);
+  vi.advanceTimersByTime(40_000);
+  begin(page);
+  expect(timesShown(page, 60)).toBe(60);
 });
