@@ -1,13 +1,10 @@
-// An append-only log in files, for hosts that have files (Node, OPFS): frames in numbered segments. Nothing is overwritten; dropping records appends a marker, and
+// An append-only log in files, for hosts that have files (Node, OPFS): frames (disk-frames.ts) in numbered segments. Nothing is overwritten; dropping records appends a marker, and
 // segments that hold nothing any more are deleted.
-//
-// A frame: uint32 length of data | uint32 checksum of what follows | uint8 kind | float64 index | data. Kinds: 0 a record, 1 drop before index, 2 drop from index;
-// a marker's data is the next index, as a float64.
 //
 // Invariants: a last frame that is not whole and right is cut on open; an index is never used twice.
 
 import { CorruptLogError, type Log, type LogRecord } from './disk.ts';
-import { checksum, isIntact } from './disk-checksum.ts';
+import { frameOf, kinds, readFrames } from './disk-frames.ts';
 
 /** One open file. Sizes and positions in bytes. */
 export interface SegmentFile {
@@ -24,9 +21,6 @@ export interface SegmentFolder {
   open(name: string): Promise<SegmentFile>;
   remove(name: string): Promise<void>;
 }
-
-const headSize = 17;
-const kinds = { record: 0, dropBefore: 1, dropFrom: 2 } as const;
 
 interface Segment {
   name: string;
@@ -45,33 +39,6 @@ export async function openSegmentedLog(folder: SegmentFolder, name: string, segm
     throw error;
   }
   return log;
-}
-
-/** Where the frame at `at` ends; undefined if it is not whole and right. */
-function frameEnd(view: DataView, at: number): number | undefined {
-  const end = at + headSize + view.getUint32(at);
-  if (end > view.byteLength) return undefined;
-  const checked = new Uint8Array(view.buffer, view.byteOffset + at + 8, end - at - 8);
-  return isIntact(checked, view.getUint32(at + 4)) ? end : undefined;
-}
-
-/**
- * Whether more was written after the bad frame at `at`: behind where its length says that it ends or, since the length may be what is damaged, a good frame anywhere
- * behind it. `next`: the index that is due.
- */
-function isFollowed(view: DataView, at: number, next: number): boolean {
-  const length = view.getUint32(at);
-  // a crash may leave zeros at the end
-  if (length > 0)
-    for (let i = at + headSize + length; i < view.byteLength; i++) if (view.getUint8(i) !== 0) return true;
-  for (let start = at + headSize; start + headSize <= view.byteLength; start++) {
-    const kind = view.getUint8(start + 8);
-    const index = view.getFloat64(start + 9);
-    // no more records than fit in between were damaged, too
-    const due = index >= (kind === kinds.record ? next : 1) && index <= next + (start - at) / headSize;
-    if (due && kind <= 2 && Number.isInteger(index) && frameEnd(view, start) !== undefined) return true;
-  }
-  return false;
 }
 
 class SegmentedLog implements Log {
@@ -113,17 +80,8 @@ class SegmentedLog implements Log {
 
   /** Takes in a segment's frames; returns where the good ones end. */
   private scan(bytes: Uint8Array, segment: Segment): number {
-    const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
-    let at = 0;
-    while (at + headSize <= bytes.length) {
-      const end = frameEnd(view, at);
-      if (end === undefined) {
-        if (isFollowed(view, at, this.next)) throw new CorruptLogError(this.name, this.next);
-        break;
-      }
-      const kind = view.getUint8(at + 8);
-      const index = view.getFloat64(at + 9);
-      const data = bytes.subarray(at + headSize, end);
+    const { frames, end } = readFrames(bytes, this.name, this.next);
+    for (const { kind, index, data } of frames) {
       if (kind === kinds.record) {
         this.records.push({ index, data });
         segment.last = index;
@@ -132,11 +90,10 @@ class SegmentedLog implements Log {
         this.records = this.records.filter((record) =>
           kind === kinds.dropBefore ? record.index >= index : record.index < index,
         );
-        this.next = Math.max(this.next, view.getFloat64(at + headSize));
+        this.next = Math.max(this.next, new DataView(data.buffer, data.byteOffset).getFloat64(0));
       }
-      at = end;
     }
-    return at;
+    return end;
   }
 
   private async begin(number: number): Promise<void> {
@@ -202,13 +159,7 @@ class SegmentedLog implements Log {
 
   private async write(kind: number, index: number, data: Uint8Array): Promise<void> {
     if (!this.file) throw new Error(`log ${this.name} is closed`);
-    const frame = new Uint8Array(headSize + data.length);
-    const view = new DataView(frame.buffer);
-    view.setUint32(0, data.length);
-    view.setUint8(8, kind);
-    view.setFloat64(9, index);
-    frame.set(data, headSize);
-    view.setUint32(4, checksum(frame.subarray(8)));
+    const frame = frameOf({ kind, index, data });
     if (this.file.size() + frame.length > this.segmentBytes && this.file.size() > 0)
       await this.begin((this.segments[this.segments.length - 1] as Segment).number + 1);
     await this.file.append(frame);

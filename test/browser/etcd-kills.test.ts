@@ -62,6 +62,11 @@ test(`${kills} random kills under load`, { timeout: 60_000 + kills * 20_000 }, a
   await Promise.all(writers);
   expect(acknowledged.length).toBeGreaterThan(kills);
 
+  // the newest of them are in the journals alone
+  for (const name of names) cluster.kill(name);
+  await cluster.startAll();
+  await cluster.client.range({ key: 'ready' });
+
   const events = new Map<number, string>();
   const abort = new AbortController();
   const { revision: last } = await cluster.client.put('w/end', '1');

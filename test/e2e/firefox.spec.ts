@@ -58,7 +58,9 @@ test('streams go both ways: exec, a shell on the node, the preview', async () =>
 });
 
 test('after a reload everything is there', async () => {
+  await sees('create configmap last', /created/);
   await page.reload();
   await page.waitForFunction(() => 'drydock' in window);
   await sees('get configmap web-config -o jsonpath={.data.GREETING}', /^ahoy$/);
+  await sees('get configmap last -o name', /last/);
 });

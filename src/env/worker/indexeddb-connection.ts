@@ -15,6 +15,8 @@ export const isNamed = (error: unknown, names: readonly string[]) =>
 export const isOfClosedConnection = (error: unknown) => isNamed(error, ofClosedConnections);
 
 export class Connection<Schema extends DBSchema> {
+  /** False once it is known to be closed. */
+  isOpen = true;
   readonly #database: Promise<IDBPDatabase<Schema>>;
   /** How to fail each piece of work that is under way. */
   readonly #working = new Set<(error: Error) => void>();
@@ -23,8 +25,12 @@ export class Connection<Schema extends DBSchema> {
   constructor(name: string, upgrade: NonNullable<OpenDBCallbacks<Schema>['upgrade']>) {
     this.#database = openDB<Schema>(name, 1, {
       upgrade,
-      blocking: (_current, _blocked, event) => (event.target as IDBDatabase).close(),
+      blocking: (_current, _blocked, event) => {
+        this.isOpen = false;
+        (event.target as IDBDatabase).close();
+      },
       terminated: () => {
+        this.isOpen = false;
         for (const fail of this.#working) fail(new DOMException(`the browser closed ${name}`, 'AbortError'));
         this.#working.clear();
       },
@@ -44,6 +50,7 @@ export class Connection<Schema extends DBSchema> {
   }
 
   close(): void {
+    this.isOpen = false;
     this.#database.then((database) => database.close()).catch(() => {});
   }
 }

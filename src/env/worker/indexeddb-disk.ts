@@ -1,4 +1,5 @@
 // Disk in IndexedDB, written with strict durability: a promise resolves only when the browser has the write on disk. One database per process.
+// In a worker, the newest records of a log wait in a file (journal.ts).
 //
 // Records and blobs carry a checksum (four bytes in front), since a database that survives a power cut may still hold what a failing disk made of it; reading stops at
 // a last record that is not right.
@@ -6,13 +7,16 @@
 import { type DBSchema, deleteDB, type IDBPDatabase } from 'idb';
 import { CorruptLogError, type Disk, FullDiskError, type Log, type LogRecord, LostDiskError } from '../disk.ts';
 import { checksum, isIntact } from '../disk-checksum.ts';
+import type { SegmentFolder } from '../disk-segments.ts';
 import { Connection, isNamed, isOfClosedConnection, reopenPause, reopenTries } from './indexeddb-connection.ts';
+import { type HomeLog, removeJournals, withJournal } from './journal.ts';
+import { OpfsFolder } from './opfs-folder.ts';
 
 interface Schema extends DBSchema {
   /** Key [log, index]. */
   records: { key: [string, number]; value: Uint8Array };
-  /** The next index of a log whose records were dropped. */
-  next: { key: string; value: number };
+  /** The next index of a log whose records were dropped; under [log, 'journal'], the number of its journal. */
+  next: { key: string | [string, 'journal']; value: number };
   blobs: { key: string; value: Uint8Array };
 }
 
@@ -22,9 +26,11 @@ const strict = { durability: 'strict' } as const;
 /** Records read in one request while opening. */
 const readBatch = 256;
 
+const journalFolder: SegmentFolder = new OpfsFolder('journals');
+
 /** The disk of that name; the database is made when it is first used. */
-export function openIndexedDbDisk(name: string): Disk {
-  return new IndexedDbDisk(name);
+export function openIndexedDbDisk(name: string, journals = journalFolder): Disk {
+  return new IndexedDbDisk(name, journals);
 }
 
 /** Notes that this thread writes to the disk as long as it lives, which may be a while after it was terminated. */
@@ -43,12 +49,14 @@ async function released(prefix: string): Promise<void> {
 export async function deleteIndexedDbDisks(prefix: string, except: readonly string[] = []): Promise<void> {
   // a member of the store that still ran would write all it knows to the new disk
   await released(prefix);
+  const goes = (name: string) => name.startsWith(prefix) && !except.some((each) => name.startsWith(each));
   const databases = await indexedDB.databases();
   await Promise.all(
     databases.map(async ({ name }) => {
-      if (name?.startsWith(prefix) && !except.some((each) => name.startsWith(each))) await deleteDB(name);
+      if (name && goes(name)) await deleteDB(name);
     }),
   );
+  await removeJournals(journalFolder, goes);
 }
 
 function seal(data: Uint8Array): Uint8Array {
@@ -97,6 +105,11 @@ class Reconnecting {
     }
   }
 
+  /** Whether it is still the database that was written to, as far as can be told without asking. */
+  get isUndisturbed(): boolean {
+    return !this.#lost && this.#connection?.isOpen === true;
+  }
+
   /** An empty database is what is wanted. */
   forgive(): void {
     this.#lost = false;
@@ -121,18 +134,17 @@ async function storageUse(): Promise<string> {
 
 class IndexedDbDisk implements Disk {
   private readonly connection: Reconnecting;
+  private readonly name: string;
+  private readonly journals: SegmentFolder;
 
-  constructor(name: string) {
+  constructor(name: string, journals: SegmentFolder) {
     this.connection = new Reconnecting(name);
+    this.name = name;
+    this.journals = journals;
   }
 
   openLog(name: string): Promise<Log> {
-    return this.connection.use(async (database) => {
-      const all = IDBKeyRange.bound([name, 0], [name, Infinity]);
-      const cursor = await database.transaction('records').store.openKeyCursor(all, 'prev');
-      const noted = (await database.get('next', name)) ?? 1;
-      return new IndexedDbLog(this.connection, name, Math.max(noted, cursor ? (cursor.key[1] as number) + 1 : 1));
-    });
+    return withJournal(new IndexedDbLog(this.connection, name), this.journals, this.name);
   }
 
   async get(name: string): Promise<Uint8Array | undefined> {
@@ -176,15 +188,23 @@ class IndexedDbDisk implements Disk {
   }
 }
 
-class IndexedDbLog implements Log {
+class IndexedDbLog implements HomeLog {
   private readonly connection: Reconnecting;
-  private readonly name: string;
-  private next: number;
+  readonly name: string;
+  next = 1;
 
-  constructor(connection: Reconnecting, name: string, next: number) {
+  constructor(connection: Reconnecting, name: string) {
     this.connection = connection;
     this.name = name;
-    this.next = next;
+  }
+
+  async findEnd(): Promise<void> {
+    this.next = await this.connection.use(async (database) => {
+      const all = IDBKeyRange.bound([this.name, 0], [this.name, Infinity]);
+      const cursor = await database.transaction('records').store.openKeyCursor(all, 'prev');
+      const noted = (await database.get('next', this.name)) ?? 1;
+      return Math.max(noted, cursor ? (cursor.key[1] as number) + 1 : 1);
+    });
   }
 
   async read(): Promise<LogRecord[]> {
@@ -213,14 +233,39 @@ class IndexedDbLog implements Log {
 
   async append(data: Uint8Array): Promise<number> {
     const index = this.next++;
-    const sealed = seal(data);
-    await this.connection.use(async (database) => {
+    await this.put(index, [data]);
+    return index;
+  }
+
+  async appendAll(records: readonly Uint8Array[]): Promise<void> {
+    await this.put(this.next, records);
+    this.next += records.length;
+  }
+
+  private put(first: number, records: readonly Uint8Array[]): Promise<void> {
+    const sealed = records.map(seal);
+    return this.connection.use(async (database) => {
       const tx = database.transaction('records', 'readwrite', strict);
-      tx.store.put(sealed, [this.name, index]).catch(() => {});
+      for (const [at, each] of sealed.entries()) tx.store.put(each, [this.name, first + at]).catch(() => {});
       tx.commit();
       await tx.done;
     });
-    return index;
+  }
+
+  get isUndisturbed(): boolean {
+    return this.connection.isUndisturbed;
+  }
+
+  journal(): Promise<number | undefined> {
+    return this.connection.use((database) => database.get('next', [this.name, 'journal']));
+  }
+
+  noteJournal(number: number): Promise<void> {
+    return this.connection.use(async (database) => {
+      const tx = database.transaction('next', 'readwrite', strict);
+      tx.store.put(number, [this.name, 'journal']).catch(() => {});
+      await tx.done;
+    });
   }
 
   dropBefore(first: number): Promise<void> {

@@ -1,0 +1,155 @@
+// A file in front of a log in IndexedDB. A record is durable after one write and one flush, where a transaction goes through three threads of two processes, and a pod's
+// start waits for a dozen of them in a row. Now and then all that is in the file is moved home, in one transaction.
+//
+// Invariants: the file counts if its first record is the one that is due at home, and was moved already if it is an earlier one; a home names its file by a drawn
+// number, so the file of a deleted database counts for nothing; while anything is in doubt, records go straight home, which says what is wrong.
+
+import { CorruptLogError, type Log, type LogRecord } from '../disk.ts';
+import { frameOf, kinds, readFrames } from '../disk-frames.ts';
+import type { SegmentFile, SegmentFolder } from '../disk-segments.ts';
+import { randomInt } from '../random.ts';
+import { systemRandom } from '../system-random.ts';
+
+export interface HomeLog extends Log {
+  readonly name: string;
+  /** The index that is due, once `findEnd` has resolved. */
+  readonly next: number;
+  /** False if it may have been deleted. */
+  readonly isUndisturbed: boolean;
+  findEnd(): Promise<void>;
+  /** All or none. */
+  appendAll(records: readonly Uint8Array[]): Promise<void>;
+  journal(): Promise<number | undefined>;
+  noteJournal(number: number): Promise<void>;
+}
+
+/** What a file holds at most; a larger record is written once, at home. */
+const most = { records: 128, bytes: 512 << 10, bytesOfRecord: 32 << 10 };
+
+/** Opens `home`. Gives it as it is where it has no journal and can have none. Rejects if it has one that cannot be read. */
+export async function withJournal(home: HomeLog, folder: SegmentFolder, disk: string): Promise<Log> {
+  const known = await home.journal();
+  const number = known ?? randomInt(systemRandom, 2 ** 48);
+  const name = [disk, home.name, number].map(encodeURIComponent).join(' ');
+  if (known === undefined) await removeJournals(folder, (of, log) => of === disk && log === home.name);
+  const file = await folder.open(name).catch((error: unknown) => {
+    if (known !== undefined) throw error;
+  });
+  try {
+    // only now: a worker that was terminated may write for as long as it holds the file
+    await home.findEnd();
+    if (!file) return home;
+    if (known === undefined) await home.noteJournal(number);
+    const log = new JournaledLog(home, file, async () => (await folder.list()).includes(name));
+    await log.recover();
+    return log;
+  } catch (error) {
+    await file?.close();
+    throw error;
+  }
+}
+
+/** As far as the browser lets it: a file that stays does no harm. */
+export async function removeJournals(
+  folder: SegmentFolder,
+  goes: (disk: string, log: string) => boolean,
+): Promise<void> {
+  const removals = (await folder.list().catch(() => [])).map(async (name) => {
+    const [disk = '', log = ''] = name.split(' ').map(decodeURIComponent);
+    if (goes(disk, log)) await folder.remove(name);
+  });
+  await Promise.allSettled(removals);
+}
+
+class JournaledLog implements Log {
+  readonly #home: HomeLog;
+  readonly #file: SegmentFile;
+  readonly #isThere: () => Promise<boolean>;
+  /** What is in the file and not at home. */
+  #waiting: Uint8Array[] = [];
+  /** Whether the file holds that and nothing else. */
+  #isSound = false;
+  #tail: Promise<unknown> = Promise.resolve();
+
+  /** `isThere`: a file that was deleted still takes what is written to it. */
+  constructor(home: HomeLog, file: SegmentFile, isThere: () => Promise<boolean>) {
+    this.#home = home;
+    this.#file = file;
+    this.#isThere = isThere;
+  }
+
+  /** Takes over what the last process left in the file. */
+  async recover(): Promise<void> {
+    const { name, next } = this.#home;
+    const { frames } = readFrames(await this.#file.readAll(), name, next);
+    const first = frames[0]?.index ?? next;
+    if (first > next) throw new CorruptLogError(name, next);
+    if (first === next) this.#waiting = frames.map(({ data }) => data);
+    await this.#moveHome();
+  }
+
+  append(given: Uint8Array): Promise<number> {
+    const data = given.slice();
+    return this.#enqueue(async () => {
+      const index = this.#home.next + this.#waiting.length;
+      const isWritten = this.#takes(data) && (await this.#write({ index, data }));
+      if (!isWritten) await this.#moveHome(data);
+      return index;
+    });
+  }
+
+  read(): Promise<LogRecord[]> {
+    return this.#atHome(() => this.#home.read());
+  }
+
+  dropBefore(first: number): Promise<void> {
+    return this.#atHome(() => this.#home.dropBefore(first));
+  }
+
+  dropFrom(first: number): Promise<void> {
+    return this.#atHome(() => this.#home.dropFrom(first));
+  }
+
+  close(): void {
+    void this.#enqueue(async () => this.#file.close());
+  }
+
+  #takes({ length }: Uint8Array): boolean {
+    const hasRoom = this.#waiting.length < most.records && this.#file.size() + length <= most.bytes;
+    return hasRoom && length <= most.bytesOfRecord && this.#isSound && this.#home.isUndisturbed;
+  }
+
+  async #write(record: LogRecord): Promise<boolean> {
+    try {
+      await this.#file.append(frameOf({ ...record, kind: kinds.record }));
+      this.#waiting.push(record.data);
+    } catch {
+      this.#isSound = false;
+    }
+    return this.#isSound;
+  }
+
+  async #moveHome(...further: Uint8Array[]): Promise<void> {
+    const isEmpty = this.#isSound && this.#waiting.length === 0;
+    const records = [...this.#waiting, ...further];
+    this.#isSound = false;
+    if (records.length > 0) await this.#home.appendAll(records);
+    this.#waiting = [];
+    this.#isSound = isEmpty || (await this.#empty().catch(() => false));
+  }
+
+  async #empty(): Promise<boolean> {
+    await this.#file.truncate(0);
+    return this.#isThere();
+  }
+
+  #atHome<T>(work: () => Promise<T>): Promise<T> {
+    return this.#enqueue(() => this.#moveHome().then(work));
+  }
+
+  #enqueue<T>(work: () => Promise<T>): Promise<T> {
+    const result = this.#tail.then(work);
+    this.#tail = result.catch(() => {});
+    return result;
+  }
+}

@@ -1,0 +1,68 @@
+// A folder of the origin private file system. Its files can be opened in workers only; listed and removed, anywhere.
+
+import { FullDiskError } from '../disk.ts';
+import type { SegmentFile, SegmentFolder } from '../disk-segments.ts';
+
+/** ms between tries, and how often: a worker that is terminated may hold its files for two seconds more. */
+const heldPause = 50;
+const heldTries = 200;
+
+/** Opens a file as soon as nobody else has it open. Rejects with NoModificationAllowedError when somebody has for long. */
+async function openAccess(file: FileSystemFileHandle): Promise<FileSystemSyncAccessHandle> {
+  for (let tries = 1; ; tries++) {
+    try {
+      return await file.createSyncAccessHandle();
+    } catch (error) {
+      const held = error instanceof DOMException && error.name === 'NoModificationAllowedError';
+      if (!held || tries === heldTries) throw error;
+      await new Promise((resolve) => setTimeout(resolve, heldPause));
+    }
+  }
+}
+
+export class OpfsFolder implements SegmentFolder {
+  private readonly name: string;
+
+  constructor(name: string) {
+    this.name = name;
+  }
+
+  private async handle(): Promise<FileSystemDirectoryHandle> {
+    return (await navigator.storage.getDirectory()).getDirectoryHandle(this.name, { create: true });
+  }
+
+  async list(): Promise<string[]> {
+    const names: string[] = [];
+    for await (const name of (await this.handle()).keys()) names.push(name);
+    return names;
+  }
+
+  async open(name: string): Promise<SegmentFile> {
+    const file = await (await this.handle()).getFileHandle(name, { create: true });
+    const access = await openAccess(file);
+    let size = access.getSize();
+    return {
+      size: () => size,
+      readAll: () => {
+        const bytes = new Uint8Array(size);
+        access.read(bytes, { at: 0 });
+        return bytes;
+      },
+      append: (bytes) => {
+        if (access.write(bytes, { at: size }) !== bytes.length) throw new FullDiskError();
+        size += bytes.length;
+        access.flush();
+      },
+      truncate: (to) => {
+        access.truncate(to);
+        access.flush();
+        size = to;
+      },
+      close: () => access.close(),
+    };
+  }
+
+  async remove(name: string): Promise<void> {
+    await (await this.handle()).removeEntry(name);
+  }
+}
