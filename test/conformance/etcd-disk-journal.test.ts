@@ -145,3 +145,17 @@ test('what a dying process writes while the next one waits for the file is found
   vi.spyOn(folder, 'open').mockImplementationOnce((name) => write(dying, upTo(140)).then(() => folder.open(name)));
   expect(await found()).toEqual(upTo(140));
 });
+
+test('records are dropped exactly, wherever in their rows the borders fall', async () => {
+  for (const first of upTo(9))
+    for (const end of upTo(9)) {
+      const { open } = site();
+      const log = await open();
+      // three to a row
+      for (const number of upTo(7)) await log.append(new Uint8Array(16 << 10).fill(number));
+      await Promise.all([log.dropBefore(first), log.dropFrom(end), write(log, [8])]);
+      const left = [...upTo(7).filter((number) => number >= first && number < end), 8];
+      const records = await (await open()).read();
+      expect(records.map(({ index, data }) => [index, data[0]])).toEqual(left.map((number) => [number, number]));
+    }
+});

@@ -1,0 +1,93 @@
+// The database behind a disk in IndexedDB: what it holds, and how it is reached again after the browser has closed it.
+//
+// Records and blobs carry a checksum (four bytes in front), since a database that survives a power cut may still hold what a failing disk made of it; reading stops at
+// a last record that is not right.
+
+import type { DBSchema, IDBPDatabase } from 'idb';
+import { FullDiskError, LostDiskError } from '../disk.ts';
+import { checksum, isIntact } from '../disk-checksum.ts';
+import { Connection, isNamed, isOfClosedConnection, reopenPause, reopenTries } from './indexeddb-connection.ts';
+
+interface Schema extends DBSchema {
+  /** A row is one record, or several in order. Key: [log, index of the last]. */
+  records: { key: [string, number]; value: Uint8Array | Uint8Array[] };
+  /** The next index of a log whose records were dropped; under [log, 'journal'], the number of its journal. */
+  next: { key: string | [string, 'journal']; value: number };
+  blobs: { key: string; value: Uint8Array };
+}
+
+type Database = IDBPDatabase<Schema>;
+export const strict = { durability: 'strict' } as const;
+
+export function seal(data: Uint8Array): Uint8Array {
+  const out = new Uint8Array(4 + data.length);
+  new DataView(out.buffer).setUint32(0, checksum(data));
+  out.set(data, 4);
+  return out;
+}
+
+export function unseal(sealed: Uint8Array): Uint8Array | undefined {
+  const data = sealed.subarray(4);
+  if (sealed.length < 4) return undefined;
+  const sum = new DataView(sealed.buffer, sealed.byteOffset).getUint32(0);
+  return isIntact(data, sum) ? data : undefined;
+}
+
+/** One database. When the browser closes the connection, it is opened again and the work done once more, so each piece of work must be one that may be done twice. */
+export class Reconnecting {
+  readonly #name: string;
+  #connection: Connection<Schema> | undefined;
+  #known = false;
+  #lost = false;
+
+  constructor(name: string) {
+    this.#name = name;
+  }
+
+  async use<T>(work: (database: Database) => Promise<T>, evenLost = false): Promise<T> {
+    for (let tries = 1; ; tries++) {
+      this.#connection ??= this.#connect();
+      const used = this.#connection;
+      try {
+        const result = await used.use((database) => {
+          if (this.#lost && !evenLost) throw new LostDiskError(this.#name);
+          return work(database);
+        });
+        this.#known = true;
+        return result;
+      } catch (error) {
+        if (isNamed(error, ['QuotaExceededError'])) throw new FullDiskError(await storageUse());
+        if (!isOfClosedConnection(error) || tries === reopenTries) throw error;
+        used.close();
+        if (this.#connection === used) this.#connection = undefined;
+        if (tries > 1) await new Promise((resolve) => setTimeout(resolve, reopenPause));
+      }
+    }
+  }
+
+  /** Whether it is still the database that was written to, as far as can be told without asking. */
+  get isUndisturbed(): boolean {
+    return !this.#lost && this.#connection?.isOpen === true;
+  }
+
+  /** An empty database is what is wanted. */
+  forgive(): void {
+    this.#lost = false;
+  }
+
+  #connect(): Connection<Schema> {
+    return new Connection<Schema>(this.#name, (database) => {
+      this.#lost = this.#known;
+      database.createObjectStore('records');
+      database.createObjectStore('next');
+      database.createObjectStore('blobs');
+    });
+  }
+}
+
+/** "12 of 60 MB used", as far as the browser says. */
+async function storageUse(): Promise<string> {
+  const megabytes = (bytes = 0) => Math.round(bytes / 1e6);
+  const estimate = await globalThis.navigator?.storage?.estimate().catch(() => undefined);
+  return estimate ? `${megabytes(estimate.usage)} of ${megabytes(estimate.quota)} MB used` : '';
+}

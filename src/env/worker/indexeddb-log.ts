@@ -1,0 +1,147 @@
+// A log in IndexedDB. Records that come together share a row: to write or to read one costs the same whether it has one small record or fifty.
+
+import { CorruptLogError, type LogRecord } from '../disk.ts';
+import { type Reconnecting, seal, strict, unseal } from './indexeddb-database.ts';
+import type { HomeLog } from './journal.ts';
+
+/** Rows read in one request while opening. */
+const readBatch = 256;
+/** Bytes of the records that share a row. From 64 KiB on, Chromium makes a file of it. */
+const rowBytes = 56 << 10;
+
+function inRows(records: readonly Uint8Array[]): Uint8Array[][] {
+  const rows: Uint8Array[][] = [];
+  let room = 0;
+  for (const record of records) {
+    if (record.length > room) {
+      rows.push([]);
+      room = rowBytes;
+    }
+    rows.at(-1)?.push(record);
+    room -= record.length;
+  }
+  return rows;
+}
+
+/** Still sealed. */
+function recordsOf([, last]: [string, number], row: Uint8Array | Uint8Array[] = []): LogRecord[] {
+  return [row].flat().map((data, at, { length }) => ({ index: last - length + 1 + at, data }));
+}
+
+export class IndexedDbLog implements HomeLog {
+  private readonly connection: Reconnecting;
+  readonly name: string;
+  next = 1;
+
+  constructor(connection: Reconnecting, name: string) {
+    this.connection = connection;
+    this.name = name;
+  }
+
+  async findEnd(): Promise<void> {
+    this.next = await this.connection.use(async (database) => {
+      const all = IDBKeyRange.bound([this.name, 0], [this.name, Infinity]);
+      const cursor = await database.transaction('records').store.openKeyCursor(all, 'prev');
+      const noted = (await database.get('next', this.name)) ?? 1;
+      return Math.max(noted, cursor ? (cursor.key[1] as number) + 1 : 1);
+    });
+  }
+
+  async read(): Promise<LogRecord[]> {
+    const out: LogRecord[] = [];
+    for (let from = 0; ; ) {
+      const range = IDBKeyRange.bound([this.name, from], [this.name, Infinity]);
+      const [keys, values] = await this.connection.use((database) => {
+        const { store } = database.transaction('records');
+        return Promise.all([store.getAllKeys(range, readBatch), store.getAll(range, readBatch)]);
+      });
+      for (const { index, data: sealed } of keys.flatMap((key, at) => recordsOf(key, values[at]))) {
+        const data = unseal(sealed);
+        if (!data) {
+          // appends end one after another, so only the last record can be torn
+          if (index < this.next - 1) throw new CorruptLogError(this.name, index);
+          await this.dropFrom(index);
+          return out;
+        }
+        out.push({ index, data });
+        from = index + 1;
+      }
+      if (keys.length < readBatch) return out;
+    }
+  }
+
+  async append(data: Uint8Array): Promise<number> {
+    const index = this.next++;
+    await this.put(index, [data]);
+    return index;
+  }
+
+  async appendAll(records: readonly Uint8Array[]): Promise<void> {
+    await this.put(this.next, records);
+    this.next += records.length;
+  }
+
+  private put(first: number, records: readonly Uint8Array[]): Promise<void> {
+    const rows = inRows(records.map(seal));
+    return this.connection.use(async (database) => {
+      const tx = database.transaction('records', 'readwrite', strict);
+      let last = first - 1;
+      for (const row of rows) {
+        last += row.length;
+        tx.store.put(row.length === 1 ? (row[0] as Uint8Array) : row, [this.name, last]).catch(() => {});
+      }
+      tx.commit();
+      await tx.done;
+    });
+  }
+
+  get isUndisturbed(): boolean {
+    return this.connection.isUndisturbed;
+  }
+
+  journal(): Promise<number | undefined> {
+    return this.connection.use((database) => database.get('next', [this.name, 'journal']));
+  }
+
+  noteJournal(number: number): Promise<void> {
+    return this.connection.use(async (database) => {
+      const tx = database.transaction('next', 'readwrite', strict);
+      tx.store.put(number, [this.name, 'journal']).catch(() => {});
+      await tx.done;
+    });
+  }
+
+  dropBefore(first: number): Promise<void> {
+    return this.drop('before', first);
+  }
+
+  dropFrom(first: number): Promise<void> {
+    return this.drop('from', first);
+  }
+
+  private drop(side: 'before' | 'from', first: number): Promise<void> {
+    const keys = {
+      before: IDBKeyRange.bound([this.name, 0], [this.name, first], false, true),
+      from: IDBKeyRange.bound([this.name, first], [this.name, Infinity]),
+    };
+    const stays = ({ index }: LogRecord) => (side === 'before' ? index >= first : index < first);
+    return this.connection.use(async (database) => {
+      const tx = database.transaction(['records', 'next'], 'readwrite', strict);
+      tx.done.catch(() => {});
+      const store = tx.objectStore('records');
+      // the one row that may have records on both sides
+      const border = await store.openCursor(keys.from);
+      const rest = border ? recordsOf(border.key, border.value).filter(stays) : [];
+      const [row, last] = [rest.map(({ data }) => data), rest.at(-1)];
+      store.delete(keys[side]).catch(() => {});
+      if (last) store.put(row, [this.name, last.index]).catch(() => {});
+      tx.objectStore('next')
+        .put(this.next, this.name)
+        .catch(() => {});
+      await tx.done;
+    });
+  }
+
+  /** The database stays open with its disk. */
+  close(): void {}
+}
