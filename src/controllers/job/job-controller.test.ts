@@ -35,7 +35,11 @@ async function end(cluster: ControllerCluster, phase: 'Succeeded' | 'Failed', of
         state: { terminated: { exitCode, finishedAt } },
       },
     ];
-    await cluster.do(cluster.client.updateStatus(pods, { ...pod, status: { phase, containerStatuses } }));
+    // a patch, as a kubelet's: the controller may be taking its finalizer off meanwhile
+    const patch = { status: { phase, containerStatuses } };
+    await cluster.do(
+      cluster.client.patch(pods, pod.metadata, 'application/merge-patch+json', patch, { subresource: 'status' }),
+    );
   }
   await cluster.run(500);
 }

@@ -1,6 +1,7 @@
 // A simulated cluster with some controllers and hollow pods, for controllers' tests: over a MemoryApi, or over the real API server and a one-member store.
 
 import { startApiServer } from '../../apiserver/index.ts';
+import { isConflict } from '../../client/errors.ts';
 import type { KubernetesObject, ObjectKey, Resource, RestClient } from '../../client/index.ts';
 import { TestCluster } from '../../client/testing/test-cluster.ts';
 import { type StandaloneEtcd, startStandaloneEtcd } from '../../etcd/testing/standalone.ts';
@@ -84,11 +85,17 @@ export class ControllerCluster extends TestCluster {
     return (await this.do(this.client.list(of, namespace))).items;
   }
 
-  /** Reads, changes, writes. */
+  /** Reads, changes, writes; anew if a controller wrote in between. */
   async change<T extends KubernetesObject>(of: Resource<T>, name: string, change: (object: T) => void): Promise<T> {
-    const object = await this.get(of, name);
-    change(object);
-    return this.do(this.client.update(of, object));
+    for (let tries = 1; ; tries++) {
+      const object = await this.get(of, name);
+      change(object);
+      try {
+        return await this.do(this.client.update(of, object));
+      } catch (error) {
+        if (!isConflict(error) || tries === 5) throw error;
+      }
+    }
   }
 
   /** Runs until the question, asked twice a second, is answered with yes; false after `limit` ms. */
