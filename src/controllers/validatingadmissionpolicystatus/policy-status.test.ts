@@ -2,7 +2,8 @@ import { expect, test } from 'vitest';
 import type { ValidatingAdmissionPolicySpec } from '../../api/generated/types.ts';
 import { validatingAdmissionPolicies } from '../../client/index.ts';
 import { ControllerCluster } from '../testing/controller-cluster.ts';
-// The controller loads these when it needs them, and simulated time does not wait for that.
+// Controller and API server load these when they need them, and simulated time does not wait for that.
+import '../../api/generated/descriptions.ts';
 import './open-api-types.ts';
 import './type-checking.ts';
 
