@@ -3,6 +3,8 @@
 // Invariants: what was written before a `flush` that resolved survives the death of the process, the tab and the browser; whoever opens a disk takes it from the one
 // who had it, whose writes fail from then on; blocks never written read as zeros and take no room.
 
+import { Serial } from './serial.ts';
+
 export interface BlockDevice {
   read(offset: number, length: number): Promise<Uint8Array>;
   /** Read back at once; durable with the next flush. `data` is the device's to keep. */
@@ -48,9 +50,9 @@ export class ChunkedDevice implements BlockDevice {
   readonly #known = new Map<number, Uint8Array | undefined>();
   /** Which pieces are stored: of the others nothing need be read. */
   readonly #stored: Promise<Set<number>>;
-  #commits: Promise<void> = Promise.resolve();
+  readonly #commits = new Serial();
   /** Writes in order: each may have to read first what it only changes in part. */
-  #writes: Promise<void> = Promise.resolve();
+  readonly #writes = new Serial();
 
   constructor(chunks: Chunks) {
     this.#chunks = chunks;
@@ -59,7 +61,7 @@ export class ChunkedDevice implements BlockDevice {
   }
 
   async read(offset: number, length: number): Promise<Uint8Array> {
-    await this.#writes;
+    await this.#writes.ended();
     const out = new Uint8Array(length);
     for (const [number, chunk] of await this.#get(offset, length)) {
       const at = number * chunkSize - offset;
@@ -84,7 +86,7 @@ export class ChunkedDevice implements BlockDevice {
   }
 
   async flush(): Promise<void> {
-    await this.#writes;
+    await this.#writes.ended();
     await this.#commit();
   }
 
@@ -102,7 +104,7 @@ export class ChunkedDevice implements BlockDevice {
     length: number,
     apply: (piece: () => Uint8Array, at: number, from: number, to: number) => Uint8Array | undefined,
   ): Promise<void> {
-    const done = this.#writes.then(async () => {
+    return this.#writes.run(async () => {
       const [first, last] = span(offset, length);
       // whole pieces need not be known
       const edges = [first, last].filter(
@@ -120,8 +122,6 @@ export class ChunkedDevice implements BlockDevice {
       }
       if (this.#waiting.size > mostWaiting) await this.#commit();
     });
-    this.#writes = done.catch(() => {});
-    return done;
   }
 
   async #get(offset: number, length: number): Promise<Map<number, Uint8Array>> {
@@ -148,7 +148,7 @@ export class ChunkedDevice implements BlockDevice {
 
   /** One transaction at a time; what is written meanwhile goes into the next. */
   #commit(): Promise<void> {
-    const done = this.#commits.then(async () => {
+    return this.#commits.run(async () => {
       if (this.#waiting.size === 0) return;
       const changes = this.#waiting;
       this.#committing = changes;
@@ -163,8 +163,6 @@ export class ChunkedDevice implements BlockDevice {
         this.#committing = new Map();
       }
     });
-    this.#commits = done.catch(() => {});
-    return done;
   }
 
   #remember(changes: ReadonlyMap<number, Uint8Array | undefined>, stored: Set<number>): void {

@@ -5,6 +5,7 @@
 
 import { CorruptLogError, type Log, type LogRecord } from './disk.ts';
 import { frameOf, kinds, readFrames } from './disk-frames.ts';
+import { Serial } from './serial.ts';
 
 /** One open file. Sizes and positions in bytes. */
 export interface SegmentFile {
@@ -48,7 +49,7 @@ class SegmentedLog implements Log {
   private segments: Segment[] = [];
   private file: SegmentFile | undefined;
   private next = 1;
-  private tail: Promise<unknown> = Promise.resolve();
+  private readonly work = new Serial();
   private records: LogRecord[] = [];
 
   constructor(folder: SegmentFolder, name: string, segmentBytes: number) {
@@ -104,7 +105,7 @@ class SegmentedLog implements Log {
   }
 
   async read(): Promise<LogRecord[]> {
-    await this.tail;
+    await this.work.ended();
     if (this.records.length > 0 || this.next === 1) return this.takeRecords();
     this.segments = [];
     await this.file?.close();
@@ -123,7 +124,7 @@ class SegmentedLog implements Log {
   append(data: Uint8Array): Promise<number> {
     const index = this.next++;
     this.records = [];
-    return this.enqueue(async () => {
+    return this.work.run(async () => {
       await this.write(kinds.record, index, data);
       (this.segments[this.segments.length - 1] as Segment).last = index;
       return index;
@@ -132,7 +133,7 @@ class SegmentedLog implements Log {
 
   dropBefore(first: number): Promise<void> {
     this.records = [];
-    return this.enqueue(async () => {
+    return this.work.run(async () => {
       await this.mark(kinds.dropBefore, first);
       while (this.segments.length > 1 && (this.segments[0] as Segment).last < first)
         await this.folder.remove((this.segments.shift() as Segment).name);
@@ -141,11 +142,11 @@ class SegmentedLog implements Log {
 
   dropFrom(first: number): Promise<void> {
     this.records = [];
-    return this.enqueue(() => this.mark(kinds.dropFrom, first));
+    return this.work.run(() => this.mark(kinds.dropFrom, first));
   }
 
   close(): void {
-    void this.enqueue(async () => {
+    void this.work.run(async () => {
       await this.file?.close();
       this.file = undefined;
     });
@@ -163,11 +164,5 @@ class SegmentedLog implements Log {
     if (this.file.size() + frame.length > this.segmentBytes && this.file.size() > 0)
       await this.begin((this.segments[this.segments.length - 1] as Segment).number + 1);
     await this.file.append(frame);
-  }
-
-  private enqueue<T>(work: () => Promise<T>): Promise<T> {
-    const result = this.tail.then(work);
-    this.tail = result.catch(() => {});
-    return result;
   }
 }

@@ -3,6 +3,7 @@
 //
 // Invariant: all networks have the same tables; a new pod gets those of the node before its first container starts.
 
+import { Serial } from '../../env/serial.ts';
 import { type DockerContainers, sandboxConfigOf } from './containers.ts';
 import type { DockerHost } from './host.ts';
 import { runOnHost } from './host-tools.ts';
@@ -16,7 +17,7 @@ export class PodRules {
   private rules: string | undefined;
   /** The process whose network has them. */
   private nodePid = 0;
-  private work: Promise<unknown> = Promise.resolve();
+  private readonly work = new Serial();
 
   constructor(host: DockerHost, containers: DockerContainers) {
     this.host = host;
@@ -25,7 +26,7 @@ export class PodRules {
 
   /** Runs a script in the node's network, then in every pod's. Rejects with nft's words if the node's refuses it. */
   apply(script: string): Promise<void> {
-    return this.inTurn(async () => {
+    return this.work.run(async () => {
       await this.restore();
       await this.nft(this.nodePid, script);
       for (const [, name] of script.matchAll(/^(?:add |delete )?table ip (\S+)/gm)) this.tables.add(name as string);
@@ -44,7 +45,7 @@ export class PodRules {
 
   /** Gives a new pod the node's rules. `pid`: a process in its network. */
   add(pid: number): Promise<void> {
-    return this.inTurn(async () => {
+    return this.work.run(async () => {
       await this.restore();
       if (this.rules !== undefined) await this.nft(pid, this.rules);
     });
@@ -84,11 +85,5 @@ export class PodRules {
 
   private async run(pid: number, args: string[], input = ''): Promise<string> {
     return runOnHost(await this.host.node(), ['nsenter', `--net=/proc/${pid}/ns/net`, 'nft', ...args], input);
-  }
-
-  private inTurn<T>(work: () => Promise<T>): Promise<T> {
-    const done = this.work.then(work);
-    this.work = done.catch(() => {});
-    return done;
   }
 }

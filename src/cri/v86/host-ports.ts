@@ -2,6 +2,7 @@
 //
 // Invariant: the table holds the ports of the sandboxes that are there; it is written anew, whole, when one with ports comes or goes.
 
+import { Serial } from '../../env/serial.ts';
 import type { Agent } from '../../machine/agent.ts';
 import type { PortMapping } from '../runtime.ts';
 import { applyNftables } from './nftables.ts';
@@ -13,7 +14,7 @@ interface Mapped extends PortMapping {
 export class HostPorts {
   readonly #agent: Agent;
   readonly #mapped = new Map<string, Mapped[]>();
-  #last: Promise<void> = Promise.resolve();
+  readonly #writes = new Serial();
 
   constructor(agent: Agent) {
     this.#agent = agent;
@@ -39,9 +40,7 @@ export class HostPorts {
   }
 
   #write(): Promise<void> {
-    const written = this.#last.then(() => applyNftables(this.#agent, hostPortRules([...this.#mapped.values()].flat())));
-    this.#last = written.catch(() => {});
-    return written;
+    return this.#writes.run(() => applyNftables(this.#agent, hostPortRules([...this.#mapped.values()].flat())));
   }
 }
 

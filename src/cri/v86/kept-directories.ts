@@ -4,6 +4,7 @@
 // Each node has a disk of its own for them. A top-level directory that is used (/data, /mnt), or such a file, moves onto it and is mounted back in its place.
 
 import { messageOf } from '../../env/errors.ts';
+import { Serial } from '../../env/serial.ts';
 import type { Machine } from '../../machine/machine.ts';
 import type { NodeDisks } from './disks.ts';
 
@@ -28,7 +29,7 @@ export class KeptDirectories {
   readonly #name: string;
   /** The top-level names that need not move any more. */
   readonly #kept = new Set(usual);
-  #moved: Promise<void> = Promise.resolve();
+  readonly #moves = new Serial();
   #mounted: Promise<void> | undefined;
 
   constructor(machine: Machine, disks: NodeDisks, nodeName: string) {
@@ -53,13 +54,11 @@ export class KeptDirectories {
     await this.ready();
     if (top === '' || this.#kept.has(top)) return prepare();
     // one at a time: what is made in a directory while it moves would be hidden
-    const moved = this.#moved.then(async () => {
+    return this.#moves.run(async () => {
       await prepare();
       // who comes later does without, if it failed
       if (!this.#kept.has(top)) await this.#shell(adopt, top).finally(() => this.#kept.add(top));
     });
-    this.#moved = moved.catch(() => {});
-    return moved;
   }
 
   async #mount(): Promise<void> {

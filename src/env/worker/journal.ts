@@ -8,6 +8,7 @@ import { CorruptLogError, type Log, type LogRecord } from '../disk.ts';
 import { frameOf, kinds, readFrames } from '../disk-frames.ts';
 import type { SegmentFile, SegmentFolder } from '../disk-segments.ts';
 import { randomInt } from '../random.ts';
+import { Serial } from '../serial.ts';
 import { systemRandom } from '../system-random.ts';
 
 export interface HomeLog extends Log {
@@ -69,7 +70,7 @@ class JournaledLog implements Log {
   #waiting: Uint8Array[] = [];
   /** Whether the file holds that and nothing else. */
   #isSound = false;
-  #tail: Promise<unknown> = Promise.resolve();
+  readonly #work = new Serial();
 
   /** `isThere`: a file that was deleted still takes what is written to it. */
   constructor(home: HomeLog, file: SegmentFile, isThere: () => Promise<boolean>) {
@@ -90,7 +91,7 @@ class JournaledLog implements Log {
 
   append(given: Uint8Array): Promise<number> {
     const data = given.slice();
-    return this.#enqueue(async () => {
+    return this.#work.run(async () => {
       const index = this.#home.next + this.#waiting.length;
       const isWritten = this.#takes(data) && (await this.#write({ index, data }));
       if (!isWritten) await this.#moveHome(data);
@@ -111,7 +112,7 @@ class JournaledLog implements Log {
   }
 
   close(): void {
-    void this.#enqueue(async () => this.#file.close());
+    void this.#work.run(async () => this.#file.close());
   }
 
   #takes({ length }: Uint8Array): boolean {
@@ -144,12 +145,6 @@ class JournaledLog implements Log {
   }
 
   #atHome<T>(work: () => Promise<T>): Promise<T> {
-    return this.#enqueue(() => this.#moveHome().then(work));
-  }
-
-  #enqueue<T>(work: () => Promise<T>): Promise<T> {
-    const result = this.#tail.then(work);
-    this.#tail = result.catch(() => {});
-    return result;
+    return this.#work.run(() => this.#moveHome().then(work));
   }
 }

@@ -8,6 +8,7 @@ import { parseImageReference } from '../../cri/image-reference.ts';
 import { RuntimeError } from '../../cri/runtime.ts';
 import type { Clock } from '../../env/clock.ts';
 import { messageOf } from '../../env/errors.ts';
+import { Serial } from '../../env/serial.ts';
 import { goDuration, ItemBackoff } from './backoff.ts';
 import { type ContainerEvents, StartError } from './start-error.ts';
 
@@ -38,7 +39,7 @@ export class ImageManager {
   private readonly clock: Clock;
   private readonly backoff: ItemBackoff;
   private readonly lastErrors = new Map<string, string>();
-  private queue: Promise<unknown> = Promise.resolve();
+  private readonly pulls = new Serial();
 
   constructor(clock: Clock) {
     this.clock = clock;
@@ -91,7 +92,7 @@ export class ImageManager {
     events('Normal', 'Pulling', `Pulling image "${image}"`);
     const asked = this.clock.now();
     let began = asked;
-    const pull = this.queue.then(() => {
+    const pull = this.pulls.run(() => {
       began = this.clock.now();
       let [told, wait] = [began, progressWait.first];
       return calls.pullImage(image, (message) => {
@@ -100,7 +101,6 @@ export class ImageManager {
         events('Normal', 'Pulling', `Pulling image "${image}": ${message}`);
       });
     });
-    this.queue = pull.catch(() => {});
     try {
       await pull;
     } catch (error) {

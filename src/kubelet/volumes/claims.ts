@@ -21,6 +21,7 @@ import {
 import type { RestClient } from '../../client/rest-client.ts';
 import type { DeviceNumber, NodeOs } from '../../cri/node-os.ts';
 import type { Env } from '../../env/env.ts';
+import { Serial } from '../../env/serial.ts';
 
 export interface ClaimVolumeParts {
   env: Env;
@@ -55,8 +56,7 @@ export class VolumeError extends Error {}
 interface Disk {
   name: string;
   pods: Set<string>;
-  /** Work on the disk, one thing after another. */
-  turn: Promise<unknown>;
+  work: Serial;
 }
 
 /** Cluster ms for which a claim is taken to be as it was: it may have grown. */
@@ -98,7 +98,7 @@ export class ClaimVolumes {
   async release(podUid: string): Promise<void> {
     for (const [unique, disk] of this.disks) {
       if (!disk.pods.has(podUid)) continue;
-      await this.inTurn(disk, async () => {
+      await disk.work.run(async () => {
         if (disk.pods.size === 1) await this.parts.os.unstageDisk(disk.name);
         disk.pods.delete(podUid);
       });
@@ -167,7 +167,7 @@ export class ClaimVolumes {
     const unique = attachableName(source) ?? '';
     let disk = this.disks.get(unique);
     if (!disk) {
-      disk = { name: source.spec.csi?.volumeHandle ?? '', pods: new Set(), turn: Promise.resolve() };
+      disk = { name: source.spec.csi?.volumeHandle ?? '', pods: new Set(), work: new Serial() };
       this.disks.set(unique, disk);
     }
     const others = [...disk.pods].some((other) => other !== uid);
@@ -184,7 +184,7 @@ export class ClaimVolumes {
     if (!volumesInUse?.includes(unique) || !volumesAttached?.some(({ name }) => name === unique))
       throw new VolumeWait(source.metadata.name);
     const it = disk;
-    return this.inTurn(it, async () => {
+    return it.work.run(async () => {
       const block = source.spec.volumeMode === 'Block';
       const bytes = quantityValue(source.spec.capacity?.['storage'] ?? '0');
       const staged = await os.stageDisk({ name: it.name, bytes, block, mountOptions: source.spec.mountOptions ?? [] });
@@ -206,11 +206,5 @@ export class ClaimVolumes {
     await client.patch(persistentVolumeClaims, claim.metadata, 'application/merge-patch+json', { status }, options);
     const message = `MountVolume.NodeExpandVolume succeeded for volume "${source.metadata.name}" ${nodeName}`;
     for (const object of [pod, claim]) recorder.event(object, 'Normal', 'FileSystemResizeSuccessful', message);
-  }
-
-  private inTurn<T>(disk: Disk, work: () => Promise<T>): Promise<T> {
-    const done = disk.turn.then(work);
-    disk.turn = done.catch(() => {});
-    return done;
   }
 }

@@ -1,0 +1,26 @@
+import { expect, it } from 'vitest';
+import { Serial } from './serial.ts';
+
+it('begins work when that before it has ended', async () => {
+  const serial = new Serial();
+  const seen: string[] = [];
+  const work = (name: string, turns: number) => async () => {
+    seen.push(`${name} begins`);
+    for (let turn = 0; turn < turns; turn++) await Promise.resolve();
+    seen.push(`${name} ends`);
+    return name;
+  };
+  const results = [serial.run(work('slow', 20)), serial.run(work('quick', 0))];
+  expect(seen).toEqual([]);
+  await serial.ended();
+  expect(seen).toEqual(['slow begins', 'slow ends', 'quick begins', 'quick ends']);
+  expect(await Promise.all(results)).toEqual(['slow', 'quick']);
+});
+
+it('tells a failure to its caller alone', async () => {
+  const serial = new Serial();
+  const failed = serial.run(() => Promise.reject(new Error('full')));
+  await expect(serial.ended()).resolves.toBeUndefined();
+  await expect(failed).rejects.toThrow('full');
+  await expect(serial.run(async () => 1)).resolves.toBe(1);
+});
