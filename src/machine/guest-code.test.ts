@@ -72,6 +72,17 @@ test('what work without end leaves behind is dropped every ten minutes', () => {
   expect(made.cleared).toBe(3);
 });
 
+test.each([20, 100, 180])('what a burst every %d seconds leaves behind does not pile up', (seconds) => {
+  const { after, made } = guest();
+  let most = 0;
+  for (let time = 0; time < 7200; time += seconds) {
+    after(5000, 40_000);
+    after((seconds - 5) * 1000, 1000);
+    most = Math.max(most, made.count);
+  }
+  expect(most).toBeLessThan(made.all / 6);
+});
+
 test('instructions are counted also where the counter wraps', () => {
   const counts = [2 ** 32 - 30, 2 ** 32 - 10, 5, 5];
   const doneSince = instructionsSince(() => counts.shift() ?? 0);

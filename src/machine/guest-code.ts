@@ -7,7 +7,7 @@
 // Still the optimizer takes 80 ms for a translation, and it takes nearly all, each of which then holds a quarter of a MiB. That pays for a program that computes, not for
 // the start of a node, a pod or a database, which is over sooner: so the emulator translates only while its guest is hard at work, and only pages whose
 // interpreting has cost as much. Short spells of hard work, such as pods that come and go all day, would in time have all of the kernel translated: what piles
-// up so is dropped now and then. What a long computation made is left alone, unless the work never ends: then every page gets hot in time.
+// up so is dropped now and then. What a long computation made is left alone, unless such work comes again and again: then every page gets hot in time.
 
 /** Modules larger than this are no translations: the emulator itself has 2 MB. */
 const largestTranslation = 1_000_000;
@@ -23,12 +23,12 @@ const usual = 5000;
 /** v86 translates a page in which it has seen 200,000 instructions, and that number is fixed: so it is shown one slice of emulation in so many. */
 const shownOneIn = 32;
 
-/** A guest that does so much computes. Starting and ending pods without a pause is a quarter of it. */
+/** A guest that does so much computes. One pod after another is a quarter of it; many at once reach it. */
 const computing = { instructions: 150_000_000, ms: 5000 };
 /** Ms after a computation or a clearing in which nothing is dropped, and translations that may come on top of theirs. */
 const keptAtLeast = 120_000;
 const mostLeftovers = 48;
-/** Ms of computing after which so many translations are dropped all the same. Those that are still needed are back within seconds. */
+/** Ms of such sparing, in all, after which so many translations are dropped all the same. Those that are still needed are back within seconds. */
 const renewal = { ms: 600_000, count: 2 * mostLeftovers };
 
 type SetJitConfig = (index: number, value: number) => void;
@@ -73,18 +73,17 @@ export function translateUnderLoad(translations: Translations): (instructions: n
 function dropLeftovers({ count, clear }: Translations): (instructions: number, now: number) => void {
   let done = { instructions: 0, since: 0 };
   let kept = { count: 0, since: 0 };
-  let computed = 0;
+  let spared = 0;
   return (instructions, now) => {
     done.instructions += instructions;
     if (now - done.since < computing.ms) return;
-    if (done.instructions >= computing.instructions) {
-      kept = { count: count(), since: now };
-      computed += computing.ms;
-    }
-    const haveAged = computed >= renewal.ms && kept.count > renewal.count;
-    if (haveAged || (now - kept.since >= keptAtLeast && count() > kept.count + mostLeftovers)) {
+    if (done.instructions >= computing.instructions) kept = { count: count(), since: now };
+    const isSpared = now - kept.since < keptAtLeast;
+    if (isSpared) spared += now - done.since;
+    const haveAged = spared >= renewal.ms && kept.count > renewal.count;
+    if (haveAged || (!isSpared && count() > kept.count + mostLeftovers)) {
       clear();
-      computed = 0;
+      spared = 0;
       kept = { count: 0, since: now };
     }
     done = { instructions: 0, since: now };
