@@ -28,6 +28,8 @@ interface Answer {
   result: { result?: { value: unknown }; exceptionDetails?: { exception?: { description: string } } };
 }
 
+const gone = 'the tab has crashed or was closed';
+
 /** The page has 1440 by 900 pixels. Its profile is on disk, as a visitor's is. */
 export async function openBareBrowser(): Promise<BareBrowser> {
   const profile = mkdtempSync(join(tmpdir(), 'drydock-bench-'));
@@ -48,15 +50,18 @@ export async function openBareBrowser(): Promise<BareBrowser> {
   await once(socket, 'open');
   const waiting = new Map<number, (answer: Omit<Answer, 'id'>) => void>();
   socket.on('message', (text) => {
-    const answer = JSON.parse(String(text)) as Answer;
+    const answer = JSON.parse(String(text)) as Answer & { method?: string };
+    // a tab that has crashed answers nothing, and stays
+    if (answer.method === 'Inspector.targetCrashed') socket.close();
     waiting.get(answer.id)?.(answer);
     waiting.delete(answer.id);
   });
   socket.on('close', () => {
-    for (const answer of waiting.values()) answer({ error: { message: 'the tab is gone' }, result: {} });
+    for (const answer of waiting.values()) answer({ error: { message: gone }, result: {} });
   });
   let calls = 0;
   async function call(method: string, params: object): Promise<unknown> {
+    if (socket.readyState !== socket.OPEN) throw new Error(gone);
     const id = ++calls;
     socket.send(JSON.stringify({ id, method, params }));
     const { error, result } = await new Promise<Omit<Answer, 'id'>>((resolve) => waiting.set(id, resolve));

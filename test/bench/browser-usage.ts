@@ -9,6 +9,8 @@ export interface Usage {
   memory: number;
   /** Private MiB of the largest process, which is the page's. */
   page: number;
+  /** Of these, MiB of machine code: compiled JavaScript, and the emulators' translations. */
+  code: number;
 }
 
 /** Of a browser and all its children. */
@@ -30,7 +32,7 @@ export function usage(pid: number): Usage {
   }
   let cpu = 0;
   let memory = 0;
-  let page = 0;
+  let page = { pid, size: 0 };
   const open = [pid];
   for (let next = open.pop(); next !== undefined; next = open.pop()) {
     cpu += stats.get(next) ?? 0;
@@ -38,13 +40,19 @@ export function usage(pid: number): Usage {
       const sums = readFileSync(`/proc/${next}/smaps_rollup`, 'utf8');
       const mebibytes = (line: RegExp) => Number(line.exec(sums)?.[1] ?? 0) / 1024;
       memory += mebibytes(/^Pss:\s+(\d+)/m);
-      page = Math.max(page, mebibytes(/^Pss_Anon:\s+(\d+)/m));
+      const size = mebibytes(/^Pss_Anon:\s+(\d+)/m);
+      if (size > page.size) page = { pid: next, size };
     } catch {
       // gone, or not ours to read
     }
     open.push(...(children.get(next) ?? []));
   }
-  return { cpu, memory, page };
+  return { cpu, memory, page: page.size, code: machineCode(page.pid) };
+}
+
+function machineCode(pid: number): number {
+  const executable = readFileSync(`/proc/${pid}/smaps`, 'utf8').matchAll(/^\w+-\w+ ..x.*?^Anonymous:\s+(\d+)/gms);
+  return [...executable].reduce((sum, [, kibibytes]) => sum + Number(kibibytes), 0) / 1024;
 }
 
 /** Of the browser that was started with this profile. */

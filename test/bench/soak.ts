@@ -1,5 +1,5 @@
 // npm run bench:soak: whether a page that stays open and busy grows. Pods are made, asked and deleted on its two Linux nodes all the time; every minute the least and
-// the most memory that the whole browser and the page's process had after a round are printed. Nothing is asserted.
+// the most memory that the whole browser and the page's process (and of that, machine code) had after a round are printed. Nothing is asserted.
 //
 //   npm run image && npm run build                    what it opens
 //   npm run bench:soak -- --minutes=480
@@ -84,7 +84,9 @@ async function soak(page: BareBrowser): Promise<void> {
     const done = `${rounds * round.pods} pods, ${good} of ${rounds} rounds went well`;
     const range = (of: keyof Usage) =>
       [Math.min, Math.max].map((end) => end(...seen.map((each) => each[of])).toFixed(0)).join(' to ');
-    console.log(`minute ${minute}: ${range('memory')} MiB, the page's own ${range('page')}, ${done}`);
+    console.log(
+      `minute ${minute}: ${range('memory')} MiB, the page's own ${range('page')} (code ${range('code')}), ${done}`,
+    );
   }
 }
 
