@@ -7,8 +7,9 @@ import type { Cluster } from '../sandbox/cluster.ts';
 const turns = new WeakMap<Cluster, Serial>();
 
 /** Does `work` when all that was asked for before has ended, however it ended. */
-export function inTurn(cluster: Cluster, work: () => Promise<void>): Promise<void> {
+export async function inTurn(cluster: Cluster, work: () => Promise<void>): Promise<void> {
   const serial = turns.get(cluster) ?? new Serial();
   turns.set(cluster, serial);
-  return serial.run(work);
+  // awaited, so that a failure which nobody waits for is reported as unhandled
+  await serial.run(work);
 }
