@@ -1,6 +1,7 @@
-// A container whose work is done on the page's side: its process holds the pod's place in the kernel (namespaces, limits, signals, logs), and what it would
-// compute is computed here. An image asks for it with the label `dev.drydock.program`. DNS is served so: a resolver in an emulated machine would be slow.
+// A hosted container is a real container whose logic runs as TypeScript in the node's worker. A placeholder process
+// holds its namespaces, cgroup and log. The image names the program with the label `dev.drydock.program`.
 
+import type { Clock } from '../env/clock.ts';
 import type { Duplex } from './runtime.ts';
 
 /** The container's label, whose value names the program. */
@@ -19,17 +20,62 @@ export interface DatagramPort {
   send(datagram: Datagram): void;
 }
 
+export interface SocketAddress {
+  ip: string;
+  port: number;
+}
+
+export interface ConnectionInfo {
+  source: SocketAddress;
+  /** The destination before any redirect inside the pod (SO_ORIGINAL_DST). */
+  destination: SocketAddress;
+}
+
+/**
+ * What a hosted program can do in its container.
+ *
+ * On a connection, `writable.close()` half-closes and `writable.abort()` resets. After a reset, reads and writes
+ * reject. The socket is released once both directions are closed or cancelled, or when the container ends.
+ */
 export interface ContainerHost {
-  /** The pod's. */
+  /** The pod's namespace. */
   namespace: string;
+  pod: { name: string; uid: string; ip: string; nodeName: string };
+  /** The container's name. */
+  container: string;
   /** The container's command line. */
   command: readonly string[];
+  env: Readonly<Record<string, string>>;
+  /**
+   * Time as traffic on this node experiences it, for timeouts, delays and latencies. It may drift from the cluster's
+   * clock, which control loops and timestamps use.
+   */
+  clock: Clock;
   /** Aborts when the container has ended. */
   signal: AbortSignal;
+  /** On SIGTERM, the container runs all handlers and then exits with code 0. Without a handler it exits at once. */
+  onTerminate(drain: () => Promise<void>): void;
+  exit(code: number): void;
   /** A UDP port. Rejects if the port is taken. */
   listen(port: number): Promise<DatagramPort>;
-  /** Takes the connections to a TCP port. Rejects if the port is taken. */
-  accept(port: number, take: (connection: Duplex) => void): Promise<void>;
+  /** Listens on a TCP port. Rejects if it is taken. `signal` closes the listener, but not its connections. */
+  accept(
+    port: number,
+    take: (connection: Duplex, info: ConnectionInfo) => void,
+    options?: { signal?: AbortSignal; address?: string },
+  ): Promise<void>;
+  /**
+   * Connects from the pod's network as the container's user. Rejects with Go's message, such as "dial tcp
+   * 10.244.1.5:80: connect: connection refused". `signal` cancels only the attempt; `source` is the IP address to bind.
+   */
+  dial(ip: string, port: number, options?: { signal?: AbortSignal; source?: string }): Promise<Duplex>;
+  /** IPv4 addresses by the pod's hosts file and resolv.conf. Rejects with "lookup NAME: no such host" if it has none. */
+  resolve(name: string): Promise<string[]>;
+  /**
+   * Uses CPU time and memory in the container's cgroup, which the program's own work does not. Resolves when the CPU
+   * time is spent; the memory is held until `signal` aborts. Absent on nodes without a kernel.
+   */
+  consume?(resources: { cpuMilliseconds: number; memoryBytes: number }, signal: AbortSignal): Promise<void>;
   /** A file as the container sees it; undefined if it cannot be read. */
   read(path: string): Promise<string | undefined>;
   /** Writes a file of the container's own, with the directories it is in; without a mode only the container's user may read it. */
@@ -40,5 +86,8 @@ export interface ContainerHost {
   log(line: string): void;
 }
 
-/** By name. The container counts as started when what a program returns has resolved: one without a readiness probe opens its ports by then. */
+/**
+ * Programs by name. A program resolves once it has started, and keeps running until the container ends. One without a
+ * readiness probe opens its ports before it resolves. If it rejects, the error is logged and the container exits with 1.
+ */
 export type HostedContainers = Readonly<Record<string, (host: ContainerHost) => Promise<void> | void>>;
