@@ -26,3 +26,8 @@ export function withCrypto<T>(call: (subtle: SubtleCrypto) => Promise<T>): Promi
 export function cryptoIdle(): boolean {
   return outstanding === 0;
 }
+
+/** Resolves when the calls made so far have finished. */
+export const cryptoSettled = (): Promise<unknown> => last;
+
+export const isCryptoOrdered = (): boolean => inTurn;

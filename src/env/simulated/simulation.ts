@@ -7,7 +7,7 @@
 // waits for real time or real I/O, so nothing else can happen in between.
 
 import type { Cancel, Clock } from '../clock.ts';
-import { cryptoIdle, orderCrypto } from '../crypto.ts';
+import { cryptoIdle, cryptoSettled, orderCrypto } from '../crypto.ts';
 import type { Disk } from '../disk.ts';
 import type { Env } from '../env.ts';
 import { ProcessTrace, type StampedRecord } from '../process-trace.ts';
@@ -195,7 +195,7 @@ const channel = typeof setImmediate === 'undefined' ? new MessageChannel() : und
 /** Lets every settled promise run, and what the platform computes for them end. */
 async function settle(): Promise<void> {
   await turn();
-  while (!cryptoIdle()) await turn();
+  while (!cryptoIdle()) await cryptoSettled().then(turn);
 }
 
 /** One turn of the real event loop. */
