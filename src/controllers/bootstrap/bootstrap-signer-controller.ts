@@ -2,6 +2,7 @@
 // Upstream: pkg/controller/bootstrap/bootstrapsigner.go.
 
 import { usableToken } from '../../api/bootstrap-token.ts';
+import { semanticEqual } from '../../client/equality.ts';
 import {
   causeOf,
   configMaps,
@@ -16,7 +17,6 @@ import {
 import { withCrypto } from '../../env/crypto.ts';
 import { base64UrlOfBytes } from '../../lib/encoding/base64.ts';
 import type { InitController } from '../shared/context.ts';
-import { semanticEqual } from '../shared/equality.ts';
 
 const name = 'bootstrap-signer-controller';
 const clusterInfo = 'kube-public/cluster-info';

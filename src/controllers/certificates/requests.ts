@@ -1,8 +1,8 @@
 // What the certificate controllers share: the resource, and what a request's conditions say.
 
 import type { CertificateSigningRequest } from '../../api/generated/types.ts';
+import { findCondition } from '../../client/conditions.ts';
 import type { Resource } from '../../client/index.ts';
-import { findCondition } from '../shared/conditions.ts';
 
 export const requests: Resource<CertificateSigningRequest> = {
   group: 'certificates.k8s.io',

@@ -2,6 +2,7 @@
 
 import type { ClusterRole, PolicyRule } from '../../api/generated/types.ts';
 import { labelSelectorAsSelector, selectorMatches } from '../../api/labels.ts';
+import { semanticEqual } from '../../client/equality.ts';
 import {
   causeOf,
   isNotFound,
@@ -14,7 +15,6 @@ import {
   WorkQueue,
 } from '../../client/index.ts';
 import type { InitController } from '../shared/context.ts';
-import { semanticEqual } from '../shared/equality.ts';
 
 type Role = ClusterRole & { metadata: NonNullable<ClusterRole['metadata']> };
 

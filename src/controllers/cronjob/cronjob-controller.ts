@@ -6,6 +6,7 @@
 import type { CronJob, Job, ObjectReference } from '../../api/generated/types.ts';
 import { parseTime } from '../../api/time.ts';
 import { type CronSchedule, parseCron } from '../../api/validation/workloads/cron-schedule.ts';
+import { semanticEqual } from '../../client/equality.ts';
 import {
   causeOf,
   controllerUidIndex,
@@ -28,7 +29,6 @@ import { rfc3339 } from '../../env/clock.ts';
 import { messageOf } from '../../lib/errors.ts';
 import { isFinished } from '../job/job-controller.ts';
 import type { InitController } from '../shared/context.ts';
-import { semanticEqual } from '../shared/equality.ts';
 import { nextTime } from './cron-schedule.ts';
 
 const name = 'cronjob-controller';

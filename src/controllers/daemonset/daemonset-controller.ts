@@ -5,6 +5,7 @@
 
 import type { DaemonSet, Node, Pod } from '../../api/generated/types.ts';
 import { labelSelectorAsSelector, selectorMatches } from '../../api/labels.ts';
+import { semanticEqual } from '../../client/equality.ts';
 import {
   causeOf,
   claimObjects,
@@ -25,7 +26,6 @@ import {
   WorkQueue,
 } from '../../client/index.ts';
 import type { InitController } from '../shared/context.ts';
-import { semanticEqual } from '../shared/equality.ts';
 import { createExpected, deleteExpected } from '../shared/expected-pods.ts';
 import { ownedPodHandler, podsByController, podsToClaim } from '../shared/owned-pods.ts';
 import { podFromTemplate } from '../shared/pod-control.ts';

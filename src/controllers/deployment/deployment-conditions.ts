@@ -1,7 +1,7 @@
 // Conditions of a Deployment: Available, Progressing, ReplicaFailure. Upstream: pkg/controller/deployment/util.
 
 import type { DeploymentCondition, DeploymentStatus } from '../../api/generated/types.ts';
-import { findCondition, removeCondition } from '../shared/conditions.ts';
+import { findCondition, removeCondition } from '../../client/conditions.ts';
 
 export function progressingCondition(status: DeploymentStatus | undefined): DeploymentCondition | undefined {
   return findCondition(status?.conditions, 'Progressing');

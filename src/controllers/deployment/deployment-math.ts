@@ -3,7 +3,7 @@
 import type { Deployment, DeploymentStatus, PodTemplateSpec, ReplicaSet } from '../../api/generated/types.ts';
 import { scaledValue } from '../../api/int-or-string.ts';
 import { parseTime } from '../../api/time.ts';
-import { semanticEqual } from '../shared/equality.ts';
+import { semanticEqual } from '../../client/equality.ts';
 import { progressingCondition } from './deployment-conditions.ts';
 
 export const annotations = {

@@ -2,8 +2,8 @@
 
 import type { DeploymentCondition, DeploymentStatus, ReplicaSet } from '../../api/generated/types.ts';
 import { parseTime } from '../../api/time.ts';
-import { findCondition } from '../shared/conditions.ts';
-import { canonicalJson } from '../shared/equality.ts';
+import { findCondition } from '../../client/conditions.ts';
+import { canonicalJson } from '../../client/equality.ts';
 import {
   newCondition,
   progressingCondition,

@@ -6,9 +6,9 @@
 import type { Pod, PodDisruptionBudget, PodDisruptionBudgetStatus } from '../../api/generated/types.ts';
 import { scaledValue } from '../../api/int-or-string.ts';
 import { parseTime } from '../../api/time.ts';
+import { setCondition } from '../../client/conditions.ts';
+import { semanticEqual } from '../../client/equality.ts';
 import { rfc3339 } from '../../env/clock.ts';
-import { setCondition } from '../shared/conditions.ts';
-import { semanticEqual } from '../shared/equality.ts';
 import { isPodReady } from '../shared/pods.ts';
 
 export const deletionTimeoutMs = 2 * 60_000;

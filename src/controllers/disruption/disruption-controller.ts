@@ -6,6 +6,7 @@
 import type { Pod, PodDisruptionBudget } from '../../api/generated/types.ts';
 import { labelSelectorAsSelector, selectorMatches } from '../../api/labels.ts';
 import { parseTime } from '../../api/time.ts';
+import { setCondition } from '../../client/conditions.ts';
 import {
   causeOf,
   isConflict,
@@ -20,7 +21,6 @@ import {
 } from '../../client/index.ts';
 import { rfc3339 } from '../../env/clock.ts';
 import { messageOf } from '../../lib/errors.ts';
-import { setCondition } from '../shared/conditions.ts';
 import { type InitController, together } from '../shared/context.ts';
 import { printSelector } from '../shared/go-selector.ts';
 import { podCondition } from '../shared/pods.ts';

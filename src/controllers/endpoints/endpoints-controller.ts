@@ -10,6 +10,7 @@ import type {
   Pod,
   Service,
 } from '../../api/generated/types.ts';
+import { semanticEqual } from '../../client/equality.ts';
 import {
   causeOf,
   endpoints as endpointsResource,
@@ -25,7 +26,6 @@ import {
   WorkQueue,
 } from '../../client/index.ts';
 import type { InitController } from '../shared/context.ts';
-import { semanticEqual } from '../shared/equality.ts';
 import { isPodReady } from '../shared/pods.ts';
 import {
   belongsInEndpoints,

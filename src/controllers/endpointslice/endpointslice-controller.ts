@@ -4,6 +4,7 @@
 // tell "none" from "not yet"; it does not act while its cache lacks slices it wrote itself, so a stale cache makes no duplicates.
 
 import type { EndpointSlice, Node, Pod, Service } from '../../api/generated/types.ts';
+import { semanticEqual } from '../../client/equality.ts';
 import {
   causeOf,
   type Draft,
@@ -23,7 +24,6 @@ import {
 } from '../../client/index.ts';
 import { messageOf } from '../../lib/errors.ts';
 import type { InitController } from '../shared/context.ts';
-import { semanticEqual } from '../shared/equality.ts';
 import { groupBy } from '../shared/group-by.ts';
 import { hasSelector, podMembershipHandler, selectsPod } from '../shared/service-members.ts';
 import { TriggerTimes, withTriggerTime } from '../shared/trigger-times.ts';

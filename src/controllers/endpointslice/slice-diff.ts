@@ -4,7 +4,7 @@
 // into slices that are written anyway, then into new ones.
 
 import type { Endpoint, EndpointSlice } from '../../api/generated/types.ts';
-import { semanticEqual } from '../shared/equality.ts';
+import { semanticEqual } from '../../client/equality.ts';
 
 export interface SliceDiff {
   /** The endpoints of each slice to be made. */

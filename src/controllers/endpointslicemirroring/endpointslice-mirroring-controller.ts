@@ -3,6 +3,7 @@
 // Invariants: touches only slices it manages (label endpointslice.kubernetes.io/managed-by); it does not act while its cache lacks slices it wrote itself.
 
 import type { EndpointSlice, Endpoints } from '../../api/generated/types.ts';
+import { semanticEqual } from '../../client/equality.ts';
 import {
   causeOf,
   type Draft,
@@ -23,7 +24,6 @@ import { type AddressType, type PortGroup, portsText } from '../endpointslice/de
 import { diffSlices } from '../endpointslice/slice-diff.ts';
 import { SliceTracker } from '../endpointslice/slice-tracker.ts';
 import type { InitController } from '../shared/context.ts';
-import { semanticEqual } from '../shared/equality.ts';
 import { groupBy } from '../shared/group-by.ts';
 import { mirroredEndpoints, shouldMirror } from './mirrored-endpoints.ts';
 

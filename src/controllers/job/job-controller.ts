@@ -5,6 +5,8 @@
 
 import type { Job, JobCondition, JobStatus, Pod } from '../../api/generated/types.ts';
 import { labelSelectorAsSelector, selectorMatches } from '../../api/labels.ts';
+import { findCondition, setCondition } from '../../client/conditions.ts';
+import { semanticEqual } from '../../client/equality.ts';
 import {
   causeOf,
   claimObjects,
@@ -22,10 +24,8 @@ import {
   WorkQueue,
 } from '../../client/index.ts';
 import { rfc3339 } from '../../env/clock.ts';
-import { findCondition, setCondition } from '../shared/conditions.ts';
 import { type InitController, together } from '../shared/context.ts';
 import { CurrentPods } from '../shared/current-pods.ts';
-import { semanticEqual } from '../shared/equality.ts';
 import { ownedPodHandler, podsByController } from '../shared/owned-pods.ts';
 import { isPodReady, isPodTerminating } from '../shared/pods.ts';
 import { soonest } from '../shared/soonest.ts';

@@ -5,7 +5,7 @@
 
 import type { Job, Pod } from '../../api/generated/types.ts';
 import { parseTime } from '../../api/time.ts';
-import { findCondition } from '../shared/conditions.ts';
+import { findCondition } from '../../client/conditions.ts';
 import { parseIndexes } from './job-indexes.ts';
 import { failureAction, isFailed } from './job-pods.ts';
 import type { Survey } from './job-survey.ts';

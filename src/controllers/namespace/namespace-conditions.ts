@@ -1,7 +1,7 @@
 // What keeps a namespace from going, as conditions of its status. Upstream: pkg/controller/namespace/deletion/status_condition_utils.go.
 
 import type { NamespaceCondition } from '../../api/generated/types.ts';
-import { setCondition } from '../shared/conditions.ts';
+import { setCondition } from '../../client/conditions.ts';
 
 /** What one round of deletion found. */
 export interface DeletionReport {

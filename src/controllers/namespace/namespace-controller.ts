@@ -4,6 +4,7 @@
 // after a look that found nothing left and no error; while pods are stopping it waits for them, and looks again when the last has gone.
 
 import type { Namespace } from '../../api/generated/types.ts';
+import { semanticEqual } from '../../client/equality.ts';
 import {
   causeOf,
   type DiscoveredResource,
@@ -22,7 +23,6 @@ import {
 import { rfc3339 } from '../../env/clock.ts';
 import { messageOf } from '../../lib/errors.ts';
 import type { InitController } from '../shared/context.ts';
-import { semanticEqual } from '../shared/equality.ts';
 import { type DeletionReport, deletionConditions } from './namespace-conditions.ts';
 
 const ownFinalizer = 'kubernetes';

@@ -6,7 +6,7 @@
 
 import type { Lease, Node, NodeCondition } from '../../api/generated/types.ts';
 import { parseTime } from '../../api/time.ts';
-import { findCondition } from '../shared/conditions.ts';
+import { findCondition } from '../../client/conditions.ts';
 
 const kubeletConditions = ['Ready', 'MemoryPressure', 'DiskPressure', 'PIDPressure'];
 

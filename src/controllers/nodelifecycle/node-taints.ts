@@ -1,7 +1,7 @@
 // Taints that follow from a node's conditions. Upstream: pkg/controller/nodelifecycle, pkg/util/taints, core/v1 well_known_taints.go.
 
 import type { Node, Taint } from '../../api/generated/types.ts';
-import { findCondition } from '../shared/conditions.ts';
+import { findCondition } from '../../client/conditions.ts';
 
 const notReadyTaint = 'node.kubernetes.io/not-ready';
 const unreachableTaint = 'node.kubernetes.io/unreachable';

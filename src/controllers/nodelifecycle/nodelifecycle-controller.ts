@@ -4,6 +4,7 @@
 // after the other, at the pace of its zone (zones.ts); while every node is silent none has them.
 
 import type { Node, Pod } from '../../api/generated/types.ts';
+import { findCondition } from '../../client/conditions.ts';
 import {
   causeOf,
   isNotFound,
@@ -18,7 +19,6 @@ import {
   WorkQueue,
 } from '../../client/index.ts';
 import { every, rfc3339 } from '../../env/clock.ts';
-import { findCondition } from '../shared/conditions.ts';
 import type { InitController } from '../shared/context.ts';
 import { isPodReady } from '../shared/pods.ts';
 import { NodeHealth, silentConditions } from './node-health.ts';

@@ -5,7 +5,7 @@
 // replaced at the normal pace, since the others can take its pods; when no node of the cluster is ready it is more likely us who are cut off: none.
 
 import type { Node } from '../../api/generated/types.ts';
-import { findCondition } from '../shared/conditions.ts';
+import { findCondition } from '../../client/conditions.ts';
 
 /** --node-eviction-rate 0.1 */
 const normalIntervalMs = 10_000;

@@ -11,6 +11,8 @@ import type {
   V2MetricStatus,
 } from '../../api/generated/types.ts';
 import { parseSelector, selectorMatches } from '../../api/labels.ts';
+import { findCondition } from '../../client/conditions.ts';
+import { semanticEqual } from '../../client/equality.ts';
 import {
   deployments,
   discoverResources,
@@ -29,9 +31,7 @@ import {
 } from '../../client/index.ts';
 import { rfc3339 } from '../../env/clock.ts';
 import { messageOf } from '../../lib/errors.ts';
-import { findCondition } from '../shared/conditions.ts';
 import type { InitController } from '../shared/context.ts';
-import { semanticEqual } from '../shared/equality.ts';
 import { type MetricError, type MetricProposal, proposalOf, type Target } from './metric-sources.ts';
 import { MetricsClient } from './metrics-client.ts';
 import { ScalingHistory, type Verdict } from './scaling-rules.ts';

@@ -4,10 +4,10 @@
 // pods being deleted whose node is out of service, or that never got one.
 
 import type { Node, Pod, PodCondition } from '../../api/generated/types.ts';
+import { findCondition, setCondition } from '../../client/conditions.ts';
 import { isConflict, isNotFound, keyOf, nodes, pods, referenceTo } from '../../client/index.ts';
 import { every, rfc3339 } from '../../env/clock.ts';
 import { nodeNameIndex, podsByNode } from '../nodelifecycle/nodelifecycle-controller.ts';
-import { findCondition, setCondition } from '../shared/conditions.ts';
 import type { InitController } from '../shared/context.ts';
 import { isPodTerminal } from '../shared/pods.ts';
 

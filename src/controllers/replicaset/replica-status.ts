@@ -2,9 +2,9 @@
 
 import type { Pod, ReplicaSetStatus } from '../../api/generated/types.ts';
 import { selectorFromSet, selectorMatches } from '../../api/labels.ts';
+import { findCondition, removeCondition, setCondition } from '../../client/conditions.ts';
 import { rfc3339 } from '../../env/clock.ts';
 import { messageOf } from '../../lib/errors.ts';
-import { findCondition, removeCondition, setCondition } from '../shared/conditions.ts';
 import { isPodAvailable, isPodReady } from '../shared/pods.ts';
 import type { ReplicaOwner } from './replica-owner.ts';
 

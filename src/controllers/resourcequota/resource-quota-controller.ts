@@ -9,6 +9,7 @@ import { compareQuantity, formatQuantity, parseQuantity } from '../../api/quanti
 import { inScope } from '../../api/quota/scopes.ts';
 import { countedKind, namesOf, sameUsage, totalUsage, usageOf } from '../../api/quota/usage.ts';
 import type { GroupResource } from '../../api/status.ts';
+import { semanticEqual } from '../../client/equality.ts';
 import {
   causeOf,
   type EventHandler,
@@ -26,7 +27,6 @@ import {
 import { sleep } from '../../env/clock.ts';
 import type { Cause } from '../../env/trace.ts';
 import type { InitController } from '../shared/context.ts';
-import { semanticEqual } from '../shared/equality.ts';
 import { CountedResources, idOf, isMeasured } from './counted-resources.ts';
 
 const name = 'resourcequota-controller';

@@ -6,6 +6,7 @@
 import type { ControllerRevision, PodTemplateSpec } from '../../api/generated/types.ts';
 import { labelSelectorAsSelector, selectorMatches } from '../../api/labels.ts';
 import { parseTime } from '../../api/time.ts';
+import { semanticEqual } from '../../client/equality.ts';
 import {
   claimObjects,
   controllerRevisions,
@@ -16,7 +17,6 @@ import {
   type RestClient,
 } from '../../client/index.ts';
 import type { TraceContext } from '../../env/trace.ts';
-import { semanticEqual } from './equality.ts';
 
 /** The label by which pods tell which revision they were made from. */
 export const revisionHashLabel = 'controller-revision-hash';

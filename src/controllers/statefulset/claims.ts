@@ -5,6 +5,7 @@
 // a claim that another controller manages is left alone.
 
 import type { OwnerReference, PersistentVolumeClaim, Pod, StatefulSet } from '../../api/generated/types.ts';
+import { semanticEqual } from '../../client/equality.ts';
 import {
   type EventRecorder,
   getControllerOf,
@@ -18,7 +19,6 @@ import {
 } from '../../client/index.ts';
 import type { TraceContext } from '../../env/trace.ts';
 import { messageOf } from '../../lib/errors.ts';
-import { semanticEqual } from '../shared/equality.ts';
 import { claimName, inRange, podName } from './identity.ts';
 
 export interface ClaimControl {

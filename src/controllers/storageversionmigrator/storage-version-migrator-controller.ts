@@ -9,6 +9,7 @@ import type {
   CustomResourceDefinition,
   V1beta1StorageVersionMigration as Migration,
 } from '../../api/generated/types.ts';
+import { findCondition, setCondition } from '../../client/conditions.ts';
 import {
   ApiError,
   causeOf,
@@ -28,7 +29,6 @@ import {
 import { rfc3339 } from '../../env/clock.ts';
 import type { TraceContext } from '../../env/trace.ts';
 import { messageOf } from '../../lib/errors.ts';
-import { findCondition, setCondition } from '../shared/conditions.ts';
 import type { InitController } from '../shared/context.ts';
 
 const name = 'storage-version-migrator-controller';

@@ -1,10 +1,10 @@
 // Deletes a pod for a taint, and lets its status say so.
 
 import type { Pod } from '../../api/generated/types.ts';
+import { setCondition } from '../../client/conditions.ts';
 import { isNotFound, pods, type RestClient } from '../../client/index.ts';
 import { type Clock, rfc3339 } from '../../env/clock.ts';
 import type { TraceContext } from '../../env/trace.ts';
-import { setCondition } from '../shared/conditions.ts';
 
 export interface Eviction {
   client: RestClient;
