@@ -70,6 +70,8 @@ export interface TraceRecord {
   context?: TraceContext;
   /** The span that began this one. */
   parentSpanId?: string;
+  /** The pod whose program recorded it, as "namespace/name". The recording process is then that pod's node. */
+  pod?: string;
   /** The object it is about. */
   subject?: ObjectReference;
   causes?: Cause[];

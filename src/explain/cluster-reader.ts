@@ -2,9 +2,11 @@
 // most once, so that a diagnosis is consistent.
 
 import { isEmulatedNode } from '../api/emulated-node.ts';
-import type { CoreV1Event, Node, ObjectMeta, Pod } from '../api/generated/types.ts';
+import type { APIGroupList, CoreV1Event, Node, ObjectMeta, Pod } from '../api/generated/types.ts';
+import { qualifiedKind, splitKind } from '../api/qualified-kind.ts';
 import { isReady } from '../api/readiness.ts';
 import { resources } from '../api/resources.ts';
+import { customKindPath } from '../client/custom-kinds.ts';
 import type { ConnectionAttempt, PodInspection } from '../cri/inspection.ts';
 import { closestMatch, formatList, namespaceFlag, type ObjectKey } from './explanation.ts';
 
@@ -25,7 +27,9 @@ export interface ClusterReader {
   readonly now: number;
   /** The processes of the cluster, where they are known. */
   readonly processes: readonly Process[];
-  /** All objects of a built-in kind, in a namespace if given. Empty if they cannot be read. */
+  /** The API groups that the cluster serves. Empty if they cannot be read. */
+  groups(): Promise<readonly string[]>;
+  /** All objects of a qualified kind ("Pod", "Route.serving.knative.dev"). Empty if they cannot be read. */
   list<T extends KubeObject>(kind: string, namespace?: string): Promise<readonly T[]>;
   /** The kinds that could not be listed, so none of their objects is known to be missing. */
   readonly unread?: ReadonlySet<string>;
@@ -48,6 +52,16 @@ export interface ClusterReaderOptions {
   readNode?: (path: string, pod: Pod) => Promise<string | undefined>;
   /** All objects of a kind, if the host already watches them. */
   known?: (kind: string) => readonly KubeObject[] | undefined;
+  /** The served API groups, if the host already knows them. */
+  groups?: readonly string[] | undefined;
+}
+
+function builtInPath(kind: string, namespace: string | undefined): string | undefined {
+  const resource = resources.find((each) => each.kind === kind && each.verbs.includes('list'));
+  if (!resource) return undefined;
+  const { group, version, plural, namespaced } = resource;
+  const base = group === '' ? `/api/${version}` : `/apis/${group}/${version}`;
+  return `${base}${namespaced && namespace ? `/namespaces/${encodeURIComponent(namespace)}` : ''}/${plural}`;
 }
 
 export function createClusterReader({
@@ -55,23 +69,28 @@ export function createClusterReader({
   now,
   processes = [],
   known,
+  groups,
   readNode = (path) => fetch(path).then((response) => (response.ok ? response.text() : undefined)),
 }: ClusterReaderOptions): ClusterReader {
   const lists = new Map<string, Promise<readonly KubeObject[]>>();
   const unread = new Set<string>();
+  const responses = new Map<string, Promise<unknown>>();
+  const get = async (path: string): Promise<unknown> => {
+    const response = await fetch(path);
+    if (response.status === 404) return undefined;
+    if (!response.ok) throw new Error(`${path}: ${response.status}`);
+    return response.json();
+  };
+  const getOnce = async (path: string) => {
+    if (!responses.has(path)) responses.set(path, get(path));
+    return responses.get(path);
+  };
   const read = async (kind: string, namespace: string | undefined): Promise<readonly KubeObject[]> => {
     const followed = known?.(kind);
     if (followed) return namespace ? followed.filter(({ metadata }) => metadata.namespace === namespace) : followed;
-    const resource = resources.find((each) => each.kind === kind && each.verbs.includes('list'));
-    if (!resource) return [];
-    const { group, version, plural, namespaced } = resource;
-    const base = group === '' ? `/api/${version}` : `/apis/${group}/${version}`;
-    const scope = namespaced && namespace ? `/namespaces/${encodeURIComponent(namespace)}` : '';
-    const response = await fetch(`${base}${scope}/${plural}`);
-    if (response.status === 404) return [];
-    if (!response.ok) throw new Error(`${plural}: ${response.status}`);
-    const { items } = (await response.json()) as { items?: KubeObject[] };
-    return (items ?? []).map((item) => ({ ...item, kind }));
+    const path = builtInPath(kind, namespace) ?? (await customKindPath(getOnce, kind, namespace));
+    const list = path === undefined ? undefined : ((await getOnce(path)) as { items?: KubeObject[] } | undefined);
+    return (list?.items ?? []).map((item) => ({ ...item, kind: splitKind(kind).kind }));
   };
   const texts = new Map<string, Promise<string | undefined>>();
   const readOnce = (path: string, pod: Pod) => {
@@ -93,6 +112,11 @@ export function createClusterReader({
     now,
     processes,
     unread,
+    async groups() {
+      if (groups) return groups;
+      const list = (await getOnce('/apis').catch(() => undefined)) as APIGroupList | undefined;
+      return list?.groups?.map(({ name }) => name) ?? [];
+    },
     list<T extends KubeObject>(kind: string, namespace?: string) {
       const key = `${kind} ${namespace ?? ''}`;
       let list = lists.get(key);
@@ -172,7 +196,7 @@ export async function eventsAbout(reader: ClusterReader, object: KubeObject): Pr
 }
 
 export const keyOf = (object: KubeObject): ObjectKey => ({
-  kind: object.kind ?? '',
+  kind: qualifiedKind(object),
   namespace: object.metadata.namespace,
   name: object.metadata.name,
 });

@@ -1,6 +1,7 @@
 // The result of a diagnosis (summary, supporting facts and suggested fix), and helpers to format it.
 
 export interface ObjectKey {
+  /** With its group for a custom resource: "Service.serving.knative.dev". */
   kind: string;
   namespace?: string | undefined;
   name: string;

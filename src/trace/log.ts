@@ -64,7 +64,7 @@ export class TraceLog {
       if (revision && event.gate === 'committed') this.#byRevision.set(revision, event);
       // a list has etcd's newest revision, whatever that was a change of
       else if (revision && event.gate === 'watch event' && event.subject?.name)
-        this.#learned.set(`${event.component} ${revision}`, event);
+        this.#learned.set(`${event.pod ?? event.component} ${revision}`, event);
     }
     // dropping in large slices keeps the cost per event constant
     if (this.#events.length > this.#capacity * 1.25) this.#drop(this.#events.length - this.#capacity);
@@ -82,7 +82,7 @@ export class TraceLog {
       const { resourceVersion: revision, uid } = event.subject ?? {};
       if (uid && this.#made.get(uid) === event) this.#made.delete(uid);
       if (revision && this.#byRevision.get(revision) === event) this.#byRevision.delete(revision);
-      const learned = `${event.component} ${revision}`;
+      const learned = `${event.pod ?? event.component} ${revision}`;
       if (this.#learned.get(learned) === event) this.#learned.delete(learned);
     }
   }
@@ -162,7 +162,9 @@ export class TraceLog {
   #resolve(cause: Cause, event: UnplacedEvent): TraceEvent | undefined {
     if ('resourceVersion' in cause) {
       const learned =
-        event.gate === 'watch event' ? undefined : this.#learned.get(`${event.component} ${cause.resourceVersion}`);
+        event.gate === 'watch event'
+          ? undefined
+          : this.#learned.get(`${event.pod ?? event.component} ${cause.resourceVersion}`);
       return learned ?? this.#byRevision.get(cause.resourceVersion);
     }
     if ('spanId' in cause) return lastBefore(this.span(cause.spanId), event);

@@ -5,11 +5,10 @@ import { type FieldPath, path } from '../../api/field-error.ts';
 import { type UnusedField, unusedFields } from '../../api/support/fields.ts';
 import { annotationPrefix, readIngressAnnotations } from '../../api/support/ingress-annotations.ts';
 import { kindSupport } from '../../api/support/kinds.ts';
+import { notActedOn } from '../../api/support/warnings.ts';
 import type { KubeObject } from '../object.ts';
 import type { Strategy } from '../registry/strategy.ts';
 import { templatePath } from './pod-warnings.ts';
-
-const stored = 'stored and not acted on in this cluster';
 
 interface Row extends UnusedField {
   steps: readonly string[];
@@ -43,7 +42,7 @@ function fieldWarnings({ at, rows }: ReturnType<typeof rowsOf>, object: KubeObje
   const out: string[] = [];
   for (const { steps, values, missing } of rows) {
     walk(pod, steps, path(...at), (where, value) => {
-      if (!values || values.includes(value as string)) out.push(`${where}: ${stored}: ${missing}`);
+      if (!values || values.includes(value as string)) out.push(`${where}: ${notActedOn}: ${missing}`);
     });
   }
   return out;
@@ -56,7 +55,7 @@ function annotationWarnings({ metadata }: KubeObject): string[] {
       ? 'its ingress controller does not support this value'
       : 'its ingress controller does not support it';
     const shut = name === shutBy ? ', and denies all requests' : '';
-    return `${path('metadata', 'annotations').key(annotationPrefix + name)}: ${stored}: ${why}${shut}`;
+    return `${path('metadata', 'annotations').key(annotationPrefix + name)}: ${notActedOn}: ${why}${shut}`;
   });
 }
 
@@ -72,7 +71,7 @@ export function withSupportWarnings(resource: string, strategy: Strategy): Strat
     ...strategy,
     warnings(object, old) {
       const out = warnings?.call(strategy, object, old) ?? [];
-      if (!old && support?.missing) out.push(`${object.kind} is ${stored}: ${support.missing}`);
+      if (!old && support?.missing) out.push(`${object.kind} is ${notActedOn}: ${support.missing}`);
       // a write of the status alone takes over the rest as it is
       const found = old && old['spec'] === object['spec'] && !isIngress ? [] : warningsOf(object);
       if (found.length === 0) return out;

@@ -1,5 +1,6 @@
 // Diagnoses a deletion that is blocked by a finalizer.
 
+import { qualifiedKind } from '../../api/qualified-kind.ts';
 import type { KubeObject } from '../cluster-reader.ts';
 import { type Explanation, formatList } from '../explanation.ts';
 
@@ -12,7 +13,7 @@ const keepers: Record<string, string> = {
 };
 
 /** Undefined if the object is not being deleted, or has no finalizers. */
-export function explainDeletion({ kind, metadata }: KubeObject): Explanation | undefined {
+export function explainDeletion({ apiVersion, kind, metadata }: KubeObject): Explanation | undefined {
   const finalizers = metadata.finalizers ?? [];
   if (!metadata.deletionTimestamp || finalizers.length === 0) return undefined;
   const known = finalizers.find((each) => keepers[each]);
@@ -28,7 +29,7 @@ export function explainDeletion({ kind, metadata }: KubeObject): Explanation | u
     sentence: `It is Terminating: its deletion is blocked until the ${finalizers.length === 1 ? 'finalizer' : 'finalizers'} ${formatList(finalizers.map((each) => `\`${each}\``))} ${finalizers.length === 1 ? 'is' : 'are'} removed.`,
     fix: {
       text: 'If the responsible controller no longer runs, remove the finalizers yourself.',
-      command: `kubectl patch ${(kind ?? '').toLowerCase()} ${metadata.name}${scope} --type=merge -p '{"metadata":{"finalizers":null}}'`,
+      command: `kubectl patch ${qualifiedKind({ apiVersion, kind }).toLowerCase()} ${metadata.name}${scope} --type=merge -p '{"metadata":{"finalizers":null}}'`,
     },
   };
 }

@@ -20,8 +20,10 @@ import type {
   StatefulSet,
   V2HorizontalPodAutoscaler,
 } from '../../api/generated/types.ts';
+import { splitKind } from '../../api/qualified-kind.ts';
 import { type ClusterReader, find, type KubeObject } from '../cluster-reader.ts';
 import { type Explanation, formatList, type ObjectKey } from '../explanation.ts';
+import { addonDiagnoses } from './addons/registry.ts';
 import { explainConfiguration } from './configuration.ts';
 import { explainDeletion } from './deletion.ts';
 import { explainIngress } from './network/ingress.ts';
@@ -76,6 +78,14 @@ const byKind: Readonly<Record<string, Explain>> = {
   PodDisruptionBudget: (_, object) => explainBudget(object as PodDisruptionBudget),
 };
 
+async function explainKind(reader: ClusterReader, kind: string, object: KubeObject): Promise<Explanation | undefined> {
+  for (const addon of await addonDiagnoses(reader)) {
+    const why = await addon.byKind[kind]?.(reader, object);
+    if (why) return why;
+  }
+  return byKind[kind]?.(reader, object);
+}
+
 /** Why an object is as it is; undefined if there is no such object, or nothing to say about its kind. Warnings cost requests to the node. */
 export async function explain(
   reader: ClusterReader,
@@ -84,9 +94,10 @@ export async function explain(
 ): Promise<Explanation | undefined> {
   const found = await find(reader, key);
   if (!found) return undefined;
-  const object = { ...found, kind: key.kind };
-  const own = explainDeletion(object) ?? (await byKind[key.kind]?.(reader, object));
-  const why = own && warnings ? await withWarnings(reader, object, own) : own;
+  const { kind, group } = splitKind(key.kind);
+  const object = { ...found, kind };
+  const own = explainDeletion(object) ?? (await explainKind(reader, key.kind, object));
+  const why = own && warnings && !group ? await withWarnings(reader, object, own) : own;
   if (!why || why.state === 'ok' || !reader.unread?.size) return why;
   const blind = `Objects of kind ${formatList([...reader.unread].sort())} could not be read, so this diagnosis may be incomplete.`;
   return { ...why, facts: [...(why.facts ?? []), blind] };

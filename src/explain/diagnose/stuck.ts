@@ -3,6 +3,7 @@
 import type { Deployment, Node, Pod, Service } from '../../api/generated/types.ts';
 import { type ClusterReader, type KubeObject, keyOf } from '../cluster-reader.ts';
 import type { Explanation, ObjectKey } from '../explanation.ts';
+import { addonDiagnoses } from './addons/registry.ts';
 import { explainControlPlane } from './control-plane.ts';
 import { explain } from './diagnose.ts';
 
@@ -51,5 +52,10 @@ async function candidates(
   );
   const services = seen(await reader.list<Service>('Service')).filter(({ spec }) => spec?.selector);
   const ingresses = seen(await reader.list('Ingress'));
-  return [...nodes, ...deployments, ...pods, ...services, ...ingresses].slice(0, 30);
+  const custom = await Promise.all((await addonDiagnoses(reader)).map((addon) => addon.candidates?.(reader) ?? []));
+  // Custom resources come before the Deployments that they own, but must not crowd the others out.
+  return [...nodes, ...seen(custom.flat()).slice(0, 15), ...deployments, ...pods, ...services, ...ingresses].slice(
+    0,
+    30,
+  );
 }

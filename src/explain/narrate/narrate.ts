@@ -22,7 +22,8 @@ export type Log = Pick<TraceLog, 'cameOf' | 'causesOf' | 'span'>;
 
 /** Describes an event. Without a log, or for a pending step, its outcome is unknown. */
 export function narrate(event: UnplacedEvent, log?: Log): string {
-  const { component, will = '', subject } = event;
+  const { will = '', subject } = event;
+  const component = event.pod ? `Pod ${event.pod}` : event.component;
   const detail = asRecord(event.detail);
   const object = objectOf(subject);
   const came = log?.cameOf(event.spanId) ?? [];

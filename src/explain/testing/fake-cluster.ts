@@ -1,7 +1,8 @@
 // A cluster given as plain objects, with what its one node would report about each pod.
 
+import { qualifiedKind, splitKind } from '../../api/qualified-kind.ts';
 import type { ConnectionAttempt, PodInspection } from '../../cri/inspection.ts';
-import { type ClusterReader, createClusterReader, type KubeObject } from '../cluster-reader.ts';
+import { type ClusterReader, createClusterReader, type KubeObject, keyOf } from '../cluster-reader.ts';
 import { explain } from '../diagnose/diagnose.ts';
 import type { Json } from './stuck-state.ts';
 
@@ -72,7 +73,8 @@ export function fakeCluster(fixtures: readonly Fixture[], kernelVersion = '6.1.0
   return createClusterReader({
     now,
     fetch: () => Promise.reject(new Error('every list is known')),
-    known: (kind) => all.filter((each) => each.kind === kind),
+    known: (kind) => all.filter((each) => qualifiedKind(each) === kind),
+    groups: all.map((each) => splitKind(qualifiedKind(each)).group),
     readNode: async (path, from) => {
       const { log = '', connections = [], ...inspection } = (from as Fixture).evidence ?? {};
       if (path.includes('/log?')) return log;
@@ -83,8 +85,7 @@ export function fakeCluster(fixtures: readonly Fixture[], kernelVersion = '6.1.0
 
 /** The whole diagnosis of the first fixture, on one line. */
 export async function diagnose(fixtures: readonly Fixture[], kernelVersion?: string): Promise<string> {
-  const { kind = '', metadata } = fixtures[0]!;
-  const why = await explain(fakeCluster(fixtures, kernelVersion), { kind, ...metadata });
+  const why = await explain(fakeCluster(fixtures, kernelVersion), keyOf(fixtures[0]!));
   return [
     `${why?.warning ? 'warning' : why?.state}:`,
     why?.sentence,

@@ -1,5 +1,6 @@
 // The `why` command: prints the inspector's diagnosis of an object. Its JSON output is documented in docs/diagnoses.md.
 
+import { qualifiedKind } from '../../api/qualified-kind.ts';
 import { bool, Flags, text } from '../../kubectl/cli/flags.ts';
 import type { Diagnosis } from '../../kubectl/diagnosis.ts';
 import type { KubeObject } from '../../kubectl/object.ts';
@@ -65,7 +66,7 @@ export const why: ShellCommand = async (words, run) => {
   if (json === undefined) return 1;
   const object = JSON.parse(json) as KubeObject;
   const { namespace, name = '' } = object.metadata;
-  const report = toReport(object, await run.io.diagnose({ kind: object.kind ?? '', namespace, name }));
+  const report = toReport(object, await run.io.diagnose({ kind: qualifiedKind(object), namespace, name }));
   out(run, output ? `${JSON.stringify(report, null, 2)}\n` : format(report));
   return 0;
 };

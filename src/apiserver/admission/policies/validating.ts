@@ -8,6 +8,7 @@ import type {
   ValidatingAdmissionPolicyBinding,
   Validation,
 } from '../../../api/generated/types.ts';
+import { plainWarningsAnnotation } from '../../../api/support/warnings.ts';
 import type { Authorizer } from '../../auth/authorizer.ts';
 import type { Catalog } from '../../registry/catalog.ts';
 import type { AdmissionAttributes, AdmissionPlugin } from '../admission.ts';
@@ -180,7 +181,9 @@ function act(
     if (actions.includes('Deny')) denied ??= decision;
     if (actions.includes('Warn'))
       context.warnings.add(
-        `Validation failed for ValidatingAdmissionPolicy '${names[0]}' with binding '${names[1]}': ${message}`,
+        binding.metadata.annotations?.[plainWarningsAnnotation]
+          ? message
+          : `Validation failed for ValidatingAdmissionPolicy '${names[0]}' with binding '${names[1]}': ${message}`,
       );
     if (actions.includes('Audit'))
       context.annotations?.set(

@@ -1,0 +1,43 @@
+// An add-on's registry entry. Entries are always loaded, so they hold only names and `import()` calls.
+
+import type { KubernetesObject } from '../client/index.ts';
+import type { ContainerHost } from '../cri/hosted-container.ts';
+import type { Env } from '../env/env.ts';
+
+/** The logic of a hosted container. Resolves once it has started, and runs until `host.signal` aborts. */
+export type Program = (env: Env, host: ContainerHost, apiServer: string) => Promise<void>;
+
+/** A namespaced object must name its namespace. */
+export type Manifest = Required<KubernetesObject>;
+
+/** The cluster's settings that manifests may depend on. */
+export interface ManifestContext {
+  podSubnet: string;
+  serviceSubnet: string;
+  kubeProxyMode?: string;
+}
+
+export interface Addon {
+  name: string;
+  /** The upstream release that it is compatible with. */
+  version: string;
+  /** A short phrase, for `addons list`. */
+  description: string;
+  /** Other names that commands accept, such as minikube's. */
+  aliases?: readonly string[];
+  dependencies?: readonly string[];
+  /** Enabled in every new cluster that can run containers. */
+  default?: boolean;
+  /** Part of the nodes' networking: always enabled, and not listed. */
+  internal?: boolean;
+  /** Its custom resources by API group, for hints while it is disabled. */
+  kinds?: Readonly<Record<string, readonly (readonly [kind: string, plural: string, ...shortNames: string[]])[]>>;
+  /** Substrings of the URLs from which upstream is installed, for hints. */
+  installUrls?: readonly string[];
+  /** The finalizers that its controllers set. Disabling it removes them from its custom resources. */
+  finalizers?: readonly string[];
+  /** The order does not matter: the add-on manager sorts them by kind. */
+  manifests(context: ManifestContext): Promise<Manifest[]>;
+  /** By the value of the image label `dev.drydock.program`. Hollow nodes recognize them by repository, in `images`. */
+  programs?: Readonly<Record<string, { images: readonly string[]; load(): Promise<Program> }>>;
+}

@@ -1,0 +1,10 @@
+import type { Addon } from '../addon.ts';
+
+export const coreDns: Addon = {
+  name: 'coredns',
+  version: '1.12.1',
+  description: 'DNS for Services and pods',
+  default: true,
+  manifests: async (context) => (await import('./manifests.ts')).manifests(context),
+  programs: { coredns: { images: [], load: async () => (await import('./index.ts')).startCoreDns } },
+};

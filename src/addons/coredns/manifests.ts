@@ -1,0 +1,98 @@
+// The objects of cluster DNS, as kubeadm creates them: a Deployment `coredns` behind the Service `kube-dns`.
+
+import type { ConfigMap, Deployment, ObjectMeta, Service } from '../../api/generated/types.ts';
+import { configMaps, type Draft, deployments, services } from '../../client/resources.ts';
+import type { Manifest, ManifestContext } from '../addon.ts';
+import { hostedNodeSelector, manifest, rule, serviceAccountManifests } from '../shared/manifests.ts';
+
+const namespace = 'kube-system';
+const labels = { 'k8s-app': 'kube-dns' };
+
+const corefile = `.:53 {
+    errors
+    kubernetes cluster.local in-addr.arpa ip6.arpa {
+       pods insecure
+       ttl 30
+       short
+    }
+    forward . /etc/resolv.conf
+    reload
+}
+`;
+
+const config: Draft<ConfigMap> = { metadata: { name: 'coredns', namespace }, data: { Corefile: corefile } };
+
+const deployment: Draft<Deployment> = {
+  metadata: { name: 'coredns', namespace, labels },
+  spec: {
+    replicas: 2,
+    strategy: { type: 'RollingUpdate', rollingUpdate: { maxUnavailable: 1 } },
+    selector: { matchLabels: labels },
+    template: {
+      metadata: { labels } as unknown as ObjectMeta,
+      spec: {
+        priorityClassName: 'system-cluster-critical',
+        nodeSelector: hostedNodeSelector,
+        serviceAccountName: 'coredns',
+        // It must not forward queries to itself.
+        dnsPolicy: 'Default',
+        tolerations: [{ key: 'CriticalAddonsOnly', operator: 'Exists' }],
+        affinity: {
+          podAntiAffinity: {
+            preferredDuringSchedulingIgnoredDuringExecution: [
+              {
+                weight: 100,
+                podAffinityTerm: { labelSelector: { matchLabels: labels }, topologyKey: 'kubernetes.io/hostname' },
+              },
+            ],
+          },
+        },
+        containers: [
+          {
+            name: 'coredns',
+            image: 'registry.k8s.io/coredns/coredns:v1.12.1',
+            args: ['-conf', '/etc/coredns/Corefile'],
+            ports: [
+              { name: 'dns', containerPort: 53, protocol: 'UDP' },
+              { name: 'dns-tcp', containerPort: 53, protocol: 'TCP' },
+            ],
+            volumeMounts: [{ name: 'config-volume', mountPath: '/etc/coredns', readOnly: true }],
+            terminationMessagePolicy: 'File',
+          },
+        ],
+        volumes: [
+          { name: 'config-volume', configMap: { name: 'coredns', items: [{ key: 'Corefile', path: 'Corefile' }] } },
+        ],
+      },
+    },
+  },
+};
+
+const service = (clusterIP: string): Draft<Service> => ({
+  metadata: {
+    name: 'kube-dns',
+    namespace,
+    labels: { ...labels, 'kubernetes.io/cluster-service': 'true', 'kubernetes.io/name': 'CoreDNS' },
+  },
+  spec: {
+    clusterIP,
+    selector: labels,
+    ports: [
+      { name: 'dns', port: 53, protocol: 'UDP' },
+      { name: 'dns-tcp', port: 53, protocol: 'TCP' },
+    ],
+  },
+});
+
+const rules = [
+  rule('', ['endpoints', 'services', 'pods', 'namespaces'], ['list', 'watch']),
+  rule('discovery.k8s.io', ['endpointslices'], ['list', 'watch']),
+];
+
+export const manifests = ({ serviceSubnet }: ManifestContext): Manifest[] => [
+  ...serviceAccountManifests(namespace, 'coredns', rules, 'system:coredns'),
+  manifest(configMaps, config),
+  // Kubelets write this address into pods' resolv.conf.
+  manifest(services, service(serviceSubnet.replace(/\d+\/\d+$/, '10'))),
+  manifest(deployments, deployment),
+];

@@ -1,0 +1,21 @@
+import type { Addon } from '../addon.ts';
+
+export const ingressNginx: Addon = {
+  name: 'ingress-nginx',
+  version: '1.12.1',
+  description: 'Ingress controller',
+  aliases: ['ingress'],
+  installUrls: ['kubernetes/ingress-nginx/', 'kind.sigs.k8s.io/examples/ingress/deploy-ingress-nginx'],
+  manifests: async () => (await import('./manifests.ts')).manifests,
+  programs: {
+    'ingress-nginx': {
+      // It drives a real nginx, which hollow nodes cannot run.
+      images: [],
+      async load() {
+        const { startIngressNginx } = await import('./index.ts');
+        // The container starts without waiting for the API server.
+        return async (...args) => void startIngressNginx(...args);
+      },
+    },
+  },
+};

@@ -1,0 +1,101 @@
+// The writes of a typical reconcile: create or update an owned object, and update a status. Each passes the
+// `reconcile` gate first, and does nothing if the object is up to date.
+
+import { canonicalJson, semanticEqual } from '../../client/equality.ts';
+import {
+  type Draft,
+  isAlreadyExists,
+  isControlledBy,
+  type KubernetesObject,
+  type ReconcileContext,
+  type Resource,
+  type RestClient,
+  referenceTo,
+  type SharedInformer,
+} from '../../client/index.ts';
+import { toBytes } from '../../lib/encoding/bytes.ts';
+import { crc32 } from '../../lib/encoding/checksum.ts';
+import { isObject } from '../../lib/is-object.ts';
+
+/** Detects fields that are no longer desired, which a comparison cannot tell from the server's defaults. */
+const hashAnnotation = 'drydock.dev/desired-hash';
+
+export const hashOf = (value: unknown): string => crc32(toBytes(canonicalJson(value))).toString(16);
+
+/** The name is taken by an object with another controller, or none. */
+export class NotOwnedError extends Error {}
+
+/** Whether `actual` has everything that `desired` sets. The server adds defaults and omits zero values. */
+function contains(actual: unknown, desired: unknown): boolean {
+  if (desired === undefined || desired === null) return true;
+  if (Array.isArray(desired)) {
+    const items = Array.isArray(actual) ? actual : [];
+    return items.length === desired.length && desired.every((item, i) => contains(items[i], item));
+  }
+  if (isObject(desired))
+    return Object.entries(desired).every(([key, value]) => contains(isObject(actual) ? actual[key] : undefined, value));
+  return actual === desired || (actual === undefined && !desired);
+}
+
+/**
+ * Creates `desired` with `owner` as its controller, or updates it if it differs. An update replaces top-level fields
+ * such as `spec`, and merges labels and annotations.
+ * @param preserve fields of `spec` that are set only on creation, because others manage them: `replicas`
+ */
+export async function ensureOwned<T extends KubernetesObject>(
+  client: RestClient,
+  { plan, trace }: ReconcileContext,
+  owner: KubernetesObject,
+  { resource, lister }: SharedInformer<T>,
+  desired: Draft<T>,
+  preserve: readonly string[] = [],
+): Promise<T> {
+  const { namespace = '', name = '', labels } = desired.metadata;
+  const specOf = (object: object) => (object as { spec?: Record<string, unknown> }).spec;
+  const preserving = (from: object): Draft<T> =>
+    preserve.length === 0
+      ? desired
+      : {
+          ...desired,
+          spec: { ...specOf(desired), ...Object.fromEntries(preserve.map((key) => [key, specOf(from)?.[key]])) },
+        };
+  const hash = hashOf(preserving({}));
+  const annotations = { ...desired.metadata.annotations, [hashAnnotation]: hash };
+  const subject = referenceTo(owner);
+  let current = lister.get(namespace, name);
+  if (!current) {
+    const { apiVersion = '', kind, uid = '' } = subject;
+    const ownerReferences = [{ apiVersion, kind, name: subject.name, uid, controller: true, blockOwnerDeletion: true }];
+    await plan({ subject, will: `create ${resource.kind} ${name}` });
+    try {
+      const metadata = { ...desired.metadata, annotations, ownerReferences };
+      return await client.create(resource, { ...desired, metadata }, { trace });
+    } catch (error) {
+      if (!isAlreadyExists(error)) throw error;
+      current = await client.get(resource, { namespace, name });
+    }
+  }
+  if (!isControlledBy(current.metadata, owner))
+    throw new NotOwnedError(`${subject.kind} "${subject.name}" does not own ${resource.kind} "${name}"`);
+  const next = preserving(current);
+  if (current.metadata.annotations?.[hashAnnotation] === hash && contains(current, next)) return current;
+  await plan({ subject, will: `update ${resource.kind} ${name}` });
+  const metadata = {
+    ...current.metadata,
+    labels: { ...current.metadata.labels, ...labels },
+    annotations: { ...current.metadata.annotations, ...annotations },
+  };
+  return client.update(resource, { ...current, ...next, metadata }, { trace });
+}
+
+export async function ensureStatus<T extends KubernetesObject & { status?: unknown }>(
+  client: RestClient,
+  { plan, trace }: ReconcileContext,
+  of: Resource<T>,
+  object: T,
+  status: T['status'],
+): Promise<T> {
+  if (semanticEqual(object.status, status)) return object;
+  await plan({ subject: referenceTo(object), will: 'update status' });
+  return client.updateStatus(of, { ...object, status }, { trace });
+}
