@@ -59,7 +59,20 @@ export interface Route {
   timeout?: number;
   /** Covers one attempt, until its response headers arrive. Absent or 0: no timeout. */
   perTryTimeout?: number;
+  /** The longest time without progress in either direction. Default: 300,000; 0 disables it. */
+  idleTimeout?: number;
   retry?: RetryPolicy;
+  cors?: CorsPolicy;
+}
+
+/** The proxy responds to preflight requests itself. "*" among methods or headers allows whatever is requested. */
+export interface CorsPolicy {
+  allowOrigins: StringMatch[];
+  allowMethods?: string[];
+  allowHeaders?: string[];
+  exposeHeaders?: string[];
+  allowCredentials?: boolean;
+  maxAgeSeconds?: number;
 }
 
 /** All conditions must hold. */

@@ -1,14 +1,27 @@
 // Parses HTTP/1.1 lines, headers and fixed-length or chunked bodies from a byte stream.
 // Invariants: header and chunk sizes are bounded; bodies are never fully buffered.
 
+import { concat } from '../encoding/bytes.ts';
+
 const headerLimit = 64 * 1024;
-const decoder = new TextDecoder('latin1');
+const readAheadLimit = 64 * 1024;
+
+export class HeaderOverflowError extends TypeError {}
+
+/** One character per byte. TextDecoder's "latin1" is Windows-1252, which does not preserve bytes. */
+export function byteString(bytes: Uint8Array): string {
+  let text = '';
+  for (let at = 0; at < bytes.length; at += 4096) text += String.fromCharCode(...bytes.subarray(at, at + 4096));
+  return text;
+}
 
 /** Reads bytes in the portions that the parser needs. */
 export class ByteReader {
   readonly #reader: ReadableStreamDefaultReader<Uint8Array>;
   readonly #what: string;
   #buffer: Uint8Array = new Uint8Array(0);
+  #reading: Promise<boolean> | undefined;
+  #onConsumed: (() => void) | undefined;
 
   /** `what` the stream carries, for errors. */
   constructor(stream: ReadableStream<Uint8Array>, what: 'request' | 'response') {
@@ -16,36 +29,61 @@ export class ByteReader {
     this.#what = what;
   }
 
-  async #more(): Promise<boolean> {
-    const { done, value } = await this.#reader.read();
-    if (done) return false;
-    const joined = new Uint8Array(this.#buffer.length + value.length);
-    joined.set(this.#buffer);
-    joined.set(value, this.#buffer.length);
-    this.#buffer = joined;
+  /** Concurrent callers share one read. */
+  #more(): Promise<boolean> {
+    this.#reading ??= this.#reader.read().then(({ done, value }) => {
+      if (done) return false;
+      this.#reading = undefined;
+      this.#buffer = concat([this.#buffer, value]);
+      return true;
+    });
+    return this.#reading;
+  }
+
+  get buffered(): number {
+    return this.#buffer.length;
+  }
+
+  /** Consumes up to `limit` buffered bytes. */
+  take(limit: number): Uint8Array<ArrayBuffer> {
+    const part = this.#buffer.slice(0, limit);
+    this.#buffer = this.#buffer.subarray(part.length);
+    this.#onConsumed?.();
+    return part;
+  }
+
+  /** Waits for a byte without consuming it. False at the end of the stream. */
+  async hasMore(): Promise<boolean> {
+    while (this.#buffer.length === 0) if (!(await this.#more())) return false;
     return true;
   }
 
-  /** A line without its end. Throws when there is none within the limit. */
+  /** Keeps a bounded buffer filled, to detect a disconnect while nobody reads. Settles when the stream ends or fails. */
+  async readAhead(): Promise<void> {
+    const fill = async () => {
+      while (await this.#more())
+        while (this.#buffer.length >= readAheadLimit)
+          await new Promise<void>((resolve) => {
+            this.#onConsumed = resolve;
+          });
+    };
+    await Promise.all([fill(), this.#reader.closed]);
+  }
+
+  /** A line without its terminator. Throws when there is none within the limit. */
   async line(): Promise<string> {
     for (;;) {
       const end = this.#buffer.indexOf(10);
-      if (end >= 0) {
-        const text = decoder.decode(this.#buffer.subarray(0, end)).replace(/\r$/, '');
-        this.#buffer = this.#buffer.slice(end + 1);
-        return text;
-      }
-      if (this.#buffer.length > headerLimit || !(await this.#more()))
-        throw new TypeError(`malformed HTTP ${this.#what}`);
+      if ((end < 0 ? this.#buffer.length : end) > headerLimit)
+        throw new HeaderOverflowError(`malformed HTTP ${this.#what}`);
+      if (end >= 0) return byteString(this.take(end + 1)).replace(/\r?\n$/, '');
+      if (!(await this.#more())) throw new TypeError(`malformed HTTP ${this.#what}`);
     }
   }
 
   /** Up to `limit` bytes, as soon as there are any; undefined at the end. */
   async some(limit: number): Promise<Uint8Array<ArrayBuffer> | undefined> {
-    while (this.#buffer.length === 0) if (!(await this.#more())) return undefined;
-    const part = this.#buffer.slice(0, limit);
-    this.#buffer = this.#buffer.slice(part.length);
-    return part;
+    return (await this.hasMore()) ? this.take(limit) : undefined;
   }
 
   cancel(): void {
@@ -53,16 +91,29 @@ export class ByteReader {
   }
 }
 
-export async function readHeaders(reader: ByteReader): Promise<Headers> {
-  const headers = new Headers();
+/** Unlike String.trim, keeps the byte 0xA0, which can end a UTF-8 character. */
+function trimBlanks(text: string): string {
+  let end = text.length;
+  while (text[end - 1] === ' ' || text[end - 1] === '\t') end--;
+  return text.slice(0, end).replace(/^[ \t]+/, '');
+}
+
+/** Header or trailer fields. Names are not validated. */
+export async function readFields(reader: ByteReader, limit = headerLimit): Promise<[string, string][]> {
+  const fields: [string, string][] = [];
   for (let size = 0; ; ) {
     const line = await reader.line();
-    if (line === '') return headers;
+    if (line === '') return fields;
     size += line.length;
+    if (size > limit) throw new HeaderOverflowError('malformed HTTP header');
     const colon = line.indexOf(':');
-    if (colon <= 0 || size > headerLimit) throw new TypeError('malformed HTTP header');
-    headers.append(line.slice(0, colon).trim(), line.slice(colon + 1).trim());
+    if (colon <= 0) throw new TypeError('malformed HTTP header');
+    fields.push([line.slice(0, colon), trimBlanks(line.slice(colon + 1))]);
   }
+}
+
+export async function readHeaders(reader: ByteReader): Promise<Headers> {
+  return new Headers((await readFields(reader)).map(([name, value]): [string, string] => [name.trim(), value]));
 }
 
 /** `length` bytes; with Infinity, all until the end. */
@@ -88,7 +139,7 @@ export async function* readChunkedBody(reader: ByteReader): AsyncGenerator<Uint8
     if (!size) throw new TypeError('malformed chunk');
     const length = Number.parseInt(size[1] as string, 16);
     if (length === 0) {
-      while ((await reader.line()) !== '');
+      await readFields(reader);
       return;
     }
     yield* readFixedBody(reader, length);
