@@ -25,7 +25,8 @@ export interface KubernetesOptions {
 }
 
 export interface Objects {
-  namespaces: Lister<Namespace>;
+  /** If omitted, every namespace is assumed to exist. */
+  namespaces?: Lister<Namespace>;
   services: Lister<Service>;
   slices: Lister<EndpointSlice>;
 }
@@ -88,7 +89,7 @@ export class KubernetesRecords {
     const namespace = labels.at(-2);
     if (kind !== 'svc' && kind !== 'pod') return undefined;
     if (namespace === undefined) return [];
-    if (!this.#objects.namespaces.get(undefined, namespace)) return undefined;
+    if (this.#objects.namespaces && !this.#objects.namespaces.get(undefined, namespace)) return undefined;
     const rest = labels.slice(0, -2);
     if (rest.length === 0) return [];
     if (kind === 'pod') return this.#pod(rest, name, type);

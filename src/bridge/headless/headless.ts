@@ -178,8 +178,8 @@ function headlessNode(options: ServeOptions, caBundle: string, gateway: { host: 
   const { kubelet } = tuningFor(options.hollowNodes);
   const docker = options.docker && { ...options.docker, log: openDockerLog(options.docker.log, clock) };
   return nodeProcess(async (env, plan, node, _, host) => {
-    // Hollow nodes carry no traffic, and there may be thousands: a kube-proxy on each would only add load.
-    if (!docker || !node.engine) return { ...hollowMachine(env, node), kubelet, proxy: false };
+    // Hollow nodes need no packet rules, and there may be thousands: a kube-proxy on each would only add load.
+    if (!docker || !node.engine) return { ...hollowMachine(env, plan, node), kubelet, proxy: false };
     return (await import('../docker/docker-node.ts')).openLocalDockerMachine(env, host, {
       sockets: docker.sockets,
       socketPath: node.engine,

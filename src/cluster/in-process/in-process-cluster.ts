@@ -61,7 +61,7 @@ export class InProcessCluster extends BaseCluster<Instance> implements Cluster {
     'kube-apiserver': apiServerProcess(),
     'kube-controller-manager': controllerManagerProcess(),
     'kube-scheduler': schedulerProcess(),
-    node: nodeProcess(async (env, _, node) => hollowMachine(env, node)),
+    node: nodeProcess(async (env, plan, node) => hollowMachine(env, plan, node)),
   };
 
   /** Starts nothing: call `startAll`, or `launch` for each process. */

@@ -14,7 +14,7 @@ import { hollowMachine, nodeProcess } from './node.ts';
 
 export const startLinuxNode = nodeProcess(async (env, plan, node, progress, { openEmulator }) => {
   if (node.runtime === 'docker') return (await import('./docker-machine.ts')).openDockerMachine(env, plan, node);
-  if (plan.assets === undefined || node.runtime === 'hollow') return hollowMachine(env, node);
+  if (plan.assets === undefined || node.runtime === 'hollow') return hollowMachine(env, plan, node);
   // its thread starts while the image is fetched
   const computer = openEmulator?.();
   const { runtime, os, machine, ethernet } = await createV86Node(env, {

@@ -1,10 +1,15 @@
 // The process of one node: its kubelet, its kube-proxy and its machine.
 
+import type { Addon } from '../../addons/addon.ts';
+import { addons } from '../../addons/registry.ts';
 import { createHollowNode } from '../../cri/hollow/index.ts';
+import { imageRepository, parseImageReference } from '../../cri/image-reference.ts';
 import type { NodeOs } from '../../cri/node-os.ts';
 import type { ContainerRuntime } from '../../cri/runtime.ts';
 import type { Env } from '../../env/env.ts';
+import { loadModule } from '../../env/load-module.ts';
 import { type KubeletOptions, startKubelet } from '../../kubelet/index.ts';
+import { memoize } from '../../lib/memoize.ts';
 import { type KubeProxyOptions, startKubeProxy } from '../../proxy/index.ts';
 import { startNetworkPolicies } from '../../proxy/network-policy/index.ts';
 import { type MachineKind, type WorkerNode, workerNodes } from '../config/config.ts';
@@ -92,8 +97,43 @@ export function nodeProcess(
   };
 }
 
-export const hollowMachine = (env: Env, { memory, unknownPrograms }: WorkerNode): Machine => ({
-  ...createHollowNode(env, { unknownPrograms, capacity: memory ? { memoryBytes: memory * 2 ** 20 } : {} }),
-  kind: 'hollow',
-  stop: async () => {},
+type Programs = NonNullable<Addon['programs']>;
+
+const addonPrograms: Programs = Object.assign({}, ...addons.map(({ programs }) => programs));
+
+const repositoryOf = memoize((image) => {
+  const reference = parseImageReference(image);
+  return 'error' in reference ? image : imageRepository(reference);
 });
+
+/** `extraPrograms` run as hosted containers, in addition to those of the add-ons. */
+export function hollowMachine(env: Env, plan: ClusterPlan, node: WorkerNode, extraPrograms?: Programs): Machine {
+  const stopping = new AbortController();
+  const hollow = createHollowNode(env, {
+    unknownPrograms: node.unknownPrograms,
+    capacity: node.memory ? { memoryBytes: node.memory * 2 ** 20 } : {},
+    hosting: {
+      nodeIp: node.ip,
+      programFor(image) {
+        const entry = Object.values({ ...addonPrograms, ...extraPrograms }).find(({ images }) =>
+          images.some((each) => repositoryOf(each) === repositoryOf(image)),
+        );
+        if (!entry) return undefined;
+        return async (host) => {
+          const program = await loadModule(entry.load);
+          if (!host.signal.aborted) await program(env, host, apiServerUrl);
+        };
+      },
+      watchRoutes: async () =>
+        (await loadModule(() => import('./hollow-routes.ts'))).watchRoutes(env, plan, node, stopping.signal),
+    },
+  });
+  return {
+    ...hollow,
+    kind: 'hollow',
+    async stop() {
+      stopping.abort();
+      hollow.stop();
+    },
+  };
+}

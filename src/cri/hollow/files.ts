@@ -44,7 +44,10 @@ export class HollowFiles {
   }
 }
 
-function resolveMount(mounts: readonly Mount[], path: string): { hostPath: string; readonly: boolean } | undefined {
+export function resolveMount(
+  mounts: readonly Mount[],
+  path: string,
+): { hostPath: string; readonly: boolean } | undefined {
   let best: Mount | undefined;
   for (const mount of mounts) {
     const covers = path === mount.containerPath || path.startsWith(`${mount.containerPath.replace(/\/$/, '')}/`);

@@ -1,11 +1,12 @@
-// The operating system of a hollow node: it remembers what it is told (volumes, rules, routes) and answers probes by whether a pretended container runs.
+// The operating system of a hollow node: it remembers what it is told (volumes, rules, routes)
+// and passes the probes of ordinary containers while they run. Hosted containers get real probes.
 
 import type { Env } from '../../env/env.ts';
 import { randomHex } from '../../env/random.ts';
 import type * as node from '../node-os.ts';
 import { type Duplex, type ExecOptions, type ExecResult, type Process, RuntimeError } from '../runtime.ts';
 import type { HollowFiles } from './files.ts';
-import { cannotRun, hollowNotice } from './process.ts';
+import { cannotRun, hollowNotice, noTrafficNotice } from './process.ts';
 import type { HollowRuntime } from './runtime.ts';
 
 export interface HollowCapacity {
@@ -107,23 +108,30 @@ export class HollowOs implements node.NodeOs {
   }
 
   async probeHttp(request: node.HttpProbe): Promise<node.ProbeOutcome> {
-    return this.probe(
-      request.host,
-      request.port,
-      `Get "${request.scheme}://${request.host}:${request.port}${request.path}": `,
+    return (
+      this.hostedAt(request.host, request.port)?.probeHttp(request) ??
+      this.probe(
+        request.host,
+        request.port,
+        `Get "${request.scheme}://${request.host}:${request.port}${request.path}": `,
+      )
     );
   }
 
   async probeTcp(host: string, port: number): Promise<node.ProbeOutcome> {
-    return this.probe(host, port, '');
+    return this.hostedAt(host, port)?.probeTcp(host, port) ?? this.probe(host, port, '');
   }
 
   async probeGrpc({ host, port }: node.GrpcProbe): Promise<node.ProbeOutcome> {
-    return this.probe(host, port, '');
+    return this.probeTcp(host, port);
   }
 
   async dial(host: string, port: number): Promise<Duplex> {
-    throw new RuntimeError('Unavailable', `dial tcp ${host}:${port}: ${hollowNotice}`);
+    const { hosting } = this.runtime;
+    if (!hosting || (!hosting.loaded && this.runtime.simulatesAt(host, false)))
+      throw new RuntimeError('Unavailable', `dial tcp ${host}:${port}: ${noTrafficNotice}`);
+    const { network } = await hosting.load();
+    return network.dial(network.node, host, port);
   }
 
   async run(command: string[]): Promise<ExecResult> {
@@ -138,9 +146,19 @@ export class HollowOs implements node.NodeOs {
     return cannotRun(options.command);
   }
 
+  /** The runtime of hosted containers, unless a probe of this port is simulated. */
+  private hostedAt(host: string, port: number) {
+    const hosted = this.runtime.hosting?.loaded;
+    const ip = this.isNodeAddress(host) ? '127.0.0.1' : host;
+    return hosted?.network.isSimulated({ ip, port }) ? undefined : hosted;
+  }
+
+  private isNodeAddress(host: string): boolean {
+    return host === this.network?.nodeIp || host === this.hostname || localAddress.test(host);
+  }
+
   private probe(host: string, port: number, context: string): node.ProbeOutcome {
-    const isNodeAddress = host === this.network?.nodeIp || host === this.hostname || localAddress.test(host);
-    if (this.runtime.answersAt(host, isNodeAddress)) return { success: true, message: '' };
+    if (this.runtime.simulatesAt(host, this.isNodeAddress(host))) return { success: true, message: '' };
     return { success: false, message: `${context}dial tcp ${host}:${port}: connect: connection refused` };
   }
 }

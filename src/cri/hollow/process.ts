@@ -3,6 +3,7 @@
 import type { Process } from '../runtime.ts';
 
 export const hollowNotice = 'this is a hollow node: it has no Linux and runs no processes';
+export const noTrafficNotice = `${hollowNotice}, so only the containers of add-ons accept connections`;
 
 /** A process that has already written all it will and ends with `exitCode`. */
 export function finishedProcess(stdout: string, stderr: string, exitCode: number): Process {

@@ -1,4 +1,5 @@
-// The hollow runtime: sandboxes and containers that are records only. It keeps CRI's rules (states, idempotence, errors, events), so that a kubelet cannot
+// The hollow runtime: sandboxes and containers are only records, except for hosted containers (hosted/).
+// It keeps CRI's rules (states, idempotence, errors, events), so that a kubelet cannot
 // tell by its calls that nothing runs, and it costs nothing while idle: a timer exists only while a container plays a script that sleeps.
 //
 // Invariants: a stopped sandbox has no running container and no address; a container's state goes created -> running -> exited and never back.
@@ -6,21 +7,19 @@
 import type { Cancel } from '../../env/clock.ts';
 import type { Env } from '../../env/env.ts';
 import { randomHex, randomInt } from '../../env/random.ts';
+import { messageOf } from '../../lib/errors.ts';
 import { EventStream } from '../event-stream.ts';
+import type { HostedContainers } from '../hosted-container.ts';
 import type * as cri from '../runtime.ts';
 import { RuntimeError } from '../runtime.ts';
 import { AddressPool } from './addresses.ts';
 import { type Behaviour, behave, waitsForInput } from './behaviour.ts';
 import type { HollowFiles } from './files.ts';
+import { type Hosting, type HostingOptions, lazyHosting, type Sandbox, type Sandboxes } from './hosting.ts';
 import type { HollowImages } from './images.ts';
 import { ContainerLog } from './log.ts';
-import { cannotRun, finishedProcess, hollowNotice } from './process.ts';
+import { cannotRun, finishedProcess, hollowNotice, noTrafficNotice } from './process.ts';
 import { type UnknownProgramPolicy, unknownProgramEvents } from './unknown-programs.ts';
-
-interface Sandbox {
-  status: cri.PodSandboxStatus;
-  config: cri.PodSandboxConfig;
-}
 
 interface Container {
   status: cri.ContainerStatus;
@@ -28,12 +27,17 @@ interface Container {
   log: ContainerLog;
   timer: Cancel | undefined;
   ignoresTerm: boolean;
+  /** Set for a hosted container. */
+  program: HostedContainers[string] | undefined;
+  /** Sends SIGTERM to the running program. */
+  terminate?: () => void;
   startOptions?: cri.StartOptions | undefined;
   /** Called once when it has ended. */
   onExit: (() => void)[];
 }
 
-export class HollowRuntime implements cri.ContainerRuntime {
+export class HollowRuntime implements cri.ContainerRuntime, Sandboxes {
+  readonly hosting: Hosting | undefined;
   private readonly env: Env;
   private readonly images: HollowImages;
   private readonly files: HollowFiles;
@@ -45,7 +49,14 @@ export class HollowRuntime implements cri.ContainerRuntime {
   private poolCidr = '';
   private nextPid = 1000;
 
-  constructor(env: Env, images: HollowImages, files: HollowFiles, unknownPrograms: UnknownProgramPolicy) {
+  constructor(
+    env: Env,
+    images: HollowImages,
+    files: HollowFiles,
+    unknownPrograms: UnknownProgramPolicy,
+    hosting?: HostingOptions,
+  ) {
+    this.hosting = hosting && lazyHosting(env, hosting, this, files);
     this.env = env;
     this.images = images;
     this.files = files;
@@ -59,11 +70,19 @@ export class HollowRuntime implements cri.ContainerRuntime {
     this.poolCidr = cidr;
   }
 
-  /** Whether a container runs in the pod with this IP address or, for an address of the node, in a hostNetwork pod. */
-  answersAt(ip: string, isNodeAddress: boolean): boolean {
+  readySandboxes(): Sandbox[] {
+    return [...this.sandboxes.values()].filter(({ status }) => status.state === 'ready');
+  }
+
+  /** Kills the hosted containers, when the node stops. */
+  stopHosted(): void {
+    for (const container of this.containers.values()) if (container.program) this.end(container, 137, 9);
+  }
+
+  simulatesAt(ip: string, isNodeAddress: boolean): boolean {
     for (const { config, status } of this.sandboxes.values()) {
       const matches = config.hostNetwork ? isNodeAddress : status.ip === ip;
-      if (matches && this.inSandbox(status.id).some((c) => c.status.state === 'running')) return true;
+      if (matches && this.inSandbox(status.id).some((c) => c.status.state === 'running' && !c.program)) return true;
     }
     return false;
   }
@@ -137,6 +156,7 @@ export class HollowRuntime implements cri.ContainerRuntime {
       log: new ContainerLog(),
       timer: undefined,
       ignoresTerm: false,
+      program: this.hosting?.programFor(config.image),
       onExit: [],
       status: {
         id,
@@ -169,6 +189,7 @@ export class HollowRuntime implements cri.ContainerRuntime {
     status.startedAt = this.env.clock.now();
     status.pid = this.nextPid++;
     this.publish('started', container);
+    if (container.program) return this.startHosted(container, container.program);
     const argv =
       config.command.length > 0
         ? [...config.command, ...config.args]
@@ -187,7 +208,7 @@ export class HollowRuntime implements cri.ContainerRuntime {
       this.end(container, 137, 9);
       return;
     }
-    if (!container.ignoresTerm || timeoutSeconds <= 0) {
+    if (!(container.ignoresTerm || container.terminate) || timeoutSeconds <= 0) {
       this.end(container, timeoutSeconds <= 0 ? 137 : 0, timeoutSeconds <= 0 ? 9 : undefined);
       return;
     }
@@ -197,6 +218,7 @@ export class HollowRuntime implements cri.ContainerRuntime {
         cancel();
         resolve();
       });
+      container.terminate?.();
     });
   }
 
@@ -248,9 +270,11 @@ export class HollowRuntime implements cri.ContainerRuntime {
   }
 
   async portForward(podSandboxId: string, port: number): Promise<cri.Duplex> {
-    if (!this.sandboxes.has(podSandboxId))
-      throw new RuntimeError('NotFound', `failed to find sandbox id "${podSandboxId}": not found`);
-    throw new RuntimeError('Unavailable', `cannot connect to port ${port}: ${hollowNotice}`);
+    const sandbox = this.sandboxes.get(podSandboxId);
+    if (!sandbox) throw new RuntimeError('NotFound', `failed to find sandbox id "${podSandboxId}": not found`);
+    const network = this.hosting?.loaded?.network;
+    if (network) return network.dial(network.namespaceOf(sandbox), '127.0.0.1', port);
+    throw new RuntimeError('Unavailable', `cannot connect to port ${port}: ${noTrafficNotice}`);
   }
 
   logs(containerId: string, options: cri.LogOptions): AsyncIterable<cri.LogLine> {
@@ -292,6 +316,32 @@ export class HollowRuntime implements cri.ContainerRuntime {
         cpuUsageNanos: 0,
         memoryWorkingSetBytes: 0,
       }));
+  }
+
+  /** Resolves when the program has started or the container has exited. */
+  private startHosted(container: Container, program: HostedContainers[string]): Promise<void> {
+    const exited = new AbortController();
+    const { signal } = exited;
+    const exit = (code: number, signalNumber?: number) => this.end(container, code, signalNumber);
+    const log = (line: string) => {
+      if (!signal.aborted) container.log.append(this.env.clock.now(), 'stdout', `${line}\n`);
+    };
+    const fail = (error: unknown) => {
+      log(messageOf(error));
+      exit(1);
+    };
+    const start = async () => {
+      const hosted = await this.hosting?.load();
+      const sandbox = this.sandboxes.get(container.status.podSandboxId);
+      if (!hosted || !sandbox || signal.aborted) return;
+      const host = hosted.containerHost({ sandbox, config: container.config, signal, log, exit, fail });
+      container.terminate = () => host.kill(15);
+      await program(host);
+    };
+    return new Promise((resolve) => {
+      container.onExit.push(() => exited.abort(), resolve);
+      start().then(resolve, fail);
+    });
   }
 
   private context(container: Container) {
@@ -374,6 +424,7 @@ export class HollowRuntime implements cri.ContainerRuntime {
   }
 
   private end(container: Container, exitCode: number, signal?: number): void {
+    if (container.status.state === 'exited') return;
     container.timer?.();
     container.timer = undefined;
     const { status } = container;

@@ -1,64 +1,27 @@
-// Runs an HTTP probe from the node, with the timeout in guest time. Status codes 200 to 399 succeed. Upstream:
-// pkg/probe/http.
-// Invariants: only same-host redirects are followed, and others count as success; certificates are not verified.
+// Runs an HTTP probe from the node, with the timeout in guest time. Certificates are not verified.
 
 import type { Agent } from '../../../machine/agent.ts';
 import { AgentError, errno } from '../../../machine/agent-stream.ts';
+import {
+  followProbe,
+  maxRedirects,
+  type ProbeResponse,
+  probeRequestText,
+  probeTimedOut,
+  redirects,
+  resolveLocation,
+} from '../../http-probe.ts';
 import type { HttpProbe, ProbeOutcome } from '../../node-os.ts';
 import { dialError } from '../containers/process.ts';
 
-/** The head of one response. */
-interface Head {
-  code: number;
-  location?: string | undefined;
-}
-
-const redirects = new Set([301, 302, 303, 307, 308]);
-const maxRedirects = 10;
 const maxHead = 64 * 1024;
-const late = 'context deadline exceeded (Client.Timeout exceeded while awaiting headers)';
 
-export async function httpProbe(agent: Agent, request: HttpProbe): Promise<ProbeOutcome> {
-  const { scheme, host, port, path } = request;
-  let url = new URL(`${scheme}://${host}:${port}`);
-  let target = path.startsWith('/') ? path : `/${path}`;
-  for (let hops = 0; ; hops++) {
-    const shown = `${url.protocol}//${host}:${portOf(url)}${target}`;
-    const failure = (message: string) => ({ success: false, message: `Get "${shown}": ${message}` });
-    if (hops > maxRedirects) return failure(`stopped after ${maxRedirects} redirects`);
-    const ask = url.protocol === 'https:' ? askOverTls : askPlainly;
-    const answer = await ask(agent, { ...request, port: portOf(url), path: target });
-    if (typeof answer === 'string') return failure(answer);
-    const next = redirects.has(answer.code) && answer.location ? parsed(answer.location, shown) : undefined;
-    if (next && next.hostname === url.hostname) {
-      url = next;
-      target = next.pathname + next.search;
-      continue;
-    }
-    if (answer.code >= 200 && answer.code < 400) return { success: true, message: '' };
-    return { success: false, message: `HTTP probe failed with statuscode: ${answer.code}` };
-  }
-}
-
-const portOf = (url: URL): number => Number(url.port) || (url.protocol === 'https:' ? 443 : 80);
-const parsed = (location: string, from: string): URL | undefined =>
-  URL.canParse(location, from) ? new URL(location, from) : undefined;
-
-/** The request's bytes. Host and User-Agent may be overridden by the probe's own headers, as upstream allows. */
-function requestText({ host, port, path, headers }: HttpProbe): string {
-  const own = new Set(headers.map(({ name }) => name.toLowerCase()));
-  const lines = [`GET ${path} HTTP/1.1`];
-  if (!own.has('host')) lines.push(`Host: ${host}:${port}`);
-  if (!own.has('user-agent')) lines.push('User-Agent: kube-probe/1.36');
-  if (!own.has('accept')) lines.push('Accept: */*');
-  for (const { name, value } of headers) lines.push(`${name}: ${value}`);
-  lines.push('Connection: close', '', '');
-  return lines.join('\r\n');
-}
+export const httpProbe = (agent: Agent, probe: HttpProbe): Promise<ProbeOutcome> =>
+  followProbe(probe, (request) => (request.scheme === 'https' ? askOverTls : askPlainly)(agent, request));
 
 /** The heads of responses that follow each other in `text`, one header a line. */
-function readHeads(text: string): Head[] {
-  const heads: Head[] = [];
+function readHeads(text: string): ProbeResponse[] {
+  const heads: ProbeResponse[] = [];
   for (const line of text.split(/\r?\n/)) {
     const status = /^\s*HTTP\/1\.[01] (\d{3})/.exec(line)?.[1];
     const location = /^\s*location:\s*(\S+)/i.exec(line)?.[1];
@@ -70,13 +33,13 @@ function readHeads(text: string): Head[] {
 }
 
 /** Resolves with the response's head, or with what went wrong in Go's words. */
-async function askPlainly(agent: Agent, request: HttpProbe): Promise<Head | string> {
+async function askPlainly(agent: Agent, request: HttpProbe): Promise<ProbeResponse | string> {
   const { host, port, timeoutSeconds } = request;
   const deadline = String(Math.max(1, timeoutSeconds) * 1000);
   const stream = agent.open(['tcp', 'host', host, 'port', String(port), 'deadline', deadline]);
   try {
     await stream.started;
-    await stream.write(new TextEncoder().encode(requestText(request)));
+    await stream.write(new TextEncoder().encode(probeRequestText(request)));
     const reader = stream.stdout.getReader();
     const decoder = new TextDecoder();
     let text = '';
@@ -92,7 +55,9 @@ async function askPlainly(agent: Agent, request: HttpProbe): Promise<Head | stri
     if (text === '') await stream.result; // says why there was no answer
     return text === '' ? 'EOF' : 'malformed HTTP response';
   } catch (error) {
-    return error instanceof AgentError && error.errno === errno.ETIMEDOUT ? late : dialError(error, host, port);
+    return error instanceof AgentError && error.errno === errno.ETIMEDOUT
+      ? probeTimedOut
+      : dialError(error, host, port);
   } finally {
     stream.close();
   }
@@ -102,7 +67,7 @@ async function askPlainly(agent: Agent, request: HttpProbe): Promise<Head | stri
 async function askOverTls(
   agent: Agent,
   { host, port, path, headers, timeoutSeconds }: HttpProbe,
-): Promise<Head | string> {
+): Promise<ProbeResponse | string> {
   const own = new Set(headers.map(({ name }) => name.toLowerCase()));
   const all = own.has('user-agent') ? headers : [...headers, { name: 'User-Agent', value: 'kube-probe/1.36' }];
   const command = ['/bin/busybox', 'wget', '-S', '-O', '/dev/null'];
@@ -112,11 +77,11 @@ async function askOverTls(
   const said = new TextDecoder().decode(stderr);
   const heads = readHeads(said);
   const away = heads.find(({ code, location }) => {
-    const next = redirects.has(code) && location ? parsed(location, `https://${host}:${port}`) : undefined;
+    const next = redirects.has(code) && location ? resolveLocation(location, `https://${host}:${port}`) : undefined;
     return next !== undefined && next.hostname !== host;
   });
   if (away) return away;
-  if (timedOut) return late;
+  if (timedOut) return probeTimedOut;
   if (/too many redirect/i.test(said)) return `stopped after ${maxRedirects} redirects`;
   const code = heads.at(-1)?.code;
   return code === undefined ? wgetError(said, host, port) : { code };

@@ -1,0 +1,160 @@
+// One hollow node's part of the in-memory pod network. It routes to loopback, local pods, host ports, Services and
+// other hollow nodes. There are no packets, so NetworkPolicies do not apply and source addresses are never translated.
+
+import { timeoutSignal } from '../../../env/clock.ts';
+import type { Env } from '../../../env/env.ts';
+import { onAbort } from '../../../lib/async/on-abort.ts';
+import { messageOf } from '../../../lib/errors.ts';
+import type { ConnectionInfo, SocketAddress } from '../../hosted-container.ts';
+import { RuntimeError } from '../../runtime.ts';
+import type { ClusterRoutes, HostingOptions, Sandbox, Sandboxes } from '../hosting.ts';
+import { noTrafficNotice } from '../process.ts';
+import { NetworkNamespace } from './network-namespace.ts';
+import type { Socket } from './socket.ts';
+import { noRoute, openTunnel, sendDatagram, serveTunnel } from './tunnel.ts';
+
+const connectTimeout = 30_000;
+const refused = 'connect: connection refused';
+const isLoopback = (ip: string) => ip.startsWith('127.');
+
+export class PodNetwork {
+  readonly node: NetworkNamespace;
+  readonly #env: Env;
+  readonly #options: HostingOptions;
+  readonly #sandboxes: Sandboxes;
+  readonly #namespaces = new WeakMap<Sandbox, NetworkNamespace>();
+  #routes: Promise<ClusterRoutes> | undefined;
+
+  constructor(env: Env, options: HostingOptions, sandboxes: Sandboxes) {
+    this.#env = env;
+    this.#options = options;
+    this.#sandboxes = sandboxes;
+    this.node = new NetworkNamespace(options.nodeIp);
+  }
+
+  namespaceOf(sandbox: Sandbox): NetworkNamespace {
+    if (sandbox.config.hostNetwork) return this.node;
+    const namespace = this.#namespaces.get(sandbox) ?? new NetworkNamespace(sandbox.status.ip);
+    this.#namespaces.set(sandbox, namespace);
+    return namespace;
+  }
+
+  /** Whether a port may belong to an ordinary container, which has no process to accept a connection. */
+  isSimulated({ ip, port }: SocketAddress): boolean {
+    const namespace = this.#local(this.node, ip);
+    if (!namespace || namespace.wasBound(port)) return false;
+    return this.#sandboxes.simulatesAt(namespace.ip, namespace === this.node);
+  }
+
+  /** Opens a connection. All outbound connections pass through here. Errors are worded as in Go's net package. */
+  async dial(
+    from: NetworkNamespace,
+    host: string,
+    port: number,
+    options: { signal?: AbortSignal; source?: string } = {},
+  ): Promise<Socket> {
+    options.signal?.throwIfAborted();
+    const ip = host === 'localhost' || host === '0.0.0.0' ? '127.0.0.1' : host;
+    const source = { ip: options.source ?? (isLoopback(ip) ? '127.0.0.1' : from.ip), port: from.ephemeralPort() };
+    try {
+      return await this.#withTimeout(
+        (signal) => this.#route(from, { source, destination: { ip, port } }, signal),
+        options.signal,
+      );
+    } catch (error) {
+      options.signal?.throwIfAborted();
+      throw new RuntimeError('Unavailable', `dial tcp ${host}:${port}: ${messageOf(error)}`);
+    }
+  }
+
+  /** Sends a datagram to a pod or node, or drops it. */
+  send(from: NetworkNamespace, port: number, destination: SocketAddress, payload: Uint8Array): void {
+    const info = { source: { ip: isLoopback(destination.ip) ? '127.0.0.1' : from.ip, port }, destination };
+    const local = this.#local(from, destination.ip);
+    if (local) local.deliver(info, payload);
+    else
+      this.#withTimeout((signal) => this.#nodeOf(destination.ip, signal))
+        .then((node) => sendDatagram(this.#env.network, node, info, payload))
+        .catch(() => {});
+  }
+
+  /** The addresses of a fully qualified name. */
+  lookup(name: string): Promise<string[]> {
+    return this.#withTimeout(async (signal) => (await this.#clusterRoutes(signal)).lookup(name));
+  }
+
+  /** Handles traffic from another node. */
+  serve(request: Request): Promise<Response> {
+    return serveTunnel(request, {
+      connect: async (info) => {
+        if (!this.#local(this.node, info.destination.ip)) throw new Error(noRoute);
+        return this.#route(this.node, info, request.signal);
+      },
+      deliver: (info, payload) => this.#local(this.node, info.destination.ip)?.deliver(info, payload),
+    });
+  }
+
+  async #route(from: NetworkNamespace, original: ConnectionInfo, signal: AbortSignal): Promise<Socket> {
+    const destination = await this.#translate(from, original, signal);
+    const info = { ...original, destination };
+    const local = this.#local(from, destination.ip);
+    if (!local) return openTunnel(this.#env.network, await this.#nodeOf(destination.ip, signal), info, signal);
+    const socket = local.connect(info);
+    if (socket) return socket;
+    throw new Error(this.isSimulated({ ip: local.ip, port: destination.port }) ? noTrafficNotice : refused);
+  }
+
+  /** Destination NAT for host ports and Services. */
+  async #translate(from: NetworkNamespace, info: ConnectionInfo, signal: AbortSignal): Promise<SocketAddress> {
+    const { ip, port } = info.destination;
+    const local = this.#local(from, ip);
+    if (local && (local !== this.node || local.wasBound(port))) return info.destination;
+    for (const { config, status } of local ? this.#sandboxes.readySandboxes() : []) {
+      const mapping = config.portMappings?.find((each) => each.protocol === 'TCP' && each.hostPort === port);
+      if (mapping && status.ip) return { ip: status.ip, port: mapping.containerPort };
+    }
+    const endpoint = (await this.#clusterRoutes(signal)).endpointFor(info);
+    if (endpoint === null) throw new Error(refused);
+    return endpoint ?? info.destination;
+  }
+
+  #local(from: NetworkNamespace, ip: string): NetworkNamespace | undefined {
+    if (isLoopback(ip)) return from;
+    if (ip === this.node.ip) return this.node;
+    const sandbox = this.#sandboxes.readySandboxes().find(({ status }) => status.ip === ip);
+    return sandbox && this.namespaceOf(sandbox);
+  }
+
+  async #nodeOf(ip: string, signal: AbortSignal): Promise<string> {
+    const node = (await this.#clusterRoutes(signal)).nodeOf(ip);
+    if (!node || node.name === this.#env.name) throw new Error(noRoute);
+    if (!node.hollow)
+      throw new Error(
+        `${noRoute}: ${this.#env.name} is a hollow node and cannot reach ${node.name}, which runs real containers`,
+      );
+    return node.name;
+  }
+
+  /** Starts watching the cluster on first use, so a node whose pods only accept connections watches nothing. */
+  #clusterRoutes(signal: AbortSignal): Promise<ClusterRoutes> {
+    return new Promise((resolve, reject) => {
+      const unfollow = onAbort(signal, () => reject(signal.reason));
+      this.#routes ??= this.#options.watchRoutes().catch((error) => {
+        this.#routes = undefined;
+        throw error;
+      });
+      this.#routes.finally(unfollow).then(resolve, reject);
+    });
+  }
+
+  async #withTimeout<T>(work: (signal: AbortSignal) => Promise<T>, sooner?: AbortSignal): Promise<T> {
+    const { signal, cancel } = timeoutSignal(this.#env.clock, connectTimeout, sooner);
+    try {
+      return await work(signal);
+    } catch (error) {
+      throw signal.aborted ? new Error('i/o timeout') : error;
+    } finally {
+      cancel();
+    }
+  }
+}

@@ -1,0 +1,40 @@
+// The kubelet's probes of hosted containers, over real connections.
+
+import { type Clock, timeoutSignal } from '../../../env/clock.ts';
+import { messageOf } from '../../../lib/errors.ts';
+import { ByteReader, readHeaders } from '../../../lib/http/http1-reader.ts';
+import { followProbe, type ProbeResponse, probeRequestText, probeTimedOut } from '../../http-probe.ts';
+import type { HttpProbe, ProbeOutcome } from '../../node-os.ts';
+import type { PodNetwork } from './pod-network.ts';
+import { closeOnAbort, type Socket } from './socket.ts';
+
+export async function probeTcp(network: PodNetwork, host: string, port: number): Promise<ProbeOutcome> {
+  try {
+    (await network.dial(network.node, host, port)).close();
+    return { success: true, message: '' };
+  } catch (error) {
+    return { success: false, message: messageOf(error) };
+  }
+}
+
+/** An HTTPS probe checks only that the port accepts a connection. */
+export function probeHttp(network: PodNetwork, clock: Clock, probe: HttpProbe): Promise<ProbeOutcome> {
+  return followProbe(probe, async (request): Promise<ProbeResponse | string> => {
+    const { signal, cancel } = timeoutSignal(clock, Math.max(1, request.timeoutSeconds) * 1000);
+    let socket: Socket | undefined;
+    try {
+      socket = closeOnAbort(await network.dial(network.node, request.host, request.port, { signal }), signal);
+      if (request.scheme === 'https') return { code: 200 };
+      await socket.writable.getWriter().write(new TextEncoder().encode(probeRequestText(request)));
+      const reader = new ByteReader(socket.readable, 'response');
+      const status = /^HTTP\/1\.[01] (\d{3})/.exec(await reader.line());
+      if (!status) return 'malformed HTTP response';
+      return { code: Number(status[1]), location: (await readHeaders(reader)).get('location') ?? undefined };
+    } catch (error) {
+      return signal.aborted ? probeTimedOut : messageOf(error);
+    } finally {
+      cancel();
+      socket?.close();
+    }
+  });
+}

@@ -1,0 +1,60 @@
+// The transport-independent part of an HTTP probe. Status codes 200 to 399 succeed. Only same-host redirects are
+// followed, and others count as success. Upstream: pkg/probe/http.
+
+import type { HttpProbe, ProbeOutcome } from './node-os.ts';
+
+/** The head of one response. */
+export interface ProbeResponse {
+  code: number;
+  location?: string | undefined;
+}
+
+export const redirects = new Set([301, 302, 303, 307, 308]);
+export const maxRedirects = 10;
+export const probeTimedOut = 'context deadline exceeded (Client.Timeout exceeded while awaiting headers)';
+
+/** `send` makes one request, and resolves with the response or an error message. */
+export async function followProbe(
+  request: HttpProbe,
+  send: (request: HttpProbe) => Promise<ProbeResponse | string>,
+): Promise<ProbeOutcome> {
+  const { scheme, host, port, path } = request;
+  let url = new URL(`${scheme}://${host}:${port}`);
+  let target = path.startsWith('/') ? path : `/${path}`;
+  for (let hops = 0; ; hops++) {
+    const shown = `${url.protocol}//${host}:${portOf(url)}${target}`;
+    const failure = (message: string) => ({ success: false, message: `Get "${shown}": ${message}` });
+    if (hops > maxRedirects) return failure(`stopped after ${maxRedirects} redirects`);
+    const answer = await send({
+      ...request,
+      scheme: url.protocol === 'https:' ? 'https' : 'http',
+      port: portOf(url),
+      path: target,
+    });
+    if (typeof answer === 'string') return failure(answer);
+    const next = redirects.has(answer.code) && answer.location ? resolveLocation(answer.location, shown) : undefined;
+    if (next && next.hostname === url.hostname) {
+      url = next;
+      target = next.pathname + next.search;
+      continue;
+    }
+    if (answer.code >= 200 && answer.code < 400) return { success: true, message: '' };
+    return { success: false, message: `HTTP probe failed with statuscode: ${answer.code}` };
+  }
+}
+
+const portOf = (url: URL): number => Number(url.port) || (url.protocol === 'https:' ? 443 : 80);
+export const resolveLocation = (location: string, from: string): URL | undefined =>
+  URL.canParse(location, from) ? new URL(location, from) : undefined;
+
+/** The request's bytes. Host and User-Agent may be overridden by the probe's own headers, as upstream allows. */
+export function probeRequestText({ host, port, path, headers }: HttpProbe): string {
+  const own = new Set(headers.map(({ name }) => name.toLowerCase()));
+  const lines = [`GET ${path} HTTP/1.1`];
+  if (!own.has('host')) lines.push(`Host: ${host}:${port}`);
+  if (!own.has('user-agent')) lines.push('User-Agent: kube-probe/1.36');
+  if (!own.has('accept')) lines.push('Accept: */*');
+  for (const { name, value } of headers) lines.push(`${name}: ${value}`);
+  lines.push('Connection: close', '', '');
+  return lines.join('\r\n');
+}

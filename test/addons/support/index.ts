@@ -1,0 +1,157 @@
+// A cluster for add-on tests, with one interface for hollow nodes in virtual time and Linux nodes in real time.
+// ADDON_NODES=hollow or ADDON_NODES=linux overrides a suite's choice.
+
+import type { Addon } from '../../../src/addons/addon.ts';
+import type { Node } from '../../../src/api/generated/types.ts';
+import { exchangeHttp } from '../../../src/apiserver/streams/http1.ts';
+import { type ClusterConfig, defaultClusterConfig, workerNodes } from '../../../src/cluster/config/config.ts';
+import { makeCredentials } from '../../../src/cluster/config/plan.ts';
+import { type InProcessCluster, SimulatedCluster } from '../../../src/cluster/in-process/in-process-cluster.ts';
+import { createSimulatedHost } from '../../../src/cluster/in-process/simulated-host.ts';
+import { hollowMachine, nodeProcess } from '../../../src/cluster/processes/node.ts';
+import { sleep } from '../../../src/env/clock.ts';
+import { seededRandom } from '../../../src/env/random.ts';
+import { createMemoryDisks } from '../../../src/env/simulated/memory-disk.ts';
+import { openChannelConnection } from '../../../src/lib/http/channel-connection.ts';
+import { openTerminal } from './terminal.ts';
+import { realTime, type Time, virtualTime } from './time.ts';
+
+interface Options {
+  addons: readonly string[];
+  /** Default: hollow. */
+  nodes?: 'hollow' | 'linux';
+  /** Default: 2. */
+  workers?: number;
+  seed?: number;
+  /** The test's own hosted programs, for hollow nodes only. */
+  programs?: Addon['programs'];
+}
+
+interface RequestOptions {
+  method?: string;
+  path?: string;
+  headers?: Record<string, string>;
+  body?: string;
+  /** The node that sends it. Default: the first one that is running. */
+  node?: string;
+}
+
+export type AddonCluster = ReturnType<typeof harness>;
+
+/** Resolves when the nodes and add-ons are ready. */
+export async function startAddonCluster(options: Options): Promise<AddonCluster> {
+  const { addons, workers = 2 } = options;
+  const config: ClusterConfig = {
+    ...defaultClusterConfig,
+    nodes: [{ role: 'control-plane' }, ...Array.from({ length: workers }, () => ({ role: 'worker' as const }))],
+    controlPlane: { etcd: 1, apiServers: 1, controllerManagers: 1, schedulers: 1 },
+  };
+  const linux = (process.env.ADDON_NODES ?? options.nodes) === 'linux';
+  const started = linux ? await startLinux(config) : await startHollow(config, options);
+  try {
+    await started.eventually(async () => {
+      await started.get('/api/v1/namespaces/default/serviceaccounts/default');
+      const { items } = await started.get<{ items: Node[] }>('/api/v1/nodes');
+      return items.filter(isSchedulable).length === workers;
+    }, 300_000);
+    for (const addon of addons) await started.ok(`addons enable ${addon}`);
+    return started;
+  } catch (error) {
+    await started.stop();
+    throw error;
+  }
+}
+
+const isSchedulable = ({ spec, status }: Node) =>
+  !spec?.taints?.length && status?.conditions?.some(({ type, status }) => type === 'Ready' && status === 'True');
+
+async function startLinux(config: ClusterConfig) {
+  const { startLinuxCluster } = await import('./linux.ts');
+  return harness(await startLinuxCluster(config), config, 'linux', realTime);
+}
+
+async function startHollow(config: ClusterConfig, { seed = 1, programs }: Options) {
+  const disks = createMemoryDisks();
+  const cluster = new SimulatedCluster({ config, credentials: makeCredentials(config, seededRandom(seed)) }, (events) =>
+    createSimulatedHost(events, (name) => disks.open(name), { seed }),
+  );
+  cluster.starters.node = nodeProcess(async (env, plan, node) => hollowMachine(env, plan, node, programs));
+  cluster.startAll();
+  return harness(cluster, config, 'hollow', await virtualTime(cluster.simulation));
+}
+
+function harness(cluster: InProcessCluster, config: ClusterConfig, nodes: 'hollow' | 'linux', { clock, run }: Time) {
+  const terminal = openTerminal(cluster, clock);
+  const sh = (line: string, stdin?: string, signal?: AbortSignal) => run(terminal.run(line, stdin, signal), true);
+
+  async function ok(line: string, stdin?: string): Promise<string> {
+    const { code, stdout, stderr } = await sh(line, stdin);
+    if (code !== 0) throw new Error(`${line} exited with ${code}:\n${stderr}${stdout}`);
+    return stdout;
+  }
+
+  async function fetchText(path: string): Promise<string> {
+    const response = await cluster.fetch(path);
+    const text = await response.text();
+    if (!response.ok) throw new Error(`GET ${path}: ${response.status} ${text}`);
+    return text;
+  }
+
+  const runningNode = () => cluster.processes().find(({ role, state }) => role === 'node' && state === 'running')?.name;
+  const dial = (ip: string, port: number, node = runningNode()) =>
+    openChannelConnection((init) =>
+      cluster.host.outside.fetch(`http://${node}:10250/dial?host=${ip}&port=${port}`, init),
+    );
+
+  async function request(ip: string, port: number, options: RequestOptions) {
+    const { method = 'GET', path = '/', body, node } = options;
+    const headers = new Headers(options.headers);
+    if (!headers.has('host')) headers.set('host', port === 80 ? ip : `${ip}:${port}`);
+    const message = { method, path, headers, body: new TextEncoder().encode(body) };
+    const response = await exchangeHttp(await dial(ip, port, node), message);
+    return { status: response.status, headers: Object.fromEntries(response.headers), body: await response.text() };
+  }
+
+  async function poll<T>(check: () => T | Promise<T>, timeout: number): Promise<T> {
+    const deadline = clock.now() + timeout;
+    for (;;) {
+      try {
+        const result = await check();
+        if (result === false) throw new Error(`still false after ${timeout} ms: ${check}`);
+        return result;
+      } catch (error) {
+        if (clock.now() >= deadline) throw error;
+      }
+      await sleep(clock, 250);
+    }
+  }
+
+  return {
+    cluster,
+    nodes,
+    workers: workerNodes(config),
+    files: terminal.files,
+    /** Runs a line in the terminal's shell. `signal` is Ctrl-C. */
+    sh,
+    /** Like `sh`, but returns the output and throws on failure. */
+    ok,
+    apply(manifests: string | object): Promise<string> {
+      const documents = [manifests].flat().map((each) => (typeof each === 'string' ? each : JSON.stringify(each)));
+      return ok('kubectl apply -f -', documents.map((each) => `---\n${each}\n`).join(''));
+    },
+    /** Takes an API path, or the arguments of `kubectl get`. */
+    get: async <T>(what: string): Promise<T> =>
+      JSON.parse(await (what.startsWith('/') ? run(fetchText(what)) : ok(`kubectl get ${what} -o json`))),
+    /** Retries while `check` throws or returns false. */
+    eventually: <T>(check: () => T | Promise<T>, timeout = 120_000) => run(poll(check, timeout)),
+    sleep: (milliseconds: number) => run(sleep(clock, milliseconds)),
+    now: () => clock.now(),
+    /** Sends one request from a node, on a new connection. */
+    request: (ip: string, port: number, options: RequestOptions = {}) => run(request(ip, port, options)),
+    /** A failure to connect shows on the first read. Wrap reads in `run`. */
+    dial: (ip: string, port: number, node?: string) => run(dial(ip, port, node)),
+    /** Lets time pass until the promise settles. */
+    run: <T>(work: Promise<T>) => run(work, true),
+    stop: () => cluster.stop(),
+  };
+}

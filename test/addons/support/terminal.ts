@@ -1,0 +1,48 @@
+// The page's shell for tests. Variables, files, jobs and forwarded ports persist between lines.
+
+import type { Cluster } from '../../../src/cluster/cluster.ts';
+import type { Clock } from '../../../src/env/clock.ts';
+import type { KubectlIo } from '../../../src/kubectl/io.ts';
+import { createKubeconfig } from '../../../src/kubectl/kubeconfig.ts';
+import { Shell } from '../../../src/shell/shell.ts';
+
+const text = (data: string | Uint8Array) => (typeof data === 'string' ? data : new TextDecoder().decode(data));
+
+export function openTerminal(cluster: Cluster, clock: Clock) {
+  const shell = new Shell();
+  const files = new Map<string, string>();
+  const io: Omit<KubectlIo, 'stdout' | 'stderr'> = {
+    fetch: (path, init) => cluster.fetch(path, init),
+    files: {
+      read: async (name) => files.get(name.replace(/^\.\//, '')),
+      list: async () => [...files.keys()],
+      write: async (name, content) => void files.set(name, text(content)),
+      remove: async (name) => void files.delete(name),
+    },
+    ports: new Map(),
+    clock,
+    config: createKubeconfig(),
+  };
+  return {
+    files,
+    async run(line: string, stdin?: string, signal?: AbortSignal) {
+      const stdout: string[] = [];
+      const stderr: string[] = [];
+      const hints: string[] = [];
+      const code = await shell.run(line, {
+        ...io,
+        signal,
+        stdin: new ReadableStream({
+          start(controller) {
+            if (stdin) controller.enqueue(new TextEncoder().encode(stdin));
+            controller.close();
+          },
+        }),
+        stdout: (data) => stdout.push(text(data)),
+        stderr: (data) => stderr.push(text(data)),
+        hint: (sentence) => hints.push(sentence),
+      });
+      return { code, stdout: stdout.join(''), stderr: stderr.join(''), hints };
+    },
+  };
+}
