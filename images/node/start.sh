@@ -41,5 +41,7 @@ sysctl -q -w net.ipv4.ip_forward=1 net.bridge.bridge-nf-call-iptables=1 net.brid
 # the kernel walks all buckets every minute and when a pod's link goes: 2 million instructions for the 65,536 that it chooses itself
 sysctl -q -w net.netfilter.nf_conntrack_buckets=8192 2>&1
 /sbin/nft-server > /dev/console 2>&1 < /dev/null &
+# the agent holds the sockets of all hosted containers
+ulimit -Sn 4096
 echo 'node: started'
 exec /init > /dev/console 2>&1 < /dev/null

@@ -43,6 +43,13 @@ const annotationsOf = (image, version, standIn) => ({
   ...(standIn ? { 'dev.drydock.stand-in': 'true' } : {}),
 });
 
+/** An image with its recipe's `defaults`, and with `program` as the label of a hosted container. */
+function withDefaults(image, defaults) {
+  const config = { ...defaults?.config, ...image.config };
+  if (image.program) config.Labels = { ...config.Labels, 'dev.drydock.program': image.program };
+  return { ...defaults, ...image, config };
+}
+
 /** Builds the layers one by one, and writes at any point a layout with the images that are complete. */
 export class ContainerImages {
   #recipes = readRecipes();
@@ -93,8 +100,9 @@ export class ContainerImages {
   }
 
   *#images() {
-    for (const [name, { standIn, images: described = [] }] of this.#recipes)
-      for (const image of described) {
+    for (const [name, { standIn, defaults, images: described = [] }] of this.#recipes)
+      for (const own of described) {
+        const image = withDefaults(own, defaults);
         const layers = new Set([...(image.with ?? []), name].flatMap((each) => chain(this.#recipes, each)));
         yield { name, image, standIn, layers: [...layers] };
       }

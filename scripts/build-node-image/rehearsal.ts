@@ -50,7 +50,12 @@ export async function usedPages(image: NodeImage, layouts: string): Promise<Set<
     const env = createNodeEnv('node', { network: new LocalNetwork(), clock: new ScaledClock(), disk });
     const images = new ImageStore(machine, registry, image.manifest.preloaded);
     const sandboxes = new PodSandboxes(env, machine.agent);
-    const runtime = new V86Runtime(env, machine.agent, images, sandboxes, '');
+    const runtime = new V86Runtime(
+      { env, agent: machine.agent, clock: machine.clock, programs: {} },
+      images,
+      sandboxes,
+      '',
+    );
     nodes.push({ number, machine, runtime, os: new V86Os(env, machine, sandboxes) });
   }
   for (const act of [start, call, end]) await Promise.all(nodes.map(act));

@@ -105,6 +105,10 @@ export class AgentStream {
   readonly result: Promise<Facts>;
   readonly stdout: ReadableStream<Uint8Array<ArrayBuffer>>;
   readonly stderr: ReadableStream<Uint8Array<ArrayBuffer>>;
+  /** Whether the guest sent END, which distinguishes a complete `stdout` from one cut short by an error. */
+  outputComplete = false;
+  /** Credit is withheld until this many bytes were read, because each grant wakes the guest. */
+  creditThreshold = 0;
   private readonly link: StreamLink;
   private readonly out: Inlet;
   private readonly err: Inlet;
@@ -129,8 +133,12 @@ export class AgentStream {
     });
     this.started.catch(() => {});
     this.result.catch(() => {});
+    let credit = 0;
     const taken = (bytes: number) => {
-      if (!this.over) this.link.send(this.id, frameTypes.credit, encodeUint32(bytes));
+      credit += bytes;
+      if (this.over || credit < this.creditThreshold) return;
+      this.link.send(this.id, frameTypes.credit, encodeUint32(credit));
+      credit = 0;
     };
     this.out = new Inlet(taken);
     this.err = new Inlet(taken);
@@ -177,8 +185,10 @@ export class AgentStream {
   receive(type: number, payload: Uint8Array): boolean {
     if (type === frameTypes.data) this.out.push(payload);
     else if (type === frameTypes.dataErr) this.err.push(payload);
-    else if (type === frameTypes.end) this.out.end();
-    else if (type === frameTypes.credit) {
+    else if (type === frameTypes.end) {
+      this.outputComplete = true;
+      this.out.end();
+    } else if (type === frameTypes.credit) {
       this.window += decodeUint32(payload);
       this.granted?.();
       this.granted = undefined;

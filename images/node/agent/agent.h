@@ -134,6 +134,7 @@ void open_tcp(uint32_t id, const struct list *l);
 void open_datagrams(uint32_t id, const struct list *l);
 void open_listen(uint32_t id, const struct list *l);
 void open_accepted(uint32_t id, const struct list *l);
+void open_consume(uint32_t id, const struct list *l);
 void open_changes(uint32_t id, const struct list *l);
 void open_batch(uint32_t id, const struct list *l);
 void open_read(uint32_t id, const struct list *l);
@@ -155,7 +156,19 @@ int remove_tree(const char *path);
 int write_file(const char *path, const void *data, size_t length, int mode);
 // Runs `work` inside the network namespace at `path` and comes back; path NULL or "": here. -1 with errno if that cannot be entered.
 int with_network(const char *path, int (*work)(void *), void *argument);
-int socket_in(const char *netns, int domain, int type);
+// The owner of a socket, which nftables matches with `meta skuid` and `meta skgid`.
+struct socket_owner {
+  uid_t uid;
+  gid_t gid;
+};
+// From the keys uid and gid; root by default.
+struct socket_owner socket_owner_of(const struct list *l);
+// A non-blocking socket as the keys netns, uid and gid describe it; -1 with errno.
+int open_socket(const struct list *l, int domain, int type);
+// The next connection, non-blocking; -1 with errno.
+int accept_socket(int listener, struct socket_owner owner);
+// Makes close() send a TCP reset.
+void reset_on_close(int fd);
 // A stream that carries the bytes of a connected socket both ways. STARTED is the caller's to send.
 struct stream *relay_socket(uint32_t id, int fd);
 // One step of network set-up for `batch`: 0, -errno, or 1 if the verb is not one of these.

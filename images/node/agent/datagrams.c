@@ -1,6 +1,6 @@
 // "datagrams": a UDP port in a network namespace, answered by the page.
 //
-// Keys: port netns. STARTED once bound. DATA both ways is a run of records: u16 length of the payload | 4 bytes IPv4 address | u16 port (both in network
+// Keys: port netns uid gid. STARTED once bound. DATA both ways is a run of records: u16 length of the payload | 4 bytes IPv4 address | u16 port (both in network
 // order) | payload. What finds no room is dropped, as networks do. CLOSE gives the port back; RESULT "ok".
 #include "agent.h"
 #include <arpa/inet.h>
@@ -63,7 +63,7 @@ static void on_free(struct stream *s) {
 static const struct operation datagrams_operation = {.data = on_data, .close = on_close, .free = on_free};
 
 void open_datagrams(uint32_t id, const struct list *l) {
-  int fd = socket_in(list_get(l, "netns"), AF_INET, SOCK_DGRAM | SOCK_NONBLOCK | SOCK_CLOEXEC);
+  int fd = open_socket(l, AF_INET, SOCK_DGRAM);
   struct sockaddr_in address = {.sin_family = AF_INET, .sin_port = htons(list_number(l, "port", 0))};
   if (fd < 0 || bind(fd, (struct sockaddr *)&address, sizeof address) < 0) {
     int error = errno;

@@ -149,7 +149,7 @@ static const struct {
     {"exec", open_exec}, {"container", open_container}, {"attach", open_attach}, {"log", open_log},     {"tcp", open_tcp},
     {"batch", open_batch}, {"read", open_read},         {"write", open_write},   {"untar", open_untar}, {"sandbox", open_sandbox}, {"wait", open_wait},
     {"datagrams", open_datagrams}, {"listen", open_listen}, {"accepted", open_accepted},
-    {"changes", open_changes},
+    {"changes", open_changes}, {"consume", open_consume},
     {"disk", open_disk},
 };
 

@@ -1,7 +1,8 @@
 // "listen": a TCP port, or a socket in the file system, whose connections the page takes; "accepted": one of those connections.
 //
-// Keys of "listen": port, netns, host (IPv4; any address if left out), or path in place of them; knock(1). STARTED once bound. DATA is a run of u32, each a
-// connection's socket, which the page opens with "accepted" (key: socket; STARTED tells the IPv4 address of the `client`).
+// Keys of "listen": port, netns, uid, gid, host (IPv4; any address if left out), or path in place of them; knock(1). STARTED once bound. DATA is a run of u32, each a
+// connection's socket, which the page opens with "accepted" (key: socket). Its STARTED has `source` and `destination` as IP:PORT, the
+// latter from before any NAT in the socket's network namespace.
 // With `knock` nothing is accepted: the one DATA is the listening socket itself, sent when
 // somebody waits, for a program that is started then and goes on with it ("exec", key: socket). CLOSE gives the port back; RESULT "ok".
 #include "agent.h"
@@ -10,9 +11,13 @@
 #include <sys/socket.h>
 #include <sys/un.h>
 
+#define SO_ORIGINAL_DST 80 // from linux/netfilter_ipv4.h, which conflicts with the C library's headers
+#define ADDRESS_LENGTH (INET_ADDRSTRLEN + 6)
+
 struct listener {
   struct stream *stream;
   struct watch socket;
+  struct socket_owner owner;
   bool knock;
 };
 
@@ -25,7 +30,7 @@ static void ready(struct watch *w, uint32_t events) {
     stream_data(l->stream, T_DATA, &number, sizeof number);
     return;
   }
-  for (int fd; l->stream->window >= CHUNK && (fd = accept4(w->fd, NULL, NULL, SOCK_NONBLOCK | SOCK_CLOEXEC)) >= 0;) {
+  for (int fd; l->stream->window >= CHUNK && (fd = accept_socket(w->fd, l->owner)) >= 0;) {
     uint32_t number = fd;
     stream_data(l->stream, T_DATA, &number, sizeof number);
   }
@@ -60,8 +65,8 @@ static int bind_path(int fd, const char *path) {
 
 void open_listen(uint32_t id, const struct list *l) {
   const char *path = list_get(l, "path");
-  int fd = socket_in(list_get(l, "netns"), path ? AF_UNIX : AF_INET, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC);
-  if (fd < 0 || (path ? bind_path(fd, path) : bind_address(fd, l)) < 0 || listen(fd, 128) < 0) {
+  int fd = open_socket(l, path ? AF_UNIX : AF_INET, SOCK_STREAM);
+  if (fd < 0 || (path ? bind_path(fd, path) : bind_address(fd, l)) < 0 || listen(fd, 1024) < 0) {
     int error = errno;
     if (fd >= 0) close(fd);
     stream_error_id(id, error, "bind");
@@ -69,17 +74,26 @@ void open_listen(uint32_t id, const struct list *l) {
   }
   struct listener *listener = calloc(1, sizeof *listener);
   listener->stream = stream_new(id, &listen_operation, listener);
+  listener->owner = socket_owner_of(l);
   listener->knock = list_number(l, "knock", 0);
   watch_add(&listener->socket, fd, EPOLLIN, ready, listener);
   stream_started(listener->stream, NULL);
 }
 
+static void format_address(const struct sockaddr_in *address, char *text) {
+  if (address->sin_family == AF_INET) snprintf(text, ADDRESS_LENGTH, "%s:%d", inet_ntoa(address->sin_addr), ntohs(address->sin_port));
+}
+
 void open_accepted(uint32_t id, const struct list *l) {
   int fd = list_number(l, "socket", -1);
-  struct sockaddr_in peer = {0};
-  socklen_t size = sizeof peer;
-  char client[INET_ADDRSTRLEN] = "";
-  if (getpeername(fd, (struct sockaddr *)&peer, &size) == 0 && peer.sin_family == AF_INET) inet_ntop(AF_INET, &peer.sin_addr, client, sizeof client);
+  struct sockaddr_in peer = {0}, local = {0};
+  socklen_t peer_size = sizeof peer, local_size = sizeof local;
+  char source[ADDRESS_LENGTH] = "", destination[ADDRESS_LENGTH] = "";
+  getpeername(fd, (struct sockaddr *)&peer, &peer_size);
+  // A namespace without NAT rules tracks no connections.
+  if (getsockopt(fd, IPPROTO_IP, SO_ORIGINAL_DST, &local, &local_size) < 0) getsockname(fd, (struct sockaddr *)&local, &local_size);
+  format_address(&peer, source);
+  format_address(&local, destination);
   if (fd <= 2) stream_error_id(id, EBADF, "accepted");
-  else stream_started(relay_socket(id, fd), "client", client, NULL);
+  else stream_started(relay_socket(id, fd), "source", source, "destination", destination, NULL);
 }

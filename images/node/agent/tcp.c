@@ -1,53 +1,41 @@
 // "tcp": one TCP connection from the node's or another network namespace; or, with the key path, to a socket in the node's files.
 //
-// Keys: host (IPv4) port netns deadline (ms of guest time for the whole connection; a probe's timeout). STARTED once connected; DATA both ways; END is a
+// Keys: host (IPv4) port netns uid gid source (IPv4 address to bind)
+// deadline (ms of guest time for the whole connection; a probe's timeout). STARTED once connected; DATA both ways; END is a
 // half close. RESULT "ok" when both sides have ended; "error" errno words: ETIMEDOUT after the deadline.
+// CONTROL reset sends a TCP reset; release closes the socket once pending DATA is written, without waiting for the peer to end.
 #include "agent.h"
 #include <arpa/inet.h>
-#include <sched.h>
 #include <sys/epoll.h>
 #include <sys/socket.h>
 #include <sys/un.h>
 
+#define LINGER_MS 60000
+
 struct connection {
   struct stream *stream;
   struct watch socket;
-  struct timer deadline;
+  struct timer deadline, retry;
   struct buffer pending;
+  int write_error;
   bool connected, input_ended, output_ended, shut;
 };
 
-int with_network(const char *path, int (*work)(void *), void *argument) {
-  if (!path || !*path) return work(argument);
-  int there = open(path, O_RDONLY | O_CLOEXEC), here = open("/proc/self/ns/net", O_RDONLY | O_CLOEXEC), result = -1;
-  if (there >= 0 && here >= 0 && setns(there, CLONE_NEWNET) == 0) {
-    result = work(argument);
-    int saved = errno;
-    setns(here, CLONE_NEWNET);
-    errno = saved;
-  }
-  int saved = errno;
-  if (there >= 0) close(there);
-  if (here >= 0) close(here);
-  errno = saved;
-  return result;
-}
+static void update(struct connection *c);
+static void retry_reading(struct timer *t) { update(t->owner); }
 
-static int make_socket(void *argument) {
-  int *a = argument;
-  return socket(a[0], a[1], 0);
-}
-int socket_in(const char *netns, int domain, int type) {
-  int a[] = {domain, type};
-  return with_network(netns, make_socket, a);
-}
-
+// Ends the stream, which frees `c`, if nothing is left to relay; otherwise chooses the events to wait for.
 static void update(struct connection *c) {
-  if (c->socket.fd <= 0) return;
-  uint32_t events = 0;
-  if (!c->connected || buffer_length(&c->pending)) events |= EPOLLOUT;
-  if (c->connected && !c->output_ended && c->stream->window >= CHUNK && !link_congested()) events |= EPOLLIN;
-  watch_set(&c->socket, events);
+  if (c->output_ended && c->write_error) stream_error(c->stream, c->write_error, "write");
+  else if (c->output_ended && c->shut) stream_result(c->stream, "ok", NULL);
+  else {
+    uint32_t events = !c->connected || buffer_length(&c->pending) ? EPOLLOUT : 0;
+    if (c->connected && !c->output_ended && c->stream->window >= CHUNK) {
+      if (link_congested()) timer_start(&c->retry, 5, retry_reading, c);
+      else events |= EPOLLIN;
+    }
+    watch_set(&c->socket, events);
+  }
 }
 
 static void write_out(struct connection *c) {
@@ -55,6 +43,7 @@ static void write_out(struct connection *c) {
   while (c->connected && buffer_length(&c->pending)) {
     ssize_t n = write(c->socket.fd, c->pending.data + c->pending.start, buffer_length(&c->pending));
     if (n < 0 && errno == EAGAIN) break;
+    if (n < 0 && !c->write_error) c->write_error = errno;
     if (n < 0) n = buffer_length(&c->pending);
     buffer_consume(&c->pending, n);
     taken += n;
@@ -86,16 +75,14 @@ static void ready(struct watch *w, uint32_t events) {
     if (n > 0) stream_data(c->stream, T_DATA, bytes, n);
     else if (n == 0) {
       c->output_ended = true;
-      send_frame(c->stream->id, T_END, NULL, 0);
+      // The kernel reports a reset only once, so after a failed write it reads like a clean end.
+      if (c->write_error != ECONNRESET) send_frame(c->stream->id, T_END, NULL, 0);
     } else if (errno != EAGAIN) {
       stream_error(c->stream, errno, "read");
       return;
     }
   }
-  if ((c->output_ended && c->shut) || (c->output_ended && events & EPOLLHUP)) {
-    stream_result(c->stream, "ok", NULL);
-    return;
-  }
+  if (c->output_ended && events & EPOLLHUP) c->shut = true;
   update(c);
 }
 
@@ -114,18 +101,29 @@ static void finish(struct stream *s) {
   struct connection *c = s->state;
   c->input_ended = true;
   write_out(c);
-  if (c->output_ended && c->shut) stream_result(s, "ok", NULL);
-  else update(c);
+  update(c);
+}
+static void on_control(struct stream *s, const struct list *l) {
+  struct connection *c = s->state;
+  if (!strcmp(l->item[0], "reset") || !c->connected) {
+    reset_on_close(c->socket.fd);
+    stream_error(s, ECANCELED, "closed");
+  } else if (!strcmp(l->item[0], "release")) {
+    c->output_ended = true;
+    timer_start(&c->deadline, LINGER_MS, too_late, c);
+    finish(s);
+  }
 }
 static void on_credit(struct stream *s) { update(s->state); }
 static void on_free(struct stream *s) {
   struct connection *c = s->state;
   timer_cancel(&c->deadline);
+  timer_cancel(&c->retry);
   watch_close(&c->socket);
   buffer_free(&c->pending);
   free(c);
 }
-static const struct operation tcp_operation = {.data = on_data, .end = finish, .credit = on_credit, .free = on_free};
+static const struct operation tcp_operation = {.data = on_data, .end = finish, .control = on_control, .credit = on_credit, .free = on_free};
 
 struct stream *relay_socket(uint32_t id, int fd) {
   struct connection *c = calloc(1, sizeof *c);
@@ -152,21 +150,22 @@ void open_tcp(uint32_t id, const struct list *l) {
     open_local(id, list_get(l, "path"));
     return;
   }
-  const char *host = list_get(l, "host");
-  struct sockaddr_in address = {.sin_family = AF_INET, .sin_port = htons(list_number(l, "port", 0))};
-  if (!host || inet_pton(AF_INET, host, &address.sin_addr) != 1) {
+  const char *host = list_get(l, "host"), *source = list_get(l, "source");
+  struct sockaddr_in address = {.sin_family = AF_INET, .sin_port = htons(list_number(l, "port", 0))}, local = {.sin_family = AF_INET};
+  if (!host || inet_pton(AF_INET, host, &address.sin_addr) != 1 || (source && inet_pton(AF_INET, source, &local.sin_addr) != 1)) {
     stream_error_id(id, EINVAL, "address");
     return;
   }
-  int fd = socket_in(list_get(l, "netns"), AF_INET, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC);
+  int fd = open_socket(l, AF_INET, SOCK_STREAM);
   if (fd < 0) {
     stream_error_id(id, errno, "socket");
     return;
   }
-  if (connect(fd, (struct sockaddr *)&address, sizeof address) < 0 && errno != EINPROGRESS) {
+  bool bind_failed = source && bind(fd, (struct sockaddr *)&local, sizeof local) < 0;
+  if (bind_failed || (connect(fd, (struct sockaddr *)&address, sizeof address) < 0 && errno != EINPROGRESS)) {
     int error = errno;
     close(fd);
-    stream_error_id(id, error, "connect");
+    stream_error_id(id, error, bind_failed ? "bind" : "connect");
     return;
   }
   struct connection *c = calloc(1, sizeof *c);

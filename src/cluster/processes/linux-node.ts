@@ -1,32 +1,49 @@
 // The page's node process: an emulated Linux machine if the image is available, unless it is hollow or a Docker host.
 
-import { startCoreDns } from '../../addons/coredns/index.ts';
-import { startIngressNginx } from '../../addons/ingress-nginx/index.ts';
-import { createV86Node } from '../../cri/v86/index.ts';
+import { hostedPrograms } from '../../addons/programs.ts';
+import type { ContainerHost } from '../../cri/hosted-container.ts';
+import { createV86Node, type V86NodeOptions } from '../../cri/v86/index.ts';
 import { every } from '../../env/clock.ts';
+import type { Env } from '../../env/env.ts';
 import { openIndexedDbDisk } from '../../env/worker/indexeddb-disk.ts';
 import { remoteEmulator } from '../../machine/remote-emulator.ts';
-import { workerNodes } from '../config/config.ts';
+import { type WorkerNode, workerNodes } from '../config/config.ts';
 import { advertiseAddress } from '../config/pki.ts';
-import { apiServerUrl } from '../config/plan.ts';
+import { apiServerUrl, type ClusterPlan } from '../config/plan.ts';
 import { imageDisk } from '../persistence/load-image.ts';
-import { hollowMachine, nodeProcess } from './node.ts';
+import { hollowMachine, type Machine, nodeProcess } from './node.ts';
 
 export const startLinuxNode = nodeProcess(async (env, plan, node, progress, { openEmulator }) => {
   if (node.runtime === 'docker') return (await import('./docker-machine.ts')).openDockerMachine(env, plan, node);
   if (plan.assets === undefined || node.runtime === 'hollow') return hollowMachine(env, plan, node);
   // its thread starts while the image is fetched
   const computer = openEmulator?.();
-  const { runtime, os, machine, ethernet } = await createV86Node(env, {
+  return linuxMachine(env, plan, node, {
     assets: plan.assets,
-    peers: workerNodes(plan.config).map(({ name }) => name),
     progress,
     ...(computer ? { createEmulator: remoteEmulator(() => computer) } : {}),
-    programs: {
-      coredns: (host) => startCoreDns(env, host, apiServerUrl),
-      'ingress-nginx': (host) => void startIngressNginx(env, host, apiServerUrl),
-    },
     blobs: openIndexedDbDisk(imageDisk),
+  });
+});
+
+/** `options` are the parts that differ between a browser and Node.js. */
+export async function linuxMachine(
+  env: Env,
+  plan: ClusterPlan,
+  node: WorkerNode,
+  options: Pick<V86NodeOptions, 'assets' | 'progress' | 'createEmulator' | 'blobs'>,
+): Promise<Machine> {
+  const programs = Object.entries(hostedPrograms).map(([name, { load }]) => [
+    name,
+    async (host: ContainerHost) => {
+      const program = await load();
+      if (!host.signal.aborted) await program(env, host, apiServerUrl);
+    },
+  ]);
+  const { runtime, os, machine, ethernet } = await createV86Node(env, {
+    ...options,
+    peers: workerNodes(plan.config).map(({ name }) => name),
+    programs: Object.fromEntries(programs),
     ...(plan.pki ? { apiServer: { ...advertiseAddress, ...plan.pki.apiServer, server: apiServerUrl } } : {}),
     ...(node.memory ? { memory: node.memory } : {}),
   });
@@ -43,4 +60,4 @@ export const startLinuxNode = nodeProcess(async (env, plan, node, progress, { op
       return machine.stop();
     },
   };
-});
+}

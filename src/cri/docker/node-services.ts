@@ -5,8 +5,9 @@
 
 import type { ContainerHost } from '../hosted-container.ts';
 import type { Duplex } from '../runtime.ts';
-import { openDatagrams } from '../v86/containers/hosted-containers.ts';
-import { acceptConnections } from '../v86/network/connections.ts';
+import { asDuplex } from '../v86/containers/process.ts';
+import { acceptConnections, acceptStreams } from '../v86/network/connections.ts';
+import { openDatagrams } from '../v86/network/datagrams.ts';
 import type { AgentSession } from './agent-session.ts';
 
 /** Ports of the node. */
@@ -32,7 +33,8 @@ export async function openNodeServices({ agent, ended }: AgentSession, services:
   await acceptConnections(agent, ['host', address, 'port', String(port)], signal, take);
   services.dns({
     signal,
-    listen: (each) => openDatagrams(agent, '', each, signal),
-    accept: (each, taker) => acceptConnections(agent, ['port', String(each)], signal, taker),
+    listen: (each) => openDatagrams(agent, each, signal),
+    accept: (each, taker) =>
+      acceptStreams(agent, ['port', String(each)], signal, (stream, info) => taker(asDuplex(stream), info)),
   });
 }

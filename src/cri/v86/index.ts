@@ -1,6 +1,7 @@
 // Assembles a Linux worker node: a v86 machine on the cluster's Ethernet, its container runtime and its NodeOs.
 
 import type { Env } from '../../env/env.ts';
+import { coalesceTimers } from '../../machine/coalesced-timers.ts';
 import type { CreateEmulator } from '../../machine/emulator.ts';
 import { type FetchFile, loadNodeImage, type NodeImage } from '../../machine/image.ts';
 import { Machine } from '../../machine/machine.ts';
@@ -76,12 +77,10 @@ export async function createV86Node(env: Env, options: V86NodeOptions): Promise<
   });
   const podSandboxes = new PodSandboxes(env, machine.agent);
   const runtime = new V86Runtime(
-    env,
-    machine.agent,
+    { env, agent: machine.agent, clock: coalesceTimers(machine.clock), programs: options.programs ?? {} },
     images,
     podSandboxes,
     image.manifest.runtimeVersion,
-    options.programs,
   );
   const os = new V86Os(env, machine, podSandboxes, options.memory);
   if (options.apiServer) openApiGateway(env, machine.agent, images, options.apiServer).catch(() => {}); // the machine stopped

@@ -22,11 +22,11 @@ import type {
   VolumeFile,
 } from '../node-os.ts';
 import { type Duplex, type ExecOptions, type ExecResult, type Process, RuntimeError } from '../runtime.ts';
-import { openDatagrams } from './containers/hosted-containers.ts';
 import { bridge, type PodSandboxes } from './containers/pod-sandboxes.ts';
 import { asProcess, dial, tcpProbe } from './containers/process.ts';
 import { connectionAttemptRules } from './network/connection-attempts.ts';
 import { acceptConnections } from './network/connections.ts';
+import { openDatagrams } from './network/datagrams.ts';
 import { grpcProbe } from './network/grpc-probe.ts';
 import { httpProbe } from './network/http-probe.ts';
 import { applyNftables, runWithInput } from './network/nftables.ts';
@@ -192,7 +192,7 @@ export class V86Os implements NodeOs {
 
   readonly ports: NodePorts = {
     accept: (port, signal, take) => acceptConnections(this.machine.agent, ['port', String(port)], signal, take),
-    listen: (port, signal) => openDatagrams(this.machine.agent, '', port, signal),
+    listen: (port, signal) => openDatagrams(this.machine.agent, port, signal),
   };
 
   async volumePath(

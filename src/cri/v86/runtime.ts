@@ -4,11 +4,10 @@ import type { Env } from '../../env/env.ts';
 import type { Agent } from '../../machine/agent.ts';
 import { AgentError, type AgentStream, errno } from '../../machine/agent-stream.ts';
 import { EventStream } from '../event-stream.ts';
-import { type HostedContainers, hostedContainerLabel } from '../hosted-container.ts';
 import type { ConnectionAttempt, PodInspection, PodInspector } from '../inspection.ts';
 import * as cri from '../runtime.ts';
 import { Containers, logsOf } from './containers/containers.ts';
-import { containerHost } from './containers/hosted-containers.ts';
+import { type HostingNode, startHostedProgram } from './containers/hosted-containers.ts';
 import { inspectPod, readListeners } from './containers/inspect.ts';
 import type { PodSandboxes } from './containers/pod-sandboxes.ts';
 import { asDuplex, asProcess, dialError, logLines } from './containers/process.ts';
@@ -29,23 +28,17 @@ export class V86Runtime implements cri.ContainerRuntime, PodInspector {
   private readonly containers: Containers;
   private readonly stream = new EventStream();
   private readonly crunVersion: string;
-  private readonly hostedContainers: HostedContainers;
+  private readonly node: HostingNode;
 
-  constructor(
-    env: Env,
-    agent: Agent,
-    images: ImageStore,
-    podSandboxes: PodSandboxes,
-    crunVersion: string,
-    hostedContainers: HostedContainers = {},
-  ) {
+  constructor(node: HostingNode, images: ImageStore, podSandboxes: PodSandboxes, crunVersion: string) {
+    const { env, agent } = node;
     this.env = env;
     this.agent = agent;
     this.images = images;
     this.podSandboxes = podSandboxes;
     this.containers = new Containers(env, agent, images, this.stream);
     this.crunVersion = crunVersion;
-    this.hostedContainers = hostedContainers;
+    this.node = node;
   }
 
   async version(): Promise<{ runtimeName: string; runtimeVersion: string }> {
@@ -98,9 +91,7 @@ export class V86Runtime implements cri.ContainerRuntime, PodInspector {
 
   async startContainer(containerId: string): Promise<void> {
     await this.containers.start(containerId);
-    const container = this.containers.find(containerId);
-    const program = this.hostedContainers[container.image.config.Labels?.[hostedContainerLabel] ?? ''];
-    await program?.(containerHost(this.agent, container));
+    await startHostedProgram(this.node, this.containers.find(containerId));
   }
 
   async stopContainer(containerId: string, timeoutSeconds: number): Promise<void> {

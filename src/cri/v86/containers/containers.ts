@@ -40,6 +40,10 @@ export interface Container {
   /** Resolves when the process is gone. */
   ended?: Promise<void>;
   killed: boolean;
+  /** Replaces the stop signal for a hosted program. */
+  terminate?: () => void;
+  /** The code with which a hosted program exited; its placeholder process is killed. */
+  programExitCode?: number;
 }
 
 const signals: Record<string, number> = {
@@ -286,7 +290,10 @@ export class Containers {
       pid: status.pid,
     });
     container.ended = stream.result.then(
-      (end) => this.exited(container, exitCodeOf(end), Number(end.get('signal') ?? 0), end.get('oom') === '1'),
+      (end) =>
+        container.programExitCode !== undefined
+          ? this.exited(container, container.programExitCode, 0, false)
+          : this.exited(container, exitCodeOf(end), Number(end.get('signal') ?? 0), end.get('oom') === '1'),
       () => this.exited(container, 137, 9, false),
     );
   }
@@ -323,8 +330,11 @@ export class Containers {
       const { clock } = this.env;
       const signal = signalNumber(container.config.stopSignal ?? container.image.config.StopSignal);
       const end = clock.now() + timeoutSeconds * 1000;
-      await waitForSignalHandler({ agent: this.agent, clock }, container.status, signal, end - timeoutSeconds * 500);
-      container.stream?.control('signal', 'number', String(signal));
+      if (container.terminate) container.terminate();
+      else {
+        await waitForSignalHandler({ agent: this.agent, clock }, container.status, signal, end - timeoutSeconds * 500);
+        container.stream?.control('signal', 'number', String(signal));
+      }
       let cancel = () => {};
       const late = new Promise<void>((resolve) => {
         cancel = clock.after(Math.max(0, end - clock.now()), resolve);

@@ -1,27 +1,112 @@
-// Gives a container that is implemented in the page access to its pod's ports, its files and its log.
+// Runs the program of a hosted container on a v86 node, and implements its ContainerHost.
 
+import type { Clock } from '../../../env/clock.ts';
+import type { Env } from '../../../env/env.ts';
+import { onAbort } from '../../../lib/async/on-abort.ts';
+import { messageOf } from '../../../lib/errors.ts';
 import type { Agent } from '../../../machine/agent.ts';
-import type { ContainerHost, Datagram, DatagramPort } from '../../hosted-container.ts';
-import { acceptConnections } from '../network/connections.ts';
+import { type ContainerHost, type HostedContainers, hostedContainerLabel } from '../../hosted-container.ts';
+import { containerSockets } from '../network/container-sockets.ts';
+import { openDatagrams } from '../network/datagrams.ts';
 import type { Container } from './containers.ts';
-import { containerCommand } from './spec.ts';
+import { containerCommand, containerEnvironment } from './spec.ts';
 
 const encoder = new TextEncoder();
 const decoder = new TextDecoder();
-const head = 8;
 
-/** The host of a container that runs. */
-export function containerHost(agent: Agent, container: Container): ContainerHost {
-  const { podSandbox } = container;
+/** The entrypoint of the images in images/containers/hosted. It only sleeps. */
+const placeholder = '/usr/local/bin/hosted-program';
+
+/** Each `consume` call is a process in the guest, and holds one of the agent's descriptors while it works. */
+const maxConsumers = 200;
+
+export interface HostingNode {
+  env: Env;
+  agent: Agent;
+  /** The guest's time. */
+  clock: Clock;
+  programs: HostedContainers;
+}
+
+/** Starts the program that the image of a running container names, if any. Resolves when it has started or ended. */
+export async function startHostedProgram(node: HostingNode, container: Container): Promise<void> {
+  const image = container.image.config;
+  const name = image.Labels?.[hostedContainerLabel] ?? '';
+  const hasPlaceholder = image.Entrypoint?.[0] === placeholder;
+  // As with any image, a pod's `command` runs instead of the image's program.
+  if (hasPlaceholder && containerCommand(container.config, image)[0] !== placeholder) return;
+  const program = Object.hasOwn(node.programs, name) ? node.programs[name] : undefined;
+  if (!program && !hasPlaceholder) return;
+  const host = containerHost(node, container);
+  if (hasPlaceholder) container.terminate = () => host.exit(0);
+  try {
+    if (!program) throw new Error(`this node has no hosted program "${name}"`);
+    await Promise.race([program(host), container.ended]);
+  } catch (error) {
+    fail(host, error);
+  }
+}
+
+function fail(host: ContainerHost, error: unknown): void {
+  host.log(messageOf(error));
+  host.exit(1);
+}
+
+function containerHost({ env, agent, clock }: HostingNode, container: Container): ContainerHost {
+  const { podSandbox, config, image, user } = container;
+  const { name, namespace, uid } = podSandbox.config.metadata;
   const ended = new AbortController();
+  const { signal } = ended;
   void container.ended?.then(() => ended.abort());
   const netns = podSandbox.config.hostNetwork ? '' : `${podSandbox.directory}/net`;
-  return {
-    namespace: podSandbox.config.metadata.namespace,
-    command: containerCommand(container.config, container.image.config),
-    signal: ended.signal,
-    listen: (port) => openDatagrams(agent, netns, port, ended.signal),
-    accept: (port, take) => acceptConnections(agent, ['port', String(port), 'netns', netns], ended.signal, take),
+  const socketKeys = ['netns', netns, 'uid', String(user.uid), 'gid', String(user.gid)];
+  const variables = containerEnvironment(config, image.config, podSandbox.hostname);
+  const epoch = env.clock.now() - clock.now();
+  const drains: (() => Promise<void>)[] = [];
+  let consumers = 0;
+  const host: ContainerHost = {
+    namespace,
+    pod: { name, uid, ip: podSandbox.status.ip, nodeName: env.name },
+    container: config.metadata.name,
+    command: containerCommand(config, image.config),
+    env: Object.fromEntries(variables.map((variable) => variable.split(/=(.*)/s))),
+    clock: { now: () => epoch + clock.now(), after: clock.after },
+    signal,
+    onTerminate(drain) {
+      drains.push(drain);
+      container.terminate = () => {
+        container.terminate = () => {};
+        Promise.all(drains.map(async (each) => each())).then(
+          () => host.exit(0),
+          (error) => fail(host, error),
+        );
+      };
+    },
+    exit(code) {
+      if (signal.aborted || container.killed) return;
+      container.programExitCode = code & 0xff;
+      ended.abort();
+      container.stream?.control('kill');
+    },
+    ...containerSockets(agent, socketKeys, signal),
+    listen: (port) => openDatagrams(agent, port, signal, socketKeys),
+    async resolve(hostname) {
+      const { resolveName } = await import('../network/resolver.ts');
+      const openPort = (until: AbortSignal) => openDatagrams(agent, 0, until, socketKeys);
+      return resolveName({ clock, random: env.random, signal, files: await resolverFiles(), openPort }, hostname);
+    },
+    async consume({ cpuMilliseconds, memoryBytes }, until) {
+      if (consumers >= maxConsumers) throw new Error('fork: resource temporarily unavailable');
+      consumers++;
+      const amounts = ['cpu', String(Math.ceil(cpuMilliseconds * 1000)), 'bytes', String(Math.ceil(memoryBytes))];
+      const stream = agent.open(['consume', 'cgroup', container.cgroup, ...amounts], true);
+      const subscriptions = [signal, until].map((each) => onAbort(each, () => stream.close()));
+      stream.result.catch(() => {
+        consumers--;
+        for (const unsubscribe of subscriptions) unsubscribe();
+      });
+      await stream.started;
+    },
     async read(path) {
       const [content] = await agent.read([nodePathOf(container, path)]);
       return content && decoder.decode(content);
@@ -47,6 +132,12 @@ export function containerHost(agent: Agent, container: Container): ContainerHost
     kill: (number) => container.stream?.control('signal', 'number', String(number)),
     log: (line) => void container.stream?.write(encoder.encode(`${line}\n`)),
   };
+  async function resolverFiles() {
+    const files = await agent.read(['hosts', 'resolv.conf'].map((file) => `${podSandbox.directory}/${file}`));
+    const [hosts = '', resolvConf = ''] = files.map((content) => decoder.decode(content));
+    return { hosts, resolvConf };
+  }
+  return host;
 }
 
 /** Where the node has a file of a container: below the mount it is in, else in the container's own files. */
@@ -55,53 +146,4 @@ export function nodePathOf({ config, bundle }: Container, path: string): string 
     .filter(({ containerPath }) => path === containerPath || path.startsWith(`${containerPath}/`))
     .sort((a, b) => b.containerPath.length - a.containerPath.length)[0];
   return mount ? mount.hostPath + path.slice(mount.containerPath.length) : `${bundle}/rootfs${path}`;
-}
-
-/** A UDP port in a network of the node's ("": the agent's own), until `signal` aborts. Rejects if it is taken. */
-export async function openDatagrams(
-  agent: Agent,
-  netns: string,
-  port: number,
-  signal: AbortSignal,
-): Promise<DatagramPort> {
-  const stream = agent.open(['datagrams', 'port', String(port), 'netns', netns], true);
-  await stream.started;
-  const close = () => stream.close();
-  if (signal.aborted) close();
-  else signal.addEventListener('abort', close, { once: true });
-  return {
-    received: receive(stream.stdout),
-    send: (datagram) => void stream.write(encode(datagram)),
-  };
-}
-
-function encode({ address, port, payload }: Datagram): Uint8Array {
-  const record = new Uint8Array(head + payload.length);
-  const view = new DataView(record.buffer);
-  view.setUint16(0, payload.length, true);
-  record.set(address.split('.').map(Number), 2);
-  view.setUint16(6, port);
-  record.set(payload, head);
-  return record;
-}
-
-async function* receive(stream: ReadableStream<Uint8Array>): AsyncGenerator<Datagram> {
-  const reader = stream.getReader();
-  let rest = new Uint8Array();
-  for (;;) {
-    const { done, value } = await reader.read();
-    if (done) return;
-    const bytes = new Uint8Array(rest.length + value.length);
-    bytes.set(rest);
-    bytes.set(value, rest.length);
-    const view = new DataView(bytes.buffer);
-    let at = 0;
-    while (bytes.length - at >= head && bytes.length - at >= head + view.getUint16(at, true)) {
-      const length = view.getUint16(at, true);
-      const address = bytes.subarray(at + 2, at + 6).join('.');
-      yield { address, port: view.getUint16(at + 6), payload: bytes.slice(at + head, at + head + length) };
-      at += head + length;
-    }
-    rest = bytes.slice(at);
-  }
 }

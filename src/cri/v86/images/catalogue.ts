@@ -54,7 +54,7 @@ const numbers = (version: string) => version.split('.').map(Number);
 
 /** Builds on another base, for another use, of another day: the same program. */
 const variant =
-  /^(?:alpine|slim|perl|otel|debian|ubuntu|wheezy|jessie|stretch|buster|bullseye|bookworm|trixie|trusty|xenial|bionic|focal|jammy|noble|resolute|apache|cli|fpm|zts|php|glibc|musl|uclibc|stable|mainline|latest|lts|edge|current|oracle|oraclelinux|ubi|argon|boron|carbon|dubnium|erbium|fermium|gallium|hydrogen|iron|jod|amd|blue|green|purple|linux|minimal|full|standard|[a-z]{0,2})[\d.]*$/;
+  /^(?:alpine|slim|perl|otel|debian|ubuntu|wheezy|jessie|stretch|buster|bullseye|bookworm|trixie|trusty|xenial|bionic|focal|jammy|noble|resolute|apache|cli|fpm|zts|php|glibc|musl|uclibc|stable|mainline|latest|lts|edge|current|oracle|oraclelinux|ubi|argon|boron|carbon|dubnium|erbium|fermium|gallium|hydrogen|iron|jod|amd|blue|green|purple|linux|minimal|full|standard|g[\da-f]{7,}|[a-z]{0,2})[\d.]*$/;
 
 /** The version that a tag names ("1.18.0" of "1.18.0-alpine", "" of "alpine"), or undefined if the tag follows no known form. `own`: variants of this image alone. */
 export function versionInTag(tag: string, own: string[] = []): string | undefined {

@@ -1,21 +1,39 @@
 // Listens on a node's TCP ports and handles the connections in the page.
 
 import type { Agent } from '../../../machine/agent.ts';
+import type { AgentStream } from '../../../machine/agent-stream.ts';
+import type { ConnectionInfo, SocketAddress } from '../../hosted-container.ts';
 import type { Duplex } from '../../runtime.ts';
 import { asDuplex } from '../containers/process.ts';
 
 /** `where`: keys of the agent's "listen". Resolves once the port is open, until `signal` aborts; rejects if it is taken. */
-export async function acceptConnections(
+export function acceptConnections(
   agent: Agent,
   where: readonly string[],
   signal: AbortSignal,
   take: (connection: Duplex, client: string) => void,
 ): Promise<void> {
-  await listenOn(agent, where, signal, async (socket) => {
+  return acceptStreams(agent, where, signal, (stream, { source }) => take(asDuplex(stream), source.ip));
+}
+
+/** Like `acceptConnections`, with each connection's agent stream and addresses. */
+export function acceptStreams(
+  agent: Agent,
+  where: readonly string[],
+  signal: AbortSignal,
+  take: (stream: AgentStream, info: ConnectionInfo) => void,
+): Promise<void> {
+  return listenOn(agent, where, signal, async (socket) => {
     const stream = agent.open(['accepted', 'socket', String(socket)], true);
     const facts = await stream.started.catch(() => undefined);
-    if (facts) take(asDuplex(stream), facts.get('client') ?? '');
+    if (facts)
+      take(stream, { source: parseAddress(facts.get('source')), destination: parseAddress(facts.get('destination')) });
   });
+}
+
+function parseAddress(text = ''): SocketAddress {
+  const [ip = '', port = 0] = text.split(':');
+  return { ip, port: Number(port) };
 }
 
 /** Opens a port for a program that is not started yet: resolves with its socket when the first client waits there. */

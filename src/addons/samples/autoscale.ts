@@ -1,0 +1,65 @@
+// A stand-in for Knative's autoscale-go. The query sets the load of each request: `sleep` (ms), `prime` (finds the
+// largest prime below it) and `bloat` (MiB).
+
+import type { ContainerHost } from '../../cri/hosted-container.ts';
+import { sleep } from '../../env/clock.ts';
+import { onAbort } from '../../lib/async/on-abort.ts';
+import type { Program } from '../addon.ts';
+import { HttpError, queryOf, textResponse } from '../http/message.ts';
+import { type ServerRequest, serveHttp } from '../http/server.ts';
+
+/** The original sieves every number below `prime`. We find the result directly, and use CPU time at this rate. */
+const sievedPerMillisecond = 40_000;
+
+export const runAutoscale: Program = async (_, host) => {
+  await serveHttp(host, Number(host.env.PORT || 8080), (request) => respond(host, request));
+};
+
+async function respond(host: ContainerHost, request: ServerRequest) {
+  const query = queryOf(request);
+  const [delay, limit, mebibytes] = [parameter(query, 'sleep'), parameter(query, 'prime'), parameter(query, 'bloat')];
+  const finished = new AbortController();
+  const { signal } = finished;
+  onAbort(request.signal, () => finished.abort(request.signal.reason));
+
+  async function work(): Promise<string> {
+    const cpuMilliseconds = limit / sievedPerMillisecond;
+    if (host.consume) await host.consume({ cpuMilliseconds, memoryBytes: mebibytes * 2 ** 20 }, signal);
+    else await sleep(host.clock, cpuMilliseconds, signal);
+    return (mebibytes ? `Allocated ${mebibytes} Mb of memory.\n` : '') + (limit ? describePrime(limit) : '');
+  }
+
+  async function wait(): Promise<string> {
+    const start = host.clock.now();
+    await sleep(host.clock, delay, signal);
+    return `Slept for ${(host.clock.now() - start).toFixed(2)} milliseconds.\n`;
+  }
+
+  try {
+    const parts = await Promise.all([limit || mebibytes ? work() : '', delay ? wait() : '']);
+    return textResponse(200, parts.join(''));
+  } finally {
+    finished.abort();
+  }
+}
+
+function parameter(query: URLSearchParams, name: string): number {
+  const text = query.get(name) || '0';
+  const invalid = (reason: string) => new HttpError(400, `strconv.Atoi: parsing ${JSON.stringify(text)}: ${reason}`);
+  if (!/^[+-]?\d+$/.test(text)) throw invalid('invalid syntax');
+  const value = Number(text);
+  if (value >= 2 ** 31) throw invalid('value out of range');
+  if (value < 0) throw new HttpError(400, `${name} must not be negative`);
+  return value;
+}
+
+function describePrime(limit: number): string {
+  for (let candidate = limit - 1; candidate >= 2; candidate--)
+    if (isPrime(candidate)) return `The largest prime less than ${limit} is ${candidate}.\n`;
+  return `There are no primes smaller than ${limit}.\n`;
+}
+
+function isPrime(number: number): boolean {
+  for (let divisor = 2; divisor * divisor <= number; divisor++) if (number % divisor === 0) return false;
+  return true;
+}

@@ -1,0 +1,33 @@
+// An in-process cluster whose nodes are v86 machines, as in the page but without a browser. It runs in real time.
+
+import type { ClusterConfig } from '../../../src/cluster/config/config.ts';
+import { makePki } from '../../../src/cluster/config/pki.ts';
+import { makeCredentials } from '../../../src/cluster/config/plan.ts';
+import { InProcessCluster } from '../../../src/cluster/in-process/in-process-cluster.ts';
+import { createNodeHost } from '../../../src/cluster/in-process/node-host.ts';
+import { linuxMachine } from '../../../src/cluster/processes/linux-node.ts';
+import { nodeProcess } from '../../../src/cluster/processes/node.ts';
+import { createMemoryDisks } from '../../../src/env/simulated/memory-disk.ts';
+import { systemRandom } from '../../../src/env/system-random.ts';
+import { onAbort } from '../../../src/lib/async/on-abort.ts';
+import { fetchPublic } from '../../../src/machine/testing/image.ts';
+
+export async function startLinuxCluster(config: ClusterConfig): Promise<InProcessCluster> {
+  const disks = createMemoryDisks();
+  const cluster = new InProcessCluster(
+    {
+      config,
+      credentials: makeCredentials(config, systemRandom),
+      pki: await makePki(config, Date.now()),
+      addons: true,
+    },
+    (events) => createNodeHost(events, (name) => disks.open(name)),
+  );
+  cluster.starters.node = nodeProcess(async (env, plan, node, progress, { killed }) => {
+    const machine = await linuxMachine(env, plan, node, { assets: fetchPublic, progress });
+    // There is no worker whose termination would end the emulator.
+    if (killed) onAbort(killed, () => void machine.stop());
+    return machine;
+  });
+  return cluster.startAll();
+}
