@@ -160,5 +160,7 @@ it('lists the packages, firmware and static libraries of a site only if it was b
   write('images/recipe', inputsHash());
   const { binaries, sources } = inventoryOf(directory);
   expect(binaries).toEqual([kernel, nginx]);
-  expect(new Set(sources.map(({ name }) => name))).toEqual(new Set(['busybox', 'gcc-12', 'glibc', 'musl', 'seabios']));
+  expect(new Set(sources.map(({ name }) => name))).toEqual(
+    new Set(['busybox', 'gcc-12', 'glibc', 'mbedtls', 'musl', 'seabios', 'wasi-libc']),
+  );
 });

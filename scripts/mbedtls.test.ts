@@ -1,0 +1,7 @@
+import { expect, it } from 'vitest';
+import { madeFrom } from '../src/lib/tls/mbedtls/program.ts';
+import { sourceHash } from './mbedtls.ts';
+
+it('Mbed TLS was compiled from the current binding and configuration (if not: npm run mbedtls)', () => {
+  expect(madeFrom).toBe(sourceHash());
+});
