@@ -1,10 +1,10 @@
 // How an API server is set up. Names follow kube-apiserver's flags where there is one.
 
 import type { EtcdClient } from '../etcd/client/types.ts';
+import type { Connection } from '../lib/http/http1-client.ts';
 import type { AdmissionConfiguration } from './admission/configuration.ts';
 import type { Certified, StaticToken } from './auth/authenticator.ts';
 import type { HistoryLimits } from './storage/history.ts';
-import type { Connection } from './streams/http1.ts';
 
 /** A component of the control plane, and where it says how it is. */
 export interface ComponentServer {

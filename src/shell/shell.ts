@@ -41,7 +41,7 @@ const all: Record<string, ShellCommand> = {
   curl: web('curl'),
   wget: web('wget'),
   jq: async (args, run) => (await import('./commands/jq/command.ts')).jq(args, run),
-  openssl: async (args, run) => (await import('./commands/openssl.ts')).openssl(args, run),
+  openssl: async (args, run) => (await import('./commands/openssl/openssl.ts')).openssl(args, run),
   why: async (args, run) => (await import('./commands/why.ts')).why(args, run),
   kubectl,
   k: kubectl,

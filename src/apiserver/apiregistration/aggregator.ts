@@ -6,11 +6,11 @@ import type { APIService } from '../../api/generated/types.ts';
 import { newServiceUnavailable } from '../../api/status.ts';
 import { textOfBase64 } from '../../lib/encoding/base64.ts';
 import { messageOf } from '../../lib/errors.ts';
+import { exchangeHttp } from '../../lib/http/http1-client.ts';
 import { readBody } from '../request/body.ts';
 import type { RequestContext } from '../request/context.ts';
 import type { Core } from '../server/core.ts';
 import { dialFrom, secured } from '../streams/dial.ts';
-import { exchangeHttp } from '../streams/http1.ts';
 import { headersFor, pickEndpoint } from '../subresources/proxy.ts';
 import { group } from './objects.ts';
 

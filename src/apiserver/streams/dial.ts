@@ -1,9 +1,9 @@
 // A raw TCP connection out of a node, through its kubelet's /dial.
 
 import { channelStreamType, channels, decodeFrames, encodeFrame } from '../../lib/http/channel-stream.ts';
+import type { Connection } from '../../lib/http/http1-client.ts';
 import type { RequestContext } from '../request/context.ts';
 import type { Core } from '../server/core.ts';
-import type { Connection } from './http1.ts';
 import { askKubelet, passOn } from './kubelet.ts';
 
 /** Connects from `node` to `host:port`, until the client goes or `signal` says so. Throws InternalError, ServiceUnavailable. */

@@ -5,13 +5,13 @@ import { newBadRequest, newServiceUnavailable } from '../../api/status.ts';
 import { unwrap, visitorHeader, wrap, wrappedHeaders } from '../../api/visitor.ts';
 import { randomInt } from '../../env/random.ts';
 import { channelStreamType } from '../../lib/http/channel-stream.ts';
+import { exchangeHttp } from '../../lib/http/http1-client.ts';
 import { certificateHeader } from '../auth/authenticator.ts';
 import type { Served } from '../registry/served.ts';
 import { readBody } from '../request/body.ts';
 import type { RequestContext } from '../request/context.ts';
 import type { Core, SpecialHandler } from '../server/core.ts';
 import { dialFrom } from '../streams/dial.ts';
-import { exchangeHttp } from '../streams/http1.ts';
 import { askKubelet, connectStream } from '../streams/kubelet.ts';
 import { admitConnect } from './admission.ts';
 

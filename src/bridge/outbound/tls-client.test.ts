@@ -3,9 +3,9 @@ import { createServer } from 'node:https';
 import { type AddressInfo, connect } from 'node:net';
 import { Duplex } from 'node:stream';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { type Connection, exchangeHttp } from '../../apiserver/streams/http1.ts';
 import { type Authority, openAuthority } from '../../controllers/certificates/authority.ts';
 import { realNow } from '../../env/scaled-clock.ts';
+import { type Connection, exchangeHttp } from '../../lib/http/http1-client.ts';
 import { fetchWithCa, secureConnection } from './tls-client.ts';
 
 const serverName = 'hook.default.svc';

@@ -5,7 +5,7 @@
 
 import { Duplex } from 'node:stream';
 import { connect, type TLSSocket } from 'node:tls';
-import { type Connection, exchangeHttp } from '../../apiserver/streams/http1.ts';
+import { type Connection, exchangeHttp } from '../../lib/http/http1-client.ts';
 
 export interface TlsTrust {
   /** The name that the server's certificate must have. */

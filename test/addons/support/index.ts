@@ -3,7 +3,6 @@
 
 import type { Addon } from '../../../src/addons/addon.ts';
 import type { Node } from '../../../src/api/generated/types.ts';
-import { exchangeHttp } from '../../../src/apiserver/streams/http1.ts';
 import { type ClusterConfig, defaultClusterConfig, workerNodes } from '../../../src/cluster/config/config.ts';
 import { makeCredentials } from '../../../src/cluster/config/plan.ts';
 import { type InProcessCluster, SimulatedCluster } from '../../../src/cluster/in-process/in-process-cluster.ts';
@@ -13,6 +12,7 @@ import { sleep } from '../../../src/env/clock.ts';
 import { seededRandom } from '../../../src/env/random.ts';
 import { createMemoryDisks } from '../../../src/env/simulated/memory-disk.ts';
 import { openChannelConnection } from '../../../src/lib/http/channel-connection.ts';
+import { exchangeHttp } from '../../../src/lib/http/http1-client.ts';
 import { openTerminal } from './terminal.ts';
 import { realTime, type Time, virtualTime } from './time.ts';
 

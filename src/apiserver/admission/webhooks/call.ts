@@ -6,9 +6,9 @@
 import type { Status } from '../../../api/generated/types.ts';
 import { randomUuid } from '../../../env/random.ts';
 import { textOfBase64 } from '../../../lib/encoding/base64.ts';
+import { exchangeHttp } from '../../../lib/http/http1-client.ts';
 import type { Core } from '../../server/core.ts';
 import { dialFrom, secured } from '../../streams/dial.ts';
-import { exchangeHttp } from '../../streams/http1.ts';
 import { pickEndpoint } from '../../subresources/proxy.ts';
 import type { AdmissionAttributes } from '../admission.ts';
 import { admissionRequest } from '../expressions.ts';

@@ -1,7 +1,7 @@
 // One exchange over a connection that may break at any moment.
 
 import { expect, test } from 'vitest';
-import { exchangeHttp } from './http1.ts';
+import { exchangeHttp } from './http1-client.ts';
 
 const request = { method: 'POST', path: '/a', headers: new Headers({ host: 'a' }), body: new Uint8Array([49]) };
 /** Takes nothing that is written, as a connection that was never made. */

@@ -2,7 +2,7 @@
 //
 // Invariants: header and chunk sizes are bounded; a response without length and without chunks ends with the connection; a body is never held whole.
 
-import { ByteReader, readChunkedBody, readFixedBody, readHeaders } from '../../lib/http/http1-reader.ts';
+import { ByteReader, readChunkedBody, readFixedBody, readHeaders } from './http1-reader.ts';
 
 const encoder = new TextEncoder();
 
