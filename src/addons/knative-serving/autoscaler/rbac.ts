@@ -6,7 +6,7 @@ const read = ['get', 'list', 'watch'];
 const write = [...read, 'create', 'update', 'patch', 'delete'];
 
 export const autoscalerRules: PolicyRule[] = [
-  { apiGroups: [''], resources: ['configmaps', 'pods'], verbs: read },
+  { apiGroups: [''], resources: ['configmaps'], verbs: read },
   { apiGroups: [''], resources: ['services', 'endpoints'], verbs: write },
   { apiGroups: [''], resources: ['events'], verbs: ['create', 'update', 'patch'] },
   { apiGroups: ['apps'], resources: ['deployments'], verbs: [...read, 'patch'] },
@@ -20,6 +20,6 @@ export const autoscalerRules: PolicyRule[] = [
 ];
 
 export const activatorRules: PolicyRule[] = [
-  { apiGroups: [''], resources: ['services', 'endpoints'], verbs: read },
+  { apiGroups: [''], resources: ['endpoints'], verbs: read },
   { apiGroups: ['serving.knative.dev'], resources: ['revisions'], verbs: read },
 ];

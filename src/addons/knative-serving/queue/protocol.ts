@@ -22,8 +22,18 @@ export interface Stat {
 }
 
 /** What an activator posts to the autoscaler. */
-export interface StatMessage {
+export interface StatMessage extends Stat {
   pod: string;
-  /** By "namespace/revision". */
-  stats: Record<string, Stat>;
+  /** "namespace/name" */
+  revision: string;
 }
+
+/** What the autoscaler scrapes from queue-proxy. */
+export interface PodStats {
+  direct: Stat;
+  /** Requests that came through the activator, which reports them itself. */
+  proxied: Stat;
+}
+
+export const isStat = (stat: Stat | null | undefined): boolean =>
+  [stat?.concurrency, stat?.rps].every((value) => typeof value === 'number' && value >= 0 && value < 2 ** 31);

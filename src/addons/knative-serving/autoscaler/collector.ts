@@ -1,0 +1,89 @@
+// Combines a Revision's current load from activator reports and queue-proxy scrapes. Upstream: pkg/autoscaler/metrics.
+//
+// Each source's latest value holds until the next arrives. In a fast-forward, cluster seconds pass faster than the
+// network can deliver reports, and the gaps must not look like an absence of traffic.
+
+import type { Clock } from '../../../env/clock.ts';
+import { messageOf } from '../../../lib/errors.ts';
+import type { Stat } from '../queue/protocol.ts';
+
+const reportLifetimeMs = 5000;
+/** For pods whose requests all come through the activator. */
+const slowScrapeIntervalMs = 10_000;
+const maxActivators = 100;
+
+export interface CollectorOptions {
+  clusterClock: Clock;
+  trafficClock: Clock;
+  /** The load of a pod that did not come through an activator. */
+  scrape(ip: string): Promise<Stat>;
+}
+
+interface PodSource {
+  stat?: Stat;
+  error?: string;
+  scraping: boolean;
+  scrapedAt: number;
+}
+
+export class Collector {
+  readonly #options: CollectorOptions;
+  readonly #activators = new Map<string, { stat: Stat; unread?: Stat; expired(): boolean }>();
+  #pods = new Map<string, PodSource>();
+
+  constructor(options: CollectorOptions) {
+    this.#options = options;
+  }
+
+  /** Set while every pod fails to be scraped. */
+  get error(): string | undefined {
+    const pods = [...this.#pods.values()];
+    return pods.every(({ error }) => error) ? pods[0]?.error : undefined;
+  }
+
+  report(activator: string, stat: Stat): void {
+    const previous = this.#activators.get(activator);
+    if (!previous && this.#activators.size >= maxActivators) return;
+    // A report expires only when it is old on both clocks, so it survives both a pause and a fast-forward.
+    const received = [this.#options.clusterClock, this.#options.trafficClock].map((clock) => ({
+      clock,
+      at: clock.now(),
+    }));
+    this.#activators.set(activator, {
+      stat,
+      unread: stat.concurrency > 0 ? stat : previous?.unread,
+      expired: () => received.every(({ clock, at }) => clock.now() - at > reportLifetimeMs),
+    });
+  }
+
+  /** Starts the scrapes that are due. */
+  scrape(ips: readonly string[], behindActivator: boolean): void {
+    const now = this.#options.trafficClock.now();
+    this.#pods = new Map(ips.map((ip) => [ip, this.#pods.get(ip) ?? { scraping: false, scrapedAt: 0 }]));
+    for (const [ip, pod] of this.#pods) {
+      const quiet = behindActivator && pod.stat?.concurrency === 0;
+      if (pod.scraping || (quiet && now - pod.scrapedAt < slowScrapeIntervalMs)) continue;
+      pod.scraping = true;
+      const done = (stat?: Stat, error?: string) =>
+        Object.assign(pod, { stat, error, scraping: false, scrapedAt: now });
+      this.#options.scrape(ip).then(done, (error) => done(undefined, messageOf(error)));
+    }
+  }
+
+  /** The total load, or undefined if it is unknown. Pods that could not be scraped count as the average of the rest. */
+  sample(): Stat | undefined {
+    const total = { concurrency: 0, rps: 0 };
+    const add = (stat: Stat, weight = 1) => {
+      total.concurrency += stat.concurrency * weight;
+      total.rps += stat.rps * weight;
+    };
+    for (const [name, source] of this.#activators) {
+      if (source.expired()) this.#activators.delete(name);
+      else add(source.unread ?? source.stat);
+      source.unread = undefined;
+    }
+    const scraped = [...this.#pods.values()].flatMap(({ stat }) => stat ?? []);
+    for (const stat of scraped) add(stat, this.#pods.size / scraped.length);
+    return this.#pods.size > 0 && scraped.length === 0 && total.concurrency === 0 ? undefined : total;
+  }
+}

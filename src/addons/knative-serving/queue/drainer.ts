@@ -1,0 +1,25 @@
+// Keeps a terminating proxy serving until requests stop arriving, because its clients learn of the termination later.
+// Upstream: knative.dev/pkg/network/handlers Drainer.
+
+import { type Clock, sleep } from '../../../env/clock.ts';
+
+export class Drainer {
+  draining = false;
+  readonly #clock: Clock;
+  #lastRequest = 0;
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+  }
+
+  recordRequest(): void {
+    this.#lastRequest = this.#clock.now();
+  }
+
+  /** Resolves once no request has arrived for `quietMs`, counted from this call at the earliest. */
+  async drain(quietMs: number, signal: AbortSignal): Promise<void> {
+    this.draining = true;
+    for (let left = quietMs; left >= 1; left = this.#lastRequest + quietMs - this.#clock.now())
+      await sleep(this.#clock, left, signal);
+  }
+}
