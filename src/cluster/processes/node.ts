@@ -1,7 +1,7 @@
 // The process of one node: its kubelet, its kube-proxy and its machine.
 
 import type { Addon } from '../../addons/addon.ts';
-import { addons } from '../../addons/registry.ts';
+import { hostedPrograms } from '../../addons/programs.ts';
 import { createHollowNode } from '../../cri/hollow/index.ts';
 import { imageRepository, parseImageReference } from '../../cri/image-reference.ts';
 import type { NodeOs } from '../../cri/node-os.ts';
@@ -99,8 +99,6 @@ export function nodeProcess(
 
 type Programs = NonNullable<Addon['programs']>;
 
-const addonPrograms: Programs = Object.assign({}, ...addons.map(({ programs }) => programs));
-
 const repositoryOf = memoize((image) => {
   const reference = parseImageReference(image);
   return 'error' in reference ? image : imageRepository(reference);
@@ -115,7 +113,7 @@ export function hollowMachine(env: Env, plan: ClusterPlan, node: WorkerNode, ext
     hosting: {
       nodeIp: node.ip,
       programFor(image) {
-        const entry = Object.values({ ...addonPrograms, ...extraPrograms }).find(({ images }) =>
+        const entry = Object.values({ ...hostedPrograms, ...extraPrograms }).find(({ images }) =>
           images.some((each) => repositoryOf(each) === repositoryOf(image)),
         );
         if (!entry) return undefined;
