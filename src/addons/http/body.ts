@@ -125,3 +125,24 @@ export function onResponseEnd(
   onEnd('complete');
   return response;
 }
+
+/** Returns the bytes of a stream that ends within `limit`, or else an equivalent stream. */
+export async function bufferBody(stream: ByteStream, limit: number): Promise<Body> {
+  const reader = stream.getReader();
+  const chunks: Uint8Array[] = [];
+  for (let size = 0; size <= limit; ) {
+    const { done, value } = await reader.read();
+    if (done) return concat(chunks);
+    chunks.push(value);
+    size += value.length;
+  }
+  return new ReadableStream({
+    start: (controller) => controller.enqueue(concat(chunks.splice(0))),
+    async pull(controller) {
+      const { done, value } = await reader.read();
+      if (done) controller.close();
+      else controller.enqueue(value);
+    },
+    cancel: (reason) => reader.cancel(reason),
+  });
+}

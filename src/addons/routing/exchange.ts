@@ -1,0 +1,99 @@
+// The state of one request in a proxy: its route, timeouts and record.
+
+import type { Cancel, Clock } from '../../env/clock.ts';
+import { onAbort } from '../../lib/async/on-abort.ts';
+import { HttpError, type HttpResponse } from '../http/message.ts';
+import type { ServerRequest } from '../http/server.ts';
+import type { Backend, Listener, Route } from './model.ts';
+import type { RequestRecord, ResponseFlag } from './request-record.ts';
+
+/** Thrown to make the proxy itself respond. The message is the body. */
+export class LocalReply extends HttpError {
+  readonly details: string;
+  readonly flag: ResponseFlag | undefined;
+
+  constructor(status: number, body: string, details: string, flag?: ResponseFlag) {
+    super(status, body);
+    this.details = details;
+    this.flag = flag;
+  }
+}
+
+/** Runs after route selection. It may change the request or the response, respond itself or throw a LocalReply. */
+export type ProxyFilter = (exchange: Exchange, next: () => Promise<HttpResponse>) => Promise<HttpResponse>;
+
+export class Exchange {
+  readonly listener: Listener;
+  readonly request: ServerRequest;
+  readonly record: RequestRecord;
+  route: Route | undefined;
+  backend: Backend | undefined;
+  readonly #clock: Clock;
+  readonly #start: number;
+  #lastActivity: number;
+  readonly #timers = new Set<Cancel>();
+  readonly #cleanups: Cancel[] = [];
+  readonly #aborted = new AbortController();
+  /** Aborts with a LocalReply on a timeout, or when the client disconnects. */
+  readonly signal = this.#aborted.signal;
+
+  constructor(clock: Clock, listener: Listener, request: ServerRequest, record: RequestRecord) {
+    this.listener = listener;
+    this.request = request;
+    this.record = record;
+    this.#clock = clock;
+    this.#start = clock.now();
+    this.#lastActivity = this.#start;
+    const disconnected = () => this.#aborted.abort(new LocalReply(0, '', 'downstream_remote_disconnect', 'DC'));
+    this.onEnd(onAbort(request.signal, disconnected));
+  }
+
+  get elapsed(): number {
+    return Math.round(this.#clock.now() - this.#start);
+  }
+
+  countBytes(direction: 'bytesReceived' | 'bytesSent', chunk: Uint8Array): void {
+    this.record[direction] += chunk.length;
+    this.#lastActivity = this.#clock.now();
+  }
+
+  startTimeouts({ timeout, idleTimeout = 300_000 }: Route): void {
+    const expire = (body: string, details: string, flag: ResponseFlag) =>
+      this.#aborted.abort(new LocalReply(504, body, details, flag));
+    const checkIdle = () => {
+      const remaining = this.#lastActivity + idleTimeout - this.#clock.now();
+      if (remaining >= 1) this.#after(remaining, checkIdle);
+      else expire('stream timeout', 'stream_idle_timeout', 'SI');
+    };
+    if (timeout) this.#after(timeout, () => expire('upstream request timeout', 'response_timeout', 'UT'));
+    if (idleTimeout) this.#after(idleTimeout, checkIdle);
+  }
+
+  #after(delay: number, callback: () => void): void {
+    const cancel = this.#clock.after(delay, () => {
+      this.#timers.delete(cancel);
+      callback();
+    });
+    this.#timers.add(cancel);
+  }
+
+  stopTimeouts(): void {
+    for (const cancel of this.#timers) cancel();
+  }
+
+  recordReply({ details, flag }: Pick<LocalReply, 'details' | 'flag'>): void {
+    this.record.details = details;
+    if (flag) this.record.flags.push(flag);
+  }
+
+  /** `cleanup` runs when the response has ended, successfully or not. */
+  onEnd(cleanup: Cancel): void {
+    this.#cleanups.push(cleanup);
+  }
+
+  end(): void {
+    this.record.duration = this.elapsed;
+    this.stopTimeouts();
+    for (const cleanup of this.#cleanups.splice(0)) cleanup();
+  }
+}

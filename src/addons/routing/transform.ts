@@ -1,0 +1,62 @@
+// The changes that a route makes to paths and headers, and the Location of a redirect.
+
+import { toBytes } from '../../lib/encoding/bytes.ts';
+import { fieldValue, isTransportField, isValidField } from '../http/head.ts';
+import { type HttpHeaders, type HttpRequest, hostnameOf, pathOf } from '../http/message.ts';
+import type { HeaderChanges, PathMatch, PathRewrite, Redirect } from './model.ts';
+import { withoutTrailingSlash } from './route-table.ts';
+
+const wellKnownPorts: Record<string, number> = { http: 80, https: 443 };
+
+const withPath = (request: HttpRequest, path: string) => path + request.target.slice(pathOf(request).length);
+
+/** RFC 3986 normalization, as Envoy's normalize_path, so that "/public/../admin" does not match "/public". */
+export function normalizeTarget(request: HttpRequest): string {
+  const decoded = pathOf(request).replace(/%([0-7][0-9a-f])/gi, (encoded, hex: string) => {
+    const character = String.fromCharCode(Number.parseInt(hex, 16));
+    return /[\w.~-]/.test(character) ? character : encoded;
+  });
+  const [root, ...segments] = decoded.split(/[/\\]/);
+  const kept: string[] = [];
+  for (const [index, segment] of segments.entries()) {
+    if (segment === '..') kept.pop();
+    if (segment !== '.' && segment !== '..') kept.push(segment);
+    else if (index === segments.length - 1) kept.push('');
+  }
+  return withPath(request, [root, ...kept].join('/'));
+}
+
+const percentEncode = (text: string) =>
+  Array.from(toBytes(text), (byte) => `%${byte.toString(16).toUpperCase().padStart(2, '0')}`).join('');
+
+export function rewriteTarget(request: HttpRequest, match?: PathMatch, rewrite?: PathRewrite): string {
+  if (!rewrite) return request.target;
+  const { type, value } = match ?? { type: 'segmentPrefix', value: '/' };
+  let path = rewrite.value.replace(/[^\x21-\x7e]+|[?#]/g, percentEncode);
+  if (rewrite.type === 'prefix' && type === 'prefix') path += pathOf(request).slice(value.length);
+  if (rewrite.type === 'prefix' && type === 'segmentPrefix')
+    path = withoutTrailingSlash(path) + pathOf(request).slice(withoutTrailingSlash(value).length);
+  return withPath(request, path.startsWith('/') ? path : `/${path}`);
+}
+
+export function redirectLocation(
+  request: HttpRequest,
+  match: PathMatch | undefined,
+  redirect: Redirect,
+  listener: { scheme: string; port: number },
+): string {
+  const scheme = redirect.scheme ?? listener.scheme;
+  const port = redirect.port ?? wellKnownPorts[redirect.scheme ?? ''] ?? listener.port;
+  const authority = (redirect.host ?? hostnameOf(request)) + (port === wellKnownPorts[scheme] ? '' : `:${port}`);
+  return `${scheme}://${authority}${rewriteTarget(request, match, redirect.path)}`;
+}
+
+/** Throws on a name or value that HTTP cannot carry. */
+export function changeHeaders(headers: HttpHeaders, { remove = [], set = [], add = [] }: HeaderChanges = {}): void {
+  const changeable = (name: string) => !isTransportField(name.toLowerCase());
+  for (const name of [...remove, ...set.map((field) => field.name)]) if (changeable(name)) headers.delete(name);
+  for (const { name, value } of [...set, ...add]) {
+    if (!isValidField(name, value)) throw new Error(`the route sets an invalid header ${JSON.stringify(name)}`);
+    if (changeable(name)) headers.append(name, fieldValue(value));
+  }
+}
