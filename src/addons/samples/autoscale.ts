@@ -3,31 +3,23 @@
 
 import type { ContainerHost } from '../../cri/hosted-container.ts';
 import { sleep } from '../../env/clock.ts';
-import { onAbort } from '../../lib/async/on-abort.ts';
 import type { Program } from '../addon.ts';
 import { HttpError, queryOf, textResponse } from '../http/message.ts';
 import { type ServerRequest, serveHttp } from '../http/server.ts';
+import { ResourceUsage } from './resource-usage.ts';
 
 /** The original sieves every number below `prime`. We find the result directly, and use CPU time at this rate. */
 const sievedPerMillisecond = 40_000;
 
 export const runAutoscale: Program = async (_, host) => {
-  await serveHttp(host, Number(host.env.PORT || 8080), (request) => respond(host, request));
+  const usage = new ResourceUsage(host);
+  await serveHttp(host, Number(host.env.PORT || 8080), (request) => respond(host, usage, request));
 };
 
-async function respond(host: ContainerHost, request: ServerRequest) {
+async function respond(host: ContainerHost, usage: ResourceUsage, request: ServerRequest) {
   const query = queryOf(request);
   const [delay, limit, mebibytes] = [parameter(query, 'sleep'), parameter(query, 'prime'), parameter(query, 'bloat')];
-  const finished = new AbortController();
-  const { signal } = finished;
-  onAbort(request.signal, () => finished.abort(request.signal.reason));
-
-  async function work(): Promise<string> {
-    const cpuMilliseconds = limit / sievedPerMillisecond;
-    if (host.consume) await host.consume({ cpuMilliseconds, memoryBytes: mebibytes * 2 ** 20 }, signal);
-    else await sleep(host.clock, cpuMilliseconds, signal);
-    return (mebibytes ? `Allocated ${mebibytes} Mb of memory.\n` : '') + (limit ? describePrime(limit) : '');
-  }
+  const { signal } = request;
 
   async function wait(): Promise<string> {
     const start = host.clock.now();
@@ -35,12 +27,12 @@ async function respond(host: ContainerHost, request: ServerRequest) {
     return `Slept for ${(host.clock.now() - start).toFixed(2)} milliseconds.\n`;
   }
 
-  try {
-    const parts = await Promise.all([limit || mebibytes ? work() : '', delay ? wait() : '']);
-    return textResponse(200, parts.join(''));
-  } finally {
-    finished.abort();
-  }
+  const lines = await Promise.all([
+    mebibytes ? usage.allocate(mebibytes * 2 ** 20).then(() => `Allocated ${mebibytes} Mb of memory.\n`) : '',
+    limit ? usage.compute(limit / sievedPerMillisecond, signal).then(() => describePrime(limit)) : '',
+    delay ? wait() : '',
+  ]);
+  return textResponse(200, lines.join(''));
 }
 
 function parameter(query: URLSearchParams, name: string): number {

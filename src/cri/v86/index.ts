@@ -1,8 +1,9 @@
 // Assembles a Linux worker node: a v86 machine on the cluster's Ethernet, its container runtime and its NodeOs.
 
 import type { Env } from '../../env/env.ts';
-import { coalesceTimers } from '../../machine/coalesced-timers.ts';
+import { ScaledClock } from '../../env/scaled-clock.ts';
 import type { CreateEmulator } from '../../machine/emulator.ts';
+import { withHostTimers } from '../../machine/host-timers.ts';
 import { type FetchFile, loadNodeImage, type NodeImage } from '../../machine/image.ts';
 import { Machine } from '../../machine/machine.ts';
 import { EthernetSwitch } from '../../network/switch.ts';
@@ -58,13 +59,17 @@ export async function createV86Node(env: Env, options: V86NodeOptions): Promise<
   const registry = new BundledRegistry(fetchAsset, blobCache);
   void registry.prefetch(image.manifest.preloaded);
   progress('restoring the machine');
+  const realTime = new ScaledClock();
   let ethernet: EthernetSwitch | undefined;
   const machine = await Machine.boot({
     image,
     onFrames: (frames) => ethernet?.send(frames),
     ...(options.createEmulator ? { createEmulator: options.createEmulator } : {}),
     ...(options.onConsole ? { onConsole: options.onConsole } : {}),
-    onStop: () => ethernet?.close(),
+    onStop() {
+      ethernet?.close();
+      realTime.close();
+    },
   });
   ethernet = new EthernetSwitch(env.network, {
     name: env.name,
@@ -77,7 +82,7 @@ export async function createV86Node(env: Env, options: V86NodeOptions): Promise<
   });
   const podSandboxes = new PodSandboxes(env, machine.agent);
   const runtime = new V86Runtime(
-    { env, agent: machine.agent, clock: coalesceTimers(machine.clock), programs: options.programs ?? {} },
+    { env, agent: machine.agent, clock: withHostTimers(machine.clock, realTime), programs: options.programs ?? {} },
     images,
     podSandboxes,
     image.manifest.runtimeVersion,
