@@ -1,6 +1,6 @@
 // An add-on's registry entry. Entries are always loaded, so they hold only names and `import()` calls.
 
-import type { KubernetesObject } from '../client/index.ts';
+import type { KubernetesObject, Resource } from '../client/index.ts';
 import type { ContainerHost } from '../cri/hosted-container.ts';
 import type { Env } from '../env/env.ts';
 
@@ -28,6 +28,10 @@ export interface Addon {
   dependencies?: readonly string[];
   /** Enabled in every new cluster that can run containers. */
   default?: boolean;
+  /** Such clusters start with only its manifests of these `kinds`, and enable it with the first object of `trigger`. */
+  onDemand?: { kinds: readonly string[]; trigger: Resource };
+  /** The ClusterRole that shows that it was installed by an earlier release, or from upstream's manifests. */
+  markerRole?: string;
   /** Part of the nodes' networking: always enabled, and not listed. */
   internal?: boolean;
   /** Its custom resources by API group, for hints while it is disabled. */

@@ -8,7 +8,12 @@ import type { Env } from '../env/env.ts';
 const tokenPath = '/var/run/secrets/kubernetes.io/serviceaccount/token';
 const renewEvery = 60_000;
 
-export async function podClient(env: Env, host: ContainerHost, server: string, userAgent: string): Promise<RestClient> {
+export async function podClient(
+  env: Env,
+  host: Pick<ContainerHost, 'read' | 'signal'>,
+  server: string,
+  userAgent: string,
+): Promise<RestClient> {
   let token = await host.read(tokenPath);
   const stop = every(env.clock, renewEvery, () => {
     void host.read(tokenPath).then((fresh) => {

@@ -7,3 +7,23 @@ import { kubeProxy } from './kube-proxy/addon.ts';
 import { networkPolicy } from './network-policy/addon.ts';
 
 export const addons: readonly Addon[] = [coreDns, networkPolicy, kubeProxy, ingressNginx];
+
+/** Those that users can enable and disable. */
+export const listedAddons = addons.filter(({ internal }) => !internal);
+
+/** By name or alias. Throws an error that lists the choices. */
+export function findAddon(name: string): Addon {
+  const addon = listedAddons.find((each) => each.name === name || each.aliases?.includes(name));
+  if (addon) return addon;
+  throw new Error(
+    `unknown add-on ${JSON.stringify(name)}: choose from ${listedAddons.map((each) => each.name).join(', ')}`,
+  );
+}
+
+/** In the order of installation. */
+export function withDependencies(names: readonly string[]): Addon[] {
+  const needed = new Set(names);
+  for (const name of needed)
+    for (const other of addons.find((each) => each.name === name)?.dependencies ?? []) needed.add(other);
+  return addons.filter(({ name }) => needed.has(name));
+}

@@ -1,5 +1,9 @@
 // Comparing API values as upstream's Semantic.DeepEqual does: absent, null and empty lists are the same; the order of keys does not matter.
 
+import { toBytes } from '../lib/encoding/bytes.ts';
+import { crc32 } from '../lib/encoding/checksum.ts';
+import { isObject } from '../lib/is-object.ts';
+
 const isNothing = (value: unknown) =>
   value === undefined || value === null || (Array.isArray(value) && value.length === 0);
 
@@ -26,3 +30,20 @@ export function semanticEqual(a: unknown, b: unknown): boolean {
     Object.keys(right).every((key) => Object.hasOwn(left, key) || isNothing(right[key]))
   );
 }
+
+/** Whether `actual` has everything that `desired` sets. The server adds defaults and omits zero values. */
+export function containsFields(actual: unknown, desired: unknown): boolean {
+  if (desired === undefined || desired === null) return true;
+  if (Array.isArray(desired)) {
+    const items = Array.isArray(actual) ? actual : [];
+    return items.length === desired.length && desired.every((item, i) => containsFields(items[i], item));
+  }
+  if (isObject(desired))
+    return Object.entries(desired).every(([key, value]) =>
+      containsFields(isObject(actual) ? actual[key] : undefined, value),
+    );
+  return actual === desired || (actual === undefined && !desired);
+}
+
+/** A short hash that is the same for semantically equal values. */
+export const hashOf = (value: unknown): string => crc32(toBytes(canonicalJson(value))).toString(16);

@@ -21,6 +21,8 @@ export interface ControllerManagerOptions extends Partial<ControllerManagerConfi
   identity?: string;
   /** Told of failed reconciles, lists and watches. */
   onError?: (where: string, error: unknown) => void;
+  /** Further work for the leader, which must end when the signal aborts. */
+  whileLeading?: (signal: AbortSignal) => Promise<void>;
   /** Freezes cached objects, so that a controller that changes one fails. For tests. */
   detectMutation?: boolean;
 }
@@ -34,6 +36,7 @@ export async function startControllerManager(env: Env, options: ControllerManage
     identity = `${env.name}_${randomUuid(env.random)}`,
     onError = () => {},
     detectMutation,
+    whileLeading,
     ...flags
   } = options;
   const config: ControllerManagerConfig = { ...defaultConfig, ...flags };
@@ -47,6 +50,10 @@ export async function startControllerManager(env: Env, options: ControllerManage
   });
 
   async function lead(signal: AbortSignal): Promise<void> {
+    await Promise.all([runControllers(signal), whileLeading?.(AbortSignal.any([signal]))]);
+  }
+
+  async function runControllers(signal: AbortSignal): Promise<void> {
     const informers = new InformerFactory(env, client, {
       detectMutation,
       onError: (resource, error) => onError(`watch ${resource.resource}`, error),

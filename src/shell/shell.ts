@@ -42,6 +42,7 @@ const all: Record<string, ShellCommand> = {
   wget: web('wget'),
   jq: async (args, run) => (await import('./commands/jq/command.ts')).jq(args, run),
   openssl: async (args, run) => (await import('./commands/openssl/openssl.ts')).openssl(args, run),
+  addons: async (args, run) => (await import('./commands/addons.ts')).addons(args, run),
   why: async (args, run) => (await import('./commands/why.ts')).why(args, run),
   kubectl,
   k: kubectl,

@@ -5,6 +5,7 @@ export const coreDns: Addon = {
   version: '1.12.1',
   description: 'DNS for Services and pods',
   default: true,
+  markerRole: 'system:coredns',
   manifests: async (context) => (await import('./manifests.ts')).manifests(context),
   programs: { coredns: { images: [], load: async () => (await import('./index.ts')).startCoreDns } },
 };

@@ -1,3 +1,4 @@
+import { ingresses } from '../../client/resources.ts';
 import type { Addon } from '../addon.ts';
 
 export const ingressNginx: Addon = {
@@ -5,6 +6,9 @@ export const ingressNginx: Addon = {
   version: '1.12.1',
   description: 'Ingress controller',
   aliases: ['ingress'],
+  // An unused nginx would cost every cluster memory.
+  onDemand: { kinds: ['IngressClass'], trigger: ingresses },
+  markerRole: 'ingress-nginx',
   installUrls: ['kubernetes/ingress-nginx/', 'kind.sigs.k8s.io/examples/ingress/deploy-ingress-nginx'],
   manifests: async () => (await import('./manifests.ts')).manifests,
   programs: {

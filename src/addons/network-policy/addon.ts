@@ -5,6 +5,7 @@ export const networkPolicy: Addon = {
   version: '1.36.0',
   description: 'Permissions of the NetworkPolicy agents',
   default: true,
+  markerRole: 'system:network-policies',
   internal: true,
   manifests: async () => (await import('./manifests.ts')).manifests,
 };

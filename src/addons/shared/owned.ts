@@ -1,7 +1,7 @@
 // The writes of a typical reconcile: create or update an owned object, and update a status. Each passes the
 // `reconcile` gate first, and does nothing if the object is up to date.
 
-import { canonicalJson, semanticEqual } from '../../client/equality.ts';
+import { containsFields, hashOf, semanticEqual } from '../../client/equality.ts';
 import {
   type Draft,
   isAlreadyExists,
@@ -13,29 +13,12 @@ import {
   referenceTo,
   type SharedInformer,
 } from '../../client/index.ts';
-import { toBytes } from '../../lib/encoding/bytes.ts';
-import { crc32 } from '../../lib/encoding/checksum.ts';
-import { isObject } from '../../lib/is-object.ts';
 
 /** Detects fields that are no longer desired, which a comparison cannot tell from the server's defaults. */
 const hashAnnotation = 'drydock.dev/desired-hash';
 
-export const hashOf = (value: unknown): string => crc32(toBytes(canonicalJson(value))).toString(16);
-
 /** The name is taken by an object with another controller, or none. */
 export class NotOwnedError extends Error {}
-
-/** Whether `actual` has everything that `desired` sets. The server adds defaults and omits zero values. */
-function contains(actual: unknown, desired: unknown): boolean {
-  if (desired === undefined || desired === null) return true;
-  if (Array.isArray(desired)) {
-    const items = Array.isArray(actual) ? actual : [];
-    return items.length === desired.length && desired.every((item, i) => contains(items[i], item));
-  }
-  if (isObject(desired))
-    return Object.entries(desired).every(([key, value]) => contains(isObject(actual) ? actual[key] : undefined, value));
-  return actual === desired || (actual === undefined && !desired);
-}
 
 /**
  * Creates `desired` with `owner` as its controller, or updates it if it differs. An update replaces top-level fields
@@ -78,7 +61,7 @@ export async function ensureOwned<T extends KubernetesObject>(
   if (!isControlledBy(current.metadata, owner))
     throw new NotOwnedError(`${subject.kind} "${subject.name}" does not own ${resource.kind} "${name}"`);
   const next = preserving(current);
-  if (current.metadata.annotations?.[hashAnnotation] === hash && contains(current, next)) return current;
+  if (current.metadata.annotations?.[hashAnnotation] === hash && containsFields(current, next)) return current;
   await plan({ subject, will: `update ${resource.kind} ${name}` });
   const metadata = {
     ...current.metadata,

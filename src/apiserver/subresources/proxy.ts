@@ -114,6 +114,7 @@ interface Endpoint {
   address: string;
   node: string;
   port: number;
+  appProtocol: string | undefined;
 }
 
 /** A ready endpoint of a Service's port (by name or number; '' for its only one). Throws NotFound, ServiceUnavailable. */
@@ -141,7 +142,7 @@ export async function pickEndpoint(
     if (number === undefined) continue;
     for (const { addresses, conditions, nodeName } of slice.endpoints ?? [])
       if (conditions?.ready !== false && nodeName && addresses[0])
-        candidates.push({ address: addresses[0], node: nodeName, port: number });
+        candidates.push({ address: addresses[0], node: nodeName, port: number, appProtocol: wanted.appProtocol });
   }
   if (candidates.length === 0)
     throw newServiceUnavailable(`no endpoints available for service ${JSON.stringify(name)}`);

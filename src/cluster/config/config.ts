@@ -23,6 +23,10 @@ export interface ClusterConfig {
     /** The initial mode. Default: nftables. */
     kubeProxyMode?: ProxyMode;
   };
+  /** Add-ons to enable at first, besides the default ones. The current state is stored in the cluster. */
+  addons?: string[];
+  /** Default add-ons to leave out at first. */
+  disabledAddons?: string[];
   hollowNodes?: HollowNodesConfig;
   /** The user's own etcd, instead of built-in members. A shared configuration cannot set it. */
   etcd?: ExternalEtcd;

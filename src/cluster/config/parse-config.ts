@@ -1,5 +1,6 @@
 // Parses a cluster configuration and reports all errors at once, each with its field path.
 
+import { listedAddons, withDependencies } from '../../addons/registry.ts';
 import { parseYamlValue } from '../../api/yaml-parser.ts';
 import { unknownProgramPolicies } from '../../cri/hollow/unknown-programs.ts';
 import { messageOf } from '../../lib/errors.ts';
@@ -31,7 +32,7 @@ function readConfig(value: unknown, errors: string[]): ClusterConfig {
   const fields = object(
     value,
     '',
-    ['kind', 'apiVersion', 'name', 'nodes', 'controlPlane', 'networking', 'hollowNodes'],
+    ['kind', 'apiVersion', 'name', 'nodes', 'controlPlane', 'networking', 'hollowNodes', 'addons', 'disabledAddons'],
     errors,
   );
   if (fields['kind'] !== 'Cluster')
@@ -54,6 +55,7 @@ function readConfig(value: unknown, errors: string[]): ClusterConfig {
     nodes: readNodes(fields['nodes'], errors),
     controlPlane: readControlPlane(fields['controlPlane'], errors),
     networking: readNetworking(fields['networking'], errors),
+    ...readAddons(fields, errors),
     ...readHollowNodes(fields['hollowNodes'], errors),
   };
 }
@@ -129,6 +131,20 @@ function readNetworking(value: unknown, errors: string[]): ClusterConfig['networ
     serviceSubnet: subnet('serviceSubnet'),
     ...(mode === undefined ? {} : { kubeProxyMode: oneOf(mode, 'networking.kubeProxyMode', proxyModes, errors) }),
   };
+}
+
+function readAddons(fields: Fields, errors: string[]): Pick<ClusterConfig, 'addons' | 'disabledAddons'> {
+  const known = listedAddons.map(({ name }) => name) as [string, ...string[]];
+  const read = (key: string): string[] => {
+    const list = fields[key] ?? [];
+    if (Array.isArray(list)) return list.filter((name, i) => oneOf(name, `${key}[${i}]`, known, errors) === name);
+    errors.push(`${key}: Invalid value: ${show(list)}: must be a list`);
+    return [];
+  };
+  const [addons, disabledAddons] = [read('addons'), read('disabledAddons')];
+  for (const { name } of withDependencies(addons))
+    if (disabledAddons.includes(name)) errors.push(`disabledAddons: Invalid value: "${name}": addons requires it`);
+  return { ...(addons.length > 0 && { addons }), ...(disabledAddons.length > 0 && { disabledAddons }) };
 }
 
 function readHollowNodes(value: unknown, errors: string[]): Pick<ClusterConfig, 'hollowNodes'> {

@@ -18,7 +18,7 @@ export interface ClusterPlan {
   pki?: ClusterPki;
   /** Absolute URL of the directory with node/ and images/. Without it, every node is hollow. */
   assets?: string;
-  /** Whether to install the add-ons. Default: only with `assets`, because their pods need Linux nodes. */
+  /** Whether to install the default add-ons. Default: only with `assets`, because their pods need Linux nodes. */
   addons?: boolean;
   /** This process's UUID in leader elections, if the host stores one so that Leases survive a reload. */
   electionId?: string;

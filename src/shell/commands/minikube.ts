@@ -4,12 +4,11 @@
 import { type CommandContext, capture, err, out, type ShellCommand } from '../command.ts';
 import { unsupportedReason } from './unsupported.ts';
 
-/** What its add-ons bring, and this cluster has without them. */
-const addons: Record<string, string> = {
+/** minikube's add-ons whose features are built into this cluster. */
+const builtIn: Record<string, string> = {
   dashboard: 'the cluster view shows the cluster\'s objects, and "Why?" explains their state',
   'default-storageclass': 'PVCs are provisioned dynamically',
   'csi-hostpath-driver': 'PVCs are provisioned dynamically, and VolumeSnapshots are supported',
-  ingress: 'the controller is installed with the first Ingress',
   'metrics-server': 'kubectl top and HorizontalPodAutoscalers work',
   metallb: 'Services of type LoadBalancer get external IP addresses',
   'storage-provisioner': 'PVCs are provisioned dynamically',
@@ -59,21 +58,19 @@ async function status(run: CommandContext): Promise<number> {
   return running ? 0 : 2;
 }
 
-function addon([verb, name = '']: readonly string[], run: CommandContext): number {
-  if (verb === 'list') {
-    for (const [each, what] of Object.entries(addons)) out(run, `${each.padEnd(22)}${what}\n`);
-    return 0;
+async function addon(args: readonly string[], run: CommandContext): Promise<number> {
+  const [verb, name = ''] = args;
+  if (Object.hasOwn(builtIn, name)) {
+    if (verb === 'enable') out(run, `There is nothing to enable: ${builtIn[name]}.\n`);
+    else err(run, `minikube: cannot ${verb} ${name}, which is built in: ${builtIn[name]}\n`);
+    return Number(verb !== 'enable');
   }
-  const what = addons[name];
-  if (verb === 'enable' && what) {
-    out(run, `There is nothing to enable: ${what}.\n`);
-    return 0;
+  const code = await run.words(['/usr/bin/addons', ...args], run);
+  if (code === 0 && args.join(' ') === 'list') {
+    out(run, '\nBuilt in:\n');
+    for (const [each, what] of Object.entries(builtIn)) out(run, `${each.padEnd(22)}${what}\n`);
   }
-  err(
-    run,
-    `minikube: this cluster has no add-on ${JSON.stringify(name)} to ${verb}; minikube addons list shows what it has\n`,
-  );
-  return 1;
+  return code;
 }
 
 export const minikube: ShellCommand = async ([word = '', ...args], run) => {

@@ -2,8 +2,9 @@
 // Upstream: pkg/reconciler/serverlessservice.
 
 import type { EndpointAddress } from '../../../api/generated/types.ts';
+import { hashOf } from '../../../client/equality.ts';
 import { deployments, keyOf, type ReconcileContext, services } from '../../../client/index.ts';
-import { ensureOwned, ensureStatus, hashOf, NotOwnedError } from '../../shared/owned.ts';
+import { ensureOwned, ensureStatus, NotOwnedError } from '../../shared/owned.ts';
 import type { AddonContext } from '../../shared/run-controllers.ts';
 import { failed, nextConditions, pending, satisfied } from '../api/conditions.ts';
 import { labelKeys } from '../api/names.ts';

@@ -64,14 +64,23 @@ export async function postJson(
     try {
       if (service) {
         const { namespace, name, port = 443, path = '/' } = service;
-        const { node, address, port: target } = await pickEndpoint(core, context, namespace, name, String(port));
+        const {
+          node,
+          address,
+          port: target,
+          appProtocol,
+        } = await pickEndpoint(core, context, namespace, name, String(port));
         const connection = await dialFrom(core, context, node, address, target, abort.signal);
-        response = await exchangeHttp(await secured(core, connection, `${name}.${namespace}.svc`, ca), {
-          method: 'POST',
-          path: `${path.startsWith('/') ? path : `/${path}`}?timeout=${timeoutSeconds}s`,
-          headers: new Headers({ ...headers, host: `${name}.${namespace}.svc` }),
-          body: new TextEncoder().encode(text),
-        });
+        const isPlain = appProtocol === 'http' && ca === undefined;
+        response = await exchangeHttp(
+          isPlain ? connection : await secured(core, connection, `${name}.${namespace}.svc`, ca),
+          {
+            method: 'POST',
+            path: `${path.startsWith('/') ? path : `/${path}`}?timeout=${timeoutSeconds}s`,
+            headers: new Headers({ ...headers, host: `${name}.${namespace}.svc` }),
+            body: new TextEncoder().encode(text),
+          },
+        );
       } else {
         const target = new URL(url as string);
         target.searchParams.set('timeout', `${timeoutSeconds}s`);

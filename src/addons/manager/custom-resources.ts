@@ -1,0 +1,49 @@
+// Finds the custom resources of an add-on's kinds.
+
+import type { Resource } from '../../client/resources.ts';
+import { customResourceDefinitions } from '../../client/resources.ts';
+import type { RestClient } from '../../client/rest-client.ts';
+import type { Addon, Manifest } from '../addon.ts';
+import { belongsTo, displayName, ignoreNotFound } from './objects.ts';
+
+export async function customResources(client: RestClient, crds: readonly string[]): Promise<[Resource, Manifest][]> {
+  const lists = crds.map(async (name) => {
+    const { spec } = (await client.get(customResourceDefinitions, { name }).catch(ignoreNotFound)) ?? {};
+    const version = spec?.versions.find(({ served }) => served)?.name;
+    if (!spec || !version) return [];
+    const { group, names, scope } = spec;
+    const of: Resource<Manifest> = {
+      group,
+      version,
+      resource: names.plural,
+      kind: names.kind,
+      namespaced: scope === 'Namespaced',
+    };
+    const list = await client.list(of, '', { metadataOnly: true }).catch(ignoreNotFound);
+    return list?.items.map((item): [Resource, Manifest] => [of, item]) ?? [];
+  });
+  return (await Promise.all(lists)).flat();
+}
+
+/** Disabling an add-on would delete custom resources that the user created. */
+export class ResourcesInUse extends Error {
+  readonly objects: readonly string[];
+
+  constructor({ name }: Addon, objects: readonly string[]) {
+    const more = objects.length > 5 ? ` and ${objects.length - 5} more` : '';
+    super(
+      `disabling ${name} would delete ${objects.slice(0, 5).join(', ')}${more}. To do that, run: addons disable ${name} --delete-resources`,
+    );
+    this.objects = objects;
+  }
+}
+
+/** Throws ResourcesInUse unless every custom resource was created by the add-on or its controllers. */
+export async function requireUnused(client: RestClient, addon: Addon, crds: readonly string[]): Promise<void> {
+  const isDerived = ({ metadata }: Manifest) =>
+    metadata.ownerReferences?.some(({ apiVersion }) => addon.kinds?.[apiVersion.split('/')[0] ?? '']);
+  const users = (await customResources(client, crds))
+    .map(([, object]) => object)
+    .filter((object) => !belongsTo(addon, object) && !isDerived(object) && !object.metadata.deletionTimestamp);
+  if (users.length > 0) throw new ResourcesInUse(addon, users.map(displayName));
+}

@@ -1,0 +1,35 @@
+// Recognizes add-ons that were installed by releases without an add-on manager, which recorded no manifests.
+
+import type { Deployment } from '../../api/generated/types.ts';
+import { clusterRoles, type RestClient } from '../../client/index.ts';
+import type { Addon, Manifest } from '../addon.ts';
+import { belongsTo, getLive, ignoreNotFound, managerName } from './objects.ts';
+
+/** Who installed the add-on, unless nobody or the add-on manager did. */
+export async function otherInstaller(
+  client: RestClient,
+  addon: Addon,
+): Promise<'earlier release' | 'user' | undefined> {
+  const role = addon.markerRole && (await client.get(clusterRoles, { name: addon.markerRole }).catch(ignoreNotFound));
+  if (!role || belongsTo(addon, role)) return undefined;
+  // Editing the rules takes their ownership, but upstream's manifests and charts also label the role.
+  const isOurs = !role.metadata.labels || role.metadata.managedFields?.some(({ manager }) => manager === managerName);
+  return isOurs ? 'earlier release' : 'user';
+}
+
+/**
+ * The manifests to upgrade from. Any difference from the current ones is kept as if it were the user's edit, except that
+ * the earliest releases had no node selector: a pod template that was never edited gets it.
+ */
+export function legacyManifests(client: RestClient, manifests: readonly Manifest[]): Promise<Manifest[]> {
+  return Promise.all(
+    manifests.map(async (manifest) => {
+      if (manifest.kind !== 'Deployment') return manifest;
+      const revision =
+        (await getLive(client, manifest))?.metadata.annotations?.['deployment.kubernetes.io/revision'] ?? '1';
+      const base = structuredClone(manifest) as Deployment & Manifest;
+      if (revision === '1') delete base.spec.template.spec?.nodeSelector;
+      return base;
+    }),
+  );
+}

@@ -1,0 +1,178 @@
+// The add-on manager: a controller that installs and removes add-ons on request, and upgrades them when it starts.
+// It does not watch their objects, so a learner can edit, break and delete those.
+
+import { type AddonSpec, type AddonStatus, addonSpecOf, addonStateKey, addonStatusOf } from '../../api/addon-state.ts';
+import type { ConfigMap } from '../../api/generated/types.ts';
+import { semanticEqual } from '../../client/equality.ts';
+import {
+  causeOf,
+  configMaps,
+  InformerFactory,
+  isAlreadyExists,
+  isConflict,
+  isTransient,
+  newController,
+  newEventRecorder,
+  type ReconcileContext,
+  type ReconcileResult,
+  RestClient,
+  referenceTo,
+  WorkQueue,
+} from '../../client/index.ts';
+import type { Env } from '../../env/env.ts';
+import { loadModule } from '../../env/load-module.ts';
+import { formatTraceparent, type TraceContext } from '../../env/trace.ts';
+import { messageOf } from '../../lib/errors.ts';
+import type { Addon, Manifest, ManifestContext } from '../addon.ts';
+import { addons, withDependencies } from '../registry.ts';
+import { install } from './install.ts';
+import { legacyManifests, otherInstaller } from './legacy.ts';
+import { displayName, managerName, Waiting } from './objects.ts';
+import { type Requests, readState, requestStates } from './state.ts';
+import { uninstall } from './uninstall.ts';
+
+interface Options {
+  server: string;
+  token: string;
+  networking: ManifestContext;
+  /** These three apply to add-ons that have no state in the cluster yet. */
+  defaults: boolean;
+  enabled?: readonly string[] | undefined;
+  disabled?: readonly string[] | undefined;
+}
+
+/** The work queue's key for the initial states. Its other keys are names of add-ons. */
+const initialKey = 'initial add-ons';
+/** Transient errors are reported as failures after this many in a row, which take about 10 s. */
+const maxQuietRetries = 11;
+
+/** Runs until the signal aborts. Only one may run at a time. */
+export async function runAddonManager(env: Env, options: Options, signal: AbortSignal): Promise<void> {
+  const { server, token } = options;
+  const clientFor = (trace?: TraceContext) =>
+    new RestClient({
+      async fetch(input, init) {
+        signal.throwIfAborted();
+        const headers = { ...init?.headers, ...(trace && { traceparent: formatTraceparent(trace) }) };
+        return env.network.fetch(input, { ...init, headers });
+      },
+      server,
+      token,
+      userAgent: managerName,
+      clock: env.clock,
+    });
+  const informers = new InformerFactory(env, clientFor());
+  const recorder = newEventRecorder(env, clientFor(), { component: managerName });
+  const queue = new WorkQueue({ clock: env.clock });
+  /** On-demand add-ons whose kind has an object. */
+  const demanded = new Set<Addon>();
+
+  async function reconcile(key: string, { trace, plan }: ReconcileContext): Promise<ReconcileResult | undefined> {
+    const client = clientFor(trace);
+    const addon = addons.find(({ name }) => name === key);
+    if (!addon) return void (await requestStates(client, (state) => initialRequests(client, state, options, demanded)));
+    const state = await readState(client);
+    const [spec, status] = [addonSpecOf(state, key), addonStatusOf(state, key)];
+    if (!state || !spec) return;
+    const isNew = status.completedGeneration !== spec.generation;
+    if (!isNew && spec.state === 'disabled') return;
+    const report = async (change: AddonStatus) => {
+      const next = { ...status, waiting: undefined, error: undefined, observedGeneration: spec.generation, ...change };
+      if (semanticEqual(next, status)) return;
+      if (next.error) recorder.event(state, 'Warning', 'AddonFailed', `Add-on ${key}: ${next.error}`, { trace });
+      await client.patch(configMaps, addonStateKey, 'application/merge-patch+json', {
+        data: { [`${key}.status`]: JSON.stringify(next) },
+      });
+    };
+    if (status.observedGeneration !== spec.generation)
+      await plan({
+        subject: referenceTo(state),
+        will: `${spec.state === 'disabled' ? 'delete' : 'create'} the objects of add-on ${key}`,
+      });
+    try {
+      const manifests = await loadModule(() => addon.manifests(options.networking));
+      if (!status.objects && (await otherInstaller(client, addon)) === 'earlier release') {
+        // Recorded before the upgrade, which labels the objects. Generation 1 is the initial state, not a repair.
+        await report({ completedGeneration: 1, objects: await legacyManifests(client, manifests) });
+        return { requeueAfterMs: 0 };
+      }
+      const objects = await sync(client, addon, state, spec, manifests);
+      await report({ completedGeneration: spec.generation, objects });
+      return;
+    } catch (error) {
+      if (error instanceof Waiting) {
+        await report({ waiting: error.message });
+        return { requeueAfterMs: spec.state === 'disabled' ? 2000 : 500 };
+      }
+      const mayPass = isTransient(error) || isConflict(error) || isAlreadyExists(error);
+      if (mayPass && queue.numRequeues(key) < maxQuietRetries) throw error;
+      await report({ error: messageOf(error) });
+      return { requeueAfterMs: 30_000 };
+    }
+  }
+
+  const onChange = (old: ConfigMap | undefined, state: ConfigMap) => {
+    for (const { name } of addons) if (old?.data?.[name] !== state.data?.[name]) queue.add(name, causeOf(state));
+  };
+  informers
+    .of(configMaps, { namespace: addonStateKey.namespace, fieldSelector: `metadata.name=${addonStateKey.name}` })
+    .addHandler({ onAdd: (state) => onChange(undefined, state), onUpdate: onChange });
+  for (const addon of options.defaults ? addons : [])
+    if (addon.onDemand)
+      informers.of(addon.onDemand.trigger).addHandler({
+        onAdd(object) {
+          demanded.add(addon);
+          queue.add(initialKey, causeOf(object));
+        },
+      });
+  if (options.defaults || options.enabled?.length) queue.add(initialKey);
+  informers.start(signal);
+  await newController({ env, name: managerName, queue, reconcile }).run(signal);
+}
+
+async function initialRequests(
+  client: RestClient,
+  state: ConfigMap | undefined,
+  { defaults, enabled = [], disabled = [] }: Options,
+  demanded: ReadonlySet<Addon>,
+): Promise<Requests> {
+  const configured = withDependencies(enabled);
+  const requests: Requests = {};
+  for (const addon of addons) {
+    const current = addonSpecOf(state, addon.name)?.state;
+    if (current && current !== 'on-demand') continue;
+    let next: AddonSpec['state'] | undefined;
+    if (configured.includes(addon)) next = 'enabled';
+    else if (disabled.includes(addon.name)) next = 'disabled';
+    else if (defaults && addon.default) next = 'enabled';
+    else if (defaults && addon.onDemand) {
+      const installer = await otherInstaller(client, addon);
+      const isNeeded = installer ? installer === 'earlier release' && !current : demanded.has(addon);
+      next = isNeeded ? 'enabled' : 'on-demand';
+    }
+    if (next && next !== current) requests[addon.name] = { state: next };
+  }
+  return requests;
+}
+
+/** Brings the add-on into the requested state. Resolves with the manifests to record. */
+async function sync(
+  client: RestClient,
+  addon: Addon,
+  state: ConfigMap,
+  spec: AddonSpec,
+  all: Manifest[],
+): Promise<Manifest[]> {
+  const { objects, completedGeneration } = addonStatusOf(state, addon.name);
+  if (spec.state === 'disabled') {
+    const known = new Map([...(objects ?? []), ...all].map((manifest) => [displayName(manifest), manifest]));
+    await uninstall(client, addon, [...known.values()], spec.deleteResources);
+    return [];
+  }
+  const isNew = completedGeneration !== spec.generation;
+  const missing = addon.dependencies?.find((name) => !addonStatusOf(state, name).objects?.length);
+  if (missing && isNew) throw new Waiting(`add-on ${missing}`);
+  const manifests = spec.state === 'on-demand' ? all.filter(({ kind }) => addon.onDemand?.kinds.includes(kind)) : all;
+  // Internal add-ons cannot be enabled by hand, so they are repaired at every start.
+  return install(client, addon, manifests, objects ?? [], isNew || addon.internal === true);
+}

@@ -1,0 +1,146 @@
+// Lists, enables and disables add-ons through the API server. Shared by the terminal, the page, lessons and the CLI.
+
+import { addonSpecOf, addonStatusOf } from '../../api/addon-state.ts';
+import type { ConfigMap, Service } from '../../api/generated/types.ts';
+import { isTransient } from '../../client/errors.ts';
+import { deployments, endpointSlices } from '../../client/resources.ts';
+import { RestClient, type RestConfig } from '../../client/rest-client.ts';
+import { messageOf } from '../../lib/errors.ts';
+import type { Addon, Manifest } from '../addon.ts';
+import { findAddon, listedAddons, withDependencies } from '../registry.ts';
+import { requireUnused } from './custom-resources.ts';
+import { displayName, ignoreNotFound, isCrd } from './objects.ts';
+import { type Requests, readState, requestStates } from './state.ts';
+
+export interface AddonReport {
+  addon: Addon;
+  /** Whether it is meant to run. */
+  enabled: boolean;
+  status: 'Disabled' | 'OnDemand' | 'Installing' | 'NotReady' | 'Ready' | 'Disabling' | 'Failed';
+  /** The error, or what it is waiting for. */
+  message?: string;
+  /** The object that is not ready. */
+  blocker?: Manifest;
+}
+
+/** `fetch` takes paths and adds the credentials. */
+export const addonClient = (fetch: RestConfig['fetch']): RestClient =>
+  new RestClient({ fetch, server: '', userAgent: 'addons' });
+
+async function isServing(client: RestClient, object: Manifest): Promise<boolean> {
+  const { kind, metadata } = object;
+  if (kind === 'Deployment') {
+    const live = await client.get(deployments, metadata).catch(ignoreNotFound);
+    return Boolean(live?.spec.replicas && live.status?.availableReplicas);
+  }
+  if (kind !== 'Service' || !(object as Service).spec?.selector) return true;
+  const { items } = await client.list(endpointSlices, metadata.namespace, {
+    labelSelector: `kubernetes.io/service-name=${metadata.name}`,
+  });
+  return items.some(({ endpoints }) => endpoints?.some(({ conditions }) => conditions?.ready));
+}
+
+async function reportOf(client: RestClient, state: ConfigMap | undefined, addon: Addon): Promise<AddonReport> {
+  const spec = addonSpecOf(state, addon.name);
+  const { observedGeneration, completedGeneration, error, waiting, objects = [] } = addonStatusOf(state, addon.name);
+  const base = { addon, enabled: spec?.state === 'enabled' };
+  if (!spec) return { ...base, status: 'Disabled' };
+  const isObserved = observedGeneration === spec.generation;
+  if (isObserved && error) return { ...base, status: 'Failed', message: error };
+  if (completedGeneration !== spec.generation) {
+    const message = `Waiting for ${(isObserved && waiting) || 'the add-on manager in kube-controller-manager'}`;
+    return { ...base, status: spec.state === 'disabled' ? 'Disabling' : 'Installing', message };
+  }
+  if (spec.state === 'disabled') return { ...base, status: 'Disabled' };
+  if (spec.state === 'on-demand')
+    return { ...base, status: 'OnDemand', message: `Starts with the first ${addon.onDemand?.trigger.kind}` };
+  // Deployments come before their Services.
+  for (const blocker of objects.toReversed())
+    if (!(await isServing(client, blocker)))
+      return { ...base, status: 'NotReady', message: `Waiting for ${displayName(blocker)}`, blocker };
+  return { ...base, status: 'Ready' };
+}
+
+export async function listAddons(client: RestClient, of: readonly Addon[] = listedAddons): Promise<AddonReport[]> {
+  const state = await readState(client);
+  return Promise.all(of.map((addon) => reportOf(client, state, addon)));
+}
+
+/** Requests add-ons and their dependencies, and resolves with them all. One that is already enabled is repaired. */
+export async function enableAddons(client: RestClient, names: readonly string[]): Promise<Addon[]> {
+  const all = withDependencies(names.map((name) => findAddon(name).name));
+  await requestStates(client, () => Object.fromEntries(all.map(({ name }) => [name, { state: 'enabled' }])));
+  return all;
+}
+
+/** Rejects, and changes nothing, if another add-on needs one of them or ResourcesInUse applies. */
+export async function disableAddons(
+  client: RestClient,
+  names: readonly string[],
+  deleteResources = false,
+): Promise<Addon[]> {
+  const all = [...new Set(names.map(findAddon))];
+  await requestStates(client, async (state) => {
+    const requests: Requests = {};
+    for (const addon of all) {
+      const { name } = addon;
+      const [spec, status] = [addonSpecOf(state, name), addonStatusOf(state, name)];
+      if (!spec || (spec.state === 'disabled' && status.completedGeneration === spec.generation)) continue;
+      const dependent = listedAddons.find(
+        (other) =>
+          other.dependencies?.includes(name) &&
+          !all.includes(other) &&
+          addonSpecOf(state, other.name)?.state === 'enabled',
+      );
+      if (dependent) throw new Error(`${dependent.name} depends on ${name}: disable it first`);
+      const crds = status.objects?.filter(isCrd).map(({ metadata }) => metadata.name) ?? [];
+      if (!deleteResources) await requireUnused(client, addon, crds);
+      requests[name] = { state: 'disabled', deleteResources };
+    }
+    return requests;
+  });
+  return all;
+}
+
+export interface WaitOptions {
+  now(): number;
+  /** The pause between polls. It cancels the wait by rejecting. */
+  sleep(): Promise<unknown>;
+  timeoutMs?: number;
+  /** Called when an add-on's status or message changes. */
+  onProgress?(report: AddonReport): void;
+}
+
+/** Waits until each add-on has one of the statuses. Rejects with a message for the user. */
+export async function waitForAddons(
+  client: RestClient,
+  all: readonly Addon[],
+  goals: readonly AddonReport['status'][],
+  { now, sleep, timeoutMs = 300_000, onProgress }: WaitOptions,
+): Promise<void> {
+  const deadline = now() + timeoutMs;
+  for (const addon of all)
+    for (let last: AddonReport | undefined; ; await sleep()) {
+      const report = await readState(client)
+        .then((state) => reportOf(client, state, addon))
+        .catch((error): AddonReport => {
+          if (!isTransient(error)) throw error;
+          return {
+            addon,
+            enabled: true,
+            status: 'Installing',
+            message: `Waiting for the API server: ${messageOf(error)}`,
+          };
+        });
+      const { status, message = `It is ${status}`, blocker } = report;
+      if (status === 'Failed') throw new Error(`add-on ${addon.name} failed: ${message}`);
+      if (status !== last?.status || report.message !== last.message) onProgress?.(report);
+      if (goals.includes(status)) break;
+      last = report;
+      if (now() < deadline) continue;
+      const next = blocker
+        ? `. For the cause, run: why ${blocker.kind.toLowerCase()}/${blocker.metadata.name} -n ${blocker.metadata.namespace}`
+        : '';
+      throw new Error(`add-on ${addon.name} timed out. ${message}${next}`);
+    }
+}

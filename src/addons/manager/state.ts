@@ -1,0 +1,37 @@
+// Reads and changes the ConfigMap that holds the state of the add-ons.
+
+import { type AddonSpec, addonSpecOf, addonStateKey, addonStatusOf } from '../../api/addon-state.ts';
+import type { ConfigMap } from '../../api/generated/types.ts';
+import { isAlreadyExists, isConflict } from '../../client/errors.ts';
+import { configMaps } from '../../client/resources.ts';
+import type { RestClient } from '../../client/rest-client.ts';
+import { ignoreNotFound } from './objects.ts';
+
+export type Requests = Record<string, Omit<AddonSpec, 'generation'>>;
+
+export const readState = (client: RestClient): Promise<ConfigMap | undefined> =>
+  client.get(configMaps, addonStateKey).catch(ignoreNotFound);
+
+/** Stores the requests that `decide` derives from the current state, in one write. */
+export async function requestStates(
+  client: RestClient,
+  decide: (state: ConfigMap | undefined) => Requests | Promise<Requests>,
+): Promise<void> {
+  for (let attempt = 1; ; attempt++) {
+    const state = await readState(client);
+    const entries = Object.entries(await decide(state)).map(([name, request]) => {
+      const last = addonSpecOf(state, name)?.generation ?? addonStatusOf(state, name).observedGeneration ?? 0;
+      return [name, JSON.stringify({ ...request, generation: last + 1 })];
+    });
+    if (entries.length === 0) return;
+    const data = { ...state?.data, ...Object.fromEntries(entries) };
+    try {
+      await (state
+        ? client.update(configMaps, { ...state, data })
+        : client.create(configMaps, { metadata: addonStateKey, data }));
+      return;
+    } catch (error) {
+      if (attempt === 20 || !(isConflict(error) || isAlreadyExists(error))) throw error;
+    }
+  }
+}

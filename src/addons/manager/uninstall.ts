@@ -1,0 +1,75 @@
+// Removes an add-on: its webhooks, its controllers and their permissions, its custom resources, and then its CRDs and
+// namespaces. Throws Waiting until everything is gone, and can be repeated.
+
+import { discoverResources, type KubernetesObject, type RestClient } from '../../client/index.ts';
+import type { Addon, Manifest } from '../addon.ts';
+import { customResources, requireUnused } from './custom-resources.ts';
+import { isReplaced } from './install.ts';
+import {
+  belongsTo,
+  deleteOwn,
+  displayName,
+  getLive,
+  ignoreNotFound,
+  inInstallOrder,
+  isCrd,
+  Waiting,
+} from './objects.ts';
+
+export async function uninstall(
+  client: RestClient,
+  addon: Addon,
+  manifests: readonly Manifest[],
+  deleteResources = false,
+): Promise<void> {
+  const crds = manifests.filter(isCrd).map(({ metadata }) => metadata.name);
+  if (!deleteResources) await requireUnused(client, addon, crds);
+  const ordered = inInstallOrder(manifests).reverse();
+  const last = ordered.filter((manifest) => isCrd(manifest) || manifest.kind === 'Namespace');
+  for (const manifest of ordered) if (!last.includes(manifest)) await deleteOwn(client, addon, manifest);
+  await deleteCustomResources(client, addon, crds);
+  let terminating: Manifest | undefined;
+  for (const manifest of last) {
+    const live = await getLive(client, manifest);
+    if (!live || !belongsTo(addon, live)) continue;
+    if (!live.metadata.deletionTimestamp) {
+      if (isCrd(live) ? isReplaced(live) : await hasUserObjects(client, addon, live.metadata.name)) continue;
+      await deleteOwn(client, addon, manifest);
+    }
+    terminating = manifest;
+  }
+  if (terminating) throw new Waiting(`${displayName(terminating)} to be deleted`);
+}
+
+async function deleteCustomResources(client: RestClient, addon: Addon, crds: readonly string[]): Promise<void> {
+  const found = await customResources(client, crds);
+  let waiting = 'its custom resources and their pods to be deleted';
+  for (const [of, object] of found) {
+    const { finalizers = [], resourceVersion, deletionTimestamp } = object.metadata;
+    // The controllers have lost their permissions, so they can neither remove nor restore their finalizers.
+    const others = finalizers.filter((name) => !addon.finalizers?.includes(name));
+    const patch = { metadata: { finalizers: others, resourceVersion } };
+    if (others.length < finalizers.length)
+      await client.patch(of, object.metadata, 'application/merge-patch+json', patch).catch(ignoreNotFound);
+    // Once a CRD is gone, the garbage collector can no longer look up the owners of that kind.
+    if (!deletionTimestamp)
+      await client.delete(of, object.metadata, { propagationPolicy: 'Foreground' }).catch(ignoreNotFound);
+    const foreign = others.find((name) => name !== 'foregroundDeletion');
+    if (foreign) waiting = `the finalizer ${foreign} to be removed from ${displayName(object)}`;
+  }
+  if (found.length > 0) throw new Waiting(waiting);
+}
+
+async function hasUserObjects(client: RestClient, addon: Addon, namespace: string): Promise<boolean> {
+  const isUsers = (object: KubernetesObject) =>
+    !belongsTo(addon, object) &&
+    !object.metadata.ownerReferences?.length &&
+    !['ServiceAccount default', 'ConfigMap kube-root-ca.crt'].includes(`${object.kind} ${object.metadata.name}`);
+  for (const of of (await discoverResources(client)).resources) {
+    if (!of.namespaced || !of.verbs.includes('delete') || ['events', 'leases', 'endpoints'].includes(of.resource))
+      continue;
+    const list = await client.list(of, namespace, { metadataOnly: true }).catch(ignoreNotFound);
+    if (list?.items.some(isUsers)) return true;
+  }
+  return false;
+}

@@ -1,0 +1,92 @@
+// Admission webhooks of add-ons: the server, and the manifests that register it. They use plain HTTP.
+
+import type { MutatingWebhook, ServicePort, UserInfo } from '../../api/generated/types.ts';
+import { semanticEqual } from '../../client/equality.ts';
+import type { KubernetesObject } from '../../client/resources.ts';
+import type { ContainerHost } from '../../cri/hosted-container.ts';
+import { base64OfBytes } from '../../lib/encoding/base64.ts';
+import { toBytes } from '../../lib/encoding/bytes.ts';
+import { messageOf } from '../../lib/errors.ts';
+import type { Manifest } from '../addon.ts';
+import { readJson } from '../http/body.ts';
+import { jsonResponse, pathOf, textResponse } from '../http/message.ts';
+import { serveHttp } from '../http/server.ts';
+
+export interface AdmissionRequest<T = KubernetesObject> {
+  uid: string;
+  operation: 'CREATE' | 'UPDATE';
+  kind: { group: string; version: string; kind: string };
+  namespace?: string;
+  subResource?: string;
+  userInfo: UserInfo;
+  /** A copy, which the handler may change and return. */
+  object: T;
+  oldObject?: T | null;
+}
+
+type Decision = { object?: object; warnings?: string[] } | undefined;
+
+/** Denies a request by throwing. */
+type Handler = (request: AdmissionRequest) => Decision | Promise<Decision>;
+
+/** A JSON patch of the top-level fields that differ. */
+const jsonPatch = (from: Record<string, unknown>, to: Record<string, unknown>) =>
+  Object.keys({ ...from, ...to })
+    .filter((key) => !semanticEqual(from[key], to[key]))
+    .map((key) => ({
+      op: to[key] === undefined ? 'remove' : 'add',
+      path: `/${key.replaceAll('~', '~0').replaceAll('/', '~1')}`,
+      value: to[key],
+    }));
+
+async function decide(handler: Handler, request: AdmissionRequest): Promise<object> {
+  try {
+    const { object, warnings } = (await handler(structuredClone(request))) ?? {};
+    const patch = object ? jsonPatch({ ...request.object }, { ...object }) : [];
+    const mutation = patch.length > 0 && {
+      patchType: 'JSONPatch',
+      patch: base64OfBytes(toBytes(JSON.stringify(patch))),
+    };
+    return { allowed: true, warnings, ...mutation };
+  } catch (error) {
+    return {
+      allowed: false,
+      status: { status: 'Failure', code: 400, reason: 'BadRequest', message: messageOf(error) },
+    };
+  }
+}
+
+/** @param handlers by URL path */
+export const serveWebhooks = (host: ContainerHost, port: number, handlers: Readonly<Record<`/${string}`, Handler>>) =>
+  serveHttp(host, port, async (http) => {
+    const handler = new Map(Object.entries(handlers)).get(pathOf(http));
+    if (!handler) return textResponse(404, '404 page not found');
+    const request = (await readJson<{ request?: AdmissionRequest } | null>(http, 8 * 2 ** 20))?.request;
+    if (!request) return textResponse(400, 'expected an AdmissionReview');
+    const response = { uid: request.uid, ...(await decide(handler, request)) };
+    return jsonResponse(200, { apiVersion: 'admission.k8s.io/v1', kind: 'AdmissionReview', response });
+  });
+
+/** The port of a webhook's Service. `appProtocol` tells the API server not to use TLS. */
+export const webhookServicePort = (targetPort: number): ServicePort => ({
+  name: 'http-webhook',
+  port: 443,
+  targetPort,
+  appProtocol: 'http',
+});
+
+export function webhookManifest(
+  type: 'Mutating' | 'Validating',
+  {
+    service,
+    ...webhook
+  }: Partial<MutatingWebhook> & { name: string; service: { namespace: string; name: string; path: string } },
+): Manifest {
+  const configuration = {
+    apiVersion: 'admissionregistration.k8s.io/v1',
+    kind: `${type}WebhookConfiguration`,
+    metadata: { name: webhook.name },
+    webhooks: [{ admissionReviewVersions: ['v1'], sideEffects: 'None', clientConfig: { service }, ...webhook }],
+  };
+  return configuration;
+}

@@ -1,0 +1,99 @@
+// The `addons` command, documented in docs/addons.md.
+
+import {
+  type AddonReport,
+  addonClient,
+  disableAddons,
+  enableAddons,
+  listAddons,
+  waitForAddons,
+} from '../../addons/manager/operations.ts';
+import { parseDuration } from '../../api/time.ts';
+import { sleep } from '../../env/clock.ts';
+import { bool, Flags, text } from '../../kubectl/cli/flags.ts';
+import { alignTabs, tableTabs } from '../../kubectl/print/tabwriter.ts';
+import { messageOf } from '../../lib/errors.ts';
+import { type CommandContext, err, out, type ShellCommand } from '../command.ts';
+
+const usage = `Manage the cluster's add-ons: Drydock's own implementations, compatible with the upstream projects.
+
+Usage:
+  addons list [-o json]
+  addons enable NAME...     install or repair add-ons, and wait until they are ready
+  addons disable NAME...    remove add-ons
+
+Options:
+  --delete-resources   with disable: also delete your custom resources of the add-on's kinds
+  --timeout=5m         how long to wait; 0 returns at once
+`;
+
+function formatList(reports: readonly AddonReport[], output: string): string {
+  const rows = reports.map(({ addon: { name, version, description }, enabled, status, message }) => ({
+    name,
+    version,
+    description,
+    enabled,
+    status,
+    message,
+  }));
+  if (output === 'json') return `${JSON.stringify(rows, null, 2)}\n`;
+  if (output) throw new Error(`unknown output format ${JSON.stringify(output)}; use -o json`);
+  const table = rows.map(
+    ({ name, version, status, description }) => `${name}\t${version}\t${status}\t${description}\n`,
+  );
+  const notes = rows.map(({ name, message }) => (message ? `${name}: ${message}\n` : '')).join('');
+  return alignTabs(`NAME\tVERSION\tSTATUS\tDESCRIPTION\n${table.join('')}`, tableTabs) + (notes && `\n${notes}`);
+}
+
+const clientOf = ({ io, signal }: CommandContext) => addonClient((path, init) => io.fetch(path, { ...init, signal }));
+
+async function change(enable: boolean, names: string[], flags: Flags, run: CommandContext): Promise<void> {
+  const { io, signal } = run;
+  const timeoutMs = parseDuration(flags.string('timeout') || '5m');
+  if (timeoutMs === undefined || timeoutMs < 0) throw new Error('--timeout must be a duration, such as 90s');
+  const client = clientOf(run);
+  const all = await (enable
+    ? enableAddons(client, names)
+    : disableAddons(client, names, flags.bool('delete-resources')));
+  out(run, `${enable ? 'Enabling' : 'Disabling'} ${all.map(({ name }) => name).join(', ')}\n`);
+  if (timeoutMs === 0) return;
+  try {
+    await waitForAddons(client, all, [enable ? 'Ready' : 'Disabled'], {
+      now: () => io.clock.now(),
+      sleep: () => sleep(io.clock, 500, signal),
+      timeoutMs,
+      onProgress({ addon, status, message }) {
+        if (!signal?.aborted) out(run, message ? `${message}...\n` : `${addon.name} is ${status.toLowerCase()}\n`);
+      },
+    });
+  } finally {
+    if (signal?.aborted) err(run, 'The change continues in the background. To see its status, run: addons list\n');
+  }
+}
+
+export const addons: ShellCommand = async (words, run) => {
+  const flags = new Flags([
+    text('output', '', { short: 'o' }),
+    text('timeout', ''),
+    bool('delete-resources', ''),
+    bool('help', '', { short: 'h' }),
+  ]);
+  const [verb = 'help', ...names] = flags.parse(words).args;
+  if (flags.bool('help') || verb === 'help') {
+    out(run, usage);
+    return 0;
+  }
+  if (!(names.length > 0 ? ['enable', 'disable'] : ['list']).includes(verb)) {
+    err(run, `addons: expected list, enable NAME or disable NAME\n\n${usage}`);
+    return 2;
+  }
+  try {
+    if (verb === 'list') out(run, formatList(await listAddons(clientOf(run)), flags.string('output')));
+    else await change(verb === 'enable', names, flags, run);
+    return 0;
+  } catch (error) {
+    if (run.signal?.aborted) return 130;
+    err(run, `error: ${messageOf(error)}\n`);
+    return 1;
+  }
+};
