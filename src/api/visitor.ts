@@ -6,10 +6,15 @@ export const visitorHeader = 'x-drydock-visitor';
 /** The headers of a request that travel so; of a response it is Set-Cookie. */
 export const wrappedHeaders = ['host', 'authorization', 'cookie'];
 
-/** Where the ingress controller takes in plain what it takes over TLS at 443: a page speaks no TLS. */
+/** The ingress controller treats plain HTTP on this port as HTTPS. For the preview, and hosts without a certificate. */
 export const afterTlsPort = 442;
 
 export const wrap = (headers: [string, string][]): string => new URLSearchParams(headers).toString();
+
+export function wrapCookies(response: Headers): void {
+  response.set(visitorHeader, wrap([...response].filter(([name]) => name === 'set-cookie')));
+  response.delete('set-cookie');
+}
 
 /** Values that no header can have are left out. */
 export const unwrap = (from: Headers): [string, string][] =>

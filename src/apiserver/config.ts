@@ -48,7 +48,7 @@ export interface ApiServerConfig {
   admission?: AdmissionConfiguration;
   /** How webhooks at URLs are called; `ca`: the certificates (PEM) to trust in place of the host's. Default: the cluster's network. */
   fetch?: (url: string, init: RequestInit, ca?: string) => Promise<Response>;
-  /** TLS over a connection to a webhook's Service. Left out where there is no TLS, as in a page: Services are then spoken to in plain HTTP. */
+  /** TLS over a connection to a webhook's Service. Default: lib/tls if there is a CA, and otherwise plain HTTP. */
   secure?: (connection: Connection, trust: { serverName: string; ca?: string }) => Promise<Connection>;
   /** Runs what sends watchers their events: later, if more may gather meanwhile and go out with it. Default: at once. */
   pace?: (work: () => void, watchers: number, narrow: boolean) => void;

@@ -64,6 +64,13 @@ describe('the names of a cluster', () => {
     expect(await ask('Web.shop.svc.cluster.local')).toMatchObject({ code: 'NOERROR', data: ['10.96.4.2'] });
   });
 
+  it('sslip.io and nip.io names resolve to the address in them', async () => {
+    for (const name of ['app.v2.172.18.255.1.sslip.io', 'app-172-18-255-1.nip.io'])
+      expect((await ask(name)).data).toEqual(['172.18.255.1']);
+    expect(await ask('10.0.0.1.nip.io', 'AAAA')).toMatchObject({ code: 'NOERROR', data: [] });
+    expect((await ask('10.0.0.256.nip.io')).code).toBe('SERVFAIL');
+  });
+
   it('a Service is found by its short name too', async () => {
     expect((await ask('web.shop')).packet.answers?.[0]).toMatchObject({ name: 'web.shop', data: '10.96.4.2' });
     expect((await ask('web.shop', 'AAAA')).code).toBe('NOERROR');

@@ -1,5 +1,6 @@
 // The plugins of a server block, asked in CoreDNS's own order until one answers. Upstream: coredns.io/plugins.
 
+import { wildcardDnsAddress } from '../../lib/wildcard-dns.ts';
 import type { Directive, ServerBlock } from './corefile.ts';
 import { zoneOf } from './corefile.ts';
 import { KubernetesRecords, type Objects } from './kubernetes.ts';
@@ -127,6 +128,10 @@ function forward({ args }: Directive, { ask, log }: Surroundings): Answerer {
   }
   return (question) => {
     if (zone && question.name !== zone && !question.name.endsWith(`.${zone}`)) return undefined;
+    // The node's resolver has no internet access, but these names contain their own answer.
+    const { name, type } = question;
+    const data = servers.length === 0 && wildcardDnsAddress(name);
+    if (data) return { code: 'NOERROR', answers: type === 'A' ? [{ name, type, ttl: 30, data }] : [] };
     const key = `${question.type} ${question.name}`;
     if (underWay.has(key)) askedAgain.add(key);
     else {

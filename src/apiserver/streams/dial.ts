@@ -1,7 +1,9 @@
 // A raw TCP connection out of a node, through its kubelet's /dial.
 
-import { channelStreamType, channels, decodeFrames, encodeFrame } from '../../lib/http/channel-stream.ts';
+import { loadModule } from '../../env/load-module.ts';
+import { openChannelConnection } from '../../lib/http/channel-connection.ts';
 import type { Connection } from '../../lib/http/http1-client.ts';
+import { TlsError, type TlsFailure } from '../../lib/tls/errors.ts';
 import type { RequestContext } from '../request/context.ts';
 import type { Core } from '../server/core.ts';
 import { askKubelet, passOn } from './kubelet.ts';
@@ -15,52 +17,41 @@ export async function dialFrom(
   port: number,
   signal?: AbortSignal,
 ): Promise<Connection> {
-  const { readable: up, writable } = new TransformStream<Uint8Array, Uint8Array>({
-    transform: (chunk, controller) => controller.enqueue(encodeFrame(channels.stdin, chunk)),
+  const path = `/dial?host=${encodeURIComponent(host)}&port=${port}`;
+  return openChannelConnection(async (init) => {
+    const ended = AbortSignal.any([init.signal, context.request.signal, ...(signal ? [signal] : [])]);
+    return passOn(
+      await askKubelet(core, node, path, context, { ...init, signal: ended }),
+      `connect to ${host}:${port}`,
+    );
   });
-  const answer = await askKubelet(core, node, `/dial?host=${encodeURIComponent(host)}&port=${port}`, context, {
-    method: 'POST',
-    headers: { 'content-type': channelStreamType },
-    body: up,
-    duplex: 'half',
-    ...(signal && { signal: AbortSignal.any([signal, context.request.signal]) }),
-  } as RequestInit);
-  const response = await passOn(answer, `connect to ${host}:${port}`);
-  const frames = decodeFrames(response.body as ReadableStream<Uint8Array>);
-  const readable = new ReadableStream<Uint8Array>({
-    async pull(controller) {
-      for (;;) {
-        const { done, value } = await frames.next();
-        if (done) return controller.close();
-        if (value.channel === channels.error) {
-          const status = JSON.parse(new TextDecoder().decode(value.payload) || '{}') as {
-            status?: string;
-            message?: string;
-          };
-          if (status.status === 'Failure')
-            return controller.error(new TypeError(status.message ?? 'connection failed'));
-          continue;
-        }
-        if (value.channel === channels.stdout && value.payload.length > 0) return controller.enqueue(value.payload);
-      }
-    },
-    async cancel() {
-      await frames.return(undefined);
-    },
-  });
-  return { readable, writable };
 }
 
-/** The connection to a Service's pod with TLS on it, where there is TLS. */
+/** Starts TLS on a connection to a Service's pod. Rejects with the messages of Go's crypto/tls. */
 export async function secured(
-  { config }: Pick<Core, 'config'>,
+  { config, env }: Pick<Core, 'config' | 'env'>,
   connection: Connection,
   serverName: string,
   ca: string | undefined,
 ): Promise<Connection> {
   if (config.secure) return config.secure(connection, { serverName, ...(ca !== undefined && { ca }) });
   if (ca === undefined) return connection;
-  throw new TypeError(
-    'TLS is not available here, so caBundle cannot be used: omit it to call the Service over plain HTTP',
+  const { connectTls } = await loadModule(() => import('../../lib/tls/index.ts'));
+  const rejected = 'tls: failed to verify certificate: x509: certificate';
+  const messages: Partial<Record<TlsFailure, string>> = {
+    untrusted: `${rejected} signed by unknown authority`,
+    expired: `${rejected} has expired or is not yet valid`,
+    'name-mismatch': `${rejected} is not valid for ${serverName}`,
+    'invalid-ca': 'unable to load root certificates: unable to parse bytes as PEM block',
+    'not-tls': 'http: server gave HTTP response to HTTPS client',
+    closed: 'EOF',
+  };
+  const secure = await connectTls(connection, { now: env.clock.now(), serverName, ca, alpn: ['http/1.1'] }).catch(
+    (error) => {
+      throw error instanceof TlsError ? new Error(messages[error.reason] ?? `tls: ${error.message}`) : error;
+    },
   );
+  if (secure.peer?.dnsNames.length) return secure;
+  await secure.writable.abort();
+  throw new Error(`${rejected} relies on legacy Common Name field, use SANs instead`);
 }

@@ -2,7 +2,7 @@
 
 import type { EndpointSlice, Pod, Service } from '../../api/generated/types.ts';
 import { newBadRequest, newServiceUnavailable } from '../../api/status.ts';
-import { unwrap, visitorHeader, wrap, wrappedHeaders } from '../../api/visitor.ts';
+import { unwrap, visitorHeader, wrapCookies, wrappedHeaders } from '../../api/visitor.ts';
 import { randomInt } from '../../env/random.ts';
 import { channelStreamType } from '../../lib/http/channel-stream.ts';
 import { exchangeHttp } from '../../lib/http/http1-client.ts';
@@ -51,11 +51,6 @@ async function admittedPath(core: Pick<Core, 'admission'>, context: RequestConte
   const below = rest !== '' ? `/${rest}` : path.endsWith('/') ? '/' : '';
   const options = await admitConnect<{ path?: string }>(core, context, served, below === '' ? {} : { path: below });
   return (options.path ?? '').replace(/^\//, '');
-}
-
-function wrapCookies(answered: Headers): void {
-  answered.set(visitorHeader, wrap([...answered].filter(([name]) => name === 'set-cookie')));
-  answered.delete('set-cookie');
 }
 
 async function relay(

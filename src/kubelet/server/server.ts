@@ -129,7 +129,7 @@ async function dial(parts: ServerParts, query: URLSearchParams, request: Request
   const host = query.get('host') ?? '';
   if (host === '') throw new HttpError(400, 'missing host');
   const port = portOf(query);
-  return streamDuplex(() => parts.os.dial(host, port), request);
+  return streamDuplex(() => parts.os.dial(host, port), request, { reportReset: true });
 }
 
 function portOf(query: URLSearchParams): number {

@@ -72,7 +72,11 @@ function exitStatus(code: number, command: string[]): object {
 }
 
 /** Joins a byte connection to the request: channel 0 in, 1 out, 3 the error that ended it. */
-export async function streamDuplex(connect: () => Promise<Duplex>, request: Request): Promise<Response> {
+export async function streamDuplex(
+  connect: () => Promise<Duplex>,
+  request: Request,
+  { reportReset = false } = {},
+): Promise<Response> {
   const ending = new AbortController();
   const { body, send, close } = frameBody(() => ending.abort());
   request.signal.addEventListener('abort', () => ending.abort(), { once: true });
@@ -80,21 +84,7 @@ export async function streamDuplex(connect: () => Promise<Duplex>, request: Requ
   try {
     duplex = await connect();
   } catch (error) {
-    const message = messageOf(error);
-    send(
-      encodeFrame(
-        channels.error,
-        JSON.stringify({
-          kind: 'Status',
-          apiVersion: 'v1',
-          metadata: {},
-          status: 'Failure',
-          reason: 'InternalError',
-          code: 500,
-          message,
-        }),
-      ),
-    );
+    send(failureFrame(messageOf(error)));
     close();
     return frameResponse(body);
   }
@@ -113,11 +103,17 @@ export async function streamDuplex(connect: () => Promise<Duplex>, request: Requ
       await writer.close();
     }
   })().catch(() => {});
-  void reading.then(() => {
-    send(encodeFrame(channels.close, new Uint8Array([channels.stdout])));
+  void reading.then((complete) => {
+    if (!complete && reportReset) send(failureFrame('read: connection reset by peer'));
+    else send(encodeFrame(channels.close, new Uint8Array([channels.stdout])));
     close();
   });
   return frameResponse(body);
+}
+
+function failureFrame(message: string): Uint8Array {
+  const status = { kind: 'Status', apiVersion: 'v1', metadata: {}, status: 'Failure', reason: 'InternalError' };
+  return encodeFrame(channels.error, JSON.stringify({ ...status, code: 500, message }));
 }
 
 function frameBody(onCancel: () => void) {
@@ -148,21 +144,22 @@ function frameResponse(body: ReadableStream<Uint8Array>): Response {
   return new Response(body, { headers: { 'Content-Type': channelStreamType } });
 }
 
+/** Resolves with false if the stream fails. */
 async function pump(
   stream: ReadableStream<Uint8Array>,
   channel: number,
   send: (frame: Uint8Array) => void,
   signal?: AbortSignal,
-): Promise<void> {
+): Promise<boolean> {
   const reader = stream.getReader();
   signal?.addEventListener('abort', () => void reader.cancel().catch(() => {}), { once: true });
   try {
     for (;;) {
       const { done, value } = await reader.read();
-      if (done) return;
+      if (done) return true;
       send(encodeFrame(channel, value));
     }
   } catch {
-    // the other end broke: what came is sent
+    return false;
   }
 }

@@ -22,21 +22,27 @@ export async function openChannelConnection(
   }
   const frames = decodeFrames(response.body);
   return {
-    readable: new ReadableStream({
-      async pull(controller) {
-        for (let next = await frames.next(); !next.done; next = await frames.next()) {
-          const { channel, payload } = next.value;
-          if (channel === channels.stdout && payload.length > 0) return controller.enqueue(payload);
-          if (channel !== channels.error) continue;
-          const status = JSON.parse(new TextDecoder().decode(payload) || '{}') as { status?: string; message?: string };
-          if (status.status !== 'Failure') continue;
-          close();
-          throw new TypeError(status.message ?? 'connection failed');
-        }
-        controller.close();
+    readable: new ReadableStream(
+      {
+        async pull(controller) {
+          for (let next = await frames.next(); !next.done; next = await frames.next()) {
+            const { channel, payload } = next.value;
+            if (channel === channels.stdout && payload.length > 0) return controller.enqueue(payload);
+            if (channel !== channels.error) continue;
+            const status = JSON.parse(new TextDecoder().decode(payload) || '{}') as {
+              status?: string;
+              message?: string;
+            };
+            if (status.status !== 'Failure') continue;
+            close();
+            throw new TypeError(status.message ?? 'connection failed');
+          }
+          controller.close();
+        },
+        cancel: close,
       },
-      cancel: close,
-    }),
+      { highWaterMark: 0 },
+    ),
     writable: new WritableStream({
       write: (bytes) => upload.write(encodeFrame(channels.stdin, bytes)),
       close: () => upload.close(),

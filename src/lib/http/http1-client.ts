@@ -18,6 +18,10 @@ export async function exchangeHttp(
   amend?: (answered: Headers) => void,
 ): Promise<Response> {
   const { method, path, headers, body } = request;
+  if (!/^[\w!#$%&'*+.^`|~-]+$/.test(method)) {
+    connection.writable.abort().catch(() => {});
+    throw new TypeError(`invalid method ${JSON.stringify(method)}`);
+  }
   const lines = [`${method} ${path} HTTP/1.1`];
   headers.forEach((value, name) => {
     lines.push(`${name}: ${value}`);
@@ -32,8 +36,8 @@ export async function exchangeHttp(
 
   const reader = new ByteReader(connection.readable, 'response');
   const close = () => {
-    reader.cancel();
     writer.close().catch(() => {});
+    reader.cancel();
   };
   const { status, headers: answered } = await readHead(reader).catch((error) => {
     close();
@@ -53,7 +57,12 @@ export async function exchangeHttp(
   return new Response(
     new ReadableStream<Uint8Array<ArrayBuffer>>({
       async pull(controller) {
-        const { done, value } = await pieces.next();
+        const { done, value } = await pieces.next().catch((error) => {
+          close();
+          if (chunked || length !== null) throw error;
+          // A server that does not read the request, such as `nc -l`, ends its response with a reset.
+          return { done: true, value: undefined } as const;
+        });
         if (!done) {
           controller.enqueue(value);
           return;
@@ -69,6 +78,7 @@ export async function exchangeHttp(
 
 /** The status and headers of the answer, past the interim ones. */
 async function readHead(reader: ByteReader): Promise<{ status: number; headers: Headers }> {
+  if (!(await reader.hasMore())) throw new TypeError('EOF');
   for (;;) {
     const match = /^HTTP\/1\.[01] (\d{3})/.exec(await reader.line());
     if (!match) throw new TypeError('malformed HTTP response');

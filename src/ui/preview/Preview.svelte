@@ -1,15 +1,16 @@
-<!-- A browser within the page, for what Services, Ingresses and pods serve. -->
+<!-- A browser within the page, for what Services, Ingresses, Gateways and pods serve. -->
 <script lang="ts">
   import { untrack } from 'svelte';
   import type { Ingress } from '../../api/generated/types.ts';
   import { messageOf } from '../../lib/errors.ts';
+  import type { PublishedHost } from '../../shell/commands/curl/published-hosts.ts';
   import Icon from '../common/Icon.svelte';
   import { later } from '../state/page-time.ts';
   import { useWorkspace } from '../state/workspace.svelte.ts';
   import { assemble, hasScripts } from './assemble.ts';
   import type { Browser, PageRequest } from './browser.ts';
   import { interceptNavigation } from './navigation.ts';
-  import { siteOf, sitesOf } from './sites.ts';
+  import { isProxyService, siteOf, sitesOf } from './sites.ts';
 
   interface Shown {
     /** Without scripts. */
@@ -36,9 +37,12 @@
   /** URLs that the user typed. */
   const own = new Set<string>();
   let browser = $state.raw<Browser | undefined>();
+  let published = $state.raw<PublishedHost[]>([]);
 
+  const hasProxies = $derived(page.services.allNow.some(isProxyService));
+  const hosts = $derived(hasProxies ? published.filter(({ source }) => page.inNamespace(source.namespace)) : []);
   const isListed = ({ metadata }: { metadata: { namespace?: string; name: string } }) => page.inNamespace(metadata.namespace) && metadata.name !== 'kubernetes';
-  const sites = $derived(sitesOf(page.services.allNow.filter(isListed), (page.secondaryLists['Ingress']?.allNow ?? []).filter(isListed) as Ingress[]));
+  const sites = $derived(sitesOf(page.services.allNow.filter(isListed), (page.secondaryLists['Ingress']?.allNow ?? []).filter(isListed) as Ingress[], hosts));
   const target = $derived(layout.previewTarget ?? sites[0]?.target);
   const site = $derived(target && siteOf(target, target.kind === 'services' ? page.services.now.get(`${target.namespace}/${target.name}`) : undefined));
   const key = $derived(site?.key);
@@ -75,6 +79,26 @@
       if (!isOver) stop = later(2000, () => void load({ quiet: true }).finally(again));
     };
     again();
+    return () => {
+      isOver = true;
+      stop();
+    };
+  });
+
+  // Polled, because these resources come and go with their add-ons.
+  $effect(() => {
+    if (!visible || !hasProxies) return;
+    let stop = () => {};
+    let isOver = false;
+    const refresh = async () => {
+      const latest = await import('../../shell/commands/curl/published-hosts.ts')
+        .then(({ publishedHosts }) => publishedHosts(page.terminalIo(), page.services.allNow))
+        .catch(() => published);
+      if (isOver) return;
+      if (JSON.stringify(latest) !== JSON.stringify(published)) published = latest;
+      stop = later(3000, () => void refresh());
+    };
+    void refresh();
     return () => {
       isOver = true;
       stop();
@@ -148,7 +172,7 @@
   function meant(text: string): string {
     if (/^(\/|https?:\/\/)/.test(text)) return text;
     const [first = ''] = text.split('/');
-    return /^(\d+\.){3}\d+$|:\d+$/.test(first) || sites.some(({ origin }) => origin === `http://${first}`) ? `http://${text}` : `/${text}`;
+    return /^(\d+\.){3}\d+$|:\d+$|\.(sslip|nip)\.io$/.test(first) || sites.some(({ origin }) => origin === `http://${first}`) ? `http://${text}` : `/${text}`;
   }
 
   function intercept({ contentDocument }: HTMLIFrameElement, shown: URL | undefined) {

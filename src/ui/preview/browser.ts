@@ -5,6 +5,7 @@
 
 import { openChannelSession } from '../../cluster/channel-session.ts';
 import { messageOf } from '../../lib/errors.ts';
+import { type BufferedRequest, connectSecurely, sendOver } from '../../shell/commands/curl/connection.ts';
 import { Cookies } from '../../shell/commands/curl/cookies.ts';
 import { multipart, redirectOf, sendRequest } from '../../shell/commands/curl/request.ts';
 import { addProxyCredentials, type RoutingContext, routeTo } from '../../shell/commands/curl/routing.ts';
@@ -56,7 +57,15 @@ export class Browser {
   /** Opens a raw connection and returns the request headers to use. Rejects with a user-facing message. */
   async connect(url: URL, site: Site): Promise<{ connection: Connection; headers: Record<string, string> }> {
     const io = this.#io();
-    const { path, fetch } = await targetOf(url, site, io);
+    const { path, fetch, isTls } = await targetOf(url, site, io);
+    if (isTls) {
+      const abort = new AbortController();
+      const { readable, writable } = await connectUnverified(fetch, path, url, abort.signal);
+      return {
+        connection: { stdin: writable, stdout: readable, close: () => abort.abort() },
+        headers: this.#headers(url),
+      };
+    }
     const connection = await openChannelSession(fetch, path).catch((error) => {
       throw new Error(messageIn(messageOf(error)));
     });
@@ -83,7 +92,7 @@ export class Browser {
 
   async #ask({ url, posted, request, isTyped }: PageRequest, site: Site): Promise<Response> {
     const io = this.#io();
-    const { path, fetch } = await targetOf(url, site, io, isTyped && !posted && !request);
+    const { path, fetch, isTls } = await targetOf(url, site, io, isTyped && !posted && !request);
     const headers = new Headers(request ? request.headers : { accept: 'text/html,*/*;q=0.8' });
     for (const [name, value] of Object.entries(this.#headers(url))) headers.set(name, value);
     const sent =
@@ -91,7 +100,7 @@ export class Browser {
         ? await multipart(posted)
         : posted && { type: 'application/x-www-form-urlencoded', body: `${posted}` };
     if (sent) headers.set('content-type', sent.type);
-    const response = await sendRequest(fetch, path, url, {
+    const init: BufferedRequest = {
       headers,
       ...(sent && { method: 'POST', body: sent.body }),
       ...(request && {
@@ -99,11 +108,20 @@ export class Browser {
         signal: request.signal,
         ...(request.body.length > 0 && { body: request.body }),
       }),
-    });
+    };
+    const response = isTls
+      ? await sendOver(await connectUnverified(fetch, path, url, request?.signal), url, init)
+      : await sendRequest(fetch, path, url, init);
     this.#cookies.keep(response, url);
     return response;
   }
 }
+
+/** The preview has no trust store, so it accepts any certificate. */
+const connectUnverified = (fetch: RoutingContext['fetch'], path: string, url: URL, signal?: AbortSignal) =>
+  connectSecurely(fetch, path, { now: 0, verify: 'none', serverName: url.hostname, signal }).catch((error) => {
+    throw new Error(`Cannot open a TLS connection to ${url.host}: ${messageOf(error)}`);
+  });
 
 /** JSON as the API server prints it for browsers; any other text as it is. */
 export function indented(text: string): string {
@@ -129,14 +147,14 @@ async function targetOf(
   site: Site,
   io: RoutingContext,
   mayReadApi = false,
-): Promise<{ path: string; fetch: RoutingContext['fetch'] }> {
+): Promise<{ path: string; fetch: RoutingContext['fetch']; isTls?: boolean }> {
   if (site.proxy && url.origin === site.origin)
     return { path: site.proxy + url.pathname + url.search, fetch: io.fetch };
   const route = /^https?:$/.test(url.protocol) ? await routeTo(url, url.host, io) : { outside: true };
   if ('problem' in route) throw new Error(route.problem.replace(/^\(\d+\) /, ''));
   if ('outside' in route)
     throw new Error(`${url.href} is outside the cluster. The preview shows only what pods serve.`);
-  if (!route.direct) return { path: route.path, fetch: io.fetch };
+  if (!route.direct) return { path: route.path, fetch: io.fetch, isTls: route.path === route.tlsPath };
   if (!route.proxied)
     throw new Error(`${url.host} is the API server. Run kubectl proxy and open its port here, or use the terminal.`);
   const fetch: RoutingContext['fetch'] = (path, init) => {

@@ -1,6 +1,8 @@
-// The sites that the preview lists: Service ports, Ingress hosts, forwarded pod ports and `kubectl proxy`.
+// The sites that the preview lists: Service ports, hosts of Ingresses, Gateways and Knative, forwarded pod ports and
+// `kubectl proxy`.
 
 import type { Ingress, Service } from '../../api/generated/types.ts';
+import type { PublishedHost } from '../../shell/commands/curl/published-hosts.ts';
 import type { PreviewTarget } from '../state/layout.svelte.ts';
 
 export interface Site {
@@ -17,6 +19,13 @@ export function siteOf(target: PreviewTarget, service?: Service): Site {
   const { kind, namespace, name, port } = target;
   const key = `${kind}/${namespace}/${name}:${port}`;
   if (kind === 'ingresses') return { target, key, label: `${name} (Ingress)`, origin: `http://${name}` };
+  if (kind === 'gateways' || kind === 'knative')
+    return {
+      target,
+      key,
+      label: `${name.replace('http://', '')} (${kind === 'knative' ? 'Knative' : 'Gateway'})`,
+      origin: name,
+    };
   if (kind === 'api') return { target, key, label: `localhost:${port} (${name})`, origin: `http://localhost:${port}` };
   const number = service?.spec?.ports?.find((each) => each.name === port)?.port ?? (Number(port) || 80);
   const address = service?.status?.loadBalancer?.ingress?.[0]?.ip ?? service?.spec?.clusterIP ?? '';
@@ -30,8 +39,31 @@ export function siteOf(target: PreviewTarget, service?: Service): Site {
   };
 }
 
-export function sitesOf(services: readonly Service[], ingresses: readonly Ingress[]): Site[] {
+/** Whether a Service belongs to a Gateway or to Knative's ingress. Without one, no host is published. */
+export const isProxyService = ({ metadata }: Service): boolean =>
+  metadata.namespace === 'kourier-system' || 'gateway.networking.k8s.io/gateway-name' in (metadata.labels ?? {});
+
+/** Knative's own Services work only with headers that its ingress adds. */
+const isKnativeInternal = ({ metadata }: Service) =>
+  Object.keys(metadata.labels ?? {}).some((key) => key.startsWith('serving.knative.dev/'));
+
+function publishedSites(hosts: readonly PublishedHost[]): Site[] {
+  const sites = hosts.flatMap(({ hostname, source, listener }) => {
+    const url = listener && `${listener.scheme}://${hostname.replace('*', 'www')}:${listener.port}`;
+    if (!url || !URL.canParse(url)) return [];
+    const kind = source.kind === 'Gateway' || source.kind === 'HTTPRoute' ? 'gateways' : 'knative';
+    return siteOf({ kind, namespace: '', name: new URL(url).origin, port: '' });
+  });
+  return [...new Map(sites.map((site) => [site.key, site])).values()];
+}
+
+export function sitesOf(
+  services: readonly Service[],
+  ingresses: readonly Ingress[],
+  published: readonly PublishedHost[] = [],
+): Site[] {
   const ports = services.flatMap((service) => {
+    if (isKnativeInternal(service)) return [];
     const { namespace = 'default', name } = service.metadata;
     const tcp = (service.spec?.ports ?? []).filter(({ protocol = 'TCP' }) => protocol === 'TCP');
     return tcp.map((each) => siteOf({ kind: 'services', namespace, name, port: each.name ?? `${each.port}` }, service));
@@ -42,5 +74,9 @@ export function sitesOf(services: readonly Service[], ingresses: readonly Ingres
     ),
   );
   const names = [...new Set(hosts)].filter((name) => URL.canParse(`http://${name}`));
-  return [...ports, ...names.map((name) => siteOf({ kind: 'ingresses', namespace: '', name, port: '80' }))];
+  return [
+    ...publishedSites(published),
+    ...ports,
+    ...names.map((name) => siteOf({ kind: 'ingresses', namespace: '', name, port: '80' })),
+  ];
 }

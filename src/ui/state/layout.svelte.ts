@@ -15,9 +15,9 @@ export type TextSize = 'screen' | 'projector';
 
 /** A port of a Service or Pod, reached through the API server's proxy, or the API itself at the port of `kubectl proxy`. */
 export interface PreviewTarget {
-  kind: 'services' | 'pods' | 'ingresses' | 'api';
+  kind: 'services' | 'pods' | 'ingresses' | 'gateways' | 'knative' | 'api';
   namespace: string;
-  /** For an Ingress, the host. */
+  /** For an Ingress, the host. For a Gateway or Knative, the origin. */
   name: string;
   port: string;
 }

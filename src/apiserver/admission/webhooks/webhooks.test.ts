@@ -314,7 +314,7 @@ describe('a Service with a caBundle', () => {
     expect(dialled?.aborted).toBe(true);
   });
 
-  test('is an error where there is no TLS', async () => {
-    expect(await refusal({})).toContain('TLS is not available here, so caBundle cannot be used');
+  test('is an error if the bundle is not PEM', async () => {
+    expect(await refusal({})).toContain('unable to load root certificates');
   });
 });

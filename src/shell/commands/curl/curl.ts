@@ -1,5 +1,6 @@
 // curl and wget, for cluster URLs and, where egress is available, the internet.
 
+import { statusText } from '../../../addons/http/status-text.ts';
 import { visitorHeader } from '../../../api/visitor.ts';
 import { timeoutSignal } from '../../../env/clock.ts';
 import { chunksOf } from '../../../kubectl/rest/client.ts';
@@ -8,9 +9,16 @@ import { expandEscapes } from '../../builtins/printf.ts';
 import { type CommandContext, err, out, type ShellCommand, stdoutIsTty } from '../../command.ts';
 import { filesIn } from '../../filesystem.ts';
 import { collector } from '../../interpreter/streams.ts';
+import type { BufferedRequest } from './connection.ts';
+import { bodyFailure, connectFailure, responseFailure } from './errors.ts';
+import { sendHttps } from './https.ts';
 import { type Request, readOptions } from './options.ts';
+import { overridden, portOf } from './overrides.ts';
 import { cookiesOf, multipart, redirectOf, sendRequest } from './request.ts';
 import { addProxyCredentials, type Route, routeTo } from './routing.ts';
+
+const methodOf = ({ method, head, form, data, get }: Request): string =>
+  method ?? (head ? 'HEAD' : form || (data.length > 0 && !get) ? 'POST' : 'GET');
 
 /** Sends a request where its address leads. Throws messages that begin with curl's number. */
 async function send(
@@ -22,8 +30,6 @@ async function send(
   if (!URL.canParse(text)) throw new Error('(3) URL rejected: Malformed input to a URL function');
   const url = new URL(text);
   const host = request.headers.get('host') ?? url.host;
-  const port = url.port || (url.protocol === 'https:' ? '443' : '80');
-  const address = request.resolve.get(`${url.hostname}:${port}`);
   const form = request.form && (await multipart(request.form));
   if (form) request.headers.set('content-type', form.type);
   const body = form?.body ?? (request.data.length > 0 && !request.get ? request.data.join('&') : undefined);
@@ -31,14 +37,13 @@ async function send(
     url.search += (url.search ? '&' : '?') + request.data.join('&');
     request.data = [];
   }
-  const method = request.method ?? (request.head ? 'HEAD' : body === undefined ? 'GET' : 'POST');
+  const method = methodOf(request);
   if (body !== undefined && !request.headers.has('content-type'))
     request.headers.set('content-type', 'application/x-www-form-urlencoded');
   if (!request.headers.has('accept')) request.headers.set('accept', '*/*');
   // servers answer a person in lines
   if (!request.headers.has('user-agent')) request.headers.set('user-agent', 'curl/8.14.1');
-  const target = new URL(url);
-  if (address) target.hostname = address;
+  const target = overridden(overridden(url, request.connectTo), request.resolve);
   const route: Route = await routeTo(target, host, run.io);
   if ('problem' in route) {
     if (route.problem === '404')
@@ -50,44 +55,61 @@ async function send(
   const called = Object.assign(new URL(url), { host });
   const cookies = [request.cookies?.for(called), headers.get('cookie')].filter(Boolean);
   if (cookies.length > 0) headers.set('cookie', cookies.join('; '));
-  const init: RequestInit = {
+  const init: BufferedRequest = {
     method,
     headers,
     ...(body === undefined ? {} : { body }),
     ...(signal ? { signal } : {}),
   };
   if ('outside' in route) {
+    if (target.host !== url.host)
+      throw new Error(
+        `${connectFailure(`${target.hostname} port ${portOf(target)}`)}\n--resolve and --connect-to work only with addresses in the cluster.`,
+      );
     if (!run.io.web) throw new Error(`(6) Could not resolve host: ${url.hostname}`);
     return { response: await run.io.web(url.href, init), url };
   }
   // who names no user is nobody: the administrator's token is not curl's
   if (route.direct && !request.headers.has('authorization') && !route.proxied) headers.set('authorization', 'None');
   addProxyCredentials(headers, route.proxied);
+  const { tlsPath } = route;
   const response = await (route.direct
     ? run.io.fetch(route.path, init)
-    : sendRequest(run.io.fetch, route.path, url, init));
+    : tlsPath
+      ? sendHttps({ ...route, tlsPath }, url, init, request, run)
+      : sendRequest(run.io.fetch, route.path, url, init));
   request.cookies?.keep(response, called);
-  if (!route.direct && response.status >= 500 && response.headers.get('content-type')?.includes('json')) {
+  const isFromServer = route.direct || response.headers.has(visitorHeader);
+  if (!isFromServer && response.status >= 500 && response.headers.get('content-type')?.includes('json')) {
     const status = (await response
       .clone()
       .json()
       .catch(() => ({}))) as { kind?: string; message?: string };
-    if (status.kind === 'Status')
-      throw new Error(`(7) Failed to connect to ${route.name} after 0 ms: Couldn't connect to server`);
+    if (status.kind === 'Status') throw new Error(responseFailure(status.message, route.name));
   }
   return { response, url };
 }
 
 const headLines = (response: Response): string =>
   [
-    `HTTP/1.1 ${response.status}${response.statusText ? ` ${response.statusText}` : ''}`,
+    `HTTP/1.1 ${response.status} ${response.statusText || statusText(response.status)}`,
     ...[...response.headers].filter(([name]) => name !== visitorHeader).map(([name, value]) => `${name}: ${value}`),
     ...cookiesOf(response).map((cookie) => `set-cookie: ${cookie}`),
   ].join('\r\n');
 
+async function* bodyOf(response: Response, signal: AbortSignal | undefined) {
+  try {
+    yield* chunksOf(response, signal);
+  } catch (error) {
+    throw new Error(bodyFailure(error));
+  }
+  signal?.throwIfAborted();
+}
+
 export const curl: ShellCommand = async (args, run) => {
   const timers: (() => void)[] = [];
   let quiet = false;
+  let { signal } = run;
   try {
     const request = await readOptions(args, run);
     quiet = request.silent && !request.showErrors;
@@ -95,7 +117,6 @@ export const curl: ShellCommand = async (args, run) => {
       err(run, "curl: (2) no URL specified\ncurl: try 'curl --help' or 'curl --manual' for more information\n");
       return 2;
     }
-    let { signal } = run;
     if (request.seconds > 0) {
       const timer = timeoutSignal(run.io.clock, request.seconds * 1000);
       timers.push(timer.cancel);
@@ -103,16 +124,19 @@ export const curl: ShellCommand = async (args, run) => {
     }
     const begun = run.io.clock.now();
     let { response, url } = await send(request, run, signal);
+    let heads = '';
     const tell = () => {
       const sent = [...request.headers]
-        .filter(([name]) => name !== 'authorization')
+        .filter(([name]) => name !== 'authorization' && name !== 'host')
         .map(([name, value]) => `> ${name}: ${value}\n`);
       if (request.verbose)
         err(
           run,
-          `> ${request.method ?? 'GET'} ${url.pathname}${url.search} HTTP/1.1\n> host: ${url.host}\n${sent.join('')}>\n< ${headLines(response).replaceAll('\r\n', '\n< ')}\n<\n`,
+          `> ${methodOf(request)} ${url.pathname}${url.search} HTTP/1.1\n> host: ${request.headers.get('host') ?? url.host}\n${sent.join('')}>\n< ${headLines(response).replaceAll('\r\n', '\n< ')}\n<\n`,
         );
-      if (request.head || request.include) out(run, `${headLines(response)}\r\n\r\n`);
+      const head = `${headLines(response)}\r\n\r\n`;
+      heads += head;
+      if (request.head || request.include || request.headerFile === '-') out(run, head);
     };
     tell();
     let redirects = 0;
@@ -131,6 +155,8 @@ export const curl: ShellCommand = async (args, run) => {
       ({ response, url } = await send(request, run, signal));
       tell();
     }
+    if (request.headerFile && !['-', '/dev/null'].includes(request.headerFile))
+      await filesIn(run.state, run.io.files).write?.(request.headerFile, heads);
     const jar = (await request.cookies?.file()) ?? '';
     if (request.cookieFile === '-') out(run, jar);
     else if (request.cookieFile)
@@ -143,7 +169,7 @@ export const curl: ShellCommand = async (args, run) => {
       return 22;
     }
     if (!request.head)
-      for await (const chunk of chunksOf(response, signal)) {
+      for await (const chunk of bodyOf(response, signal)) {
         size += chunk.length;
         if (kept) kept.write(chunk);
         else out(run, chunk);
@@ -165,7 +191,7 @@ export const curl: ShellCommand = async (args, run) => {
     return 0;
   } catch (error) {
     if (run.signal?.aborted) return 130;
-    const late = error instanceof DOMException && error.name === 'TimeoutError';
+    const late = signal?.aborted || (error instanceof DOMException && error.name === 'TimeoutError');
     const message = late ? '(28) Operation timed out' : messageOf(error);
     if (!quiet || message.includes('\n')) err(run, `curl: ${message}\n`);
     return Number(/^\((\d+)\)/.exec(message)?.[1] ?? 6);
@@ -173,6 +199,12 @@ export const curl: ShellCommand = async (args, run) => {
     for (const cancel of timers) cancel();
   }
 };
+
+const wgetTlsOptions = new Map([
+  ['--ca-certificate', '--cacert'],
+  ['--certificate', '--cert'],
+  ['--private-key', '--key'],
+]);
 
 /** wget as people use it in exercises: to a file, or with -O - to the screen. */
 export const wget: ShellCommand = async (args, run) => {
@@ -182,12 +214,15 @@ export const wget: ShellCommand = async (args, run) => {
   for (let i = 0; i < args.length; i++) {
     const arg = args[i]!;
     const output = /^-q?O(.*)$/.exec(arg);
+    const tlsOption = wgetTlsOptions.get(arg.replace(/=.*/, ''));
     if (output) file = output[1] || (args[++i] ?? '');
     else if (arg.startsWith('--output-document')) file = arg.split('=')[1] ?? args[++i] ?? '';
     else if (/^(-T|--timeout)$/.test(arg)) seconds = args[++i];
     else if (/^(-T|--timeout=)\d+$/.test(arg)) seconds = arg.replace(/\D/g, '');
     else if (arg.startsWith('--header'))
       rest.push('-H', arg.includes('=') ? arg.slice(arg.indexOf('=') + 1) : (args[++i] ?? ''));
+    else if (arg === '--no-check-certificate') rest.unshift('-k');
+    else if (tlsOption) rest.unshift(tlsOption, arg.split('=')[1] ?? args[++i] ?? '');
     else if (!arg.startsWith('-')) rest.push(arg);
   }
   const url = rest.at(-1) ?? '';

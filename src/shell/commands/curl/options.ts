@@ -3,6 +3,7 @@
 import type { CommandContext } from '../../command.ts';
 import { filesIn } from '../../filesystem.ts';
 import type { Cookies } from './cookies.ts';
+import { type Override, parseConnectTo, parseResolve } from './overrides.ts';
 
 export interface Request {
   url: string;
@@ -26,10 +27,15 @@ export interface Request {
   follow: boolean;
   write: string;
   seconds: number;
-  resolve: Map<string, string>;
+  resolve: Override[];
+  connectTo: Override[];
+  /** The file of --dump-header. */
+  headerFile?: string;
+  /** The strings are file names. */
+  tls: { insecure?: boolean; cacert?: string; cert?: string; key?: string };
 }
 
-const valued = 'XHdouwmAebFTEYyzxrcKPQC';
+const valued = 'XHdouwmAebFTEYyzxrcKPQCD';
 const long: Record<string, string> = {
   request: 'X',
   header: 'H',
@@ -60,10 +66,16 @@ const long: Record<string, string> = {
   'remote-name': 'O',
   location: 'L',
   url: 'U',
-  resolve: 'R',
+  resolve: 'resolve',
+  'connect-to': 'connect-to',
+  'dump-header': 'D',
+  insecure: 'k',
+  cacert: 'cacert',
+  cert: 'E',
+  key: 'key',
 };
 const ignoredWithValue =
-  /^--(cacert|cert|key|capath|retry|retry-delay|retry-max-time|cert-type|key-type|proxy|noproxy|interface|max-redirs|limit-rate)$/;
+  /^--(capath|retry|retry-delay|retry-max-time|cert-type|key-type|proxy|noproxy|interface|max-redirs|limit-rate)$/;
 
 /** Throws messages that begin with curl's number. */
 export async function readOptions(args: string[], run: CommandContext): Promise<Request> {
@@ -82,7 +94,9 @@ export async function readOptions(args: string[], run: CommandContext): Promise<
     follow: false,
     write: '',
     seconds: 0,
-    resolve: new Map(),
+    resolve: [],
+    connectTo: [],
+    tls: {},
   };
   const files = filesIn(run.state, run.io.files);
   const contentOf = async (file: string) => {
@@ -129,10 +143,13 @@ export async function readOptions(args: string[], run: CommandContext): Promise<
     else if (letter === 'm') request.seconds = Number(value);
     else if (letter === 'A') request.headers.set('user-agent', value);
     else if (letter === 'U') request.url = value;
-    else if (letter === 'R') {
-      const [host = '', port = '', address = ''] = value.split(':');
-      request.resolve.set(`${host}:${port}`, address);
-    } else if (letter === 's') request.silent = true;
+    else if (letter === 'resolve') request.resolve.unshift(parseResolve(value));
+    else if (letter === 'connect-to') request.connectTo.push(parseConnectTo(value));
+    else if (letter === 'cacert' || letter === 'key') request.tls[letter] = value;
+    else if (letter === 'E') request.tls.cert = value;
+    else if (letter === 'k') request.tls.insecure = true;
+    else if (letter === 'D') request.headerFile = value;
+    else if (letter === 's') request.silent = true;
     else if (letter === 'S') request.showErrors = true;
     else if (letter === 'f') request.fail = true;
     else if (letter === 'I') request.head = true;
@@ -152,7 +169,7 @@ export async function readOptions(args: string[], run: CommandContext): Promise<
       ];
       const letter = long[name];
       if (letter)
-        await take(letter, valued.includes(letter) || /[jUR]|../.test(letter) ? (value ?? args[++i] ?? '') : '');
+        await take(letter, valued.includes(letter) || /[jU]|../.test(letter) ? (value ?? args[++i] ?? '') : '');
     } else if (arg.startsWith('-') && arg.length > 1) {
       for (let at = 1; at < arg.length; at++) {
         const letter = arg[at]!;

@@ -1,16 +1,27 @@
-// Routes a URL to the API server, a Service, a node port, a pod, an Ingress, a forwarded port or the internet. Targets
-// in the cluster are reached through the API server's proxy.
+// Routes a URL to the API server, a Service, a node port, a pod, an Ingress, a Gateway, Knative, a forwarded port or
+// the internet. Targets in the cluster are reached through the API server's proxy.
 
 import { isEmulatedNode } from '../../../api/emulated-node.ts';
 import type { EndpointSlice, Ingress, Node, Pod, Service } from '../../../api/generated/types.ts';
 import { afterTlsPort } from '../../../api/visitor.ts';
 import type { KubectlIo } from '../../../kubectl/io.ts';
+import { wildcardDnsAddress } from '../../../lib/wildcard-dns.ts';
+import { connectFailure } from './errors.ts';
+import { portOf } from './overrides.ts';
+import { findHost, isKnativeIngress, list, publishedHosts } from './published-hosts.ts';
 
 export type RoutingContext = Pick<KubectlIo, 'fetch' | 'config' | 'ports'>;
 
 export type Route =
   /** A path of the API server; `direct`: it is the API server that was asked; `proxied`: through `kubectl proxy`, which adds these credentials. */
-  | { path: string; direct?: boolean; proxied?: Record<string, string>; name: string }
+  | {
+      path: string;
+      direct?: boolean;
+      proxied?: Record<string, string>;
+      name: string;
+      /** For https: the proxy path of the port that speaks TLS. If `path` differs, it serves the same without TLS. */
+      tlsPath?: string;
+    }
   | { outside: true }
   | { problem: string };
 
@@ -19,14 +30,18 @@ export function addProxyCredentials(headers: Headers, credentials: Record<string
   for (const [name, value] of Object.entries(credentials)) if (!headers.has(name)) headers.set(name, value);
 }
 
-const refused = (host: string, port: number): Route => ({
-  problem: `(7) Failed to connect to ${host} port ${port} after 0 ms: Couldn't connect to server`,
+const refused = (host: string, port: number): Route => ({ problem: connectFailure(`${host} port ${port}`) });
+
+const withoutAddress = (
+  host: string,
+  kind: string,
+  { name, namespace }: { name: string; namespace?: string },
+): Route => ({
+  problem: `(6) Could not resolve host: ${host}\nThe ${kind} ${name} has no address yet. To find the cause: why ${kind.toLowerCase()}/${name} -n ${namespace}`,
 });
 
-async function list<T>(io: RoutingContext, path: string): Promise<T[]> {
-  const response = await io.fetch(path, { headers: { accept: 'application/json' } });
-  return response.ok ? (((await response.json()) as { items?: T[] }).items ?? []) : [];
-}
+/** Only our own API server's proxy carries raw connections and the Host header. */
+const isOwnNode = (node: Node) => isEmulatedNode(node) || node.status?.nodeInfo?.osImage?.startsWith('Hollow node');
 
 const fits = (wanted: string, host: string) => wanted === host || wanted === host.replace(/^[^.]+/, '*');
 
@@ -80,32 +95,44 @@ async function droppedAt(node: Node, { metadata }: Service, io: RoutingContext):
 
 /** Finds the way to a URL. `host` is the Host header, where it differs from the address. */
 export async function routeTo(url: URL, host: string, io: RoutingContext): Promise<Route> {
-  const port = Number(url.port || (url.protocol === 'https:' ? 443 : 80));
+  const port = Number(portOf(url));
   const name = url.hostname.replace(/^\[|\]$/g, '');
+  const address = wildcardDnsAddress(name) ?? name;
   const rest = url.pathname + url.search;
   const scheme = url.protocol === 'https:' ? 'https:' : '';
-  const proxy = (kind: 'services' | 'pods', namespace: string, target: string, to: number | string): Route => ({
-    path: `/api/v1/namespaces/${namespace}/${kind}/${scheme}${target}:${to}/proxy${rest}`,
-    name: `${name} port ${port}`,
-  });
   const api = { path: rest, direct: true, name: `${name} port ${port}` };
   const servers = io.config.value.clusters.flatMap(({ server }) =>
     URL.canParse(server) ? [new URL(server).host] : [],
   );
   if (servers.includes(url.host) || /^(kubernetes(\.default(\.svc(\.cluster\.local)?)?)?|kube-apiserver)$/.test(name))
     return api;
-  const local = /^(localhost|127\.\d+\.\d+\.\d+|::1|0\.0\.0\.0)$/.test(name);
+  const local = /^(localhost|127\.\d+\.\d+\.\d+|::1|0\.0\.0\.0)$/.test(address);
   const opened = local ? io.ports?.get(port) : undefined;
   if (opened?.kind === 'api') return { ...api, proxied: opened.credentials ?? {} };
-  if (opened) return proxy('pods', opened.namespace, opened.pod, opened.port);
-  const address = /^\d+\.\d+\.\d+\.\d+$/.test(name);
   const [services, nodes, ingresses] = await Promise.all([
-    list<Service>(io, '/api/v1/services'),
-    list<Node>(io, '/api/v1/nodes'),
-    list<Ingress>(io, '/apis/networking.k8s.io/v1/ingresses'),
+    opened ? [] : list<Service>(io, '/api/v1/services'),
+    opened && !scheme ? [] : list<Node>(io, '/api/v1/nodes'),
+    opened ? [] : list<Ingress>(io, '/apis/networking.k8s.io/v1/ingresses'),
   ]);
+  const isOwnCluster = nodes.some(isOwnNode);
+  const proxy = (
+    kind: 'services' | 'pods',
+    namespace: string,
+    target: string,
+    to: number | string,
+    tlsPort = to,
+  ): Route => {
+    const prefix = `/api/v1/namespaces/${namespace}/${kind}/${scheme}${target}`;
+    return {
+      path: `${prefix}:${to}/proxy${rest}`,
+      name: `${name} port ${port}`,
+      ...(scheme && isOwnCluster && { tlsPath: `${prefix}:${tlsPort}/proxy${rest}` }),
+    };
+  };
+  if (opened) return proxy('pods', opened.namespace, opened.pod, opened.port);
+  const isIp = /^\d+\.\d+\.\d+\.\d+$/.test(address);
   const node = nodes.find(
-    ({ metadata, status }) => metadata.name === name || status?.addresses?.some((each) => each.address === name),
+    ({ metadata, status }) => metadata.name === name || status?.addresses?.some((each) => each.address === address),
   );
   const onNode = local || node !== undefined;
   const inSandbox = nodes.some(isEmulatedNode);
@@ -114,29 +141,46 @@ export async function routeTo(url: URL, host: string, io: RoutingContext): Promi
     const all = await list<Pod>(io, `/api/v1/pods?labelSelector=${selector}`);
     const { metadata } = all.find((pod) => isController(pod.metadata.labels) && runs(pod)) ?? {};
     return metadata
-      ? proxy('pods', metadata.namespace ?? 'default', metadata.name, scheme ? afterTlsPort : 80)
+      ? proxy('pods', metadata.namespace ?? 'default', metadata.name, scheme ? afterTlsPort : 80, 443)
       : refused(name, port);
   };
-  for (const service of services) {
-    const { spec, status, metadata } = service;
-    const namespace = metadata.namespace ?? 'default';
-    const balanced = status?.loadBalancer?.ingress?.some((each) => each.ip === name || each.hostname === name);
-    const own = spec?.clusterIP === name || spec?.externalIPs?.includes(name) || balanced;
-    const found = spec?.ports?.find((each) => (own && each.port === port) || (onNode && each.nodePort === port));
-    if (!found) continue;
-    if (metadata.name === 'kubernetes' && namespace === 'default') return api;
-    const dropped = node && spec?.externalTrafficPolicy === 'Local' && (await droppedAt(node, service, io));
-    if (dropped) return dropped;
-    if (inSandbox && isController(spec?.selector) && found.port === 443 && scheme) return toController();
-    return proxy('services', namespace, metadata.name, found.name ?? found.port);
-  }
+  const toService = async (at: string): Promise<Route | undefined> => {
+    for (const service of services) {
+      const { spec, status, metadata } = service;
+      const namespace = metadata.namespace ?? 'default';
+      const balanced = status?.loadBalancer?.ingress?.some((each) => each.ip === at || each.hostname === at);
+      const own = spec?.clusterIP === at || spec?.externalIPs?.includes(at) || balanced;
+      const found = spec?.ports?.find((each) => (own && each.port === port) || (onNode && each.nodePort === port));
+      if (!found) continue;
+      if (metadata.name === 'kubernetes' && namespace === 'default') return api;
+      const dropped = node && spec?.externalTrafficPolicy === 'Local' && (await droppedAt(node, service, io));
+      if (dropped) return dropped;
+      if (inSandbox && isController(spec?.selector) && found.port === 443 && scheme) return toController();
+      return proxy('services', namespace, metadata.name, found.name ?? found.port);
+    }
+    return undefined;
+  };
+  const byAddress = await toService(address);
+  if (byAddress) return byAddress;
   const answering = ingresses.filter((each) => (each.status?.loadBalancer?.ingress ?? []).length > 0);
   const atIngress = answering.some((each) =>
-    each.status?.loadBalancer?.ingress?.some((at) => at.ip === name || at.hostname === name),
+    each.status?.loadBalancer?.ingress?.some((at) => at.ip === address || at.hostname === name),
   );
   const naming = ingresses.filter((each) => each.spec?.rules?.some((rule) => fits(rule.host ?? '', name)));
   const named = naming.some((each) => answering.includes(each));
-  if ((port === 80 || port === 443) && (atIngress || named || (onNode && answering.length > 0))) {
+  const isWebPort = port === 80 || port === 443;
+  // As with kind's port mappings, localhost leads to whichever proxy serves the Host header.
+  const virtualHost = local ? host.toLowerCase().replace(/:\d+$/, '') : name;
+  const isIngressHost = answering.some((each) => each.spec?.rules?.some((rule) => fits(rule.host ?? '', virtualHost)));
+  if (isOwnCluster && !(isIngressHost && isWebPort) && (local || !(isIp || node))) {
+    const published = findHost(await publishedHosts(io, services), virtualHost, port);
+    if (published && !published.listener && !local)
+      return withoutAddress(name, published.source.kind, published.source);
+    const knative = local && wildcardDnsAddress(virtualHost) ? services.find(isKnativeIngress) : undefined;
+    const at = published?.listener?.address ?? knative?.spec?.clusterIP;
+    if (at) return (await toService(at)) ?? refused(name, port);
+  }
+  if (isWebPort && (atIngress || named || (onNode && answering.length > 0))) {
     if (inSandbox) return toController();
     const found = backend(answering, host.replace(/:\d+$/, ''), url.pathname);
     if (!found?.service) return { problem: '404' };
@@ -147,17 +191,14 @@ export async function routeTo(url: URL, host: string, io: RoutingContext): Promi
     };
   }
   const [shut] = naming;
-  if (shut && !named)
-    return {
-      problem: `(6) Could not resolve host: ${name}\nThe Ingress ${shut.metadata.name} has no address yet. To find the cause: why ingress/${shut.metadata.name} -n ${shut.metadata.namespace}`,
-    };
+  if (shut && !named) return withoutAddress(name, 'Ingress', shut.metadata);
   if (onNode) return refused(name, port);
-  if (address) {
+  if (isIp) {
     const pod = (await list<Pod>(io, '/api/v1/pods')).find(
-      (each) => each.status?.podIP === name && !each.spec.hostNetwork,
+      (each) => each.status?.podIP === address && !each.spec.hostNetwork,
     );
     if (pod) return proxy('pods', pod.metadata.namespace ?? 'default', pod.metadata.name, port);
-    if (/^(10\.|172\.(1[6-9]|2\d|3[01])\.|192\.168\.)/.test(name)) return refused(name, port);
+    if (/^(10\.|172\.(1[6-9]|2\d|3[01])\.|192\.168\.)/.test(address)) return refused(name, port);
   }
   const [first, namespace] = name.split('.');
   const inside = services.some(
@@ -165,6 +206,7 @@ export async function routeTo(url: URL, host: string, io: RoutingContext): Promi
   );
   if (
     !name.includes('.') ||
+    (!isIp && /\.(sslip|nip)\.io\.?$/.test(name)) ||
     /\.(svc|cluster\.local)(\.|$)/.test(`${name}.`) ||
     (inside && name.split('.').length === 2)
   ) {

@@ -2,10 +2,13 @@
 // browser.
 
 import { hexOf } from '../../../lib/encoding/bytes.ts';
-import '../../lib/reflect-metadata.ts';
+import '../../../lib/reflect-metadata.ts';
 import * as x509 from '@peculiar/x509';
+import { withCrypto } from '../../../env/crypto.ts';
 import { type CommandContext, err, out, type ShellCommand } from '../../command.ts';
 import { filesIn } from '../../filesystem.ts';
+import { type Config, extensionsOf, parseConfig, sectionOf } from './extensions.ts';
+import { signCertificate, type Template } from './sign.ts';
 
 type Algorithm = RsaHashedKeyGenParams | (EcKeyGenParams & { hash: string });
 
@@ -18,7 +21,7 @@ const rsa = (bits: number): Algorithm => ({
 const elliptic: Algorithm = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' };
 
 const random = (length: number): Uint8Array =>
-  // biome-ignore lint/plugin: keys and serial numbers must not be foreseeable
+  // biome-ignore lint/plugin: users make passwords from these bytes
   crypto.getRandomValues(new Uint8Array(length));
 const base64 = (bytes: Uint8Array): string => btoa(String.fromCharCode(...bytes));
 
@@ -28,7 +31,9 @@ function options(args: readonly string[]): Map<string, string> {
   for (let i = 0; i < args.length; i++) {
     const arg = args[i]!;
     const next = args[i + 1];
-    if (!arg.startsWith('-')) found.set('', arg);
+    const [, name, value = ''] = /^(-\w+)=(.*)/.exec(arg) ?? [];
+    if (name) found.set(name, value);
+    else if (!arg.startsWith('-')) found.set('', arg);
     else if (
       next !== undefined &&
       !/^-[a-zA-Z]/.test(next) &&
@@ -55,8 +60,8 @@ async function textOf(name: string | undefined, run: CommandContext): Promise<st
 }
 
 async function makeKeys(algorithm: Algorithm): Promise<{ keys: CryptoKeyPair; pem: string; algorithm: Algorithm }> {
-  const keys = (await crypto.subtle.generateKey(algorithm, true, ['sign', 'verify'])) as CryptoKeyPair;
-  const der = new Uint8Array(await crypto.subtle.exportKey('pkcs8', keys.privateKey));
+  const keys = (await withCrypto((subtle) => subtle.generateKey(algorithm, true, ['sign', 'verify']))) as CryptoKeyPair;
+  const der = new Uint8Array(await withCrypto((subtle) => subtle.exportKey('pkcs8', keys.privateKey)));
   const pem = `-----BEGIN PRIVATE KEY-----\n${base64(der)
     .match(/.{1,64}/g)
     ?.join('\n')}\n-----END PRIVATE KEY-----\n`;
@@ -72,7 +77,9 @@ async function readKeys(
   if (!body) throw new Error(`Could not read private key from ${name}`);
   const der = Uint8Array.from(atob(body.replace(/\s/g, '')), (char) => char.charCodeAt(0));
   for (const algorithm of [rsa(2048), elliptic]) {
-    const privateKey = await crypto.subtle.importKey('pkcs8', der, algorithm, true, ['sign']).catch(() => undefined);
+    const privateKey = await withCrypto((subtle) => subtle.importKey('pkcs8', der, algorithm, true, ['sign'])).catch(
+      () => undefined,
+    );
     if (!privateKey) continue;
     const {
       d: _d,
@@ -83,8 +90,8 @@ async function readKeys(
       qi: _qi,
       key_ops: _ops,
       ...open
-    } = await crypto.subtle.exportKey('jwk', privateKey);
-    const publicKey = await crypto.subtle.importKey('jwk', open, algorithm, true, ['verify']);
+    } = await withCrypto((subtle) => subtle.exportKey('jwk', privateKey));
+    const publicKey = await withCrypto((subtle) => subtle.importKey('jwk', open, algorithm, true, ['verify']));
     return { keys: { privateKey, publicKey }, algorithm };
   }
   throw new Error(`Could not read private key from ${name}`);
@@ -95,24 +102,45 @@ const subjectOf = (text: string): string =>
   text
     .split(/(?<!\\)\/(?=\w+=)/)
     .filter((part) => part !== '')
+    .map((part) => part.replace(/^\w+/, (name) => attributeNames.get(name) ?? name))
     .map((part) => part.replace(/([,+"<>;])/g, '\\$1'))
     .join(', ');
 
-function alternatives(found: Map<string, string>): x509.Extension[] {
-  const names = (found.get('-addext') ?? '')
-    .split('\n')
-    .flatMap((line) => /^\s*subjectAltName\s*=\s*(.*)$/.exec(line)?.[1]?.split(',') ?? []);
-  const items = names.flatMap((each): { type: 'dns' | 'ip'; value: string }[] => {
-    const [kind = '', ...value] = each.trim().split(':');
-    return [{ type: kind.toUpperCase() === 'IP' ? 'ip' : 'dns', value: value.join(':') }];
-  });
-  return items.length > 0 ? [new x509.SubjectAlternativeNameExtension(items)] : [];
+const readConfig = async (name: string | undefined, run: CommandContext): Promise<Config> =>
+  parseConfig(name === undefined ? '' : await textOf(name, run));
+
+const attributeNames = new Map(
+  Object.entries({
+    commonName: 'CN',
+    countryName: 'C',
+    stateOrProvinceName: 'ST',
+    localityName: 'L',
+    organizationName: 'O',
+    organizationalUnitName: 'OU',
+    emailAddress: 'E',
+  }),
+);
+
+/** The subject in a configuration with `prompt = no`, in the format of -subj. */
+function configuredSubject(config: Config): string | undefined {
+  const name = config.get('req')?.get('distinguished_name');
+  if (!name || config.get('req')?.get('prompt') !== 'no') return undefined;
+  return [...sectionOf(config, name)].map(([key, value]) => `/${key.replace(/^\d+\./, '')}=${value}`).join('');
 }
 
-const validity = (found: Map<string, string>, run: CommandContext) => {
-  const now = run.io.clock.now();
-  return { notBefore: new Date(now), notAfter: new Date(now + Number(found.get('-days') ?? 30) * 86_400_000) };
-};
+/** Signs with the CA of -CA and -CAkey, or else with `ownKeys`. */
+async function issue(
+  template: Template,
+  ownKeys: CryptoKeyPair | undefined,
+  found: Map<string, string>,
+  run: CommandContext,
+): Promise<void> {
+  const ca = found.get('-CA');
+  const issuer = ca === undefined ? undefined : new x509.X509Certificate(await textOf(ca, run));
+  const keys = issuer ? (await readKeys(found.get('-CAkey') ?? ca, run)).keys : ownKeys;
+  if (!keys) throw new Error('We need a private key to sign with, use -key or -CAkey or -CA with private key');
+  await write(found.get('-out'), await signCertificate(template, { keys, issuer }, found, run.io.clock.now()), run);
+}
 
 async function request(found: Map<string, string>, run: CommandContext): Promise<void> {
   if (found.has('-in')) {
@@ -122,6 +150,18 @@ async function request(found: Map<string, string>, run: CommandContext): Promise
     if (!found.has('-noout')) await write(found.get('-out'), `${csr.toString('pem')}\n`, run);
     return;
   }
+  const config = await readConfig(found.get('-config'), run);
+  const subject = found.get('-subj') ?? configuredSubject(config);
+  if (subject === undefined)
+    throw new Error('specify the subject with -subj "/CN=name": interactive prompts are not supported');
+  const isCertificate = found.has('-x509') || found.has('-CA');
+  const section =
+    found.get('-extensions') ??
+    found.get('-reqexts') ??
+    config.get('req')?.get(isCertificate ? 'x509_extensions' : 'req_extensions');
+  const configured = section && found.has('-config') ? sectionOf(config, section) : [];
+  const added = sectionOf(parseConfig(found.get('-addext') ?? ''), '');
+  const extensions = extensionsOf(new Map([...configured, ...added]), config);
   const wanted = found.get('-newkey');
   const made =
     wanted === undefined && found.has('-key')
@@ -129,28 +169,21 @@ async function request(found: Map<string, string>, run: CommandContext): Promise
       : await makeKeys(/^rsa/.test(wanted ?? 'rsa') ? rsa(Number(wanted?.split(':')[1] ?? 2048)) : elliptic);
   const { keys, algorithm } = made ?? (await readKeys(found.get('-key'), run));
   if (made) await write(found.get('-keyout') ?? 'privkey.pem', made.pem, run);
-  const subject = found.get('-subj');
-  if (subject === undefined)
-    throw new Error('specify the subject with -subj "/CN=name": interactive prompts are not supported');
   const name = subjectOf(subject);
-  if (found.has('-x509')) {
-    const certificate = await x509.X509CertificateGenerator.createSelfSigned({
-      serialNumber: hexOf(random(8)).replace(/^./, '1'),
-      name,
-      ...validity(found, run),
-      signingAlgorithm: algorithm,
+  if (isCertificate) {
+    // the default configuration file makes it a CA
+    const defaults =
+      found.has('-config') || section === 'v3_req' ? [] : [new x509.BasicConstraintsExtension(true, undefined, true)];
+    return issue(
+      { subject: name, publicKey: keys.publicKey, extensions: [...defaults, ...extensions] },
       keys,
-      extensions: [new x509.BasicConstraintsExtension(true, undefined, true), ...alternatives(found)],
-    });
-    await write(found.get('-out'), `${certificate.toString('pem')}\n`, run);
-    return;
+      found,
+      run,
+    );
   }
-  const csr = await x509.Pkcs10CertificateRequestGenerator.create({
-    name,
-    keys,
-    signingAlgorithm: algorithm,
-    extensions: alternatives(found),
-  });
+  const csr = await withCrypto(() =>
+    x509.Pkcs10CertificateRequestGenerator.create({ name, keys, signingAlgorithm: algorithm, extensions }),
+  );
   await write(found.get('-out'), `${csr.toString('pem')}\n`, run);
 }
 
@@ -163,22 +196,18 @@ const stamp = (date: Date): string => {
 async function certificate(found: Map<string, string>, run: CommandContext): Promise<void> {
   if (found.has('-req')) {
     const csr = new x509.Pkcs10CertificateRequest(await textOf(found.get('-in'), run));
-    const own = found.get('-signkey');
-    const issuer = own === undefined ? new x509.X509Certificate(await textOf(found.get('-CA'), run)) : undefined;
-    const { keys, algorithm } = await readKeys(own ?? found.get('-CAkey'), run);
-    const signed = await x509.X509CertificateGenerator.create({
-      serialNumber: hexOf(random(8)).replace(/^./, '1'),
-      subject: csr.subject,
-      issuer: issuer?.subject ?? csr.subject,
-      ...validity(found, run),
-      signingKey: keys.privateKey,
-      signingAlgorithm: algorithm,
-      publicKey: csr.publicKey,
-      extensions: csr.extensions,
-    });
+    const keyFile = found.get('-signkey') ?? found.get('-key');
+    const keys = keyFile === undefined ? undefined : (await readKeys(keyFile, run)).keys;
+    if (!(await withCrypto(() => csr.verify())))
+      throw new Error('Certificate request self-signature did not match the contents');
     err(run, `Certificate request self-signature ok\nsubject=${csr.subject}\n`);
-    await write(found.get('-out'), `${signed.toString('pem')}\n`, run);
-    return;
+    const config = await readConfig(found.get('-extfile'), run);
+    const section = found.has('-extfile') ? (found.get('-extensions') ?? config.get('')?.get('extensions')) : '';
+    const extensions = [
+      ...(found.get('-copy_extensions')?.startsWith('copy') ? csr.extensions : []),
+      ...extensionsOf(sectionOf(config, section ?? ''), config),
+    ];
+    return issue({ subject: csr.subjectName, publicKey: csr.publicKey, extensions }, keys, found, run);
   }
   const read = new x509.X509Certificate(await textOf(found.get('-in'), run));
   const from = `notBefore=${stamp(read.notBefore)}\n`;
@@ -186,13 +215,17 @@ async function certificate(found: Map<string, string>, run: CommandContext): Pro
   if (found.has('-text')) {
     const names = read
       .getExtension(x509.SubjectAlternativeNameExtension)
-      ?.names.items.map(({ type, value }) => `${type === 'ip' ? 'IP Address' : 'DNS'}:${value}`);
+      ?.names.items.map(
+        ({ type, value }) =>
+          `${type === 'ip' ? 'IP Address' : type === 'url' ? 'URI' : type === 'dns' ? 'DNS' : type}:${value}`,
+      );
     out(
       run,
       `Certificate:\n    Data:\n        Serial Number: ${read.serialNumber}\n        Issuer: ${read.issuer}\n        Validity\n            Not Before: ${stamp(read.notBefore)}\n            Not After : ${stamp(read.notAfter)}\n        Subject: ${read.subject}\n${names?.length ? `        X509v3 extensions:\n            X509v3 Subject Alternative Name: \n                ${names.join(', ')}\n` : ''}`,
     );
   }
   if (found.has('-subject')) out(run, `subject=${read.subject}\n`);
+  if (found.has('-serial')) out(run, `serial=${read.serialNumber.toUpperCase()}\n`);
   if (found.has('-issuer')) out(run, `issuer=${read.issuer}\n`);
   if (found.has('-dates') || found.has('-startdate')) out(run, from);
   if (found.has('-dates') || found.has('-enddate')) out(run, until);

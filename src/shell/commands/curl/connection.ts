@@ -1,0 +1,44 @@
+// TCP and TLS connections from the page to a server in the cluster, through the API server's proxy.
+
+import { visitorHeader, wrapCookies } from '../../../api/visitor.ts';
+import { loadModule } from '../../../env/load-module.ts';
+import type { KubectlIo } from '../../../kubectl/io.ts';
+import { toBytes } from '../../../lib/encoding/bytes.ts';
+import { openChannelConnection } from '../../../lib/http/channel-connection.ts';
+import { type Connection, exchangeHttp } from '../../../lib/http/http1-client.ts';
+import type { ConnectOptions, TlsConnection } from '../../../lib/tls/index.ts';
+
+/** `path` is the proxy path of a Route. If the server refuses the connection, the first read fails. */
+export function connectTo(fetch: KubectlIo['fetch'], path: string, signal?: AbortSignal): Promise<Connection> {
+  return openChannelConnection((init) =>
+    fetch(path, {
+      ...init,
+      headers: { ...init.headers, [visitorHeader]: '' },
+      signal: signal ? AbortSignal.any([signal, init.signal]) : init.signal,
+    }),
+  );
+}
+
+export async function connectSecurely(
+  fetch: KubectlIo['fetch'],
+  path: string,
+  options: ConnectOptions,
+): Promise<TlsConnection> {
+  const { connectTls } = await loadModule(() => import('../../../lib/tls/index.ts'));
+  return connectTls(await connectTo(fetch, path, options.signal), { alpn: ['http/1.1'], ...options });
+}
+
+export type BufferedRequest = RequestInit & { body?: string | Uint8Array<ArrayBuffer> };
+
+/** Like `sendRequest`, but over an open connection, which it then closes. */
+export function sendOver(connection: Connection, url: URL, init: BufferedRequest): Promise<Response> {
+  const { method = 'GET', body = '' } = init;
+  const headers = new Headers(init.headers);
+  if (!headers.has('host')) headers.set('host', url.host);
+  for (const name of ['connection', 'content-length', 'transfer-encoding']) headers.delete(name);
+  return exchangeHttp(
+    connection,
+    { method, path: url.pathname + url.search, headers, body: toBytes(body) },
+    wrapCookies,
+  );
+}

@@ -1,0 +1,72 @@
+// curl's HTTPS requests to servers in the cluster.
+
+import { loadModule } from '../../../env/load-module.ts';
+import { messageOf } from '../../../lib/errors.ts';
+import type { KeyPair, TlsConnection } from '../../../lib/tls/index.ts';
+import { type CommandContext, err } from '../../command.ts';
+import { filesIn } from '../../filesystem.ts';
+import { type BufferedRequest, connectSecurely, sendOver } from './connection.ts';
+import { handshakeFailure, responseFailure } from './errors.ts';
+import type { Request } from './options.ts';
+import { sendRequest } from './request.ts';
+
+async function readPem(file: string, run: CommandContext, failure: string): Promise<string> {
+  const content = await filesIn(run.state, run.io.files).read(file);
+  if (content === undefined) throw new Error(failure);
+  return typeof content === 'string' ? content : new TextDecoder().decode(content);
+}
+
+async function readKeyPair({ cert, key = cert }: Request['tls'], run: CommandContext): Promise<KeyPair | undefined> {
+  if (!cert || !key) return undefined;
+  const pair = {
+    cert: await readPem(cert, run, `(58) could not load PEM client certificate from ${cert}`),
+    key: await readPem(key, run, `(58) unable to set private key file: '${key}' type PEM`),
+  };
+  const { keyPairError } = await loadModule(() => import('../../../lib/tls/index.ts'));
+  const error = keyPairError(pair);
+  if (error) throw new Error(`(58) could not load PEM client certificate from ${cert}: ${error}`);
+  return pair;
+}
+
+const handshakeSummary = ({ version, cipher, alpn, peer }: TlsConnection): string =>
+  `* SSL connection using ${version} / ${cipher}
+* ALPN: ${alpn ? `server accepted ${alpn}` : 'server did not agree on a protocol. Uses default.'}
+* Server certificate:
+*  subject: ${peer?.subject.replaceAll(', ', '; ')}
+*  issuer: ${peer?.issuer.replaceAll(', ', '; ')}
+*  SSL certificate ${peer?.verified ? 'verify ok' : 'verification skipped'}.
+`;
+
+export async function sendHttps(
+  route: { name: string; path: string; tlsPath: string },
+  url: URL,
+  init: BufferedRequest,
+  { tls, verbose }: Request,
+  run: CommandContext,
+): Promise<Response> {
+  const { cacert, insecure } = tls;
+  const ca =
+    cacert && !insecure ? await readPem(cacert, run, `(77) error setting certificate file: ${cacert}`) : undefined;
+  const keyPair = await readKeyPair(tls, run);
+  let connection: TlsConnection;
+  try {
+    connection = await connectSecurely(run.io.fetch, route.tlsPath, {
+      now: run.io.clock.now(),
+      serverName: url.hostname.replace(/^\[|[\].]$/g, ''),
+      verify: insecure ? 'none' : 'full',
+      ca,
+      keyPair,
+      signal: init.signal ?? undefined,
+    });
+  } catch (error) {
+    const hasNoCertificate = route.path !== route.tlsPath && /refused|unrecognized name/i.test(messageOf(error));
+    if (!hasNoCertificate) throw new Error(handshakeFailure(error, route.name, url.hostname));
+    // Upstream's ingress-nginx would present a self-signed default certificate.
+    if (insecure) return sendRequest(run.io.fetch, route.path, url, init);
+    throw new Error(`(60) SSL certificate problem: no Ingress has a certificate for ${url.hostname}`);
+  }
+  if (verbose) err(run, handshakeSummary(connection));
+  return sendOver(connection, url, init).catch((error) => {
+    throw new Error(responseFailure(error, route.name));
+  });
+}

@@ -1,0 +1,30 @@
+// --connect-to and --resolve, which change where curl connects but not the Host header or the TLS server name.
+
+/** Empty fields match anything, or change nothing. */
+export type Override = Record<'host' | 'port' | 'toHost' | 'toPort', string>;
+
+export const portOf = (url: URL): string => url.port || (url.protocol === 'https:' ? '443' : '80');
+
+/** Parses HOST:PORT:ADDRESS[,ADDRESS...]. */
+export function parseResolve(text: string): Override {
+  const [, host, port, toHost] =
+    /^\+?([^:]+):(\d+):((?:\d+\.){3}\d+|\[[\da-f:]+\])(?:,|$)/.exec(text.toLowerCase()) ?? [];
+  if (!host || !port || !toHost || !URL.canParse(`http://${toHost}`))
+    throw new Error(`(49) Couldn't parse CURLOPT_RESOLVE entry '${text}'`);
+  return { host: host === '*' ? '' : host, port, toHost, toPort: '' };
+}
+
+/** Parses HOST:PORT:HOST[:PORT]. */
+export function parseConnectTo(text: string): Override {
+  const [all, host = '', port = '', toHost = '', toPort = ''] =
+    /^([^:]*):(\d*):(\[.*\]|[^:]*)(?::(\d*))?$/.exec(text.toLowerCase()) ?? [];
+  if (!all || !URL.canParse(`http://${toHost || 'localhost'}:${toPort}`))
+    throw new Error(`(49) No valid host or port in connect to host string (${text})`);
+  return { host, port, toHost, toPort };
+}
+
+/** Applies the first override that matches. */
+export function overridden(url: URL, overrides: readonly Override[]): URL {
+  const found = overrides.find(({ host, port }) => (!host || host === url.hostname) && (!port || port === portOf(url)));
+  return Object.assign(new URL(url), { hostname: found?.toHost || url.hostname, port: found?.toPort || url.port });
+}

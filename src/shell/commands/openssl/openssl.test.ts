@@ -1,0 +1,78 @@
+import { X509Certificate } from 'node:crypto';
+import { beforeAll, expect, test } from 'vitest';
+import { podsTerminal, textOf } from '../../../kubectl/testing/pods-server.ts';
+import { openShell } from '../../index.ts';
+
+const files = new Map<string, string>();
+const { io, seen } = podsTerminal(async () => Response.json({}));
+io.files = {
+  read: async (name) => files.get(name),
+  list: async () => [...files.keys()],
+  write: async (name, content) => void files.set(name, textOf(content)),
+};
+const { shell } = await openShell({});
+
+async function run(line: string): Promise<string> {
+  seen.out = seen.err = '';
+  await shell.run(line, io);
+  return seen.out + seen.err;
+}
+const signCommand = 'openssl x509 -req -sha256 -days 7 -CA ca.crt -CAkey ca.key -in web.csr';
+const signed = async (options: string) => new X509Certificate(await run(`${signCommand} ${options}`));
+
+beforeAll(async () => {
+  files.set(
+    'web.conf',
+    `[ req ]
+prompt = no
+distinguished_name = subject
+req_extensions = server
+[ subject ]
+commonName = web.test # a comment
+O = Shop, Inc.
+[ server ]
+keyUsage = critical, digitalSignature
+extendedKeyUsage = serverAuth
+subjectAltName = @names
+[ names ]
+DNS.1 = *.web.test
+IP.1 = 10.0.0.1
+`,
+  );
+  const output =
+    await run(`openssl req -x509 -nodes -newkey rsa:2048 -subj '/O=Shop Inc./CN=root' -keyout ca.key -out ca.crt
+openssl req -out web.csr -newkey ec -nodes -keyout web.key -config web.conf`);
+  expect(output).toBe('');
+});
+
+test.each([
+  ['0', 0],
+  ['300', 300],
+  ['0xff', 255],
+])('a CA signs a request with serial number %s', async (serial, number) => {
+  const [leaf, ca] = [await signed(`-set_serial ${serial}`), new X509Certificate(files.get('ca.crt') ?? '')];
+  expect(leaf).toMatchObject({ subject: 'CN=web.test\nO=Shop\\, Inc.', ca: false, subjectAltName: undefined });
+  expect(Number.parseInt(leaf.serialNumber, 16)).toBe(number);
+  expect([ca.ca, leaf.checkIssued(ca), leaf.verify(ca.publicKey)]).toEqual([true, true, true]);
+});
+
+test('extensions come from a file, or on demand from the request', async () => {
+  for (const options of ['-extfile web.conf -extensions server', '-copy_extensions copy', '-copy_extensions=copyall'])
+    expect(await signed(options)).toMatchObject({
+      subjectAltName: 'DNS:*.web.test, IP Address:10.0.0.1',
+      keyUsage: ['1.3.6.1.5.5.7.3.1'],
+    });
+  expect((await signed('-extfile <(echo subjectAltName=URI:spiffe://a/b)')).subjectAltName).toBe('URI:spiffe://a/b');
+});
+
+test.each([
+  [`${signCommand} -set_serial one`, 'invalid serial number'],
+  [`${signCommand} -extfile web.conf -extensions client`, 'no section [client]'],
+  [signCommand.replace('ca.key', 'web.key'), 'CA certificate and CA private key do not match'],
+  ['openssl x509 -req -in web.csr', 'We need a private key'],
+  ['openssl req -x509 -subj /CN=a -keyout ca.key -addext subjectAltName=a', 'missing value'],
+])('%s fails and changes no file', async (line, message) => {
+  const before = new Map(files);
+  expect(await run(`${line} -out ca.crt`)).toContain(message);
+  expect(files).toEqual(before);
+});
