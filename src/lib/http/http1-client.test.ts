@@ -29,5 +29,5 @@ test('an answer that comes before the request was read is an answer', async () =
 
 test('a connection that ends without an answer is said to be one', async () => {
   const readable = new ReadableStream<Uint8Array>({ start: (controller) => controller.close() });
-  await expect(exchangeHttp({ readable, writable: deaf() }, request)).rejects.toThrow('malformed HTTP response');
+  await expect(exchangeHttp({ readable, writable: deaf() }, request)).rejects.toThrow('EOF');
 });

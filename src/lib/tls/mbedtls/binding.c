@@ -117,12 +117,23 @@ EXPORT(start) int start(session *s, int is_server, int verify) {
   return error ? error : mbedtls_ssl_setup(&s->ssl, config);
 }
 
+void mbedtls_ssl_set_outbound_transform(mbedtls_ssl_context *ssl, mbedtls_ssl_transform *transform);
+
+// A TLS 1.3 server must use its application keys after its Finished message. Mbed TLS switches only after the client's,
+// so clients cannot decrypt the alert that rejects their certificate. Nothing but a fatal alert is sent in between.
+static void switch_server_keys(session *s) {
+  mbedtls_ssl_transform *application = s->ssl.MBEDTLS_PRIVATE(transform_application);
+  if (application && mbedtls_ssl_conf_get_endpoint(&s->config) == MBEDTLS_SSL_IS_SERVER)
+    mbedtls_ssl_set_outbound_transform(&s->ssl, application);
+}
+
 EXPORT(handshake) int handshake(session *s) {
   int error = 0;
   while (!error && !mbedtls_ssl_is_handshake_over(&s->ssl)) {
     // Mbed TLS has one name for both SNI and verification. They differ for IP addresses and for SPIFFE identities.
     if (s->ssl.MBEDTLS_PRIVATE(state) == MBEDTLS_SSL_SERVER_CERTIFICATE)
       error = mbedtls_ssl_set_hostname(&s->ssl, s->expected_name);
+    if (s->ssl.MBEDTLS_PRIVATE(state) == MBEDTLS_SSL_CLIENT_CERTIFICATE) switch_server_keys(s);
     if (!error) error = mbedtls_ssl_handshake_step(&s->ssl);
   }
   return error;
