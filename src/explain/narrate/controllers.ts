@@ -50,8 +50,9 @@ function actionOf(
       ...both('created', 'create', `${set[1]} with ${pluralize(Number(set[2]), 'replica')}`),
       isIt: wrote('create', 'ReplicaSet'),
     };
-  const scale = /^scale (?:up |down )?(\w+ \S+) to (\d+)/.exec(will);
-  if (scale) return both('scaled', 'scale', `${scale[1]} to ${pluralize(Number(scale[2]), 'replica')}`);
+  const scale = /^scale (?:up |down )?(\w+ \S+) to (\d+)(?:: (.+))?/.exec(will);
+  if (scale)
+    return { ...both('scaled', 'scale', `${scale[1]} to ${pluralize(Number(scale[2]), 'replica')}`), next: scale[3] };
   const exchange = /^create (\d+) Pods?, delete (\d+) Pods?$/.exec(will);
   if (exchange)
     return {

@@ -95,6 +95,9 @@ const named = new Map([...kinds.map((kind) => [kind.toLowerCase(), kind] as cons
 const special: Readonly<Record<string, string>> = {
   'garbage-collector': 'garbage collector',
   'horizontal-pod-autoscaler': 'autoscaler',
+  'kpa-autoscaler': 'Knative autoscaler',
+  'hpa-autoscaler': 'Knative HPA controller',
+  serverlessservice: 'ServerlessService controller',
   'ttl-after-finished': 'TTL controller',
   'node-ipam': 'node IPAM controller',
   'persistentvolume-attach-detach': 'attach/detach controller',

@@ -104,6 +104,11 @@ const behind = ({ endpoints, pods, ready }: Facts) => {
 /** Descriptions of what controllers observed. The first entry whose facts are all present is used. */
 const comparisons: readonly (readonly [facts: string, words: (saw: Facts, kind: string) => string])[] = [
   [
+    'stableAverage panicAverage',
+    ({ stableAverage, panicAverage, panicMode, readyPods }) =>
+      `The load averaged ${Number(stableAverage).toFixed(2)} over the stable window and ${Number(panicAverage).toFixed(2)} over the panic window, with ${some(readyPods, 'ready pod')}. It is in ${panicMode ? 'panic' : 'stable'} mode.`,
+  ],
+  [
     'replicas wanted total',
     ({ replicas, wanted, total }) =>
       `${are(wanted, 'pod')} desired. Its ReplicaSets total ${total}, of which this one has ${replicas}.`,
