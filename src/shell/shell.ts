@@ -8,6 +8,7 @@
 // Invariants: variables, functions, aliases and the working directory persist between calls to `run`; calls do not
 // overlap.
 
+import { loadModule } from '../env/load-module.ts';
 import { suggestions } from '../kubectl/cli/command.ts';
 import type { KubectlIo } from '../kubectl/io.ts';
 import { runKubectl } from '../kubectl/run.ts';
@@ -43,6 +44,7 @@ const all: Record<string, ShellCommand> = {
   jq: async (args, run) => (await import('./commands/jq/command.ts')).jq(args, run),
   openssl: async (args, run) => (await import('./commands/openssl/openssl.ts')).openssl(args, run),
   addons: async (args, run) => (await import('./commands/addons.ts')).addons(args, run),
+  hey: async (args, run) => (await loadModule(() => import('./commands/hey/hey.ts'))).hey(args, run),
   why: async (args, run) => (await import('./commands/why.ts')).why(args, run),
   kubectl,
   k: kubectl,

@@ -3,7 +3,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, onTestFinished, test, vi } from 'vitest';
+import { exchangeHttp } from '../../apiserver/streams/http1.ts';
 import { parseServeOptions } from '../../cli/serve-flags.ts';
+import { openChannelConnection } from '../../lib/http/channel-connection.ts';
 import { fetchWithCa } from '../outbound/tls-client.ts';
 import { startHeadless } from './headless.ts';
 import type { ServeOptions } from './options.ts';
@@ -65,6 +67,22 @@ test('a killed, partitioned or frozen node starts no pods until it is back', asy
   // By default only process events are traced, and no add-ons are installed.
   expect(new Set(cluster.trace.events().map(({ gate }) => gate))).toEqual(new Set(['process']));
   expect(await status(coreDns)).toBe(404);
+});
+
+test('a hosted container is reachable from another hollow node through a Service', async () => {
+  const { cluster, create, status } = await start({ hollowNodes: 2 });
+  const labels = { app: 'hello' };
+  const spec = { nodeName: 'node-2', containers: [{ name: 'hello', image: 'ghcr.io/knative/helloworld-go' }] };
+  const body = JSON.stringify({ metadata: { name: 'hello', labels }, spec });
+  await eventually(() => status(pods, { method: 'POST', body })).toBe(201);
+  const ports = [{ port: 8080 }];
+  await create('/api/v1/namespaces/default/services', 'hello', { clusterIP: '10.96.0.50', selector: labels, ports });
+  const url = 'http://node-1:10250/dial?host=10.96.0.50&port=8080';
+  await eventually(async () => {
+    const connection = await openChannelConnection((init) => cluster.host.outside.fetch(url, init));
+    const request = { method: 'GET', path: '/', headers: new Headers({ host: 'hello' }), body: new Uint8Array() };
+    return (await exchangeHttp(connection, request)).text();
+  }).toBe('Hello World!\n');
 });
 
 test('acknowledged writes survive killing etcd and the API server', async () => {

@@ -1,0 +1,66 @@
+// hey: an HTTP load generator for URLs in the cluster, with the flags and report of github.com/rakyll/hey.
+
+import { abortable } from '../../../addons/http/connection.ts';
+import { type Clock, sleep } from '../../../env/clock.ts';
+import { messageOf } from '../../../lib/errors.ts';
+import { type CommandContext, err, out, type ShellCommand } from '../../command.ts';
+import { readOperand } from '../operands.ts';
+import { type Options, parseOptions, UsageError, usage } from './options.ts';
+import { Report } from './report.ts';
+import { Requester } from './requester.ts';
+import { Targets } from './targets.ts';
+
+/** A request can fail without any I/O, and retrying at once would freeze the page. */
+const pauseAfterError = 100;
+
+export const hey: ShellCommand = async (args, run) => {
+  try {
+    await generateLoad(parseOptions(args), run);
+    return run.signal?.aborted ? 130 : 0;
+  } catch (error) {
+    if (run.signal?.aborted) return 130;
+    if (error instanceof UsageError) {
+      err(run, error.message ? `${error.message}\n\n${usage}` : usage);
+      return error.exitCode;
+    }
+    err(run, `hey: ${messageOf(error)}\n`);
+    return 1;
+  }
+};
+
+async function generateLoad(options: Options, run: CommandContext): Promise<void> {
+  const { io, signal = new AbortController().signal } = run;
+  for (const warning of options.warnings) err(run, `Warning: ${warning}\n`);
+  const body = options.bodyFile ? await readOperand(options.bodyFile, run) : options.body;
+  if (!body) throw new Error(`open ${options.bodyFile}: no such file or directory`);
+  const targets = new Targets(io, options.url, options.headers.get('host'));
+  await abortable(targets.resolve(options.url.origin), signal);
+
+  const report = new Report(io.clock.now());
+  const requesters = Array.from(
+    { length: options.workers },
+    () => new Requester(io.clock, targets, { ...options, body }),
+  );
+  await Promise.all(requesters.map((requester) => runWorker(requester, report, options, io.clock, signal)));
+  out(run, options.csv ? report.csv() : report.summary(io.clock.now()));
+  if (options.csv) err(run, report.problems());
+}
+
+/** A request in flight completes when the duration ends, but is dropped on Ctrl-C. */
+async function runWorker(requester: Requester, report: Report, options: Options, clock: Clock, signal: AbortSignal) {
+  const { interval, duration, requestsPerWorker } = options;
+  const end = clock.now() + (duration || Number.POSITIVE_INFINITY);
+  let due = clock.now() + interval;
+  for (let sent = 0; sent < requestsPerWorker && !signal.aborted; sent++) {
+    const pause = Math.min(due, end) - clock.now();
+    if (pause > 0) await sleep(clock, pause, signal).catch(() => {});
+    if (due > end) break;
+    const result = await requester.send(signal);
+    if (signal.aborted) break;
+    const failed = typeof result === 'string';
+    if (failed) report.addError(result);
+    else report.add(result);
+    due = Math.max(due + interval, clock.now() + (failed ? pauseAfterError : 0));
+  }
+  requester.close();
+}

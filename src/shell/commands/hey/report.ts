@@ -1,0 +1,137 @@
+// Collects hey's results in bounded memory, and formats them as its summary or as CSV.
+
+/** One response. Times are in milliseconds. */
+export interface Result {
+  status: number;
+  /** Its Content-Length, or 0. */
+  size: number;
+  start: number;
+  total: number;
+  dial: number;
+  lookup: number;
+  write: number;
+  wait: number;
+  read: number;
+}
+
+const maxSamples = 100_000;
+const maxDistinctErrors = 100;
+const phases = [
+  ['dial', 'DNS+dialup'],
+  ['lookup', 'DNS-lookup'],
+  ['write', 'req write'],
+  ['wait', 'resp wait'],
+  ['read', 'resp read'],
+] as const;
+
+const seconds = (milliseconds = 0, digits = 4) => (milliseconds / 1000).toFixed(digits);
+const sum = (values: Iterable<number>) => [...values].reduce((total, value) => total + value, 0);
+const mean = (values: Float64Array) => sum(values) / (values.length || 1);
+const increment = <Key>(counts: Map<Key, number>, key: Key) => counts.set(key, (counts.get(key) ?? 0) + 1);
+const section = (title: string, lines: string[]) =>
+  lines.length > 0 ? `\n${title}:\n${lines.map((line) => `  ${line}\n`).join('')}` : '';
+
+export class Report {
+  readonly #start: number;
+  readonly #samples: Result[] = [];
+  readonly #statuses = new Map<number, number>();
+  readonly #errors = new Map<string, number>();
+  #bytes = 0;
+
+  constructor(start: number) {
+    this.#start = start;
+  }
+
+  add(result: Result): void {
+    if (this.#samples.length < maxSamples) this.#samples.push(result);
+    increment(this.#statuses, result.status);
+    this.#bytes += result.size;
+  }
+
+  addError(message: string): void {
+    increment(
+      this.#errors,
+      this.#errors.has(message) || this.#errors.size < maxDistinctErrors ? message : 'other errors',
+    );
+  }
+
+  csv(): string {
+    const rows = this.#samples.map((result) =>
+      [
+        seconds(result.total),
+        ...phases.map(([phase]) => seconds(result[phase])),
+        result.status,
+        seconds(result.start - this.#start),
+      ].join(','),
+    );
+    const header = 'response-time,DNS+dialup,DNS,Request-write,Response-delay,Response-read,status-code,offset';
+    return [header, ...rows, ''].join('\n');
+  }
+
+  summary(end: number): string {
+    const elapsed = end - this.#start;
+    const responses = sum(this.#statuses.values());
+    const times = this.#sorted('total');
+    const sizes = [`Total data:\t${this.#bytes} bytes`, `Size/request:\t${Math.floor(this.#bytes / responses)} bytes`];
+    const statuses = [...this.#statuses].sort(([a], [b]) => a - b);
+    return [
+      section('Summary', [
+        `Total:\t${seconds(elapsed)} secs`,
+        `Slowest:\t${seconds(times.at(-1))} secs`,
+        `Fastest:\t${seconds(times[0])} secs`,
+        `Average:\t${seconds(mean(times))} secs`,
+        `Requests/sec:\t${(((responses + sum(this.#errors.values())) * 1000) / (elapsed || 1)).toFixed(4)}`,
+        ...(this.#bytes > 0 ? ['', ...sizes] : []),
+      ]),
+      responses > 0 ? this.#distributions(times) : '',
+      section(
+        'Status code distribution',
+        statuses.map(([status, count]) => `[${status}]\t${count} responses`),
+      ),
+      this.problems(),
+      '\n',
+    ].join('');
+  }
+
+  /** The errors, and a note if samples were dropped. */
+  problems(): string {
+    const errors = [...this.#errors].sort().map(([message, count]) => `[${count}]\t${message}`);
+    const truncated = sum(this.#statuses.values()) > maxSamples;
+    return (
+      section('Error distribution', errors) + (truncated ? `\nTimes cover the first ${maxSamples} responses.\n` : '')
+    );
+  }
+
+  #distributions(times: Float64Array): string {
+    const percentiles = [10, 25, 50, 75, 90, 95, 99].flatMap((percent) => {
+      const time = times[Math.ceil((percent * times.length) / 100)];
+      return time === undefined ? [] : `${percent}% in ${seconds(time)} secs`;
+    });
+    const details = phases.map(([phase, label]) => {
+      const values = this.#sorted(phase);
+      return `${label}:\t${[mean(values), values[0], values.at(-1)].map((time) => `${seconds(time)} secs`).join(', ')}`;
+    });
+    return (
+      section('Response time histogram', histogram(times)) +
+      section('Latency distribution', percentiles) +
+      section('Details (average, fastest, slowest)', details)
+    );
+  }
+
+  #sorted(field: keyof Result): Float64Array {
+    return Float64Array.from(this.#samples, (sample) => sample[field]).sort();
+  }
+}
+
+/** Eleven buckets, whose upper bounds run from the fastest time to the slowest. */
+function histogram(sorted: Float64Array): string[] {
+  const fastest = sorted[0] ?? 0;
+  const width = ((sorted.at(-1) ?? 0) - fastest) / 10;
+  const counts = new Map<number, number>();
+  for (const time of sorted) increment(counts, width > 0 ? Math.min(10, Math.ceil((time - fastest) / width)) : 0);
+  const largest = Math.max(...counts.values());
+  return Array.from({ length: 11 }, (_, bucket) => {
+    const count = counts.get(bucket) ?? 0;
+    return `${seconds(fastest + bucket * width, 3)} [${count}]\t|${'■'.repeat(Math.round((count * 40) / largest))}`;
+  });
+}

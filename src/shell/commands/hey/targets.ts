@@ -1,0 +1,62 @@
+// Connects hey to URLs in the cluster, by curl's routes. A connection is one stream through the API server's proxy, so
+// further requests on it cost no API request.
+
+import { afterTlsPort } from '../../../api/visitor.ts';
+import type { Duplex } from '../../../cri/runtime.ts';
+import { loadModule } from '../../../env/load-module.ts';
+import type { KubectlIo } from '../../../kubectl/io.ts';
+import { openChannelConnection } from '../../../lib/http/channel-connection.ts';
+import { routeTo } from '../curl/routing.ts';
+
+type Connect = (signal: AbortSignal | undefined) => Promise<Duplex>;
+
+/** A route may name a pod, which can be replaced during a run. */
+const routeLifetime = 5000;
+const maxOrigins = 100;
+
+export class Targets {
+  readonly #io: KubectlIo;
+  readonly #url: URL;
+  readonly #host: string | undefined;
+  readonly #routes = new Map<string, { expires: number; connect: Promise<Connect> }>();
+
+  /** `host` overrides the Host header of `url`. */
+  constructor(io: KubectlIo, url: URL, host: string | undefined) {
+    this.#io = io;
+    this.#url = url;
+    this.#host = host;
+  }
+
+  /** Rejects if the origin is not served in the cluster. */
+  resolve(origin: string): Promise<Connect> {
+    const now = this.#io.clock.now();
+    const cached = this.#routes.get(origin);
+    if (cached && now < cached.expires) return cached.connect;
+    if (this.#routes.size >= maxOrigins) this.#routes.clear();
+    const connect = this.#route(new URL(origin));
+    this.#routes.set(origin, { expires: now + routeLifetime, connect });
+    return connect;
+  }
+
+  async #route(url: URL): Promise<Connect> {
+    const io = this.#io;
+    const host = (url.origin === this.#url.origin && this.#host) || url.host;
+    const route = await routeTo(url, host, io);
+    if ('problem' in route) throw new Error(route.problem.replace(/^\(\d+\) /, ''));
+    if ('outside' in route || route.direct)
+      throw new Error(`cannot send load to ${url.host}: this terminal's hey reaches only workloads in the cluster`);
+    const secure = url.protocol === 'https:' && !route.path.includes(`:${afterTlsPort}/`);
+    const tls = secure && (await loadModule(() => import('../../../lib/tls/index.ts')));
+    return async (signal) => {
+      const connection = await openChannelConnection((init) => io.fetch(route.path, init), signal);
+      if (!tls) return connection;
+      // hey never verifies certificates.
+      return tls.connectTls(connection, {
+        now: io.clock.now(),
+        serverName: host.replace(/:\d+$/, ''),
+        verify: 'none',
+        signal,
+      });
+    };
+  }
+}
