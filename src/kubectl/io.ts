@@ -71,7 +71,8 @@ export interface KubectlIo {
   diagnose?: Diagnose;
   /** Shared by consecutive commands, so that each waits for the controllers to react to the one before. */
   recentWrites?: RecentWrite[] | undefined;
-  clock: Clock;
+  /** `timerNow` is the time that timers follow, if it is not `now`. Use it to measure durations. */
+  clock: Clock & { timerNow?(): number };
   config: KubeconfigStore;
   /** Kubeconfig files to be used instead of `config`, as the variable KUBECONFIG lists them. */
   kubeconfig?: string | undefined;

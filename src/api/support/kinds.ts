@@ -40,7 +40,7 @@ export const kindSupport: Readonly<Record<string, Readonly<Record<string, KindSu
     services: actedOnBy('kube-proxy, endpointslice-controller and service-lb-controller'),
     'ingresses.networking.k8s.io': actedOnBy('ingress-nginx', 'Linux nodes only; installed with the first Ingress'),
     'ingressclasses.networking.k8s.io': actedOnBy('ingress-nginx'),
-    'networkpolicies.networking.k8s.io': actedOnBy('the nodes', 'hollow nodes have no traffic to filter'),
+    'networkpolicies.networking.k8s.io': actedOnBy('the nodes', 'hollow nodes do not enforce it'),
     'endpointslices.discovery.k8s.io': actedOnBy('kube-proxy'),
     endpoints: actedOnBy('endpoints-controller, which writes them, and endpointslice-mirroring-controller'),
     'ipaddresses.networking.k8s.io': actedOnBy('kube-apiserver'),

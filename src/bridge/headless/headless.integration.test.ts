@@ -3,9 +3,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { exchangeHttp } from '../../apiserver/streams/http1.ts';
 import { parseServeOptions } from '../../cli/serve-flags.ts';
-import { openChannelConnection } from '../../lib/http/channel-connection.ts';
+import { channels, encodeFrame } from '../../lib/http/channel-stream.ts';
 import { fetchWithCa } from '../outbound/tls-client.ts';
 import { startHeadless } from './headless.ts';
 import type { ServeOptions } from './options.ts';
@@ -77,12 +76,11 @@ test('a hosted container is reachable from another hollow node through a Service
   await eventually(() => status(pods, { method: 'POST', body })).toBe(201);
   const ports = [{ port: 8080 }];
   await create('/api/v1/namespaces/default/services', 'hello', { clusterIP: '10.96.0.50', selector: labels, ports });
-  const url = 'http://node-1:10250/dial?host=10.96.0.50&port=8080';
-  await eventually(async () => {
-    const connection = await openChannelConnection((init) => cluster.host.outside.fetch(url, init));
-    const request = { method: 'GET', path: '/', headers: new Headers({ host: 'hello' }), body: new Uint8Array() };
-    return (await exchangeHttp(connection, request)).text();
-  }).toBe('Hello World!\n');
+  const dial = '/api/v1/nodes/node-1/proxy/dial?host=10.96.0.50&port=8080';
+  const request = encodeFrame(channels.stdin, 'GET / HTTP/1.1\r\nHost: hello\r\nConnection: close\r\n\r\n');
+  await eventually(async () => (await cluster.fetch(dial, { method: 'POST', body: request })).text()).toContain(
+    'Hello World!',
+  );
 });
 
 test('acknowledged writes survive killing etcd and the API server', async () => {

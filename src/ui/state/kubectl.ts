@@ -5,7 +5,7 @@ import type { Clock } from '../../env/clock.ts';
 import type { ExportedManifests } from '../../kubectl/export/take-along.ts';
 import type { KubectlIo } from '../../kubectl/io.ts';
 import type { Shell } from '../../shell/shell.ts';
-import { later } from './page-time.ts';
+import { later, pageNow } from './page-time.ts';
 
 /** What src/shell/index.ts offers. */
 export interface KubectlModule {
@@ -54,6 +54,6 @@ export async function collect(
 }
 
 /** Cluster time for timestamps, but wall-clock timers, so that commands work while the cluster is paused. */
-export function kubectlClock(now: () => number): Clock {
-  return { now, after: later };
+export function kubectlClock(now: () => number): Clock & { timerNow(): number } {
+  return { now, after: later, timerNow: pageNow };
 }

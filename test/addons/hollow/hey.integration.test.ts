@@ -1,8 +1,12 @@
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
+import { textResponse } from '../../../src/addons/http/message.ts';
+import { serveHttp } from '../../../src/addons/http/server.ts';
+import { acceptTls } from '../../../src/lib/tls/index.ts';
+import { issueCertificate } from '../../../src/lib/tls/testing/certificates.ts';
 import { type AddonCluster, startAddonCluster } from '../support/index.ts';
 import { serverPod, testServers } from './programs.ts';
 
-const { requests, programs } = testServers();
+const { hosts, requests, programs } = testServers();
 const connections = () => new Set(requests.map(({ sourcePort }) => sourcePort)).size;
 let c: AddonCluster;
 
@@ -54,6 +58,15 @@ test.each([
   ['http://$(kubectl get pod web -o jsonpath={.status.podIP}):81', /:81: connect: connection refused/],
 ])('hey %s', async (args, expected) => {
   expect(await c.ok(`hey -n 1 -c 1 ${args}`)).toMatch(expected);
+});
+
+test('accepts any certificate over HTTPS', async () => {
+  const host = hosts.get('web')!;
+  const keyPair = await issueCertificate('other.test');
+  await serveHttp(host, 443, () => textResponse(202), {
+    wrap: (duplex) => acceptTls(duplex, { now: c.now(), keyPair }),
+  });
+  expect(await c.ok(`hey -n 4 -c 2 https://${host.pod.ip}`)).toContain('[202]\t4 responses');
 });
 
 test('Ctrl-C prints the report', async () => {

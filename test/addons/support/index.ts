@@ -1,5 +1,5 @@
 // A cluster for add-on tests, with one interface for hollow nodes in virtual time and Linux nodes in real time.
-// ADDON_NODES=hollow or ADDON_NODES=linux overrides a suite's choice.
+// ADDON_NODES overrides a suite's choice.
 
 import type { Addon } from '../../../src/addons/addon.ts';
 import type { Node } from '../../../src/api/generated/types.ts';
@@ -46,7 +46,7 @@ export async function startAddonCluster(options: Options): Promise<AddonCluster>
     nodes: [{ role: 'control-plane' }, ...Array.from({ length: workers }, () => ({ role: 'worker' as const }))],
     controlPlane: { etcd: 1, apiServers: 1, controllerManagers: 1, schedulers: 1 },
   };
-  const linux = (process.env.ADDON_NODES ?? options.nodes) === 'linux';
+  const linux = !options.programs && (process.env.ADDON_NODES ?? options.nodes) === 'linux';
   const started = linux ? await startLinux(config) : await startHollow(config, options);
   try {
     await started.eventually(async () => {

@@ -30,19 +30,21 @@ export const hey: ShellCommand = async (args, run) => {
 
 async function generateLoad(options: Options, run: CommandContext): Promise<void> {
   const { io, signal = new AbortController().signal } = run;
+  // The cluster's time may be paused or accelerated, while traffic and timers are not.
+  const clock: Clock = {
+    now: () => io.clock.timerNow?.() ?? io.clock.now(),
+    after: (...args) => io.clock.after(...args),
+  };
   for (const warning of options.warnings) err(run, `Warning: ${warning}\n`);
   const body = options.bodyFile ? await readOperand(options.bodyFile, run) : options.body;
   if (!body) throw new Error(`open ${options.bodyFile}: no such file or directory`);
   const targets = new Targets(io, options.url, options.headers.get('host'));
   await abortable(targets.resolve(options.url.origin), signal);
 
-  const report = new Report(io.clock.now());
-  const requesters = Array.from(
-    { length: options.workers },
-    () => new Requester(io.clock, targets, { ...options, body }),
-  );
-  await Promise.all(requesters.map((requester) => runWorker(requester, report, options, io.clock, signal)));
-  out(run, options.csv ? report.csv() : report.summary(io.clock.now()));
+  const report = new Report(clock.now());
+  const requesters = Array.from({ length: options.workers }, () => new Requester(clock, targets, { ...options, body }));
+  await Promise.all(requesters.map((requester) => runWorker(requester, report, options, clock, signal)));
+  out(run, options.csv ? report.csv() : report.summary(clock.now()));
   if (options.csv) err(run, report.problems());
 }
 

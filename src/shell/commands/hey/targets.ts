@@ -1,11 +1,10 @@
 // Connects hey to URLs in the cluster, by curl's routes. A connection is one stream through the API server's proxy, so
 // further requests on it cost no API request.
 
-import { afterTlsPort } from '../../../api/visitor.ts';
 import type { Duplex } from '../../../cri/runtime.ts';
-import { loadModule } from '../../../env/load-module.ts';
 import type { KubectlIo } from '../../../kubectl/io.ts';
-import { openChannelConnection } from '../../../lib/http/channel-connection.ts';
+import { channelStreamType } from '../../../lib/http/channel-stream.ts';
+import { connectSecurely, connectTo } from '../curl/connection.ts';
 import { routeTo } from '../curl/routing.ts';
 
 type Connect = (signal: AbortSignal | undefined) => Promise<Duplex>;
@@ -45,18 +44,16 @@ export class Targets {
     if ('problem' in route) throw new Error(route.problem.replace(/^\(\d+\) /, ''));
     if ('outside' in route || route.direct)
       throw new Error(`cannot send load to ${url.host}: this terminal's hey reaches only workloads in the cluster`);
-    const secure = url.protocol === 'https:' && !route.path.includes(`:${afterTlsPort}/`);
-    const tls = secure && (await loadModule(() => import('../../../lib/tls/index.ts')));
-    return async (signal) => {
-      const connection = await openChannelConnection((init) => io.fetch(route.path, init), signal);
-      if (!tls) return connection;
-      // hey never verifies certificates.
-      return tls.connectTls(connection, {
-        now: io.clock.now(),
-        serverName: host.replace(/:\d+$/, ''),
-        verify: 'none',
-        signal,
-      });
+    const { path, tlsPath } = route;
+    const fetch: KubectlIo['fetch'] = async (...request) => {
+      const response = await io.fetch(...request);
+      if (!response.ok || response.headers.get('content-type') === channelStreamType) return response;
+      await response.body?.cancel();
+      throw new Error('this API server cannot proxy TCP connections: run hey outside the page');
     };
+    if (!tlsPath) return (signal) => connectTo(fetch, path, signal);
+    const serverName = host.replace(/:\d+$/, '');
+    // hey never verifies certificates.
+    return (signal) => connectSecurely(fetch, tlsPath, { now: io.clock.now(), serverName, verify: 'none', signal });
   }
 }
