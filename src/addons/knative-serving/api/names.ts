@@ -6,6 +6,8 @@ export const systemNamespace = 'knative-serving';
 export const gatewayNamespace = 'kourier-system';
 export const ingressClass = 'kourier.ingress.networking.knative.dev';
 export const clusterDomain = 'svc.cluster.local';
+/** As in Knative's quickstart. */
+export const defaultDomain = '127.0.0.1.sslip.io';
 
 export const labelKeys = {
   service: 'serving.knative.dev/service',
@@ -49,3 +51,13 @@ export function childName(parent: string, suffix: string): string {
 export const deploymentName = (revision: string) => childName(revision, '-deployment');
 
 export const serviceHost = (name: string, namespace = 'default') => `${name}.${namespace}.${clusterDomain}`;
+
+export const webhookPort = 8443;
+
+/** The proxy that all requests enter through. Its internal port also serves cluster-local hosts. */
+export const gateway = {
+  name: '3scale-kourier-gateway',
+  publicHost: serviceHost('kourier', gatewayNamespace),
+  internalHost: serviceHost('kourier-internal', gatewayNamespace),
+  ports: { http: 8080, internal: 8081, https: 8443 },
+};

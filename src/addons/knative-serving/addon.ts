@@ -1,0 +1,62 @@
+// The registry entry of Knative Serving.
+
+import type { Addon } from '../addon.ts';
+import { repositories, version } from './images.ts';
+
+export const knativeServing: Addon = {
+  name: 'knative-serving',
+  version,
+  description: 'Request-driven autoscaling and revisions, compatible with Knative Serving',
+  aliases: ['knative'],
+  dependencies: ['coredns'],
+  kinds: {
+    'serving.knative.dev': [
+      ['Service', 'services', 'kservice', 'ksvc'],
+      ['Configuration', 'configurations', 'config', 'cfg'],
+      ['Revision', 'revisions', 'rev'],
+      ['Route', 'routes', 'rt'],
+      ['DomainMapping', 'domainmappings', 'dm'],
+    ],
+    'autoscaling.internal.knative.dev': [
+      ['PodAutoscaler', 'podautoscalers', 'kpa', 'pa'],
+      ['Metric', 'metrics'],
+    ],
+    'networking.internal.knative.dev': [
+      ['ServerlessService', 'serverlessservices', 'sks'],
+      ['Ingress', 'ingresses', 'kingress', 'king'],
+      ['ClusterDomainClaim', 'clusterdomainclaims', 'cdc'],
+    ],
+  },
+  installUrls: ['knative/serving', '/net-kourier/'],
+  manifests: async () => (await import('./manifests/index.ts')).manifests(),
+  programs: {
+    'knative-controller': {
+      images: [repositories.controller],
+      load: async () => (await import('./reconciler/main.ts')).runController,
+    },
+    'knative-webhook': {
+      images: [repositories.webhook],
+      load: async () => (await import('./webhook/main.ts')).runWebhook,
+    },
+    'knative-autoscaler': {
+      images: [repositories.autoscaler],
+      load: async () => (await import('./autoscaler/main.ts')).runAutoscaler,
+    },
+    'knative-activator': {
+      images: [repositories.activator],
+      load: async () => (await import('./activator/main.ts')).runActivator,
+    },
+    'knative-queue': {
+      images: [repositories.queue],
+      load: async () => (await import('./queue/main.ts')).runQueueProxy,
+    },
+    'kourier-controller': {
+      images: [repositories.kourier],
+      load: async () => (await import('./kourier/main.ts')).runKourier,
+    },
+    'kourier-gateway': {
+      images: [repositories.gateway],
+      load: async () => (await import('../routing/proxy-program.ts')).runProxy,
+    },
+  },
+};

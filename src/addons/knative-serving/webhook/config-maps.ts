@@ -1,0 +1,30 @@
+// Validates the ConfigMaps config-*.
+
+import type { ConfigMap } from '../../../api/generated/types.ts';
+import { defaultDomain } from '../api/names.ts';
+import { parseConfigMap } from '../config/config.ts';
+import { supportedKeys } from '../config/keys.ts';
+import { checkIngressClass } from './validation.ts';
+
+/** Returns warnings about settings that have no effect. Throws if a value is invalid. */
+export function validateConfigMap(configMap: ConfigMap, old: ConfigMap | undefined): string[] {
+  const { name } = configMap.metadata;
+  if (!name.startsWith('config-')) return [];
+  const { network, domain } = parseConfigMap(configMap);
+  const { _example: example, ...data } = configMap.data ?? {};
+  const warnings = [...checkIngressClass(network?.['ingress-class'])];
+  if (example && example !== (old?.data?.['_example'] ?? example))
+    warnings.push('"_example" has no effect; to change a setting, add its key directly under "data"');
+  if (domain) {
+    const [used, ...others] = domain.filter((entry) => !entry.selector.length && entry.name !== defaultDomain);
+    return [
+      ...warnings,
+      ...others.map(
+        (other) =>
+          `the domain ${other.name} is unused, because ${used?.name} also has no selector and takes precedence`,
+      ),
+    ];
+  }
+  const unknown = Object.keys(data).filter((key) => !Object.hasOwn(supportedKeys[name] ?? {}, key));
+  return [...warnings, ...unknown.map((key) => `the key "${key}" of ${name} has no effect in Drydock`)];
+}
