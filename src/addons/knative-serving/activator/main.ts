@@ -7,7 +7,7 @@ import { messageOf } from '../../../lib/errors.ts';
 import type { Program } from '../../addon.ts';
 import { discard } from '../../http/body.ts';
 import { HttpClient } from '../../http/client.ts';
-import { hostnameOf, pathOf, textResponse } from '../../http/message.ts';
+import { hostnameOf, textResponse } from '../../http/message.ts';
 import { type ServerRequest, serveHttp } from '../../http/server.ts';
 import { type AddonContext, runControllers } from '../../shared/run-controllers.ts';
 import { namespaceHeader, revisionHeader } from '../api/names.ts';
@@ -15,15 +15,7 @@ import { revisions } from '../api/resources.ts';
 import type { Revision } from '../api/types.ts';
 import { Drainer } from '../queue/drainer.ts';
 import { forward } from '../queue/forward.ts';
-import {
-  autoscalerPort,
-  probeHeader,
-  proxyHeader,
-  type Stat,
-  type StatMessage,
-  servingPort,
-  statsPath,
-} from '../queue/protocol.ts';
+import { autoscalerPort, proxyHeader, type Stat, type StatMessage, servingPort, statsPath } from '../queue/protocol.ts';
 import {
   ipsOf,
   privateServiceName,
@@ -105,9 +97,6 @@ export const runActivator: Program = (env, host, apiServer) =>
       const name = headers.get(revisionHeader) ?? hostName;
       const key = `${headers.get(namespaceHeader) ?? hostNamespace}/${name}`;
       const routed = headers.has(revisionHeader);
-      if (headers.get(probeHeader) === 'activator' || (!routed && !all.has(key) && pathOf(request) === '/healthz'))
-        return drainer.draining ? textResponse(503, 'shutting down\n') : textResponse(200, 'activator');
-
       drainer.recordRequest();
       for (let waited = 0; routed && !all.has(key) && waited < cacheWaitMs; waited += 100)
         await sleep(clock, 100, signal);

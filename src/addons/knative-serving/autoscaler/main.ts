@@ -28,8 +28,6 @@ export const runAutoscaler: Program = (env, host, apiServer) =>
 
     async function handle(request: HttpRequest) {
       switch (`${request.method} ${pathOf(request)}`) {
-        case 'GET /healthz':
-          return textResponse(200, 'ok');
         case `POST ${statsPath}`: {
           const message = await readJson<StatMessage>(request, maxMessageBytes);
           if (!isStat(message)) return textResponse(400, 'concurrency and rps must be non-negative numbers\n');

@@ -8,7 +8,6 @@ const write = [...read, 'create', 'update', 'patch', 'delete'];
 export const autoscalerRules: PolicyRule[] = [
   { apiGroups: [''], resources: ['configmaps'], verbs: read },
   { apiGroups: [''], resources: ['services', 'endpoints'], verbs: write },
-  { apiGroups: [''], resources: ['events'], verbs: ['create', 'update', 'patch'] },
   { apiGroups: ['apps'], resources: ['deployments'], verbs: [...read, 'patch'] },
   { apiGroups: ['autoscaling'], resources: ['horizontalpodautoscalers'], verbs: write },
   { apiGroups: ['autoscaling.internal.knative.dev'], resources: ['*'], verbs: write },

@@ -91,12 +91,10 @@ export class RevisionScaler {
     this.collector.scrape(behindActivator && settings.targetBurstCapacity < 0 ? [] : readyPods, behindActivator);
     const stat = this.collector.sample();
     this.#inFlight = stat?.concurrency ?? 0;
-    if (stat)
-      this.#decider.record(
-        this.#options.clusterClock.now(),
-        settings.metric === 'rps' ? stat.rps : stat.concurrency,
-        settings,
-      );
+    if (!stat) return;
+    // A request that is still waiting needs a pod, even if it arrived before the window began.
+    const load = settings.metric === 'rps' ? stat.rps || Math.min(stat.concurrency, 0.001) : stat.concurrency;
+    this.#decider.record(this.#options.clusterClock.now(), load, settings);
   }
 
   #decide(): void {

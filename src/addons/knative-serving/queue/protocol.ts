@@ -9,7 +9,7 @@ export const autoscalerPort = 8080;
 export const drainPath = '/wait-for-drain';
 export const statsPath = '/stats';
 
-/** Marks a probe. Its value names the component that must respond: "queue" or "activator". */
+/** With the value "queue", marks a readiness probe that queue-proxy handles itself. */
 export const probeHeader = 'K-Network-Probe';
 /** Marks a request that the activator has already counted. */
 export const proxyHeader = 'K-Proxy-Request';
