@@ -9,6 +9,7 @@ import { HttpError, HttpHeaders } from './message.ts';
 const maxHeadBytes = 60 * 1024;
 const maxFields = 100;
 
+const tlsHandshake = 0x16;
 const token = /^[!#$%&'*+.^_`|~0-9A-Za-z-]+$/;
 const controlCharacter = /[\x00-\x08\x0a-\x1f\x7f]/;
 const hopByHop = ['connection', 'keep-alive', 'proxy-connection', 'te', 'trailer', 'transfer-encoding'];
@@ -71,6 +72,7 @@ async function readHead(reader: ByteReader, startLine: string, version: string, 
 }
 
 export async function readRequestHead(reader: ByteReader): Promise<RequestHead> {
+  if (reader.peek() === tlsHandshake) throw new TypeError('an HTTPS request was sent to an HTTP port');
   // Some clients send an empty line after a body.
   const line = (await reader.line()) || (await reader.line());
   const [, method = '', uri = '', version = ''] = /^([^ ]+) ([^\x00-\x20\x7f#]+) (HTTP\/\d\.\d)$/.exec(line) ?? [];

@@ -44,6 +44,11 @@ export class ByteReader {
     return this.#buffer.length;
   }
 
+  /** The next buffered byte. */
+  peek(): number | undefined {
+    return this.#buffer[0];
+  }
+
   /** Consumes up to `limit` buffered bytes. */
   take(limit: number): Uint8Array<ArrayBuffer> {
     const part = this.#buffer.slice(0, limit);

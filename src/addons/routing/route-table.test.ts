@@ -1,0 +1,73 @@
+import { expect, test } from 'vitest';
+import { fieldValue } from '../http/head.ts';
+import { HttpHeaders } from '../http/message.ts';
+import type { RouteMatch } from './model.ts';
+import { selectByDomain, selectRoute } from './route-table.ts';
+import { listener } from './testing/config.ts';
+import { normalizeTarget, redirectLocation, rewriteTarget } from './transform.ts';
+
+const get = (target: string) => ({
+  method: 'GET',
+  target,
+  headers: new HttpHeaders({ host: 'Shop.example:81', user: fieldValue('zoë') }),
+});
+
+test.each([
+  ['a.b.example', 'a.b.example'],
+  ['x.y.b.example', '*.b.example'],
+  ['b.example', '*.example'],
+  ['example', '*'],
+  ['', '*'],
+])('host %j selects %s', (host, domain) => {
+  const entries = ['*.example', '*', '*.b.example', 'a.b.example'].map((pattern) => ({ domains: [pattern] }));
+  expect(selectByDomain(entries, host)?.domains).toEqual([domain]);
+});
+
+test.each<[RouteMatch, string, boolean]>([
+  [{ path: { type: 'exact', value: '/a' } }, '/a?b', true],
+  [{ path: { type: 'exact', value: '/a' } }, '/a/', false],
+  [{ path: { type: 'segmentPrefix', value: '/a/' } }, '/a', true],
+  [{ path: { type: 'segmentPrefix', value: '/a' } }, '/ab', false],
+  [{ path: { type: 'prefix', value: '/a' } }, '/ab', true],
+  [{ path: { type: 'regex', value: '/a|/ab' } }, '/ab', true],
+  [{ path: { type: 'regex', value: '/(a+)+' } }, `/${'a'.repeat(60)}!`, false],
+  [{ path: { type: 'regex', value: '/(' } }, '/(', false],
+  [{ method: 'POST' }, '/', false],
+  [{ headers: [{ name: 'User', type: 'exact', value: 'zoë' }] }, '/', true],
+  [{ headers: [{ name: 'absent', type: 'regex', value: '.*' }] }, '/', false],
+  [{ query: [{ name: 'q', type: 'exact', value: 'a b' }] }, '/?q=a%20b&q=c', true],
+  [{ query: [{ name: 'q', type: 'exact', value: 'a' }] }, '/?Q=a', false],
+])('%j on %s: %s', (match, target, matches) => {
+  expect(selectRoute(listener(80, { match }), get(target)) !== undefined).toBe(matches);
+});
+
+test.each([
+  ['/a/%2e%2E/%62?x=/../', '/b?x=/../'],
+  ['/../a/.', '/a/'],
+  ['//a%2Fb', '//a%2Fb'],
+])('normalizes %s to %s', (target, expected) => {
+  expect(normalizeTarget(get(target))).toBe(expected);
+});
+
+test.each([
+  ['/old/a?q', '/old', '/new/', '/new/a?q'],
+  ['/old/', '/old/', '/new', '/new/'],
+  ['/old', '/old', '', '/'],
+  ['/old/a', '/old', '/', '/a'],
+  ['/a', '/', '/new', '/new/a'],
+  ['/old', '/old', '/a b\r\n', '/a%20b%0D%0A'],
+])('rewrites %s from %s to %j', (target, prefix, value, expected) => {
+  expect(rewriteTarget(get(target), { type: 'segmentPrefix', value: prefix }, { type: 'prefix', value })).toBe(
+    expected,
+  );
+});
+
+test.each([
+  [{ host: 'new.example' }, 'http://new.example:8080/a?q'],
+  [{ scheme: 'https' }, 'https://shop.example/a?q'],
+  [{ scheme: 'https', port: 80 }, 'https://shop.example:80/a?q'],
+])('redirects with %j to %s', (redirect, location) => {
+  expect(redirectLocation(get('/a?q'), undefined, { status: 302, ...redirect }, { scheme: 'http', port: 8080 })).toBe(
+    location,
+  );
+});
