@@ -5,6 +5,7 @@ import { isObject } from '../lib/is-object.ts';
 import type { ConfigMap, ObjectMeta } from './generated/types.ts';
 
 export const addonStateKey = { namespace: 'kube-system', name: 'drydock-addons' };
+export const addonStatePath = `/api/v1/namespaces/${addonStateKey.namespace}/configmaps/${addonStateKey.name}`;
 
 /** Marks the objects that the add-on manager created. It changes and deletes no others. */
 export const addonLabel = 'drydock.dev/addon';

@@ -1,7 +1,8 @@
 // Names a kind unambiguously. A custom resource may have the kind of a built-in one, so its group is appended, as
 // kubectl accepts it: "Service", but "Service.serving.knative.dev".
 
-import { resources } from './resources.ts';
+/** A pattern keeps the table of resources out of the page's initial bundle. */
+const builtInGroup = /^(\w+|(\w+|rbac\.authorization|\w+\.apiserver)\.k8s\.io)$/;
 
 export function qualifiedKind({
   apiVersion = '',
@@ -11,7 +12,7 @@ export function qualifiedKind({
   kind?: string | undefined;
 }): string {
   const group = apiVersion.split('/').at(-2);
-  return !group || kind.includes('.') || resources.some((each) => each.group === group) ? kind : `${kind}.${group}`;
+  return !group || kind.includes('.') || builtInGroup.test(group) ? kind : `${kind}.${group}`;
 }
 
 /** The group is empty for a built-in kind. */

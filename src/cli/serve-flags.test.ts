@@ -59,3 +59,13 @@ test("the scheduler's configuration: what is wrong is named with its file and fi
   rmSync(directory, { recursive: true });
   expect(() => readSchedulerFile(file)).toThrow(`--scheduler-config ${file}: ENOENT`);
 });
+
+test('--addons takes names and aliases, and needs a node for their pods', () => {
+  expect(parseServeOptions(['--addons=coredns,ingress', '--hollow-nodes=1']).addons).toEqual([
+    'coredns',
+    'ingress-nginx',
+  ]);
+  expect(() => parseServeOptions(['--addons=linkerd'])).toThrow('unknown add-on "linkerd"');
+  expect(() => parseServeOptions(['--addons=coredns'])).toThrow('requires --hollow-nodes');
+  expect(() => parseServeOptions(['--addons=coredns', '--no-controllers'])).toThrow('--no-controllers');
+});

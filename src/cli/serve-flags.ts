@@ -2,6 +2,7 @@
 
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
+import { findAddon } from '../addons/registry.ts';
 import { parseDuration } from '../api/time.ts';
 import { stateDirectory } from '../bridge/files/state-directory.ts';
 import type { ServeOptions } from '../bridge/headless/options.ts';
@@ -25,6 +26,7 @@ export function parseServeOptions(args: string[]): ServeOptions {
       recover: { type: 'boolean', default: false },
       'hollow-nodes': { type: 'string', default: '0' },
       'hollow-unknown-programs': { type: 'string' },
+      addons: { type: 'string', multiple: true },
       docker: { type: 'string', multiple: true },
       'docker-log': { type: 'string' },
       'dry-run': { type: 'boolean', default: false },
@@ -57,6 +59,13 @@ export function parseServeOptions(args: string[]): ServeOptions {
   const mode = values['authorization-mode'];
   if (mode !== 'RBAC' && mode !== 'AlwaysAllow') throw new Error(`--authorization-mode must be RBAC or AlwaysAllow`);
   if (values.docker && values['no-controllers']) throw new Error('--docker cannot be used with --no-controllers');
+  const addons = (values.addons ?? [])
+    .flatMap((list) => list.split(','))
+    .filter(Boolean)
+    .map((name) => findAddon(name).name);
+  if (addons.length > 0 && values['no-controllers']) throw new Error('--addons cannot be used with --no-controllers');
+  if (addons.length > 0 && whole('hollow-nodes', maxNodes) === 0)
+    throw new Error('--addons requires --hollow-nodes=1 or more, to run the pods of the add-ons');
   return {
     port: whole('secure-port', 65535),
     bindAddress: values['bind-address'],
@@ -66,6 +75,7 @@ export function parseServeOptions(args: string[]): ServeOptions {
     dataDir: values['data-dir'],
     ...(values.recover && { recover: true }),
     hollowNodes: whole('hollow-nodes', maxNodes),
+    ...(addons.length > 0 && { addons }),
     ...(hollowUnknownPrograms && { hollowUnknownPrograms }),
     ...(values.docker && {
       docker: {

@@ -1,6 +1,10 @@
 // `drydock serve`, `npm run serve`: the control plane without a browser, for kubectl and other clients.
 
-import { startHeadless } from '../bridge/headless/headless.ts';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { addonClient, waitForAddons } from '../addons/manager/operations.ts';
+import { withDependencies } from '../addons/registry.ts';
+import { type Headless, startHeadless } from '../bridge/headless/headless.ts';
+import { messageOf } from '../lib/errors.ts';
 import { parseServeOptions } from './serve-flags.ts';
 
 /** Runs until a signal arrives. Rejects if the cluster cannot start. */
@@ -12,10 +16,6 @@ export async function serve(args: string[]): Promise<void> {
     return;
   }
   const cluster = await startHeadless(options);
-  process.stdout.write(`Kubernetes API at ${cluster.url}\n`);
-  if (options.kubeconfigOut) process.stdout.write(`kubectl --kubeconfig=${options.kubeconfigOut} get nodes\n`);
-  else process.stdout.write(`token of kubernetes-admin: ${cluster.adminToken}\n`);
-  if (docker) process.stdout.write(`Docker commands are logged to ${docker.log}\n`);
   let stopping = false;
   const stop = () => {
     if (stopping) return;
@@ -30,4 +30,26 @@ export async function serve(args: string[]): Promise<void> {
   };
   process.on('SIGTERM', stop);
   process.on('SIGINT', stop);
+  if (Array.isArray(options.addons)) await reportAddons(cluster, options.addons);
+  process.stdout.write(`Kubernetes API at ${cluster.url}\n`);
+  if (options.kubeconfigOut) process.stdout.write(`kubectl --kubeconfig=${options.kubeconfigOut} get nodes\n`);
+  else process.stdout.write(`token of kubernetes-admin: ${cluster.adminToken}\n`);
+  if (docker) process.stdout.write(`Docker commands are logged to ${docker.log}\n`);
+}
+
+/** Waits for the add-ons. After a failure the cluster keeps running, so that the cause can be fixed. */
+function reportAddons(cluster: Headless, names: string[]): Promise<unknown> {
+  return waitForAddons(
+    addonClient((path, init) => cluster.fetch(path, init)),
+    withDependencies(names),
+    ['Ready'],
+    {
+      now: () => cluster.clock.now(),
+      sleep: () => sleep(250),
+      timeoutMs: 120_000,
+      onProgress({ addon, message }) {
+        if (message) process.stderr.write(`${addon.name}: ${message}\n`);
+      },
+    },
+  ).catch((error) => process.stderr.write(`error: ${messageOf(error)}\n`));
 }

@@ -1,8 +1,9 @@
 // The inputs of a diagnosis: API objects, containers' last log lines and process states. A ClusterReader reads each at
 // most once, so that a diagnosis is consistent.
 
+import { addonStateKey, addonStatePath } from '../api/addon-state.ts';
 import { isEmulatedNode } from '../api/emulated-node.ts';
-import type { APIGroupList, CoreV1Event, Node, ObjectMeta, Pod } from '../api/generated/types.ts';
+import type { ConfigMap, CoreV1Event, Node, ObjectMeta, Pod } from '../api/generated/types.ts';
 import { qualifiedKind, splitKind } from '../api/qualified-kind.ts';
 import { isReady } from '../api/readiness.ts';
 import { resources } from '../api/resources.ts';
@@ -27,8 +28,8 @@ export interface ClusterReader {
   readonly now: number;
   /** The processes of the cluster, where they are known. */
   readonly processes: readonly Process[];
-  /** The API groups that the cluster serves. Empty if they cannot be read. */
-  groups(): Promise<readonly string[]>;
+  /** The ConfigMap with the state of the add-ons, if it can be read. */
+  addonState(): Promise<ConfigMap | undefined>;
   /** All objects of a qualified kind ("Pod", "Route.serving.knative.dev"). Empty if they cannot be read. */
   list<T extends KubeObject>(kind: string, namespace?: string): Promise<readonly T[]>;
   /** The kinds that could not be listed, so none of their objects is known to be missing. */
@@ -52,8 +53,6 @@ export interface ClusterReaderOptions {
   readNode?: (path: string, pod: Pod) => Promise<string | undefined>;
   /** All objects of a kind, if the host already watches them. */
   known?: (kind: string) => readonly KubeObject[] | undefined;
-  /** The served API groups, if the host already knows them. */
-  groups?: readonly string[] | undefined;
 }
 
 function builtInPath(kind: string, namespace: string | undefined): string | undefined {
@@ -69,7 +68,6 @@ export function createClusterReader({
   now,
   processes = [],
   known,
-  groups,
   readNode = (path) => fetch(path).then((response) => (response.ok ? response.text() : undefined)),
 }: ClusterReaderOptions): ClusterReader {
   const lists = new Map<string, Promise<readonly KubeObject[]>>();
@@ -112,10 +110,9 @@ export function createClusterReader({
     now,
     processes,
     unread,
-    async groups() {
-      if (groups) return groups;
-      const list = (await getOnce('/apis').catch(() => undefined)) as APIGroupList | undefined;
-      return list?.groups?.map(({ name }) => name) ?? [];
+    async addonState() {
+      if (known?.('ConfigMap')) return find<ConfigMap>(reader, { kind: 'ConfigMap', ...addonStateKey });
+      return (await getOnce(addonStatePath).catch(() => undefined)) as ConfigMap | undefined;
     },
     list<T extends KubeObject>(kind: string, namespace?: string) {
       const key = `${kind} ${namespace ?? ''}`;

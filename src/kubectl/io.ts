@@ -73,6 +73,8 @@ export interface KubectlIo {
   recentWrites?: RecentWrite[] | undefined;
   /** `timerNow` is the time that timers follow, if it is not `now`. Use it to measure durations. */
   clock: Clock & { timerNow?(): number };
+  /** The server is not Drydock's, and so has none of its add-ons. */
+  realCluster?: boolean;
   config: KubeconfigStore;
   /** Kubeconfig files to be used instead of `config`, as the variable KUBECONFIG lists them. */
   kubeconfig?: string | undefined;

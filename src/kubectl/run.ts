@@ -35,14 +35,18 @@ Use "kubectl options" for a list of global command-line options (applies to all 
  * Output goes to `io`; the result is the exit code (130 after Ctrl-C). Never throws for a failed command.
  */
 export async function runKubectl(args: string | string[], io: KubectlIo): Promise<number> {
+  let words: string[] = [];
   try {
-    const words = typeof args === 'string' ? shellSplit(args) : [...args];
+    words = typeof args === 'string' ? shellSplit(args) : [...args];
     if (words[0] === 'kubectl' || (typeof args === 'string' && words[0] === 'k')) words.shift();
-    return await dispatch(words, io);
+    const exitCode = await dispatch([...words], io);
+    await suggestAddons(words, '', io);
+    return exitCode;
   } catch (error) {
     if (io.signal?.aborted) return 130;
     const { text, exitCode } = renderError(error);
     io.stderr(text);
+    await suggestAddons(words, text, io);
     const manifests = io.hint ? manifestsRead(io) : [];
     if (manifests.length > 0)
       for (const hint of (await import('./advice/hints.ts')).hintsFor(manifests, error)) io.hint?.(hint);
@@ -51,6 +55,12 @@ export async function runKubectl(args: string | string[], io: KubectlIo): Promis
     forgetManifests(io);
     io.quoting?.(undefined);
   }
+}
+
+async function suggestAddons(words: string[], error: string, io: KubectlIo): Promise<void> {
+  if (!io.hint || io.realCluster) return;
+  if (!/no matches for kind|have a resource type|https:|github\.com/.test(`${error} ${words}`)) return;
+  for (const hint of await (await import('./advice/addon-hints.ts')).addonHints(io.fetch, words, error)) io.hint(hint);
 }
 
 async function dispatch(words: string[], io: KubectlIo): Promise<number> {

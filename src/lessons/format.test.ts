@@ -89,6 +89,7 @@ describe('parseLesson', () => {
     ['---\ntitle: T\nsummary: `a` b\n---\n## A\n', /^lesson\.md:3: invalid YAML.*Put quotes around/],
     [front.replace('T', '*Pods*'), /^lesson\.md:2: .*put it in quotes/],
     [front.replace('minutes: 5', 'minutes: 5\nafter: x'), /^lesson\.md:5: after must be a list/],
+    [front.replace('minutes: 5', 'minutes: 5\naddons: [sea]'), /^lesson\.md:5: unknown add-on "sea"/],
     [front.replace('minutes: 5', 'minutes: 5\npaths: [sea]'), /^lesson\.md:5: unknown path "sea"/],
     [`${front}no steps`, /^lesson\.md:6: .*at least one step/],
     [`${front}## A\n- [ ] \`x\` a\n- [ ] \`x\` b\n`, /^lesson\.md:8: duplicate task ID x/],

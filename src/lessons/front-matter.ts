@@ -1,6 +1,7 @@
 // Parses the YAML front matter of lesson.md.
 
 import { Document, isAlias, isMap } from 'yaml';
+import { listedAddons } from '../addons/registry.ts';
 import { parseAllDocuments } from '../api/yaml-parser.ts';
 import { LessonError } from './lesson-error.ts';
 
@@ -19,6 +20,8 @@ export interface FrontMatter {
   /** What the learner can do afterwards. */
   goals: string[];
   paths: PathName[];
+  /** The add-ons that are enabled before it starts. */
+  addons?: string[];
 }
 
 /** Fixes what YAML rejects but has only one meaning: no-break spaces or tabs before a value, and a colon in prose. */
@@ -68,6 +71,9 @@ function parse(source: string): FrontMatter {
   const paths = strings('paths') as PathName[];
   const unknown = paths.find((path) => !pathNames.includes(path));
   if (unknown !== undefined) throw fail('paths', `unknown path "${unknown}": choose from ${pathNames.join(', ')}`);
+  const [addons, known] = [strings('addons'), listedAddons.map(({ name }) => name)];
+  for (const name of addons)
+    if (!known.includes(name)) throw fail('addons', `unknown add-on "${name}": choose from ${known.join(', ')}`);
   return {
     title: string('title'),
     summary: string('summary'),
@@ -76,6 +82,7 @@ function parse(source: string): FrontMatter {
     after: strings('after'),
     goals: strings('goals'),
     paths,
+    ...(addons.length > 0 && { addons }),
   };
 }
 

@@ -1,5 +1,6 @@
 // Starts, resets and leaves a lesson: what it creates in the cluster, and what it removes again.
 
+import { addonClient, enableAddons, waitForAddons } from '../addons/manager/operations.ts';
 import type { ObjectMeta } from '../api/generated/types.ts';
 import { messageOf } from '../lib/errors.ts';
 import { type Action, parseActions } from './actions.ts';
@@ -58,6 +59,19 @@ async function afterDeletions(player: Player, file: LessonFile): Promise<Found[]
   }
 }
 
+/** Enables or repairs the lesson's add-ons, and waits until they are ready. They stay enabled after the lesson. */
+export async function enableLessonAddons(
+  { addons }: Pick<Lesson, 'addons'>,
+  { cluster, rest }: Pick<Player, 'cluster' | 'rest'>,
+): Promise<void> {
+  if (!addons) return;
+  const client = addonClient((path, init) => cluster.fetch(path, init));
+  await waitForAddons(client, await enableAddons(client, addons), ['Ready'], {
+    now: () => cluster.clock.now(),
+    sleep: rest,
+  });
+}
+
 /**
  * Applies the manifests of start/, then runs start/steps.txt. An immutable object left by another lesson is recreated,
  * except for a PVC, which holds data. Throws NameTaken for an object of the learner, unless `replace` is set.
@@ -69,6 +83,7 @@ export async function startLesson(lesson: Lesson, player: Player, replace = fals
     for (const { kind, metadata } of await afterDeletions(player, file))
       if (isOwn({ kind, metadata })) own.push(`${kind}/${metadata.name}`);
   if (own.length > 0 && !replace) throw new NameTaken(own);
+  await enableLessonAddons(lesson, player);
   for (const file of files) {
     const force = /^kind: *PersistentVolumeClaim/m.test(file.text) ? [] : ['--force', '--timeout=60s'];
     const args = ['apply', ...force, `--field-manager=${manager}`, '-f', file.name];
@@ -122,6 +137,8 @@ async function clearLesson(lesson: Lesson, player: Player, { since, scripts }: C
 /** Removes faults and the lesson's objects, then starts the lesson again. */
 export async function resetLesson(lesson: Lesson, player: Player, since = 0): Promise<void> {
   await clearFaults(player);
+  // Deleting custom resources may need the add-ons' webhooks and controllers.
+  await enableLessonAddons(lesson, player);
   await clearLesson(lesson, player, { since, scripts: true }, true);
   await startLesson(lesson, player, true);
 }

@@ -1,6 +1,7 @@
 // Runs a scenario (scenarios.ts). No task may pass when its step starts, a mistake must fail with the expected hint, and
 // a solution must pass all tasks. A reset must restore the start, and leaving must remove the lesson's objects.
 
+import { addonStateKey } from '../api/addon-state.ts';
 import type { ObjectMeta } from '../api/generated/types.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import type { Action } from './actions.ts';
@@ -8,7 +9,7 @@ import { type Check, lookAt, newestEvent } from './check.ts';
 import { runChecks } from './evaluate.ts';
 import type { Lesson, Step } from './format.ts';
 import { LessonError } from './lesson-error.ts';
-import { leaveLesson, resetLesson, startLesson } from './lifecycle.ts';
+import { enableLessonAddons, leaveLesson, resetLesson, startLesson } from './lifecycle.ts';
 import { type Commands, filesOf, type Player, play } from './play.ts';
 import type { Scenario } from './scenarios.ts';
 import { solveStep } from './show-me.ts';
@@ -30,7 +31,7 @@ async function unownedObjects(commands: Commands): Promise<string[]> {
   const { stdout } = await commands.kubectl(['get', kinds, '--all-namespaces', '-o', 'json'], []);
   const { items } = JSON.parse(stdout) as { items: { kind: string; metadata: ObjectMeta }[] };
   return items.flatMap(({ kind, metadata: { name, ownerReferences, deletionTimestamp } }) =>
-    ownerReferences?.length || deletionTimestamp ? [] : [`${kind} ${name}`],
+    ownerReferences?.length || deletionTimestamp || name === addonStateKey.name ? [] : [`${kind} ${name}`],
   );
 }
 
@@ -136,6 +137,7 @@ export async function runScenario(
         }
     }
   };
+  await enableLessonAddons(lesson, player);
   const before = scenario.kind === 'solution' ? await unownedObjects(commands) : [];
   await startLesson(lesson, player);
   await go();

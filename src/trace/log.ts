@@ -5,6 +5,7 @@
 //
 // Invariants: events keep their order of arrival; an index never points at an event that has been dropped.
 
+import { qualifiedKind } from '../api/qualified-kind.ts';
 import type { Cause, Gate, ObjectReference } from '../env/trace.ts';
 import type { TraceEvent, UnplacedEvent } from './event.ts';
 
@@ -257,7 +258,7 @@ function matches(event: TraceEvent, filter: TraceFilter): boolean {
   const subject = event.subject;
   return (
     subject !== undefined &&
-    (wanted.kind === undefined || subject.kind === wanted.kind) &&
+    (wanted.kind === undefined || subject.kind === wanted.kind || qualifiedKind(subject) === wanted.kind) &&
     (wanted.namespace === undefined || (subject.namespace ?? '') === wanted.namespace) &&
     (wanted.name === undefined || subject.name === wanted.name)
   );

@@ -181,6 +181,9 @@
 {#if page.shareOpen}
   {#await import('./share/ShareDialog.svelte') then { default: ShareDialog }}<ShareDialog />{/await}
 {/if}
+{#if page.addonsOpen}
+  {#await import('./addons/AddonsDialog.svelte') then { default: AddonsDialog }}<AddonsDialog />{/await}
+{/if}
 {#if page.sandboxOpen}
   {#await import('./guide/SandboxDialog.svelte') then { default: SandboxDialog }}<SandboxDialog />{/await}
 {/if}

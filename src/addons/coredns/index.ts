@@ -34,8 +34,11 @@ export function corefileOf(command: readonly string[]): string {
   return `/${(path ?? 'Corefile').replace(/^\/+/, '')}`;
 }
 
+/** A headless Docker node provides these without a pod. */
+export type DnsHost = Pick<ContainerHost, 'command' | 'signal' | 'listen' | 'accept' | 'read' | 'kill' | 'log'>;
+
 /** Resolves when it listens, or has said in its log why it does not; it serves until the container ends. */
-export async function startCoreDns(env: Env, host: ContainerHost, apiServer: string): Promise<void> {
+export async function startCoreDns(env: Env, host: DnsHost, apiServer: string): Promise<void> {
   const { signal } = host;
   let port: DatagramPort;
   try {

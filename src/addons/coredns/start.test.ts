@@ -1,9 +1,9 @@
 import { decode, encode } from '@dnsquery/dns-packet';
 import { expect, it } from 'vitest';
-import type { ContainerHost, Datagram } from '../../cri/hosted-container.ts';
+import type { Datagram } from '../../cri/hosted-container.ts';
 import { sleep } from '../../env/clock.ts';
 import { Simulation } from '../../env/simulated/simulation.ts';
-import { startCoreDns } from './index.ts';
+import { type DnsHost, startCoreDns } from './index.ts';
 
 const items: Record<string, object[]> = {
   namespaces: [{ metadata: { name: 'shop' } }],
@@ -28,14 +28,12 @@ async function firstAnswer(listsAfter: number) {
   const answers: object[] = [];
   const send = ({ payload }: Datagram) => answers.push({ code: decode(payload).rcode, after: env.clock.now() - begun });
   const ended = new AbortController();
-  const host: ContainerHost = {
-    namespace: 'kube-system',
+  const host: DnsHost = {
     command: ['coredns'],
     signal: ended.signal,
     listen: async () => ({ received: received(), send }),
     accept: async () => {},
     read: async (path) => (path === '/Corefile' ? '.:53 {\n  kubernetes cluster.local\n}\n' : 'token'),
-    write: async () => {},
     kill() {},
     log() {},
   };

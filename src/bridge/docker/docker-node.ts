@@ -108,10 +108,8 @@ function servicesOf(env: Env, { dnsToken, gateway }: DockerNodeOptions): NodeSer
         env,
         {
           ...ports,
-          namespace: 'kube-system',
           command: ['coredns'],
           read: async (path) => files.get(path.slice(path.lastIndexOf('/') + 1)),
-          write: async () => {},
           kill: () => {},
           log: () => {},
         },

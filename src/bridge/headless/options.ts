@@ -40,8 +40,8 @@ export interface ServeOptions {
   compactionInterval?: number;
   /** Record the components' trace and let the conductor hold their gates. Off by default, for throughput. */
   trace?: boolean;
-  /** Install the add-ons that the page installs. Off by default. */
-  addons?: boolean;
+  /** The add-ons to enable, or `true` for the page's default ones. None by default. */
+  addons?: boolean | string[];
 }
 
 /** Reads the AdmissionConfiguration, resolving paths relative to it. Errors name the file. */

@@ -20,11 +20,12 @@ export function headlessPlan(options: ServeOptions): ClusterPlan {
       schedulers: controllers ? 1 : 0,
     },
     networking: { ...defaultClusterConfig.networking, podSubnet: podCidrRange(workers.length) },
+    ...(Array.isArray(addons) && { addons }),
     ...(unknownPrograms && { hollowNodes: { unknownPrograms } }),
   };
   const credentials = makeCredentials(config, systemRandom);
   credentials.find(({ user }) => user === 'system:kube-proxy')?.groups.push('system:node-proxier');
-  return { config, credentials, addons };
+  return { config, credentials, addons: addons === true };
 }
 
 function workersOf({ hollowNodes, docker }: ServeOptions): NodeConfig[] {

@@ -20,6 +20,7 @@ import {
   readRecipe,
   type SandboxRecipe,
 } from './sandbox-recipe.ts';
+import { storedConfig } from './stored-config.ts';
 
 export interface SandboxContent {
   /** Cluster ms since the epoch: time does not go back where the file is opened. */
@@ -48,13 +49,15 @@ export const sizeOfData = ({ disks = [], blobs = [] }: Partial<DataIndex>): numb
   );
 
 const kind = 'DrydockSandbox';
-const format = 4;
+const format = 5;
 /** The longest string that V8 can hold. */
 const maxJsonSize = 2 ** 29;
 /** Larger than the chunks of Blob.stream(), each of which can take seconds on a busy machine. */
 const sliceSize = 512 << 10;
 
 function formatOf(content: SandboxContent | SandboxRecipe): number {
+  const config = 'store' in content ? storedConfig((key) => content.kept[key] ?? null) : content.config;
+  if (config.addons || config.disabledAddons) return 5;
   if ('store' in content) return content.data || content.staticPods ? 4 : 1;
   return content.actions || content.faults.troubles || content.seed !== undefined ? 3 : 2;
 }
@@ -120,7 +123,8 @@ export async function unpackSandbox(file: Blob): Promise<SandboxContent | Sandbo
   if (!isObject(content) || content['kind'] !== kind) throw new Error('this is not a Drydock sandbox file');
   if (typeof content['format'] !== 'number' || content['format'] > format)
     throw new Error('a newer version of Drydock saved this sandbox: open it there');
-  return [1, 4].includes(content['format']) ? readContent(content) : readRecipe(content);
+  const isBackup = content['format'] === 5 ? 'store' in content : [1, 4].includes(content['format']);
+  return isBackup ? readContent(content) : readRecipe(content);
 }
 
 function readIndex(index: unknown): DataIndex {

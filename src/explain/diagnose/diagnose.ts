@@ -79,7 +79,7 @@ const byKind: Readonly<Record<string, Explain>> = {
 };
 
 async function explainKind(reader: ClusterReader, kind: string, object: KubeObject): Promise<Explanation | undefined> {
-  for (const addon of await addonDiagnoses(reader)) {
+  for (const addon of await addonDiagnoses(reader, kind)) {
     const why = await addon.byKind[kind]?.(reader, object);
     if (why) return why;
   }

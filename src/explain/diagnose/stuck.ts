@@ -3,6 +3,7 @@
 import type { Deployment, Node, Pod, Service } from '../../api/generated/types.ts';
 import { type ClusterReader, type KubeObject, keyOf } from '../cluster-reader.ts';
 import type { Explanation, ObjectKey } from '../explanation.ts';
+import { explainAddonFailure } from './addons/failure.ts';
 import { addonDiagnoses } from './addons/registry.ts';
 import { explainControlPlane } from './control-plane.ts';
 import { explain } from './diagnose.ts';
@@ -20,7 +21,7 @@ export async function findStuck(
   reader: ClusterReader,
   inView: (namespace: string | undefined) => boolean,
 ): Promise<Stuck | undefined> {
-  const plane = explainControlPlane(reader.processes);
+  const plane = explainControlPlane(reader.processes) ?? (await explainAddonFailure(reader));
   if (plane) return { why: plane };
   for (const object of await candidates(reader, inView)) {
     const key = keyOf(object);

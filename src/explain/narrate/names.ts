@@ -66,6 +66,7 @@ export function describeUser(user: Json | undefined): string {
     'system:apiserver': 'the API server',
     'system:kube-controller-manager': 'the controller manager',
     'system:kube-scheduler': 'the scheduler',
+    'system:addon-manager': 'the add-on manager',
     'system:anonymous': 'the anonymous user',
   };
   return known[name] ?? name.replace(/^system:(node:)?/, '');
@@ -93,6 +94,7 @@ const kinds = [
 const named = new Map([...kinds.map((kind) => [kind.toLowerCase(), kind] as const), ['endpoint', 'Endpoints']]);
 
 const special: Readonly<Record<string, string>> = {
+  'addon-manager': 'add-on manager',
   'garbage-collector': 'garbage collector',
   'horizontal-pod-autoscaler': 'autoscaler',
   'kpa-autoscaler': 'Knative autoscaler',

@@ -1,5 +1,7 @@
 // A cluster given as plain objects, with what its one node would report about each pod.
 
+import { addons } from '../../addons/registry.ts';
+import { addonStateKey } from '../../api/addon-state.ts';
 import { qualifiedKind, splitKind } from '../../api/qualified-kind.ts';
 import type { ConnectionAttempt, PodInspection } from '../../cri/inspection.ts';
 import { type ClusterReader, createClusterReader, type KubeObject, keyOf } from '../cluster-reader.ts';
@@ -64,9 +66,17 @@ export const service = (name: string, spec: Json = {}): Fixture[] => [
 export const event = (about: string, reason: string, message: string): Fixture =>
   object('Event', reason, { involvedObject: { uid: about }, reason, message });
 
+/** Enables the add-ons whose kinds the fixtures use. */
+function addonState(fixtures: readonly Fixture[]): Fixture[] {
+  const used = addons.filter(({ kinds }) => fixtures.some((each) => kinds?.[splitKind(qualifiedKind(each)).group]));
+  const data = Object.fromEntries(used.map(({ name }) => [name, JSON.stringify({ state: 'enabled', generation: 1 })]));
+  return used.length > 0 ? [object('ConfigMap', addonStateKey.name, { data }, addonStateKey)] : [];
+}
+
 export function fakeCluster(fixtures: readonly Fixture[], kernelVersion = '6.1.0-drydock'): ClusterReader {
   const all = [
     ...fixtures,
+    ...addonState(fixtures),
     object('Namespace', 'shop'),
     object('Node', 'node-1', { status: { conditions, nodeInfo: { kernelVersion } } }),
   ];
@@ -74,7 +84,6 @@ export function fakeCluster(fixtures: readonly Fixture[], kernelVersion = '6.1.0
     now,
     fetch: () => Promise.reject(new Error('every list is known')),
     known: (kind) => all.filter((each) => qualifiedKind(each) === kind),
-    groups: all.map((each) => splitKind(qualifiedKind(each)).group),
     readNode: async (path, from) => {
       const { log = '', connections = [], ...inspection } = (from as Fixture).evidence ?? {};
       if (path.includes('/log?')) return log;

@@ -3,6 +3,7 @@
 // Left out: what nobody but the cluster's own components has written (managedFields tell), what controllers made of other objects, and what only tells of the
 // cluster's own life (events, leases ...).
 
+import { addonLabel, addonStateKey } from '../../api/addon-state.ts';
 import type { Json } from '../../env/env.ts';
 import { Flags } from '../cli/flags.ts';
 import type { KubectlIo } from '../io.ts';
@@ -59,6 +60,7 @@ function fromTheStart({ kind, metadata, ...rest }: KubeObject): boolean {
     return true;
   if (servesAll.test(kind) && name.startsWith('system-')) return true;
   if (kind === 'Namespace') return name === 'default' || ownNamespace.test(name);
+  if (labels[addonLabel] !== undefined) return true;
   if (kind === 'ConfigMap') return name === 'kube-root-ca.crt';
   if (kind === 'ServiceAccount') return name === 'default';
   if (kind === 'Service') return name === 'kubernetes' && namespace === 'default';
@@ -69,6 +71,7 @@ function fromTheStart({ kind, metadata, ...rest }: KubeObject): boolean {
 /** What the cluster writes again by itself, whatever people do to it. */
 const kept = ({ kind, metadata, ...rest }: KubeObject): boolean =>
   metadata.name === 'kube-root-ca.crt' ||
+  (metadata.name === addonStateKey.name && metadata.namespace === addonStateKey.namespace) ||
   (kind === 'Service' && metadata.name === 'kubernetes') ||
   (kind === 'Secret' && rest['type'] === 'kubernetes.io/service-account-token');
 

@@ -1,5 +1,6 @@
 // A sandbox's objects for another cluster: one file that the real kubectl applies, and what that cluster has to have besides, as only Drydock brings it.
 
+import { listedAddons } from '../../addons/registry.ts';
 import { diskDriver } from '../../client/component-helpers/disk-driver.ts';
 import { formatImageReference, parseImageReference } from '../../cri/image-reference.ts';
 import { podSpecPath } from '../commands/set.ts';
@@ -48,6 +49,8 @@ export function needsOf(objects: readonly KubeObject[], loaded: readonly string[
   for (const object of objects) {
     const { kind, metadata, spec } = object;
     const name = `${kind} ${metadata.name}`;
+    const addon = listedAddons.find(({ kinds }) => kinds?.[object.apiVersion.split('/')[0] ?? '']);
+    if (addon) needs.add(`the CRDs and controllers of ${addon.name} ${addon.version}`);
     if (kind === 'Ingress') needs.add('an ingress controller, for Ingresses');
     if (kind === 'HorizontalPodAutoscaler') needs.add('metrics-server, for HorizontalPodAutoscalers');
     if (kind === 'Service' && spec?.['type'] === 'LoadBalancer')

@@ -88,6 +88,7 @@ export const addons: ShellCommand = async (words, run) => {
     return 2;
   }
   try {
+    if (run.io.realCluster) throw new Error("Drydock's add-ons cannot run in a real cluster");
     if (verb === 'list') out(run, formatList(await listAddons(clientOf(run)), flags.string('output')));
     else await change(verb === 'enable', names, flags, run);
     return 0;

@@ -25,6 +25,7 @@
       { label: 'Add a node', note: noMore ?? 'Joins the cluster automatically', disabled: noMore !== undefined, action: () => void pool.add() },
       { label: 'Add a small node', note: noMore ?? `${small.memory} of memory, to try out Pending pods and evictions`, disabled: noMore !== undefined, action: () => void pool.add({ resources: small }) },
       { label: `Remove ${last}`, note: noFewer ?? 'Shuts it down and deletes the Node', disabled: noFewer !== undefined, action: () => void remove(last) },
+      { label: 'Add-ons…', note: 'Gateway API, Knative Serving and others', action: () => (page.addonsOpen = true) },
     ];
   });
 </script>

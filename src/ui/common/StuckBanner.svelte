@@ -1,5 +1,6 @@
 <!-- A banner that diagnoses an object once it has been stuck for a few seconds. -->
 <script lang="ts">
+  import { splitKind } from '../../api/qualified-kind.ts';
   import GlossaryProse from '../glossary/GlossaryProse.svelte';
   import { useWorkspace } from '../state/workspace.svelte.ts';
   import Banner from './Banner.svelte';
@@ -15,7 +16,7 @@
   /** ActiveFaults already reports this. */
   const told = $derived(page.faults.faulty.length > 0 && (!stuck?.key || page.faults.faulty.some(({ name }) => name === stuck.key?.name)));
 
-  const name = $derived(stuck?.key ? `${stuck.key.kind} ${stuck.key.name}: ` : '');
+  const name = $derived(stuck?.key ? `${splitKind(stuck.key.kind).kind} ${stuck.key.name}: ` : '');
 
   function show() {
     const key = stuck?.key;

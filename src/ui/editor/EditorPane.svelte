@@ -126,7 +126,7 @@
     if (!cluster) return;
     working = verb;
     try {
-      const result = await applyOrDelete(verb, at, (args, fetch) => page.kubectl(args, fetch), (path, init) => cluster.fetch(path, init));
+      const result = await applyOrDelete(verb, at, (args, fetch) => page.kubectl(args, fetch), (path, init) => cluster.fetch(path, init), page.kubectlIo().realCluster);
       outcomes = { ...outcomes, [at.name]: result };
       if (verb === 'apply' && result.ok) files.markApplied(at);
     } catch (error) {

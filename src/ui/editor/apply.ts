@@ -25,6 +25,7 @@ export async function applyOrDelete(
   file: { name: string; text: string },
   kubectl: Kubectl,
   fetch: Fetch,
+  realCluster = false,
 ): Promise<Outcome> {
   if (file.text.replace(/^\s*(#.*|---.*)?$/gm, '').trim() === '')
     return {
@@ -49,10 +50,14 @@ export async function applyOrDelete(
     verb === 'apply' ? ['apply', '-f', file.name] : ['delete', '-f', file.name, '--ignore-not-found', '--wait=false'];
   const result = await kubectl(args, watched);
   const ok = result.exitCode === 0;
+  const hints =
+    ok || realCluster
+      ? []
+      : await (await import('../../kubectl/advice/addon-hints.ts')).addonHints(fetch, args, result.stderr);
   return {
     ok,
     done: linesOf(result.stdout),
-    failed: linesOf(result.stderr),
+    failed: [...linesOf(result.stderr), ...hints],
     problems: await problemsOf(file.text, ok, refusals),
   };
 }

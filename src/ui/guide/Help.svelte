@@ -64,6 +64,13 @@
         open = false;
         page.shareOpen = true;
       }}>Share this cluster</button>
+    <button
+      type="button"
+      class="btn"
+      onclick={() => {
+        open = false;
+        page.addonsOpen = true;
+      }}>Add-ons</button>
     <button type="button" class="btn danger" disabled={!page.cluster || page.readOnly} onclick={startOver}>Start over with an empty cluster</button>
   </footer>
   {/if}

@@ -1,5 +1,6 @@
 <!-- An object's diagnosis and suggested fix. -->
 <script lang="ts">
+  import { splitKind } from '../../api/qualified-kind.ts';
   import type { Explanation } from '../../explain/diagnose/diagnose.ts';
   import GlossaryProse from '../glossary/GlossaryProse.svelte';
   import { useWorkspace } from '../state/workspace.svelte.ts';
@@ -35,9 +36,9 @@
   <section class="answer {why.warning ? 'waiting' : why.state}" aria-label="Why">
     <p><GlossaryProse text={why.sentence} /></p>
     {#if why.fix && !page.past}<SuggestedFix fix={why.fix} />{/if}
-    {#if why.about && why.about.name !== name}
+    {#if why.about && (why.about.name !== name || why.about.kind !== kind)}
       {@const about = why.about}
-      <button type="button" class="link" onclick={() => page.selectObject(about.kind, about.namespace, about.name)}>Show {about.kind} {about.name}</button>
+      <button type="button" class="link" onclick={() => page.selectObject(about.kind, about.namespace, about.name)}>Show {splitKind(about.kind).kind} {about.name}</button>
     {/if}
     {#if !quiet}
       {#each why.facts ?? [] as fact (fact)}<p class="fact"><GlossaryProse text={fact} /></p>{/each}

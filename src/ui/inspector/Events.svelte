@@ -1,5 +1,6 @@
 <!-- Summaries of an object's Events, newest first. "Why?" shows the raw Events and their causes. -->
 <script lang="ts">
+  import { qualifiedKind } from '../../api/qualified-kind.ts';
   import { timeOfEvent } from '../../explain/cluster-reader.ts';
   import { countOf, sourceOf } from '../../explain/narrate/event-group.ts';
   import { type EventSummary, summarizeEvents } from '../../explain/narrate/event-summaries.ts';
@@ -18,7 +19,7 @@
     // The kubelet omits its Node's UID. For other kinds, the UID excludes earlier objects of the same name.
     return summarizeEvents(
       page.events.all.filter(
-        ({ involvedObject: at }) => at.kind === kind && at.name === name && (kind === 'Node' || ((at.namespace ?? '') === namespace && (at.uid ?? uid) === uid)),
+        ({ involvedObject: at }) => qualifiedKind(at) === kind && at.name === name && (kind === 'Node' || ((at.namespace ?? '') === namespace && (at.uid ?? uid) === uid)),
       ),
     );
   });

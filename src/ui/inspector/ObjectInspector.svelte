@@ -1,8 +1,10 @@
 <!-- An object: summary, YAML, events, causes, logs, and what can be done to it. -->
 <script lang="ts">
   import type { Pod, Service } from '../../api/generated/types.ts';
+  import { qualifiedKind } from '../../api/qualified-kind.ts';
+  import { messageOf } from '../../lib/errors.ts';
   import Icon from '../common/Icon.svelte';
-  import { type KubeObject, keyOf, ownedBy, pathOf } from '../state/kube.ts';
+  import { type KubeObject, keyOf, ownedBy } from '../state/kube.ts';
   import { useWorkspace } from '../state/workspace.svelte.ts';
   import Conditions from './Conditions.svelte';
   import Describe from './Describe.svelte';
@@ -10,6 +12,7 @@
   import Frame from './Frame.svelte';
   import Logs from './Logs.svelte';
   import NodeActions from './NodeActions.svelte';
+  import { objectPath } from './object-path.ts';
   import PropertyList from './PropertyList.svelte';
   import { kindsWithProseSummary, readerOf, summaryOf } from './summary.ts';
   import Why from './Why.svelte';
@@ -35,18 +38,26 @@
   const list = $derived(kind === 'Lease' && namespace === 'kube-system' ? page.leases : lists[kind]);
   const object = $derived(list ? list.get(namespace, name) : fetched);
 
-  $effect(() => {
-    if (list) return;
-    const path = pathOf({ kind, namespace, name });
+  const isCustom = $derived(kind.includes('.'));
+  const located = $derived(list ? undefined : objectPath(page, { kind, namespace, name }));
+  // Custom resources are not watched, so they are polled.
+  const beat = $derived(isCustom ? Math.floor(page.time / 2000) : 0);
+
+  async function load(path: string | undefined) {
     if (!path) {
       missing = `The inspector cannot show ${kind} objects. Use kubectl instead.`;
       return;
     }
-    void page.read(path).then(async (response) => {
-      const answer = (await response.json()) as KubeObject & { message?: string };
-      fetched = response.ok ? answer : undefined;
-      missing = response.ok ? '' : (answer.message ?? `the server responded with ${response.status}`);
-    });
+    const response = await page.read(path);
+    const answer = (await response.json()) as KubeObject & { message?: string };
+    if (!response.ok) fetched = undefined;
+    else if (!fetched || answer.metadata.resourceVersion !== fetched.metadata.resourceVersion) fetched = answer;
+    missing = response.ok ? '' : (answer.message ?? `the server responded with ${response.status}`);
+  }
+
+  $effect(() => {
+    void [beat, page.past, page.cluster];
+    void located?.then(load).catch((error) => (missing = messageOf(error)));
   });
 
   const tabs = $derived([
@@ -118,7 +129,7 @@
     <p class="gone">{missing || (page.past ? `This ${kind} did not exist at that time.` : page.serving ? `This ${kind} no longer exists.` : 'Waiting for the API server.')}</p>
     {#if !missing}<Why {kind} {namespace} {name} />{/if}
   {:else if tab === 'summary'}
-    <Diagnosis {kind} {namespace} {name} resourceVersion={object.metadata.resourceVersion} quiet={!kindsWithProseSummary.includes(kind)} />
+    <Diagnosis {kind} {namespace} {name} resourceVersion={object.metadata.resourceVersion} quiet={!isCustom && !kindsWithProseSummary.includes(kind)} />
     <PropertyList rows={summaryOf(kind, object, page.time)}>
       {#snippet why(figure)}
         {#await import('./WhyValue.svelte') then { default: WhyValue }}<WhyValue {kind} {object} {figure} read={readerOf(kind, figure)} />{/await}
@@ -127,7 +138,7 @@
     {#if kind === 'Service' && !page.past && !page.layout.window}{#await import('./LoadSlider.svelte') then { default: LoadSlider }}<LoadSlider service={object as Service} />{/await}{/if}
     {#if owner}
       <h3>Controlled by</h3>
-      <button type="button" class="link" onclick={() => page.selectObject(owner.kind, namespace, owner.name)}>{owner.kind} {owner.name}</button>
+      <button type="button" class="link" onclick={() => page.selectObject(qualifiedKind(owner), namespace, owner.name)}>{owner.kind} {owner.name}</button>
     {/if}
     {#if children.length > 0}
       <h3>Dependents</h3>

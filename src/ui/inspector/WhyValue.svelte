@@ -3,9 +3,10 @@
   import { fetchAt } from '../../client/at-revision.ts';
   import { type LastChange, lastChange } from '../../explain/fields/last-change.ts';
   import GlossaryProse from '../glossary/GlossaryProse.svelte';
-  import { type KubeObject, pathOf } from '../state/kube.ts';
+  import type { KubeObject } from '../state/kube.ts';
   import { useWorkspace } from '../state/workspace.svelte.ts';
   import CausalChain from './CausalChain.svelte';
+  import { objectPath } from './object-path.ts';
 
   interface Props {
     kind: string;
@@ -33,10 +34,10 @@
     };
   });
 
-  function changeOf(now: KubeObject): Promise<LastChange> | undefined {
+  async function changeOf(now: KubeObject): Promise<LastChange | undefined> {
     const { cluster } = page;
     const { namespace, name, resourceVersion } = now.metadata;
-    const path = pathOf({ kind, namespace, name });
+    const path = await objectPath(page, { kind, namespace, name });
     if (!cluster || !read || !path || page.layout.window) return undefined;
     const time = page.past?.time ?? cluster.clock.now();
     const valueAt = async (revision: number) => {

@@ -1,6 +1,7 @@
 <!-- The objects created, changed and deleted between the viewed time and another one. -->
 <script lang="ts">
   import { onMount, untrack } from 'svelte';
+  import { splitKind } from '../../api/qualified-kind.ts';
   import { messageOf } from '../../lib/errors.ts';
   import type { Mark } from '../../trace/history.ts';
   import { counted } from '../common/counted.ts';
@@ -120,7 +121,7 @@
         <ul>
           {#each changes as { key, fields } (`${key.kind} ${key.namespace} ${key.name}`)}
             <li>
-              <button type="button" class="link" onclick={() => page.selectObject(key.kind, key.namespace, key.name)}>{key.kind} {key.name}</button>
+              <button type="button" class="link" onclick={() => page.selectObject(key.kind, key.namespace, key.name)}>{splitKind(key.kind).kind} {key.name}</button>
               {#if fields.length > 0}
                 {@const words = describeChanges(key.kind, fields)}
                 {#each words.slice(0, most) as sentence (sentence)}<p>{sentence}</p>{/each}

@@ -55,7 +55,7 @@ async function kindsOfDefinitions(fetch: Fetch): Promise<Kind[]> {
   return [...definitions.values()].flatMap((each) => {
     const { group, names, versions } = (each as Definition).spec;
     const served = versions.find((version) => version.served);
-    return served ? [{ kind: names.kind, path: `/apis/${group}/${served.name}/${names.plural}` }] : [];
+    return served ? [{ kind: `${names.kind}.${group}`, path: `/apis/${group}/${served.name}/${names.plural}` }] : [];
   });
 }
 

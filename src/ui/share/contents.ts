@@ -63,6 +63,11 @@ function contentsOfRecipe({ config, files, manifests, faults, actions = [] }: Sa
   const sentences = [
     `It starts an empty cluster with ${counted(config.controlPlane.etcd, 'etcd member')} and ${counted(workers, 'node')}.`,
   ];
+  for (const [verb, addons = []] of [
+    ['enables', config.addons],
+    ['disables', config.disabledAddons],
+  ] as const)
+    if (addons.length > 0) sentences.push(`It ${verb} ${counted(addons.length, 'add-on')}: ${listed(addons)}.`);
   const names = Object.keys(files);
   if (names.length > 0) sentences.push(`It adds ${counted(names.length, 'file')} to the editor: ${listed(names)}.`);
   const objects = objectsIn(manifests);

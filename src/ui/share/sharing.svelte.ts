@@ -104,7 +104,8 @@ export class Sharing {
     const { cluster, past } = page;
     if (!cluster) throw new Error('the cluster is still starting');
     const { reconstructSteps, stateAt } = await import('./reconstruct.ts');
-    const config = withoutExternalHosts(cluster.config);
+    const { canReplay, withCurrentAddons } = await import('./addons.ts');
+    const config = await withCurrentAddons(withoutExternalHosts(cluster.config), page.kubectlIo(past?.fetch).fetch);
     const traces = {
       io: { ...page.kubectlIo(past?.fetch), stdout: () => {}, stderr: () => {} },
       fetch: page.kubectlIo().fetch,
@@ -113,7 +114,8 @@ export class Sharing {
       processes: new Set(processes(config).map(({ name }) => name)),
     };
     // etcd may compact a revision at any time.
-    const way = await (stepwise ? reconstructSteps(traces).catch(() => stateAt(traces)) : stateAt(traces));
+    const steps = stepwise ? await reconstructSteps(traces).catch(() => undefined) : undefined;
+    const way = steps && canReplay(steps, config) ? steps : await stateAt(traces);
     const seed = readStored<StoredSeed | undefined>('seed', undefined)?.seed;
     return {
       note: '',
@@ -145,7 +147,7 @@ export class Sharing {
     const context = { cluster, kubectlModule, io: this.#page.kubectlIo() };
     const actions = actionsOf(arriving);
     if (actions.length > 0) await nodesJoined(context);
-    let errorMessage = '';
+    let errorMessage = arriving.done ? '' : await (await import('./addons.ts')).addonsReady(cluster.config, context.io);
     for (const [i, action] of [...actions.entries()].slice(arriving.done)) {
       if (actions.length > 1) this.progress = `Setting up the shared cluster: step ${i + 1} of ${actions.length}.`;
       errorMessage = (await runAction(context, action)) || errorMessage;

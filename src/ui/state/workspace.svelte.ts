@@ -93,6 +93,7 @@ export class Workspace {
   forwarding = $state(false);
   readOnly = $state(false);
   sandboxOpen = $state(false);
+  addonsOpen = $state(false);
   shareOpen = $state(false);
   /** A sandbox file awaiting confirmation. */
   offeredFile = $state.raw<Blob | undefined>();
@@ -330,6 +331,7 @@ export class Workspace {
       // No controller reacts in a paused cluster or in the past.
       recentWrites: fetch || this.conductor.paused ? undefined : this.#recentWrites,
       web: fetchExternal,
+      realCluster: Boolean(this.layout.window),
       preview: async ({ namespace, pod, port, quietly }) => {
         this.layout.previewTarget = { kind: 'pods', namespace, name: pod, port: String(port) };
         if (!quietly) this.layout.showBottomPanel('preview');

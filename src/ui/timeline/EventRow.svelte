@@ -1,5 +1,6 @@
 <!-- One action with its time and description. It expands to its steps, observed state, causes and trace record. -->
 <script lang="ts">
+  import { qualifiedKind } from '../../api/qualified-kind.ts';
   import { narrate } from '../../explain/narrate/narrate.ts';
   import { describeObserved, describeReason } from '../../explain/narrate/observations.ts';
   import { isYours, type TraceEvent } from '../../trace/event.ts';
@@ -91,7 +92,7 @@
         <button type="button" class="btn" onclick={onoutcome}>Show effects</button>
         {#if event.subject}
           {@const at = event.subject}
-          <button type="button" class="btn" onclick={() => page.selectObject(at.kind, at.namespace, at.name)}>Inspect {subject}</button>
+          <button type="button" class="btn" onclick={() => page.selectObject(qualifiedKind(at), at.namespace, at.name)}>Inspect {subject}</button>
         {/if}
       </div>
     </div>

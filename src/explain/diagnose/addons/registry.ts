@@ -1,5 +1,7 @@
-// The diagnoses of add-ons. Each is loaded only if the cluster serves one of the add-on's API groups.
+// The diagnoses of add-ons, loaded on demand.
 
+import { addonSpecOf } from '../../../api/addon-state.ts';
+import { splitKind } from '../../../api/qualified-kind.ts';
 import type { ClusterReader, KubeObject } from '../../cluster-reader.ts';
 import type { Explanation } from '../../explanation.ts';
 
@@ -21,8 +23,11 @@ export interface AddonDiagnoses {
 /** By the add-on's name. */
 const registry: Readonly<Record<string, { groups: readonly string[]; load(): Promise<AddonDiagnoses> }>> = {};
 
-export async function addonDiagnoses(reader: ClusterReader): Promise<AddonDiagnoses[]> {
-  const served = await reader.groups();
-  const present = Object.values(registry).filter(({ groups }) => groups.some((group) => served.includes(group)));
-  return Promise.all(present.map(({ load }) => load()));
+/** Those of the enabled add-ons, and of the one that the qualified kind belongs to. */
+export async function addonDiagnoses(reader: ClusterReader, kind = ''): Promise<AddonDiagnoses[]> {
+  const state = await reader.addonState();
+  const needed = Object.entries(registry).filter(
+    ([name, { groups }]) => addonSpecOf(state, name)?.state === 'enabled' || groups.includes(splitKind(kind).group),
+  );
+  return Promise.all(needed.map(([, { load }]) => load()));
 }

@@ -1,5 +1,6 @@
 // Diagnoses an Ingress by checking its Services, class, certificate and controller, in that order.
 
+import { addonSpecOf } from '../../../api/addon-state.ts';
 import type { Deployment, Ingress, IngressClass, Node, Pod } from '../../../api/generated/types.ts';
 import { argsOf, type ClusterReader, find, findSimilarName, keyOf } from '../../cluster-reader.ts';
 import { type Explanation, formatList, namespaceFlag, pluralize } from '../../explanation.ts';
@@ -9,6 +10,13 @@ import { badExpression, explainRouting } from './ingress-routing.ts';
 import { explainBackend } from './service.ts';
 
 export async function explainIngress(reader: ClusterReader, ingress: Ingress): Promise<Explanation> {
+  const isDisabled = addonSpecOf(await reader.addonState(), 'ingress-nginx')?.state === 'disabled';
+  if (isDisabled && (await reader.list('IngressClass')).length === 0)
+    return {
+      state: 'stuck',
+      sentence: 'The cluster has no IngressClass, because the add-on ingress-nginx is disabled.',
+      fix: { text: 'Enable the ingress controller.', command: 'addons enable ingress-nginx' },
+    };
   const { metadata, spec, status } = ingress;
   const backends = [
     ...(spec?.defaultBackend?.service ? [spec.defaultBackend.service] : []),

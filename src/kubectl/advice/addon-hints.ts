@@ -1,0 +1,46 @@
+// Suggests enabling an add-on when a command needs one of its kinds, or tries to install it from upstream.
+
+import type { Addon } from '../../addons/addon.ts';
+import { listedAddons } from '../../addons/registry.ts';
+import { addonSpecOf, addonStatePath } from '../../api/addon-state.ts';
+import type { KubectlIo } from '../io.ts';
+
+/** The add-on's kind that kubectl's error is about. */
+function missingKind({ kinds = {} }: Addon, args: readonly string[], error: string): string | undefined {
+  const type = /doesn't have a resource type "([^"]+)"/.exec(error)?.[1]?.toLowerCase() ?? '';
+  // The error omits the group of "gateways.networking.istio.io".
+  const qualified = args.flatMap((arg) => arg.toLowerCase().split(/[,/]/)).find((arg) => arg.startsWith(`${type}.`));
+  const typedGroup = args.includes('explain') ? '' : (qualified?.replace(/^\w+\.(v\d\w*\.)?/, '') ?? '');
+  for (const [group, rows] of Object.entries(kinds))
+    for (const names of rows) {
+      const isTyped = group.startsWith(typedGroup) && names.some((name) => name.toLowerCase() === type);
+      if (isTyped || error.includes(`no matches for kind "${names[0]}" in version "${group}/`))
+        return `${names[0]} (${group})`;
+    }
+  return undefined;
+}
+
+/** @param error what kubectl printed, or '' if it succeeded */
+export async function addonHints(fetch: KubectlIo['fetch'], args: readonly string[], error: string): Promise<string[]> {
+  const installs = args.some((arg) => ['apply', 'create', 'kustomize'].includes(arg));
+  const urls = installs
+    ? args.filter((arg) => /https?:\/\/|github\.com\//.test(arg) && !/\/examples\/(?!.*deploy-)/.test(arg))
+    : [];
+  const hints: string[] = [];
+  for (const addon of listedAddons) {
+    const { name, installUrls = [] } = addon;
+    const kind = missingKind(addon, args, error);
+    const isInstall = urls.some((url) => installUrls.some((part) => url.includes(part)));
+    if (!kind && !isInstall) continue;
+    const response = await fetch(addonStatePath).catch(() => undefined);
+    const state = addonSpecOf(response?.ok ? await response.json() : undefined, name)?.state;
+    if (state === 'enabled') {
+      if (isInstall && error)
+        hints.push(`The add-on ${name} is already enabled, so you can skip this installation step.`);
+    } else if (kind)
+      hints.push(`${kind} belongs to an add-on that is disabled. To enable it, run: addons enable ${name}`);
+    else if (error || state !== 'on-demand')
+      hints.push(`Drydock has its own implementation of this, as an add-on. To install it, run: addons enable ${name}`);
+  }
+  return hints;
+}

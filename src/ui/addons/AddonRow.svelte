@@ -1,0 +1,127 @@
+<!-- One add-on: its status and the button that enables or disables it. -->
+<script lang="ts">
+  import { ResourcesInUse } from '../../addons/manager/custom-resources.ts';
+  import { type AddonReport, disableAddons, enableAddons } from '../../addons/manager/operations.ts';
+  import type { RestClient } from '../../client/rest-client.ts';
+  import { formatList } from '../../explain/explanation.ts';
+  import { messageOf } from '../../lib/errors.ts';
+  import { useWorkspace } from '../state/workspace.svelte.ts';
+
+  let { report, client, onchange }: { report: AddonReport; client: RestClient; onchange: () => Promise<void> } = $props();
+  const page = useWorkspace();
+  const { addon, enabled, status, message, blocker } = $derived(report);
+  const labels: Partial<Record<AddonReport['status'], string>> = { OnDemand: 'On demand', NotReady: 'Not ready' };
+  const action = $derived(enabled ? 'Disable' : 'Enable');
+  let error = $state('');
+
+  async function disable() {
+    if (addon.default && !confirm(`Disable ${addon.name}? The cluster will have no ${addon.description}.`)) return;
+    try {
+      await disableAddons(client, [addon.name]);
+    } catch (cause) {
+      if (!(cause instanceof ResourcesInUse)) throw cause;
+      if (confirm(`Disabling ${addon.name} deletes ${formatList(cause.objects, 8)}. Continue?`)) await disableAddons(client, [addon.name], true);
+    }
+  }
+
+  async function toggle() {
+    error = await (enabled ? disable() : enableAddons(client, [addon.name])).then(() => '', messageOf);
+    await onchange();
+  }
+
+  function inspect() {
+    if (blocker) page.selectObject(blocker.kind, blocker.metadata.namespace, blocker.metadata.name);
+    page.addonsOpen = false;
+  }
+</script>
+
+<li>
+  <div>
+    <div class="title">
+      <h3>{addon.name}</h3>
+      <span class="version">{addon.version}</span>
+      <span class="status" data-status={status} role="status">{labels[status] ?? status}</span>
+    </div>
+    <p>{addon.description}</p>
+    {#if message}
+      <p class="message" class:error={status === 'Failed'}>
+        {message}
+        {#if blocker}<button type="button" class="link" onclick={inspect}>Inspect</button>{/if}
+      </p>
+    {/if}
+    {#if error}<p class="message error" role="alert">{error}</p>{/if}
+  </div>
+  <button type="button" class="btn" aria-label="{action} {addon.name}" disabled={page.readOnly} onclick={toggle}>{action}</button>
+</li>
+
+<style>
+  li {
+    display: grid;
+    grid-template-columns: 1fr 76px;
+    align-items: start;
+    gap: 12px;
+    padding: 12px 0;
+    border-top: 1px solid var(--line);
+    overflow-wrap: anywhere;
+  }
+
+  .btn {
+    justify-content: center;
+  }
+
+  .title {
+    display: flex;
+    flex-wrap: wrap;
+    align-items: baseline;
+    gap: 2px 8px;
+    margin-bottom: 2px;
+  }
+
+  h3 {
+    font-size: var(--t-l);
+    font-weight: 650;
+  }
+
+  p {
+    color: var(--ink-2);
+  }
+
+  .version,
+  .message {
+    color: var(--ink-3);
+    font-size: var(--t-s);
+  }
+
+  .status {
+    padding: 1px 7px;
+    border-radius: var(--r-s);
+    background: var(--working-soft);
+    color: var(--working);
+    font-size: var(--t-s);
+    font-weight: 600;
+  }
+
+  .status:is([data-status="Disabled"], [data-status="OnDemand"]) {
+    background: var(--sunken);
+    color: var(--ink-2);
+  }
+
+  .status[data-status="Ready"] {
+    background: var(--ready-soft);
+    color: var(--ready);
+  }
+
+  .status[data-status="Failed"] {
+    background: var(--failed-soft);
+    color: var(--failed);
+  }
+
+  .error {
+    color: var(--failed);
+  }
+
+  .link {
+    color: var(--accent);
+    text-decoration: underline;
+  }
+</style>

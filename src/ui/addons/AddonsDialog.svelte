@@ -1,0 +1,62 @@
+<!-- Lists the add-ons with their status, and enables or disables them. -->
+<script lang="ts">
+  import { onMount } from 'svelte';
+  import { type AddonReport, addonClient, listAddons } from '../../addons/manager/operations.ts';
+  import { messageOf } from '../../lib/errors.ts';
+  import Dialog from '../common/Dialog.svelte';
+  import { repeat } from '../state/page-time.ts';
+  import { useWorkspace } from '../state/workspace.svelte.ts';
+  import AddonRow from './AddonRow.svelte';
+
+  const page = useWorkspace();
+  const client = addonClient((path, init) => page.read(path, init));
+  let reports = $state.raw<AddonReport[]>([]);
+  let error = $state('');
+  let loading = false;
+
+  async function refresh() {
+    if (loading) return;
+    loading = true;
+    try {
+      reports = await listAddons(client);
+      error = '';
+    } catch (cause) {
+      error = `The add-ons cannot be listed: ${messageOf(cause)}`;
+    }
+    loading = false;
+  }
+
+  onMount(() => {
+    void refresh();
+    return repeat(1000, refresh);
+  });
+</script>
+
+<Dialog title="Add-ons" width={600} onclose={() => (page.addonsOpen = false)}>
+  <p>Add-ons extend the cluster with new kinds and with controllers that run as pods. These are Drydock's own implementations, compatible with the upstream versions shown.</p>
+  {#if error}<p class="error" role="alert">{error}</p>{/if}
+  <ul>
+    {#each reports as report (report.addon.name)}<AddonRow {report} {client} onchange={refresh} />{/each}
+  </ul>
+  {#if page.conductor.paused}<p role="status">The cluster is paused. Changes take effect when you resume it.</p>{/if}
+  <p>In the terminal: <code>addons enable NAME</code></p>
+</Dialog>
+
+<style>
+  p {
+    color: var(--ink-2);
+  }
+
+  ul {
+    margin: 14px 0;
+    padding: 0;
+    border-bottom: 1px solid var(--line);
+    list-style: none;
+  }
+
+  .error {
+    margin-top: 10px;
+    color: var(--failed);
+    overflow-wrap: anywhere;
+  }
+</style>

@@ -1,0 +1,39 @@
+// Add-ons in links. A link names them in its configuration, and holds none of their objects.
+
+import { addonClient, waitForAddons } from '../../addons/manager/operations.ts';
+import { readState } from '../../addons/manager/state.ts';
+import { listedAddons, withDependencies } from '../../addons/registry.ts';
+import { addonSpecOf } from '../../api/addon-state.ts';
+import type { ClusterConfig } from '../../cluster/config/config.ts';
+import type { RecipeSteps } from '../../cluster/persistence/sandbox-recipe.ts';
+import { sleep } from '../../env/clock.ts';
+import type { KubectlIo } from '../../kubectl/io.ts';
+import { messageOf } from '../../lib/errors.ts';
+
+/** Replaces the add-ons that the cluster started with by those that it has now. */
+export async function withCurrentAddons(config: ClusterConfig, fetch: KubectlIo['fetch']): Promise<ClusterConfig> {
+  const state = await readState(addonClient(fetch));
+  const having = (wanted: string) => listedAddons.filter(({ name }) => addonSpecOf(state, name)?.state === wanted);
+  const addons = having('enabled').flatMap((addon) => (addon.default ? [] : addon.name));
+  const disabledAddons = having('disabled').flatMap((addon) => (addon.default || addon.onDemand ? addon.name : []));
+  const { addons: _, disabledAddons: __, ...rest } = config;
+  return { ...rest, ...(addons.length > 0 && { addons }), ...(disabledAddons.length > 0 && { disabledAddons }) };
+}
+
+/** False if the steps use the kinds of an add-on that has been disabled since. */
+export function canReplay(steps: RecipeSteps, { addons = [] }: ClusterConfig): boolean {
+  const text = JSON.stringify(steps);
+  return listedAddons.every(
+    ({ name, kinds = {} }) =>
+      addons.includes(name) || !Object.keys(kinds).some((group) => text.includes(`apiVersion: ${group}/`)),
+  );
+}
+
+/** Waits for a new cluster's add-ons. Resolves with the error, or ''. */
+export function addonsReady(
+  { addons = [] }: ClusterConfig,
+  { fetch, clock }: Pick<KubectlIo, 'fetch' | 'clock'>,
+): Promise<string> {
+  const options = { now: () => clock.now(), sleep: () => sleep(clock, 500) };
+  return waitForAddons(addonClient(fetch), withDependencies(addons), ['Ready'], options).then(() => '', messageOf);
+}

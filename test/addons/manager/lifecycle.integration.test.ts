@@ -1,0 +1,125 @@
+// Enabling and disabling add-ons from the terminal, with Gateway API as the example.
+
+import { afterAll, beforeAll, expect, test, vi } from 'vitest';
+import { crdManifest, schema } from '../../../src/addons/shared/crd.ts';
+import { defaultClusterConfig } from '../../../src/cluster/config/config.ts';
+import { createClusterReader } from '../../../src/explain/cluster-reader.ts';
+import { findStuck } from '../../../src/explain/diagnose/stuck.ts';
+import { enableLessonAddons } from '../../../src/lessons/lifecycle.ts';
+import { withCurrentAddons } from '../../../src/ui/share/addons.ts';
+import { type AddonCluster, startAddonCluster } from '../support/index.ts';
+
+vi.setConfig({ testTimeout: 240_000, hookTimeout: 240_000 });
+
+let c: AddonCluster;
+beforeAll(async () => {
+  c = await startAddonCluster({ addons: [], workers: 1 });
+});
+afterAll(() => c.stop());
+
+const group = 'gateway.networking.k8s.io';
+const own = '-l drydock.dev/addon=gateway-api';
+const fetch = (path: string, init?: RequestInit) => c.cluster.fetch(path, init);
+const custom = (kind: string, spec: object) =>
+  JSON.stringify({ apiVersion: `${group}/v1`, kind, metadata: { name: 'web' }, spec });
+const usersCrd = (kind: string, version = 'v1') =>
+  JSON.stringify(
+    crdManifest(
+      { group, version, kind, resource: `${kind.toLowerCase()}s`, namespaced: true },
+      {
+        schema: schema.object({ spec: schema.anyObject(), status: schema.anyObject() }),
+        annotations: { 'api-approved.kubernetes.io': 'unapproved' },
+      },
+    ),
+  );
+const hintOf = async (line: string, stdin?: string) => (await c.sh(line, stdin)).hints.join('\n');
+const first = (kind: string) => c.ok(`kubectl get ${kind} ${own} -o jsonpath='{.items[0].metadata.name}'`);
+
+test("kubectl's error for a disabled add-on's kind comes with a hint", async () => {
+  for (const args of [
+    'apply -f -',
+    'get gtw',
+    `get pods,httproutes.v1.${group}`,
+    'explain httproute.spec',
+    'apply -f https://github.com/kubernetes-sigs/gateway-api/releases/download/v1.6.1/standard-install.yaml',
+    'kustomize github.com/kubernetes-sigs/gateway-api/config/crd',
+  ])
+    expect(await hintOf(`kubectl ${args}`, custom('HTTPRoute', {})), args).toMatch(/^.*addons enable gateway-api$/);
+  expect(await hintOf('kubectl get gateways.example.com')).toBe('');
+});
+
+test('an unknown name changes nothing', async () => {
+  expect((await c.sh('addons enable gateway-api linkerd')).stderr).toContain('unknown add-on "linkerd": choose from');
+  expect(await c.ok('minikube addons list')).toMatch(/gateway-api +\S+ +Disabled.*metrics-server/s);
+});
+
+test('an installation error is shown by enable, list and the banner', async () => {
+  await c.apply(usersCrd('HTTPRoute', 'v1alpha1'));
+  const error = /httproutes\S+ does not serve v1/;
+  expect(await c.sh('addons enable gateway-api')).toMatchObject({ code: 1, stderr: expect.stringMatching(error) });
+  expect(await c.ok('addons list')).toMatch(error);
+  expect((await c.run(findStuck(createClusterReader({ fetch, now: c.now() }), () => true)))?.why.sentence).toMatch(
+    error,
+  );
+  await c.ok(`kubectl delete crd httproutes.${group}`);
+});
+
+test("a timeout or Ctrl-C ends only the wait, and the user's own CRD is not changed", async () => {
+  await c.apply(usersCrd('HTTPRoute'));
+  await c.ok(`kubectl wait --for=condition=Established crd/httproutes.${group} && kubectl cordon node-1`);
+  const before = await c.get(`crd httproutes.${group}`);
+  expect((await c.sh('addons enable gateway-api --timeout=5s')).stderr).toMatch(/timed out.*why deployment\//);
+  const interrupt = new AbortController();
+  const enabling = c.sh('addons enable gateway-api', '', interrupt.signal);
+  await c.sleep(2000);
+  interrupt.abort();
+  expect(await enabling).toMatchObject({ code: 130, stderr: expect.stringContaining('continues in the background') });
+  await c.ok('kubectl uncordon node-1');
+  await c.eventually(async () => expect(await c.ok('addons list')).toMatch(/gateway-api +\S+ +Ready/));
+  expect(await c.get(`crd httproutes.${group}`)).toEqual(before);
+  expect((await c.run(withCurrentAddons(defaultClusterConfig, fetch))).addons).toEqual(['gateway-api']);
+});
+
+test('other CRDs can be applied over ours, and the warnings remain', async () => {
+  await c.ok('kubectl apply --server-side -f -', usersCrd('GRPCRoute'));
+  await c.apply(usersCrd('TCPRoute'));
+  for (const kind of ['GRPCRoute', 'TCPRoute'])
+    expect((await c.sh('kubectl apply -f -', custom(kind, {}))).stderr).toContain(
+      `Warning: ${kind} is stored and not acted on`,
+    );
+  expect((await c.sh('kubectl label grpcroute web a=b')).stderr).toBe('');
+});
+
+test('a lesson repairs its add-ons', async () => {
+  await c.ok(
+    `kubectl scale deploy --all --replicas=0 -n ${await first('ns')} && kubectl delete clusterrolebinding ${own}`,
+  );
+  await c.sleep(5000);
+  expect(await c.ok('addons list')).toMatch(/gateway-api +\S+ +NotReady/);
+  await c.run(enableLessonAddons({ addons: ['gateway-api'] }, { cluster: c.cluster, rest: () => c.sleep(500) }));
+  expect(await c.ok('addons list')).toMatch(/gateway-api +\S+ +Ready/);
+});
+
+test("disable deletes custom resources only on request, and keeps the user's other objects", async () => {
+  const [namespace, gatewayClassName] = [await first('ns'), await first('gatewayclass')];
+  await c.apply(custom('Gateway', { gatewayClassName, listeners: [{ name: 'http', port: 80, protocol: 'HTTP' }] }));
+  await c.ok(
+    `kubectl wait --for=condition=Programmed gateway/web --timeout=2m && kubectl create cm notes -n ${namespace}`,
+  );
+  expect((await c.sh('addons disable gateway-api')).stderr).toMatch(
+    /would delete .*Gateway default\/web.*--delete-resources/,
+  );
+  expect(await c.ok('addons list')).toMatch(/gateway-api +\S+ +Ready/);
+
+  expect(await c.ok('addons disable gateway-api --delete-resources')).toContain('gateway-api is disabled');
+  expect(await c.ok(`kubectl get deploy,pods -o name; kubectl get deploy,clusterrole -A ${own} -o name`)).toBe('');
+  expect((await c.ok('kubectl get crd -o name')).match(/\w+(?=\.gateway)/g)).toEqual([
+    'grpcroutes',
+    'httproutes',
+    'tcproutes',
+  ]);
+  await c.ok(`kubectl delete cm notes -n ${namespace}`);
+
+  await c.ok('addons enable gateway-api && addons disable gateway-api');
+  expect(await c.ok(`kubectl get ns ${own} -o name`)).toBe('');
+});
