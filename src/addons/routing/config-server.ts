@@ -36,7 +36,7 @@ interface ProxyStatus {
 
 type Client = Pick<RestClient, 'request'>;
 
-export class ProxyConfigServer {
+class ProxyConfigServer {
   readonly #host: ContainerHost;
   readonly #client: Client;
   readonly #onStatusChange: (name: string) => void;

@@ -24,7 +24,7 @@ import { Upstream } from './upstream.ts';
 const maxRecords = 500;
 const maxRecordedText = 1024;
 
-export interface EngineOptions {
+interface EngineOptions {
   filters?: readonly ProxyFilter[];
   /** Layers a protocol such as TLS over each new connection to a cluster. */
   wrapUpstream?(connection: Duplex, cluster: UpstreamCluster, signal?: AbortSignal): Promise<Duplex>;

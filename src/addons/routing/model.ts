@@ -84,7 +84,7 @@ export interface RouteMatch {
 }
 
 /** A regex uses RE2 syntax and must match the whole value. */
-export interface StringMatch {
+interface StringMatch {
   type: 'exact' | 'prefix' | 'regex';
   value: string;
 }
