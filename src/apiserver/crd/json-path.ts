@@ -9,10 +9,12 @@ const field =
       ? [(value as Record<string, unknown>)[name]]
       : [];
 
+const escapedField = (match: RegExpExecArray) => field((match[1] as string).replace(/\\(.)/g, '$1'));
+
 // What a step looks like, and what it does.
 const forms: [RegExp, (match: RegExpExecArray) => Step][] = [
-  [/^\.((?:[^.[\]\\]|\\.)+)/, (match) => field((match[1] as string).replace(/\\(.)/g, '$1'))],
-  [/^\[['"]([^'"]+)['"]\]/, (match) => field(match[1] as string)],
+  [/^\.((?:[^.[\]\\]|\\.)+)/, escapedField],
+  [/^\[['"]([^'"]+)['"]\]/, escapedField],
   [
     /^\[(\d+)\]/,
     (match) => (value) => (Array.isArray(value) && Number(match[1]) < value.length ? [value[Number(match[1])]] : []),
