@@ -7,12 +7,13 @@ import type { PodAutoscaler, Revision } from '../api/types.ts';
 const containerStatuses = (pods: Pod[]) =>
   pods.flatMap(({ status }) => [...(status?.initContainerStatuses ?? []), ...(status?.containerStatuses ?? [])]);
 
-function containerFailure(pods: Pod[]): State | undefined {
+/** Once a Revision has started, a single exit is not a failure: its node may have restarted. */
+function containerFailure(pods: Pod[], initialized: boolean): State | undefined {
   for (const { name, image, state, lastState } of containerStatuses(pods)) {
     const { reason = '', message } = state?.waiting ?? {};
     if (['ErrImagePull', 'ImagePullBackOff', 'ErrImageNeverPull'].includes(reason))
       return failed('ContainerMissing', `Unable to fetch image "${image}": ${message}`);
-    const exit = name !== 'queue-proxy' && lastState?.terminated;
+    const exit = name !== 'queue-proxy' && (!initialized || reason === 'CrashLoopBackOff') && lastState?.terminated;
     if (exit)
       return failed(
         `ExitCode${exit.exitCode}`,
@@ -35,7 +36,7 @@ function resourceFailure({ status }: Deployment, pods: Pod[]): State | undefined
 
 export function revisionHealth(revision: Revision, deployment: Deployment, pods: Pod[], autoscaler: PodAutoscaler) {
   const initialized =
-    conditionOf(autoscaler, 'ScaleTargetInitialized')?.status === 'True' && autoscaler.status?.serviceName;
+    conditionOf(autoscaler, 'ScaleTargetInitialized')?.status === 'True' && !!autoscaler.status?.serviceName;
   const available = deployment.status?.availableReplicas;
   const starting = deployment.spec?.replicas && !available;
   const timedOut = !initialized && conditionOf(autoscaler, 'Active')?.reason === 'TimedOut';
@@ -44,13 +45,14 @@ export function revisionHealth(revision: Revision, deployment: Deployment, pods:
     const old = conditionOf(revision, type);
     // The first message is kept, because later ones only report the backoff.
     if (starting && failure) return old?.status === 'False' && old.reason === failure.reason ? old : failure;
-    if (initialized) return satisfied;
-    // A Revision that never started keeps the cause after its pods are gone.
-    return old?.status === 'False' && !available && (!starting || type === 'ContainerHealthy') ? old : undefined;
+    // The cause outlives the pods if their container failed, or if the Revision never started.
+    const lasting = type === 'ContainerHealthy' || (!initialized && !starting);
+    if (old?.status === 'False' && !available && lasting) return old;
+    return initialized ? satisfied : undefined;
   }
 
   return {
-    ContainerHealthy: next('ContainerHealthy', containerFailure(pods)) ?? pending('Deploying'),
+    ContainerHealthy: next('ContainerHealthy', containerFailure(pods, initialized)) ?? pending('Deploying'),
     ResourcesAvailable:
       next('ResourcesAvailable', resourceFailure(deployment, pods)) ??
       (timedOut ? failed('ProgressDeadlineExceeded', 'Initial scale was never achieved') : pending('Deploying')),

@@ -13,8 +13,7 @@ import { revisionHealth } from './revision-health.ts';
 
 function reachability(revision: Revision): PodAutoscaler['spec']['reachability'] {
   const state = revision.metadata.labels?.[labelKeys.routingState];
-  if (state === 'reserve' || (isFailed(revision) && conditionOf(revision, 'Active')?.status === 'False'))
-    return 'Unreachable';
+  if (state === 'reserve' || isFailed(revision)) return 'Unreachable';
   return state === 'active' ? 'Reachable' : undefined;
 }
 
