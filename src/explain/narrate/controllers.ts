@@ -153,6 +153,7 @@ const pasts: Readonly<Record<string, string>> = {
   assign: 'assigned',
   attach: 'attached',
   bind: 'bound',
+  configure: 'configured',
   copy: 'copied',
   create: 'created',
   delete: 'deleted',

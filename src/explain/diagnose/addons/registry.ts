@@ -21,7 +21,12 @@ export interface AddonDiagnoses {
 }
 
 /** By the add-on's name. */
-const registry: Readonly<Record<string, { groups: readonly string[]; load(): Promise<AddonDiagnoses> }>> = {};
+const registry: Readonly<Record<string, { groups: readonly string[]; load(): Promise<AddonDiagnoses> }>> = {
+  'gateway-api': {
+    groups: ['gateway.networking.k8s.io'],
+    load: async () => (await import('./gateway-api/index.ts')).diagnoses,
+  },
+};
 
 /** Those of the enabled add-ons, and of the one that the qualified kind belongs to. */
 export async function addonDiagnoses(reader: ClusterReader, kind = ''): Promise<AddonDiagnoses[]> {

@@ -1,0 +1,86 @@
+// Creates, updates and deletes the proxy of a Gateway, and reports its addresses.
+
+import type { Service } from '../../../api/generated/types.ts';
+import {
+  deployments,
+  isControlledBy,
+  isNotFound,
+  type KubernetesObject,
+  type ReconcileContext,
+  type Resource,
+  referenceTo,
+  serviceAccounts,
+  services,
+} from '../../../client/index.ts';
+import { ensureOwned } from '../../shared/owned.ts';
+import type { AddonContext } from '../../shared/run-controllers.ts';
+import type { Gateway } from '../api.ts';
+import type { ProxyState } from '../model/status.ts';
+import { componentName } from '../names.ts';
+import { managedByLabel, proxyName, proxyObjects, requestedAddresses } from './proxy-objects.ts';
+
+function addressState(gateway: Gateway, { metadata, spec, status }: Service): ProxyState {
+  const assigned =
+    spec.type === 'LoadBalancer' ? status?.loadBalancer?.ingress?.flatMap(({ ip }) => ip ?? []) : spec.clusterIPs;
+  const addresses = assigned ?? [];
+  const missing = requestedAddresses(gateway).find((ip) => !addresses.includes(ip));
+  if (missing) {
+    const message = `Service ${metadata.name} does not have the requested address ${missing}. It can get one free address in 172.18.255.0/24`;
+    return { addresses, notReady: { reason: 'AddressNotUsable', message } };
+  }
+  if (addresses.length > 0) return { addresses };
+  return {
+    addresses,
+    notReady: { reason: 'AddressNotAssigned', message: `Service ${metadata.name} has no external IP yet` },
+  };
+}
+
+export function newProvisioner({ client, informers }: AddonContext) {
+  const managed = { labelSelector: `${managedByLabel}=${componentName}` };
+  const accountInformer = informers.of(serviceAccounts, managed);
+  const deploymentInformer = informers.of(deployments, managed);
+  const serviceInformer = informers.of(services);
+
+  const objectsOf = (gateway: Gateway) =>
+    [serviceInformer, deploymentInformer, accountInformer]
+      .flatMap(({ resource, lister }) =>
+        lister.list().map((object): [Resource, KubernetesObject] => [resource, object]),
+      )
+      .filter(
+        ([, { metadata }]) => isControlledBy(metadata, gateway) && metadata.labels?.[managedByLabel] === componentName,
+      );
+
+  async function remove(context: ReconcileContext, gateway: Gateway, objects = objectsOf(gateway)): Promise<void> {
+    for (const [resource, { metadata }] of objects) {
+      await context.plan({ subject: referenceTo(gateway), will: `delete ${resource.kind} ${metadata.name}` });
+      await client.delete(resource, metadata, { preconditions: { uid: metadata.uid } }, context).catch((error) => {
+        if (!isNotFound(error)) throw error;
+      });
+    }
+  }
+
+  async function ensure(context: ReconcileContext, gateway: Gateway, ports: number[]): Promise<ProxyState> {
+    const { serviceAccount, deployment, service } = proxyObjects(gateway, ports);
+    // The load balancer never changes the address of an existing Service.
+    const isObsolete = (object: KubernetesObject) =>
+      object.metadata.name !== proxyName(gateway) ||
+      (object.kind === 'Service' && (object as Service).spec.loadBalancerIP !== service.spec.loadBalancerIP);
+    const obsolete = objectsOf(gateway).filter(([, object]) => isObsolete(object));
+    await remove(context, gateway, obsolete);
+    if (obsolete.length > 0)
+      return { addresses: [], notReady: { reason: 'Pending', message: 'The proxy is being replaced' } };
+    // An existing proxy is kept without listeners, so that a temporary mistake does not cost the Gateway its address.
+    if (ports.length === 0) return { addresses: [] };
+    await ensureOwned(client, context, gateway, accountInformer, serviceAccount);
+    await ensureOwned(client, context, gateway, deploymentInformer, deployment, ['replicas']);
+    return addressState(gateway, await ensureOwned(client, context, gateway, serviceInformer, service, ['type']));
+  }
+
+  return {
+    accountInformer,
+    deploymentInformer,
+    ensure,
+    remove,
+    exists: (gateway: Gateway) => objectsOf(gateway).length > 0,
+  };
+}

@@ -1,0 +1,84 @@
+// The ServiceAccount, Deployment and LoadBalancer Service of a Gateway's proxy, in the Gateway's namespace.
+
+import type { Deployment, ObjectMeta, Service, ServiceAccount } from '../../../api/generated/types.ts';
+import { type Draft, keyOf } from '../../../client/index.ts';
+import { proxyContainer } from '../../routing/proxy-container.ts';
+import { hostedNodeSelector } from '../../shared/manifests.ts';
+import { hashOf } from '../../shared/owned.ts';
+import { type Gateway, group } from '../api.ts';
+import { componentName, proxyImage, systemNamespace, version } from '../names.ts';
+
+export const managedByLabel = 'app.kubernetes.io/managed-by';
+
+const shortened = (name: string) => `${name.replaceAll('.', '-').slice(0, 54)}-${hashOf(name)}`;
+const labelValue = (name: string) => (name.length > 63 ? shortened(name) : name);
+
+/** GATEWAY-CLASS, as the specification recommends, unless that is not a valid name for a Service. */
+export function proxyName({ metadata, spec }: Gateway): string {
+  const name = `${metadata.name}-${spec.gatewayClassName}`;
+  return /^[a-z][-a-z0-9]{0,62}$/.test(name) ? name : shortened(`gateway-${name}`);
+}
+
+export const requestedAddresses = ({ spec }: Gateway): string[] =>
+  (spec.addresses ?? []).flatMap(({ value }) => value ?? []);
+
+interface ProxyObjects {
+  serviceAccount: Draft<ServiceAccount>;
+  deployment: Draft<Deployment>;
+  service: Draft<Service>;
+}
+
+/** The pod template does not depend on the listeners, so changing them restarts no pod. */
+export function proxyObjects(gateway: Gateway, ports: readonly number[]): ProxyObjects {
+  const { infrastructure, gatewayClassName } = gateway.spec;
+  const name = proxyName(gateway);
+  const selector = {
+    [`${group}/gateway-name`]: labelValue(gateway.metadata.name),
+    [`${group}/gateway-class-name`]: labelValue(gatewayClassName),
+  };
+  const shared = {
+    labels: { ...infrastructure?.labels, ...selector, [managedByLabel]: componentName },
+    annotations: infrastructure?.annotations,
+  };
+  const metadata = { name, namespace: gateway.metadata.namespace, ...shared };
+  const container = proxyContainer({
+    name: 'proxy',
+    image: `${proxyImage}:v${version}`,
+    configServer: `${componentName}.${systemNamespace}.svc`,
+    configName: keyOf(gateway),
+  });
+  // Satisfies the restricted Pod Security Standard, which the Gateway's namespace may enforce.
+  const securityContext = {
+    runAsNonRoot: true,
+    runAsUser: 65532,
+    allowPrivilegeEscalation: false,
+    capabilities: { drop: ['ALL'] },
+    seccompProfile: { type: 'RuntimeDefault' },
+  };
+  return {
+    serviceAccount: { metadata },
+    deployment: {
+      metadata,
+      spec: {
+        selector: { matchLabels: selector },
+        template: {
+          metadata: shared as Partial<ObjectMeta> as ObjectMeta,
+          spec: {
+            serviceAccountName: name,
+            nodeSelector: hostedNodeSelector,
+            containers: [{ ...container, securityContext }],
+          },
+        },
+      },
+    },
+    service: {
+      metadata,
+      spec: {
+        type: 'LoadBalancer',
+        selector,
+        loadBalancerIP: requestedAddresses(gateway)[0],
+        ports: ports.map((port) => ({ name: `port-${port}`, port, targetPort: port })),
+      },
+    },
+  };
+}

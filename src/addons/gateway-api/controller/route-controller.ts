@@ -1,0 +1,56 @@
+// Reports in each HTTPRoute's status whether its Gateways accept it and its backends resolve.
+
+import { formatTime } from '../../../api/time.ts';
+import { semanticEqual } from '../../../client/equality.ts';
+import { keyOf, namespaces, referenceTo, services } from '../../../client/index.ts';
+import type { AddonContext } from '../../shared/run-controllers.ts';
+import {
+  gatewayClasses,
+  gateways,
+  type HTTPRoute,
+  httpRoutes,
+  type RouteParentStatus,
+  referenceGrants,
+} from '../api.ts';
+import type { Snapshot } from '../model/snapshot.ts';
+import { gatewayDecisions, routeParents } from '../model/status.ts';
+import { gatewayKeysOf, isIn, isTrustedBy, usesService } from './dependencies.ts';
+
+function outcome({ parentRef, conditions }: RouteParentStatus): string {
+  const parent = `${parentRef.kind} ${parentRef.name}`;
+  const failed = conditions.find(({ status }) => status === 'False');
+  if (failed?.type === 'Accepted') return `rejected by ${parent} (${failed.reason})`;
+  return `accepted by ${parent}${failed ? `, with an unresolved reference (${failed.reason})` : ''}`;
+}
+
+export function addRouteController(
+  { env, client, informers, controller }: AddonContext,
+  takeSnapshot: () => Snapshot,
+): void {
+  const informer = informers.of(httpRoutes);
+  const routesThat = (test: (route: HTTPRoute) => boolean) => informer.lister.list().filter(test).map(keyOf);
+
+  controller('httproute-controller', async (key, context) => {
+    const route = informer.lister.getByKey(key);
+    if (!route) return;
+    const snapshot = takeSnapshot();
+    const parents = routeParents(snapshot, route, gatewayDecisions(snapshot, route), formatTime(env.clock.now()));
+    if (semanticEqual(parents, route.status?.parents)) return;
+    const own = parents.filter(({ controllerName }) => controllerName === snapshot.controllerName);
+    const problems = own
+      .flatMap(({ conditions }) => conditions)
+      .flatMap(({ status, message }) => (status === 'False' ? message : []));
+    await context.plan({
+      subject: referenceTo(route),
+      saw: { parents: gatewayKeysOf(route), ...(problems.length > 0 && { problems }) },
+      will: `mark HTTPRoute ${route.metadata.name} as ${own.map(outcome).join(' and ') || 'detached'}`,
+    });
+    await client.updateStatus(httpRoutes, { ...route, status: { parents } }, context);
+  })
+    .watch(informer)
+    .watch(informers.of(gateways), (gateway) => routesThat((route) => gatewayKeysOf(route).includes(keyOf(gateway))))
+    .watch(informers.of(gatewayClasses), () => informer.lister.list().map(keyOf))
+    .watch(informers.of(services), (service) => routesThat(usesService(keyOf(service))))
+    .watch(informers.of(referenceGrants), (grant) => routesThat(isTrustedBy(grant)))
+    .watch(informers.of(namespaces), (namespace) => routesThat(isIn(namespace)));
+}

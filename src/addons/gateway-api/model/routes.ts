@@ -1,0 +1,163 @@
+// Translates HTTPRoutes into routes and clusters of the routing model, whatever their parent is.
+
+import { parseDuration } from '../../../api/time.ts';
+import { apiVersionOf, keyOf } from '../../../client/index.ts';
+import type {
+  Backend,
+  CorsPolicy,
+  Mirror,
+  NamedMatch,
+  PathRewrite,
+  Route,
+  RouteMatch,
+  UpstreamCluster,
+} from '../../routing/model.ts';
+import {
+  type BackendReference,
+  type HTTPRoute,
+  type HTTPRouteFilter,
+  type HTTPRouteMatch,
+  type HTTPRouteRule,
+  httpRoutes,
+  type PathModifier,
+  type ValueMatch,
+} from '../api.ts';
+import { type ResolvedBackend, resolveBackend } from './references.ts';
+import { backendRefsOf, ruleError } from './rules.ts';
+import { isProblem, type Snapshot } from './snapshot.ts';
+
+const matchTypes = { Exact: 'exact', PathPrefix: 'segmentPrefix', RegularExpression: 'regex' } as const;
+const matchAll: HTTPRouteMatch = { path: { type: 'PathPrefix', value: '/' } };
+
+const clusterName = ({ service, port }: ResolvedBackend) => `${keyOf(service)}:${port.port}`;
+
+function translateMatch({ path, method, headers = [], queryParams = [] }: HTTPRouteMatch): RouteMatch {
+  const named = ({ type, name, value }: ValueMatch): NamedMatch => ({ type: matchTypes[type], name, value });
+  // Of header names that differ only in case, the first counts.
+  const names = headers.map(({ name }) => name.toLowerCase());
+  return {
+    path: { type: matchTypes[path.type], value: path.value },
+    method,
+    headers: headers.filter(({ name }, index) => names.indexOf(name.toLowerCase()) === index).map(named),
+    query: queryParams.map(named),
+  };
+}
+
+const translatePath = (path: PathModifier | undefined): PathRewrite | undefined =>
+  path &&
+  (path.replacePrefixMatch === undefined
+    ? { type: 'full', value: path.replaceFullPath || '/' }
+    : { type: 'prefix', value: path.replacePrefixMatch });
+
+function translateCors({ allowOrigins = [], maxAge, ...rest }: NonNullable<HTTPRouteFilter['cors']>): CorsPolicy {
+  const patterns = allowOrigins.map((origin) => origin.replaceAll('.', '[.]').replace('*', '.+'));
+  return { ...rest, allowOrigins: patterns.map((value) => ({ type: 'regex', value })), maxAgeSeconds: maxAge };
+}
+
+/** The settings of all filters in one object. Only mirrors and extensions may be repeated. */
+const merge = (filters: HTTPRouteFilter[] = []): Partial<HTTPRouteFilter> => Object.assign({}, ...filters);
+
+function translateAction(snapshot: Snapshot, route: HTTPRoute, rule: HTTPRouteRule): Omit<Route, 'source' | 'match'> {
+  const clusterOf = (reference: BackendReference) => {
+    const backend = resolveBackend(snapshot, route, reference);
+    return isProblem(backend) ? undefined : clusterName(backend);
+  };
+  const { requestRedirect: redirect, urlRewrite: rewrite, ...filters } = merge(rule.filters);
+  // An unknown filter may be an access check, so its requests fail rather than skip it.
+  if (filters.extensionRef) return { directResponse: { status: 500 } };
+  const backends = (rule.backendRefs ?? [])
+    .filter(({ weight }) => weight > 0)
+    .map((reference): Backend => {
+      const own = merge(reference.filters);
+      return {
+        cluster: own.extensionRef ? undefined : clusterOf(reference),
+        weight: reference.weight,
+        requestHeaders: own.requestHeaderModifier,
+        responseHeaders: own.responseHeaderModifier,
+      };
+    });
+  const mirrors = (rule.filters ?? []).flatMap(({ requestMirror: mirror }): Mirror[] => {
+    const cluster = mirror && clusterOf(mirror.backendRef);
+    if (!cluster) return [];
+    const { fraction, percent } = mirror;
+    return [{ cluster, percent: fraction ? (100 * fraction.numerator) / fraction.denominator : percent }];
+  });
+  return {
+    requestHeaders: filters.requestHeaderModifier,
+    responseHeaders: filters.responseHeaderModifier,
+    redirect: redirect && {
+      status: redirect.statusCode,
+      scheme: redirect.scheme,
+      host: redirect.hostname,
+      port: redirect.port,
+      path: translatePath(redirect.path),
+    },
+    rewrite: rewrite && { host: rewrite.hostname, path: translatePath(rewrite.path) },
+    backends,
+    mirrors,
+    cors: filters.cors && translateCors(filters.cors),
+    timeout: parseDuration(rule.timeouts?.request ?? '0s'),
+    perTryTimeout: parseDuration(rule.timeouts?.backendRequest ?? '0s'),
+  };
+}
+
+/** The specification leaves the rank of regular expressions open. This is Envoy Gateway's. */
+const pathRank = ['segmentPrefix', 'regex', 'exact'];
+
+const precedence: ((match: RouteMatch) => number)[] = [
+  ({ path }) => pathRank.indexOf(path?.type ?? ''),
+  ({ path }) => path?.value.replace(/\/$/, '').length ?? 0,
+  ({ method }) => (method ? 1 : 0),
+  ({ headers }) => headers?.length ?? 0,
+  ({ query }) => query?.length ?? 0,
+];
+
+const byPrecedence = ({ match: a = {} }: Route, { match: b = {} }: Route) =>
+  precedence.map((rank) => rank(b) - rank(a)).find(Boolean) ?? 0;
+
+const ageKey = (route: HTTPRoute) => `${route.metadata.creationTimestamp} ${keyOf(route)}`;
+
+/** One route per match, in order of precedence. Ties go to the oldest HTTPRoute, then by name, then by rule order. */
+export function translateRoutes(snapshot: Snapshot, routes: readonly HTTPRoute[]): Route[] {
+  const translate = (route: HTTPRoute) => {
+    const { namespace = '', name } = route.metadata;
+    const source = { apiVersion: apiVersionOf(httpRoutes), kind: httpRoutes.kind, namespace, name };
+    return route.spec.rules.flatMap((rule, ruleIndex) => {
+      if (ruleError(rule)) return [];
+      const action = translateAction(snapshot, route, rule);
+      return (rule.matches.length > 0 ? rule.matches : [matchAll]).map((match, index) => ({
+        source: { ...source, fieldPath: `spec.rules[${ruleIndex}].matches[${index}]` },
+        match: translateMatch(match),
+        ...action,
+      }));
+    });
+  };
+  return routes
+    .toSorted((a, b) => (ageKey(a) < ageKey(b) ? -1 : 1))
+    .flatMap(translate)
+    .sort(byPrecedence);
+}
+
+function translateBackend({ endpointSlices }: Snapshot, backend: ResolvedBackend): UpstreamCluster {
+  const { namespace, name } = backend.service.metadata;
+  const endpoints = endpointSlices
+    .filter(
+      ({ metadata }) => metadata.namespace === namespace && metadata.labels?.['kubernetes.io/service-name'] === name,
+    )
+    .flatMap((slice) => {
+      const port = slice.ports?.find((each) => (each.name ?? '') === (backend.port.name ?? ''))?.port;
+      if (!port || slice.addressType !== 'IPv4') return [];
+      return (slice.endpoints ?? []).flatMap(({ addresses: [ip], conditions, targetRef }) =>
+        ip && conditions?.ready !== false ? { ip, port, pod: targetRef && `${namespace}/${targetRef.name}` } : [],
+      );
+    });
+  return { name: clusterName(backend), endpoints };
+}
+
+/** One cluster for each Service port that the routes may send requests to. */
+export function translateClusters(snapshot: Snapshot, routes: readonly HTTPRoute[]): UpstreamCluster[] {
+  const backends = routes
+    .flatMap((route) => backendRefsOf(route).map((reference) => resolveBackend(snapshot, route, reference)))
+    .flatMap((backend) => (isProblem(backend) ? [] : [[clusterName(backend), backend] as const]));
+  return [...new Map(backends).values()].map((backend) => translateBackend(snapshot, backend));
+}

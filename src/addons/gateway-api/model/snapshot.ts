@@ -1,0 +1,38 @@
+// The input of the pure functions in this folder, which any controller that implements Gateway API can use.
+
+import type { EndpointSlice, Namespace, Secret, Service } from '../../../api/generated/types.ts';
+import type { Gateway, GatewayClass, HTTPRoute, ReferenceGrant } from '../api.ts';
+
+export interface KeyPair {
+  cert: string;
+  key: string;
+}
+
+export interface Snapshot {
+  /** Only GatewayClasses with this `controllerName`, and their Gateways, are acted on. */
+  controllerName: string;
+  gatewayClasses: readonly GatewayClass[];
+  gateways: readonly Gateway[];
+  httpRoutes: readonly HTTPRoute[];
+  referenceGrants: readonly ReferenceGrant[];
+  namespaces: readonly Namespace[];
+  services: readonly Service[];
+  endpointSlices: readonly EndpointSlice[];
+  secrets: readonly Secret[];
+}
+
+/** Adds what the validation of listeners needs to know about the proxy. */
+export interface ProxySnapshot extends Snapshot {
+  /** Ports that the proxy uses itself. */
+  reservedPorts: readonly number[];
+  /** Why a PEM certificate and key are unusable, if they are. */
+  keyPairError(pair: KeyPair): string | undefined;
+}
+
+/** The reason and message of a condition that reports a fault. */
+export interface Problem {
+  reason: string;
+  message: string;
+}
+
+export const isProblem = (result: object): result is Problem => 'reason' in result;

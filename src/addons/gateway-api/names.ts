@@ -1,0 +1,12 @@
+// The names of this implementation's objects.
+
+export const controllerName = 'drydock.dev/gateway-controller';
+export const className = 'drydock';
+export const systemNamespace = 'gateway-system';
+/** The controller's Deployment, Service and ServiceAccount. */
+export const componentName = 'gateway-controller';
+export const controllerImage = 'drydock.dev/gateway-controller';
+export const proxyImage = 'drydock.dev/gateway-proxy';
+export const version = '1.6.1';
+export const classFinalizer = 'gateway-exists-finalizer.gateway.networking.k8s.io';
+export const webhookPort = 9443;
