@@ -9,7 +9,7 @@ import { sortKeys } from '../print/json.ts';
 import { createObject, lastApplied, patchObject, patchTypes, type WriteOptions } from '../resource/helper.ts';
 import { deadline, watchObject } from '../resource/watching.ts';
 import { pathOf, type Resource } from '../rest/discovery.ts';
-import { schemaOf } from '../rest/openapi.ts';
+import { patchSchemaOf } from './patch-schema.ts';
 import { threeWayMergePatch, threeWayStrategicPatch } from './strategic.ts';
 
 type Obj = { [key: string]: Json };
@@ -50,17 +50,13 @@ export async function patchFor(
   const remembered = live.metadata.annotations?.[lastApplied];
   const original = (remembered ? JSON.parse(remembered) : {}) as Obj;
   const current = asJson(live) as Obj;
-  const schema = await schemaOf(kube.io, kube.client, resource);
-  const builtIn = schema !== undefined && hasMergeKeys(resource);
-  const body = builtIn
+  const schema = await patchSchemaOf(kube.io, kube.client, resource);
+  const body = schema
     ? threeWayStrategicPatch(original, modified, current, schema)
     : threeWayMergePatch(original, modified, current);
   if (Object.keys(body).length === 0) return undefined;
-  return { body, type: builtIn ? patchTypes.strategic : patchTypes.merge };
+  return { body, type: schema ? patchTypes.strategic : patchTypes.merge };
 }
-
-const hasMergeKeys = (resource: Resource): boolean =>
-  !resource.group.includes('.') || /\.k8s\.io$/.test(resource.group);
 
 /** How an object is deleted that cannot be patched (--force). */
 export interface Recreation {

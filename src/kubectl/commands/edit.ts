@@ -1,5 +1,6 @@
 // kubectl edit: live objects as YAML in the editor; what was changed is sent as patches.
 
+import { patchSchemaOf } from '../apply/patch-schema.ts';
 import { twoWayMergePatch, twoWayStrategicPatch } from '../apply/strategic.ts';
 import type { Command } from '../cli/command.ts';
 import { CliError, throwAll } from '../cli/errors.ts';
@@ -16,7 +17,6 @@ import {
   patchTypes,
   validateFlag,
 } from '../resource/helper.ts';
-import { schemaOf } from '../rest/openapi.ts';
 
 export const command: Command = {
   use: 'edit (RESOURCE/NAME | -f FILENAME)',
@@ -54,7 +54,7 @@ export const command: Command = {
       subjects,
       skipped: ({ object }) => print(object, 'skipped'),
       async take(subject, edited) {
-        const schema = await schemaOf(kube.io, kube.client, subject.resource);
+        const schema = await patchSchemaOf(kube.io, kube.client, subject.resource);
         if (flags.bool('save-config')) {
           const { modifiedConfiguration } = await import('../apply/client-side.ts');
           edited.metadata.annotations = {

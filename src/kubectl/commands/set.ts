@@ -2,6 +2,7 @@
 
 import type { Container, EnvVar } from '../../api/generated/types.ts';
 import { textOfBase64 } from '../../lib/encoding/base64.ts';
+import { patchSchemaOf } from '../apply/patch-schema.ts';
 import { twoWayMergePatch, twoWayStrategicPatch } from '../apply/strategic.ts';
 import type { Command, CommandContext } from '../cli/command.ts';
 import { CliError, throwAll } from '../cli/errors.ts';
@@ -23,7 +24,6 @@ import {
 import { fieldManagerFlag, patchObject, patchTypes } from '../resource/helper.ts';
 import { parseLabelSelector } from '../resource/label-text.ts';
 import { nameOf } from '../rest/discovery.ts';
-import { schemaOf } from '../rest/openapi.ts';
 
 const shared: FlagSpec[] = [
   ...fileFlags('update'),
@@ -84,7 +84,7 @@ async function update(
     try {
       const after = clone(info.object);
       await change(after, info);
-      const schema = await schemaOf(kube.io, kube.client, info.resource);
+      const schema = await patchSchemaOf(kube.io, kube.client, info.resource);
       const before = asJson(info.object) as never;
       const patch = schema
         ? twoWayStrategicPatch(before, asJson(after) as never, schema)
