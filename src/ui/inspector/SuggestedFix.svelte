@@ -11,7 +11,8 @@
 
   async function run(command: string) {
     said = { command, text: '…', failed: false };
-    const { stdout, stderr, exitCode } = await page.kubectl(command.replace(/^kubectl /, ''));
+    const args = command.replace(/^kubectl /, '');
+    const { stdout, stderr, exitCode } = await (args === command ? page.script(command) : page.kubectl(args));
     said = { command, text: (stdout + stderr).trim() || 'Done.', failed: exitCode !== 0 };
   }
 </script>
