@@ -1,14 +1,16 @@
 // Our own tests of the behaviours that the GATEWAY-HTTP conformance profile checks, named after upstream's tests, with
 // real traffic on Linux nodes. The Gateway `edge` never changes; tests reconfigure `lab`, which keeps its proxy pod.
 
-import { afterAll, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest';
+import { afterAll, beforeAll, beforeEach, expect, it, vi } from 'vitest';
 import type { GatewayClass } from '../../../src/addons/gateway-api/api.ts';
 import { controllerName } from '../../../src/addons/gateway-api/names.ts';
 import { adminPort } from '../../../src/addons/routing/proxy-container.ts';
 import type { Pod } from '../../../src/api/generated/types.ts';
 import { exchangeHttp } from '../../../src/lib/http/http1-client.ts';
+import { skipIf } from '../../../src/lib/testing/skip.ts';
 import { connectTls } from '../../../src/lib/tls/index.ts';
 import { issueCertificate } from '../../../src/lib/tls/testing/certificates.ts';
+import { noImage } from '../../../src/machine/testing/image.ts';
 import { type AddonCluster, startAddonCluster } from '../support/index.ts';
 import {
   accepted,
@@ -36,6 +38,7 @@ import {
 
 vi.setConfig({ testTimeout: 300_000, hookTimeout: 600_000 });
 
+const { describe } = skipIf(process.env.ADDON_NODES !== 'hollow' && noImage);
 const shop = await issueCertificate('shop.test');
 const blog = await issueCertificate('blog.test');
 let c: AddonCluster;
@@ -579,22 +582,24 @@ describe('extended', () => {
     await expectTraffic(c, lab, { '/': 'red' });
   });
 
-  it('is reachable with curl from the terminal and from a pod', async ({ skip }) => {
-    skip(c.nodes === 'hollow', 'needs Linux nodes');
-    await c.apply([
-      gateway('lab', [http(), https({ name: 'shop' })]),
-      route('app', [to('red')], onLab(undefined, ['shop.test'])),
-    ]);
-    await c.ok('kubectl run client --image=curlimages/curl --command -- sleep 3600');
-    await c.eventually(() => c.ok(`kubectl exec client -- sh -c 'echo "${shop.cert}" > /tmp/ca.crt'`));
-    for (const line of [
-      'kubectl exec client -- curl -sS -H "Host: shop.test" http://lab-drydock',
-      `kubectl exec client -- curl -sS --cacert /tmp/ca.crt --resolve shop.test:443:${lab} https://shop.test`,
-      `curl -sS -H "Host: shop.test" http://${lab}`,
-      `curl -sSk --resolve shop.test:443:${lab} https://shop.test`,
-    ])
-      await c.eventually(async () => expect(await c.ok(line), line).toContain('"pod": "red"'));
-  });
+  skipIf(process.env.ADDON_NODES === 'hollow' && 'needs Linux nodes').test(
+    'is reachable with curl from the terminal and from a pod',
+    async () => {
+      await c.apply([
+        gateway('lab', [http(), https({ name: 'shop' })]),
+        route('app', [to('red')], onLab(undefined, ['shop.test'])),
+      ]);
+      await c.ok('kubectl run client --image=curlimages/curl --command -- sleep 3600');
+      await c.eventually(() => c.ok(`kubectl exec client -- sh -c 'echo "${shop.cert}" > /tmp/ca.crt'`));
+      for (const line of [
+        'kubectl exec client -- curl -sS -H "Host: shop.test" http://lab-drydock',
+        `kubectl exec client -- curl -sS --cacert /tmp/ca.crt --resolve shop.test:443:${lab} https://shop.test`,
+        `curl -sS -H "Host: shop.test" http://${lab}`,
+        `curl -sSk --resolve shop.test:443:${lab} https://shop.test`,
+      ])
+        await c.eventually(async () => expect(await c.ok(line), line).toContain('"pod": "red"'));
+    },
+  );
 
   it('keeps serving while the controller has no replicas, and then catches up', async () => {
     await serves([to('red')], { '/': 'red' });

@@ -1,10 +1,10 @@
 // The ServiceAccount, Deployment and LoadBalancer Service of a Gateway's proxy, in the Gateway's namespace.
 
 import type { Deployment, ObjectMeta, Service, ServiceAccount } from '../../../api/generated/types.ts';
+import { hashOf } from '../../../client/equality.ts';
 import { type Draft, keyOf } from '../../../client/index.ts';
 import { proxyContainer } from '../../routing/proxy-container.ts';
 import { hostedNodeSelector } from '../../shared/manifests.ts';
-import { hashOf } from '../../shared/owned.ts';
 import { type Gateway, group } from '../api.ts';
 import { componentName, proxyImage, systemNamespace, version } from '../names.ts';
 

@@ -2,6 +2,7 @@
 
 import { parseDuration } from '../../../api/time.ts';
 import { apiVersionOf, keyOf } from '../../../client/index.ts';
+import { serviceEndpoints } from '../../routing/endpoints.ts';
 import type {
   Backend,
   CorsPolicy,
@@ -140,18 +141,10 @@ export function translateRoutes(snapshot: Snapshot, routes: readonly HTTPRoute[]
 
 function translateBackend({ endpointSlices }: Snapshot, backend: ResolvedBackend): UpstreamCluster {
   const { namespace, name } = backend.service.metadata;
-  const endpoints = endpointSlices
-    .filter(
-      ({ metadata }) => metadata.namespace === namespace && metadata.labels?.['kubernetes.io/service-name'] === name,
-    )
-    .flatMap((slice) => {
-      const port = slice.ports?.find((each) => (each.name ?? '') === (backend.port.name ?? ''))?.port;
-      if (!port || slice.addressType !== 'IPv4') return [];
-      return (slice.endpoints ?? []).flatMap(({ addresses: [ip], conditions, targetRef }) =>
-        ip && conditions?.ready !== false ? { ip, port, pod: targetRef && `${namespace}/${targetRef.name}` } : [],
-      );
-    });
-  return { name: clusterName(backend), endpoints };
+  const slices = endpointSlices.filter(
+    ({ metadata }) => metadata.namespace === namespace && metadata.labels?.['kubernetes.io/service-name'] === name,
+  );
+  return { name: clusterName(backend), endpoints: serviceEndpoints(slices, backend.port) };
 }
 
 /** One cluster for each Service port that the routes may send requests to. */

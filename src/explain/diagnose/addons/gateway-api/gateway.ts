@@ -34,7 +34,7 @@ const fromCondition = (intro: string, { reason, message }: Condition, command: s
     command,
   );
 
-const describe = (gateway: Gateway) => `kubectl describe gtw ${argsOf(gateway)}`;
+const describeCommand = (gateway: Gateway) => `kubectl describe gtw ${argsOf(gateway)}`;
 
 async function listenerProblem(
   reader: ClusterReader,
@@ -45,7 +45,7 @@ async function listenerProblem(
   const fault = failed(conditions, 'Accepted') ?? failed(conditions, 'ResolvedRefs');
   if (!fault) return undefined;
   const references = tls?.certificateRefs ?? [];
-  const why = fromCondition(`The listener ${code(name)} is invalid`, fault, describe(gateway));
+  const why = fromCondition(`The listener ${code(name)} is invalid`, fault, describeCommand(gateway));
   if (fault.reason === 'RefNotPermitted') return (await missingGrant(reader, gateway, references)) ?? why;
   if (fault.reason !== 'InvalidCertificateRef') return why;
   for (const reference of references.filter(({ kind }) => kind === 'Secret')) {
@@ -67,7 +67,7 @@ export async function gatewayProblem(
   if (!isCurrent(gateway, conditions)) return notReconciled;
   const rejected = failed(conditions, 'Accepted');
   if (rejected && rejected.reason !== 'ListenersNotValid')
-    return fromCondition('It is not accepted', rejected, describe(gateway));
+    return fromCondition('It is not accepted', rejected, describeCommand(gateway));
   for (const listener of listeners) {
     const why = await listenerProblem(reader, gateway, listener);
     if (why) return why;
@@ -76,7 +76,7 @@ export async function gatewayProblem(
   if (!pending) return undefined;
   const [proxy] = ownedBy(await reader.list<Deployment>('Deployment', gateway.metadata.namespace), gateway);
   const down = proxy && (await unavailable(reader, proxy, 'Its proxy'));
-  const why = fromCondition('It is not programmed', pending, describe(gateway));
+  const why = fromCondition('It is not programmed', pending, describeCommand(gateway));
   return down ?? (['Pending', 'AddressNotAssigned'].includes(pending.reason) ? { ...why, state: 'waiting' } : why);
 }
 
