@@ -17,6 +17,7 @@ import {
   options,
   parentRef,
   type Rule,
+  subdomain,
   text,
 } from './common.ts';
 
@@ -66,7 +67,11 @@ const validation = s.object(
   {
     'hostname!': dnsName('The server name to request and verify.'),
     caCertificateRefs: list(8, s.object(localReference), 'The trusted CA certificates.'),
-    wellKnownCACertificates: text(253, 'A predefined set of CA certificates, such as System.', '^(System|.+/.+)$'),
+    wellKnownCACertificates: text(
+      253,
+      'A predefined set of CA certificates, such as System.',
+      `^(System|(${subdomain}/([A-Za-z0-9][-A-Za-z0-9_.]{0,61})?[A-Za-z0-9]))$`,
+    ),
     subjectAltNames: list(5, subjectAltName, 'The certificate must contain one of these names.'),
   },
   {
