@@ -112,7 +112,7 @@ export function gatewayStatus(resolved: ResolvedGateway, proxy: ProxyState, now:
 }
 
 /** A controller's decision on one of a route's parents. */
-export interface ParentDecision {
+interface ParentDecision {
   parentRef: ParentReference;
   rejected?: Problem;
 }
