@@ -60,8 +60,12 @@ test("the terminal's curl goes through that controller: rewrites, TLS and cookie
   await typed(`openssl req -x509 -nodes -newkey rsa:2048 -keyout tls.key -out tls.crt -subj /CN=safe.test
     kubectl -n shop create secret tls safe --key tls.key --cert tls.crt
     kubectl -n shop create ingress safe --rule='safe.test/old*=web:80,tls=safe' --annotation nginx.ingress.kubernetes.io/rewrite-target=/`);
-  await expect.poll(() => typed('curl -sk https://safe.test/old/door'), { timeout: 120_000 }).toBe('it answers\n');
+  await expect
+    .poll(() => typed('curl -s --cacert tls.crt https://safe.test/old/door'), { timeout: 120_000 })
+    .toBe('it answers\n');
   expect(await typed('curl -si safe.test/old')).toMatch(/ 308.*location: https:\/\/safe.test\/old/s);
+  expect(await typed('curl -s https://safe.test/old; echo $?; curl -s https://shop.test; echo $?')).toBe('60\n60\n');
+  expect(await typed('curl -sk https://shop.test')).toContain('it answers');
   await typed('curl -s -c jar -d name=Ann shop.test/cgi-bin/door');
   expect(await typed('curl -s -b jar shop.test/cgi-bin/door')).toContain('shop.test knows name=Ann');
 });
