@@ -23,7 +23,7 @@ async function blog() {
         ['set-cookie', 'a=1; HttpOnly'],
         ['set-cookie', 'b=2; Path=/cellar'],
       ]);
-      return new Response('', { headers: { [visitorHeader]: cookies } });
+      return new Response('', { headers: { [visitorHeader]: cookies, 'audit-id': '1' } });
     }
     asked.push(`${init?.method} ${below} ${init?.body ?? ''}`.trim());
     const to = { '/': '/login', '/send': 'http://10.96.0.9/done', '/again': '/again', '/keep': '/done' }[below];
@@ -69,6 +69,7 @@ test('a server is told the host, user and cookies that curl was given', async ()
     'authorization,Basic YTpi cookie,c=d host,blog.example',
   );
   expect(await run('curl -I 10.96.0.9/enter')).toContain('set-cookie: a=1; HttpOnly\r\nset-cookie: b=2');
+  expect(await run('curl -I 10.96.0.9/enter')).not.toMatch(/audit-id|drydock/);
   expect(await run('curl -c - 10.96.0.9/enter')).toContain('#HttpOnly_10.96.0.9\tFALSE\t/\tFALSE\t0\ta\t1\n');
   expect(await run('curl -c - 10.96.0.9/enter | curl -b - 10.96.0.9/who')).toBe('cookie,a=1 host,10.96.0.9');
 });

@@ -90,10 +90,15 @@ async function send(
   return { response, url };
 }
 
+const isAddedByProxy = (name: string, { headers }: Response): boolean =>
+  headers.has(visitorHeader) && [visitorHeader, 'audit-id'].includes(name);
+
 const headLines = (response: Response): string =>
   [
     `HTTP/1.1 ${response.status} ${response.statusText || statusText(response.status)}`,
-    ...[...response.headers].filter(([name]) => name !== visitorHeader).map(([name, value]) => `${name}: ${value}`),
+    ...[...response.headers]
+      .filter(([name]) => !isAddedByProxy(name, response))
+      .map(([name, value]) => `${name}: ${value}`),
     ...cookiesOf(response).map((cookie) => `set-cookie: ${cookie}`),
   ].join('\r\n');
 
