@@ -102,8 +102,11 @@ function diffKeyedLists(before: Obj[], after: Obj[], schema: SchemaNode, mergeKe
   const patch: Obj[] = [];
   const items = schema.items();
   const find = (list: Obj[], item: Obj) => list.find((each) => equal(each[mergeKey], item[mergeKey]));
+  // Items can share a merge key, as port 53 does for UDP and TCP. They are paired in order.
+  let unpaired = before;
   for (const item of after) {
-    const old = find(before, item);
+    const old = find(unpaired, item) ?? find(before, item);
+    unpaired = unpaired.filter((each) => each !== old);
     if (!old) {
       if (!options.ignoreChangesAndAdditions) patch.push(item);
       continue;
