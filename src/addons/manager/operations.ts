@@ -68,8 +68,15 @@ export async function listAddons(client: RestClient, of: readonly Addon[] = list
 
 /** Requests add-ons and their dependencies, and resolves with them all. One that is already enabled is repaired. */
 export async function enableAddons(client: RestClient, names: readonly string[]): Promise<Addon[]> {
-  const all = withDependencies(names.map((name) => findAddon(name).name));
-  await requestStates(client, () => Object.fromEntries(all.map(({ name }) => [name, { state: 'enabled' }])));
+  const named = names.map((name) => findAddon(name).name);
+  const all = withDependencies(named);
+  await requestStates(client, async (state) => {
+    const requests: Requests = {};
+    for (const addon of all)
+      if (named.includes(addon.name) || (await reportOf(client, state, addon)).status !== 'Ready')
+        requests[addon.name] = { state: 'enabled' };
+    return requests;
+  });
   return all;
 }
 

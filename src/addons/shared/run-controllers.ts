@@ -69,6 +69,9 @@ export const ownerKey =
     return [namespacedKey(of.namespaced ? metadata.namespace : undefined, owner.name)];
   };
 
+/** Longer than the control plane's, for fewer idle writes and to outlast a fast-forward on a busy machine. */
+const leaseTimes = { leaseDurationMs: 60_000, renewDeadlineMs: 40_000, retryPeriodMs: 5000 };
+
 const podTrace = (trace: Trace, pod: string): Trace => ({
   span: (parent) => trace.span(parent),
   wants: (gate) => trace.wants(gate),
@@ -178,7 +181,10 @@ export async function runControllers(
     log('info', `Attempting to acquire leader lease ${namespace}/${name}`);
     // A restarted container has the same identity, and so resumes at once.
     const identity = `${pod.name}_${pod.uid}`;
-    election = runLeaderElection({ env, client, namespace, name, identity, onStartedLeading: lead }, signal);
+    election = runLeaderElection(
+      { env, client, namespace, name, identity, ...leaseTimes, onStartedLeading: lead },
+      signal,
+    );
     await election;
   }
   void run().catch(fail);
