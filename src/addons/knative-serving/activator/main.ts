@@ -27,7 +27,8 @@ import { concurrencyReporter } from './concurrency-reporter.ts';
 import { RevisionBackends } from './revision-backends.ts';
 
 const quietPeriodMs = 5000;
-const reportTimeoutMs = 3000;
+/** Generous, because a timeout closes the connection, and a new one is slow to open on an overloaded node. */
+const reportTimeoutMs = 15_000;
 /** The gateway may learn of a new Revision before this pod does. */
 const cacheWaitMs = 2000;
 

@@ -16,7 +16,7 @@ import { ipsOf } from '../serverlessservice/endpoints.ts';
 import { Throttler } from './throttler.ts';
 
 const probeIntervalMs = 200;
-const connectTimeout = 5000;
+const connectTimeout = 10_000;
 
 interface Backend {
   ready: boolean;

@@ -7,7 +7,8 @@ import type { Clock } from '../../../env/clock.ts';
 import { messageOf } from '../../../lib/errors.ts';
 import type { Stat } from '../queue/protocol.ts';
 
-const reportLifetimeMs = 5000;
+/** Reports from an overloaded node can be many seconds late. */
+const reportLifetimeMs = 15_000;
 /** For pods whose requests all come through the activator. */
 const slowScrapeIntervalMs = 10_000;
 const maxActivators = 100;

@@ -17,7 +17,7 @@ import { kpaClass } from './config.ts';
 import { RevisionScaler } from './revision-scaler.ts';
 import type { ScaleTarget } from './scale-plan.ts';
 
-const scrapeTimeoutMs = 3000;
+const scrapeTimeoutMs = 10_000;
 const minActivators = 2;
 
 /** Returns the live scalers by "namespace/revision". */
