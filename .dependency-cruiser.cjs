@@ -14,8 +14,9 @@ const layers = [
   ['lib'],
 ];
 
-// Allowed imports within a layer: cri/v86 drives a machine, which is attached to the network.
-const exceptions = { cri: ['machine', 'network'], machine: ['network'] };
+// Allowed imports within a layer: cri/v86 drives a machine, which is attached to the network, and the trace
+// selects events by kind.
+const exceptions = { cri: ['machine', 'network'], machine: ['network'], trace: ['api'] };
 
 const rules = layers.flatMap((modules, index) =>
   modules.map((name) => {

@@ -2,6 +2,7 @@
 
 import type { Addon } from '../addon.ts';
 import { repositories, version } from './images.ts';
+import { kinds } from './kinds.ts';
 
 export const knativeServing: Addon = {
   name: 'knative-serving',
@@ -9,24 +10,7 @@ export const knativeServing: Addon = {
   description: 'Request-driven autoscaling and revisions, compatible with Knative Serving',
   aliases: ['knative'],
   dependencies: ['coredns'],
-  kinds: {
-    'serving.knative.dev': [
-      ['Service', 'services', 'kservice', 'ksvc'],
-      ['Configuration', 'configurations', 'config', 'cfg'],
-      ['Revision', 'revisions', 'rev'],
-      ['Route', 'routes', 'rt'],
-      ['DomainMapping', 'domainmappings', 'dm'],
-    ],
-    'autoscaling.internal.knative.dev': [
-      ['PodAutoscaler', 'podautoscalers', 'kpa', 'pa'],
-      ['Metric', 'metrics'],
-    ],
-    'networking.internal.knative.dev': [
-      ['ServerlessService', 'serverlessservices', 'sks'],
-      ['Ingress', 'ingresses', 'kingress', 'king'],
-      ['ClusterDomainClaim', 'clusterdomainclaims', 'cdc'],
-    ],
-  },
+  kinds,
   installUrls: ['knative/serving', '/net-kourier/'],
   manifests: async () => (await import('./manifests/index.ts')).manifests(),
   programs: {

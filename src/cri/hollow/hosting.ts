@@ -35,9 +35,6 @@ export interface Sandboxes {
   simulatesAt(ip: string, isNodeAddress: boolean): boolean;
 }
 
-/** Where a hollow node receives pod traffic from other nodes. The port is VXLAN's. */
-export const tunnelHost = (node: string) => `${node}:4789`;
-
 export interface Hosting extends HostingOptions {
   loaded?: HostedRuntime;
   load(): Promise<HostedRuntime>;

@@ -6,10 +6,11 @@ import type { Env } from '../../env/env.ts';
 import type { NodeOs } from '../node-os.ts';
 import type { ContainerRuntime } from '../runtime.ts';
 import { HollowFiles } from './files.ts';
-import { type HostingOptions, tunnelHost } from './hosting.ts';
+import type { HostingOptions } from './hosting.ts';
 import { type HollowImage, HollowImages } from './images.ts';
 import { type HollowCapacity, HollowOs } from './os.ts';
 import { HollowRuntime } from './runtime.ts';
+import { tunnelHost } from './tunnel-host.ts';
 import type { UnknownProgramPolicy } from './unknown-programs.ts';
 
 export interface HollowNodeOptions {

@@ -73,7 +73,7 @@ const parsers = {
 
 export type Config = { [Section in keyof typeof parsers]: ReturnType<(typeof parsers)[Section]> };
 
-export const defaultConfig = () =>
+const defaultConfig = () =>
   Object.fromEntries(Object.entries(parsers).map(([section, parse]) => [section, parse({})])) as Config;
 
 /** The section of the configuration that a ConfigMap sets, if any. Throws if its data is invalid. */

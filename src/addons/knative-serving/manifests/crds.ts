@@ -2,8 +2,8 @@
 
 import type { Resource } from '../../../client/index.ts';
 import { type Column, crdManifest, type Schema, schema } from '../../shared/crd.ts';
-import { knativeServing } from '../addon.ts';
 import * as api from '../api/resources.ts';
+import { kinds } from '../kinds.ts';
 import { intOrString, revisionSpec } from './revision-schema.ts';
 
 const { array, boolean, int32, int64, map, object, string } = schema;
@@ -94,7 +94,7 @@ function define(of: Resource, { description, spec, status, columns }: Kind) {
   const [area = ''] = of.group.split('.');
   return crdManifest(of, {
     schema: object({ 'spec!': spec, ...(status && { status: object({ ...commonStatus, ...status }) }) }, description),
-    shortNames: knativeServing.kinds?.[of.group]?.find(([kind]) => kind === of.kind)?.slice(2),
+    shortNames: kinds[of.group]?.find(([kind]) => kind === of.kind)?.slice(2),
     categories: area === 'serving' ? ['all', 'knative', area] : ['knative-internal', area],
     columns,
   });

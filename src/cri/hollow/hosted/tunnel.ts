@@ -7,7 +7,7 @@ import { onAbort } from '../../../lib/async/on-abort.ts';
 import { messageOf } from '../../../lib/errors.ts';
 import { channels, decodeFrames, encodeFrame } from '../../../lib/http/channel-stream.ts';
 import type { ConnectionInfo } from '../../hosted-container.ts';
-import { tunnelHost } from '../hosting.ts';
+import { tunnelHost } from '../tunnel-host.ts';
 import { type Socket, socketPair } from './socket.ts';
 
 export const noRoute = 'connect: no route to host';
