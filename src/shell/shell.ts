@@ -48,6 +48,7 @@ const all: Record<string, ShellCommand> = {
   why: async (args, run) => (await import('./commands/why.ts')).why(args, run),
   kubectl,
   k: kubectl,
+  kn,
   minikube,
   bash: script,
   sh: script,
@@ -56,7 +57,17 @@ const all: Record<string, ShellCommand> = {
   which: (args, run) => where('which', args, run),
 };
 
-async function kubectl(args: string[], run: CommandContext): Promise<number> {
+function kubectl(args: string[], run: CommandContext): Promise<number> {
+  return runClient(run, (io) => runKubectl(args, io));
+}
+
+async function kn(args: string[], run: CommandContext): Promise<number> {
+  const { runKn } = await loadModule(() => import('./commands/kn/kn.ts'));
+  return runClient(run, (io) => runKn(args, io, run));
+}
+
+/** Runs an API client with the shell's streams, working directory and KUBECONFIG. */
+async function runClient(run: CommandContext, client: (io: KubectlIo) => Promise<number>): Promise<number> {
   const { io, state } = run;
   const lent = run.input.lend();
   const keys = run.input.terminal ? io.tty : undefined;
@@ -84,7 +95,7 @@ async function kubectl(args: string[], run: CommandContext): Promise<number> {
     signal: run.signal,
   };
   try {
-    const code = await runKubectl(args, own);
+    const code = await client(own);
     return run.signal?.aborted && code === 0 ? 130 : code;
   } finally {
     lent.end();
