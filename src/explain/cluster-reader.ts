@@ -39,6 +39,8 @@ export interface ClusterReader {
   /** Evidence from the node's kernel; undefined unless the pod is on one of the page's Linux nodes and that responds. */
   inspect(pod: Pod): Promise<PodInspection | undefined>;
   connections(pod: Pod): Promise<ConnectionAttempt[] | undefined>;
+  /** The response to an API server path that is proxied to the pod; undefined if the request fails. */
+  readProxied(path: string, pod: Pod): Promise<string | undefined>;
 }
 
 type Fetch = (path: string, init?: RequestInit) => Promise<Response>;
@@ -138,6 +140,7 @@ export function createClusterReader({
         .map((line) => line.trim().slice(0, 400))
         .filter(Boolean);
     },
+    readProxied: async (path, pod) => readOnce(path, pod),
     inspect: (pod) => inspect(pod),
     connections: (pod) => inspect(pod, '/connections'),
   };

@@ -47,6 +47,10 @@ export async function runKubectl(args: string | string[], io: KubectlIo): Promis
     const { text, exitCode } = renderError(error);
     io.stderr(text);
     await suggestAddons(words, text, io);
+    if (text.includes('autoscaling annotations must be put under'))
+      io.hint?.(
+        'Knative scales each Revision separately, so the annotation belongs in the template. Move it there, or run: kn service update NAME --annotation-revision KEY=VALUE',
+      );
     const manifests = io.hint ? manifestsRead(io) : [];
     if (manifests.length > 0)
       for (const hint of (await import('./advice/hints.ts')).hintsFor(manifests, error)) io.hint?.(hint);

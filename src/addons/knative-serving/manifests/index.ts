@@ -105,6 +105,7 @@ function kourier(): Manifest[] {
     configServer: serviceHost(controller, namespace),
     configName: name,
   });
+  container.ports?.push(...Object.entries(ports).map(([name, containerPort]) => ({ name, containerPort })));
   return [
     ...component({
       name: controller,

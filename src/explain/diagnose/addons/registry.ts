@@ -22,6 +22,10 @@ export interface AddonDiagnoses {
 
 /** By the add-on's name. */
 const registry: Readonly<Record<string, { groups: readonly string[]; load(): Promise<AddonDiagnoses> }>> = {
+  'knative-serving': {
+    groups: ['serving.knative.dev'],
+    load: async () => (await import('./knative-serving/index.ts')).diagnoses,
+  },
   'gateway-api': {
     groups: ['gateway.networking.k8s.io'],
     load: async () => (await import('./gateway-api/index.ts')).diagnoses,

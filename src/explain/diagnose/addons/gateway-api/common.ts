@@ -5,13 +5,11 @@ import { isPermitted } from '../../../../addons/gateway-api/model/references.ts'
 import { className, componentName, controllerName, systemNamespace } from '../../../../addons/gateway-api/names.ts';
 import type { Condition, Deployment } from '../../../../api/generated/types.ts';
 import { findCondition } from '../../../../client/conditions.ts';
-import { argsOf, type ClusterReader, find, type KubeObject, keyOf } from '../../../cluster-reader.ts';
-import { code, type Explanation, finding, shellQuote, stuckOn } from '../../../explanation.ts';
-import { explainDeployment } from '../../workloads/workload.ts';
+import { type ClusterReader, find, type KubeObject } from '../../../cluster-reader.ts';
+import { code, type Explanation, shellQuote } from '../../../explanation.ts';
+import { stuck, unavailable } from '../common.ts';
 
 export const qualified = (kind: string): string => `${kind}.${group}`;
-
-export const stuck = (...parts: Parameters<typeof finding>): Explanation => stuckOn(finding(...parts));
 
 export const failed = (conditions: readonly Condition[] | undefined, type: string): Condition | undefined =>
   conditions?.find((each) => each.type === type && each.status === 'False');
@@ -19,35 +17,8 @@ export const failed = (conditions: readonly Condition[] | undefined, type: strin
 export const isCurrent = (object: KubeObject, conditions: readonly Condition[] | undefined): boolean =>
   findCondition(conditions, 'Accepted')?.observedGeneration === object.metadata.generation;
 
-/** Presents the diagnosis of a dependency as the cause. */
-export const causedBy = (intro: string, dependency: KubeObject, why: Explanation): Explanation => ({
-  ...why,
-  sentence: `${intro} ${why.sentence}`,
-  about: why.about ?? keyOf(dependency),
-});
-
 const pipeToKubectl = (verb: string, manifest: object) =>
   `echo ${shellQuote(JSON.stringify(manifest))} | kubectl ${verb} -f -`;
-
-/** Why a Deployment has no available pod, if it has none. */
-export async function unavailable(
-  reader: ClusterReader,
-  deployment: Deployment,
-  role: string,
-): Promise<Explanation | undefined> {
-  if (deployment.spec?.replicas === 0)
-    return {
-      ...stuck(
-        `${role} is scaled to zero replicas.`,
-        'Scale it up.',
-        `kubectl scale deployment ${argsOf(deployment)} --replicas=1`,
-      ),
-      about: keyOf(deployment),
-    };
-  if (deployment.status?.availableReplicas) return undefined;
-  const why = await explainDeployment(reader, deployment);
-  return why.state === 'ok' ? undefined : causedBy(`${role} is not ready.`, deployment, why);
-}
 
 async function controllerProblem(reader: ClusterReader): Promise<Explanation | undefined> {
   const deployment = await find<Deployment>(reader, {

@@ -5,16 +5,8 @@ import { namespaceOf } from '../../../../addons/gateway-api/model/references.ts'
 import type { Condition, Deployment } from '../../../../api/generated/types.ts';
 import { argsOf, type ClusterReader, find, ownedBy } from '../../../cluster-reader.ts';
 import { code, type Explanation, formatList, pluralize, sentence, shellQuote } from '../../../explanation.ts';
-import {
-  classProblem,
-  failed,
-  isCurrent,
-  missingGrant,
-  notReconciled,
-  qualified,
-  stuck,
-  unavailable,
-} from './common.ts';
+import { stuck, unavailable } from '../common.ts';
+import { classProblem, failed, isCurrent, missingGrant, notReconciled, qualified } from './common.ts';
 
 const adviceByReason: Readonly<Record<string, string>> = {
   ProtocolConflict: 'Give each protocol its own port.',

@@ -26,7 +26,8 @@ import {
   shellQuote,
 } from '../../../explanation.ts';
 import { explainBackend } from '../../network/service.ts';
-import { causedBy, classProblem, failed, isCurrent, missingGrant, notReconciled, qualified, stuck } from './common.ts';
+import { causedBy, stuck } from '../common.ts';
+import { classProblem, failed, isCurrent, missingGrant, notReconciled, qualified } from './common.ts';
 import { gatewayProblem } from './gateway.ts';
 
 const patch = (target: string, path: string, value: string) =>

@@ -1,0 +1,24 @@
+// Runs the page's diagnoses against a test cluster.
+
+import { createClusterReader, type KubeObject, keyOf } from '../../../src/explain/cluster-reader.ts';
+import { explain } from '../../../src/explain/diagnose/diagnose.ts';
+import { findStuck } from '../../../src/explain/diagnose/stuck.ts';
+import type { AddonCluster } from '../support/index.ts';
+
+const readerOf = (c: AddonCluster) =>
+  createClusterReader({ fetch: (path, init) => c.cluster.fetch(path, init), now: c.now() });
+
+/** `target`: the arguments of `kubectl get`. */
+export const why = async (c: AddonCluster, target: string) =>
+  c.run(explain(readerOf(c), keyOf(await c.get<KubeObject>(target))));
+
+export const banner = (c: AddonCluster) => c.run(findStuck(readerOf(c), () => true));
+
+/** The banner, and every diagnosis outside kube-system that is not plainly healthy. */
+export async function alarms(c: AddonCluster): Promise<unknown[]> {
+  const { items } = await c.get<{ items: KubeObject[] }>('ksvc,cfg,rt,rev,kpa,sks,deploy,rs,svc,pods -A');
+  const reader = readerOf(c);
+  const keys = items.map(keyOf).filter(({ namespace }) => namespace !== 'kube-system');
+  const results = await c.run(Promise.all(keys.map(async (key) => ({ key, ...(await explain(reader, key)) }))));
+  return [await banner(c), ...results.filter(({ state, warning }) => state !== 'ok' || warning)].filter(Boolean);
+}
