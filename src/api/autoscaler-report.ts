@@ -51,6 +51,8 @@ export interface AutoscalerReport {
   mode: 'Proxy' | 'Serve';
   /** "34 concurrent requests / target 7 = 5 pods". Absent without metrics. */
   arithmetic?: string;
+  /** Why the desired pods differ from that result: "max-scale is 3". */
+  adjustment?: string;
   /** Absent at zero pods. */
   blocker?: ScaleDownBlocker;
   /** The latest 300 decisions, oldest first. Lost when the autoscaler restarts. */

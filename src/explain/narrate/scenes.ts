@@ -2,6 +2,7 @@
 // Simultaneous changes to many pods form one scene and later repetitions form a final one, so a rollout of thirty pods
 // reads like one of three.
 
+import { isSystemNamespace } from '../../api/system-namespaces.ts';
 import { isYours, type TraceEvent } from '../../trace/event.ts';
 import type { TraceLog } from '../../trace/log.ts';
 import { formatList } from '../explanation.ts';
@@ -109,7 +110,7 @@ function same(actions: readonly SceneAction[], before: SceneAction | undefined, 
 /** Whether a user who watches from outside would call it a step. */
 function isScene(event: TraceEvent): boolean {
   const { gate, will = 'nothing', subject, saw } = event;
-  if (subject?.namespace?.startsWith('kube-') || subject?.kind === 'Lease') return false;
+  if (isSystemNamespace(subject?.namespace) || subject?.kind === 'Lease') return false;
   // what every namespace and node is given at first
   if (
     gate === 'reconcile' &&

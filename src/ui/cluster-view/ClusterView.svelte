@@ -1,8 +1,10 @@
 <!-- The live diagram of the cluster. -->
 <script lang="ts">
+  import { addonNamespaces } from '../../api/system-namespaces.ts';
   import { isolatedPairs } from '../../explain/diagnose/network/isolation.ts';
   import { readStored, writeStored } from '../state/local-storage.ts';
   import { useWorkspace } from '../state/workspace.svelte.ts';
+  import type { AddonObjects } from './addon-objects.svelte.ts';
   import { createPodAnimation } from './animation.ts';
   import ControlPlane from './ControlPlane.svelte';
   import { Geometry } from './geometry.svelte.ts';
@@ -44,7 +46,20 @@
     ReplicaSet: page.replicaSets.all,
     Namespace: page.namespaces.all,
   } as ViewObjects);
-  const { services, resourceGroups } = $derived(groupResources(objects, (namespace) => page.inNamespace(namespace)));
+  const { services, resourceGroups: builtInGroups } = $derived(groupResources(objects, (namespace) => page.inNamespace(namespace)));
+
+  const hasAddons = $derived(addonNamespaces.some((name) => page.namespaces.now.has(name)));
+  let addonObjects = $state.raw<AddonObjects | undefined>();
+  $effect(() => {
+    if (!hasAddons) return;
+    const watching = import('./addon-objects.svelte.ts').then(({ watchAddonObjects }) => (addonObjects = watchAddonObjects(page)));
+    return () =>
+      void watching.then(({ stop }) => {
+        addonObjects = undefined;
+        stop();
+      });
+  });
+  const resourceGroups = $derived(builtInGroups.map((group) => ({ ...group, chips: [...(addonObjects?.chips(group.title, pods) ?? []), ...group.chips] })));
 
   let text = $state('');
   const search = $derived(searchFor(text));
@@ -107,7 +122,7 @@
 
   const leader = $derived(page.etcdLeader);
   $effect(() => {
-    void [places, resourceGroups, page.selection, page.faults.faulty, leader, zoom, asText];
+    void [places, resourceGroups, page.selection, page.faults.faulty, leader, zoom, asText, page.showsChart];
     geometry.settle();
   });
 
@@ -117,9 +132,13 @@
 
 <Toolbar bind:asText={() => asText, showAsText} bind:text found={search && (foundPods?.length ?? 0) + (foundChips?.length ?? 0)} {zoom} onzoom={setZoom} onfirst={selectFirst} />
 
-{#if asText}{#await import('./TextView.svelte') then { default: TextView }}<TextView {places} {resourceGroups} />{/await}{/if}
+{#if page.showsChart}
+  {#await import('../autoscaling/AutoscalingChart.svelte') then { default: AutoscalingChart }}{#key page.cluster}<AutoscalingChart {asText} />{/key}{/await}
+{:else if asText}
+  {#await import('./TextView.svelte') then { default: TextView }}<TextView {places} {resourceGroups} />{/await}
+{/if}
 <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
-<div class="canvas scroll" hidden={asText} tabindex="-1" onwheel={wheel}>
+<div class="canvas scroll" hidden={asText || page.showsChart} tabindex="-1" onwheel={wheel}>
   <div class="drawing" style:--zoom={zoom} {@attach geometry.root}>
     <Links {geometry} services={threaded} {apart} {focus} />
     {#if page.processes.length === 0 && !(layout.window && page.serving)}

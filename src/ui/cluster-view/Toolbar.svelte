@@ -27,9 +27,14 @@
   }
 </script>
 
-<div class="tools sized">
+<div class="tools sized" class:charting={page.showsChart}>
   <h2>Cluster</h2>
   <button type="button" class="icon-btn" aria-label="Show as text" title="Show as text" aria-pressed={asText} onclick={() => (asText = !asText)}><Icon name="timeline" size={14} /></button>
+  {#if page.hasChart}
+    <button type="button" class="btn chart" aria-label="Autoscaling" title={page.showsChart ? 'Back to the diagram' : 'Chart the requests and pods of Knative Services'} aria-pressed={page.showsChart} onclick={() => (page.layout.chartOpen = !page.showsChart)}>
+      <Icon name="chart" size={14} /><span>Autoscaling</span>
+    </button>
+  {/if}
   <ul class="legend" aria-label="Pod status colours">
     <li class="waiting">pending</li>
     <li class="working">starting</li>
@@ -84,6 +89,7 @@
   }
 
   .icon-btn,
+  .chart,
   .break {
     flex: none;
   }
@@ -182,7 +188,16 @@
     height: 26px;
   }
 
+  .charting :is(.legend, .search, .zoom) {
+    display: none;
+  }
+
+  .charting .chart {
+    margin-right: auto;
+  }
+
   @container (max-width: 1100px) {
+    .chart + .legend,
     .label {
       display: none;
     }
@@ -214,6 +229,7 @@
     }
 
     h2,
+    .chart span,
     .tools :global(.nodes svg),
     .zoom {
       display: none;
@@ -231,6 +247,7 @@
 
     .search input,
     .break,
+    .chart,
     .tools :global(.nodes),
     select {
       height: 40px;

@@ -14,7 +14,7 @@
   });
 </script>
 
-<li class="family {familyOf(event.component)}">
+<li class="family {familyOf(event)}">
   <button type="button" onclick={onopen} title="Open in the timeline">{text}</button>
 </li>
 

@@ -1,5 +1,6 @@
 <!-- An object: summary, YAML, events, causes, logs, and what can be done to it. -->
 <script lang="ts">
+  import type { KnativeService } from '../../addons/knative-serving/api/types.ts';
   import type { Pod, Service } from '../../api/generated/types.ts';
   import { qualifiedKind } from '../../api/qualified-kind.ts';
   import { messageOf } from '../../lib/errors.ts';
@@ -93,6 +94,15 @@
     page.openTerminal({ kind: 'exec', namespace: namespace ?? 'default', pod: name });
   }
 
+  const revision = $derived(
+    kind === 'Revision.serving.knative.dev' ? name : kind === 'Service.serving.knative.dev' ? (object as KnativeService | undefined)?.status?.latestReadyRevisionName : undefined,
+  );
+
+  function showChart() {
+    page.layout.showChart(`${namespace}/${revision}`);
+    if (page.layout.narrow) page.select(undefined);
+  }
+
   function preview(service: Service) {
     const port = service.spec?.ports?.[0];
     if (!port) return;
@@ -109,6 +119,9 @@
       {/if}
       {#if kind === 'Service'}
         <button type="button" class="btn" onclick={() => preview(object as Service)}><Icon name="globe" size={14} />Open</button>
+      {/if}
+      {#if revision && page.hasChart}
+        <button type="button" class="btn" onclick={showChart}><Icon name="chart" size={14} />Autoscaling chart</button>
       {/if}
       {#if scalable}
         <span class="scale">

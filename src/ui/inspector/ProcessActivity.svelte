@@ -38,7 +38,7 @@
   <ol>
     {#each actions as action (action.seq)}
       {@const event = action.events.at(-1) as TraceEvent}
-      <li class="family {familyOf(event.component)}"><button type="button" title="Open in the timeline" onclick={() => open(event)}>{withDisplayNames(describeAction(action, page.timeline.log))}</button></li>
+      <li class="family {familyOf(event)}"><button type="button" title="Open in the timeline" onclick={() => open(event)}>{withDisplayNames(describeAction(action, page.timeline.log))}</button></li>
     {/each}
   </ol>
 {:else}

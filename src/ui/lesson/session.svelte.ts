@@ -17,7 +17,7 @@ import type { Workspace } from '../state/workspace.svelte.ts';
 import type { LessonCatalog, LessonRun, LessonView, RunHost } from './catalog.ts';
 import { keysFor } from './commands.ts';
 import { LessonImports } from './lesson-imports.svelte.ts';
-import { isSpoiler, needsOf } from './steps.ts';
+import { chartLink, firstShowLink, isSpoiler, needsOf } from './steps.ts';
 
 /** A typed URL may not be valid percent-encoding. */
 function decoded(text: string): string {
@@ -254,6 +254,7 @@ export class LessonSession {
       view.startFiles.map(({ name }) => name),
     );
     if (file) this.#openFile(file);
+    this.#page.layout.chartOpen = firstShowLink(step) === chartLink;
     this.#page.layout.arrange(panes);
   }
 
@@ -263,7 +264,7 @@ export class LessonSession {
     this.#page.highlightedField = path ? { file, path } : undefined;
   }
 
-  /** Follows a link to a file, an object, a process or the timeline. */
+  /** Follows a link to a file, an object, a process, the autoscaling chart or the timeline. */
   go(to: string): void {
     const page = this.#page;
     const [, scheme, rest = ''] = /^(show|timeline):(.+)$/.exec(to) ?? [];
@@ -271,7 +272,11 @@ export class LessonSession {
       page.timeline.answered();
       page.timeline.text = rest;
       page.layout.showBottomPanel('timeline');
+    } else if (to === chartLink) {
+      page.select(undefined);
+      page.layout.showChart();
     } else if (scheme === 'show') {
+      page.layout.chartOpen = false;
       const [kind = '', name] = rest.split('/');
       page.layout.show('picture');
       if (name) page.selectObject(kind, kind === 'Node' ? undefined : 'default', name);

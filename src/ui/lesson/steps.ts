@@ -23,10 +23,17 @@ function paneFor(link: string | undefined): NeededPane {
   return link.startsWith('timeline:') ? 'timeline' : 'editor';
 }
 
+export const chartLink = 'show:autoscaling';
+
+const htmlOf = ({ blocks, tasks }: StepView): string =>
+  [...blocks.map((block) => ('html' in block ? block.html : '')), ...tasks.map(({ title }) => title)].join('');
+
+/** The step's first link into the cluster view. */
+export const firstShowLink = (step: StepView): string | undefined => /data-go="(show:[^"]+)"/.exec(htmlOf(step))?.[1];
+
 /** The panes that a step uses, in order of first use, and the file (or "file#field") to open for it. */
 export function needsOf(step: StepView, files: readonly string[]): { panes: NeededPane[]; file: string | undefined } {
-  const text = step.blocks.map((block) => ('html' in block ? block.html : ''));
-  const html = [...text, ...step.tasks.map(({ title }) => title)].join('');
+  const html = htmlOf(step);
   const links = [...html.matchAll(/data-go="([^"]+)"|data-run="/g)].map(([, link]) => link?.replaceAll('&quot;', '"'));
   const panes = new Set(links.map(paneFor));
   const named = files.filter((name) => html.includes(name)).sort((a, b) => html.indexOf(a) - html.indexOf(b));

@@ -2,6 +2,7 @@
      Otherwise, in a lesson or with reduced motion, it is offered in place of `children`. -->
 <script lang="ts">
   import type { Snippet } from 'svelte';
+  import { isSystemNamespace } from '../../api/system-namespaces.ts';
   import { viewPod } from '../state/kube.ts';
   import { later } from '../state/page-time.ts';
   import { useWorkspace } from '../state/workspace.svelte.ts';
@@ -14,7 +15,7 @@
 
   const first = $derived(rewind.marks.find(({ kind, text, time }) => kind === 'you' && text.startsWith('You created ') && time >= rewind.told));
   // Wait until its pods are running.
-  const tones = $derived(page.pods.allNow.filter((pod) => !pod.metadata.namespace?.startsWith('kube-')).map((pod) => viewPod(pod).tone));
+  const tones = $derived(page.pods.allNow.filter((pod) => !isSystemNamespace(pod.metadata.namespace)).map((pod) => viewPod(pod).tone));
   const due = $derived(first !== undefined && page.timeNow - first.time < 5 * 60_000 && tones.includes('ready') && !replay.offered && !page.past);
   const settled = $derived(due && tones.every((tone) => tone === 'ready'));
   /** Cluster ms of the user's last key or click, if that was in the editor, as Apply is. */

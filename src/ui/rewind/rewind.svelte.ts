@@ -3,6 +3,7 @@
 // the latest position is loaded.
 
 import { untrack } from 'svelte';
+import { isSystemNamespace } from '../../api/system-namespaces.ts';
 import { fetchAt } from '../../client/at-revision.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { messageOf } from '../../lib/errors.ts';
@@ -113,7 +114,7 @@ export class Rewind {
       const about = event.involvedObject;
       const time = Date.parse(event.firstTimestamp ?? event.eventTime ?? event.metadata.creationTimestamp ?? '');
       this.#warned.add(uid);
-      if (before.has(uid) || Number.isNaN(time) || namespace.startsWith('kube-')) continue;
+      if (before.has(uid) || Number.isNaN(time) || isSystemNamespace(namespace)) continue;
       const text = `${about.kind} ${about.name}: ${event.reason}`;
       // recorded in an earlier visit
       if (this.history.marks.some((mark) => mark.time === time && mark.text === text)) continue;

@@ -5,6 +5,7 @@
 
 import type { Node, Pod } from '../../api/generated/types.ts';
 import { isReady } from '../../api/readiness.ts';
+import { isSystemNamespace } from '../../api/system-namespaces.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import type { Action, FaultState, RecipeSteps } from '../../cluster/persistence/sandbox-recipe.ts';
 import type { KubectlIo } from '../../kubectl/io.ts';
@@ -25,7 +26,7 @@ const [starting, needed, hearing, evicting] = [120_000, 45_000, 2000, 420_000];
 const headStart = 10_000;
 
 export const readyPods = (pods: readonly Pod[]): number =>
-  pods.filter((pod) => isReady(pod) && !pod.metadata.deletionTimestamp && !pod.metadata.namespace?.startsWith('kube-'))
+  pods.filter((pod) => isReady(pod) && !pod.metadata.deletionTimestamp && !isSystemNamespace(pod.metadata.namespace))
     .length;
 
 /** The beginning of a recipe and its actions, as one list. */

@@ -82,6 +82,10 @@ export class Layout {
   /** A height set with the splitter overrides `lessonPanelShares` until the lesson is closed. */
   #draggedShare = $state<number | undefined>();
   previewTarget = $state.raw<PreviewTarget | undefined>();
+  /** The autoscaling chart replaces the cluster diagram. */
+  chartOpen = $state(false);
+  /** "namespace/name", or '' for the busiest Revision. */
+  chartRevision = $state('');
   /** Incremented to focus the terminal. */
   terminalFocus = $state(0);
   /** Incremented to focus the editor. */
@@ -153,6 +157,12 @@ export class Layout {
     if (this.maximised !== (isTab(view) ? 'panel' : view)) this.maximised = undefined;
     if (this.narrow) this.pane = view === 'inspector' ? 'picture' : view === 'preview' ? 'terminal' : view;
     if (view !== 'lesson') this.#raise(view);
+  }
+
+  showChart(revision = ''): void {
+    this.chartOpen = true;
+    this.chartRevision = revision;
+    this.show('picture');
   }
 
   showBottomPanel(tab: BottomPanelTab): void {

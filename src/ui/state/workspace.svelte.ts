@@ -15,6 +15,7 @@ import type {
   ReplicaSet,
   Service,
 } from '../../api/generated/types.ts';
+import { isSystemNamespace } from '../../api/system-namespaces.ts';
 import type { Cluster, KubectlResult, ProcessStatus } from '../../cluster/cluster.ts';
 import type { KubectlIo, LocalPort } from '../../kubectl/io.ts';
 import { createKubeconfig, type KubeconfigStore } from '../../kubectl/kubeconfig.ts';
@@ -296,9 +297,18 @@ export class Workspace {
     return this.nodes.state === 'live' || this.nodes.state === 'broken';
   }
 
+  /** The autoscaling chart needs our own autoscaler, which a real cluster does not have. */
+  get hasChart(): boolean {
+    return !this.layout.window && this.namespaces.now.has('knative-serving');
+  }
+
+  get showsChart(): boolean {
+    return this.layout.chartOpen && this.hasChart;
+  }
+
   inNamespace(namespace: string | undefined): boolean {
     if (this.namespace === '*') return true;
-    return this.namespace ? namespace === this.namespace : !namespace?.startsWith('kube-');
+    return this.namespace ? namespace === this.namespace : !isSystemNamespace(namespace);
   }
 
   choose(namespace: string): void {

@@ -44,10 +44,10 @@
   const outside = $derived((event.causes ?? []).flatMap((cause) => ('reason' in cause ? [cause.reason] : [])));
 </script>
 
-<div class="event family {familyOf(event.component)}" class:open class:chain class:last class:yours data-seq={event.seq}>
+<div class="event family {familyOf(event)}" class:open class:chain class:last class:yours data-seq={event.seq}>
   <button type="button" class="line" aria-expanded={open} onclick={ontoggle}>
     <span class="time mono" title="{clock} UTC, cluster time">{began === undefined ? clock.slice(0, 8) : sinceOf(event.time - began)}</span>
-    <i title={event.component}></i>
+    <i title={event.pod ?? event.component}></i>
     <span class="what">{text}{#if times > 1}{' '}<em>{times} times</em>{/if}</span>
   </button>
   <span class="ask">
@@ -80,7 +80,7 @@
           <h4>Because</h4>
           <ul>
             {#each because as [text, cause] (text)}
-              <li class="family {familyOf(cause.component)}"><i></i>{text}</li>
+              <li class="family {familyOf(cause)}"><i></i>{text}</li>
             {/each}
             {#each outside as reason (reason)}<li>{describeReason(reason)}</li>{/each}
           </ul>

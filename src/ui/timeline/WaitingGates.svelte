@@ -8,7 +8,7 @@
   import { readStored, writeStored } from '../state/local-storage.ts';
   import { useWorkspace } from '../state/workspace.svelte.ts';
   import BreakpointControls from './BreakpointControls.svelte';
-  import { familyOf, gateMeaning, shortName, withDisplayNames } from './components.ts';
+  import { familyOf, gateMeaning, sourceName, withDisplayNames } from './components.ts';
   import { dueFor } from './due.ts';
   import EventDetails from './EventDetails.svelte';
   import Predict from './Predict.svelte';
@@ -38,7 +38,7 @@
     const causes = page.cluster?.trace.causesOf(event) ?? [];
     const outside = (event.causes ?? []).flatMap((cause) => ('reason' in cause ? [cause.reason] : []));
     return [
-      ...causes.map((cause) => ({ key: String(cause.seq), family: familyOf(cause.component), what: withDisplayNames(narrate(cause, page.cluster?.trace)) })),
+      ...causes.map((cause) => ({ key: String(cause.seq), family: familyOf(cause), what: withDisplayNames(narrate(cause, page.cluster?.trace)) })),
       ...outside.map((reason) => ({ key: reason, family: 'other', what: describeReason(reason) })),
     ];
   }
@@ -79,13 +79,13 @@
   {/if}
   <ol>
     {#each hidden ? [] : waiting as gate, i (gate.id)}
-      <li class="family {familyOf(gate.event.component)}" class:next={i === 0}>
+      <li class="family {familyOf(gate.event)}" class:next={i === 0}>
         <button type="button" class="what" aria-expanded={current === gate.id} onclick={() => (opened = gate.id)}>
-          <span class="who"><i></i>{shortName(gate.event.component)}</span>
+          <span class="who"><i></i>{sourceName(gate.event)}</span>
           <span class="gate">{gate.event.gate}</span>
           <span class="will">{withDisplayNames(narrate(gate.event))}</span>
         </button>
-        <button type="button" class="btn" aria-label="Step: {shortName(gate.event.component)} {gate.event.gate}" onclick={() => page.cluster?.conductor.step(gate.id)}>
+        <button type="button" class="btn" aria-label="Step: {sourceName(gate.event)} {gate.event.gate}" onclick={() => page.cluster?.conductor.step(gate.id)}>
           Step
         </button>
         {#if current === gate.id}

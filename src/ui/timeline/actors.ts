@@ -14,8 +14,8 @@ export const actors = {
 
 export type Actor = keyof typeof actors;
 
-export function actorOf({ component, gate }: Pick<UnplacedEvent, 'component' | 'gate'>): Actor {
-  const family = familyOf(component);
-  if (gate === 'sync proxy') return 'proxy';
+export function actorOf(event: Pick<UnplacedEvent, 'component' | 'pod' | 'gate'>): Actor {
+  const family = familyOf(event);
+  if (event.gate === 'sync proxy') return 'proxy';
   return family === 'server' || family === 'loop' || family === 'scheduler' ? family : 'kubelet';
 }

@@ -4,8 +4,11 @@ import type { Gate } from '../../env/trace.ts';
 
 export type Family = 'store' | 'server' | 'loop' | 'scheduler' | 'node' | 'other';
 
-/** Which part of the cluster a process belongs to; with the class `family` it gives the colour `--family`. */
-export function familyOf(component: string): Family {
+type Source = { component: string; pod?: string | undefined };
+
+/** Which part of the cluster an event comes from; with the class `family` it gives the colour `--family`. */
+export function familyOf({ component, pod }: Source): Family {
+  if (pod) return 'loop';
   if (component.startsWith('etcd')) return 'store';
   if (component.startsWith('kube-apiserver')) return 'server';
   if (component.startsWith('kube-controller-manager')) return 'loop';
@@ -18,6 +21,9 @@ export function familyOf(component: string): Family {
 export function shortName(component: string): string {
   return component.replace('kube-controller-manager', 'manager').replace('kube-', '');
 }
+
+/** The pod of an add-on's controller, or else the process. */
+export const sourceName = ({ component, pod }: Source): string => pod?.split('/')[1] ?? shortName(component);
 
 /** A text with the names that the cluster view gives to processes: "manager-1" for "kube-controller-manager-1". */
 export const withDisplayNames = (text: string): string =>

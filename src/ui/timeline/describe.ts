@@ -1,5 +1,6 @@
 // Short descriptions of trace events, and their importance in the timeline.
 
+import { isSystemNamespace } from '../../api/system-namespaces.ts';
 import type { Json } from '../../env/env.ts';
 import { isPreemption } from '../../explain/narrate/narrate.ts';
 import { isYours, type TraceEvent, type UnplacedEvent } from '../../trace/event.ts';
@@ -24,7 +25,7 @@ export function weightOf(event: UnplacedEvent): Weight {
   const { namespace = '', name = '' } = event.subject ?? {};
   if (event.gate === 'reconcile' && /^(give|tell) Node /.test(event.will ?? '')) return 'own';
   if (event.will?.startsWith('delete all content of ')) return 'main';
-  return !isYours(event) && (namespace.startsWith('kube-') || (kind === 'Namespace' && name !== '')) ? 'own' : 'main';
+  return !isYours(event) && (isSystemNamespace(namespace) || (kind === 'Namespace' && name !== '')) ? 'own' : 'main';
 }
 
 function isDetail(event: UnplacedEvent): boolean {

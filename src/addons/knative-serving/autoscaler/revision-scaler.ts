@@ -56,7 +56,7 @@ export class RevisionScaler {
 
   report(since: number): AutoscalerReport {
     const { pa, settings } = this.#target;
-    const { mode, blocker } = this.#plan();
+    const { mode, adjustment, blocker } = this.#plan();
     return {
       namespace: pa.metadata.namespace ?? '',
       revision: pa.metadata.name,
@@ -64,6 +64,7 @@ export class RevisionScaler {
       metric: settings.metric === 'rps' ? 'rps' : 'concurrency',
       mode,
       arithmetic: this.decision?.arithmetic,
+      adjustment,
       blocker,
       history: this.#history.filter(({ time }) => time > since),
     };

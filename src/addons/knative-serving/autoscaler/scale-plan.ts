@@ -34,6 +34,7 @@ export interface ScalePlan {
   initialized: boolean;
   /** The arithmetic, and the rule that overrode it. */
   explanation: string;
+  adjustment?: string;
   blocker?: ScaleDownBlocker;
 }
 
@@ -107,6 +108,7 @@ export function planScale(
     mode: desired === 0 || proxy ? 'Proxy' : 'Serve',
     active: activeState(desired, enoughPods, timedOut),
     initialized: isInitialized(pa) || (enoughPods && !!sks?.status?.serviceName),
+    adjustment,
     explanation: [decision?.arithmetic, adjustment].filter(Boolean).join(', but ') || 'it is inactive',
     blocker,
   };
