@@ -1,0 +1,50 @@
+// What the sections of the add-on benchmark share.
+
+import { setTimeout as sleep } from 'node:timers/promises';
+import type {} from '../../../src/ui/automation.ts';
+import type { BareBrowser } from '../bare-browser.ts';
+
+interface Comparison {
+  name: string;
+  unit: string;
+  baseline: number;
+  measured: number;
+  /** The highest acceptable ratio. */
+  aim?: number;
+}
+
+export type Section = (page: BareBrowser) => Promise<Comparison[]>;
+
+/** Runs commands in the page's shell, and returns the output of the last. Throws if one fails. */
+export async function run(page: BareBrowser, ...commands: string[]): Promise<string> {
+  let output = '';
+  for (const command of commands) {
+    const { exitCode, stdout, stderr } = await page.evaluate((text) => window.drydock.shell(text), command);
+    if (exitCode !== 0) throw new Error(`${command}\n${stdout}${stderr}`);
+    output = stdout;
+  }
+  return output;
+}
+
+/** Repeats a command until it succeeds. */
+export async function until(page: BareBrowser, command: string): Promise<string> {
+  for (const deadline = Date.now() + 180_000; ; await sleep(500)) {
+    try {
+      return await run(page, command);
+    } catch (error) {
+      if (Date.now() > deadline) throw error;
+    }
+  }
+}
+
+export const apply = (page: BareBrowser, manifest: string) => run(page, `kubectl apply -f - <<'EOF'\n${manifest}\nEOF`);
+
+export const median = (values: number[]) => values.toSorted((a, b) => a - b)[values.length >> 1] ?? Number.NaN;
+
+/** The medians of two measurements, which alternate so that drift affects both. A warm-up round is discarded. */
+export async function alternate(rounds: number, baseline: () => Promise<number>, measured: () => Promise<number>) {
+  const pairs: [number, number][] = [];
+  for (let round = 0; round <= rounds; round++) pairs.push([await baseline(), await measured()]);
+  pairs.shift();
+  return { baseline: median(pairs.map(([first]) => first)), measured: median(pairs.map(([, second]) => second)) };
+}
