@@ -77,7 +77,7 @@ test('a Knative Service without pods can be selected, and leads to its chart', a
 
 test('the chart follows a burst from hey in the terminal', async () => {
   await page.locator('section.terminal:not(.hidden) textarea').focus();
-  await page.keyboard.insertText(`hey -z 5m -c 10 "${url}?sleep=1000"`);
+  await page.keyboard.type(`hey -z 5m -c 10 "${url}?sleep=1000"`);
   await page.keyboard.press('Enter');
   await expect(chart()).toContainText('Panic mode.');
   await expect(chart().getByRole('heading')).toHaveText(arithmetic);

@@ -2,6 +2,7 @@
 <script lang="ts">
   import { untrack } from 'svelte';
   import { type AutoscalerReport, autoscalerReportPath } from '../../api/autoscaler-report.ts';
+  import { later } from '../state/page-time.ts';
   import { useWorkspace } from '../state/workspace.svelte.ts';
   import { busiest, keyOf, mergeReports, nextSince, spansBetween } from './history.ts';
   import Plot from './Plot.svelte';
@@ -33,9 +34,11 @@
   async function poll() {
     if (polling || !page.cluster || document.hidden) return;
     polling = true;
+    const abort = new AbortController();
+    const cancelTimeout = later(timeoutMs, () => abort.abort());
     try {
       const path = autoscalerReportPath({ since: nextSince(all ?? []) });
-      const response = await page.cluster.fetch(path, { signal: AbortSignal.timeout(timeoutMs) });
+      const response = await page.cluster.fetch(path, { signal: abort.signal });
       if (!response.ok) throw new Error(await response.text());
       all = mergeReports(all ?? [], await response.json());
       followed = automatic && keyOf(automatic);
@@ -43,6 +46,7 @@
     } catch {
       unreachable = !page.stopped;
     } finally {
+      cancelTimeout();
       polling = false;
     }
   }

@@ -20,7 +20,7 @@
   /** In a narrow pane, each legend is below its panel instead of beside it. */
   const narrow = $derived(width < 42 * em);
   const left = $derived(3.8 * em);
-  const right = $derived(width - (narrow ? 1.2 : 17.5) * em);
+  const right = $derived(width - (narrow ? 1.2 : 18) * em);
   const top = $derived(1.5 * em);
   const gap = $derived((narrow ? 5.8 : 1.2) * em);
   const bottom = $derived(height - (narrow ? 5 : 1.6) * em);

@@ -32,7 +32,8 @@
 <div class="frame sized">
   <header>
     <div class="title">
-      <p class="label"><GlossaryText text={kind} all />{namespace ? ` in ${namespace}` : ''}</p>
+      <!-- The glossary would explain a Knative Service as a core one. -->
+      <p class="label">{#if kind.includes('.')}{kind}{:else}<GlossaryText text={kind} all />{/if}{namespace ? ` in ${namespace}` : ''}</p>
       <h2>{name}</h2>
     </div>
     <button type="button" class="icon-btn" aria-label="Close the inspector" title="Close (Esc)" onclick={() => page.select(undefined)}><Icon name="close" /></button>

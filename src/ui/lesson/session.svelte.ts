@@ -255,6 +255,7 @@ export class LessonSession {
     );
     if (file) this.#openFile(file);
     this.#page.layout.chartOpen = firstShowLink(step) === chartLink;
+    this.#page.layout.chartRevision = '';
     this.#page.layout.arrange(panes);
   }
 

@@ -3,15 +3,16 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { alternate, apply, run, type Section, until } from './section.ts';
 
-const manifest = (name: string, image: string, port: number) => `apiVersion: serving.knative.dev/v1
+const image = 'ghcr.io/knative/helloworld-go';
+const manifest = `apiVersion: serving.knative.dev/v1
 kind: Service
-metadata: {name: ${name}}
+metadata: {name: hello}
 spec:
   template:
     metadata:
       annotations: {autoscaling.knative.dev/window: 6s}
     spec:
-      containers: [{image: "${image}", ports: [{containerPort: ${port}}]}]`;
+      containers: [{image: ${image}}]`;
 
 export const coldStart: Section = async (page) => {
   await run(
@@ -19,25 +20,22 @@ export const coldStart: Section = async (page) => {
     'addons enable knative-serving',
     `kubectl patch cm config-autoscaler -n knative-serving -p '{"data":{"scale-to-zero-grace-period":"1s"}}'`,
   );
+  await apply(page, manifest);
+  await until(page, 'kubectl wait --for=condition=Ready ksvc/hello');
 
-  async function compare(name: string, image: string, port: number) {
-    await apply(page, manifest(name, image, port));
-    await until(page, `kubectl wait --for=condition=Ready ksvc/${name}`);
-    async function timeFromZero(...commands: string[]): Promise<number> {
-      await until(page, `kubectl wait --for=jsonpath='{.spec.replicas}'=0 deployment/${name}-00001-deployment`);
-      // Cuts short queue-proxy's drain period.
-      await run(page, 'kubectl delete pods --all --grace-period=1');
-      await sleep(1000);
-      const start = performance.now();
-      await run(page, ...commands);
-      return performance.now() - start;
-    }
-    const times = await alternate(
-      5,
-      () => timeFromZero(`kubectl run plain --image=${image}`, 'kubectl wait --for=condition=Ready pod/plain'),
-      () => timeFromZero(`curl -fsS http://${name}.default.127.0.0.1.sslip.io`),
-    );
-    return { name: `Cold start / plain pod, ${image}`, unit: 'ms', aim: 2, ...times };
+  async function timeFromZero(...commands: string[]): Promise<number> {
+    await until(page, "kubectl wait --for=jsonpath='{.spec.replicas}'=0 deployment/hello-00001-deployment");
+    // Cuts short queue-proxy's drain period.
+    await run(page, 'kubectl delete pods --all --grace-period=1');
+    await sleep(1000);
+    const start = performance.now();
+    await run(page, ...commands);
+    return performance.now() - start;
   }
-  return [await compare('hello', 'ghcr.io/knative/helloworld-go', 8080)];
+  const times = await alternate(
+    5,
+    () => timeFromZero(`kubectl run plain --image=${image}`, 'kubectl wait --for=condition=Ready pod/plain'),
+    () => timeFromZero('curl -fsS http://hello.default.127.0.0.1.sslip.io'),
+  );
+  return [{ name: 'Cold start / plain pod', unit: 'ms', aim: 2, ...times }];
 };
