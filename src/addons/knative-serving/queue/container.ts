@@ -49,6 +49,8 @@ export function queueProxyContainer(options: QueueProxyOptions): Container {
       { name: 'queue-port', containerPort: servingPort },
     ],
     readinessProbe: {
+      // A busy emulated node often misses the default of 1 s, which would take pods out of service under load.
+      timeoutSeconds: 10,
       ...Object.fromEntries(Object.entries(timing).filter(([, value]) => value)),
       httpGet: { path: '/', port: servingPort, httpHeaders: [{ name: probeHeader, value: 'queue' }] },
     },
