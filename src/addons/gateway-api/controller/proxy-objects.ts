@@ -41,7 +41,8 @@ export function proxyObjects(gateway: Gateway, ports: readonly number[]): ProxyO
     annotations: infrastructure?.annotations,
   };
   const metadata = { name, namespace: gateway.metadata.namespace, ...shared };
-  const container = proxyContainer({
+  // No ports are declared: listing the listeners would restart the proxy on each change, and a partial list misleads.
+  const { ports: _, ...container } = proxyContainer({
     name: 'proxy',
     image: `${proxyImage}:v${version}`,
     configServer: `${componentName}.${systemNamespace}.svc`,
