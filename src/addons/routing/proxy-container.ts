@@ -30,6 +30,7 @@ export function proxyContainer({ name, image, configServer, configName }: ProxyC
     ],
     // Probes are frequent only until the first configuration arrives.
     startupProbe: { httpGet, periodSeconds: 1, timeoutSeconds: 5, failureThreshold: 600 },
-    readinessProbe: { httpGet, periodSeconds: 10, timeoutSeconds: 5 },
+    // An overloaded node must not take the only proxy out of its Service.
+    readinessProbe: { httpGet, periodSeconds: 10, timeoutSeconds: 30 },
   };
 }

@@ -39,6 +39,10 @@ export async function serviceAt(reader: ClusterReader, caller: Pod, address: str
   );
 }
 
+/** Add-on proxies and the Knative autoscaler dial pods directly, so each scale-down leaves a stale IP in their record. */
+const watchesEndpoints = ({ metadata: { namespace = '', labels = {} } }: Pod) =>
+  ['knative-serving', 'kourier-system'].includes(namespace) || 'gateway.networking.k8s.io/gateway-name' in labels;
+
 /** Undefined if no obstacle is found. */
 export async function dialFault(
   reader: ClusterReader,
@@ -68,6 +72,7 @@ export async function dialFault(
   }
   // Node addresses and each node's bridge are part of the cluster too.
   if (!(await hasNoEgress(reader, caller)) || /^172\.18\.|^10\.244\.\d+\.1$|:/.test(address)) return undefined;
+  if (address.startsWith('10.') && watchesEndpoints(caller)) return undefined;
   return address.startsWith('10.')
     ? finding(
         `No pod or Service has the IP address ${address}.`,
