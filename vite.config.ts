@@ -4,6 +4,7 @@ import { svelte } from '@sveltejs/vite-plugin-svelte';
 import { playwright } from '@vitest/browser-playwright';
 import { defineConfig, type TestProjectInlineConfiguration } from 'vitest/config';
 import { chromiumArgs, chromiumPath } from './scripts/lib/browsers.ts';
+import { chunkFileNames } from './scripts/lib/chunk-names.ts';
 import { notices } from './scripts/lib/notices.mjs';
 import { offline } from './scripts/lib/offline.mjs';
 import { previewFrame } from './scripts/lib/preview-frame.mjs';
@@ -11,7 +12,9 @@ import { previewFrame } from './scripts/lib/preview-frame.mjs';
 const licences = notices();
 
 // browsers keep a script's text in each thread that runs it, at two bytes a character if a single one is beyond Latin-1
-const rolldownOptions = { output: { charset: 'ascii' as const } };
+const bundling = (prefix: string) => ({
+  output: { charset: 'ascii' as const, chunkFileNames: chunkFileNames(prefix) },
+});
 
 const nodeProject = (
   name: string,
@@ -41,7 +44,7 @@ export default defineConfig({
       { find: /^monaco-editor\/esm\/vs\/(.+)$/, replacement: 'monaco-editor/$1' },
     ],
   },
-  worker: { format: 'es', plugins: () => [licences.note], rolldownOptions },
+  worker: { format: 'es', plugins: () => [licences.note], rolldownOptions: bundling('worker-') },
   optimizeDeps: {
     // workers are not crawled from index.html: unlisted, the dev server and the browser tests reload in mid-run
     entries: [
@@ -52,7 +55,7 @@ export default defineConfig({
       'test/browser/**/*.test.ts',
     ],
   },
-  build: { target: 'es2023', sourcemap: false, chunkSizeWarningLimit: 4500, rolldownOptions },
+  build: { target: 'es2023', sourcemap: false, chunkSizeWarningLimit: 4500, rolldownOptions: bundling('') },
   test: {
     // a machine that runs everything at once may take long for anything
     expect: { poll: { timeout: 30_000 } },

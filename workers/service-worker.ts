@@ -16,16 +16,30 @@ const mark = 'whole';
 const unchanging = /^assets\/|^node\/.+\?/;
 const mayChange = new Set([...release.files, 'node/manifest.json', 'images/index.json']);
 
-async function fill(): Promise<void> {
+const isAddon = (path: string) => path.startsWith('assets/addon-');
+/** Set in a cache once an optional add-on was used. Until then, their code is not downloaded. */
+const addonsMark = 'addons';
+
+async function cacheFiles(files: string[]): Promise<void> {
   const cache = await caches.open(own);
   // one after another: a cluster is running meanwhile. What an installation that was cut short brought is here already
-  for (const file of release.files) {
+  for (const file of files) {
     if (await cache.match(file)) continue;
     const response = (unchanging.test(file) && (await caches.match(file))) || (await fetch(file));
     if (!response.ok) throw new Error(`${file}: ${response.status}`);
     await cache.put(file, response);
   }
-  await cache.put(mark, new Response());
+}
+
+async function cacheAddons(): Promise<void> {
+  await (await caches.open(own)).put(addonsMark, new Response());
+  await cacheFiles(release.files.filter(isAddon));
+}
+
+async function fill(): Promise<void> {
+  await cacheFiles(release.files.filter((file) => !isAddon(file)));
+  if (await caches.match(addonsMark)) await cacheAddons();
+  await (await caches.open(own)).put(mark, new Response());
   await worker.skipWaiting();
 }
 
@@ -66,9 +80,17 @@ function answer(request: Request): Promise<Response> | undefined {
   });
 }
 
+let cachingAddons: Promise<void> | undefined;
+
 worker.addEventListener('install', (event) => event.waitUntil(fill().catch(makeRoom)));
 worker.addEventListener('activate', (event) => event.waitUntil(takeOver()));
 worker.addEventListener('fetch', (event) => {
   const response = answer(event.request);
-  if (response) event.respondWith(response);
+  if (!response) return;
+  event.respondWith(response);
+  if (!isAddon(event.request.url.slice(worker.registration.scope.length))) return;
+  cachingAddons ??= cacheAddons().catch(() => {
+    cachingAddons = undefined;
+  });
+  event.waitUntil(cachingAddons);
 });

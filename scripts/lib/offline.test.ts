@@ -42,7 +42,11 @@ async function start(name: string, files: string[], at = origin) {
     ask: (path: string) =>
       new Promise<Response>((resolve) => {
         const request = { url: urlOf(path), method: 'GET', mode: 'cors' };
-        listeners.get('fetch')?.({ request, respondWith: (answer: Promise<Response>) => resolve(answer) });
+        listeners.get('fetch')?.({
+          request,
+          waitUntil() {},
+          respondWith: (answer: Promise<Response>) => resolve(answer),
+        });
       }),
   };
 }
@@ -97,4 +101,14 @@ test('where the storage does not answer the server does', async () => {
   expect(await (await ask('assets/1.js')).text()).toBe(`${origin}assets/1.js`);
   network = () => Promise.reject(new TypeError('offline'));
   await expect(ask('icon.svg')).rejects.toThrow('offline');
+});
+
+test('add-ons are cached after the first use of one, and then with each release', async () => {
+  const { storage, ask } = await release('one', ['assets/1.js', 'assets/addon-a.js', 'assets/addon-b.js']);
+  await ask('assets/1.js');
+  expect(await storage.match('assets/addon-b.js')).toBeUndefined();
+  await ask('assets/addon-a.js');
+  await expect.poll(() => storage.match('assets/addon-b.js')).toBeDefined();
+  await release('two', ['assets/addon-c.js']);
+  expect(await storage.match('assets/addon-c.js')).toBeDefined();
 });

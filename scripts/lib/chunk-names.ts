@@ -1,0 +1,10 @@
+// Names the build's chunks. workers/service-worker.ts caches "addon-" chunks only after one is used, and the prefix
+// "worker-" keeps a worker's copy of a library out of the page's budget in .size-limit.json.
+
+/** The code of optional add-ons, without their registry entries, which are always loaded. */
+const optional = /[\\/]addons[\\/](gateway-api|knative-serving|istio|routing)[\\/](?!(addon|images|kinds)\.ts)/;
+
+export const chunkFileNames =
+  (prefix: string) =>
+  ({ moduleIds }: { moduleIds: string[] }): string =>
+    `assets/${moduleIds.some((id) => optional.test(id)) ? 'addon-' : prefix}[name]-[hash].js`;
