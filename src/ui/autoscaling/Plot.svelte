@@ -22,7 +22,7 @@
   const left = $derived(3.8 * em);
   const right = $derived(width - (narrow ? 1.2 : 18) * em);
   const top = $derived(1.5 * em);
-  const gap = $derived((narrow ? 5.8 : 1.2) * em);
+  const gap = $derived(narrow ? 5.8 * em : Math.max(1.2 * em, height / 14));
   const bottom = $derived(height - (narrow ? 5 : 1.6) * em);
   const panelHeight = $derived(Math.max(em, (bottom - top - gap) / 2));
   const x = (time: number) => right - ((end - time) / (minutes * 60_000)) * (right - left);
@@ -44,11 +44,11 @@
   });
   const timeLabel = (seconds: number) => (seconds === 0 ? 'now' : minutes > 2 ? `−${seconds / 60} min` : `−${seconds} s`);
 
-  /** Pod counts change in steps; loads are interpolated. */
+  /** Pod counts change in steps; loads are interpolated, except across an idle period. */
   function points(run: readonly Span[], { field }: Series, y: (value: number) => number): string {
     const stepped = field === 'desired' || field === 'ready';
     return run
-      .flatMap(({ from, to, sample }, i) => (stepped || i === run.length - 1 ? [from, to] : [from]).map((time) => `${x(time)},${y(sample[field])}`))
+      .flatMap(({ from, to, sample }, i) => (stepped || sample.desired === 0 || i === run.length - 1 ? [from, to] : [from]).map((time) => `${x(time)},${y(sample[field])}`))
       .join(' ');
   }
 
@@ -122,6 +122,9 @@
 
   rect {
     fill: var(--waiting-soft);
+    fill-opacity: 0.5;
+    stroke: var(--waiting);
+    stroke-opacity: 0.4;
   }
 
   .panic-label {
