@@ -6,5 +6,8 @@ const optional = /[\\/]addons[\\/](gateway-api|knative-serving|istio|routing)[\\
 
 export const chunkFileNames =
   (prefix: string) =>
-  ({ moduleIds }: { moduleIds: string[] }): string =>
-    `assets/${moduleIds.some((id) => optional.test(id)) ? 'addon-' : prefix}[name]-[hash].js`;
+  ({ name, moduleIds }: { name: string; moduleIds: string[] }): string => {
+    if (moduleIds.some((id) => optional.test(id))) return 'assets/addon-[name]-[hash].js';
+    // A core module such as addon-state.ts must not be taken for an add-on's chunk.
+    return `assets/${prefix || (name.startsWith('addon') ? 'core-' : '')}[name]-[hash].js`;
+  };

@@ -9,7 +9,7 @@ export function isDecision({ gate, will, detail }: UnplacedEvent): boolean {
       return true;
     case 'reconcile':
     case 'sync pod':
-      return will !== undefined && will !== 'nothing';
+      return will !== undefined && will !== 'nothing' && will !== 'update status';
     case 'write':
       return (detail as { user?: string } | undefined)?.user === 'kubernetes-admin';
     default:

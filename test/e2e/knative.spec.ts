@@ -41,6 +41,7 @@ const scripts = new Set<string>();
 const shell = (line: string) => page.evaluate((text) => window.drydock.shell(text), line);
 const button = (name: string | RegExp) => page.getByRole('button', { name, exact: true });
 const inspector = () => page.getByRole('complementary', { name: 'Inspector' });
+const terminal = () => page.locator('section.terminal:not(.hidden) textarea');
 const chart = () => page.getByRole('region', { name: 'Autoscaling chart' });
 
 test.beforeAll(async ({ browser }) => {
@@ -60,6 +61,7 @@ test('the code of an add-on is loaded when it is enabled', async () => {
     return markers.filter((marker) => texts.some((text) => text.includes(marker)));
   };
   expect(await loaded()).toEqual([]);
+  expect([...scripts].filter((script) => script.includes('/assets/addon-'))).toEqual([]);
   await expect(button('Autoscaling')).toBeHidden();
   expect(await shell('addons enable gateway-api knative-serving')).toMatchObject({ exitCode: 0 });
   await expect.poll(loaded).toEqual(markers);
@@ -76,7 +78,7 @@ test('a Knative Service without pods can be selected, and leads to its chart', a
 });
 
 test('the chart follows a burst from hey in the terminal', async () => {
-  await page.locator('section.terminal:not(.hidden) textarea').focus();
+  await terminal().focus();
   await page.keyboard.type(`hey -z 5m -c 10 "${url}?sleep=1000"`);
   await page.keyboard.press('Enter');
   await expect(chart()).toContainText('Panic mode.');
@@ -84,7 +86,6 @@ test('the chart follows a burst from hey in the terminal', async () => {
   await expect(chart().getByRole('img', { name: /in flight: [1-9].*ready pods: [2-9]/ })).toBeInViewport({
     ratio: 0.95,
   });
-  await page.keyboard.press('Control+c');
   expect(await seriousProblems(page)).toEqual([]);
   await button('Show as text').click();
   await expect(chart().getByRole('cell', { name: 'panic', exact: true }).first()).toBeVisible();
@@ -97,17 +98,27 @@ test("stepping shows the autoscaler's pod and its arithmetic", async () => {
   await page.evaluate(
     () => void window.drydock.kubectl(`patch cm config-autoscaler -n knative-serving -p '{"data":{"max-scale":"1"}}'`),
   );
-  const next = page.getByRole('region', { name: 'Pending steps' }).getByRole('listitem');
-  const decision = next.filter({ hasText: 'max-scale is 1' });
-  await next.filter({ hasText: 'Your request' }).getByRole('button', { name: /^Step/ }).click();
-  // A reconcile that was already waiting must finish first.
-  await expect(async () => {
-    if ((await decision.count()) === 0) await button('Next n').click({ timeout: 1000 });
-    await expect(decision.first()).toBeVisible({ timeout: 1000 });
-  }).toPass({ timeout: 90_000 });
-  await expect(decision.first()).toContainText(arithmetic);
-  await expect(decision.first().getByRole('button', { name: /^Step: autoscaler-/ })).toBeVisible();
+  const decision = page
+    .getByRole('region', { name: 'Pending steps' })
+    .getByRole('listitem')
+    .filter({ hasText: 'max-scale is 1' });
+  // Steps by ID: a click on Next could release the decision just as it arrives.
+  await expect
+    .poll(async () => {
+      await page.evaluate(() => {
+        const conductor = window.drydock.cluster?.conductor;
+        for (const { id, event } of conductor?.state.waiting ?? [])
+          if (!JSON.stringify(event).includes('max-scale is 1')) conductor?.step(id);
+      });
+      return decision.count();
+    })
+    .toBe(1);
+  await expect(decision).toContainText(arithmetic);
+  await decision.getByRole('button', { name: /^Step: autoscaler-/ }).click();
+  await expect(button(/^deploy demo-00001-deployment \d\/1$/)).toBeVisible();
   await button('Resume the cluster').click();
+  await page.getByRole('tab', { name: 'Terminal' }).click();
+  await terminal().press('Control+c');
 });
 
 test('one click has a Gateway of class nginx served', async () => {

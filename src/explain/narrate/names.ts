@@ -1,5 +1,6 @@
 // Display names for users, controllers, objects and requests.
 
+import { qualifiedKind } from '../../api/qualified-kind.ts';
 import type { Json } from '../../env/env.ts';
 import type { ObjectReference } from '../../env/trace.ts';
 import type { UnplacedEvent } from '../../trace/event.ts';
@@ -16,7 +17,9 @@ export const withShortIds = (text: string): string => text.replace(/(-[0-9a-f]{8
 /** "Pod web-1", "Service kube-dns in kube-system". */
 export function objectOf(subject: ObjectReference | undefined): string {
   if (!subject) return '';
-  const { kind, namespace } = subject;
+  const { namespace } = subject;
+  const isAmbiguous = /^(Service|Ingress)\..*\.knative\.dev$/.test(qualifiedKind(subject));
+  const kind = isAmbiguous ? `Knative ${subject.kind}` : subject.kind;
   const name = withShortIds(subject.name).replace(kind === 'Event' ? noteId : '', '');
   return `${kind === 'Node' ? '' : `${kind} `}${name}${namespace && namespace !== 'default' ? ` in ${namespace}` : ''}`.trim();
 }
@@ -90,6 +93,11 @@ const kinds = [
   'ServiceAccount',
   'PersistentVolume',
   'PersistentVolumeClaim',
+  'Gateway',
+  'GatewayClass',
+  'HTTPRoute',
+  'Revision',
+  'DomainMapping',
 ];
 const named = new Map([...kinds.map((kind) => [kind.toLowerCase(), kind] as const), ['endpoint', 'Endpoints']]);
 

@@ -41,7 +41,8 @@ const rank = ({ kind }: KubeObject): number =>
   last.test(kind) ? first.length + 1 : (first.indexOf(kind) + first.length + 1) % (first.length + 1);
 
 /** The addon manager brings DNS and, with the first Ingress, its controller: other clusters have theirs. */
-const component = /^(kube-(apiserver|controller-manager|scheduler|proxy)|kubelet|addon-manager)$/;
+const component =
+  /^(kube-(apiserver|controller-manager|scheduler|proxy)|kubelet|addon-manager|clusterrole-aggregation-controller)$/;
 
 /** Whether the cluster made it and no person has touched it since. */
 function ofTheCluster({ metadata }: KubeObject): boolean {

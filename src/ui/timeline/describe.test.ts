@@ -24,6 +24,8 @@ test.each([
   ['main', { gate: 'committed', subject: pod, detail: { user: 'kubernetes-admin' } }],
   ['main', { gate: 'committed', subject: pod, detail: { user: 'system:serviceaccount:default:robot' } }],
   ['detail', { gate: 'committed', subject: pod, detail: { user: 'system:kube-controller-manager' } }],
+  ['detail', { gate: 'committed', subject: pod, detail: { user: 'system:serviceaccount:knative-serving:controller' } }],
+  ['detail', { gate: 'reconcile', will: 'update status', subject: pod }],
   ['own', { gate: 'reconcile', will: 'create 1 Pod', subject: { ...pod, namespace: 'kube-system' } }],
   ['detail', { gate: 'sync pod', will: 'nothing' }],
   ['main', { gate: 'sync pod', will: 'start nginx' }],

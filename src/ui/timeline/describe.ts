@@ -1,8 +1,9 @@
 // Short descriptions of trace events, and their importance in the timeline.
 
-import { isSystemNamespace } from '../../api/system-namespaces.ts';
+import { addonNamespaces, isSystemNamespace } from '../../api/system-namespaces.ts';
 import type { Json } from '../../env/env.ts';
 import { isPreemption } from '../../explain/narrate/narrate.ts';
+import { isDecision } from '../../trace/decisions.ts';
 import { isYours, type TraceEvent, type UnplacedEvent } from '../../trace/event.ts';
 import { displayIntent } from '../../trace/intent.ts';
 
@@ -42,7 +43,7 @@ function isDetail(event: UnplacedEvent): boolean {
     case 'reconcile':
       // the older Endpoints repeat what the EndpointSlices say
       return (
-        will === 'nothing' || will.includes(' Endpoints ') || subject?.kind === 'ResourceQuota' || isNewcomer(event)
+        !isDecision(event) || will.includes(' Endpoints ') || subject?.kind === 'ResourceQuota' || isNewcomer(event)
       );
     case 'schedule':
       // then the scheduler binds it
@@ -69,6 +70,7 @@ function tellsMore(event: UnplacedEvent): boolean {
   if (kind === 'Event' || /^\w+ \w+\//.test(event.will ?? '')) return false;
   if (String(user).startsWith('system:node:'))
     return (kind === 'Node' && verb === 'create') || (kind === 'Pod' && verb === 'delete');
+  if (addonNamespaces.some((namespace) => String(user).startsWith(`system:serviceaccount:${namespace}:`))) return false;
   return !String(user).startsWith('system:') || String(user).startsWith('system:serviceaccount:');
 }
 

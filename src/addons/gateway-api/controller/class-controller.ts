@@ -24,7 +24,7 @@ export function addClassController({ env, client, informers, controller }: Addon
     await context.plan({
       subject: referenceTo(gatewayClass),
       will: inUse
-        ? `protect GatewayClass ${name} from deletion while Gateways use it`
+        ? `protect GatewayClass ${name} from deletion while in use`
         : `remove the finalizer of GatewayClass ${name}, which no Gateway uses`,
     });
     const next = inUse ? [...finalizers, classFinalizer] : finalizers.filter((each) => each !== classFinalizer);
