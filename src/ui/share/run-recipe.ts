@@ -25,9 +25,17 @@ const [starting, needed, hearing, evicting] = [120_000, 45_000, 2000, 420_000];
 /** Cluster ms allowed for scheduling pods before a fault is injected. */
 const headStart = 10_000;
 
+/** Requests are not replayed, so the pods that they caused would never appear. */
+const scalesWithRequests = ({ metadata }: Pod) => metadata.labels?.['serving.knative.dev/revision'] !== undefined;
+
 export const readyPods = (pods: readonly Pod[]): number =>
-  pods.filter((pod) => isReady(pod) && !pod.metadata.deletionTimestamp && !isSystemNamespace(pod.metadata.namespace))
-    .length;
+  pods.filter(
+    (pod) =>
+      isReady(pod) &&
+      !pod.metadata.deletionTimestamp &&
+      !isSystemNamespace(pod.metadata.namespace) &&
+      !scalesWithRequests(pod),
+  ).length;
 
 /** The beginning of a recipe and its actions, as one list. */
 export function actionsOf({ manifests, faults, actions = [] }: RecipeSteps): Action[] {
