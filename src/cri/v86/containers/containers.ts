@@ -7,6 +7,7 @@ import { randomHex } from '../../../env/random.ts';
 import { messageOf } from '../../../lib/errors.ts';
 import { type Agent, exitCodeOf } from '../../../machine/agent.ts';
 import type { AgentStream } from '../../../machine/agent-stream.ts';
+import { capabilityMask, containerCapabilities } from '../../capabilities.ts';
 import type { EventStream } from '../../event-stream.ts';
 import {
   type ContainerConfig,
@@ -17,7 +18,6 @@ import {
 import { mountImages, unmountImages } from '../images/image-mounts.ts';
 import { type ImageStore, imageUser, type StoredImage } from '../images/image-store.ts';
 import { makeBundle, removeBundle } from './bundle.ts';
-import { capabilityMask, containerCapabilities } from './capabilities.ts';
 import { cgroupFiles, launchKeys } from './launch.ts';
 import type { PodSandboxRecord } from './pod-sandboxes.ts';
 import { defaultSeccomp } from './seccomp.ts';

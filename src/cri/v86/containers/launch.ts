@@ -2,8 +2,8 @@
 // containers in a third of crun's time.
 // Invariant: keys are produced only for specs that the agent fully supports; crun starts all others.
 
+import { capabilityMask } from '../../capabilities.ts';
 import type { LinuxContainerResources } from '../../runtime.ts';
-import { capabilityMask } from './capabilities.ts';
 import type { ContainerSpec, SpecMount } from './spec.ts';
 
 /** Of mount(2). */

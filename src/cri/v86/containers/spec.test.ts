@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
+import { capabilityMask, containerCapabilities } from '../../capabilities.ts';
 import { plainContainer } from '../../plain-config.ts';
 import { hostPortRules } from '../network/host-ports.ts';
-import { capabilityMask, containerCapabilities } from './capabilities.ts';
 import { signalNumber, userOf } from './containers.ts';
 import { defaultSeccomp } from './seccomp.ts';
 import { containerCommand, containerEnvironment, containerSpec } from './spec.ts';

@@ -2,9 +2,9 @@
 // it.
 
 import type { Json } from '../../../env/env.ts';
+import { containerCapabilities } from '../../capabilities.ts';
 import type { ContainerConfig, LinuxContainerResources, Mount } from '../../runtime.ts';
 import type { ImageConfig } from '../images/bundled-registry.ts';
-import { containerCapabilities } from './capabilities.ts';
 
 export interface SpecInput {
   config: ContainerConfig;
