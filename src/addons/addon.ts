@@ -40,8 +40,8 @@ export interface Addon {
   installUrls?: readonly string[];
   /** The finalizers that its controllers set. Disabling it removes them from its custom resources. */
   finalizers?: readonly string[];
-  /** The order does not matter: the add-on manager sorts them by kind. */
-  manifests(context: ManifestContext): Promise<Manifest[]>;
+  /** The order does not matter: the add-on manager sorts them by kind. `values` are the settings it was enabled with. */
+  manifests(context: ManifestContext, values?: object): Promise<Manifest[]>;
   /** By the value of the image label `dev.drydock.program`. Hollow nodes recognize them by repository, in `images`. */
   programs?: Readonly<Record<string, { images: readonly string[]; load(): Promise<Program> }>>;
 }

@@ -16,6 +16,10 @@ export interface AddonSpec {
   generation: number;
   /** With `disabled`: the user agreed to the deletion of their custom resources. */
   deleteResources?: boolean;
+  /** The add-on's installation settings. */
+  values?: object | undefined;
+  /** This request also reverts edits of the fields that the manifests set. */
+  overwrite?: boolean;
 }
 
 export interface AddonStatus {

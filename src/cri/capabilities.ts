@@ -1,5 +1,7 @@
 // Converts Linux capabilities between pod names ("NET_ADMIN"), OCI names ("CAP_NET_ADMIN") and the agent's bit mask.
 
+import type { ContainerConfig, PodSandboxConfig } from './runtime.ts';
+
 const names =
   'CHOWN DAC_OVERRIDE DAC_READ_SEARCH FOWNER FSETID KILL SETGID SETUID SETPCAP LINUX_IMMUTABLE NET_BIND_SERVICE NET_BROADCAST NET_ADMIN NET_RAW IPC_LOCK IPC_OWNER SYS_MODULE SYS_RAWIO SYS_CHROOT SYS_PTRACE SYS_PACCT SYS_ADMIN SYS_BOOT SYS_NICE SYS_RESOURCE SYS_TIME SYS_TTY_CONFIG MKNOD LEASE AUDIT_WRITE AUDIT_CONTROL SETFCAP MAC_OVERRIDE MAC_ADMIN SYSLOG WAKE_ALARM BLOCK_SUSPEND AUDIT_READ PERFMON BPF CHECKPOINT_RESTORE'.split(
     ' ',
@@ -31,4 +33,12 @@ export function capabilityMask(capabilities: string[]): string {
     if (bit >= 0) mask |= 1n << BigInt(bit);
   }
   return mask.toString(16);
+}
+
+/** Throws unless a container's process may change its pod's firewall. As in Linux, only root keeps capabilities. */
+export function requireNetAdmin(pod: PodSandboxConfig, { securityContext }: ContainerConfig, uid?: number): void {
+  const { addCapabilities, dropCapabilities, privileged } = securityContext;
+  if (uid !== 0 || !containerCapabilities(addCapabilities, dropCapabilities, privileged).includes('NET_ADMIN'))
+    throw new Error('Operation not permitted: the container must run as root with the capability NET_ADMIN');
+  if (pod.hostNetwork) throw new Error("Operation not permitted: the pod uses the node's network namespace");
 }

@@ -2,6 +2,7 @@
 // holds its namespaces, cgroup and log. The image names the program with the label `dev.drydock.program`.
 
 import type { Clock } from '../env/clock.ts';
+import type { RedirectRules } from './redirect-rules.ts';
 import type { Duplex } from './runtime.ts';
 
 /** The container's label, whose value names the program. */
@@ -76,6 +77,10 @@ export interface ContainerHost {
    * time is spent; the memory is held until `signal` aborts. Absent on nodes without a kernel.
    */
   consume?(resources: { cpuMilliseconds: number; memoryBytes: number }, signal: AbortSignal): Promise<void>;
+  /** Installs rules in the pod's network namespace, which outlive the container. Requires root and NET_ADMIN. */
+  redirect(rules: RedirectRules): Promise<void>;
+  /** On hollow nodes: whether a port of the pod may belong to a simulated container, which accepts no connections. */
+  isSimulated?(port: number): boolean;
   /** A file as the container sees it; undefined if it cannot be read. */
   read(path: string): Promise<string | undefined>;
   /** Writes a file of the container's own, with the directories it is in; without a mode only the container's user may read it. */

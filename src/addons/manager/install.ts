@@ -5,7 +5,7 @@
 
 import { addonLabel } from '../../api/addon-state.ts';
 import type { CustomResourceDefinition, Deployment, ManagedFieldsEntry } from '../../api/generated/types.ts';
-import { hashOf, semanticEqual } from '../../client/equality.ts';
+import { containsFields, hashOf, semanticEqual } from '../../client/equality.ts';
 import { customResourceDefinitions, deployments, type RestClient } from '../../client/index.ts';
 import type { Addon, Manifest } from '../addon.ts';
 import { mergeUpgrade } from './merge.ts';
@@ -35,6 +35,7 @@ const recordOf = (manifest: Manifest & { spec?: unknown }) =>
 /**
  * Resolves with the `previous` of the next call.
  * @param repair also recreate deleted objects, and scale Deployments up from zero
+ * @param overwrite with `repair`, also revert edits, except those of CRDs
  */
 export async function install(
   client: RestClient,
@@ -42,6 +43,7 @@ export async function install(
   manifests: readonly Manifest[],
   previous: readonly Manifest[],
   repair: boolean,
+  overwrite = false,
 ): Promise<Manifest[]> {
   const desired = inInstallOrder(manifests).map((manifest) => withLabel(addon, manifest));
   const remaining = new Map(previous.map((manifest) => [displayName(manifest), manifest]));
@@ -62,6 +64,8 @@ export async function install(
     // Releases before the add-on manager did not label their objects.
     if (live && isOutdated && (belongsTo(addon, live) || !belongsTo(addon, base)))
       live = await upgrade(client, base, manifest, live);
+    if (overwrite && live && !isCrd(manifest) && belongsTo(addon, live) && !containsFields(live, manifest))
+      live = await client.patch(resourceOf(manifest), manifest.metadata, mergePatch, manifest);
     live ??= await client.create(resourceOf(manifest), manifest);
     if (isCrd(manifest)) {
       await releaseOwnership(client, live);

@@ -90,7 +90,7 @@ export async function runAddonManager(env: Env, options: Options, signal: AbortS
         will: `${spec.state === 'disabled' ? 'delete' : 'create'} the objects of add-on ${key}`,
       });
     try {
-      const manifests = await loadModule(() => addon.manifests(options.networking));
+      const manifests = await loadModule(() => addon.manifests(options.networking, spec.values));
       if (!status.objects && (await otherInstaller(client, addon)) === 'earlier release') {
         // Recorded before the upgrade, which labels the objects. Generation 1 is the initial state, not a repair.
         await report({ completedGeneration: 1, objects: await legacyManifests(client, manifests) });
@@ -174,5 +174,5 @@ async function sync(
   if (missing && isNew) throw new Waiting(`add-on ${missing}`);
   const manifests = spec.state === 'on-demand' ? all.filter(({ kind }) => addon.onDemand?.kinds.includes(kind)) : all;
   // Internal add-ons cannot be enabled by hand, so they are repaired at every start.
-  return install(client, addon, manifests, objects ?? [], isNew || addon.internal === true);
+  return install(client, addon, manifests, objects ?? [], isNew || addon.internal === true, isNew && spec.overwrite);
 }

@@ -66,15 +66,24 @@ export async function listAddons(client: RestClient, of: readonly Addon[] = list
   return Promise.all(of.map((addon) => reportOf(client, state, addon)));
 }
 
-/** Requests add-ons and their dependencies, and resolves with them all. One that is already enabled is repaired. */
-export async function enableAddons(client: RestClient, names: readonly string[]): Promise<Addon[]> {
+/**
+ * Requests add-ons and their dependencies, and resolves with them all. One that is already enabled is repaired.
+ * @param values new settings by add-on name, which also overwrite edits of its objects. Other add-ons keep theirs.
+ */
+export async function enableAddons(
+  client: RestClient,
+  names: readonly string[],
+  values: Readonly<Record<string, object>> = {},
+): Promise<Addon[]> {
   const named = names.map((name) => findAddon(name).name);
   const all = withDependencies(named);
   await requestStates(client, async (state) => {
     const requests: Requests = {};
     for (const addon of all)
       if (named.includes(addon.name) || (await reportOf(client, state, addon)).status !== 'Ready')
-        requests[addon.name] = { state: 'enabled' };
+        requests[addon.name] = values[addon.name]
+          ? { state: 'enabled', values: values[addon.name], overwrite: true }
+          : { state: 'enabled', values: addonSpecOf(state, addon.name)?.values };
     return requests;
   });
   return all;

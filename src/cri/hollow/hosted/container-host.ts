@@ -4,6 +4,7 @@ import { parseIpv4 } from '../../../api/names.ts';
 import type { Env } from '../../../env/env.ts';
 import { onAbort } from '../../../lib/async/on-abort.ts';
 import { messageOf } from '../../../lib/errors.ts';
+import { requireNetAdmin } from '../../capabilities.ts';
 import type { ConnectionInfo, ContainerHost } from '../../hosted-container.ts';
 import { hostsFile, resolvConf } from '../../pod-files.ts';
 import type { ContainerConfig } from '../../runtime.ts';
@@ -39,6 +40,7 @@ export function containerHost(
     ['/etc/hosts', hosts],
     ['/etc/resolv.conf', resolvConf(sandbox.config)],
   ]);
+  const owner = { uid: config.securityContext.runAsUser, gid: config.securityContext.runAsGroup };
   const drains: (() => Promise<void>)[] = [];
   let terminating = false;
 
@@ -87,8 +89,13 @@ export function containerHost(
     },
     async dial(ip, port, options) {
       signal.throwIfAborted();
-      return closeOnAbort(await network.dial(netns, ip, port, options), signal);
+      return closeOnAbort(await network.dial(netns, ip, port, { ...options, owner }), signal);
     },
+    async redirect(rules) {
+      requireNetAdmin(sandbox.config, config, owner.uid);
+      netns.redirects = rules;
+    },
+    isSimulated: (port) => network.isSimulated({ ip: netns.ip, port }),
     resolve(hostname) {
       return resolve(hostname.toLowerCase(), hosts, sandbox.config.dns.searches, network).catch((error) => {
         throw new Error(`lookup ${hostname}: ${messageOf(error)}`);

@@ -1,7 +1,8 @@
 // The ports of one pod, or of the node itself. All inbound traffic passes through `connect` and `deliver`.
 
 import { onAbort } from '../../../lib/async/on-abort.ts';
-import type { ConnectionInfo, Datagram } from '../../hosted-container.ts';
+import type { ConnectionInfo, Datagram, SocketAddress } from '../../hosted-container.ts';
+import type { RedirectRules } from '../../redirect-rules.ts';
 import { type Socket, socketPair } from './socket.ts';
 
 type Accept = (socket: Socket, info: ConnectionInfo) => void;
@@ -12,6 +13,7 @@ const maxQueuedDatagrams = 256;
 
 export class NetworkNamespace {
   readonly ip: string;
+  redirects: Omit<RedirectRules, 'table'> = { prerouting: [], output: [] };
   /** By port and address. A port keeps its entry after its last listener closes. */
   readonly #tcp = new Map<number, Map<string, Accept>>();
   readonly #udp = new Map<number, (datagram: Datagram) => void>();
@@ -39,10 +41,10 @@ export class NetworkNamespace {
     return () => listeners.get(address) === accept && listeners.delete(address);
   }
 
-  /** The client's end of a new connection, or undefined if nothing listens. */
-  connect(info: ConnectionInfo): Socket | undefined {
-    const listeners = this.#tcp.get(info.destination.port);
-    const accept = listeners?.get(info.destination.ip) ?? listeners?.get(anyAddress);
+  /** The client's end of a new connection, or undefined if nothing listens. `to` is its destination after redirects. */
+  connect(info: ConnectionInfo, to: SocketAddress): Socket | undefined {
+    const listeners = this.#tcp.get(to.port);
+    const accept = listeners?.get(to.ip) ?? listeners?.get(anyAddress);
     if (!accept) return undefined;
     const [client, server] = socketPair();
     accept(server, info);

@@ -6,6 +6,7 @@ import type { Env } from '../../../env/env.ts';
 import { onAbort } from '../../../lib/async/on-abort.ts';
 import { messageOf } from '../../../lib/errors.ts';
 import type { ConnectionInfo, SocketAddress } from '../../hosted-container.ts';
+import { redirectedPort, type SocketOwner } from '../../redirect-rules.ts';
 import { RuntimeError } from '../../runtime.ts';
 import type { ClusterRoutes, HostingOptions, Sandbox, Sandboxes } from '../hosting.ts';
 import { noTrafficNotice } from '../process.ts';
@@ -16,6 +17,7 @@ import { noRoute, openTunnel, sendDatagram, serveTunnel } from './tunnel.ts';
 const connectTimeout = 30_000;
 const refused = 'connect: connection refused';
 const isLoopback = (ip: string) => ip.startsWith('127.');
+const isWithin = (namespace: NetworkNamespace, ip: string) => isLoopback(ip) || ip === namespace.ip;
 
 export class PodNetwork {
   readonly node: NetworkNamespace;
@@ -51,16 +53,16 @@ export class PodNetwork {
     from: NetworkNamespace,
     host: string,
     port: number,
-    options: { signal?: AbortSignal; source?: string } = {},
+    options: { signal?: AbortSignal; source?: string; owner?: SocketOwner } = {},
   ): Promise<Socket> {
     options.signal?.throwIfAborted();
     const ip = host === 'localhost' || host === '0.0.0.0' ? '127.0.0.1' : host;
     const source = { ip: options.source ?? (isLoopback(ip) ? '127.0.0.1' : from.ip), port: from.ephemeralPort() };
+    const info = { source, destination: { ip, port } };
+    const redirected = redirectedPort(from.redirects.output, info, { ...options.owner, loopback: isWithin(from, ip) });
     try {
-      return await this.#withTimeout(
-        (signal) => this.#route(from, { source, destination: { ip, port } }, signal),
-        options.signal,
-      );
+      if (redirected) return this.#connect(from, info, { ip: '127.0.0.1', port: redirected });
+      return await this.#withTimeout((signal) => this.#route(from, info, signal), options.signal);
     } catch (error) {
       options.signal?.throwIfAborted();
       throw new RuntimeError('Unavailable', `dial tcp ${host}:${port}: ${messageOf(error)}`);
@@ -99,7 +101,12 @@ export class PodNetwork {
     const info = { ...original, destination };
     const local = this.#local(from, destination.ip);
     if (!local) return openTunnel(this.#env.network, await this.#nodeOf(destination.ip, signal), info, signal);
-    const socket = local.connect(info);
+    const redirected = !isWithin(from, original.destination.ip) && redirectedPort(local.redirects.prerouting, info);
+    return this.#connect(local, info, redirected ? { ip: local.ip, port: redirected } : destination);
+  }
+
+  #connect(local: NetworkNamespace, info: ConnectionInfo, destination: SocketAddress): Socket {
+    const socket = local.connect(info, destination);
     if (socket) return socket;
     throw new Error(this.isSimulated({ ip: local.ip, port: destination.port }) ? noTrafficNotice : refused);
   }

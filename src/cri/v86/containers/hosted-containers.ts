@@ -5,9 +5,11 @@ import type { Env } from '../../../env/env.ts';
 import { onAbort } from '../../../lib/async/on-abort.ts';
 import { messageOf } from '../../../lib/errors.ts';
 import type { Agent } from '../../../machine/agent.ts';
+import { requireNetAdmin } from '../../capabilities.ts';
 import { type ContainerHost, type HostedContainers, hostedContainerLabel } from '../../hosted-container.ts';
 import { containerSockets } from '../network/container-sockets.ts';
 import { openDatagrams } from '../network/datagrams.ts';
+import { runWithInput } from '../network/nftables.ts';
 import type { Container } from './containers.ts';
 import { containerCommand, containerEnvironment } from './spec.ts';
 
@@ -94,6 +96,11 @@ function containerHost({ env, agent, clock }: HostingNode, container: Container)
       const { resolveName } = await import('../network/resolver.ts');
       const openPort = (until: AbortSignal) => openDatagrams(agent, 0, until, socketKeys);
       return resolveName({ clock, random: env.random, signal, files: await resolverFiles(), openPort }, hostname);
+    },
+    async redirect(rules) {
+      requireNetAdmin(podSandbox.config, config, user.uid);
+      const { nftablesScript } = await import('../../redirect-rules.ts');
+      await runWithInput(agent, ['nsenter', `-n${netns}`, 'nft', '-f', '-'], nftablesScript(rules));
     },
     async consume({ cpuMilliseconds, memoryBytes }, until) {
       if (consumers >= maxConsumers) throw new Error('fork: resource temporarily unavailable');
