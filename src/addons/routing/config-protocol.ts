@@ -13,7 +13,7 @@ export interface ConfigRequest {
   error?: string;
 }
 
-export interface ConfigResponse {
+export interface ConfigResponse<Config = ProxyConfig> {
   version: string;
-  config: ProxyConfig;
+  config: Config;
 }

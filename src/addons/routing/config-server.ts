@@ -36,7 +36,7 @@ interface ProxyStatus {
 
 type Client = Pick<RestClient, 'request'>;
 
-class ProxyConfigServer {
+export class ProxyConfigServer<Config = ProxyConfig> {
   readonly #host: ContainerHost;
   readonly #client: Client;
   readonly #onStatusChange: (name: string) => void;
@@ -44,15 +44,18 @@ class ProxyConfigServer {
   readonly #subscribers = new Map<string, Subscriber>();
   /** A token is reviewed once per connection, so connected proxies cause no API traffic. */
   readonly #identities = new WeakMap<Duplex, Identity & { token: string }>();
+  readonly #audiences: string[] | undefined;
   #revision = 0;
 
-  constructor(host: ContainerHost, client: Client, onStatusChange: (name: string) => void) {
+  /** Tokens must be for one of `audiences`, by default the API server. */
+  constructor(host: ContainerHost, client: Client, onStatusChange: (name: string) => void, audiences?: string[]) {
+    this.#audiences = audiences;
     this.#host = host;
     this.#client = client;
     this.#onStatusChange = onStatusChange;
   }
 
-  set(name: string, serviceAccount: { namespace: string; name: string }, config: ProxyConfig): void {
+  set(name: string, serviceAccount: { namespace: string; name: string }, config: Config): void {
     const username = `system:serviceaccount:${serviceAccount.namespace}:${serviceAccount.name}`;
     const json = JSON.stringify(config);
     const current = this.#configs.get(name);
@@ -83,7 +86,7 @@ class ProxyConfigServer {
 
   async handle(request: ServerRequest): Promise<HttpResponse> {
     if (request.method !== 'POST' || pathOf(request) !== configPath) return textResponse(404, 'not found\n');
-    const { username, pod } = await this.#authenticate(request);
+    const { username, pod } = await this.authenticate(request);
     const { name, version, error } = (await readJson<Partial<ConfigRequest> | null>(request, 64 * 1024)) ?? {};
     if (typeof name !== 'string') throw new HttpError(400, 'name is required');
     const subscriber: Subscriber = { username, pod, name, version, error: error && String(error) };
@@ -131,13 +134,18 @@ class ProxyConfigServer {
       if (name !== undefined && this.#configs.has(name) && !this.#host.signal.aborted) this.#onStatusChange(name);
   }
 
-  async #authenticate({ headers, transport }: ServerRequest): Promise<Identity> {
+  /** Rejects with a 401 error unless the request has the token of a pod. */
+  async authenticate({ headers, transport }: ServerRequest): Promise<Identity> {
     const token = /^Bearer (\S+)$/.exec(headers.get('authorization') ?? '')?.[1];
     if (!token) throw new HttpError(401, 'a ServiceAccount token is required');
     const known = this.#identities.get(transport);
     if (known?.token === token) return known;
     const { status } = await this.#client.request<TokenReview>('POST', '/apis/authentication.k8s.io/v1/tokenreviews', {
-      body: { apiVersion: 'authentication.k8s.io/v1', kind: 'TokenReview', spec: { token } },
+      body: {
+        apiVersion: 'authentication.k8s.io/v1',
+        kind: 'TokenReview',
+        spec: { token, audiences: this.#audiences },
+      },
     });
     const username = status?.user?.username;
     const pod = status?.user?.extra?.['authentication.kubernetes.io/pod-name']?.[0];

@@ -117,6 +117,7 @@ export class ProxyEngine {
       protocol: request.version,
       userAgent: header('user-agent'),
       forwardedFor: header('x-forwarded-for'),
+      decisions: [],
       attempts: [],
       status: 0,
       flags: [],

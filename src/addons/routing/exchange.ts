@@ -28,6 +28,8 @@ export class Exchange {
   readonly record: RequestRecord;
   route: Route | undefined;
   backend: Backend | undefined;
+  /** The payload of the verified JWT. */
+  claims: Record<string, unknown> | undefined;
   readonly #clock: Clock;
   readonly #start: number;
   #lastActivity: number;

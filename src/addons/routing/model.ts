@@ -15,6 +15,8 @@ export interface Listener {
   externalPort?: number;
   /** Replaces the Server header of responses. */
   serverHeader?: string;
+  /** For requests whose route and virtual host have none. */
+  rateLimit?: RateLimit;
 }
 
 /** A request whose Host matches a different entry than its connection's SNI gets 421. */
@@ -28,13 +30,16 @@ export interface TlsHost {
 
 /** Only the best match is used: an exact name, then the longest wildcard, then "*". Case and port are ignored. */
 export interface VirtualHost {
+  name?: string;
+  /** For routes that have none. */
+  rateLimit?: RateLimit;
   /** "example.com", "*.example.com" (one or more labels) or "*". */
   domains: string[];
   /** The first match wins. */
   routes: Route[];
 }
 
-/** The API object that a route was computed from. */
+/** The API object that a route or policy was computed from. */
 export interface RouteSource {
   apiVersion: string;
   kind: string;
@@ -47,6 +52,8 @@ export interface RouteSource {
 /** The action is the first of `directResponse`, `redirect` and `backends`. Without any, the route responds with 500. */
 export interface Route {
   source: RouteSource;
+  /** For the access log. */
+  name?: string;
   match?: RouteMatch;
   requestHeaders?: HeaderChanges;
   responseHeaders?: HeaderChanges;
@@ -63,6 +70,36 @@ export interface Route {
   idleTimeout?: number;
   retry?: RetryPolicy;
   cors?: CorsPolicy;
+  fault?: Fault;
+  rateLimit?: RateLimit;
+}
+
+/** Percentages are from 0 to 100. A delay comes before an abort, and does not count towards the route's timeout. */
+export interface Fault {
+  source: RouteSource;
+  delay?: { percent: number; duration: number };
+  abort?: { percent: number; status: number };
+}
+
+export interface TokenBucket {
+  maxTokens: number;
+  tokensPerFill: number;
+  fillInterval: number;
+}
+
+/** Envoy's local rate limit. Each proxy has one bucket for each listener, virtual host or route that has a limit. */
+export interface RateLimit extends TokenBucket {
+  source: RouteSource;
+  statPrefix: string;
+  /** The share of requests that take a token, and the share of those without one that are rejected. From 0 to 100. */
+  enabledPercent: number;
+  enforcedPercent: number;
+  /** Default: 429. */
+  status?: number;
+  /** For rejected requests. */
+  responseHeaders?: HeaderChanges;
+  /** Adds x-ratelimit-limit, -remaining and -reset to responses. */
+  rateLimitHeaders?: boolean;
 }
 
 /** The proxy responds to preflight requests itself. "*" among methods or headers allows whatever is requested. */
@@ -73,18 +110,27 @@ export interface CorsPolicy {
   exposeHeaders?: string[];
   allowCredentials?: boolean;
   maxAgeSeconds?: number;
+  /** Sends preflight requests from other origins to the backend, which is Istio's default. */
+  forwardUnmatchedPreflights?: boolean;
 }
 
 /** All conditions must hold. */
 export interface RouteMatch {
   path?: PathMatch;
   method?: string;
+  /** For exact and prefix matches of the path. */
+  ignorePathCase?: boolean;
+  /** Also ":authority", ":method", ":scheme" and ":path". The prefix "" tests for presence. */
   headers?: NamedMatch[];
+  /** None of these may match. */
+  withoutHeaders?: NamedMatch[];
   query?: NamedMatch[];
+  /** Claims of the verified JWT. A list matches if one of its items does. */
+  claims?: (StringMatch & { path: string[]; invert?: boolean })[];
 }
 
 /** A regex uses RE2 syntax and must match the whole value. */
-interface StringMatch {
+export interface StringMatch {
   type: 'exact' | 'prefix' | 'regex';
   value: string;
 }
@@ -103,11 +149,13 @@ export interface HeaderChanges {
   remove?: string[];
 }
 
-/** Replaces the whole path, or the part that the route matched. The query is kept. */
-export interface PathRewrite {
-  type: 'full' | 'prefix';
-  value: string;
-}
+/**
+ * Replaces the whole path, the part that the route matched, or each match of `pattern`, whose groups are \1 to \9 in
+ * `value`. The query is kept.
+ */
+export type PathRewrite =
+  | { type: 'full' | 'prefix'; value: string }
+  | { type: 'regex'; pattern: string; value: string };
 
 export interface Redirect {
   status: number;
@@ -115,6 +163,8 @@ export interface Redirect {
   host?: string;
   /** Defaults to the well-known port of `scheme` if that is set, otherwise to the listener's external port. */
   port?: number;
+  /** Envoy's default in place of that: the port in `host` if that is set, otherwise the one in the Host header. */
+  keepPort?: boolean;
   path?: PathRewrite;
 }
 
@@ -122,6 +172,7 @@ export interface Backend {
   /** Absent for an invalid reference, whose share of requests gets 500. An unknown name gives 503. */
   cluster?: string;
   weight: number;
+  source?: RouteSource;
   /** Applied after the route's changes. */
   requestHeaders?: HeaderChanges;
   responseHeaders?: HeaderChanges;
@@ -129,6 +180,7 @@ export interface Backend {
 
 export interface Mirror {
   cluster: string;
+  source?: RouteSource;
   /** From 0 to 100, the default. */
   percent?: number;
 }
@@ -140,23 +192,91 @@ export interface RetryPolicy {
   on: ('connect-failure' | 'reset' | 'gateway-error' | '5xx' | number)[];
   /** The base of the jittered exponential backoff. Default: 25. */
   backoff?: number;
+  /** By default, a retry prefers an endpoint that has not been tried. */
+  reusePreviousHosts?: boolean;
 }
 
 export interface UpstreamCluster {
   name: string;
+  /** The DestinationRule or its subset, or else the Service or ServiceEntry. */
+  source?: RouteSource;
+  /** For telemetry. `host` is fully qualified. */
+  service?: { host: string; name: string; namespace: string };
+  /** Connects to the address that the client dialled. An endpoint with that address supplies `pod` and `mtls`. */
+  originalDestination?: boolean;
   /** Ready endpoints only. */
   endpoints: Endpoint[];
   /** Default: least-request. */
   balancer?: 'round-robin' | 'least-request' | 'random';
   /** Default: 10,000. */
   connectTimeout?: number;
-  /** Requests in flight beyond this get 503. Default: 1,024. */
+  /** Consistent hashing. Requests without the key use `balancer`. */
+  hash?: HashPolicy;
+  /** Requests in flight beyond this get 503. Default and maximum: 1,024. */
   maxRequests?: number;
+  pool?: ConnectionPool;
+  outlierDetection?: OutlierDetection;
+  /** Absent: plain text. */
+  tls?: UpstreamTls;
+}
+
+export type HashPolicy =
+  | { type: 'header' | 'query'; name: string }
+  /** With a `ttl`, the proxy sets a missing cookie; 0 makes it a session cookie. */
+  | { type: 'cookie'; name: string; path?: string; ttl?: number }
+  | { type: 'source-ip' };
+
+/** Envoy's circuit breakers. A limit that is absent or 0 does not apply. */
+export interface ConnectionPool {
+  source: RouteSource;
+  maxConnections?: number;
+  /** Requests that wait for a connection, including one that is being opened. */
+  maxPendingRequests?: number;
+  maxRequestsPerConnection?: number;
+  /** Retries in flight. */
+  maxRetries?: number;
+  /** For pooled HTTP connections. Default: 60,000. */
+  idleTimeout?: number;
+  /** For proxied TCP connections. Default: one hour; 0 disables it. */
+  tcpIdleTimeout?: number;
+}
+
+/** A threshold of 0 is disabled. */
+export interface OutlierDetection {
+  source: RouteSource;
+  consecutive5xxErrors: number;
+  consecutiveGatewayErrors: number;
+  /** If set, connection failures and timeouts count only towards this threshold. */
+  consecutiveLocalOriginFailures?: number;
+  interval: number;
+  baseEjectionTime: number;
+  maxEjectionPercent: number;
+  /** With a smaller share of healthy endpoints, ejected ones are used too. */
+  minHealthPercent: number;
+}
+
+export interface UpstreamTls {
+  /** As in a DestinationRule. AUTO is ISTIO_MUTUAL for endpoints with `mtls`, and plain text for the others. */
+  mode: 'AUTO' | 'ISTIO_MUTUAL' | 'SIMPLE' | 'MUTUAL' | 'DISABLE';
+  source?: RouteSource;
+  sni?: string;
+  /** The server's certificate must have one of these URIs or DNS names. */
+  subjectAltNames?: string[];
+  insecureSkipVerify?: boolean;
+  /** For SIMPLE and MUTUAL: PEM, or the absolute path of a file in the proxy's container. */
+  caCertificates?: string;
+  certificate?: string;
+  privateKey?: string;
 }
 
 export interface Endpoint {
+  /** In the mesh it may be a DNS name, which is resolved for each connection. */
   ip: string;
   port: number;
   /** "namespace/name", for request records. */
   pod?: string;
+  /** It has a sidecar that accepts mutual TLS. */
+  mtls?: boolean;
+  /** For telemetry: the workload's name, and its canonical service and revision. */
+  workload?: { name: string; app?: string; version?: string };
 }

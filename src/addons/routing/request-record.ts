@@ -1,7 +1,7 @@
 // What a proxy records about each request, and its access log line. Durations are in milliseconds.
 
 import { formatAddress } from '../http/client.ts';
-import type { Endpoint, RouteSource } from './model.ts';
+import type { Endpoint, RouteSource, UpstreamCluster } from './model.ts';
 
 /** Envoy's response flags. */
 export type ResponseFlag =
@@ -14,9 +14,35 @@ export type ResponseFlag =
   | 'UPE' // Upstream protocol error
   | 'UT' // Upstream request timeout
   | 'URX' // Retry limit exceeded
+  | 'DI' // Delay injected
+  | 'FI' // Fault injected
+  | 'RL' // Rate limited
   | 'SI' // Stream idle timeout
   | 'DC' // Downstream connection termination
   | 'DPE'; // Downstream protocol error
+
+/** Something that a proxy decided about a request or connection, recorded where it was decided. */
+export interface Decision {
+  type:
+    | 'protocol'
+    | 'destination'
+    | 'fault'
+    | 'mirror'
+    | 'timeout'
+    | 'retry'
+    | 'rate-limit'
+    | 'connection-pool'
+    | 'outlier-detection'
+    | 'tls'
+    | 'jwt'
+    | 'authorization';
+  /** A sentence for the user. */
+  message: string;
+  /** It made the request fail. */
+  rejected?: boolean;
+  /** Absent for a default. */
+  source?: RouteSource;
+}
 
 export interface Attempt {
   endpoint: Endpoint;
@@ -26,14 +52,22 @@ export interface Attempt {
   duration: number;
   status?: number;
   error?: string;
+  /** Absent for plain text. */
+  tls?: 'ISTIO_MUTUAL' | 'SIMPLE' | 'MUTUAL';
+  /** The URI in the server's verified certificate, with "spiffe://". */
+  peerIdentity?: string;
 }
 
+/** A TCP connection, or one that was refused before any request, has the protocol "TCP" and empty HTTP fields. */
 export interface RequestRecord {
   requestId: string;
   /** On the cluster's clock. */
   startTime: number;
   duration: number;
-  downstream: { remote: string; local: string; serverName?: string };
+  /** In the mesh. */
+  direction?: 'inbound' | 'outbound' | 'gateway';
+  /** `peerIdentity` is the URI in the client's certificate, with "spiffe://", if the mesh's CA issued it. */
+  downstream: { remote: string; local: string; serverName?: string; peerIdentity?: string };
   method: string;
   authority: string;
   /** Before any rewrite. */
@@ -42,7 +76,14 @@ export interface RequestRecord {
   userAgent?: string;
   forwardedFor?: string;
   route?: RouteSource;
+  routeName?: string;
   cluster?: string;
+  service?: UpstreamCluster['service'];
+  decisions: Decision[];
+  /** Why the proxy closed a TCP connection, like Envoy's connection termination details. */
+  terminationDetails?: string;
+  /** Why the last upstream connection failed. */
+  transportFailure?: string;
   attempts: Attempt[];
   /** 0 if the client disconnected before the response. */
   status: number;
