@@ -1,5 +1,6 @@
 // Finds the command a line names, runs it, and turns what it throws into text on stderr and an exit code.
 
+import { loadModule } from '../env/load-module.ts';
 import { type Command, descend, execute, firstWord, suggestions } from './cli/command.ts';
 import { CliError, renderError } from './cli/errors.ts';
 import { flagHelp } from './cli/flags.ts';
@@ -105,7 +106,7 @@ async function dispatch(words: string[], io: KubectlIo): Promise<number> {
         : `unknown command ${JSON.stringify(name)} for "kubectl"`,
     );
   }
-  const command = await entry.load();
+  const command = await loadModule(() => entry.load());
   await waitForControllers(io);
   const root: Command = { use: 'kubectl', short: '', commands: [command] };
   const found = descend(root, words, (each) => [...(each.flags ?? []), ...globalFlags]);

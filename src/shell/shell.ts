@@ -33,7 +33,7 @@ export { isIncomplete, withoutPrompt } from './interpreter/parse.ts';
 const web =
   (name: 'curl' | 'wget'): ShellCommand =>
   async (args, run) =>
-    (await import('./commands/curl/curl.ts'))[name](args, run);
+    (await loadModule(() => import('./commands/curl/curl.ts')))[name](args, run);
 
 const all: Record<string, ShellCommand> = {
   ...justBashCommands,
@@ -41,11 +41,11 @@ const all: Record<string, ShellCommand> = {
   ...builtins,
   curl: web('curl'),
   wget: web('wget'),
-  jq: async (args, run) => (await import('./commands/jq/command.ts')).jq(args, run),
-  openssl: async (args, run) => (await import('./commands/openssl/openssl.ts')).openssl(args, run),
-  addons: async (args, run) => (await import('./commands/addons.ts')).addons(args, run),
+  jq: async (args, run) => (await loadModule(() => import('./commands/jq/command.ts'))).jq(args, run),
+  openssl: async (args, run) => (await loadModule(() => import('./commands/openssl/openssl.ts'))).openssl(args, run),
+  addons: async (args, run) => (await loadModule(() => import('./commands/addons.ts'))).addons(args, run),
   hey: async (args, run) => (await loadModule(() => import('./commands/hey/hey.ts'))).hey(args, run),
-  why: async (args, run) => (await import('./commands/why.ts')).why(args, run),
+  why: async (args, run) => (await loadModule(() => import('./commands/why.ts'))).why(args, run),
   kubectl,
   k: kubectl,
   kn,

@@ -3,6 +3,7 @@
 // They produce output only at the end of their input. Invocations that treat each line independently are fed lines as
 // they arrive, so that `kubectl logs -f web | sed s/a/b/` streams.
 
+import { loadModule } from '../../env/load-module.ts';
 import { concat } from '../../lib/encoding/bytes.ts';
 import { type CommandContext, err, type ShellCommand } from '../command.ts';
 import { absolute, filesIn } from '../filesystem.ts';
@@ -86,7 +87,7 @@ function linewise(name: string, args: readonly string[]): boolean {
 }
 
 const call = async (name: string, args: string[], input: Uint8Array, run: CommandContext): Promise<number> =>
-  (await import('./just-bash-runner.ts')).runJustBash(name, args, input, run);
+  (await loadModule(() => import('./just-bash-runner.ts'))).runJustBash(name, args, input, run);
 
 /** `find ... -exec COMMAND {} \\;` (or `+`): the command is this shell's, kubectl for one. */
 async function findAndRun(args: string[], run: CommandContext): Promise<number> {
