@@ -120,7 +120,7 @@ function readUrl(text: string): UrlCondition {
 function readStep(text: string): StepCondition {
   const gate = [...gates].sort((a, b) => b.length - a.length).find((each) => `${text} `.startsWith(`${each} `));
   if (!gate) throw new Error(`"happened" must be followed by one of: ${gates.join(', ')}`);
-  const match = /^\s*(?:([A-Za-z][\w.]*)(?:\/([\w.*-]+))?)??(?:\s*\bby ([\w-]+))?(?:\s*~\s*(.+))?$/.exec(
+  const match = /^\s*(?:([A-Za-z][\w.-]*)(?:\/([\w.*-]+))?)??(?:\s*\bby ([\w-]+))?(?:\s*~\s*(.+))?$/.exec(
     text.slice(gate.length),
   );
   if (!match) throw new Error('expected: happened TYPE [KIND[/NAME]] [by COMPONENT] [~ TEXT]');

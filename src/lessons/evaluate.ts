@@ -1,5 +1,6 @@
 // Evaluates conditions (condition.ts) against the cluster. A failure message states what was found.
 
+import { qualifiedKind } from '../api/qualified-kind.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import { type AggregatedList, fromAggregated, match, pathOf, type Resource } from '../kubectl/rest/discovery.ts';
 import { messageOf } from '../lib/errors.ts';
@@ -22,9 +23,7 @@ interface Found {
 
 const known = new WeakMap<Cluster, Resource[]>();
 
-async function resourceOf(cluster: Cluster, kind: string): Promise<Resource | undefined> {
-  const found = match(known.get(cluster) ?? [], kind);
-  if (found) return found;
+async function discover(cluster: Cluster): Promise<Resource[]> {
   const accept = 'application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList';
   const documents = await Promise.all(
     ['/api', '/apis'].map(async (path) => {
@@ -35,7 +34,20 @@ async function resourceOf(cluster: Cluster, kind: string): Promise<Resource | un
   );
   const { resources } = fromAggregated(documents);
   known.set(cluster, resources);
-  return match(resources, kind);
+  return resources;
+}
+
+/** Undefined for an unknown kind. CRDs come and go during a lesson, so a miss or a 404 repeats the discovery. */
+async function listKind(look: Look, kind: string, namespace: string) {
+  const listIn = async (resources: Resource[]) => {
+    const resource = match(resources, kind);
+    const list = resource && (await look.get<{ items?: Found[] }>(pathOf(resource, namespace)));
+    if (!resource || !list) return undefined;
+    const isShadowed = match(resources, resource.kind)?.group !== resource.group;
+    const kindName = isShadowed ? `${resource.kind}.${resource.group}` : resource.kind;
+    return { resource, kindName, items: list.items ?? [] };
+  };
+  return (await listIn(known.get(look.cluster) ?? [])) ?? listIn(await discover(look.cluster));
 }
 
 /** The value at a path: keys of objects, list indexes, and `[type=Ready]` for the item that has it. */
@@ -98,9 +110,10 @@ function fieldOf(object: Found, what: string, { path, steps, is }: FieldTest): s
 
 async function checkObjects(look: Look, condition: ObjectCondition): Promise<Verdict> {
   const { kind, name, labels, namespace, count, field } = condition;
-  const resource = await resourceOf(look.cluster, kind);
-  if (!resource) return `The server does not have a resource type ${kind}.`;
-  const all = (await look.list<Found>(pathOf(resource, namespace))).filter((each) => !each.metadata.deletionTimestamp);
+  const listed = await listKind(look, kind, namespace);
+  if (!listed) return count.number === 0 || `The server does not have a resource type ${kind}.`;
+  const { resource, kindName, items } = listed;
+  const all = items.filter((each) => !each.metadata.deletionTimestamp);
   const where = resource.namespaced ? ` in the namespace ${namespace}` : '';
   const named = all.filter(
     ({ metadata }) =>
@@ -111,7 +124,7 @@ async function checkObjects(look: Look, condition: ObjectCondition): Promise<Ver
   if (count.orMore ? fitting.length >= count.number : fitting.length === count.number) return true;
 
   const [first] = fitting.length > 0 ? fitting : named;
-  const what = `${resource.kind} ${first?.metadata.name}`;
+  const what = `${kindName} ${first?.metadata.name}`;
   if (count.number === 0 && first) return field ? `${what} still has this ${field.path}.` : `${what} still exists.`;
   if (count.number === 1 && named.length <= 1 && field && first) return fieldOf(first, what, field);
   const pairs = Object.entries(labels).map(([key, value]) => `${key}=${value}`);
@@ -119,7 +132,7 @@ async function checkObjects(look: Look, condition: ObjectCondition): Promise<Ver
   if (named.length === 0) {
     const others = all.slice(0, 3).map(({ metadata }) => metadata.name);
     const there = others.length > 0 ? ` Found: ${others.join(', ')}${all.length > 3 ? ' and more' : ''}.` : '';
-    return `There is no ${resource.kind}${name ? ` named ${name}` : labelled}${where}.${there}`;
+    return `There is no ${kindName}${name ? ` named ${name}` : labelled}${where}.${there}`;
   }
   const test = field ? ` and ${field.path}${field.is ? ` ${field.is.operator} ${field.is.value}` : ''}` : '';
   return `Found ${fitting.length} ${resource.name}${labelled}${test}${where}; expected ${count.number}${count.orMore ? ' or more' : ''}.`;
@@ -143,7 +156,8 @@ function checkStep(
   const happened = trace
     .events({ gates: [gate], afterSeq: began })
     .some(({ subject, component, detail, will = '' }) => {
-      if (kind && subject?.kind.toLowerCase() !== kind.toLowerCase()) return false;
+      const kinds = subject ? [subject.kind, qualifiedKind(subject)] : [];
+      if (kind && !kinds.some((each) => each.toLowerCase() === kind.toLowerCase())) return false;
       if (name && (start === undefined ? subject?.name !== name : !subject?.name.startsWith(start))) return false;
       const user = (detail as { user?: string } | undefined)?.user;
       if (by && !(by === 'you' ? user === 'kubernetes-admin' : component.startsWith(by))) return false;

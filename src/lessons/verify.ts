@@ -1,7 +1,7 @@
 // Runs a scenario (scenarios.ts). No task may pass when its step starts, a mistake must fail with the expected hint, and
 // a solution must pass all tasks. A reset must restore the start, and leaving must remove the lesson's objects.
 
-import { addonStateKey } from '../api/addon-state.ts';
+import { addonLabel, addonStateKey } from '../api/addon-state.ts';
 import type { ObjectMeta } from '../api/generated/types.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import type { Action } from './actions.ts';
@@ -28,7 +28,8 @@ const wrongWaits = 16;
 async function unownedObjects(commands: Commands): Promise<string[]> {
   const kinds =
     'all,configmaps,secrets,pvc,ingresses,networkpolicies,quota,namespaces,storageclasses,crds,limitranges,priorityclasses,serviceaccounts,roles,rolebindings,clusterroles,clusterrolebindings';
-  const { stdout } = await commands.kubectl(['get', kinds, '--all-namespaces', '-o', 'json'], []);
+  // An add-on stays enabled, even if the learner enabled it during the lesson.
+  const { stdout } = await commands.kubectl(['get', kinds, '-A', '-l', `!${addonLabel}`, '-o', 'json'], []);
   const { items } = JSON.parse(stdout) as { items: { kind: string; metadata: ObjectMeta }[] };
   return items.flatMap(({ kind, metadata: { name, ownerReferences, deletionTimestamp } }) =>
     ownerReferences?.length || deletionTimestamp || name === addonStateKey.name ? [] : [`${kind} ${name}`],
