@@ -33,6 +33,10 @@ test.each([
   ['liveness', 'probes'],
   ['PVC', 'persistent-volumes'],
   ['HPA', 'autoscaling'],
+  ['data plane', 'add-ons'],
+  ['HTTPRoute', 'gateway-api'],
+  ['cold start', 'scale-to-zero'],
+  ['blue-green', 'canary-releases'],
   ['Borg', 'cluster-architecture'],
 ])('a search for "%s" finds %s', (term, id) => {
   expect(course.filter((lesson) => matches(lesson, term)).map((lesson) => lesson.id)).toContain(id);

@@ -28,6 +28,7 @@ export const syllabus: Record<string, string[]> = {
     'race-conditions',
     'custom-resources',
   ],
+  'Cloud-native add-ons': ['add-ons', 'gateway-api', 'scale-to-zero', 'canary-releases'],
   Troubleshooting: [
     'connection-refused',
     'pods-stay-pending',

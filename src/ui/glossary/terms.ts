@@ -24,16 +24,20 @@ const everyday: Readonly<Record<string, string>> = {
 };
 
 const special: Readonly<Record<string, string>> = {
+  activator: "Knative's shared proxy, which holds requests until a pod has capacity for them.",
+  'add-on': 'Software that extends a cluster, typically with CRDs and controllers that run as pods.',
   'admission control':
     'The stage after authentication and authorization in which the API server may modify or reject a write.',
   affinity:
     'A required or preferred scheduling rule that places a pod on nodes with certain labels, or near or away from other pods.',
   appliedIndex: 'The index of the last Raft log entry that this member has applied to its key-value store.',
   backoff: 'A delay before a retry that grows after each failure, usually exponentially.',
+  canary: 'A new version that is tried on a small share of the traffic or replicas before it replaces the old one.',
   capacity:
     'The total resources of a node or the size of a volume. The part of a node that pods can request is called allocatable.',
   claim: 'Usually short for PersistentVolumeClaim (PVC), a request for storage.',
   ClusterIP: 'The virtual IP address of a Service inside the cluster. Also the default Service type.',
+  'cold start': 'The delay of a request that has to wait for a new pod to start.',
   commitIndex:
     'The index of the last Raft log entry known to be committed: stored by a quorum, so that it survives a change of leader.',
   ConfigMap:
@@ -48,9 +52,12 @@ const special: Readonly<Record<string, string>> = {
   cordoned: 'Marked unschedulable. Pods already on the node keep running.',
   CrashLoopBackOff:
     'The container keeps exiting, and the kubelet is waiting to restart it. The delay doubles each time, up to five minutes.',
+  CRD: 'A CustomResourceDefinition adds a resource type to the API server. A controller gives objects of that type their effect.',
   CronJob: 'Creates Jobs on a repeating schedule, written in cron format.',
   'current state': 'What actually exists and runs in the cluster. Objects report it in their status.',
+  'custom resource': 'An object whose type was added to the API, usually by a CustomResourceDefinition.',
   DaemonSet: 'Runs one pod on every eligible node, typically an agent for logging, networking or storage.',
+  'data plane': 'The components that carry application traffic, such as proxies. A control plane configures them.',
   declarative: 'Describing the desired state instead of the steps to reach it, as with `kubectl apply`.',
   'desired state':
     'What you declare should exist, in the spec of an object. Controllers work continuously to make the current state match it.',
@@ -63,19 +70,24 @@ const special: Readonly<Record<string, string>> = {
     "A key in an object's metadata that blocks its deletion until a controller has cleaned up and removed the key.",
   follower: "A Raft member that replicates the leader's log. If the leader's heartbeats stop, it starts an election.",
   'garbage collector': 'The controller that deletes objects whose owners no longer exist.',
+  Gateway: 'Requests a proxy or load balancer. Its listeners define ports, protocols and certificates.',
+  'Gateway API': 'The successor of Ingress: an add-on API with separate resources for entry points and routes.',
+  GatewayClass: 'A type of Gateway, with the controller that implements it.',
   generation:
     'A counter of changes to the spec. A controller reports the last one that it processed as `observedGeneration`.',
   'grace period': 'The time that a pod gets to shut down before its containers are killed: 30 seconds by default.',
   headless: 'A Service with `clusterIP: None`. Its DNS name resolves directly to the IP addresses of its pods.',
   heartbeat: 'A periodic message that shows that a component is alive, such as a kubelet renewing its Lease.',
-  hollow: 'A hollow node runs a kubelet but only simulates its containers.',
+  hollow: 'A hollow node runs a kubelet but no Linux. It simulates most containers.',
   HorizontalPodAutoscaler:
     "Adjusts a workload's replicas to keep a metric, such as CPU utilization, near a target. Abbreviated HPA.",
+  HTTPRoute: 'Rules that attach to a Gateway and route HTTP requests to Services.',
   informer: "A component's local cache of API objects, kept up to date by a watch.",
   Ingress:
     'Rules that route external HTTP and HTTPS requests to Services by host and path. An ingress controller implements them.',
   'init container': "A container that must run to completion before the pod's main containers start.",
   Job: 'Runs pods until a specified number of them complete successfully.',
+  'Knative Service': 'Runs an HTTP application that scales with its requests, down to zero pods. Abbreviated ksvc.',
   'kube-proxy':
     'The component on each node that implements Services, with rules that forward their traffic to ready pods.',
   label: 'A key-value pair on an object, such as `app=web`. Selectors find objects by them.',
@@ -98,6 +110,7 @@ const special: Readonly<Record<string, string>> = {
     'Preventing lost updates without locks: a write fails if the resourceVersion has changed since the client read the object.',
   owner:
     "An object listed in another's `ownerReferences`. By default, deleting it makes the garbage collector delete its dependents.",
+  'panic mode': "The response of Knative's autoscaler to a burst: it follows a short average and does not scale down.",
   PersistentVolume: 'A piece of storage whose lifecycle is independent of any pod. Abbreviated PV.',
   PersistentVolumeClaim:
     'A request for storage of a given size, access mode and class. It is bound to one matching PersistentVolume.',
@@ -108,6 +121,7 @@ const special: Readonly<Record<string, string>> = {
   priority:
     "A pod's importance, set by its PriorityClass. Higher-priority pods are scheduled first and may preempt lower-priority ones.",
   PVC: 'Short for PersistentVolumeClaim: a request for storage that is bound to a PersistentVolume.',
+  'queue-proxy': "Knative's sidecar, which measures the requests to a pod and limits their concurrency.",
   quorum:
     'The majority of etcd members needed to elect a leader or commit a write: 2 of 3, or 3 of 5. Any two quorums overlap, which prevents conflicting decisions.',
   Raft: 'The consensus algorithm of etcd. An elected leader replicates a log, and commits entries once a quorum has stored them.',
@@ -117,6 +131,7 @@ const special: Readonly<Record<string, string>> = {
   'liveness probe':
     "The kubelet's periodic check of whether a container is healthy. After repeated failures it is killed, and restarted if its restart policy allows.",
   reconcile: 'To compare the current state with the desired state and act to bring them closer.',
+  ReferenceGrant: 'Permits Gateways or routes in other namespaces to refer to objects in its namespace.',
   replica: 'One of several pods created from the same template.',
   ReplicaSet:
     'Maintains a specified number of identical pods. A Deployment has one for each revision of its pod template.',
@@ -124,7 +139,8 @@ const special: Readonly<Record<string, string>> = {
     'Resource requests are the CPU and memory reserved for a container. The scheduler counts requests, not actual usage.',
   resourceVersion:
     'Identifies the stored version of an object. An update with an outdated one is rejected with a conflict.',
-  revision: 'In etcd, a counter that every write increments. In a rollout, a numbered version of the pod template.',
+  revision:
+    'In etcd, a counter that every write increments. In a rollout, a numbered version of the pod template. In Knative, an immutable snapshot of a template, with its own pods.',
   'rolling update': 'A rollout that replaces pods a few at a time, so that the application stays available.',
   rollout: "The replacement of a workload's pods after its pod template changes.",
   Secret: 'Holds sensitive data such as passwords. Its values are base64-encoded, which is not encryption.',
