@@ -63,6 +63,8 @@ export interface KubectlIo {
   preview?(target: { namespace: string; pod: string; port: number; quietly?: boolean }): Promise<string | undefined>;
   /** Sets the page's preview up for the port that `proxy` holds open. */
   previewApi?(port: number): void;
+  /** Opens a view of the service mesh in the page. */
+  showMesh?(view: 'graph' | 'requests' | 'traces'): void;
   /** Sends a request to the world outside the cluster; rejects with a sentence where that cannot be. */
   web?(url: string, init?: RequestInit): Promise<Response>;
   /** The ports that `port-forward` and `proxy` hold open on localhost, for `curl` in this terminal. */

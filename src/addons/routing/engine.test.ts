@@ -7,11 +7,11 @@ import { readText } from '../http/body.ts';
 import { HttpClient } from '../http/client.ts';
 import { jsonResponse, textResponse } from '../http/message.ts';
 import { at, streamedResponse, TestNetwork, unreachablePort } from '../http/testing/test-network.ts';
+import { accessLogLine } from './access-log.ts';
 import { ProxyEngine } from './engine.ts';
 import { LocalReply, type ProxyFilter } from './exchange.ts';
 import { ListenerManager } from './listeners.ts';
 import type { Route, UpstreamCluster } from './model.ts';
-import { accessLogLine } from './request-record.ts';
 import { cluster, listener } from './testing/config.ts';
 
 const [echo, slow, failing, closing, notHttp, refusing, custom] = [81, 82, 83, 84, 85, 86, 87];
@@ -71,7 +71,7 @@ test('rewrites, changes headers and records the request', async () => {
   });
   expect(JSON.parse(body)).not.toHaveProperty('b');
   expect(headers.a).toBe('backend');
-  const line = accessLogLine(lastRecord());
+  const line = accessLogLine({ record: lastRecord() });
   expect(line).toContain(`"GET /old?q HTTP/1.1" 200 - via_upstream - "-" 0 ${body.length} 0 0 "10.244.0.2" "a\\"b"`);
   expect(line).toContain('httproute/default/web/spec.rules[0]');
 });

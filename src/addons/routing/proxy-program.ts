@@ -4,12 +4,12 @@ import { sleep } from '../../env/clock.ts';
 import type { Program } from '../addon.ts';
 import { type HttpRequest, type HttpResponse, pathOf, textResponse } from '../http/message.ts';
 import { serveHttp } from '../http/server.ts';
+import { accessLogLine } from './access-log.ts';
 import { watchProxyConfig } from './config-client.ts';
 import type { ConfigResponse } from './config-protocol.ts';
 import { ProxyEngine } from './engine.ts';
 import { ListenerManager } from './listeners.ts';
 import { adminPort, readinessPort } from './proxy-container.ts';
-import { accessLogLine } from './request-record.ts';
 
 /** Connections keep arriving after SIGTERM, until every kube-proxy has removed the pod. */
 const shutdownDelay = 3000;
@@ -17,7 +17,7 @@ const shutdownDelay = 3000;
 export const runProxy: Program = async (env, host) => {
   const { CONFIG_SERVER: server, CONFIG_NAME: name } = host.env;
   if (!server || !name) throw new Error('the environment variables CONFIG_SERVER and CONFIG_NAME are required');
-  const engine = new ProxyEngine(env, host, { onRecord: (record) => host.log(accessLogLine(record)) });
+  const engine = new ProxyEngine(env, host, { onRecord: (record) => host.log(accessLogLine({ record })) });
   const listeners = new ListenerManager(env, host, engine);
   let current: ConfigResponse | undefined;
   let terminating = false;
