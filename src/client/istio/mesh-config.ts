@@ -15,6 +15,7 @@ export interface MeshConfig {
   trustDomain: string;
   trustDomainAliases: string[];
   enableAutoMtls: boolean;
+  pathNormalization?: { normalization?: string };
   connectTimeout: string;
   outboundTrafficPolicy: OutboundTrafficPolicy;
   defaultHttpRetryPolicy?: HttpRetry;
@@ -53,6 +54,7 @@ export const defaultMeshConfig: MeshConfig = {
 const template: MeshConfig = {
   ...defaultMeshConfig,
   trustDomainAliases: [''],
+  pathNormalization: { normalization: '' },
   defaultHttpRetryPolicy: { attempts: 0, perTryTimeout: '', retryOn: '', backoff: '' },
   defaultConfig: { tracing: { sampling: 0 } },
   defaultProviders: { accessLogging: [''], tracing: [''], metrics: [''] },
@@ -77,6 +79,9 @@ export function parseMeshConfig(yaml = ''): MeshConfig {
   const mesh = applyMergePatch(defaultMeshConfig, withoutNulls) as MeshConfig;
   if (!['ALLOW_ANY', 'REGISTRY_ONLY'].includes(mesh.outboundTrafficPolicy.mode ?? ''))
     throw new Error('meshConfig.outboundTrafficPolicy.mode: must be ALLOW_ANY or REGISTRY_ONLY');
+  const normalizations = ['DEFAULT', 'NONE', 'BASE', 'MERGE_SLASHES', 'DECODE_AND_MERGE_SLASHES'];
+  if (!normalizations.includes(mesh.pathNormalization?.normalization ?? 'DEFAULT'))
+    throw new Error(`meshConfig.pathNormalization.normalization: must be one of ${normalizations.join(', ')}`);
   if ((parseDuration(mesh.connectTimeout) ?? 0) < 1)
     throw new Error('meshConfig.connectTimeout: must be a duration of at least 1ms');
   return mesh;

@@ -1,0 +1,130 @@
+// Verifies a JWT. jose checks the signature; claims are checked in Envoy's order and reported with its messages.
+
+import { compactVerify, decodeJwt, decodeProtectedHeader, type JWK, type JWTPayload } from 'jose';
+import type { JwtProvider } from '../../../client/istio/security/config.ts';
+import { withCrypto } from '../../../env/crypto.ts';
+import { messageOf } from '../../../lib/errors.ts';
+import { isObject } from '../../../lib/is-object.ts';
+
+const clockSkewSeconds = 60;
+const keyTypes: [algorithms: RegExp, kty: string][] = [
+  [/^[RP]S(256|384|512)$/, 'RSA'],
+  [/^ES(256|384|512)$/, 'EC'],
+  [/^HS(256|384|512)$/, 'oct'],
+  [/^EdDSA$/, 'OKP'],
+];
+
+export interface JwtFailure {
+  /** The body of the response. */
+  error: string;
+  /** Default: 401. */
+  status?: number;
+  /** More detail, for the request's record only. */
+  cause?: string;
+}
+
+type JwtResult = { provider: JwtProvider } & (JwtFailure | { claims: JWTPayload });
+
+interface Jwt {
+  token: string;
+  alg: string;
+  kty: string;
+  kid?: string;
+  claims: JWTPayload;
+}
+
+function attempt<T>(parse: () => T): T | undefined {
+  try {
+    return parse();
+  } catch {
+    return undefined;
+  }
+}
+
+const quote = (value: unknown) => JSON.stringify(value)?.slice(0, 200) ?? 'not set';
+const audiencesOf = ({ aud = [] }: JWTPayload) => [aud].flat();
+
+/** Returns the error message for a malformed token. */
+function parseJwt(token: string): Jwt | string {
+  if (token.split('.').length !== 3)
+    return 'Jwt is not in the form of Header.Payload.Signature with two dots and 3 sections';
+  const header = attempt(() => decodeProtectedHeader(token));
+  if (!header) return 'Jwt header is an invalid JSON';
+  const { alg, kid } = header;
+  if (typeof alg !== 'string') return 'Jwt header [alg] field is required and must be a string';
+  const kty = keyTypes.find(([algorithms]) => algorithms.test(alg))?.[1];
+  if (!kty) return 'Jwt header [alg] is not supported';
+  const claims = attempt(() => decodeJwt(token));
+  if (!claims) return 'Jwt payload is an invalid JSON';
+  for (const name of ['iss', 'sub', 'jti'])
+    if (name in claims && typeof claims[name] !== 'string') return `Jwt payload [${name}] field is not a string`;
+  for (const name of ['iat', 'nbf', 'exp'])
+    if (name in claims && typeof claims[name] !== 'number') return `Jwt payload [${name}] field is not an integer`;
+  if (audiencesOf(claims).some((audience) => typeof audience !== 'string'))
+    return 'Jwt payload [aud] field is not a string or string list';
+  return { token, alg, kty, kid, claims };
+}
+
+function checkClaims(claims: JWTPayload, { audiences = [] }: JwtProvider, now: number): JwtFailure | undefined {
+  const { nbf, exp } = claims;
+  const seconds = Math.floor(now / 1000);
+  if (nbf !== undefined && nbf > seconds + clockSkewSeconds)
+    return { error: 'Jwt not yet valid', cause: `it becomes valid in ${nbf - seconds} s on the cluster's clock` };
+  if (exp !== undefined && exp < seconds - clockSkewSeconds)
+    return { error: 'Jwt is expired', cause: `it expired ${seconds - exp} s ago on the cluster's clock` };
+  const normalize = (audience: string) => audience.replace(/^https?:\/\/|\/$/g, '');
+  const actual = audiencesOf(claims).map(normalize);
+  if (audiences.length === 0 || audiences.some((audience) => actual.includes(normalize(audience)))) return undefined;
+  const cause = `its audience is ${quote(claims.aud)}, and the rule accepts ${quote(audiences)}`;
+  return { error: 'Audiences in Jwt are not allowed', status: 403, cause };
+}
+
+/** jose caches imported keys by object identity. */
+const keySets = new WeakMap<JwtProvider, JWK[]>();
+
+function keysOf(provider: JwtProvider): JWK[] {
+  const keys =
+    keySets.get(provider) ?? attempt<JWK[]>(() => JSON.parse(provider.jwks ?? '').keys.filter(isObject)) ?? [];
+  keySets.set(provider, keys);
+  return keys;
+}
+
+async function checkSignature({ token, alg, kty, kid }: Jwt, provider: JwtProvider): Promise<JwtFailure | undefined> {
+  if (provider.error)
+    return { error: provider.jwks ? 'Jwt verification fails' : 'Jwks remote fetch is failed', cause: provider.error };
+  const keys = keysOf(provider);
+  if (keys.length === 0) return { error: "Jwks doesn't have any valid public key" };
+  let failure: JwtFailure = {
+    error: "Jwks doesn't have key to match kid or alg from Jwt",
+    cause: `its key ID is ${quote(kid)} and its algorithm is ${alg}`,
+  };
+  for (const key of keys) {
+    if (key.kty !== kty || (key.alg && key.alg !== alg) || (kid && key.kid && key.kid !== kid)) continue;
+    try {
+      await withCrypto(() => compactVerify(token, key, { algorithms: [alg] }));
+      return undefined;
+    } catch (error) {
+      failure = { error: 'Jwt verification fails', cause: messageOf(error) };
+    }
+  }
+  return failure;
+}
+
+/** Succeeds if one of the providers, of which there is at least one, accepts the token. */
+export async function verifyJwt(token: string, providers: readonly JwtProvider[], now: number): Promise<JwtResult> {
+  const jwt = parseJwt(token);
+  if (typeof jwt === 'string') return { provider: providers[0]!, error: jwt };
+  const { claims } = jwt;
+  let result: JwtResult = {
+    provider: providers[0]!,
+    error: 'Jwt issuer is not configured',
+    cause: `its issuer is ${quote(claims.iss)}`,
+  };
+  for (const provider of providers) {
+    if (provider.issuer && provider.issuer !== claims.iss) continue;
+    const failure = checkClaims(claims, provider, now) ?? (await checkSignature(jwt, provider));
+    if (!failure) return { provider, claims };
+    result = { provider, ...failure };
+  }
+  return result;
+}

@@ -1,0 +1,88 @@
+// The security extension of istio-proxy: mutual TLS, then JWT authentication, then authorization.
+// Invariant: a peer's identity comes only from its verified certificate.
+
+import type { SecurityConfig } from '../../../client/istio/security/config.ts';
+import { TlsError } from '../../../lib/tls/errors.ts';
+import { acceptTls, connectTls, type TlsConnection } from '../../../lib/tls/index.ts';
+import { resetDuplex } from '../../http/connection.ts';
+import { pathOf } from '../../http/message.ts';
+import { type Exchange, LocalReply } from '../../routing/exchange.ts';
+import { selectRoute } from '../../routing/route-table.ts';
+import { normalizeTarget } from '../../routing/transform.ts';
+import type { MeshFilter, ProxyContext, ProxySecurity } from '../proxy/hooks.ts';
+import { forwardClientCertificate, type GatewayTopology, originalClientIp } from './forwarded.ts';
+import { authenticateRequest } from './jwt-filter.ts';
+import { authorizeConnection, authorizeRequest } from './rbac.ts';
+import { WorkloadCertificate } from './workload-certificate.ts';
+
+/** Adds to the engine's BASE normalization, so that policies, routes and the application all see the same path. */
+function normalizePath(exchange: Exchange, { normalization }: SecurityConfig['pathNormalization'] = {}): void {
+  const { request } = exchange;
+  const original = request.target;
+  if (original.includes('#')) throw new LocalReply(400, '', 'path_normalization_failed');
+  if (!normalization?.endsWith('MERGE_SLASHES')) return;
+  const replaceWithSlash = (pattern: RegExp) => {
+    request.target = pathOf(request).replace(pattern, '/') + request.target.slice(pathOf(request).length);
+  };
+  if (normalization === 'DECODE_AND_MERGE_SLASHES') replaceWithSlash(/%2f|%5c/gi);
+  request.target = normalizeTarget(request);
+  replaceWithSlash(/\/{2,}/g);
+  if (request.target === original) return;
+  exchange.route = selectRoute(exchange.listener, request);
+  exchange.record.route = exchange.route?.source;
+}
+
+export function createProxySecurity(context: ProxyContext): ProxySecurity<SecurityConfig> {
+  const { env, host } = context;
+  const certificate = new WorkloadCertificate(context);
+  const topology: GatewayTopology = JSON.parse(host.env.PROXY_CONFIG || '{}').gatewayTopology ?? {};
+  let config: SecurityConfig;
+
+  function credentials() {
+    if (!certificate.current) throw new TlsError('invalid-key-pair', 'istiod has not issued a certificate yet');
+    return { now: env.clock.now(), keyPair: certificate.current, ca: certificate.current.root };
+  }
+
+  /** Without `expected` identities, accepts any in the mesh's trust domains. */
+  function verifyPeer(connection: TlsConnection, expected: readonly string[] = []): TlsConnection {
+    const identity = (connection.peer?.verified && connection.peer.uris[0]) || '';
+    const prefixes = config.trustDomains.map((domain) => `spiffe://${domain}/`);
+    const prefix = prefixes.find((each) => identity.startsWith(each));
+    const aliases = prefix ? prefixes.map((each) => each + identity.slice(prefix.length)) : [];
+    if (aliases.some((alias) => expected.length === 0 || expected.includes(alias))) return connection;
+    resetDuplex(connection);
+    const wanted = expected.join(' or ') || `in the trust domain ${config.trustDomains[0]}`;
+    throw new TlsError('name-mismatch', `the peer's identity ${JSON.stringify(identity)} is not ${wanted}`);
+  }
+
+  const filter: MeshFilter = async (exchange, next, downstream) => {
+    const { headers } = exchange.request;
+    normalizePath(exchange, config.pathNormalization);
+    await forwardClientCertificate(headers, downstream, certificate.current?.identity, topology);
+    if (downstream.direction === 'outbound') return next();
+    // One version for both steps, even if it changes while a token is verified.
+    const policies = config;
+    if (policies.jwtProviders.length > 0) {
+      const rejection = await authenticateRequest(exchange, policies.jwtProviders, env.clock.now());
+      if (rejection) return rejection;
+    }
+    authorizeRequest(context, policies, exchange, downstream, originalClientIp(headers, downstream, topology));
+    return next();
+  };
+
+  return {
+    ready: certificate.ready,
+    configure(next) {
+      config = next;
+      certificate.configure(next);
+    },
+    inboundMode: (port) => config.portMtls[port] ?? config.mtls,
+    acceptMtls: async (connection, { alpn, signal }) =>
+      verifyPeer(await acceptTls(connection, { ...credentials(), alpn, signal })),
+    connectMtls: async (connection, { subjectAltNames, ...options }) =>
+      verifyPeer(await connectTls(connection, { ...options, ...credentials(), verify: 'chain' }), subjectAltNames),
+    authorizeConnection: (downstream, record, http2) => authorizeConnection(context, config, downstream, record, http2),
+    filters: [filter],
+    certificates: () => certificate.describe(),
+  };
+}
