@@ -75,7 +75,7 @@ export const signCsr = (ca: KeyPair, csr: string, names: string[], now: number, 
         new x509.BasicConstraintsExtension(false, undefined, true),
         ...(keyId ? [new x509.AuthorityKeyIdentifierExtension(keyId)] : []),
         new x509.SubjectAlternativeNameExtension(
-          names.map((value) => ({ type: value.includes('://') ? 'url' : 'dns', value })),
+          names.map<x509.JsonGeneralName>((value) => ({ type: value.includes('://') ? 'url' : 'dns', value })),
           true,
         ),
       ],
