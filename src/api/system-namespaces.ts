@@ -1,7 +1,12 @@
 // The namespaces that the page hides by default, to keep the user's own objects in view.
 
-/** Those of Gateway API and Knative Serving. */
-export const addonNamespaces: readonly string[] = ['gateway-system', 'knative-serving', 'kourier-system'];
+/** Those of Gateway API, Knative Serving and Istio. */
+export const addonNamespaces: readonly string[] = [
+  'gateway-system',
+  'knative-serving',
+  'kourier-system',
+  'istio-system',
+];
 
 export const isSystemNamespace = (namespace = ''): boolean =>
   namespace.startsWith('kube-') || addonNamespaces.includes(namespace);

@@ -75,18 +75,24 @@ export const webhookServicePort = (targetPort: number): ServicePort => ({
   appProtocol: 'http',
 });
 
-export function webhookManifest(
-  type: 'Mutating' | 'Validating',
-  {
-    service,
-    ...webhook
-  }: Partial<MutatingWebhook> & { name: string; service: { namespace: string; name: string; path: string } },
-): Manifest {
+type WebhookType = 'Mutating' | 'Validating';
+type Webhook = Partial<MutatingWebhook> & { name: string; service: { namespace: string; name: string; path: string } };
+
+export function webhookConfiguration(type: WebhookType, name: string, webhooks: readonly Webhook[]): Manifest {
   const configuration = {
     apiVersion: 'admissionregistration.k8s.io/v1',
     kind: `${type}WebhookConfiguration`,
-    metadata: { name: webhook.name },
-    webhooks: [{ admissionReviewVersions: ['v1'], sideEffects: 'None', clientConfig: { service }, ...webhook }],
+    metadata: { name },
+    webhooks: webhooks.map(({ service, ...webhook }) => ({
+      admissionReviewVersions: ['v1'],
+      sideEffects: 'None',
+      clientConfig: { service },
+      ...webhook,
+    })),
   };
   return configuration;
 }
+
+/** A configuration that is named after its only webhook. */
+export const webhookManifest = (type: WebhookType, webhook: Webhook): Manifest =>
+  webhookConfiguration(type, webhook.name, [webhook]);

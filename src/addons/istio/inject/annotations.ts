@@ -1,0 +1,111 @@
+// Reads the pod annotations that override the injector's settings.
+
+import type { ResourceRequirements, Volume, VolumeMount } from '../../../api/generated/types.ts';
+import { applyMergePatch } from '../../../api/patch/merge-patch.ts';
+import { tryParseQuantity } from '../../../api/quantity.ts';
+import { notActedOn } from '../../../api/support/warnings.ts';
+import { parseYamlValue } from '../../../api/yaml-parser.ts';
+import { istioLabels, type MeshConfig } from '../../../client/istio/index.ts';
+import { messageOf } from '../../../lib/errors.ts';
+import { isObject } from '../../../lib/is-object.ts';
+import { proxyImage } from '../images.ts';
+import { type CaptureOption, captureOptions, checkCaptureOption } from '../init/options.ts';
+import type { InjectorValues } from './values.ts';
+
+export const statusAnnotation = 'sidecar.istio.io/status';
+
+/** The fields of ProxyConfig that have an effect. The proxy always keeps all its statistics. */
+export const proxyConfigFields = [
+  'terminationDrainDuration',
+  'holdApplicationUntilProxyStarts',
+  'proxyStatsMatcher',
+  'tracing',
+];
+
+const resourceAnnotations = [
+  ['proxyCPU', 'requests', 'cpu'],
+  ['proxyMemory', 'requests', 'memory'],
+  ['proxyCPULimit', 'limits', 'cpu'],
+  ['proxyMemoryLimit', 'limits', 'memory'],
+] as const;
+
+const parseChoice =
+  (...choices: string[]) =>
+  (text: string) => {
+    if (!choices.includes(text)) throw new Error(`use ${choices.join(' or ')}`);
+    return text;
+  };
+
+const parseBoolean = (text: string) => parseChoice('true', 'false')(text.toLowerCase()) === 'true';
+
+function parseQuantity(text: string): string {
+  if (!tryParseQuantity(text)) throw new Error('expected a quantity, such as 100m or 128Mi');
+  return text;
+}
+
+function parseObject(text: string): Record<string, unknown> {
+  const value = (text.trim() ? parseYamlValue(text) : undefined) ?? {};
+  if (!isObject(value)) throw new Error('expected an object');
+  return value;
+}
+
+/** JSON: a list, or an object whose keys are the names. The API server validates the items. */
+const parseNamed = <T>(text: string) =>
+  Object.entries<object>(JSON.parse(text)).map(([name, item]) => ({ name, ...item }) as T);
+
+export type ProxySettings = ReturnType<typeof proxySettings>;
+
+/** Throws if an annotation is invalid. */
+export function proxySettings(annotations: Readonly<Record<string, string>>, mesh: MeshConfig, values: InjectorValues) {
+  const { proxy } = values.global;
+  const used = new Set([statusAnnotation, istioLabels.inject]);
+  function read<T>(name: string, parse: (text: string) => T): T | undefined {
+    used.add(name);
+    const text = annotations[name];
+    try {
+      return text === undefined ? undefined : parse(text);
+    } catch (error) {
+      throw new Error(`invalid value '${text}' for annotation '${name}': ${messageOf(error)}`);
+    }
+  }
+  const sidecar = <T>(name: string, parse: (text: string) => T) => read(`sidecar.istio.io/${name}`, parse);
+
+  // As upstream, any one of these annotations replaces all the default requests and limits.
+  let resources: ResourceRequirements | undefined;
+  for (const [name, kind, resource] of resourceAnnotations) {
+    const quantity = sidecar(name, parseQuantity);
+    if (quantity) resources = { ...resources, [kind]: { ...resources?.[kind], [resource]: quantity } };
+  }
+  const capture: Record<CaptureOption, string> = { ...proxy };
+  for (const option of captureOptions)
+    read(`traffic.sidecar.istio.io/${option.replace('IPRanges', 'OutboundIPRanges')}`, (list) => {
+      checkCaptureOption(option, list);
+      capture[option] = list;
+    });
+  const config = read('proxy.istio.io/config', parseObject) ?? {};
+  const settings = {
+    isGateway: read('inject.istio.io/templates', parseChoice('sidecar', 'gateway')) === 'gateway',
+    isNative: sidecar('nativeSidecar', parseBoolean) ?? true,
+    intercepts: sidecar('interceptionMode', parseChoice('REDIRECT', 'NONE')) !== 'NONE',
+    rewritesProbes: sidecar('rewriteAppHTTPProbers', parseBoolean) ?? values.sidecarInjectorWebhook.rewriteAppHTTPProbe,
+    image: sidecar('proxyImage', String) ?? proxyImage,
+    logLevel: sidecar('logLevel', String) ?? proxy.logLevel,
+    volumes: sidecar('userVolume', parseNamed<Volume>) ?? [],
+    volumeMounts: sidecar('userVolumeMount', parseNamed<VolumeMount>) ?? [],
+    resources: resources ?? proxy.resources,
+    config: applyMergePatch(mesh.defaultConfig, config) as MeshConfig['defaultConfig'],
+    capture,
+  };
+  const ignored = [
+    ...Object.keys(annotations).filter(
+      (name) => /\bsidecar\.istio\.io\/(?!statsInclusion)/.test(name) && !used.has(name),
+    ),
+    ...Object.keys(config).flatMap((field) =>
+      proxyConfigFields.includes(field) ? [] : `proxy.istio.io/config: ${field}`,
+    ),
+  ];
+  return {
+    ...settings,
+    warnings: ignored.map((name) => `annotation ${name}: ${notActedOn}: the proxy has no such setting`),
+  };
+}

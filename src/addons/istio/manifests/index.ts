@@ -1,0 +1,34 @@
+// What the add-on installs.
+
+import { applyMergePatch } from '../../../api/patch/merge-patch.ts';
+import { toYaml } from '../../../api/yaml-text.ts';
+import { defaultMeshConfig, istioNamespace, meshConfigMap, parseMeshConfig } from '../../../client/istio/index.ts';
+import { configMaps } from '../../../client/resources.ts';
+import type { Manifest } from '../../addon.ts';
+import { manifest, namespaceManifest } from '../../shared/manifests.ts';
+import { crdManifests } from '../crds/index.ts';
+import { injectorConfigMap, injectorValues } from '../inject/values.ts';
+import { ingressGatewayManifests } from './ingress-gateway.ts';
+import { istiodManifests } from './istiod.ts';
+import type { InstallValues } from './values.ts';
+import { webhookManifests } from './webhooks.ts';
+
+const configMap = ({ name, key }: { name: string; key: string }, text: string) =>
+  manifest(configMaps, { metadata: { name, namespace: istioNamespace }, data: { [key]: text } });
+
+export function manifests(values: InstallValues = {}): Manifest[] {
+  const { profile = 'demo', ingressGateway = true, meshConfig = {} } = values;
+  const { rootNamespace, trustDomain } = defaultMeshConfig;
+  const demo = profile === 'demo' && { accessLogFile: '/dev/stdout' };
+  const mesh = toYaml(applyMergePatch({ ...demo, rootNamespace, trustDomain }, meshConfig));
+  const injector = injectorValues(values.injector);
+  return [
+    namespaceManifest(istioNamespace),
+    ...crdManifests(),
+    configMap(meshConfigMap, mesh),
+    configMap(injectorConfigMap, JSON.stringify(injector, null, 2)),
+    ...istiodManifests(),
+    ...(ingressGateway ? ingressGatewayManifests(profile, parseMeshConfig(mesh)) : []),
+    ...webhookManifests(injector),
+  ];
+}

@@ -1,0 +1,129 @@
+// Installation settings: the part of IstioOperator's spec that has an effect here, and `--set` flags for it.
+
+import { applyMergePatch } from '../../../api/patch/merge-patch.ts';
+import { tryParseQuantity } from '../../../api/quantity.ts';
+import { defaultMeshConfig, parseMeshConfig } from '../../../client/istio/index.ts';
+import { messageOf } from '../../../lib/errors.ts';
+import { isObject } from '../../../lib/is-object.ts';
+import { captureOptions, checkCaptureOption } from '../init/options.ts';
+import { proxyConfigFields } from '../inject/annotations.ts';
+import { defaultInjectorValues } from '../inject/values.ts';
+
+export const profiles = ['default', 'demo', 'minimal'] as const;
+export const ingressGatewayName = 'istio-ingressgateway';
+
+/** Stored in the cluster, with the add-on's state. */
+export interface InstallValues {
+  /** Default: demo. */
+  profile?: (typeof profiles)[number];
+  /** Default: true. */
+  ingressGateway?: boolean;
+  /** Merge patches of the profile's MeshConfig and of `defaultInjectorValues`. */
+  meshConfig?: object;
+  injector?: object;
+}
+
+type Tree = Record<string, unknown>;
+type Path = readonly string[];
+
+const operatorFields =
+  'profile meshConfig values components hub tag namespace revision compatibilityVersion installPackagePath unvalidatedValues'.split(
+    ' ',
+  );
+
+const get = (tree: unknown, path: Path) =>
+  path.reduce((node, key) => (node && Object.hasOwn(node, key) ? (node as Tree)[key] : undefined), tree);
+
+/** A copy with the value at the path, where "[0]" is an index. */
+function set(tree: unknown, [key, ...rest]: Path, value: unknown): unknown {
+  if (key === undefined) return value;
+  if (!/^\[\d+\]$/.test(key)) return { ...(isObject(tree) && tree), [key]: set(get(tree, [key]), rest, value) };
+  const [list, index] = [Array.isArray(tree) ? tree : [], Number(key.slice(1, -1))];
+  if (index > list.length) throw new Error(`index ${index} is out of range: the list has ${list.length} items`);
+  return list.toSpliced(index, 1, set(list[index], rest, value));
+}
+
+const leaves = (tree: unknown, path: Path = []): Path[] =>
+  typeof tree === 'object'
+    ? Object.entries(tree ?? {}).flatMap(([key, child]) => leaves(child, [...path, key]))
+    : [path];
+
+function applyFlag(spec: unknown, flag: string): unknown {
+  const [, path, text = ''] = /^([^=]+)=(.*)$/s.exec(flag) ?? [];
+  if (!path) throw new Error(`set flag ${flag} has incorrect format, must be path=value`);
+  const value = /^(true|false|null|-?(0|[1-9]\d*)(\.\d+)?)$/.test(text)
+    ? JSON.parse(text)
+    : text.replaceAll('\\,', ',');
+  return set(spec, path.replace(/^spec\./, '').split(/\.|(?=\[)/), value);
+}
+
+const isMeshField = ([field = '', child = '']: Path) =>
+  field === 'defaultConfig'
+    ? proxyConfigFields.includes(child)
+    : Object.hasOwn(defaultMeshConfig, field) || field === 'defaultHttpRetryPolicy';
+
+/** Checks a value of the injector, and converts it to the type of its default. */
+function injectorValue(path: Path, value: unknown): unknown {
+  try {
+    if (typeof get(defaultInjectorValues, path) === 'boolean') {
+      if (typeof value !== 'boolean') throw new Error('expected true or false');
+      return value;
+    }
+    const option = captureOptions.find((each) => path.includes(each));
+    if (option) checkCaptureOption(option, `${value}`);
+    if (path.includes('resources') && !tryParseQuantity(`${value}`)) throw new Error('expected a quantity');
+    return `${value}`;
+  } catch (error) {
+    throw new Error(`values.${path.join('.')}: ${messageOf(error)}`);
+  }
+}
+
+/** Later files override earlier ones, and flags override files. Throws if a setting is invalid. */
+export function parseInstallOptions({
+  sets = [],
+  operators = [],
+}: {
+  sets?: readonly string[];
+  operators?: readonly object[];
+}): { values: Required<InstallValues>; warnings: string[] } {
+  const files = operators.reduce<unknown>((all, operator) => applyMergePatch(all, get(operator, ['spec']) ?? {}), {});
+  const spec = sets.reduce(applyFlag, files) as Tree;
+  const unknown = Object.keys(spec).find((field) => !operatorFields.includes(field));
+  if (unknown !== undefined) throw new Error(`unknown field ${JSON.stringify(unknown)} in the IstioOperator's spec`);
+  const profile = profiles.find((name) => name === (spec.profile || 'default'));
+  if (!profile)
+    throw new Error(
+      `profile ${JSON.stringify(spec.profile)} is not available in this cluster: choose from ${profiles.join(', ')}`,
+    );
+
+  let meshConfig = applyMergePatch(get(spec, ['values', 'meshConfig']) ?? {}, spec.meshConfig ?? {});
+  let injector: unknown = {};
+  let ingressGateway = profile !== 'minimal';
+  const warnings: string[] = [];
+  for (const path of leaves(spec)) {
+    const [name, value, inner] = [path.join('.'), get(spec, path), path.slice(1)];
+    const gateway =
+      /^components\.ingressGateways\.\d+\.(name|enabled)$/.test(name) && (get(spec, path.slice(0, 3)) as Tree);
+    if (gateway && (gateway.name ?? ingressGatewayName) === ingressGatewayName)
+      ingressGateway = gateway.enabled !== false;
+    else if (name === 'values.pilot.traceSampling')
+      meshConfig = set(meshConfig, ['defaultConfig', 'tracing', 'sampling'], value);
+    else if (path[0] === 'values' && ['string', 'boolean'].includes(typeof get(defaultInjectorValues, inner)))
+      injector = set(injector, inner, injectorValue(inner, value));
+    else if (!isSatisfied(spec, path))
+      warnings.push(`${name.replace(/\.(\d+)\b/g, '[$1]')} has no effect in this cluster`);
+  }
+  parseMeshConfig(JSON.stringify(meshConfig));
+  return {
+    values: { profile, ingressGateway, meshConfig: meshConfig as object, injector: injector as object },
+    warnings,
+  };
+}
+
+/** Whether a setting is the profile, a supported field of MeshConfig, or disables a component that we never install. */
+function isSatisfied(spec: Tree, path: Path): boolean {
+  const name = path.join('.');
+  if (/^(values\.)?meshConfig\./.test(name)) return isMeshField(path.slice(path.indexOf('meshConfig') + 1));
+  if (/^components\.(egressGateways|cni|ztunnel)\./.test(name)) return get(spec, path.with(-1, 'enabled')) === false;
+  return name === 'profile';
+}

@@ -1,0 +1,75 @@
+// Warnings about kinds and fields that are accepted and have no effect. docs/differences.md lists them too.
+
+import { notActedOn } from '../../../api/support/warnings.ts';
+import { isObject } from '../../../lib/is-object.ts';
+import type { Kind } from '../kinds.ts';
+
+const unsupportedKinds: Partial<Record<Kind, string>> = {
+  WasmPlugin: 'the proxy runs no extensions',
+  TrafficExtension: 'the proxy runs no extensions',
+  WorkloadGroup: 'virtual machines cannot join the mesh',
+  ProxyConfig: 'use the pod annotation proxy.istio.io/config',
+};
+
+/** `fields` are separated by spaces. Each is the end of a path without its list indexes, optionally with "=VALUE". */
+type Row = [fields: string, reason: string];
+
+const waypointTargets: Row = [
+  ['Service', 'ServiceEntry', 'GatewayClass'].map((kind) => `targetRef.kind=${kind} targetRefs.kind=${kind}`).join(' '),
+  'this kind of target needs ambient mode',
+];
+
+const unsupportedFields: Partial<Record<Kind, Row[]>> = {
+  VirtualService: [
+    ['match.statPrefix', 'there are no statistics per route'],
+    ['retries.retryRemoteLocalities', 'load balancing ignores localities'],
+    ['abort.grpcStatus', 'gRPC is forwarded as TCP'],
+  ],
+  DestinationRule: [
+    ['loadBalancer.localityLbSetting loadBalancer.zoneAwareLbSetting', 'load balancing ignores localities'],
+    ['loadBalancer.warmup loadBalancer.warmupDurationSecs', 'new endpoints get their full share at once'],
+    ['consistentHash.ringHash consistentHash.maglev consistentHash.minimumRingSize', 'the hash algorithm is fixed'],
+    ['http.h2UpgradePolicy=UPGRADE http.http2KeepAlive http.maxConcurrentStreams', 'HTTP/2 is forwarded as TCP'],
+    ['tcp.tcpKeepalive httpCookie.attributes outlierDetectionHttpErrorCodes', 'the proxy has no such setting'],
+    ['trafficPolicy.tunnel trafficPolicy.proxyProtocol trafficPolicy.retryBudget', 'the proxy has no such setting'],
+  ],
+  Gateway: [['servers.bind servers.defaultEndpoint', 'gateways listen on all addresses']],
+  ServiceEntry: [['endpoints.locality endpoints.network endpoints.weight', 'all endpoints are treated alike']],
+  WorkloadEntry: [['spec.locality spec.network spec.weight', 'all endpoints are treated alike']],
+  AuthorizationPolicy: [waypointTargets],
+  RequestAuthentication: [waypointTargets],
+  Telemetry: [
+    waypointTargets,
+    ['spec.metrics', 'the standard metrics cannot be customized'],
+    ['tracing.providers', 'spans are shown only in the page'],
+    [
+      'customTags enableIstioTags useRequestIdForTraceSampling disableContextPropagation',
+      'the proxy has no such setting',
+    ],
+  ],
+  Sidecar: [
+    [
+      'spec.ingress spec.inboundConnectionPool egress.bind egress.captureMode=NONE egressProxy',
+      'only egress hosts and ports, and the outbound traffic mode, are implemented',
+    ],
+  ],
+};
+
+function* walk(value: unknown, path: string, rows: readonly Row[]): Generator<string> {
+  const plain = path.replace(/\[\d+\]/g, '');
+  const forms = typeof value === 'object' ? [plain] : [plain, `${plain}=${value}`];
+  const row = rows.find(([fields]) =>
+    fields.split(' ').some((field) => forms.some((form) => `.${form}`.endsWith(`.${field}`))),
+  );
+  if (row) yield `${path}: ${notActedOn}: ${row[1]}`;
+  else if (Array.isArray(value))
+    for (const [index, item] of value.entries()) yield* walk(item, `${path}[${index}]`, rows);
+  else if (isObject(value))
+    for (const [key, child] of Object.entries(value)) yield* walk(child, `${path}.${key}`, rows);
+}
+
+export function unsupportedWarnings(kind: Kind, spec: unknown): string[] {
+  const [reason, rows] = [unsupportedKinds[kind], unsupportedFields[kind]];
+  if (reason) return [`${kind} is ${notActedOn}: ${reason}`];
+  return rows ? [...walk(spec, 'spec', rows)] : [];
+}
