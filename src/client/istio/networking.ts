@@ -133,6 +133,7 @@ export interface EnvoyConfigPatch {
     context?: 'ANY' | 'SIDECAR_INBOUND' | 'SIDECAR_OUTBOUND' | 'GATEWAY';
     listener?: { portNumber?: number; filterChain?: { destinationPort?: number } };
     routeConfiguration?: {
+      name?: string;
       portNumber?: number;
       vhost?: { name?: string; domainName?: string; route?: { name?: string; action?: string } };
     };

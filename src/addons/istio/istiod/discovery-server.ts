@@ -1,0 +1,67 @@
+// Holds the configuration of every proxy, and delivers it.
+// Invariant: a proxy gets only the configuration of the pod that its token is bound to.
+
+import type { Pod } from '../../../api/generated/types.ts';
+import { proxyTypeOf, type SyncStatus, workloadOf } from '../../../client/istio/index.ts';
+import type { Clock } from '../../../env/clock.ts';
+import { readJson } from '../../http/body.ts';
+import { HttpError, type HttpResponse } from '../../http/message.ts';
+import type { ServerRequest } from '../../http/server.ts';
+import type { ConfigRequest } from '../../routing/config-protocol.ts';
+import { ProxyConfigServer } from '../../routing/config-server.ts';
+import type { AddonContext } from '../../shared/run-controllers.ts';
+import type { MeshProxyConfig } from '../proxy/config.ts';
+
+const proxyId = ({ metadata }: Pod) => `${metadata.name}.${metadata.namespace}`;
+
+export class DiscoveryServer extends ProxyConfigServer<MeshProxyConfig> {
+  readonly #clock: Clock;
+  readonly #pushed = new Map<string, { pod: Pod; config: MeshProxyConfig; pushedAt: number }>();
+
+  constructor({ host, client }: Pick<AddonContext, 'host' | 'client'>) {
+    super(host, client, () => {}, ['istio-ca']);
+    this.#clock = host.clock;
+  }
+
+  configOf(pod: Pod): MeshProxyConfig | undefined {
+    return this.#pushed.get(proxyId(pod))?.config;
+  }
+
+  push(pod: Pod, config: MeshProxyConfig): void {
+    const { namespace, serviceAccount } = workloadOf(pod);
+    this.set(proxyId(pod), { namespace, name: serviceAccount }, config);
+    this.#pushed.set(proxyId(pod), { pod, config, pushedAt: this.#clock.now() });
+  }
+
+  /** Forgets the configurations of all other pods. */
+  retain(pods: readonly Pod[]): void {
+    const uids = new Set(pods.map(({ metadata }) => metadata.uid));
+    for (const [id, { pod }] of this.#pushed) {
+      if (uids.has(pod.metadata.uid)) continue;
+      this.#pushed.delete(id);
+      this.delete(id);
+    }
+  }
+
+  override async handle(request: ServerRequest): Promise<HttpResponse> {
+    const { username, pod } = await this.authenticate(request);
+    const own = `${pod}.${username.split(':')[2]}`;
+    const body = await readJson<Partial<ConfigRequest> | null>(request, 64 * 1024);
+    if (body?.name !== own) throw new HttpError(403, `this token may read only the configuration of ${own}`);
+    return super.handle({ ...request, body: JSON.stringify(body) });
+  }
+
+  syncStatus(): SyncStatus[] {
+    return [...this.#pushed].flatMap(([proxy, { pod, pushedAt }]) =>
+      this.proxies(proxy).map(
+        ({ synced, error }): SyncStatus => ({
+          proxy,
+          type: proxyTypeOf(pod)!,
+          status: synced ? 'SYNCED' : error ? 'ERROR' : 'STALE',
+          error,
+          pushedAt,
+        }),
+      ),
+    );
+  }
+}

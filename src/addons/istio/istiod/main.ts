@@ -1,0 +1,33 @@
+// The program of the istiod pod. Every replica computes all configurations and serves the proxies connected to it.
+
+import { istiodPorts, syncStatusPath } from '../../../client/istio/index.ts';
+import type { Program } from '../../addon.ts';
+import { jsonResponse, pathOf, textResponse } from '../../http/message.ts';
+import { type HttpHandler, serveHttp } from '../../http/server.ts';
+import { runControllers } from '../../shared/run-controllers.ts';
+import { certificatePath, startIstiodSecurity } from '../security/istiod.ts';
+import { DiscoveryServer } from './discovery-server.ts';
+import { watchMeshConfig } from './mesh-watcher.ts';
+import { startPushController } from './push-controller.ts';
+
+export const runIstiod: Program = (env, host, apiServer) =>
+  runControllers(env, host, apiServer, { name: 'istiod', leaderElection: false }, async (context) => {
+    const mesh = watchMeshConfig(context);
+    const discovery = new DiscoveryServer(context);
+    const security = startIstiodSecurity(context, {
+      mesh: mesh.current,
+      onChange: () => push('The keys of a JWT issuer changed'),
+    });
+    const push = startPushController(context, { mesh, discovery, securityConfigFor: security.configFor });
+
+    const serveProxies: HttpHandler = async (request) =>
+      pathOf(request) === certificatePath
+        ? security.signCertificate(request, (await discovery.authenticate(request)).username)
+        : discovery.handle(request);
+    const serveMonitoring: HttpHandler = (request) =>
+      pathOf(request) === syncStatusPath
+        ? jsonResponse(200, discovery.syncStatus())
+        : textResponse(404, '404 page not found\n');
+    context.beforeReady(() => serveHttp(host, istiodPorts.discovery, serveProxies, { wrap: security.wrap }));
+    context.beforeReady(() => serveHttp(host, istiodPorts.monitoring, serveMonitoring));
+  });

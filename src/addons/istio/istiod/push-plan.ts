@@ -1,0 +1,57 @@
+// Describes a push for the trace: what triggered it, which parts of the configuration change, and for which proxies.
+
+import type { Pod } from '../../../api/generated/types.ts';
+import { keyOf, referenceTo } from '../../../client/index.ts';
+import type { Cause } from '../../../env/trace.ts';
+import type { MeshProxyConfig } from '../proxy/config.ts';
+
+export interface Update {
+  pod: Pod;
+  config: MeshProxyConfig;
+  previous: MeshProxyConfig | undefined;
+}
+
+const parts: Record<string, (config: MeshProxyConfig) => unknown> = {
+  listeners: ({ listeners }) => listeners,
+  routes: ({ routes }) => routes,
+  clusters: ({ clusters }) => clusters.map(({ endpoints, ...settings }) => settings),
+  endpoints: ({ clusters }) =>
+    clusters.flatMap(({ name, endpoints }) => (endpoints.length > 0 ? { name, endpoints } : [])),
+  'security policies': ({ security }) => security,
+  'telemetry settings': ({ telemetry }) => telemetry,
+};
+
+const list = new Intl.ListFormat('en-GB');
+
+const describeProxies = (updates: Update[]) =>
+  updates.length === 1 ? `the proxy of Pod ${keyOf(updates[0]!.pod)}` : `${updates.length} proxies`;
+
+/** `updates` must not be empty. `proxies` counts all proxies of the mesh. */
+export function pushPlan(updates: Update[], proxies: number, causes: readonly Cause[]) {
+  const added = updates.filter(({ previous }) => !previous);
+  const changed = updates.filter(({ previous }) => previous);
+  const changedParts = Object.entries(parts).flatMap(([name, select]) =>
+    changed.some(({ config, previous }) => JSON.stringify(select(config)) !== JSON.stringify(select(previous!)))
+      ? name
+      : [],
+  );
+  const objects = changed.length > 0 ? causes.flatMap((cause) => ('object' in cause && cause.object) || []) : [];
+  const actions = [
+    ...(changed.length > 0 ? [`push ${list.format(changedParts)} to ${describeProxies(changed)}`] : []),
+    ...(added.length > 0 ? [`prepare the configuration for ${describeProxies(added)}`] : []),
+  ];
+  return {
+    subject:
+      objects.findLast(({ apiVersion }) => apiVersion?.includes('.istio.io/')) ??
+      objects.findLast(({ kind }) => kind !== 'Pod') ??
+      objects.at(-1) ??
+      referenceTo(updates[0]!.pod),
+    saw: {
+      proxies,
+      outdated: changed.length,
+      unconfigured: added.length,
+      changedObjects: new Set(objects.map(({ uid }) => uid)).size,
+    },
+    will: actions.join(', and '),
+  };
+}

@@ -1,0 +1,109 @@
+// Applies the EnvoyFilter patches that configure a local rate limit. All other patches have no effect.
+
+import { keyOf } from '../../../client/index.ts';
+import { type EnvoyConfigPatch, type EnvoyFilter, hasLabels, proxyPorts } from '../../../client/istio/index.ts';
+import { policyApplies } from '../../../client/istio/security/select.ts';
+import { isObject } from '../../../lib/is-object.ts';
+import type { RateLimit, Route, VirtualHost } from '../../routing/model.ts';
+import type { MeshListener } from '../proxy/config.ts';
+import { parseLocalRateLimit, protoField, unpackLocalRateLimit } from './local-rate-limit.ts';
+import type { TrafficConfig } from './proxy-config.ts';
+import type { ProxyScope } from './scope.ts';
+import { sourceOf } from './snapshot.ts';
+
+interface RateLimitPatch extends EnvoyConfigPatch {
+  owner: EnvoyFilter;
+  /** Links the configuration of a route or virtual host to the filter. */
+  filterName: unknown;
+  limit: RateLimit | undefined;
+}
+
+const contexts = { inbound: 'SIDECAR_INBOUND', outbound: 'SIDECAR_OUTBOUND', gateway: 'GATEWAY' };
+
+/** The filter configurations in a patch, by filter name. */
+function filterConfigs({ applyTo, patch: { operation = '', value } = {} }: EnvoyConfigPatch): [unknown, unknown][] {
+  if (applyTo === 'HTTP_FILTER')
+    return /^(INSERT_|ADD)/.test(operation) ? [[protoField(value, 'name'), protoField(value, 'typed_config')]] : [];
+  const configs = protoField(value, 'typed_per_filter_config');
+  return (applyTo === 'HTTP_ROUTE' || applyTo === 'VIRTUAL_HOST') && operation === 'MERGE' && isObject(configs)
+    ? Object.entries(configs)
+    : [];
+}
+
+const rateLimitPatches = (filter: EnvoyFilter): RateLimitPatch[] =>
+  (filter.spec?.configPatches ?? []).flatMap((patch, index) =>
+    filterConfigs(patch).flatMap(([filterName, typed]) => {
+      const message = unpackLocalRateLimit(typed);
+      return message
+        ? {
+            ...patch,
+            owner: filter,
+            filterName,
+            limit: parseLocalRateLimit(message, sourceOf(filter, `spec.configPatches[${index}]`)),
+          }
+        : [];
+    }),
+  );
+
+/** In the order of application: by priority, then the root namespace first, then by age. */
+function selectFilters({ snapshot: { envoyFilters, mesh }, workload }: ProxyScope): EnvoyFilter[] {
+  const isLocal = ({ metadata }: EnvoyFilter) => Number(metadata.namespace !== mesh.rootNamespace);
+  return envoyFilters
+    .filter(
+      ({ metadata, spec }) =>
+        hasLabels(workload.labels, spec?.workloadSelector?.labels) &&
+        policyApplies({ metadata, spec: { targetRefs: spec?.targetRefs } }, workload, mesh.rootNamespace),
+    )
+    .sort((a, b) => (a.spec?.priority ?? 0) - (b.spec?.priority ?? 0) || isLocal(a) - isLocal(b));
+}
+
+const allows = <T>(wanted: T | undefined, ...actual: (T | undefined)[]) =>
+  !wanted || wanted === 'ANY' || actual.includes(wanted);
+
+const matchesListener = ({ match }: EnvoyConfigPatch, { direction, port }: MeshListener) =>
+  allows(match?.context, contexts[direction]) &&
+  allows(match?.listener?.portNumber, port, direction === 'inbound' ? proxyPorts.inbound : undefined) &&
+  allows(match?.listener?.filterChain?.destinationPort, port);
+
+const actionOf = ({ redirect, directResponse }: Route) =>
+  directResponse ? 'DIRECT_RESPONSE' : redirect ? 'REDIRECT' : 'ROUTE';
+
+function patchVirtualHost({ applyTo, match, limit }: RateLimitPatch, virtualHost: VirtualHost): void {
+  const { name, domainName, route: wanted } = match?.routeConfiguration?.vhost ?? {};
+  if (!allows(name, virtualHost.name) || !allows(domainName, ...virtualHost.domains)) return;
+  if (applyTo === 'VIRTUAL_HOST') virtualHost.rateLimit = limit;
+  else
+    virtualHost.routes = virtualHost.routes.map((route) =>
+      allows(wanted?.name, route.name) && allows(wanted?.action, actionOf(route))
+        ? { ...route, rateLimit: limit }
+        : route,
+    );
+}
+
+/** As in Envoy, the limit of a route or virtual host applies only where the listener has the filter. */
+export function applyEnvoyFilters(scope: ProxyScope, { listeners, routes }: TrafficConfig): void {
+  const all = selectFilters(scope).flatMap((filter) => scope.isolated(filter, () => rateLimitPatches(filter)));
+  for (const listener of listeners) {
+    const patches = all.filter((patch) => matchesListener(patch, listener));
+    const filters = patches.filter(({ applyTo }) => applyTo === 'HTTP_FILTER');
+    const overrides = patches.filter(
+      (patch) => !filters.includes(patch) && filters.some(({ filterName }) => filterName === patch.filterName),
+    );
+    const [first, ...others] = filters.filter(({ limit }) => limit);
+    for (const { owner } of others)
+      scope.snapshot.report(
+        owner,
+        `a listener has only one rate limit in Drydock, and that of EnvoyFilter ${keyOf(first!.owner)} comes first`,
+      );
+    for (const { http } of listener.filterChains) {
+      if (!http) continue;
+      http.rateLimit = first?.limit;
+      for (const patch of overrides) {
+        const { name, portNumber } = patch.match?.routeConfiguration ?? {};
+        if (!allows(name, http.routes) || !allows(portNumber, listener.port, http.externalPort)) continue;
+        for (const virtualHost of routes.find((each) => each.name === http.routes)?.virtualHosts ?? [])
+          patchVirtualHost(patch, virtualHost);
+      }
+    }
+  }
+}

@@ -1,0 +1,85 @@
+// Reads Envoy's LocalRateLimit message from an EnvoyFilter patch. No schema covers a patch, so every field is checked.
+
+import { isObject } from '../../../lib/is-object.ts';
+import { isValidField } from '../../http/head.ts';
+import { statusText } from '../../http/status-text.ts';
+import type { HeaderChanges, RateLimit, RouteSource } from '../../routing/model.ts';
+import { milliseconds } from './snapshot.ts';
+
+/** Reads a path such as "token_bucket.max_tokens". Protobuf's JSON form also allows names in camel case. */
+export const protoField = (message: unknown, path: string): unknown =>
+  path
+    .split('.')
+    .reduce(
+      (value, name) =>
+        isObject(value)
+          ? (value[name] ?? value[name.replace(/_(.)/g, (_, letter) => letter.toUpperCase())])
+          : undefined,
+      message,
+    );
+
+/** The LocalRateLimit in an Any or a TypedStruct, or undefined for another type. */
+export function unpackLocalRateLimit(typed: unknown): unknown {
+  const hasType = (field: string) =>
+    String(protoField(typed, field)).endsWith('.http.local_ratelimit.v3.LocalRateLimit');
+  if (hasType('type_url')) return protoField(typed, 'value') ?? {};
+  return hasType('@type') ? typed : undefined;
+}
+
+function integer(message: unknown, path: string, minimum: number, byDefault: number): number {
+  const value = Number(protoField(message, path) ?? byDefault);
+  if (!Number.isInteger(value) || value < minimum) throw new Error(`${path} must be an integer of at least ${minimum}`);
+  return value;
+}
+
+/** As in Envoy, the default is 0, so a limit needs both `filter_enabled` and `filter_enforced`. */
+function percent(message: unknown, field: string): number {
+  const denominators = ['HUNDRED', 'TEN_THOUSAND', 'MILLION'];
+  const exponent = denominators.indexOf(String(protoField(message, `${field}.default_value.denominator`) ?? 'HUNDRED'));
+  if (exponent < 0) throw new Error(`${field}.default_value.denominator must be one of ${denominators.join(', ')}`);
+  return Math.min(100, integer(message, `${field}.default_value.numerator`, 0, 0) / 100 ** exponent);
+}
+
+function responseHeaders(message: unknown): HeaderChanges {
+  const changes: Required<Omit<HeaderChanges, 'remove'>> = { set: [], add: [] };
+  for (const option of [protoField(message, 'response_headers_to_add') ?? []].flat()) {
+    const [name = '', value = ''] = ['key', 'value'].map((field) =>
+      String(protoField(option, `header.${field}`) ?? ''),
+    );
+    if (!isValidField(name, value))
+      throw new Error(`response_headers_to_add has an invalid header ${JSON.stringify(name)}`);
+    const overwrite =
+      protoField(option, 'append') === false || String(protoField(option, 'append_action')).startsWith('OVERWRITE');
+    changes[overwrite ? 'set' : 'add'].push({ name, value });
+  }
+  return changes;
+}
+
+/** A number or a name such as "ServiceUnavailable". Envoy uses 429 in place of a status below 400. */
+function statusOf(message: unknown): number {
+  const code = protoField(message, 'status.code') ?? 429;
+  for (let status = 400; status < 600; status++)
+    if (code === status || code === statusText(status).replaceAll(' ', '')) return status;
+  return 429;
+}
+
+/** Undefined without a token bucket. Throws an Error that names an invalid field. */
+export function parseLocalRateLimit(message: unknown, source: RouteSource): RateLimit | undefined {
+  if (!protoField(message, 'token_bucket')) return undefined;
+  const fillInterval = milliseconds(String(protoField(message, 'token_bucket.fill_interval'))) ?? 0;
+  if (fillInterval < 50) throw new Error('token_bucket.fill_interval must be a duration of at least 0.05s');
+  const statPrefix = protoField(message, 'stat_prefix');
+  if (typeof statPrefix !== 'string' || !statPrefix) throw new Error('stat_prefix is required');
+  return {
+    source,
+    statPrefix,
+    maxTokens: integer(message, 'token_bucket.max_tokens', 0, 0),
+    tokensPerFill: integer(message, 'token_bucket.tokens_per_fill', 1, 1),
+    fillInterval,
+    enabledPercent: percent(message, 'filter_enabled'),
+    enforcedPercent: percent(message, 'filter_enforced'),
+    status: statusOf(message),
+    responseHeaders: responseHeaders(message),
+    rateLimitHeaders: protoField(message, 'enable_x_ratelimit_headers') === 'DRAFT_VERSION_03',
+  };
+}
