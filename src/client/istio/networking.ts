@@ -81,6 +81,7 @@ export type IstioGateway = IstioObject<{
       httpsRedirect?: boolean;
       mode?: 'PASSTHROUGH' | 'SIMPLE' | 'MUTUAL' | 'AUTO_PASSTHROUGH' | 'ISTIO_MUTUAL' | 'OPTIONAL_MUTUAL';
       credentialName?: string;
+      credentialNames?: string[];
       serverCertificate?: string;
       privateKey?: string;
       caCertificates?: string;

@@ -4,6 +4,7 @@ import type { Pod } from '../../../api/generated/types.ts';
 import type { MeshProxyConfig } from '../proxy/config.ts';
 import { outboundClusters } from './clusters.ts';
 import { applyEnvoyFilters } from './envoy-filters.ts';
+import { gatewayConfig } from './gateway/index.ts';
 import { inboundConfig } from './inbound.ts';
 import { outboundConfig } from './outbound.ts';
 import type { Registry } from './registry.ts';
@@ -14,7 +15,7 @@ export type TrafficConfig = Pick<MeshProxyConfig, 'listeners' | 'routes' | 'clus
 
 export function trafficConfigFor(snapshot: Snapshot, registry: Registry, pod: Pod): TrafficConfig {
   const scope = new ProxyScope(snapshot, registry, pod);
-  const parts = scope.isGateway ? [] : [outboundConfig(scope), inboundConfig(scope)];
+  const parts = scope.isGateway ? [gatewayConfig(scope)] : [outboundConfig(scope), inboundConfig(scope)];
   const config = {
     listeners: parts.flatMap(({ listeners }) => listeners),
     routes: parts.flatMap(({ routes }) => routes),

@@ -1,0 +1,115 @@
+// Translates the servers of Istio Gateways, and the VirtualServices bound to them, to listeners and routes.
+
+import { keyOf } from '../../../../client/index.ts';
+import { boundHosts, intersectHosts, serverHosts } from '../../../../client/istio/gateways.ts';
+import type { Route, VirtualHost } from '../../../routing/model.ts';
+import type { FilterChain, RouteConfiguration, ServerTls } from '../../proxy/config.ts';
+import { readCredential } from '../credentials.ts';
+import { connectionRoutes, httpRoutes, isCatchAll } from '../routes.ts';
+import type { ProxyScope } from '../scope.ts';
+import { childOf } from '../snapshot.ts';
+import type { Server } from './servers.ts';
+
+/** A filter chain, and the route configuration that it refers to. */
+export interface GatewayChain extends FilterChain {
+  routes?: RouteConfiguration;
+}
+
+export const httpChain = (name: string, externalPort: number, virtualHosts: VirtualHost[]): GatewayChain => ({
+  protocol: 'http',
+  http: { routes: name, externalPort },
+  routes: { name, virtualHosts },
+});
+
+/** Only a chain without server names accepts clients that send no SNI. */
+export const serverNamesOf = (hosts: string[]): string[] | undefined => (hosts.includes('*') ? undefined : hosts);
+
+function bindings(scope: ProxyScope, { gateway, spec }: Server) {
+  const binding = { gateway: keyOf(gateway), port: spec.port.number };
+  return scope
+    .virtualServices(binding.gateway, binding.port)
+    .map((virtualService) => ({ virtualService, binding, hosts: boundHosts(gateway, spec, virtualService) }))
+    .filter(({ hosts }) => hosts.length > 0);
+}
+
+/** VirtualServices for the same host are merged, oldest first, with their catch-all routes moved to the end. */
+function virtualHostsOf(scope: ProxyScope, servers: Server[], port: number): VirtualHost[] {
+  const merged = new Map<string, Route[]>();
+  const redirects = new Map<string, Route[]>();
+  for (const server of servers) {
+    const bound = bindings(scope, server);
+    for (const { virtualService, binding, hosts } of bound)
+      for (const host of hosts) {
+        const routes = httpRoutes(scope, virtualService, binding);
+        if (routes.length > 0) merged.set(host, [...(merged.get(host) ?? []), ...routes]);
+      }
+    if (server.encrypted || !server.spec.tls?.httpsRedirect) continue;
+    const source = childOf(server.source, 'tls.httpsRedirect');
+    for (const host of [...serverHosts(server.spec), ...bound.flatMap(({ hosts }) => hosts)])
+      redirects.set(host, [{ source, redirect: { status: 301, scheme: 'https', keepPort: true } }]);
+  }
+  const virtualHosts = [...new Map([...merged, ...redirects])].map(([host, routes]) => ({
+    name: `${host}:${port}`,
+    domains: [host],
+    routes: routes.sort((a, b) => Number(isCatchAll(a)) - Number(isCatchAll(b))),
+  }));
+  return virtualHosts.length > 0 ? virtualHosts : [{ name: `blackhole:${port}`, domains: ['*'], routes: [] }];
+}
+
+/** The Secret is read from the namespace of the proxy, not from that of the Gateway. */
+function serverTls({ snapshot, workload }: ProxyScope, server: Server): ServerTls {
+  const tls = server.spec.tls ?? {};
+  const source = childOf(server.source, 'tls');
+  if (tls.mode === 'ISTIO_MUTUAL') return { source, mode: tls.mode, subjectAltNames: tls.subjectAltNames };
+  // OPTIONAL_MUTUAL fails closed.
+  const mode = tls.mode === 'SIMPLE' ? tls.mode : 'MUTUAL';
+  const name = tls.credentialName ?? tls.credentialNames?.[0];
+  const credential = name
+    ? readCredential(snapshot, workload.namespace, name)
+    : { ...tls, certificate: tls.serverCertificate };
+  const { certificate, privateKey, caCertificates } = credential ?? {};
+  if (certificate && privateKey) {
+    if (mode === 'SIMPLE') return { source, mode, certificate, privateKey };
+    if (caCertificates)
+      return { source, mode, certificate, privateKey, caCertificates, subjectAltNames: tls.subjectAltNames };
+  }
+  const missing = !certificate ? 'certificate' : !privateKey ? 'private key' : 'CA certificate';
+  const subject = name ? `Secret ${workload.namespace}/${name}` : 'the server';
+  snapshot.report(
+    server.gateway,
+    `${source.fieldPath}: ${subject} ${credential ? `has no ${missing}` : 'not found'}, so connections are reset`,
+  );
+  return { source, mode };
+}
+
+function serverChains(scope: ProxyScope, server: Server): GatewayChain[] {
+  const { gateway, spec, routeKind, encrypted } = server;
+  if (routeKind === 'tls')
+    return bindings(scope, server).flatMap(({ virtualService, binding, hosts }) =>
+      connectionRoutes(scope, virtualService, routeKind, binding).flatMap(({ serverNames = [], tcp }) => {
+        const names = intersectHosts(
+          hosts,
+          serverNames.map((name) => name.toLowerCase()),
+        );
+        return names.length > 0 ? { protocol: 'tcp', serverNames: serverNamesOf(names), tcp } : [];
+      }),
+    );
+  const termination = encrypted && { serverNames: serverNamesOf(serverHosts(spec)), tls: serverTls(scope, server) };
+  if (routeKind === 'tcp') {
+    const [first] = bindings(scope, server).flatMap(({ virtualService, binding }) =>
+      connectionRoutes(scope, virtualService, routeKind, binding),
+    );
+    return first ? [{ ...termination, protocol: 'tcp', tcp: first.tcp }] : [];
+  }
+  const { number, name } = spec.port;
+  const routesName = `https.${number}.${name}.${gateway.metadata.name}.${gateway.metadata.namespace}`;
+  return [{ ...termination, ...httpChain(routesName, number, virtualHostsOf(scope, [server], number)) }];
+}
+
+/** For the servers that share one of the proxy's ports. */
+export function istioGatewayChains(scope: ProxyScope, port: number, servers: Server[]): GatewayChain[] {
+  const [first] = servers;
+  if (first?.routeKind !== 'http' || first.encrypted) return servers.flatMap((server) => serverChains(scope, server));
+  const { number } = first.spec.port;
+  return [httpChain(`http.${port}`, number, virtualHostsOf(scope, servers, number))];
+}

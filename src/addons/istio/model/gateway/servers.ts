@@ -1,0 +1,86 @@
+// Selects the servers of Istio Gateways that a proxy runs, and groups them by port. Upstream: MergeGateways.
+
+import { keyOf } from '../../../../client/index.ts';
+import { type GatewayServer, serverHosts } from '../../../../client/istio/gateways.ts';
+import { hasLabels, type IstioGateway, proxyPorts } from '../../../../client/istio/index.ts';
+import type { RouteSource } from '../../../routing/model.ts';
+import type { ProxyScope } from '../scope.ts';
+import { sourceOf } from '../snapshot.ts';
+
+export interface Server {
+  gateway: IstioGateway;
+  spec: GatewayServer;
+  source: RouteSource;
+  /** The kind of VirtualService route that it uses. "tls" is passed through, by SNI. */
+  routeKind: 'http' | 'tls' | 'tcp';
+  encrypted: boolean;
+}
+
+export const reservedPorts: readonly number[] = [
+  proxyPorts.admin,
+  proxyPorts.status,
+  proxyPorts.health,
+  proxyPorts.metrics,
+];
+
+function classify({ port, tls }: GatewayServer): Pick<Server, 'routeKind' | 'encrypted'> {
+  const protocol = port.protocol?.toUpperCase() ?? '';
+  if (/^(HTTP2?|HTTP_PROXY|GRPC(-WEB)?)$/.test(protocol)) return { routeKind: 'http', encrypted: false };
+  if (!tls) return { routeKind: 'tcp', encrypted: false };
+  const passthrough = !tls.mode || tls.mode.endsWith('PASSTHROUGH');
+  return { routeKind: passthrough ? 'tls' : protocol === 'HTTPS' ? 'http' : 'tcp', encrypted: true };
+}
+
+/** A Gateway names the port of the proxy's Service, and the proxy listens on its target port. */
+export function targetPortOf({ snapshot, pod, workload }: ProxyScope, port: number): number {
+  const target = snapshot.services
+    .filter(
+      ({ metadata, spec }) =>
+        metadata.namespace === workload.namespace && spec.selector && hasLabels(workload.labels, spec.selector),
+    )
+    .flatMap(({ spec }) => spec.ports ?? [])
+    .find((each) => each.port === port && each.protocol !== 'UDP')?.targetPort;
+  if (typeof target !== 'string') return target ?? port;
+  return (
+    pod.spec.containers.flatMap(({ ports }) => ports ?? []).find(({ name }) => name === target)?.containerPort ?? port
+  );
+}
+
+/** Servers can share a port only if the Host header or SNI tells them apart. */
+function conflict(server: Server, other: Server): string | undefined {
+  const subject = `${other.source.fieldPath} of Gateway ${keyOf(other.gateway)}`;
+  if (server.encrypted && other.encrypted) {
+    const taken = new Set(serverHosts(other.spec));
+    const host = serverHosts(server.spec).find((each) => taken.has(each));
+    return host && `${subject} already serves TLS for ${host} on this port`;
+  }
+  const mergeable = [server, other].every(({ routeKind, encrypted }) => routeKind === 'http' && !encrypted);
+  return mergeable ? undefined : `${subject} already uses this port for ${other.spec.port.protocol}`;
+}
+
+/** By the port that the proxy listens on. A selector applies across namespaces, and the older server wins a conflict. */
+export function serversByPort(scope: ProxyScope, usedPorts: readonly number[]): Map<number, Server[]> {
+  const { snapshot, workload } = scope;
+  const byPort = new Map<number, Server[]>();
+  for (const gateway of snapshot.gateways.filter(({ spec }) => hasLabels(workload.labels, spec?.selector))) {
+    const servers = scope.isolated(gateway, () =>
+      (gateway.spec?.servers ?? []).map((spec, index) => ({
+        gateway,
+        spec,
+        source: sourceOf(gateway, `spec.servers[${index}]`),
+        ...classify(spec),
+      })),
+    );
+    for (const server of servers) {
+      const port = targetPortOf(scope, server.spec.port.number);
+      const others = byPort.get(port) ?? [];
+      const problem =
+        port < 1 || port > 65_535 || reservedPorts.includes(port) || usedPorts.includes(port)
+          ? `port ${port} is not available in pod ${keyOf(scope.pod)}`
+          : others.map((other) => conflict(server, other)).find(Boolean);
+      if (problem) snapshot.report(gateway, `${server.source.fieldPath} is ignored: ${problem}`);
+      else byPort.set(port, [...others, server]);
+    }
+  }
+  return byPort;
+}
