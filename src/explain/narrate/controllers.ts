@@ -164,6 +164,8 @@ const pasts: Readonly<Record<string, string>> = {
   mark: 'marked',
   protect: 'protected',
   migrate: 'migrated',
+  prepare: 'prepared',
+  push: 'pushed',
   record: 'recorded',
   reject: 'rejected',
   release: 'released',

@@ -103,6 +103,7 @@ const named = new Map([...kinds.map((kind) => [kind.toLowerCase(), kind] as cons
 
 const special: Readonly<Record<string, string>> = {
   'addon-manager': 'add-on manager',
+  discovery: 'istiod discovery server',
   'garbage-collector': 'garbage collector',
   'horizontal-pod-autoscaler': 'autoscaler',
   'kpa-autoscaler': 'Knative autoscaler',

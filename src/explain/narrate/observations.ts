@@ -113,6 +113,11 @@ const comparisons: readonly (readonly [facts: string, words: (saw: Facts, kind: 
     ({ replicas, wanted, total }) =>
       `${are(wanted, 'pod')} desired. Its ReplicaSets total ${total}, of which this one has ${replicas}.`,
   ],
+  [
+    'proxies outdated unconfigured',
+    ({ proxies, outdated, unconfigured }) =>
+      `The mesh has ${some(proxies, 'proxy', 'proxies')}: ${outdated} out of date and ${unconfigured} not yet configured.`,
+  ],
   ['replicas wanted', ({ replicas, wanted }) => `Replicas: ${replicas} current, ${wanted} desired.`],
   ['available wanted', ({ available, wanted }) => `Replicas: ${available} available, ${wanted} desired.`],
   ['replicas why', ({ replicas, why }) => `The target has ${some(replicas, 'replica')}. Reason for scaling: ${why}.`],

@@ -28,6 +28,7 @@ export function whereEvicted(saw: Json | undefined, itDoes: 'it does' | 'they do
 export function reconcileReason({ subject, saw, will = '' }: UnplacedEvent): string {
   const { wanted, replicas, total, completions, succeeded, silentSeconds, replicaSets, owners, node } = asRecord(saw);
   const object = objectOf(subject);
+  if (/^(push|prepare) .* prox(y|ies)\b/.test(will)) return whyPushed(object, asRecord(saw));
   const own = byKind[subject?.kind ?? '']?.(object, will, asRecord(saw));
   if (own) return own;
   if (will.startsWith('delete all content of ')) return `${object} was deleted`;
@@ -54,6 +55,14 @@ export function reconcileReason({ subject, saw, will = '' }: UnplacedEvent): str
   if (subject?.kind === 'PersistentVolumeClaim' && /^ask \S+ for a volume$|^(bind|create) PersistentVolume /.test(will))
     return `${object} needs a volume`;
   return '';
+}
+
+function whyPushed(object: string, { outdated, unconfigured, changedObjects }: Facts): string {
+  if (outdated === 0)
+    return unconfigured === 1 ? 'A proxy needs configuration' : `${unconfigured} proxies need configuration`;
+  const others = Number(changedObjects) - 1;
+  if (others < 0) return 'The mesh configuration changed';
+  return `${object}${others > 0 ? ` and ${pluralize(others, 'other object')}` : ''} changed`;
 }
 
 /** Why the pods of a Job are deleted, by the message of its condition. */

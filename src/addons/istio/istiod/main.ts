@@ -6,6 +6,7 @@ import { jsonResponse, pathOf, textResponse } from '../../http/message.ts';
 import { type HttpHandler, serveHttp } from '../../http/server.ts';
 import { runControllers } from '../../shared/run-controllers.ts';
 import { certificatePath, startIstiodSecurity } from '../security/istiod.ts';
+import { serveIstioWebhooks } from '../webhooks.ts';
 import { DiscoveryServer } from './discovery-server.ts';
 import { watchMeshConfig } from './mesh-watcher.ts';
 import { startPushController } from './push-controller.ts';
@@ -19,6 +20,7 @@ export const runIstiod: Program = (env, host, apiServer) =>
       onChange: () => push('The keys of a JWT issuer changed'),
     });
     const push = startPushController(context, { mesh, discovery, securityConfigFor: security.configFor });
+    serveIstioWebhooks(context, mesh.current);
 
     const serveProxies: HttpHandler = async (request) =>
       pathOf(request) === certificatePath

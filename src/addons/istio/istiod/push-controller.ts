@@ -19,6 +19,7 @@ import { trafficConfigFor } from '../model/proxy-config.ts';
 import { buildRegistry } from '../model/registry.ts';
 import { type Snapshot, watchedResources } from '../model/snapshot.ts';
 import { telemetryConfigFor } from '../telemetry/config.ts';
+import { validate } from '../validation/index.ts';
 import type { DiscoveryServer } from './discovery-server.ts';
 import type { MeshWatcher } from './mesh-watcher.ts';
 import { pushPlan, type Update } from './push-plan.ts';
@@ -47,6 +48,28 @@ function problemReporter({ log, recorder }: AddonContext): Snapshot['report'] {
   };
 }
 
+/**
+ * Rejects traffic rules that were stored without the validating webhook and would have failed it. Security policies
+ * always pass, because dropping one could allow traffic.
+ */
+function validityFilter(report: Snapshot['report']): (object: KubernetesObject) => boolean {
+  const results = new WeakMap<KubernetesObject, string[]>();
+  function errorsOf(object: KubernetesObject): string[] {
+    try {
+      return validate(object).errors;
+    } catch (error) {
+      return [`it does not match the schema of its kind: ${messageOf(error)}`];
+    }
+  }
+  return (object) => {
+    if (!object.apiVersion?.startsWith('networking.istio.io/')) return true;
+    const errors = results.get(object) ?? errorsOf(object);
+    results.set(object, errors);
+    if (errors.length > 0) report(object, `ignored: ${errors[0]}`);
+    return errors.length === 0;
+  };
+}
+
 /** Returns a function that requests a push for a reason other than a changed object. */
 export function startPushController(
   context: AddonContext,
@@ -54,6 +77,7 @@ export function startPushController(
 ): (reason: string) => void {
   const { informers } = context;
   const report = problemReporter(context);
+  const isValid = validityFilter(report);
   const inputs = Object.entries<Resource>(watchedResources).map(([name, resource]) => ({
     name,
     informer: informers.of(resource),
@@ -61,7 +85,7 @@ export function startPushController(
 
   function takeSnapshot(): Snapshot {
     const lists: Record<string, unknown> = {};
-    for (const { name, informer } of inputs) lists[name] = oldestFirst(informer.lister.list());
+    for (const { name, informer } of inputs) lists[name] = oldestFirst(informer.lister.list().filter(isValid));
     return { ...(lists as ObjectLists<typeof watchedResources>), mesh: mesh.current(), report };
   }
 

@@ -3,10 +3,9 @@
 import { keyOf } from '../../../client/index.ts';
 import { type EnvoyConfigPatch, type EnvoyFilter, hasLabels, proxyPorts } from '../../../client/istio/index.ts';
 import { policyApplies } from '../../../client/istio/security/select.ts';
-import { isObject } from '../../../lib/is-object.ts';
 import type { RateLimit, Route, VirtualHost } from '../../routing/model.ts';
 import type { MeshListener } from '../proxy/config.ts';
-import { parseLocalRateLimit, protoField, unpackLocalRateLimit } from './local-rate-limit.ts';
+import { localRateLimitsOf, parseLocalRateLimit } from './local-rate-limit.ts';
 import type { TrafficConfig } from './proxy-config.ts';
 import type { ProxyScope } from './scope.ts';
 import { sourceOf } from './snapshot.ts';
@@ -20,29 +19,14 @@ interface RateLimitPatch extends EnvoyConfigPatch {
 
 const contexts = { inbound: 'SIDECAR_INBOUND', outbound: 'SIDECAR_OUTBOUND', gateway: 'GATEWAY' };
 
-/** The filter configurations in a patch, by filter name. */
-function filterConfigs({ applyTo, patch: { operation = '', value } = {} }: EnvoyConfigPatch): [unknown, unknown][] {
-  if (applyTo === 'HTTP_FILTER')
-    return /^(INSERT_|ADD)/.test(operation) ? [[protoField(value, 'name'), protoField(value, 'typed_config')]] : [];
-  const configs = protoField(value, 'typed_per_filter_config');
-  return (applyTo === 'HTTP_ROUTE' || applyTo === 'VIRTUAL_HOST') && operation === 'MERGE' && isObject(configs)
-    ? Object.entries(configs)
-    : [];
-}
-
-const rateLimitPatches = (filter: EnvoyFilter): RateLimitPatch[] =>
-  (filter.spec?.configPatches ?? []).flatMap((patch, index) =>
-    filterConfigs(patch).flatMap(([filterName, typed]) => {
-      const message = unpackLocalRateLimit(typed);
-      return message
-        ? {
-            ...patch,
-            owner: filter,
-            filterName,
-            limit: parseLocalRateLimit(message, sourceOf(filter, `spec.configPatches[${index}]`)),
-          }
-        : [];
-    }),
+const rateLimitPatches = (owner: EnvoyFilter): RateLimitPatch[] =>
+  (owner.spec?.configPatches ?? []).flatMap((patch, index) =>
+    localRateLimitsOf(patch).map(({ filterName, message }) => ({
+      ...patch,
+      owner,
+      filterName,
+      limit: parseLocalRateLimit(message, sourceOf(owner, `spec.configPatches[${index}]`)),
+    })),
   );
 
 /** In the order of application: by priority, then the root namespace first, then by age. */

@@ -1,30 +1,58 @@
 // Reads Envoy's LocalRateLimit message from an EnvoyFilter patch. No schema covers a patch, so every field is checked.
 
+import type { EnvoyConfigPatch } from '../../../client/istio/index.ts';
 import { isObject } from '../../../lib/is-object.ts';
 import { isValidField } from '../../http/head.ts';
 import { statusText } from '../../http/status-text.ts';
 import type { HeaderChanges, RateLimit, RouteSource } from '../../routing/model.ts';
 import { milliseconds } from './snapshot.ts';
 
+const camelCase = (name: string) => name.replace(/_(.)/g, (_, letter) => letter.toUpperCase());
+
 /** Reads a path such as "token_bucket.max_tokens". Protobuf's JSON form also allows names in camel case. */
 export const protoField = (message: unknown, path: string): unknown =>
   path
     .split('.')
-    .reduce(
-      (value, name) =>
-        isObject(value)
-          ? (value[name] ?? value[name.replace(/_(.)/g, (_, letter) => letter.toUpperCase())])
-          : undefined,
-      message,
-    );
+    .reduce((value, name) => (isObject(value) ? (value[name] ?? value[camelCase(name)]) : undefined), message);
 
 /** The LocalRateLimit in an Any or a TypedStruct, or undefined for another type. */
-export function unpackLocalRateLimit(typed: unknown): unknown {
+function unpackLocalRateLimit(typed: unknown): unknown {
   const hasType = (field: string) =>
     String(protoField(typed, field)).endsWith('.http.local_ratelimit.v3.LocalRateLimit');
   if (hasType('type_url')) return protoField(typed, 'value') ?? {};
   return hasType('@type') ? typed : undefined;
 }
+
+/** The filter configurations in a patch, by filter name. */
+function filterConfigs({ applyTo, patch: { operation = '', value } = {} }: EnvoyConfigPatch): [unknown, unknown][] {
+  if (applyTo === 'HTTP_FILTER')
+    return /^(INSERT_|ADD)/.test(operation) ? [[protoField(value, 'name'), protoField(value, 'typed_config')]] : [];
+  const configs = protoField(value, 'typed_per_filter_config');
+  return (applyTo === 'HTTP_ROUTE' || applyTo === 'VIRTUAL_HOST') && operation === 'MERGE' && isObject(configs)
+    ? Object.entries(configs)
+    : [];
+}
+
+export const localRateLimitsOf = (patch: EnvoyConfigPatch): { filterName: unknown; message: unknown }[] =>
+  filterConfigs(patch)
+    .map(([filterName, typed]) => ({ filterName, message: unpackLocalRateLimit(typed) }))
+    .filter(({ message }) => message);
+
+const implementedFields = [
+  '@type',
+  'stat_prefix',
+  'status',
+  'token_bucket',
+  'filter_enabled',
+  'filter_enforced',
+  'response_headers_to_add',
+  'enable_x_ratelimit_headers',
+].map(camelCase);
+
+export const ignoredFields = (message: unknown): string[] =>
+  Object.entries(isObject(message) ? message : {}).flatMap(([name, value]) =>
+    value && !implementedFields.includes(camelCase(name)) ? name : [],
+  );
 
 function integer(message: unknown, path: string, minimum: number, byDefault: number): number {
   const value = Number(protoField(message, path) ?? byDefault);

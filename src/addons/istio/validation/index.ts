@@ -4,6 +4,7 @@ import type { IstioObject } from '../../../client/istio/index.ts';
 import { securityWarnings } from '../../../client/istio/security/compile.ts';
 import type { Kind } from '../kinds.ts';
 import type { Findings } from './common.ts';
+import { checkEnvoyFilter } from './envoy-filter.ts';
 import { checkDestinationRule, checkGateway, checkServiceEntry, checkSidecar } from './networking.ts';
 import { checkAuthorizationPolicy, checkPeerAuthentication, checkRequestAuthentication } from './security.ts';
 import { unsupportedWarnings } from './unsupported.ts';
@@ -15,6 +16,7 @@ const checks: Partial<Record<Kind, (object: never) => Findings>> = {
   Gateway: checkGateway,
   ServiceEntry: checkServiceEntry,
   Sidecar: checkSidecar,
+  EnvoyFilter: checkEnvoyFilter,
   AuthorizationPolicy: checkAuthorizationPolicy,
   PeerAuthentication: checkPeerAuthentication,
   RequestAuthentication: checkRequestAuthentication,
