@@ -49,6 +49,7 @@ const all: Record<string, ShellCommand> = {
   kubectl,
   k: kubectl,
   kn,
+  istioctl,
   minikube,
   bash: script,
   sh: script,
@@ -64,6 +65,11 @@ function kubectl(args: string[], run: CommandContext): Promise<number> {
 async function kn(args: string[], run: CommandContext): Promise<number> {
   const { runKn } = await loadModule(() => import('./commands/kn/kn.ts'));
   return runClient(run, (io) => runKn(args, io, run));
+}
+
+async function istioctl(args: string[], run: CommandContext): Promise<number> {
+  const { runIstioctl } = await loadModule(() => import('./commands/istioctl/istioctl.ts'));
+  return runClient(run, (io) => runIstioctl(args, io));
 }
 
 /** Runs an API client with the shell's streams, working directory and KUBECONFIG. */

@@ -2,6 +2,7 @@
 
 import { timeoutSignal } from '../../env/clock.ts';
 import type { Command, CommandContext } from '../cli/command.ts';
+import { readConfirmation } from '../cli/confirm.ts';
 import { CliError, isNotFound, sourced, throwAll } from '../cli/errors.ts';
 import { bool, duration, int, text } from '../cli/flags.ts';
 import type { KubeObject } from '../object.ts';
@@ -165,15 +166,7 @@ async function confirmed({ kube }: CommandContext, targets: Target[]): Promise<b
   kube.out(
     `You are about to delete the following ${names.length} resource(s):\n${names.join('\n')}\nDo you want to continue? (y/N): `,
   );
-  const reader = kube.io.stdin?.getReader();
-  let answer = '';
-  while (reader && !answer.includes('\n')) {
-    const { done, value } = await reader.read();
-    if (done) break;
-    answer += new TextDecoder().decode(value);
-  }
-  reader?.releaseLock();
-  if (/^y(es)?$/i.test(answer.trim())) return true;
+  if (await readConfirmation(kube.io)) return true;
   kube.out('deletion is cancelled\n');
   return false;
 }

@@ -5,12 +5,11 @@ import { type Command, descend, firstWord, nameOfCommand } from '../../../kubect
 import { isNotFound, UsageError } from '../../../kubectl/cli/errors.ts';
 import { bool, Flags, text } from '../../../kubectl/cli/flags.ts';
 import type { KubectlIo } from '../../../kubectl/io.ts';
-import { globalFlags, Kube } from '../../../kubectl/kube.ts';
-import { openKubeconfig } from '../../../kubectl/kubeconfig-file.ts';
+import { globalFlags } from '../../../kubectl/kube.ts';
 import { messageOf } from '../../../lib/errors.ts';
 import type { CommandContext } from '../../command.ts';
+import { connect, helpText } from '../cluster-cli.ts';
 import { domain } from './domain.ts';
-import { helpText } from './help.ts';
 import { revision } from './revision.ts';
 import { route } from './route.ts';
 import { service } from './service.ts';
@@ -47,11 +46,6 @@ const quickstart = (shell: CommandContext): Command => ({
     return shell.words(['/usr/bin/addons', 'enable', 'knative-serving'], shell);
   },
 });
-
-async function connect(io: KubectlIo, flags: Flags): Promise<Kube> {
-  const files = flags.string('kubeconfig') || io.kubeconfig;
-  return new Kube(io, flags, files ? (await openKubeconfig(files, io.files, io.config)).store : io.config);
-}
 
 async function dispatch(root: Command, words: string[], io: KubectlIo): Promise<number | undefined> {
   const { command, args, ...found } = descend(root, words, () => commonFlags);

@@ -1,8 +1,16 @@
-// The output of `kn ... --help`.
+// What kn and istioctl share: the connection to the cluster, and the output of --help.
 
-import { type Command, nameOfCommand } from '../../../kubectl/cli/command.ts';
-import type { FlagSpec } from '../../../kubectl/cli/flags.ts';
-import { alignTabs, tableTabs } from '../../../kubectl/print/tabwriter.ts';
+import { type Command, nameOfCommand } from '../../kubectl/cli/command.ts';
+import type { FlagSpec, Flags } from '../../kubectl/cli/flags.ts';
+import type { KubectlIo } from '../../kubectl/io.ts';
+import { Kube } from '../../kubectl/kube.ts';
+import { openKubeconfig } from '../../kubectl/kubeconfig-file.ts';
+import { alignTabs, tableTabs } from '../../kubectl/print/tabwriter.ts';
+
+export async function connect(io: KubectlIo, flags: Flags): Promise<Kube> {
+  const files = flags.string('kubeconfig') || io.kubeconfig;
+  return new Kube(io, flags, files ? (await openKubeconfig(files, io.files, io.config)).store : io.config);
+}
 
 function flagLine({ name, short, kind, usage, default: value = '' }: FlagSpec): string {
   const type = kind === 'bool' ? '' : ` ${kind === 'array' ? 'stringArray' : kind}`;

@@ -1,0 +1,15 @@
+// Reads the response to a yes-or-no prompt.
+
+import type { KubectlIo } from '../io.ts';
+
+export async function readConfirmation(io: KubectlIo): Promise<boolean> {
+  const reader = io.stdin?.getReader();
+  let answer = '';
+  while (reader && !answer.includes('\n')) {
+    const { done, value } = await reader.read();
+    if (done) break;
+    answer += new TextDecoder().decode(value);
+  }
+  reader?.releaseLock();
+  return /^y(es)?\s*(\n|$)/i.test(answer.trim());
+}
