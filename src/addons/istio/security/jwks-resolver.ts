@@ -16,16 +16,17 @@ const refreshInterval = 20 * 60_000;
 const maxRetryDelay = 30_000;
 const maxBytes = 256 * 1024;
 
+type Context = Pick<AddonContext, 'env' | 'host' | 'log'>;
 type Keys = Pick<JwtProvider, 'jwks' | 'error'>;
 
 export class JwksResolver {
-  readonly #context: AddonContext;
+  readonly #context: Context;
   readonly #client: HttpClient;
   readonly #isUsed: (url: string) => boolean;
   readonly #onChange: () => void;
   readonly #byUrl = new Map<string, Keys>();
 
-  constructor(context: AddonContext, isUsed: (url: string) => boolean, onChange: () => void) {
+  constructor(context: Context, isUsed: (url: string) => boolean, onChange: () => void) {
     this.#context = context;
     this.#client = new HttpClient(context.host);
     this.#isUsed = isUsed;
