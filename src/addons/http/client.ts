@@ -1,6 +1,7 @@
 // An HTTP/1.1 client with a connection pool. Passing it a server's request makes a reverse proxy.
 
 import type { ContainerHost, SocketAddress } from '../../cri/hosted-container.ts';
+import type { Duplex } from '../../cri/runtime.ts';
 import { type Cancel, timeoutSignal } from '../../env/clock.ts';
 import { onAbort } from '../../lib/async/on-abort.ts';
 import { toBytes } from '../../lib/encoding/bytes.ts';
@@ -11,7 +12,7 @@ import { contentLength, encodeHead, type Framing, readResponseHead, requestLine 
 import { type Body, type HeadersInit, HttpError, HttpHeaders, type HttpResponse } from './message.ts';
 
 /** Shorter than the server's, so that the client closes first. */
-const idleTimeout = 60_000;
+const defaultIdleTimeout = 60_000;
 const maxIdlePerAddress = 100;
 const idempotentMethods = new Set(['GET', 'HEAD', 'OPTIONS', 'TRACE', 'PUT', 'DELETE']);
 
@@ -24,6 +25,13 @@ export interface ClientRequest {
   signal?: AbortSignal;
   /** Default: 10,000 ms. */
   connectTimeout?: number;
+  /** Called with what `dial` returned, when the request has a new or pooled connection. */
+  onConnection?(transport: Duplex): void;
+}
+
+interface PoolOptions {
+  idleTimeout?: number;
+  maxRequestsPerConnection?: number;
 }
 
 /** No connection was established. The body is unread, and the request can be retried. */
@@ -50,10 +58,16 @@ export class HttpClient {
   readonly #host: ClientHost;
   /** By address: the idle connections, each with the function that removes it from the pool. */
   readonly #idle = new Map<string, Map<HttpConnection, Cancel>>();
+  readonly #options: PoolOptions;
   #closed = false;
 
-  constructor(host: ClientHost) {
+  constructor(host: ClientHost, options: PoolOptions = {}) {
     this.#host = host;
+    this.#options = options;
+  }
+
+  hasIdle(address: SocketAddress): boolean {
+    return this.#idle.has(formatAddress(address));
   }
 
   /** Resolves when the response head has arrived. Rejects with the signal's reason if it aborts. */
@@ -64,14 +78,14 @@ export class HttpClient {
     const pooled = this.#takeIdle(key);
     if (pooled) {
       try {
-        return await this.#exchange(pooled, key, encoded, request.signal);
+        return await this.#exchange(pooled, key, encoded, request);
       } catch (error) {
         // The server may have closed the idle connection just as the request was sent.
         const repeatable = idempotentMethods.has(encoded.method) && !isStream(encoded.body);
         if (!(error instanceof ResetError && repeatable)) throw error;
       }
     }
-    return this.#exchange(await this.#connect(address, request), key, encoded, request.signal);
+    return this.#exchange(await this.#connect(address, request), key, encoded, request);
   }
 
   /** Closes idle connections. Requests in flight continue, and close theirs when they end. */
@@ -103,8 +117,10 @@ export class HttpClient {
     connection: HttpConnection,
     key: string,
     request: EncodedRequest,
-    signal: AbortSignal | undefined,
+    { signal, onConnection }: ClientRequest,
   ): Promise<HttpResponse> {
+    onConnection?.(connection.transport);
+    const reusable = ++connection.requests !== this.#options.maxRequestsPerConnection && !request.connection;
     const unsubscribe = signal ? onAbort(signal, () => connection.reset(signal.reason)) : () => {};
     let sent = !isStream(request.body);
     // Not awaited: a server may respond before it has read the body, and that response survives a write error.
@@ -129,7 +145,7 @@ export class HttpClient {
       const body = connection.receive(framing, (complete) => {
         unsubscribe();
         if (!complete || !sent) connection.reset();
-        else if (keepAlive && !request.connection) this.#release(key, connection);
+        else if (keepAlive && reusable) this.#release(key, connection);
         else void connection.close();
       });
       return { status, headers, body };
@@ -172,7 +188,7 @@ export class HttpClient {
       void connection.close();
     };
     const cleanups = [
-      clock.after(idleTimeout, evict),
+      clock.after(this.#options.idleTimeout || defaultIdleTimeout, evict),
       onAbort(connection.peerClosed, evict),
       signal && onAbort(signal, evict),
     ];

@@ -32,7 +32,10 @@ export function resetDuplex({ readable, writable }: Duplex): void {
 }
 
 export class HttpConnection {
+  readonly transport: Duplex;
   readonly reader: ByteReader;
+  /** Counted by the client. */
+  requests = 0;
   readonly #writer: WritableStreamDefaultWriter<Uint8Array>;
   readonly #clock: Clock;
   readonly #bodyErrorStatus: number;
@@ -44,6 +47,7 @@ export class HttpConnection {
   readonly peerClosed = this.#peerClosed.signal;
 
   constructor(duplex: Duplex, clock: Clock, receives: 'request' | 'response') {
+    this.transport = duplex;
     this.reader = new ByteReader(duplex.readable, receives);
     this.#writer = duplex.writable.getWriter();
     this.#clock = clock;

@@ -66,6 +66,8 @@ export interface HttpRequest {
 
 export interface HttpResponse {
   status: number;
+  /** Replaces the standard reason phrase. */
+  reason?: string;
   headers: HttpHeaders;
   body?: Body;
   /** With status 101: the other end of the upgraded connection. */

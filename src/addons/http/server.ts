@@ -43,21 +43,27 @@ export type HttpHandler = (request: ServerRequest) => HttpResponse | Promise<Htt
 /** Layers a protocol such as TLS under HTTP. */
 type WrapConnection = (duplex: Duplex, info: ConnectionInfo, signal: AbortSignal) => Promise<Duplex>;
 
+interface ServerOptions {
+  wrap?: WrapConnection;
+  /** Called with the response to a request that could not be parsed, before it is sent. */
+  onInvalidRequest?(response: HttpResponse): void;
+}
+
 type Peer = Pick<ServerRequest, 'info' | 'transport'>;
 
 export class HttpServer {
   readonly #clock: Clock;
   readonly #handler: HttpHandler;
-  readonly #wrap: WrapConnection | undefined;
+  readonly #options: ServerOptions;
   readonly #connections = new Set<Promise<void>>();
   readonly #draining = new AbortController();
   readonly #closed = new AbortController();
   readonly draining = this.#draining.signal;
 
-  constructor(clock: Clock, handler: HttpHandler, wrap?: WrapConnection) {
+  constructor(clock: Clock, handler: HttpHandler, options: ServerOptions = {}) {
     this.#clock = clock;
     this.#handler = handler;
-    this.#wrap = wrap;
+    this.#options = options;
   }
 
   /** Resolves when the connection has ended. Never rejects. */
@@ -83,9 +89,9 @@ export class HttpServer {
 
   async #serve(duplex: Duplex, info: ConnectionInfo): Promise<void> {
     let transport = duplex;
-    if (this.#wrap) {
+    if (this.#options.wrap) {
       const { signal, cancel } = timeoutSignal(this.#clock, headTimeout, this.#closed.signal);
-      transport = await abortable(this.#wrap(duplex, info, signal), signal).finally(cancel);
+      transport = await abortable(this.#options.wrap(duplex, info, signal), signal).finally(cancel);
     }
     const connection = new HttpConnection(transport, this.#clock, 'request');
     const unsubscribe = onAbort(this.#closed.signal, () => connection.reset());
@@ -126,6 +132,7 @@ export class HttpServer {
         error instanceof HeaderOverflowError
           ? textResponse(431, statusText(431))
           : errorResponse(error, signal.aborted ? 408 : 400);
+      this.#options.onInvalidRequest?.(response);
       const { head, body } = this.#encode(response, { method: 'GET', version: 'HTTP/1.1' }, false);
       await connection.send(head, body);
       return undefined;
@@ -181,7 +188,7 @@ export class HttpServer {
     reusable: boolean,
   ): EncodedResponse {
     const { status, headers, tunnel, body: content = '' } = response;
-    const line = `HTTP/1.1 ${status} ${statusText(status)}`;
+    const line = `HTTP/1.1 ${status} ${response.reason ?? statusText(status)}`;
     if (tunnel) return { head: encodeHead(line, headers, undefined, 'upgrade'), tunnel, keepAlive: false };
     if (!Number.isInteger(status) || status < 200 || status > 999) throw new Error(`invalid status code ${status}`);
     if (!headers.has('date')) headers.set('date', new Date(this.#clock.now()).toUTCString());
@@ -227,7 +234,7 @@ export async function serveHttp(
   handler: HttpHandler,
   { wrap, address }: { wrap?: WrapConnection; address?: string } = {},
 ): Promise<HttpServer> {
-  const server = new HttpServer(host.clock, handler, wrap);
+  const server = new HttpServer(host.clock, handler, { wrap });
   await host.accept(port, (duplex, info) => void server.serve(duplex, info), { signal: server.draining, address });
   const unsubscribe = onAbort(host.signal, () => server.close());
   onAbort(server.draining, () => void server.drain().then(unsubscribe));

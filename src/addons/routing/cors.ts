@@ -10,10 +10,12 @@ export const corsFilter: ProxyFilter = async ({ request, route, record }, next) 
   if (!policy || !origin) return next();
   const requestedMethod = request.headers.get('access-control-request-method');
   const preflight = request.method === 'OPTIONS' && requestedMethod !== undefined;
+  const originAllowed = policy.allowOrigins.some((match) => matchesString(match, origin, request));
+  if (!originAllowed && policy.forwardUnmatchedPreflights) return next();
   if (preflight) record.details = 'cors_response';
   const response = preflight ? textResponse(200) : await next();
   response.headers.append('vary', 'Origin');
-  if (!policy.allowOrigins.some((match) => matchesString(match, origin))) return response;
+  if (!originAllowed) return response;
 
   const set = (name: string, value?: string) => value && response.headers.set(`access-control-${name}`, value);
   // Browsers do not honour "*" on requests with credentials.

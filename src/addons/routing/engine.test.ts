@@ -9,7 +9,6 @@ import { jsonResponse, textResponse } from '../http/message.ts';
 import { at, streamedResponse, TestNetwork, unreachablePort } from '../http/testing/test-network.ts';
 import { accessLogLine } from './access-log.ts';
 import { ProxyEngine } from './engine.ts';
-import { LocalReply, type ProxyFilter } from './exchange.ts';
 import { ListenerManager } from './listeners.ts';
 import type { Route, UpstreamCluster } from './model.ts';
 import { cluster, listener } from './testing/config.ts';
@@ -187,18 +186,6 @@ test('adds CORS headers for allowed origins', async () => {
   const allowed = async (origin: string) =>
     (await net.fetch(80, { headers: { origin } })).headers['access-control-allow-origin'];
   expect([await allowed(origin), await allowed('https://b.example')]).toEqual([origin, undefined]);
-});
-
-test('runs filters and wraps upstream connections', async () => {
-  const readOnly: ProxyFilter = ({ request }, next) =>
-    request.method === 'GET' ? next() : Promise.reject(new LocalReply(403, 'denied', 'read_only'));
-  const wrapUpstream = vi.fn(async (connection) => connection);
-  engine = new ProxyEngine(net.env, net.host, { filters: [readOnly], wrapUpstream });
-  listeners = new ListenerManager(net.env, net.host, engine);
-  await configure({}, cluster('web', echo));
-  for (const method of ['GET', 'PUT', 'GET']) await net.fetch(80, { method });
-  expect(engine.records.map(({ details }) => details)).toEqual(['via_upstream', 'read_only', 'via_upstream']);
-  expect(wrapUpstream).toHaveBeenCalledOnce();
 });
 
 test('completes a request whose listener and cluster were removed', async () => {

@@ -1,34 +1,43 @@
 // The proxy engine: selects a route, runs the filters and the router, and records the result.
 // Invariant: every request produces exactly one record, when its response has ended.
 
-import type { ContainerHost } from '../../cri/hosted-container.ts';
-import type { Duplex } from '../../cri/runtime.ts';
+import type { ConnectionInfo, ContainerHost } from '../../cri/hosted-container.ts';
 import type { Env } from '../../env/env.ts';
 import { randomUuid } from '../../env/random.ts';
 import { toBytes } from '../../lib/encoding/bytes.ts';
 import { messageOf } from '../../lib/errors.ts';
 import { type BodyOutcome, discard, isStream, observeStream, onResponseEnd } from '../http/body.ts';
-import { formatAddress, HttpClient } from '../http/client.ts';
+import { formatAddress } from '../http/client.ts';
 import { HttpError, type HttpResponse, textResponse } from '../http/message.ts';
 import type { ServerRequest } from '../http/server.ts';
-import { corsFilter } from './cors.ts';
-import { Exchange, LocalReply, type ProxyFilter } from './exchange.ts';
+import { Exchange, type ProxyFilter } from './exchange.ts';
+import { LocalReply } from './local-reply.ts';
 import type { Listener, UpstreamCluster } from './model.ts';
 import type { RequestRecord } from './request-record.ts';
-import { selectRoute } from './route-table.ts';
 import { type RouterContext, routeRequest } from './router.ts';
-import { misdirectedRequestFilter, serverNameOf } from './tls-termination.ts';
 import { changeHeaders, normalizeTarget } from './transform.ts';
-import { Upstream } from './upstream.ts';
+import { type Connector, Upstream } from './upstream.ts';
 
 const maxRecords = 500;
 const maxRecordedText = 1024;
 
 interface EngineOptions {
-  filters?: readonly ProxyFilter[];
-  /** Layers a protocol such as TLS over each new connection to a cluster. */
-  wrapUpstream?(connection: Duplex, cluster: UpstreamCluster, signal?: AbortSignal): Promise<Duplex>;
+  /** Default: plain TCP. */
+  connect?: Connector;
   onRecord?(record: RequestRecord): void;
+}
+
+/** What the listener knows about a connection. */
+interface Peer extends ConnectionInfo {
+  direction?: RequestRecord['direction'];
+  serverName?: string;
+  peerIdentity?: string;
+}
+
+interface RequestContext {
+  peer: Peer;
+  scheme: Exchange['scheme'];
+  filters: readonly ProxyFilter[];
 }
 
 type EngineHost = Pick<ContainerHost, 'clock' | 'dial' | 'signal'>;
@@ -40,14 +49,12 @@ export class ProxyEngine {
   readonly #env: Env;
   readonly #host: EngineHost;
   readonly #options: EngineOptions;
-  readonly #filters: readonly ProxyFilter[];
   readonly #context: RouterContext;
 
   constructor(env: Env, host: EngineHost, options: EngineOptions = {}) {
     this.#env = env;
     this.#host = host;
     this.#options = options;
-    this.#filters = [misdirectedRequestFilter, corsFilter, ...(options.filters ?? [])];
     this.#context = { clock: host.clock, random: env.random, upstreams: this.upstreams };
   }
 
@@ -60,24 +67,47 @@ export class ProxyEngine {
     }
     for (const cluster of clusters) {
       const upstream = this.upstreams.get(cluster.name);
-      if (upstream) upstream.config = cluster;
+      if (upstream) upstream.configure(cluster);
       else this.upstreams.set(cluster.name, this.#createUpstream(cluster));
     }
   }
 
   #createUpstream(cluster: UpstreamCluster): Upstream {
     const { clock, signal } = this.#host;
-    const dial: EngineHost['dial'] = async (ip, port, options) => {
-      const connection = await this.#host.dial(ip, port, options);
-      return this.#options.wrapUpstream?.(connection, upstream.config, options?.signal) ?? connection;
-    };
-    const upstream = new Upstream(cluster, new HttpClient({ clock, signal, dial }), this.#env.random);
-    return upstream;
+    const dial: Connector = (_cluster, { ip, port }, _protocol, signal) => this.#host.dial(ip, port, { signal });
+    return new Upstream(cluster, { clock, signal, random: this.#env.random, connect: this.#options.connect ?? dial });
   }
 
-  async handle(listener: Listener, request: ServerRequest): Promise<HttpResponse> {
-    const exchange = this.#begin(listener, request);
-    let response = await this.#runFilters(exchange, 0);
+  /** The record of a connection, to which a request adds its own fields. */
+  createRecord({ direction, source, destination, serverName, peerIdentity }: Peer): RequestRecord {
+    return {
+      requestId: '',
+      startTime: this.#env.clock.now(),
+      duration: 0,
+      direction,
+      downstream: { remote: formatAddress(source), local: formatAddress(destination), serverName, peerIdentity },
+      method: '',
+      authority: '',
+      path: '',
+      protocol: 'TCP',
+      decisions: [],
+      attempts: [],
+      status: 0,
+      flags: [],
+      details: '',
+      bytesReceived: 0,
+      bytesSent: 0,
+    };
+  }
+
+  publish(record: RequestRecord): void {
+    this.#options.onRecord?.(record);
+    if (this.records.push(record) > maxRecords) this.records.shift();
+  }
+
+  async handle(listener: Listener, request: ServerRequest, context: RequestContext): Promise<HttpResponse> {
+    const exchange = this.#begin(listener, request, context);
+    let response = await this.#runFilters(exchange, context.filters);
     if (listener.serverHeader) response.headers.set('server', listener.serverHeader);
     try {
       changeHeaders(response.headers, exchange.route?.responseHeaders);
@@ -96,49 +126,37 @@ export class ProxyEngine {
     return observed;
   }
 
-  #begin(listener: Listener, request: ServerRequest): Exchange {
-    const { headers, info, body } = request;
-    headers.set('x-forwarded-for', [...headers.getAll('x-forwarded-for'), info.source.ip].join(','));
-    headers.set('x-forwarded-proto', listener.tls ? 'https' : 'http');
+  #begin(listener: Listener, request: ServerRequest, { peer, scheme }: RequestContext): Exchange {
+    const { headers, body } = request;
+    const exchange = new Exchange(this.#host.clock, listener, request, this.createRecord(peer));
+    exchange.scheme = scheme;
+    if (!exchange.inSidecar)
+      headers.set('x-forwarded-for', [...headers.getAll('x-forwarded-for'), peer.source.ip].join(','));
+    if (!exchange.inSidecar || !headers.has('x-forwarded-proto')) headers.set('x-forwarded-proto', scheme);
     if (!headers.get('x-request-id')) headers.set('x-request-id', randomUuid(this.#env.random));
     const header = (name: string) => headers.get(name)?.slice(0, maxRecordedText);
-    const exchange = new Exchange(this.#host.clock, listener, request, {
-      requestId: header('x-request-id') ?? '',
-      startTime: this.#env.clock.now(),
-      duration: 0,
-      downstream: {
-        remote: formatAddress(info.source),
-        local: formatAddress(info.destination),
-        serverName: serverNameOf(request),
-      },
+    Object.assign(exchange.record, {
+      requestId: header('x-request-id'),
       method: request.method.slice(0, maxRecordedText),
       authority: header('host') ?? '',
       path: request.target.slice(0, maxRecordedText),
       protocol: request.version,
       userAgent: header('user-agent'),
       forwardedFor: header('x-forwarded-for'),
-      decisions: [],
-      attempts: [],
-      status: 0,
-      flags: [],
       details: 'via_upstream',
-      bytesReceived: 0,
-      bytesSent: 0,
-    });
+    } satisfies Partial<RequestRecord>);
     const onChunk = (chunk: Uint8Array) => exchange.countBytes('bytesReceived', chunk);
     if (isStream(body)) request.body = observeStream(body, { onChunk });
     else if (body) onChunk(toBytes(body));
     request.target = normalizeTarget(request);
-    exchange.route = selectRoute(listener, request);
-    exchange.record.route = exchange.route?.source;
+    exchange.selectRoute();
     return exchange;
   }
 
   /** Never rejects, so that each filter sees the local replies of those after it as responses. */
-  async #runFilters(exchange: Exchange, index: number): Promise<HttpResponse> {
-    const filter = this.#filters[index];
+  async #runFilters(exchange: Exchange, [filter, ...rest]: readonly ProxyFilter[]): Promise<HttpResponse> {
     try {
-      if (filter) return await filter(exchange, () => this.#runFilters(exchange, index + 1));
+      if (filter) return await filter(exchange, () => this.#runFilters(exchange, rest));
       return await routeRequest(this.#context, exchange);
     } catch (error) {
       return localResponse(exchange, error);
@@ -152,8 +170,7 @@ export class ProxyEngine {
       else exchange.recordReply({ details: 'upstream_reset_after_response_started', flag: 'UC' });
     }
     exchange.end();
-    if (this.records.push(exchange.record) > maxRecords) this.records.shift();
-    this.#options.onRecord?.(exchange.record);
+    this.publish(exchange.record);
   }
 }
 
@@ -163,5 +180,7 @@ function localResponse(exchange: Exchange, error: unknown): HttpResponse {
   else if (error instanceof HttpError) reply = new LocalReply(error.status, error.message, 'http1.codec_error', 'DPE');
   else reply = new LocalReply(500, messageOf(error), 'internal_error');
   exchange.recordReply(reply);
-  return textResponse(reply.status, reply.message, reply.flag === 'UO' ? { 'x-envoy-overloaded': 'true' } : {});
+  const response = textResponse(reply.status, reply.message, reply.message ? { 'content-type': 'text/plain' } : {});
+  if (reply.flag === 'UO') response.headers.set('x-envoy-overloaded', 'true');
+  return response;
 }

@@ -2,22 +2,14 @@
 
 import type { Cancel, Clock } from '../../env/clock.ts';
 import { onAbort } from '../../lib/async/on-abort.ts';
-import { HttpError, type HttpResponse } from '../http/message.ts';
+import type { HttpResponse } from '../http/message.ts';
 import type { ServerRequest } from '../http/server.ts';
+import { LocalReply } from './local-reply.ts';
 import type { Backend, Listener, Route } from './model.ts';
 import type { RequestRecord, ResponseFlag } from './request-record.ts';
+import { selectRoute } from './route-table.ts';
 
-/** Thrown to make the proxy itself respond. The message is the body. */
-export class LocalReply extends HttpError {
-  readonly details: string;
-  readonly flag: ResponseFlag | undefined;
-
-  constructor(status: number, body: string, details: string, flag?: ResponseFlag) {
-    super(status, body);
-    this.details = details;
-    this.flag = flag;
-  }
-}
+export { LocalReply };
 
 /** Runs after route selection. It may change the request or the response, respond itself or throw a LocalReply. */
 export type ProxyFilter = (exchange: Exchange, next: () => Promise<HttpResponse>) => Promise<HttpResponse>;
@@ -26,7 +18,10 @@ export class Exchange {
   readonly listener: Listener;
   readonly request: ServerRequest;
   readonly record: RequestRecord;
+  scheme: 'http' | 'https' = 'http';
   route: Route | undefined;
+  /** Why no route could be selected. The router throws it, so that filters see the reply. */
+  routeError: unknown;
   backend: Backend | undefined;
   /** The payload of the verified JWT. */
   claims: Record<string, unknown> | undefined;
@@ -54,12 +49,26 @@ export class Exchange {
     return Math.round(this.#clock.now() - this.#start);
   }
 
+  get inSidecar(): boolean {
+    return this.record.direction === 'inbound' || this.record.direction === 'outbound';
+  }
+
+  selectRoute(): void {
+    try {
+      this.route = selectRoute(this.listener, this.request, this);
+    } catch (error) {
+      [this.route, this.routeError] = [undefined, error];
+    }
+    this.record.route = this.route?.source;
+    this.record.routeName = this.route?.name;
+  }
+
   countBytes(direction: 'bytesReceived' | 'bytesSent', chunk: Uint8Array): void {
     this.record[direction] += chunk.length;
     this.#lastActivity = this.#clock.now();
   }
 
-  startTimeouts({ timeout, idleTimeout = 300_000 }: Route): void {
+  startTimeouts({ source, timeout, idleTimeout = 300_000 }: Route): void {
     const expire = (body: string, details: string, flag: ResponseFlag) =>
       this.#aborted.abort(new LocalReply(504, body, details, flag));
     const checkIdle = () => {
@@ -67,7 +76,12 @@ export class Exchange {
       if (remaining >= 1) this.#after(remaining, checkIdle);
       else expire('stream timeout', 'stream_idle_timeout', 'SI');
     };
-    if (timeout) this.#after(timeout, () => expire('upstream request timeout', 'response_timeout', 'UT'));
+    if (timeout)
+      this.#after(timeout, () => {
+        const message = `The request timeout of ${timeout / 1000}s expired.`;
+        this.record.decisions.push({ type: 'timeout', source, message, rejected: true });
+        expire('upstream request timeout', 'response_timeout', 'UT');
+      });
     if (idleTimeout) this.#after(idleTimeout, checkIdle);
   }
 

@@ -3,10 +3,11 @@
 import type { ContainerHost } from '../../cri/hosted-container.ts';
 import type { Env } from '../../env/env.ts';
 import { messageOf } from '../../lib/errors.ts';
-import { type HttpServer, serveHttp } from '../http/server.ts';
+import { type HttpHandler, type HttpServer, serveHttp } from '../http/server.ts';
+import { corsFilter } from './cors.ts';
 import type { ProxyEngine } from './engine.ts';
 import type { Listener, ProxyConfig } from './model.ts';
-import { terminateTls } from './tls-termination.ts';
+import { misdirectedRequestFilter, serverNameOf, terminateTls } from './tls-termination.ts';
 
 const drainTimeout = 600_000;
 
@@ -54,7 +55,13 @@ export class ListenerManager {
 
   async #open(config: Listener): Promise<void> {
     const active: ActiveListener = { config };
-    active.server = await serveHttp(this.#host, config.port, (request) => this.#engine.handle(active.config, request), {
+    const handle: HttpHandler = (request) =>
+      this.#engine.handle(active.config, request, {
+        peer: { ...request.info, serverName: serverNameOf(request) },
+        scheme: active.config.tls ? 'https' : 'http',
+        filters: [misdirectedRequestFilter, corsFilter],
+      });
+    active.server = await serveHttp(this.#host, config.port, handle, {
       wrap: async (duplex, info, signal) => {
         if (!active.config.tls) return duplex;
         return terminateTls(duplex, active.config.tls, this.#env.clock.now(), signal).catch((error) => {

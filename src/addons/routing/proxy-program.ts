@@ -5,8 +5,10 @@ import type { Program } from '../addon.ts';
 import { type HttpRequest, type HttpResponse, pathOf, textResponse } from '../http/message.ts';
 import { serveHttp } from '../http/server.ts';
 import { accessLogLine } from './access-log.ts';
+import { adminJson } from './admin-json.ts';
 import { watchProxyConfig } from './config-client.ts';
 import type { ConfigResponse } from './config-protocol.ts';
+import { controllerClient } from './controller-client.ts';
 import { ProxyEngine } from './engine.ts';
 import { ListenerManager } from './listeners.ts';
 import { adminPort, readinessPort } from './proxy-container.ts';
@@ -32,7 +34,7 @@ export const runProxy: Program = async (env, host) => {
     if (current) await sleep(host.clock, shutdownDelay);
     await listeners.drain();
   });
-  void watchProxyConfig(host, server, name, (update) =>
+  void watchProxyConfig(host, controllerClient(host, server), name, (update) =>
     listeners.apply(update.config).finally(() => {
       current = update;
     }),
@@ -41,16 +43,13 @@ export const runProxy: Program = async (env, host) => {
 
 /** Read-only, and without private keys: any pod can reach this port. */
 function adminResponse(request: HttpRequest, engine: ProxyEngine, current: ConfigResponse | undefined): HttpResponse {
-  const redact = (key: string, value: unknown) => (key === 'privateKey' ? '[redacted]' : value);
-  const json = (value: unknown) =>
-    textResponse(200, `${JSON.stringify(value, redact, 2)}\n`, { 'content-type': 'application/json' });
   switch (pathOf(request)) {
     case '/requests':
-      return json(engine.records);
+      return adminJson(engine.records);
     case '/config_dump':
-      return json(current ?? {});
+      return adminJson(current ?? {});
     case '/clusters':
-      return json(
+      return adminJson(
         [...engine.upstreams].map(([name, upstream]) => ({
           name,
           endpoints: upstream.config.endpoints.map((endpoint) => ({

@@ -1,28 +1,18 @@
 // Selects the virtual host and the route for a request.
 
-import { RE2JS } from 're2js';
 import { fieldValue } from '../http/head.ts';
 import { type HttpRequest, hostnameOf, pathOf, queryOf } from '../http/message.ts';
-import type { Listener, PathMatch, Route, RouteMatch } from './model.ts';
+import type { Listener, NamedMatch, PathMatch, Route, RouteMatch } from './model.ts';
+import { matchesRegex } from './regex.ts';
 
-/** Entries are released with the configuration that they belong to. */
-const compiled = new WeakMap<PathMatch, RE2JS | null>();
-
-/** An invalid regex matches nothing. Controllers report it on the object that contains it. */
-function regexOf(match: PathMatch): RE2JS | null | undefined {
-  if (!compiled.has(match)) {
-    try {
-      compiled.set(match, RE2JS.compile(match.value));
-    } catch {
-      compiled.set(match, null);
-    }
-  }
-  return compiled.get(match);
+interface MatchContext {
+  scheme?: string;
+  claims?: Record<string, unknown>;
 }
 
 export const withoutTrailingSlash = (path: string): string => path.replace(/\/$/, '');
 
-export function matchesString(match: PathMatch, text: string | null | undefined): boolean {
+export function matchesString(match: PathMatch, text: unknown, request: HttpRequest): boolean {
   if (typeof text !== 'string') return false;
   switch (match.type) {
     case 'exact':
@@ -32,16 +22,42 @@ export function matchesString(match: PathMatch, text: string | null | undefined)
     case 'segmentPrefix':
       return `${text}/`.startsWith(`${withoutTrailingSlash(match.value)}/`);
     case 'regex':
-      return regexOf(match)?.matches(text) ?? false;
+      return matchesRegex(match, text, request);
   }
 }
 
-function matchesRequest({ path, method, headers = [], query = [] }: RouteMatch, request: HttpRequest): boolean {
+function headerOf(request: HttpRequest, name: string, { scheme }: MatchContext): string | undefined {
+  if (name === ':scheme') return scheme;
+  if (name === ':method') return request.method;
+  if (name === ':path') return request.target;
+  return fieldText(request.headers.get(name === ':authority' ? 'host' : name));
+}
+
+function matchesPath({ path, ignorePathCase }: RouteMatch, request: HttpRequest): boolean {
+  if (!path) return true;
+  if (!ignorePathCase || path.type === 'regex') return matchesString(path, pathOf(request), request);
+  return matchesString({ ...path, value: path.value.toLowerCase() }, pathOf(request).toLowerCase(), request);
+}
+
+function claimValues({ claims }: MatchContext, path: string[]): unknown[] {
+  const child = (parent: unknown, key: string) =>
+    parent && typeof parent === 'object' && Object.hasOwn(parent, key) ? Reflect.get(parent, key) : undefined;
+  return [path.reduce<unknown>(child, claims)].flat();
+}
+
+function matchesRequest(match: RouteMatch, request: HttpRequest, context: MatchContext): boolean {
+  const { method, headers = [], withoutHeaders = [], query = [], claims = [] } = match;
+  const hasHeader = (header: NamedMatch) => matchesString(header, headerOf(request, header.name, context), request);
   return (
     (!method || method === request.method) &&
-    (!path || matchesString(path, pathOf(request))) &&
-    headers.every((match) => matchesString(match, fieldText(request.headers.get(match.name)))) &&
-    query.every((match) => matchesString(match, queryOf(request).get(match.name)))
+    matchesPath(match, request) &&
+    headers.every(hasHeader) &&
+    !withoutHeaders.some(hasHeader) &&
+    query.every((parameter) => matchesString(parameter, queryOf(request).get(parameter.name), request)) &&
+    claims.every(
+      (claim) =>
+        claimValues(context, claim.path).some((value) => matchesString(claim, value, request)) === !claim.invert,
+    )
   );
 }
 
@@ -68,7 +84,7 @@ export function selectByDomain<T extends { domains: string[] }>(
   return best;
 }
 
-export function selectRoute(listener: Listener, request: HttpRequest): Route | undefined {
+export function selectRoute(listener: Listener, request: HttpRequest, context: MatchContext = {}): Route | undefined {
   const virtualHost = selectByDomain(listener.virtualHosts, hostnameOf(request));
-  return virtualHost?.routes.find(({ match }) => !match || matchesRequest(match, request));
+  return virtualHost?.routes.find(({ match }) => !match || matchesRequest(match, request, context));
 }

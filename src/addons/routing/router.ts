@@ -5,9 +5,12 @@ import type { Random } from '../../env/random.ts';
 import { bufferBody, isStream, readBytes } from '../http/body.ts';
 import { abortable } from '../http/connection.ts';
 import { HttpHeaders, type HttpRequest, type HttpResponse, textResponse } from '../http/message.ts';
-import { type Exchange, LocalReply } from './exchange.ts';
-import type { Backend, Route } from './model.ts';
-import { loopDetected, resetReply, sendWithRetries } from './retry.ts';
+import { hashKeyOf } from './consistent-hash.ts';
+import { pickBackend, recordCluster } from './destination.ts';
+import type { Exchange } from './exchange.ts';
+import { LocalReply } from './local-reply.ts';
+import type { Mirror, Route } from './model.ts';
+import { loopDetected, sendWithRetries } from './retry.ts';
 import { changeHeaders, redirectLocation, rewriteTarget } from './transform.ts';
 import type { Upstream } from './upstream.ts';
 
@@ -15,7 +18,7 @@ import type { Upstream } from './upstream.ts';
 const maxBufferedBody = 2 ** 20;
 const defaultMirrorTimeout = 15_000;
 
-/** Counts the proxies that a request has passed. Routes cannot change it. */
+/** Counts the gateways that a request has passed. Routes cannot change it, and sidecars remove it. */
 const hopsHeader = 'x-drydock-hops';
 const maxHops = 16;
 /** Lower, because mirrors in a loop multiply the requests at each hop. */
@@ -29,46 +32,43 @@ export interface RouterContext {
 
 export async function routeRequest(context: RouterContext, exchange: Exchange): Promise<HttpResponse> {
   const { route, request, listener, record } = exchange;
-  if (!route) throw new LocalReply(404, '', 'route_not_found', 'NR');
+  if (!route) throw exchange.routeError ?? new LocalReply(404, '', 'route_not_found', 'NR');
   if (route.directResponse)
     throw new LocalReply(route.directResponse.status, route.directResponse.body ?? '', 'direct_response');
   if (!route.redirect) return forward(context, exchange, route);
   record.details = 'direct_response';
-  const external = { scheme: listener.tls ? 'https' : 'http', port: listener.externalPort ?? listener.port };
+  const external = { scheme: exchange.scheme, port: listener.externalPort ?? listener.port };
   const location = redirectLocation(request, route.match?.path, route.redirect, external);
   return textResponse(route.redirect.status, '', { location });
 }
 
-function pickBackend(random: Random, backends: readonly Backend[] = []): Backend | undefined {
-  let point = random.next() * backends.reduce((sum, { weight }) => sum + weight, 0);
-  return backends.find(({ weight }) => {
-    point -= weight;
-    return point < 0;
-  });
+/** A gateway behind a sidecar never sees the header. There, a loop repeats an address in X-Forwarded-For. */
+function hopsOf({ request: { headers, info } }: Exchange): number {
+  const repeats = headers.tokens('x-forwarded-for').filter((ip) => ip === info.source.ip).length - 1;
+  return Math.max(Number.parseInt(headers.get(hopsHeader) ?? '', 10) || 0, repeats, 0);
 }
 
 async function forward(context: RouterContext, exchange: Exchange, route: Route): Promise<HttpResponse> {
   const { request, record } = exchange;
-  const hops = Math.max(Number.parseInt(request.headers.get(hopsHeader) ?? '', 10) || 0, 0);
+  const hops = hopsOf(exchange);
   if (hops >= maxHops)
     throw new LocalReply(loopDetected, `routing loop: the request has passed ${maxHops} proxies`, 'loop_detected');
 
-  const backend = pickBackend(context.random, route.backends);
+  const backend = pickBackend(context.random, route.backends ?? [], record);
   if (backend?.cluster === undefined) throw new LocalReply(500, '', 'invalid_backend');
   exchange.backend = backend;
-  record.cluster = backend.cluster;
   const upstream = context.upstreams.get(backend.cluster);
   if (!upstream) throw new LocalReply(503, '', 'cluster_not_found', 'NC');
-  const release = upstream.admit();
-  if (!release) throw resetReply('overflow', 'UO');
-  exchange.onEnd(release);
+  recordCluster(record, upstream.config);
+  exchange.onEnd(upstream.breaker.admit('rq', record.decisions));
   exchange.startTimeouts(route);
 
   const headers = new HttpHeaders(request.headers);
   changeHeaders(headers, route.requestHeaders);
   changeHeaders(headers, backend.requestHeaders);
   if (route.rewrite?.host) headers.set('host', route.rewrite.host);
-  headers.set(hopsHeader, String(hops + 1));
+  if (exchange.inSidecar) headers.delete(hopsHeader);
+  else headers.set(hopsHeader, String(hops + 1));
   const target = rewriteTarget(request, route.match?.path, route.rewrite?.path);
 
   const candidates = hops < maxMirrorHops && !headers.has('upgrade') ? (route.mirrors ?? []) : [];
@@ -77,23 +77,37 @@ async function forward(context: RouterContext, exchange: Exchange, route: Route)
   let { body } = request;
   if (resends && isStream(body)) body = await abortable(bufferBody(body, maxBufferedBody), exchange.signal);
   const outgoing = { method: request.method, target, headers, body };
-  if (!isStream(body))
-    for (const { cluster } of mirrors) void mirror(context, cluster, outgoing, route.timeout || defaultMirrorTimeout);
+  if (!isStream(body)) for (const each of mirrors) void mirror(context, exchange, each, outgoing);
 
-  const response = await sendWithRetries(context, exchange, upstream, outgoing);
+  const { hash, source } = upstream.config;
+  const { hashKey, setCookie } = hashKeyOf(hash, request, context.random);
+  if (hash && hashKey !== undefined) {
+    const key = hash.type === 'source-ip' ? 'source IP address' : `${hash.type} ${hash.name}`;
+    record.decisions.push({ type: 'destination', source, message: `A hash of the ${key} selects the endpoint.` });
+  }
+  const response = await sendWithRetries(context, exchange, upstream, { ...outgoing, hashKey });
+  if (setCookie) response.headers.append('set-cookie', setCookie);
   if (response.tunnel) exchange.stopTimeouts();
   return response;
 }
 
-async function mirror(context: RouterContext, cluster: string, request: HttpRequest, timeout: number): Promise<void> {
+async function mirror(
+  context: RouterContext,
+  exchange: Exchange,
+  { cluster, source }: Mirror,
+  request: HttpRequest,
+): Promise<void> {
+  const record = (message: string) => void exchange.record.decisions.push({ type: 'mirror', source, message });
   const upstream = context.upstreams.get(cluster);
-  const endpoint = upstream?.pick();
-  const release = endpoint && upstream?.admit();
-  if (!upstream || !endpoint || !release) return;
-  const { signal, cancel } = timeoutSignal(context.clock, timeout);
+  const endpoint = upstream?.pick(exchange.request.info, []);
+  if (!upstream || !endpoint) return record(`The request was not mirrored: ${cluster} has no endpoints.`);
+  if (upstream.breaker.overflows('rq', [])) return record(`The request was not mirrored: ${cluster} is overloaded.`);
+  record(`The request was mirrored to ${cluster}, whose response is ignored.`);
+  const release = upstream.breaker.take('rq');
+  const { signal, cancel } = timeoutSignal(context.clock, exchange.route?.timeout || defaultMirrorTimeout);
   // Reading the response keeps the connection reusable. A mirror's failure never affects the client.
   await upstream
-    .send(endpoint, { ...request, signal })
+    .send(endpoint, { ...request, signal }, [])
     .then((response) => readBytes(response, 64 * 1024))
     .catch(() => {});
   cancel();

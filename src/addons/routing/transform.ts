@@ -4,6 +4,7 @@ import { toBytes } from '../../lib/encoding/bytes.ts';
 import { fieldValue, isTransportField, isValidField } from '../http/head.ts';
 import { type HttpHeaders, type HttpRequest, hostnameOf, pathOf } from '../http/message.ts';
 import type { HeaderChanges, PathMatch, PathRewrite, Redirect } from './model.ts';
+import { replaceRegex } from './regex.ts';
 import { withoutTrailingSlash } from './route-table.ts';
 
 const wellKnownPorts: Record<string, number> = { http: 80, https: 443 };
@@ -32,7 +33,8 @@ const percentEncode = (text: string) =>
 export function rewriteTarget(request: HttpRequest, match?: PathMatch, rewrite?: PathRewrite): string {
   if (!rewrite) return request.target;
   const { type, value } = match ?? { type: 'segmentPrefix', value: '/' };
-  let path = rewrite.value.replace(/[^\x21-\x7e]+|[?#]/g, percentEncode);
+  const replacement = rewrite.type === 'regex' ? replaceRegex(rewrite, pathOf(request), request) : rewrite.value;
+  let path = replacement.replace(/[^\x21-\x7e]+|[?#]/g, percentEncode);
   if (rewrite.type === 'prefix' && type === 'prefix') path += pathOf(request).slice(value.length);
   if (rewrite.type === 'prefix' && type === 'segmentPrefix')
     path = withoutTrailingSlash(path) + pathOf(request).slice(withoutTrailingSlash(value).length);
@@ -46,8 +48,12 @@ export function redirectLocation(
   listener: { scheme: string; port: number },
 ): string {
   const scheme = redirect.scheme ?? listener.scheme;
-  const port = redirect.port ?? wellKnownPorts[redirect.scheme ?? ''] ?? listener.port;
-  const authority = (redirect.host ?? hostnameOf(request)) + (port === wellKnownPorts[scheme] ? '' : `:${port}`);
+  const [, host = hostnameOf(request), hostPort] = /^(.+?)(?::(\d+))?$/.exec(redirect.host ?? '') ?? [];
+  const requestPort = Number(/:(\d+)$/.exec(request.headers.get('host') ?? '')?.[1]);
+  const keptPort = redirect.host || requestPort === wellKnownPorts[listener.scheme] ? Number(hostPort) : requestPort;
+  const port =
+    redirect.port ?? (redirect.keepPort ? keptPort : (wellKnownPorts[redirect.scheme ?? ''] ?? listener.port));
+  const authority = host + (!port || port === wellKnownPorts[scheme] ? '' : `:${port}`);
   return `${scheme}://${authority}${rewriteTarget(request, match, redirect.path)}`;
 }
 

@@ -1,69 +1,155 @@
-// A cluster at run time: its load balancer, request limit and connection pool. These outlive configuration changes.
+// A cluster at run time: its load balancer, limits and connection pool. These outlive configuration changes.
 
-import type { Cancel } from '../../env/clock.ts';
+import type { SocketAddress } from '../../cri/hosted-container.ts';
+import type { Duplex } from '../../cri/runtime.ts';
+import type { Cancel, Clock } from '../../env/clock.ts';
 import { type Random, randomInt } from '../../env/random.ts';
 import { onResponseEnd } from '../http/body.ts';
-import { type ClientRequest, formatAddress, type HttpClient } from '../http/client.ts';
+import { type ClientRequest, ConnectError, formatAddress, HttpClient } from '../http/client.ts';
 import type { HttpResponse } from '../http/message.ts';
+import { CircuitBreaker } from './circuit-breaker.ts';
+import { pickByHash } from './consistent-hash.ts';
+import { Counters } from './counters.ts';
 import type { Endpoint, UpstreamCluster } from './model.ts';
+import { OutlierDetector } from './outlier-detector.ts';
+import type { Attempt, Decision } from './request-record.ts';
+
+export type UpstreamConnection = Duplex & Pick<Attempt, 'peerIdentity'>;
+export type UpstreamProtocol = 'http' | 'http2' | 'tcp';
+
+/** Opens a connection, with TLS if the cluster has it. */
+export type Connector = (
+  cluster: UpstreamCluster,
+  endpoint: Endpoint,
+  protocol: UpstreamProtocol,
+  signal?: AbortSignal,
+) => Promise<UpstreamConnection>;
+
+interface UpstreamContext {
+  clock: Clock;
+  random: Random;
+  signal: AbortSignal;
+  connect: Connector;
+}
+
+interface PickOptions {
+  /** The address that the client dialled. */
+  destination: SocketAddress;
+  /** Avoided while there are others. */
+  tried?: readonly Endpoint[];
+  hashKey?: string;
+}
+
+export function tlsModeOf({ tls }: UpstreamCluster, { mtls }: Endpoint): Attempt['tls'] {
+  if (tls?.mode === 'AUTO') return mtls ? 'ISTIO_MUTUAL' : undefined;
+  return tls?.mode === 'DISABLE' ? undefined : tls?.mode;
+}
 
 export class Upstream {
   config: UpstreamCluster;
-  readonly #client: HttpClient;
-  readonly #random: Random;
-  readonly #activeByAddress = new Map<string, number>();
-  #admitted = 0;
+  readonly counters = new Counters();
+  readonly breaker = new CircuitBreaker(() => this.config, this.counters);
+  readonly outliers: OutlierDetector;
+  readonly #context: UpstreamContext;
+  /** By `Endpoint.mtls`, so that a plain-text connection is not reused once its endpoint accepts mutual TLS. */
+  readonly #clients = new Map<boolean, HttpClient>();
   #turn = 0;
 
-  constructor(config: UpstreamCluster, client: HttpClient, random: Random) {
+  constructor(config: UpstreamCluster, context: UpstreamContext) {
     this.config = config;
-    this.#client = client;
-    this.#random = random;
+    this.#context = context;
+    this.outliers = new OutlierDetector(context.clock, this.counters);
+    this.outliers.configure(config);
   }
 
-  /** Takes a slot and returns the function that releases it; undefined if the cluster is at its limit. */
-  admit(): Cancel | undefined {
-    if (this.#admitted >= (this.config.maxRequests ?? 1024)) return undefined;
-    this.#admitted++;
-    return () => void this.#admitted--;
+  configure(config: UpstreamCluster): void {
+    const connectionSettings = ({ tls, pool }: UpstreamCluster) => JSON.stringify([tls, pool]);
+    if (connectionSettings(config) !== connectionSettings(this.config)) this.close();
+    this.config = config;
+    this.outliers.configure(config);
+    this.breaker.dispatch();
   }
 
   activeRequests(endpoint: Endpoint): number {
-    return this.#activeByAddress.get(formatAddress(endpoint)) ?? 0;
+    return this.breaker.connectionsTo(formatAddress(endpoint));
   }
 
-  /** Avoids the endpoints in `tried` while there are others. */
-  pick(tried: readonly Endpoint[] = []): Endpoint | undefined {
-    const { endpoints, balancer = 'least-request' } = this.config;
+  pick({ destination, tried = [], hashKey }: PickOptions, decisions: Decision[]): Endpoint | undefined {
+    const { endpoints, originalDestination, balancer = 'least-request' } = this.config;
+    if (originalDestination)
+      return endpoints.find(({ ip, port }) => ip === destination.ip && port === destination.port) ?? destination;
+    const usable = this.outliers.usable(endpoints, decisions);
+    if (usable.length === 0) this.counters.add('upstream_cx_none_healthy');
     const avoided = new Set(tried.map(formatAddress));
-    const untried = endpoints.filter((endpoint) => !avoided.has(formatAddress(endpoint)));
-    let candidates = untried.length > 0 ? untried : endpoints;
+    const untried = usable.filter((endpoint) => !avoided.has(formatAddress(endpoint)));
+    let candidates = untried.length > 0 ? untried : usable;
+    if (hashKey !== undefined) return pickByHash(candidates, hashKey);
     if (balancer === 'round-robin') return candidates[this.#turn++ % candidates.length];
     if (balancer === 'least-request') {
       const least = Math.min(...candidates.map((endpoint) => this.activeRequests(endpoint)));
       candidates = candidates.filter((endpoint) => this.activeRequests(endpoint) === least);
     }
-    return candidates[randomInt(this.#random, candidates.length)];
+    return candidates[randomInt(this.#context.random, candidates.length)];
   }
 
-  async send(endpoint: Endpoint, request: ClientRequest): Promise<HttpResponse> {
-    this.#count(endpoint, 1);
+  async connect(endpoint: Endpoint, protocol: UpstreamProtocol, signal?: AbortSignal): Promise<UpstreamConnection> {
+    this.counters.add('upstream_cx_total');
     try {
-      const response = await this.#client.request(endpoint, { ...request, connectTimeout: this.config.connectTimeout });
-      return onResponseEnd(response, () => this.#count(endpoint, -1));
+      return await this.#context.connect(this.config, endpoint, protocol, signal);
     } catch (error) {
-      this.#count(endpoint, -1);
+      this.counters.add('upstream_cx_connect_fail');
       throw error;
     }
   }
 
-  #count(endpoint: Endpoint, change: number): void {
-    const active = this.activeRequests(endpoint) + change;
-    if (active > 0) this.#activeByAddress.set(formatAddress(endpoint), active);
-    else this.#activeByAddress.delete(formatAddress(endpoint));
+  /** A request that finds no idle connection is pending until it has one. Throws a LocalReply if too many are. */
+  async send(
+    endpoint: Endpoint,
+    request: ClientRequest & { signal: AbortSignal },
+    decisions: Decision[],
+  ): Promise<HttpResponse> {
+    const { breaker, counters } = this;
+    const address = formatAddress(endpoint);
+    const available = breaker.canConnect(address);
+    const endPending =
+      available && this.#clientFor(endpoint).hasIdle(endpoint) ? undefined : breaker.admit('pending', decisions);
+    if (endPending) counters.add('upstream_rq_pending_total');
+    if (!available) {
+      const message = `The request was queued, because the limit on connections (${breaker.limit('cx')}) was reached.`;
+      decisions.push({ type: 'connection-pool', source: this.config.pool?.source, message });
+    }
+    const onConnection = (connection: Duplex) => {
+      endPending?.();
+      counters.add('upstream_rq_total');
+      request.onConnection?.(connection);
+    };
+    let release: Cancel | undefined;
+    try {
+      release = available ? breaker.takeConnection(address) : await breaker.queue(address, request.signal);
+      const { connectTimeout } = this.config;
+      const response = await this.#clientFor(endpoint).request(endpoint, { ...request, connectTimeout, onConnection });
+      return onResponseEnd(response, release);
+    } catch (error) {
+      if (error instanceof ConnectError) counters.add('upstream_rq_pending_failure_eject');
+      endPending?.();
+      release?.();
+      throw error;
+    }
+  }
+
+  #clientFor({ mtls = false }: Endpoint): HttpClient {
+    const client =
+      this.#clients.get(mtls) ??
+      new HttpClient(
+        { ...this.#context, dial: (ip, port, options) => this.connect({ ip, port, mtls }, 'http', options?.signal) },
+        this.config.pool,
+      );
+    this.#clients.set(mtls, client);
+    return client;
   }
 
   close(): void {
-    this.#client.close();
+    for (const client of this.#clients.values()) client.close();
+    this.#clients.clear();
   }
 }

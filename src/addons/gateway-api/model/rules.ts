@@ -1,6 +1,6 @@
 // Checks the rules of an HTTPRoute for the faults that its schema cannot detect.
 
-import { regexpProblem } from '../../../api/cel/regexp.ts';
+import { regexError } from '../../routing/regex.ts';
 import type { BackendReference, HTTPRoute, HTTPRouteFilter, HTTPRouteRule } from '../api.ts';
 import { groupKind, resolveBackend } from './references.ts';
 import { isProblem, type Problem, type Snapshot } from './snapshot.ts';
@@ -36,7 +36,7 @@ export function ruleError(rule: HTTPRouteRule): string | undefined {
   const expressions = rule.matches
     .flatMap(({ path, headers = [], queryParams = [] }) => [path, ...headers, ...queryParams])
     .filter(({ type }) => type === 'RegularExpression');
-  return [...expressions.map(({ value }) => regexpProblem(value)), ...filtersOf(rule).map(filterError)].find(Boolean);
+  return [...expressions.map(({ value }) => regexError(value)), ...filtersOf(rule).map(filterError)].find(Boolean);
 }
 
 export const hasValidRule = (route: HTTPRoute): boolean => route.spec.rules.some((rule) => !ruleError(rule));

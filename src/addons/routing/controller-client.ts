@@ -1,0 +1,68 @@
+// A proxy's requests to its controller: JSON over pooled connections, authenticated by the pod's token.
+
+import type { ContainerHost } from '../../cri/hosted-container.ts';
+import { timeoutSignal } from '../../env/clock.ts';
+import { readJson, readText } from '../http/body.ts';
+import { HttpClient } from '../http/client.ts';
+import { pollDuration } from './config-protocol.ts';
+import { configPort } from './proxy-container.ts';
+
+const defaultTokenPath = '/var/run/secrets/kubernetes.io/serviceaccount/token';
+const maxResponseBytes = 32 * 2 ** 20;
+
+export interface ControllerClient {
+  server: string;
+  /** Undefined for 204. Rejects unless the status is that or 200. */
+  post<T>(path: string, body: unknown): Promise<T | undefined>;
+}
+
+interface Options {
+  port?: number;
+  tokenPath?: string;
+  dial?: ContainerHost['dial'];
+}
+
+export function controllerClient(
+  host: ContainerHost,
+  server: string,
+  { port = configPort, tokenPath = defaultTokenPath, dial }: Options = {},
+): ControllerClient {
+  const client = new HttpClient(dial ? { clock: host.clock, signal: host.signal, dial } : host);
+  let ip: string | undefined;
+  let token: string | undefined;
+  /** The address and the token are read again after a failure. */
+  let stale = true;
+
+  async function refresh(): Promise<void> {
+    token = (await host.read(tokenPath))?.trim();
+    try {
+      [ip] = await host.resolve(server);
+    } catch (error) {
+      // The previous address still works while DNS is down.
+      if (!ip) throw error;
+    }
+    stale = false;
+  }
+
+  async function post<T>(target: string, body: unknown): Promise<T | undefined> {
+    if (stale) await refresh();
+    const { signal, cancel } = timeoutSignal(host.clock, pollDuration + 10_000, host.signal);
+    try {
+      const headers = { host: server, authorization: `Bearer ${token ?? ''}` };
+      const response = await client.request(
+        { ip: ip!, port },
+        { method: 'POST', target, headers, body: JSON.stringify(body), signal, connectTimeout: 3000 },
+      );
+      if (response.status === 204) return undefined;
+      if (response.status !== 200) throw new Error(`${response.status} ${(await readText(response)).trim()}`);
+      return await readJson<T>(response, maxResponseBytes);
+    } catch (error) {
+      stale = true;
+      throw error;
+    } finally {
+      cancel();
+    }
+  }
+
+  return { server, post };
+}

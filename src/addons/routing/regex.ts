@@ -1,0 +1,88 @@
+// Users' regular expressions in routes. RE2 takes time proportional to program size times text length, and a proxy
+// shares its thread with the other pods of its node, so both the size and the work per request are limited.
+
+import { RE2JS } from 're2js';
+import { messageOf } from '../../lib/errors.ts';
+import type { HttpRequest } from '../http/message.ts';
+import { LocalReply } from './local-reply.ts';
+
+const maxProgramSize = 2048;
+const maxEstimatedSize = 50_000;
+const maxStepsPerRequest = 4_000_000;
+const maxPathLength = 60 * 1024;
+
+/** An overestimate of the expansion of counted repetitions. Compiling a huge program only to measure it is slow. */
+function estimateSize(pattern: string): number {
+  let size = pattern.length;
+  let factor = 1;
+  for (const [, group, min, max] of pattern.matchAll(/(\)|\\E)?\{(\d+),?(\d*)\}/g)) {
+    if (group) factor *= Number(max || min) || 1;
+    else size += Number(max || min);
+  }
+  // RE2 rejects nested repetitions beyond 1,000.
+  return size * Math.min(factor, 1000);
+}
+
+function compile(pattern: string): RE2JS | string {
+  if (pattern.length > 2 * maxProgramSize || estimateSize(pattern) > maxEstimatedSize)
+    return 'regex is too large: shorten it or lower its repetition counts';
+  try {
+    const regex = RE2JS.compile(pattern);
+    const size = regex.programSize();
+    return size > maxProgramSize ? `RE2 program size of ${size} > max program size of ${maxProgramSize}` : regex;
+  } catch (error) {
+    return messageOf(error);
+  }
+}
+
+/** Why proxies cannot use a pattern, which then matches nothing. Controllers report it on the object. */
+export function regexError(pattern: string): string | undefined {
+  const result = compile(pattern);
+  return typeof result === 'string' ? result : undefined;
+}
+
+/** Entries are released with the configuration that they belong to. */
+const compiled = new WeakMap<object, RE2JS | string>();
+const stepsTaken = new WeakMap<HttpRequest, number>();
+
+function regexOf(owner: object, pattern: string): RE2JS | undefined {
+  const result = compiled.get(owner) ?? compile(pattern);
+  compiled.set(owner, result);
+  return typeof result === 'string' ? undefined : result;
+}
+
+/** Throws instead of reporting a mismatch, which would let a long header skip a route. */
+function charge(request: HttpRequest, regex: RE2JS, length: number): void {
+  const steps = (stepsTaken.get(request) ?? 0) + regex.programSize() * length;
+  stepsTaken.set(request, steps);
+  if (steps > maxStepsPerRequest)
+    throw new LocalReply(431, "the request is too long for the routes' regular expressions", 'regex_limit_exceeded');
+}
+
+export function matchesRegex(match: { value: string }, text: string, request: HttpRequest): boolean {
+  const regex = regexOf(match, match.value);
+  if (!regex) return false;
+  charge(request, regex, text.length);
+  return regex.matches(text);
+}
+
+/** Like RE2's GlobalReplace, which skips an empty match directly after another match. */
+export function replaceRegex(rewrite: { pattern: string; value: string }, path: string, request: HttpRequest): string {
+  const regex = regexOf(rewrite, rewrite.pattern);
+  if (!regex) return path;
+  const matcher = regex.matcher(path);
+  const group = (index: number) => (index <= matcher.groupCount() && matcher.group(index)) || '';
+  let result = '';
+  let end: number | undefined;
+  for (;;) {
+    charge(request, regex, path.length - (end ?? 0));
+    if (!matcher.find()) return result + path.slice(end);
+    if (matcher.end() === end) continue;
+    result += path.slice(end, matcher.start());
+    for (const [index, part] of rewrite.value.split(/\\(\d)/).entries()) {
+      result += index % 2 ? group(Number(part)) : part;
+      if (result.length > maxPathLength) throw new LocalReply(414, 'the rewritten path is too long', 'path_too_long');
+    }
+    end = matcher.end();
+  }
+}
