@@ -1,6 +1,7 @@
 // The proxy engine: selects a route, runs the filters and the router, and records the result.
 // Invariant: every request produces exactly one record, when its response has ended.
 
+import type { RequestRecord } from '../../api/request-record.ts';
 import type { ConnectionInfo, ContainerHost } from '../../cri/hosted-container.ts';
 import type { Env } from '../../env/env.ts';
 import { randomUuid } from '../../env/random.ts';
@@ -13,7 +14,6 @@ import type { ServerRequest } from '../http/server.ts';
 import { Exchange, type ProxyFilter } from './exchange.ts';
 import { LocalReply } from './local-reply.ts';
 import type { Listener, UpstreamCluster } from './model.ts';
-import type { RequestRecord } from './request-record.ts';
 import { type RouterContext, routeRequest } from './router.ts';
 import { changeHeaders, normalizeTarget } from './transform.ts';
 import { type Connector, Upstream } from './upstream.ts';

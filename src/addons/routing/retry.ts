@@ -1,5 +1,6 @@
 // Sends a request to a cluster, with per-try timeouts and retries. Failures become the responses that Envoy gives.
 
+import type { Attempt } from '../../api/request-record.ts';
 import { type Cancel, type Clock, sleep } from '../../env/clock.ts';
 import type { Random } from '../../env/random.ts';
 import { onAbort } from '../../lib/async/on-abort.ts';
@@ -10,7 +11,6 @@ import type { HttpRequest, HttpResponse } from '../http/message.ts';
 import type { Exchange } from './exchange.ts';
 import { LocalReply, resetReply } from './local-reply.ts';
 import type { RetryPolicy } from './model.ts';
-import type { Attempt } from './request-record.ts';
 import { tlsModeOf, type Upstream, type UpstreamConnection } from './upstream.ts';
 
 export const loopDetected = 508;

@@ -1,5 +1,6 @@
 // A cluster at run time: its load balancer, limits and connection pool. These outlive configuration changes.
 
+import type { Attempt, Decision } from '../../api/request-record.ts';
 import type { SocketAddress } from '../../cri/hosted-container.ts';
 import type { Duplex } from '../../cri/runtime.ts';
 import type { Cancel, Clock } from '../../env/clock.ts';
@@ -12,7 +13,6 @@ import { pickByHash } from './consistent-hash.ts';
 import { Counters } from './counters.ts';
 import type { Endpoint, UpstreamCluster } from './model.ts';
 import { OutlierDetector } from './outlier-detector.ts';
-import type { Attempt, Decision } from './request-record.ts';
 
 export type UpstreamConnection = Duplex & Pick<Attempt, 'peerIdentity'>;
 export type UpstreamProtocol = 'http' | 'http2' | 'tcp';

@@ -2,13 +2,13 @@
 // As in Istio, the proxy waits for the client's first bytes only if the configuration leaves it a choice, so
 // server-first protocols work on TCP ports and inside mutual TLS.
 
+import type { Decision, RequestRecord } from '../../../api/request-record.ts';
 import { proxyPorts } from '../../../client/istio/names.ts';
 import type { Duplex } from '../../../cri/runtime.ts';
 import { messageOf } from '../../../lib/errors.ts';
 import type { HttpResponse } from '../../http/message.ts';
 import { type HttpHandler, HttpServer } from '../../http/server.ts';
 import type { ProxyFilter } from '../../routing/exchange.ts';
-import type { Decision, RequestRecord } from '../../routing/request-record.ts';
 import type { FilterChain, HttpProxy, ServerTls, TcpProxy } from './config.ts';
 import type { Downstream } from './hooks.ts';
 import { type ClientHello, inspectHttp, inspectTls } from './inspectors.ts';

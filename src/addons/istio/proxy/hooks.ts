@@ -1,13 +1,14 @@
 // The interfaces between istio-proxy and its security and telemetry extensions.
 
+import type { RequestRecord } from '../../../api/request-record.ts';
 import type { ConnectionInfo, ContainerHost } from '../../../cri/hosted-container.ts';
 import type { Duplex } from '../../../cri/runtime.ts';
 import type { Env } from '../../../env/env.ts';
 import type { TlsConnection } from '../../../lib/tls/index.ts';
 import type { HttpResponse } from '../../http/message.ts';
+import type { ServerRequest } from '../../http/server.ts';
 import type { Exchange } from '../../routing/exchange.ts';
 import type { RouteSource } from '../../routing/model.ts';
-import type { RequestRecord } from '../../routing/request-record.ts';
 import type { Direction } from './config.ts';
 
 export interface ProxyContext {
@@ -73,6 +74,8 @@ export interface ProxyTelemetry<Config> {
   onConnection?(record: RequestRecord): void;
   /** Istio's standard metrics, in Prometheus format. */
   metrics(): string;
+  /** The admin port's /records. */
+  serveRecords(request: ServerRequest): Promise<HttpResponse>;
   /** Called before the proxy exits. */
   flush(): Promise<void>;
 }

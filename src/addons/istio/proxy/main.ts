@@ -4,7 +4,7 @@ import type { Program } from '../../addon.ts';
 import { watchProxyConfig } from '../../routing/config-client.ts';
 import { Counters } from '../../routing/counters.ts';
 import { createProxySecurity } from '../security/proxy.ts';
-import { Telemetry } from '../telemetry/proxy.ts';
+import { createProxyTelemetry } from '../telemetry/proxy.ts';
 import { startProxy } from './proxy.ts';
 import { istiodClient } from './transport.ts';
 
@@ -24,7 +24,7 @@ export const runIstioProxy: Program = async (env, host) => {
     count: (name: string) => counters.add(name),
   } as const;
   const security = createProxySecurity(context);
-  const apply = await startProxy(context, security, new Telemetry(context));
+  const apply = await startProxy(context, security, createProxyTelemetry(context));
   await new Promise<void>((resolve, reject) => {
     host.clock.after(startupWait, resolve);
     const onUpdate: typeof apply = (update) => apply(update).finally(resolve);

@@ -1,5 +1,6 @@
 // Assembles an istio-proxy from the routing engine, the filters and its ports.
 
+import type { RequestRecord } from '../../../api/request-record.ts';
 import { parseDuration } from '../../../api/time.ts';
 import { proxyPorts } from '../../../client/istio/names.ts';
 import { sleep } from '../../../env/clock.ts';
@@ -10,7 +11,6 @@ import { corsFilter } from '../../routing/cors.ts';
 import type { Counters } from '../../routing/counters.ts';
 import { pickBackend } from '../../routing/destination.ts';
 import { ProxyEngine } from '../../routing/engine.ts';
-import type { RequestRecord } from '../../routing/request-record.ts';
 import { adminHandler, readinessResponse } from './admin.ts';
 import { appProbeHandler } from './app-probes.ts';
 import type { MeshProxyConfig } from './config.ts';
