@@ -4,11 +4,20 @@ import type { Addon } from './addon.ts';
 import { coreDns } from './coredns/addon.ts';
 import { gatewayApi } from './gateway-api/addon.ts';
 import { ingressNginx } from './ingress-nginx/addon.ts';
+import { istio } from './istio/addon.ts';
 import { knativeServing } from './knative-serving/addon.ts';
 import { kubeProxy } from './kube-proxy/addon.ts';
 import { networkPolicy } from './network-policy/addon.ts';
 
-export const addons: readonly Addon[] = [coreDns, networkPolicy, kubeProxy, ingressNginx, gatewayApi, knativeServing];
+export const addons: readonly Addon[] = [
+  coreDns,
+  networkPolicy,
+  kubeProxy,
+  ingressNginx,
+  gatewayApi,
+  knativeServing,
+  istio,
+];
 
 /** Those that users can enable and disable. */
 export const listedAddons = addons.filter(({ internal }) => !internal);
