@@ -7,6 +7,14 @@ import type { Env } from '../env/env.ts';
 /** The logic of a hosted container. Resolves once it has started, and runs until `host.signal` aborts. */
 export type Program = (env: Env, host: ContainerHost, apiServer: string) => Promise<void>;
 
+/** `kubectl exec` in one of its images also runs the program, if the command has the program's name. */
+interface ProgramEntry {
+  images: readonly string[];
+  /** Further images in which hollow nodes offer it to `kubectl exec`, in place of a real executable. */
+  execIn?: readonly string[];
+  load(): Promise<Program>;
+}
+
 /** A namespaced object must name its namespace. */
 export type Manifest = Required<KubernetesObject>;
 
@@ -43,5 +51,5 @@ export interface Addon {
   /** The order does not matter: the add-on manager sorts them by kind. `values` are the settings it was enabled with. */
   manifests(context: ManifestContext, values?: object): Promise<Manifest[]>;
   /** By the value of the image label `dev.drydock.program`. Hollow nodes recognize them by repository, in `images`. */
-  programs?: Readonly<Record<string, { images: readonly string[]; load(): Promise<Program> }>>;
+  programs?: Readonly<Record<string, ProgramEntry>>;
 }

@@ -1,10 +1,11 @@
 import { expect, it } from 'vitest';
-import recipe from '../../images/containers/hosted/recipe.json' with { type: 'json' };
+import hosted from '../../images/containers/hosted/recipe.json' with { type: 'json' };
+import samples from '../../images/containers/samples/recipe.json' with { type: 'json' };
 import { hostedPrograms } from './programs.ts';
 
 it('runs the same program for an image on Linux nodes and on hollow nodes', () => {
-  const linux = recipe.images.flatMap(({ program, name, names = [] }) =>
-    [name, ...names].map((image) => [image, program]),
+  const linux = [...hosted.images, ...samples.images].flatMap(({ program, name, names = [] }) =>
+    [name, ...names].map((image) => [image.split('@')[0], program]),
   );
   const hollow = Object.entries(hostedPrograms).flatMap(([program, { images }]) =>
     images.map((image) => [image, program]),

@@ -89,6 +89,8 @@ export interface ContainerHost {
   kill(signalNumber: number): void;
   /** A line in the container's log. */
   log(line: string): void;
+  /** Present only under `kubectl exec`, where `log` prints to stderr and `exit` ends only the command. */
+  print?(stream: 'stdout' | 'stderr', content: string | Uint8Array): Promise<void>;
 }
 
 /**

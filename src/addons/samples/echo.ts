@@ -7,6 +7,7 @@ import type { Program } from '../addon.ts';
 import { forEachChunk, isStream } from '../http/body.ts';
 import { HttpHeaders, type HttpResponse, jsonResponse, pathOf, queryOf, textResponse } from '../http/message.ts';
 import { type ServerRequest, serveHttp } from '../http/server.ts';
+import { asGoHeaders } from './shared/headers.ts';
 
 export const runEcho: Program = async (_, host) => {
   for (const name of ['GRPC_ECHO_SERVER', 'TLS_SERVER_CERT', 'H2C_PORT'])
@@ -35,7 +36,7 @@ async function echo(host: ContainerHost, httpPort: string, request: ServerReques
     host: headers.get('host') ?? '',
     method: request.method,
     proto: request.version,
-    headers: asGoHeaders(headers),
+    headers: { ...asGoHeaders(headers), Host: undefined },
     httpPort,
     namespace: host.env.NAMESPACE ?? '',
     ingress: host.env.INGRESS_NAME ?? '',
@@ -43,13 +44,6 @@ async function echo(host: ContainerHost, httpPort: string, request: ServerReques
     pod: host.env.POD_NAME ?? '',
   };
   return { status: 200, headers: responseHeaders(headers), body: JSON.stringify(description, null, 1) };
-}
-
-/** As Go serializes them: sorted, capitalized and without Host. */
-function asGoHeaders(headers: HttpHeaders): Record<string, string[]> {
-  const names = [...headers].map(([name]) => name).filter((name) => name !== 'host');
-  const capitalize = (name: string) => name.replace(/(^|-)[a-z]/g, (start) => start.toUpperCase());
-  return Object.fromEntries(names.sort().map((name) => [capitalize(name), headers.getAll(name)]));
 }
 
 /** Includes those requested with `X-Echo-Set-Header: name:value,name:value`. */

@@ -3,6 +3,7 @@
 import type { Addon } from '../../addons/addon.ts';
 import { hostedPrograms } from '../../addons/programs.ts';
 import { createHollowNode } from '../../cri/hollow/index.ts';
+import type { ContainerHost } from '../../cri/hosted-container.ts';
 import { imageRepository, parseImageReference } from '../../cri/image-reference.ts';
 import type { NodeOs } from '../../cri/node-os.ts';
 import type { ContainerRuntime } from '../../cri/runtime.ts';
@@ -107,20 +108,24 @@ const repositoryOf = memoize((image) => {
 /** `extraPrograms` run as hosted containers, in addition to those of the add-ons. */
 export function hollowMachine(env: Env, plan: ClusterPlan, node: WorkerNode, extraPrograms?: Programs): Machine {
   const stopping = new AbortController();
+  const programs = new Map(Object.entries({ ...hostedPrograms, ...extraPrograms }));
+  const includesImage = (images: readonly string[], image: string) =>
+    images.some((each) => repositoryOf(each) === repositoryOf(image));
+  const starterOf = (entry: NonNullable<Programs>[string] | undefined) =>
+    entry &&
+    (async (host: ContainerHost) => {
+      const program = await loadModule(entry.load);
+      if (!host.signal.aborted) await program(env, host, apiServerUrl);
+    });
   const hollow = createHollowNode(env, {
     unknownPrograms: node.unknownPrograms,
     capacity: node.memory ? { memoryBytes: node.memory * 2 ** 20 } : {},
     hosting: {
       nodeIp: node.ip,
-      programFor(image) {
-        const entry = Object.values({ ...hostedPrograms, ...extraPrograms }).find(({ images }) =>
-          images.some((each) => repositoryOf(each) === repositoryOf(image)),
-        );
-        if (!entry) return undefined;
-        return async (host) => {
-          const program = await loadModule(entry.load);
-          if (!host.signal.aborted) await program(env, host, apiServerUrl);
-        };
+      programFor: (image) => starterOf([...programs.values()].find(({ images }) => includesImage(images, image))),
+      commandFor(image, executable) {
+        const entry = programs.get(executable);
+        return entry && includesImage(entry.images.concat(entry.execIn ?? []), image) ? starterOf(entry) : undefined;
       },
       watchRoutes: async () =>
         (await loadModule(() => import('./hollow-routes.ts'))).watchRoutes(env, plan, node, stopping.signal),

@@ -21,6 +21,8 @@ export interface HostingOptions {
   nodeIp: string;
   /** The program of an image, if it is a hosted container's. */
   programFor(image: string): HostedContainers[string] | undefined;
+  /** The program that stands in for an executable of an image, for exec. */
+  commandFor?(image: string, executable: string): HostedContainers[string] | undefined;
   watchRoutes(): Promise<ClusterRoutes>;
 }
 

@@ -9,7 +9,8 @@ import type { Env } from '../../env/env.ts';
 import { randomHex, randomInt } from '../../env/random.ts';
 import { messageOf } from '../../lib/errors.ts';
 import { EventStream } from '../event-stream.ts';
-import type { HostedContainers } from '../hosted-container.ts';
+import type { ContainerHost, HostedContainers } from '../hosted-container.ts';
+import { execHosted, executableName } from '../hosted-exec.ts';
 import type * as cri from '../runtime.ts';
 import { RuntimeError } from '../runtime.ts';
 import { AddressPool } from './addresses.ts';
@@ -29,6 +30,8 @@ interface Container {
   ignoresTerm: boolean;
   /** Set for a hosted container. */
   program: HostedContainers[string] | undefined;
+  /** Shared by the hosted programs that exec runs in it. */
+  execHost?: ContainerHost;
   /** Sends SIGTERM to the running program. */
   terminate?: () => void;
   startOptions?: cri.StartOptions | undefined;
@@ -257,7 +260,10 @@ export class HollowRuntime implements cri.ContainerRuntime, Sandboxes {
   }
 
   async exec(containerId: string, options: cri.ExecOptions): Promise<cri.Process> {
-    const played = this.playAtOnce(this.running(containerId), options.command);
+    const container = this.running(containerId);
+    const program = this.hosting?.commandFor?.(container.config.image, executableName(options.command));
+    if (program) return execHosted(program, await this.execHost(containerId), options);
+    const played = this.playAtOnce(container, options.command);
     const interactive = options.command.length === 1 && played.exitCode === 0 && played.stdout === '';
     if (played.exitCode === undefined || played.sleeps > 0 || (interactive && (options.stdin || options.tty)))
       return cannotRun(options.command);
@@ -342,6 +348,19 @@ export class HollowRuntime implements cri.ContainerRuntime, Sandboxes {
       container.onExit.push(() => exited.abort(), resolve);
       start().then(resolve, fail);
     });
+  }
+
+  private async execHost(containerId: string): Promise<ContainerHost> {
+    const hosted = await this.hosting!.load();
+    const container = this.running(containerId);
+    if (container.execHost) return container.execHost;
+    const exited = new AbortController();
+    container.onExit.push(() => exited.abort());
+    const sandbox = this.sandboxes.get(container.status.podSandboxId)!;
+    // A command has its own output and exit code.
+    const unused = { log() {}, exit() {}, fail() {} };
+    container.execHost = hosted.containerHost({ sandbox, config: container.config, signal: exited.signal, ...unused });
+    return container.execHost;
   }
 
   private context(container: Container) {

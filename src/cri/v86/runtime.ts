@@ -7,7 +7,7 @@ import { EventStream } from '../event-stream.ts';
 import type { ConnectionAttempt, PodInspection, PodInspector } from '../inspection.ts';
 import * as cri from '../runtime.ts';
 import { Containers, logsOf } from './containers/containers.ts';
-import { type HostingNode, startHostedProgram } from './containers/hosted-containers.ts';
+import { execHostedProgram, type HostingNode, startHostedProgram } from './containers/hosted-containers.ts';
 import { inspectPod, readListeners } from './containers/inspect.ts';
 import type { PodSandboxes } from './containers/pod-sandboxes.ts';
 import { asDuplex, asProcess, dialError, logLines } from './containers/process.ts';
@@ -141,6 +141,8 @@ export class V86Runtime implements cri.ContainerRuntime, PodInspector {
 
   async exec(containerId: string, options: cri.ExecOptions): Promise<cri.Process> {
     const container = this.containers.findRunning(containerId);
+    const hosted = execHostedProgram(this.node, container, options);
+    if (hosted) return hosted;
     const stream = this.agent.exec({
       ...this.containers.execRequest(container, options.command, options.tty),
       stdin: options.stdin,

@@ -7,17 +7,17 @@ import { messageOf } from '../../../lib/errors.ts';
 import type { Agent } from '../../../machine/agent.ts';
 import { requireNetAdmin } from '../../capabilities.ts';
 import { type ContainerHost, type HostedContainers, hostedContainerLabel } from '../../hosted-container.ts';
+import { execHosted, executableName } from '../../hosted-exec.ts';
+import type { ExecOptions, Process } from '../../runtime.ts';
 import { containerSockets } from '../network/container-sockets.ts';
 import { openDatagrams } from '../network/datagrams.ts';
 import { runWithInput } from '../network/nftables.ts';
 import type { Container } from './containers.ts';
+import { namesHostedProgram, placeholder } from './hosted-images.ts';
 import { containerCommand, containerEnvironment } from './spec.ts';
 
 const encoder = new TextEncoder();
 const decoder = new TextDecoder();
-
-/** The entrypoint of the images in images/containers/hosted. It only sleeps. */
-const placeholder = '/usr/local/bin/hosted-program';
 
 /** Each `consume` call is a process in the guest, and holds one of the agent's descriptors while it works. */
 const maxConsumers = 200;
@@ -47,6 +47,18 @@ export async function startHostedProgram(node: HostingNode, container: Container
   } catch (error) {
     fail(host, error);
   }
+}
+
+const execHosts = new WeakMap<Container, ContainerHost>();
+
+/** Undefined unless the command is the image's hosted program. */
+export function execHostedProgram(node: HostingNode, container: Container, options: ExecOptions): Process | undefined {
+  const name = executableName(options.command);
+  if (!namesHostedProgram(options.command, container.image.config) || !Object.hasOwn(node.programs, name))
+    return undefined;
+  const host = execHosts.get(container) ?? containerHost(node, container);
+  execHosts.set(container, host);
+  return execHosted(node.programs[name]!, host, options);
 }
 
 function fail(host: ContainerHost, error: unknown): void {

@@ -5,6 +5,7 @@ import type { Json } from '../../../env/env.ts';
 import { containerCapabilities } from '../../capabilities.ts';
 import type { ContainerConfig, LinuxContainerResources, Mount } from '../../runtime.ts';
 import type { ImageConfig } from '../images/bundled-registry.ts';
+import { namesHostedProgram, placeholder } from './hosted-images.ts';
 
 export interface SpecInput {
   config: ContainerConfig;
@@ -41,6 +42,7 @@ const defaultPath = 'PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbi
 
 /** What runs: the image's entrypoint and cmd under Kubernetes' rules for command and args. */
 export function containerCommand(config: ContainerConfig, image: ImageConfig): string[] {
+  if (namesHostedProgram(config.command, image)) return [placeholder, ...config.command.slice(1), ...config.args];
   if (config.command.length > 0) return [...config.command, ...config.args];
   return [...(image.Entrypoint ?? []), ...(config.args.length > 0 ? config.args : (image.Cmd ?? []))];
 }

@@ -97,6 +97,7 @@ wget -qO- $server/stats`),
   },
   {
     image: 'kennethreitz/httpbin',
+    command: sh('gunicorn -b 0.0.0.0:80 httpbin:app'),
     check: sh(`exec 2>&1; wget -qO- --post-data 'a "b"' 'localhost/post?x=1%202&y'
 for path in status/503 post; do wget -qO- localhost/$path; done; wget -qO- localhost/redirect/2 | grep url`),
     prints:

@@ -1,17 +1,16 @@
 // hey: an HTTP load generator for URLs in the cluster, with the flags and report of github.com/rakyll/hey.
 
 import { abortable } from '../../../addons/http/connection.ts';
-import { type Clock, sleep } from '../../../env/clock.ts';
+import { sendPaced } from '../../../addons/http/load.ts';
+import type { Clock } from '../../../env/clock.ts';
 import { messageOf } from '../../../lib/errors.ts';
+import { UsageError } from '../../../lib/go-flags.ts';
 import { type CommandContext, err, out, type ShellCommand } from '../../command.ts';
 import { readOperand } from '../operands.ts';
-import { type Options, parseOptions, UsageError, usage } from './options.ts';
+import { type Options, parseOptions, usage } from './options.ts';
 import { Report } from './report.ts';
 import { Requester } from './requester.ts';
 import { Targets } from './targets.ts';
-
-/** A request can fail without any I/O, and retrying at once would freeze the page. */
-const pauseAfterError = 100;
 
 export const hey: ShellCommand = async (args, run) => {
   try {
@@ -48,21 +47,15 @@ async function generateLoad(options: Options, run: CommandContext): Promise<void
   if (options.csv) err(run, report.problems());
 }
 
-/** A request in flight completes when the duration ends, but is dropped on Ctrl-C. */
+/** A request in flight is dropped on Ctrl-C. */
 async function runWorker(requester: Requester, report: Report, options: Options, clock: Clock, signal: AbortSignal) {
-  const { interval, duration, requestsPerWorker } = options;
-  const end = clock.now() + (duration || Number.POSITIVE_INFINITY);
-  let due = clock.now() + interval;
-  for (let sent = 0; sent < requestsPerWorker && !signal.aborted; sent++) {
-    const pause = Math.min(due, end) - clock.now();
-    if (pause > 0) await sleep(clock, pause, signal).catch(() => {});
-    if (due > end) break;
+  await sendPaced(clock, options, signal, async () => {
     const result = await requester.send(signal);
-    if (signal.aborted) break;
+    if (signal.aborted) return false;
     const failed = typeof result === 'string';
     if (failed) report.addError(result);
     else report.add(result);
-    due = Math.max(due + interval, clock.now() + (failed ? pauseAfterError : 0));
-  }
+    return !failed;
+  });
   requester.close();
 }

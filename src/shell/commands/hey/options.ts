@@ -1,9 +1,10 @@
-// hey's command line, parsed like Go's flag package: one or two dashes, and no flags after the URL.
+// hey's command line.
 
 import { HttpHeaders } from '../../../addons/http/message.ts';
 import { parseDuration } from '../../../api/time.ts';
 import { base64OfBytes } from '../../../lib/encoding/base64.ts';
 import { toBytes } from '../../../lib/encoding/bytes.ts';
+import { parseGoFlags, parseNumber, UsageError } from '../../../lib/go-flags.ts';
 
 const maxWorkers = 1000;
 
@@ -33,53 +34,10 @@ Options:
   -disable-redirects    Do not follow redirects.
 `;
 
-/** Printed with the usage text. */
-export class UsageError extends Error {
-  readonly exitCode: number;
-
-  constructor(message: string, exitCode = 1) {
-    super(message);
-    this.exitCode = exitCode;
-  }
-}
-
 const switches = ['h2', 'disable-compression', 'disable-keepalive', 'disable-redirects'];
 const valued = 'n c q z t o m H h host A T U a d D x cpus'.split(' ');
-const parseInteger = (text: string) => (/^[+-]?\d{1,18}$/.test(text) ? Number(text) : undefined);
-const parseNumber = (text: string) => (text.trim() && Number.isFinite(Number(text)) ? Number(text) : undefined);
 
-function parseFlags(args: readonly string[]) {
-  const rest = [...args];
-  const flags = new Map<string, string[]>();
-  while (/^-./.test(rest[0] ?? '')) {
-    const arg = rest.shift()!;
-    if (arg === '--') break;
-    const [, name, inline] = /^--?([^-=][^=]*)(?:=(.*))?$/s.exec(arg) ?? [];
-    if (!name) throw new UsageError(`bad flag syntax: ${arg}`, 2);
-    if (name === 'help') throw new UsageError('', 0);
-    const isSwitch = switches.includes(name);
-    if (!isSwitch && !valued.includes(name)) throw new UsageError(`flag provided but not defined: -${name}`, 2);
-    const value = inline ?? (isSwitch ? 'true' : rest.shift());
-    if (value === undefined) throw new UsageError(`flag needs an argument: -${name}`, 2);
-    if (isSwitch && !/^([01tf]|true|false)$/i.test(value))
-      throw new UsageError(`invalid boolean value ${JSON.stringify(value)} for -${name}: parse error`, 2);
-    flags.set(name, [...(flags.get(name) ?? []), value]);
-  }
-  const text = (name: string) => flags.get(name)?.at(-1);
-  return {
-    rest,
-    text,
-    all: (name: string) => flags.get(name) ?? [],
-    isOn: (name: string) => /^[1t]/i.test(text(name) ?? ''),
-    number(name: string, fallback: string, parse = parseInteger): number {
-      const value = parse(text(name) ?? fallback);
-      if (value !== undefined) return value;
-      throw new UsageError(`invalid value ${JSON.stringify(text(name))} for flag -${name}: parse error`, 2);
-    },
-  };
-}
-
-function headersOf({ text, all, isOn }: ReturnType<typeof parseFlags>): HttpHeaders {
+function headersOf({ text, all, isOn }: ReturnType<typeof parseGoFlags>): HttpHeaders {
   const malformed = (input: string) => new UsageError(`could not parse the provided input; input = ${input}`);
   const headers = new HttpHeaders({ 'content-type': text('T') ?? 'text/html' });
   if (!isOn('disable-compression')) headers.set('accept-encoding', 'gzip');
@@ -117,7 +75,7 @@ export type Options = ReturnType<typeof parseOptions>;
 
 /** Times are in milliseconds, and 0 means no limit. Throws UsageError. */
 export function parseOptions(args: readonly string[]) {
-  const flags = parseFlags(args);
+  const flags = parseGoFlags(args, switches, valued);
   const { text, number, isOn } = flags;
   const requests = number('n', '200');
   const workers = number('c', '50');

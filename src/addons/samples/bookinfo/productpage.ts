@@ -1,0 +1,69 @@
+// A stand-in for Bookinfo's productpage. Signing in adds the header end-user to its calls.
+
+import type { Program } from '../../addon.ts';
+import { readText } from '../../http/body.ts';
+import {
+  type HttpHeaders,
+  type HttpResponse,
+  jsonResponse,
+  pathOf,
+  queryOf,
+  textResponse,
+} from '../../http/message.ts';
+import { type ServerRequest, serveHttp } from '../../http/server.ts';
+import { indexPage, product, productPage, unavailable } from './pages.ts';
+import { type Messages, port, serviceCaller } from './services.ts';
+
+const timeout = 3000;
+
+export const runProductPage: Program = async (_, host) => {
+  const call = serviceCaller(host);
+  if (Number(host.env.FLOOD_FACTOR)) host.log('Warning: FLOOD_FACTOR has no effect in Drydock');
+
+  /** The timeouts task depends on the second attempt at reviews. */
+  async function get<Service extends keyof Messages>(service: Service, id: string, headers: HttpHeaders) {
+    const result = await call(service, id, headers, timeout);
+    return result.value || service !== 'reviews' ? result : call(service, id, headers, timeout);
+  }
+
+  async function route(request: ServerRequest): Promise<HttpResponse> {
+    const { headers } = request;
+    const path = pathOf(request);
+    const user = userOf(headers);
+    // As upstream, only the session sets this header.
+    headers.delete('end-user');
+    if (user) headers.set('end-user', user);
+    if (path === '/' || path === '/index.html') return indexPage(user);
+    if (path === '/productpage')
+      return productPage(user, await get('details', '0', headers), await get('reviews', '0', headers));
+    if (path === '/login') return signIn(request);
+    if (path === '/logout') return redirectWithSession('; Max-Age=0');
+    if (path === '/api/v1/products') return jsonResponse(200, [product]);
+    const [, id, service = 'details'] = /^\/api\/v1\/products\/(\w+)(?:\/(reviews|ratings))?$/.exec(path) ?? [];
+    if (!id) return textResponse(404, 'Not found: try /productpage\n');
+    const { status, value } = await get(service as keyof Messages, id, headers);
+    return jsonResponse(status, value ?? { error: unavailable(service) });
+  }
+
+  await serveHttp(host, port, async (request) => {
+    if (pathOf(request) === '/health') return textResponse(200, 'productpage is healthy');
+    const response = await route(request);
+    host.log(`${request.info.source.ip} "${request.method} ${request.target} ${request.version}" ${response.status}`);
+    return response;
+  });
+  host.log(`productpage is listening on port ${port}`);
+};
+
+function userOf(headers: HttpHeaders): string {
+  const cookie = /(?:^|[;,] *)(session=[^;,]*)/.exec(headers.get('cookie') ?? '')?.[1];
+  return (new URLSearchParams(cookie).get('session') ?? '').replace(/\p{Cc}/gu, '').trim();
+}
+
+async function signIn(request: ServerRequest): Promise<HttpResponse> {
+  if (request.method !== 'POST') return textResponse(405, 'Method Not Allowed\n', { allow: 'POST' });
+  const form = new URLSearchParams(await readText(request, 4096));
+  return redirectWithSession(encodeURIComponent(form.get('username') ?? queryOf(request).get('username') ?? ''));
+}
+
+const redirectWithSession = (value: string) =>
+  textResponse(302, '', { location: '/productpage', 'set-cookie': `session=${value}; HttpOnly; Path=/` });

@@ -1,0 +1,159 @@
+// A subset of curl for `kubectl exec` on hollow nodes, which cannot run the real one.
+
+import type { ContainerHost } from '../../cri/hosted-container.ts';
+import { timeoutSignal } from '../../env/clock.ts';
+import { toBytes } from '../../lib/encoding/bytes.ts';
+import { messageOf } from '../../lib/errors.ts';
+import type { Program } from '../addon.ts';
+import { discard, forEachChunk, isStream, observeStream } from '../http/body.ts';
+import { ConnectError, ProtocolError, ResetError } from '../http/client.ts';
+import { HttpHeaders } from '../http/message.ts';
+import { parseHttpUrl, UrlClient } from './shared/client.ts';
+import { exitAfter, print } from './shared/command.ts';
+import { formatHead } from './shared/headers.ts';
+
+const switches = { s: 'silent', S: 'show-error', f: 'fail', i: 'include', I: 'head', v: 'verbose' };
+const valued = { X: 'request', H: 'header', d: 'data', o: 'output', D: 'dump-header', w: 'write-out', m: 'max-time' };
+const longNames: Record<string, string> = { ...switches, ...valued };
+/** Stands in for no timeout. */
+const day = 86_400_000;
+
+export const runCurl: Program = async (_, host) => exitAfter(host, curl(host, host.command.slice(1)));
+
+/** `pilot-agent request METHOD PATH` sends a request to the admin port of Istio's proxy. */
+export const runPilotAgent: Program = async (_, host) => {
+  const [, subcommand, method, path] = host.command;
+  if (subcommand !== 'request' || !method || !path) throw new Error('usage: pilot-agent request METHOD PATH');
+  exitAfter(host, curl(host, ['-sSf', '-X', method, `127.0.0.1:15000/${path.replace(/^\//, '')}`]));
+};
+
+async function curl(host: ContainerHost, args: string[]): Promise<number> {
+  let options: Options;
+  try {
+    options = parseOptions(args);
+  } catch (error) {
+    host.log(`curl: ${messageOf(error)}`);
+    return 2;
+  }
+  let code = 0;
+  for (const url of options.urls) code = await transfer(host, url, options);
+  return code;
+}
+
+const unsupported = (what: string) =>
+  new Error(`${what} needs a Linux node. On a hollow node, curl has only -${Object.keys(longNames).join(' -')}`);
+
+function parseFlags(args: string[]) {
+  const flags = new Map<string, string[]>();
+  const add = (name: string, value: string) => flags.set(name, [...(flags.get(name) ?? []), value]);
+  for (let arg = args.shift(); arg !== undefined; arg = args.shift()) {
+    const [, long, letter = '', rest] = /^--(.+)|^-(.)(.*)/s.exec(arg) ?? [];
+    const name = long ?? longNames[letter] ?? '';
+    if (!long && !letter) add('url', arg);
+    else if (Object.values(switches).includes(name)) {
+      add(name, '');
+      if (rest) args.unshift(`-${rest}`);
+    } else if (Object.values(valued).includes(name)) {
+      const value = rest || args.shift();
+      if (value === undefined) throw new Error(`option ${arg}: requires parameter`);
+      add(name, value);
+    } else throw unsupported(`option ${long ? arg : `-${letter}`}`);
+  }
+  return flags;
+}
+
+type Options = ReturnType<typeof parseOptions>;
+
+function parseOptions(args: string[]) {
+  const flags = parseFlags(args);
+  const last = (name: string) => flags.get(name)?.at(-1);
+  const urls = flags.get('url')?.map(parseHttpUrl);
+  if (!urls) throw new Error('(2) no URL specified');
+  const body = flags.get('data')?.join('&');
+  const writesFile = ['output', 'dump-header'].some((name) => !['-', '/dev/null'].includes(last(name) ?? '-'));
+  if (writesFile || body?.startsWith('@')) throw unsupported('access to files');
+  const seconds = Number(last('max-time') ?? 0);
+  if (!(seconds >= 0)) throw new Error('option -m: expected a proper numerical parameter');
+  const headers = new HttpHeaders({ 'user-agent': 'curl/8.14.1', accept: '*/*' });
+  if (body !== undefined) headers.set('content-type', 'application/x-www-form-urlencoded');
+  const fields = (flags.get('header') ?? []).map((field) => field.split(/:\s*(.*)/s));
+  for (const [name = ''] of fields) headers.delete(name);
+  for (const [name, value] of fields) if (name && value) headers.append(name, value);
+  const method = last('request') ?? (flags.has('head') ? 'HEAD' : body === undefined ? 'GET' : 'POST');
+  const printsBody = last('output') !== '/dev/null';
+  return {
+    urls,
+    request: { method, headers, body },
+    timeout: Math.min(seconds * 1000 || day, day),
+    printsBody,
+    printsHead: last('dump-header') === '-' || (printsBody && (flags.has('head') || flags.has('include'))),
+    printsErrors: !flags.has('silent') || flags.has('show-error'),
+    verbose: flags.has('verbose'),
+    fail: flags.has('fail'),
+    writeOut: last('write-out') ?? '',
+  };
+}
+
+type Failure = [code: number, message: string];
+
+async function transfer(host: ContainerHost, url: URL, options: Options): Promise<number> {
+  const start = host.clock.now();
+  const { signal, cancel } = timeoutSignal(host.clock, options.timeout, host.signal);
+  let wasReset = false;
+  const onEnd = (outcome: string) => {
+    wasReset = outcome === 'failed';
+  };
+  const client = new UrlClient(host, ({ readable, writable }) => ({
+    readable: observeStream(readable, { onEnd }),
+    writable,
+  }));
+  let status = 0;
+  let size = 0;
+  let failure: Failure | undefined;
+  const write = async (chunk: Uint8Array) => {
+    size += chunk.length;
+    if (options.printsBody) await print(host, 'stdout', chunk);
+  };
+  try {
+    if (options.verbose) host.log(`> ${options.request.method} ${url.pathname}${url.search} HTTP/1.1`);
+    const response = await client.request(url, { ...options.request, signal });
+    status = response.status;
+    if (options.verbose) await print(host, 'stderr', formatHead(response).replace(/.*\r\n/g, '< $&'));
+    if (options.printsHead) await print(host, 'stdout', formatHead(response));
+    if (options.fail && status >= 400) {
+      discard(response);
+      failure = [22, `The requested URL returned error: ${status}`];
+    } else if (isStream(response.body)) await forEachChunk(response.body, write);
+    else await write(toBytes(response.body ?? ''));
+  } catch (error) {
+    if (signal.aborted) failure = [28, `Operation timed out after ${options.timeout} milliseconds`];
+    else if (wasReset) failure = [56, 'Recv failure: Connection reset by peer'];
+    else failure = status ? [18, 'transfer closed with outstanding read data remaining'] : requestFailure(error, url);
+  } finally {
+    cancel();
+  }
+  if (failure && options.printsErrors) host.log(`curl: (${failure[0]}) ${failure[1]}`);
+  const code = String(status).padStart(3, '0');
+  const variables: Record<string, string> = {
+    '%{http_code}': code,
+    '%{response_code}': code,
+    '%{size_download}': String(size),
+    '%{time_total}': ((host.clock.now() - start) / 1000).toFixed(6),
+    '\\n': '\n',
+    '\\t': '\t',
+  };
+  const expand = (name: string) => {
+    if (!variables[name]) host.log(`curl: the --write-out variable ${name} needs a Linux node`);
+    return variables[name] ?? '';
+  };
+  await print(host, 'stdout', options.writeOut.replace(/%\w*\{[\w-]+\}|\\[nt]/g, expand));
+  return failure?.[0] ?? 0;
+}
+
+function requestFailure(error: unknown, { hostname, port }: URL): Failure {
+  if (error instanceof ResetError) return [52, 'Empty reply from server'];
+  if (error instanceof ProtocolError) return [1, 'Received HTTP/0.9 when not allowed'];
+  if (!(error instanceof ConnectError)) return [43, messageOf(error)];
+  if (error.message.startsWith('lookup ')) return [6, `Could not resolve host: ${hostname}`];
+  return [error.timedOut ? 28 : 7, `Failed to connect to ${hostname} port ${port || 80}: ${error.message}`];
+}

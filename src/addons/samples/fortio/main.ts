@@ -1,0 +1,55 @@
+// A stand-in for the load testing tool fortio: its subcommands and its echo server.
+
+import { parseDuration } from '../../../api/time.ts';
+import type { ContainerHost } from '../../../cri/hosted-container.ts';
+import { sleep } from '../../../env/clock.ts';
+import type { Random } from '../../../env/random.ts';
+import { parseGoFlags, UsageError } from '../../../lib/go-flags.ts';
+import type { Program } from '../../addon.ts';
+import { readBytes } from '../../http/body.ts';
+import { pathOf, queryOf, textResponse } from '../../http/message.ts';
+import { serveHttp } from '../../http/server.ts';
+import { exitAfter } from '../shared/command.ts';
+import { pickWeighted } from '../shared/weighted.ts';
+import { fetchOnce, generateLoad } from './load.ts';
+import { parseOptions, usage } from './options.ts';
+
+const maxEchoDelay = 1500;
+
+export const runFortio: Program = async ({ random }, host) => {
+  const [, subcommand = host.print ? 'help' : 'server', ...args] = host.command;
+  try {
+    if (subcommand === 'server') return await serveEcho(host, random, args);
+    if (/^-*h(elp)?$/.test(subcommand)) throw new UsageError('', 0);
+    if (subcommand !== 'load' && subcommand !== 'curl')
+      throw new UsageError(`Error: unsupported command "${subcommand}"`);
+    const options = parseOptions(args);
+    if (subcommand === 'curl' || options.curl) return exitAfter(host, fetchOnce(host, options));
+    const interrupted = new AbortController();
+    const load = generateLoad(host, options, AbortSignal.any([host.signal, interrupted.signal]));
+    exitAfter(host, load);
+    host.onTerminate(async () => {
+      interrupted.abort();
+      await load;
+    });
+  } catch (error) {
+    if (!(error instanceof UsageError)) throw error;
+    for (const line of `${usage}\n\n${error.message}`.trim().split('\n')) host.log(line);
+    host.exit(error.exitCode);
+  }
+};
+
+async function serveEcho(host: ContainerHost, random: Random, args: string[]): Promise<void> {
+  const port = parseGoFlags(args, [], ['http-port']).number('http-port', '8080');
+  await serveHttp(host, port, async (request) => {
+    if (pathOf(request).startsWith('/fortio'))
+      return textResponse(501, "Drydock's fortio has no web interface. Run: kubectl exec POD -- fortio load URL\n");
+    const choose = (name: string) => pickWeighted(random, queryOf(request).get(name) ?? '', 100) ?? '';
+    const body = await readBytes(request);
+    const delay = parseDuration(choose('delay')) ?? 0;
+    if (delay > 0) await sleep(host.clock, Math.min(delay, maxEchoDelay), request.signal);
+    const status = choose('status') || '200';
+    return { ...textResponse(/^[2-5]\d\d$/.test(status) ? Number(status) : 400), body };
+  });
+  host.log(`Echo server listening on port ${port}`);
+}

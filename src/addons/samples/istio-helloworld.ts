@@ -1,0 +1,17 @@
+// A stand-in for Istio's helloworld: /hello names its version and pod.
+
+import type { Program } from '../addon.ts';
+import { pathOf, textResponse } from '../http/message.ts';
+import { serveHttp } from '../http/server.ts';
+
+export const helloWorldProgram =
+  (imageVersion: string): Program =>
+  async (_, host) => {
+    const { SERVICE_VERSION: version = imageVersion, HOSTNAME: instance } = host.env;
+    await serveHttp(host, 5000, (request) => {
+      const path = pathOf(request);
+      if (path === '/hello') return textResponse(200, `Hello version: ${version}, instance: ${instance}\n`);
+      return path === '/health' ? textResponse(200, 'healthy\n') : textResponse(404, 'Not found: try /hello\n');
+    });
+    host.log('Listening on port 5000');
+  };

@@ -1,0 +1,20 @@
+// Header handling that the sample applications share.
+
+import type { HttpHeaders, HttpResponse } from '../../http/message.ts';
+import { statusText } from '../../http/status-text.ts';
+
+/** An application must copy these to its outgoing requests, or the mesh cannot join their spans into one trace. */
+export const isTraceHeader = (name: string): boolean =>
+  /^(x-request-id|traceparent|tracestate|b3|x-b3-\w+|x-ot-span-context|x-cloud-trace-context|x-datadog-.+|sw8)$/.test(
+    name,
+  );
+
+/** As Go serializes them: sorted and capitalized. */
+export function asGoHeaders(headers: HttpHeaders): Record<string, string[]> {
+  const names = [...headers].map(([name]) => name);
+  const capitalize = (name: string) => name.replace(/(^|-)[a-z]/g, (start) => start.toUpperCase());
+  return Object.fromEntries(names.sort().map((name) => [capitalize(name), headers.getAll(name)]));
+}
+
+export const formatHead = ({ status, headers }: HttpResponse): string =>
+  [`HTTP/1.1 ${status} ${statusText(status)}`, ...[...headers].map((field) => field.join(': ')), '\r\n'].join('\r\n');

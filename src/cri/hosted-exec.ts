@@ -1,0 +1,66 @@
+// Runs a hosted program for `kubectl exec`, with the network, files and environment of a running container.
+
+import { onAbort } from '../lib/async/on-abort.ts';
+import { toBytes } from '../lib/encoding/bytes.ts';
+import { messageOf } from '../lib/errors.ts';
+import type { ContainerHost, HostedContainers } from './hosted-container.ts';
+import type { ExecOptions, Process } from './runtime.ts';
+
+const [interruptKey, lineFeed, carriageReturn] = [3, 10, 13];
+const bufferSize = 256 * 1024;
+
+/** "fortio" for `/usr/bin/fortio load`. */
+export const executableName = ([path = '']: readonly string[]): string => path.slice(path.lastIndexOf('/') + 1);
+
+export function execHosted(program: HostedContainers[string], container: ContainerHost, options: ExecOptions): Process {
+  const ended = new AbortController();
+  const { signal } = ended;
+  const exit = (code: number) => ended.abort(code);
+  const pipes = { stdout: pipe(signal), stderr: pipe(signal) };
+  const drains: (() => Promise<void>)[] = [];
+  const print: ContainerHost['print'] = (stream, content) =>
+    options.tty ? pipes.stdout.write(withCarriageReturns(toBytes(content))) : pipes[stream].write(toBytes(content));
+  const host: ContainerHost = {
+    ...container,
+    command: options.command,
+    signal,
+    exit,
+    print,
+    kill: (number) => exit(128 + number),
+    log: (line) => void print('stderr', `${line}\n`),
+    onTerminate: (drain) => void drains.push(drain),
+  };
+  const unsubscribe = onAbort(container.signal, () => exit(137));
+  onAbort(signal, unsubscribe);
+  (async () => program(host))().catch((error) => {
+    host.log(messageOf(error));
+    exit(1);
+  });
+  return {
+    stdin: new WritableStream({
+      write(bytes) {
+        if (options.tty && bytes.includes(interruptKey))
+          void Promise.allSettled(drains.splice(0).map((drain) => drain())).then(() => exit(130));
+      },
+    }),
+    stdout: pipes.stdout.readable,
+    stderr: pipes.stderr.readable,
+    resize: () => {},
+    kill: () => exit(137),
+    exited: new Promise((resolve) => onAbort(signal, () => resolve(signal.reason))),
+  };
+}
+
+function pipe(ended: AbortSignal) {
+  const buffer = { highWaterMark: bufferSize, size: (bytes: Uint8Array) => bytes.length };
+  const { readable, writable } = new TransformStream<Uint8Array, Uint8Array>({}, undefined, buffer);
+  const writer = writable.getWriter();
+  onAbort(ended, () => void writer.close().catch(() => {}));
+  async function write(bytes: Uint8Array) {
+    if (bytes.length > 0 && !ended.aborted) await writer.write(bytes).catch(() => {});
+  }
+  return { readable, write };
+}
+
+const withCarriageReturns = (bytes: Uint8Array) =>
+  Uint8Array.from([...bytes].flatMap((byte) => (byte === lineFeed ? [carriageReturn, lineFeed] : byte)));
