@@ -22,6 +22,7 @@ export interface HttpRoute {
     authority?: string;
     port?: number;
     derivePort?: 'FROM_PROTOCOL_DEFAULT' | 'FROM_REQUEST_PORT';
+    prefixRewrite?: string;
     scheme?: string;
     redirectCode?: number;
   };

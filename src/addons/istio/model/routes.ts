@@ -127,13 +127,15 @@ function corsOf({ corsPolicy }: HttpRoute): CorsPolicy | undefined {
   };
 }
 
+const prefixRewrite = (value?: string) => (value ? { type: 'prefix' as const, value } : undefined);
+
 const redirectOf = (redirect: NonNullable<HttpRoute['redirect']>, port: number): Redirect => ({
   status: redirect.redirectCode || 301,
   scheme: redirect.scheme || undefined,
   host: redirect.authority || undefined,
   port: redirect.port || (redirect.derivePort === 'FROM_REQUEST_PORT' ? port : undefined),
   keepPort: true,
-  path: redirect.uri ? { type: 'full', value: redirect.uri } : undefined,
+  path: redirect.uri ? { type: 'full', value: redirect.uri } : prefixRewrite(redirect.prefixRewrite),
 });
 
 function rewriteOf({ rewrite }: HttpRoute): Route['rewrite'] {
@@ -141,7 +143,7 @@ function rewriteOf({ rewrite }: HttpRoute): Route['rewrite'] {
   const { uri, uriRegexRewrite: regex } = rewrite;
   const host = rewrite.authority || undefined;
   if (regex) return { host, path: { type: 'regex', pattern: regex.match ?? '', value: regex.rewrite ?? '' } };
-  return { host, path: uri ? { type: 'prefix', value: uri } : undefined };
+  return { host, path: prefixRewrite(uri) };
 }
 
 function actionOf(scope: ProxyScope, rule: HttpRule, port: number): Partial<Route> {

@@ -24,6 +24,7 @@ const unsupportedFields: Partial<Record<Kind, Row[]>> = {
     ['match.statPrefix', 'there are no statistics per route'],
     ['retries.retryRemoteLocalities', 'load balancing ignores localities'],
     ['abort.grpcStatus', 'gRPC is forwarded as TCP'],
+    ['match.sourceSubnet', 'use sourceLabels or sourceNamespace'],
   ],
   DestinationRule: [
     ['loadBalancer.localityLbSetting loadBalancer.zoneAwareLbSetting', 'load balancing ignores localities'],
