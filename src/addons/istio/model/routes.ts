@@ -184,7 +184,7 @@ export const httpRoutes = (scope: ProxyScope, virtualService: VirtualService, bi
     return routes;
   });
 
-function isCatchAll({ match: { path, headers, withoutHeaders, query, claims } = {} }: Route): boolean {
+export function isCatchAll({ match: { path, headers, withoutHeaders, query, claims } = {} }: Route): boolean {
   const anyPath =
     !path || (path.type === 'prefix' && path.value === '/') || (path.type === 'regex' && path.value === '.*');
   return anyPath && !headers && !withoutHeaders && !query && !claims;
