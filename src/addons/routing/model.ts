@@ -1,6 +1,10 @@
 // The routing model: what controllers compute and proxies execute. It is JSON, and follows Envoy's structure and names.
 // Durations are in milliseconds.
 
+import type { Endpoint, RouteSource } from '../../api/request-record.ts';
+
+export type { Endpoint, RouteSource };
+
 export interface ProxyConfig {
   listeners: Listener[];
   clusters: UpstreamCluster[];
@@ -37,16 +41,6 @@ export interface VirtualHost {
   domains: string[];
   /** The first match wins. */
   routes: Route[];
-}
-
-/** The API object that a route or policy was computed from. */
-export interface RouteSource {
-  apiVersion: string;
-  kind: string;
-  namespace: string;
-  name: string;
-  /** For example "spec.rules[0].matches[1]". */
-  fieldPath: string;
 }
 
 /** The action is the first of `directResponse`, `redirect` and `backends`. Without any, the route responds with 500. */
@@ -267,16 +261,4 @@ export interface UpstreamTls {
   caCertificates?: string;
   certificate?: string;
   privateKey?: string;
-}
-
-export interface Endpoint {
-  /** In the mesh it may be a DNS name, which is resolved for each connection. */
-  ip: string;
-  port: number;
-  /** "namespace/name", for request records. */
-  pod?: string;
-  /** It has a sidecar that accepts mutual TLS. */
-  mtls?: boolean;
-  /** For telemetry: the workload's name, and its canonical service and revision. */
-  workload?: { name: string; app?: string; version?: string };
 }

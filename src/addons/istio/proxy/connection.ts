@@ -177,12 +177,11 @@ export class DownstreamConnection {
 
   async #detectProtocol(): Promise<'http' | 'http2' | 'tcp'> {
     const { protocol } = this.#chain();
-    const { direction, tls } = this.#downstream;
+    const { tls } = this.#downstream;
     if (tls?.alpn === meshAlpn.http2 && protocol === 'tcp') return 'http2';
     if (protocol === 'tcp' || (protocol === 'auto' && tls?.alpn === meshAlpn.tcp)) return 'tcp';
     const detected = await this.#inspect(inspectHttp, 'the protocol');
-    // A sidecar's outbound HTTP listener leaves other protocols to the default filter chain.
-    return detected ?? (protocol === 'auto' || (direction === 'outbound' && !this.#chain().tcp) ? 'tcp' : 'http');
+    return detected ?? (protocol === 'auto' ? 'tcp' : 'http');
   }
 
   #tlsDecisions(): Decision[] {
