@@ -23,8 +23,8 @@ import {
   WorkQueue,
 } from '../../client/index.ts';
 import { messageOf } from '../../lib/errors.ts';
+import { groupBy } from '../../lib/group-by.ts';
 import type { InitController } from '../shared/context.ts';
-import { groupBy } from '../shared/group-by.ts';
 import { hasSelector, podMembershipHandler, selectsPod } from '../shared/service-members.ts';
 import { TriggerTimes, withTriggerTime } from '../shared/trigger-times.ts';
 import { addressTypesOf, desiredEndpoints, type PortGroup, portsText } from './desired-endpoints.ts';

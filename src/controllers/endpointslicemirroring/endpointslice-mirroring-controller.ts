@@ -20,11 +20,11 @@ import {
   services,
   WorkQueue,
 } from '../../client/index.ts';
+import { groupBy } from '../../lib/group-by.ts';
 import { type AddressType, type PortGroup, portsText } from '../endpointslice/desired-endpoints.ts';
 import { diffSlices } from '../endpointslice/slice-diff.ts';
 import { SliceTracker } from '../endpointslice/slice-tracker.ts';
 import type { InitController } from '../shared/context.ts';
-import { groupBy } from '../shared/group-by.ts';
 import { mirroredEndpoints, shouldMirror } from './mirrored-endpoints.ts';
 
 const name = 'endpointslice-mirroring-controller';
