@@ -2,7 +2,8 @@
 // "worker-" keeps a worker's copy of a library out of the page's budget in .size-limit.json.
 
 /** The code of optional add-ons, without their registry entries, which are always loaded. */
-const optional = /[\\/]addons[\\/](gateway-api|knative-serving|istio|routing)[\\/](?!(addon|images|kinds|names)\.ts)/;
+const optional =
+  /[\\/]addons[\\/](gateway-api|knative-serving|istio|routing)[\\/](?!(addon|images|kinds|names)\.ts)|[\\/]ui[\\/]mesh[\\/]/;
 
 export const chunkFileNames =
   (prefix: string) =>

@@ -122,7 +122,7 @@
 
   const leader = $derived(page.etcdLeader);
   $effect(() => {
-    void [places, resourceGroups, page.selection, page.faults.faulty, leader, zoom, asText, page.showsChart];
+    void [places, resourceGroups, page.selection, page.faults.faulty, leader, zoom, asText, page.showsChart, page.showsMesh];
     geometry.settle();
   });
 
@@ -134,11 +134,13 @@
 
 {#if page.showsChart}
   {#await import('../autoscaling/AutoscalingChart.svelte') then { default: AutoscalingChart }}{#key page.cluster}<AutoscalingChart {asText} />{/key}{/await}
+{:else if page.showsMesh}
+  {#await import('../mesh/MeshView.svelte') then { default: MeshView }}{#key page.cluster}<MeshView {asText} />{/key}{/await}
 {:else if asText}
   {#await import('./TextView.svelte') then { default: TextView }}<TextView {places} {resourceGroups} />{/await}
 {/if}
 <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
-<div class="canvas scroll" hidden={asText || page.showsChart} tabindex="-1" onwheel={wheel}>
+<div class="canvas scroll" hidden={asText || page.showsChart || page.showsMesh} tabindex="-1" onwheel={wheel}>
   <div class="drawing" style:--zoom={zoom} {@attach geometry.root}>
     <Links {geometry} services={threaded} {apart} {focus} />
     {#if page.processes.length === 0 && !(layout.window && page.serving)}

@@ -27,12 +27,17 @@
   }
 </script>
 
-<div class="tools sized" class:charting={page.showsChart}>
+<div class="tools sized" class:charting={page.showsChart || page.showsMesh}>
   <h2>Cluster</h2>
   <button type="button" class="icon-btn" aria-label="Show as text" title="Show as text" aria-pressed={asText} onclick={() => (asText = !asText)}><Icon name="timeline" size={14} /></button>
   {#if page.hasChart}
-    <button type="button" class="btn chart" aria-label="Autoscaling" title={page.showsChart ? 'Back to the diagram' : 'Chart the requests and pods of Knative Services'} aria-pressed={page.showsChart} onclick={() => (page.layout.chartOpen = !page.showsChart)}>
+    <button type="button" class="btn chart" aria-label="Autoscaling" title={page.showsChart ? 'Back to the diagram' : 'Chart the requests and pods of Knative Services'} aria-pressed={page.showsChart} onclick={() => (page.showsChart ? page.layout.showDiagram() : page.layout.showChart(page.layout.chartRevision))}>
       <Icon name="chart" size={14} /><span>Autoscaling</span>
+    </button>
+  {/if}
+  {#if page.hasMesh}
+    <button type="button" class="btn chart" aria-label="Mesh" title={page.showsMesh ? 'Back to the diagram' : "Show the mesh's service graph, requests and traces"} aria-pressed={page.showsMesh} onclick={() => (page.showsMesh ? page.layout.showDiagram() : page.layout.showMesh('graph'))}>
+      <Icon name="branch" size={14} /><span>Mesh</span>
     </button>
   {/if}
   <ul class="legend" aria-label="Pod status colours">
@@ -192,7 +197,7 @@
     display: none;
   }
 
-  .charting .chart {
+  .charting .chart:has(+ .legend) {
     margin-right: auto;
   }
 

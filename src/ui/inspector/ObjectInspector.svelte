@@ -25,6 +25,11 @@
   let fetched = $state.raw<KubeObject | undefined>();
   let missing = $state('');
 
+  const fieldPath = $derived(page.selection?.type === 'object' ? page.selection.fieldPath : undefined);
+  $effect.pre(() => {
+    if (page.selection && fieldPath !== undefined) tab = 'yaml';
+  });
+
   const lists: Record<string, { get(namespace: string | undefined, name: string): KubeObject | undefined } | undefined> = {
     Pod: page.pods,
     Node: page.nodes,
@@ -178,7 +183,7 @@
   {:else if tab === 'describe'}
     <Describe {kind} {namespace} {name} resourceVersion={object.metadata.resourceVersion} />
   {:else}
-    {#await import('./YamlView.svelte') then { default: YamlView }}<YamlView value={object} />{/await}
+    {#await import('./YamlView.svelte') then { default: YamlView }}<YamlView value={object} {fieldPath} />{/await}
   {/if}
 </Frame>
 

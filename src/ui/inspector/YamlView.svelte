@@ -1,9 +1,10 @@
 <!-- An object as YAML, coloured, without an editor. -->
 <script lang="ts">
   import { stringify } from 'yaml';
+  import { splitAtField } from './field-lines.ts';
   import { highlightYaml } from './highlight-yaml.ts';
 
-  let { value }: { value: unknown } = $props();
+  let { value, fieldPath }: { value: unknown; fieldPath?: string } = $props();
   let managed = $state(false);
 
   const text = $derived.by(() => {
@@ -12,13 +13,17 @@
     return stringify(shown, { lineWidth: 0 });
   });
   const hasManaged = $derived(Boolean((value as { metadata?: { managedFields?: unknown } }).metadata?.managedFields));
+  const [before, marked, after] = $derived(splitAtField(text, fieldPath));
 </script>
+
+{#snippet coloured(yaml: string)}{#each highlightYaml(yaml) as token, i (i)}<span class={token.kind}>{token.text}</span>{/each}{/snippet}
 
 <div class="bar">
   {#if hasManaged}<label><input type="checkbox" bind:checked={managed} />managedFields</label>{/if}
   <button type="button" class="btn quiet" onclick={() => navigator.clipboard?.writeText(text)}>Copy</button>
 </div>
-<pre class="mono">{#each highlightYaml(text) as token, i (i)}<span class={token.kind}>{token.text}</span>{/each}</pre>
+{#if fieldPath && !marked}<p>The object does not have <code>{fieldPath}</code> now.</p>{/if}
+<pre class="mono">{@render coloured(before)}{#if marked}{#key fieldPath}<mark {@attach (mark) => mark.scrollIntoView({ block: 'nearest' })}>{@render coloured(marked)}</mark>{/key}{/if}{@render coloured(after)}</pre>
 
 <style>
   .bar {
@@ -43,6 +48,13 @@
     white-space: pre-wrap;
     overflow-wrap: anywhere;
     tab-size: 2;
+  }
+
+  mark {
+    display: block;
+    background: var(--accent-soft);
+    box-shadow: -3px 0 var(--accent);
+    color: inherit;
   }
 
   .key {

@@ -17,7 +17,7 @@ import type { Workspace } from '../state/workspace.svelte.ts';
 import type { LessonCatalog, LessonRun, LessonView, RunHost } from './catalog.ts';
 import { keysFor } from './commands.ts';
 import { LessonImports } from './lesson-imports.svelte.ts';
-import { chartLink, firstShowLink, isSpoiler, needsOf } from './steps.ts';
+import { chartLink, firstShowLink, isSpoiler, meshViewOf, needsOf } from './steps.ts';
 
 /** A typed URL may not be valid percent-encoding. */
 function decoded(text: string): string {
@@ -256,6 +256,7 @@ export class LessonSession {
     if (file) this.#openFile(file);
     this.#page.layout.chartOpen = firstShowLink(step) === chartLink;
     this.#page.layout.chartRevision = '';
+    this.#page.layout.meshView = meshViewOf(firstShowLink(step));
     this.#page.layout.arrange(panes);
   }
 
@@ -265,10 +266,11 @@ export class LessonSession {
     this.#page.highlightedField = path ? { file, path } : undefined;
   }
 
-  /** Follows a link to a file, an object, a process, the autoscaling chart or the timeline. */
+  /** Follows a link to a file, an object, a process, the autoscaling chart, a mesh view or the timeline. */
   go(to: string): void {
     const page = this.#page;
     const [, scheme, rest = ''] = /^(show|timeline):(.+)$/.exec(to) ?? [];
+    const meshView = meshViewOf(to);
     if (scheme === 'timeline') {
       page.timeline.answered();
       page.timeline.text = rest;
@@ -276,10 +278,12 @@ export class LessonSession {
     } else if (to === chartLink) {
       page.select(undefined);
       page.layout.showChart();
+    } else if (meshView) {
+      page.select(undefined);
+      page.layout.showMesh(meshView);
     } else if (scheme === 'show') {
-      page.layout.chartOpen = false;
       const [kind = '', name] = rest.split('/');
-      page.layout.show('picture');
+      page.layout.showDiagram();
       if (name) page.selectObject(kind, kind === 'Node' ? undefined : 'default', name);
       else page.select({ type: 'process', name: kind });
     } else {

@@ -1,5 +1,6 @@
 // What the page derives from a lesson's steps: which are done, and which panes each one needs.
 
+import { type MeshView, meshViews } from '../state/layout.svelte.ts';
 import type { LessonView, StepView } from './catalog.ts';
 
 export const tasksPassed = (step: StepView): boolean => step.tasks.every(({ state }) => state === 'passed');
@@ -24,6 +25,9 @@ function paneFor(link: string | undefined): NeededPane {
 }
 
 export const chartLink = 'show:autoscaling';
+
+export const meshViewOf = (link = ''): MeshView | undefined =>
+  link === 'show:mesh' ? 'graph' : meshViews.find((view) => link === `show:mesh/${view}`);
 
 const htmlOf = ({ blocks, tasks }: StepView): string =>
   [...blocks.map((block) => ('html' in block ? block.html : '')), ...tasks.map(({ title }) => title)].join('');

@@ -9,6 +9,8 @@ export type PaneId = 'lesson' | 'editor' | 'picture' | 'panel' | 'inspector';
 /** What can be brought forward. 'picture' is the cluster view, as in `?show=`. */
 export type View = Exclude<PaneId, 'panel'> | BottomPanelTab;
 type NarrowPane = 'picture' | 'timeline' | 'editor' | 'terminal' | 'lesson';
+export const meshViews = ['graph', 'requests', 'traces'] as const;
+export type MeshView = (typeof meshViews)[number];
 export type Theme = 'system' | 'light' | 'dark';
 /** 'screen' scales with the window; 'projector' is large enough for a lecture hall. */
 export type TextSize = 'screen' | 'projector';
@@ -86,6 +88,8 @@ export class Layout {
   chartOpen = $state(false);
   /** "namespace/name", or '' for the busiest Revision. */
   chartRevision = $state('');
+  /** A view of the service mesh also replaces the diagram. */
+  meshView = $state<MeshView | undefined>();
   /** Incremented to focus the terminal. */
   terminalFocus = $state(0);
   /** Incremented to focus the editor. */
@@ -159,7 +163,20 @@ export class Layout {
     if (view !== 'lesson') this.#raise(view);
   }
 
+  showDiagram(): void {
+    this.chartOpen = false;
+    this.meshView = undefined;
+    this.show('picture');
+  }
+
+  showMesh(view: MeshView): void {
+    this.chartOpen = false;
+    this.meshView = view;
+    this.show('picture');
+  }
+
   showChart(revision = ''): void {
+    this.meshView = undefined;
     this.chartOpen = true;
     this.chartRevision = revision;
     this.show('picture');

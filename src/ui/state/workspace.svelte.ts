@@ -39,7 +39,8 @@ import { readStored, writeStored } from './local-storage.ts';
 import { createSecondaryLists } from './secondary-lists.ts';
 import { Ticker } from './ticker.svelte.ts';
 
-export type Selection = { type: 'process'; name: string } | ({ type: 'object' } & ObjectKey);
+/** With `fieldPath`, the inspector shows that field in the object's YAML. */
+export type Selection = { type: 'process'; name: string } | ({ type: 'object'; fieldPath?: string } & ObjectKey);
 
 /** Opens a shell in a container or on a node, or types at a prompt. With `keys`, any open node shell is reused. */
 export type TerminalRequest =
@@ -306,6 +307,15 @@ export class Workspace {
     return this.layout.chartOpen && this.hasChart;
   }
 
+  /** The mesh views need our own proxies. */
+  get hasMesh(): boolean {
+    return !this.layout.window && this.deployments.now.has('istio-system/istiod');
+  }
+
+  get showsMesh(): boolean {
+    return this.layout.meshView !== undefined && this.hasMesh;
+  }
+
   inNamespace(namespace: string | undefined): boolean {
     if (this.namespace === '*') return true;
     return this.namespace ? namespace === this.namespace : !isSystemNamespace(namespace);
@@ -347,6 +357,7 @@ export class Workspace {
         if (!quietly) this.layout.showBottomPanel('preview');
         return undefined;
       },
+      showMesh: this.layout.window ? undefined : (view) => this.layout.showMesh(view),
       previewApi: (port) => {
         this.layout.previewTarget = { kind: 'api', namespace: '', name: 'kubectl proxy', port: String(port) };
       },

@@ -1,0 +1,97 @@
+<!-- Fits content of a known size into the available space. It pans by dragging or scrolling, and zooms with buttons or Ctrl+wheel. -->
+<script lang="ts">
+  import { flushSync, type Snippet } from 'svelte';
+
+  let { width, height, children }: { width: number; height: number; children: Snippet } = $props();
+  let viewport: HTMLElement;
+  let availableWidth = $state(0);
+  let availableHeight = $state(0);
+  let chosen = $state<number | undefined>();
+  let drag: { x: number; y: number } | undefined;
+
+  const clamp = (value: number, low: number, high: number) => Math.min(high, Math.max(low, value));
+  // Content that would be illegible scrolls instead.
+  const scale = $derived(chosen ?? clamp(Math.min((availableWidth - 2) / width, (availableHeight - 2) / height), 0.6, 1.6));
+
+  /** Keeps the centre in place. */
+  function zoom(factor: number) {
+    const x = (viewport.scrollLeft + viewport.clientWidth / 2) / viewport.scrollWidth;
+    const y = (viewport.scrollTop + viewport.clientHeight / 2) / viewport.scrollHeight;
+    chosen = clamp(scale * factor, 0.2, 3);
+    flushSync();
+    viewport.scrollTo(x * viewport.scrollWidth - viewport.clientWidth / 2, y * viewport.scrollHeight - viewport.clientHeight / 2);
+  }
+
+  function onwheel(event: WheelEvent) {
+    if (!event.ctrlKey) return;
+    event.preventDefault();
+    zoom(1 - clamp(event.deltaY, -15, 15) / 100);
+  }
+
+  function onpointerdown({ pointerType, pointerId, button, target, x, y }: PointerEvent) {
+    if (pointerType !== 'mouse' || button !== 0 || (target as Element).closest('button')) return;
+    drag = { x: viewport.scrollLeft + x, y: viewport.scrollTop + y };
+    viewport.setPointerCapture(pointerId);
+  }
+</script>
+
+<div class="frame" bind:clientWidth={availableWidth} bind:clientHeight={availableHeight}>
+  <div
+    class="viewport scroll"
+    role="presentation"
+    bind:this={viewport}
+    {onwheel}
+    {onpointerdown}
+    onpointermove={({ x, y }) => drag && viewport.scrollTo(drag.x - x, drag.y - y)}
+    onlostpointercapture={() => (drag = undefined)}
+  >
+    <div class="extent" style:width="{width * scale}px" style:height="{height * scale}px">
+      <div class="content" style:width="{width}px" style:height="{height}px" style:scale>{@render children()}</div>
+    </div>
+  </div>
+  <fieldset aria-label="Zoom the graph">
+    <button type="button" class="icon-btn" aria-label="Zoom out" onclick={() => zoom(0.8)}>−</button>
+    <button type="button" class="icon-btn" onclick={() => (chosen = undefined)}>Fit</button>
+    <button type="button" class="icon-btn" aria-label="Zoom in" onclick={() => zoom(1.25)}>+</button>
+  </fieldset>
+</div>
+
+<style>
+  .frame {
+    position: relative;
+    flex: 1;
+    min-height: 0;
+  }
+
+  .viewport {
+    position: absolute;
+    inset: 0;
+    display: flex;
+    cursor: grab;
+    user-select: none;
+  }
+
+  .extent {
+    flex: none;
+    margin: auto;
+    overflow: clip;
+  }
+
+  .content {
+    position: relative;
+    transform-origin: 0 0;
+  }
+
+  fieldset {
+    position: absolute;
+    right: 12px;
+    bottom: 10px;
+    display: flex;
+    margin: 0;
+    padding: 0;
+    border: 1px solid var(--line);
+    border-radius: var(--r-s);
+    background: var(--surface);
+    font-size: var(--t-s);
+  }
+</style>
