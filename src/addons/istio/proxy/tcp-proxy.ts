@@ -16,6 +16,8 @@ import type { ProxyRuntime } from './runtime.ts';
 import { Socket } from './socket.ts';
 
 const defaultIdleTimeout = 3_600_000;
+/** TCP has no hop count. Beyond this many connections to a cluster, a gateway refuses those that come from itself. */
+const maxLoopedConnections = 32;
 
 interface TcpSession {
   client: Socket;
@@ -40,6 +42,12 @@ export async function proxyTcp(
   if (!upstream) return refuse('NC');
   recordCluster(record, upstream.config);
   if (upstream.breaker.overflows('cx', record.decisions)) return refuse('UO');
+  const looped = downstream.direction === 'gateway' && downstream.source.ip === host.pod.ip;
+  if (looped && upstream.breaker.used.cx >= maxLoopedConnections) {
+    const message = 'Routing loop: the gateway keeps forwarding connections to itself.';
+    record.decisions.push({ type: 'destination', source: config.source, message, rejected: true });
+    return refuse('UO');
+  }
   const hashKey = upstream.config.hash?.type === 'source-ip' ? downstream.source.ip : undefined;
   const endpoint = upstream.pick({ destination: downstream.destination, hashKey }, record.decisions);
   if (!endpoint) return refuse('UH');
