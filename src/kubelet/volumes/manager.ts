@@ -84,6 +84,7 @@ export class VolumeManager {
       const readonly = volume.readonly ?? false;
       mounts.push({ containerPath: devicePath, hostPath: volume.path, readonly, device: volume.device });
     }
+    const [projections, directories]: [Mount[], string[]] = [[], []];
     for (const mount of container.volumeMounts ?? []) {
       const volume = mounted?.get(mount.name);
       if (!volume) throw new Error(`cannot find volume "${mount.name}" to mount into container "${container.name}"`);
@@ -102,8 +103,21 @@ export class VolumeManager {
       const propagation = mountPropagation === 'None' ? {} : { propagation: mountPropagation as 'Bidirectional' };
       const image = volume.image === undefined ? {} : { image: { reference: volume.image, subPath } };
       mounts.push({ containerPath, hostPath, readonly, ...propagation, ...image });
+      const hostPathType = pod.spec.volumes?.find(({ name }) => name === mount.name)?.hostPath?.type ?? 'Directory';
+      if (volume.files?.some(({ path }) => path === subPath) || !hostPathType.startsWith('Directory')) continue;
+      directories.push(containerPath);
+      if (volume.files) projections.push({ containerPath, hostPath, readonly });
     }
+    for (const projection of projections) await this.makeNestedMountpoints(projection, directories);
     return mounts;
+  }
+
+  /** A runtime may be unable to create mount points inside a read-only mount. */
+  private async makeNestedMountpoints({ containerPath, hostPath }: Mount, directories: string[]): Promise<void> {
+    const prefix = containerPath.replace(/\/*$/, '/');
+    for (const path of directories)
+      if (path.startsWith(prefix) && path !== prefix && !path.split('/').includes('..'))
+        await this.os.prepareSubPath(hostPath, path.slice(prefix.length));
   }
 
   /** Where a volume of a pod is on the node, once it is there. */
@@ -173,7 +187,7 @@ export class VolumeManager {
     if (!known?.files || !sameFiles(known.files, files)) {
       const path = known?.path ?? (await this.os.volumePath(uid, volume.name, group));
       await this.os.writeVolume(path, files);
-      mounted.set(volume.name, { path, files });
+      mounted.set(volume.name, { path, files, readonly: true });
     }
     return payload.refreshAt;
   }
