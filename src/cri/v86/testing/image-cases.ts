@@ -175,8 +175,8 @@ location / { include fastcgi_params; fastcgi_pass 127.0.0.1:9000; } }`,
   {
     image: 'nicolaka/netshoot',
     command: forever,
-    check: sh('dig -v 2>&1; strace -V; ip -br addr; ps -e; jq -n 1+1'),
-    prints: /DiG 9[\s\S]*strace[\s\S]*eth0[\s\S]*sleep[\s\S]*2/,
+    check: sh('dig -v 2>&1; strace -V; ip -br addr; ps -e; jq -n 1+1; nft -v'),
+    prints: /DiG 9[\s\S]*strace[\s\S]*eth0[\s\S]*sleep[\s\S]*2\s+nftables/,
   },
   {
     image: 'polinux/stress',
