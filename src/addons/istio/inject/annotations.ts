@@ -15,12 +15,17 @@ import type { InjectorValues } from './values.ts';
 export const statusAnnotation = 'sidecar.istio.io/status';
 
 /** The fields of ProxyConfig that have an effect. The proxy always keeps all its statistics. */
-export const proxyConfigFields = [
+const proxyConfigFields = [
   'terminationDrainDuration',
   'holdApplicationUntilProxyStarts',
   'proxyStatsMatcher',
-  'tracing',
+  'gatewayTopology.numTrustedProxies',
+  'gatewayTopology.forwardClientCertDetails',
+  'proxyMetadata.SECRET_TTL',
 ];
+
+export const isProxySetting = (field: string, child?: string): boolean =>
+  proxyConfigFields.includes(field) || proxyConfigFields.includes(`${field}.${child}`);
 
 const resourceAnnotations = [
   ['proxyCPU', 'requests', 'cpu'],
@@ -100,9 +105,10 @@ export function proxySettings(annotations: Readonly<Record<string, string>>, mes
     ...Object.keys(annotations).filter(
       (name) => /\bsidecar\.istio\.io\/(?!statsInclusion)/.test(name) && !used.has(name),
     ),
-    ...Object.keys(config).flatMap((field) =>
-      proxyConfigFields.includes(field) ? [] : `proxy.istio.io/config: ${field}`,
-    ),
+    ...Object.entries(config)
+      .flatMap(([field, value]) => (isObject(value) ? Object.keys(value).map((child) => [field, child]) : [[field]]))
+      .filter(([field = '', child]) => !isProxySetting(field, child))
+      .map((path) => `proxy.istio.io/config: ${path.join('.')}`),
   ];
   return {
     ...settings,

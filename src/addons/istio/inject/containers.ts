@@ -25,12 +25,6 @@ export const jsonVariable = (name: string, value: object) => ({
 
 export const proxyVolumes = (): Volume[] => [
   {
-    name: 'istio-podinfo',
-    downwardAPI: {
-      items: ['labels', 'annotations'].map((path) => ({ path, fieldRef: { fieldPath: `metadata.${path}` } })),
-    },
-  },
-  {
     name: 'istio-token',
     projected: {
       sources: [{ serviceAccountToken: { audience: 'istio-ca', expirationSeconds: 43_200, path: 'istio-token' } }],
@@ -61,6 +55,7 @@ export function proxyContainer(settings: ProxySettings, mesh: MeshConfig, worklo
       { name: 'TRUST_DOMAIN', value: mesh.trustDomain },
       { name: 'ISTIO_META_WORKLOAD_NAME', value: workloadName },
       jsonVariable('PROXY_CONFIG', settings.config),
+      ...Object.entries(settings.config.proxyMetadata ?? {}).map(([name, value]) => ({ name, value: `${value}` })),
     ],
     ports: [{ name: 'http-envoy-prom', containerPort: proxyPorts.metrics, protocol: 'TCP' }],
     resources,
@@ -78,7 +73,6 @@ export function proxyContainer(settings: ProxySettings, mesh: MeshConfig, worklo
     volumeMounts: [
       { name: 'istiod-ca-cert', mountPath: '/var/run/secrets/istio' },
       { name: 'istio-token', mountPath: '/var/run/secrets/tokens' },
-      { name: 'istio-podinfo', mountPath: '/etc/istio/pod' },
       ...settings.volumeMounts,
     ],
   };

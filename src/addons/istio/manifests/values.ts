@@ -6,7 +6,7 @@ import { defaultMeshConfig, parseMeshConfig } from '../../../client/istio/index.
 import { messageOf } from '../../../lib/errors.ts';
 import { isObject } from '../../../lib/is-object.ts';
 import { captureOptions, checkCaptureOption } from '../init/options.ts';
-import { proxyConfigFields } from '../inject/annotations.ts';
+import { isProxySetting } from '../inject/annotations.ts';
 import { defaultInjectorValues } from '../inject/values.ts';
 
 export const profiles = ['default', 'demo', 'minimal'] as const;
@@ -57,10 +57,12 @@ function applyFlag(spec: unknown, flag: string): unknown {
   return set(spec, path.replace(/^spec\./, '').split(/\.|(?=\[)/), value);
 }
 
-const isMeshField = ([field = '', child = '']: Path) =>
+const isMeshField = ([field = '', child = '', leaf]: Path) =>
   field === 'defaultConfig'
-    ? proxyConfigFields.includes(child)
-    : Object.hasOwn(defaultMeshConfig, field) || field === 'defaultHttpRetryPolicy';
+    ? isProxySetting(child, leaf) || (child === 'tracing' && leaf === 'sampling')
+    : Object.hasOwn(defaultMeshConfig, field) ||
+      ['defaultHttpRetryPolicy', 'pathNormalization'].includes(field) ||
+      (field === 'meshMTLS' && child === 'minProtocolVersion');
 
 /** Checks a value of the injector, and converts it to the type of its default. */
 function injectorValue(path: Path, value: unknown): unknown {

@@ -60,7 +60,7 @@ export function* checkSelector(selector?: Partial<Record<'labels' | 'matchLabels
 export function* checkExportTo(exportTo: readonly string[] = []): Findings {
   for (const entry of duplicates(exportTo)) yield `duplicate entries in exportTo for entry ${entry}`;
   if (exportTo.some((entry) => !/^[.*~]$/.test(entry) && !isLabel(entry)))
-    yield 'only .,*,~, or a valid DNS 1123 label is allowed as exportTo entry';
+    yield 'only .,*, or a valid DNS 1123 label is allowed as exportTo entry';
   if (exportTo.includes('*') && new Set(exportTo).size > 1)
     yield 'cannot have both public (*) and non-public exportTo values for a resource';
 }
