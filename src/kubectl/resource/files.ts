@@ -8,6 +8,7 @@ import type { KubectlIo } from '../io.ts';
 import type { KubeObject, ListObject } from '../object.ts';
 import { sortKeys } from '../print/json.ts';
 import { parseDocuments } from './documents.ts';
+import { suggestSampleSource } from './sample-hint.ts';
 
 /** Before the name of a folder: what its kustomization builds is meant. */
 export const kustomized = 'kustomize:';
@@ -72,7 +73,10 @@ async function expand(io: KubectlIo, name: string, recursive: boolean): Promise<
     return recursive || !file.slice(prefix.length).includes('/');
   });
   const exists = prefix === '' || (await io.files.list()).some((file) => file.startsWith(prefix));
-  if (!exists) throw new CliError(`the path ${JSON.stringify(name)} does not exist`);
+  if (!exists) {
+    suggestSampleSource(io, name);
+    throw new CliError(`the path ${JSON.stringify(name)} does not exist`);
+  }
   if (inside.length === 0) {
     throw new CliError(`error reading [${name}]: recognized file extensions are [.json .yaml .yml]`);
   }

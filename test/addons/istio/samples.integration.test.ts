@@ -32,6 +32,12 @@ beforeAll(async () => {
 }, 600_000);
 afterAll(() => c?.stop());
 
+it("tells how to get upstream's files", async () => {
+  const { hints } = await c.sh('kubectl apply -f samples/curl/curl.yaml');
+  expect(hints).toEqual([expect.stringMatching(/https:\S+\/samples\/curl\/curl.yaml$/)]);
+  expect((await c.sh('kubectl apply -f samples/mine.yaml')).hints).toEqual([]);
+});
+
 describe('bookinfo', () => {
   it('shows no, black or red stars by the version of reviews', async () => {
     const seen = new Map<string | undefined, string | undefined>();
