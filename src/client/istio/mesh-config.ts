@@ -15,6 +15,7 @@ export interface MeshConfig {
   trustDomain: string;
   trustDomainAliases: string[];
   enableAutoMtls: boolean;
+  meshMTLS?: { minProtocolVersion?: string };
   pathNormalization?: { normalization?: string };
   connectTimeout: string;
   outboundTrafficPolicy: OutboundTrafficPolicy;

@@ -117,7 +117,7 @@ test('skips CORS preflight requests', async () => {
 });
 
 test.each([
-  [{ jwks: undefined, jwksUri: 'https://login.test/keys' }, 'Put the key set itself in the field "jwks"'],
+  [{ jwks: undefined, jwksUri: 'https://login.test/keys' }, 'put it in the field "jwks"'],
   [{ jwks: 'null' }, 'any valid public key'],
   [{ issuer, maxAge: '1h' }, 'spec.jwtRules[0].maxAge is not supported'],
 ])('fails closed with %j', async (rule, message) => {

@@ -1,4 +1,6 @@
 import { X509Certificate } from 'node:crypto';
+import { Duplex } from 'node:stream';
+import { connect } from 'node:tls';
 import { expect, test } from 'vitest';
 import { defaultMeshConfig } from '../../../client/istio/index.ts';
 import { securityConfigFor } from '../../../client/istio/security/select.ts';
@@ -8,7 +10,7 @@ import { issueCertificate } from '../../../lib/tls/testing/certificates.ts';
 import { TestNetwork } from '../../http/testing/test-network.ts';
 import type { ProxyContext } from '../proxy/hooks.ts';
 import { type Authority, issueWorkloadCertificate } from './ca.ts';
-import { createCsr, createRoot, inspectCertificate } from './pki.ts';
+import { createCsr, createRoot, inspectCertificate, signCsr } from './pki.ts';
 import { createProxySecurity } from './proxy.ts';
 
 const hour = 3_600_000;
@@ -63,6 +65,21 @@ test('another trust domain is accepted only as an alias', async () => {
   expect((await handshake(web))[1]).toContain('is not in the trust domain cluster.local');
   server.configure({ ...config, trustDomains: ['cluster.local', 'old.test'] });
   expect(await handshake(web)).toEqual([id('api'), id('web', 'old.test')]);
+});
+
+test('accepts an OpenSSL client with TLS 1.2, unless the mesh requires 1.3', async () => {
+  const { env, istiod, server } = await setUp();
+  const { csr, key } = await createCsr();
+  const cert = await signCsr(istiod.authority, csr, [id('web')], env.clock.now(), hour);
+  const accept = () => {
+    const [near, far] = socketPair();
+    const socket = Duplex.fromWeb(near as Parameters<typeof Duplex.fromWeb>[0]).on('error', () => {});
+    connect({ socket, cert, key, maxVersion: 'TLSv1.2', rejectUnauthorized: false }).on('error', () => {});
+    return server.acceptMtls(far, { alpn: [] });
+  };
+  expect((await accept()).peer?.uris).toEqual([id('web')]);
+  server.configure({ ...config, requireTls13: true });
+  await expect(accept()).rejects.toThrow('requires TLS 1.3');
 });
 
 test('certificates rotate every 12 hours, expire while istiod is down, and recover', async () => {

@@ -7,7 +7,6 @@ import { acceptTls, connectTls, type TlsConnection } from '../../../lib/tls/inde
 import { resetDuplex } from '../../http/connection.ts';
 import { pathOf } from '../../http/message.ts';
 import { type Exchange, LocalReply } from '../../routing/exchange.ts';
-import { selectRoute } from '../../routing/route-table.ts';
 import { normalizeTarget } from '../../routing/transform.ts';
 import type { MeshFilter, ProxyContext, ProxySecurity } from '../proxy/hooks.ts';
 import { forwardClientCertificate, type GatewayTopology, originalClientIp } from './forwarded.ts';
@@ -27,9 +26,7 @@ function normalizePath(exchange: Exchange, { normalization }: SecurityConfig['pa
   if (normalization === 'DECODE_AND_MERGE_SLASHES') replaceWithSlash(/%2f|%5c/gi);
   request.target = normalizeTarget(request);
   replaceWithSlash(/\/{2,}/g);
-  if (request.target === original) return;
-  exchange.route = selectRoute(exchange.listener, request);
-  exchange.record.route = exchange.route?.source;
+  if (request.target !== original) exchange.selectRoute();
 }
 
 export function createProxySecurity(context: ProxyContext): ProxySecurity<SecurityConfig> {
@@ -45,6 +42,10 @@ export function createProxySecurity(context: ProxyContext): ProxySecurity<Securi
 
   /** Without `expected` identities, accepts any in the mesh's trust domains. */
   function verifyPeer(connection: TlsConnection, expected: readonly string[] = []): TlsConnection {
+    if (config.requireTls13 && connection.version !== 'TLSv1.3') {
+      resetDuplex(connection);
+      throw new TlsError('protocol', 'meshConfig.meshMTLS requires TLS 1.3');
+    }
     const identity = (connection.peer?.verified && connection.peer.uris[0]) || '';
     const prefixes = config.trustDomains.map((domain) => `spiffe://${domain}/`);
     const prefix = prefixes.find((each) => identity.startsWith(each));

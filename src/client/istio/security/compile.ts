@@ -127,8 +127,7 @@ export function compileAuthorizationPolicy(object: AuthorizationPolicy, trustDom
 export const keysUrlOf = ({ jwksUri, issuer = '' }: JwtProvider): string =>
   jwksUri || `${issuer.replace(/\/$/, '')}/.well-known/openid-configuration`;
 
-export const jwksAdvice =
-  'Put the key set itself in the field "jwks" in place of "jwksUri", or serve it from a Service over http://';
+export const jwksAdvice = `Serve the key set from a Service over http://, or put it in the field "jwks". In a here-document in the terminal, replace the jwksUri line with jwks: '$(curl -s URL | jq -c .)'`;
 
 export function compileRequestAuthentication(object: RequestAuthentication): JwtProvider[] {
   const unknownInSpec = unknownFields(object.spec, 'spec', [...targetFields, 'jwtRules']);

@@ -9,6 +9,7 @@ export interface SecurityConfig {
   trustDomains: string[];
   /** A change makes the proxy request a new certificate. */
   rootCertificate?: string;
+  requireTls13: boolean;
   mtls: MtlsSetting;
   portMtls: Record<string, MtlsSetting>;
   jwtProviders: JwtProvider[];

@@ -82,12 +82,13 @@ export function mtlsFor(
 }
 
 export function securityConfigFor(snapshot: SecuritySnapshot, workload: Target): SecurityConfig {
-  const { rootNamespace, trustDomain, trustDomainAliases, pathNormalization } = snapshot.mesh;
+  const { rootNamespace, trustDomain, trustDomainAliases, pathNormalization, meshMTLS } = snapshot.mesh;
   const trustDomains = [trustDomain, ...trustDomainAliases];
   const applies = (policy: IstioObject<PolicyTarget>) => policyApplies(policy, workload, rootNamespace);
   return {
     trustDomains,
     pathNormalization,
+    requireTls13: meshMTLS?.minProtocolVersion === 'TLSV1_3',
     ...composeMtls(snapshot.peerAuthentications, workload, rootNamespace),
     jwtProviders: snapshot.requestAuthentications.filter(applies).flatMap(compileRequestAuthentication),
     authorization: snapshot.authorizationPolicies
