@@ -27,7 +27,6 @@ describe('mesh security', { timeout: 300_000 }, () => {
       tcpEcho(),
       curlClient({ annotations }),
       curlClient({ name: 'legacy', ...withoutSidecar }),
-      httpbin({ name: 'keys', ...withoutSidecar }),
     );
   }, 300_000);
   afterEach(async () => {
@@ -108,10 +107,16 @@ describe('mesh security', { timeout: 300_000 }, () => {
     const matchLabels = { istio: 'ingressgateway' };
     const { issuer } = await c.get<{ issuer: string }>('/.well-known/openid-configuration');
     const jwks = await c.ok('kubectl get --raw /openid/v1/jwks');
-    const jwksUri = `http://keys.default:8000/base64/${btoa(jwks)}`;
+    const jwksUri = 'http://istio-ingressgateway.istio-system/keys';
     const servers = [{ hosts: ['*'], port: { number: 80, name: 'http', protocol: 'HTTP' } }];
-    const http = [{ route: [{ destination: { host: 'httpbin' } }] }];
-    const rules = [{ from: [{ source: { requestPrincipals: ['*:curl'], notRemoteIpBlocks: ['192.0.2.1'] } }] }];
+    const http = [
+      { match: [{ uri: { exact: '/keys' } }], directResponse: { status: 200, body: { string: jwks } } },
+      { route: [{ destination: { host: 'httpbin' } }] },
+    ];
+    const rules = [
+      { to: [{ operation: { paths: ['/keys'] } }] },
+      { from: [{ source: { requestPrincipals: ['*:curl'], notRemoteIpBlocks: ['192.0.2.1'] } }] },
+    ];
     await apply(
       { ...networking, kind: 'Gateway', spec: { selector: matchLabels, servers } },
       { ...networking, kind: 'VirtualService', spec: { hosts: ['*'], gateways: ['edge'], http } },
@@ -121,7 +126,10 @@ describe('mesh security', { timeout: 300_000 }, () => {
     const status = async (options: string) =>
       (await curlFrom(c, 'legacy', `istio-ingressgateway.istio-system/get ${options}`)).status;
     const as = (account: string) => `-H "Authorization: Bearer $(kubectl create token ${account})"`;
-    expect(await status(`${as('curl')} -H 'X-Forwarded-For: 192.0.2.1'`)).toBe(200);
+    await c.eventually(
+      async () => expect(await status(`${as('curl')} -H 'X-Forwarded-For: 192.0.2.1'`)).toBe(200),
+      10_000,
+    );
     expect(await status(as('legacy'))).toBe(403);
     expect(await status('')).toBe(403);
     expect(await status('-H "Authorization: Bearer text"')).toBe(401);

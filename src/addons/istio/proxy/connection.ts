@@ -84,9 +84,12 @@ export class DownstreamConnection {
   /** Resets an established connection that the current configuration would refuse. */
   revalidate(): void {
     if (!this.#protocol) return;
-    if (this.#transportAllowed() && (!this.#tcpRecord || this.#authorize(this.#newRecord()))) return;
+    const check = this.#newRecord();
+    if (this.#transportAllowed() && (!this.#tcpRecord || this.#authorize(check))) return;
+    // Without a denial by a policy, the cause is the TLS setting, which is the first decision.
+    const cause = check.decisions.find(({ rejected }) => rejected) ?? check.decisions[0];
     const message = 'The connection was closed, because a changed policy no longer allows it.';
-    this.#tcpRecord?.decisions.push({ type: 'authorization', message, rejected: true });
+    this.#tcpRecord?.decisions.push({ type: 'tls', ...cause, message, rejected: true });
     this.reset();
   }
 

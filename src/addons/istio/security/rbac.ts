@@ -5,7 +5,8 @@ import type { Attributes } from '../../../client/istio/security/attributes.ts';
 import { authorize } from '../../../client/istio/security/authorize.ts';
 import type { SecurityConfig } from '../../../client/istio/security/config.ts';
 import { type HttpRequest, pathOf } from '../../http/message.ts';
-import { type Exchange, LocalReply } from '../../routing/exchange.ts';
+import type { Exchange } from '../../routing/exchange.ts';
+import { LocalReply } from '../../routing/local-reply.ts';
 import type { Downstream, ProxyContext } from '../proxy/hooks.ts';
 
 const connectionAttributes = ({ tls, source, destination, serverName }: Downstream): Attributes => ({
