@@ -25,6 +25,7 @@ async function why(...events: object[]) {
   const reader = {
     now: 0,
     processes: [],
+    addonState: async () => undefined,
     list: async (kind: string) => objects[kind] ?? [],
   } as unknown as ClusterReader;
   const answer = await explain(reader, { kind: 'Pod', namespace: 'default', name: 'web' });

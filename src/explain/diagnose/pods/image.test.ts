@@ -27,6 +27,7 @@ async function why(image: string, message: string): Promise<string | undefined> 
   const reader = {
     now: 0,
     processes: [],
+    addonState: async () => undefined,
     list: async (kind: string) => objects[kind] ?? [],
   } as unknown as ClusterReader;
   return (await explain(reader, { kind: 'Pod', namespace: 'default', name: 'web' }))?.sentence;
