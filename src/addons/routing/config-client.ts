@@ -21,11 +21,13 @@ export async function watchProxyConfig<Config = ProxyConfig>(
   for (let failures = 0; !host.signal.aborted; ) {
     try {
       const update = await poll({ name, version: current?.version, error });
+      // Routine updates are not logged: every endpoint change in a mesh reaches every sidecar.
+      const routine = current && !error && failures === 0;
       [failures, lastFailure] = [0, undefined];
       current = update ?? current;
       if (!current || !(update || error)) continue;
       error = await apply(current).then(() => undefined, messageOf);
-      if (update || !error)
+      if (error ? update : !routine)
         host.log(`applied configuration ${current.version}${error ? ` with errors: ${error}` : ''}`);
     } catch (cause) {
       if (host.signal.aborted) return;

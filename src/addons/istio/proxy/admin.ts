@@ -20,13 +20,12 @@ export const readinessResponse = ({ state }: ProxyRuntime): HttpResponse =>
 function statsResponse(proxy: ProxyRuntime, request: HttpRequest): HttpResponse {
   const query = queryOf(request);
   if (query.get('format') === 'prometheus') return textResponse(200, prometheusStats(proxy));
-  const filter = query.get('filter');
+  const filter = query.get('filter') ?? '';
   const error = filter && regexError(filter);
   if (error) return linesResponse([`Invalid re2 regex: ${error}`], 400);
   const match = { value: `.*(?:${filter}).*` };
-  const stats = listStats(proxy).filter(
-    ({ name, value }) => (value > 0 || !query.has('usedonly')) && (!filter || matchesRegex(match, name, request)),
-  );
+  const matches = (name: string) => (/\W/.test(filter) ? matchesRegex(match, name, request) : name.includes(filter));
+  const stats = listStats(proxy).filter(({ name, value }) => (value > 0 || !query.has('usedonly')) && matches(name));
   return wantsJson(request) ? adminJson({ stats }) : linesResponse(stats.map(({ name, value }) => `${name}: ${value}`));
 }
 

@@ -107,6 +107,7 @@ export class TestMesh {
     return this.#network.container({
       pod: { name: podIp, uid: podIp, ip: podIp, nodeName: 'node' },
       command: [],
+      read: async () => undefined,
       accept: async (port, take, options) => void this.#listeners.set(`${podIp}:${port}`, { take, ...options }),
       dial: async (ip, port, { source: from = podIp } = {}) => {
         const listener = this.#listeners.get(redirect(ip, port, from));
