@@ -100,6 +100,7 @@ export class Kubelet implements PodSyncer {
       runtime,
       os,
       containerStatus: (uid, container) => findContainer(this.cache.get(uid), container),
+      pendingStart: (id) => this.service.pendingStart(id),
       podIp: (uid) => readySandbox(this.cache.get(uid))?.ip || options.nodeIp,
       onVerdict: poke,
       event: (pod, container, type, reason, message) => containerEvent(pod, container.name, type, reason, message),

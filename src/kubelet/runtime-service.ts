@@ -24,6 +24,7 @@ export class RuntimeService {
   private readonly env: Env;
   private readonly signal: AbortSignal;
   private readonly lastCalls = new Map<string, LastCall>();
+  private readonly starts = new Map<string, Promise<void>>();
 
   constructor(env: Env, runtime: cri.ContainerRuntime, signal: AbortSignal) {
     this.env = env;
@@ -33,6 +34,11 @@ export class RuntimeService {
 
   lastCall(containerId: string): LastCall | undefined {
     return this.lastCalls.get(containerId);
+  }
+
+  /** The StartContainer call in progress. A runtime may report the container as running before it returns. */
+  pendingStart(containerId: string): Promise<void> | undefined {
+    return this.starts.get(containerId);
   }
 
   runPodSandbox(context: CallContext, config: cri.PodSandboxConfig): Promise<string> {
@@ -62,7 +68,9 @@ export class RuntimeService {
   startContainer(context: CallContext, id: string, name: string, options: cri.StartOptions): Promise<void> {
     return this.gated(context, 'StartContainer', `start container ${name}`, { id }, (spanId) => {
       this.lastCalls.set(id, { spanId, stopped: false });
-      return this.runtime.startContainer(id, options);
+      const start = this.runtime.startContainer(id, options).finally(() => this.starts.delete(id));
+      this.starts.set(id, start);
+      return start;
     });
   }
 

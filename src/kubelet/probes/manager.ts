@@ -18,6 +18,8 @@ export interface ProbeManagerOptions {
   os: NodeOs;
   /** The newest container of a pod, as last listed. */
   containerStatus(podUid: string, container: string): ContainerStatus | undefined;
+  /** Probes wait for it: one that fails because it came too early costs a whole period. */
+  pendingStart(containerId: string): Promise<void> | undefined;
   podIp(podUid: string): string;
   /** The pod has to be looked at: a verdict changed. `spanId`: of the trace record. */
   onVerdict(podUid: string, spanId: string): void;
@@ -116,8 +118,10 @@ export class ProbeManager {
       clusterClock: env.clock,
       status: () => this.options.containerStatus(uid, container.name),
       started: (id) => this.of(uid).started(id, container.name),
-      probeOnce: (containerId) =>
-        runProbe({ runtime, os, container, containerId, podIp: this.options.podIp(uid) }, probe),
+      probeOnce: async (containerId) => {
+        await this.options.pendingStart(containerId);
+        return runProbe({ runtime, os, container, containerId, podIp: this.options.podIp(uid) }, probe);
+      },
       onResult: (_, result) => this.tell(entry.pod, container, kind, result),
       onVerdict: (containerId, verdict) => this.changed(uid, entry, container, kind, containerId, verdict),
     });
