@@ -10,3 +10,6 @@ export const addonNamespaces: readonly string[] = [
 
 export const isSystemNamespace = (namespace = ''): boolean =>
   namespace.startsWith('kube-') || addonNamespaces.includes(namespace);
+
+/** The ConfigMaps that controllers publish in every namespace. */
+export const rootCertificateConfigMaps: readonly string[] = ['kube-root-ca.crt', 'istio-ca-root-cert'];

@@ -1,6 +1,7 @@
 // Removes an add-on: its webhooks, its controllers and their permissions, its custom resources, and then its CRDs and
 // namespaces. Throws Waiting until everything is gone, and can be repeated.
 
+import { rootCertificateConfigMaps } from '../../api/system-namespaces.ts';
 import { discoverResources, type KubernetesObject, type RestClient } from '../../client/index.ts';
 import type { Addon, Manifest } from '../addon.ts';
 import { customResources, requireUnused } from './custom-resources.ts';
@@ -60,11 +61,13 @@ async function deleteCustomResources(client: RestClient, addon: Addon, crds: rea
   if (found.length > 0) throw new Waiting(waiting);
 }
 
+const inEveryNamespace = ['ServiceAccount default', ...rootCertificateConfigMaps.map((name) => `ConfigMap ${name}`)];
+
 async function hasUserObjects(client: RestClient, addon: Addon, namespace: string): Promise<boolean> {
   const isUsers = (object: KubernetesObject) =>
     !belongsTo(addon, object) &&
     !object.metadata.ownerReferences?.length &&
-    !['ServiceAccount default', 'ConfigMap kube-root-ca.crt'].includes(`${object.kind} ${object.metadata.name}`);
+    !inEveryNamespace.includes(`${object.kind} ${object.metadata.name}`);
   for (const of of (await discoverResources(client)).resources) {
     if (!of.namespaced || !of.verbs.includes('delete') || ['events', 'leases', 'endpoints'].includes(of.resource))
       continue;

@@ -1,6 +1,7 @@
 // Summarizes each object other than a pod as a chip with a short status and its related pods.
 
 import type { Pod, Service, V2HorizontalPodAutoscaler } from '../../api/generated/types.ts';
+import { rootCertificateConfigMaps } from '../../api/system-namespaces.ts';
 import { selects } from '../../explain/diagnose/network/isolation.ts';
 import { counted } from '../common/counted.ts';
 import { type KubeObject, keyOf } from '../state/kube.ts';
@@ -224,8 +225,7 @@ function configuration(pods: readonly Pod[], seen: Seen, { ConfigMap, Secret }: 
   const keys = (count: number) => `${count} ${count === 1 ? 'key' : 'keys'}`;
   return [
     ...seen(ConfigMap)
-      // every namespace is given this one
-      .filter(({ metadata }) => metadata.name !== 'kube-root-ca.crt')
+      .filter(({ metadata }) => !rootCertificateConfigMaps.includes(metadata.name))
       .map((each) => {
         const count = Object.keys({ ...each.data, ...each.binaryData }).length;
         return chip('ConfigMap', 'cm', each, keys(count), users.get(`ConfigMap ${keyOf(each)}`));

@@ -3,6 +3,9 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { parseInstallOptions } from '../../../src/addons/istio/manifests/values.ts';
 import { addonClient, enableAddons } from '../../../src/addons/manager/operations.ts';
+import { madeObjects } from '../../../src/kubectl/export/objects.ts';
+import type { KubectlIo } from '../../../src/kubectl/io.ts';
+import { createKubeconfig } from '../../../src/kubectl/kubeconfig.ts';
 import { type AddonCluster, startAddonCluster } from '../support/index.ts';
 
 let cluster: AddonCluster;
@@ -13,9 +16,16 @@ beforeAll(async () => {
 }, 300_000);
 afterAll(() => cluster?.stop());
 
+const fetch: KubectlIo['fetch'] = (path, init) => cluster.cluster.fetch(path, init);
 const prints = (line: string, pattern: RegExp) =>
   cluster.eventually(async () => expect(await cluster.ok(line)).toMatch(pattern));
 const overrides = (spec: object) => `--overrides='${JSON.stringify({ spec })}'`;
+
+test("exports and links contain neither the CA's key nor its certificate", async () => {
+  const io = { fetch, config: createKubeconfig(), clock: { now: cluster.now }, stderr(_) {} } as KubectlIo;
+  const objects = await cluster.run(madeObjects(io, true));
+  expect(objects.map(({ metadata }) => metadata.name)).toEqual(['default']);
+});
 
 test.each([
   ['a', 'istio-injection=enabled', 'app=web', true],
@@ -86,13 +96,7 @@ test('the schema and the webhook validate configuration', async () => {
 test('new settings overwrite edits, and outlast a repair', async () => {
   await cluster.ok(`kubectl patch configmap istio -n istio-system -p '{"data":{"mesh":"enableTracing: false"}}'`);
   const { values } = parseInstallOptions({ sets: ['profile=minimal', 'meshConfig.accessLogEncoding=JSON'] });
-  await cluster.run(
-    enableAddons(
-      addonClient((path, init) => cluster.cluster.fetch(path, init)),
-      ['istio'],
-      { istio: values },
-    ),
-  );
+  await cluster.run(enableAddons(addonClient(fetch), ['istio'], { istio: values }));
   await prints('kubectl get configmap istio -n istio-system -o yaml', /accessLogEncoding: JSON/);
   await cluster.ok('addons enable istio');
   await prints('kubectl get deployments -n istio-system -o name', /^deployment.apps\/istiod\n$/);

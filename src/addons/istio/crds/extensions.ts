@@ -1,7 +1,7 @@
 // The specs of the kinds in telemetry.istio.io and extensions.istio.io.
 
 import { schema } from '../../shared/crd.ts';
-import { choice, double, duration, fields, policy, uint32 } from './common.ts';
+import { choice, double, duration, fields, policy, selector, targetRefs, uint32 } from './common.ts';
 
 const { anyObject, array, boolean, int32, map, object, string } = schema;
 
@@ -68,7 +68,9 @@ const placement = {
 
 export const wasmPlugin = policy({ ...placement, ...wasm, phase: choice('UNSPECIFIED_PHASE AUTHN AUTHZ STATS') });
 
-export const trafficExtension = policy({
+export const trafficExtension = object({
+  selector,
+  targetRefs,
   ...placement,
   phase: choice('UNSPECIFIED AUTHN AUTHZ STATS'),
   wasm: object(wasm),
