@@ -30,8 +30,12 @@ const unsupportedFields: Partial<Record<Kind, Row[]>> = {
     ['loadBalancer.localityLbSetting loadBalancer.zoneAwareLbSetting', 'load balancing ignores localities'],
     ['loadBalancer.warmup loadBalancer.warmupDurationSecs', 'new endpoints get their full share at once'],
     ['consistentHash.ringHash consistentHash.maglev consistentHash.minimumRingSize', 'the hash algorithm is fixed'],
-    ['http.h2UpgradePolicy=UPGRADE http.http2KeepAlive http.maxConcurrentStreams', 'HTTP/2 is forwarded as TCP'],
+    [
+      'http.h2UpgradePolicy=UPGRADE http.http2KeepAlive http.maxConcurrentStreams useClientProtocol=true',
+      'HTTP/2 is forwarded as TCP',
+    ],
     ['tcp.maxConnectionDuration tls.caCrl', 'the proxy has no such setting'],
+    ['outlierDetection.consecutiveErrors', 'it is deprecated'],
     ['tcp.tcpKeepalive httpCookie.attributes outlierDetectionHttpErrorCodes', 'the proxy has no such setting'],
     ['trafficPolicy.tunnel trafficPolicy.proxyProtocol trafficPolicy.retryBudget', 'the proxy has no such setting'],
   ],
