@@ -9,8 +9,6 @@ import { LocalReply } from './local-reply.ts';
 import type { Backend, Listener, Route } from './model.ts';
 import { selectRoute } from './route-table.ts';
 
-export { LocalReply };
-
 /** Runs after route selection. It may change the request or the response, respond itself or throw a LocalReply. */
 export type ProxyFilter = (exchange: Exchange, next: () => Promise<HttpResponse>) => Promise<HttpResponse>;
 

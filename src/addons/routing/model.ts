@@ -75,7 +75,7 @@ export interface Fault {
   abort?: { percent: number; status: number };
 }
 
-export interface TokenBucket {
+interface TokenBucket {
   maxTokens: number;
   tokensPerFill: number;
   fillInterval: number;
@@ -221,7 +221,7 @@ export type HashPolicy =
   | { type: 'source-ip' };
 
 /** Envoy's circuit breakers. A limit that is absent or 0 does not apply. */
-export interface ConnectionPool {
+interface ConnectionPool {
   source: RouteSource;
   maxConnections?: number;
   /** Requests that wait for a connection, including one that is being opened. */

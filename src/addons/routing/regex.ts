@@ -8,7 +8,7 @@ import { LocalReply } from './local-reply.ts';
 
 const maxProgramSize = 2048;
 const maxEstimatedSize = 50_000;
-const maxStepsPerRequest = 4_000_000;
+const maxStepsPerRequest = 1_000_000;
 const maxPathLength = 60 * 1024;
 
 /** An overestimate of the expansion of counted repetitions. Compiling a huge program only to measure it is slow. */

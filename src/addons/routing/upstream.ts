@@ -15,7 +15,7 @@ import type { Endpoint, UpstreamCluster } from './model.ts';
 import { OutlierDetector } from './outlier-detector.ts';
 
 export type UpstreamConnection = Duplex & Pick<Attempt, 'peerIdentity'>;
-export type UpstreamProtocol = 'http' | 'http2' | 'tcp';
+type UpstreamProtocol = 'http' | 'http2' | 'tcp';
 
 /** Opens a connection, with TLS if the cluster has it. */
 export type Connector = (

@@ -38,7 +38,7 @@ export type MeshFilter = (
   downstream: Downstream,
 ) => Promise<HttpResponse>;
 
-export interface MtlsOptions {
+interface MtlsOptions {
   alpn: string[];
   signal?: AbortSignal;
   /** These two are for clients. */
