@@ -106,7 +106,7 @@ export const exec: Command = {
   async run(context) {
     const { args, dashAt, flags } = context;
     const fromFile = flags.changed('filename');
-    if (args.length === 0 && !fromFile) throw new CliError('pod, type/name or --filename must be specified');
+    if (!args[0] && !fromFile) throw new CliError('pod, type/name or --filename must be specified');
     const command = dashAt >= 0 ? args.slice(dashAt) : args.slice(fromFile ? 0 : 1);
     if (dashAt < 0 && command.length > 0) {
       throw new CliError(

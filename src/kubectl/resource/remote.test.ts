@@ -92,3 +92,9 @@ test('a container that is not there', async () => {
   expect(await runKubectl('exec p -c nope -- sh', io)).toBe(1);
   expect(seen.err).toBe('Error from server (BadRequest): container nope is not valid for pod p\n');
 });
+
+test('exec rejects an empty pod name', async () => {
+  const { io, seen } = terminal();
+  expect(await runKubectl('exec "" -c app -- sh', io)).toBe(1);
+  expect(seen.err).toContain('pod, type/name or --filename must be specified');
+});
