@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import type { HttpRoute } from '../../../client/istio/index.ts';
+import { validate } from '../validation/index.ts';
 import { to, virtualService } from './testing/objects.ts';
 import { api, translate } from './testing/translate.ts';
 
@@ -89,4 +90,11 @@ test('ignores a VirtualService that expands to a million routes', () => {
   ]);
   expect(routesFor()).toMatchObject([{ name: 'next' }]);
   expect(problems).toEqual(['root: ignored: it expands to more than 2 MiB of proxy configuration']);
+});
+
+test("admission warns that Envoy's header variables are not expanded", () => {
+  const http = [{ route, headers: { request: { set: { peer: '%DOWNSTREAM_REMOTE_ADDRESS%' } } } }];
+  expect(validate(virtualService('api', { hosts: ['api'], http })).warnings).toEqual([
+    expect.stringContaining('header peer'),
+  ]);
 });

@@ -55,6 +55,9 @@ function* checkHeaders(headers: HttpRoute['headers']): Findings {
       else yield* checkHeaderName(name);
     }
     for (const [, value] of entries) if (/[\0\r\n]/.test(value)) yield `header value configuration ${value} is invalid`;
+    for (const [name, value] of entries)
+      if (/%[A-Z_]{3,}[%(]/.test(value))
+        yield { warning: `header ${name}: Drydock sends this value literally, without expanding Envoy's variables` };
   }
 }
 
