@@ -24,12 +24,12 @@ export interface Listener {
   port: number;
   protocol: string;
   hostname?: string;
-  tls?: { certificateRefs?: Reference[] };
+  tls?: { certificateRefs?: Reference[]; options?: Record<string, string> };
   allowedRoutes: { kinds?: RouteKind[]; namespaces: { from: 'All' | 'Same' | 'Selector'; selector?: LabelSelector } };
 }
 
 interface ClientValidation {
-  validation?: object;
+  validation?: { caCertificateRefs: Reference[]; mode?: string };
 }
 
 export interface GatewayStatus {

@@ -28,10 +28,8 @@ const unsupported: Unsupported[] = [
     values: ['TLS', 'TCP', 'UDP'],
     missing: 'only HTTP and HTTPS listeners are served',
   },
-  { of: gateways, field: 'spec.listeners[].tls.options', missing: 'the proxy has no TLS options' },
   { of: gateways, field: 'spec.allowedListeners', missing: 'ListenerSets are not implemented' },
   { of: gateways, field: 'spec.tls.backend', missing: 'the proxy connects to backends without TLS' },
-  { of: gateways, field: 'spec.tls.frontend', missing: 'listeners that require client certificates are not served' },
   // These exist only in upstream's experimental CRDs.
   { of: httpRoutes, field: 'spec.rules[].retry', missing: 'requests are not retried' },
   { of: httpRoutes, field: 'spec.rules[].sessionPersistence', missing: 'each request is balanced independently' },

@@ -1,4 +1,4 @@
-// The names of this implementation's objects.
+// The names of this implementation's objects, and of the class that istiod serves.
 
 export const controllerName = 'drydock.dev/gateway-controller';
 export const className = 'drydock';
@@ -10,3 +10,6 @@ export const proxyImage = 'drydock.dev/gateway-proxy';
 export const version = '1.6.1';
 export const classFinalizer = 'gateway-exists-finalizer.gateway.networking.k8s.io';
 export const webhookPort = 9443;
+
+export const istioClass = { name: 'istio', controllerName: 'istio.io/gateway-controller' };
+export const istioTlsModeOption = 'gateway.istio.io/tls-terminate-mode';

@@ -1,10 +1,11 @@
 // Finds the custom resources of an add-on's kinds.
 
+import { addonLabel } from '../../api/addon-state.ts';
 import type { Resource } from '../../client/resources.ts';
 import { customResourceDefinitions } from '../../client/resources.ts';
 import type { RestClient } from '../../client/rest-client.ts';
 import type { Addon, Manifest } from '../addon.ts';
-import { belongsTo, displayName, ignoreNotFound } from './objects.ts';
+import { displayName, ignoreNotFound } from './objects.ts';
 
 export async function customResources(client: RestClient, crds: readonly string[]): Promise<[Resource, Manifest][]> {
   const lists = crds.map(async (name) => {
@@ -38,12 +39,14 @@ export class ResourcesInUse extends Error {
   }
 }
 
-/** Throws ResourcesInUse unless every custom resource was created by the add-on or its controllers. */
+/** Throws ResourcesInUse unless every custom resource was created by an add-on or its controllers. */
 export async function requireUnused(client: RestClient, addon: Addon, crds: readonly string[]): Promise<void> {
   const isDerived = ({ metadata }: Manifest) =>
     metadata.ownerReferences?.some(({ apiVersion }) => addon.kinds?.[apiVersion.split('/')[0] ?? '']);
   const users = (await customResources(client, crds))
     .map(([, object]) => object)
-    .filter((object) => !belongsTo(addon, object) && !isDerived(object) && !object.metadata.deletionTimestamp);
+    .filter(
+      (object) => !object.metadata.labels?.[addonLabel] && !isDerived(object) && !object.metadata.deletionTimestamp,
+    );
   if (users.length > 0) throw new ResourcesInUse(addon, users.map(displayName));
 }

@@ -27,7 +27,13 @@ import { messageOf } from '../../lib/errors.ts';
 import { podClient } from '../pod-client.ts';
 import { healthPort } from './manifests.ts';
 
-interface ControllerHandle {
+interface ControllerOptions {
+  workers?: number;
+  /** For a controller that is added after setup: it starts at once, in any replica, and runs until this aborts. */
+  until?: AbortSignal;
+}
+
+export interface ControllerHandle {
   queue: WorkQueue;
   /** Enqueues keys when an object changes, for both its old and new state. Default: the object's own key. */
   watch<T extends KubernetesObject>(
@@ -46,7 +52,7 @@ export interface AddonContext {
   recorder: EventRecorder;
   log(level: 'info' | 'error', message: string): void;
   /** Registers a controller, such as "route-controller". It runs once the caches have synced, in the leader only. */
-  controller(name: string, reconcile: Reconcile, options?: { workers?: number }): ControllerHandle;
+  controller(name: string, reconcile: Reconcile, options?: ControllerOptions): ControllerHandle;
   /** Registers other work for the leader, which must end when the signal aborts. */
   whileLeading(run: (signal: AbortSignal) => Promise<void>): void;
   /** Registers a step for every replica, after the caches have synced and before the pod is ready: opening a port, say. */
@@ -79,18 +85,19 @@ const podTrace = (trace: Trace, pod: string): Trace => ({
   gate: (record) => trace.gate({ ...record, pod }),
 });
 
-function handleOf({ queue }: Controller): ControllerHandle {
+function handleOf({ queue }: Controller, until?: AbortSignal): ControllerHandle {
   const handle: ControllerHandle = {
     queue,
     watch(informer, keys = (object) => [keyOf(object)]) {
       const enqueue = (all: readonly string[], changed: KubernetesObject) => {
         for (const key of new Set(all)) queue.add(key, causeOf(changed));
       };
-      informer.addHandler({
+      const remove = informer.addHandler({
         onAdd: (object) => enqueue(keys(object), object),
         onUpdate: (old, object) => enqueue([...keys(old), ...keys(object)], object),
         onDelete: (object) => enqueue(keys(object), object),
       });
+      until?.addEventListener('abort', remove);
       return handle;
     },
   };
@@ -131,7 +138,7 @@ export async function runControllers(
     recorder: newEventRecorder(env, client, { component: name }),
     whileLeading: (task) => void tasks.push(task),
     beforeReady: (step) => void steps.push(step),
-    controller(controllerName, reconcile, options) {
+    controller(controllerName, reconcile, { until, ...options } = {}) {
       const controller = newController({
         env,
         name: controllerName,
@@ -149,8 +156,9 @@ export async function runControllers(
         onError: (key, error) => log('error', `${controllerName}: ${key}: ${messageOf(error)}`),
         ...options,
       });
-      tasks.push(controller.run);
-      return handleOf(controller);
+      if (until) void controller.run(AbortSignal.any([signal, until])).catch(fail);
+      else tasks.push(controller.run);
+      return handleOf(controller, until);
     },
   });
 

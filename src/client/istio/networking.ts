@@ -82,6 +82,11 @@ export type IstioGateway = IstioObject<{
       mode?: 'PASSTHROUGH' | 'SIMPLE' | 'MUTUAL' | 'AUTO_PASSTHROUGH' | 'ISTIO_MUTUAL' | 'OPTIONAL_MUTUAL';
       credentialName?: string;
       credentialNames?: string[];
+      caCertCredentialName?: string;
+      tlsCertificates?: { serverCertificate?: string; privateKey?: string }[];
+      caCrl?: string;
+      verifyCertificateHash?: string[];
+      verifyCertificateSpki?: string[];
       serverCertificate?: string;
       privateKey?: string;
       caCertificates?: string;

@@ -39,9 +39,11 @@ export function siteOf(target: PreviewTarget, service?: Service): Site {
   };
 }
 
-/** Whether a Service belongs to a Gateway or to Knative's ingress. Without one, no host is published. */
+/** Whether a Service belongs to a Gateway, to Istio or to Knative's ingress. Without one, no host is published. */
 export const isProxyService = ({ metadata }: Service): boolean =>
-  metadata.namespace === 'kourier-system' || 'gateway.networking.k8s.io/gateway-name' in (metadata.labels ?? {});
+  metadata.namespace === 'kourier-system' ||
+  metadata.name === 'istiod' ||
+  'gateway.networking.k8s.io/gateway-name' in (metadata.labels ?? {});
 
 /** Knative's own Services work only with headers that its ingress adds. */
 const isKnativeInternal = ({ metadata }: Service) =>
@@ -51,7 +53,7 @@ function publishedSites(hosts: readonly PublishedHost[]): Site[] {
   const sites = hosts.flatMap(({ hostname, source, listener }) => {
     const url = listener && `${listener.scheme}://${hostname.replace('*', 'www')}:${listener.port}`;
     if (!url || !URL.canParse(url)) return [];
-    const kind = source.kind === 'Gateway' || source.kind === 'HTTPRoute' ? 'gateways' : 'knative';
+    const kind = source.kind === 'Route' || source.kind === 'DomainMapping' ? 'knative' : 'gateways';
     return siteOf({ kind, namespace: '', name: new URL(url).origin, port: '' });
   });
   return [...new Map(sites.map((site) => [site.key, site])).values()];

@@ -2,7 +2,7 @@
 
 import { type KubernetesObject, keyOf } from '../../../client/index.ts';
 import type { Gateway, HTTPRoute, ReferenceGrant } from '../api.ts';
-import { isGatewayRef } from '../model/attachment.ts';
+import { isGatewayRef, isServiceRef } from '../model/attachment.ts';
 import { targetKey } from '../model/references.ts';
 import { backendRefsOf } from '../model/rules.ts';
 
@@ -10,7 +10,9 @@ export const gatewayKeysOf = (route: HTTPRoute): string[] =>
   (route.spec.parentRefs ?? []).filter(isGatewayRef).map((parent) => targetKey(parent, route));
 
 export const usesService = (key: string) => (route: HTTPRoute) =>
-  backendRefsOf(route).some((reference) => targetKey(reference, route) === key);
+  [...backendRefsOf(route), ...(route.spec.parentRefs ?? []).filter(isServiceRef)].some(
+    (reference) => targetKey(reference, route) === key,
+  );
 
 export const usesSecret = (secret: KubernetesObject) => (gateway: Gateway) =>
   gateway.spec.listeners.some(({ tls }) =>

@@ -8,6 +8,7 @@ import type { Gateway } from '../api.ts';
 import { componentName, controllerName, webhookPort } from '../names.ts';
 import { watchSnapshot } from './cache.ts';
 import { addClassController } from './class-controller.ts';
+import { startDataPlane } from './data-plane.ts';
 import { addGatewayController } from './gateway-controller.ts';
 import { addRouteController } from './route-controller.ts';
 import { gatewayWarnings } from './warnings.ts';
@@ -16,7 +17,8 @@ export const runGatewayController: Program = (env, host, apiServer) =>
   runControllers(env, host, apiServer, { name: componentName, leaderElection: false }, async (addon) => {
     const takeSnapshot = watchSnapshot(addon.informers, controllerName);
     addClassController(addon, controllerName);
-    await addGatewayController(addon, takeSnapshot);
+    const dataPlane = await startDataPlane(addon, takeSnapshot, (key) => queue.add(key));
+    const { queue } = addGatewayController(addon, dataPlane);
     addRouteController(addon, takeSnapshot);
     await serveWebhooks(host, webhookPort, {
       '/gateways': async ({ object }) => ({ warnings: await gatewayWarnings(addon.client, object as Gateway) }),

@@ -14,10 +14,9 @@ import {
 } from '../../../client/index.ts';
 import { ensureOwned } from '../../shared/owned.ts';
 import type { AddonContext } from '../../shared/run-controllers.ts';
-import type { Gateway } from '../api.ts';
+import type { Gateway, Listener } from '../api.ts';
 import type { ProxyState } from '../model/status.ts';
-import { componentName } from '../names.ts';
-import { managedByLabel, proxyName, proxyObjects, requestedAddresses } from './proxy-objects.ts';
+import { managedByLabel, type ProxyObjects, proxyName, requestedAddresses } from './proxy-objects.ts';
 
 function addressState(gateway: Gateway, { metadata, spec, status }: Service): ProxyState {
   const assigned =
@@ -35,8 +34,20 @@ function addressState(gateway: Gateway, { metadata, spec, status }: Service): Pr
   };
 }
 
-export function newProvisioner({ client, informers }: AddonContext) {
-  const managed = { labelSelector: `${managedByLabel}=${componentName}` };
+export interface ProxyTemplate {
+  /** The value of the objects' managed-by label. */
+  managedBy: string;
+  /** @param listeners one for each port */
+  proxyObjects(gateway: Gateway, listeners: Listener[]): ProxyObjects;
+  /** The name of a Service in the Gateway's namespace, if the user deploys the proxy. */
+  manualService?(gateway: Gateway): string | undefined;
+}
+
+export function newProvisioner(
+  { client, informers }: AddonContext,
+  { managedBy, proxyObjects, manualService }: ProxyTemplate,
+) {
+  const managed = { labelSelector: `${managedByLabel}=${managedBy}` };
   const accountInformer = informers.of(serviceAccounts, managed);
   const deploymentInformer = informers.of(deployments, managed);
   const serviceInformer = informers.of(services);
@@ -47,7 +58,7 @@ export function newProvisioner({ client, informers }: AddonContext) {
         lister.list().map((object): [Resource, KubernetesObject] => [resource, object]),
       )
       .filter(
-        ([, { metadata }]) => isControlledBy(metadata, gateway) && metadata.labels?.[managedByLabel] === componentName,
+        ([, { metadata }]) => isControlledBy(metadata, gateway) && metadata.labels?.[managedByLabel] === managedBy,
       );
 
   async function remove(context: ReconcileContext, gateway: Gateway, objects = objectsOf(gateway)): Promise<void> {
@@ -59,8 +70,22 @@ export function newProvisioner({ client, informers }: AddonContext) {
     }
   }
 
-  async function ensure(context: ReconcileContext, gateway: Gateway, ports: number[]): Promise<ProxyState> {
-    const { serviceAccount, deployment, service } = proxyObjects(gateway, ports);
+  function manualState(gateway: Gateway, name: string, listeners: Listener[]): ProxyState {
+    const service = serviceInformer.lister.get(gateway.metadata.namespace ?? '', name);
+    const missing = listeners.find(({ port }) => !service?.spec.ports?.some((each) => each.port === port));
+    if (service && !missing) return addressState(gateway, service);
+    const message = `Service ${name} ${service ? `has no port ${missing?.port}` : 'does not exist'}`;
+    return { addresses: [], notReady: { reason: 'AddressNotUsable', message } };
+  }
+
+  async function ensure(context: ReconcileContext, gateway: Gateway, listeners: Listener[]): Promise<ProxyState> {
+    const ports = listeners.filter((each) => listeners.find(({ port }) => port === each.port) === each);
+    const manual = manualService?.(gateway);
+    if (manual) {
+      await remove(context, gateway);
+      return manualState(gateway, manual, ports);
+    }
+    const { serviceAccount, deployment, service, fixedServiceType } = proxyObjects(gateway, ports);
     // The load balancer never changes the address of an existing Service.
     const isObsolete = (object: KubernetesObject) =>
       object.metadata.name !== proxyName(gateway) ||
@@ -72,8 +97,18 @@ export function newProvisioner({ client, informers }: AddonContext) {
     // An existing proxy is kept without listeners, so that a temporary mistake does not cost the Gateway its address.
     if (ports.length === 0) return { addresses: [] };
     await ensureOwned(client, context, gateway, accountInformer, serviceAccount);
-    await ensureOwned(client, context, gateway, deploymentInformer, deployment, ['replicas']);
-    return addressState(gateway, await ensureOwned(client, context, gateway, serviceInformer, service, ['type']));
+    await ensureOwned(
+      client,
+      context,
+      gateway,
+      deploymentInformer,
+      deployment,
+      deployment.spec.replicas === undefined ? ['replicas'] : [],
+    );
+    return addressState(
+      gateway,
+      await ensureOwned(client, context, gateway, serviceInformer, service, fixedServiceType ? [] : ['type']),
+    );
   }
 
   return {

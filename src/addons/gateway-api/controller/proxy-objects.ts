@@ -5,7 +5,7 @@ import { hashOf } from '../../../client/equality.ts';
 import { type Draft, keyOf } from '../../../client/index.ts';
 import { proxyContainer } from '../../routing/proxy-container.ts';
 import { hostedNodeSelector } from '../../shared/manifests.ts';
-import { type Gateway, group } from '../api.ts';
+import { type Gateway, group, type Listener } from '../api.ts';
 import { componentName, proxyImage, systemNamespace, version } from '../names.ts';
 
 export const managedByLabel = 'app.kubernetes.io/managed-by';
@@ -20,22 +20,26 @@ export function proxyName({ metadata, spec }: Gateway): string {
 }
 
 export const requestedAddresses = ({ spec }: Gateway): string[] =>
-  (spec.addresses ?? []).flatMap(({ value }) => value ?? []);
+  (spec.addresses ?? []).flatMap(({ type, value }) => (type === 'IPAddress' && value) || []);
 
-interface ProxyObjects {
+export const proxySelector = ({ metadata, spec }: Gateway): Record<string, string> => ({
+  [`${group}/gateway-name`]: labelValue(metadata.name),
+  [`${group}/gateway-class-name`]: labelValue(spec.gatewayClassName),
+});
+
+export interface ProxyObjects {
   serviceAccount: Draft<ServiceAccount>;
   deployment: Draft<Deployment>;
   service: Draft<Service>;
+  /** The Gateway determines the Service's type, so edits of it are reverted. */
+  fixedServiceType?: boolean;
 }
 
 /** The pod template does not depend on the listeners, so changing them restarts no pod. */
-export function proxyObjects(gateway: Gateway, ports: readonly number[]): ProxyObjects {
-  const { infrastructure, gatewayClassName } = gateway.spec;
+export function proxyObjects(gateway: Gateway, listeners: readonly Listener[]): ProxyObjects {
+  const { infrastructure } = gateway.spec;
   const name = proxyName(gateway);
-  const selector = {
-    [`${group}/gateway-name`]: labelValue(gateway.metadata.name),
-    [`${group}/gateway-class-name`]: labelValue(gatewayClassName),
-  };
+  const selector = proxySelector(gateway);
   const shared = {
     labels: { ...infrastructure?.labels, ...selector, [managedByLabel]: componentName },
     annotations: infrastructure?.annotations,
@@ -78,7 +82,7 @@ export function proxyObjects(gateway: Gateway, ports: readonly number[]): ProxyO
         type: 'LoadBalancer',
         selector,
         loadBalancerIP: requestedAddresses(gateway)[0],
-        ports: ports.map((port) => ({ name: `port-${port}`, port, targetPort: port })),
+        ports: listeners.map(({ port }) => ({ name: `port-${port}`, port, targetPort: port })),
       },
     },
   };

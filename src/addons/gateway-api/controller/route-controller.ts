@@ -1,4 +1,4 @@
-// Reports in each HTTPRoute's status whether its Gateways accept it and its backends resolve.
+// Reports in each HTTPRoute's status whether its parents accept it and its backends resolve.
 
 import { formatTime } from '../../../api/time.ts';
 import { semanticEqual } from '../../../client/equality.ts';
@@ -12,6 +12,7 @@ import {
   type RouteParentStatus,
   referenceGrants,
 } from '../api.ts';
+import { targetKey } from '../model/references.ts';
 import type { Snapshot } from '../model/snapshot.ts';
 import { gatewayDecisions, routeParents } from '../model/status.ts';
 import { gatewayKeysOf, isIn, isTrustedBy, usesService } from './dependencies.ts';
@@ -26,6 +27,7 @@ function outcome({ parentRef, conditions }: RouteParentStatus): string {
 export function addRouteController(
   { env, client, informers, controller }: AddonContext,
   takeSnapshot: () => Snapshot,
+  decide = gatewayDecisions,
 ): void {
   const informer = informers.of(httpRoutes);
   const routesThat = (test: (route: HTTPRoute) => boolean) => informer.lister.list().filter(test).map(keyOf);
@@ -34,7 +36,7 @@ export function addRouteController(
     const route = informer.lister.getByKey(key);
     if (!route) return;
     const snapshot = takeSnapshot();
-    const parents = routeParents(snapshot, route, gatewayDecisions(snapshot, route), formatTime(env.clock.now()));
+    const parents = routeParents(snapshot, route, decide(snapshot, route), formatTime(env.clock.now()));
     if (semanticEqual(parents, route.status?.parents)) return;
     const own = parents.filter(({ controllerName }) => controllerName === snapshot.controllerName);
     const problems = own
@@ -42,7 +44,10 @@ export function addRouteController(
       .flatMap(({ status, message }) => (status === 'False' ? message : []));
     await context.plan({
       subject: referenceTo(route),
-      saw: { parents: gatewayKeysOf(route), ...(problems.length > 0 && { problems }) },
+      saw: {
+        parents: (route.spec.parentRefs ?? []).map((parent) => targetKey(parent, route)),
+        ...(problems.length > 0 && { problems }),
+      },
       will: `mark HTTPRoute ${route.metadata.name} as ${own.map(outcome).join(' and ') || 'detached'}`,
     });
     await client.updateStatus(httpRoutes, { ...route, status: { parents } }, context);

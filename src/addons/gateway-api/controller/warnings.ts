@@ -1,30 +1,52 @@
 // The admission warnings for a Gateway that depend on more than the presence of a field.
 
+import { notActedOn } from '../../../api/support/warnings.ts';
 import { findCondition } from '../../../client/conditions.ts';
 import { isNotFound, type RestClient } from '../../../client/index.ts';
-import { type Gateway, gatewayClasses } from '../api.ts';
-import { className, controllerName } from '../names.ts';
+import { type Gateway, type GatewayClass, gatewayClasses } from '../api.ts';
+import { className, controllerName, istioClass, istioTlsModeOption } from '../names.ts';
 
-/** Reads the class from the API server, because the same `kubectl apply` may have just created it. */
-async function classProblem(client: RestClient, name: string): Promise<string | undefined> {
-  try {
-    const { spec, status } = await client.get(gatewayClasses, { name });
-    if (spec.controllerName === controllerName || findCondition(status?.conditions, 'Accepted')?.status === 'True')
-      return undefined;
-    return `has not been accepted by its controller, ${spec.controllerName}`;
-  } catch (error) {
-    return isNotFound(error) ? 'does not exist' : undefined;
+function classWarnings(
+  { metadata, spec: { gatewayClassName: name } }: Gateway,
+  found: GatewayClass | undefined,
+): string[] {
+  if (
+    found?.spec.controllerName === controllerName ||
+    findCondition(found?.status?.conditions, 'Accepted')?.status === 'True'
+  )
+    return [];
+  const problem = found ? `has not been accepted by its controller, ${found.spec.controllerName}` : 'does not exist';
+  const advice =
+    name === istioClass.name
+      ? 'It needs istiod: addons enable istio'
+      : `Use the class ${className}, or have the built-in controller serve this one: why gateway/${metadata.name} -n ${metadata.namespace}`;
+  return [`GatewayClass ${name} ${problem}. ${advice}`];
+}
+
+function* tlsWarnings({ spec }: Gateway, isIstio: boolean): Generator<string> {
+  if (spec.tls?.frontend && !isIstio)
+    yield `spec.tls.frontend: ${notActedOn}: listeners that require client certificates are not served`;
+  for (const [index, { tls }] of spec.listeners.entries()) {
+    const path = `spec.listeners[${index}].tls`;
+    if ((tls?.certificateRefs?.length ?? 0) > 1) yield `${path}.certificateRefs: only the first certificate is served`;
+    const ignored = Object.keys(tls?.options ?? {}).filter((key) => !isIstio || key !== istioTlsModeOption);
+    if (ignored.length > 0) yield `${path}.options: ${notActedOn}: the proxy has no option ${ignored.join(' or ')}`;
   }
 }
 
-export async function gatewayWarnings(client: RestClient, { metadata, spec }: Gateway): Promise<string[]> {
-  const warnings = spec.listeners.flatMap(({ tls }, index) =>
-    (tls?.certificateRefs?.length ?? 0) > 1
-      ? `spec.listeners[${index}].tls.certificateRefs: only the first certificate is served`
-      : [],
-  );
-  const problem = await classProblem(client, spec.gatewayClassName);
-  if (!problem) return warnings;
-  const advice = `Use the class ${className}, or have the built-in controller serve this one: why gateway/${metadata.name} -n ${metadata.namespace}`;
-  return [`GatewayClass ${spec.gatewayClassName} ${problem}. ${advice}`, ...warnings];
+/** Reads the class from the API server, because the same `kubectl apply` may have just created it. */
+export async function gatewayWarnings(client: RestClient, gateway: Gateway): Promise<string[]> {
+  const name = gateway.spec.gatewayClassName;
+  try {
+    const found = await client.get(gatewayClasses, { name });
+    return [
+      ...classWarnings(gateway, found),
+      ...tlsWarnings(gateway, found.spec.controllerName === istioClass.controllerName),
+    ];
+  } catch (error) {
+    return [
+      ...(isNotFound(error) ? classWarnings(gateway, undefined) : []),
+      ...tlsWarnings(gateway, name === istioClass.name),
+    ];
+  }
 }

@@ -1,7 +1,7 @@
 // Decides which listeners a route attaches to. Both sides must agree: the route selects listeners with `parentRefs`,
 // and a listener admits routes with `allowedRoutes` and its hostname.
 
-import type { Namespace } from '../../../api/generated/types.ts';
+import type { Namespace, ServicePort } from '../../../api/generated/types.ts';
 import { formatLabelSelector, labelSelectorAsSelector, selectorMatches } from '../../../api/labels.ts';
 import { type Gateway, group, type HTTPRoute, type Listener, type ParentReference, type RouteKind } from '../api.ts';
 import { intersect } from './hostnames.ts';
@@ -14,6 +14,15 @@ export const isHttpRouteKind = (each: RouteKind): boolean => each.group === grou
 
 export const isGatewayRef = (parent: ParentReference): boolean => parent.group === group && parent.kind === 'Gateway';
 
+export const isServiceRef = (parent: ParentReference): boolean =>
+  ['', 'core'].includes(parent.group) && parent.kind === 'Service';
+
+/** Whether a parent reference selects a listener, or a port of a Service. */
+export const selectsSection = (
+  { sectionName, port }: ParentReference,
+  section: Pick<ServicePort, 'name' | 'port'>,
+): boolean => (sectionName ?? section.name) === section.name && (port ?? section.port) === section.port;
+
 export const parentGateway = (
   gateways: readonly Gateway[],
   route: HTTPRoute,
@@ -25,10 +34,8 @@ export function allowsHttpRoutes(listener: Listener): boolean {
   return isHttp(listener) && (!kinds?.length || kinds.some(isHttpRouteKind));
 }
 
-export const selectedListeners = (gateway: Gateway, { sectionName, port }: ParentReference): Listener[] =>
-  gateway.spec.listeners.filter(
-    (each) => (sectionName ?? each.name) === each.name && (port ?? each.port) === each.port,
-  );
+export const selectedListeners = (gateway: Gateway, parent: ParentReference): Listener[] =>
+  gateway.spec.listeners.filter((each) => selectsSection(parent, each));
 
 /** Why a listener does not admit a route's kind or namespace, if it does not. */
 function refusal(

@@ -1,6 +1,7 @@
 // Validates a Gateway and its listeners, and collects the routes of each. A faulty listener does not affect the others.
 
 import type { Gateway, GatewayClass, HTTPRoute, Listener, Reference } from '../api.ts';
+import { istioTlsModeOption } from '../names.ts';
 import { allowsHttpRoutes, attach, isHttp, isHttpRouteKind, parentGateway } from './attachment.ts';
 import { anyHost, intersect } from './hostnames.ts';
 import { groupKind, resolveCertificate } from './references.ts';
@@ -11,6 +12,7 @@ export interface ResolvedListener {
   spec: Listener;
   routes: HTTPRoute[];
   keyPair?: KeyPair;
+  clientCa?: string;
   rejected?: Problem;
   conflict?: Problem;
   overlap?: Problem;
@@ -38,6 +40,11 @@ export const invalidParameters = (reference: Reference | undefined): Problem | u
     message: `parametersRef refers to ${groupKind(reference)} ${reference.name}, but this controller takes no parameters`,
   };
 
+export function clientValidationOf({ spec }: Gateway, { port }: Listener) {
+  const frontend = spec.tls?.frontend;
+  return (frontend?.perPort?.find((each) => each.port === port)?.tls ?? frontend?.default)?.validation;
+}
+
 function listenerRejection(snapshot: ProxySnapshot, gateway: Gateway, listener: Listener): Problem | undefined {
   const { protocol, port } = listener;
   if (!isHttp(listener))
@@ -45,14 +52,14 @@ function listenerRejection(snapshot: ProxySnapshot, gateway: Gateway, listener: 
   if (snapshot.reservedPorts.includes(port))
     return { reason: 'PortUnavailable', message: `Port ${port} is reserved by the proxy` };
   // Fail closed: serving the listener would admit clients that the Gateway is meant to reject.
-  const frontend = gateway.spec.tls?.frontend;
   if (
     protocol === 'HTTPS' &&
-    (frontend?.perPort?.find((each) => each.port === port)?.tls ?? frontend?.default)?.validation
+    !snapshot.clientCa &&
+    (clientValidationOf(gateway, listener) || listener.tls?.options?.[istioTlsModeOption])
   )
     return {
       reason: 'UnsupportedValue',
-      message: 'Client certificate validation (spec.tls.frontend) is not supported',
+      message: 'Client certificate validation is not supported',
     };
   return undefined;
 }
@@ -90,6 +97,8 @@ function resolveListener(
 
   const keyPair = certificateOf(snapshot, gateway, spec);
   if (isProblem(keyPair)) return { ...listener, unresolved: keyPair, valid: false };
+  const ca = snapshot.clientCa?.(gateway, spec);
+  if (ca && isProblem(ca)) return { ...listener, unresolved: ca, valid: false };
   const overlapping = peers.find(
     ({ protocol, hostname = anyHost }) => protocol === 'HTTPS' && intersect(spec.hostname, [hostname]).length > 0,
   );
@@ -97,13 +106,15 @@ function resolveListener(
     reason: 'OverlappingHostnames',
     message: `The hostname overlaps with that of listener ${overlapping.name}`,
   };
-  return { ...listener, keyPair, overlap };
+  return { ...listener, keyPair, clientCa: ca?.pem, overlap };
 }
 
-function gatewayRejection({ spec }: Gateway, gatewayClass: GatewayClass): Problem | undefined {
+function gatewayRejection(snapshot: ProxySnapshot, gateway: Gateway, gatewayClass: GatewayClass): Problem | undefined {
+  const { spec } = gateway;
   const ofClass = invalidParameters(gatewayClass.spec.parametersRef);
   if (ofClass)
     return { ...ofClass, message: `GatewayClass ${spec.gatewayClassName} is not accepted: ${ofClass.message}` };
+  if (snapshot.infrastructureProblem) return snapshot.infrastructureProblem(gateway);
   const address = spec.addresses?.find(({ type }) => type !== 'IPAddress');
   if (address)
     return { reason: 'UnsupportedAddress', message: `Address type ${address.type} is not supported, only IPAddress` };
@@ -125,7 +136,7 @@ export function resolveGateway(snapshot: ProxySnapshot, gateway: Gateway): Resol
     const routes = attachments.filter((each) => each.listeners.includes(spec)).map(({ route }) => route);
     return resolveListener(snapshot, gateway, spec, routes);
   });
-  return { gateway, listeners, rejected: gatewayRejection(gateway, gatewayClass) };
+  return { gateway, listeners, rejected: gatewayRejection(snapshot, gateway, gatewayClass) };
 }
 
 export const servedListeners = ({ rejected, listeners }: ResolvedGateway): ResolvedListener[] =>

@@ -1,18 +1,24 @@
 // Computes the configuration of a Gateway's proxy. A request belongs to the most specific listener for its host, and
 // only that listener's routes can match it, those with more specific hostnames first.
 
-import type { Listener, ProxyConfig, VirtualHost } from '../../routing/model.ts';
+import type { Listener, ProxyConfig, Route, VirtualHost } from '../../routing/model.ts';
+import type { HTTPRoute } from '../api.ts';
 import { type ResolvedGateway, type ResolvedListener, servedListeners } from './gateway.ts';
 import { anyHost, bySpecificity, covers, intersect } from './hostnames.ts';
 import { translateClusters, translateRoutes } from './routes.ts';
 import type { Snapshot } from './snapshot.ts';
 
-const hostnameOf = ({ spec }: ResolvedListener) => spec.hostname ?? anyHost;
+export const hostnameOf = ({ spec }: ResolvedListener): string => spec.hostname ?? anyHost;
 
 const bestMatch = (patterns: readonly string[], domain: string) =>
   patterns.filter((pattern) => covers(pattern, domain)).sort(bySpecificity)[0];
 
-function virtualHosts(snapshot: Snapshot, listener: ResolvedListener, hostnamesOnPort: string[]): VirtualHost[] {
+export function virtualHosts(
+  listener: ResolvedListener,
+  onPort: ResolvedListener[],
+  translate: (routes: HTTPRoute[]) => Route[],
+): VirtualHost[] {
+  const hostnamesOnPort = onPort.map(hostnameOf);
   const own = hostnameOf(listener);
   const attached = listener.routes.map((route) => ({ route, hostnames: intersect(own, route.spec.hostnames) }));
   const domains = [...new Set([own, ...attached.flatMap(({ hostnames }) => hostnames)])]
@@ -26,7 +32,7 @@ function virtualHosts(snapshot: Snapshot, listener: ResolvedListener, hostnamesO
         const routes = attached.flatMap(({ route, hostnames }) =>
           bestMatch(hostnames, domain) === pattern ? route : [],
         );
-        return translateRoutes(snapshot, routes);
+        return translate(routes);
       }),
   }));
 }
@@ -41,7 +47,7 @@ export function translateGateway(snapshot: Snapshot, resolved: ResolvedGateway):
     return {
       port,
       ...(tls.length > 0 && { tls }),
-      virtualHosts: onPort.flatMap((each) => virtualHosts(snapshot, each, onPort.map(hostnameOf))),
+      virtualHosts: onPort.flatMap((each) => virtualHosts(each, onPort, (routes) => translateRoutes(snapshot, routes))),
     };
   });
   return {

@@ -46,7 +46,7 @@ export function isPermitted(grants: readonly ReferenceGrant[], from: KubernetesO
   );
 }
 
-const notPermitted = (from: KubernetesObject, to: Reference): Problem => ({
+export const notPermitted = (from: KubernetesObject, to: Reference): Problem => ({
   reason: 'RefNotPermitted',
   message: `No ReferenceGrant in namespace ${to.namespace} allows ${from.kind}s in namespace ${from.metadata.namespace} to refer to ${to.kind} ${to.name}`,
 });
@@ -57,7 +57,7 @@ export interface ResolvedBackend {
 }
 
 export function resolveBackend(
-  snapshot: Pick<Snapshot, 'services' | 'referenceGrants'>,
+  snapshot: Pick<Snapshot, 'services' | 'referenceGrants' | 'allowAllBackends'>,
   route: HTTPRoute,
   reference: BackendReference,
 ): ResolvedBackend | Problem {
@@ -67,7 +67,8 @@ export function resolveBackend(
       reason: 'InvalidKind',
       message: `Backend ${reference.name} has kind ${kind}, but only Service is supported`,
     };
-  if (!isPermitted(snapshot.referenceGrants, route, reference)) return notPermitted(route, reference);
+  if (!snapshot.allowAllBackends && !isPermitted(snapshot.referenceGrants, route, reference))
+    return notPermitted(route, reference);
   const subject = `Service ${targetKey(reference, route)}`;
   const service = findTarget(snapshot.services, reference, route);
   if (!service) return { reason: 'BackendNotFound', message: `${subject} does not exist` };

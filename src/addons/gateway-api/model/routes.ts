@@ -58,10 +58,15 @@ function translateCors({ allowOrigins = [], maxAge, ...rest }: NonNullable<HTTPR
 /** The settings of all filters in one object. Only mirrors and extensions may be repeated. */
 const merge = (filters: HTTPRouteFilter[] = []): Partial<HTTPRouteFilter> => Object.assign({}, ...filters);
 
-function translateAction(snapshot: Snapshot, route: HTTPRoute, rule: HTTPRouteRule): Omit<Route, 'source' | 'match'> {
+function translateAction(
+  snapshot: Snapshot,
+  route: HTTPRoute,
+  rule: HTTPRouteRule,
+  nameOf: typeof clusterName,
+): Omit<Route, 'source' | 'match'> {
   const clusterOf = (reference: BackendReference) => {
     const backend = resolveBackend(snapshot, route, reference);
-    return isProblem(backend) ? undefined : clusterName(backend);
+    return isProblem(backend) ? undefined : nameOf(backend);
   };
   const { requestRedirect: redirect, urlRewrite: rewrite, ...filters } = merge(rule.filters);
   // An unknown filter may be an access check, so its requests fail rather than skip it.
@@ -119,13 +124,13 @@ const byPrecedence = ({ match: a = {} }: Route, { match: b = {} }: Route) =>
 const ageKey = (route: HTTPRoute) => `${route.metadata.creationTimestamp} ${keyOf(route)}`;
 
 /** One route per match, in order of precedence. Ties go to the oldest HTTPRoute, then by name, then by rule order. */
-export function translateRoutes(snapshot: Snapshot, routes: readonly HTTPRoute[]): Route[] {
+export function translateRoutes(snapshot: Snapshot, routes: readonly HTTPRoute[], nameOf = clusterName): Route[] {
   const translate = (route: HTTPRoute) => {
     const { namespace = '', name } = route.metadata;
     const source = { apiVersion: apiVersionOf(httpRoutes), kind: httpRoutes.kind, namespace, name };
     return route.spec.rules.flatMap((rule, ruleIndex) => {
       if (ruleError(rule)) return [];
-      const action = translateAction(snapshot, route, rule);
+      const action = translateAction(snapshot, route, rule, nameOf);
       return (rule.matches.length > 0 ? rule.matches : [matchAll]).map((match, index) => ({
         source: { ...source, fieldPath: `spec.rules[${ruleIndex}].matches[${index}]` },
         match: translateMatch(match),

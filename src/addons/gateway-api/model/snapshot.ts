@@ -1,7 +1,7 @@
 // The input of the pure functions in this folder, which any controller that implements Gateway API can use.
 
 import type { EndpointSlice, Namespace, Secret, Service } from '../../../api/generated/types.ts';
-import type { Gateway, GatewayClass, HTTPRoute, ReferenceGrant } from '../api.ts';
+import type { Gateway, GatewayClass, HTTPRoute, Listener, ReferenceGrant } from '../api.ts';
 
 export interface KeyPair {
   cert: string;
@@ -19,6 +19,8 @@ export interface Snapshot {
   services: readonly Service[];
   endpointSlices: readonly EndpointSlice[];
   secrets: readonly Secret[];
+  /** For routes attached to a Service. They need no ReferenceGrant, since clients can reach any Service directly. */
+  allowAllBackends?: boolean;
 }
 
 /** Adds what the validation of listeners needs to know about the proxy. */
@@ -27,6 +29,10 @@ export interface ProxySnapshot extends Snapshot {
   reservedPorts: readonly number[];
   /** Why a PEM certificate and key are unusable, if they are. */
   keyPairError(pair: KeyPair): string | undefined;
+  /** The CAs that an HTTPS listener's clients need a certificate from, if any. Absent: the proxy cannot verify clients. */
+  clientCa?(gateway: Gateway, listener: Listener): { pem: string } | Problem | undefined;
+  /** Validates `addresses` and `parametersRef`. By default, only IP addresses and no parameters are accepted. */
+  infrastructureProblem?(gateway: Gateway): Problem | undefined;
 }
 
 /** The reason and message of a condition that reports a fault. */

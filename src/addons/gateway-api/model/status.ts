@@ -11,7 +11,7 @@ import {
   type ParentReference,
   type RouteParentStatus,
 } from '../api.ts';
-import { allowsHttpRoutes, attach, parentGateway } from './attachment.ts';
+import { allowsHttpRoutes, attach, isServiceRef, parentGateway } from './attachment.ts';
 import {
   invalidParameters,
   managedClass,
@@ -112,7 +112,7 @@ export function gatewayStatus(resolved: ResolvedGateway, proxy: ProxyState, now:
 }
 
 /** A controller's decision on one of a route's parents. */
-interface ParentDecision {
+export interface ParentDecision {
   parentRef: ParentReference;
   rejected?: Problem;
 }
@@ -136,11 +136,11 @@ export function routeParents(
   const { controllerName } = snapshot;
   const current = route.status?.parents ?? [];
   const dropped = droppedRules(route);
-  const unresolved = unresolvedReference(snapshot, route);
   const own = decisions.map(({ parentRef, rejected = hasValidRule(route) ? undefined : dropped }) => {
     const previous = current.find(
       (each) => each.controllerName === controllerName && semanticEqual(each.parentRef, parentRef),
     );
+    const unresolved = unresolvedReference({ ...snapshot, allowAllBackends: isServiceRef(parentRef) }, route);
     const conditions = stamp(route, previous?.conditions, now, [
       trueUnless('Accepted', rejected, 'The route is accepted'),
       trueUnless('ResolvedRefs', unresolved, 'All references are resolved'),

@@ -21,6 +21,7 @@ import { type Snapshot, watchedResources } from '../model/snapshot.ts';
 import { telemetryConfigFor } from '../telemetry/config.ts';
 import { validate } from '../validation/index.ts';
 import type { DiscoveryServer } from './discovery-server.ts';
+import { watchGatewayApi } from './gateway-api/crd-watcher.ts';
 import type { MeshWatcher } from './mesh-watcher.ts';
 import { pushPlan, type Update } from './push-plan.ts';
 
@@ -86,7 +87,12 @@ export function startPushController(
   function takeSnapshot(): Snapshot {
     const lists: Record<string, unknown> = {};
     for (const { name, informer } of inputs) lists[name] = oldestFirst(informer.lister.list().filter(isValid));
-    return { ...(lists as ObjectLists<typeof watchedResources>), mesh: mesh.current(), report };
+    return {
+      ...(lists as ObjectLists<typeof watchedResources>),
+      mesh: mesh.current(),
+      gatewayApi: gatewayApi(),
+      report,
+    };
   }
 
   async function reconcile(_: string, { plan, causes }: ReconcileContext): Promise<ReconcileResult> {
@@ -129,6 +135,7 @@ export function startPushController(
 
   const controller = context.controller('discovery-controller', reconcile).watch(mesh.informer, () => [key]);
   for (const { name, informer } of inputs) if (name !== 'pods') controller.watch(informer, () => [key]);
+  const gatewayApi = watchGatewayApi(context, mesh.current, (changed) => controller.queue.add(key, causeOf(changed)));
   const onPod = (pod: Pod, other?: Pod) => {
     if (!semanticEqual(relevantState(pod), relevantState(other))) controller.queue.add(key, causeOf(pod));
   };

@@ -2,6 +2,7 @@
 
 import { istiodPorts, istioLabels, istioNamespace } from '../../../client/istio/index.ts';
 import type { Manifest } from '../../addon.ts';
+import { group as gatewayGroup } from '../../gateway-api/api.ts';
 import { componentManifests, controllerRules, readVerbs, rule, writeVerbs } from '../../shared/manifests.ts';
 import { webhookServicePort } from '../../shared/webhook.ts';
 import { pilotImage } from '../images.ts';
@@ -13,6 +14,12 @@ const rules = [
   rule('', ['namespaces', 'pods', 'services'], readVerbs),
   rule('', ['secrets'], [...readVerbs, 'create', 'update']),
   rule('', ['configmaps'], writeVerbs),
+  rule('apiextensions.k8s.io', ['customresourcedefinitions'], readVerbs),
+  rule(gatewayGroup, ['gatewayclasses', 'gateways', 'httproutes', 'referencegrants'], readVerbs),
+  rule(gatewayGroup, ['gatewayclasses'], ['create']),
+  rule(gatewayGroup, ['gatewayclasses/status', 'gateways/status', 'httproutes/status'], ['update']),
+  rule('', ['services', 'serviceaccounts'], writeVerbs),
+  rule('apps', ['deployments'], writeVerbs),
   rule('discovery.k8s.io', ['endpointslices'], readVerbs),
   rule('authentication.k8s.io', ['tokenreviews'], ['create']),
 ];

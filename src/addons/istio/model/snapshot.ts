@@ -3,6 +3,7 @@
 import { parseDuration } from '../../../api/time.ts';
 import { endpointSlices, type KubernetesObject, pods, secrets, services } from '../../../client/index.ts';
 import { istioResources, type MeshConfig, type ObjectLists } from '../../../client/istio/index.ts';
+import type { ProxySnapshot } from '../../gateway-api/model/snapshot.ts';
 import type { RouteSource } from '../../routing/model.ts';
 
 export const watchedResources = { ...istioResources, services, endpointSlices, pods, secrets };
@@ -10,6 +11,8 @@ export const watchedResources = { ...istioResources, services, endpointSlices, p
 /** Each list is sorted oldest first. */
 export interface Snapshot extends ObjectLists<typeof watchedResources> {
   mesh: MeshConfig;
+  /** Absent while Gateway API's CRDs are not installed. */
+  gatewayApi?: ProxySnapshot;
   /** Called, possibly more than once, for an object that cannot be applied in full. */
   report(object: KubernetesObject, problem: string): void;
 }

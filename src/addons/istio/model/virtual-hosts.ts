@@ -8,6 +8,7 @@ import {
   type VirtualService,
 } from '../../../client/istio/index.ts';
 import type { Backend, Route, VirtualHost } from '../../routing/model.ts';
+import { attachedRoutes } from './gateway/http-routes.ts';
 import type { MeshService } from './registry.ts';
 import { httpRoutes, retriesAndTimeouts } from './routes.ts';
 import { hostsOf, type ProxyScope } from './scope.ts';
@@ -38,6 +39,8 @@ export function serviceRoutes(
   { hostname, port, source }: MeshService,
   virtualServices: VirtualService[],
 ): Route[] {
+  const attached = attachedRoutes(scope, { hostname, port, source }, virtualServices);
+  if (attached) return attached;
   for (const virtualService of mostSpecific(virtualServices, hostname, hostsOf)) {
     const routes = httpRoutes(scope, virtualService, { gateway: meshGateway, port });
     if (routes.length > 0) return routes;

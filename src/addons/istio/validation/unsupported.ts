@@ -39,7 +39,20 @@ const unsupportedFields: Partial<Record<Kind, Row[]>> = {
     ['tcp.tcpKeepalive httpCookie.attributes outlierDetectionHttpErrorCodes', 'the proxy has no such setting'],
     ['trafficPolicy.tunnel trafficPolicy.proxyProtocol trafficPolicy.retryBudget', 'the proxy has no such setting'],
   ],
-  Gateway: [['servers.bind servers.defaultEndpoint', 'gateways listen on all addresses']],
+  Gateway: [
+    ['servers.bind servers.defaultEndpoint', 'gateways listen on all addresses'],
+    ['tls.mode=OPTIONAL_MUTUAL', 'a client certificate is required, as with MUTUAL'],
+    ['tls.mode=AUTO_PASSTHROUGH', 'it needs a VirtualService, as with PASSTHROUGH'],
+    [
+      'tls.caCrl tls.verifyCertificateHash tls.verifyCertificateSpki',
+      'it cannot be enforced, so the server resets all connections',
+    ],
+    [
+      'tls.cipherSuites tls.minProtocolVersion tls.maxProtocolVersion tls.insecureSkipVerify',
+      'the TLS settings of the proxy are fixed',
+    ],
+    ['port.protocol=GRPC port.protocol=HTTP2', 'the server accepts only HTTP/1.1'],
+  ],
   ServiceEntry: [
     ['resolution=DYNAMIC_DNS', 'it is treated as NONE'],
     ['endpoints.locality endpoints.network endpoints.weight', 'all endpoints are treated alike'],

@@ -1,13 +1,18 @@
-// The host names that Gateways and Knative serve. The terminal and the preview resolve them as if DNS records existed.
+// The host names that Gateways, Istio and Knative serve. The terminal and the preview resolve them as if DNS records existed.
 
 import type { Service } from '../../../api/generated/types.ts';
 import type { KubectlIo } from '../../../kubectl/io.ts';
+import { istioHosts } from './istio-hosts.ts';
 
 export interface PublishedHost {
   /** May start with "*.", which matches one or more labels. */
   hostname: string;
   /** The object that declares the name. */
-  source: { kind: 'Gateway' | 'HTTPRoute' | 'Route' | 'DomainMapping'; namespace: string; name: string };
+  source: {
+    kind: 'Gateway' | 'HTTPRoute' | 'VirtualService' | 'Route' | 'DomainMapping';
+    namespace: string;
+    name: string;
+  };
   /** Undefined while nothing serves the name. */
   listener: { address: string; port: number; scheme: string } | undefined;
 }
@@ -109,7 +114,13 @@ async function knativeHosts(io: Api, address: string): Promise<PublishedHost[]> 
 
 export async function publishedHosts(io: Api, services: readonly Service[]): Promise<PublishedHost[]> {
   const address = services.find(isKnativeIngress)?.spec?.clusterIP;
-  return (await Promise.all([address ? knativeHosts(io, address) : [], gatewayHosts(io)])).flat();
+  const hasIstio = services.some(({ metadata }) => metadata.name === 'istiod');
+  const hosts = await Promise.all([
+    address ? knativeHosts(io, address) : [],
+    gatewayHosts(io),
+    hasIstio ? istioHosts((path) => list(io, path), services) : [],
+  ]);
+  return hosts.flat();
 }
 
 /** Prefers an entry that is served, then one on this port, then the most specific name. */

@@ -2,11 +2,12 @@
 
 import type { MeshProxyConfig } from '../../proxy/config.ts';
 import type { ProxyScope } from '../scope.ts';
-import { type GatewayChain, istioGatewayChains } from './istio-gateway.ts';
+import { gatewayApiChains } from './gateway-api.ts';
+import { istioGatewayChains } from './istio-gateway.ts';
 import { serversByPort } from './servers.ts';
 
 export function gatewayConfig(scope: ProxyScope): Pick<MeshProxyConfig, 'listeners' | 'routes' | 'clusters'> {
-  const byPort = new Map<number, GatewayChain[]>();
+  const byPort = gatewayApiChains(scope);
   for (const [port, servers] of serversByPort(scope, [...byPort.keys()])) {
     const chains = istioGatewayChains(scope, port, servers);
     // As in Istio, a TCP or passthrough port stays closed until it has a route.

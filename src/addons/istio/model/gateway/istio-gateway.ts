@@ -60,14 +60,25 @@ function virtualHostsOf(scope: ProxyScope, servers: Server[], port: number): Vir
 function serverTls({ snapshot, workload }: ProxyScope, server: Server): ServerTls {
   const tls = server.spec.tls ?? {};
   const source = childOf(server.source, 'tls');
+  const unenforceable = (['caCrl', 'verifyCertificateHash', 'verifyCertificateSpki'] as const).find(
+    (field) => tls[field]?.length,
+  );
+  if (unenforceable) {
+    snapshot.report(
+      server.gateway,
+      `${source.fieldPath}.${unenforceable} cannot be enforced, so connections are reset`,
+    );
+    return { source, mode: 'MUTUAL' };
+  }
   if (tls.mode === 'ISTIO_MUTUAL') return { source, mode: tls.mode, subjectAltNames: tls.subjectAltNames };
   // OPTIONAL_MUTUAL fails closed.
   const mode = tls.mode === 'SIMPLE' ? tls.mode : 'MUTUAL';
   const name = tls.credentialName ?? tls.credentialNames?.[0];
-  const credential = name
-    ? readCredential(snapshot, workload.namespace, name)
-    : { ...tls, certificate: tls.serverCertificate };
-  const { certificate, privateKey, caCertificates } = credential ?? {};
+  const files = { ...tls, ...tls.tlsCertificates?.[0] };
+  const read = (secret: string) => readCredential(snapshot, workload.namespace, secret);
+  const credential = name ? read(name) : { ...files, certificate: files.serverCertificate };
+  const { certificate, privateKey } = credential ?? {};
+  const caCertificates = (tls.caCertCredentialName ? read(tls.caCertCredentialName) : credential)?.caCertificates;
   if (certificate && privateKey) {
     if (mode === 'SIMPLE') return { source, mode, certificate, privateKey };
     if (caCertificates)

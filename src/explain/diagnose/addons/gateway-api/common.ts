@@ -2,9 +2,16 @@
 
 import { type GatewayClass, group, type Reference, type ReferenceGrant } from '../../../../addons/gateway-api/api.ts';
 import { isPermitted } from '../../../../addons/gateway-api/model/references.ts';
-import { className, componentName, controllerName, systemNamespace } from '../../../../addons/gateway-api/names.ts';
+import {
+  className,
+  componentName,
+  controllerName,
+  istioClass,
+  systemNamespace,
+} from '../../../../addons/gateway-api/names.ts';
 import type { Condition, Deployment } from '../../../../api/generated/types.ts';
 import { findCondition } from '../../../../client/conditions.ts';
+import { istioNamespace } from '../../../../client/istio/names.ts';
 import { type ClusterReader, find, type KubeObject } from '../../../cluster-reader.ts';
 import { code, type Explanation, shellQuote } from '../../../explanation.ts';
 import { stuck, unavailable } from '../common.ts';
@@ -20,34 +27,53 @@ export const isCurrent = (object: KubeObject, conditions: readonly Condition[] |
 const pipeToKubectl = (verb: string, manifest: object) =>
   `echo ${shellQuote(JSON.stringify(manifest))} | kubectl ${verb} -f -`;
 
-async function controllerProblem(reader: ClusterReader): Promise<Explanation | undefined> {
-  const deployment = await find<Deployment>(reader, {
-    kind: 'Deployment',
-    namespace: systemNamespace,
-    name: componentName,
-  });
+const builtIn = {
+  addon: 'gateway-api',
+  role: 'The gateway controller',
+  namespace: systemNamespace,
+  name: componentName,
+};
+export const istiod = {
+  addon: 'istio',
+  role: 'The mesh’s controller, istiod,',
+  namespace: istioNamespace,
+  name: 'istiod',
+};
+
+export async function controllerOf(reader: ClusterReader, name: string): Promise<typeof builtIn> {
+  const found = await find<GatewayClass>(reader, { kind: qualified('GatewayClass'), name });
+  const isIstio = found ? found.spec.controllerName === istioClass.controllerName : name === istioClass.name;
+  return isIstio ? istiod : builtIn;
+}
+
+export async function controllerProblem(
+  reader: ClusterReader,
+  { addon, role, namespace, name } = builtIn,
+): Promise<Explanation | undefined> {
+  const deployment = await find<Deployment>(reader, { kind: 'Deployment', namespace, name });
   if (!deployment)
     return stuck(
-      'The gateway controller is not installed. CRDs alone only store objects.',
+      `${role} is not installed. CRDs alone only store objects.`,
       'Enable the add-on.',
-      'addons enable gateway-api',
+      `addons enable ${addon}`,
     );
-  const why = await unavailable(reader, deployment, 'The gateway controller');
+  const why = await unavailable(reader, deployment, role);
   const effect = 'Running proxies keep their last configuration, but no status, route or endpoint is updated.';
   return why && { ...why, facts: [effect, ...(why.facts ?? [])] };
 }
 
-export const notReconciled: Explanation = {
+export const notReconciled = ({ namespace, name }: typeof builtIn): Explanation => ({
   state: 'waiting',
   sentence: 'Its controller has not processed the latest change yet.',
   fix: {
     text: 'If that persists, read the controller’s log.',
-    command: `kubectl logs -n ${systemNamespace} deploy/${componentName}`,
+    command: `kubectl logs -n ${namespace} deploy/${name}`,
   },
-};
+});
 
 /** Why nothing reconciles the Gateways of a class, if that is so. */
 export async function classProblem(reader: ClusterReader, name: string): Promise<Explanation | undefined> {
+  if ((await controllerOf(reader, name)) === istiod) return controllerProblem(reader, istiod);
   const found = await find<GatewayClass>(reader, { kind: qualified('GatewayClass'), name });
   const isOurs = found?.spec.controllerName === controllerName;
   if (found && !isOurs && findCondition(found.status?.conditions, 'Accepted')?.status === 'True') return undefined;

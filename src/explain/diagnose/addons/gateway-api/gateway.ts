@@ -6,7 +6,7 @@ import type { Condition, Deployment } from '../../../../api/generated/types.ts';
 import { argsOf, type ClusterReader, find, ownedBy } from '../../../cluster-reader.ts';
 import { code, type Explanation, formatList, pluralize, sentence, shellQuote } from '../../../explanation.ts';
 import { stuck, unavailable } from '../common.ts';
-import { classProblem, failed, isCurrent, missingGrant, notReconciled, qualified } from './common.ts';
+import { classProblem, controllerOf, failed, isCurrent, missingGrant, notReconciled, qualified } from './common.ts';
 
 const adviceByReason: Readonly<Record<string, string>> = {
   ProtocolConflict: 'Give each protocol its own port.',
@@ -14,7 +14,8 @@ const adviceByReason: Readonly<Record<string, string>> = {
   PortUnavailable: 'Use another port.',
   InvalidRouteKinds: 'List only HTTPRoute in allowedRoutes.kinds, or remove the field.',
   InvalidCertificateRef: 'Refer to a TLS Secret that contains a PEM certificate and its private key.',
-  InvalidParameters: 'Remove parametersRef.',
+  InvalidParameters: 'Correct or remove parametersRef.',
+  InvalidCACertificateRef: 'Store the certificate of the clients’ CA under the key ca.crt.',
   UnsupportedAddress: 'Remove spec.addresses to have an address assigned.',
   AddressNotUsable: 'Remove spec.addresses to have an address assigned.',
 };
@@ -56,7 +57,7 @@ export async function gatewayProblem(
   listeners = gateway.spec.listeners,
 ): Promise<Explanation | undefined> {
   const conditions = gateway.status?.conditions;
-  if (!isCurrent(gateway, conditions)) return notReconciled;
+  if (!isCurrent(gateway, conditions)) return notReconciled(await controllerOf(reader, gateway.spec.gatewayClassName));
   const rejected = failed(conditions, 'Accepted');
   if (rejected && rejected.reason !== 'ListenersNotValid')
     return fromCondition('It is not accepted', rejected, describeCommand(gateway));
@@ -91,7 +92,7 @@ export async function explainClass(reader: ClusterReader, gatewayClass: GatewayC
   const { metadata, spec, status } = gatewayClass;
   const why = await classProblem(reader, metadata.name);
   if (why) return why;
-  if (!isCurrent(gatewayClass, status?.conditions)) return notReconciled;
+  if (!isCurrent(gatewayClass, status?.conditions)) return notReconciled(await controllerOf(reader, metadata.name));
   const rejected = failed(status?.conditions, 'Accepted');
   if (rejected) return fromCondition('It is not accepted', rejected, `kubectl describe gatewayclass ${metadata.name}`);
   const users = (await reader.list<Gateway>(qualified('Gateway'))).filter(

@@ -5,13 +5,14 @@ import {
   allowsHttpRoutes,
   attach,
   isGatewayRef,
+  isServiceRef,
   parentGateway,
   selectedListeners,
 } from '../../../../addons/gateway-api/model/attachment.ts';
 import { groupKind, namespaceOf } from '../../../../addons/gateway-api/model/references.ts';
 import { backendRefsOf } from '../../../../addons/gateway-api/model/rules.ts';
 import { isProblem } from '../../../../addons/gateway-api/model/snapshot.ts';
-import type { Deployment, Namespace } from '../../../../api/generated/types.ts';
+import type { Condition, Deployment, Namespace } from '../../../../api/generated/types.ts';
 import { findCondition } from '../../../../client/conditions.ts';
 import { semanticEqual } from '../../../../client/equality.ts';
 import { argsOf, type ClusterReader, find, ownedBy, podsOf } from '../../../cluster-reader.ts';
@@ -27,7 +28,17 @@ import {
 } from '../../../explanation.ts';
 import { explainBackend } from '../../network/service.ts';
 import { causedBy, stuck } from '../common.ts';
-import { classProblem, failed, isCurrent, missingGrant, notReconciled, qualified } from './common.ts';
+import {
+  classProblem,
+  controllerOf,
+  controllerProblem,
+  failed,
+  isCurrent,
+  istiod,
+  missingGrant,
+  notReconciled,
+  qualified,
+} from './common.ts';
 import { gatewayProblem } from './gateway.ts';
 
 const patch = (target: string, path: string, value: string) =>
@@ -93,12 +104,14 @@ function attachmentFix(reason: string, gateway: Gateway, route: HTTPRoute, paren
 async function backendProblem(
   reader: ClusterReader,
   route: HTTPRoute,
-  gateway: Gateway,
+  gateway?: Gateway,
 ): Promise<Explanation | undefined> {
   const references = backendRefsOf(route).filter((each) => groupKind(each) === 'Service');
-  const denied = await missingGrant(reader, route, references);
+  const denied = gateway && (await missingGrant(reader, route, references));
   if (denied) return denied;
-  const [deployment] = ownedBy(await reader.list<Deployment>('Deployment', gateway.metadata.namespace), gateway);
+  const [deployment] = gateway
+    ? ownedBy(await reader.list<Deployment>('Deployment', gateway.metadata.namespace), gateway)
+    : [];
   const [proxy] = deployment ? await podsOf(reader, deployment) : [];
   for (const reference of references) {
     const { name, port } = reference;
@@ -122,18 +135,51 @@ async function backendProblem(
   return undefined;
 }
 
+function ruleProblem(conditions: Condition[] | undefined): Explanation | undefined {
+  const fault = failed(conditions, 'ResolvedRefs') ?? findCondition(conditions, 'PartiallyInvalid');
+  return fault && stuck(sentence(fault.message), 'Correct the rule. The other rules are not affected.');
+}
+
+async function serviceParentProblem(
+  reader: ClusterReader,
+  route: HTTPRoute,
+  parent: ParentReference,
+  conditions: Condition[] | undefined,
+): Promise<Explanation | undefined> {
+  const subject = `Service ${code(parent.name)}`;
+  const down = await controllerProblem(reader, istiod);
+  if (down) return { ...down, sentence: `Its parent is the ${subject}, which needs a service mesh. ${down.sentence}` };
+  if (!isCurrent(route, conditions)) return notReconciled(istiod);
+  const rejected = failed(conditions, 'Accepted');
+  if (!rejected) return (await backendProblem(reader, route)) ?? ruleProblem(conditions);
+  const fact = `It is not attached to the ${subject} (${rejected.reason}). ${sentence(rejected.message)}`;
+  if (rejected.reason !== 'NoMatchingParent') return stuck(fact, 'Correct the rule.');
+  return stuck(
+    fact,
+    'Name an existing Service and port in parentRefs.',
+    `kubectl get services -n ${namespaceOf(parent, route)}`,
+  );
+}
+
 async function parentProblem(
   reader: ClusterReader,
   route: HTTPRoute,
   parent: ParentReference,
 ): Promise<Explanation | undefined> {
   const conditions = route.status?.parents.find(({ parentRef }) => semanticEqual(parentRef, parent))?.conditions;
+  if (isServiceRef(parent)) return serviceParentProblem(reader, route, parent, conditions);
+  if (groupKind(parent) === qualified('Service'))
+    return stuck(
+      `Its parent ${code(parent.name)} has the kind Service, but the default group, ${parent.group}.`,
+      'Set the group to "", the core API group.',
+      patch(`httproute ${argsOf(route)}`, `/spec/parentRefs/${route.spec.parentRefs?.indexOf(parent)}/group`, ''),
+    );
   if (!isGatewayRef(parent))
     return findCondition(conditions, 'Accepted')?.status === 'True'
       ? undefined
       : stuck(
           `No controller has attached it to its parent, the ${groupKind(parent)} ${code(parent.name)}.`,
-          'Name a Gateway in parentRefs. A Service as parent needs a service mesh.',
+          'Name a Gateway of Gateway API in parentRefs or, in a service mesh, a Service.',
         );
   const gateways = await reader.list<Gateway>(qualified('Gateway'));
   const gateway = parentGateway(gateways, route, parent);
@@ -141,7 +187,7 @@ async function parentProblem(
   const subject = `Gateway ${code(parent.name)}`;
   const unmanaged = await classProblem(reader, gateway.spec.gatewayClassName);
   if (unmanaged) return causedBy(`Nothing reconciles its ${subject}.`, gateway, unmanaged);
-  if (!isCurrent(route, conditions)) return notReconciled;
+  if (!isCurrent(route, conditions)) return notReconciled(await controllerOf(reader, gateway.spec.gatewayClassName));
   const rejected = failed(conditions, 'Accepted');
   if (rejected)
     return {
@@ -149,10 +195,8 @@ async function parentProblem(
       sentence: `It is not attached to the ${subject} (${rejected.reason}). ${sentence(rejected.message)}`,
       fix: attachmentFix(rejected.reason, gateway, route, parent),
     };
-  const backend = await backendProblem(reader, route, gateway);
-  if (backend) return backend;
-  const fault = failed(conditions, 'ResolvedRefs') ?? findCondition(conditions, 'PartiallyInvalid');
-  if (fault) return stuck(sentence(fault.message), 'Correct the rule. The other rules are not affected.');
+  const fault = (await backendProblem(reader, route, gateway)) ?? ruleProblem(conditions);
+  if (fault) return fault;
   const listeners = attach(await reader.list<Namespace>('Namespace'), gateway, route, parent);
   const why = await gatewayProblem(reader, gateway, isProblem(listeners) ? [] : listeners);
   return why && causedBy(`It is attached to the ${subject}.`, gateway, why);

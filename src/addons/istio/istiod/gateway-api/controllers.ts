@@ -1,0 +1,115 @@
+// Deploys Gateways of the class "istio" and writes statuses, with the controllers of the gateway-api add-on.
+
+import { addonLabel } from '../../../../api/addon-state.ts';
+import { formatTime } from '../../../../api/time.ts';
+import {
+  configMaps,
+  isAlreadyExists,
+  keyOf,
+  namespaces,
+  type Resource,
+  referenceTo,
+  secrets,
+} from '../../../../client/index.ts';
+import type { MeshConfig } from '../../../../client/istio/index.ts';
+import { keyPairError } from '../../../../lib/tls/index.ts';
+import { type Gateway, gatewayClasses, gateways, httpRoutes, referenceGrants } from '../../../gateway-api/api.ts';
+import { watchSnapshot } from '../../../gateway-api/controller/cache.ts';
+import { addGatewayController } from '../../../gateway-api/controller/gateway-controller.ts';
+import { addRouteController } from '../../../gateway-api/controller/route-controller.ts';
+import { isProblem, type ProxySnapshot } from '../../../gateway-api/model/snapshot.ts';
+import { classConditions, gatewayDecisions } from '../../../gateway-api/model/status.ts';
+import { istioClass } from '../../../gateway-api/names.ts';
+import { manifest } from '../../../shared/manifests.ts';
+import { ensureStatus } from '../../../shared/owned.ts';
+import type { AddonContext } from '../../../shared/run-controllers.ts';
+import { clientCa } from '../../model/gateway/client-ca.ts';
+import { addressProblem, manualService } from '../../model/gateway/gateway-api.ts';
+import { serviceDecisions } from '../../model/gateway/http-routes.ts';
+import { reservedPorts } from '../../model/gateway/servers.ts';
+import { managedBy, proxyObjects, readParameters } from './proxy-objects.ts';
+
+function addClassController({ env, client, informers, controller }: AddonContext): void {
+  const { name, controllerName } = istioClass;
+  const [classInformer, gatewayInformer] = [informers.of(gatewayClasses), informers.of(gateways)];
+  let hasExisted = false;
+  controller('gatewayclass-controller', async (key, context) => {
+    const found = classInformer.lister.getByKey(key);
+    if (found?.spec.controllerName === controllerName)
+      await ensureStatus(client, context, gatewayClasses, found, {
+        conditions: classConditions(found, formatTime(env.clock.now())),
+      });
+    if (key !== name) return;
+    // Recreating an unused class would keep the gateway-api add-on from being removed.
+    if (!found && (!hasExisted || gatewayInformer.lister.list().some(({ spec }) => spec.gatewayClassName === name))) {
+      const desired = {
+        metadata: { name, labels: { [addonLabel]: 'istio' } },
+        spec: { controllerName, description: 'The default Istio GatewayClass' },
+      };
+      await context.plan({
+        subject: referenceTo(manifest(gatewayClasses, desired)),
+        will: `create GatewayClass ${name}`,
+      });
+      await client.create(gatewayClasses, desired, context).catch((error) => {
+        if (!isAlreadyExists(error)) throw error;
+      });
+    }
+    hasExisted = true;
+  })
+    .watch(classInformer)
+    .watch(gatewayInformer, ({ spec }) => [spec.gatewayClassName])
+    .queue.add(name);
+}
+
+/** `inputs` are the informers that the proxies' configuration depends on, beyond those of Istio's own API. */
+export function addGatewayApiControllers(context: AddonContext, mesh: () => MeshConfig) {
+  const { informers, recorder } = context;
+  const takeSnapshot = watchSnapshot(informers, istioClass.controllerName);
+  const { lister } = informers.of(configMaps);
+  const parametersOf = (gateway: Gateway) => readParameters(lister.list(), gateway);
+
+  function snapshot(): ProxySnapshot {
+    const objects = takeSnapshot();
+    return {
+      ...objects,
+      reservedPorts,
+      keyPairError,
+      clientCa: (gateway, listener) => clientCa(objects, lister.list(), gateway, listener),
+      infrastructureProblem: (gateway) => addressProblem(gateway) ?? [parametersOf(gateway)].find(isProblem),
+    };
+  }
+
+  const configurable = () =>
+    informers
+      .of(gateways)
+      .lister.list()
+      .filter(({ spec }) => spec.infrastructure?.parametersRef || spec.listeners.some(({ tls }) => tls))
+      .map(keyOf);
+  addClassController(context);
+  addGatewayController(context, {
+    managedBy,
+    manualService,
+    snapshotFor: snapshot,
+    proxyObjects(gateway, listeners) {
+      const parameters = parametersOf(gateway);
+      if (isProblem(parameters)) return proxyObjects(gateway, listeners, mesh(), {});
+      for (const key of parameters.ignored)
+        recorder.event(
+          gateway,
+          'Warning',
+          'IgnoredParameter',
+          `The parameter ${key} has no effect: create that object yourself`,
+        );
+      return proxyObjects(gateway, listeners, mesh(), parameters.patches);
+    },
+  })
+    .watch(informers.of(configMaps), configurable)
+    .watch(informers.of(secrets), configurable);
+  addRouteController(context, takeSnapshot, (objects, route) => [
+    ...gatewayDecisions(objects, route),
+    ...serviceDecisions(objects, route),
+  ]);
+
+  const inputs: Resource[] = [gatewayClasses, gateways, httpRoutes, referenceGrants, namespaces, configMaps];
+  return { snapshot, inputs: inputs.map((resource) => informers.of(resource)) };
+}
