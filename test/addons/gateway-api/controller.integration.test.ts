@@ -196,7 +196,8 @@ describe('diagnoses', () => {
 
   it.each<[string, Manifest, ...Manifest[]]>([
     ['has no parentRefs', route('app', [to('red')], { parentRefs: [] })],
-    ['No controller has attached it', app({ group: '', kind: 'Service', name: 'red' })],
+    ['No controller has attached it', app({ group: 'other.test', kind: 'Mesh', name: 'red' })],
+    ['needs a service mesh', app({ group: '', kind: 'Service', name: 'red' })],
     ['no listener named web', app({ name: 'edge', sectionName: 'web' })],
     ['no listener on port 81', app({ name: 'edge', port: 81 })],
     [

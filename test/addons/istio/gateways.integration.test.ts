@@ -20,6 +20,7 @@ import {
   to,
 } from '../gateway-api/fixtures.ts';
 import { type AddonCluster, startAddonCluster } from '../support/index.ts';
+import { why } from '../knative-serving/diagnoses-support.ts';
 import { curlClient, deploy } from './support.ts';
 
 vi.setConfig({ testTimeout: 300_000, hookTimeout: 600_000 });
@@ -52,8 +53,9 @@ const prints = (line: string, expected: string | RegExp) =>
   c.eventually(async () => {
     const { stdout, stderr, hints } = await c.sh(line);
     expect([stdout, stderr, ...hints].join('')).toMatch(expected);
-  }, 20_000);
+  }, 10_000);
 const reaches = (line: string, pod: string) => prints(line, new RegExp(`"pod": ?"${pod}"`));
+const explains = (target: string, expected: string | RegExp) => c.eventually(async () => expect((await why(c, target))?.sentence).toMatch(expected), 10_000);
 const curlShop = 'curl -sS --cacert shop.crt https://shop.test';
 
 async function expectMutualTls() {
@@ -160,7 +162,7 @@ describe('Gateway API', () => {
     await expectGateway(c, 'edge', { Programmed: 'True', http: { attachedRoutes: 1 } });
     await expectRoute(c, 'web', accepted);
     await prints('curl -si shop.test', /istio-envoy.*sa\/edge-istio/s);
-    await prints('why gtw/edge', 'It serves 1 listener');
+    await explains('gtw/edge', 'It serves 1 listener');
   });
 
   it('resolves the names of both Gateway kinds', async () => {
@@ -227,7 +229,7 @@ describe('Gateway API', () => {
     await expectRoute(c, 'team/consumer', accepted);
     await reaches(curlA('default'), 'b');
     await reaches(curlA('team'), 'a');
-    await prints('why httproute/consumer -n team', 'It is attached to the Service');
+    await explains('httproute/consumer -n team', 'It is attached to the Service');
     await c.ok('kubectl delete httproute -n team consumer');
     await reaches(curlA('team'), 'b');
   });
@@ -237,8 +239,8 @@ describe('Gateway API', () => {
       route('port', [to('b')], onService({ port: 81 })),
       route('group', [to('b')], onService({ group: undefined })),
     ]);
-    await prints('why httproute/port', 'has no port 81');
-    await prints('why httproute/group', 'the core API group');
+    await explains('httproute/port', 'has no port 81');
+    await explains('httproute/group', 'the core API group');
   });
 
   it('stops when the CRDs are removed, and starts again', async () => {
@@ -249,6 +251,6 @@ describe('Gateway API', () => {
     await reaches(curlA('default'), 'b');
     await prints('kubectl get gatewayclass istio', 'True');
     await c.ok('kubectl scale -n istio-system deploy/istiod --replicas=0');
-    await prints('why httproute/producer', /istiod, is scaled to zero/);
+    await explains('httproute/producer', /istiod, is scaled to zero/);
   });
 });
