@@ -50,7 +50,11 @@ function groups({ catalog, remoteApis }: Sources): GroupVersions[] {
     for (const each of resources) list.push(each);
     entry.versions.set(version, list);
   };
-  for (const { resource } of catalog.all()) add(resource.group, resource.version, [resource]);
+  // The groups of CRDs have equal priority and are sorted by name, which decides what an ambiguous name means to kubectl.
+  const rank = ({ custom, group }: ResourceInfo) => (custom ? group : '');
+  const local = [...catalog.all()].map(({ resource }) => resource);
+  for (const resource of local.sort((a, b) => Number(rank(a) > rank(b)) - Number(rank(a) < rank(b))))
+    add(resource.group, resource.version, [resource]);
   for (const { group, version, resources } of remoteApis)
     add(
       group,
