@@ -86,6 +86,10 @@ const podTrace = (trace: Trace, pod: string): Trace => ({
 });
 
 function handleOf({ queue }: Controller, until?: AbortSignal): ControllerHandle {
+  const removers: (() => void)[] = [];
+  until?.addEventListener('abort', () => {
+    for (const remove of removers) remove();
+  });
   const handle: ControllerHandle = {
     queue,
     watch(informer, keys = (object) => [keyOf(object)]) {
@@ -97,7 +101,7 @@ function handleOf({ queue }: Controller, until?: AbortSignal): ControllerHandle 
         onUpdate: (old, object) => enqueue([...keys(old), ...keys(object)], object),
         onDelete: (object) => enqueue(keys(object), object),
       });
-      until?.addEventListener('abort', remove);
+      if (until) removers.push(remove);
       return handle;
     },
   };

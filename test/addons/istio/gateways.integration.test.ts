@@ -19,8 +19,8 @@ import {
   tlsSecret,
   to,
 } from '../gateway-api/fixtures.ts';
-import { type AddonCluster, startAddonCluster } from '../support/index.ts';
 import { why } from '../knative-serving/diagnoses-support.ts';
+import { type AddonCluster, startAddonCluster } from '../support/index.ts';
 import { curlClient, deploy } from './support.ts';
 
 vi.setConfig({ testTimeout: 300_000, hookTimeout: 600_000 });
@@ -55,7 +55,8 @@ const prints = (line: string, expected: string | RegExp) =>
     expect([stdout, stderr, ...hints].join('')).toMatch(expected);
   }, 10_000);
 const reaches = (line: string, pod: string) => prints(line, new RegExp(`"pod": ?"${pod}"`));
-const explains = (target: string, expected: string | RegExp) => c.eventually(async () => expect((await why(c, target))?.sentence).toMatch(expected), 10_000);
+const explains = (target: string, expected: string | RegExp) =>
+  c.eventually(async () => expect((await why(c, target))?.sentence).toMatch(expected), 10_000);
 const curlShop = 'curl -sS --cacert shop.crt https://shop.test';
 
 async function expectMutualTls() {
@@ -107,6 +108,7 @@ describe("Istio's Gateway", () => {
 
   it("selects certificates by SNI, from Secrets in the proxy's namespace", async () => {
     await c.apply([
+      bound('other', 'blog.test', { http: [toHost('b')] }),
       tlsSecret('shop', shop),
       secret('istio-system/blog', { cert: blog.cert, key: blog.key }),
       servers(
@@ -147,7 +149,7 @@ describe("Istio's Gateway", () => {
     await reaches(`curl -s -HHost:shop.test ${ingress}`, 'b');
     await reaches(curlShop, 'a');
     await prints('kubectl describe gw public', 'spec.servers[1] is ignored');
-    await c.ok('kubectl delete vs --all -A');
+    expect(await c.ok('kubectl delete vs --all -A')).toContain('virtualservice');
   });
 });
 
@@ -240,7 +242,7 @@ describe('Gateway API', () => {
       route('group', [to('b')], onService({ group: undefined })),
     ]);
     await explains('httproute/port', 'has no port 81');
-    await explains('httproute/group', 'the core API group');
+    await explains('httproute/group', 'but the default group');
   });
 
   it('stops when the CRDs are removed, and starts again', async () => {

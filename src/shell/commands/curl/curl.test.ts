@@ -112,3 +112,7 @@ test('through kubectl proxy, curl acts as the user who started the proxy', async
   await proxy;
   expect(seen.out).toMatch(/403$/);
 });
+
+test('curl --version names the TLS library', async () => {
+  expect(await (await blog()).run('curl --version | grep -c mbedTLS')).toBe('1\n');
+});

@@ -118,6 +118,10 @@ export const curl: ShellCommand = async (args, run) => {
   try {
     const request = await readOptions(args, run);
     quiet = request.silent && !request.showErrors;
+    if (!request.url && args.some((arg) => arg === '--version' || arg === '-V')) {
+      run.io.stdout('curl 8.14.1 (compatible; Drydock) mbedTLS\nProtocols: http https\n');
+      return 0;
+    }
     if (!request.url) {
       err(run, "curl: (2) no URL specified\ncurl: try 'curl --help' or 'curl --manual' for more information\n");
       return 2;
