@@ -119,7 +119,7 @@ export const curl: ShellCommand = async (args, run) => {
     const request = await readOptions(args, run);
     quiet = request.silent && !request.showErrors;
     if (!request.url && args.some((arg) => arg === '--version' || arg === '-V')) {
-      run.io.stdout('curl 8.14.1 (compatible; Drydock) mbedTLS\nProtocols: http https\n');
+      out(run, 'curl 8.14.1 (compatible; Drydock) mbedTLS\nProtocols: http https\n');
       return 0;
     }
     if (!request.url) {
