@@ -94,10 +94,10 @@ export async function explain(
 ): Promise<Explanation | undefined> {
   const found = await find(reader, key);
   if (!found) return undefined;
-  const { kind, group } = splitKind(key.kind);
+  const { kind } = splitKind(key.kind);
   const object = { ...found, kind };
   const own = explainDeletion(object) ?? (await explainKind(reader, key.kind, object));
-  const why = own && warnings && !group ? await withWarnings(reader, object, own) : own;
+  const why = own && warnings ? await withWarnings(reader, key.kind, object, own) : own;
   if (!why || why.state === 'ok' || !reader.unread?.size) return why;
   const blind = `Objects of kind ${formatList([...reader.unread].sort())} could not be read, so this diagnosis may be incomplete.`;
   return { ...why, facts: [...(why.facts ?? []), blind] };

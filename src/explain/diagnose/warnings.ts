@@ -1,17 +1,19 @@
 // Adds to an object's diagnosis what its status does not show.
 
 import type { Ingress } from '../../api/generated/types.ts';
+import { splitKind } from '../../api/qualified-kind.ts';
 import { type ClusterReader, type KubeObject, newest, podsOf } from '../cluster-reader.ts';
 import type { Explanation, Finding } from '../explanation.ts';
+import { addonDiagnoses } from './addons/registry.ts';
 import { failedRequest } from './network/ingress-requests.ts';
 import { runtimeWarning, specWarnings } from './pods/pod-warnings.ts';
 import { unitMistakes } from './units.ts';
 
-export async function withWarnings(
+async function builtInWarnings(
   reader: ClusterReader,
   object: KubeObject & { spec?: unknown },
   why: Explanation,
-): Promise<Explanation> {
+): Promise<Finding[]> {
   const pod = newest(await podsOf(reader, object));
   const found: Finding[] = pod ? await specWarnings(reader, pod) : unitMistakes(object.spec);
   if (why.state === 'ok' || (object.kind === 'Job' && why.state === 'waiting')) {
@@ -21,6 +23,19 @@ export async function withWarnings(
         : pod && (await runtimeWarning(reader, pod));
     if (observed) found.unshift(pod && pod !== object ? { ...observed, field: pod.metadata.name } : observed);
   }
+  return found;
+}
+
+/** @param kind the object's qualified kind */
+export async function withWarnings(
+  reader: ClusterReader,
+  kind: string,
+  object: KubeObject,
+  why: Explanation,
+): Promise<Explanation> {
+  const found = splitKind(kind).group ? [] : await builtInWarnings(reader, object, why);
+  for (const addon of await addonDiagnoses(reader, kind))
+    found.push(...((await addon.warnings?.(reader, object)) ?? []));
   const [first, ...rest] = found
     .filter(
       ({ text }, i) =>

@@ -23,6 +23,10 @@ function missingKind({ kinds = {} }: Addon, args: readonly string[], error: stri
 /** @param error what kubectl printed, or '' if it succeeded */
 export async function addonHints(fetch: KubectlIo['fetch'], args: readonly string[], error: string): Promise<string[]> {
   const installs = args.some((arg) => ['apply', 'create', 'kustomize'].includes(arg));
+  if (installs && args.some((arg) => /\bsamples\/addons\b/.test(arg)))
+    return [
+      "Istio's telemetry add-ons (Kiali, Prometheus, Grafana, Jaeger) do not run here, so skip this step. For the built-in service graph and traces, run: istioctl dashboard kiali",
+    ];
   const urls = installs
     ? args.filter((arg) => /https?:\/\/|github\.com\//.test(arg) && !/\/examples\/(?!.*deploy-)/.test(arg))
     : [];

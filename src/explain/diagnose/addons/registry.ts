@@ -3,7 +3,7 @@
 import { addonSpecOf } from '../../../api/addon-state.ts';
 import { splitKind } from '../../../api/qualified-kind.ts';
 import type { ClusterReader, KubeObject } from '../../cluster-reader.ts';
-import type { Explanation } from '../../explanation.ts';
+import type { Explanation, Finding } from '../../explanation.ts';
 
 type Explain = (
   reader: ClusterReader,
@@ -16,6 +16,8 @@ export interface AddonDiagnoses {
    * precedence over the general diagnosis, and returns undefined for objects that do not concern the add-on.
    */
   byKind: Readonly<Record<string, Explain>>;
+  /** Problems of an object of any kind that its diagnosis does not show. Not called for the banner. */
+  warnings?(reader: ClusterReader, object: KubeObject): Promise<Finding[]>;
   /** Objects that may be stuck, for the banner. Called every few seconds. */
   candidates?(reader: ClusterReader): Promise<readonly KubeObject[]>;
 }
@@ -26,6 +28,8 @@ const registry: Readonly<Record<string, { groups: readonly string[]; load(): Pro
     groups: ['serving.knative.dev'],
     load: async () => (await import('./knative-serving/index.ts')).diagnoses,
   },
+  // No groups: the analyzers know this mesh's limits, which do not hold for Istio on a real cluster.
+  istio: { groups: [], load: async () => (await import('./istio/index.ts')).diagnoses },
   'gateway-api': {
     groups: ['gateway.networking.k8s.io'],
     load: async () => (await import('./gateway-api/index.ts')).diagnoses,

@@ -2,8 +2,8 @@
 // runs it on every line.
 
 export interface ClientError {
-  /** What failed: a DNS lookup, one nslookup attempt, a connection (refused or timed out), or a ping. */
-  of: 'name' | 'nxdomain' | 'refusal' | 'silence' | 'ping';
+  /** What failed: a DNS lookup, one nslookup attempt, a connection (refused, reset or timed out), or a ping. */
+  of: 'name' | 'nxdomain' | 'refusal' | 'reset' | 'silence' | 'ping';
   /** Where the line says so. */
   host?: string | undefined;
   port?: number | undefined;
@@ -28,6 +28,7 @@ const patterns: readonly (readonly [ClientError['of'], RegExp])[] = [
   ['silence', /^nc: \S+ \((?<host>[\d.]+):(?<port>\d+)\): Connection timed out/],
   ['silence', /^nc: connect to (?<host>[\w.-]+) (?:\S+ )?port (?<port>\d+) \(tcp\) timed out/],
   ['silence', /^(?:wget: download timed out|curl: \(28\) Connection timed out)/],
+  ['reset', /^(?:curl: \(56\) Recv failure|wget: error getting response)/],
   ['ping', /^\d+ packets transmitted, 0 (?:packets )?received/],
 ];
 

@@ -2,6 +2,7 @@
 
 import type { Node, Pod, Service } from '../../../api/generated/types.ts';
 import { parseIp } from '../../../api/ip.ts';
+import { proxyTypeOf } from '../../../client/istio/workloads.ts';
 import { argsOf, type ClusterReader, hasNoEgress } from '../../cluster-reader.ts';
 import {
   code,
@@ -13,7 +14,8 @@ import {
   namespaceFlag,
 } from '../../explanation.ts';
 import { serviceNamed } from './dns.ts';
-import { checkPort, isLoopback, listSocketsCommand } from './listeners.ts';
+import { checkPort, isLoopback, isMeshPort, listSocketsCommand } from './listeners.ts';
+import { meshToPod, meshToService } from './mesh.ts';
 import { blockedByPolicy, blockedFromService } from './policy-check.ts';
 import { checkService } from './service-endpoints.ts';
 import { withPort } from './service-ports.ts';
@@ -28,6 +30,8 @@ export interface Destination {
 
 const toFinding = (why: Explanation | undefined, prefix = ''): Finding | undefined =>
   why && { text: prefix + why.sentence, fix: why.fix ?? { text: 'Try again.' } };
+
+const ifStuck = (why: Explanation | undefined) => (why?.state === 'stuck' ? why : undefined);
 
 export async function serviceAt(reader: ClusterReader, caller: Pod, address: string): Promise<Service | undefined> {
   if (!parseIp(address)) return serviceNamed(reader, address, caller.metadata.namespace);
@@ -72,7 +76,7 @@ export async function dialFault(
   }
   // Node addresses and each node's bridge are part of the cluster too.
   if (!(await hasNoEgress(reader, caller)) || /^172\.18\.|^10\.244\.\d+\.1$|:/.test(address)) return undefined;
-  if (address.startsWith('10.') && watchesEndpoints(caller)) return undefined;
+  if (address.startsWith('10.') && (watchesEndpoints(caller) || proxyTypeOf(caller))) return undefined;
   return address.startsWith('10.')
     ? finding(
         `No pod or Service has the IP address ${address}.`,
@@ -120,7 +124,7 @@ async function loopbackFault(
       `${own} Its main containers start only after its init containers have finished.`,
       'Run the server as a sidecar or behind a Service.',
     );
-  const ports = [...new Set(sockets?.map((each) => String(each.port)))];
+  const ports = [...new Set(sockets?.flatMap((each) => (isMeshPort(caller, each.port) ? [] : String(each.port))))];
   const observed = sockets
     ? ` The pod listens on ${ports.length > 0 ? `TCP ${formatList(ports)}` : 'no TCP port'}.`
     : '';
@@ -143,7 +147,11 @@ async function podFault(
   const blocked = await blockedByPolicy(reader, caller, pod, port ? [{ port, protocol }] : []);
   if (blocked || !port) return toFinding(blocked);
   const closed = await checkPort(reader, pod, port, protocol);
-  if (typeof closed === 'string') return undefined;
+  // A proxy dials pod IP addresses for Services too, so the address does not show whether it used mutual TLS.
+  if (typeof closed === 'string')
+    return proxyTypeOf(caller)
+      ? undefined
+      : toFinding(ifStuck(await meshToPod(reader, caller, pod, [{ port, protocol }])));
   return finding(
     `The pod ${pod.metadata.name} ${closed.text}.`,
     closed.advice ?? "Use the program's own port: a pod IP address or a headless Service does not translate ports.",
@@ -174,8 +182,10 @@ async function serviceFault(
       `kubectl get service ${argsOf(service)}`,
     );
   }
-  const why = await checkService(reader, withPort(service, used));
-  return why.state === 'ok'
-    ? toFinding(await blockedFromService(reader, caller, withPort(service, used), pods))
-    : toFinding(why, `Service ${name}: `);
+  const called = withPort(service, used);
+  const why = await checkService(reader, called);
+  if (why.state !== 'ok') return toFinding(why, `Service ${name}: `);
+  return toFinding(
+    (await blockedFromService(reader, caller, called, pods)) ?? ifStuck(await meshToService(reader, caller, called)),
+  );
 }

@@ -1,6 +1,8 @@
 // Compares a port that something connects to with the sockets that a pod really listens on.
 
 import type { Pod } from '../../../api/generated/types.ts';
+import { proxyPorts } from '../../../client/istio/names.ts';
+import { proxyTypeOf } from '../../../client/istio/workloads.ts';
 import type { SocketAddress } from '../../../cri/inspection.ts';
 import { argsOf, type ClusterReader } from '../../cluster-reader.ts';
 import { formatList } from '../../explanation.ts';
@@ -12,6 +14,15 @@ export const isLoopback = (host: string): boolean => /^(?:127\.[\d.]+|\[?::1\]?|
 
 export const portsOf = (pod: Pod) =>
   [...pod.spec.containers, ...(pod.spec.initContainers ?? [])].flatMap(({ ports }) => ports ?? []);
+
+export const isMeshPort = (pod: Pod, port: number): boolean =>
+  proxyTypeOf(pod) !== undefined && Object.values<number>(proxyPorts).includes(port);
+
+/** The containerPorts, without those of a mesh proxy. */
+export const declaredPorts = (pod: Pod): number[] =>
+  portsOf(pod)
+    .map(({ containerPort }) => containerPort)
+    .filter((port) => !isMeshPort(pod, port));
 
 /** Lists a pod's sockets on any cluster, whatever its image contains. */
 export const listSocketsCommand = (pod: Pod): string =>
@@ -42,7 +53,7 @@ export async function checkPort(
   orAtStop = false,
 ): Promise<ClosedPort | 'open' | 'unknown'> {
   const { listeners: current, listenersAtStop, time = 0 } = (await reader.inspect(pod)) ?? {};
-  const listeners = (orAtStop && !current?.length && listenersAtStop) || current;
+  const listeners = (orAtStop && !current?.some((each) => !isMeshPort(pod, each.port)) && listenersAtStop) || current;
   if (!listeners || protocol === 'SCTP') return 'unknown';
   const onPort = listeners.filter((each) => each.port === port && each.protocol === protocol);
   if (onPort.some(({ address }) => !isLoopback(address))) return 'open';
@@ -51,14 +62,21 @@ export async function checkPort(
       text: `listens on ${format(onPort[0])}, a loopback address that is reachable only from inside the pod`,
       advice: 'Configure the program to listen on 0.0.0.0.',
     };
+  if (proxyTypeOf(pod) === 'router')
+    return {
+      text: `has no listener on port ${port}`,
+      advice: 'A gateway opens only the ports that its Gateways and their routes configure.',
+    };
   // An unconnected UDP socket on an ephemeral port is usually a client's.
-  const others = listeners.filter((each) => each.protocol === 'TCP' || each.port < 32_768);
+  const others = listeners.filter(
+    (each) => (each.protocol === 'TCP' || each.port < 32_768) && !isMeshPort(pod, each.port),
+  );
   const young = (pod.status?.containerStatuses ?? []).some(
     ({ state }) => time - Date.parse(state?.running?.startedAt ?? '') < startupMs,
   );
   if (others.length === 0)
     return {
-      text: `${current ? 'has no listening socket' : 'had no listening socket when it was stopped'}${await replacedCommand(reader, pod)}`,
+      text: `${current ? 'has no listening socket' : 'had no listening socket when it was stopped'}${proxyTypeOf(pod) ? " other than its sidecar's" : ''}${await replacedCommand(reader, pod)}`,
       advice: 'Check that the container starts a server.',
       idle: true,
       starting: young,

@@ -12,7 +12,7 @@ import { formatLabels } from '../../../api/labels.ts';
 import { argsOf, type ClusterReader, keyOf } from '../../cluster-reader.ts';
 import { code, type Explanation, formatList } from '../../explanation.ts';
 import { limits, matches, matchesPeer, selects } from './isolation.ts';
-import { portsOf } from './listeners.ts';
+import { isMeshPort, portsOf } from './listeners.ts';
 import { describePeer, describePort, rulesOf } from './network-policy.ts';
 
 interface Port {
@@ -27,7 +27,7 @@ export function targetPorts(pod: Pod, service?: Service): Port[] {
     name,
     protocol,
   }));
-  if (!service) return declared;
+  if (!service) return declared.filter(({ port }) => !isMeshPort(pod, port));
   return (service.spec.ports ?? []).flatMap(({ port, targetPort = port, protocol = 'TCP' }): Port[] =>
     typeof targetPort === 'string'
       ? declared.filter((each) => each.name === targetPort && each.protocol === protocol)

@@ -1,10 +1,11 @@
-// Checks whether a pod can reach a destination: the Service, the NetworkPolicies on both sides, and DNS.
+// Checks whether a pod can reach a destination: the Service, the NetworkPolicies on both sides, the mesh and DNS.
 
 import type { Pod, Service } from '../../../api/generated/types.ts';
 import { type ClusterReader, find } from '../../cluster-reader.ts';
 import { type Explanation, type ObjectKey, stuckOn } from '../../explanation.ts';
 import { explainPod } from '../pods/pod.ts';
 import { resolverFault } from './dns.ts';
+import { meshToPod, meshToService } from './mesh.ts';
 import { blockedByPolicy, blockedFromService, targetPorts } from './policy-check.ts';
 import { explainService } from './service.ts';
 import { selectedPods } from './service-selector.ts';
@@ -24,8 +25,16 @@ export async function explainReachability(
     ? blockedFromService(reader, caller, service, await selectedPods(reader, service))
     : blockedByPolicy(reader, caller, called as Pod, targetPorts(called as Pod)));
   if (blocked) return blocked;
+  const mesh = await (service
+    ? meshToService(reader, caller, service)
+    : meshToPod(reader, caller, called as Pod, targetPorts(called as Pod)));
+  if (mesh?.state === 'stuck') return mesh;
   const name = to.namespace === from.namespace ? to.name : `${to.name} in ${to.namespace}`;
   const dns = service && (await resolverFault(reader, caller));
   if (dns) return stuckOn({ ...dns, text: `It may connect to ${name}, but cannot resolve its name. ${dns.text}` });
-  return { state: 'ok', sentence: `No NetworkPolicy blocks its connections to ${name}.` };
+  return {
+    ...mesh,
+    state: 'ok',
+    sentence: `No NetworkPolicy blocks its connections to ${name}.${mesh ? ` ${mesh.sentence}` : ''}`,
+  };
 }

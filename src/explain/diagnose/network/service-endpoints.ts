@@ -70,6 +70,11 @@ async function checkPorts(
 }
 
 function mixedImages(pods: readonly Pod[]): string | undefined {
+  // Versions of one application may have images of different names.
+  if (
+    pods.every(({ metadata: { labels } }) => labels?.['version'] && labels['app'] === pods[0]?.metadata.labels?.['app'])
+  )
+    return undefined;
   const images = new Set(
     samplePods(pods).map(({ spec }) => code(spec.containers[0]?.image?.replace(/[:@][^/]*$/, '') ?? '')),
   );

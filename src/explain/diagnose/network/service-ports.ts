@@ -4,7 +4,7 @@
 import type { Pod, Service, ServicePort } from '../../../api/generated/types.ts';
 import { argsOf, type ClusterReader } from '../../cluster-reader.ts';
 import { type Explanation, finding, formatList, stuckOn } from '../../explanation.ts';
-import { checkPort, listSocketsCommand, portsOf } from './listeners.ts';
+import { checkPort, declaredPorts, isMeshPort, listSocketsCommand, portsOf } from './listeners.ts';
 import { targetPorts } from './policy-check.ts';
 
 /** The Service as a client of one of its ports sees it. */
@@ -64,8 +64,8 @@ export async function checkTargetPort(
     if (result === 'open') continue;
     const forwards = `It forwards port ${port.port} to targetPort ${target}`;
     if (result === 'unknown') {
-      const declared = portsOf(pod).map(({ containerPort }) => containerPort);
-      if (working || declared.length === 0 || declared.includes(target)) continue;
+      const declared = declaredPorts(pod);
+      if (working || declared.length === 0 || declared.includes(target) || isMeshPort(pod, target)) continue;
       return stuckOn(
         finding(
           `${forwards}, but its pods declare only containerPort ${formatList(declared.map(String))}. If connections are refused, that is the likely cause.`,

@@ -4,6 +4,7 @@ import type { Pod, Service } from '../../../api/generated/types.ts';
 import { type ClusterReader, find, findSimilarName, keyOf } from '../../cluster-reader.ts';
 import { code, type Explanation, finding, formatList, stuckOn } from '../../explanation.ts';
 import { explainPod } from '../pods/pod.ts';
+import { meshToService } from './mesh.ts';
 import { blockedFromService } from './policy-check.ts';
 import { checkService } from './service-endpoints.ts';
 import { withPort } from './service-ports.ts';
@@ -23,6 +24,13 @@ export async function explainService(reader: ClusterReader, service: Service): P
     sentence: `${own.sentence} ${name}${why.sentence}`,
     about: why.about ?? keyOf(pod),
   };
+}
+
+async function blockedBackend(reader: ClusterReader, controller: Pod, service: Service) {
+  const why =
+    (await blockedFromService(reader, controller, service, await selectedPods(reader, service))) ??
+    (await meshToService(reader, controller, service));
+  return why?.state === 'stuck' ? why : undefined;
 }
 
 /** Why the Service that an Ingress names does not serve its `controller`; undefined if no fault is found. */
@@ -55,10 +63,7 @@ export async function explainBackend(
     };
   const backend = withPort(service, used);
   const own = await explainService(reader, backend);
-  const why =
-    own.state === 'ok'
-      ? controller && (await blockedFromService(reader, controller, backend, await selectedPods(reader, service)))
-      : own;
+  const why = own.state === 'ok' ? controller && (await blockedBackend(reader, controller, backend)) : own;
   return (
     why && { ...why, sentence: `It routes to the Service ${code(name)}. ${why.sentence}`, about: why.about ?? key }
   );

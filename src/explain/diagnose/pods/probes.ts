@@ -3,7 +3,8 @@
 import type { Container, CoreV1Event, Pod, Probe } from '../../../api/generated/types.ts';
 import { argsOf, type ClusterReader, eventsAbout } from '../../cluster-reader.ts';
 import { code, type Finding, finding, sentence } from '../../explanation.ts';
-import { checkPort, isLoopback, listSocketsCommand, portsOf } from '../network/listeners.ts';
+import { checkPort, declaredPorts, isLoopback, listSocketsCommand } from '../network/listeners.ts';
+import { originalProbe } from '../network/mesh.ts';
 import { argvMistake } from './command-line.ts';
 import { missingExecutable } from './start-failure.ts';
 
@@ -29,7 +30,8 @@ export async function probeFailure(
   );
   if (!event?.message) return undefined;
   const output = event.message.replace(/^\w+ probe (?:failed|errored[\w ]*): ?/, '').trim();
-  const probe = spec[`${kind}Probe`] ?? {};
+  const original = originalProbe(pod, spec[`${kind}Probe`] ?? {});
+  const probe = original ?? spec[`${kind}Probe`] ?? {};
   const logs = `kubectl logs ${argsOf(pod)} -c ${spec.name}`;
   const mistake = argvMistake(probe.exec?.command ?? []);
   const executableName = missingExecutable(output);
@@ -62,6 +64,19 @@ export async function probeFailure(
   if (/HTTP response to HTTPS client/.test(output))
     return finding('it uses HTTPS, and the program responds with plain HTTP.', 'Set scheme: HTTP.');
   const status = /^HTTP probe failed with statuscode: (\d+)/.exec(output)?.[1];
+  if (original && status === '500') {
+    const port = Number((original.httpGet ?? original.tcpSocket)?.port);
+    if (original.tcpSocket || typeof (await checkPort(reader, pod, port, 'TCP', true)) !== 'string')
+      return refused(reader, pod, probe, kind, pod.status?.podIP ?? '', port);
+    return {
+      ...finding(
+        `the sidecar, which relays it, reports status 500: GET ${original.httpGet?.path ?? '/'} on port ${port} returned that status or no response.`,
+        "Check the program's log, and the sidecar's for a connection error.",
+        `kubectl logs ${argsOf(pod)} --all-containers`,
+      ),
+      transient: true,
+    };
+  }
   if (status)
     return finding(
       `GET ${probe.httpGet?.path ?? '/'} returns status ${status}; only 200 to 399 count as success.`,
@@ -127,7 +142,7 @@ async function refused(
           )),
       transient: result.starting ?? false,
     };
-  const declared = portsOf(pod).map(({ containerPort }) => containerPort);
+  const declared = declaredPorts(pod);
   if (declared.length > 0 && !declared.includes(port))
     return finding(
       `${observed} Likely cause: the wrong port, since the pod declares containerPort ${declared.join(', ')}.`,

@@ -127,7 +127,7 @@ export const uninstall: Command = {
     if (stop !== undefined) return stop;
     const addons = await disableAddons(clientOf(kube), ['istio'], purge).catch((error) => {
       throw error instanceof ResourcesInUse
-        ? new Error(error.message.replace(/(addons disable istio )?--delete-resources/, '--purge'))
+        ? new Error(error.message.replace(/addons disable .*/, 'istioctl uninstall --purge'))
         : error;
     });
     await wait(kube, addons, 'Disabled');

@@ -9,9 +9,13 @@ import { globalFlags } from '../../../kubectl/kube.ts';
 import { waitForControllers } from '../../../kubectl/recent-writes.ts';
 import { messageOf } from '../../../lib/errors.ts';
 import { connect, helpText } from '../cluster-cli.ts';
+import { analyze } from './analyze.ts';
 import { dashboard } from './dashboard.ts';
+import { describe } from './describe.ts';
 import { install, uninstall } from './install.ts';
 import { kubeInject } from './kube-inject.ts';
+import { proxyConfig } from './proxy-config.ts';
+import { proxyStatus, versionCommand } from './status.ts';
 import { rejectUnsupported } from './unsupported.ts';
 
 const usageExitCode = 64;
@@ -26,7 +30,22 @@ const commonFlags = [
 const root: Command = {
   use: 'istioctl',
   short: "Install and inspect the service mesh. This is Drydock's own implementation of Istio's client",
-  commands: [dashboard, install, kubeInject, uninstall],
+  commands: [
+    analyze,
+    dashboard,
+    {
+      use: 'experimental',
+      aliases: ['x', 'exp'],
+      short: 'Experimental commands',
+      commands: [describe, proxyStatus, uninstall, versionCommand],
+    },
+    install,
+    kubeInject,
+    proxyConfig,
+    proxyStatus,
+    uninstall,
+    versionCommand,
+  ],
 };
 
 async function dispatch(words: string[], io: KubectlIo): Promise<number | undefined> {

@@ -1,0 +1,26 @@
+// Tables and structured output.
+
+import { toYaml } from '../../../api/yaml-text.ts';
+import type { CommandContext } from '../../../kubectl/cli/command.ts';
+import { text } from '../../../kubectl/cli/flags.ts';
+import { alignTabs } from '../../../kubectl/print/tabwriter.ts';
+
+export type Row = (string | number)[];
+
+/** Escape sequences in users' objects must not reach the terminal. */
+export const printable = (value: string | number): string => `${value}`.replace(/\p{Cc}/gu, ' ');
+
+export const table = (rows: Row[]): string =>
+  alignTabs(rows.map((row) => `${row.map(printable).join('\t')}\n`).join(''), { minWidth: 0, padding: 5 });
+
+export const outputFlag = (byDefault: string) =>
+  text('output', `Output format: one of ${byDefault}|json|yaml`, { short: 'o', default: byDefault });
+
+/** Prints the value if --output is json or yaml, and returns whether it did. */
+export function printStructured({ kube, flags }: CommandContext, value: unknown): boolean {
+  const format = flags.string('output');
+  if (format === flags.spec('output')?.default) return false;
+  if (format !== 'json' && format !== 'yaml') throw new Error(`output format "${format}" not supported`);
+  kube.out(format === 'json' ? `${JSON.stringify(value, null, 4)}\n` : toYaml(value));
+  return true;
+}
