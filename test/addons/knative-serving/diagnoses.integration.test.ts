@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
+import { alarms, banner, why } from '../support/diagnoses.ts';
 import { type AddonCluster, startAddonCluster } from '../support/index.ts';
-import { alarms, banner, why } from './diagnoses-support.ts';
 
 vi.setConfig({ testTimeout: 300_000, hookTimeout: 300_000 });
 
@@ -24,10 +24,10 @@ test('gives the reasons for not scaling down, and raises no alarm at zero', asyn
   await request;
   await c.sleep(4000);
   await diagnosed('ok', /stable window of 20s still contains requests\. Without new requests, that ends in \d+ s/);
-  expect(await alarms(c)).toEqual([]);
+  expect(await alarms(c, 'ksvc,cfg,rt,rev,kpa,sks')).toEqual([]);
   await c.sleep(100_000);
   await diagnosed('ok', /`app-00001` is scaled to zero/);
-  expect(await alarms(c)).toEqual([]);
+  expect(await alarms(c, 'ksvc,cfg,rt,rev,kpa,sks')).toEqual([]);
 });
 
 test.each([

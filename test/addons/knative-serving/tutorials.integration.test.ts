@@ -3,8 +3,8 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { skipIf } from '../../../src/lib/testing/skip.ts';
 import { noImage } from '../../../src/machine/testing/image.ts';
+import { alarms, why } from '../support/diagnoses.ts';
 import { type AddonCluster, startAddonCluster } from '../support/index.ts';
-import { alarms, why } from './diagnoses-support.ts';
 
 skipIf(noImage).describe('tutorials', { timeout: 600_000 }, () => {
   let c: AddonCluster;
@@ -24,7 +24,7 @@ skipIf(noImage).describe('tutorials', { timeout: 600_000 }, () => {
     await c.ok('kn service create greeter --image ghcr.io/knative/helloworld-go:latest --port 8080 --env TARGET=one');
     expect(await greet()).toBe('Hello one!\n');
     await c.eventually(async () => (await pods('greeter')) === 0);
-    expect(await alarms(c)).toEqual([]);
+    expect(await alarms(c, 'ksvc,cfg,rt,rev,kpa,sks')).toEqual([]);
     expect(await greet()).toBe('Hello one!\n');
 
     await c.ok('kn service update greeter --env TARGET=two');

@@ -3,6 +3,7 @@
 import { validate } from '../../../../addons/istio/validation/index.ts';
 import { istioNamespace, meshConfigMap } from '../../../../client/istio/index.ts';
 import { securityWarnings } from '../../../../client/istio/security/compile.ts';
+import { shadowedRoutes } from '../../../../client/istio/shadowed-routes.ts';
 import { messageOf } from '../../../../lib/errors.ts';
 import { sentence } from '../../../explanation.ts';
 import { stuck, unavailable } from '../common.ts';
@@ -12,7 +13,6 @@ import { checkGatewayBindings, checkGateways } from './gateways.ts';
 import { checkInjection } from './injection.ts';
 import { edit, fullName, type Message, type Messages } from './messages.ts';
 import { checkAuthorization, checkSelectors } from './policies.ts';
-import { checkShadowedRoutes } from './shadowed-routes.ts';
 import type { Snapshot } from './snapshot.ts';
 import { checkTlsModes } from './tls.ts';
 
@@ -46,6 +46,12 @@ function* checkValidity({ istioObjects, meshError }: Snapshot): Messages {
             fix: edit(object, 'Review the setting.'),
           };
   }
+}
+
+function* checkShadowedRoutes({ virtualServices }: Snapshot): Messages {
+  for (const object of virtualServices)
+    for (const route of shadowedRoutes(object))
+      yield { ...route, object, fix: edit(object, 'The first match wins, so put specific rules before general ones.') };
 }
 
 async function* checkIstiod({ reader, deployments, isInstalled }: Snapshot): AsyncGenerator<Message> {

@@ -58,7 +58,7 @@ async function credentialFault(
   namespace: string,
   { tls, port }: GatewayServer,
 ): Promise<Message | undefined> {
-  const name = tls?.credentialName;
+  const name = tls?.credentialName ?? tls?.credentialNames?.[0];
   if (!name) return undefined;
   const key = { kind: 'Secret', namespace, name };
   const secret = await find<Secret>(reader, key);
@@ -79,7 +79,7 @@ async function credentialFault(
   const missing = [
     ...lacks(secret, 'tls.crt', 'cert'),
     ...lacks(secret, 'tls.key', 'key'),
-    ...(tls.mode === 'MUTUAL' ? lacks(ca, 'ca.crt', 'cacert') : []),
+    ...(tls?.mode?.endsWith('MUTUAL') ? lacks(ca, 'ca.crt', 'cacert') : []),
   ];
   if (missing.length === 0) return undefined;
   return {

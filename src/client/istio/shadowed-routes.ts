@@ -1,15 +1,15 @@
 // Finds the rules of a VirtualService that earlier rules leave no traffic for.
 // Invariant: a match is reported only if an earlier one certainly covers it.
 
-import {
-  type HttpMatchRequest,
-  type HttpRoute,
-  hasLabels,
-  type StringMatch,
-  type VirtualService,
-} from '../../../../client/istio/index.ts';
-import { edit, type Messages } from './messages.ts';
-import type { Snapshot } from './snapshot.ts';
+import type { HttpMatchRequest, HttpRoute, StringMatch, VirtualService } from './virtual-service.ts';
+import { hasLabels } from './workloads.ts';
+
+interface ShadowedRoute {
+  type: 'VirtualServiceUnreachableRule' | 'VirtualServiceIneffectiveMatch';
+  /** Upstream's wording. */
+  headline: string;
+  text: string;
+}
 
 const same = (a: unknown, b: unknown) => JSON.stringify(a) === JSON.stringify(b);
 
@@ -33,12 +33,12 @@ function covers(earlier: HttpMatchRequest, later: HttpMatchRequest): boolean {
 const matchesOf = ({ match }: HttpRoute) => (match?.length ? match : [{}]);
 
 /** The comparison is quadratic. */
-const maxRules = 200;
+const maxMatches = 500;
 
-function* checkRules(object: VirtualService, path: string, rules: readonly HttpRoute[]): Messages {
+function* checkRules(path: string, rules: readonly HttpRoute[]): Generator<ShadowedRoute> {
   const label = (index: number) => (rules[index]?.name ? JSON.stringify(rules[index].name) : `#${index}`);
-  const fix = edit(object, 'The first match wins, so put specific rules before general ones.');
-  for (const [index, rule] of rules.slice(0, maxRules).entries()) {
+  if (rules.flatMap(matchesOf).length > maxMatches) return;
+  for (const [index, rule] of rules.entries()) {
     // A delegate may narrow the match of its rule.
     const winners = matchesOf(rule).map((match) =>
       rules
@@ -53,8 +53,6 @@ function* checkRules(object: VirtualService, path: string, rules: readonly HttpR
       const headline = `VirtualService rule ${label(index)} not used (${reason}).`;
       yield {
         type: 'VirtualServiceUnreachableRule',
-        object,
-        fix,
         headline,
         text: `${path}[${index}] is never used, because ${earlier} matches all its traffic first.`,
       };
@@ -64,16 +62,11 @@ function* checkRules(object: VirtualService, path: string, rules: readonly HttpR
       if (winner >= 0)
         yield {
           type: 'VirtualServiceIneffectiveMatch',
-          object,
-          fix,
           headline: `VirtualService rule ${label(index)} match #${match} is not used (duplicate/overlapping match in rule ${label(winner)}).`,
           text: `${path}[${index}].match[${match}] is never used, because ${path}[${winner}] matches first.`,
         };
   }
 }
 
-export function* checkShadowedRoutes({ virtualServices }: Snapshot): Messages {
-  for (const object of virtualServices)
-    for (const protocol of ['http', 'tls', 'tcp'] as const)
-      yield* checkRules(object, `spec.${protocol}`, object.spec?.[protocol] ?? []);
-}
+export const shadowedRoutes = ({ spec }: VirtualService): ShadowedRoute[] =>
+  (['http', 'tls', 'tcp'] as const).flatMap((protocol) => [...checkRules(`spec.${protocol}`, spec?.[protocol] ?? [])]);

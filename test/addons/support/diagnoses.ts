@@ -3,7 +3,7 @@
 import { createClusterReader, type KubeObject, keyOf } from '../../../src/explain/cluster-reader.ts';
 import { explain } from '../../../src/explain/diagnose/diagnose.ts';
 import { findStuck } from '../../../src/explain/diagnose/stuck.ts';
-import type { AddonCluster } from '../support/index.ts';
+import type { AddonCluster } from './index.ts';
 
 const readerOf = (c: AddonCluster) =>
   createClusterReader({ fetch: (path, init) => c.cluster.fetch(path, init), now: c.now() });
@@ -15,8 +15,8 @@ export const why = async (c: AddonCluster, target: string) =>
 export const banner = (c: AddonCluster) => c.run(findStuck(readerOf(c), () => true));
 
 /** The banner, and every diagnosis outside kube-system that is not plainly healthy. */
-export async function alarms(c: AddonCluster): Promise<unknown[]> {
-  const { items } = await c.get<{ items: KubeObject[] }>('ksvc,cfg,rt,rev,kpa,sks,deploy,rs,svc,pods -A');
+export async function alarms(c: AddonCluster, customTypes: string): Promise<unknown[]> {
+  const { items } = await c.get<{ items: KubeObject[] }>(`${customTypes},deploy,rs,svc,pods -A`);
   const reader = readerOf(c);
   const keys = items.map(keyOf).filter(({ namespace }) => namespace !== 'kube-system');
   const results = await c.run(Promise.all(keys.map(async (key) => ({ key, ...(await explain(reader, key)) }))));
