@@ -64,7 +64,10 @@ export async function runKubectl(args: string | string[], io: KubectlIo): Promis
 
 async function suggestAddons(words: string[], error: string, io: KubectlIo): Promise<void> {
   if (!io.hint || io.realCluster) return;
-  if (!/no matches for kind|have a resource type|samples\/addons|https:|github\.com/.test(`${error} ${words}`)) return;
+  if (
+    !/no matches for kind|have a resource type|gateways\.|samples\/addons|https:|github\.com/.test(`${error} ${words}`)
+  )
+    return;
   for (const hint of await (await import('./advice/addon-hints.ts')).addonHints(io.fetch, words, error)) io.hint(hint);
 }
 

@@ -3,6 +3,7 @@
 import type { Pod } from '../../api/generated/types.ts';
 import { configMaps, namespacedKey } from '../../client/index.ts';
 import { istiodPorts, type MeshConfig } from '../../client/istio/index.ts';
+import { shadowedRoutes } from '../../client/istio/shadowed-routes.ts';
 import { messageOf } from '../../lib/errors.ts';
 import type { AddonContext } from '../shared/run-controllers.ts';
 import { serveWebhooks } from '../shared/webhook.ts';
@@ -38,7 +39,8 @@ export function serveIstioWebhooks({ host, informers, log, beforeReady }: AddonC
         if (object.metadata.deletionTimestamp) return undefined;
         const { errors, warnings } = validate(object);
         if (errors.length > 0) throw new Error(`configuration is invalid: ${formatErrors(errors)}`);
-        return { warnings };
+        const shadowed = object.kind === 'VirtualService' ? shadowedRoutes(object) : [];
+        return { warnings: [...warnings, ...shadowed.map(({ headline }) => headline)] };
       },
     }),
   );

@@ -20,6 +20,11 @@ function missingKind({ kinds = {} }: Addon, args: readonly string[], error: stri
   return undefined;
 }
 
+async function stateOf(fetch: KubectlIo['fetch'], name: string) {
+  const response = await fetch(addonStatePath).catch(() => undefined);
+  return addonSpecOf(response?.ok ? await response.json() : undefined, name)?.state;
+}
+
 /** @param error what kubectl printed, or '' if it succeeded */
 export async function addonHints(fetch: KubectlIo['fetch'], args: readonly string[], error: string): Promise<string[]> {
   const installs = args.some((arg) => ['apply', 'create', 'kustomize'].includes(arg));
@@ -27,6 +32,11 @@ export async function addonHints(fetch: KubectlIo['fetch'], args: readonly strin
     return [
       "Istio's telemetry add-ons (Kiali, Prometheus, Grafana, Jaeger) do not run here, so skip this step. For the built-in service graph and traces, run: istioctl dashboard kiali",
     ];
+  if (
+    /gateways\.gateway\.networking\.k8s\.io "[^"]+" not found/.test(error) &&
+    (await stateOf(fetch, 'istio')) === 'enabled'
+  )
+    return ["This looked for Gateway API's Gateway. For Istio's, use the short name gw: kubectl get gw"];
   const urls = installs
     ? args.filter((arg) => /https?:\/\/|github\.com\//.test(arg) && !/\/examples\/(?!.*deploy-)/.test(arg))
     : [];
@@ -36,8 +46,7 @@ export async function addonHints(fetch: KubectlIo['fetch'], args: readonly strin
     const kind = missingKind(addon, args, error);
     const isInstall = urls.some((url) => installUrls.some((part) => url.includes(part)));
     if (!kind && !isInstall) continue;
-    const response = await fetch(addonStatePath).catch(() => undefined);
-    const state = addonSpecOf(response?.ok ? await response.json() : undefined, name)?.state;
+    const state = await stateOf(fetch, name);
     if (state === 'enabled') {
       if (isInstall && error)
         hints.push(`The add-on ${name} is already enabled, so you can skip this installation step.`);

@@ -19,7 +19,7 @@ import {
   tlsSecret,
   to,
 } from '../gateway-api/fixtures.ts';
-import { why } from '../knative-serving/diagnoses-support.ts';
+import { why } from '../support/diagnoses.ts';
 import { type AddonCluster, startAddonCluster } from '../support/index.ts';
 import { curlClient, deploy } from './support.ts';
 

@@ -89,8 +89,19 @@ it("shows a proxy's configuration, subject to RBAC", async () => {
   await fails('istioctl analyze --as ann', 1, 'could not list');
 });
 
+it('warns about a shadowed route when it is applied', async () => {
+  const rule = '{route: [{destination: {host: web}}]}';
+  const { stderr } = await c.sh(
+    'kubectl apply --dry-run=server -f -',
+    manifest('VirtualService', `{hosts: [web], http: [${rule}, ${rule}]}`),
+  );
+  expect(stderr).toContain('rule #1 not used');
+});
+
 it('suggests a working fix for a pod that is older than the label', async () => {
-  await c.ok('kubectl create deployment old --image=nginx && kubectl rollout status deployment old');
+  await c.ok('kubectl create deployment old --image=nginx && kubectl set env deployment old URL=http://web');
+  await c.ok('kubectl rollout status deployment old');
+  expect((await why(c, 'vs/web'))?.sentence).toContain('does not apply to its requests');
   await c.ok('kubectl label namespace default istio-injection=enabled');
   await prints('istioctl analyze', /IST0103/);
   await c.ok(`${(await why(c, 'deploy/old'))?.fix?.command} && kubectl rollout status deployment old`);

@@ -25,11 +25,12 @@ export async function meshToPod(
 
 /** A probe as it was before injection pointed it at the sidecar; undefined if it was not rewritten. */
 export function originalProbe({ spec }: Pod, { httpGet, ...timing }: Probe): Probe | undefined {
+  if (!httpGet?.path?.startsWith('/app-health/')) return undefined;
   const variable = [...(spec.initContainers ?? []), ...spec.containers]
     .flatMap(({ env }) => env ?? [])
     .find(({ name }) => name === 'ISTIO_KUBE_APP_PROBERS');
   try {
-    const action: Probe | undefined = JSON.parse(variable?.value ?? '{}')[httpGet?.path ?? ''];
+    const action: Probe | undefined = JSON.parse(variable?.value ?? '{}')[httpGet.path];
     return action && { ...timing, ...action };
   } catch {
     return undefined;

@@ -1,6 +1,7 @@
 // Why a probe fails: the kubelet's newest report, compared with the probe's spec and the pod's sockets.
 
 import type { Container, CoreV1Event, Pod, Probe } from '../../../api/generated/types.ts';
+import { proxyContainerName } from '../../../client/istio/names.ts';
 import { argsOf, type ClusterReader, eventsAbout } from '../../cluster-reader.ts';
 import { code, type Finding, finding, sentence } from '../../explanation.ts';
 import { checkPort, declaredPorts, isLoopback, listSocketsCommand } from '../network/listeners.ts';
@@ -64,6 +65,15 @@ export async function probeFailure(
   if (/HTTP response to HTTPS client/.test(output))
     return finding('it uses HTTPS, and the program responds with plain HTTP.', 'Set scheme: HTTP.');
   const status = /^HTTP probe failed with statuscode: (\d+)/.exec(output)?.[1];
+  if (spec.name === proxyContainerName && status === '503')
+    return {
+      ...finding(
+        'the proxy returns status 503. Likely cause: it has no configuration or certificate from istiod yet.',
+        'Check that istiod is running, and that NetworkPolicies allow DNS and its port 15012.',
+        logs,
+      ),
+      transient: true,
+    };
   if (original && status === '500') {
     const port = Number((original.httpGet ?? original.tcpSocket)?.port);
     if (original.tcpSocket || typeof (await checkPort(reader, pod, port, 'TCP', true)) !== 'string')

@@ -1,6 +1,6 @@
 // The diagnoses of the service mesh: presents the analyzers' messages by object.
 
-import type { Service } from '../../../../api/generated/types.ts';
+import type { Container, Service } from '../../../../api/generated/types.ts';
 import { istioResources, proxyPorts, proxyTypeOf } from '../../../../client/istio/index.ts';
 import { type ClusterReader, type KubeObject, keyOf, podsOf } from '../../../cluster-reader.ts';
 import { type Explanation, type Finding, formatList, type ObjectKey, stuckOn } from '../../../explanation.ts';
@@ -26,7 +26,10 @@ const concerns = ({ object, related = [] }: Message, key: ObjectKey) =>
 const toFinding = ({ type, object, text, fix }: Message, key: ObjectKey): Finding => ({
   text,
   fix,
-  field: type === 'IstiodUnavailable' || sameKey(keyOf(object), key) ? undefined : `${object.kind} ${fullName(object)}`,
+  field:
+    type === 'IstiodUnavailable' || text.startsWith(`${object.metadata.name} `) || sameKey(keyOf(object), key)
+      ? undefined
+      : `${object.kind} ${fullName(object)}`,
 });
 
 async function explainBlocked(reader: ClusterReader, object: KubeObject): Promise<Explanation | undefined> {
@@ -61,6 +64,18 @@ async function explainGatewayService(reader: ClusterReader, service: Service): P
     : why;
 }
 
+/** Istio's sample clients have a Service although they serve nothing, which must not occupy the banner. */
+async function explainClientService(reader: ClusterReader, service: Service): Promise<Explanation | undefined> {
+  const pods = await selectedPods(reader, service);
+  const sleeps = ({ command, ports }: Container) => !ports?.length && /(^|\/)sleep$/.test(command?.[0] ?? '');
+  if (pods.length === 0 || !pods.every(({ spec }) => spec.containers.every(sleeps))) return undefined;
+  return {
+    state: 'ok',
+    warning: true,
+    sentence: 'Its pods only run `sleep`, so connections to it fail. That is harmless if they are only clients.',
+  };
+}
+
 async function warnings(reader: ClusterReader, object: KubeObject): Promise<Finding[]> {
   const key = keyOf(object);
   const [isConfig, isWorkload] = [istioKinds.includes(key.kind), workloadKinds.includes(key.kind)];
@@ -84,7 +99,8 @@ export const diagnoses: AddonDiagnoses = {
   byKind: {
     ...Object.fromEntries(istioKinds.map((kind) => [kind, explainConfig])),
     Deployment: (reader, object) => (object.metadata.name === 'istiod' ? explainBlocked(reader, object) : undefined),
-    Service: (reader, service) => explainGatewayService(reader, service as Service),
+    Service: async (reader, service) =>
+      (await explainGatewayService(reader, service as Service)) ?? explainClientService(reader, service as Service),
   },
   warnings,
   candidates: async (reader) => [

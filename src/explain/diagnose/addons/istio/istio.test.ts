@@ -145,6 +145,15 @@ describe('analyzers', () => {
     expect(texts).toContain(text);
   });
 
+  it('names a caller that bypasses a VirtualService in its diagnosis', async () => {
+    expect(await diagnose([routes(to()), legacy, ...base])).toMatch(/^warning:.* legacy has no sidecar/);
+  });
+
+  it("does not call a client's Service stuck", async () => {
+    const client = meshed('client', { container: { command: ['sleep', '1d'] }, listeners: [tcp(15001)] });
+    expect(await diagnose([...service('client'), client, peer('STRICT')])).toMatch(/^warning:.*harmless/);
+  });
+
   it('calls an object stuck only if requests fail', async () => {
     expect(await diagnose([subsets, ...base])).toMatch(/^warning:/);
     expect(await diagnose([routes(to({ subset: 'v2' })), subsets, ...base])).toMatch(/^stuck: DestinationRule/);
