@@ -92,7 +92,7 @@
       <Splitter axis="x" label={layout.inLesson ? 'Lesson width' : 'Editor width'} value={(sideWidth / width) * 100} onmove={resizeSide} ondone={() => layout.save()} />
     </div>
   {/if}
-  {#if showGuide}<div style:grid-area="guide" hidden={layout.narrow ? layout.pane !== 'picture' : single !== undefined}><FirstSteps /></div>{/if}
+  {#if showGuide}<div style:grid-area="guide" hidden={page.showsMesh || (layout.narrow ? layout.pane !== 'picture' : single !== undefined)}><FirstSteps /></div>{/if}
   {#if layout.shows('picture')}
     <Pane {...placed('picture')} label="Cluster"><ClusterView /></Pane>
     {#if !layout.window}<div class="rewind" hidden={!showsScrubber}>{#await scrubber then { default: Scrubber }}<Scrubber />{/await}</div>{/if}

@@ -62,13 +62,17 @@ const decisionLabels: Record<Decision['type'], string> = {
 };
 const afterAttempts: readonly Decision['type'][] = ['retry', 'timeout', 'outlier-detection'];
 
+const builtInRoutes: Record<string, string> = {
+  allow_any: 'The host is not in the service registry. The outbound policy `ALLOW_ANY` passes the request through.',
+  block_all: 'The host is not in the service registry. The outbound policy `REGISTRY_ONLY` blocks the request.',
+};
+
 function routeSteps({ route, direction, routeName }: MeshRecord): Step[] {
   if (!route || direction === 'inbound') return [];
   const isRule = route.kind === 'VirtualService' || route.kind.endsWith('Route');
+  const builtIn = builtInRoutes[routeName ?? ''] ?? 'No routing rule applies, so the default route was used.';
   const rule = routeName ? `The rule ${code(routeName)} matched.` : 'This rule matched.';
-  return [
-    { label: 'Route', text: isRule ? rule : 'No routing rule applies, so the default route was used.', source: route },
-  ];
+  return [{ label: 'Route', text: isRule ? rule : builtIn, source: route }];
 }
 
 function attemptStep(record: MeshRecord, { endpoint, status, error, duration, tls }: Attempt, index: number): Step {
@@ -88,6 +92,8 @@ function attemptStep(record: MeshRecord, { endpoint, status, error, duration, tl
 function stepsOf(record: MeshRecord): Step[] {
   const decisions = (late: boolean) =>
     record.decisions
+      // A server's sidecar has only one destination.
+      .filter(({ type, rejected }) => type !== 'destination' || rejected || record.direction !== 'inbound')
       .filter(({ type }) => afterAttempts.includes(type) === late)
       .map(({ type, message, rejected, source }) => ({
         label: decisionLabels[type],
@@ -127,7 +133,7 @@ function summarize(path: readonly MeshRecord[]): string {
     if (flag)
       return `${proxyOf(record)} ${record.attempts.at(-1)?.status ? 'aborted the response' : outcomeOf(record)}: ${flagMeanings[flag]}.`;
   }
-  if (isTcp(first)) return 'The connection was proxied as TCP, so HTTP routes and policies did not see its requests.';
+  if (isTcp(first)) return 'The connection was proxied as TCP, so the mesh saw only bytes, not requests.';
   if (last.attempts.length === 0) return `${proxyOf(last)} ${outcomeOf(last)} itself, without contacting an endpoint.`;
   const responder = last.direction === 'inbound' ? `The application in ${reporterLabel(last)}` : 'The endpoint';
   const retries = path.reduce((total, { attempts }) => total + Math.max(attempts.length - 1, 0), 0);

@@ -89,7 +89,7 @@ export function serviceGraph(
 }
 
 export const rateLabel = ({ rate, protocol }: GraphEdge): string =>
-  `${Number(rate.toPrecision(rate < 0.1 ? 1 : 2))} ${protocol === 'tcp' ? 'conn/s' : 'req/s'}`;
+  `${Number(rate.toPrecision(rate < 0.1 ? 1 : 2))} ${protocol === 'tcp' ? 'conn/s' : 'rps'}`;
 
 export function securityLabel({ count, mtls, destination }: GraphEdge): string {
   if (count === 0 || (mtls === 0 && destination.kind === 'service')) return '';

@@ -15,7 +15,12 @@ export function createPodAnimation() {
     fallback: (node: Element, _params: CrossfadeParams, intro: boolean) =>
       fade(node, { duration: still ? 0 : intro ? 220 : 320 }),
   });
-  return { send, receive, duration };
+  // While another view replaces the diagram, pods have no size, and a crossfade would scale them by NaN.
+  const whileShown =
+    (transition: typeof send): typeof send =>
+    (node, params) =>
+      node.closest('[hidden]') ? () => ({ duration: 0 }) : transition(node, params);
+  return { send: whileShown(send), receive: whileShown(receive), duration };
 }
 
 export type PodAnimation = ReturnType<typeof createPodAnimation>;

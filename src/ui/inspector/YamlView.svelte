@@ -55,6 +55,7 @@
     background: var(--accent-soft);
     box-shadow: -3px 0 var(--accent);
     color: inherit;
+    scroll-margin-block: 2em;
   }
 
   .key {

@@ -53,7 +53,7 @@
 
   const report = $derived(frozen?.report ?? feed.report);
   // The page's clock ticks slowly while the cluster is idle.
-  const end = $derived(page.past?.time ?? frozen?.end ?? Math.max(page.timeNow, ...report.records.slice(0, 1).map(({ startTime }) => startTime)));
+  const end = $derived(page.past?.time ?? frozen?.end ?? Math.max(page.timeNow, ...report.records.slice(0, 1).map(({ startTime, duration }) => startTime + duration)));
   const records = $derived.by(() => {
     const all = new Map([...(detail?.records ?? []), ...report.records].map((record) => [record.id, record]));
     return [...all.values()].filter(({ startTime }) => !page.past || startTime <= page.past.time);
@@ -121,7 +121,7 @@
         {/if}
         <input class="field" type="search" aria-label="Filter" placeholder="Filter: name, path, 5xx, error" bind:value={query} />
       {/if}
-      <button type="button" class="btn" class:primary={frozen} title="Stop updating this view" aria-pressed={frozen !== undefined} onclick={() => (frozen = frozen ? undefined : { report, end })}>Freeze</button>
+      <button type="button" class="btn" class:primary={frozen} title="Stop updating this view" aria-pressed={frozen !== undefined} onclick={() => (frozen = frozen ? undefined : { report, end })}>{#if frozen}<Icon name="pause" size={12} />{/if}Freeze</button>
     {/if}
   </div>
   {#if feed.unreachable.size > 0}

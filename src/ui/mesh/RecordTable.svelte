@@ -63,6 +63,7 @@
   tr > :global(*) {
     padding: 0.1em 0.5em;
     overflow: hidden;
+    font-weight: 400;
     text-align: left;
     text-overflow: ellipsis;
     white-space: nowrap;

@@ -2,6 +2,7 @@
 <script lang="ts">
   import { formatLatency, formatShare, type GraphNode, nodeLabel } from '../../explain/mesh/labels.ts';
   import { type GraphEdge, rateLabel, securityLabel } from '../../explain/mesh/service-graph.ts';
+  import { counted } from '../common/counted.ts';
   import Graph from '../common/graph/Graph.svelte';
 
   let { edges, direction, onselect }: { edges: readonly GraphEdge[]; direction: 'LR' | 'TB'; onselect: (nodes: GraphNode[]) => void } = $props();
@@ -17,9 +18,12 @@
   };
   const titleOf = ({ name, kind }: GraphNode) => (kind === 'router' ? name.replace(/^istio-/, '') : name);
   const captionOf = ({ kind, namespace }: GraphNode) => [kind === 'router' || namespace === 'default' ? '' : namespace, captions[kind]].filter(Boolean).join(' · ');
+  const canvas = document.createElement('canvas').getContext('2d')!;
+  canvas.font = `bold 13px ${getComputedStyle(document.body).fontFamily}`;
+  const widthOf = (text: string) => Math.ceil(canvas.measureText(text).width);
   const nodeSize = (node: GraphNode) => ({
-    width: Math.min(200, 16 + Math.max(44, titleOf(node).length * 7.6, `${captionOf(node)} ${node.version ?? ''}`.length * 6.2)),
-    height: 44,
+    width: Math.min(200, 16 + Math.max(44, widthOf(titleOf(node)), widthOf(`${captionOf(node)} ${node.version ?? ''}`) * 0.85)),
+    height: 40,
   });
 
   function stroke({ count, errors, share = 1 }: GraphEdge) {
@@ -29,7 +33,7 @@
 </script>
 
 {#if edges.length > maxEdges}<p>Only {maxEdges} of {edges.length} edges are drawn. Select a namespace.</p>{/if}
-<Graph {nodes} edges={drawn} {direction} {nodeSize} labelSize={{ width: 92, height: 52 }} {stroke}>
+<Graph {nodes} edges={drawn} {direction} {nodeSize} labelSize={{ width: direction === 'LR' ? 84 : 96, height: 48 }} {stroke}>
   {#snippet node(each)}
     <button type="button" class="node {each.kind}" title={hints[each.kind] ?? `${nodeLabel(each)} in ${each.namespace}`} onclick={() => onselect([each])}>
       <strong>{titleOf(each)}</strong>
@@ -37,7 +41,7 @@
     </button>
   {/snippet}
   {#snippet label(edge)}
-    <button type="button" class="edge" title="{edge.count} in the time range{edge.share ? `, ${formatShare(edge.share)} of the calls to this Service` : ''}" onclick={() => onselect([edge.source, edge.destination])}>
+    <button type="button" class="edge" title="{counted(edge.count, edge.protocol === 'tcp' ? 'TCP connection' : 'request')} in the time range{edge.share ? `, ${formatShare(edge.share)} of the calls to this Service` : ''}" onclick={() => onselect([edge.source, edge.destination])}>
       <span class="visually-hidden">{nodeLabel(edge.source)} to {nodeLabel(edge.destination)}:</span>
       <span class="above">
         {#if edge.errors > 0}<b class="errors">{formatShare(edge.errors / edge.count)} errors</b>{/if}
@@ -97,11 +101,11 @@
   .edge {
     display: grid;
     grid-template: repeat(2, minmax(0, 1fr)) / minmax(0, 1fr);
-    gap: 5px;
+    gap: 4px;
     border-radius: var(--r-s);
     color: var(--ink-2);
     font-size: 12px;
-    line-height: 1.05;
+    line-height: 1;
     white-space: nowrap;
   }
 

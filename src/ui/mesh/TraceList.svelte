@@ -38,7 +38,6 @@
     display: flex;
     align-items: center;
     gap: 4px;
-    font-weight: 400;
   }
 
   input {

@@ -28,7 +28,7 @@
 {/each}
 <RecordTable label="Spans" {rows} key={({ record }) => record.id}>
   {#snippet head()}
-    <th style:width="min(19em, 42cqw)">Span</th>
+    <th style:width="min(22em, 45cqw)">Span</th>
     <th class="optional" style:width="6.5em">Result</th>
     <th class="number" style:width="5.8em">Duration</th>
     <th class="number optional" style:width="6em" title="The time not spent waiting for a child span: the solid part of the bar">Self time</th>
@@ -39,6 +39,7 @@
       <button type="button" style:padding-left="{Math.min(depth, 12) * 0.7}em" title={requestLabel(record)} onclick={() => onspan(record.id)}>
         {#if record.direction === 'inbound'}<b>{reporterLabel(record)}</b>
         {:else}{#if depth === 0 || record.direction === 'gateway'}<b>{reporterLabel(record)}</b>{/if} → {record.service?.name ?? record.authority}{/if}
+        {#if hasFailed(record)}<b class="failed" role="img" aria-label="failed">✕</b>{/if}
       </button>
     </td>
     <td class="optional"><Result {record} /></td>
@@ -82,7 +83,6 @@
   .axis {
     display: flex;
     justify-content: space-between;
-    font-weight: 400;
   }
 
   .track {
@@ -102,8 +102,9 @@
     background: currentColor;
   }
 
-  .whole {
+  .track .whole {
     min-width: 2px;
-    opacity: 0.28;
+    background: color-mix(in srgb, currentColor 25%, transparent);
+    box-shadow: inset 0 0 0 1px;
   }
 </style>

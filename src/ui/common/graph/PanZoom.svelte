@@ -84,8 +84,8 @@
 
   fieldset {
     position: absolute;
-    right: 12px;
-    bottom: 10px;
+    left: 12px;
+    top: 8px;
     display: flex;
     margin: 0;
     padding: 0;

@@ -28,7 +28,8 @@ interface GraphLayout extends Size {
 }
 
 const arrowLength = 7;
-const sorted = <T extends { id: string }>(items: readonly T[]) => items.toSorted((a, b) => a.id.localeCompare(b.id));
+/** Descending, because dagre tends to place siblings in reverse order. */
+const sorted = <T extends { id: string }>(items: readonly T[]) => items.toSorted((a, b) => b.id.localeCompare(a.id));
 
 /** SVG paths for an edge that runs straight through its label and meets each box at the middle of a side. */
 function route(boxes: readonly Box[], direction: GraphShape['direction']): { path: string; arrow: string } {
@@ -58,7 +59,7 @@ function route(boxes: readonly Box[], direction: GraphShape['direction']): { pat
 
 export function layOut({ direction, nodes, edges }: GraphShape): GraphLayout {
   const graph = new graphlib.Graph({ multigraph: true });
-  graph.setGraph({ rankdir: direction, nodesep: 14, edgesep: 8, ranksep: 40, marginx: 8, marginy: 8 });
+  graph.setGraph({ rankdir: direction, nodesep: 12, edgesep: 6, ranksep: 54, marginx: 8, marginy: 8 });
   for (const { id, width, height } of sorted(nodes)) graph.setNode(id, { width, height });
   for (const { id, from, to, width, height } of sorted(edges))
     graph.setEdge(from, to, { width, height, labelpos: 'c' }, id);
