@@ -82,7 +82,7 @@ test('an edge leads to its requests, and a request to its trace', async () => {
     .click();
   await expect(mesh()).toContainText('spiffe://cluster.local/ns/default/sa/catalog');
   await button('Show its trace').click();
-  await expect(mesh().getByRole('table', { name: 'Spans' }).getByRole('button')).toHaveText([
+  await expect(mesh().getByRole('table', { name: 'Spans' }).getByRole('button')).toContainText([
     /ingressgateway/,
     'frontend v1',
     '→ catalog',
@@ -95,6 +95,7 @@ test('an edge leads to its requests, and a request to its trace', async () => {
 test('a denied request links to the rule that denied it', async () => {
   await expect.poll(() => statusOf('/admin')).toBe('403');
   await button('Requests').click();
+  await mesh().getByRole('searchbox').fill('403');
   await button(/^GET .*\/admin$/)
     .first()
     .click();

@@ -26,7 +26,7 @@ const maxConnectDelay = 2000;
 
 export const podOf = ({ reporter }: MeshRecord): string => `${reporter.namespace}/${reporter.pod}`;
 
-export const startsDuring = ({ startTime }: MeshRecord, start: number, duration: number): boolean =>
+const startsDuring = ({ startTime }: MeshRecord, start: number, duration: number): boolean =>
   startTime >= start - clockTolerance && startTime <= start + duration + clockTolerance;
 
 /** A TCP connection carries no ID, so its two ends are paired only if address and time leave one candidate. */

@@ -19,7 +19,7 @@ export interface GraphNode {
   version?: string;
 }
 
-const workloadId = ({ namespace, name, version }: PeerWorkload) => `${namespace}/${name}/${version}`;
+const workloadId = ({ namespace, app, version, name }: PeerWorkload) => `${namespace}/${app}/${version}/${name}`;
 
 /** Identifies an end of the traffic at a given time. */
 export type NodeResolver = (end: TrafficEnd, time: number) => GraphNode;

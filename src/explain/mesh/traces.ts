@@ -119,5 +119,13 @@ export function traceNotes({ spans, root }: Trace, records: readonly MeshRecord[
     notes.push({
       text: `The parent of ${pluralize(orphans, 'span')} is missing. It has not ended, is no longer stored, or was not created by a proxy.`,
     });
+  const parents = new Set(spans.map(({ span }) => span?.parentId));
+  const unanswered = spans.filter(
+    ({ id, attempts }) => !parents.has(id) && attempts.some(({ tls, status }) => tls === 'ISTIO_MUTUAL' && status),
+  );
+  if (unanswered.length > 0)
+    notes.push({
+      text: `The server span of ${pluralize(unanswered.length, 'call')} is not available, so its time counts as the client's self time.`,
+    });
   return notes;
 }

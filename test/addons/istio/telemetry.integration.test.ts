@@ -11,7 +11,7 @@ import { explainRequest } from '../../../src/explain/mesh/request.ts';
 import { serviceGraph } from '../../../src/explain/mesh/service-graph.ts';
 import { describeSlowest, listTraces, traceNotes, waterfall } from '../../../src/explain/mesh/traces.ts';
 import { type AddonCluster, startAddonCluster } from '../support/index.ts';
-import { curlClient, curlFrom, deploy, fortio, httpbin, shop } from './support.ts';
+import { curlClient, curlFrom, deploy, fortio, httpbin, shop, tcpEcho } from './support.ts';
 
 let c: AddonCluster;
 let pods: Pod[];
@@ -61,6 +61,7 @@ beforeAll(async () => {
     curlClient(),
     curlClient({ name: 'legacy', labels: { 'sidecar.istio.io/inject': 'false' } }),
     fortio(),
+    tcpEcho(),
     httpbin({ versions: ['v1', 'v2'] }),
     shop({ inventory: { env: { LATENCY: '300ms' } }, checkout: { env: { PROPAGATE_TRACE_HEADERS: 'false' } } }),
   );
@@ -86,6 +87,12 @@ test('a trace follows propagated headers and shows the slow service', async () =
   ]);
   expect(describeSlowest(rows)).toMatch(/\d{3} ms, in inventory v1/);
   expect([...others, ...traceNotes(trace!, records)]).toEqual([]);
+  const spans = trace!.spans.filter(({ reporter }) => reporter.app !== 'catalog');
+  expect(
+    traceNotes({ ...trace!, spans }, spans)
+      .map(({ text }) => text)
+      .join(),
+  ).toMatch(/parent of 1 span.*server span of 1 call/);
 });
 
 test('an application that drops the headers splits its trace, and both parts say so', async () => {
@@ -144,6 +151,14 @@ test.each([
   await route(rule);
   await curlFrom(c, 'curl', 'httpbin:8000/delay/1');
   expect((await observe()).explain('error').summary).toMatch(summary);
+});
+
+test('a TCP connection counts once, and its two ends are paired', async () => {
+  await curlFrom(c, 'curl', '-m 1 tcp-echo:9000');
+  await c.sleep(1000);
+  const { explain, edges } = await observe();
+  expect(edges['curl v1 > tcp-echo v1']).toMatchObject({ protocol: 'tcp', count: 1, mtls: 1, errors: 0 });
+  expect(explain('tcp curl').hops.map(({ record }) => record.reporter.app)).toEqual(['curl', 'tcp-echo']);
 });
 
 test('a watch delivers only what is new', async () => {

@@ -113,7 +113,12 @@ describe('access logs', () => {
 });
 
 describe('configuration', () => {
-  const pod: Pod = { metadata: { namespace: 'shop', name: 'web', labels: { app: 'web' } }, spec: { containers: [] } };
+  const pod: Pod = {
+    apiVersion: 'v1',
+    kind: 'Pod',
+    metadata: { namespace: 'shop', name: 'web', labels: { app: 'web' } },
+    spec: { containers: [] },
+  };
   const telemetry = (namespace: string, spec: Telemetry['spec']) => ({ metadata: { namespace, name: 'test' }, spec });
   const configFor = (mesh: Partial<MeshConfig>, ...telemetries: Telemetry[]) =>
     telemetryConfigFor({ mesh: { ...defaultMeshConfig, ...mesh }, telemetries }, pod);

@@ -7,6 +7,7 @@ import type { Findings } from './common.ts';
 import { checkEnvoyFilter } from './envoy-filter.ts';
 import { checkDestinationRule, checkGateway, checkServiceEntry, checkSidecar } from './networking.ts';
 import { checkAuthorizationPolicy, checkPeerAuthentication, checkRequestAuthentication } from './security.ts';
+import { checkTelemetry } from './telemetry.ts';
 import { unsupportedWarnings } from './unsupported.ts';
 import { checkVirtualService } from './virtual-service.ts';
 
@@ -20,6 +21,7 @@ const checks: Partial<Record<Kind, (object: never) => Findings>> = {
   AuthorizationPolicy: checkAuthorizationPolicy,
   PeerAuthentication: checkPeerAuthentication,
   RequestAuthentication: checkRequestAuthentication,
+  Telemetry: checkTelemetry,
 };
 
 /** The object must conform to its CRD's schema. Objects of other API groups have no findings. */

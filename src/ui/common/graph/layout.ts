@@ -59,7 +59,7 @@ function route(boxes: readonly Box[], direction: GraphShape['direction']): { pat
 
 export function layOut({ direction, nodes, edges }: GraphShape): GraphLayout {
   const graph = new graphlib.Graph({ multigraph: true });
-  graph.setGraph({ rankdir: direction, nodesep: 12, edgesep: 6, ranksep: 54, marginx: 8, marginy: 8 });
+  graph.setGraph({ rankdir: direction, nodesep: 12, edgesep: 14, ranksep: 54, marginx: 8, marginy: 8 });
   for (const { id, width, height } of sorted(nodes)) graph.setNode(id, { width, height });
   for (const { id, from, to, width, height } of sorted(edges))
     graph.setEdge(from, to, { width, height, labelpos: 'c' }, id);
