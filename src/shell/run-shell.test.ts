@@ -60,6 +60,7 @@ describe('lines', () => {
     ['(cat f; echo d 2) | sort -k2,2nr -k1,1r', 'c 10\nd 2\nb 2\na 1\n'],
     ['(cat f; echo d 2) | sort -rn -k2', 'c 10\nd 2\nb 2\na 1\n'],
     ['tail -1 f', 'c 10\n'],
+    ['echo a.YWI | cut -d . -f2 - | sort - | base64 --decode', 'ab'],
     ['cut -d" " -f2 f', '2\n1\n10\n'],
     ['grep zzz f || echo none', 'none\n'],
     ['grep a f && echo found', 'a 1\nfound\n'],

@@ -12,6 +12,10 @@ async function* linesFrom(
 ): AsyncGenerator<string> {
   if (files.length > 0) {
     for (const file of files) {
+      if (file === '-') {
+        yield* linesFrom([], io, input);
+        continue;
+      }
       const content = await io.files.read(file);
       if (content === undefined) throw new Error(`${file}: No such file or directory`);
       const text = typeof content === 'string' ? content : new TextDecoder().decode(content);
