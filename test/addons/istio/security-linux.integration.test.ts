@@ -28,7 +28,7 @@ skipIf(noImage).describe('mesh security on Linux nodes', { timeout: 600_000 }, (
 
   test('tcpdump on the node sees plain text without mutual TLS, and only ciphertext with it', async () => {
     await c.ok(
-      `kubectl debug node/${c.workers[0]} --profile=netadmin --image=nicolaka/netshoot -- tcpdump -i cni0 -nlA tcp port 8080`,
+      `kubectl debug node/${c.workers[0]?.name} --profile=netadmin --image=nicolaka/netshoot -- tcpdump -i cni0 -nlA tcp port 8080`,
     );
     const capture = () => c.ok('kubectl logs $(kubectl get pods -o name | grep node-debugger)');
     await c.eventually(async () => (await capture()).includes('listening on cni0'));

@@ -15,7 +15,8 @@ test('discovers keys, retries, refreshes, keeps the last good set and stops when
   );
   const onChange = vi.fn();
   const resolver = new JwksResolver({ env, host, log: () => {} }, () => state.used, onChange);
-  const resolve = () => resolver.resolve({ issuer: 'http://login', source: policySource('', { metadata: {} }, '') });
+  const resolve = () =>
+    resolver.resolve({ issuer: 'http://login', source: policySource('', { metadata: { name: 'login' } }, '') });
 
   expect(resolve().error).toContain('still fetching');
   await wait(1);

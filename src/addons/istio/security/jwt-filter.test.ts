@@ -30,7 +30,7 @@ async function send(headers: HeadersInit, rules: JwtRule[] = [{}], target = '/',
   };
   const rejection = await authenticateRequest(
     exchange,
-    compileRequestAuthentication({ metadata: {}, spec: { jwtRules } }),
+    compileRequestAuthentication({ metadata: { name: 'login' }, spec: { jwtRules } }),
     now * 1000,
   );
   return { ...exchange, rejection, forwarded: Object.fromEntries(exchange.request.headers) };

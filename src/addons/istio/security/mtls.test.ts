@@ -13,7 +13,8 @@ import { type Authority, issueWorkloadCertificate } from './ca.ts';
 import { createCsr, createRoot, inspectCertificate, signCsr } from './pki.ts';
 import { createProxySecurity } from './proxy.ts';
 
-const hour = 3_600_000;
+const minute = 60_000;
+const hour = 60 * minute;
 const id = (account: string, domain = 'cluster.local') => `spiffe://${domain}/ns/shop/sa/${account}`;
 const config = securityConfigFor(
   { mesh: defaultMeshConfig, peerAuthentications: [], requestAuthentications: [], authorizationPolicies: [] },
@@ -36,7 +37,11 @@ async function setUp() {
       const username = `system:serviceaccount:shop:${account}`;
       return issueWorkloadCertificate(istiod.authority, body, { username, trustDomain, now: env.clock.now() });
     };
-    const proxy = createProxySecurity({ env, host: network.container({ env: {} }), callIstiod } as ProxyContext);
+    const proxy = createProxySecurity({
+      env,
+      host: network.container({ env: { SECRET_TTL: '24m' } }),
+      callIstiod,
+    } as ProxyContext);
     proxy.configure({ ...config, trustDomains: [trustDomain, 'cluster.local'] });
     await simulation.finish(proxy.ready);
     return proxy;
@@ -82,15 +87,15 @@ test('accepts an OpenSSL client with TLS 1.2, unless the mesh requires 1.3', asy
   await expect(accept()).rejects.toThrow('requires TLS 1.3');
 });
 
-test('certificates rotate every 12 hours, expire while istiod is down, and recover', async () => {
+test('certificates rotate at half of their lifetime, expire while istiod is down, and recover', async () => {
   const { istiod, start, handshake, wait, logs } = await setUp();
   const web = await start('web');
-  await wait(49 * hour);
+  await wait(49 * minute);
   expect(istiod.issued).toBe(2 * 5);
   istiod.up = false;
-  await wait(22 * hour);
+  await wait(22 * minute);
   expect(await handshake(web)).toEqual([id('api'), id('web')]);
-  await wait(1.1 * hour);
+  await wait(1.1 * minute);
   expect((await handshake(web))[0]).toContain('certificate has expired');
   expect(logs.filter((line) => line.includes('connection refused'))).toHaveLength(2);
   istiod.up = true;
@@ -118,6 +123,7 @@ test('the CA issues certificates that OpenSSL accepts, and rejects bad requests'
     issueWorkloadCertificate(authority, request, { username, trustDomain: 'cluster.local', now });
   const leaf = new X509Certificate((await issue({ csr })).chain);
   const root = new X509Certificate(authority.root);
+  expect(Date.parse(leaf.validTo) - now).toBe(24 * hour);
   expect([leaf.subjectAltName, leaf.ca, leaf.checkIssued(root), leaf.verify(root.publicKey)]).toEqual([
     `URI:${id('web')}`,
     false,
