@@ -1,5 +1,6 @@
 // What leads from one state of a cluster to another, as objects to apply and objects to delete.
 
+import { addonLabel } from '../../api/addon-state.ts';
 import type { Node } from '../../api/generated/types.ts';
 import type { ObjectReference } from '../../env/trace.ts';
 import type { KubectlIo } from '../io.ts';
@@ -61,6 +62,8 @@ export class Changing {
   #before = new Map<string, KubeObject>();
   /** Deleted, and not made again since: they may be there for a while yet. */
   readonly #deleted = new Set<string>();
+  /** An edit of an add-on's object was undone, which neither applying nor deleting can express. */
+  isIncomplete = false;
 
   /** What leads to this state from the one before; for the first one, from an empty cluster. */
   to(state: readonly KubeObject[], known: Known = { created: [], deleted: [] }): Changes {
@@ -71,8 +74,14 @@ export class Changing {
     const apply = [...after].filter(isNews).map(([, object]) => object);
     for (const id of created) this.#deleted.delete(id);
     const remove = new Map<string, KubeObject>();
+    const deleted = new Set([...this.#deleted, ...known.deleted.map((each) => idOf(named(each)))]);
     for (const [id, object] of this.#before) {
       if (after.has(id)) continue;
+      // A state includes an add-on's object only while it is edited, or is the namespace of a user's object.
+      if (object.metadata.labels?.[addonLabel] && !deleted.has(id)) {
+        this.isIncomplete ||= object.kind !== 'Namespace';
+        continue;
+      }
       const { finalizers, ...metadata } = object.metadata;
       if (object.kind === 'Node') apply.push({ ...nameOnly(object), spec: {} });
       // it cannot have gone before somebody took them off

@@ -51,6 +51,8 @@ export function needsOf(objects: readonly KubeObject[], loaded: readonly string[
     const name = `${kind} ${metadata.name}`;
     const addon = listedAddons.find(({ kinds }) => kinds?.[object.apiVersion.split('/')[0] ?? '']);
     if (addon) needs.add(`the CRDs and controllers of ${addon.name} ${addon.version}`);
+    for (const { revisionName } of addon ? listOf(spec?.['traffic']) : [])
+      if (revisionName) needs.add(`the Revision ${revisionName} for ${name}: this file has only the latest template`);
     if (kind === 'Ingress') needs.add('an ingress controller, for Ingresses');
     if (kind === 'HorizontalPodAutoscaler') needs.add('metrics-server, for HorizontalPodAutoscalers');
     if (kind === 'Service' && spec?.['type'] === 'LoadBalancer')

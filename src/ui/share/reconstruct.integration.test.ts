@@ -1,4 +1,5 @@
 import { afterEach, expect, test } from 'vitest';
+import { addonClient, enableAddons } from '../../addons/manager/operations.ts';
 import type { Node, Pod } from '../../api/generated/types.ts';
 import { defaultClusterConfig } from '../../cluster/config/config.ts';
 import { startSimulatedCluster } from '../../cluster/in-process/in-process-cluster.ts';
@@ -54,6 +55,7 @@ async function open(seed: number) {
     return stdout;
   };
   return {
+    cluster,
     history,
     simulation,
     kubectl,
@@ -170,4 +172,14 @@ test('what is further back than the history or a link reaches is how it begins',
   expect(await reader.state()).toEqual(await maker.state());
   maker.history.forget(maker.simulation.now() + 7_200_000, 0);
   expect(await maker.way()).toEqual(await maker.state());
+});
+
+test("undoing a change does not delete an add-on's objects on replay", async () => {
+  const maker = await open(1);
+  await maker.simulation.finish(enableAddons(addonClient(maker.cluster.fetch), ['ingress-nginx']));
+  await maker.simulation.run(8000);
+  await maker.type('create cm notes -n ingress-nginx --from-literal=a=b', 'delete cm notes -n ingress-nginx');
+  expect(told(await maker.way()).at(-1)).toBe('Then it deletes ConfigMap notes.');
+  await maker.type('label ingressclass nginx a=b', 'label ingressclass nginx a-');
+  expect(told(await maker.way())).toEqual([]);
 });

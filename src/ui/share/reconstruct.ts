@@ -15,7 +15,9 @@ import { type Changes, Changing, stateOf } from '../../kubectl/export/changes.ts
 import { textOf } from '../../kubectl/export/objects.ts';
 import type { KubectlIo } from '../../kubectl/io.ts';
 import type { History, Mark } from '../../trace/history.ts';
-import { readyPods } from './run-recipe.ts';
+import { describeFaults } from './contents.ts';
+import { revisionHistory } from './revisions.ts';
+import { headStart, readyPods } from './run-recipe.ts';
 
 export interface HistorySource {
   /** Its fetch reads the final state. */
@@ -33,9 +35,25 @@ export interface HistorySource {
 const together = 1000;
 
 /** The final state without its history. */
-export async function stateAt(traces: HistorySource): Promise<RecipeSteps> {
-  const state = await stateOf(traces.io, (node) => traces.processes.has(node));
-  return { manifests: textOf(state), faults: brokenAt(traces, traces.until) };
+export const stateAt = (traces: HistorySource): Promise<RecipeSteps> =>
+  initialSteps(traces, traces.io.fetch, traces.until, new Changing());
+
+/** The steps from an empty cluster to the state that `fetch` reads, with the faults at `time`. */
+async function initialSteps(
+  traces: HistorySource,
+  fetch: KubectlIo['fetch'],
+  time: number,
+  changing: Changing,
+): Promise<RecipeSteps> {
+  const state = await stateOf({ ...traces.io, fetch }, (node) => traces.processes.has(node));
+  const { states, placeholders } = await revisionHistory(state, fetch);
+  const [manifests = '', ...updates] = states.map((each) => textOf(changing.to(each).apply));
+  const faults = brokenAt(traces, time);
+  if (updates.length === 0) return { manifests, faults };
+  const actions: Action[] = updates.map((apply) => ({ after: 0, ready: 0, apply }));
+  if (placeholders.length > 0) actions.push({ after: 0, ready: 0, remove: textOf(placeholders) });
+  if (describeFaults(faults).length > 0) actions.push({ after: headStart, ready: 0, faults });
+  return { manifests, faults: { killed: [], cuts: [] }, actions };
 }
 
 /** The steps to the final state, limited by etcd's history and `maxActions`. */
@@ -51,8 +69,8 @@ export async function reconstructSteps(traces: HistorySource): Promise<RecipeSte
   if (!first) return stateAt(traces);
 
   const changing = new Changing();
-  const manifests = textOf(changing.to(await state(before(first.time))).apply);
-  const actions: Action[] = [];
+  const initial = await initialSteps(traces, before(first.time), first.time - 1, changing);
+  const actions = [...(initial.actions ?? [])];
   let last = first.time;
   const add = async (time: number, fetch: KubectlIo['fetch'], action: Partial<Action>) => {
     const { items = [] } = (await (await fetch('/api/v1/pods')).json()) as { items?: Pod[] };
@@ -71,7 +89,7 @@ export async function reconstructSteps(traces: HistorySource): Promise<RecipeSte
     if (Object.keys(action).length > 0) await add(time, before(time), action);
   }
   await add(until, io.fetch, textsOf(changing.to(await state(io.fetch))));
-  return { manifests, faults: brokenAt(traces, first.time - 1), actions };
+  return changing.isIncomplete || actions.length > maxActions ? stateAt(traces) : { ...initial, actions };
 }
 
 const textsOf = ({ apply, remove }: Changes): Partial<Action> => ({

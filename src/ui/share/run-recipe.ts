@@ -12,6 +12,7 @@ import type { KubectlIo } from '../../kubectl/io.ts';
 import { messageOf } from '../../lib/errors.ts';
 import { collect, type KubectlModule } from '../state/kubectl.ts';
 import { describeFaults } from './contents.ts';
+import { servingVersion, templatesObserved } from './revisions.ts';
 
 export interface RecipeContext {
   cluster: Pick<Cluster, 'clock' | 'faults' | 'fetch' | 'processes'>;
@@ -23,7 +24,7 @@ export interface RecipeContext {
 /** In cluster ms: waits for readiness, for a manifest's dependencies, for controllers to react, and for eviction. */
 const [starting, needed, hearing, evicting] = [120_000, 45_000, 2000, 420_000];
 /** Cluster ms allowed for scheduling pods before a fault is injected. */
-const headStart = 10_000;
+export const headStart = 10_000;
 
 /** Requests are not replayed, so the pods that they caused would never appear. */
 const scalesWithRequests = ({ metadata }: Pod) => metadata.labels?.['serving.knative.dev/revision'] !== undefined;
@@ -70,6 +71,8 @@ export async function runAction(context: RecipeContext, action: Action): Promise
     apply && (await insist(context, ['apply', '--force', '--timeout=45s'], apply)),
     remove && (await insist(context, ['delete', '--wait=false', '--ignore-not-found'], remove)),
   ];
+  if (apply?.includes(`apiVersion: ${servingVersion}`))
+    await until(context, needed, () => templatesObserved(context.io.fetch).catch(() => false));
   return said.filter(Boolean).join('\n');
 }
 

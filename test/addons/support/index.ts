@@ -131,6 +131,7 @@ function harness(cluster: InProcessCluster, config: ClusterConfig, nodes: 'hollo
     nodes,
     workers: workerNodes(config),
     files: terminal.files,
+    io: terminal.io,
     /** Runs a line in the terminal's shell. `signal` is Ctrl-C. */
     sh,
     /** Like `sh`, but returns the output and throws on failure. */

@@ -25,6 +25,7 @@ export function openTerminal(cluster: Cluster, clock: Clock) {
   };
   return {
     files,
+    io,
     async run(line: string, stdin?: string, signal?: AbortSignal) {
       const stdout: string[] = [];
       const stderr: string[] = [];
