@@ -51,7 +51,7 @@ const serveHelp = `usage: drydock serve [flags]        in a checkout: npm run se
   --hollow-unknown-programs=P
                            what Jobs and init containers do when a hollow node cannot simulate their command:
                            wait (default) or complete
-  --addons=NAMES           add-ons to enable, such as gateway-api,knative-serving; requires a hollow node
+  --addons=NAMES           add-ons to enable, such as gateway-api,knative-serving; --hollow-nodes then defaults to 1
   --docker=ADDRESSES       Docker Engines to add as nodes, which run real containers (unix:///var/run/docker.sock,...)
   --docker-log=FILE        log of all Docker commands (default: docker.log in the data directory, or in
                            ~/.local/state/drydock)

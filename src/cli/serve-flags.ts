@@ -24,7 +24,7 @@ export function parseServeOptions(args: string[]): ServeOptions {
       'etcd-compaction-interval': { type: 'string', default: '5m0s' },
       'data-dir': { type: 'string' },
       recover: { type: 'boolean', default: false },
-      'hollow-nodes': { type: 'string', default: '0' },
+      'hollow-nodes': { type: 'string' },
       'hollow-unknown-programs': { type: 'string' },
       addons: { type: 'string', multiple: true },
       docker: { type: 'string', multiple: true },
@@ -64,6 +64,7 @@ export function parseServeOptions(args: string[]): ServeOptions {
     .filter(Boolean)
     .map((name) => findAddon(name).name);
   if (addons.length > 0 && values['no-controllers']) throw new Error('--addons cannot be used with --no-controllers');
+  values['hollow-nodes'] ??= addons.length > 0 ? '1' : '0';
   if (addons.length > 0 && whole('hollow-nodes', maxNodes) === 0)
     throw new Error('--addons requires --hollow-nodes=1 or more, to run the pods of the add-ons');
   return {
