@@ -74,3 +74,7 @@ test.each([
   const found = advise(`apiVersion: v1\nkind: Secret\nmetadata: {name: db}\ndata:\n  key: ${value}\n`, []);
   expect(found.map((each) => each.message)).toEqual(Array(count).fill(expect.stringContaining('not valid base64')));
 });
+
+test('an empty document after a trailing separator is no mistake', () => {
+  expect(advise('apiVersion: v1\nkind: Namespace\nmetadata:\n  name: a\n---\n# The end\n', [])).toEqual([]);
+});

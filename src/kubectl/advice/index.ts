@@ -3,7 +3,7 @@
 //
 // Invariants: a text that the server takes may have findings (a tab in a comment): ask only about a text that was refused. A mend never adds a mistake.
 
-import { isMap, isSeq, type YAMLMap, type YAMLParseError } from 'yaml';
+import { isMap, isScalar, isSeq, type YAMLMap, type YAMLParseError } from 'yaml';
 import { typeSchema } from '../../api/schema/schema.ts';
 import { documentsOf } from '../resource/documents.ts';
 import { characterFindings } from './characters.ts';
@@ -126,7 +126,7 @@ function structureFindings(text: string): Finding[] {
     const error = document.errors[0];
     if (error) return [unreadable(text, error)];
     const { contents } = document;
-    if (contents === null) return [];
+    if (contents === null || (isScalar(contents) && contents.value === null)) return [];
     if (isMap(contents)) return objectFindings(text, contents);
     const [start, end] = rangeOf(contents);
     return [{ start, end, message: 'This is not a Kubernetes object: it needs `apiVersion`, `kind` and `metadata`.' }];

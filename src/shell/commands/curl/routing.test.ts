@@ -48,6 +48,7 @@ test.each([
   ['http://mapped.test', '/kourier:80/'],
   ['http://db.shop.svc.cluster.local', '(6)'],
   ['http://localhost', '(7)'],
+  ['http://typo.example.com', 'No Ingress or route'],
   ['http://unrelated.test', 'outside'],
 ])('routes %s', async (text, expected) => {
   const url = new URL(text);

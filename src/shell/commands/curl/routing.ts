@@ -215,5 +215,8 @@ export async function routeTo(url: URL, host: string, io: RoutingContext): Promi
       : '';
     return { problem: `(6) Could not resolve host: ${name}${hint}` };
   }
+  // Tutorials use these reserved names for routes, so a CORS error from the internet would mislead.
+  if (/\.example\.(com|net|org)$/.test(name))
+    return { problem: `(6) Could not resolve host: ${name}\nNo Ingress or route in the cluster serves this host.` };
   return { outside: true };
 }
