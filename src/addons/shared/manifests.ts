@@ -57,6 +57,19 @@ export const serviceAccountManifests = (
   }),
 ];
 
+/** A Deployment of hosted containers, which uses the ServiceAccount of the same name. */
+export const deploymentManifest = (metadata: ObjectMeta, pod: PodSpec): Manifest =>
+  manifest(deployments, {
+    metadata,
+    spec: {
+      selector: { matchLabels: metadata.labels },
+      template: {
+        metadata: { labels: metadata.labels } as ObjectMeta,
+        spec: { serviceAccountName: metadata.name, nodeSelector: hostedNodeSelector, ...pod },
+      },
+    },
+  });
+
 interface Component {
   namespace: string;
   name: string;
@@ -86,21 +99,7 @@ export function componentManifests(component: Component): Manifest[] {
   const { name: serviceName = name, ...service } = component.service ?? {};
   return [
     ...serviceAccountManifests(namespace, name, rules),
-    manifest(deployments, {
-      metadata: { name, namespace, labels },
-      spec: {
-        selector: { matchLabels: labels },
-        template: {
-          metadata: { labels } as ObjectMeta,
-          spec: {
-            serviceAccountName: name,
-            nodeSelector: hostedNodeSelector,
-            containers: [container],
-            ...component.pod,
-          },
-        },
-      },
-    }),
+    deploymentManifest({ name, namespace, labels }, { containers: [container], ...component.pod }),
     ...(component.service
       ? [
           manifest(services, {

@@ -1,13 +1,12 @@
 // Everything that the add-on installs, under the names that Knative's documentation uses.
 
-import type { ObjectMeta } from '../../../api/generated/types.ts';
-import { clusterRoles, configMaps, deployments, serviceAccounts, services } from '../../../client/index.ts';
+import { clusterRoles, configMaps, serviceAccounts, services } from '../../../client/index.ts';
 import type { Manifest } from '../../addon.ts';
 import { configPort, proxyContainer } from '../../routing/proxy-container.ts';
 import {
   componentManifests,
   controllerRules,
-  hostedNodeSelector,
+  deploymentManifest,
   manifest,
   namespaceManifest,
   readVerbs,
@@ -122,20 +121,7 @@ function kourier(): Manifest[] {
     }),
     namespaceManifest(gatewayNamespace),
     manifest(serviceAccounts, { metadata: { name, namespace: gatewayNamespace } }),
-    manifest(deployments, {
-      metadata: { name, namespace: gatewayNamespace, labels },
-      spec: {
-        selector: { matchLabels: labels },
-        template: {
-          metadata: { labels } as ObjectMeta,
-          spec: {
-            serviceAccountName: name,
-            nodeSelector: hostedNodeSelector,
-            containers: [{ ...container, resources }],
-          },
-        },
-      },
-    }),
+    deploymentManifest({ name, namespace: gatewayNamespace, labels }, { containers: [{ ...container, resources }] }),
     manifest(services, {
       metadata: { name: 'kourier', namespace: gatewayNamespace },
       spec: {
