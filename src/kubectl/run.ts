@@ -64,11 +64,14 @@ export async function runKubectl(args: string | string[], io: KubectlIo): Promis
 
 async function suggestAddons(words: string[], error: string, io: KubectlIo): Promise<void> {
   if (!io.hint || io.realCluster) return;
+  const crdFiles = manifestsRead(io).flatMap(({ text }) => (text.includes('CustomResourceDefinition') ? text : []));
   if (
+    crdFiles.length === 0 &&
     !/no matches for kind|have a resource type|gateways\.|samples\/addons|https:|github\.com/.test(`${error} ${words}`)
   )
     return;
-  for (const hint of await (await import('./advice/addon-hints.ts')).addonHints(io.fetch, words, error)) io.hint(hint);
+  for (const hint of await (await import('./advice/addon-hints.ts')).addonHints(io.fetch, words, error, crdFiles))
+    io.hint(hint);
 }
 
 async function dispatch(words: string[], io: KubectlIo): Promise<number> {

@@ -1,14 +1,16 @@
 // Finds the custom resources of an add-on's kinds.
 
-import { addonLabel } from '../../api/addon-state.ts';
 import type { Resource } from '../../client/resources.ts';
 import { customResourceDefinitions } from '../../client/resources.ts';
 import type { RestClient } from '../../client/rest-client.ts';
 import type { Addon, Manifest } from '../addon.ts';
-import { displayName, ignoreNotFound } from './objects.ts';
+import { displayName, ignoreNotFound, isCrd, isInstalled } from './objects.ts';
 
-export async function customResources(client: RestClient, crds: readonly string[]): Promise<[Resource, Manifest][]> {
-  const lists = crds.map(async (name) => {
+export async function customResources(
+  client: RestClient,
+  manifests: readonly Manifest[],
+): Promise<[Resource, Manifest][]> {
+  const lists = manifests.filter(isCrd).map(async ({ metadata: { name } }) => {
     const { spec } = (await client.get(customResourceDefinitions, { name }).catch(ignoreNotFound)) ?? {};
     const version = spec?.versions.find(({ served }) => served)?.name;
     if (!spec || !version) return [];
@@ -40,13 +42,13 @@ export class ResourcesInUse extends Error {
 }
 
 /** Throws ResourcesInUse unless every custom resource was created by an add-on or its controllers. */
-export async function requireUnused(client: RestClient, addon: Addon, crds: readonly string[]): Promise<void> {
+export async function requireUnused(client: RestClient, addon: Addon, manifests: readonly Manifest[]): Promise<void> {
   const isDerived = ({ metadata }: Manifest) =>
     metadata.ownerReferences?.some(({ apiVersion }) => addon.kinds?.[apiVersion.split('/')[0] ?? '']);
-  const users = (await customResources(client, crds))
+  const users = (await customResources(client, manifests))
     .map(([, object]) => object)
     .filter(
-      (object) => !object.metadata.labels?.[addonLabel] && !isDerived(object) && !object.metadata.deletionTimestamp,
+      (object) => !isInstalled(addon, manifests, object) && !isDerived(object) && !object.metadata.deletionTimestamp,
     );
   if (users.length > 0) throw new ResourcesInUse(addon, users.map(displayName));
 }

@@ -46,6 +46,7 @@ export async function install(
   overwrite = false,
 ): Promise<Manifest[]> {
   const desired = inInstallOrder(manifests).map((manifest) => withLabel(addon, manifest));
+  if (addon.kinds && previous.length === 0) await requireNoOtherInstallation(client, addon, desired);
   const remaining = new Map(previous.map((manifest) => [displayName(manifest), manifest]));
   let pending: Manifest[] = [];
   for (const manifest of desired) {
@@ -80,6 +81,17 @@ export async function install(
   for (const manifest of [...remaining.values()].reverse())
     if (!isCrd(manifest) && manifest.kind !== 'Namespace') await deleteOwn(client, addon, manifest);
   return desired.map(recordOf);
+}
+
+/** Upstream's Deployments have the same names, and their ports and probes do not match our programs. */
+async function requireNoOtherInstallation(client: RestClient, addon: Addon, desired: Manifest[]): Promise<void> {
+  for (const manifest of desired.filter(({ kind }) => kind === 'Deployment')) {
+    const live = await getLive(client, manifest);
+    if (live && !belongsTo(addon, live) && !live.metadata.deletionTimestamp)
+      throw new Error(
+        `${displayName(manifest)} belongs to another installation: remove that with kubectl delete -f or helm uninstall`,
+      );
+  }
 }
 
 const ownsSpec = ({ fieldsV1 }: ManagedFieldsEntry) => Object.hasOwn(fieldsV1 ?? {}, 'f:spec');

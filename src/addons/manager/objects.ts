@@ -37,6 +37,12 @@ export const displayName = (object: KubernetesObject): string => `${object.kind}
 export const belongsTo = ({ name }: Addon, { metadata }: KubernetesObject): boolean =>
   metadata.labels?.[addonLabel] === name;
 
+/** Whether an add-on installed it. The label is not enough: a user's renamed copy of one of `manifests` has it too. */
+export const isInstalled = (addon: Addon, manifests: readonly Manifest[], object: KubernetesObject): boolean =>
+  belongsTo(addon, object)
+    ? manifests.some((manifest) => displayName(manifest) === displayName(object))
+    : object.metadata.labels?.[addonLabel] !== undefined;
+
 export const isCrd = ({ kind }: Manifest): boolean => kind === 'CustomResourceDefinition';
 
 /** Other kinds go where the `*` is. Webhooks are installed last and removed first, so that they block neither. */

@@ -9,7 +9,7 @@ import { messageOf } from '../../lib/errors.ts';
 import type { Addon, Manifest } from '../addon.ts';
 import { findAddon, listedAddons, withDependencies } from '../registry.ts';
 import { requireUnused } from './custom-resources.ts';
-import { displayName, ignoreNotFound, isCrd } from './objects.ts';
+import { displayName, ignoreNotFound } from './objects.ts';
 import { type Requests, readState, requestStates } from './state.ts';
 
 export interface AddonReport {
@@ -109,8 +109,7 @@ export async function disableAddons(
           addonSpecOf(state, other.name)?.state === 'enabled',
       );
       if (dependent) throw new Error(`${dependent.name} depends on ${name}: disable it first`);
-      const crds = status.objects?.filter(isCrd).map(({ metadata }) => metadata.name) ?? [];
-      if (!deleteResources) await requireUnused(client, addon, crds);
+      if (!deleteResources) await requireUnused(client, addon, status.objects ?? []);
       requests[name] = { state: 'disabled', deleteResources };
     }
     return requests;

@@ -14,6 +14,7 @@ import {
   ignoreNotFound,
   inInstallOrder,
   isCrd,
+  isInstalled,
   Waiting,
 } from './objects.ts';
 
@@ -23,18 +24,17 @@ export async function uninstall(
   manifests: readonly Manifest[],
   deleteResources = false,
 ): Promise<void> {
-  const crds = manifests.filter(isCrd).map(({ metadata }) => metadata.name);
-  if (!deleteResources) await requireUnused(client, addon, crds);
+  if (!deleteResources) await requireUnused(client, addon, manifests);
   const ordered = inInstallOrder(manifests).reverse();
   const last = ordered.filter((manifest) => isCrd(manifest) || manifest.kind === 'Namespace');
   for (const manifest of ordered) if (!last.includes(manifest)) await deleteOwn(client, addon, manifest);
-  await deleteCustomResources(client, addon, crds);
+  await deleteCustomResources(client, addon, manifests);
   let terminating: Manifest | undefined;
   for (const manifest of last) {
     const live = await getLive(client, manifest);
     if (!live || !belongsTo(addon, live)) continue;
     if (!live.metadata.deletionTimestamp) {
-      if (isCrd(live) ? isReplaced(live) : await hasUserObjects(client, addon, live.metadata.name)) continue;
+      if (isCrd(live) ? isReplaced(live) : await hasUserObjects(client, addon, manifests, live.metadata.name)) continue;
       await deleteOwn(client, addon, manifest);
     }
     terminating = manifest;
@@ -42,8 +42,8 @@ export async function uninstall(
   if (terminating) throw new Waiting(`${displayName(terminating)} to be deleted`);
 }
 
-async function deleteCustomResources(client: RestClient, addon: Addon, crds: readonly string[]): Promise<void> {
-  const found = await customResources(client, crds);
+async function deleteCustomResources(client: RestClient, addon: Addon, manifests: readonly Manifest[]): Promise<void> {
+  const found = await customResources(client, manifests);
   let waiting = 'its custom resources and their pods to be deleted';
   for (const [of, object] of found) {
     const { finalizers = [], resourceVersion, deletionTimestamp } = object.metadata;
@@ -63,9 +63,14 @@ async function deleteCustomResources(client: RestClient, addon: Addon, crds: rea
 
 const inEveryNamespace = ['ServiceAccount default', ...rootCertificateConfigMaps.map((name) => `ConfigMap ${name}`)];
 
-async function hasUserObjects(client: RestClient, addon: Addon, namespace: string): Promise<boolean> {
+async function hasUserObjects(
+  client: RestClient,
+  addon: Addon,
+  manifests: readonly Manifest[],
+  namespace: string,
+): Promise<boolean> {
   const isUsers = (object: KubernetesObject) =>
-    !belongsTo(addon, object) &&
+    !isInstalled(addon, manifests, object) &&
     !object.metadata.ownerReferences?.length &&
     !inEveryNamespace.includes(`${object.kind} ${object.metadata.name}`);
   for (const of of (await discoverResources(client)).resources) {

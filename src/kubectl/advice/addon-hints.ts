@@ -25,8 +25,16 @@ async function stateOf(fetch: KubectlIo['fetch'], name: string) {
   return addonSpecOf(response?.ok ? await response.json() : undefined, name)?.state;
 }
 
-/** @param error what kubectl printed, or '' if it succeeded */
-export async function addonHints(fetch: KubectlIo['fetch'], args: readonly string[], error: string): Promise<string[]> {
+/**
+ * @param error what kubectl printed, or '' if it succeeded
+ * @param crdFiles the manifest files that it read and that contain CRDs
+ */
+export async function addonHints(
+  fetch: KubectlIo['fetch'],
+  args: readonly string[],
+  error: string,
+  crdFiles: readonly string[] = [],
+): Promise<string[]> {
   const installs = args.some((arg) => ['apply', 'create', 'kustomize'].includes(arg));
   if (installs && args.some((arg) => /\bsamples\/addons\b/.test(arg)))
     return [
@@ -42,15 +50,27 @@ export async function addonHints(fetch: KubectlIo['fetch'], args: readonly strin
     : [];
   const hints: string[] = [];
   for (const addon of listedAddons) {
-    const { name, installUrls = [] } = addon;
+    const { name, installUrls = [], kinds = {} } = addon;
     const kind = missingKind(addon, args, error);
-    const isInstall = urls.some((url) => installUrls.some((part) => url.includes(part)));
+    const files = crdFiles.filter(
+      (text) => installs && Object.keys(kinds).some((group) => text.includes(`\n  group: ${group}`)),
+    );
+    const hasControllers = files.some((text) => /^kind: Deployment\b/m.test(text));
+    const isInstall = files.length > 0 || urls.some((url) => installUrls.some((part) => url.includes(part)));
     if (!kind && !isInstall) continue;
     const state = await stateOf(fetch, name);
     if (state === 'enabled') {
-      if (isInstall && error)
+      if (hasControllers)
+        hints.push(
+          `The add-on ${name} is already enabled, and these manifests may have overwritten its objects. To restore them, disable it and enable it again.`,
+        );
+      else if (isInstall && error)
         hints.push(`The add-on ${name} is already enabled, so you can skip this installation step.`);
-    } else if (kind)
+    } else if (hasControllers)
+      hints.push(
+        `Upstream's controllers do not run in Drydock, which has its own as an add-on. Remove these objects with kubectl delete -f, then run: addons enable ${name}`,
+      );
+    else if (kind)
       hints.push(`${kind} belongs to an add-on that is disabled. To enable it, run: addons enable ${name}`);
     else if (error || state !== 'on-demand')
       hints.push(`Drydock has its own implementation of this, as an add-on. To install it, run: addons enable ${name}`);

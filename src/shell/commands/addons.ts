@@ -1,5 +1,6 @@
 // The `addons` command, documented in docs/addons.md.
 
+import { mixedNodesWarning } from '../../addons/manager/mixed-nodes.ts';
 import {
   type AddonReport,
   addonClient,
@@ -56,6 +57,8 @@ async function change(enable: boolean, names: string[], flags: Flags, run: Comma
     ? enableAddons(client, names)
     : disableAddons(client, names, flags.bool('delete-resources')));
   out(run, `${enable ? 'Enabling' : 'Disabling'} ${all.map(({ name }) => name).join(', ')}\n`);
+  const warning = enable && (await mixedNodesWarning(client));
+  if (warning) err(run, `Warning: ${warning}\n`);
   if (timeoutMs === 0) return;
   try {
     await waitForAddons(client, all, [enable ? 'Ready' : 'Disabled'], {

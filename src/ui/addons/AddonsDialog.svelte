@@ -1,6 +1,7 @@
 <!-- Lists the add-ons with their status, and enables or disables them. -->
 <script lang="ts">
   import { onMount } from 'svelte';
+  import { mixedNodesWarning } from '../../addons/manager/mixed-nodes.ts';
   import { type AddonReport, addonClient, listAddons } from '../../addons/manager/operations.ts';
   import { messageOf } from '../../lib/errors.ts';
   import Dialog from '../common/Dialog.svelte';
@@ -34,6 +35,7 @@
 
 <Dialog title="Add-ons" width={600} onclose={() => (page.addonsOpen = false)}>
   <p>Add-ons extend the cluster with new kinds and with controllers that run as pods. These are Drydock's own implementations, compatible with the upstream versions shown.</p>
+  {#await mixedNodesWarning(client) then warning}{#if warning}<p class="error" role="status">{warning}</p>{/if}{/await}
   {#if error}<p class="error" role="alert">{error}</p>{/if}
   <ul>
     {#each reports as report (report.addon.name)}<AddonRow {report} {client} onchange={refresh} />{/each}

@@ -1,10 +1,12 @@
 // Enabling and disabling add-ons from the terminal, with Gateway API as the example.
 
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
+import { stringify } from 'yaml';
 import { crdManifest, schema } from '../../../src/addons/shared/crd.ts';
 import { defaultClusterConfig } from '../../../src/cluster/config/config.ts';
 import { createClusterReader } from '../../../src/explain/cluster-reader.ts';
 import { findStuck } from '../../../src/explain/diagnose/stuck.ts';
+import { madeObjects } from '../../../src/kubectl/export/objects.ts';
 import { enableLessonAddons } from '../../../src/lessons/lifecycle.ts';
 import { withCurrentAddons } from '../../../src/ui/share/addons.ts';
 import { type AddonCluster, startAddonCluster } from '../support/index.ts';
@@ -51,6 +53,18 @@ test("kubectl's error for a disabled add-on's kind comes with a hint", async () 
 test('an unknown name changes nothing', async () => {
   expect((await c.sh('addons enable gateway-api linkerd')).stderr).toContain('unknown add-on "linkerd": choose from');
   expect(await c.ok('minikube addons list')).toMatch(/gateway-api +\S+ +Disabled.*metrics-server/s);
+});
+
+test("upstream's installation gets a hint, and the add-on does not mix with it", async () => {
+  const crd = stringify(JSON.parse(usersCrd('HTTPRoute')));
+  const create = 'kubectl create deploy gateway-controller -n gateway-system --image=nginx';
+  await c.ok('kubectl create ns gateway-system');
+  const release = `${crd}---\n${await c.ok(`${create} --dry-run=client -o yaml`)}`;
+  expect(await hintOf('kubectl apply -f -', crd)).toMatch(/its own implementation.*addons enable gateway-api/);
+  expect(await hintOf('kubectl apply -f -', release)).toMatch(/kubectl delete -f.*addons enable gateway-api/);
+  expect((await c.sh('addons enable gateway-api')).stderr).toContain('belongs to another installation');
+  expect(await c.ok(`kubectl get crd ${own} -o name`)).toBe('');
+  await c.ok('addons disable gateway-api && kubectl delete -f - && kubectl delete ns gateway-system', release);
 });
 
 test('an installation error is shown by enable, list and the banner', async () => {
@@ -106,6 +120,9 @@ test("disable deletes custom resources only on request, and keeps the user's oth
   await c.ok(
     `kubectl wait --for=condition=Programmed gateway/web --timeout=2m && kubectl create cm notes -n ${namespace}`,
   );
+  // The controller's finalizer does not make the class one of the user's objects.
+  const shared = await c.run(madeObjects({ ...c.io, stdout() {}, stderr() {} }, true));
+  expect(shared.map(({ kind }) => kind)).not.toContain('GatewayClass');
   expect((await c.sh('addons disable gateway-api')).stderr).toMatch(
     /would delete .*Gateway default\/web.*--delete-resources/,
   );
@@ -120,6 +137,26 @@ test("disable deletes custom resources only on request, and keeps the user's oth
   ]);
   await c.ok(`kubectl delete cm notes -n ${namespace}`);
 
+  // Renamed copies of the add-on's objects have its label.
+  const metadata = { name: 'copy', labels: { 'drydock.dev/addon': 'gateway-api' } };
+  await c.ok('addons enable gateway-api');
+  await c.apply([
+    { apiVersion: `${group}/v1`, kind: 'GatewayClass', metadata, spec: { controllerName: 'example.com/mine' } },
+    { apiVersion: 'v1', kind: 'ServiceAccount', metadata: { ...metadata, namespace } },
+  ]);
+  expect((await c.sh('addons disable gateway-api')).stderr).toContain('would delete GatewayClass copy.');
+  await c.ok(`addons disable gateway-api --delete-resources && kubectl delete sa copy -n ${namespace}`);
+
   await c.ok('addons enable gateway-api && addons disable gateway-api');
   expect(await c.ok(`kubectl get ns ${own} -o name`)).toBe('');
+});
+
+test('enable warns while both hollow and Linux nodes accept pods', async () => {
+  const warning = async () => (await c.sh('addons enable coredns --timeout=0')).stderr;
+  expect(await warning()).toBe('');
+  const status = { nodeInfo: { containerRuntimeVersion: 'crun://1.8.1' } };
+  await c.apply({ apiVersion: 'v1', kind: 'Node', metadata: { name: 'linux' }, status });
+  expect(await warning()).toMatch(/No traffic flows.*kubectl drain --ignore-daemonsets node-1\n/);
+  await c.ok('kubectl cordon node-1');
+  expect(await warning()).toBe('');
 });

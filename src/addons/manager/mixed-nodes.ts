@@ -1,0 +1,16 @@
+// Warns about a cluster in which an add-on's pods can land on both hollow and Linux nodes, which exchange no traffic.
+
+import type { Node } from '../../api/generated/types.ts';
+import { nodes } from '../../client/resources.ts';
+import type { RestClient } from '../../client/rest-client.ts';
+
+const runtimeOf = ({ status }: Node) => status?.nodeInfo?.containerRuntimeVersion?.split(':')[0];
+
+/** Resolves with '' if there is nothing to warn about, or the nodes cannot be listed. */
+export async function mixedNodesWarning(client: RestClient): Promise<string> {
+  const { items } = await client.list(nodes, '').catch(() => ({ items: [] }));
+  const schedulable = items.filter(({ spec }) => !spec?.unschedulable);
+  const hollow = schedulable.filter((node) => runtimeOf(node) === 'hollow').map(({ metadata }) => metadata.name);
+  if (hollow.length === 0 || !schedulable.some((node) => runtimeOf(node) === 'crun')) return '';
+  return `No traffic flows between hollow and Linux nodes, so proxies may not reach their controllers or backends. To use only the Linux nodes, run: kubectl drain --ignore-daemonsets ${hollow.join(' ')}`;
+}
