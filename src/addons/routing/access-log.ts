@@ -42,7 +42,7 @@ const defaultFields = {
   route_name: '%ROUTE_NAME%',
 };
 
-export const defaultTextFormat = Object.values(defaultFields).join(' ');
+const defaultTextFormat = Object.values(defaultFields).join(' ');
 export const defaultJsonFormat = Object.fromEntries(
   Object.entries(defaultFields).map(([field, format]) => [field, format.replace(/["[\]]/g, '')]),
 );

@@ -13,7 +13,7 @@ export interface Condition {
   lastTransitionTime?: string;
 }
 
-export interface Status {
+interface Status {
   observedGeneration?: number;
   conditions?: Condition[];
 }
@@ -43,7 +43,7 @@ export type Revision = KnativeObject<
   { actualReplicas?: number; desiredReplicas?: number; containerStatuses?: { name: string; imageDigest?: string }[] }
 >;
 
-export interface RevisionTemplate {
+interface RevisionTemplate {
   metadata?: Partial<ObjectMeta>;
   spec: RevisionSpec;
 }

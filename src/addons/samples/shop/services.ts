@@ -11,7 +11,7 @@ export interface Product {
   rating?: number;
 }
 
-export interface Data {
+interface Data {
   products?: Product[] | undefined;
   stock?: Record<string, number>;
   payment?: string | undefined;

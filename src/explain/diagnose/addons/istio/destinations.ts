@@ -20,7 +20,7 @@ import { closestMatch, code, formatList } from '../../../explanation.ts';
 import { edit, fullName, keysOf, type Messages, notFound } from './messages.ts';
 import { type Snapshot, selects, serviceNamed } from './snapshot.ts';
 
-export const appliesToSidecars = ({ spec }: VirtualService): boolean =>
+const appliesToSidecars = ({ spec }: VirtualService): boolean =>
   !spec?.gateways?.length || spec.gateways.includes(meshGateway);
 
 const hostsOf = (object: VirtualService) => (object.spec?.hosts ?? []).map((host) => resolveHost(host, object));
