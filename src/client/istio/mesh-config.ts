@@ -55,6 +55,7 @@ export const defaultMeshConfig: MeshConfig = {
 const template: MeshConfig = {
   ...defaultMeshConfig,
   trustDomainAliases: [''],
+  meshMTLS: { minProtocolVersion: '' },
   pathNormalization: { normalization: '' },
   defaultHttpRetryPolicy: { attempts: 0, perTryTimeout: '', retryOn: '', backoff: '' },
   defaultConfig: { tracing: { sampling: 0 } },
@@ -83,6 +84,8 @@ export function parseMeshConfig(yaml = ''): MeshConfig {
   const normalizations = ['DEFAULT', 'NONE', 'BASE', 'MERGE_SLASHES', 'DECODE_AND_MERGE_SLASHES'];
   if (!normalizations.includes(mesh.pathNormalization?.normalization ?? 'DEFAULT'))
     throw new Error(`meshConfig.pathNormalization.normalization: must be one of ${normalizations.join(', ')}`);
+  if (!['TLS_AUTO', 'TLSV1_2', 'TLSV1_3'].includes(mesh.meshMTLS?.minProtocolVersion ?? 'TLS_AUTO'))
+    throw new Error('meshConfig.meshMTLS.minProtocolVersion: must be TLS_AUTO, TLSV1_2 or TLSV1_3');
   if ((parseDuration(mesh.connectTimeout) ?? 0) < 1)
     throw new Error('meshConfig.connectTimeout: must be a duration of at least 1ms');
   return mesh;

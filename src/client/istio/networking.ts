@@ -57,6 +57,7 @@ export interface ClientTlsSettings {
   subjectAltNames?: string[];
   sni?: string;
   insecureSkipVerify?: boolean;
+  caCrl?: string;
 }
 
 interface Port {
@@ -85,6 +86,7 @@ export type IstioGateway = IstioObject<{
       caCertCredentialName?: string;
       tlsCertificates?: { serverCertificate?: string; privateKey?: string }[];
       caCrl?: string;
+      minProtocolVersion?: string;
       verifyCertificateHash?: string[];
       verifyCertificateSpki?: string[];
       serverCertificate?: string;

@@ -27,6 +27,7 @@ test('flags override files, and settings without effect give warnings', () => {
 test.each([
   ['profile', 'must be path=value'],
   ['profile=ambient', 'choose from default, demo, minimal'],
+  ['meshConfig.meshMTLS.minProtocolVersion=TLSv1.3', 'TLSV1_2 or TLSV1_3'],
   ['profil=demo', 'unknown field "profil"'],
   ['meshConfig.outboundTrafficPolicy.mode=NONE', 'must be ALLOW_ANY or REGISTRY_ONLY'],
   ['meshConfig.trustDomainAliases[9999999]=a', 'out of range'],

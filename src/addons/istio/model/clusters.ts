@@ -108,7 +108,7 @@ function identitiesOf({ snapshot: { mesh } }: ProxyScope, { instances, subjectAl
 
 function certificatesOf({ snapshot, workload, isGateway }: ProxyScope, tls: NonNullable<Policy['tls']>) {
   const { rule, source, credentialName, caCertificates, clientCertificate, privateKey } = tls;
-  if (!credentialName) return { caCertificates, certificate: clientCertificate, privateKey };
+  if (!credentialName) return { caCertificates, certificate: clientCertificate, privateKey, hasCrl: false };
   if (!isGateway && !rule.spec?.workloadSelector) {
     snapshot.report(
       rule,
@@ -134,7 +134,11 @@ function tlsOf(scope: ProxyScope, service: MeshService, { tls }: Policy): Upstre
   if (mode === 'DISABLE') return { mode, source };
   const names = tls.subjectAltNames?.length ? tls.subjectAltNames : undefined;
   if (mode === 'ISTIO_MUTUAL') return { mode, source, sni, subjectAltNames: names ?? identitiesOf(scope, service) };
-  const { caCertificates, ...keyPair } = certificatesOf(scope, tls) ?? {};
+  const { caCertificates, hasCrl, ...keyPair } = certificatesOf(scope, tls) ?? {};
+  if (hasCrl || tls.caCrl) {
+    scope.snapshot.report(tls.rule, `${source.fieldPath}: a revocation list cannot be enforced, so connections fail`);
+    return { mode, source };
+  }
   return {
     mode,
     source,

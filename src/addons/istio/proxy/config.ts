@@ -52,6 +52,7 @@ export interface ServerTls {
   caCertificates?: string;
   /** The client's certificate must have one of these URIs or DNS names. */
   subjectAltNames?: string[];
+  requireTls13?: boolean;
 }
 
 export interface HttpProxy extends Pick<Listener, 'externalPort' | 'rateLimit'> {

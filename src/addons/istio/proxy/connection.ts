@@ -6,6 +6,7 @@ import type { Decision, RequestRecord } from '../../../api/request-record.ts';
 import { proxyPorts } from '../../../client/istio/names.ts';
 import type { Duplex } from '../../../cri/runtime.ts';
 import { messageOf } from '../../../lib/errors.ts';
+import { resetDuplex } from '../../http/connection.ts';
 import type { HttpResponse } from '../../http/message.ts';
 import { type HttpHandler, HttpServer } from '../../http/server.ts';
 import type { ProxyFilter } from '../../routing/exchange.ts';
@@ -33,7 +34,7 @@ class Refusal extends Error {
   }
 }
 
-const clientRequirements = (tls?: ServerTls) => JSON.stringify([tls?.mode, tls?.caCertificates, tls?.subjectAltNames]);
+const clientRequirements = (tls?: ServerTls) => JSON.stringify([tls?.mode, tls?.caCertificates, tls?.subjectAltNames, tls?.requireTls13]);
 
 export class DownstreamConnection {
   readonly #proxy: ProxyRuntime;
@@ -168,6 +169,10 @@ export class DownstreamConnection {
       const tls = await (mesh
         ? this.#proxy.security.acceptMtls(this.#socket, { alpn: [...Object.values(meshAlpn), ...(alpn ?? [])] })
         : terminateTls(this.#proxy, this.#socket, server, alpn));
+      if (server?.requireTls13 && tls.version !== 'TLSv1.3') {
+        resetDuplex(tls);
+        throw new Error('minProtocolVersion requires TLS 1.3');
+      }
       if (server?.mode !== 'SIMPLE') verifySubjectAltNames(tls, server?.subjectAltNames);
       if (mesh) this.#downstream.peerIdentity = tls.peer?.uris[0];
       this.#downstream.tls = tls;

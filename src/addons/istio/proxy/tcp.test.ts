@@ -1,3 +1,5 @@
+import { Duplex as NodeDuplex } from 'node:stream';
+import { connect } from 'node:tls';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import type { Duplex } from '../../../cri/runtime.ts';
 import { streamOf, toBytes } from '../../../lib/encoding/bytes.ts';
@@ -144,6 +146,16 @@ test('a MUTUAL gateway checks SNI and the client certificate, and hides its key'
   expect(server.records).toHaveLength(1);
   expect(await gateway.admin('/config_dump')).not.toContain('PRIVATE KEY');
   gateway.http.close();
+});
+
+test('a gateway that requires TLS 1.3 refuses TLS 1.2', async () => {
+  const gateway = await mesh.pod('router');
+  const tls = { source, mode: 'SIMPLE' as const, certificate: site.cert, privateKey: site.key, requireTls13: true };
+  await configure({ chains: [{ tls }] }, gateway);
+  const socket = NodeDuplex.fromWeb((await dial(gateway.endpoint)) as Parameters<typeof NodeDuplex.fromWeb>[0]);
+  connect({ socket, ca: ca.cert, servername: site.name, maxVersion: 'TLSv1.2' }).on('error', () => {});
+  await expect.poll(() => gateway.records[0]?.decisions[0]?.message, { timeout: 30_000 }).toContain('requires TLS 1.3');
+  expect(await talk(dialTls({}, gateway.endpoint))).toBe('hello there');
 });
 
 test.each<[Partial<UpstreamTls>, RegExp]>([

@@ -122,6 +122,8 @@ function* checkRetries({ attempts = 0, perTryTimeout, retryOn }: HttpRetry): Fin
   for (const policy of retryOn ? retryOn.split(',') : [])
     if (!retryPolicies.includes(policy) && !/^[1-5]\d\d$/.test(policy))
       yield `${quote(policy)} is not a valid retryOn policy`;
+    else if (policy === 'envoy-ratelimited' || policy === 'retriable-headers')
+      yield { warning: `retryOn: ${policy} has no effect in this cluster: list status codes instead` };
 }
 
 function* checkRedirect({ redirectCode, ...target }: NonNullable<HttpRoute['redirect']>): Findings {

@@ -151,6 +151,8 @@ export function* checkServiceEntry({ spec }: ServiceEntry): Findings {
   for (const { address = '', ports: own = {} } of endpoints) {
     if (!address) yield 'address is required';
     else if (resolution !== 'STATIC') yield* checkHost(address);
+    else if (address.startsWith('unix://'))
+      yield { warning: `endpoint ${quote(address)} is ignored: the proxy does not connect to Unix sockets` };
     else if (!isIp(address)) yield `endpoint address ${quote(address)} is not a valid IP address`;
     for (const [name, number] of Object.entries(own))
       if (!ports.some((port) => port.name === name))

@@ -4,14 +4,16 @@ import { notActedOn } from '../../../api/support/warnings.ts';
 import { isObject } from '../../../lib/is-object.ts';
 import type { Kind } from '../kinds.ts';
 
+const noExtensions = 'the proxy runs no extensions, so requests pass without their checks';
+
 const unsupportedKinds: Partial<Record<Kind, string>> = {
-  WasmPlugin: 'the proxy runs no extensions',
-  TrafficExtension: 'the proxy runs no extensions',
+  WasmPlugin: noExtensions,
+  TrafficExtension: noExtensions,
   WorkloadGroup: 'virtual machines cannot join the mesh',
   ProxyConfig: 'use the pod annotation proxy.istio.io/config',
 };
 
-/** `fields` are separated by spaces. Each is the end of a path without its list indexes, optionally with "=VALUE". */
+/** `fields` are separated by spaces. Each is the end of a path, with or without list indexes, optionally with "=VALUE". */
 type Row = [fields: string, reason: string];
 
 const waypointTargets: Row = [
@@ -34,7 +36,8 @@ const unsupportedFields: Partial<Record<Kind, Row[]>> = {
       'http.h2UpgradePolicy=UPGRADE http.http2KeepAlive http.maxConcurrentStreams useClientProtocol=true',
       'HTTP/2 is forwarded as TCP',
     ],
-    ['tcp.maxConnectionDuration tls.caCrl', 'the proxy has no such setting'],
+    ['tcp.maxConnectionDuration', 'the proxy has no such setting'],
+    ['tls.caCrl', 'it cannot be enforced, so SIMPLE and MUTUAL connections fail'],
     ['outlierDetection.consecutiveErrors', 'it is deprecated'],
     ['tcp.tcpKeepalive httpCookie.attributes outlierDetectionHttpErrorCodes', 'the proxy has no such setting'],
     ['trafficPolicy.tunnel trafficPolicy.proxyProtocol trafficPolicy.retryBudget', 'the proxy has no such setting'],
@@ -48,9 +51,10 @@ const unsupportedFields: Partial<Record<Kind, Row[]>> = {
       'it cannot be enforced, so the server resets all connections',
     ],
     [
-      'tls.cipherSuites tls.minProtocolVersion tls.maxProtocolVersion tls.insecureSkipVerify',
+      'tls.cipherSuites tls.minProtocolVersion=TLSV1_0 tls.minProtocolVersion=TLSV1_1 tls.maxProtocolVersion tls.insecureSkipVerify',
       'the TLS settings of the proxy are fixed',
     ],
+    ['tls.credentialNames[1] tls.tlsCertificates[1]', 'only the first certificate is served'],
     ['port.protocol=GRPC port.protocol=HTTP2', 'the server accepts only HTTP/1.1'],
   ],
   ServiceEntry: [
@@ -71,7 +75,7 @@ const unsupportedFields: Partial<Record<Kind, Row[]>> = {
   ],
   Sidecar: [
     [
-      'spec.ingress spec.inboundConnectionPool egress.bind egress.captureMode=NONE egressProxy',
+      'spec.ingress spec.inboundConnectionPool egress.bind egress.captureMode=NONE port.protocol=HTTP_PROXY egressProxy',
       'only egress hosts and ports, and the outbound traffic mode, are implemented',
     ],
   ],
@@ -79,7 +83,7 @@ const unsupportedFields: Partial<Record<Kind, Row[]>> = {
 
 function* walk(value: unknown, path: string, rows: readonly Row[]): Generator<string> {
   const plain = path.replace(/\[\d+\]/g, '');
-  const forms = typeof value === 'object' ? [plain] : [plain, `${plain}=${value}`];
+  const forms = typeof value === 'object' ? [path, plain] : [path, plain, `${plain}=${value}`];
   const row = rows.find(([fields]) =>
     fields.split(' ').some((field) => forms.some((form) => `.${form}`.endsWith(`.${field}`))),
   );

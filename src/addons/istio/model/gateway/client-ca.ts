@@ -7,6 +7,7 @@ import { clientValidationOf } from '../../../gateway-api/model/gateway.ts';
 import { findTarget, groupKind, isPermitted, notPermitted, targetKey } from '../../../gateway-api/model/references.ts';
 import { isProblem, type Problem, type Snapshot } from '../../../gateway-api/model/snapshot.ts';
 import { istioTlsModeOption } from '../../../gateway-api/names.ts';
+import { hasCrl } from '../credentials.ts';
 
 type Result = { pem: string } | Problem;
 
@@ -27,6 +28,8 @@ export function clientCa(
       reference,
       gateway,
     );
+    if (hasCrl(found?.data))
+      return { reason: 'InvalidCACertificateRef', message: `${subject} has a revocation list, which cannot be enforced` };
     const value = found?.data?.['ca.crt'] ?? found?.data?.cacert ?? '';
     const text = kind === 'Secret' ? textOfBase64(value) : value;
     const start = text.indexOf('-----BEGIN CERTIFICATE-----');

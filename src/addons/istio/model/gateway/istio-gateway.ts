@@ -60,25 +60,24 @@ function virtualHostsOf(scope: ProxyScope, servers: Server[], port: number): Vir
 function serverTls({ snapshot, workload }: ProxyScope, server: Server): ServerTls {
   const tls = server.spec.tls ?? {};
   const source = childOf(server.source, 'tls');
+  const refuse = (problem: string): ServerTls => {
+    snapshot.report(server.gateway, `${problem}, so connections are reset`);
+    return { source, mode: 'MUTUAL' };
+  };
   const unenforceable = (['caCrl', 'verifyCertificateHash', 'verifyCertificateSpki'] as const).find(
     (field) => tls[field]?.length,
   );
-  if (unenforceable) {
-    snapshot.report(
-      server.gateway,
-      `${source.fieldPath}.${unenforceable} cannot be enforced, so connections are reset`,
-    );
-    return { source, mode: 'MUTUAL' };
-  }
+  if (unenforceable) return refuse(`${source.fieldPath}.${unenforceable} cannot be enforced`);
   if (tls.mode === 'ISTIO_MUTUAL') return { source, mode: tls.mode, subjectAltNames: tls.subjectAltNames };
   // OPTIONAL_MUTUAL fails closed.
   const mode = tls.mode === 'SIMPLE' ? tls.mode : 'MUTUAL';
   const name = tls.credentialName ?? tls.credentialNames?.[0];
   const files = { ...tls, ...tls.tlsCertificates?.[0] };
   const read = (secret: string) => readCredential(snapshot, workload.namespace, secret);
-  const credential = name ? read(name) : { ...files, certificate: files.serverCertificate };
+  const credential = name ? read(name) : { ...files, certificate: files.serverCertificate, hasCrl: false };
   const { certificate, privateKey } = credential ?? {};
-  const caCertificates = (tls.caCertCredentialName ? read(tls.caCertCredentialName) : credential)?.caCertificates;
+  const { caCertificates, hasCrl } = (tls.caCertCredentialName ? read(tls.caCertCredentialName) : credential) ?? {};
+  if (hasCrl && mode === 'MUTUAL') return refuse(`${source.fieldPath}: the revocation list in its Secret cannot be enforced`);
   if (certificate && privateKey) {
     if (mode === 'SIMPLE') return { source, mode, certificate, privateKey };
     if (caCertificates)
@@ -86,11 +85,7 @@ function serverTls({ snapshot, workload }: ProxyScope, server: Server): ServerTl
   }
   const missing = !certificate ? 'certificate' : !privateKey ? 'private key' : 'CA certificate';
   const subject = name ? `Secret ${workload.namespace}/${name}` : 'the server';
-  snapshot.report(
-    server.gateway,
-    `${source.fieldPath}: ${subject} ${credential ? `has no ${missing}` : 'not found'}, so connections are reset`,
-  );
-  return { source, mode };
+  return { ...refuse(`${source.fieldPath}: ${subject} ${credential ? `has no ${missing}` : 'not found'}`), mode };
 }
 
 function serverChains(scope: ProxyScope, server: Server): GatewayChain[] {
@@ -105,7 +100,7 @@ function serverChains(scope: ProxyScope, server: Server): GatewayChain[] {
         return names.length > 0 ? { protocol: 'tcp', serverNames: serverNamesOf(names), tcp } : [];
       }),
     );
-  const termination = encrypted && { serverNames: serverNamesOf(serverHosts(spec)), tls: serverTls(scope, server) };
+  const termination = encrypted && { serverNames: serverNamesOf(serverHosts(spec)), tls: { ...serverTls(scope, server), requireTls13: spec.tls?.minProtocolVersion === 'TLSV1_3' } };
   if (routeKind === 'tcp') {
     const [first] = bindings(scope, server).flatMap(({ virtualService, binding }) =>
       connectionRoutes(scope, virtualService, routeKind, binding),
