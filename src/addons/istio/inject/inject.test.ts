@@ -26,6 +26,7 @@ test('the proxy starts before other init containers, and is injected once', () =
 test('without a native sidecar, capture starts after the other init containers', () => {
   const { spec } = injectPod(pod({ 'sidecar.istio.io/nativeSidecar': 'false' }, { initContainers }));
   expect([names(spec.initContainers), names(spec.containers)]).toEqual(['migrate,istio-init', 'app,istio-proxy']);
+  expect(spec.containers[1]?.env).toContainEqual({ name: 'ENABLE_NATIVE_SIDECARS', value: 'false' });
 });
 
 test.each([pod({ 'sidecar.istio.io/inject': 'false' }), pod({}, { hostNetwork: true })])('skips pod %#', (skipped) => {

@@ -83,6 +83,7 @@ function addContainers(spec: PodSpec, proxy: Container, settings: ProxySettings,
     spec.containers = own;
     return { initContainers: [...init, proxy], containers: [] };
   }
+  proxy.env?.push({ name: 'ENABLE_NATIVE_SIDECARS', value: 'false' });
   // No proxy runs during initialization, so capture must start last.
   spec.initContainers = [...ownInit, ...init];
   spec.containers = config.holdApplicationUntilProxyStarts

@@ -131,8 +131,7 @@ async function drain(proxy: ProxyRuntime): Promise<void> {
   if (proxy.type === 'router' && proxy.current?.config.listeners.length)
     await sleep(clock, Math.min(gatewayShutdownDelay, duration));
   // An ordinary container gets SIGTERM together with the application, which may still need the network.
-  const annotations = await proxy.host.read('/etc/istio/pod/annotations');
-  if (annotations?.split('\n').includes('sidecar.istio.io/nativeSidecar="false"')) await sleep(clock, duration);
+  if (env.ENABLE_NATIVE_SIDECARS === 'false') await sleep(clock, duration);
   while (proxy.inFlight > 0 && clock.now() < deadline && !proxy.host.signal.aborted) await sleep(clock, 50);
   // The last response may still be on its way to the socket.
   await sleep(clock, 50);
