@@ -8,16 +8,16 @@ import type { Manifest } from '../../addon.ts';
 import { manifest, namespaceManifest } from '../../shared/manifests.ts';
 import { crdManifests } from '../crds/index.ts';
 import { injectorConfigMap, injectorValues } from '../inject/values.ts';
-import { ingressGatewayManifests } from './ingress-gateway.ts';
+import { gatewayManifests } from './gateways.ts';
 import { istiodManifests } from './istiod.ts';
-import type { InstallValues } from './values.ts';
+import { defaultGateways, type InstallValues } from './values.ts';
 import { webhookManifests } from './webhooks.ts';
 
 const configMap = ({ name, key }: { name: string; key: string }, text: string) =>
   manifest(configMaps, { metadata: { name, namespace: istioNamespace }, data: { [key]: text } });
 
 export function manifests(values: InstallValues = {}): Manifest[] {
-  const { profile = 'demo', ingressGateway = true, meshConfig = {} } = values;
+  const { profile = 'demo', gateways = defaultGateways(profile), meshConfig = {} } = values;
   const { rootNamespace, trustDomain } = defaultMeshConfig;
   const demo = profile === 'demo' && { accessLogFile: '/dev/stdout' };
   const mesh = toYaml(applyMergePatch({ ...demo, rootNamespace, trustDomain }, meshConfig));
@@ -28,7 +28,7 @@ export function manifests(values: InstallValues = {}): Manifest[] {
     configMap(meshConfigMap, mesh),
     configMap(injectorConfigMap, JSON.stringify(injector, null, 2)),
     ...istiodManifests(),
-    ...(ingressGateway ? ingressGatewayManifests(profile, parseMeshConfig(mesh)) : []),
+    ...gateways.flatMap((gateway) => gatewayManifests(gateway, profile, parseMeshConfig(mesh))),
     ...webhookManifests(injector),
   ];
 }

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { manifests } from './index.ts';
 import { parseInstallOptions } from './values.ts';
 
 test('flags override files, and settings without effect give warnings', () => {
@@ -16,7 +17,7 @@ test('flags override files, and settings without effect give warnings', () => {
   expect(parseInstallOptions({ operators, sets })).toEqual({
     values: {
       profile: 'demo',
-      ingressGateway: false,
+      gateways: [],
       meshConfig: { enableAutoMtls: false, trustDomainAliases: ['old'] },
       injector: { global: { proxy: { excludeOutboundPorts: '5432' } } },
     },
@@ -28,10 +29,21 @@ test.each([
   ['profile', 'must be path=value'],
   ['profile=ambient', 'choose from default, demo, minimal'],
   ['meshConfig.meshMTLS.minProtocolVersion=TLSv1.3', 'TLSV1_2 or TLSV1_3'],
+  ['components.egressGateways.enabled=true', 'expected a list'],
   ['profil=demo', 'unknown field "profil"'],
   ['meshConfig.outboundTrafficPolicy.mode=NONE', 'must be ALLOW_ANY or REGISTRY_ONLY'],
   ['meshConfig.trustDomainAliases[9999999]=a', 'out of range'],
   ['values.global.proxy.includeIPRanges=all', "failed parsing cidr 'all'"],
 ])('rejects --set %s', (flag, message) => {
   expect(() => parseInstallOptions({ sets: [flag] })).toThrow(message);
+});
+
+test('installs an egress gateway, and customizes the Service of a gateway', () => {
+  const { values, warnings } = parseInstallOptions({ sets: ['components.egressGateways[0].enabled=true', 'components.ingressGateways[0].k8s.service.type=NodePort'] });
+  expect(warnings).toEqual([]);
+  expect(manifests(values).filter(({ kind }) => kind === 'Service')).toMatchObject([
+    { metadata: { name: 'istiod' } },
+    { metadata: { name: 'istio-ingressgateway' }, spec: { type: 'NodePort' } },
+    { metadata: { name: 'istio-egressgateway' }, spec: { type: 'ClusterIP', selector: { istio: 'egressgateway' } } },
+  ]);
 });

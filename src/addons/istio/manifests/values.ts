@@ -1,5 +1,6 @@
 // Installation settings: the part of IstioOperator's spec that has an effect here, and `--set` flags for it.
 
+import type { ResourceRequirements, ServiceSpec } from '../../../api/generated/types.ts';
 import { applyMergePatch } from '../../../api/patch/merge-patch.ts';
 import { tryParseQuantity } from '../../../api/quantity.ts';
 import { defaultMeshConfig, parseMeshConfig } from '../../../client/istio/index.ts';
@@ -10,14 +11,26 @@ import { isProxySetting } from '../inject/annotations.ts';
 import { defaultInjectorValues } from '../inject/values.ts';
 
 export const profiles = ['default', 'demo', 'minimal'] as const;
-export const ingressGatewayName = 'istio-ingressgateway';
+
+/** An entry of `components.ingressGateways` or `components.egressGateways`. */
+export interface GatewayValues {
+  role: 'ingress' | 'egress';
+  name: string;
+  label?: Record<string, string>;
+  k8s?: { replicaCount?: number; resources?: ResourceRequirements; service?: ServiceSpec };
+}
+
+const gatewayFields = /^components\.(in|e)gressGateways\.\d+\.(name|enabled|label|k8s\.(replicaCount|resources|service))(\.|$)/;
+
+export const defaultGateways = (profile: InstallValues['profile']): GatewayValues[] =>
+  profile === 'minimal' ? [] : [{ role: 'ingress', name: 'istio-ingressgateway' }];
 
 /** Stored in the cluster, with the add-on's state. */
 export interface InstallValues {
   /** Default: demo. */
   profile?: (typeof profiles)[number];
-  /** Default: true. */
-  ingressGateway?: boolean;
+  /** Default: the profile's. */
+  gateways?: GatewayValues[];
   /** Merge patches of the profile's MeshConfig and of `defaultInjectorValues`. */
   meshConfig?: object;
   injector?: object;
@@ -80,6 +93,21 @@ function injectorValue(path: Path, value: unknown): unknown {
   }
 }
 
+/** Entries replace the profile's gateways of the same name. */
+function gatewaysOf(spec: Tree, profile: InstallValues['profile']): GatewayValues[] {
+  const gateways = new Map(defaultGateways(profile).map((gateway) => [gateway.name, gateway]));
+  for (const role of ['ingress', 'egress'] as const) {
+    const entries = get(spec, ['components', `${role}Gateways`]) ?? [];
+    if (!Array.isArray(entries) || !entries.every(isObject)) throw new Error(`components.${role}Gateways: expected a list of objects`);
+    for (const entry of entries) {
+      const { name = `istio-${role}gateway`, label, k8s } = entry as Partial<GatewayValues>;
+      if (entry.enabled === false) gateways.delete(name);
+      else gateways.set(name, { role, name, label, k8s });
+    }
+  }
+  return [...gateways.values()];
+}
+
 /** Later files override earlier ones, and flags override files. Throws if a setting is invalid. */
 export function parseInstallOptions({
   sets = [],
@@ -100,15 +128,10 @@ export function parseInstallOptions({
 
   let meshConfig = applyMergePatch(get(spec, ['values', 'meshConfig']) ?? {}, spec.meshConfig ?? {});
   let injector: unknown = {};
-  let ingressGateway = profile !== 'minimal';
   const warnings: string[] = [];
   for (const path of leaves(spec)) {
     const [name, value, inner] = [path.join('.'), get(spec, path), path.slice(1)];
-    const gateway =
-      /^components\.ingressGateways\.\d+\.(name|enabled)$/.test(name) && (get(spec, path.slice(0, 3)) as Tree);
-    if (gateway && (gateway.name ?? ingressGatewayName) === ingressGatewayName)
-      ingressGateway = gateway.enabled !== false;
-    else if (name === 'values.pilot.traceSampling')
+    if (name === 'values.pilot.traceSampling')
       meshConfig = set(meshConfig, ['defaultConfig', 'tracing', 'sampling'], value);
     else if (path[0] === 'values' && ['string', 'boolean'].includes(typeof get(defaultInjectorValues, inner)))
       injector = set(injector, inner, injectorValue(inner, value));
@@ -117,15 +140,17 @@ export function parseInstallOptions({
   }
   parseMeshConfig(JSON.stringify(meshConfig));
   return {
-    values: { profile, ingressGateway, meshConfig: meshConfig as object, injector: injector as object },
+    values: { profile, gateways: gatewaysOf(spec, profile), meshConfig: meshConfig as object, injector: injector as object },
     warnings,
   };
 }
 
-/** Whether a setting is the profile, a supported field of MeshConfig, or disables a component that we never install. */
+/** Whether a setting is the profile, a supported field of MeshConfig or a gateway, or disables what we never install. */
 function isSatisfied(spec: Tree, path: Path): boolean {
   const name = path.join('.');
+  if (name.endsWith('meshConfig.pathNormalization.normalization')) return get(spec, path) !== 'NONE';
   if (/^(values\.)?meshConfig\./.test(name)) return isMeshField(path.slice(path.indexOf('meshConfig') + 1));
-  if (/^components\.(egressGateways|cni|ztunnel)\./.test(name)) return get(spec, path.with(-1, 'enabled')) === false;
-  return name === 'profile';
+  if (/^components\.(cni|ztunnel)\./.test(name)) return get(spec, path.with(-1, 'enabled')) === false;
+  if (name.endsWith('.autoscaleEnabled')) return get(spec, path) === false;
+  return name === 'profile' || gatewayFields.test(name);
 }

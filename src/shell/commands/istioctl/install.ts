@@ -103,7 +103,8 @@ export const install: Command = {
     const addons = await enableAddons(clientOf(kube), ['istio'], { istio: values });
     await wait(kube, addons, 'Ready', flags.duration('readiness-timeout'));
     kube.out('✔ Istio core installed\n✔ Istiod installed\n');
-    if (values.ingressGateway) kube.out('✔ Ingress gateways installed\n');
+    for (const title of ['Egress', 'Ingress'])
+      if (values.gateways.some(({ role }) => role === title.toLowerCase())) kube.out(`✔ ${title} gateways installed\n`);
     kube.out('✔ Installation complete\n');
     return 0;
   },
