@@ -1,6 +1,7 @@
 // An add-on's registry entry. Entries are always loaded, so they hold only names and `import()` calls.
 
 import type { KubernetesObject, Resource } from '../client/index.ts';
+import type { RestClient } from '../client/rest-client.ts';
 import type { ContainerHost } from '../cri/hosted-container.ts';
 import type { Env } from '../env/env.ts';
 
@@ -50,6 +51,8 @@ export interface Addon {
   finalizers?: readonly string[];
   /** The order does not matter: the add-on manager sorts them by kind. `values` are the settings it was enabled with. */
   manifests(context: ManifestContext, values?: object): Promise<Manifest[]>;
+  /** For links: the `values` that also reproduce the user's edits of its settings. */
+  currentValues?(client: RestClient, values?: object): Promise<object | undefined>;
   /** By the value of the image label `dev.drydock.program`. Hollow nodes recognize them by repository, in `images`. */
   programs?: Readonly<Record<string, ProgramEntry>>;
 }

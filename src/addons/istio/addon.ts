@@ -11,6 +11,7 @@ export const istio: Addon = {
   dependencies: ['coredns'],
   kinds,
   manifests: async (_, values) => (await import('./manifests/index.ts')).manifests(values),
+  currentValues: async (client, values) => (await import('./manifests/index.ts')).currentValues(client, values),
   programs: {
     istiod: { images: repositories('pilot'), load: async () => (await import('./istiod/main.ts')).runIstiod },
     'istio-proxy': {

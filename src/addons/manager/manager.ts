@@ -35,10 +35,11 @@ interface Options {
   server: string;
   token: string;
   networking: ManifestContext;
-  /** These three apply to add-ons that have no state in the cluster yet. */
+  /** These four apply to add-ons that have no state in the cluster yet. */
   defaults: boolean;
   enabled?: readonly string[] | undefined;
   disabled?: readonly string[] | undefined;
+  values?: Readonly<Record<string, object>> | undefined;
 }
 
 /** The work queue's key for the initial states. Its other keys are names of add-ons. */
@@ -133,7 +134,7 @@ export async function runAddonManager(env: Env, options: Options, signal: AbortS
 async function initialRequests(
   client: RestClient,
   state: ConfigMap | undefined,
-  { defaults, enabled = [], disabled = [] }: Options,
+  { defaults, enabled = [], disabled = [], values }: Options,
   demanded: ReadonlySet<Addon>,
 ): Promise<Requests> {
   const configured = withDependencies(enabled);
@@ -150,7 +151,7 @@ async function initialRequests(
       const isNeeded = installer ? installer === 'earlier release' && !current : demanded.has(addon);
       next = isNeeded ? 'enabled' : 'on-demand';
     }
-    if (next && next !== current) requests[addon.name] = { state: next };
+    if (next && next !== current) requests[addon.name] = { state: next, values: values?.[addon.name] };
   }
   return requests;
 }

@@ -25,6 +25,8 @@ export interface ClusterConfig {
   };
   /** Add-ons to enable at first, besides the default ones. The current state is stored in the cluster. */
   addons?: string[];
+  /** The initial installation settings of those in `addons`, by name. */
+  addonValues?: Record<string, object>;
   /** Default add-ons to leave out at first. */
   disabledAddons?: string[];
   hollowNodes?: HollowNodesConfig;

@@ -29,7 +29,7 @@ test.each([
   ['nothing', new Blob([]), /not a Drydock sandbox/],
   ['another program’s file', () => pack({ kind: 'Save' }), /not a Drydock sandbox/],
   ['JSON that is no object', () => pack(null), /not a Drydock sandbox/],
-  ['a later format', () => pack({ kind: 'DrydockSandbox', format: 6 }), /newer version/],
+  ['a later format', () => pack({ kind: 'DrydockSandbox', format: 7 }), /newer version/],
   [
     'a negative extent',
     () => packSandbox({ ...content, data: { disks: [{ name: 'a', extents: [[-1, 1]] }], blobs: [], images: [] } }),
@@ -100,20 +100,25 @@ test('a whole sandbox brings settings, but no cluster that cannot be, and nothin
   await expect(broken.then(unpackSandbox)).rejects.toThrow(/invalid cluster configuration/);
 });
 
-test('a configuration with add-ons is format 5, in a recipe and in a backup', async () => {
-  const config = { ...defaultClusterConfig, addons: ['ingress-nginx'], disabledAddons: ['coredns'] };
+test.each([
+[5, { addons: ['ingress-nginx'], disabledAddons: ['coredns'] }],
+[6, { addons: ['istio'], addonValues: { istio: { profile: 'minimal' } } }],
+])('format %i holds the configuration %j, in a recipe and in a backup', async (format, fields) => {
+  const config = { ...defaultClusterConfig, ...fields };
   for (const sandbox of [
     { ...recipe, config },
     { ...content, kept: { 'drydock/config': JSON.stringify(config) } },
   ]) {
     const file = await packSandbox(sandbox);
-    expect(new TextDecoder().decode(await gunzip(new Uint8Array(await file.arrayBuffer())))).toContain('"format":5');
+    expect(new TextDecoder().decode(await gunzip(new Uint8Array(await file.arrayBuffer())))).toContain(`"format":${format}`);
     expect(await unpackSandbox(file)).toEqual(sandbox);
   }
 });
 
 test.each([
   [{ addons: ['linkerd'] }, 'addons[0]: Unsupported value: "linkerd"'],
+  [{ addonValues: { istio: {} } }, 'unknown field "addonValues.istio"'],
+  [{ addons: ['istio'], addonValues: { istio: 'demo' } }, 'must be an object'],
   [{ addons: 'coredns' }, 'must be a list'],
   [{ addons: ['coredns'], disabledAddons: ['coredns'] }, 'addons requires it'],
 ])('a link with %j is rejected', async (fields, message) => {

@@ -49,7 +49,7 @@ export const sizeOfData = ({ disks = [], blobs = [] }: Partial<DataIndex>): numb
   );
 
 const kind = 'DrydockSandbox';
-const format = 5;
+const format = 6;
 /** The longest string that V8 can hold. */
 const maxJsonSize = 2 ** 29;
 /** Larger than the chunks of Blob.stream(), each of which can take seconds on a busy machine. */
@@ -57,6 +57,7 @@ const sliceSize = 512 << 10;
 
 function formatOf(content: SandboxContent | SandboxRecipe): number {
   const config = 'store' in content ? storedConfig((key) => content.kept[key] ?? null) : content.config;
+  if (config.addonValues) return 6;
   if (config.addons || config.disabledAddons) return 5;
   if ('store' in content) return content.data || content.staticPods ? 4 : 1;
   return content.actions || content.faults.troubles || content.seed !== undefined ? 3 : 2;
@@ -123,7 +124,7 @@ export async function unpackSandbox(file: Blob): Promise<SandboxContent | Sandbo
   if (!isObject(content) || content['kind'] !== kind) throw new Error('this is not a Drydock sandbox file');
   if (typeof content['format'] !== 'number' || content['format'] > format)
     throw new Error('a newer version of Drydock saved this sandbox: open it there');
-  const isBackup = content['format'] === 5 ? 'store' in content : [1, 4].includes(content['format']);
+  const isBackup = content['format'] >= 5 ? 'store' in content : [1, 4].includes(content['format']);
   return isBackup ? readContent(content) : readRecipe(content);
 }
 

@@ -26,10 +26,10 @@ export const controllerManagerProcess =
     });
 
 function manageAddons(env: Env, plan: ClusterPlan, signal: AbortSignal): Promise<void> {
-  const { networking, addons: enabled, disabledAddons: disabled } = plan.config;
+  const { networking, addons: enabled, disabledAddons: disabled, addonValues: values } = plan.config;
   const defaults = plan.addons ?? plan.assets !== undefined;
   const token = tokenOf(plan, installerUser);
-  return runAddonManager(env, { server: apiServerUrl, token, networking, defaults, enabled, disabled }, signal);
+  return runAddonManager(env, { server: apiServerUrl, token, networking, defaults, enabled, disabled, values }, signal);
 }
 
 /** Signs certificate requests; its code is loaded with the first of them. */

@@ -1,4 +1,4 @@
-// Add-ons in links. A link names them in its configuration, and holds none of their objects.
+// Add-ons in links. A link has their names and settings in its configuration, and holds none of their objects.
 
 import { addonClient, waitForAddons } from '../../addons/manager/operations.ts';
 import { readState } from '../../addons/manager/state.ts';
@@ -12,12 +12,19 @@ import { messageOf } from '../../lib/errors.ts';
 
 /** Replaces the add-ons that the cluster started with by those that it has now. */
 export async function withCurrentAddons(config: ClusterConfig, fetch: KubectlIo['fetch']): Promise<ClusterConfig> {
-  const state = await readState(addonClient(fetch));
+  const client = addonClient(fetch);
+  const state = await readState(client);
   const having = (wanted: string) => listedAddons.filter(({ name }) => addonSpecOf(state, name)?.state === wanted);
   const addons = having('enabled').flatMap((addon) => (addon.default ? [] : addon.name));
   const disabledAddons = having('disabled').flatMap((addon) => (addon.default || addon.onDemand ? addon.name : []));
-  const { addons: _, disabledAddons: __, ...rest } = config;
-  return { ...rest, ...(addons.length > 0 && { addons }), ...(disabledAddons.length > 0 && { disabledAddons }) };
+  const addonValues: Record<string, object> = {};
+  for (const { name, currentValues } of listedAddons.filter(({ name }) => addons.includes(name))) {
+    const stored = addonSpecOf(state, name)?.values;
+    const values = currentValues ? await currentValues(client, stored) : stored;
+    if (values) addonValues[name] = values;
+  }
+  const { addons: _, disabledAddons: __, addonValues: ___, ...rest } = config;
+  return { ...rest, ...(addons.length > 0 && { addons }), ...(Object.keys(addonValues).length > 0 && { addonValues }), ...(disabledAddons.length > 0 && { disabledAddons }) };
 }
 
 /** False if the steps use the kinds of an add-on that has been disabled since. */

@@ -65,6 +65,7 @@ function contentsOfRecipe({ config, files, manifests, faults, actions = [] }: Sa
   ];
   for (const [verb, addons = []] of [
     ['enables', config.addons],
+    ['has custom settings for', Object.keys(config.addonValues ?? {})],
     ['disables', config.disabledAddons],
   ] as const)
     if (addons.length > 0) sentences.push(`It ${verb} ${counted(addons.length, 'add-on')}: ${listed(addons)}.`);

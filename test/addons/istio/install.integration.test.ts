@@ -3,9 +3,11 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { parseInstallOptions } from '../../../src/addons/istio/manifests/values.ts';
 import { addonClient, enableAddons } from '../../../src/addons/manager/operations.ts';
+import { defaultClusterConfig } from '../../../src/cluster/config/config.ts';
 import { madeObjects } from '../../../src/kubectl/export/objects.ts';
 import type { KubectlIo } from '../../../src/kubectl/io.ts';
 import { createKubeconfig } from '../../../src/kubectl/kubeconfig.ts';
+import { withCurrentAddons } from '../../../src/ui/share/addons.ts';
 import { type AddonCluster, startAddonCluster } from '../support/index.ts';
 
 let cluster: AddonCluster;
@@ -102,7 +104,19 @@ test('new settings overwrite edits, and outlast a repair', async () => {
   await prints('kubectl get deployments -n istio-system -o name', /^deployment.apps\/istiod\n$/);
 });
 
+test('a link reproduces the profile and an edit of the MeshConfig', async () => {
+  const mesh = 'outboundTrafficPolicy: {mode: REGISTRY_ONLY}';
+  await cluster.ok(`kubectl patch configmap istio -n istio-system -p '{"data":{"mesh":"${mesh}"}}'`);
+  const config = await cluster.run(withCurrentAddons(defaultClusterConfig, fetch));
+  await cluster.stop();
+  cluster = await startAddonCluster({ addons: [], config });
+  await prints('addons list', /istio .* Ready/);
+  await prints('kubectl get deployments -n istio-system -o name', /^deployment.apps\/istiod\n$/);
+  expect(await cluster.ok('kubectl get configmap istio -n istio-system -o jsonpath={.data.mesh}')).toBe(mesh);
+});
+
 test('without istiod no pod can be injected, until the add-on is disabled', async () => {
+  await cluster.ok('kubectl label namespace default istio-injection=enabled --overwrite');
   await cluster.ok('kubectl scale deployment istiod -n istio-system --replicas=0');
   await prints('kubectl get pods -n istio-system -o name', /^$/);
   await expect(cluster.ok('kubectl run late --image=nginx')).rejects.toThrow(

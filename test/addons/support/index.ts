@@ -23,6 +23,8 @@ interface Options {
   /** Default: 2. */
   workers?: number;
   seed?: number;
+  /** The configuration of a link. Its nodes and control plane are ignored. */
+  config?: ClusterConfig;
   /** The test's own hosted programs, for hollow nodes only. */
   programs?: Addon['programs'];
 }
@@ -43,6 +45,7 @@ export async function startAddonCluster(options: Options): Promise<AddonCluster>
   const { addons, workers = 2 } = options;
   const config: ClusterConfig = {
     ...defaultClusterConfig,
+    ...options.config,
     nodes: [{ role: 'control-plane' }, ...Array.from({ length: workers }, () => ({ role: 'worker' as const }))],
     controlPlane: { etcd: 1, apiServers: 1, controllerManagers: 1, schedulers: 1 },
   };

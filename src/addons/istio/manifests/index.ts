@@ -4,7 +4,9 @@ import { applyMergePatch } from '../../../api/patch/merge-patch.ts';
 import { toYaml } from '../../../api/yaml-text.ts';
 import { defaultMeshConfig, istioNamespace, meshConfigMap, parseMeshConfig } from '../../../client/istio/index.ts';
 import { configMaps } from '../../../client/resources.ts';
+import type { RestClient } from '../../../client/rest-client.ts';
 import type { Manifest } from '../../addon.ts';
+import { ignoreNotFound } from '../../manager/objects.ts';
 import { manifest, namespaceManifest } from '../../shared/manifests.ts';
 import { crdManifests } from '../crds/index.ts';
 import { injectorConfigMap, injectorValues } from '../inject/values.ts';
@@ -16,11 +18,28 @@ import { webhookManifests } from './webhooks.ts';
 const configMap = ({ name, key }: { name: string; key: string }, text: string) =>
   manifest(configMaps, { metadata: { name, namespace: istioNamespace }, data: { [key]: text } });
 
-export function manifests(values: InstallValues = {}): Manifest[] {
-  const { profile = 'demo', gateways = defaultGateways(profile), meshConfig = {} } = values;
+function meshText({ profile = 'demo', meshConfig = {}, editedMesh }: InstallValues = {}): string {
   const { rootNamespace, trustDomain } = defaultMeshConfig;
   const demo = profile === 'demo' && { accessLogFile: '/dev/stdout' };
-  const mesh = toYaml(applyMergePatch({ ...demo, rootNamespace, trustDomain }, meshConfig));
+  return editedMesh ?? toYaml(applyMergePatch({ ...demo, rootNamespace, trustDomain }, meshConfig));
+}
+
+/** Adds an edit of the ConfigMap `istio`, unless it is invalid: istiod ignores those too. */
+export async function currentValues(client: RestClient, values?: InstallValues): Promise<InstallValues | undefined> {
+  const live = await client.get(configMaps, { namespace: istioNamespace, name: meshConfigMap.name }).catch(ignoreNotFound);
+  const editedMesh = live?.data?.[meshConfigMap.key];
+  if (editedMesh === undefined || editedMesh === meshText(values)) return values;
+  try {
+    parseMeshConfig(editedMesh);
+    return { ...values, editedMesh };
+  } catch {
+    return values;
+  }
+}
+
+export function manifests(values: InstallValues = {}): Manifest[] {
+  const { profile = 'demo', gateways = defaultGateways(profile) } = values;
+  const mesh = meshText(values);
   const injector = injectorValues(values.injector);
   return [
     namespaceManifest(istioNamespace),

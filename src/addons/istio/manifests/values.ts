@@ -34,6 +34,8 @@ export interface InstallValues {
   /** Merge patches of the profile's MeshConfig and of `defaultInjectorValues`. */
   meshConfig?: object;
   injector?: object;
+  /** From a link: the whole MeshConfig as YAML, in place of the profile's and `meshConfig`. */
+  editedMesh?: string;
 }
 
 type Tree = Record<string, unknown>;
@@ -115,7 +117,7 @@ export function parseInstallOptions({
 }: {
   sets?: readonly string[];
   operators?: readonly object[];
-}): { values: Required<InstallValues>; warnings: string[] } {
+}): { values: Required<Omit<InstallValues, 'editedMesh'>>; warnings: string[] } {
   const files = operators.reduce<unknown>((all, operator) => applyMergePatch(all, get(operator, ['spec']) ?? {}), {});
   const spec = sets.reduce(applyFlag, files) as Tree;
   const unknown = Object.keys(spec).find((field) => !operatorFields.includes(field));
