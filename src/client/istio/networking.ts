@@ -87,6 +87,7 @@ export type IstioGateway = IstioObject<{
       tlsCertificates?: { serverCertificate?: string; privateKey?: string }[];
       caCrl?: string;
       minProtocolVersion?: string;
+      cipherSuites?: string[];
       verifyCertificateHash?: string[];
       verifyCertificateSpki?: string[];
       serverCertificate?: string;

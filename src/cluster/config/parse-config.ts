@@ -32,7 +32,18 @@ function readConfig(value: unknown, errors: string[]): ClusterConfig {
   const fields = object(
     value,
     '',
-    ['kind', 'apiVersion', 'name', 'nodes', 'controlPlane', 'networking', 'hollowNodes', 'addons', 'addonValues', 'disabledAddons'],
+    [
+      'kind',
+      'apiVersion',
+      'name',
+      'nodes',
+      'controlPlane',
+      'networking',
+      'hollowNodes',
+      'addons',
+      'addonValues',
+      'disabledAddons',
+    ],
     errors,
   );
   if (fields['kind'] !== 'Cluster')
@@ -133,7 +144,10 @@ function readNetworking(value: unknown, errors: string[]): ClusterConfig['networ
   };
 }
 
-function readAddons(fields: Fields, errors: string[]): Pick<ClusterConfig, 'addons' | 'addonValues' | 'disabledAddons'> {
+function readAddons(
+  fields: Fields,
+  errors: string[],
+): Pick<ClusterConfig, 'addons' | 'addonValues' | 'disabledAddons'> {
   const known = listedAddons.map(({ name }) => name) as [string, ...string[]];
   const read = (key: string): string[] => {
     const list = fields[key] ?? [];
@@ -144,8 +158,14 @@ function readAddons(fields: Fields, errors: string[]): Pick<ClusterConfig, 'addo
   const [addons, disabledAddons] = [read('addons'), read('disabledAddons')];
   for (const { name } of withDependencies(addons))
     if (disabledAddons.includes(name)) errors.push(`disabledAddons: Invalid value: "${name}": addons requires it`);
-  const values = Object.entries(object(fields['addonValues'] ?? {}, 'addonValues', addons, errors)).map(([name, value]) => [name, object(value, `addonValues.${name}`, undefined, errors)]);
-  return { ...(addons.length > 0 && { addons }), ...(values.length > 0 && { addonValues: Object.fromEntries(values) }), ...(disabledAddons.length > 0 && { disabledAddons }) };
+  const values = Object.entries(object(fields['addonValues'] ?? {}, 'addonValues', addons, errors)).map(
+    ([name, value]) => [name, object(value, `addonValues.${name}`, undefined, errors)],
+  );
+  return {
+    ...(addons.length > 0 && { addons }),
+    ...(values.length > 0 && { addonValues: Object.fromEntries(values) }),
+    ...(disabledAddons.length > 0 && { disabledAddons }),
+  };
 }
 
 function readHollowNodes(value: unknown, errors: string[]): Pick<ClusterConfig, 'hollowNodes'> {

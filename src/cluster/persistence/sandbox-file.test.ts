@@ -101,8 +101,8 @@ test('a whole sandbox brings settings, but no cluster that cannot be, and nothin
 });
 
 test.each([
-[5, { addons: ['ingress-nginx'], disabledAddons: ['coredns'] }],
-[6, { addons: ['istio'], addonValues: { istio: { profile: 'minimal' } } }],
+  [5, { addons: ['ingress-nginx'], disabledAddons: ['coredns'] }],
+  [6, { addons: ['istio'], addonValues: { istio: { profile: 'minimal' } } }],
 ])('format %i holds the configuration %j, in a recipe and in a backup', async (format, fields) => {
   const config = { ...defaultClusterConfig, ...fields };
   for (const sandbox of [
@@ -110,7 +110,9 @@ test.each([
     { ...content, kept: { 'drydock/config': JSON.stringify(config) } },
   ]) {
     const file = await packSandbox(sandbox);
-    expect(new TextDecoder().decode(await gunzip(new Uint8Array(await file.arrayBuffer())))).toContain(`"format":${format}`);
+    expect(new TextDecoder().decode(await gunzip(new Uint8Array(await file.arrayBuffer())))).toContain(
+      `"format":${format}`,
+    );
     expect(await unpackSandbox(file)).toEqual(sandbox);
   }
 });

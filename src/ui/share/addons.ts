@@ -24,7 +24,12 @@ export async function withCurrentAddons(config: ClusterConfig, fetch: KubectlIo[
     if (values) addonValues[name] = values;
   }
   const { addons: _, disabledAddons: __, addonValues: ___, ...rest } = config;
-  return { ...rest, ...(addons.length > 0 && { addons }), ...(Object.keys(addonValues).length > 0 && { addonValues }), ...(disabledAddons.length > 0 && { disabledAddons }) };
+  return {
+    ...rest,
+    ...(addons.length > 0 && { addons }),
+    ...(Object.keys(addonValues).length > 0 && { addonValues }),
+    ...(disabledAddons.length > 0 && { disabledAddons }),
+  };
 }
 
 /** False if the steps use the kinds of an add-on that has been disabled since. */

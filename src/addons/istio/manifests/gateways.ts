@@ -11,7 +11,11 @@ import type { GatewayValues, InstallValues } from './values.ts';
 
 const port = (name: string, port: number, targetPort = port) => ({ name, port, targetPort });
 
-export function gatewayManifests({ role, name, label, k8s }: GatewayValues, profile: InstallValues['profile'], mesh: MeshConfig): Manifest[] {
+export function gatewayManifests(
+  { role, name, label, k8s }: GatewayValues,
+  profile: InstallValues['profile'],
+  mesh: MeshConfig,
+): Manifest[] {
   const selector = { app: `istio-${role}gateway`, istio: `${role}gateway`, ...label };
   const metadata = { name, namespace: istioNamespace, labels: selector };
   const serviceAccountName = `${name}-service-account`;
@@ -25,10 +29,14 @@ export function gatewayManifests({ role, name, label, k8s }: GatewayValues, prof
   if (role === 'ingress') ports.unshift(port('status-port', proxyPorts.health));
   if (role === 'ingress' && profile === 'demo') ports.push(port('tcp', 31400), port('tls', 15443));
   const spec = { ...gatewayPodSpec(name, mesh), serviceAccountName };
-  for (const proxy of spec.containers) proxy.resources = applyMergePatch(proxy.resources, k8s?.resources ?? {}) as object;
+  for (const proxy of spec.containers)
+    proxy.resources = applyMergePatch(proxy.resources, k8s?.resources ?? {}) as object;
   return [
     manifest(serviceAccounts, { metadata: { ...metadata, name: serviceAccountName } }),
-    manifest(services, { metadata, spec: { type: role === 'ingress' ? 'LoadBalancer' : 'ClusterIP', selector, ports, ...k8s?.service } }),
+    manifest(services, {
+      metadata,
+      spec: { type: role === 'ingress' ? 'LoadBalancer' : 'ClusterIP', selector, ports, ...k8s?.service },
+    }),
     manifest(deployments, {
       metadata,
       spec: {

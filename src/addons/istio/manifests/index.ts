@@ -26,7 +26,9 @@ function meshText({ profile = 'demo', meshConfig = {}, editedMesh }: InstallValu
 
 /** Adds an edit of the ConfigMap `istio`, unless it is invalid: istiod ignores those too. */
 export async function currentValues(client: RestClient, values?: InstallValues): Promise<InstallValues | undefined> {
-  const live = await client.get(configMaps, { namespace: istioNamespace, name: meshConfigMap.name }).catch(ignoreNotFound);
+  const live = await client
+    .get(configMaps, { namespace: istioNamespace, name: meshConfigMap.name })
+    .catch(ignoreNotFound);
   const editedMesh = live?.data?.[meshConfigMap.key];
   if (editedMesh === undefined || editedMesh === meshText(values)) return values;
   try {

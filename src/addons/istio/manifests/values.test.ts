@@ -39,7 +39,9 @@ test.each([
 });
 
 test('installs an egress gateway, and customizes the Service of a gateway', () => {
-  const { values, warnings } = parseInstallOptions({ sets: ['components.egressGateways[0].enabled=true', 'components.ingressGateways[0].k8s.service.type=NodePort'] });
+  const { values, warnings } = parseInstallOptions({
+    sets: ['components.egressGateways[0].enabled=true', 'components.ingressGateways[0].k8s.service.type=NodePort'],
+  });
   expect(warnings).toEqual([]);
   expect(manifests(values).filter(({ kind }) => kind === 'Service')).toMatchObject([
     { metadata: { name: 'istiod' } },

@@ -20,7 +20,8 @@ export interface GatewayValues {
   k8s?: { replicaCount?: number; resources?: ResourceRequirements; service?: ServiceSpec };
 }
 
-const gatewayFields = /^components\.(in|e)gressGateways\.\d+\.(name|enabled|label|k8s\.(replicaCount|resources|service))(\.|$)/;
+const gatewayFields =
+  /^components\.(in|e)gressGateways\.\d+\.(name|enabled|label|k8s\.(replicaCount|resources|service))(\.|$)/;
 
 export const defaultGateways = (profile: InstallValues['profile']): GatewayValues[] =>
   profile === 'minimal' ? [] : [{ role: 'ingress', name: 'istio-ingressgateway' }];
@@ -100,7 +101,8 @@ function gatewaysOf(spec: Tree, profile: InstallValues['profile']): GatewayValue
   const gateways = new Map(defaultGateways(profile).map((gateway) => [gateway.name, gateway]));
   for (const role of ['ingress', 'egress'] as const) {
     const entries = get(spec, ['components', `${role}Gateways`]) ?? [];
-    if (!Array.isArray(entries) || !entries.every(isObject)) throw new Error(`components.${role}Gateways: expected a list of objects`);
+    if (!Array.isArray(entries) || !entries.every(isObject))
+      throw new Error(`components.${role}Gateways: expected a list of objects`);
     for (const entry of entries) {
       const { name = `istio-${role}gateway`, label, k8s } = entry as Partial<GatewayValues>;
       if (entry.enabled === false) gateways.delete(name);
@@ -142,7 +144,12 @@ export function parseInstallOptions({
   }
   parseMeshConfig(JSON.stringify(meshConfig));
   return {
-    values: { profile, gateways: gatewaysOf(spec, profile), meshConfig: meshConfig as object, injector: injector as object },
+    values: {
+      profile,
+      gateways: gatewaysOf(spec, profile),
+      meshConfig: meshConfig as object,
+      injector: injector as object,
+    },
     warnings,
   };
 }

@@ -73,11 +73,18 @@ test("credentialName needs a workloadSelector and a Secret in the proxy's namesp
   expect(keyIn('team', {})).toContain('Secret team/key not found');
 });
 
-test.each([{ credentialName: 'ca' }, { caCertificates: '/ca.pem', caCrl: '/ca.crl' }])('trusts no CA that has a revocation list: %j', (tls) => {
-  const data = { 'ca.crt': btoa('CA'), 'ca.crl': btoa('CRL') };
-  const secret = { kind: 'Secret', metadata: { namespace: 'default', name: 'ca' }, data };
-  const rule = destinationRule('a', { host: api, workloadSelector: {}, trafficPolicy: { tls: { mode: 'SIMPLE', ...tls } } });
-  const { cluster, problems } = translate([secret, rule]);
-  expect(cluster()?.tls).toEqual({ mode: 'SIMPLE', source: expect.anything() });
-  expect(problems).toEqual([expect.stringContaining('revocation list')]);
-});
+test.each([{ credentialName: 'ca' }, { caCertificates: '/ca.pem', caCrl: '/ca.crl' }])(
+  'trusts no CA that has a revocation list: %j',
+  (tls) => {
+    const data = { 'ca.crt': btoa('CA'), 'ca.crl': btoa('CRL') };
+    const secret = { kind: 'Secret', metadata: { namespace: 'default', name: 'ca' }, data };
+    const rule = destinationRule('a', {
+      host: api,
+      workloadSelector: {},
+      trafficPolicy: { tls: { mode: 'SIMPLE', ...tls } },
+    });
+    const { cluster, problems } = translate([secret, rule]);
+    expect(cluster()?.tls).toEqual({ mode: 'SIMPLE', source: expect.anything() });
+    expect(problems).toEqual([expect.stringContaining('revocation list')]);
+  },
+);

@@ -11,7 +11,7 @@ export function readCredential(
   { secrets }: Snapshot,
   namespace: string,
   name: string,
-): Pick<UpstreamTls, 'certificate' | 'privateKey' | 'caCertificates'> & { hasCrl: boolean } | undefined {
+): (Pick<UpstreamTls, 'certificate' | 'privateKey' | 'caCertificates'> & { hasCrl: boolean }) | undefined {
   const [main, ca] = [name, `${name}-cacert`].map(
     (wanted) => secrets.find(({ metadata }) => metadata.namespace === namespace && metadata.name === wanted)?.data,
   );

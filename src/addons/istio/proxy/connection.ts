@@ -34,7 +34,8 @@ class Refusal extends Error {
   }
 }
 
-const clientRequirements = (tls?: ServerTls) => JSON.stringify([tls?.mode, tls?.caCertificates, tls?.subjectAltNames, tls?.requireTls13]);
+const clientRequirements = (tls?: ServerTls) =>
+  JSON.stringify([tls?.mode, tls?.caCertificates, tls?.subjectAltNames, tls?.requireTls13]);
 
 export class DownstreamConnection {
   readonly #proxy: ProxyRuntime;
@@ -171,7 +172,7 @@ export class DownstreamConnection {
         : terminateTls(this.#proxy, this.#socket, server, alpn));
       if (server?.requireTls13 && tls.version !== 'TLSv1.3') {
         resetDuplex(tls);
-        throw new Error('minProtocolVersion requires TLS 1.3');
+        throw new Error('the server requires TLS 1.3');
       }
       if (server?.mode !== 'SIMPLE') verifySubjectAltNames(tls, server?.subjectAltNames);
       if (mesh) this.#downstream.peerIdentity = tls.peer?.uris[0];

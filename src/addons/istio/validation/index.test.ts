@@ -46,7 +46,11 @@ test.each([
 test.each([
   ['VirtualService', rule('retries: {attempts: 1, retryOn: envoy-ratelimited}'), 'has no effect'],
   ['ServiceEntry', 'hosts: [a.example], resolution: STATIC, endpoints: [{address: "unix:///a"}]', 'Unix sockets'],
-  ['Gateway', 'servers: [{hosts: ["*"], port: {name: a, number: 443, protocol: HTTPS}, tls: {mode: SIMPLE, credentialNames: [a, b]}}]', 'only the first certificate'],
+  [
+    'Gateway',
+    'servers: [{hosts: ["*"], port: {name: a, number: 443, protocol: HTTPS}, tls: {mode: SIMPLE, credentialNames: [a, b]}}]',
+    'only the first certificate',
+  ],
   ['WasmPlugin', 'url: oci://plugin', 'WasmPlugin is stored and not acted on'],
   [
     'DestinationRule',

@@ -51,9 +51,10 @@ const unsupportedFields: Partial<Record<Kind, Row[]>> = {
       'it cannot be enforced, so the server resets all connections',
     ],
     [
-      'tls.cipherSuites tls.minProtocolVersion=TLSV1_0 tls.minProtocolVersion=TLSV1_1 tls.maxProtocolVersion tls.insecureSkipVerify',
+      'tls.minProtocolVersion=TLSV1_0 tls.minProtocolVersion=TLSV1_1 tls.maxProtocolVersion tls.insecureSkipVerify',
       'the TLS settings of the proxy are fixed',
     ],
+    ['tls.cipherSuites', 'it cannot be enforced for TLS 1.2, so the server accepts only TLS 1.3'],
     ['tls.credentialNames[1] tls.tlsCertificates[1]', 'only the first certificate is served'],
     ['port.protocol=GRPC port.protocol=HTTP2', 'the server accepts only HTTP/1.1'],
   ],

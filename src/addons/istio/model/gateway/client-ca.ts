@@ -29,7 +29,10 @@ export function clientCa(
       gateway,
     );
     if (hasCrl(found?.data))
-      return { reason: 'InvalidCACertificateRef', message: `${subject} has a revocation list, which cannot be enforced` };
+      return {
+        reason: 'InvalidCACertificateRef',
+        message: `${subject} has a revocation list, which cannot be enforced`,
+      };
     const value = found?.data?.['ca.crt'] ?? found?.data?.cacert ?? '';
     const text = kind === 'Secret' ? textOfBase64(value) : value;
     const start = text.indexOf('-----BEGIN CERTIFICATE-----');

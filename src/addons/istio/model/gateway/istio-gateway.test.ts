@@ -3,17 +3,23 @@ import { gatewayPodSpec } from '../../inject/containers.ts';
 import { builder, pod } from '../testing/objects.ts';
 import { translate } from '../testing/translate.ts';
 
-test('a server that would have to check a revocation list gets no certificate', () => {
-  const data = Object.fromEntries(['tls.crt', 'tls.key', 'ca.crt', 'ca.crl'].map((key) => [key, btoa(key)]));
-  const secret = { kind: 'Secret', metadata: { namespace: 'default', name: 'site' }, data };
-  const servers = ['SIMPLE', 'MUTUAL'].map((mode) => ({
-    hosts: [`${mode}.test`],
-    port: { name: mode, number: 443, protocol: 'HTTPS' },
-    tls: { mode, credentialName: 'site', minProtocolVersion: 'TLSV1_3' },
-  }));
-  const { chains, problems } = translate([secret, pod('edge', gatewayPodSpec('edge')), builder('Gateway')('edge', { servers })], 'default/edge');
-  const [simple, mutual] = chains('0.0.0.0_443') ?? [];
-  expect(simple?.tls).toMatchObject({ certificate: 'tls.crt', requireTls13: true });
-  expect(mutual?.tls).not.toHaveProperty('certificate');
-  expect(problems).toEqual([expect.stringContaining('revocation list')]);
-});
+test.each([{ minProtocolVersion: 'TLSV1_3' }, { cipherSuites: ['AES128-SHA'] }])(
+  '%j requires TLS 1.3, and a revocation list closes a MUTUAL server',
+  (settings) => {
+    const data = Object.fromEntries(['tls.crt', 'tls.key', 'ca.crt', 'ca.crl'].map((key) => [key, btoa(key)]));
+    const secret = { kind: 'Secret', metadata: { namespace: 'default', name: 'site' }, data };
+    const servers = ['SIMPLE', 'MUTUAL'].map((mode) => ({
+      hosts: [`${mode}.test`],
+      port: { name: mode, number: 443, protocol: 'HTTPS' },
+      tls: { mode, credentialName: 'site', ...settings },
+    }));
+    const { chains, problems } = translate(
+      [secret, pod('edge', gatewayPodSpec('edge')), builder('Gateway')('edge', { servers })],
+      'default/edge',
+    );
+    const [simple, mutual] = chains('0.0.0.0_443') ?? [];
+    expect(simple?.tls).toMatchObject({ certificate: 'tls.crt', requireTls13: true });
+    expect(mutual?.tls).not.toHaveProperty('certificate');
+    expect(problems).toEqual([expect.stringContaining('revocation list')]);
+  },
+);

@@ -77,7 +77,8 @@ function serverTls({ snapshot, workload }: ProxyScope, server: Server): ServerTl
   const credential = name ? read(name) : { ...files, certificate: files.serverCertificate, hasCrl: false };
   const { certificate, privateKey } = credential ?? {};
   const { caCertificates, hasCrl } = (tls.caCertCredentialName ? read(tls.caCertCredentialName) : credential) ?? {};
-  if (hasCrl && mode === 'MUTUAL') return refuse(`${source.fieldPath}: the revocation list in its Secret cannot be enforced`);
+  if (hasCrl && mode === 'MUTUAL')
+    return refuse(`${source.fieldPath}: the revocation list in its Secret cannot be enforced`);
   if (certificate && privateKey) {
     if (mode === 'SIMPLE') return { source, mode, certificate, privateKey };
     if (caCertificates)
@@ -100,7 +101,12 @@ function serverChains(scope: ProxyScope, server: Server): GatewayChain[] {
         return names.length > 0 ? { protocol: 'tcp', serverNames: serverNamesOf(names), tcp } : [];
       }),
     );
-  const termination = encrypted && { serverNames: serverNamesOf(serverHosts(spec)), tls: { ...serverTls(scope, server), requireTls13: spec.tls?.minProtocolVersion === 'TLSV1_3' } };
+  // `cipherSuites` restricts only TLS 1.2, whose suites cannot be selected here.
+  const requireTls13 = spec.tls?.minProtocolVersion === 'TLSV1_3' || Boolean(spec.tls?.cipherSuites?.length);
+  const termination = encrypted && {
+    serverNames: serverNamesOf(serverHosts(spec)),
+    tls: { ...serverTls(scope, server), requireTls13 },
+  };
   if (routeKind === 'tcp') {
     const [first] = bindings(scope, server).flatMap(({ virtualService, binding }) =>
       connectionRoutes(scope, virtualService, routeKind, binding),
