@@ -2,7 +2,7 @@
 
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
 import { type AddonCluster, startAddonCluster } from '../support/index.ts';
-import { curlClient, curlFrom, deploy, fortio, httpbin } from './support.ts';
+import { curlClient, curlFrom, deploy, fortio, httpbin, shopService } from './support.ts';
 
 let cluster: AddonCluster;
 
@@ -65,6 +65,27 @@ test('a circuit breaker rejects concurrent requests, and ejects a failing endpoi
     /httpbin.*pending_overflow: [1-9]/,
   );
   expect((await expectStatus('/status/500', 503)).body).toBe('no healthy upstream');
+});
+
+test('retries hide a failing pod, and outlier detection ejects it for a while', async () => {
+  await deploy(
+    cluster,
+    shopService('inventory', { versions: ['v1'] }),
+    shopService('inventory', { versions: ['v2'], env: { ERROR_RATE: '1' } }),
+  );
+  const load = 'kubectl exec deploy/fortio -- fortio load -c 1 -n 12 -qps 0 http://inventory:8080/stock 2>&1';
+  const [someFail, allSucceed] = [/Code 200 .*\nCode 5/, /Code 200 : 12 /];
+  await expectOutput(load, someFail);
+  const route = [{ destination: { host: 'inventory' } }];
+  await rule('VirtualService', { hosts: ['inventory'], http: [{ route, retries: { attempts: 3, retryOn: '5xx' } }] });
+  await expectOutput(load, allSucceed);
+  await cluster.ok('kubectl delete virtualservices --all');
+  await expectOutput(load, someFail);
+  const outlierDetection = { consecutive5xxErrors: 1, interval: '1s', baseEjectionTime: '10s', maxEjectionPercent: 50 };
+  await rule('DestinationRule', { host: 'inventory', trafficPolicy: { outlierDetection } });
+  await expectOutput(load, allSucceed);
+  await cluster.sleep(12_000);
+  await expectOutput(load, someFail);
 });
 
 test('an EnvoyFilter limits the rate of inbound requests', async () => {
