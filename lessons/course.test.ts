@@ -37,6 +37,10 @@ test.each([
   ['HTTPRoute', 'gateway-api'],
   ['cold start', 'scale-to-zero'],
   ['blue-green', 'canary-releases'],
+  ['VirtualService', 'service-mesh'],
+  ['circuit breaker', 'mesh-resilience'],
+  ['mTLS', 'mesh-security'],
+  ['span', 'distributed-tracing'],
   ['Borg', 'cluster-architecture'],
 ])('a search for "%s" finds %s', (term, id) => {
   expect(course.filter((lesson) => matches(lesson, term)).map((lesson) => lesson.id)).toContain(id);

@@ -38,7 +38,11 @@ test('all lessons start one after another in the same cluster, and leave no obje
     }
     for (let i = 0; i < 120; i++) await rest();
     const { stdout } = await commands.kubectl(['get', 'all,configmaps,secrets,pvc,ingresses', '-o', 'name'], []);
-    expect(stdout.trim().split('\n')).toEqual(['service/kubernetes', 'configmap/kube-root-ca.crt']);
+    expect(stdout.trim().split('\n')).toEqual([
+      'service/kubernetes',
+      'configmap/istio-ca-root-cert',
+      'configmap/kube-root-ca.crt',
+    ]);
   }),
 );
 

@@ -28,7 +28,16 @@ export const syllabus: Record<string, string[]> = {
     'race-conditions',
     'custom-resources',
   ],
-  'Cloud-native add-ons': ['add-ons', 'gateway-api', 'scale-to-zero', 'canary-releases'],
+  'Cloud-native add-ons': [
+    'add-ons',
+    'gateway-api',
+    'scale-to-zero',
+    'canary-releases',
+    'service-mesh',
+    'mesh-resilience',
+    'mesh-security',
+    'distributed-tracing',
+  ],
   Troubleshooting: [
     'connection-refused',
     'pods-stay-pending',

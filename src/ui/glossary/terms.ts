@@ -31,10 +31,14 @@ const special: Readonly<Record<string, string>> = {
   affinity:
     'A required or preferred scheduling rule that places a pod on nodes with certain labels, or near or away from other pods.',
   appliedIndex: 'The index of the last Raft log entry that this member has applied to its key-value store.',
+  AuthorizationPolicy:
+    "Istio's rules for which callers may send which requests to a workload. The server's proxy enforces them.",
   backoff: 'A delay before a retry that grows after each failure, usually exponentially.',
   canary: 'A new version that is tried on a small share of the traffic or replicas before it replaces the old one.',
   capacity:
     'The total resources of a node or the size of a volume. The part of a node that pods can request is called allocatable.',
+  'circuit breaker':
+    'Stops requests that are likely to fail, by limiting connections or by ejecting failing endpoints.',
   claim: 'Usually short for PersistentVolumeClaim (PVC), a request for storage.',
   ClusterIP: 'The virtual IP address of a Service inside the cluster. Also the default Service type.',
   'cold start': 'The delay of a request that has to wait for a new pod to start.',
@@ -61,11 +65,14 @@ const special: Readonly<Record<string, string>> = {
   declarative: 'Describing the desired state instead of the steps to reach it, as with `kubectl apply`.',
   'desired state':
     'What you declare should exist, in the spec of an object. Controllers work continuously to make the current state match it.',
+  DestinationRule: "Defines a host's subsets in Istio, and the load balancing, limits and TLS that its clients use.",
+  'distributed tracing': 'Following a request through several services as a tree of timed operations, called spans.',
   DNAT: "Destination network address translation: rewriting a packet's destination, such as a ClusterIP to a pod's IP address.",
   drain: 'To cordon a node and evict its pods, respecting PodDisruptionBudgets, usually before maintenance.',
   endpoint: 'The IP address and port of a pod behind a Service.',
   EndpointSlice: 'An object that lists the endpoints of a Service and whether each is ready.',
   evicted: 'Terminated to remove it from its node, for example because of resource pressure, a taint or a drain.',
+  'fault injection': 'Causing delays or failures on purpose, to test how a system copes.',
   finalizer:
     "A key in an object's metadata that blocks its deletion until a controller has cleaned up and removed the key.",
   follower: "A Raft member that replicates the leader's log. If the leader's heartbeats stop, it starts an election.",
@@ -86,6 +93,7 @@ const special: Readonly<Record<string, string>> = {
   Ingress:
     'Rules that route external HTTP and HTTPS requests to Services by host and path. An ingress controller implements them.',
   'init container': "A container that must run to completion before the pod's main containers start.",
+  istiod: "Istio's control plane. It injects sidecars, configures them and issues their certificates.",
   Job: 'Runs pods until a specified number of them complete successfully.',
   'Knative Service': 'Runs an HTTP application that scales with its requests, down to zero pods. Abbreviated ksvc.',
   'kube-proxy':
@@ -98,6 +106,7 @@ const special: Readonly<Record<string, string>> = {
   Lease: 'An object that its holder must renew before it expires. It is used for leader election and node heartbeats.',
   linearizable: 'A linearizable read reflects every write that completed before it began. In etcd it needs a quorum.',
   majority: 'More than half of the members. In Raft, a majority forms a quorum.',
+  mTLS: 'Mutual TLS: an encrypted connection on which both client and server prove their identity with a certificate.',
   'network partition': 'A fault in which processes keep running but some cannot reach the others.',
   NetworkPolicy:
     'Specifies the traffic allowed to and from the pods that it selects. A pod that no policy selects allows all traffic.',
@@ -108,9 +117,12 @@ const special: Readonly<Record<string, string>> = {
   OOMKilled: "The kernel's out-of-memory killer terminated the container, usually because it reached its memory limit.",
   'optimistic concurrency':
     'Preventing lost updates without locks: a write fails if the resourceVersion has changed since the client read the object.',
+  'outlier detection': "A proxy's temporary ejection of an endpoint from load balancing after repeated errors.",
   owner:
     "An object listed in another's `ownerReferences`. By default, deleting it makes the garbage collector delete its dependents.",
   'panic mode': "The response of Knative's autoscaler to a burst: it follows a short average and does not scale down.",
+  PeerAuthentication:
+    "Sets whether Istio's sidecars require mutual TLS from clients (STRICT) or also accept plain text (PERMISSIVE).",
   PersistentVolume: 'A piece of storage whose lifecycle is independent of any pod. Abbreviated PV.',
   PersistentVolumeClaim:
     'A request for storage of a given size, access mode and class. It is bound to one matching PersistentVolume.',
@@ -139,16 +151,20 @@ const special: Readonly<Record<string, string>> = {
     'Resource requests are the CPU and memory reserved for a container. The scheduler counts requests, not actual usage.',
   resourceVersion:
     'Identifies the stored version of an object. An update with an outdated one is rejected with a conflict.',
+  'response flag':
+    "A code in a proxy's access log that says why it failed or delayed a request, such as UT for a timeout.",
   revision:
     'In etcd, a counter that every write increments. In a rollout, a numbered version of the pod template. In Knative, an immutable snapshot of a template, with its own pods.',
   'rolling update': 'A rollout that replaces pods a few at a time, so that the application stays available.',
   rollout: "The replacement of a workload's pods after its pod template changes.",
   Secret: 'Holds sensitive data such as passwords. Its values are base64-encoded, which is not encryption.',
   selector: 'A query that matches objects by their labels. Services and ReplicaSets use one to find their pods.',
+  'service mesh': 'Centrally configured proxies that route, secure and measure the calls between services.',
   ServiceAccount: 'The identity with which a pod authenticates to the API server.',
   sidecar: 'A helper container that runs alongside the main container of a pod.',
   SNAT: "Source network address translation, or masquerading: rewriting a packet's source, usually to the node's IP address.",
   spec: 'The part of an object that declares its desired state.',
+  'SPIFFE ID': "The identity in a workload's certificate, such as `spiffe://cluster.local/ns/shop/sa/checkout`.",
   'startup probe':
     "The kubelet's check that a container has started. Liveness and readiness probes wait until it succeeds.",
   StatefulSet: 'Manages pods with stable names and their own persistent storage: `db-0`, `db-1`.',
@@ -157,8 +173,10 @@ const special: Readonly<Record<string, string>> = {
   taint: 'A key, value and effect on a node that repels pods without a matching toleration.',
   template: 'The pod specification from which a workload creates its replicas.',
   term: 'A numbered period in Raft that begins with an election and has at most one leader.',
+  'token bucket': 'A rate limit in which each request takes a token from a bucket that is refilled at a fixed rate.',
   toleration: 'Allows a pod to be scheduled, or to stay, on a node with a matching taint.',
   'veth pair': "Two linked virtual Ethernet interfaces that connect a pod's network namespace to its node.",
+  VirtualService: "Istio's ordered routing rules for a host. The client's sidecar or a gateway applies them.",
   watch: 'A request that stays open: the API server sends each change as it happens.',
   'work queue': 'The deduplicated keys of the objects that a controller still has to reconcile.',
 };

@@ -84,14 +84,14 @@ function outgoingHeaders(request: ServerRequest, { connection, propagatesTraces 
 
 /** Like real visitors, it does not wait for earlier responses. Every fourth request is a purchase. */
 function generateLoad({ host, client, settings }: Shop): void {
-  const { rate, connection, timeout, urlOf } = settings;
+  const { rate, purchases, connection, timeout, urlOf } = settings;
   const browse = { method: 'GET', url: urlOf('frontend', '/') };
   const buy = { method: 'POST', url: urlOf('frontend', '/checkout') };
   let sent = 0;
   let inFlight = 0;
   const stop = every(host.clock, 1000 / rate, async () => {
     if (inFlight >= maxRequestsInFlight) return;
-    const { method, url } = ++sent % 4 === 0 ? buy : browse;
+    const { method, url } = purchases && ++sent % 4 === 0 ? buy : browse;
     const start = host.clock.now();
     inFlight++;
     const reply = await client.call(url, { method, headers: { connection, 'user-agent': 'loadgenerator' } }, timeout);

@@ -1,0 +1,53 @@
+import type { MeshRecord } from '../../src/client/istio/records.ts';
+import type { Check } from '../../src/lessons/check.ts';
+import { proxyConfigOf, recordsOf, routeFor } from '../mesh-queries.ts';
+
+const namespace = 'shop-resilience';
+
+const recorded =
+  (app: string, matches: (record: MeshRecord) => boolean, hint: string): Check =>
+  async (look) =>
+    (await recordsOf(look, app, namespace)).some(matches) || hint;
+
+export const checks: Record<string, Check> = {
+  async timeout(look) {
+    const timeout = routeFor(await proxyConfigOf(look, 'fortio', namespace), 'payments')?.timeout;
+    if (!timeout) return 'The route to payments has no timeout. Add it to the file, and apply that.';
+    return timeout === 2000 || `The timeout is ${timeout / 1000}s, not 2s.`;
+  },
+
+  retried: recorded(
+    'catalog',
+    ({ status, attempts }) => status === 200 && attempts[0]?.status === 503,
+    'No request has succeeded after a 503 yet. Apply the retry policy, then send requests to catalog.',
+  ),
+
+  ejected: recorded(
+    'catalog',
+    ({ decisions }) => decisions.some(({ type }) => type === 'outlier-detection'),
+    'No endpoint has been ejected. Apply the rule, then send requests to catalog so that its sidecar sees the errors.',
+  ),
+
+  overflow: recorded(
+    'fortio',
+    ({ flags }) => flags.includes('UO'),
+    'No request of fortio has overflowed. Apply the rule, then send more than three at the same time.',
+  ),
+
+  limited: recorded(
+    'catalog',
+    ({ flags }) => flags.includes('RL'),
+    'The sidecar of catalog has not rejected a request. Apply the EnvoyFilter, then send more than five.',
+  ),
+
+  async budget(look) {
+    const { listeners } = await proxyConfigOf(look, 'catalog', namespace);
+    const inbound = listeners.find(({ direction, port }) => direction === 'inbound' && port === 8080);
+    const limit = inbound?.filterChains[0]?.http?.rateLimit;
+    if (limit?.enabledPercent !== 100 || limit.enforcedPercent !== 100)
+      return 'catalog does not enforce a rate limit on all requests.';
+    const rate = (2 * 1000 * Math.min(limit.tokensPerFill, limit.maxTokens)) / limit.fillInterval;
+    if (rate !== 10) return `The two pods accept ${Number(rate.toPrecision(3))} requests per second, not 10.`;
+    return limit.maxTokens === 20 || `The two pods accept a burst of ${2 * limit.maxTokens}, not 40.`;
+  },
+};
