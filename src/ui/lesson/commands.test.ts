@@ -9,6 +9,7 @@ test.each([
   ['kubectl describe pod NAME', 'kubectl describe pod '],
   ['kubectl set env deploy/web GREETING=hi', 'kubectl set env deploy/web GREETING=hi\r'],
   ['kubectl get po -o custom-columns=NAME:.metadata.name', 'kubectl get po -o custom-columns=NAME:.metadata.name\r'],
+  ['curl -X POST web', 'curl -X POST web\r'],
   ['echo $HOME', 'echo $HOME\r'],
   ['kubectl get pods \\\n  -o wide', 'kubectl get pods \\\r  -o wide\r'],
 ])('%s', (command, keys) => {

@@ -1,7 +1,7 @@
 // Converts a lesson's command to terminal keystrokes.
 
-/** A word in capitals that the learner has to replace; not a variable ($HOME, GREETING=...) or a custom column. */
-const placeholder = /(?<![\w$\-{./])[A-Z][A-Z-]{2,}(?![\w=./-]|:[.{])/;
+/** A word in capitals that the learner has to replace; not a variable, a custom column or an HTTP method. */
+const placeholder = /(?<![\w$\-{./]|-X )[A-Z][A-Z-]{2,}(?![\w=./-]|:[.{])/;
 
 /** The command followed by Enter. If it has a placeholder, the cursor is left there and nothing runs. */
 export function keysFor(command: string): string {
