@@ -154,6 +154,9 @@ spec:
         - name: loadgenerator
           image: drydock.dev/shop:1.0
           args: [loadgenerator]
+          env:
+            # On a slow computer, requests would otherwise queue up and hide the planned delays.
+            - { name: CONCURRENCY, value: "1" }
 ---
 apiVersion: networking.istio.io/v1
 kind: VirtualService

@@ -122,3 +122,5 @@ spec:
           args: [loadgenerator]
           env:
             - { name: PURCHASES, value: "false" }
+            # Overlapping requests would make frontend open a second connection.
+            - { name: CONCURRENCY, value: "1" }

@@ -15,8 +15,6 @@ import { type Context, type Outcome, type Routes, services } from './services.ts
 import { readSettings, type Settings } from './settings.ts';
 import { present } from './views.ts';
 
-const maxRequestsInFlight = 20;
-
 interface Shop {
   host: ContainerHost;
   random: Random;
@@ -82,15 +80,15 @@ function outgoingHeaders(request: ServerRequest, { connection, propagatesTraces 
   return headers;
 }
 
-/** Like real visitors, it does not wait for earlier responses. Every fourth request is a purchase. */
+/** Skips a request only while `concurrency` others are in flight. Every fourth request is a purchase. */
 function generateLoad({ host, client, settings }: Shop): void {
-  const { rate, purchases, connection, timeout, urlOf } = settings;
+  const { rate, concurrency, purchases, connection, timeout, urlOf } = settings;
   const browse = { method: 'GET', url: urlOf('frontend', '/') };
   const buy = { method: 'POST', url: urlOf('frontend', '/checkout') };
   let sent = 0;
   let inFlight = 0;
   const stop = every(host.clock, 1000 / rate, async () => {
-    if (inFlight >= maxRequestsInFlight) return;
+    if (inFlight >= concurrency) return;
     const { method, url } = purchases && ++sent % 4 === 0 ? buy : browse;
     const start = host.clock.now();
     inFlight++;

@@ -34,6 +34,7 @@ export function readSettings({ env }: ContainerHost) {
     propagatesTraces: flag('PROPAGATE_TRACE_HEADERS', true),
     connection: flag('KEEP_ALIVE', false) ? 'keep-alive' : 'close',
     rate: number('RATE', 1, 0.01, 50),
+    concurrency: number('CONCURRENCY', 20, 1, 100),
     purchases: flag('PURCHASES', true),
     urlOf: (service: string, path: string) =>
       new URL(path, parseHttpUrl(env[`${service.toUpperCase()}_URL`] || `${service}:8080`)),
