@@ -2,15 +2,25 @@
 // Needs `npm run image` and `npm run build`. Each section gets a new browser with two Linux nodes.
 
 import { existsSync } from 'node:fs';
+import { loadavg } from 'node:os';
 import { resolve } from 'node:path';
 import { openSite } from '../../src/bridge/site/site.ts';
 import { coldStart } from './addons/cold-start.ts';
 import { gateway } from './addons/gateway.ts';
 import { memory } from './addons/memory.ts';
+import { meshMemory, meshStart } from './addons/mesh-application.ts';
+import { meshCall } from './addons/mesh-call.ts';
 import { type Section, until } from './addons/section.ts';
 import { openBareBrowser } from './bare-browser.ts';
 
-const sections: Record<string, Section> = { gateway, 'cold-start': coldStart, memory };
+const sections: Record<string, Section> = {
+  gateway,
+  'cold-start': coldStart,
+  memory,
+  'mesh-call': meshCall,
+  'mesh-start': meshStart,
+  'mesh-memory': meshMemory,
+};
 
 const names = process.argv.length > 2 ? process.argv.slice(2) : Object.keys(sections);
 const chosen = names.map((name) => {
@@ -29,9 +39,10 @@ try {
       await page.waitFor(() => 'drydock' in window);
       await until(page, 'kubectl wait --for=condition=Ready node/node-1 node/node-2');
       for (const { name, unit, baseline, measured, aim } of await section(page)) {
-        const ratio = `${(measured / baseline).toFixed(2)}x${aim ? ` (aim ${aim}x)` : ''}`;
-        console.log(`${name}: ${measured.toFixed(1)} / ${baseline.toFixed(1)} ${unit} = ${ratio}`);
+        const ratio = baseline ? ` / ${baseline.toFixed(1)} ${unit} = ${(measured / baseline).toFixed(2)}x` : '';
+        console.log(`${name}: ${measured.toFixed(1)} ${unit}${ratio}${aim ? ` (aim ${aim}x)` : ''}`);
       }
+      console.log(`Load average: ${loadavg()[0]?.toFixed(1)}\n`);
     } finally {
       await page.close();
     }

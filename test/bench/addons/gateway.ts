@@ -1,6 +1,6 @@
 // The latency of a request to nginx through a Gateway, against one to its own Service.
 
-import { alternate, apply, run, type Section, until } from './section.ts';
+import { alternate, apply, curlTime, run, runOnNode, type Section, until } from './section.ts';
 
 const manifest = `apiVersion: gateway.networking.k8s.io/v1
 kind: Gateway
@@ -17,20 +17,17 @@ spec:
   rules: [{backendRefs: [{name: web, port: 80}]}]`;
 
 export const gateway: Section = async (page) => {
-  const nginx = (name: string, nodeName: string) =>
-    `kubectl run ${name} --image=nginx:1.22 --overrides='${JSON.stringify({ spec: { nodeName } })}'`;
   await run(
     page,
     'addons enable gateway-api',
-    nginx('client', 'node-1'),
-    nginx('web', 'node-2'),
+    runOnNode('client', 'node-1'),
+    runOnNode('web', 'node-2'),
     'kubectl expose pod web --port=80 --type=LoadBalancer',
   );
   await apply(page, manifest);
   await until(page, 'kubectl exec client -- curl -fsS -m 5 public-drydock');
 
-  const curl = async (service: string) =>
-    1000 * Number(await run(page, `kubectl exec client -- curl -fsS -o /dev/null -w '%{time_total}' ${service}`));
+  const curl = (service: string) => curlTime(page, service);
   async function hey(service: string): Promise<number> {
     const ip = await run(page, `kubectl get service ${service} -o jsonpath='{.status.loadBalancer.ingress[0].ip}'`);
     const report = await run(page, `hey -n 50 -c 1 http://${ip}`);

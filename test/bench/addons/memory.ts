@@ -24,19 +24,17 @@ async function idleUsage(browser: BareBrowser) {
   };
 }
 
-export const memory: Section = async (page) => {
-  const off = await idleUsage(page);
-  await run(page, 'addons enable gateway-api knative-serving');
-  const on = await idleUsage(page);
+/** Measures the idle page before and after `change`. */
+export async function compareIdleUsage(page: BareBrowser, name: string, aim: number, change: () => Promise<unknown>) {
+  const before = await idleUsage(page);
+  await change();
+  const after = await idleUsage(page);
   return [
-    {
-      name: "Add-ons idle / disabled, the page's process",
-      unit: 'MiB',
-      baseline: off.page,
-      measured: on.page,
-      aim: 1.1,
-    },
-    { name: 'Add-ons idle / disabled, whole browser', unit: 'MiB', baseline: off.total, measured: on.total, aim: 1.1 },
-    { name: 'Add-ons idle / disabled, CPU', unit: '% of a core', baseline: off.cpu, measured: on.cpu },
+    { name: `${name}, the page's process`, unit: 'MiB', baseline: before.page, measured: after.page, aim },
+    { name: `${name}, whole browser`, unit: 'MiB', baseline: before.total, measured: after.total },
+    { name: `${name}, CPU`, unit: '% of a core', baseline: before.cpu, measured: after.cpu },
   ];
-};
+}
+
+export const memory: Section = (page) =>
+  compareIdleUsage(page, 'Add-ons idle / disabled', 1.1, () => run(page, 'addons enable gateway-api knative-serving'));

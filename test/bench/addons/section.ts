@@ -4,16 +4,16 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type {} from '../../../src/ui/automation.ts';
 import type { BareBrowser } from '../bare-browser.ts';
 
-interface Comparison {
+interface Result {
   name: string;
   unit: string;
-  baseline: number;
+  baseline?: number;
   measured: number;
   /** The highest acceptable ratio. */
   aim?: number;
 }
 
-export type Section = (page: BareBrowser) => Promise<Comparison[]>;
+export type Section = (page: BareBrowser) => Promise<Result[]>;
 
 /** Runs commands in the page's shell, and returns the output of the last. Throws if one fails. */
 export async function run(page: BareBrowser, ...commands: string[]): Promise<string> {
@@ -27,8 +27,8 @@ export async function run(page: BareBrowser, ...commands: string[]): Promise<str
 }
 
 /** Repeats a command until it succeeds. */
-export async function until(page: BareBrowser, command: string): Promise<string> {
-  for (const deadline = Date.now() + 180_000; ; await sleep(500)) {
+export async function until(page: BareBrowser, command: string, intervalMs = 500): Promise<string> {
+  for (const deadline = Date.now() + 180_000; ; await sleep(intervalMs)) {
     try {
       return await run(page, command);
     } catch (error) {
@@ -38,6 +38,15 @@ export async function until(page: BareBrowser, command: string): Promise<string>
 }
 
 export const apply = (page: BareBrowser, manifest: string) => run(page, `kubectl apply -f - <<'EOF'\n${manifest}\nEOF`);
+
+export const runOnNode = (name: string, nodeName: string, image = 'nginx:1.22') =>
+  `kubectl run ${name} --image=${image} --overrides='${JSON.stringify({ spec: { nodeName } })}'`;
+
+/** The milliseconds that curl in the pod `client` reports for a request, including DNS and connection setup. */
+export async function curlTime(page: BareBrowser, url: string, namespace = 'default'): Promise<number> {
+  const command = `kubectl exec -n ${namespace} client -- curl -fsS -o /dev/null -w '%{time_total}' ${url}`;
+  return 1000 * Number(await run(page, command));
+}
 
 export const median = (values: number[]) => values.toSorted((a, b) => a - b)[values.length >> 1] ?? Number.NaN;
 
