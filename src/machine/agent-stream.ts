@@ -107,8 +107,8 @@ export class AgentStream {
   readonly stderr: ReadableStream<Uint8Array<ArrayBuffer>>;
   /** Whether the guest sent END, which distinguishes a complete `stdout` from one cut short by an error. */
   outputComplete = false;
-  /** Credit is withheld until this many bytes were read, because each grant wakes the guest. */
-  creditThreshold = 0;
+  /** Withholds credit until a quarter of the window was read, because each grant wakes the guest. */
+  batchCredit = false;
   private readonly link: StreamLink;
   private readonly out: Inlet;
   private readonly err: Inlet;
@@ -136,7 +136,7 @@ export class AgentStream {
     let credit = 0;
     const taken = (bytes: number) => {
       credit += bytes;
-      if (this.over || credit < this.creditThreshold) return;
+      if (this.over || (this.batchCredit && credit < streamWindow / 4)) return;
       this.link.send(this.id, frameTypes.credit, encodeUint32(credit));
       credit = 0;
     };

@@ -10,8 +10,9 @@ import { forEachChunk, isStream } from './body.ts';
 import type { Framing } from './head.ts';
 import { type Body, HttpError } from './message.ts';
 
-/** Each write into an emulated node costs milliseconds, so a head waits this long for the first chunk of its body. */
+/** Each write into an emulated node costs milliseconds, so a head waits this long for the end of a small body. */
 const headDelay = 5;
+const smallBodyBytes = 4096;
 const writeTimeout = 300_000;
 const lingerTimeout = 1000;
 const crlf = toBytes('\r\n');
@@ -75,15 +76,26 @@ export class HttpConnection {
       const bytes = concat([...pending.splice(0), ...parts]);
       if (bytes.length > 0) await this.write(bytes);
     };
-    let remaining = typeof framing === 'number' ? framing : Number.POSITIVE_INFINITY;
-    const sendChunk = (chunk: Uint8Array) => {
-      remaining -= chunk.length;
-      if (remaining < 0) throw new Error('the body is longer than its Content-Length');
-      return framing === 'chunked' ? flush(toBytes(chunk.length.toString(16)), crlf, chunk, crlf) : flush(chunk);
+    const length = typeof framing === 'number' ? framing : Number.POSITIVE_INFINITY;
+    let size = 0;
+    const sendChunk = async (chunk: Uint8Array) => {
+      size += chunk.length;
+      if (size > length) throw new Error('the body is longer than its Content-Length');
+      pending.push(...(framing === 'chunked' ? [toBytes(chunk.length.toString(16)), crlf, chunk, crlf] : [chunk]));
+      if (framing !== 'chunked' || pending[0] !== head || size > smallBodyBytes) await flush();
     };
-    const cancel = this.#clock.after(headDelay, () => void flush().catch(() => {}));
-    await forEachChunk(body, sendChunk, signal).finally(cancel);
-    if (remaining > 0 && Number.isFinite(remaining)) throw new Error('the body is shorter than its Content-Length');
+    const tryFlush = () => flush().catch(() => {});
+    const cancel = this.#clock.after(headDelay, tryFlush);
+    try {
+      await forEachChunk(body, sendChunk, signal);
+    } catch (error) {
+      // The peer still gets the part of the body that arrived.
+      if (pending.length > 1) await tryFlush();
+      throw error;
+    } finally {
+      cancel();
+    }
+    if (size < length && Number.isFinite(length)) throw new Error('the body is shorter than its Content-Length');
     await flush(toBytes(framing === 'chunked' ? '0\r\n\r\n' : ''));
   }
 

@@ -55,6 +55,12 @@ describe('server', () => {
     expect(writes).toEqual([expect.stringMatching(/GMT\r\nconnection: close\r\n\r\nabc$/)]);
   });
 
+  test('sends a small chunked response in one write', async () => {
+    await net.serve(81, () => ({ ...textResponse(200), body: streamOf(toBytes('abc')) }));
+    const writes = await net.raw(81, `${post}Connection: close\r\n\r\n`);
+    expect(writes).toEqual([expect.stringContaining('\r\n\r\n3\r\nabc\r\n0\r\n\r\n')]);
+  });
+
   test('does not send a header that contains a line break', async () => {
     await net.serve(81, () => textResponse(200, '', { a: 'b\r\nc: d' }));
     expect(await net.fetch(81)).toMatchObject({ status: 500, body: 'invalid header field "a"\n' });

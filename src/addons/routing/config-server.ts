@@ -1,14 +1,16 @@
 // The controller's side of configuration delivery.
 // Invariant: a configuration, which may contain private keys, is sent only to its ServiceAccount.
 
+import { gzipSync } from 'fflate';
 import type { TokenReview } from '../../api/generated/types.ts';
 import type { RestClient } from '../../client/index.ts';
 import type { ContainerHost } from '../../cri/hosted-container.ts';
 import type { Duplex } from '../../cri/runtime.ts';
 import { type Cancel, timeoutSignal } from '../../env/clock.ts';
 import { onAbort } from '../../lib/async/on-abort.ts';
+import { toBytes } from '../../lib/encoding/bytes.ts';
 import { readJson } from '../http/body.ts';
-import { HttpError, type HttpResponse, pathOf, textResponse } from '../http/message.ts';
+import { HttpError, HttpHeaders, type HttpResponse, pathOf, textResponse } from '../http/message.ts';
 import { type ServerRequest, serveHttp } from '../http/server.ts';
 import { type ConfigRequest, configPath, pollDuration } from './config-protocol.ts';
 import type { ProxyConfig } from './model.ts';
@@ -108,8 +110,13 @@ export class ProxyConfigServer<Config = ProxyConfig> {
     if (config && config.username !== username)
       throw new HttpError(403, `${username} may not read the configuration ${JSON.stringify(name)}`);
     if (!config || config.version === version) return undefined;
-    const body = `{"version":"${config.version}","config":${config.json}}`;
-    return textResponse(200, body, { 'content-type': 'application/json' });
+    // Every byte costs CPU in two emulated kernels, and configurations are repetitive.
+    const body = gzipSync(toBytes(`{"version":"${config.version}","config":${config.json}}`), { level: 1, mtime: 0 });
+    return {
+      status: 200,
+      headers: new HttpHeaders({ 'content-type': 'application/json', 'content-encoding': 'gzip' }),
+      body,
+    };
   }
 
   async #awaitUpdate(subscriber: Subscriber, disconnected: AbortSignal): Promise<HttpResponse> {

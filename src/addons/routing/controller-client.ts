@@ -1,8 +1,9 @@
 // A proxy's requests to its controller: JSON over pooled connections, authenticated by the pod's token.
 
+import { gunzipSync } from 'fflate';
 import type { ContainerHost } from '../../cri/hosted-container.ts';
 import { timeoutSignal } from '../../env/clock.ts';
-import { readJson, readText } from '../http/body.ts';
+import { readBytes, readJson, readText } from '../http/body.ts';
 import { HttpClient } from '../http/client.ts';
 import { pollDuration } from './config-protocol.ts';
 import { configPort } from './proxy-container.ts';
@@ -20,6 +21,13 @@ interface Options {
   port?: number;
   tokenPath?: string;
   dial?: ContainerHost['dial'];
+}
+
+/** The output is limited to the size in the gzip trailer. */
+function decompress(bytes: Uint8Array): Uint8Array {
+  const size = new DataView(bytes.buffer, bytes.byteOffset).getUint32(bytes.length - 4, true);
+  if (size > maxResponseBytes) throw new Error(`the body is larger than ${maxResponseBytes} bytes`);
+  return gunzipSync(bytes, { out: new Uint8Array(size) });
 }
 
 export function controllerClient(
@@ -55,7 +63,9 @@ export function controllerClient(
       );
       if (response.status === 204) return undefined;
       if (response.status !== 200) throw new Error(`${response.status} ${(await readText(response)).trim()}`);
-      return await readJson<T>(response, maxResponseBytes);
+      const bytes = await readBytes(response, maxResponseBytes);
+      const isCompressed = response.headers.get('content-encoding') === 'gzip';
+      return await readJson<T>({ body: isCompressed ? decompress(bytes) : bytes }, maxResponseBytes);
     } catch (error) {
       stale = true;
       throw error;

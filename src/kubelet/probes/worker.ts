@@ -64,9 +64,11 @@ export class ProbeWorker {
   trigger(): void {
     if (this.stopped || this.probing) return;
     const status = this.options.status();
-    const failing = this.lastResult === 'failure' && status?.id === this.containerId && status.state === 'running';
-    // Extra probes would use up failureThreshold and get a container killed while it starts.
-    if (failing && this.options.kind !== 'readiness') return;
+    if (status?.id === this.containerId && status.state === 'running') {
+      // As upstream, a ready container waits for its period. Extra liveness or startup probes would use up
+      // failureThreshold and get a container killed while it starts.
+      if (this.options.kind === 'readiness' ? this.verdict === 'success' : this.lastResult === 'failure') return;
+    }
     this.schedule(0);
   }
 

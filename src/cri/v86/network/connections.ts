@@ -50,6 +50,7 @@ async function listenOn(
   socket: (number: number) => void,
 ): Promise<void> {
   const stream = agent.open(['listen', ...where], true);
+  stream.batchCredit = true;
   await stream.started;
   const close = () => stream.close();
   if (signal.aborted) close();

@@ -5,7 +5,6 @@ import { onAbort } from '../../../lib/async/on-abort.ts';
 import { messageOf } from '../../../lib/errors.ts';
 import type { Agent } from '../../../machine/agent.ts';
 import type { AgentStream } from '../../../machine/agent-stream.ts';
-import { streamWindow } from '../../../machine/frames.ts';
 import type { ContainerHost } from '../../hosted-container.ts';
 import type { Duplex } from '../../runtime.ts';
 import { dialError } from '../containers/process.ts';
@@ -56,7 +55,7 @@ function checkPort(port: number): void {
 }
 
 function asSocket(stream: AgentStream, ended: AbortSignal): Duplex {
-  stream.creditThreshold = streamWindow / 4;
+  stream.batchCredit = true;
   const release = () => stream.control('release');
   const unsubscribe = onAbort(ended, release);
   stream.result.then(unsubscribe, unsubscribe);

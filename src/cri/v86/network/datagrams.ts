@@ -13,6 +13,7 @@ export async function openDatagrams(
   where: readonly string[] = [],
 ): Promise<DatagramPort> {
   const stream = agent.open(['datagrams', 'port', String(port), ...where], true);
+  stream.batchCredit = true;
   await stream.started;
   const close = () => stream.close();
   if (signal.aborted) close();
