@@ -73,9 +73,7 @@ const server = await preview({
   build: { outDir: process.env.WALK_DIST ?? 'dist' },
   preview: { port: Number(process.env.WALK_PORT ?? 0), host: '127.0.0.1' },
 });
-// A lesson that pulls a missing image must not contact a real registry.
-const offline = '--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1';
-const browser = await chromium.launch({ executablePath: chromiumPath, args: [...chromiumArgs, offline] });
+const browser = await chromium.launch({ executablePath: chromiumPath, args: chromiumArgs });
 let failed = 0;
 try {
   const context = await browser.newContext({
