@@ -53,6 +53,14 @@ function ofTheCluster({ metadata }: KubeObject): boolean {
 const ownNamespace = /^kube-(system|public|node-lease)$/;
 const servesAll = /^(PriorityClass|FlowSchema|PriorityLevelConfiguration)$/;
 
+/** A renamed copy of an add-on's object has its label too, but the user set it. */
+function isUsersCopy({ managedFields = [] }: KubeObject['metadata']): boolean {
+  const owners = (managedFields as { manager?: string; fieldsV1?: Record<string, Record<string, Loose>> }[]).filter(
+    ({ fieldsV1 }) => fieldsV1?.['f:metadata']?.['f:labels']?.[`f:${addonLabel}`],
+  );
+  return owners.length > 0 && owners.every(({ manager = '' }) => !component.test(manager));
+}
+
 function fromTheStart({ kind, metadata, ...rest }: KubeObject): boolean {
   const { name = '', namespace = '', labels = {} } = metadata;
   // how the cluster schedules
@@ -61,7 +69,7 @@ function fromTheStart({ kind, metadata, ...rest }: KubeObject): boolean {
     return true;
   if (servesAll.test(kind) && name.startsWith('system-')) return true;
   if (kind === 'Namespace') return name === 'default' || ownNamespace.test(name);
-  if (labels[addonLabel] !== undefined) return true;
+  if (labels[addonLabel] !== undefined && !isUsersCopy(metadata)) return true;
   if (kind === 'ConfigMap') return name === 'kube-root-ca.crt';
   if (kind === 'ServiceAccount') return name === 'default';
   if (kind === 'Service') return name === 'kubernetes' && namespace === 'default';

@@ -145,6 +145,8 @@ test("disable deletes custom resources only on request, and keeps the user's oth
     { apiVersion: 'v1', kind: 'ServiceAccount', metadata: { ...metadata, namespace } },
   ]);
   expect((await c.sh('addons disable gateway-api')).stderr).toContain('would delete GatewayClass copy.');
+  const exported = await c.run(madeObjects({ ...c.io, stdout() {}, stderr() {} }));
+  expect(exported.filter(({ kind }) => kind === 'GatewayClass').map(({ metadata }) => metadata.name)).toEqual(['copy']);
   await c.ok(`addons disable gateway-api --delete-resources && kubectl delete sa copy -n ${namespace}`);
 
   await c.ok('addons enable gateway-api && addons disable gateway-api');
