@@ -81,5 +81,16 @@ export function editorSchema(descriptions: Descriptions = {}): JsonSchema {
     Object.assign(definition, { 'x-kubernetes-group-version-kind': [{ group, version, kind }] });
     return { $ref: `#/definitions/${key}` };
   });
-  return { $schema: 'http://json-schema.org/draft-07/schema#', oneOf, definitions };
+  // Custom resources are validated when they are applied. Their group has a dot and is not built in.
+  const groups = [...new Set(resources.map(({ group }) => group))].join('|');
+  const custom = {
+    required: ['apiVersion'],
+    properties: { apiVersion: { type: 'string', pattern: `^(?!(${groups})/).+\\..+/` } },
+  };
+  return {
+    $schema: 'http://json-schema.org/draft-07/schema#',
+    if: { type: 'object', ...custom },
+    else: { oneOf },
+    definitions,
+  };
 }

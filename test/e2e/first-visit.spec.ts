@@ -99,6 +99,14 @@ test('the editor completes fields and values, explains them, and marks what is w
   await expect(hover().getByText('Number of desired pods').first()).toBeVisible();
   await seeOverWord(/^replica$/, 'Unknown field "replica".');
   await page.mouse.move(900, 300);
+
+  // a custom resource is not checked against the built-in kind of the same name
+  await write(
+    'apiVersion: serving.knative.dev/v1\nkind: Service\nspec: {traffic: []}\n---\napiVersion: v1\nkind: Service\ntypo: 1\n',
+  );
+  await seeOverWord(/^typo$/, 'Unknown field "typo".');
+  await expect(page.locator('.squiggly-error')).toHaveCount(1);
+  await page.mouse.move(900, 300);
 });
 
 test('what the API server refuses is shown at its line', async () => {
