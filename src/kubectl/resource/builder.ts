@@ -87,10 +87,9 @@ Example resource specifications include:
 async function typesOf(kube: Kube, argument: string): Promise<Resource[]> {
   const types: Resource[] = [];
   for (const part of argument.split(',').filter((each) => each !== '')) {
-    const all = await kube.discovery.resources();
-    const members = all.filter((each) => each.categories.includes(part));
+    const members = await kube.discovery.category(part);
     const seen = new Set<string>();
-    if (members.length > 0 && !all.some((each) => each.name === part)) {
+    if (members.length > 0) {
       for (const each of members) {
         if (seen.has(`${each.group}/${each.name}`)) continue;
         seen.add(`${each.group}/${each.name}`);

@@ -1,6 +1,7 @@
-// Which resources the server has: aggregated discovery first, the legacy documents where that is not served. Kept per fetch, read anew when
-// a type is not found.
+// Which resources the server has: aggregated discovery first, the legacy documents where that is not served. Cached per fetch.
+// Add-ons come and go, so the cache resolves only the names of built-in types.
 
+import { qualifiedKind } from '../../api/qualified-kind.ts';
 import { CliError } from '../cli/errors.ts';
 import type { KubectlIo } from '../io.ts';
 import type { ApiClient } from './client.ts';
@@ -52,6 +53,7 @@ export class Discovery {
   readonly #key: KubectlIo['fetch'];
   readonly #io: KubectlIo;
   #warned = false;
+  #isFresh = false;
 
   constructor(client: ApiClient, io: KubectlIo) {
     this.#io = io;
@@ -62,6 +64,15 @@ export class Discovery {
   /** Every resource of every served version, core first, groups and versions in the server's order of preference. */
   async resources(): Promise<Resource[]> {
     return (await this.#load()).resources;
+  }
+
+  /** The current members of a category such as "all", in every version. Empty if `name` is not a category. */
+  async category(name: string): Promise<Resource[]> {
+    const known = await this.resources();
+    if (known.some((each) => each.name === name)) return [];
+    const isMember = ({ categories }: Resource) => categories.includes(name);
+    if (!this.#isFresh && (known.some(isMember) || !match(known, name))) this.invalidate();
+    return (await this.resources()).filter(isMember);
   }
 
   /** "v1", "apps/v1"... */
@@ -84,6 +95,7 @@ export class Discovery {
       ? fromAggregated(documents)
       : await this.#legacy(documents);
     cache.set(this.#key, loaded);
+    this.#isFresh = true;
     return loaded;
   }
 
@@ -130,7 +142,7 @@ export class Discovery {
       if (again) this.invalidate();
       const known = await this.resources();
       const found = match(known, argument);
-      if (!found) continue;
+      if (!found || (!again && !this.#isFresh && isCustom(found))) continue;
       this.#warnOfOthers(known, found, argument);
       return found;
     }
@@ -219,6 +231,9 @@ export function match(resources: Resource[], argument: string): Resource | undef
   }
   return undefined;
 }
+
+const isCustom = (resource: Resource) =>
+  qualifiedKind({ ...resource, apiVersion: apiVersionOf(resource) }) !== resource.kind;
 
 export const apiVersionOf = (resource: { group: string; version: string }): string =>
   resource.group ? `${resource.group}/${resource.version}` : resource.version;

@@ -144,3 +144,9 @@ test('deletes the other Services when one is missing', async () => {
   await c.ok('kn service delete --all');
   expect(await c.ok('kn service list')).toBe('No services found.\n');
 });
+
+test('kubectl forgets the kinds of a disabled add-on', async () => {
+  await c.ok('kubectl get all && addons disable knative-serving --delete-resources');
+  expect(await c.sh('kubectl get all -o name')).toMatchObject({ code: 0, stderr: '' });
+  expect((await c.sh('kubectl get ksvc')).stderr).toContain(`doesn't have a resource type "ksvc"`);
+});
