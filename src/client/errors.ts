@@ -27,3 +27,7 @@ export const isTransient = (error: unknown): boolean =>
   error instanceof ApiError
     ? error.code >= 500 || error.code === 429
     : error instanceof TypeError || error instanceof DOMException;
+
+export function ignoreNotFound(error: unknown): undefined {
+  if (!isNotFound(error)) throw error;
+}

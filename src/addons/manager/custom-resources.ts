@@ -1,10 +1,11 @@
 // Finds the custom resources of an add-on's kinds.
 
+import { ignoreNotFound } from '../../client/errors.ts';
 import type { Resource } from '../../client/resources.ts';
 import { customResourceDefinitions } from '../../client/resources.ts';
 import type { RestClient } from '../../client/rest-client.ts';
 import type { Addon, Manifest } from '../addon.ts';
-import { displayName, ignoreNotFound, isCrd, isInstalled } from './objects.ts';
+import { displayName, isCrd, isInstalled } from './objects.ts';
 
 export async function customResources(
   client: RestClient,

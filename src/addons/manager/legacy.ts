@@ -1,9 +1,10 @@
 // Recognizes add-ons that were installed by releases without an add-on manager, which recorded no manifests.
 
 import type { Deployment } from '../../api/generated/types.ts';
+import { ignoreNotFound } from '../../client/errors.ts';
 import { clusterRoles, type RestClient } from '../../client/index.ts';
 import type { Addon, Manifest } from '../addon.ts';
-import { belongsTo, getLive, ignoreNotFound, managerName } from './objects.ts';
+import { belongsTo, getLive, managerName } from './objects.ts';
 
 /** Who installed the add-on, unless nobody or the add-on manager did. */
 export async function otherInstaller(

@@ -2,7 +2,7 @@
 
 import { addonLabel } from '../../api/addon-state.ts';
 import { resources } from '../../api/resources.ts';
-import { isNotFound } from '../../client/errors.ts';
+import { ignoreNotFound } from '../../client/errors.ts';
 import { keyOf } from '../../client/keys.ts';
 import type { KubernetesObject, Resource } from '../../client/resources.ts';
 import type { RestClient } from '../../client/rest-client.ts';
@@ -14,10 +14,6 @@ export const managerName = 'addon-manager';
 
 /** Not a failure: the operation continues when what the message names has happened. */
 export class Waiting extends Error {}
-
-export function ignoreNotFound(error: unknown): undefined {
-  if (!isNotFound(error)) throw error;
-}
 
 export function resourceOf({ apiVersion, kind, metadata }: Manifest): Resource<Manifest> {
   const [version = '', group = ''] = apiVersion.split('/').reverse();

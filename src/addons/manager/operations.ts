@@ -2,14 +2,14 @@
 
 import { addonSpecOf, addonStatusOf } from '../../api/addon-state.ts';
 import type { ConfigMap, Service } from '../../api/generated/types.ts';
-import { isTransient } from '../../client/errors.ts';
+import { ignoreNotFound, isTransient } from '../../client/errors.ts';
 import { deployments, endpointSlices } from '../../client/resources.ts';
 import { RestClient, type RestConfig } from '../../client/rest-client.ts';
 import { messageOf } from '../../lib/errors.ts';
 import type { Addon, Manifest } from '../addon.ts';
 import { findAddon, listedAddons, withDependencies } from '../registry.ts';
 import { requireUnused } from './custom-resources.ts';
-import { displayName, ignoreNotFound } from './objects.ts';
+import { displayName } from './objects.ts';
 import { type Requests, readState, requestStates } from './state.ts';
 
 export interface AddonReport {

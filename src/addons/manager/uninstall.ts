@@ -2,21 +2,12 @@
 // namespaces. Throws Waiting until everything is gone, and can be repeated.
 
 import { rootCertificateConfigMaps } from '../../api/system-namespaces.ts';
+import { ignoreNotFound } from '../../client/errors.ts';
 import { discoverResources, type KubernetesObject, type RestClient } from '../../client/index.ts';
 import type { Addon, Manifest } from '../addon.ts';
 import { customResources, requireUnused } from './custom-resources.ts';
 import { isReplaced } from './install.ts';
-import {
-  belongsTo,
-  deleteOwn,
-  displayName,
-  getLive,
-  ignoreNotFound,
-  inInstallOrder,
-  isCrd,
-  isInstalled,
-  Waiting,
-} from './objects.ts';
+import { belongsTo, deleteOwn, displayName, getLive, inInstallOrder, isCrd, isInstalled, Waiting } from './objects.ts';
 
 export async function uninstall(
   client: RestClient,

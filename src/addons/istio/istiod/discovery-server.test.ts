@@ -1,6 +1,6 @@
+import { gunzipSync } from 'node:zlib';
 import { expect, test } from 'vitest';
 import type { Pod } from '../../../api/generated/types.ts';
-import { readJson } from '../../http/body.ts';
 import { HttpHeaders } from '../../http/message.ts';
 import type { ServerRequest } from '../../http/server.ts';
 import type { AddonContext } from '../../shared/run-controllers.ts';
@@ -35,7 +35,8 @@ test("a proxy cannot read another pod's configuration, even with the same Servic
       transport: {},
     } as ServerRequest);
 
-  expect(await readJson(await poll('a.shop'))).toMatchObject({ config: { security: 'a' } });
+  const { body } = await poll('a.shop');
+  expect(JSON.parse(gunzipSync(body as Uint8Array).toString())).toMatchObject({ config: { security: 'a' } });
   await expect(poll('b.shop')).rejects.toMatchObject({ status: 403 });
   expect(server.syncStatus()).toMatchObject([{ proxy: 'a.shop', status: 'STALE' }]);
 });

@@ -2,11 +2,11 @@
 
 import { applyMergePatch } from '../../../api/patch/merge-patch.ts';
 import { toYaml } from '../../../api/yaml-text.ts';
+import { ignoreNotFound } from '../../../client/errors.ts';
 import { defaultMeshConfig, istioNamespace, meshConfigMap, parseMeshConfig } from '../../../client/istio/index.ts';
 import { configMaps } from '../../../client/resources.ts';
 import type { RestClient } from '../../../client/rest-client.ts';
 import type { Manifest } from '../../addon.ts';
-import { ignoreNotFound } from '../../manager/objects.ts';
 import { manifest, namespaceManifest } from '../../shared/manifests.ts';
 import { crdManifests } from '../crds/index.ts';
 import { injectorConfigMap, injectorValues } from '../inject/values.ts';
