@@ -3,7 +3,7 @@
 //
 // A request that never got an answer rejects with whatever fetch threw (a TypeError), not with an ApiError: the outcome of a write is then unknown.
 
-import { ApiError } from '../api/status.ts';
+import { ApiError, isNotFound } from '../api/status.ts';
 
 export { ApiError, isAlreadyExists, isConflict, isForbidden, isInvalid, isNotFound } from '../api/status.ts';
 
