@@ -148,7 +148,7 @@ const special: Readonly<Record<string, string>> = {
   ReplicaSet:
     'Maintains a specified number of identical pods. A Deployment has one for each revision of its pod template.',
   requests:
-    'Resource requests are the CPU and memory reserved for a container. The scheduler counts requests, not actual usage.',
+    'In a pod spec, the CPU and memory reserved for a container: the scheduler counts these, not actual usage. In networking, the messages that clients send to a server.',
   resourceVersion:
     'Identifies the stored version of an object. An update with an outdated one is rejected with a conflict.',
   'response flag':

@@ -12,7 +12,7 @@ import { type Messages, port, type Review, serviceCaller } from './services.ts';
 const maxRatedProducts = 1000;
 
 const details = {
-  author: 'Odile Varnhagen',
+  author: 'Anonymous',
   year: 1987,
   type: 'hardcover',
   pages: 264,
