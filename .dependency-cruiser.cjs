@@ -1,5 +1,7 @@
 // The layers of docs/architecture.md. A module may import only from lower layers.
 
+const { existsSync, readdirSync } = require('node:fs');
+
 const layers = [
   ['ui', 'cli'],
   ['lessons', 'bridge'],
@@ -9,20 +11,21 @@ const layers = [
   ['client', 'cri', 'network', 'machine'],
   ['apiserver'],
   ['etcd'],
+  ['command'],
   ['api', 'trace'],
+  ['files'],
   ['env'],
   ['lib'],
 ];
 
 // Allowed imports within a layer: cri/v86 drives a machine, which is attached to the network, and the trace
-// selects events by kind. Helm uses kubectl's client, flags and printers.
-// etcd's container runs etcdctl, which uses kubectl's flag parser.
+// selects events by kind. Helm uses kubectl's client and printers.
+// etcd's container runs etcdctl.
 const exceptions = {
   cri: ['machine', 'network'],
   machine: ['network'],
   trace: ['api'],
   cluster: ['etcdctl'],
-  etcdctl: ['kubectl'],
   helm: ['kubectl'],
 };
 
@@ -39,9 +42,36 @@ const rules = layers.flatMap((modules, index) =>
   }),
 );
 
+const addons = readdirSync(`${__dirname}/src/addons`).filter((name) =>
+  existsSync(`${__dirname}/src/addons/${name}/addon.ts`),
+);
+const addonsFolder = '^src/(|explain/|shell/|ui/)addons';
+
+// Other importers of an add-on: Istio implements Gateway API, and Docker and hollow nodes run DNS outside any pod.
+const addonImporters = {
+  'gateway-api': ['^src/addons/istio/'],
+  istio: ['^src/explain/addons/gateway-api/'],
+  coredns: ['^src/bridge/docker/docker-node\\.ts$', '^src/cluster/processes/hollow-routes\\.ts$'],
+};
+
+const addonRules = addons.map((name) => ({
+  name: `addon-${name}`,
+  severity: 'error',
+  comment: 'generic code reaches an add-on only through a registry',
+  from: {
+    pathNot: [
+      `${addonsFolder}/(${name}/|(|reference-)registry\\.ts$)`,
+      '\\.test\\.ts$|/testing/|^(test|lessons|scripts)/',
+      ...(addonImporters[name] ?? []),
+    ],
+  },
+  to: { path: `${addonsFolder}/${name}/` },
+}));
+
 module.exports = {
   forbidden: [
     ...rules,
+    ...addonRules,
     {
       name: 'apiserver-is-imported-only-to-start-it',
       severity: 'error',
@@ -74,7 +104,14 @@ module.exports = {
       name: 'no-circular',
       severity: 'error',
       from: {},
-      to: { circular: true, viaOnly: { dependencyTypesNot: ['type-only'] } },
+      to: { circular: true, viaOnly: { dependencyTypesNot: ['type-only', 'dynamic-import'] } },
+    },
+    {
+      name: 'no-lazy-circular',
+      severity: 'error',
+      comment: 'only an add-on may import the code that loads it',
+      from: {},
+      to: { circular: true, viaOnly: { dependencyTypesNot: ['type-only'], pathNot: `${addonsFolder}/registry\\.ts$` } },
     },
   ],
   options: {

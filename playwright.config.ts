@@ -1,7 +1,7 @@
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { defineConfig } from '@playwright/test';
-import { chromiumArgs, chromiumPath } from './scripts/lib/browsers.ts';
+import { chromiumArgs, headlessChromiumPath } from './scripts/lib/browsers.ts';
 
 // two runs at once need two ports and two builds
 const port = process.env.E2E_PORT ?? '4174';
@@ -14,12 +14,20 @@ export default defineConfig({
   testMatch: '**/*.spec.ts',
   workers: 1,
   timeout: 120_000,
+  // a starting cluster can occupy the page for longer than the default of 5 s
+  expect: { timeout: 30_000 },
   reporter: 'list',
   use: {
     baseURL: `http://127.0.0.1:${port}`,
     headless: true,
     viewport: { width: 1440, height: 900 },
-    launchOptions: { executablePath: chromiumPath, args: chromiumArgs },
+    // a missing element must not use up a test's ten minutes
+    actionTimeout: 180_000,
+    // These four save CPU on every page. `fullBrowser` in test/e2e/options.ts undoes them.
+    launchOptions: { executablePath: headlessChromiumPath, args: chromiumArgs },
+    serviceWorkers: 'block',
+    contextOptions: { reducedMotion: 'reduce' },
+    extraHTTPHeaders: { 'accept-encoding': 'identity' },
   },
   webServer: {
     command: dist

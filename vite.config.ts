@@ -4,17 +4,16 @@ import { svelte } from '@sveltejs/vite-plugin-svelte';
 import { playwright } from '@vitest/browser-playwright';
 import { defineConfig, type TestProjectInlineConfiguration } from 'vitest/config';
 import { chromiumArgs, chromiumPath } from './scripts/lib/browsers.ts';
-import { chunkFileNames } from './scripts/lib/chunk-names.ts';
+import { chunks } from './scripts/lib/chunks.ts';
+import { manual, manualPackages } from './scripts/lib/manual.ts';
 import { notices } from './scripts/lib/notices.mjs';
 import { offline } from './scripts/lib/offline.mjs';
 import { previewFrame } from './scripts/lib/preview-frame.mjs';
 
-const licences = notices();
+const licences = notices(manualPackages);
 
 // browsers keep a script's text in each thread that runs it, at two bytes a character if a single one is beyond Latin-1
-const bundling = (prefix: string) => ({
-  output: { charset: 'ascii' as const, chunkFileNames: chunkFileNames(prefix) },
-});
+const rolldownOptions = { output: { charset: 'ascii' as const } };
 
 const nodeProject = (
   name: string,
@@ -37,14 +36,14 @@ const nodeProject = (
 
 export default defineConfig({
   base: './',
-  plugins: [svelte(), licences.write, previewFrame(), offline()],
+  plugins: [svelte(), chunks('page'), licences.write, previewFrame(), manual(), offline()],
   resolve: {
     alias: [
       // monaco-editor >= 0.56 maps './*.js' to './esm/vs/*.js'; monaco-worker-manager (under monaco-yaml) still asks for the old path
       { find: /^monaco-editor\/esm\/vs\/(.+)$/, replacement: 'monaco-editor/$1' },
     ],
   },
-  worker: { format: 'es', plugins: () => [licences.note], rolldownOptions: bundling('worker-') },
+  worker: { format: 'es', plugins: () => [chunks('worker'), licences.note], rolldownOptions },
   optimizeDeps: {
     // workers are not crawled from index.html: unlisted, the dev server and the browser tests reload in mid-run
     entries: [
@@ -55,7 +54,7 @@ export default defineConfig({
       'test/browser/**/*.test.ts',
     ],
   },
-  build: { target: 'es2023', sourcemap: false, chunkSizeWarningLimit: 4500, rolldownOptions: bundling('') },
+  build: { target: 'es2023', sourcemap: false, chunkSizeWarningLimit: 4500, rolldownOptions },
   test: {
     // a machine that runs everything at once may take long for anything
     expect: { poll: { timeout: 30_000 } },

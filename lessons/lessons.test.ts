@@ -3,10 +3,10 @@
 import { describe, expect, test } from 'vitest';
 import { lessonFolders, loadFolder } from '../scripts/lib/lesson-folders.ts';
 import { lessonIds, loadLesson } from '../src/lessons/index.ts';
-import { leaveLesson, resetLesson, startLesson } from '../src/lessons/lifecycle.ts';
-import { filesOf, type Player } from '../src/lessons/play.ts';
-import { planScenarios } from '../src/lessons/scenarios.ts';
+import { leaveLesson, resetLesson, startLesson } from '../src/lessons/runner/lifecycle.ts';
+import { filesOf, type Player } from '../src/lessons/runner/play.ts';
 import { onSimulatedCluster, simulateScenario } from '../src/lessons/testing/simulated.ts';
+import { planScenarios } from '../src/lessons/verify/scenarios.ts';
 
 test('the page bundles every lesson folder', async () => {
   expect(lessonIds()).toEqual(lessonFolders());

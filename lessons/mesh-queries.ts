@@ -1,16 +1,16 @@
 // Queries for the checks of lessons that use Istio. They read from the proxies, so a rule counts once it is in effect.
 
-import { HttpHeaders } from '../src/addons/http/message.ts';
+import { type ApiFetch, proxyAdmin } from '../src/addons/istio/api/admin.ts';
+import { type MeshRecord, readRecords } from '../src/addons/istio/api/records.ts';
+import type { SecurityConfig } from '../src/addons/istio/api/security/config.ts';
+import { proxyTypeOf } from '../src/addons/istio/api/workloads.ts';
 import type { MeshProxyConfig } from '../src/addons/istio/proxy/config.ts';
 import type { TelemetryConfig } from '../src/addons/istio/telemetry/config.ts';
 import type { Route } from '../src/addons/routing/model.ts';
 import { selectRoute } from '../src/addons/routing/route-table.ts';
 import type { Pod } from '../src/api/generated/types.ts';
-import { type ApiFetch, proxyAdmin } from '../src/client/istio/admin.ts';
-import { type MeshRecord, readRecords } from '../src/client/istio/records.ts';
-import type { SecurityConfig } from '../src/client/istio/security/config.ts';
-import { proxyTypeOf } from '../src/client/istio/workloads.ts';
 import { isReady, type Look, type Verdict } from '../src/lessons/check.ts';
+import { HttpHeaders } from '../src/lib/http/message.ts';
 import { podsOf } from './queries.ts';
 
 type SidecarConfig = MeshProxyConfig<SecurityConfig, TelemetryConfig>;

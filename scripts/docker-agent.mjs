@@ -29,7 +29,8 @@ const filesIn = (directory, pattern) =>
     .sort()
     .map((name) => `${directory}/${name}`);
 
-export const sourceHash = () => recipeHash([...filesIn(own, /\.[ch]$/), shared], options.join(' '));
+export const sourceHash = () =>
+  recipeHash([...filesIn(own, /\.[ch]$/), ...filesIn(shared, /^(?!launch\.c)/)], options.join(' '));
 
 /** Unpacks musl, which keeps the program small, and the kernel's headers into `directory`, with a private apt state. */
 async function unpackSysroot(architecture, directory) {

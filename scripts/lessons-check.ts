@@ -3,8 +3,8 @@
 
 import { fork } from 'node:child_process';
 import { availableParallelism } from 'node:os';
-import { LessonError } from '../src/lessons/lesson-error.ts';
-import { planScenarios } from '../src/lessons/scenarios.ts';
+import { LessonError } from '../src/lessons/format/lesson-error.ts';
+import { planScenarios } from '../src/lessons/verify/scenarios.ts';
 import { messageOf } from '../src/lib/errors.ts';
 import { loadFolder, selectLessons } from './lib/lesson-folders.ts';
 import { wholeOption } from './lib/whole-option.ts';

@@ -3,6 +3,9 @@
 
 import { startPage } from './ui/main.ts';
 
+// The service worker keeps this release's files while the lock is held. Insecure pages have neither.
+navigator.locks?.request(import.meta.url, { mode: 'shared' }, () => new Promise(() => {})).catch(() => {});
+
 const lessons = async () => (await import('./lessons/index.ts')).lessonCatalog;
 
 void startPage({

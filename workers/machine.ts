@@ -1,8 +1,8 @@
 // The worker of one node's emulator. Its first message is the port to that node.
 
 import { inScratchFile } from '../src/env/worker/scratch-file.ts';
-import { serveEmulator } from '../src/machine/emulator-thread.ts';
-import { compileTranslationsAtOnce } from '../src/machine/guest-code.ts';
+import { serveEmulator } from '../src/machine/emulator/emulator-thread.ts';
+import { compileTranslationsAtOnce } from '../src/machine/emulator/guest-code.ts';
 
 // the node's start and its first pods come first
 const putAside = inScratchFile(15_000);
@@ -10,4 +10,6 @@ const putAside = inScratchFile(15_000);
 // v86 would start a timer worker, which emulator.ts does not need. Nested workers sometimes hang in Firefox.
 Reflect.deleteProperty(globalThis, 'Worker');
 compileTranslationsAtOnce();
+// Loads while the node downloads its image. The emulator's own import reports a failure.
+import('v86').catch(() => {});
 addEventListener('message', ({ data }: MessageEvent<MessagePort>) => serveEmulator(data, { putAside }), { once: true });

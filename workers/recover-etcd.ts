@@ -1,22 +1,29 @@
-// The worker that plans or applies a recovery of the page's etcd.
+// The worker that recovers or backs up a stopped etcd.
 
 import * as Comlink from 'comlink';
 import { currentData } from '../src/cluster/kubeadm/data-directory.ts';
-import type { RecoveryWorker } from '../src/cluster/persistence/recover-etcd.ts';
+import type { DiskNames, RecoveryWorker } from '../src/cluster/persistence/recover-etcd.ts';
 import type { Disk } from '../src/env/disk.ts';
-import { lockDisk, openIndexedDbDisk, waitForDiskLocks } from '../src/env/worker/indexeddb-disk.ts';
-import { planRecovery } from '../src/etcd/server/recovery.ts';
+import { lockDisk, openIndexedDbDisk, readIndexedDbDisk, waitForDiskLocks } from '../src/env/worker/indexeddb-disk.ts';
+import { offlineBackup, planRecovery } from '../src/etcd/server/recovery.ts';
 
-const run: RecoveryWorker = async (disks, step) => {
+async function open(disks: DiskNames, openDisk: (name: string) => Disk | Promise<Disk>) {
   const data = new Map<string, Disk>();
   for (const [name, disk] of disks) {
     await waitForDiskLocks(disk);
     lockDisk(disk);
-    data.set(name, await currentData(openIndexedDbDisk(disk)));
+    data.set(name, await currentData(await openDisk(disk)));
   }
-  const { plan, apply } = await planRecovery(data);
-  if (step === 'apply') await apply();
-  return plan;
+  return data;
+}
+
+const worker: RecoveryWorker = {
+  backup: async (disks) => offlineBackup(await open(disks, readIndexedDbDisk)),
+  async recover(disks, step) {
+    const { plan, apply } = await planRecovery(await open(disks, openIndexedDbDisk));
+    if (step === 'apply') await apply();
+    return plan;
+  },
 };
 
-Comlink.expose(run);
+Comlink.expose(worker);

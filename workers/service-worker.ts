@@ -1,8 +1,8 @@
 // Serves the site offline, from the newest completely cached release. scripts/lib/offline.mjs lists the files.
 //
 // Invariants: while the server is reachable the page comes from it, even if browser storage hangs; a release activates
-// once all its files are cached; the previous release is kept for open tabs. Other requests, including those of other
-// sites at this origin, are not intercepted.
+// once all its files are cached; the previous release and those of open tabs are kept. Other requests, including those
+// of other sites at this origin, are not intercepted.
 
 import { reportDownload } from '../src/env/download-status.ts';
 
@@ -18,11 +18,9 @@ const mark = 'whole';
 const unchanging = /^assets\/|^node\/.+\?/;
 const mayChange = new Set([...release.files, 'node/manifest.json', 'images/index.json']);
 
-const isAddon = (path: string) => path.startsWith('assets/addon-');
-/** Set in a cache once an optional add-on was used. Until then, their code is not downloaded. */
-const addonsMark = 'addons';
-
-async function cacheFiles(files: string[], onProgress?: (fraction: number) => void): Promise<void> {
+/** Includes disabled add-ons: after a deployment, the server no longer has the chunks that an open tab needs. */
+async function fill(): Promise<void> {
+  const { files } = release;
   const cache = await caches.open(own);
   // one after another: a cluster is running meanwhile. What an installation that was cut short brought is here already
   for (const [index, file] of files.entries()) {
@@ -30,22 +28,9 @@ async function cacheFiles(files: string[], onProgress?: (fraction: number) => vo
     const response = (unchanging.test(file) && (await caches.match(file))) || (await fetch(file));
     if (!response.ok) throw new Error(`${file}: ${response.status}`);
     await cache.put(file, response);
-    if (index % 10 === 0) onProgress?.(index / files.length);
+    if (index % 10 === 0) reportDownload({ page: index / files.length });
   }
-}
-
-async function cacheAddons(): Promise<void> {
-  await (await caches.open(own)).put(addonsMark, new Response());
-  await cacheFiles(release.files.filter(isAddon));
-}
-
-async function fill(): Promise<void> {
-  await cacheFiles(
-    release.files.filter((file) => !isAddon(file)),
-    (page) => reportDownload({ page }),
-  );
-  if (await caches.match(addonsMark)) await cacheAddons();
-  await (await caches.open(own)).put(mark, new Response());
+  await cache.put(mark, new Response());
   reportDownload({ page: 1 });
   await worker.skipWaiting();
 }
@@ -57,12 +42,23 @@ async function makeRoom(error: unknown): Promise<never> {
   throw error;
 }
 
+/** Each tab holds a lock named after its entry script (src/page.ts). */
+async function isInUse(cache: Cache): Promise<boolean> {
+  const { held = [] } = await worker.navigator.locks.query();
+  for (const { name } of held)
+    if (name?.startsWith(worker.registration.scope) && (await cache.match(name))) return true;
+  return false;
+}
+
 async function takeOver(): Promise<void> {
   let before: string | undefined;
   for (const name of (await caches.keys()).reverse()) {
+    // A newer release is filling one of these caches, and cleans up when it activates.
+    if (worker.registration.installing || worker.registration.waiting) break;
     if (!name.startsWith(prefix) || name === own) continue;
-    if (!before && (await (await caches.open(name)).match(mark))) before = name;
-    else await caches.delete(name);
+    const cache = await caches.open(name);
+    if (!before && (await cache.match(mark))) before = name;
+    else if (!(await isInUse(cache))) await caches.delete(name);
   }
   await worker.clients.claim();
 }
@@ -73,6 +69,7 @@ function answer(request: Request): Promise<Response> | undefined {
   if (request.method !== 'GET' || origin !== site.origin || !pathname.startsWith(site.pathname)) return undefined;
   const path = pathname.slice(site.pathname.length);
   if (request.mode === 'navigate') {
+    if (path === 'docs') return fetch(request).catch(() => Response.redirect(new URL('docs/', site)));
     if (path !== '' && path !== 'index.html') return undefined;
     return fetch(request).catch(
       () => new Response(release.page, { headers: { 'content-type': 'text/html; charset=utf-8' } }),
@@ -88,17 +85,9 @@ function answer(request: Request): Promise<Response> | undefined {
   });
 }
 
-let cachingAddons: Promise<void> | undefined;
-
 worker.addEventListener('install', (event) => event.waitUntil(fill().catch(makeRoom)));
 worker.addEventListener('activate', (event) => event.waitUntil(takeOver()));
 worker.addEventListener('fetch', (event) => {
   const response = answer(event.request);
-  if (!response) return;
-  event.respondWith(response);
-  if (!isAddon(event.request.url.slice(worker.registration.scope.length))) return;
-  cachingAddons ??= cacheAddons().catch(() => {
-    cachingAddons = undefined;
-  });
-  event.waitUntil(cachingAddons);
+  if (response) event.respondWith(response);
 });

@@ -27,7 +27,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v5
         with:
-          node-version: 20
+          node-version: 26
           cache: npm
       # npm ci rejects a lock file that omits the optional packages of other platforms
       - run: npm install --no-save --no-audit --no-fund

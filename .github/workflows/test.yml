@@ -14,11 +14,16 @@ concurrency:
 
 jobs:
   quick:
-    name: npm test (${{ matrix.os }})
+    name: npm test (${{ matrix.os }}, Node ${{ matrix.node }})
     strategy:
       fail-fast: false
       matrix:
         os: [ubuntu-latest, macos-latest]
+        node: [26]
+        include:
+          # the oldest supported release
+          - os: ubuntu-latest
+            node: 20
     runs-on: ${{ matrix.os }}
     timeout-minutes: 30
     steps:
@@ -27,7 +32,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v5
         with:
-          node-version: 20
+          node-version: ${{ matrix.node }}
           cache: npm
       - run: npm test
 
@@ -36,7 +41,7 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 90
     container:
-      image: node:20-bookworm
+      image: node:26-bookworm
       # --init reaps the processes that tests kill; browsers need more than Docker's 64 MB of shared memory
       options: --init --shm-size=2g
     steps:

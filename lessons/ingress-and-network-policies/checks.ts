@@ -8,7 +8,7 @@ import type {
   NetworkPolicyPort,
   Pod,
 } from '../../src/api/generated/types.ts';
-import { labelSelectorAsSelector, selectorMatches } from '../../src/api/labels.ts';
+import { labelSelectorAsSelector, selectorMatches } from '../../src/api/selection/labels.ts';
 import type { Check, Look, Verdict } from '../../src/lessons/check.ts';
 import { podNamed } from '../queries.ts';
 

@@ -1,4 +1,4 @@
-import type { MeshRecord } from '../../src/client/istio/records.ts';
+import type { MeshRecord } from '../../src/addons/istio/api/records.ts';
 import type { Check } from '../../src/lessons/check.ts';
 import { proxyConfigOf, recordsOf, routeFor } from '../mesh-queries.ts';
 

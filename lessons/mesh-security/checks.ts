@@ -1,6 +1,6 @@
 // Policies are evaluated as the proxies evaluate them, so any set of policies with the right effect passes.
 
-import { authorize } from '../../src/client/istio/security/authorize.ts';
+import { authorize } from '../../src/addons/istio/api/security/authorize.ts';
 import type { Check, Look, Verdict } from '../../src/lessons/check.ts';
 import { hasSidecars, proxyConfigOf } from '../mesh-queries.ts';
 

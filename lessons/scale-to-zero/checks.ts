@@ -1,4 +1,4 @@
-import { type AutoscalerReport, autoscalerReportPath } from '../../src/api/autoscaler-report.ts';
+import { type AutoscalerReport, autoscalerReportPath } from '../../src/addons/knative-serving/api/autoscaler-report.ts';
 import { type Check, isReady, type Verdict } from '../../src/lessons/check.ts';
 import { checkService } from '../knative-queries.ts';
 import { count } from '../queries.ts';

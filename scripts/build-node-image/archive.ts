@@ -3,7 +3,7 @@
 
 import { readdirSync, readFileSync } from 'node:fs';
 import { join, posix } from 'node:path';
-import { unpackTar } from 'modern-tar';
+import { packTar, type TarHeader, unpackTar } from 'modern-tar';
 import { isElf, neededLibraries } from './elf.ts';
 
 /** A file (`content`), a symlink (`link`) or a directory. */
@@ -166,42 +166,17 @@ export function addBusyboxLinks(tree: Tree, packages: Tree): void {
     if (!tree.entries.has(`/bin/${applet}`)) tree.link(`/bin/${applet}`, 'busybox');
 }
 
-const octal = (value: number, size: number) => `${value.toString(8).padStart(size - 1, '0')}\0`;
-
-/** A POSIX ustar archive of the tree. */
-export function tar(tree: Tree): Buffer {
-  const parts: Buffer[] = [];
-  for (const [path, entry] of tree.sorted()) {
-    const full = `${path.slice(1)}${entry.directory ? '/' : ''}`;
-    // a name of more than 100 bytes is parted at a slash; the front part has a field of its own
-    const split = full.length > 100 ? full.indexOf('/', full.length - 101) : -1;
-    const name = full.slice(split + 1);
-    if (name === '' || name.length > 100 || split > 155) throw new Error(`name too long for tar: ${full}`);
-    const header = Buffer.alloc(512);
-    const size = entry.content?.length ?? 0;
-    header.write(name, 0);
-    header.write(octal(entry.mode, 8), 100);
-    header.write(octal(entry.owner ?? 0, 8), 108);
-    header.write(octal(entry.owner ?? 0, 8), 116);
-    header.write(octal(size, 12), 124);
-    header.write(octal(0, 12), 136);
-    header.write('        ', 148);
-    header.write(entry.directory ? '5' : entry.link !== undefined ? '2' : '0', 156);
-    header.write(entry.link ?? '', 157);
-    header.write('ustar\x0000', 257);
-    if (split > 0) header.write(full.slice(0, split), 345);
-    header.write(
-      octal(
-        header.reduce((sum, byte) => sum + byte, 0),
-        7,
-      ),
-      148,
-    );
-    parts.push(header);
-    if (entry.content) parts.push(entry.content, Buffer.alloc((512 - (size % 512)) % 512));
-  }
-  parts.push(Buffer.alloc(1024));
-  return Buffer.concat(parts);
+/** A tar archive of the tree. */
+export function tar(tree: Tree): Promise<Uint8Array> {
+  return packTar(
+    tree.sorted().map(([path, { mode, owner = 0, content, link, directory }]) => {
+      const name = `${path.slice(1)}${directory ? '/' : ''}`;
+      const type = directory ? 'directory' : link === undefined ? 'file' : 'symlink';
+      const size = content?.length ?? 0;
+      const header: TarHeader = { name, type, size, mode, uid: owner, gid: owner, mtime: new Date(0) };
+      return { header: { ...header, linkname: link ?? '' }, body: content };
+    }),
+  );
 }
 
 /** A "newc" cpio archive of the tree, as the kernel unpacks it. */

@@ -9,7 +9,7 @@ test('a lock that a killed build left under the number of this process keeps nob
   onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
   const script = `
     import { mkdirSync, writeFileSync } from 'node:fs';
-    import { cache, locked } from ${JSON.stringify(join(import.meta.dirname, 'context.mjs'))};
+    import { cache, locked } from ${JSON.stringify(new URL('./context.mjs', import.meta.url).href)};
     mkdirSync(cache, { recursive: true });
     writeFileSync(cache + '/lock', String(process.pid));
     await locked(async () => console.log('mine'));`;

@@ -7,7 +7,7 @@ import { recipeHash, root, sha256 } from './context.mjs';
 export const wasmPath = join(root, 'node_modules', 'v86', 'build', 'v86.wasm');
 
 /** Sources that determine the format of the node's snapshot. */
-export const snapshotSources = ['emulator', 'saved-state', 'cold-pages', 'frames'].map(
+export const snapshotSources = ['emulator/emulator', 'snapshot/saved-state', 'snapshot/cold-pages', 'frames'].map(
   (name) => `src/machine/${name}.ts`,
 );
 

@@ -115,7 +115,8 @@ async function fill(tree, { name, recipe, users }, below) {
   for (const path of recipe.hidden ?? []) tree.file(posix.join(posix.dirname(path), `.wh.${posix.basename(path)}`), '');
   for (const [directory, paths] of Object.entries(recipe.elsewhere ?? {}))
     for (const path of paths) tree.file(posix.join(directory, posix.basename(path)), base.read(path), 0o755);
-  for (const [path, directory] of Object.entries(recipe.archives ?? {})) tree.file(path, tar(tree.followed(directory)));
+  for (const [path, directory] of Object.entries(recipe.archives ?? {}))
+    tree.file(path, await tar(tree.followed(directory)));
   for (const [path, value] of Object.entries(recipe.directories ?? {})) {
     const [owner, mode] = typeof value === 'number' ? [value, '755'] : value;
     tree.directory(path, Number.parseInt(mode, 8), owner);
@@ -208,7 +209,7 @@ export async function buildLayer(plan, below) {
     if (recipe.appletsAlsoIn) linkApplets(tree, entries, recipe.appletsAlsoIn);
     writeFileSync(join(out, 'copyright'), copyright);
     removePresent(tree, entries);
-    const archive = tar(tree);
+    const archive = await tar(tree);
     // level 19 is a tenth smaller, but would take minutes for the large layers
     const packed = (await Zstd.load()).compress(archive, archive.length < 8 * 2 ** 20 ? 19 : 12);
     writeFileSync(join(out, 'layer.tar.zst'), packed);

@@ -90,6 +90,7 @@ function installNode({ rootfs, layouts, snapshot }) {
     kernelVersion: facts.kernel,
     osImage: 'Debian GNU/Linux 12 (bookworm)',
     runtimeVersion: /version (\S+)/.exec(facts.crun)?.[1] ?? 'unknown',
+    agentSeccomp: true,
     files: {
       state: put('state.bin.gz', join(snapshot, 'state.bin.gz')),
       coldPages: { ...put('cold-pages.bin', join(snapshot, 'state.bin.cold')), checksum: facts.coldChecksum },

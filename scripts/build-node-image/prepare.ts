@@ -22,7 +22,7 @@ const inImage = `
 
 /** Runs `script` as nobody in `top`, overlaid on the layer files `below` (uppermost first). Resolves with what it wrote to the directory $OUT. */
 export async function prepare(script: string, top: Tree, below: string[]): Promise<Tree> {
-  const archives = [tar(top), ...below.map((file) => readFileSync(file))];
+  const archives = [await tar(top), ...below.map((file) => readFileSync(file))];
   const machine = await Machine.boot({ image: await builtImage() });
   const deadline = AbortSignal.timeout(timeoutMinutes * 60_000);
   deadline.onabort = () => machine.stop();

@@ -15,7 +15,7 @@ import { createNodeEnv } from '../../src/env/node/node-env.ts';
 import { ScaledClock } from '../../src/env/scaled-clock.ts';
 import { createMemoryDisks } from '../../src/env/simulated/memory-disk.ts';
 import { toBytes } from '../../src/lib/encoding/bytes.ts';
-import { createEmulator } from '../../src/machine/emulator.ts';
+import { createEmulator } from '../../src/machine/emulator/emulator.ts';
 import type { NodeImage } from '../../src/machine/image.ts';
 import { Machine } from '../../src/machine/machine.ts';
 import { nftablesBackend } from '../../src/proxy/nftables/backend.ts';

@@ -10,10 +10,10 @@ import { applyNftables } from '../../src/cri/v86/network/nftables.ts';
 import { streamOf } from '../../src/lib/encoding/bytes.ts';
 import { checksum } from '../../src/lib/encoding/checksum.ts';
 import { Agent } from '../../src/machine/agent.ts';
-import { packColdPages, splitColdPages } from '../../src/machine/cold-pages.ts';
-import { createEmulator } from '../../src/machine/emulator.ts';
+import { createEmulator } from '../../src/machine/emulator/emulator.ts';
 import type { NodeImageManifest } from '../../src/machine/image.ts';
-import { splitState } from '../../src/machine/saved-state.ts';
+import { packColdPages, splitColdPages } from '../../src/machine/snapshot/cold-pages.ts';
+import { splitState } from '../../src/machine/snapshot/saved-state.ts';
 import { usedPages } from './rehearsal.ts';
 
 const [

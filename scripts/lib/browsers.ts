@@ -35,9 +35,15 @@ export const chromiumPath =
   ) ||
   (existsSync(cachedChromium) ? cachedChromium : undefined);
 
+/** Chromium without its user interface, which takes two seconds of CPU for each new context. Optional. */
+export const headlessChromiumPath = env.CHROMIUM_PATH || find(['chromium-headless-shell'], [], []) || chromiumPath;
+
 export const firefoxPath =
   env.FIREFOX_PATH ||
   find(['firefox-esr', 'firefox'], ['Firefox.app/Contents/MacOS/firefox'], ['Mozilla Firefox/firefox.exe']);
+
+/** WebKitGTK has no headless mode, so its driver counts only together with Xvfb. */
+export const webKitDriverPath = find(['xvfb-run'], [], []) && find(['WebKitWebDriver'], [], []);
 
 export const chromiumArgs = [
   // Chromium refuses to run as root with its sandbox

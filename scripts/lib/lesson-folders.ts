@@ -5,12 +5,12 @@ import { join, relative, sep } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { ChecksModule } from '../../src/lessons/check.ts';
 import { inTeachingOrder } from '../../src/lessons/course.ts';
-import { checksOf } from '../../src/lessons/evaluate.ts';
-import { readFolder } from '../../src/lessons/folder.ts';
-import type { Lesson } from '../../src/lessons/format.ts';
-import { storageId } from '../../src/lessons/former-ids.ts';
-import type { LessonError } from '../../src/lessons/lesson-error.ts';
-import { warningsOf } from '../../src/lessons/warnings.ts';
+import { readFolder } from '../../src/lessons/format/folder.ts';
+import type { Lesson } from '../../src/lessons/format/format.ts';
+import type { LessonError } from '../../src/lessons/format/lesson-error.ts';
+import { warningsOf } from '../../src/lessons/format/warnings.ts';
+import { storageId } from '../../src/lessons/progress/former-ids.ts';
+import { checksOf } from '../../src/lessons/runner/evaluate.ts';
 
 const lessonsFolder = join(import.meta.dirname, '..', '..', 'lessons');
 

@@ -1,3 +1,3 @@
 import type { Plugin } from 'vite';
 
-export function notices(): { write: Plugin; note: Plugin };
+export function notices(copied?: string[]): { write: Plugin; note: Plugin };

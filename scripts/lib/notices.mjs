@@ -1,5 +1,5 @@
-// A Vite plugin that puts the licences of everything in a build beside it: ours (LICENSE, NOTICE) and, in THIRD-PARTY-NOTICES.txt, those of all npm packages whose
-// code is in it. Vite's own list leaves out what only workers use.
+// A Vite plugin that puts the licences of everything in a build beside it: ours (LICENSE, NOTICE), the terminal utilities' and, in THIRD-PARTY-NOTICES.txt,
+// those of all npm packages whose code is in it. Vite's own list leaves out what only workers use.
 
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -28,9 +28,12 @@ function noticeOf(folder) {
   return `${name} ${version}\nLicence: ${license}\n\n${texts.join('\n\n')}`;
 }
 
-/** Returns the plugin for the page and, for `worker.plugins`, the one that notes what the workers consist of. */
-export function notices() {
-  const packages = new Set();
+/**
+ * Returns the plugin for the page and, for `worker.plugins`, the one that notes what the workers consist of.
+ * `copied` names packages that are in the build without being bundled.
+ */
+export function notices(copied = []) {
+  const packages = new Set(copied.map((name) => join(root, 'node_modules', name)));
   const note = {
     name: 'drydock-notices-of-workers',
     apply: 'build',
@@ -50,6 +53,7 @@ export function notices() {
       const line = `\n\n${'-'.repeat(80)}\n\n`;
       const emit = (fileName, source) => this.emitFile({ type: 'asset', fileName, source });
       emit('THIRD-PARTY-NOTICES.txt', `${all.join(line)}\n`);
+      emit('UTILITIES-COPYRIGHT.txt', readFileSync(join(root, 'src/shell/wasm/programs/copyright')));
       for (const name of ['LICENSE', 'NOTICE']) emit(name, readFileSync(join(root, name)));
     },
   };

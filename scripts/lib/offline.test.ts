@@ -5,6 +5,7 @@ import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 const origin = 'https://site.example/';
 let stores: Map<string, Map<string, Response>>;
 let network: (path: string) => Promise<Response>;
+let held: LockInfo[];
 let workers = 0;
 
 /** Starts the worker of a release below `at`. */
@@ -14,6 +15,7 @@ async function start(name: string, files: string[], at = origin) {
   const scope = { registration: { scope: at }, skipWaiting: async () => {}, clients: { claim: async () => {} } };
   vi.stubGlobal('self', {
     ...scope,
+    navigator: { locks: { query: async () => ({ held }) } },
     addEventListener: (type: string, listener: (event: object) => void) => listeners.set(type, listener),
   });
   vi.stubGlobal('release', { name, page: name, files });
@@ -37,11 +39,12 @@ async function start(name: string, files: string[], at = origin) {
     new Promise((resolve) => listeners.get(type)?.({ waitUntil: (work: Promise<void>) => resolve(work) }));
   return {
     storage,
+    registration: scope.registration,
     install: () => wait('install'),
     activate: () => wait('activate'),
-    ask: (path: string) =>
+    ask: (path: string, mode = 'cors') =>
       new Promise<Response>((resolve) => {
-        const request = { url: urlOf(path), method: 'GET', mode: 'cors' };
+        const request = { url: urlOf(path), method: 'GET', mode };
         listeners.get('fetch')?.({
           request,
           waitUntil() {},
@@ -60,6 +63,7 @@ async function release(name: string, files: string[], at?: string) {
 
 beforeEach(() => {
   stores = new Map();
+  held = [];
   network = async (path) => new Response(path);
 });
 afterEach(() => void vi.unstubAllGlobals());
@@ -86,6 +90,12 @@ test('a copy of the site beside this one keeps its files', async () => {
   expect(kept()).toEqual(['old', 'two', 'three']);
 });
 
+test('offline, docs redirects to docs/', async () => {
+  const { ask } = await release('one', [], `${origin}course/`);
+  network = () => Promise.reject(new TypeError('offline'));
+  expect((await ask('docs', 'navigate')).headers.get('location')).toBe(`${origin}course/docs/`);
+});
+
 test('what has no room is not half kept', async () => {
   const { storage, install } = await start('one', ['assets/1.js']);
   const { open } = storage;
@@ -103,12 +113,20 @@ test('where the storage does not answer the server does', async () => {
   await expect(ask('icon.svg')).rejects.toThrow('offline');
 });
 
-test('add-ons are cached after the first use of one, and then with each release', async () => {
-  const { storage, ask } = await release('one', ['assets/1.js', 'assets/addon-a.js', 'assets/addon-b.js']);
-  await ask('assets/1.js');
-  expect(await storage.match('assets/addon-b.js')).toBeUndefined();
-  await ask('assets/addon-a.js');
-  await expect.poll(() => storage.match('assets/addon-b.js')).toBeDefined();
-  await release('two', ['assets/addon-c.js']);
-  expect(await storage.match('assets/addon-c.js')).toBeDefined();
+test('an older release is kept until its last tab closes', async () => {
+  held = [{ name: `${origin}assets/one.js` }];
+  for (const name of ['one', 'two', 'three', 'four']) await release(name, [`assets/${name}.js`]);
+  expect(kept()).toEqual(['one', 'three', 'four']);
+  held = [];
+  await release('five', ['assets/five.js']);
+  expect(kept()).toEqual(['four', 'five']);
+});
+
+test('activation keeps the cache of a release that is still installing', async () => {
+  const { install, activate, storage, registration } = await start('one', ['assets/1.js']);
+  await install();
+  Object.assign(registration, { installing: {} });
+  await storage.open(`drydock page ${origin} two`);
+  await activate();
+  expect(kept()).toEqual(['one', 'two']);
 });

@@ -6,3 +6,4 @@ export function runKept(
   args: string[],
   options?: { title?: string; env?: Record<string, string> },
 ): Promise<{ code: number; text: string }>;
+export function must(command: string, args: string[], options?: { cwd?: string }): Promise<void>;

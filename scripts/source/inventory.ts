@@ -4,6 +4,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import committed from '../../images/committed.json' with { type: 'json' };
 import * as mbedtls from '../../src/lib/tls/mbedtls/program.ts';
+import * as utilities from '../../src/shell/wasm/programs/manifest.ts';
 import { inputsHash } from '../build-node-image/inputs.ts';
 import { type Inventory, type PackageVersion, parseBuiltUsing } from './resolve.ts';
 
@@ -21,7 +22,7 @@ export function inventoryOf(site: string): Inventory {
   ];
   // we compile busybox, so its recorded version is that of the source package
   const isSource = ({ name }: PackageVersion) => name === 'busybox';
-  const linked = [...Object.values(committed.binaries), mbedtls].flatMap((each) =>
+  const linked = [...Object.values(committed.binaries), mbedtls, utilities].flatMap((each) =>
     'builtUsing' in each ? parseBuiltUsing(each.builtUsing) : [],
   );
   return { binaries: packages.filter((each) => !isSource(each)), sources: [...packages.filter(isSource), ...linked] };

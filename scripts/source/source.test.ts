@@ -11,6 +11,7 @@ import { beforeEach, expect, it, onTestFinished } from 'vitest';
 import { sha256 } from '../build-node-image/context.mjs';
 import { inputsHash } from '../build-node-image/inputs.ts';
 import { Mirror } from '../build-node-image/mirror.ts';
+import { recipes } from '../utilities/recipes.ts';
 import { assembleSource, downloadsIn } from './assemble.ts';
 import { inventoryOf } from './inventory.ts';
 import { type Archive, parseBuiltUsing } from './resolve.ts';
@@ -161,6 +162,6 @@ it('lists the packages, firmware and static libraries of a site only if it was b
   const { binaries, sources } = inventoryOf(directory);
   expect(binaries).toEqual([kernel, nginx]);
   expect(new Set(sources.map(({ name }) => name))).toEqual(
-    new Set(['busybox', 'gcc-12', 'glibc', 'mbedtls', 'musl', 'seabios', 'wasi-libc']),
+    new Set(['busybox', 'gcc-12', 'glibc', 'mbedtls', 'musl', 'seabios', 'wasi-libc', ...Object.keys(recipes)]),
   );
 });

@@ -11,49 +11,56 @@ import { parseArgs } from 'node:util';
 import { messageOf } from '../../src/lib/errors.ts';
 import { bin, root, runKept } from '../lib/run.mjs';
 import { ensureBrowser } from './install-browser.ts';
-import { type Counts, countTests, unexpectedSkips } from './report.ts';
+import { unexpectedSkips } from './report.ts';
+import { type Attempt, type Outcome, runWithRerun } from './rerun.ts';
 import { type Step, schedule, selectSteps } from './steps.ts';
 
-interface Result {
+interface Result extends Outcome {
   name: string;
-  ok: boolean;
   seconds: number;
-  output: string;
-  counts: Counts | undefined;
 }
 
 const secondsSince = (start: number) => Math.round((Date.now() - start) / 1000);
 
-async function runStep({ name, command, env }: Step, concurrency: number): Promise<Result> {
-  const start = Date.now();
-  const [tool = '', ...args] = command;
+/** Runs a step's command, for all its test files or only `files`. */
+async function runCommand({ name, command, env }: Step, concurrency: number, files?: string[]): Promise<Attempt> {
+  const [tool = '', ...args] = [...command, ...(files ?? [])];
   const directory = mkdtempSync(join(tmpdir(), 'drydock-test-'));
   const report = join(directory, 'report.json');
   if (tool === 'vitest') args.push('--reporter=default', '--reporter=json', `--outputFile.json=${report}`);
-  if (tool === 'playwright') args.push('--reporter=list,json');
+  if (tool === 'playwright') args.push('--reporter=list,json', '--retries=1');
   // its cache retains renamed and deleted components, and reports errors in them
   if (tool === 'svelte-check') rmSync(join(root, '.svelte-check'), { recursive: true, force: true });
-  console.log(`=== ${name} started`);
+  console.log(`=== ${name} ${files ? `reruns ${files.join(', ')}` : 'started'}`);
   const { code, text } = await runKept(process.execPath, [tool.endsWith('.mjs') ? tool : bin(tool), ...args], {
     title: concurrency > 1 ? name : undefined,
     env: {
       DRYDOCK_TEST_WORKERS: String(Math.ceil(availableParallelism() / concurrency)),
+      // left to `npm run test:docker`, also where Docker is installed
+      DRYDOCK_TEST_DOCKER: '0',
       PLAYWRIGHT_JSON_OUTPUT_FILE: report,
       ...env,
     },
   });
-  const counts = existsSync(report) ? countTests(JSON.parse(readFileSync(report, 'utf8'))) : undefined;
+  const parsed = existsSync(report) ? JSON.parse(readFileSync(report, 'utf8')) : undefined;
   rmSync(directory, { recursive: true });
-  return { name, ok: code === 0, seconds: secondsSince(start), output: text, counts };
+  return { ok: code === 0, output: text, report: parsed };
+}
+
+async function runStep(step: Step, concurrency: number): Promise<Result> {
+  const start = Date.now();
+  const outcome = await runWithRerun((files) => runCommand(step, concurrency, files), step.deterministic);
+  return { ...outcome, name: step.name, seconds: secondsSince(start) };
 }
 
 function printResult({ name, ok, seconds, counts }: Result): void {
-  const { failures = [], skips = new Map<string, number>() } = counts ?? {};
+  const { failures = [], flaky = [], skips = new Map<string, number>() } = counts ?? {};
   const skipped = [...skips.values()].reduce((sum, count) => sum + count, 0);
   const totals = counts ? `: ${counts.passed} passed, ${failures.length} failed, ${skipped} skipped` : '';
   console.log(`${ok ? 'ok  ' : 'FAIL'} ${name} (${seconds} s)${totals}`);
   for (const [reason, count] of skips) console.log(`     ${count} skipped: ${reason}`);
-  for (const failure of failures) console.log(failure.replace(/^/gm, '     '));
+  for (const entry of [...flaky.map((test) => `flaky: ${test}`), ...failures])
+    console.log(entry.replace(/^/gm, '     '));
 }
 
 async function main(): Promise<number> {

@@ -8,6 +8,10 @@ test('the released step names select one step each', () => {
   expect(() => selectSteps('quick', ['unti'])).toThrow('unknown step: unti');
 });
 
+test('simulation includes the lessons', () => {
+  expect(selectSteps('quick', ['simulation']).map(({ name }) => name)).toEqual(['lessons', 'simulation']);
+});
+
 test('every step runs once, after its predecessors, two at a time', async () => {
   const finished: string[] = [];
   let [running, peak] = [0, 0];

@@ -1,5 +1,7 @@
 // The test steps, and the tier that each belongs to.
 
+import { availableParallelism } from 'node:os';
+
 export type Tier = 'quick' | 'full';
 
 export interface Step {
@@ -11,6 +13,8 @@ export interface Step {
   after?: string[];
   env?: Record<string, string>;
   needsBrowser?: boolean;
+  /** Its tests run in virtual time with fixed seeds, so a failure is never rerun. */
+  deterministic?: boolean;
 }
 
 const vitest = (project: string) => ['vitest', 'run', '--project', project];
@@ -43,15 +47,28 @@ export const steps: Step[] = [
   { name: 'knip', tiers: ['quick'], command: ['knip'] },
   { name: 'e2e', tiers: ['full'], command: ['playwright', 'test'], after: ['build', 'smoke'], needsBrowser: true },
   { name: 'browser', tiers: ['full'], command: vitest('browser'), needsBrowser: true },
-  { name: 'simulation', tiers: ['full'], command: vitest('simulation') },
-  { name: 'conformance', tiers: ['full'], command: vitest('conformance'), after: ['image'] },
   { name: 'integration', tiers: ['full'], command: vitest('integration'), after: ['image'] },
+  { name: 'lessons', tiers: ['full'], command: [...vitest('simulation'), 'lessons/'], deterministic: true },
+  { name: 'conformance', tiers: ['full'], command: vitest('conformance'), after: ['image'] },
+  // Last, and on every core: it has many short files, and virtual time is unaffected by load.
+  {
+    name: 'simulation',
+    tiers: ['full'],
+    command: [...vitest('simulation'), 'test/simulation/'],
+    env: { DRYDOCK_TEST_WORKERS: String(availableParallelism()) },
+    deterministic: true,
+  },
 ];
+
+/** Released names of steps that have since been renamed or split. */
+const aliases = new Map([
+  ['floors', ['layers']],
+  ['simulation', ['lessons', 'simulation']],
+]);
 
 /** The named steps of any tier, or all steps of `tier` if none is named. */
 export function selectSteps(tier: Tier, names: string[]): Step[] {
-  // "floors" is the released name of the step
-  const wanted = names.map((name) => (name === 'floors' ? 'layers' : name));
+  const wanted = names.flatMap((name) => aliases.get(name) ?? name);
   const known = steps.map((step) => step.name);
   const unknown = wanted.filter((name) => !known.includes(name));
   if (unknown.length > 0) throw new Error(`unknown step: ${unknown.join(', ')} (known: ${known.join(', ')})`);

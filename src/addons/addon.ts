@@ -1,7 +1,7 @@
 // An add-on's registry entry. Entries are always loaded, so they hold only names and `import()` calls.
 
 import type { KubernetesObject, Resource } from '../client/index.ts';
-import type { RestClient } from '../client/rest-client.ts';
+import type { RestClient } from '../client/rest/rest-client.ts';
 import type { ContainerHost } from '../cri/hosted-container.ts';
 import type { Env } from '../env/env.ts';
 
@@ -26,6 +26,17 @@ export interface ManifestContext {
   kubeProxyMode?: string;
 }
 
+/** A kubectl command that has finished. */
+export interface HintContext {
+  args: readonly string[];
+  /** What it printed, or '' if it succeeded. */
+  error: string;
+  /** Whether it applies or builds manifests. */
+  installs: boolean;
+  realCluster: boolean;
+  isEnabled(): Promise<boolean>;
+}
+
 export interface Addon {
   name: string;
   /** The upstream release that it is compatible with. */
@@ -45,8 +56,14 @@ export interface Addon {
   internal?: boolean;
   /** Its custom resources by API group, for hints while it is disabled. */
   kinds?: Readonly<Record<string, readonly (readonly [kind: string, plural: string, ...shortNames: string[]])[]>>;
+  /** The name of its IngressClass, for hints. */
+  ingressClass?: string;
   /** Substrings of the URLs from which upstream is installed, for hints. */
   installUrls?: readonly string[];
+  /** Replaces the hints that follow from `kinds` and `installUrls`. */
+  hint?(command: HintContext): Promise<string | undefined>;
+  /** Objects that only these field managers wrote are left out of exports and links. */
+  fieldManagers?: readonly string[];
   /** The finalizers that its controllers set. Disabling it removes them from its custom resources. */
   finalizers?: readonly string[];
   /** The order does not matter: the add-on manager sorts them by kind. `values` are the settings it was enabled with. */

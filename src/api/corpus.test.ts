@@ -1,14 +1,15 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { decodeRequest } from './decode-request.ts';
+import { toYaml } from '../lib/encoding/yaml.ts';
 import { setDefaults } from './defaulting/index.ts';
 import { renderErrors } from './field-error.ts';
 import { applyConfiguration, type ManagedObject, updateManagedFields } from './managed-fields/index.ts';
 import { findKind } from './resources.ts';
+import { decodeRequest } from './serializer/decode-request.ts';
+import { parseYaml } from './serializer/yaml-text.ts';
 import { columnsFor } from './tables/index.ts';
 import { validateCreate, validateUpdate } from './validation/index.ts';
-import { parseYaml, toYaml } from './yaml-text.ts';
 
 const directory = 'test/corpus/manifests';
 const documents = readdirSync(directory).flatMap((file) =>

@@ -2,6 +2,8 @@
 //
 // Invariant: a path is immutable; child, index and key return new ones. Rendering follows upstream's wording, including how a bad value is shown.
 
+import { joinErrors } from '../lib/errors.ts';
+
 /** A place in an object: spec.containers[0].ports, metadata.labels[app]. */
 export class FieldPath {
   readonly text: string;
@@ -148,7 +150,7 @@ export const renderError = (error: FieldError): string => `${error.field}: ${ren
 /** All of them as one message: alone as it is, several in brackets, repeated messages once (utilerrors.Aggregate). */
 export function renderErrors(errors: FieldErrorList): string {
   const messages = [...new Set(errors.map(renderError))];
-  return messages.length === 1 ? (messages[0] as string) : `[${messages.join(', ')}]`;
+  return joinErrors(messages);
 }
 
 function renderValue(value: unknown): string {

@@ -1,16 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { duplicate, invalid, notSupported, path, renderError, required, tooLong, tooMany } from './field-error.ts';
-import { fieldSelectorMatches, formatFieldSelector, parseFieldSelector, selectableFields } from './fields.ts';
-import { scaledValue } from './int-or-string.ts';
-import {
-  formatSelector,
-  labelSelectorAsSelector,
-  nothing,
-  parseSelector,
-  type Requirement,
-  selectorMatches,
-} from './labels.ts';
 import {
   isDns1123Label,
   isDns1123Subdomain,
@@ -31,8 +21,18 @@ import {
   subQuantity,
 } from './quantity.ts';
 import { findKind, resources } from './resources.ts';
+import { fieldSelectorMatches, formatFieldSelector, parseFieldSelector, selectableFields } from './selection/fields.ts';
+import {
+  formatSelector,
+  labelSelectorAsSelector,
+  nothing,
+  parseSelector,
+  type Requirement,
+  selectorMatches,
+} from './selection/labels.ts';
 import { ApiError, newConflict, newForbidden, newInvalid, newNotFound, optimisticLockMessage } from './status.ts';
 import { formatDuration, humanDuration, parseDuration, parseTime, shortHumanDuration } from './time.ts';
+import { scaledValue } from './util/int-or-string.ts';
 
 describe('status', () => {
   test('wording', () => {

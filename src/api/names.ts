@@ -2,6 +2,8 @@
 //
 // Every check returns the list of what is wrong, in upstream's words; empty means valid.
 
+import { parseIp } from './util/ip.ts';
+
 const maxLength = (n: number) => `must be no more than ${n} characters`;
 /** Where upstream's newer checks of label keys and values say it. */
 const maxBytes = (n: number) => `must be no more than ${n} bytes`;
@@ -208,15 +210,6 @@ export function isConfigMapKey(value: string): string[] {
   return errors;
 }
 
-/** Names that are one path segment (RBAC roles, pod volumes' files): no "/", no "%", not "." or "..". */
-export function isValidPathSegmentName(value: string): string[] {
-  if (value === '.' || value === '..') return [`may not be '${value}'`];
-  const errors: string[] = [];
-  if (value.includes('/')) errors.push("may not contain '/'");
-  if (value.includes('%')) errors.push("may not contain '%'");
-  return errors;
-}
-
 // IPv4 in dotted decimal without leading zeros; IPv6 in any RFC 4291 form.
 export function parseIpv4(value: string): number | undefined {
   const match = /^(\d{1,3})\.(\d{1,3})\.(\d{1,3})\.(\d{1,3})$/.exec(value);
@@ -229,20 +222,7 @@ export function parseIpv4(value: string): number | undefined {
   return out;
 }
 
-export function isIpv6(value: string): boolean {
-  if (!value.includes(':') || value.includes('%')) return false;
-  let text = value;
-  const last = text.slice(text.lastIndexOf(':') + 1);
-  if (last.includes('.')) {
-    if (parseIpv4(last) === undefined) return false;
-    text = `${text.slice(0, -last.length)}0:0`;
-  }
-  const halves = text.split('::');
-  if (halves.length > 2) return false;
-  const groups = halves.flatMap((half) => (half === '' ? [] : half.split(':')));
-  if (!groups.every((group) => /^[0-9a-fA-F]{1,4}$/.test(group))) return false;
-  return halves.length === 2 ? groups.length <= 7 : groups.length === 8;
-}
+export const isIpv6 = (value: string): boolean => value.includes(':') && parseIp(value)?.leadingZeros === false;
 
 export const isIp = (value: string): boolean => parseIpv4(value) !== undefined || isIpv6(value);
 

@@ -3,6 +3,7 @@
 // A quantity is a whole number of billionths and the notation it is printed in. Parsing rounds away from zero to a billionth and caps at 2^63-1.
 // The canonical text has no fraction and the largest suffix that keeps it whole: "0.5" -> "500m", "1024Mi" -> "1Gi", "1.5Gi" -> "1536Mi".
 
+import { attempt } from '../lib/errors.ts';
 import { memoize } from '../lib/memoize.ts';
 
 export type QuantityFormat = 'DecimalSI' | 'BinarySI' | 'DecimalExponent';
@@ -100,11 +101,7 @@ export function inThousandths(text: string): string {
 
 /** Undefined instead of an error. */
 export function tryParseQuantity(value: string | number): Quantity | undefined {
-  try {
-    return parseQuantity(String(value));
-  } catch {
-    return undefined;
-  }
+  return attempt(() => parseQuantity(String(value)));
 }
 
 const toQuantity = (q: Quantity | string | number): Quantity => (typeof q === 'object' ? q : parseQuantity(String(q)));

@@ -5,7 +5,7 @@
 
 import type { GroupKind, GroupResource } from './status.ts';
 
-interface Subresource {
+export interface Subresource {
   readonly name: string;
   readonly kind: string;
   /** Group and version of the kind, when they differ from the resource's. */
@@ -250,12 +250,3 @@ export function findKind(apiVersion: string, kind: string): Resource | undefined
 
 export const groupResource = (r: Resource): GroupResource => ({ group: r.group, resource: r.plural });
 export const groupKind = (r: Resource): GroupKind => ({ group: r.group, kind: r.kind });
-
-/** The collection's URL path; with a namespace for namespaced resources, across all namespaces without. */
-export function collectionPath(
-  r: Pick<Resource, 'group' | 'version' | 'plural' | 'namespaced'>,
-  namespace?: string,
-): string {
-  const prefix = r.group === '' ? `/api/${r.version}` : `/apis/${r.group}/${r.version}`;
-  return r.namespaced && namespace ? `${prefix}/namespaces/${namespace}/${r.plural}` : `${prefix}/${r.plural}`;
-}

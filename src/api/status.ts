@@ -222,3 +222,20 @@ export const isAlreadyExists = (error: unknown): error is ApiError => hasReason(
 export const isConflict = (error: unknown): error is ApiError => hasReason(error, 'Conflict');
 export const isInvalid = (error: unknown): error is ApiError => hasReason(error, 'Invalid');
 export const isForbidden = (error: unknown): error is ApiError => hasReason(error, 'Forbidden');
+
+/** The message of a Status in JSON, or the text if it is none. */
+export function statusMessage(text: string): string {
+  try {
+    return (JSON.parse(text) as { message?: string }).message ?? text;
+  } catch {
+    return text;
+  }
+}
+
+export function ignoreNotFound(error: unknown): undefined {
+  if (!isNotFound(error)) throw error;
+}
+
+export function ignoreAlreadyExists(error: unknown): undefined {
+  if (!isAlreadyExists(error)) throw error;
+}

@@ -100,27 +100,22 @@ export function translateTimestampSince(time: string | undefined | null, now: nu
   return at === undefined ? '<unknown>' : humanDuration(now - at);
 }
 
-const units: Record<string, number> = {
-  ns: 1e-6,
-  us: 1e-3,
-  µs: 1e-3,
-  μs: 1e-3,
-  ms: 1,
-  s: 1000,
-  m: 60_000,
-  h: 3_600_000,
-};
+const unitNanos = { ns: 1, us: 1e3, µs: 1e3, μs: 1e3, ms: 1e6, s: 1e9, m: 60e9, h: 3600e9 };
 
-/** Milliseconds of a Go duration ("1h30m", "250ms"), or undefined if it is not one. */
+/** Nanoseconds of a Go duration ("1h30m", "250ms"), or undefined if it is not one. Not limited to 64 bits. */
+export function parseDurationNanos(text: string): bigint | undefined {
+  if (!/^[+-]?(0|((\d+(\.\d*)?|\.\d+)([nuµμm]?s|m|h))+)$/.test(text)) return undefined;
+  let nanos = 0n;
+  for (const [, whole = '', fraction = '', unit] of text.matchAll(/(\d*)(?:\.(\d*))?([a-zµμ]+)/g))
+    nanos +=
+      (BigInt(whole + fraction) * BigInt(unitNanos[unit as keyof typeof unitNanos])) / 10n ** BigInt(fraction.length);
+  return text.startsWith('-') ? -nanos : nanos;
+}
+
+/** Milliseconds of a Go duration, or undefined if it is not one. */
 export function parseDuration(text: string): number | undefined {
-  const sign = text.startsWith('-') ? -1 : 1;
-  const body = text.replace(/^[+-]/, '');
-  if (body === '0') return 0;
-  if (!/^((\d+\.?\d*|\.\d+)(ns|us|µs|μs|ms|s|m|h))+$/.test(body)) return undefined;
-  let total = 0;
-  for (const [, number, unit] of body.matchAll(/(\d+\.?\d*|\.\d+)(ns|us|µs|μs|ms|s|m|h)/g))
-    total += Number(number) * (units[unit as string] as number);
-  return sign * total;
+  const nanos = parseDurationNanos(text);
+  return nanos === undefined ? undefined : Number(nanos) / 1e6;
 }
 
 /** A Go duration's String(): "1h30m0s", "1.5s", "250ms". */

@@ -1,7 +1,7 @@
-// What a fresh cluster has from the start: system namespaces, RBAC defaults, priority classes, flow control, the Service of the API itself
-// (pkg/controlplane, rbac bootstrappolicy, scheduling bootstrap).
+// Creates a cluster's initial objects: system namespaces, default RBAC, priority classes, flow control and the
+// kubernetes Service (pkg/controlplane, rbac bootstrappolicy, scheduling bootstrap).
 
-import { isAlreadyExists } from '../api/status.ts';
+import { ignoreAlreadyExists } from '../api/status.ts';
 import { rfc3339 } from '../env/clock.ts';
 import { group as apiRegistration, builtInApiServices } from './apiregistration/objects.ts';
 import { defaultRoles } from './auth/default-roles.ts';
@@ -39,8 +39,8 @@ export function ownContext(core: Pick<Core, 'env'>, method: string, path: string
 }
 
 /**
- * Changes an object that the server itself keeps; whoever wrote meanwhile is taken into account. `subresource`: what of it may change; '' is the spec,
- * 'finalizer' no more than that.
+ * Updates an object that the server manages, retrying on conflict. `subresource` selects what may change: '' for the
+ * spec, 'status', or 'finalizer' for only the finalizers.
  */
 export async function updateOwn<T>(
   core: Pick<Core, 'env' | 'catalog'>,
@@ -68,7 +68,7 @@ function collectionPath(group: string, { version, resource }: ResourceInfo, name
   return namespace ? `${base}/namespaces/${namespace}/${resource}` : `${base}/${resource}`;
 }
 
-/** Creates `object` unless it is there. */
+/** Creates `object` unless it exists. */
 export async function ensure(
   core: Pick<Core, 'env' | 'catalog'>,
   group: string,
@@ -82,12 +82,10 @@ export async function ensure(
   const time = rfc3339(core.env.clock.now());
   trackWrite(registry.resource, object, undefined, { manager: 'kube-apiserver', subresource: '', time });
   registry.fillSystemFields(object, context);
-  await registry.create(object, context, { dryRun: false }).catch((error) => {
-    if (!isAlreadyExists(error)) throw error;
-  });
+  await registry.create(object, context, { dryRun: false }).catch(ignoreAlreadyExists);
 }
 
-/** Makes what is missing; waits for a store that cannot answer yet. */
+/** Creates the missing objects, retrying while etcd is unavailable. */
 export function bootstrap(core: Dependencies): Promise<void> {
   return patiently(core.env.clock, () => createMissing(core));
 }
@@ -151,7 +149,7 @@ const priorityClasses = [
   },
 ];
 
-/** Makes what is missing of API Priority and Fairness. */
+/** Creates the missing API Priority and Fairness defaults. */
 export async function ensureFlowControl(core: Pick<Core, 'env' | 'catalog'>): Promise<void> {
   const all = [
     ...priorityLevels.map((object) => ['prioritylevelconfigurations', object] as const),
@@ -164,7 +162,7 @@ export async function ensureFlowControl(core: Pick<Core, 'env' | 'catalog'>): Pr
   );
 }
 
-/** The range of the server's own flag, as a ServiceCIDR (pkg/controlplane/controller/defaultservicecidr). */
+/** Publishes --service-cluster-ip-range as a ServiceCIDR (pkg/controlplane/controller/defaultservicecidr). */
 export async function ownRange(core: Dependencies): Promise<void> {
   const condition = {
     type: 'Ready',
@@ -182,7 +180,7 @@ export async function ownRange(core: Dependencies): Promise<void> {
   });
 }
 
-/** Service and endpoints "kubernetes": how pods find the API. */
+/** Creates the "kubernetes" Service and its endpoints, through which pods reach the API server. */
 export async function ownService(core: Dependencies): Promise<void> {
   const { config } = core;
   const clusterIP = addressAt(ipRange(config.serviceCidr ?? defaults.serviceCidr), 0);

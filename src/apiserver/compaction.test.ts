@@ -1,4 +1,4 @@
-// Periodic compaction, and what it does to clients: old revisions are gone (410 Expired), a paged list gets a token to go on with, watches go on.
+// The effect of periodic compaction on old revisions, paginated lists and watches.
 
 import { expect, test } from 'vitest';
 import { startHarness } from './testing/harness.ts';
@@ -13,12 +13,12 @@ async function filled(compactionInterval: number) {
   const page = await call('GET', `${path}?limit=1`);
   const revision = page.body.metadata.resourceVersion as string;
   const token = page.body.metadata.continue as string;
-  // Later changes, so that the old state is no longer the cache's.
+  // After this change, the watch cache can no longer serve the old revision.
   await call('PATCH', `${path}/b`, { data: { later: 'yes' } }, { 'content-type': 'application/merge-patch+json' });
   return { ...harness, revision, token };
 }
 
-test('after two intervals what was current before the first is gone', async () => {
+test('a revision expires after two compaction intervals', async () => {
   const { call, server, simulation, revision, token } = await filled(interval);
   const exact = `${path}?resourceVersion=${revision}&resourceVersionMatch=Exact`;
   await simulation.run(interval + 1000);
@@ -35,7 +35,7 @@ test('after two intervals what was current before the first is gone', async () =
   const expired = await call('GET', `${path}?limit=1&continue=${token}`);
   expect(expired.code).toBe(410);
   expect(expired.body.message).toContain('continue');
-  // With the token of the refusal the list goes on, inconsistently and said so, from the same place.
+  // The 410 response has a token that continues from the same key at a newer revision, giving up consistency.
   const fresh = expired.body.metadata.continue as string;
   expect(fresh).toBeTruthy();
   const rest = await call('GET', `${path}?limit=500&continue=${fresh}`);
@@ -45,14 +45,14 @@ test('after two intervals what was current before the first is gone', async () =
   await server.stop();
 });
 
-test('without an interval all history stays', async () => {
+test('nothing is compacted without an interval', async () => {
   const { call, server, simulation, revision } = await filled(0);
   await simulation.run(4 * interval);
   expect((await call('GET', `${path}?resourceVersion=${revision}&resourceVersionMatch=Exact`)).code).toBe(200);
   await server.stop();
 });
 
-test('a watch lives through a compaction', async () => {
+test('a watch survives a compaction', async () => {
   const { call, raw, server, simulation, revision } = await filled(interval);
   const response = await raw('GET', `${path}?watch=1&resourceVersion=${revision}`);
   const reader = (response.body as ReadableStream<Uint8Array>).getReader();

@@ -1,23 +1,23 @@
-// How an API server is set up. Names follow kube-apiserver's flags where there is one.
+// API server configuration. Names follow kube-apiserver's flags where possible.
 
 import type { EtcdClient } from '../etcd/client/types.ts';
-import type { Connection } from '../lib/http/http1-client.ts';
+import type { Duplex } from '../lib/socket.ts';
 import type { AdmissionConfiguration } from './admission/configuration.ts';
 import type { Certified, StaticToken } from './auth/authenticator.ts';
 import type { HistoryLimits } from './storage/history.ts';
 
-/** A component of the control plane, and where it says how it is. */
+/** A control plane component and its health endpoint. */
 export interface ComponentServer {
   /** "scheduler", "controller-manager", "etcd-0" */
   name: string;
   /** "http://kube-scheduler-1:10259/healthz" */
   url: string;
-  /** How it is asked. Default: over the cluster's network. */
+  /** Default: the cluster network. */
   fetch?: (url: string, init: RequestInit) => Promise<Response>;
 }
 
 export interface ApiServerConfig {
-  /** The address it serves, unique among servers ("kube-apiserver-1:6443"). It also answers as "kube-apiserver:6443". */
+  /** This server's unique address ("kube-apiserver-1:6443"). It also serves "kube-apiserver:6443". */
   host: string;
   etcd: EtcdClient;
   /** --token-auth-file. */
@@ -26,23 +26,23 @@ export interface ApiServerConfig {
   serviceCidr?: string;
   /** --service-node-port-range. Default 30000-32767. */
   nodePortRange?: [number, number];
-  /** --advertise-address: where pods reach this server; the endpoint of the Service "kubernetes". Default 172.18.0.1. */
+  /** --advertise-address: the endpoint of the "kubernetes" Service. Default 172.18.0.1. */
   advertiseAddress?: string;
   /** --secure-port as pods see it. Default 6443. */
   advertisePort?: number;
   /** --service-account-issuer. */
   issuer?: string;
-  /** PEM of the CA that clients trust, published in each namespace as kube-root-ca.crt by the controller manager, and in kubeconfigs. */
+  /** The CA that clients trust, in PEM. Published in kubeconfigs and in each namespace's kube-root-ca.crt. */
   caBundle?: string;
-  /** --etcd-compaction-interval in milliseconds. Default 0: `history` says how much is kept, or nothing limits it (upstream: 5 minutes). */
+  /** --etcd-compaction-interval in ms (upstream: 5 minutes). Default 0: only `history`, if set, limits retention. */
   compactionInterval?: number;
-  /** How far back the store can be read, for pages that rewind. */
+  /** How much etcd history is retained for the page's rewind feature. */
   history?: HistoryLimits;
-  /** The secret by which a TLS front proves that it has verified a client's certificate. */
+  /** The shared secret of the proxy that terminates TLS and verifies client certificates. */
   frontKey?: string;
-  /** Where there is no TLS: judges a client certificate that comes as a token. */
+  /** Verifies a client certificate sent as a bearer token, for transports without TLS. */
   verifyCertificate?: (token: string) => Promise<Certified | undefined>;
-  /** --authorization-mode: AlwaysAllow lets everyone do everything but those who do not say who they are. Default RBAC with the node authorizer. */
+  /** --authorization-mode. AlwaysAllow also disables anonymous access. Default: RBAC with the node authorizer. */
   authorizationMode?: 'RBAC' | 'AlwaysAllow';
   /** The authorizers to consult unless the mode is AlwaysAllow. Default: Node, then RBAC. */
   authorizers?: readonly ('Node' | 'RBAC' | 'AlwaysDeny')[];
@@ -50,15 +50,15 @@ export interface ApiServerConfig {
   anonymousAuth?: boolean;
   /** --enable-admission-plugins and --disable-admission-plugins. */
   admissionPlugins?: { enable: string[]; disable: string[] };
-  /** --admission-control-config-file, read. */
+  /** The parsed --admission-control-config-file. */
   admission?: AdmissionConfiguration;
-  /** How webhooks at URLs are called; `ca`: the certificates (PEM) to trust in place of the host's. Default: the cluster's network. */
+  /** Calls URL webhooks. `ca` (PEM) replaces the system's trusted roots. Default: the cluster network. */
   fetch?: (url: string, init: RequestInit, ca?: string) => Promise<Response>;
   /** TLS over a connection to a webhook's Service. Default: lib/tls if there is a CA, and otherwise plain HTTP. */
-  secure?: (connection: Connection, trust: { serverName: string; ca?: string }) => Promise<Connection>;
-  /** Runs what sends watchers their events: later, if more may gather meanwhile and go out with it. Default: at once. */
+  secure?: (connection: Duplex, trust: { serverName: string; ca?: string }) => Promise<Duplex>;
+  /** Schedules the delivery of watch events. A delay lets them be batched. Default: immediately. */
   pace?: (work: () => void, watchers: number, narrow: boolean) => void;
-  /** Who is asked for ComponentStatuses. Default: nobody. */
+  /** The components probed for ComponentStatuses. Default: none. */
   components?: ComponentServer[];
   /** Sent with watches, in `storageGenerationHeader`. */
   storageGeneration?: number | undefined;

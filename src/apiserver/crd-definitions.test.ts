@@ -1,4 +1,4 @@
-// What definitions may say, and what the CEL rules in them do.
+// CRD validation and CEL validation rules.
 
 import { beforeAll, describe, expect, test } from 'vitest';
 import { crds, named, object, refused, until, withSpec } from './testing/definitions.ts';
@@ -9,7 +9,7 @@ beforeAll(async () => {
   api = await startHarness();
 });
 
-describe('a definition is refused', () => {
+describe('a CRD is rejected', () => {
   const at = 'spec.validation.openAPIV3Schema';
   const rule = (text: string, more: object = {}) =>
     withSpec(object({ replicas: { type: 'integer' } }, { 'x-kubernetes-validations': [{ rule: text, ...more }] }));
@@ -50,7 +50,7 @@ describe('a definition is refused', () => {
       `${at}.properties[spec].properties[a].type: Unsupported value: "strin": supported values: "array", "boolean", "integer", "number", "object", "string"`,
     );
   });
-  test('when a default does not fit', async () => {
+  test('when a default violates its schema', async () => {
     const message = await refused(
       api,
       named('foos', 'Foo', withSpec(object({ n: { type: 'integer', default: 'x' } }))),
@@ -76,7 +76,7 @@ describe('a definition is refused', () => {
       'rule: Required value: rule is not specified',
     );
   });
-  test('when a rule may cost too much', async () => {
+  test("when a rule's estimated cost exceeds the budget", async () => {
     const costly = withSpec(
       object({
         foo: {
@@ -91,7 +91,7 @@ describe('a definition is refused', () => {
       `${at}.properties[spec].properties[foo].x-kubernetes-validations[0].rule: Forbidden: estimated rule cost exceeds budget by factor of more than 100x (try simplifying the rule, or adding maxItems, maxProperties, and maxLength where arrays, maps, and strings are declared)`,
     );
   });
-  test('when oldSelf has nothing to be compared with', async () => {
+  test('when oldSelf is used in an uncorrelatable part of the schema', async () => {
     const items = { type: 'string', maxLength: 10, 'x-kubernetes-validations': [{ rule: 'self == oldSelf' }] };
     expect(await refused(api, named('foos', 'Foo', withSpec({ type: 'array', maxItems: 10, items })))).toContain(
       `oldSelf cannot be used on the uncorrelatable portion of the schema within ${at}.properties[spec]`,
@@ -122,7 +122,7 @@ describe('a definition is refused', () => {
   });
 });
 
-describe('rules', () => {
+describe('CEL validation rules', () => {
   const gauges = '/apis/example.com/v1/namespaces/default/gauges';
   const gauge = (name: string, spec: object, more: object = {}) => ({
     apiVersion: 'example.com/v1',
@@ -201,7 +201,7 @@ describe('rules', () => {
     await until(api, gauges, true);
   });
 
-  test('refuse what breaks them, with the message that they give', async () => {
+  test('reject invalid objects with their message', async () => {
     const { code, body } = await api.call(
       'POST',
       gauges,
@@ -219,14 +219,14 @@ describe('rules', () => {
     );
   });
 
-  test('are not run over what the schema already refuses', async () => {
+  test('are skipped when schema validation fails', async () => {
     const { body } = await api.call('POST', gauges, gauge('g1', { max: 3 }));
     expect(body.message).toBe(
       'Gauge.example.com "g1" is invalid: [spec.min: Required value, <nil>: Invalid value: null: some validation rules were not checked because the object was invalid; correct the existing errors to complete validation]',
     );
   });
 
-  test('about transitions look at the old object', async () => {
+  test('compare with the old object when they use oldSelf', async () => {
     const spec = { min: 1, max: 3, color: 'red', zone: 'a', parts: [{ name: 'a', weight: 2 }] };
     expect((await api.call('POST', gauges, gauge('g2', spec))).code).toBe(201);
     const recolor = await api.call('PATCH', `${gauges}/g2`, { spec: { color: 'blue' } }, merge);
@@ -254,7 +254,7 @@ describe('rules', () => {
     expect((await api.call('PATCH', `${gauges}/g2`, { spec: { color: null } }, merge)).code).toBe(200);
   });
 
-  test('that came later do not block what is not touched', async () => {
+  test('added later do not reject unchanged fields (ratcheting)', async () => {
     const path = `${crds}/gauges.example.com`;
     const { body: crd } = await api.call('GET', path);
     crd.spec.versions[0].schema.openAPIV3Schema.properties.spec.properties.max['x-kubernetes-validations'] = [

@@ -60,7 +60,7 @@ beforeAll(async () => {
 });
 
 describe('a custom resource', () => {
-  test('is discovered', async () => {
+  test('appears in discovery', async () => {
     const { body } = await api.call('GET', '/apis/stable.example.com/v1');
     expect(body.resources.map(({ name }: { name: string }) => name)).toEqual([
       'crontabs',
@@ -96,7 +96,7 @@ describe('a custom resource', () => {
     );
   });
 
-  test('has its columns, its scale and its selectable fields', async () => {
+  test('supports printer columns, the scale subresource and selectable fields', async () => {
     const table = await api.call('GET', crons, undefined, { accept: 'application/json;as=Table;v=v1;g=meta.k8s.io' });
     expect(table.body.columnDefinitions.map(({ name }: { name: string }) => name)).toEqual(['Name', 'Spec']);
     const merge = { 'content-type': 'application/merge-patch+json' };
@@ -108,7 +108,7 @@ describe('a custom resource', () => {
     expect([code, body.message]).toEqual([400, 'field label not supported: spec.cronSpec']);
   });
 
-  test('goes with its definition, and while that goes none is made', async () => {
+  test('is deleted with its CRD, and cannot be created while the CRD is terminating', async () => {
     const merge = { 'content-type': 'application/merge-patch+json' };
     await api.call('PATCH', `${crons}/first`, { metadata: { finalizers: ['example.com/hold'] } }, merge);
     await api.call('DELETE', `${crds}/crontabs.stable.example.com`);
@@ -126,8 +126,8 @@ describe('a custom resource', () => {
   });
 });
 
-describe('names', () => {
-  test('are given to who came first', async () => {
+describe('CRD names', () => {
+  test('go to the first CRD that requests them', async () => {
     const schema = object({});
     await api.call('POST', crds, named('apples', 'Apple', schema, {}, { shortNames: ['ap'] }));
     await until(api, '/apis/example.com/v1/namespaces/default/apples', true);
@@ -153,12 +153,12 @@ describe('names', () => {
       message: '"ap" is already in use',
     });
     await until(api, '/apis/example.com/v1/namespaces/default/appels', false);
-    // Names are free again when their owner goes.
+    // Deleting a CRD releases its names.
     await api.call('DELETE', `${crds}/apples.example.com`);
     await until(api, '/apis/example.com/v1/namespaces/default/appels', true);
   });
 
-  test('do not change once established', async () => {
+  test('and scope are immutable once established', async () => {
     const path = `${crds}/appels.example.com`;
     const { body } = await api.call('GET', path);
     const changed = await api.call('PUT', path, { ...body, spec: { ...body.spec, scope: 'Cluster' } });
@@ -167,7 +167,7 @@ describe('names', () => {
 });
 
 describe('versions', () => {
-  test('share their objects, warn when they are deprecated, and remember which were stored', async () => {
+  test('serve the same objects, warn when deprecated, and are recorded in storedVersions', async () => {
     const definition = named('shares', 'Share', withSpec(object({ a: { type: 'string' } })));
     const [first] = definition.spec.versions as unknown as [Record<string, unknown>];
     const spec = {
@@ -205,7 +205,7 @@ describe('versions', () => {
 });
 
 describe('strict validation', () => {
-  test('names unknown fields, also of metadata and of embedded objects', async () => {
+  test('reports unknown fields, including those in metadata and embedded objects', async () => {
     const template = {
       type: 'object',
       'x-kubernetes-embedded-resource': true,
@@ -250,7 +250,7 @@ describe('strict validation', () => {
   });
 });
 
-test('server-side apply knows lists by their keys', async () => {
+test('server-side apply merges lists by their list-map keys', async () => {
   const item = object({ name: { type: 'string' }, weight: { type: 'integer' } }, { required: ['name'] });
   const parts = { type: 'array', items: item, 'x-kubernetes-list-type': 'map', 'x-kubernetes-list-map-keys': ['name'] };
   await api.call(
@@ -286,7 +286,7 @@ test('server-side apply knows lists by their keys', async () => {
   expect(gone.body.spec.parts).toEqual([{ name: 'b', weight: 2 }]);
 });
 
-test('a definition whose objects are held by finalizers keeps no other waiting', async () => {
+test('a CRD whose deletion is blocked by finalizers does not delay other CRDs', async () => {
   const path = (plural: string) => `/apis/example.com/v1/namespaces/default/${plural}`;
   await api.call('POST', crds, named('anchors', 'Anchor', object({})));
   await until(api, path('anchors'), true);
@@ -298,7 +298,7 @@ test('a definition whose objects are held by finalizers keeps no other waiting',
   expect((await api.call('GET', `${path('anchors')}/a`)).body.metadata.deletionTimestamp).toBeDefined();
 });
 
-test('a definition none of whose versions is served any more takes its objects along when it goes', async () => {
+test('deleting a CRD with no served versions still deletes its objects', async () => {
   const path = '/apis/example.com/v1/namespaces/default/rafts';
   const rafts = named('rafts', 'Raft', object({}));
   await api.call('POST', crds, rafts);
@@ -316,7 +316,7 @@ test('a definition none of whose versions is served any more takes its objects a
   expect((await api.call('GET', path)).body.items).toEqual([]);
 });
 
-test('a definition of what the server has built in takes nothing from it, and nothing along', async () => {
+test('a CRD named like a built-in resource neither shadows it nor deletes its objects', async () => {
   const ingresses = '/apis/networking.k8s.io/v1/namespaces/default/ingresses';
   const ingress = {
     apiVersion: 'networking.k8s.io/v1',
@@ -341,7 +341,7 @@ test('a definition of what the server has built in takes nothing from it, and no
   expect((await api.call('GET', `${ingresses}/web`)).code).toBe(200);
 });
 
-test('a definition whose objects would lie where built-in ones do takes none of those along', async () => {
+test('deleting a CRD that shares a built-in storage prefix keeps the built-in objects', async () => {
   const annotations = { 'api-approved.kubernetes.io': 'https://example.com/approved' };
   await api.call('POST', crds, named('canoes', 'Canoe', object({})));
   const same = named('customresourcedefinitions', 'CustomResourceDefinition', object({}));
@@ -360,7 +360,7 @@ test('a definition whose objects would lie where built-in ones do takes none of 
   expect(canoes.kind).toBe('CustomResourceDefinition');
 });
 
-test('a watch that goes back sees earlier events as the definition has them now', async () => {
+test('a watch from an old resourceVersion decodes events with the current CRD', async () => {
   const path = '/apis/example.com/v1/namespaces/default/skiffs';
   const skiffs = named('skiffs', 'Skiff', withSpec(object({ oars: { type: 'integer' } })));
   await api.call('POST', crds, skiffs);

@@ -14,7 +14,7 @@ const configMap = (name: string, data: Record<string, string> = {}) => ({
 });
 const base = '/api/v1/namespaces/default/configmaps';
 
-/** Reads `count` events of a watch, then lets it go. */
+/** Reads `count` events of a watch, then closes it. */
 async function events(path: string, count: number) {
   const response = await api.raw('GET', path);
   const reader = (response.body as ReadableStream<Uint8Array>).getReader();
@@ -32,7 +32,7 @@ async function events(path: string, count: number) {
 }
 
 describe('create, read, update, delete', () => {
-  test('two who write the same text over the same version are two: one is refused', async () => {
+  test('one of two identical concurrent updates gets a Conflict', async () => {
     const { body } = await api.call('POST', base, configMap('counter', { ships: '3' }));
     const next = { ...configMap('counter', { ships: '4' }), metadata: body.metadata };
     const answers = await Promise.all([1, 2].map(() => api.call('PUT', `${base}/counter`, next)));
@@ -64,13 +64,13 @@ describe('create, read, update, delete', () => {
     expect(missing.body).toMatchObject({ code: 404, reason: 'NotFound', message: 'configmaps "one" not found' });
   });
 
-  test('a write that changes nothing makes no revision', async () => {
+  test('a no-op update keeps the resourceVersion', async () => {
     const { body } = await api.call('POST', base, configMap('same', { a: '1' }));
     const again = await api.call('PUT', `${base}/same`, body);
     expect(again.body.metadata.resourceVersion).toBe(body.metadata.resourceVersion);
   });
 
-  test('the same name twice is AlreadyExists', async () => {
+  test('creating a duplicate name returns AlreadyExists', async () => {
     await api.call('POST', base, configMap('twice'));
     const { code, body } = await api.call('POST', base, configMap('twice'));
     expect(code).toBe(409);
@@ -92,7 +92,7 @@ describe('create, read, update, delete', () => {
     expect((await api.call('GET', `${base}/dry`)).code).toBe(404);
   });
 
-  test('finalizers hold a deleted object until they are gone', async () => {
+  test('finalizers block deletion until they are removed', async () => {
     await api.call('POST', base, {
       ...configMap('held'),
       metadata: { name: 'held', finalizers: ['example.com/wait'] },
@@ -109,7 +109,7 @@ describe('create, read, update, delete', () => {
     expect((await api.call('GET', `${base}/held`)).code).toBe(404);
   });
 
-  test('no deletion begins by an update, through whatever endpoint', async () => {
+  test('an update cannot set deletionTimestamp, even through a subresource', async () => {
     const spaces = '/api/v1/namespaces';
     await api.call('POST', base, configMap('lasting'));
     const paths = [`${base}/lasting`, ...['', '/status', '/finalize'].map((end) => `${spaces}/kube-public${end}`)];
@@ -131,7 +131,7 @@ describe('create, read, update, delete', () => {
 });
 
 describe('lists and watches', () => {
-  test('pages of a list show one revision, even when objects come and go between them', async () => {
+  test('all pages of a list use one revision, despite writes between pages', async () => {
     const ns = '/api/v1/namespaces/kube-public/configmaps';
     for (const name of ['a', 'b', 'c', 'd']) await api.call('POST', ns, configMap(name));
     const first = await api.call('GET', `${ns}?limit=2`);
@@ -176,7 +176,7 @@ describe('lists and watches', () => {
     expect(seen[1].object.metadata.labels).toEqual({ pick: 'me' });
   });
 
-  test('a field selector on a field that is not offered is refused', async () => {
+  test('a field selector on an unsupported field is rejected', async () => {
     const { code, body } = await api.call('GET', `${base}?fieldSelector=spec.foo%3Dbar`);
     expect(code).toBe(400);
     expect(body.message).toContain('"spec.foo" is not a known field selector');
@@ -220,7 +220,7 @@ describe('pods', () => {
     expect((await api.call('GET', `${pods}/loose`)).code).toBe(404);
   });
 
-  test('status and spec keep out of each other', async () => {
+  test('a status update ignores changes to the spec', async () => {
     const { body } = await api.call('POST', pods, pod('split'));
     const changed = { ...body, spec: { ...body.spec, nodeName: 'x' }, status: { ...body.status, phase: 'Running' } };
     const status = await api.call('PUT', `${pods}/split/status`, changed);
@@ -266,7 +266,7 @@ test('scale reads and writes replicas', async () => {
   expect((await api.call('GET', `${deployments}/web`)).body.metadata.uid).toBe(body.metadata.uid);
 });
 
-test('owners of fields in one version of a built-in kind lose what is changed in another', async () => {
+test('a field manager loses the fields that are changed through another version of a built-in kind', async () => {
   const { call } = await startHarness();
   const path = (version: string) => `/apis/autoscaling/${version}/namespaces/default/horizontalpodautoscalers`;
   const scaleTargetRef = { apiVersion: 'apps/v1', kind: 'Deployment', name: 'web' };
@@ -295,7 +295,7 @@ test('owners of fields in one version of a built-in kind lose what is changed in
   });
 });
 
-test('autoscaling/v1: annotations that keep what is of v2 are read where they can be', async () => {
+test('autoscaling/v1 restores v2 fields from valid round-trip annotations', async () => {
   const { call } = await startHarness();
   const path = (version: string) => `/apis/autoscaling/${version}/namespaces/default/horizontalpodautoscalers`;
   const scaleTargetRef = { apiVersion: 'apps/v1', kind: 'Deployment', name: 'web' };

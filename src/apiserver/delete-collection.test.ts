@@ -7,7 +7,7 @@ beforeAll(async () => {
 });
 
 let count = 0;
-/** A namespace with config maps of these names; labels: the name's first letter. */
+/** Creates a namespace with these ConfigMaps, each labelled with the first letter of its name. */
 async function space(...names: string[]): Promise<string> {
   const namespace = `space-${++count}`;
   await api.call('POST', '/api/v1/namespaces', { metadata: { name: namespace } });
@@ -20,7 +20,7 @@ type Item = { metadata: { name: string; finalizers?: string[]; deletionGracePeri
 const names = (body: { items: Item[] }) => body.items.map(({ metadata }) => metadata.name);
 const left = async (path: string) => names((await api.call('GET', path)).body);
 
-test('selectors choose, and the answer is the list as it was', async () => {
+test('deletes the selected objects and returns them as they were before deletion', async () => {
   const path = await space('a1', 'a2', 'b1', 'c1');
   const before = (await api.call('GET', path)).body;
   const byLabel = await api.call('DELETE', `${path}?labelSelector=letter in (a,b)&fieldSelector=metadata.name!=a2`);
@@ -33,7 +33,7 @@ test('selectors choose, and the answer is the list as it was', async () => {
   expect(await left(path)).toEqual([]);
 });
 
-test('a limit deletes one page and gives the token for the rest', async () => {
+test('a limit deletes one page and returns a continue token', async () => {
   const path = await space('a1', 'a2', 'a3', 'a4', 'a5');
   const first = await api.call('DELETE', `${path}?limit=2`);
   expect([names(first.body), first.body.metadata.remainingItemCount]).toEqual([['a1', 'a2'], 3]);
@@ -43,7 +43,7 @@ test('a limit deletes one page and gives the token for the rest', async () => {
   expect(await left(path)).toEqual(['a5']);
 });
 
-test('a resourceVersion says which list is meant; what has gone since is passed over, what has come stays', async () => {
+test('deletes the list at a given resourceVersion, skipping deleted objects and keeping newer ones', async () => {
   const path = await space('a1', 'a2');
   const { resourceVersion } = (await api.call('GET', path)).body.metadata;
   await api.call('DELETE', `${path}/a1`);
@@ -65,7 +65,7 @@ test('without a body a resourceVersion is a precondition too', async () => {
   expect(await left(path)).toEqual(['a1', 'a2']);
 });
 
-test('preconditions hold for each object; the first that fails ends it', async () => {
+test('preconditions apply to each object, and the first failure stops the deletion', async () => {
   const path = await space('a1', 'a2', 'a3');
   const [a1, a2] = (await api.call('GET', path)).body.items as Item[];
   const body = { preconditions: { uid: a1?.metadata.uid } };
@@ -83,7 +83,7 @@ test('preconditions hold for each object; the first that fails ends it', async (
 test.each([
   ['Orphan', ['orphan']],
   ['Foreground', ['foregroundDeletion']],
-])('propagationPolicy %s, in the query and in the body', async (propagationPolicy, finalizers) => {
+])('accepts propagationPolicy %s in the query and in the body', async (propagationPolicy, finalizers) => {
   const path = await space('a1', 'b1');
   const byQuery = await api.call('DELETE', `${path}?labelSelector=letter=a&propagationPolicy=${propagationPolicy}`);
   const byBody = await api.call('DELETE', `${path}?labelSelector=letter=b`, {
@@ -96,7 +96,7 @@ test.each([
   expect(items.map(({ metadata }) => metadata.finalizers)).toEqual([finalizers, finalizers]);
 });
 
-test('grace, in the query and in the body', async () => {
+test('accepts gracePeriodSeconds in the query and in the body', async () => {
   const path = (await space()).replace('configmaps', 'pods');
   const grace = async (query: string, body?: object) => {
     const spec = { nodeName: 'n', containers: [{ name: 'c', image: 'i' }] };
@@ -114,7 +114,7 @@ test('grace, in the query and in the body', async () => {
   expect(await grace('?gracePeriodSeconds=0')).toBe(undefined);
 });
 
-test('a dry run deletes nothing; a body makes the query of no account', async () => {
+test('a dry run deletes nothing, and options in the body replace those in the query', async () => {
   const path = await space('a1');
   expect(names((await api.call('DELETE', `${path}?dryRun=All`)).body)).toEqual(['a1']);
   expect(names((await api.call('DELETE', path, { dryRun: ['All'] })).body)).toEqual(['a1']);
@@ -123,7 +123,7 @@ test('a dry run deletes nothing; a body makes the query of no account', async ()
   expect(await left(path)).toEqual([]);
 });
 
-test('options in YAML; the answer as a table or as metadata', async () => {
+test('accepts YAML options, and can respond with a Table or metadata', async () => {
   const path = await space('a1');
   const dry = (headers: Record<string, string>) =>
     api.call('DELETE', path, 'kind: DeleteOptions\ndryRun: [All]\n', {
@@ -140,7 +140,7 @@ test('options in YAML; the answer as a table or as metadata', async () => {
 test.each<[string, string, object | undefined, number, string]>([
   ['a bad selector', '?labelSelector=a%3D%3D%3D', undefined, 400, 'unable to parse requirement'],
   [
-    'a field that cannot be selected by',
+    'an unsupported field selector',
     '?fieldSelector=data.x=1',
     undefined,
     400,
@@ -177,7 +177,7 @@ test.each<[string, string, object | undefined, number, string]>([
     'DeleteOptions.meta.k8s.io "" is invalid: dryRun: Unsupported value: ["Some"]: supported values: "All"',
   ],
   [
-    'a match without a version',
+    'resourceVersionMatch without a resourceVersion',
     '?resourceVersionMatch=Exact',
     undefined,
     422,
@@ -185,7 +185,7 @@ test.each<[string, string, object | undefined, number, string]>([
   ],
   ['a body of another kind', '', { kind: 'Pod' }, 400, 'must be of type DeleteOptions'],
   ['a field of another type', '', { gracePeriodSeconds: 'soon' }, 400, 'gracePeriodSeconds'],
-])('%s is refused, and nothing is deleted', async (_what, query, body, code, message) => {
+])('%s is rejected, and nothing is deleted', async (_what, query, body, code, message) => {
   const path = await space('a1');
   const answer = await api.call('DELETE', path + query, body);
   expect([answer.code, answer.body.kind]).toEqual([code, 'Status']);
@@ -193,7 +193,7 @@ test.each<[string, string, object | undefined, number, string]>([
   expect(await left(path)).toEqual(['a1']);
 });
 
-test('what has no collection to delete', async () => {
+test('rejects paths without deletecollection, and unsupported media types', async () => {
   for (const path of ['/api/v1/configmaps', '/api/v1/namespaces', '/api/v1/componentstatuses'])
     expect([path, (await api.call('DELETE', path)).code]).toEqual([path, 405]);
   const path = await space('a1');

@@ -1,4 +1,4 @@
-// Every built-in kind does all that its discovery promises: what is asked of one is asked of all.
+// Runs the same tests on every built-in kind, covering the verbs that discovery advertises.
 
 import { beforeAll, describe, expect, test } from 'vitest';
 import type { Json } from '../env/env.ts';
@@ -11,7 +11,7 @@ import { storageKinds } from './testing/tables/storage.ts';
 import { workloads } from './testing/tables/workloads.ts';
 
 let api: Harness;
-/** What was refused, if it was. */
+/** The error message, if the response is a Status. */
 const refusal = (body: { kind: string; message: string }) => (body.kind === 'Status' ? body.message : undefined);
 beforeAll(async () => {
   api = await startHarness();
@@ -51,7 +51,7 @@ const table: [string, string, object, object | undefined][] = [...kinds].map(([i
 ]);
 const protobuf = 'application/vnd.kubernetes.protobuf';
 
-// Kinds whose metadata.generation counts the changes of what is wanted.
+// Kinds that have a metadata.generation.
 const counted = new Set(
   [
     'Pod PodTemplate ReplicationController ReplicaSet Deployment StatefulSet DaemonSet Job CronJob PodDisruptionBudget',
@@ -73,7 +73,7 @@ describe.each(table)('%s', (id, path, object, status) => {
     return body as KubeObject;
   };
 
-  test('is created: first in a dry run, then once', async () => {
+  test('supports create, with dry run, and rejects duplicates', async () => {
     before = (await api.call('GET', path)).body.metadata.resourceVersion;
     const dry = await api.call('POST', `${path}?dryRun=All`, object);
     expect([dry.code, refusal(dry.body)]).toEqual([201, undefined]);
@@ -85,7 +85,7 @@ describe.each(table)('%s', (id, path, object, status) => {
     ]);
     const { code, body } = await api.call('POST', path, object);
     expect([code, refusal(body)]).toEqual([201, undefined]);
-    // Controllers that are part of the server may have their say; that of availability takes a second.
+    // Let the server's own controllers run. The availability controller takes a second.
     await api.simulation.run(body.kind === 'APIService' ? 1100 : 10);
     made = (await api.call('GET', one)).body;
     expect(made).toMatchObject({
@@ -97,13 +97,13 @@ describe.each(table)('%s', (id, path, object, status) => {
     });
     expect(body.metadata.generation).toBe(counted.has(made.kind) ? 1 : undefined);
     const again = await api.call('POST', path, object);
-    // A Service asks for its address before it is known that its name is taken.
+    // A Service allocates its cluster IP before the name conflict is detected.
     expect([again.code, again.body.reason]).toEqual(
       made.kind === 'Service' ? [422, 'Invalid'] : [409, 'AlreadyExists'],
     );
   });
 
-  test('is read in every form', async () => {
+  test('can be read in every representation', async () => {
     const read = (accept: string) => api.call('GET', one, undefined, { accept });
     expect((await read('application/json')).body).toEqual(made);
     const yaml = await read('application/yaml');
@@ -118,7 +118,7 @@ describe.each(table)('%s', (id, path, object, status) => {
       metadata: made.metadata,
     });
     expect((await read('text/html')).code).toBe(406);
-    // What is read in protobuf can be sent back: a PUT of it changes nothing.
+    // Protobuf round-trips: a PUT of the response changes nothing.
     const response = await api.raw('GET', one, { headers: { accept: protobuf } });
     expect(response.headers.get('content-type')).toBe(protobuf);
     const bytes = new Uint8Array(await response.arrayBuffer());
@@ -148,7 +148,7 @@ describe.each(table)('%s', (id, path, object, status) => {
     expect(events.at(-1).object).toEqual(made);
   });
 
-  test('is replaced, if it is the one that was read', async () => {
+  test('supports update with optimistic concurrency', async () => {
     const changed = { ...made, metadata: { ...made.metadata, labels: { ...made.metadata.labels, put: 'yes' } } };
     const put = await api.call('PUT', one, changed);
     expect([put.code, refusal(put.body), put.body.metadata.labels.put]).toEqual([200, undefined, 'yes']);
@@ -161,7 +161,7 @@ describe.each(table)('%s', (id, path, object, status) => {
     expect([other.code, other.body.reason]).toEqual([409, 'Conflict']);
   });
 
-  test('is patched in four ways', async () => {
+  test('supports all four patch types', async () => {
     const json = [{ op: 'add', path: '/metadata/labels/json', value: '1' }];
     expect((await patched('application/json-patch+json', json)).metadata.labels).toMatchObject({
       put: 'yes',
@@ -205,10 +205,10 @@ describe.each(table)('%s', (id, path, object, status) => {
     expect([put.code, put.body]).toEqual([200, body]);
   });
 
-  test('is deleted, alone and with its like', async () => {
+  test('supports delete and deletecollection', async () => {
     const dry = await api.call('DELETE', `${one}?dryRun=All&gracePeriodSeconds=0`);
     expect([dry.code, (await api.call('GET', one)).code]).toEqual([200, 200]);
-    // These are given a finalizer, with which they stay for a while.
+    // These kinds get a finalizer, so they are not removed immediately.
     if (
       !/^(Namespace|ReplicationController|Job|CustomResourceDefinition)$/.test(made.kind) &&
       !made.metadata.finalizers
@@ -222,12 +222,12 @@ describe.each(table)('%s', (id, path, object, status) => {
     if (made.kind === 'Namespace') expect((await api.call('DELETE', one)).code).toBe(200);
     await patched('application/merge-patch+json', { metadata: { finalizers: null } }).catch(() => undefined);
     const left = (await api.call('GET', one)).body as KubeObject;
-    // A namespace stays until what is in it has gone, a definition until its server has cleared up.
+    // A Namespace or CRD remains until its objects are cleaned up.
     if (made.kind !== 'Namespace' && made.kind !== 'CustomResourceDefinition') expect(left.kind).toBe('Status');
   });
 });
 
-/** The kind with which a DELETE of one object answers by the OpenAPI document: its own, or Status. */
+/** The response kind of DELETE according to OpenAPI: the object's kind or Status. */
 async function documentedAnswer(path: string, kind: string): Promise<string> {
   const [root = ''] = /^\/api\/v1|^\/apis\/[^/]+\/[^/]+/.exec(path) ?? [];
   const { body } = await api.call('GET', `/openapi/v3${root}`);
@@ -236,7 +236,7 @@ async function documentedAnswer(path: string, kind: string): Promise<string> {
   return $ref.endsWith('.Status') ? 'Status' : kind;
 }
 
-test('discovery promises nothing else', async () => {
+test('discovery advertises no untested verbs', async () => {
   const groups = ['/api/v1', ...new Set(table.map(([id]) => id.split('/').slice(0, -1).join('/')))];
   const verbs = new Set(['create', 'delete', 'deletecollection', 'get', 'list', 'patch', 'update', 'watch']);
   for (const path of new Set(groups)) {

@@ -1,7 +1,7 @@
 import { afterEach, beforeAll, expect, test } from 'vitest';
 import { type Harness, startHarness } from './testing/harness.ts';
 
-/** While this is true all lots are the same, and so are all generated names. */
+/** While true, the random source is constant, so all generated names collide. */
 let loaded = false;
 const taken = 'a-bbbbb';
 
@@ -16,7 +16,7 @@ afterEach(() => {
 });
 const generate = (more: object = {}) => api.call('POST', maps, { metadata: { generateName: 'a-', ...more } });
 
-test('a name that is taken is not the last that is tried', async () => {
+test('generateName is retried after a collision', async () => {
   loaded = true;
   const { client } = api.etcd;
   const txn = client.txn.bind(client);
@@ -33,7 +33,7 @@ test('a name that is taken is not the last that is tried', async () => {
   expect(body.metadata.name).not.toBe(taken);
 });
 
-test('eight that are taken are enough', async () => {
+test('generateName gives up after eight collisions', async () => {
   loaded = true;
   const { body } = await generate();
   expect(body).toMatchObject({
@@ -44,7 +44,7 @@ test('eight that are taken are enough', async () => {
   });
 });
 
-test('a name that the client gave is tried once', async () => {
+test('an explicit name is not retried', async () => {
   expect((await generate({ name: taken })).code).toBe(409);
 });
 
@@ -69,6 +69,6 @@ test('mutating admission sees neither the name nor the uid', async () => {
   });
   const { metadata } = (await generate()).body;
   expect(metadata.labels).toEqual({ uid: 'false', named: 'false' });
-  // What it adds is nobody's.
+  // Fields added by admission have no manager.
   expect(metadata.managedFields[0].fieldsV1).toEqual({ 'f:metadata': { 'f:generateName': {} } });
 });

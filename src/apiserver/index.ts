@@ -1,4 +1,4 @@
-// The API server: the whole of Kubernetes' HTTP API over one store. `createApiServer` gives its handler; `startApiServer` also serves it on the network.
+// The Kubernetes API server. `createApiServer` returns its handler; `startApiServer` also serves it on the network.
 
 import type { Env, Running } from '../env/env.ts';
 import { Admission } from './admission/admission.ts';
@@ -47,7 +47,7 @@ export interface ApiServer extends Running {
   handle(request: Request): Promise<Response>;
 }
 
-/** Starts an API server that is called directly. Resolves when its cache is filled and the system's objects are there. */
+/** Starts a server without a listener. Resolves once the watch cache is synced and the bootstrap objects exist. */
 export async function createApiServer(env: Env, config: ApiServerConfig): Promise<ApiServer> {
   const cache = new WatchCache(config.etcd, env.clock);
   const store = new Store(config.etcd, cache, env.clock);
@@ -76,7 +76,7 @@ export async function createApiServer(env: Env, config: ApiServerConfig): Promis
       ...optionalPlugins(() => core).filter(({ name }) => enable.includes(name)),
       ...builtInPlugins(catalog, rbac, () => core).filter(({ name }) => !disable.includes(name)),
     ]),
-    // As upstream: where everyone may do everything, it has to be someone.
+    // As upstream, AlwaysAllow disables anonymous access.
     authenticator: new Authenticator(
       config.tokens,
       [

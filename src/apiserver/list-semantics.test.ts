@@ -1,4 +1,4 @@
-// What resourceVersion means on lists and watches, and what several servers over one store owe each other.
+// resourceVersion semantics of lists and watches, and consistency between API servers that share an etcd.
 
 import { beforeAll, describe, expect, test } from 'vitest';
 import { createApiServer } from './index.ts';
@@ -33,7 +33,7 @@ describe('a list', () => {
     ['?resourceVersion=NOW&resourceVersionMatch=Exact', 'abc', 'NOW'],
     ['?resourceVersion=BEFORE&limit=5', 'ab', 'BEFORE'],
     ['?resourceVersion=0&limit=5', 'abc', undefined],
-  ])('%s', async (query, expected, at) => {
+  ])('returns the right revision for "%s"', async (query, expected, at) => {
     const fill = (text: string) => text.replace('BEFORE', before).replace('NOW', now);
     const answer = await api.call('GET', path + fill(query));
     expect([answer.code, names(answer)]).toEqual([200, expected]);
@@ -42,7 +42,7 @@ describe('a list', () => {
     else expect(Number(resourceVersion)).toBeGreaterThanOrEqual(Number(now));
   });
 
-  test('of a revision that is yet to come is waited for, then refused', async () => {
+  test('at a future revision waits, then times out', async () => {
     const future = String(Number(now) + 1000);
     const { code, body } = await api.simulation.finish(api.call('GET', `${path}?resourceVersion=${future}`));
     expect([code, body.reason, body.message]).toEqual([
@@ -64,13 +64,13 @@ describe('a list', () => {
       'Unsupported value: "Near": supported values: "Exact", "NotOlderThan", ""',
     ],
     ['?sendInitialEvents=true', 'sendInitialEvents is forbidden for list'],
-  ])('%s is refused', async (query, why) => {
+  ])('with %s is rejected', async (query, why) => {
     const { code, body } = await api.call('GET', path + query);
     expect([code, body.reason, body.message]).toEqual([422, 'Invalid', expect.stringContaining(why)]);
   });
 });
 
-/** Events of a watch that ends by its own time-out. */
+/** Collects the events of a watch until it times out. */
 async function watched(query: string, during: () => Promise<unknown> = async () => {}) {
   const response = await api.raw('GET', `${path}?watch=1&${query}`);
   const text = response.text();
@@ -86,27 +86,27 @@ const told = (events: { type: string; object: { metadata: { name?: string } } }[
   events.map(({ type, object }) => (object.metadata.name ? `${type} ${object.metadata.name}` : type));
 
 describe('a watch', () => {
-  test('begins with what is there, or after a revision, or at most that old', async () => {
+  test('starts with the current state, or after the given resourceVersion', async () => {
     expect(told(await watched('timeoutSeconds=1'))).toEqual(['ADDED a', 'ADDED b', 'ADDED c']);
     expect(told(await watched('timeoutSeconds=1&resourceVersion=0'))).toEqual(['ADDED a', 'ADDED b', 'ADDED c']);
     expect(told(await watched(`timeoutSeconds=1&resourceVersion=${before}`))).toEqual(['MODIFIED a', 'ADDED c']);
     expect(told(await watched(`timeoutSeconds=1&resourceVersion=${now}`))).toEqual([]);
   });
 
-  test('has bookmarks where it asks for them: every minute, and at its end', async () => {
+  test('with allowWatchBookmarks gets a bookmark every minute and on timeout', async () => {
     const events = await watched(`resourceVersion=${now}&allowWatchBookmarks=true&timeoutSeconds=65`, () =>
       api.call('PATCH', '/api/v1/namespaces/default', { metadata: { labels: { a: 'b' } } }, merge),
     );
     expect(told(events)).toEqual(['BOOKMARK', 'BOOKMARK']);
     for (const { object } of events) {
       expect(object).toMatchObject({ kind: 'ConfigMap', apiVersion: 'v1' });
-      // What else has happened in the meantime need not be looked at again.
+      // The bookmark advances past changes to other resources.
       expect(Number(object.metadata.resourceVersion)).toBeGreaterThan(Number(now));
     }
   });
 
   test.each([['sendInitialEvents=true&resourceVersionMatch=NotOlderThan'], [''], ['resourceVersion=0']])(
-    'that begins with a list (%s) says when that is over',
+    'with initial events (%s) marks their end with a bookmark',
     async (query) => {
       const events = await watched(`${query}&allowWatchBookmarks=true&timeoutSeconds=1`);
       expect(told(events).slice(0, 4)).toEqual(['ADDED a', 'ADDED b', 'ADDED c', 'BOOKMARK']);
@@ -125,12 +125,12 @@ describe('a watch', () => {
       'continue=abc&resourceVersionMatch=NotOlderThan&sendInitialEvents=true',
       'resourceVersionMatch is forbidden when continue is provided',
     ],
-  ])('%s is refused', async (query, why) => {
+  ])('with %s is rejected', async (query, why) => {
     const { code, body } = await api.call('GET', `${path}?watch=1&${query}`);
     expect([code, body.reason, body.message]).toEqual([422, 'Invalid', expect.stringContaining(why)]);
   });
 
-  test('is asked for by its old path too', async () => {
+  test('is also served at the deprecated /watch/ path', async () => {
     const response = await api.raw('GET', '/api/v1/watch/namespaces/default/configmaps/b?timeoutSeconds=1');
     const text = response.text();
     await api.simulation.run(2000);
@@ -138,7 +138,7 @@ describe('a watch', () => {
   });
 });
 
-test('a watch of one name does not select another', async () => {
+test('a watch of one object rejects a field selector that does not select its name', async () => {
   const watch = '/api/v1/watch/namespaces/default/configmaps/b?fieldSelector=';
   for (const selector of ['metadata.name%3Da', 'metadata.namespace%3Ddefault'])
     expect((await api.call('GET', watch + selector)).body).toMatchObject({
@@ -147,7 +147,7 @@ test('a watch of one name does not select another', async () => {
     });
 });
 
-describe('a resourceVersion that is none', () => {
+describe('an invalid resourceVersion', () => {
   const wrong = (text: string, why = 'invalid syntax') =>
     `resourceVersion: Invalid value: "${text}": strconv.ParseUint: parsing "${text}": ${why}`;
   test.each([
@@ -159,12 +159,12 @@ describe('a resourceVersion that is none', () => {
     ],
     [`${path}?watch=1&resourceVersion=1.5`, wrong('1.5')],
     [`${path}/b?resourceVersion=now`, wrong('now')],
-  ])('%s is refused', async (url, why) => {
+  ])('in %s is rejected', async (url, why) => {
     const { code, body } = await api.call('GET', url);
     expect([code, body.reason, body.message]).toEqual([400, 'BadRequest', why]);
   });
 
-  test('one object is read at a resourceVersion or later, and not from the future', async () => {
+  test('a get returns data no older than its resourceVersion, and times out on a future one', async () => {
     const { body } = await api.call('GET', `${path}/b`);
     const { resourceVersion } = body.metadata;
     expect((await api.call('GET', `${path}/b?resourceVersion=0`)).body).toEqual(body);
@@ -175,7 +175,7 @@ describe('a resourceVersion that is none', () => {
   });
 });
 
-test('each of several servers sees at once what was written through another', async () => {
+test('a write through one API server is immediately visible through another', async () => {
   const env = api.simulation.env('kube-apiserver-2');
   const tokens = [
     { token: 'admin-token', user: 'kubernetes-admin', groups: ['system:masters'] },
@@ -202,7 +202,7 @@ test('each of several servers sees at once what was written through another', as
     await ask('DELETE', `${path}/second-${i}`);
     expect((await api.call('GET', `${path}/second-${i}`)).code).toBe(404);
   }
-  // One of two writers on what both have read loses, whichever server it asks.
+  // Of two updates from the same resourceVersion, one conflicts, even on different servers.
   const [read, readToo] = [(await api.call('GET', `${path}/first-0`)).body, (await ask('GET', `${path}/first-0`)).body];
   expect(read).toEqual(readToo);
   const codes = await Promise.all([

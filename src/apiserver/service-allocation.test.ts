@@ -1,4 +1,4 @@
-// Cluster IPs and node ports of Services made through two API servers at once: nobody shares, and what is freed can be had again.
+// Allocation and release of cluster IPs and node ports through two API servers at once.
 
 import { expect, test } from 'vitest';
 import { Simulation } from '../env/simulated/simulation.ts';
@@ -28,7 +28,7 @@ async function twoServers(config = {}) {
         ...(body && { body: JSON.stringify(body) }),
       }),
     );
-    // biome-ignore lint/suspicious/noExplicitAny: answers of every shape
+    // biome-ignore lint/suspicious/noExplicitAny: response bodies vary
     return { code: response.status, body: (await response.json()) as any };
   };
   const stop = () => Promise.all(servers.map((server) => server.stop()));
@@ -38,8 +38,8 @@ async function twoServers(config = {}) {
 const services = '/api/v1/namespaces/default/services';
 const service = (name: string, spec = {}) => ({ metadata: { name }, spec: { ports: [{ port: 80 }], ...spec } });
 
-test('two servers that allocate at the same moment never give out the same', async () => {
-  // 14 addresses, of which the API's own Service has one; 8 ports.
+test('concurrent allocations on two servers never collide', async () => {
+  // 14 IP addresses, one of them used by the kubernetes Service, and 8 node ports.
   const { call, stop } = await twoServers({ serviceCidr: '10.96.0.0/28', nodePortRange: [30000, 30007] });
   const made = await Promise.all(
     Array.from({ length: 20 }, (_, i) =>
@@ -59,7 +59,7 @@ test('two servers that allocate at the same moment never give out the same', asy
   await stop();
 });
 
-test('an explicit address has one owner; it shows as an IPAddress; deleting frees it', async () => {
+test('an explicit cluster IP has one owner, appears as an IPAddress, and is released on deletion', async () => {
   const { call, stop } = await twoServers();
   const spec = { clusterIP: '10.96.0.77' };
   const both = await Promise.all([0, 1].map((i) => call(i, 'POST', services, service(`s${i}`, spec))));
@@ -85,7 +85,7 @@ test('an explicit address has one owner; it shows as an IPAddress; deleting free
   await stop();
 });
 
-test('what a dead server took and never used is had again in time', async () => {
+test('an IP address leaked by a crashed server is eventually reclaimed', async () => {
   const { call, stop, simulation } = await twoServers();
   await call(0, 'POST', '/apis/networking.k8s.io/v1/ipaddresses', {
     metadata: { name: '10.96.0.99', labels: { 'ipaddress.kubernetes.io/managed-by': 'ipallocator.k8s.io' } },

@@ -1,7 +1,8 @@
-// Objects with hardly anything in them, or with the wrong things: refused or made, and never a failure of the server.
+// Sparse or malformed objects may be accepted or rejected, but must never cause a server error.
 
 import { beforeAll, expect, test } from 'vitest';
-import { collectionPath, resources } from '../api/resources.ts';
+import { collectionPath } from '../api/paths.ts';
+import { resources } from '../api/resources.ts';
 import type { Json } from '../env/env.ts';
 import { type Harness, startHarness } from './testing/harness.ts';
 
@@ -36,7 +37,7 @@ const bodies: Json[] = [
 ];
 
 test.each(resources.filter(({ verbs }) => verbs.includes('create')).map((each) => [each.kind, each] as const))(
-  '%s',
+  'a malformed %s causes no server error',
   async (_kind, resource) => {
     const path = collectionPath(resource, 'default');
     const failures: unknown[] = [];
@@ -63,7 +64,7 @@ test.each(resources.filter(({ verbs }) => verbs.includes('create')).map((each) =
   },
 );
 
-test('what is sent to subresources, and asked of reviews', async () => {
+test('malformed subresource and review bodies cause no server error', async () => {
   const failures: unknown[] = [];
   const make = (path: string, object: object) => api.call('POST', path, object);
   const template = { metadata: { labels: { a: 'b' } }, spec: { containers: [{ name: 'c', image: 'i' }] } };

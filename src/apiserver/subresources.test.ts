@@ -1,4 +1,4 @@
-// Subresources that write a part of the object: resize, ephemeralcontainers, approval, status of signing requests, finalize.
+// Subresources that update part of an object: resize, ephemeralcontainers, CSR approval and status, and finalize.
 
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { type Harness, startHarness } from './testing/harness.ts';
@@ -39,7 +39,7 @@ describe('resize', () => {
     expect(body.metadata.generation).toBe(2);
   });
 
-  test('refuses another class of service, other resources, and the loss of a request', async () => {
+  test('rejects a QoS class change, resources other than CPU and memory, and the removal of a request', async () => {
     const { call } = harness;
     await call('POST', pods, pod('q', { requests: { cpu: '100m', memory: '1Mi' } }));
     const resize = async (resources: object) => {
@@ -62,7 +62,7 @@ describe('resize', () => {
     );
   });
 
-  test('is the only way to change them', async () => {
+  test('is the only way to change resources', async () => {
     const { call } = harness;
     await call('POST', pods, pod('m', { requests: { cpu: '100m' } }));
     const { code } = await call(
@@ -76,7 +76,7 @@ describe('resize', () => {
 });
 
 describe('ephemeral containers', () => {
-  test('are added, never changed or removed, and bring nothing else along', async () => {
+  test('can be added but not changed or removed, and other fields are ignored', async () => {
     const { call } = harness;
     await call('POST', pods, pod('e'));
     const add = (name: string, image: string) =>
@@ -101,14 +101,14 @@ describe('ephemeral containers', () => {
   });
 });
 
-describe('signing requests', () => {
+describe('CertificateSigningRequests', () => {
   const path = '/apis/certificates.k8s.io/v1/certificatesigningrequests';
   const pem = (label: string, body: string) => btoa(`-----BEGIN ${label}-----\n${body}\n-----END ${label}-----\n`);
   const request = pem('CERTIFICATE REQUEST', 'MAA=');
   const certificate = pem('CERTIFICATE', 'MAA=');
   const spec = { request, signerName: 'example.com/signer', usages: ['client auth'] };
 
-  test('are approved through approval, signed through status', async () => {
+  test('are approved through /approval and signed through /status', async () => {
     const { call } = harness;
     const made = await call('POST', path, { metadata: { name: 'a' }, spec: { ...spec, username: 'mallory' } });
     expect(made.code).toBe(201);
@@ -160,7 +160,7 @@ describe('signing requests', () => {
     );
   });
 
-  test('are decided on and signed by those who may do so for their signer', async () => {
+  test('require the approve or sign verb on their signer', async () => {
     const { call } = harness;
     const rbac = '/apis/rbac.authorization.k8s.io/v1';
     const apiGroups = ['certificates.k8s.io'];
@@ -189,7 +189,7 @@ describe('signing requests', () => {
     expect(signed.body.message).toContain('user not permitted to sign requests with signerName "example.com/signer"');
   });
 
-  test('for clients may not ask for masters', async () => {
+  test('for client certificates cannot request system:masters', async () => {
     // CN=jane with O=developers, and CN=eve with O=developers and O=system:masters
     const jane =
       'MIHfMIGGAgEAMCQxEzARBgNVBAoMCmRldmVsb3BlcnMxDTALBgNVBAMMBGphbmUwWTATBgcqhkjOPQIBBggqhkjOPQMBBwNCAARQUgsIlEP6V3JxV8sl80WC5mPssJt/iuUG2S2kntxBGPQ12b85laPUHsg1b/yztsfg1aNhnrZGyL2ICimE14n4oAAwCgYIKoZIzj0EAwIDSAAwRQIhAOgTra3OWNPEtOPPMGzOSXqENxwc0P9Hq3Kby9Gy0k5kAiAiy4SUzMqNvbtnfmch7q6OVlYSnHfOss7VG1By+mCWIA==';
@@ -247,14 +247,14 @@ describe('signing requests', () => {
       { expirationSeconds: 599 },
       'spec.expirationSeconds: Invalid value: 599: may not specify a duration less than 600 seconds (10 minutes)',
     ],
-  ])('must be requests: %j', async (more, message) => {
+  ])('are rejected with %j', async (more, message) => {
     const { code, body } = await harness.call('POST', path, { metadata: { name: 'b' }, spec: { ...spec, ...more } });
     expect(code).toBe(422);
     expect(body.message.replace(/^.*? is invalid: /, '')).toEqual(message);
   });
 });
 
-test('an eviction asks the budget', async () => {
+test('an eviction respects the PodDisruptionBudget', async () => {
   const { call } = harness;
   await call('POST', pods, { ...pod('guarded'), metadata: { name: 'guarded', labels: { app: 'guarded' } } });
   await call(

@@ -1,4 +1,4 @@
-// The server-side tables of every built-in kind, as upstream's printers make them, and how a client asks for them.
+// Server-side Tables for every built-in kind, with the columns of upstream's printers.
 
 import { beforeAll, expect, test } from 'vitest';
 import { resources } from '../api/resources.ts';
@@ -46,24 +46,27 @@ interface Column {
 const columnText = ({ name, type, format, priority }: Column) =>
   `${name} ${type}${format ? `(${format})` : ''}${priority ? '*' : ''}`;
 
-test.each(cases.map((each) => [`${each.path}/${nameOf(each)}`, each] as const))('%s', async (_path, each) => {
-  const answer = await api.call('GET', `${each.path}/${nameOf(each)}`, undefined, accept);
-  expect(answer.body.columnDefinitions.map(columnText)).toEqual(each.columns.split('|'));
-  for (const column of answer.body.columnDefinitions) expect(column.description).not.toBe('');
-  const [row] = answer.body.rows;
-  expect(row.cells).toEqual(
-    each.cells.map((cell) => (typeof cell === 'string' ? cell.replace('=UID', `=${uids.get(each)}`) : cell)),
-  );
-  expect(row.conditions).toEqual(each.conditions);
-  expect(row.object).toMatchObject({
-    kind: 'PartialObjectMetadata',
-    apiVersion: 'meta.k8s.io/v1',
-    metadata: { name: nameOf(each) },
-  });
-  expect(answer.body.metadata).toEqual({ resourceVersion: row.object.metadata.resourceVersion });
-});
+test.each(cases.map((each) => [`${each.path}/${nameOf(each)}`, each] as const))(
+  'renders the Table of %s',
+  async (_path, each) => {
+    const answer = await api.call('GET', `${each.path}/${nameOf(each)}`, undefined, accept);
+    expect(answer.body.columnDefinitions.map(columnText)).toEqual(each.columns.split('|'));
+    for (const column of answer.body.columnDefinitions) expect(column.description).not.toBe('');
+    const [row] = answer.body.rows;
+    expect(row.cells).toEqual(
+      each.cells.map((cell) => (typeof cell === 'string' ? cell.replace('=UID', `=${uids.get(each)}`) : cell)),
+    );
+    expect(row.conditions).toEqual(each.conditions);
+    expect(row.object).toMatchObject({
+      kind: 'PartialObjectMetadata',
+      apiVersion: 'meta.k8s.io/v1',
+      metadata: { name: nameOf(each) },
+    });
+    expect(answer.body.metadata).toEqual({ resourceVersion: row.object.metadata.resourceVersion });
+  },
+);
 
-test('no kind that can be listed is left out', () => {
+test('every listable kind has a test case', () => {
   const told = new Set(cases.map(({ path }) => path.replace('/namespaces/default/', '/')));
   const missing = resources
     .filter(({ verbs }) => verbs.includes('list'))
@@ -74,7 +77,7 @@ test('no kind that can be listed is left out', () => {
 
 const configMaps = '/api/v1/namespaces/default/configmaps';
 
-test('includeObject says how much of each object goes along', async () => {
+test('includeObject controls how much of the object each row carries', async () => {
   const rowOf = async (query: string) =>
     (await api.call('GET', `${configMaps}/cm${query}`, undefined, accept)).body.rows[0].object;
   for (const query of ['', '?includeObject=', '?includeObject=Metadata'])
@@ -86,11 +89,11 @@ test('includeObject says how much of each object goes along', async () => {
     400,
     `Unable to convert to Table as requested: includeObject: Invalid value: "All": must be 'Metadata', 'Object', 'None', or empty`,
   ]);
-  // Who wants no table may say what they like.
+  // includeObject is not validated unless a Table is requested.
   expect((await api.call('GET', `${configMaps}?includeObject=All`)).code).toBe(200);
 });
 
-test('a list in pages is a table in pages', async () => {
+test('Tables support pagination', async () => {
   const page = await api.call('GET', '/api/v1/namespaces/default/pods?limit=2', undefined, accept);
   expect(page.body.rows.map(({ cells }: { cells: string[] }) => cells[0])).toEqual(['failed', 'running']);
   expect(page.body.metadata).toMatchObject({ continue: expect.stringMatching(/./), remainingItemCount: 1 });
@@ -104,7 +107,7 @@ test('a list in pages is a table in pages', async () => {
   expect(rest.body.metadata).toEqual({ resourceVersion: page.body.metadata.resourceVersion });
 });
 
-test('flow schemas stand in the order in which they are matched', async () => {
+test('FlowSchemas are sorted by matchingPrecedence', async () => {
   const { body } = await api.call('GET', '/apis/flowcontrol.apiserver.k8s.io/v1/flowschemas', undefined, accept);
   const rows: [string, number][] = body.rows.map(({ cells }: { cells: [string, string, number] }) => [
     cells[0],
@@ -117,7 +120,7 @@ test('flow schemas stand in the order in which they are matched', async () => {
   expect(rows.at(-1)).toEqual(['catch-all', 10000]);
 });
 
-/** The lines of a watch until it is cut by its own timeout, after `during`. */
+/** Runs `during`, and collects the events of a watch until it times out. */
 async function watched(path: string, during: () => Promise<unknown>) {
   const response = await api.raw('GET', path, { headers: accept });
   const text = response.text();
@@ -129,13 +132,13 @@ async function watched(path: string, during: () => Promise<unknown>) {
     .map((line) => JSON.parse(line));
 }
 
-test('only the first event of a watch tells the columns', async () => {
+test('only the first event of a watch has column definitions', async () => {
   const path = '/api/v1/namespaces/kube-system/configmaps';
   const object = (name: string) => ({ metadata: { name } });
   const begun = (await api.call('POST', path, object('w1'))).body.metadata.resourceVersion;
   await api.call('POST', path, object('w2'));
   const query = 'watch=1&timeoutSeconds=2&allowWatchBookmarks=true';
-  // What was there, what was missed, and what comes while one watches; alone and beside one who has seen the columns.
+  // Covers initial, replayed and live events, with two watchers that receive their columns at different events.
   const [initial, resumed] = await Promise.all(
     [`?${query}`, `?${query}&resourceVersion=${begun}`].map((each) =>
       watched(path + each, async () => {
@@ -167,7 +170,7 @@ test('only the first event of a watch tells the columns', async () => {
   ]);
 });
 
-test('watchers who join at different times share what they are sent but the columns', async () => {
+test('a late watcher gets the same rows as an earlier one, plus the column definitions', async () => {
   const path = '/api/v1/namespaces/kube-public/configmaps';
   const { resourceVersion } = (await api.call('GET', path)).body.metadata;
   const query = `?watch=1&timeoutSeconds=2&resourceVersion=${resourceVersion}&includeObject=None`;
@@ -190,7 +193,7 @@ test('watchers who join at different times share what they are sent but the colu
   expect((await late)?.map(columns)).toEqual([[3, [{ cells: ['x2', 0, '0s'], object: null }]]]);
 });
 
-test('columns of a custom resource', async () => {
+test('renders the printer columns of a custom resource', async () => {
   const column = (name: string, type: string, jsonPath = `.spec.${name}`, more: object = {}) => ({
     name,
     type,

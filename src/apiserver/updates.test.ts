@@ -35,14 +35,14 @@ test('a pod keeps its priority when it is replaced by its manifest', async () =>
   expect((await pod.replace()).body.spec).toMatchObject({ priority: 0, preemptionPolicy: 'PreemptLowerPriority' });
 });
 
-test('podIP and podIPs follow each other, and podIP wins', async () => {
+test('podIP and podIPs stay in sync, and podIP wins', async () => {
   const pod = await create(core('pods'), { spec: podSpec });
   const update = async (status: object) => (await pod.patch({ status }, '/status')).body.status;
   expect((await update({ podIPs: [{ ip: '192.0.2.1' }] })).podIP).toBe('192.0.2.1');
   expect((await update({ podIP: '192.0.2.2' })).podIPs).toEqual([{ ip: '192.0.2.2' }]);
 });
 
-test('a Service loses what its new type does not have', async () => {
+test('a Service drops the fields that its new type does not use', async () => {
   const service = await create(core('services'), { spec: { type: 'LoadBalancer', ports: [{ port: 80 }] } });
   await service.patch({ status: { loadBalancer: { ingress: [{ ip: '192.0.2.1' }] } } }, '/status');
   const { body } = await service.patch({ spec: { type: 'ExternalName', externalName: 'db.example' } });
@@ -82,7 +82,7 @@ test.each([
   expect((await object.replace()).body.message).toContain('must be specified for an update');
 });
 
-test("any change of a CSIDriver's spec is a new generation", async () => {
+test("any change to a CSIDriver's spec increments its generation", async () => {
   const driver = await create(storage('csidrivers'), { spec: {} });
   expect((await driver.patch({ spec: { storageCapacity: true } })).body.metadata.generation).toBe(1);
 });

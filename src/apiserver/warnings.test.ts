@@ -1,11 +1,11 @@
-// Warning headers: what is accepted and yet unwise.
+// Warning headers for requests that are valid but probably mistaken.
 
 import { expect, test } from 'vitest';
 import { startHarness } from './testing/harness.ts';
 
 const container = { name: 'c', image: 'i' };
 
-test('a pod is warned about what will surprise its owner', async () => {
+test('deprecated and surprising pod fields produce warnings', async () => {
   const { call, server } = await startHarness();
   const { code, headers, body } = await call('POST', '/api/v1/namespaces/default/pods', {
     apiVersion: 'v1',
@@ -44,7 +44,7 @@ test('a pod is warned about what will surprise its owner', async () => {
   await server.stop();
 });
 
-test('a template is warned about where it stands, when it comes and when it changes', async () => {
+test('pod template warnings include the field path, and appear on create and on change', async () => {
   const { call, server } = await startHarness();
   const path = '/apis/apps/v1/namespaces/default/deployments';
   const template = (env: object[]) => ({
@@ -73,7 +73,7 @@ test('a template is warned about where it stands, when it comes and when it chan
   await server.stop();
 });
 
-test('deprecated kinds say so on every use', async () => {
+test('deprecated kinds produce a warning on every request', async () => {
   const { call, server } = await startHarness();
   const { headers } = await call('GET', '/api/v1/namespaces/default/endpoints');
   expect(headers.get('warning')).toContain(
@@ -82,7 +82,7 @@ test('deprecated kinds say so on every use', async () => {
   await server.stop();
 });
 
-test('what nothing acts on is said when it comes, once', async () => {
+test('unimplemented kinds and fields produce a warning only on first use', async () => {
   const { call, server } = await startHarness();
   const only = 'stored and not acted on in this cluster';
   const gold = { metadata: { name: 'gold' }, driverName: 'd', parameters: { iops: '9' } };
@@ -127,7 +127,7 @@ test('a warning is sent in UTF-8', async () => {
   await server.stop();
 });
 
-test('warnings longer than headers may be are cut short', async () => {
+test('oversized warnings are truncated', async () => {
   const { call, server } = await startHarness();
   const fields = Object.fromEntries(
     Array.from({ length: 40 }, (_, i) => [`${i}`.padEnd(i === 0 ? 300_000 : 300, '‘'), 1]),
@@ -145,7 +145,7 @@ test('warnings longer than headers may be are cut short', async () => {
   await server.stop();
 });
 
-test("an Ingress's annotations that its controller lacks, or does not take so, are named once", async () => {
+test('unsupported or invalid Ingress annotations produce one warning', async () => {
   const { call, server } = await startHarness();
   const path = '/apis/networking.k8s.io/v1/namespaces/default/ingresses';
   const annotated = (name: string, value: string) => ({

@@ -1,4 +1,4 @@
-// What writes are answered beyond the object: warnings, owners, revisions, and whose rights they need.
+// Warnings, field ownership, resourceVersions and authorization of writes.
 
 import { beforeAll, expect, test } from 'vitest';
 import { type Harness, startHarness } from './testing/harness.ts';
@@ -10,7 +10,7 @@ beforeAll(async () => {
   await api.call('POST', maps, map('a', { data: { k: 'v' } }));
 });
 
-test('an update of a kind that must name its revision', async () => {
+test('a CRD update requires a resourceVersion', async () => {
   const definition = (version?: string) => ({
     apiVersion: 'apiextensions.k8s.io/v1',
     kind: 'CustomResourceDefinition',
@@ -35,7 +35,7 @@ test('an update of a kind that must name its revision', async () => {
   );
 });
 
-test('what strict decoding says of patches are warnings, each its own', async () => {
+test('each strict decoding error in a patch is a separate warning', async () => {
   const warned = async (body: unknown, headers: Record<string, string>) =>
     (await api.call('PATCH', `${maps}/a?fieldManager=w`, body as object, headers)).headers.get('warning');
   expect(await warned([{ op: 'add', path: '/data/q', value: '1', foo: 1 }], jsonPatch)).toBe(
@@ -47,13 +47,13 @@ test('what strict decoding says of patches are warnings, each its own', async ()
   );
 });
 
-test('a null is no merge patch of anything, and a strategic one of nothing', async () => {
+test('null is a no-op as a strategic merge or JSON patch, and an error as a merge patch', async () => {
   expect((await api.call('PATCH', `${maps}/a`, 'null', strategic)).code).toBe(200);
   expect((await api.call('PATCH', `${maps}/a`, 'null', jsonPatch)).code).toBe(200);
   expect((await api.call('PATCH', `${maps}/a`, 'null', merge)).body.message).toContain('was undeterminable');
 });
 
-test('an apply needs no name where there is one', async () => {
+test('an apply to an existing object may omit the name', async () => {
   const { code, body } = await api.call(
     'PATCH',
     `${maps}/a?fieldManager=n`,
@@ -63,7 +63,7 @@ test('an apply needs no name where there is one', async () => {
   expect([code, body.metadata.name, body.data.n]).toEqual([200, 'a', '1']);
 });
 
-test('an apply to the status takes no notice of the rest, whoever owns that', async () => {
+test('an apply to /status ignores other fields, regardless of their manager', async () => {
   const selector = { matchLabels: { a: 'b' } };
   const template = { metadata: { labels: { a: 'b' } }, spec: { containers: [{ name: 'c', image: 'i' }] } };
   const own = {
@@ -83,7 +83,7 @@ test('an apply to the status takes no notice of the rest, whoever owns that', as
   });
 });
 
-test('owners that are there twice', async () => {
+test('duplicate ownerReferences are dropped with a warning', async () => {
   const owner = { apiVersion: 'v1', kind: 'Pod', name: 'p', uid: 'u' };
   const { body, headers } = await api.call('POST', maps, map('owned', {}, { ownerReferences: [owner, owner] }));
   expect(body.metadata.ownerReferences).toEqual([owner]);
@@ -92,13 +92,13 @@ test('owners that are there twice', async () => {
   );
 });
 
-test('a dry run makes no revision', async () => {
+test('a dry-run create returns no resourceVersion', async () => {
   const { body } = await api.call('POST', `${maps}?dryRun=All`, map('dry'));
   expect(body.metadata.uid).toBeDefined();
   expect(body.metadata.resourceVersion).toBeUndefined();
 });
 
-test('who may not create may not create by update or apply', async () => {
+test('creating by update or apply requires the create verb', async () => {
   const rules = [
     { apiGroups: ['', 'coordination.k8s.io'], resources: ['configmaps', 'leases'], verbs: ['update', 'patch'] },
   ];
@@ -121,7 +121,7 @@ test('who may not create may not create by update or apply', async () => {
   expect((await api.call('PATCH', `${maps}/a?fieldManager=m`, map('a'), { ...apply, ...as })).code).toBe(200);
 });
 
-test("what admission adds is nobody's", async () => {
+test('fields added by admission have no manager', async () => {
   const pods = '/api/v1/namespaces/default/pods';
   const { body } = await api.call('POST', `${pods}?fieldManager=m`, {
     metadata: { generateName: 'p-' },
@@ -134,7 +134,7 @@ test("what admission adds is nobody's", async () => {
   expect(Object.keys(owner.fieldsV1['f:spec'])).toContain('f:dnsPolicy');
 });
 
-test('what is there from the start has an owner', async () => {
+test('bootstrap objects have kube-apiserver as their field manager', async () => {
   const { body } = await api.call('GET', '/api/v1/namespaces/kube-system');
   expect(body.metadata.managedFields).toMatchObject([{ manager: 'kube-apiserver', operation: 'Update' }]);
 });

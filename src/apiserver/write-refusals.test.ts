@@ -1,4 +1,4 @@
-// What writes are answered that are wrong in themselves, or come at the wrong time: code, reason and words as upstream's.
+// Invalid and conflicting writes are rejected with upstream's code, reason and message.
 import { beforeAll, describe, expect, test } from 'vitest';
 import { type Harness, startHarness } from './testing/harness.ts';
 import { apply, deployments, jsonPatch, map, maps, merge, strategic } from './testing/writes.ts';
@@ -15,7 +15,7 @@ beforeAll(async () => {
 const precondition = (there: string) =>
   `StorageError: invalid object, Code: 4, Key: /registry/configmaps/default/a, ResourceVersion: 0, AdditionalErrorMsg: Precondition failed: UID in precondition: other, UID in object meta: ${there}`;
 
-describe('refusals', () => {
+describe('rejected writes', () => {
   type Row = [
     string,
     string,
@@ -28,7 +28,7 @@ describe('refusals', () => {
   ];
   test.each<Row>([
     [
-      'nothing',
+      'an empty body',
       'POST',
       maps,
       '',
@@ -38,7 +38,7 @@ describe('refusals', () => {
       "the object provided is unrecognized (must be of type ConfigMap): couldn't get version/kind; json parse error: unexpected end of JSON input (<empty>)",
     ],
     [
-      'no JSON',
+      'a non-JSON body',
       'POST',
       maps,
       'garbage',
@@ -48,7 +48,7 @@ describe('refusals', () => {
       "the object provided is unrecognized (must be of type ConfigMap): couldn't get version/kind; json parse error: invalid character 'g' looking for beginning of value (67617262616765)",
     ],
     [
-      'half of a long text',
+      'a long, truncated body',
       'POST',
       maps,
       `{"kind":"${'x'.repeat(30)}`,
@@ -58,7 +58,7 @@ describe('refusals', () => {
       `the object provided is unrecognized (must be of type ConfigMap): couldn't get version/kind; json parse error: unexpected end of JSON input ({"kind":"${'x'.repeat(21)} ...)`,
     ],
     [
-      'a create with a revision',
+      'a create with a resourceVersion',
       'POST',
       maps,
       map('b', {}, { resourceVersion: '1' }),
@@ -68,7 +68,7 @@ describe('refusals', () => {
       'resourceVersion should not be set on objects to be created',
     ],
     [
-      'a name that is leaving',
+      'a create with the name of a terminating object',
       'POST',
       maps,
       map('leaving'),
@@ -78,7 +78,7 @@ describe('refusals', () => {
       'object is being deleted: configmaps "leaving" already exists',
     ],
     [
-      'a create at a name',
+      'a POST to an object URL',
       'POST',
       `${maps}/a`,
       map('a'),
@@ -118,7 +118,7 @@ describe('refusals', () => {
       'the namespace of the provided object does not match the namespace sent on the request',
     ],
     [
-      'an update of another object',
+      'an update with a different UID',
       'PUT',
       `${maps}/a`,
       map('a', {}, { uid: 'other' }),
@@ -128,7 +128,7 @@ describe('refusals', () => {
       () => `Operation cannot be fulfilled on configmaps "a": ${precondition(uid)}`,
     ],
     [
-      'an update at no revision',
+      'an update with an invalid resourceVersion',
       'PUT',
       `${maps}/a`,
       map('a', {}, { resourceVersion: 'x' }),
@@ -168,7 +168,7 @@ describe('refusals', () => {
       'error decoding patch: json: cannot unmarshal array into Go value of type map[string]interface {}',
     ],
     [
-      'half a strategic merge patch',
+      'a truncated strategic merge patch',
       'PATCH',
       `${maps}/a`,
       '{',
@@ -178,7 +178,7 @@ describe('refusals', () => {
       'unexpected end of JSON input',
     ],
     [
-      'a field that is not there',
+      'an unknown field',
       'PATCH',
       `${maps}/a?fieldValidation=Strict`,
       { foo: { b: 1, a: [2] } },
@@ -198,7 +198,7 @@ describe('refusals', () => {
       ' "" is invalid: patch: Invalid value: "map[data:map[k:1]]": cannot convert int64 to string',
     ],
     [
-      'another',
+      'a string for a boolean',
       'PATCH',
       `${maps}/a`,
       { immutable: 'x' },
@@ -238,7 +238,7 @@ describe('refusals', () => {
       'the server rejected our request due to an error in our request',
     ],
     [
-      'an op that is no text',
+      'a non-string op',
       'PATCH',
       `${maps}/a`,
       '[{"op":1}]',
@@ -248,7 +248,7 @@ describe('refusals', () => {
       'error decoding patch: json: cannot unmarshal number into Go struct field jsonPatchOp.op of type string',
     ],
     [
-      'an apply that does not fit',
+      'an apply that violates the schema',
       'PATCH',
       `${deployments}/d?fieldManager=m`,
       {
@@ -293,7 +293,7 @@ describe('refusals', () => {
       'the name of the object (new based on URL) was undeterminable: name must be provided',
     ],
     [
-      'an apply to what is gone',
+      'an apply with the UID of a missing object',
       'PATCH',
       `${maps}/new?fieldManager=m`,
       map('new', {}, { uid: 'u' }),
@@ -303,7 +303,7 @@ describe('refusals', () => {
       'Operation cannot be fulfilled on configmaps "new": uid mismatch: the provided object specified uid u, and no existing object was found',
     ],
     [
-      'a key twice in an apply',
+      'a duplicate key in an apply',
       'PATCH',
       `${maps}/new?fieldManager=m&fieldValidation=Strict`,
       'apiVersion: v1\nkind: ConfigMap\nmetadata: {name: new}\ndata:\n  a: "1"\n  a: "2"',
@@ -313,7 +313,7 @@ describe('refusals', () => {
       'error strict decoding YAML: error converting YAML to JSON: yaml: unmarshal errors:\n  line 6: key "a" already set in map',
     ],
     [
-      'options',
+      'invalid CreateOptions',
       'POST',
       `${maps}?dryRun=No&fieldValidation=X&fieldManager=a%01`,
       map('b'),
@@ -333,7 +333,7 @@ describe('refusals', () => {
       'CreateOptions.meta.k8s.io "" is invalid: fieldManager: Too long: may not be more than 128 bytes',
     ],
     [
-      'a timeout that is none',
+      'an invalid timeout',
       'GET',
       `${maps}?timeout=abc`,
       undefined,
@@ -353,7 +353,7 @@ describe('refusals', () => {
       'invalid timeout specified in the request URL - time: missing unit in duration "5"',
     ],
     [
-      'an object that the store does not take',
+      'an object too large for etcd',
       'POST',
       maps,
       map(

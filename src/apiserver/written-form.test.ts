@@ -1,4 +1,4 @@
-// Objects as they are written and answered, value for value what kube-apiserver 1.34.3 wrote when it was asked the same.
+// Stored and returned objects, compared with the values that kube-apiserver 1.34.3 returned for the same requests.
 
 import { beforeAll, expect, test } from 'vitest';
 import { crds, named, object, until } from './testing/definitions.ts';
@@ -26,7 +26,7 @@ test.each([
   [`/apis/apps/v1${here}/statefulsets`, { selector, template }],
   [`/apis/apps/v1${here}/daemonsets`, { selector, template }],
   [`/api/v1${here}/resourcequotas`, { hard: { pods: '1' } }],
-])('a new object has the status of its type with nothing set: %s', async (path, spec) => {
+])('a new object has a zero-valued status: %s', async (path, spec) => {
   const { body } = await api.call('POST', path, { metadata: { name: 'blank' }, spec, status: { replicas: 7 } });
   expect(body.message).toBeUndefined();
   expect(body.status).toEqual(
@@ -41,7 +41,7 @@ test.each([
   );
 });
 
-test('times that were never set, and lists that are always written, are null', async () => {
+test('unset timestamps and empty lists without omitempty are null', async () => {
   await api.call('POST', pods, { metadata: { name: 'timeless' }, spec: { containers } });
   const conditions = [{ type: 'lb', status: 'True' }];
   const { body } = await api.call('PATCH', `${pods}/timeless/status`, { status: { conditions } }, merge);
@@ -52,12 +52,12 @@ test('times that were never set, and lists that are always written, are null', a
   const slices = `/apis/discovery.k8s.io/v1${here}/endpointslices`;
   const made = (await api.call('POST', slices, slice)).body;
   expect([made.endpoints, made.ports]).toEqual([null, null]);
-  // and to write it again as it was read, or as it was given, changes nothing
+  // Writing it back with null or empty lists is a no-op.
   for (const again of [made, { ...made, endpoints: [], ports: [] }])
     expect((await api.call('PUT', `${slices}/empty`, again)).body.metadata.generation).toBe(1);
 });
 
-test('fields stand in the order of Go’s types', async () => {
+test('fields are in the order of the Go types', async () => {
   const deployment = { metadata: { name: 'ordered' }, spec: { template, selector, replicas: 2 } };
   const { body } = await api.call('POST', `/apis/apps/v1${here}/deployments`, deployment);
   expect(Object.keys(body)).toEqual(['kind', 'apiVersion', 'metadata', 'spec', 'status']);
@@ -71,7 +71,7 @@ test('fields stand in the order of Go’s types', async () => {
   ]);
 });
 
-test('a pod deleted by force is marked, then gone', async () => {
+test('a force-deleted pod gets a deletionTimestamp before it is removed', async () => {
   const { metadata } = (await api.call('POST', pods, { metadata: { name: 'forced' }, spec: { containers } })).body;
   const since = `${pods}?watch=1&timeoutSeconds=1&fieldSelector=metadata.name=forced&resourceVersion=`;
   const { code, body } = await api.call('DELETE', `${pods}/forced?gracePeriodSeconds=0`, {
@@ -92,7 +92,7 @@ test('a pod deleted by force is marked, then gone', async () => {
   ]);
 });
 
-test('a Job deleted without a word about its pods leaves them, with a warning', async () => {
+test('deleting a Job without a propagationPolicy warns that its pods are orphaned', async () => {
   const jobs = `/apis/batch/v1${here}/jobs`;
   const spec = { template: { spec: { containers, restartPolicy: 'Never' } } };
   const { body } = await api.call('POST', jobs, { metadata: { name: 'job' }, spec });
@@ -103,7 +103,7 @@ test('a Job deleted without a word about its pods leaves them, with a warning', 
   expect(await warned('&propagationPolicy=Background')).toBeNull();
 });
 
-test('a Job without labels has those of its pods, also the ones that the server adds', async () => {
+test("a Job without labels inherits its pod template's, including generated ones", async () => {
   const jobs = `/apis/batch/v1${here}/jobs`;
   const spec = { template: { ...template, spec: { containers, restartPolicy: 'Never' } } };
   const labelled = async (name: string, labels?: object) =>
@@ -113,7 +113,7 @@ test('a Job without labels has those of its pods, also the ones that the server 
   expect(await labelled('own', { app: 'web' })).toEqual(['app']);
 });
 
-test('a pod that was bound to a node is still as its owner wanted it', async () => {
+test('binding a pod does not increment its generation', async () => {
   await api.call('POST', pods, { metadata: { name: 'bound' }, spec: { containers } });
   await api.call('POST', `${pods}/bound/binding`, { metadata: { name: 'bound' }, target: { name: 'n' } });
   const { metadata, spec, status } = (await api.call('GET', `${pods}/bound`)).body;
@@ -123,7 +123,7 @@ test('a pod that was bound to a node is still as its owner wanted it', async () 
   ]);
 });
 
-test('who writes a Secret’s stringData owns its data', async () => {
+test("the manager that writes a Secret's stringData owns its data", async () => {
   const secret = { metadata: { name: 's' }, data: { a: 'AA==' }, stringData: { b: 'ü' } };
   const { body } = await api.call('POST', `/api/v1${here}/secrets`, secret);
   expect([body.data, body.stringData]).toEqual([{ a: 'AA==', b: 'w7w=' }, undefined]);
@@ -133,7 +133,7 @@ test('who writes a Secret’s stringData owns its data', async () => {
   });
 });
 
-test('owners without names are refused', async () => {
+test('empty ownerReferences are rejected', async () => {
   const metadata = { name: 'owned', ownerReferences: [{}] };
   const { body } = await api.call('POST', `/api/v1${here}/configmaps`, { metadata });
   const causes = (body.details.causes as { field: string; message: string }[]).map((cause) => Object.values(cause));
@@ -145,7 +145,7 @@ test('owners without names are refused', async () => {
   ]);
 });
 
-test('discovery tells the version in which a resource is stored by its hash', async () => {
+test('discovery reports the storageVersionHash', async () => {
   const hashes = async (path: string) =>
     Object.fromEntries(
       ((await api.call('GET', path)).body.resources as { name: string; storageVersionHash?: string }[]).map(
@@ -155,7 +155,7 @@ test('discovery tells the version in which a resource is stored by its hash', as
   expect(await hashes('/api/v1')).toMatchObject({ configmaps: 'qFsyl6wFWjQ=', events: 'r2yiGXH7wu8=' });
   expect((await hashes('/apis/events.k8s.io/v1'))['events']).toBe('r2yiGXH7wu8=');
   expect((await hashes('/apis/autoscaling/v1'))['horizontalpodautoscalers']).toBe('qwQve8ut294=');
-  // also of custom resources, in every version
+  // All versions of a custom resource report the same hash.
   const v2 = { name: 'v2', served: true, storage: false, schema: { openAPIV3Schema: object({}) } };
   const definition = named('boats', 'Boat', object({}));
   definition.spec.versions.push(v2);

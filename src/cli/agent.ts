@@ -9,7 +9,7 @@ import { checkEngines } from '../bridge/docker/docker-node.ts';
 import { stateDirectory } from '../bridge/files/state-directory.ts';
 import { hostNamesFor } from '../bridge/gateway/serving-names.ts';
 import { isLoopback } from '../bridge/site/hosts.ts';
-import { planOf } from '../cri/docker/plan.ts';
+import { planOf } from '../cri/docker/host/plan.ts';
 import { ScaledClock } from '../env/scaled-clock.ts';
 import { dockerSockets, listenError, parsePort } from './flags.ts';
 

@@ -19,7 +19,8 @@ const mainHelp = `usage: drydock [flags]            serve the page: a whole Kube
 
        drydock class [flags]      serve the page on the local network, with a progress board for the teacher;
                                   accepts the flags above except --kubeconfig and --docker
-         --new                    generate a new class link instead of reusing the last one
+         --new                    start another class, with new links and an empty board
+         --erase                  delete the stored names and progress of all classes, and exit
 
        drydock export DIR         copy the page into a new directory for static hosting
        drydock serve [flags]      run a cluster without a browser, for kubectl and other clients
@@ -32,7 +33,8 @@ const mainHelp = `usage: drydock [flags]            serve the page: a whole Kube
          --dry-run                print what would be done, without doing it
        drydock pair ADDRESS       pair the machine that serves the page with an agent; prompts for the agent's code
 
-       See drydock serve --help and drydock etcd --help for their flags.`;
+       See drydock serve --help and drydock etcd --help for their flags.
+       The manual is at docs/ under the page's URL: http://127.0.0.1:4173/docs/ by default.`;
 
 const serveHelp = `usage: drydock serve [flags]        in a checkout: npm run serve -- [flags]
 

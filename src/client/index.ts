@@ -1,7 +1,10 @@
 // What controllers, the scheduler, kubelets and proxies are written with.
 
-export { AssumeCache } from './assume-cache.ts';
-
+export { AssumeCache } from './cache/assume-cache.ts';
+export { Indexer, type Lister } from './cache/indexer.ts';
+export { InformerFactory } from './cache/informer-factory.ts';
+export { causeOf, keyOf, namespacedKey, referenceTo, splitKey } from './cache/keys.ts';
+export { type EventHandler, SharedInformer } from './cache/shared-informer.ts';
 export * from './component-helpers/disk-driver.ts';
 export {
   nodeSelectorMatches,
@@ -16,31 +19,26 @@ export {
   newController,
   type ReconcileContext,
   type ReconcileResult,
-} from './controller.ts';
-export { claimObjects } from './controller-ref-manager.ts';
-export { type DiscoveredResource, discoverResources, resourceForKind } from './discovery.ts';
-export * from './errors.ts';
-export { type EventRecorder, newEventRecorder } from './event-recorder.ts';
-export { Expectations } from './expectations.ts';
-export { Indexer, type Lister } from './indexer.ts';
-export { InformerFactory } from './informer-factory.ts';
-export { causeOf, keyOf, namespacedKey, referenceTo, splitKey } from './keys.ts';
-export { runLeaderElection } from './leader-election.ts';
-export { OwnWrites } from './own-writes.ts';
+} from './controller/controller.ts';
+export { claimObjects } from './controller/controller-ref-manager.ts';
+export { Expectations } from './controller/expectations.ts';
+export { runLeaderElection } from './controller/leader-election.ts';
+export { OwnWrites } from './controller/own-writes.ts';
 export {
   controllerUidIndex,
   getControllerOf,
   isControlledBy,
   newControllerRef,
   orphansIn,
-} from './owner-references.ts';
-
+} from './controller/owner-references.ts';
+export { type DiscoveredResource, discoverResources, resourceForKind } from './discovery/discovery.ts';
+export { type EventRecorder, newEventRecorder } from './record/event-recorder.ts';
+export { newSeriesRecorder, type SeriesRecorder } from './record/series-recorder.ts';
 export * from './resources.ts';
+export * from './rest/errors.ts';
 export {
   type ObjectKey,
   RestClient,
-} from './rest-client.ts';
-export { newSeriesRecorder, type SeriesRecorder } from './series-recorder.ts';
-export { type EventHandler, SharedInformer } from './shared-informer.ts';
+} from './rest/rest-client.ts';
 
-export { WorkQueue } from './work-queue.ts';
+export { WorkQueue } from './workqueue/work-queue.ts';

@@ -76,14 +76,11 @@ export type Draft<T extends KubernetesObject> = Omit<T, 'apiVersion' | 'kind' | 
   metadata: Partial<ObjectMeta>;
 };
 
-function resource<T extends KubernetesObject>(
-  group: string,
-  version: string,
-  name: string,
-  kind: string,
-  namespaced = true,
-): Resource<T> {
-  return { group, version, resource: name, kind, namespaced };
+/** Derives the plural from the kind, like apimachinery's UnsafeGuessKindToResource. */
+function resource<T extends KubernetesObject>(apiVersion: string, kind: string, namespaced = true): Resource<T> {
+  const [version = '', group = ''] = apiVersion.split('/').reverse();
+  const plural = kind === 'Endpoints' ? kind : `${kind.replace(/s$/, 'se').replace(/y$/, 'ie')}s`;
+  return { group, version, resource: plural.toLowerCase(), kind, namespaced };
 }
 
 /** "v1", "apps/v1". */
@@ -103,130 +100,66 @@ export function withKind<T extends KubernetesObject>(of: Resource<T>, object: T)
   return { ...object, apiVersion: apiVersionOf(of), kind: of.kind };
 }
 
-export const pods = resource<Pod>('', 'v1', 'pods', 'Pod');
-export const nodes = resource<Node>('', 'v1', 'nodes', 'Node', false);
-export const namespaces = resource<Namespace>('', 'v1', 'namespaces', 'Namespace', false);
-export const services = resource<Service>('', 'v1', 'services', 'Service');
-export const endpoints = resource<Endpoints>('', 'v1', 'endpoints', 'Endpoints');
-export const configMaps = resource<ConfigMap>('', 'v1', 'configmaps', 'ConfigMap');
-export const secrets = resource<Secret>('', 'v1', 'secrets', 'Secret');
-export const serviceAccounts = resource<ServiceAccount>('', 'v1', 'serviceaccounts', 'ServiceAccount');
-export const events = resource<CoreV1Event>('', 'v1', 'events', 'Event');
+export const pods = resource<Pod>('v1', 'Pod');
+export const nodes = resource<Node>('v1', 'Node', false);
+export const namespaces = resource<Namespace>('v1', 'Namespace', false);
+export const services = resource<Service>('v1', 'Service');
+export const endpoints = resource<Endpoints>('v1', 'Endpoints');
+export const configMaps = resource<ConfigMap>('v1', 'ConfigMap');
+export const secrets = resource<Secret>('v1', 'Secret');
+export const serviceAccounts = resource<ServiceAccount>('v1', 'ServiceAccount');
+export const events = resource<CoreV1Event>('v1', 'Event');
 /** The same Events as another API group shows them. */
-export const seriesEvents = resource<EventsV1Event>('events.k8s.io', 'v1', 'events', 'Event');
-export const resourceQuotas = resource<ResourceQuota>('', 'v1', 'resourcequotas', 'ResourceQuota');
-export const replicationControllers = resource<ReplicationController>(
-  '',
-  'v1',
-  'replicationcontrollers',
-  'ReplicationController',
-);
-export const persistentVolumes = resource<PersistentVolume>('', 'v1', 'persistentvolumes', 'PersistentVolume', false);
-export const persistentVolumeClaims = resource<PersistentVolumeClaim>(
-  '',
-  'v1',
-  'persistentvolumeclaims',
-  'PersistentVolumeClaim',
-);
-export const networkPolicies = resource<NetworkPolicy>('networking.k8s.io', 'v1', 'networkpolicies', 'NetworkPolicy');
-export const ingresses = resource<Ingress>('networking.k8s.io', 'v1', 'ingresses', 'Ingress');
-export const ingressClasses = resource<IngressClass>(
-  'networking.k8s.io',
-  'v1',
-  'ingressclasses',
-  'IngressClass',
-  false,
-);
-export const roles = resource<Role>('rbac.authorization.k8s.io', 'v1', 'roles', 'Role');
-export const roleBindings = resource<RoleBinding>('rbac.authorization.k8s.io', 'v1', 'rolebindings', 'RoleBinding');
-export const clusterRoles = resource<ClusterRole>(
-  'rbac.authorization.k8s.io',
-  'v1',
-  'clusterroles',
-  'ClusterRole',
-  false,
-);
+export const seriesEvents = resource<EventsV1Event>('events.k8s.io/v1', 'Event');
+export const resourceQuotas = resource<ResourceQuota>('v1', 'ResourceQuota');
+export const replicationControllers = resource<ReplicationController>('v1', 'ReplicationController');
+export const persistentVolumes = resource<PersistentVolume>('v1', 'PersistentVolume', false);
+export const persistentVolumeClaims = resource<PersistentVolumeClaim>('v1', 'PersistentVolumeClaim');
+export const networkPolicies = resource<NetworkPolicy>('networking.k8s.io/v1', 'NetworkPolicy');
+export const ingresses = resource<Ingress>('networking.k8s.io/v1', 'Ingress');
+export const ingressClasses = resource<IngressClass>('networking.k8s.io/v1', 'IngressClass', false);
+export const roles = resource<Role>('rbac.authorization.k8s.io/v1', 'Role');
+export const roleBindings = resource<RoleBinding>('rbac.authorization.k8s.io/v1', 'RoleBinding');
+export const clusterRoles = resource<ClusterRole>('rbac.authorization.k8s.io/v1', 'ClusterRole', false);
 export const clusterRoleBindings = resource<ClusterRoleBinding>(
-  'rbac.authorization.k8s.io',
-  'v1',
-  'clusterrolebindings',
+  'rbac.authorization.k8s.io/v1',
   'ClusterRoleBinding',
   false,
 );
-export const deployments = resource<Deployment>('apps', 'v1', 'deployments', 'Deployment');
-export const replicaSets = resource<ReplicaSet>('apps', 'v1', 'replicasets', 'ReplicaSet');
-export const statefulSets = resource<StatefulSet>('apps', 'v1', 'statefulsets', 'StatefulSet');
-export const daemonSets = resource<DaemonSet>('apps', 'v1', 'daemonsets', 'DaemonSet');
-export const controllerRevisions = resource<ControllerRevision>(
-  'apps',
-  'v1',
-  'controllerrevisions',
-  'ControllerRevision',
-);
-export const jobs = resource<Job>('batch', 'v1', 'jobs', 'Job');
-export const cronJobs = resource<CronJob>('batch', 'v1', 'cronjobs', 'CronJob');
-export const leases = resource<Lease>('coordination.k8s.io', 'v1', 'leases', 'Lease');
-export const endpointSlices = resource<EndpointSlice>('discovery.k8s.io', 'v1', 'endpointslices', 'EndpointSlice');
-export const podDisruptionBudgets = resource<PodDisruptionBudget>(
-  'policy',
-  'v1',
-  'poddisruptionbudgets',
-  'PodDisruptionBudget',
-);
+export const deployments = resource<Deployment>('apps/v1', 'Deployment');
+export const replicaSets = resource<ReplicaSet>('apps/v1', 'ReplicaSet');
+export const statefulSets = resource<StatefulSet>('apps/v1', 'StatefulSet');
+export const daemonSets = resource<DaemonSet>('apps/v1', 'DaemonSet');
+export const controllerRevisions = resource<ControllerRevision>('apps/v1', 'ControllerRevision');
+export const jobs = resource<Job>('batch/v1', 'Job');
+export const cronJobs = resource<CronJob>('batch/v1', 'CronJob');
+export const leases = resource<Lease>('coordination.k8s.io/v1', 'Lease');
+export const endpointSlices = resource<EndpointSlice>('discovery.k8s.io/v1', 'EndpointSlice');
+export const podDisruptionBudgets = resource<PodDisruptionBudget>('policy/v1', 'PodDisruptionBudget');
 export const horizontalPodAutoscalers = resource<V2HorizontalPodAutoscaler>(
-  'autoscaling',
-  'v2',
-  'horizontalpodautoscalers',
+  'autoscaling/v2',
   'HorizontalPodAutoscaler',
 );
 export const validatingAdmissionPolicies = resource<ValidatingAdmissionPolicy>(
-  'admissionregistration.k8s.io',
-  'v1',
-  'validatingadmissionpolicies',
+  'admissionregistration.k8s.io/v1',
   'ValidatingAdmissionPolicy',
   false,
 );
-export const storageClasses = resource<StorageClass>('storage.k8s.io', 'v1', 'storageclasses', 'StorageClass', false);
-export const volumeAttachments = resource<VolumeAttachment>(
-  'storage.k8s.io',
-  'v1',
-  'volumeattachments',
-  'VolumeAttachment',
-  false,
-);
-export const csiDrivers = resource<CSIDriver>('storage.k8s.io', 'v1', 'csidrivers', 'CSIDriver', false);
-export const csiNodes = resource<CSINode>('storage.k8s.io', 'v1', 'csinodes', 'CSINode', false);
-export const deviceClasses = resource<DeviceClass>('resource.k8s.io', 'v1', 'deviceclasses', 'DeviceClass', false);
-export const resourceSlices = resource<ResourceSlice>(
-  'resource.k8s.io',
-  'v1',
-  'resourceslices',
-  'ResourceSlice',
-  false,
-);
-export const resourceClaims = resource<ResourceV1ResourceClaim>(
-  'resource.k8s.io',
-  'v1',
-  'resourceclaims',
-  'ResourceClaim',
-);
-export const resourceClaimTemplates = resource<ResourceClaimTemplate>(
-  'resource.k8s.io',
-  'v1',
-  'resourceclaimtemplates',
-  'ResourceClaimTemplate',
-);
+export const storageClasses = resource<StorageClass>('storage.k8s.io/v1', 'StorageClass', false);
+export const volumeAttachments = resource<VolumeAttachment>('storage.k8s.io/v1', 'VolumeAttachment', false);
+export const csiDrivers = resource<CSIDriver>('storage.k8s.io/v1', 'CSIDriver', false);
+export const csiNodes = resource<CSINode>('storage.k8s.io/v1', 'CSINode', false);
+export const deviceClasses = resource<DeviceClass>('resource.k8s.io/v1', 'DeviceClass', false);
+export const resourceSlices = resource<ResourceSlice>('resource.k8s.io/v1', 'ResourceSlice', false);
+export const resourceClaims = resource<ResourceV1ResourceClaim>('resource.k8s.io/v1', 'ResourceClaim');
+export const resourceClaimTemplates = resource<ResourceClaimTemplate>('resource.k8s.io/v1', 'ResourceClaimTemplate');
 export const storageVersionMigrations = resource<V1beta1StorageVersionMigration>(
-  'storagemigration.k8s.io',
-  'v1beta1',
-  'storageversionmigrations',
+  'storagemigration.k8s.io/v1beta1',
   'StorageVersionMigration',
   false,
 );
 export const customResourceDefinitions = resource<CustomResourceDefinition>(
-  'apiextensions.k8s.io',
-  'v1',
-  'customresourcedefinitions',
+  'apiextensions.k8s.io/v1',
   'CustomResourceDefinition',
   false,
 );

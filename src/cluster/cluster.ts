@@ -98,6 +98,13 @@ export interface TransferOptions {
   onProgress?(done: number, total: number): void;
   /** Called with a message for each item that the file may lack. */
   onWarning?(message: string): void;
+  /** Aborting stops the transfer at its next step, and leaves no new sandbox. */
+  signal?: AbortSignal;
+}
+
+export interface OpenOptions extends TransferOptions {
+  /** Whether to merge the file's lesson progress into the learner's. Default: true. */
+  progress?: boolean;
 }
 
 /** The sandbox's storage in this browser, and its export to and import from a file. */
@@ -113,13 +120,12 @@ export interface ClusterStorage {
   /** Objects as they were at an earlier moment, without volumes. Rejects when etcd has compacted that revision. */
   saveAt(moment: { revision: number; time: number }): Promise<Blob>;
   /**
-   * Replaces the sandbox with a file's contents and keeps the old one. The page must then be reloaded. On failure,
-   * rejects and changes nothing.
+   * Creates a sandbox from a file. The page shows it after a reload. No other sandbox changes, even on failure.
    */
-  open(file: Blob, options?: TransferOptions): Promise<void>;
-  /** The sandbox from before the last file was opened. */
+  open(file: Blob, options?: OpenOptions): Promise<void>;
+  /** A file of the sandbox from which this one was opened, if that still exists. */
   setAside(): Promise<Blob | undefined>;
-  /** Whether a file is the sandbox that was set aside: its volumes are still here. */
+  /** Whether `setAside` returned this file. Opening it returns to that sandbox instead of creating one. */
   wasHere(file: Blob): boolean;
   /**
    * Migrates the objects to the etcd at `endpoints` through the local server, or back to this browser if omitted. The
@@ -163,6 +169,10 @@ export interface BridgeClient {
 /** Gives the user's own kubectl access through the local server. */
 export interface ClusterBridge {
   readonly open: boolean;
+  /** The local server now sends its clients to another tab. */
+  readonly replaced: boolean;
+  /** Takes the bridge back from that tab. */
+  reconnect(): void;
   /** Clients seen in the last few minutes. */
   readonly visitors: readonly BridgeClient[];
   subscribe(callback: () => void): () => void;

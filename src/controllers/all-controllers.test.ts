@@ -1,4 +1,4 @@
-// Controllers together, over the real API server: what one does is seen by the next.
+// Tests how the controllers interact, against the real API server.
 
 import { describe, expect, test } from 'vitest';
 import type { Deployment, Node, Service } from '../api/generated/types.ts';
@@ -50,7 +50,7 @@ async function start(options: ControllerClusterOptions = {}) {
   return cluster;
 }
 
-/** A kubelet's signs of life. */
+/** Simulates a kubelet heartbeat. */
 async function heartbeat(cluster: ControllerCluster, name: string): Promise<void> {
   const now = cluster.simulation.now();
   const key = { namespace: 'kube-node-lease', name };
@@ -66,7 +66,7 @@ async function heartbeat(cluster: ControllerCluster, name: string): Promise<void
   const conditions = [
     { type: 'Ready', status: 'True', reason: 'KubeletReady', message: 'kubelet is posting ready status', ...at },
   ];
-  // as a kubelet does, whatever controllers write meanwhile
+  // Patch, as a kubelet does, to avoid conflicts with the controllers' writes.
   const patch = { status: { conditions } };
   const options = { subresource: 'status' };
   await cluster.do(cluster.client.patch(nodes, current.metadata, 'application/merge-patch+json', patch, options));
@@ -80,7 +80,7 @@ const ready = (cluster: ControllerCluster, count: number) =>
   });
 
 describe('the controllers together', () => {
-  test('a Deployment and its Service get pods, ReplicaSet, slices and Endpoints; deleting the Deployment takes its own away', async () => {
+  test('a Deployment and a Service get a ReplicaSet, pods, EndpointSlices and Endpoints; deletion cascades', async () => {
     const cluster = await start();
     await cluster.do(cluster.client.create(deployments, web()));
     await cluster.do(cluster.client.create(services, service));
@@ -152,7 +152,7 @@ describe('the controllers together', () => {
   });
 
   test('a namespace gets its service account and CA, and is emptied when it is deleted', async () => {
-    // pods stop long before they must
+    // Pods exit well before their grace period ends.
     const cluster = await start({ rootCa: 'PEM', pods: { stopMs: -22_000 } });
     await cluster.do(cluster.client.create(namespaces, { metadata: { name: 'team' }, spec: {} }));
     await cluster.run(2000);
@@ -171,7 +171,7 @@ describe('the controllers together', () => {
     expect(await cluster.list(configMaps, 'team')).toEqual([]);
   });
 
-  test('pods of a node that falls silent are replaced on the other after their toleration time', async () => {
+  test('pods on an unreachable node are replaced on another node after tolerationSeconds', async () => {
     const cluster = await start();
     for (const name of ['node-1', 'node-2']) await heartbeat(cluster, name);
     const tolerated = web();
@@ -220,7 +220,7 @@ describe('the controllers together', () => {
 
   test('pods of a node that was deleted are collected', async () => {
     const cluster = await start();
-    await cluster.run(2000); // the service account must be there first
+    await cluster.run(2000); // Wait for the default ServiceAccount.
     await cluster.do(
       cluster.client.create(pods, {
         metadata: { name: 'lone', namespace: 'default' },

@@ -1,18 +1,18 @@
-// Flags of kube-controller-manager that our controllers know, with upstream's defaults.
+// The supported kube-controller-manager flags, with upstream's defaults.
 
 import type { CertificateSigner } from './certificates/signer-policy.ts';
 
 export interface ControllerManagerConfig {
-  /** --controllers: names, "*" for all that are on by default, "-name" for not that one. */
+  /** --controllers: names to enable, "*" for the default set, "-name" to disable one. */
   controllers: string[];
-  /** --cluster-cidr: pod addresses; node-ipam hands out pieces of it. */
+  /** --cluster-cidr: the pod IP range from which node-ipam allocates each node's pod CIDR. */
   clusterCidr: string;
   /** --node-cidr-mask-size-ipv4 */
   nodeCidrMaskSize: number;
   allocateNodeCidrs: boolean;
   /** --node-monitor-period */
   nodeMonitorPeriodMs: number;
-  /** --node-monitor-grace-period: silence after which a node is Unknown. */
+  /** --node-monitor-grace-period: time without a heartbeat after which a node is marked Unknown. */
   nodeMonitorGracePeriodMs: number;
   /** --node-startup-grace-period */
   nodeStartupGracePeriodMs: number;
@@ -24,7 +24,7 @@ export interface ControllerManagerConfig {
   hpaSyncPeriodMs: number;
   /** PEM of the cluster's certificate authority, published as kube-root-ca.crt. */
   rootCa: string;
-  /** --cluster-signing-cert-file and --cluster-signing-key-file, as who holds them. Left out, certificate requests are not signed. */
+  /** Stands in for --cluster-signing-cert-file and --cluster-signing-key-file. If omitted, CSRs are not signed. */
   certificateSigner?: CertificateSigner;
 }
 

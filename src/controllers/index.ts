@@ -1,10 +1,10 @@
-// kube-controller-manager: all controllers in one process, of which one replica leads. Upstream: cmd/kube-controller-manager/app.
-//
-// Invariants: controllers run only while this process holds the Lease kube-system/kube-controller-manager; when it loses the Lease everything it ran is stopped,
-// caches included, and it stands for election again with fresh ones (upstream exits and is restarted).
+// kube-controller-manager: runs all controllers in one leader-elected process. Upstream:
+// cmd/kube-controller-manager/app.
+// Invariant: controllers run only while this process holds the Lease kube-system/kube-controller-manager. On losing it,
+// the process stops them, discards its caches and rejoins the election (upstream exits and is restarted).
 
-import { serveHealthz } from '../client/healthz.ts';
-import { InformerFactory, newEventRecorder, RestClient, runLeaderElection } from '../client/index.ts';
+import { serveHealthz } from '../client/controller/healthz.ts';
+import { InformerFactory, newController, newEventRecorder, RestClient, runLeaderElection } from '../client/index.ts';
 import type { Env, Running } from '../env/env.ts';
 import { randomUuid } from '../env/random.ts';
 import { type ControllerManagerConfig, defaultConfig } from './config.ts';
@@ -17,9 +17,9 @@ export interface ControllerManagerOptions extends Partial<ControllerManagerConfi
   token?: string;
   /** Default true. */
   leaderElect?: boolean;
-  /** Who stands for election; default the host's name and a fresh UUID, as upstream. A process that takes an earlier one's identity takes its Lease at once. */
+  /** Leader election identity; defaults to host name plus UUID. Reusing an identity takes over its Lease at once. */
   identity?: string;
-  /** Told of failed reconciles, lists and watches. */
+  /** Called when a reconcile, list or watch fails. */
   onError?: (where: string, error: unknown) => void;
   /** Further work for the leader, which must end when the signal aborts. */
   whileLeading?: (signal: AbortSignal) => Promise<void>;
@@ -27,7 +27,7 @@ export interface ControllerManagerOptions extends Partial<ControllerManagerConfi
   detectMutation?: boolean;
 }
 
-/** Starts; resolves at once, also when the API server is not up yet. Rejects if `controllers` names one that does not exist. */
+/** Resolves immediately, even if the API server is not up yet. Rejects if `controllers` has an unknown name. */
 export async function startControllerManager(env: Env, options: ControllerManagerOptions): Promise<Running> {
   const {
     server,
@@ -64,6 +64,7 @@ export async function startControllerManager(env: Env, options: ControllerManage
       informers,
       config,
       recorder: (component) => newEventRecorder(env, client, { component }),
+      controller: (name, options) => newController({ ...options, env, name, onError: context.onError(name) }),
       onError: (controller) => (key, error) => onError(`${controller} ${key}`, error),
     };
     const loops = enabled.map((name) => controllers[name]!(context));

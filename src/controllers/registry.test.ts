@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { kindList } from '../api/support/list.ts';
 import { controllers } from './registry.ts';
 
-test('the controllers that the list of kinds names are run', () => {
+test('every controller named in the list of supported kinds is registered', () => {
   const named = kindList().flatMap(({ rows }) =>
     rows.flatMap(({ text }) => text.match(/[a-z]+(-[a-z]+)*-controller\b/g) ?? []),
   );

@@ -1,4 +1,5 @@
-// Every controller of the manager, by upstream's name. Upstream: cmd/kube-controller-manager/names and app/controllermanager.go NewControllerDescriptors.
+// Every controller of the manager, by upstream's name. Upstream: cmd/kube-controller-manager/names and
+// app/controllermanager.go NewControllerDescriptors.
 
 import { initAttachDetachController } from './attachdetach/attachdetach-controller.ts';
 import { initBootstrapSigner } from './bootstrap/bootstrap-signer-controller.ts';
@@ -54,7 +55,7 @@ export const controllers: Readonly<Record<string, InitController>> = {
   'daemonset-controller': initDaemonSetController,
   'deployment-controller': initDeploymentController,
   'device-taint-eviction-controller': initDeviceTaintEvictionController,
-  // not upstream's: the sidecars of this cluster's storage driver
+  // Drydock-specific: the sidecars of the built-in CSI driver.
   'disk-driver-controller': initDiskDriverController,
   'disruption-controller': initDisruptionController,
   'endpoints-controller': initEndpointsController,
@@ -78,10 +79,10 @@ export const controllers: Readonly<Record<string, InitController>> = {
   'resourceclaim-controller': initResourceClaimController,
   'resourcequota-controller': initResourceQuotaController,
   'root-ca-certificate-publisher-controller': initRootCaCertPublisher,
-  // upstream's cloud-controller-manager runs it
+  // Upstream runs this in cloud-controller-manager.
   'service-lb-controller': initServiceLbController,
   'serviceaccount-controller': initServiceAccountController,
-  // upstream's has a Deployment of its own
+  // Upstream runs this as a separate Deployment.
   'snapshot-controller': initSnapshotController,
   'statefulset-controller': initStatefulSetController,
   'storage-version-migrator-controller': initStorageVersionMigrator,
@@ -93,8 +94,8 @@ export const controllers: Readonly<Record<string, InitController>> = {
 };
 
 /**
- * The names that a --controllers list switches on: "*" is all, "name" that one, "-name" not that one; a name said either way wins over "*".
- * Throws for a name that is not known.
+ * Resolves --controllers: "*" enables all, "name" enables one and "-name" disables one. Explicit names override "*".
+ * Throws on an unknown name.
  */
 export function enabledControllers(list: readonly string[]): string[] {
   for (const entry of list) {

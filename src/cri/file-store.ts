@@ -2,10 +2,11 @@
 // system of a hollow node, and holds a Linux node's configuration across restarts.
 
 import type { Env } from '../env/env.ts';
+import { basename, dirname } from '../files/path.ts';
 import { Serial } from '../lib/async/serial.ts';
 import { base64OfBytes, bytesOfBase64 } from '../lib/encoding/base64.ts';
 import { toBytes } from '../lib/encoding/bytes.ts';
-import { basename, byPath, dirname, type FileInfo, isWithin, maxFileBytes, type NodeFiles } from './node-files.ts';
+import { byPath, type FileInfo, isWithin, maxFileBytes, type NodeFiles } from './node-files.ts';
 
 interface Entry {
   /** Undefined for a directory. */

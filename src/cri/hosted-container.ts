@@ -2,8 +2,8 @@
 // holds its namespaces, cgroup and log. The image names the program with the label `dev.drydock.program`.
 
 import type { Clock } from '../env/clock.ts';
+import type { ConnectionInfo, Duplex } from '../lib/socket.ts';
 import type { RedirectRules } from './redirect-rules.ts';
-import type { Duplex } from './runtime.ts';
 
 /** The container's label, whose value names the program. */
 export const hostedContainerLabel = 'dev.drydock.program';
@@ -19,17 +19,6 @@ export interface DatagramPort {
   /** Ends when the container does. */
   received: AsyncIterable<Datagram>;
   send(datagram: Datagram): void;
-}
-
-export interface SocketAddress {
-  ip: string;
-  port: number;
-}
-
-export interface ConnectionInfo {
-  source: SocketAddress;
-  /** The destination before any redirect inside the pod (SO_ORIGINAL_DST). */
-  destination: SocketAddress;
 }
 
 /**

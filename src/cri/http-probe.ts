@@ -1,6 +1,8 @@
 // The transport-independent part of an HTTP probe. Status codes 200 to 399 succeed. Only same-host redirects are
 // followed, and others count as success. Upstream: pkg/probe/http.
 
+import { fieldValue, readLenientHeaders, readStatusLine, requestLine, serializeHead } from '../lib/http/head.ts';
+import { ByteReader } from '../lib/http/reader.ts';
 import type { HttpProbe, ProbeOutcome } from './node-os.ts';
 
 /** The head of one response. */
@@ -48,13 +50,19 @@ export const resolveLocation = (location: string, from: string): URL | undefined
   URL.canParse(location, from) ? new URL(location, from) : undefined;
 
 /** The request's bytes. Host and User-Agent may be overridden by the probe's own headers, as upstream allows. */
-export function probeRequestText({ host, port, path, headers }: HttpProbe): string {
+export function encodeProbe({ host, port, path, headers }: HttpProbe): Uint8Array {
   const own = new Set(headers.map(({ name }) => name.toLowerCase()));
-  const lines = [`GET ${path} HTTP/1.1`];
-  if (!own.has('host')) lines.push(`Host: ${host}:${port}`);
-  if (!own.has('user-agent')) lines.push('User-Agent: kube-probe/1.36');
-  if (!own.has('accept')) lines.push('Accept: */*');
-  for (const { name, value } of headers) lines.push(`${name}: ${value}`);
-  lines.push('Connection: close', '', '');
-  return lines.join('\r\n');
+  const defaults = { Host: `${host}:${port}`, 'User-Agent': 'kube-probe/1.36', Accept: '*/*' };
+  return serializeHead(requestLine('GET', path.replace(/[^!-~]+/g, encodeURI)), [
+    ...Object.entries(defaults).filter(([name]) => !own.has(name.toLowerCase())),
+    ...headers.map(({ name, value }) => [name, fieldValue(value.trim())] as const),
+    ['Connection', 'close'],
+  ]);
+}
+
+/** Reads the header fields only of a redirect. */
+export async function readProbeResponse(stream: ReadableStream<Uint8Array>): Promise<ProbeResponse> {
+  const reader = new ByteReader(stream, 'response');
+  const { status: code } = await readStatusLine(reader);
+  return redirects.has(code) ? { code, location: (await readLenientHeaders(reader)).getAll('location')[0] } : { code };
 }

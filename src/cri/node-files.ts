@@ -29,9 +29,6 @@ export const fileCalls = ['read', 'write', 'stat', 'list', 'mkdir', 'remove'] as
 /** The limit for one transferred file, and for all files in a node's FileStore. */
 export const maxFileBytes = 32 * 2 ** 20;
 
-export const dirname = (path: string): string => path.slice(0, path.lastIndexOf('/')) || '/';
-export const basename = (path: string): string => path.slice(path.lastIndexOf('/') + 1);
-
 /** Whether `path` is `directory` or below it. */
 export const isWithin = (path: string, directory: string): boolean =>
   directory === '/' || path === directory || path.startsWith(`${directory}/`);

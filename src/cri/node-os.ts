@@ -2,9 +2,10 @@
 // Each runtime brings one: a pretend one (hollow), a v86 guest, a Docker host.
 
 import type { Clock } from '../env/clock.ts';
+import type { Duplex } from '../lib/socket.ts';
 import type { DatagramPort } from './hosted-container.ts';
 import type { NodeFiles } from './node-files.ts';
-import type { Duplex, ExecOptions, ExecResult, Process } from './runtime.ts';
+import type { ExecOptions, ExecResult, Process } from './runtime.ts';
 
 export interface NodeOs {
   /**

@@ -1,8 +1,8 @@
 // Rules that redirect a pod's TCP connections to one of its own ports. Linux nodes load them into nftables, and hollow
 // nodes evaluate them directly.
 
-import { cidrContains, formatCidr, parseCidrBlock, parseIp } from '../api/ip.ts';
-import type { ConnectionInfo } from './hosted-container.ts';
+import { cidrContains, formatCidr, parseCidrBlock, parseIp } from '../api/util/ip.ts';
+import type { ConnectionInfo } from '../lib/socket.ts';
 
 /** Applies if all its conditions match. An empty list matches nothing. */
 export interface RedirectRule {

@@ -5,6 +5,8 @@
 // Invariants: ids are opaque; stop and remove of something unknown succeed (idempotent, as CRI demands); everything else unknown rejects with a
 // RuntimeError of reason NotFound. Log files stay with the runtime: `logs` reads them.
 
+import type { Duplex } from '../lib/socket.ts';
+
 export interface ContainerRuntime {
   /** Runtime name and version as Node.status.nodeInfo.containerRuntimeVersion shows them: "crun://1.8.1". */
   version(): Promise<{ runtimeName: string; runtimeVersion: string }>;
@@ -214,12 +216,6 @@ export interface ExecResult {
   stdout: Uint8Array;
   stderr: Uint8Array;
   exitCode: number;
-}
-
-/** Bytes in, bytes out. */
-export interface Duplex {
-  readable: ReadableStream<Uint8Array>;
-  writable: WritableStream<Uint8Array>;
 }
 
 /** A process somebody is attached to. */

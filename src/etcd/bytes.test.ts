@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { bytesToUtf8, encodeParts, fromBase64, prefixRangeEnd, toBase64, utf8ToBytes } from './bytes.ts';
 
 test.each([0, 1, 199, 200, 5000, 1 << 16, (1 << 16) + 1])(
-  'text of %i characters comes back, ASCII or not',
+  'round-trips ASCII and non-ASCII text of %i characters',
   (length) => {
     const ascii = 'x'.repeat(length);
     expect(utf8ToBytes(ascii)).toBe(ascii);
@@ -17,11 +17,11 @@ test.each([0, 1, 199, 200, 5000, 1 << 16, (1 << 16) + 1])(
   },
 );
 
-test('bytes that are no UTF-8 show as the replacement character', () => {
+test('decodes invalid UTF-8 as the replacement character', () => {
   expect(bytesToUtf8('a\xff')).toBe('a\ufffd');
 });
 
-test('parts are encoded end to end, after room left free', () => {
+test('encodeParts concatenates parts after the offset', () => {
   for (const parts of [[], ['abc', '', 'd'], ['a', 'ä\xff'], ['名前', 'x\u{1f600}'], ['x'.repeat(100_000), 'é']]) {
     const bytes = encodeParts(parts, 4);
     expect([...bytes.subarray(0, 4)]).toEqual([0, 0, 0, 0]);
@@ -29,14 +29,14 @@ test('parts are encoded end to end, after room left free', () => {
   }
 });
 
-test('base64 is read as Go reads it', () => {
+test('decodes base64 as Go does', () => {
   expect(fromBase64(toBase64('\x00\xff'))).toBe('\x00\xff');
   expect(fromBase64('YW\nJj')).toBe('abc');
   expect(fromBase64('YWJ')).toBeUndefined();
   expect(fromBase64('YW_j')).toBeUndefined();
 });
 
-test('the end of a prefix', () => {
+test('computes the range end of a prefix', () => {
   expect(prefixRangeEnd('a')).toBe('b');
   expect(prefixRangeEnd('a\xff')).toBe('b');
   expect(prefixRangeEnd('\xff\xff')).toBe('\0');

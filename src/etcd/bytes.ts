@@ -1,13 +1,15 @@
-// Byte strings: how keys and values travel and rest inside the store. One character is one byte (code units 0-255), so comparing two of them with
-// `<` is etcd's bytewise order, engines keep them at one byte a character, and ASCII text (nearly all of Kubernetes' JSON) is its own byte string.
+// Byte strings hold one byte per character (code units 0-255). `<` therefore gives etcd's bytewise order, engines store
+// them compactly, and ASCII text (nearly all Kubernetes JSON) needs no conversion.
 //
-// Invariant: nothing below the client and the JSON gateway holds anything but byte strings.
+// Invariant: below the client and the JSON gateway, all keys and values are byte strings.
+
+import { bytesOfBinary } from '../lib/encoding/bytes.ts';
 
 const asciiOnly = /^[\x00-\x7f]*$/;
 const encoder = new TextEncoder();
 const decoder = new TextDecoder();
 const chunk = 0x2000;
-/** Where longer texts are encoded to see whether that makes them longer: several times as fast as a pattern. */
+/** Encoding a long string into this buffer detects non-ASCII several times faster than a regular expression. */
 const scratch = new Uint8Array(1 << 16);
 
 function isAscii(text: string): boolean {
@@ -16,18 +18,18 @@ function isAscii(text: string): boolean {
   return read === text.length && written === text.length;
 }
 
-/** UTF-8 of texts, byte strings as a rule, end to end, after `offset` bytes left free. */
+/** Concatenates strings as UTF-8, after `offset` reserved bytes. */
 export function encodeParts(parts: readonly string[], offset = 0): Uint8Array<ArrayBuffer> {
   let characters = 0;
   for (const part of parts) characters += part.length;
-  // all ASCII as a rule; else a character takes three bytes at most
+  // Assume ASCII first, then the worst case of three bytes per code unit.
   for (let width = 1; ; width += 2) {
     const bytes = encodeInto(parts, offset, offset + width * characters);
     if (bytes) return bytes;
   }
 }
 
-/** The same, or undefined if it takes more than `room` bytes. */
+/** Returns undefined if the result exceeds `room` bytes. */
 function encodeInto(parts: readonly string[], offset: number, room: number): Uint8Array<ArrayBuffer> | undefined {
   const buffer = new Uint8Array(room);
   let at = offset;
@@ -39,26 +41,18 @@ function encodeInto(parts: readonly string[], offset: number, room: number): Uin
   return at === room ? buffer : buffer.slice(0, at);
 }
 
-/** The same bytes in memory of their own: engines let a part of a text keep all of it. */
+/** Copies a string, because a substring can keep its parent from being garbage collected. */
 export function ownCopy(bytes: string): string {
   if (bytes.length <= scratch.length) {
     const { read, written } = encoder.encodeInto(bytes, scratch);
     if (read === bytes.length && written === read) return decoder.decode(scratch.subarray(0, written));
   }
-  return fromUint8Array(toUint8Array(bytes));
+  return fromUint8Array(bytesOfBinary(bytes));
 }
 
-/** The bytes as characters. */
 export function fromUint8Array(bytes: Uint8Array): string {
   let out = '';
   for (let i = 0; i < bytes.length; i += chunk) out += String.fromCharCode(...bytes.subarray(i, i + chunk));
-  return out;
-}
-
-/** The characters (each 0-255) as bytes. */
-export function toUint8Array(text: string): Uint8Array<ArrayBuffer> {
-  const out = new Uint8Array(text.length);
-  for (let i = 0; i < text.length; i++) out[i] = text.charCodeAt(i);
   return out;
 }
 
@@ -67,9 +61,9 @@ export function utf8ToBytes(text: string): string {
   return isAscii(text) ? text : fromUint8Array(encoder.encode(text));
 }
 
-/** The text whose UTF-8 bytes these are; malformed bytes become U+FFFD. */
+/** Decodes a byte string as UTF-8. Malformed bytes become U+FFFD. */
 export function bytesToUtf8(bytes: string): string {
-  return isAscii(bytes) ? bytes : decoder.decode(toUint8Array(bytes));
+  return isAscii(bytes) ? bytes : decoder.decode(bytesOfBinary(bytes));
 }
 
 /** Standard base64 with padding (RFC 4648, section 4). */
@@ -79,7 +73,7 @@ export function toBase64(bytes: string): string {
 
 const base64 = /^[A-Za-z0-9+/]*={0,2}$/;
 
-/** Bytes of standard base64; undefined if it is not. Line breaks are passed over, as Go's decoder does. */
+/** Returns undefined for invalid base64. Ignores line breaks, as Go does. */
 export function fromBase64(text: string): string | undefined {
   const compact = text.includes('\n') || text.includes('\r') ? text.replace(/[\r\n]/g, '') : text;
   if (compact.length % 4 !== 0 || !base64.test(compact)) return undefined;

@@ -4,7 +4,7 @@ import { type Answer, b64, startCluster, unb64 } from './testing/cluster.ts';
 const grant = async (c: Awaited<ReturnType<typeof startCluster>>, TTL = 60) =>
   (await c.call('/v3/lease/grant', { TTL })).body['ID'] as string;
 
-test('a lock goes to its contenders in the order in which they came, whichever member they asked', async () => {
+test('a lock is granted in FIFO order across members', async () => {
   const c = await startCluster({ seed: 31 });
   const leases = [await grant(c), await grant(c), await grant(c), await grant(c)];
   const got: number[] = [];
@@ -24,18 +24,18 @@ test('a lock goes to its contenders in the order in which they came, whichever m
   await c.call('/v3/lock/unlock', { key: keys.get(0) as string });
   await c.simulation.run(1000);
   expect(got).toEqual([0, 1]);
-  // one that waits loses its session: it is passed over
+  // A waiter whose lease is revoked is skipped.
   await c.call('/v3/lease/revoke', { ID: leases[2] as string });
   await c.call('/v3/lock/unlock', { key: keys.get(1) as string });
   await c.simulation.run(1000);
   expect(got.filter((i) => i !== 2)).toEqual([0, 1, 3]);
-  // the holder dies: its lease runs out and nobody holds the lock
+  // The holder's lease expires, which releases the lock.
   await c.simulation.run(62_000);
   const left = await c.call('/v3/kv/range', { key: b64('m/'), range_end: b64('m0') });
   expect(left.body['kvs'] ?? []).toEqual([]);
 });
 
-test('a contender that gives up leaves the queue', async () => {
+test('an aborted lock request leaves the queue', async () => {
   const c = await startCluster({ seed: 32 });
   const [a, b, d] = [await grant(c), await grant(c), await grant(c)];
   const { body } = await c.call('/v3/lock/lock', { name: b64('m'), lease: a });
@@ -92,21 +92,21 @@ test('election: campaign, observe, proclaim, resign, and the next one leads', as
   await c.simulation.run(1000);
   expect(second?.status).toBe(200);
   expect(seen).toEqual(['one', 'one again', 'two']);
-  // who resigned can proclaim no more
+  // A leader that resigned cannot proclaim.
   expect((await c.call('/v3/election/proclaim', { leader, value: b64('x') })).body['message']).toBe(
     'election: not leader',
   );
   watching.abort();
 });
 
-test('the remainder of a long lease outlives its leader; a renewal voids it', async () => {
+test('a lease checkpoint survives a leader change, and a renewal clears it', async () => {
   const c = await startCluster({ seed: 34 });
   const short = await grant(c, 600);
   const renewed = await grant(c, 600);
-  // one checkpoint
+  // Wait for one checkpoint.
   await c.simulation.run(310_000);
   expect(await c.simulation.finish(c.client.leaseKeepAliveOnce(renewed))).toEqual({ ttl: 600 });
-  // its own leader goes on counting
+  // Clearing the checkpoint must not expire the lease on the current leader.
   await c.simulation.run(2000);
   expect(await c.simulation.finish(c.client.leaseKeepAliveOnce(renewed))).toEqual({ ttl: 600 });
   c.kill(c.leader());
@@ -121,7 +121,7 @@ test('the remainder of a long lease outlives its leader; a renewal voids it', as
   expect(await left(renewed)).toBeGreaterThan(250);
 });
 
-test('lock and election refuse what cannot be', async () => {
+test('locks and elections handle unknown leases, missing keys and stale leaders', async () => {
   const c = await startCluster({ seed: 35 });
   const lease = await grant(c);
   const unknown = await c.call('/v3/lock/lock', { name: b64('m'), lease: '999' });
@@ -130,13 +130,13 @@ test('lock and election refuse what cannot be', async () => {
     'etcdserver: requested lease not found',
   );
   expect((await c.call('/v3/lock/unlock', {})).body['message']).toBe('etcdserver: key is not provided');
-  // nobody holds it: nothing to do
+  // Unlocking a lock that is not held is a no-op.
   expect((await c.call('/v3/lock/unlock', { key: b64('m/77') })).status).toBe(200);
   expect((await c.call('/v3/election/leader', { name: b64('e') })).body['message']).toBe('election: no leader');
 
   const won = await c.call('/v3/election/campaign', { name: b64('e'), lease, value: b64('x') });
   const { leader } = won.body as { leader: { name: string; key: string; rev: string; lease: string } };
-  // a reign that is another one's, or over
+  // A leader key with the wrong create revision.
   const stale = { ...leader, rev: String(Number(leader.rev) - 1) };
   expect((await c.call('/v3/election/proclaim', { leader: stale, value: b64('y') })).body['message']).toBe(
     'election: not leader',
@@ -149,7 +149,7 @@ test('lock and election refuse what cannot be', async () => {
   expect((await c.call('/v3/election/leader', { name: b64('e') })).body['message']).toBe('election: no leader');
 });
 
-test('who campaigns again under the same lease keeps its place, with its new value', async () => {
+test('campaigning again with the same lease keeps the position and updates the value', async () => {
   const c = await startCluster({ seed: 36 });
   const [a, b] = [await grant(c), await grant(c)];
   const first = await c.call('/v3/election/campaign', { name: b64('e'), lease: a, value: b64('one') });
@@ -161,7 +161,7 @@ test('who campaigns again under the same lease keeps its place, with its new val
   expect(unb64(kv.value)).toBe('changed');
 });
 
-test('a lock without a lease lives as long as the session made for it', async () => {
+test('a lock without a lease expires with its implicit session', async () => {
   const c = await startCluster({ seed: 37 });
   const held = await c.call('/v3/lock/lock', { name: b64('m') });
   expect(held.status).toBe(200);
@@ -171,12 +171,12 @@ test('a lock without a lease lives as long as the session made for it', async ()
   });
   await c.simulation.run(50_000);
   expect(second).toBeUndefined();
-  // nobody keeps the session alive: after a minute the next one has it
+  // The session is never renewed, so it expires after a minute.
   await c.simulation.run(15_000);
   expect(second?.status).toBe(200);
 });
 
-test('the holder of a lock outlives the leader of the cluster, and order is kept', async () => {
+test('a lock and its queue survive a Raft leader change', async () => {
   const c = await startCluster({ seed: 38 });
   const [a, b, d] = [await grant(c, 600), await grant(c, 600), await grant(c, 600)];
   const [one, two] = c.names.filter((name) => name !== c.leader()) as [string, string];

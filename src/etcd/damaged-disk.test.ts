@@ -57,7 +57,7 @@ test.each([
   expect(Object.values(states)).toEqual(Array(count).fill(state));
 });
 
-test.each([true, false])('two empty members found no cluster beside one with data (damaged: %s)', async (damaged) => {
+test.each([true, false])('two empty members do not bootstrap if a third has data (damaged: %s)', async (damaged) => {
   const { c, states, damage, start } = await stoppedCluster(3);
   if (damaged) await damage('etcd-1');
   c.wipe('etcd-2');

@@ -1,4 +1,4 @@
-// etcd's errors, by the names etcd gives them (api/v3rpc/rpctypes), with gRPC code and message. Every refusal of the store is one of these.
+// etcd's errors, with their upstream names (api/v3rpc/rpctypes), gRPC codes and messages.
 
 import { EtcdError } from './client/types.ts';
 
@@ -36,7 +36,7 @@ const table = {
   leaseTtlTooLarge: [grpc.outOfRange, 'etcdserver: too large lease TTL'],
   memberExists: [grpc.failedPrecondition, 'etcdserver: member ID already exist'],
   peerUrlExists: [grpc.failedPrecondition, 'etcdserver: Peer URLs already exists'],
-  /** The gateway of etcd 3.4 lets this one out without its code. */
+  /** etcd 3.4 returns this error without its gRPC code. */
   memberNotEnoughStarted: [grpc.unknown, 'etcdserver: re-configuration failed due to not enough started members'],
   memberBadUrls: [grpc.invalidArgument, 'etcdserver: given member URLs are invalid'],
   memberNotFound: [grpc.notFound, 'etcdserver: member not found'],
@@ -54,7 +54,7 @@ const table = {
   notCapable: [grpc.unavailable, 'etcdserver: not capable'],
   stopped: [grpc.unavailable, 'etcdserver: server stopped'],
   timeout: [grpc.unavailable, 'etcdserver: request timed out'],
-  /** No leader took it up in time: it did not happen. (etcd lets Go's own error out.) */
+  /** The proposal never reached a leader, so it had no effect. etcd returns Go's context error here. */
   deadlineExceeded: [grpc.unknown, 'context deadline exceeded'],
   timeoutLeaderFail: [grpc.unavailable, 'etcdserver: request timed out, possibly due to previous leader failure'],
   timeoutLeaderTransfer: [grpc.unavailable, 'etcdserver: request timed out, leader transfer took too long'],
@@ -68,13 +68,12 @@ const table = {
   userNotFound: [grpc.failedPrecondition, 'etcdserver: user name not found'],
   roleEmpty: [grpc.invalidArgument, 'etcdserver: role name is empty'],
   roleNotFound: [grpc.failedPrecondition, 'etcdserver: role name not found'],
-  /** Ours alone: an etcd can always make them. */
+  /** Specific to Drydock: etcd supports users and roles. */
   usersNotSupported: [grpc.unimplemented, 'etcdserver: users and roles are not supported'],
 } as const satisfies Record<string, readonly [number, string]>;
 
 export type ErrorName = keyof typeof table;
 
-/** A new error of that name. */
 export function etcdError(name: ErrorName): EtcdError {
   const [code, message] = table[name];
   return new EtcdError(code, message);
@@ -114,7 +113,7 @@ export function httpStatus(code: number): number {
   }
 }
 
-/** The words of those statuses, as Go has them. */
+/** As Go's http.StatusText. */
 export const statusText: Record<number, string> = {
   400: 'Bad Request',
   401: 'Unauthorized',

@@ -3,11 +3,11 @@ import { b64, startCluster } from './testing/cluster.ts';
 
 type Cluster = Awaited<ReturnType<typeof startCluster>>;
 
-/** Who leads, and thinks so alone. */
+/** The live members that consider themselves leader. */
 const leaders = (c: Cluster) =>
   c.names.filter((name) => c.simulation.isAlive(name) && c.member(name).inspect().role === 'leader');
 
-test('a member shows all of itself: place, log, and what a leader knows of the others', async () => {
+test('inspect reports the role, log and follower progress', async () => {
   const c = await startCluster({ seed: 61 });
   for (let i = 0; i < 30; i++) await c.simulation.finish(c.client.put(`k${i % 3}`, String(i)));
   const { id: lease } = await c.simulation.finish(c.client.leaseGrant(100));
@@ -51,7 +51,7 @@ test('a member shows all of itself: place, log, and what a leader knows of the o
     const follower = c.member(name).inspect();
     expect(follower).toMatchObject({ role: 'follower', leader, term: view.term, applied: view.applied, peers: [] });
   }
-  // what is on its way shows as in flight, and what is behind as behind
+  // A lagging follower has in-flight appends and an old match index.
   const [behind] = c.names.filter((name) => name !== leader) as [string];
   c.member(leader).faults.link(behind, { drop: 1 });
   for (let i = 0; i < 5; i++) await c.simulation.finish(c.client.put('k', String(i)));
@@ -68,7 +68,7 @@ test('a member shows all of itself: place, log, and what a leader knows of the o
   c.kill(behind);
 });
 
-test('a leader that stands still is replaced, and follows when it goes on', async () => {
+test('a paused leader is replaced, and resumes as a follower', async () => {
   const c = await startCluster({ seed: 62 });
   const old = c.leader();
   c.member(old).faults.pause();
@@ -82,7 +82,7 @@ test('a leader that stands still is replaced, and follows when it goes on', asyn
   expect(c.member(old).inspect()).toMatchObject({ role: 'follower', leader: successor, paused: false });
 });
 
-test('two that are cut off from each other go on through the third', async () => {
+test('a partition between followers is harmless until they also lose the leader', async () => {
   const c = await startCluster({ seed: 63 });
   const leader = c.leader();
   const [a, b] = c.names.filter((name) => name !== leader) as [string, string];
@@ -90,12 +90,12 @@ test('two that are cut off from each other go on through the third', async () =>
   c.member(a).faults.link(b, { drop: 1 });
   c.member(b).faults.link(a, { drop: 1 });
   await c.simulation.run(5000);
-  // they hear from the leader: nobody stands
+  // Both still receive heartbeats, so neither campaigns.
   expect(leaders(c)).toEqual([leader]);
   expect(c.member(a).inspect().term).toBe(term);
   for (const [i, name] of c.names.entries())
     expect((await c.call('/v3/kv/put', { key: b64('k'), value: b64(String(i)) }, name)).status).toBe(200);
-  // the leader loses both: it gives up, and without a link between the others nobody can lead
+  // With all links cut, the leader steps down and no election succeeds.
   for (const name of [a, b]) {
     c.member(leader).faults.link(name, { drop: 1 });
     c.member(name).faults.link(leader, { drop: 1 });
@@ -103,7 +103,7 @@ test('two that are cut off from each other go on through the third', async () =>
   await c.until(() => leaders(c).length === 0);
   await c.simulation.run(5000);
   expect(leaders(c)).toEqual([]);
-  // pre-votes alone raise no term
+  // Pre-votes do not increase the term.
   for (const name of c.names) expect(c.member(name).inspect().term).toBe(term);
   c.member(a).faults.link(b, undefined);
   c.member(b).faults.link(a, undefined);
@@ -111,20 +111,20 @@ test('two that are cut off from each other go on through the third', async () =>
   expect([a, b]).toContain(leaders(c)[0]);
 });
 
-test('late messages are late, a third of them lost, and writes come through', async () => {
+test('members converge despite message delay and loss', async () => {
   const c = await startCluster({ seed: 64 });
   for (const from of c.names)
     for (const to of c.names) if (from !== to) c.member(from).faults.link(to, { delay: 40, drop: 0.3 });
   const begun = c.simulation.now();
   for (let i = 0; i < 5; i++) await c.call('/v3/kv/put', { key: b64('k'), value: b64(String(i)) });
-  // to a follower and back
+  // Each write takes a round trip to a follower.
   expect(c.simulation.now() - begun).toBeGreaterThan(5 * 80);
   for (const from of c.names) for (const to of c.names) if (from !== to) c.member(from).faults.link(to, undefined);
   await c.simulation.run(3000);
   expect(new Set(c.names.map((name) => c.member(name).inspect().revision)).size).toBe(1);
 });
 
-test('a fast clock makes no second leader; a slow leader is replaced when its heartbeats come too seldom', async () => {
+test('a follower with a fast clock does not disrupt the leader; a slow leader is replaced', async () => {
   const c = await startCluster({ seed: 65 });
   const leader = c.leader();
   const { term } = c.member(leader).inspect();
@@ -133,14 +133,14 @@ test('a fast clock makes no second leader; a slow leader is replaced when its he
   await c.simulation.run(10_000);
   expect(leaders(c)).toEqual([leader]);
   expect(c.member(leader).inspect().term).toBe(term);
-  // twenty-five times as slow as the fast one
+  // The heartbeat interval now exceeds the followers' election timeouts.
   c.member(leader).faults.clockRate(0.05);
   for (const name of c.names) if (name !== leader) c.member(name).faults.clockRate(1);
   await c.until(() => c.member(leader).inspect().term > term);
   expect((await c.call('/v3/kv/put', { key: b64('a'), value: b64('1') }, fast)).status).toBe(200);
 });
 
-test('a lease is counted by the clock of the member that leads', async () => {
+test("leases expire by the leader's clock", async () => {
   const c = await startCluster({ seed: 66 });
   const { id } = await c.simulation.finish(c.client.leaseGrant(20));
   c.member(c.leader()).faults.clockRate(2);
@@ -152,12 +152,12 @@ test('a lease is counted by the clock of the member that leads', async () => {
   expect((await c.call('/v3/lease/timetolive', { ID: id })).body['TTL']).toBe('-1');
 });
 
-test('a member that stops properly hands its office over first', async () => {
+test('a leader transfers leadership on graceful shutdown', async () => {
   const c = await startCluster({ seed: 67 });
   const old = c.leader();
   const { term } = c.member(old).inspect();
   await c.simulation.run(500);
-  // also when it has just begun to count anew who is there
+  // Even right after CheckQuorum has cleared `recentActive`.
   await c.until(() =>
     c
       .member(old)
@@ -174,7 +174,7 @@ test('a member that stops properly hands its office over first', async () => {
   expect(rest.map((name) => c.member(name).inspect().term)).toEqual([term + 1, term + 1]);
 });
 
-test('members that stop one after the other wait for no heir that is gone already', async () => {
+test('shutdown does not hang on a transfer to a stopped member', async () => {
   const c = await startCluster({ seed: 71 });
   await c.simulation.run(500);
   const begun = c.env.clock.now();
@@ -186,7 +186,7 @@ test('members that stop one after the other wait for no heir that is gone alread
   expect(c.env.clock.now() - begun).toBeLessThan(2500);
 });
 
-test('reads that rest on a lease take no message, and ask again when it is over', async () => {
+test('lease reads send no messages, and fall back to ReadIndex when the lease expires', async () => {
   const c = await startCluster({ seed: 68, config: { readMode: 'lease' } });
   await c.simulation.finish(c.client.put('a', '1'));
   await c.simulation.run(500);
@@ -198,9 +198,9 @@ test('reads that rest on a lease take no message, and ask again when it is over'
   for (let i = 0; i < 20; i++) expect((await read(leader)).status).toBe(200);
   expect(c.simulation.now() - begun).toBeLessThan(200);
   const asked = c.trace.filter(({ detail }) => (detail as { type?: string }).type === 'heartbeat');
-  // those of the clock, none for a read
+  // Only periodic heartbeats were sent.
   expect(asked.length).toBeLessThan(10);
-  // cut off, it answers while the lease holds, and then no more; by then nobody else can lead yet
+  // An isolated leader serves reads until its lease expires, which is before another can be elected.
   for (const name of c.names) c.simulation.gates(name)?.want([]);
   for (const name of c.names.filter((other) => other !== leader)) {
     c.member(leader).faults.link(name, { drop: 1 });
@@ -218,7 +218,7 @@ test('reads that rest on a lease take no message, and ask again when it is over'
   expect(answer).toBe(503);
 });
 
-test('a member that cannot write stops, and the others go on', async () => {
+test('a member stops on a disk write error, and the cluster stays available', async () => {
   let broken = '';
   const c = await startCluster({
     seed: 69,
@@ -244,7 +244,7 @@ test('a member that cannot write stops, and the others go on', async () => {
   await c.simulation.finish(c.client.put('a', '1'));
   await c.simulation.run(500);
   broken = c.leader();
-  // what only the leader has is not acknowledged by it
+  // The leader does not acknowledge a write that it failed to persist.
   const lost = await c.call('/v3/kv/put', { key: b64('b'), value: b64('1') }, broken);
   expect(lost.body).toMatchObject({ code: 14, message: 'etcdserver: server stopped' });
   expect(c.member(broken).inspect().role).toBe('stopped');
@@ -253,7 +253,7 @@ test('a member that cannot write stops, and the others go on', async () => {
   expect((await c.call('/v3/kv/put', { key: b64('a'), value: b64('2') }, rest[0])).status).toBe(200);
 });
 
-test('kill, restart, wipe: it dies at once, comes back as it was, and then as a fresh one', async () => {
+test('a member keeps its state across a restart, and gets a new ID after a wipe', async () => {
   const c = await startCluster({ seed: 70 });
   await c.simulation.finish(c.client.put('a', '1'));
   await c.simulation.run(500);
@@ -267,7 +267,7 @@ test('kill, restart, wipe: it dies at once, comes back as it was, and then as a 
 
   c.kill(victim);
   await c.simulation.finish(c.start(victim));
-  // what it has of its own, before anybody tells it more: its place, term, vote and log
+  // The ID, term, vote and log come from disk, before any message arrives.
   expect(c.member(victim).inspect()).toMatchObject({ role: 'follower', id, term, vote: victim, lastIndex });
   await c.until(() => c.member(victim).inspect().revision === 3);
   expect(c.member(victim).inspect().term).toBeGreaterThan(term);

@@ -25,7 +25,7 @@ function cluster(seed: number) {
   return { simulation, disks, running, start, client, leader };
 }
 
-test('three members elect a leader, replicate, survive its death, and take it back', async () => {
+test('three members survive a leader crash, and the old leader catches up', async () => {
   const c = cluster(1);
   await c.simulation.finish(Promise.all(names.map(c.start)));
   expect((await c.simulation.finish(c.client.put('a', '1'))).revision).toBe(2);
@@ -43,7 +43,7 @@ test('three members elect a leader, replicate, survive its death, and take it ba
   expect(read.kvs.map((kv) => kv.key)).toEqual(['a', 'b']);
 });
 
-test('a member that lost its disk comes back under a new id and catches up', async () => {
+test('a member that lost its disk rejoins with a new ID and catches up', async () => {
   const c = cluster(2);
   await c.simulation.finish(Promise.all(names.map(c.start)));
   for (let i = 0; i < 20; i++) await c.simulation.finish(c.client.put(`k${i}`, 'v'));
@@ -60,7 +60,7 @@ test('a member that lost its disk comes back under a new id and catches up', asy
   expect([...(view?.voters ?? [])].sort()).toEqual(names);
 });
 
-test('all stop and start again: everything acknowledged is there', async () => {
+test('acknowledged writes and leases survive a restart of all members', async () => {
   const c = cluster(3);
   await c.simulation.finish(Promise.all(names.map(c.start)));
   for (let i = 0; i < 10; i++) await c.simulation.finish(c.client.put('k', String(i)));
@@ -75,20 +75,20 @@ test('all stop and start again: everything acknowledged is there', async () => {
 });
 
 test.each([1, 2, 3, 4, 5])(
-  'members that start together lead before an election timeout is over (seed %i)',
+  'members that start together elect a leader within an election timeout (seed %i)',
   async (seed) => {
     const c = cluster(seed);
     await c.simulation.finish(Promise.all(names.map(c.start)));
     await c.simulation.finish(c.client.put('a', '1'));
     for (const name of names) c.simulation.kill(name);
-    // the old leader's last words are heard by nobody
+    // Let the old leader's in-flight messages be dropped.
     await c.simulation.run(50);
     await c.simulation.finish(Promise.all(names.map(c.start)));
     expect(await c.simulation.runUntil(() => c.leader() !== undefined, 1000)).toBe(true);
   },
 );
 
-test('a member that starts beside a leader leaves it in office', async () => {
+test('restarting a follower does not disrupt the leader', async () => {
   const c = cluster(6);
   await c.simulation.finish(Promise.all(names.map(c.start)));
   await c.simulation.finish(c.client.put('a', '1'));

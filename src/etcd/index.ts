@@ -1,4 +1,4 @@
-// The replicated store: starts one member (etcd) of a cluster. Its API is etcd v3's JSON gateway, served on its client address; ./client talks to it.
+// Starts one etcd member, which serves the v3 JSON gateway on its client address. The client is in ./client.
 
 import type { Env, Running } from '../env/env.ts';
 import type { Handler } from '../env/network.ts';
@@ -18,44 +18,44 @@ export type { MemberConfig } from './server/peers.ts';
 export interface RunningEtcdMember extends Running {
   /** For clients in the same thread (client/direct.ts). */
   readonly server: Pick<EtcdMember, 'backend' | 'halted' | 'identity' | 'replica' | 'streams'>;
-  /** What the member looks like inside; `entries`: how many of the newest log entries to show. */
+  /** Returns internal state, with the last `entries` log entries. */
   inspect(entries?: number): MemberInspection;
   /** Reads and steps Raft, for the Raft view. */
   readonly debugRaft: RaftDebugger['handle'];
-  /** Answers a request as the client address does. */
+  /** The HTTP handler of the client address. */
   readonly handler: Handler;
-  /** Resolves when the member knows its place in the cluster (not: when there is a leader). */
+  /** Resolves when the member has joined the cluster, which may not have a leader yet. */
   readonly joined: Promise<void>;
-  /** Resolves with what ended the member, if it was not asked to end: a disk that is full or broken. */
+  /** Resolves with a fatal error, such as a full or broken disk. */
   readonly failed: Promise<unknown>;
   /** Compares all members' hashes now; resolves with the ids that differ, whose CORRUPT alarms are raised. */
   checkCorruption(): Promise<string[]>;
-  /** Faults, for panels and tests. */
+  /** Fault injection, for the UI and tests. */
   readonly faults: {
-    /** What happens to messages on their way to a peer; undefined heals. Cut both ways by setting both ends. */
+    /** Sets or clears a fault on outgoing messages to a peer. Set both ends for a symmetric partition. */
     link(peer: string, fault: LinkFault | undefined): void;
-    /** Stands still: no ticks, no messages in or out. */
+    /** Suspends Raft ticks and drops all peer messages. */
     pause(): void;
     resume(): void;
-    /** Runs this member's clock at a rate of the cluster's (1: in step). */
+    /** Sets this member's clock speed relative to the cluster's (1: no drift). */
     clockRate(rate: number): void;
-    /** Turns the newest value of a key into another, on this member alone, as failing memory would. Returns whether there is such a key. */
+    /** Corrupts a key's latest value in this member's memory. Returns whether the key exists. */
     corrupt(key: string): boolean;
-    /** Dies at once, without a word. */
+    /** Crashes the member, without transferring leadership. */
     kill(): void;
   };
 }
 
-/** ms, at least. */
+/** The minimum election timeout, in ms. */
 const electionTimeout = ({ tick = 100 }: EtcdMemberConfig) => 10 * tick;
 
-/** Whether a follower was heard from, or, when the leader has just begun to count anew who was, has the whole log. */
+/** Whether a follower is active or, since CheckQuorum clears that flag, has the whole log. */
 function keepsUp(raft: Raft, id: string): boolean {
   const progress = raft.progress.get(id);
   return progress !== undefined && (progress.recentActive || progress.match === raft.log.lastIndex);
 }
 
-/** Starts a member on the env's disk and network. Resolves when its disk is read and it answers requests (they wait until there is a leader). */
+/** Resolves once the member has loaded its disk and accepts requests, which then wait for a leader. */
 export async function startEtcdMember(env: Env, config: EtcdMemberConfig): Promise<RunningEtcdMember> {
   const own = config.members.find((member) => member.name === config.name);
   if (!own) throw new RangeError(`${config.name} is not among the members`);
@@ -104,11 +104,11 @@ export async function startEtcdMember(env: Env, config: EtcdMemberConfig): Promi
     stop: async () => {
       if (member.halted) return;
       const raft = member.replica?.raft;
-      // a leader that goes hands over first, so that nobody waits for an election
+      // Transfer leadership first, to avoid waiting for an election timeout.
       const heir =
         raft?.role === 'leader' ? raft.conf.voters.find((id) => id !== raft.id && keepsUp(raft, id)) : undefined;
       if (heir) {
-        // one that has gone itself takes nothing over; an election would be over by then
+        // The transferee may have stopped too, so wait no longer than an election would take.
         const patience = new Promise<void>((resolve) => env.clock.after(electionTimeout(config), resolve));
         await Promise.race([member.backend.moveLeader(heir).catch(() => {}), patience]);
       }

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { type Disk, FullDiskError, type Log, LostDiskError } from '../env/disk.ts';
 import { startCluster } from './testing/cluster.ts';
 
-/** A disk that can fail in its user's hands: `lose` deletes all that is on it, `fill` leaves no room. */
+/** A disk with fault injection: `lose` deletes its data, and `fill` makes it full. */
 class Failing implements Disk {
   readonly #disk: Disk;
   #trouble: Error | undefined;
@@ -64,30 +64,27 @@ async function startOnFailingDisks(seed: number, snapshotBytes: number) {
   return { cluster, disks, put, read };
 }
 
-test.each([1, 2, 3, 4])(
-  'disks deleted under running members are written again: nothing is lost, seed %i',
-  async (seed) => {
-    // with snapshots being written all the time, and without
-    const { cluster, disks, put, read } = await startOnFailingDisks(seed, seed % 2 ? 2000 : 1 << 24);
-    const expected: Record<string, string> = {};
-    for (let i = 0; i < 60; i++) {
-      const key = `k${i % 13}`;
-      expected[key] = `${i}`;
-      await put(key, `${i}`);
-      if (i === 20 || i === 45) for (const disk of disks.values()) await disk.lose();
-    }
-    await cluster.simulation.run(1000);
-    expect(await read()).toEqual(expected);
-    for (const name of cluster.names) cluster.kill(name);
-    for (const name of cluster.names) await cluster.start(name);
-    await cluster.simulation.run(3000);
-    expect(await read()).toEqual(expected);
-    await put('k0', 'after');
-    expect(await read()).toMatchObject({ k0: 'after' });
-  },
-);
+test.each([1, 2, 3, 4])('running members rewrite their deleted disks without data loss, seed %i', async (seed) => {
+  // Odd seeds snapshot frequently; even seeds never do.
+  const { cluster, disks, put, read } = await startOnFailingDisks(seed, seed % 2 ? 2000 : 1 << 24);
+  const expected: Record<string, string> = {};
+  for (let i = 0; i < 60; i++) {
+    const key = `k${i % 13}`;
+    expected[key] = `${i}`;
+    await put(key, `${i}`);
+    if (i === 20 || i === 45) for (const disk of disks.values()) await disk.lose();
+  }
+  await cluster.simulation.run(1000);
+  expect(await read()).toEqual(expected);
+  for (const name of cluster.names) cluster.kill(name);
+  for (const name of cluster.names) await cluster.start(name);
+  await cluster.simulation.run(3000);
+  expect(await read()).toEqual(expected);
+  await put('k0', 'after');
+  expect(await read()).toMatchObject({ k0: 'after' });
+});
 
-test('a member whose disk is full ends and says why; with room again it goes on where it was', async () => {
+test('a member stops with an error on a full disk, and catches up after a restart', async () => {
   const { cluster, disks, put, read } = await startOnFailingDisks(5, 1 << 24);
   await put('k1', 'before');
   const follower = cluster.names.find((name) => name !== cluster.leader()) as string;

@@ -9,7 +9,7 @@ async function save(c: Awaited<ReturnType<typeof startCluster>>): Promise<string
   return lines.map((line) => atob((JSON.parse(line) as { result: { blob: string } }).result.blob)).join('');
 }
 
-test('a full store refuses writes, and recovers by compaction, defragmentation and disarming', async () => {
+test('NOSPACE blocks writes until compaction, defragmentation and disarming', async () => {
   const c = await startCluster({ seed: 21, config: { quotaBytes: 40_000 } });
   const put = (i: number) => c.call('/v3/kv/put', { key: b64('k'), value: b64(`${i}`.padEnd(1000, 'x')) });
   let refused: Awaited<ReturnType<typeof put>> | undefined;
@@ -24,7 +24,7 @@ test('a full store refuses writes, and recovers by compaction, defragmentation a
   expect(last).toBeGreaterThan(20);
   const alarms = (await c.call('/v3/maintenance/alarm', {})).body['alarms'] as { memberID: string; alarm: string }[];
   expect(alarms.map(({ alarm }) => alarm)).toEqual(['NOSPACE']);
-  // the alarm holds everywhere; reads and deletes go on
+  // The alarm is cluster-wide, and still allows reads.
   for (const name of c.names) {
     expect((await c.call('/v3/kv/put', { key: b64('s'), value: b64('x') }, name)).body).toMatchObject(noSpace);
     expect((await c.call('/v3/kv/range', { key: b64('k') }, name)).status).toBe(200);
@@ -46,7 +46,7 @@ test('a full store refuses writes, and recovers by compaction, defragmentation a
   expect(((await c.call('/v3/maintenance/alarm', {})).body['alarms'] ?? []) as unknown[]).toEqual([]);
 });
 
-test('hashes are those of a revision, and equal on all members', async () => {
+test('HashKV differs between revisions and matches across members', async () => {
   const c = await startCluster({ seed: 22 });
   for (let i = 0; i < 10; i++) await c.simulation.finish(c.client.put(`k${i % 3}`, `v${i}`));
   await c.simulation.run(1000);
@@ -68,7 +68,7 @@ test('hashes are those of a revision, and equal on all members', async () => {
   expect(compacted[0]?.['compact_revision']).toBe('6');
 });
 
-test('a member that holds something else is found on request and raises CORRUPT, which stops every write', async () => {
+test('the corruption check raises CORRUPT for a diverged member, which blocks writes', async () => {
   const c = await startCluster({ seed: 23 });
   for (let i = 0; i < 5; i++) await c.simulation.finish(c.client.put(`k${i}`, 'v'));
   await c.simulation.run(1000);
@@ -81,13 +81,13 @@ test('a member that holds something else is found on request and raises CORRUPT,
   expect(alarms).toEqual([{ memberID: id, alarm: 'CORRUPT' }]);
   const corrupt = { code: 15, message: 'etcdserver: corrupt cluster' };
   expect((await c.call('/v3/kv/put', { key: b64('a'), value: b64('x') })).body).toMatchObject(corrupt);
-  // as in etcd, what is there can still be read
+  // As in etcd, reads still succeed.
   expect((await c.call('/v3/kv/range', { key: b64('a') })).status).toBe(200);
   await c.call('/v3/maintenance/alarm', { action: 'DEACTIVATE', alarm: 'CORRUPT', memberID: id });
   expect((await c.call('/v3/kv/put', { key: b64('a'), value: b64('x') })).status).toBe(200);
 });
 
-test('the periodic check finds it too, also when the one that differs is the leader', async () => {
+test('the periodic corruption check detects a corrupt leader', async () => {
   const c = await startCluster({ seed: 24, config: { corruptCheckInterval: 30_000 } });
   for (let i = 0; i < 5; i++) await c.simulation.finish(c.client.put(`k${i}`, 'v'));
   await c.simulation.run(31_000);
@@ -99,7 +99,7 @@ test('the periodic check finds it too, also when the one that differs is the lea
   expect(alarms).toEqual([`${id}/CORRUPT`]);
 });
 
-test('a snapshot that was saved makes a new cluster with the same content', async () => {
+test('restoring a snapshot creates a new cluster with the same data', async () => {
   const c = await startCluster({ seed: 25 });
   for (let i = 0; i < 30; i++) await c.simulation.finish(c.client.put(`key/${i % 20}`, `välue ${i}`));
   await c.simulation.finish(c.client.delete('key/7'));
@@ -129,12 +129,12 @@ test('a snapshot that was saved makes a new cluster with the same content', asyn
   const ids = names.map((name) => other.member(name).inspect());
   expect(new Set(ids.map(({ clusterId }) => clusterId)).size).toBe(1);
   expect(ids[0]?.clusterId).not.toBe(c.member(c.leader()).inspect().clusterId);
-  // old revisions came along
+  // History is restored too.
   const old = await other.simulation.finish(other.client.range({ key: 'key/5', revision: 8 }));
   expect(old.kvs[0]?.value).toBe('välue 5');
 });
 
-test('a snapshot of an earlier revision makes the cluster as it was, and writes go on from there', async () => {
+test('restoring a snapshot at an earlier revision continues from that revision', async () => {
   const c = await startCluster({ seed: 27 });
   const { simulation, client } = c;
   for (let i = 0; i < 12; i++) await simulation.finish(client.put(`key/${i % 4}`, `välue ${i}`));
@@ -159,7 +159,7 @@ test('a snapshot of an earlier revision makes the cluster as it was, and writes 
   await restoreBackup(other.disk('etcd-1'), backupAt(backup, then.revision), { name: 'etcd-1', members });
   await other.simulation.finish(other.start('etcd-1', { members }));
   const after = await other.simulation.finish(other.client.range({ key: '\0', rangeEnd: '\0' }));
-  // what hung on a lease that has run out since is gone
+  // Keys whose lease has since been revoked are not restored.
   expect(after).toEqual({
     ...before,
     count: before.count - 1,

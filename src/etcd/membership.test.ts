@@ -4,7 +4,7 @@ import { b64, startCluster, unb64 } from './testing/cluster.ts';
 
 const newcomer = { name: 'etcd-4', client: 'etcd-4:2379' };
 
-test('add as learner, start it, promote it, remove another, over the JSON API', async () => {
+test('the JSON API adds a learner, promotes it and removes a voter', async () => {
   const c = await startCluster({ seed: 11 });
   const members = [...c.names.map((name) => ({ name, client: `${name}:2379` })), newcomer];
   await c.call('/v3/kv/put', { key: b64('a'), value: b64('1') });
@@ -25,7 +25,7 @@ test('add as learner, start it, promote it, remove another, over the JSON API', 
 
   await c.simulation.finish(c.start('etcd-4', { members }));
   await c.until(() => c.member('etcd-4').inspect().revision === 2);
-  // under the id that was announced, and still a learner: only an operator promotes it
+  // It uses the ID from `member add`, and stays a learner until an operator promotes it.
   await c.simulation.run(5000);
   expect(c.member('etcd-4').inspect()).toMatchObject({ id: member.ID, role: 'follower', learners: ['etcd-4'] });
   const refused = await c.call('/v3/kv/range', { key: b64('a') }, 'etcd-4');
@@ -52,11 +52,11 @@ test('add as learner, start it, promote it, remove another, over the JSON API', 
   expect((await c.call('/v3/cluster/member/remove', { ID: id })).body['message']).toBe('etcdserver: member not found');
 });
 
-test('a member whose loss would leave no quorum is not removed', async () => {
+test('rejects a removal that would lose quorum', async () => {
   const c = await startCluster({ seed: 12 });
   const [one, two] = c.names.filter((name) => name !== c.leader()) as [string, string];
   c.kill(one);
-  // until the leader has noticed
+  // Wait for the leader to mark it inactive.
   await c.simulation.run(3000);
   const { id } = c.member(two).inspect();
   const answer = await c.call('/v3/cluster/member/remove', { ID: id });
@@ -64,7 +64,7 @@ test('a member whose loss would leave no quorum is not removed', async () => {
   expect((await c.call('/v3/cluster/member/remove', { ID: c.member(one).inspect().id })).status).toBe(200);
 });
 
-test('leadership is handed over', async () => {
+test('transfers leadership', async () => {
   const c = await startCluster({ seed: 13 });
   const heir = c.names.find((name) => name !== c.leader()) as string;
   const { id } = c.member(heir).inspect();
@@ -72,7 +72,7 @@ test('leadership is handed over', async () => {
   expect(c.leader()).toBe(heir);
 });
 
-test('a member whose log is damaged sets it aside and comes back as a fresh one', async () => {
+test('a member with a corrupt WAL moves it aside and rejoins with a new ID', async () => {
   let damaged = '';
   const { CorruptLogError } = await import('../env/disk.ts');
   const c = await startCluster({
@@ -107,13 +107,13 @@ test('a member whose log is damaged sets it aside and comes back as a fresh one'
   expect(view.voters.length).toBe(3);
 });
 
-test('what would cost the quorum is refused, whoever is asked', async () => {
+test('any member rejects an addition while a voter is unavailable', async () => {
   const c = await startCluster({ seed: 15 });
   await c.simulation.run(500);
   const [dead, other] = c.names.filter((name) => name !== c.leader()) as [string, string];
   c.kill(dead);
   await c.simulation.run(3000);
-  // two of three live; of four, three would have to; and nobody at all is let in while somebody is missing
+  // Two members are up, and four would need a quorum of three. Even learners are rejected.
   for (const name of [c.leader(), other])
     for (const isLearner of [false, true]) {
       const added = await c.call('/v3/cluster/member/add', { peerURLs: ['http://etcd-4:2380'], isLearner }, name);
@@ -123,7 +123,7 @@ test('what would cost the quorum is refused, whoever is asked', async () => {
   await c.simulation.run(1000);
   const first = await c.call('/v3/cluster/member/add', { peerURLs: ['http://etcd-4:2380'] }, other);
   expect(first.status).toBe(200);
-  // three of four have begun; of five, two that have not could stop all
+  // The fourth voter has not started, so the cluster is unhealthy again.
   const refused = await c.call('/v3/cluster/member/add', { peerURLs: ['http://etcd-5:2380'], isLearner: true }, other);
   expect(refused.body).toMatchObject({ code: 14, message: 'etcdserver: unhealthy cluster' });
   const { ID } = first.body['member'] as { ID: string };
@@ -131,7 +131,7 @@ test('what would cost the quorum is refused, whoever is asked', async () => {
   expect((await c.call('/v3/cluster/member/list', {}, other)).body['members']).toHaveLength(3);
 });
 
-test('of two, one more may be announced, and then nobody is until it has begun', async () => {
+test('an unstarted third member blocks other membership changes', async () => {
   const c = await startCluster({ seed: 18, count: 2 });
   await c.simulation.run(1000);
   const change = (what: string, body: { [key: string]: Json }) => c.call(`/v3/cluster/member/${what}`, body);
@@ -147,7 +147,7 @@ test('of two, one more may be announced, and then nobody is until it has begun',
   expect((await change('remove', { ID: (body['member'] as { ID: string }).ID })).status).toBe(200);
 });
 
-test('addresses can be changed, and who is not there is named', async () => {
+test('updates peer URLs, and rejects unknown member IDs', async () => {
   const c = await startCluster({ seed: 16 });
   const { id } = c.member('etcd-2').inspect();
   const peerURLs = ['http://elsewhere:2380'];
@@ -172,7 +172,7 @@ test('addresses can be changed, and who is not there is named', async () => {
   );
 });
 
-test('a leader that is removed goes, and the rest go on', async () => {
+test('a removed leader steps down, and the others elect a new one', async () => {
   const c = await startCluster({ seed: 17 });
   await c.simulation.run(500);
   const old = c.leader();
@@ -187,7 +187,7 @@ test('a leader that is removed goes, and the rest go on', async () => {
   }
 });
 
-test('a learner whose leader dies before it is promoted is promoted by the next one', async () => {
+test('a learner can be promoted across a leader change', async () => {
   const c = await startCluster({ seed: 18 });
   const members = [...c.names.map((name) => ({ name, client: `${name}:2379` })), newcomer];
   await c.call('/v3/kv/put', { key: b64('a'), value: b64('1') });
@@ -198,7 +198,7 @@ test('a learner whose leader dies before it is promoted is promoted by the next 
   const old = c.leader();
   const rest = c.names.filter((name) => name !== old);
   c.kill(old);
-  // asked while nobody leads: it waits for the next leader
+  // The request waits for the next leader.
   const promoting = c.send('/v3/cluster/member/promote', { ID }, rest[0]);
   expect((await c.simulation.finish(promoting)).status).toBe(200);
   await c.simulation.run(1000);

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { b64, startCluster, unb64 } from './testing/cluster.ts';
 
-test('a reader that does not read holds up no writer, and then gets everything in order', async () => {
+test('a stalled watcher blocks no writes, and later receives all events in order', async () => {
   const c = await startCluster({ seed: 41 });
   const open = async (name: string) => {
     const response = await c.env.network.fetch(`http://${name}:2379/v3/watch`, {
@@ -19,7 +19,7 @@ test('a reader that does not read holds up no writer, and then gets everything i
     await c.simulation.finish(
       Promise.all(Array.from({ length: 100 }, (_, k) => c.client.put(`k${(i + k) % 7}`, `${i + k} ${padding}`))),
     );
-  // all were acknowledged while nobody read; and the store keeps nothing for the slow one but its history
+  // The writes were acknowledged although the watcher has read nothing.
   expect(c.member(c.names[1] as string).inspect().revision).toBeGreaterThan(1000);
   const revisions: number[] = [];
   const read = async () => {
@@ -45,7 +45,7 @@ test('a reader that does not read holds up no writer, and then gets everything i
   await slow.cancel();
 });
 
-test('a slow reader that compaction passes is told so, once', async () => {
+test('a slow watcher fails with the compact revision when compaction overtakes it', async () => {
   const c = await startCluster({ seed: 42 });
   await c.simulation.finish(c.client.put('k', '0'));
   const abort = new AbortController();
@@ -55,18 +55,18 @@ test('a slow reader that compaction passes is told so, once', async () => {
       for (const { kv } of events) {
         seen.push(kv.modRevision);
         if (seen.length === 1) {
-          // a reader that thinks for a long time
+          // Stall the reader.
           for (let i = 0; i < 40; i++) await c.client.put('k', 'x'.repeat(100_000));
           await c.client.compact(40);
         }
       }
   })().catch((error: unknown) => error);
   expect(await c.simulation.finish(watching)).toMatchObject({ code: 11, compactRevision: 40 });
-  // what it saw before is without gaps
+  // The events before the error have no gaps.
   expect(seen).toEqual(Array.from({ length: seen.length }, (_, i) => i + 2));
 });
 
-test('raft messages are traced with their fate, when somebody looks', async () => {
+test('Raft messages and their delivery are traced only while tracing is enabled', async () => {
   const c = await startCluster({ seed: 43 });
   const sent = () => c.trace.filter(({ gate }) => gate === 'raft send');
   await c.simulation.run(500);
@@ -96,14 +96,14 @@ test('raft messages are traced with their fate, when somebody looks', async () =
   expect(sent()).toEqual([]);
 });
 
-test('idle members say nothing but heartbeats', async () => {
+test('idle members exchange only heartbeats', async () => {
   const c = await startCluster({ seed: 44 });
   await c.simulation.run(2000);
   c.trace.length = 0;
   for (const name of c.names) c.simulation.gates(name)?.want(['raft send']);
   await c.simulation.run(10_000);
   const sent = c.trace.filter(({ will = '' }) => / to /.test(will));
-  // a heartbeat to each of two followers ten times a second, and its answer
+  // Two followers, ten heartbeats a second, and a response to each.
   expect(sent.length).toBeGreaterThan(390);
   expect(sent.length).toBeLessThan(410);
   expect(new Set(sent.map(({ detail }) => (detail as { type: string }).type))).toEqual(
@@ -147,7 +147,7 @@ async function converse(c: Awaited<ReturnType<typeof startCluster>>, name: strin
   return { say, heard };
 }
 
-test('progress is told when nothing happens, when it is asked for, and only then', async () => {
+test('progress notifications are sent only for idle watches that opt in, or on request', async () => {
   const c = await startCluster({ seed: 45, config: { progressNotifyInterval: 10_000 } });
   const create = (key: string, more = {}) => ({ create_request: { key: b64(key), ...more } });
   const { say, heard } = await converse(c, 'etcd-2', create('a', { progress_notify: true }));
@@ -160,12 +160,12 @@ test('progress is told when nothing happens, when it is asked for, and only then
   heard.length = 0;
   await c.call('/v3/kv/put', { key: b64('other'), value: b64('1') });
   await c.simulation.run(10_000);
-  // the one that asked for it, with the revision up to which it has seen everything
+  // Only the watch with progress_notify is sent the current revision.
   expect(heard.map(({ watch_id = '0', events, header }) => [watch_id, events, header?.revision])).toEqual([
     ['0', undefined, '2'],
   ]);
   heard.length = 0;
-  // an interval with events needs no other sign of life
+  // An interval with events needs no notification.
   await c.call('/v3/kv/put', { key: b64('a'), value: b64('1') });
   await c.simulation.run(10_000);
   expect(heard.map(({ events }) => events?.length)).toEqual([1]);
@@ -175,7 +175,7 @@ test('progress is told when nothing happens, when it is asked for, and only then
   expect(heard).toMatchObject([{ watch_id: '-1', header: { revision: '3' } }]);
 });
 
-test('watches of one stream are cancelled one by one, and an id is taken once', async () => {
+test('watches on one stream have unique IDs and are cancelled independently', async () => {
   const c = await startCluster({ seed: 46 });
   const { say, heard } = await converse(c, 'etcd-1', { create_request: { key: b64('a'), watch_id: '7' } });
   say({ create_request: { key: b64('a'), watch_id: '7' } });
@@ -202,7 +202,7 @@ test('watches of one stream are cancelled one by one, and an id is taken once', 
   expect(c.member('etcd-1').inspect().watchers).toBe(1);
 });
 
-test('events of one revision arrive in one message, also for one that catches up', async () => {
+test("a revision's events arrive in one response, even during catch-up", async () => {
   const c = await startCluster({ seed: 47 });
   const { heard: live } = await converse(c, 'etcd-1', { create_request: { key: b64('k'), range_end: b64('l') } });
   const success = (n: number) =>

@@ -1,12 +1,12 @@
 // Connects to the first endpoint that responds, and applies --dial-timeout and --command-timeout.
 // Invariant: only `reconnecting` repeats a request, so a write is never applied twice.
 
+import { CliError } from '../command/errors.ts';
+import type { Flags } from '../command/flags.ts';
 import { sleep, timeoutSignal } from '../env/clock.ts';
-import { untilAborted } from '../etcd/client/keep-alive.ts';
 import { type MemberFetch, memberApi } from '../etcd/client/member-api.ts';
 import { EtcdError } from '../etcd/client/types.ts';
-import { CliError } from '../kubectl/cli/errors.ts';
-import type { Flags } from '../kubectl/cli/flags.ts';
+import { abortable } from '../lib/async/abortable.ts';
 import type { EtcdctlIo } from './io.ts';
 import { log } from './printer.ts';
 import { handshakeError, loadCredentials } from './tls.ts';
@@ -70,7 +70,7 @@ export class Client {
     await this.connect(signal);
     for (;;) {
       try {
-        return await untilAborted(call(), signal);
+        return await abortable(call(), signal);
       } catch (error) {
         if ((error instanceof EtcdError || error instanceof CliError) && !transient.test(error.message)) throw error;
         signal.throwIfAborted();
@@ -92,7 +92,7 @@ export class Client {
       await (await listener?.fetch('/version', { signal: timeout.signal }))?.text();
       return listener;
     };
-    const listener = await untilAborted(probe(), timeout.signal)
+    const listener = await abortable(probe(), timeout.signal)
       .finally(timeout.cancel)
       .catch((error) => {
         if (error instanceof CliError) throw error;
@@ -108,10 +108,10 @@ export class Client {
 
   async #fetch(path: string, init: RequestInit): Promise<Response> {
     const { fetch } = await this.connect(init.signal ?? undefined);
-    if (init.signal) return untilAborted(fetch(path, init), init.signal);
+    if (init.signal) return abortable(fetch(path, init), init.signal);
     const { signal, cancel } = timeoutSignal(this.#io.clock, this.#flags.duration('command-timeout'), this.#io.signal);
     try {
-      return await untilAborted(fetch(path, { ...init, signal }), signal);
+      return await abortable(fetch(path, { ...init, signal }), signal);
     } catch {
       throw signal.aborted
         ? deadlineExceeded()

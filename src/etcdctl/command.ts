@@ -1,9 +1,9 @@
 // The shape of a subcommand, and the parsing and I/O that several share.
 
 import { quote } from '../api/status.ts';
+import type { FlagSpec, Flags } from '../command/flags.ts';
 import { bytesToUtf8, fromUint8Array, utf8ToBytes } from '../etcd/bytes.ts';
-import { untilAborted } from '../etcd/client/keep-alive.ts';
-import type { FlagSpec, Flags } from '../kubectl/cli/flags.ts';
+import { abortable } from '../lib/async/abortable.ts';
 import type { Client } from './client.ts';
 import { badArgs, invalidInput } from './errors.ts';
 import type { EtcdctlIo } from './io.ts';
@@ -51,7 +51,7 @@ const maxInputBytes = 2 << 20;
 export async function* inputChunks({ stdin, signal }: EtcdctlIo): AsyncGenerator<string> {
   const reader = stdin.getReader();
   for (let total = 0; ; ) {
-    const { value } = await untilAborted(reader.read(), signal);
+    const { value } = await abortable(reader.read(), signal);
     if (!value) return;
     total += value.length;
     if (total > maxInputBytes) throw new Error(`the input is larger than the maximum request (${maxInputBytes} bytes)`);

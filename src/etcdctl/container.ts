@@ -1,9 +1,9 @@
 // Runs etcdctl or etcdutl for `kubectl exec` in etcd's static pod, with the container's files and variables.
 
+import { tokenize } from '../command/shell-words.ts';
 import type { ContainerHost } from '../cri/hosted-container.ts';
 import { executableName } from '../cri/hosted-exec.ts';
 import type { NodeFiles } from '../cri/node-files.ts';
-import { tokenize } from '../kubectl/cli/shell-words.ts';
 import { onAbort } from '../lib/async/on-abort.ts';
 import { badFeature } from './errors.ts';
 import type { EtcdctlIo } from './io.ts';

@@ -1,6 +1,6 @@
 // etcdctl's exit codes.
 
-import { CliError } from '../kubectl/cli/errors.ts';
+import { CliError } from '../command/errors.ts';
 
 const withCode = (code: number) => (message: string) => new CliError(message, code);
 

@@ -1,10 +1,11 @@
 // The formats of --write-out. Lines are byte strings, so that binary values are printed unchanged.
 
+import type { Flags } from '../command/flags.ts';
 import { methods, type Path } from '../etcd/api/messages.ts';
 import type { Field, Message } from '../etcd/api/schema.ts';
 import type { HeaderResponse, KeyValue } from '../etcd/api/types.ts';
-import { bytesToUtf8, toBase64, toUint8Array, utf8ToBytes } from '../etcd/bytes.ts';
-import type { Flags } from '../kubectl/cli/flags.ts';
+import { bytesToUtf8, toBase64, utf8ToBytes } from '../etcd/bytes.ts';
+import { bytesOfBinary } from '../lib/encoding/bytes.ts';
 import { badFeature } from './errors.ts';
 import type { EtcdctlIo } from './io.ts';
 
@@ -49,7 +50,7 @@ export class Printer {
     kv ? [kv.key, kv.value ?? ''].map((bytes) => (this.#hex ? bytes.replace(/./gs, escapeByte) : bytes)) : [];
 
   async #write(lines: string[]): Promise<void> {
-    if (lines.length > 0) await this.#io.stdout(toUint8Array(`${lines.join('\n')}\n`));
+    if (lines.length > 0) await this.#io.stdout(bytesOfBinary(`${lines.join('\n')}\n`));
   }
 }
 

@@ -1,12 +1,14 @@
 // etcdctl and etcdutl: finds the subcommand, reads flags and ETCDCTL_* variables, and reports errors.
 
 import { quote } from '../api/status.ts';
-import { firstWord } from '../kubectl/cli/command.ts';
-import { CliError, PlainError } from '../kubectl/cli/errors.ts';
-import { bool, duration, type FlagSpec, Flags, strings, text } from '../kubectl/cli/flags.ts';
-import { alignTabs, tableTabs } from '../kubectl/print/tabwriter.ts';
+import { CliError, PlainError } from '../command/errors.ts';
+import { bool, duration, type FlagSpec, Flags, strings, text } from '../command/flags.ts';
+import { flagLine } from '../command/help.ts';
+import { alignTabs, tableTabs } from '../command/tabwriter.ts';
+import { type CommandNode, firstWord } from '../command/tree.ts';
 import { onAbort } from '../lib/async/on-abort.ts';
 import { messageOf } from '../lib/errors.ts';
+import { manualUrl } from '../lib/manual.ts';
 import { Client } from './client.ts';
 import type { Command } from './command.ts';
 import { elect, lock } from './commands/concurrency.ts';
@@ -40,7 +42,7 @@ const ignoredFlags = [
   bool('insecure-discovery', noEffect),
 ];
 
-const clientFlags = ({ endpoints = ['127.0.0.1:2379'] }: EtcdctlIo) => [
+const clientFlags = ({ endpoints = ['127.0.0.1:2379'] }: Pick<EtcdctlIo, 'endpoints'>) => [
   strings('endpoints', 'The members to connect to', { default: endpoints.join(',') }),
   text('cacert', 'CA certificate used to verify the server'),
   text('cert', 'Client certificate'),
@@ -52,6 +54,9 @@ const clientFlags = ({ endpoints = ['127.0.0.1:2379'] }: EtcdctlIo) => [
   bool('hex', 'Print keys and values in hexadecimal'),
   ...ignoredFlags,
 ];
+
+const globalsOf = (program: Program, io: Pick<EtcdctlIo, 'endpoints'>) =>
+  program === 'etcdctl' ? [...clientFlags(io), ...outputFlags] : outputFlags;
 
 /** The image's tag is kubeadm's, so the last line explains why the two versions differ. */
 export const versionText = (label: string, image: string | undefined): string =>
@@ -80,6 +85,16 @@ function commandsOf(program: Program): Command[] {
   return [...(program === 'etcdctl' ? online : []), status, restore, version];
 }
 
+export function commandTree(program: Program): CommandNode {
+  const commands = new Map<string, CommandNode>();
+  for (const { name, operands = '', flags = [] } of commandsOf(program)) {
+    const [first = '', second] = name.split(' ');
+    const leaf = { use: `${second ?? first} ${operands}`, flags };
+    commands.set(first, second ? { use: first, commands: [...(commands.get(first)?.commands ?? []), leaf] } : leaf);
+  }
+  return { use: program, globalFlags: globalsOf(program, {}), commands: [...commands.values()] };
+}
+
 const unsupported: [RegExp, string][] = [
   [/^etcdctl (auth|user|role)$/, 'its etcd has no users or roles'],
   [/^etcdctl member (add|remove|update|promote)$/, "the cluster's configuration determines the members"],
@@ -89,8 +104,6 @@ const unsupported: [RegExp, string][] = [
 
 function helpText(program: Program, path: string, commands: Command[], globals: FlagSpec[]): string {
   const command = commands.find(({ name }) => name === path);
-  const flagLine = ({ short, name, usage, default: value = '' }: FlagSpec) =>
-    `${short ? `-${short},` : '   '} --${name}\t${usage}${/^(0s?|false|)$/.test(value) ? '' : ` (default ${value})`}`;
   const sections = {
     NAME: [command ? `${path} - ${command.short}` : `${program} - Drydock's own implementation of etcd's ${program}`],
     USAGE: [[program, path, command ? command.operands : '<command>', '[flags]'].filter(Boolean).join(' ')],
@@ -129,7 +142,10 @@ function findCommands(program: Program, words: string[], globals: FlagSpec[]) {
     const [word = ''] = words.splice(at, 1);
     const parent = `${program} ${path}`.trim();
     const reason = unsupported.find(([pattern]) => pattern.test(`${parent} ${word}`))?.[1];
-    if (reason) throw badFeature(`"${parent} ${word}" is not supported in Drydock: ${reason}`);
+    if (reason)
+      throw badFeature(
+        `"${parent} ${word}" is not supported in Drydock: ${reason}. See ${manualUrl('etcd.md#differences-from-etcdctl')}`,
+      );
     // An unambiguous prefix is enough, as in "etcdctl compact".
     const depth = path ? 1 : 0;
     const wordOf = ({ name }: Command) => name.split(' ')[depth] ?? '';
@@ -143,7 +159,7 @@ function findCommands(program: Program, words: string[], globals: FlagSpec[]) {
 }
 
 async function dispatch(program: Program, words: string[], io: EtcdctlIo): Promise<void> {
-  const globals = [...(program === 'etcdctl' ? clientFlags(io) : []), ...outputFlags];
+  const globals = globalsOf(program, io);
   const { path, commands } = findCommands(program, words, globals);
   const command = commands.find(({ name }) => name === path);
   const flags = new Flags([...(command?.flags ?? []), ...globals]);

@@ -1,8 +1,8 @@
 // Checks --cacert, --cert and --key by a TLS handshake with the member's certificates, in memory. Messages are Go's.
 
+import type { Flags } from '../command/flags.ts';
 import { socketPair } from '../cri/hollow/hosted/socket.ts';
 import { loadModule } from '../env/load-module.ts';
-import type { Flags } from '../kubectl/cli/flags.ts';
 import { TlsError, type TlsFailure } from '../lib/tls/errors.ts';
 import type { ConnectOptions } from '../lib/tls/index.ts';
 import { badArgs } from './errors.ts';

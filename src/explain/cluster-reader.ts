@@ -2,12 +2,13 @@
 // most once, so that a diagnosis is consistent.
 
 import { addonStateKey, addonStatePath } from '../api/addon-state.ts';
-import { isEmulatedNode } from '../api/emulated-node.ts';
 import type { ConfigMap, CoreV1Event, Node, ObjectMeta, Pod } from '../api/generated/types.ts';
+import { isEmulatedNode } from '../api/helpers/emulated-node.ts';
+import { isReady } from '../api/helpers/readiness.ts';
+import { collectionPath } from '../api/paths.ts';
 import { qualifiedKind, splitKind } from '../api/qualified-kind.ts';
-import { isReady } from '../api/readiness.ts';
 import { resources } from '../api/resources.ts';
-import { customKindPath } from '../client/custom-kinds.ts';
+import { customKindPath } from '../client/discovery/custom-kinds.ts';
 import type { ConnectionAttempt, PodInspection } from '../cri/inspection.ts';
 import type { NodeFiles } from '../cri/node-files.ts';
 import type { ContainerRuntime } from '../cri/runtime.ts';
@@ -70,10 +71,7 @@ export interface ClusterReaderOptions {
 
 function builtInPath(kind: string, namespace: string | undefined): string | undefined {
   const resource = resources.find((each) => each.kind === kind && each.verbs.includes('list'));
-  if (!resource) return undefined;
-  const { group, version, plural, namespaced } = resource;
-  const base = group === '' ? `/api/${version}` : `/apis/${group}/${version}`;
-  return `${base}${namespaced && namespace ? `/namespaces/${encodeURIComponent(namespace)}` : ''}/${plural}`;
+  return resource && collectionPath(resource, namespace);
 }
 
 export function createClusterReader({

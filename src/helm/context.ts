@@ -2,7 +2,6 @@
 
 import type { Command, CommandContext } from '../kubectl/cli/command.ts';
 import type { KubectlIo } from '../kubectl/io.ts';
-import { textOf } from '../kubectl/resource/data-sources.ts';
 import { toBytes } from '../lib/encoding/bytes.ts';
 
 export interface HelmIo extends KubectlIo {
@@ -34,5 +33,5 @@ export async function readFile(io: HelmIo, path: string): Promise<Uint8Array | u
 export async function writeFile(io: HelmIo, path: string, content: string | Uint8Array): Promise<void> {
   if (!io.files.write) throw new Error(`open ${path}: read-only file system`);
   await io.pause();
-  await io.files.write(path, typeof content === 'string' ? content : (textOf(content) ?? content));
+  await io.files.write(path, content);
 }

@@ -21,7 +21,7 @@ test.each(['', '--json'])('a repository and its dependents, with repo index %s',
   await server.ok('helm create web && helm lint web --strict');
   for (const version of ['1.9.0', '1.10.0', '2.0.0-rc.1']) await publish(version);
   const web = async (url: string) => {
-    const body = server.files.get(url.replace('https://charts.example/stable/', ''));
+    const body = await server.files.io.read(url.replace('https://charts.example/stable/', ''));
     return new Response(body?.slice(), { status: body ? 200 : 404 });
   };
   const parent = `${metadata}dependencies: [{name: web, version: ^1, repository: "@mock"}]`;
@@ -42,6 +42,34 @@ test.each(['', '--json'])('a repository and its dependents, with repo index %s',
   files.set('app/Chart.yaml', parent.replace('^1', '^2'));
   expect((await run('helm dependency build app')).stderr).toContain('out of sync');
 });
+
+test.each(['  - null\n', '  -\n', '  - ~\n  other: null\n'])(
+  'a repository with a query string, build metadata and %j in its index',
+  async (empty) => {
+    const server = chart('');
+    await server.ok('helm package . --version 1.0.0+a && helm package . --version 1.0.0+b');
+    const entries = ['a', 'b'].map(
+      (build) => `  - name: app\n    version: 1.0.0+${build}\n    urls: [app-1.0.0+${build}.tgz]\n`,
+    );
+    server.files.set('index.yaml', `apiVersion: v1\nentries:\n  app:\n${entries.join('')}${empty}`);
+    const web = async (url: string) => {
+      const body = await server.files.io.read(/\/private\/(.+)\?token=a\/b$/.exec(url)?.[1] ?? 'missing');
+      return new Response(body?.slice(), { status: body ? 200 : 404 });
+    };
+    const { ok } = openTerminal({}, { web });
+    await ok('helm repo add mock "https://charts.example/private?token=a/b" && helm search repo app');
+    for (const version of ['1.0.0+a', '1.0.0+b'])
+      expect(await ok(`helm show chart mock/app --version ${version}`)).toContain(`version: ${version}`);
+  },
+);
+
+test.each(['toJson', 'toRawJson', 'toPrettyJson', 'toYaml', 'toYamlPretty', 'toToml'])(
+  '%s keeps 64-bit integers',
+  async (name) => {
+    const { ok } = chart(`v: {{ ${name} .Values | quote }}`);
+    expect(await ok('helm template . --set id=123456789012345678')).toContain('123456789012345678');
+  },
+);
 
 test('values.schema.json', async () => {
   const schema = {
@@ -104,7 +132,7 @@ test.each([
 ])('a bad archive writes nothing: %s', async (message, make) => {
   const { run, files } = openTerminal({}, { web: async () => new Response(new Uint8Array(await make())) });
   expect((await run('helm pull https://charts.example/app.tgz --untar')).stderr).toContain(message);
-  expect(files.size).toBe(0);
+  expect(files.keys().length).toBe(0);
 });
 
 test.each(['plugin list', 'pull oci://registry.example/app', 'package . --sign'])(

@@ -2,9 +2,9 @@
 
 import { sha256 } from '@noble/hashes/sha2.js';
 import { asJson } from '../kubectl/object.ts';
-import { toYaml } from '../kubectl/print/yaml.ts';
 import { bodyOf, hexOf } from '../lib/encoding/bytes.ts';
 import { decodeText } from '../lib/encoding/text.ts';
+import { toYaml } from '../lib/encoding/yaml.ts';
 import { messageOf } from '../lib/errors.ts';
 import { setNewest } from '../lib/set-newest.ts';
 import { maxChartBytes } from './chart/archive.ts';
@@ -58,15 +58,17 @@ export async function repositoryUrl(io: HelmIo, name: string): Promise<string> {
  */
 function splitIndex(text: string): Index | undefined {
   const section = text.split(/\n(?=[a-z])/).find((each) => /^entries:\n {2}\w/.test(each));
-  if (!section || /[:-] &\w+\s/.test(section)) return undefined;
+  if (!section || /[:-] &\w+\s|^ {2}-$/m.test(section)) return undefined;
   const index: Index = new Map();
   for (const chart of section.split(/\n {2}(?=[^\s-])/).slice(1)) {
     const [heading = '', ...entries] = chart.split('\n  - ');
-    const name = /^"?([\w.-]+)"?:( \[\])?$/.exec(heading)?.[1];
-    const versions = entries.map((entry) => ({
-      version: /(?:^|\n {4})version: ["']?([\w.+-]+)/.exec(entry)?.[1] ?? '',
-      read: () => readYaml(`    ${entry}`) as IndexEntry,
-    }));
+    const name = /^"?([\w.-]+)"?:( \[\]| null)?$/.exec(heading)?.[1];
+    const versions = entries
+      .filter((entry) => !/^(null|~)?\s*$/.test(entry))
+      .map((entry) => ({
+        version: /(?:^|\n {4})version: ["']?([\w.+-]+)/.exec(entry)?.[1] ?? '',
+        read: () => readYaml(`    ${entry}\n`) as IndexEntry,
+      }));
     if (!name || versions.some(({ version }) => !version)) return undefined;
     index.set(name, versions);
   }
@@ -77,22 +79,31 @@ export function parseIndex(bytes: Uint8Array): Index {
   const { text } = decodeText(bytes);
   const split = splitIndex(text);
   if (split) return split;
-  const parsed: { apiVersion?: string; entries?: Record<string, IndexEntry[]> } =
+  const parsed: { apiVersion?: string; entries?: Record<string, (IndexEntry | null)[] | null> } =
     text[0] === '{' ? JSON.parse(text) : readMapping(text, '');
   if (!parsed.apiVersion) throw new Error('no API version specified');
-  const lazy = (entry: IndexEntry) => ({ version: String(entry.version), read: () => entry });
-  return new Map(Object.entries(parsed.entries ?? {}).map(([name, entries]) => [name, entries.map(lazy)]));
+  const lazy = (entry: IndexEntry | null) => (entry ? { version: String(entry.version), read: () => entry } : []);
+  return new Map(Object.entries(parsed.entries ?? {}).map(([name, entries]) => [name, entries?.flatMap(lazy) ?? []]));
 }
 
 /** By URL. Indexes are too large for the editor's storage, so they are downloaded again after a reload. */
 const indexes = new Map<string, Index>();
 const maxIndexes = 8;
 
-const asDirectory = (url: string) => url.replace(/\/?$/, '/');
+/** A relative reference inherits the repository's query string, which may hold a token. */
+function resolveUrl(repository: string, reference: string): string {
+  if (/^\w+:/.test(reference)) return reference;
+  if (!/^https?:\/\//.test(repository)) return repository;
+  const base = new URL(repository);
+  base.pathname = base.pathname.replace(/\/?$/, '/');
+  const url = new URL(reference, base);
+  if (base.search && url.origin === base.origin) url.search = base.search;
+  return url.href;
+}
 
 export async function indexOf(io: HelmIo, url: string, refresh = false): Promise<Index> {
   try {
-    const index = (!refresh && indexes.get(url)) || parseIndex(await download(io, `${asDirectory(url)}index.yaml`));
+    const index = (!refresh && indexes.get(url)) || parseIndex(await download(io, resolveUrl(url, 'index.yaml')));
     setNewest(indexes, url, index, maxIndexes);
     return index;
   } catch (error) {
@@ -108,11 +119,13 @@ export const matchingVersions = <T extends { version: string }>(entries: T[], co
 
 export async function downloadChart(io: HelmIo, url: string, name: string, constraint: string): Promise<Uint8Array> {
   const versions = (await indexOf(io, url)).get(name);
-  const entry = matchingVersions(versions ?? [], constraint)[0]?.read();
+  // Constraints ignore build metadata, so an exact match goes first.
+  const exact = versions?.find(({ version }) => version === constraint);
+  const entry = (exact ?? matchingVersions(versions ?? [], constraint)[0])?.read();
   if (!entry)
     throw new Error(
       `chart "${name}"${versions ? ` version "${constraint}"` : ''} not found in ${url} repository (try 'helm repo update')`,
     );
   if (!entry.urls?.[0]) throw new Error(`chart "${name}" has no downloadable URLs`);
-  return download(io, new URL(entry.urls[0], asDirectory(url)).href);
+  return download(io, resolveUrl(url, entry.urls[0]));
 }

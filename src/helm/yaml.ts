@@ -1,25 +1,21 @@
 // Reads YAML as Helm does: only the first document, and the last of duplicate keys.
 
-import { parseAllDocuments } from '../api/yaml-parser.ts';
-import { goYamlOptions } from '../api/yaml-text.ts';
-import { characterFindings } from '../kubectl/advice/characters.ts';
+import { parseAllDocuments } from '../api/serializer/yaml-parser.ts';
+import { goYamlOptions, jsonOfDocument } from '../api/serializer/yaml-text.ts';
+import { pasteHints } from '../kubectl/advice/characters.ts';
 import { yamlMessage } from '../kubectl/resource/documents.ts';
 import { messageOf } from '../lib/errors.ts';
 import { type Dict, fromJson } from '../lib/go-template/value.ts';
 import { isObject } from '../lib/is-object.ts';
 
 export function readYaml(text: string): unknown {
-  const [document] = parseAllDocuments(text, { ...goYamlOptions, uniqueKeys: false, logLevel: 'error' });
+  const [document] = parseAllDocuments(text, goYamlOptions);
   const [error] = document?.errors ?? [];
   // Go reports an over-indented key at its colon, not at the value on the line before.
   if (error?.code === 'BLOCK_AS_IMPLICIT_KEY') error.pos[0] += Math.max(0, text.slice(error.pos[0]).search(/:(\s|$)/));
   if (error) throw new Error(`error converting YAML to JSON: ${yamlMessage(error, text)}`);
-  return document?.toJS({ maxAliasCount: -1 }) ?? null;
+  return document ? jsonOfDocument(document) : null;
 }
-
-/** Names what pasting from a web page or a chat did to a text, which the parser's message does not reveal. */
-const pasteHints = (text: string) =>
-  characterFindings(text).map(({ start, message }) => `\nLine ${text.slice(0, start).split('\n').length}: ${message}`);
 
 /** Errors start with `context`. */
 export function readMapping<T>(text: string, context: string): T {
@@ -31,7 +27,7 @@ export function readMapping<T>(text: string, context: string): T {
       `error unmarshaling JSON: while decoding JSON: json: cannot unmarshal ${found} into Go value of type map[string]interface {}`,
     );
   } catch (error) {
-    throw context ? new Error(`${context}: ${messageOf(error)}${pasteHints(text).join('')}`) : error;
+    throw context ? new Error(`${context}: ${messageOf(error)}${pasteHints(text)}`) : error;
   }
 }
 
@@ -48,6 +44,7 @@ export function mergeMaps(base: Dict, overrides: Dict): Dict {
 /** A values file may have several documents, which are merged in order. */
 export const readValues = (text: string, context: string): Dict =>
   text
+    .replace(/(?<!\n)$/, '\n')
     .split(/^(?=---(?:\s|$))/m)
     .filter((document) => !document.startsWith('%'))
     .map((document) => fromJson(readMapping(document, context)) as Dict)

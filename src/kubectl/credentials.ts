@@ -3,10 +3,10 @@
 // Invariant: `io.fetch` treats a request without that header as the administrator's, so every user but the page's own
 // gets a header or an error.
 
+import { CliError, PlainError } from '../command/errors.ts';
 import { base64OfBytes, textOfBase64 } from '../lib/encoding/base64.ts';
 import { toBytes } from '../lib/encoding/bytes.ts';
 import { messageOf } from '../lib/errors.ts';
-import { CliError, PlainError } from './cli/errors.ts';
 import type { KubectlIo } from './io.ts';
 import type { KubeconfigUser } from './kubeconfig.ts';
 import { linesOf } from './rest/client.ts';

@@ -5,8 +5,7 @@
 import type { ExportedManifests } from './export/take-along.ts';
 import type { KubectlIo } from './io.ts';
 
-export { type Completion, complete } from './cli/complete.ts';
-export { shellSplit } from './cli/shell-words.ts';
+export { shellSplit } from '../command/shell-words.ts';
 export type { KubectlFiles, KubectlIo, KubectlTty } from './io.ts';
 export { createKubeconfig, type Kubeconfig, type KubeconfigStore } from './kubeconfig.ts';
 export { runKubectl } from './run.ts';

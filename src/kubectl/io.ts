@@ -4,7 +4,7 @@
 // Invariant: a command keeps no state between runs but what it writes to `config`, `files` and `recentWrites`.
 
 import type { Clock } from '../env/clock.ts';
-import type { Connection } from '../lib/http/http1-client.ts';
+import type { Duplex } from '../lib/socket.ts';
 import type { Diagnose } from './diagnosis.ts';
 import type { KubeconfigStore } from './kubeconfig.ts';
 import type { RecentWrite } from './recent-writes.ts';
@@ -12,13 +12,15 @@ import type { RecentWrite } from './recent-writes.ts';
 export interface KubectlFiles {
   /** The content of a named file, or undefined when there is none. */
   read(name: string): Promise<string | Uint8Array | undefined>;
-  /** Names of all files, sorted or not; a name may hold slashes ("app/web.yaml"). */
-  list(): Promise<string[]>;
-  /** Creates or replaces a file. */
-  write?(name: string, content: string | Uint8Array): Promise<void>;
+  /** The names in a directory, with "/" after those of directories. Undefined if there is no such directory. */
+  list(directory: string, options?: { recursive?: boolean }): Promise<string[] | undefined>;
+  /** Creates or replaces a file, and missing parents. Resolves when it is stored. */
+  write?(name: string, content: string | Uint8Array, options?: { mode?: number }): Promise<void>;
   remove?(name: string): Promise<void>;
-  /** Opens a file in the page's editor. */
-  show?(name: string): void;
+  mkdir?(name: string, options: { recursive: true }): Promise<void>;
+  stat?(name: string): Promise<{ mode: number } | undefined>;
+  /** Stores what `remove` and `mkdir` changed. */
+  sync?(): Promise<void>;
 }
 
 export interface KubectlTty {
@@ -35,14 +37,35 @@ export interface KubectlTty {
 /** Where a port of this terminal's localhost leads: to the API server, with these request headers, or to a port of a pod or of `docker run`. */
 export type LocalPort =
   | { kind: 'api'; credentials?: Record<string, string> }
-  | { kind: 'container'; connect(signal: AbortSignal | undefined): Promise<Connection> }
-  | { kind: 'pod'; namespace: string; pod: string; port: number };
+  | { kind: 'container'; connect(signal: AbortSignal | undefined): Promise<Duplex> }
+  | { kind: 'pod'; namespace: string; pod: string; port: number; addresses?: readonly string[] };
 
 /** A container whose output kubectl passes on. `command`: what it was asked to run, if not its own. */
 export interface Speaker {
   namespace: string;
   pod: string;
   command: readonly string[];
+}
+
+export interface EditOptions {
+  signal?: AbortSignal | undefined;
+  /** False for an editor such as nano, which never has Vim keys. */
+  vim?: boolean;
+  /** Ex commands from ~/.vimrc and from the command line. */
+  vimrc?: string[];
+  commands?: string[];
+  /** `:r NAME` and `:w NAME`. */
+  read?(name: string): Promise<string | undefined>;
+  writeCopy?(name: string, text: string, force: boolean): Promise<void>;
+  /** The file behind the buffer. With one, `edit` resolves with undefined only if it is cancelled. */
+  file?: {
+    id: string;
+    isNew: boolean;
+    /** Whether `:w NAME` writes this file. */
+    isNamed(name: string): boolean;
+    read(): Promise<string | undefined>;
+    write(text: string, force: boolean, name: string): Promise<void>;
+  };
 }
 
 export interface KubectlIo {
@@ -62,13 +85,13 @@ export interface KubectlIo {
   signal?: AbortSignal | undefined;
   files: KubectlFiles;
   /** Shows `text` in an editor and resolves with what was saved, or undefined when the editor was closed without saving. */
-  edit?(text: string, name: string): Promise<string | undefined>;
+  edit?(text: string, name: string, options?: EditOptions): Promise<string | undefined>;
   /** Shows where a forwarded port can be seen; the page opens its preview, or with `quietly` only sets it up. */
   preview?(target: { namespace: string; pod: string; port: number; quietly?: boolean }): Promise<string | undefined>;
   /** Sets the page's preview up for the port that `proxy` holds open. */
   previewApi?(port: number): void;
-  /** Opens a view of the service mesh in the page. */
-  showMesh?(view: 'graph' | 'requests' | 'traces'): void;
+  /** Opens a view of the page's cluster pane, at the tab or item `detail`. */
+  showView?(id: string, detail?: string): void;
   /** Sends a request to the world outside the cluster; rejects with a sentence where that cannot be. */
   web?(url: string, init?: RequestInit): Promise<Response>;
   /** The ports that `port-forward` and `proxy` hold open on localhost, for `curl` in this terminal. */

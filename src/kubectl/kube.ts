@@ -1,10 +1,11 @@
 // What every command gets: the client, discovery, the namespace in force, and the two output streams.
 
-import { CliError, PlainError } from './cli/errors.ts';
-import { bool, type FlagSpec, type Flags, int, parseGoDuration, strings, text } from './cli/flags.ts';
+import { parseDuration } from '../api/time.ts';
+import { CliError, PlainError } from '../command/errors.ts';
+import { array, bool, duration, type FlagSpec, type Flags, int, strings, text } from '../command/flags.ts';
 import { authorizationOf, isOwnUser } from './credentials.ts';
 import type { KubectlIo } from './io.ts';
-import { contextOf, type KubeconfigStore } from './kubeconfig.ts';
+import { contextOf, type KubeconfigStore, type KubeconfigUser } from './kubeconfig.ts';
 import { ApiClient } from './rest/client.ts';
 import { Discovery } from './rest/discovery.ts';
 
@@ -12,6 +13,22 @@ export const globalFlags: FlagSpec[] = [
   text('as', 'User to impersonate for the operation.'),
   strings('as-group', 'Group to impersonate for the operation; may be repeated.'),
   text('as-uid', 'UID to impersonate for the operation.'),
+  array('as-user-extra', 'Extra user attribute to impersonate, as key=value; may be repeated.'),
+  text('cache-dir', 'The cache directory.'),
+  text('certificate-authority', 'Path to a CA certificate.'),
+  text('client-certificate', 'Path to a client certificate.'),
+  text('client-key', 'Path to a client key.'),
+  bool('disable-compression', 'Request uncompressed responses.'),
+  bool('insecure-skip-tls-verify', "Do not verify the server's certificate."),
+  text('kuberc', 'Path to a preferences file.'),
+  duration('log-flush-frequency', 'How often to flush the log.', { default: '5s' }),
+  bool('match-server-version', 'Require equal client and server versions.'),
+  text('password', 'Password for basic authentication.'),
+  text('profile', 'The profile to capture.', { default: 'none' }),
+  text('profile-output', 'Path to write the profile to.', { default: 'profile.pprof' }),
+  text('tls-server-name', "The name expected in the server's certificate."),
+  text('username', 'Username for basic authentication.'),
+  text('vmodule', 'Log verbosity by source file.'),
   text('cluster', 'The name of the kubeconfig cluster to use'),
   text('context', 'The name of the kubeconfig context to use'),
   text('kubeconfig', 'Path to the kubeconfig file to use for CLI requests; without it that of the page.'),
@@ -20,9 +37,26 @@ export const globalFlags: FlagSpec[] = [
   text('server', 'The address of the API server; here it is always the cluster in this page.', { short: 's' }),
   text('token', 'Bearer token for authentication to the API server'),
   text('user', 'The name of the kubeconfig user to use'),
-  int('v', 'Verbosity of the log', { short: 'v' }),
+  int('v', 'Log verbosity: 6 logs requests, 7 their headers, 8 bodies and 9 curl commands.', { short: 'v' }),
   bool('warnings-as-errors', 'Treat warnings of the server as errors and exit with a non-zero code'),
 ];
+
+const noTls = 'the page reaches the API server without TLS';
+const noGo = 'this kubectl is not a Go program';
+
+export const ignoredGlobalFlags: Record<string, string> = {
+  'cache-dir': 'discovery is cached in memory',
+  'certificate-authority': noTls,
+  'disable-compression': 'kubectl does not control compression in a browser',
+  'insecure-skip-tls-verify': noTls,
+  kuberc: 'preferences files are not supported',
+  'log-flush-frequency': 'the log is not buffered',
+  'match-server-version': 'kubectl and the API server are built together',
+  profile: noGo,
+  'profile-output': noGo,
+  'tls-server-name': noTls,
+  vmodule: noGo,
+};
 
 const contextNotFound = (name: string) =>
   new PlainError(`Error in configuration: context was not found for specified context: ${name}`);
@@ -49,7 +83,7 @@ export class Kube {
     const context = contextOf(config, wanted);
     if (!context && wanted) throw contextNotFound(wanted);
     const timeout = flags.string('request-timeout');
-    if (timeout && !/^\d+(\.\d+)?(ns|us|µs|ms|s|m|h)?$/.test(timeout)) {
+    if (timeout && !/^\d+(\.\d+)?$/.test(timeout) && (parseDuration(timeout) ?? -1) < 0) {
       throw new CliError(
         'Invalid timeout value. Timeout must be a single integer in seconds, or an integer followed by a corresponding time unit (e.g. 1s | 2m | 3h)',
       );
@@ -70,8 +104,19 @@ export class Kube {
       const value = flag || [setting ?? []].flat().join(', ');
       if (value) headers[header] = value;
     }
-    const token = flags.string('token');
-    const user = token ? { name: name ?? '', token } : (entry ?? (context && { name: context.user }));
+    for (const extra of flags.list('as-user-extra')) {
+      const [, key, value] = /^([^=]+)=(.*)$/.exec(extra) ?? [];
+      if (!key) throw new CliError(`invalid --as-user-extra ${JSON.stringify(extra)}: expected key=value`);
+      const header = `Impersonate-Extra-${encodeURIComponent(key)}`;
+      headers[header] = [headers[header] ?? [], value].flat().join(', ');
+    }
+    const overrides = ['token', 'client-certificate', 'client-key', 'username', 'password']
+      .filter(named)
+      .map((flag) => [flag, named(flag)]);
+    const user: KubeconfigUser | undefined =
+      overrides.length > 0
+        ? { name: name ?? '', ...Object.fromEntries(overrides) }
+        : (entry ?? (context && { name: context.user }));
     const isOwn = user && isOwnUser(user, io);
     // Resolved with the first request: `kubectl config` must work whatever the credentials are.
     let authorization: Promise<string> | undefined;
@@ -83,9 +128,11 @@ export class Kube {
       authorization ??= authorizationOf(user, io);
       return { ...headers, Authorization: await authorization };
     };
-    const server = config.value.clusters.find((each) => each.name === context?.cluster)?.server ?? '';
-    const limit = /^[\d.]+$/.test(timeout) ? Number(timeout) * 1000 : (parseGoDuration(timeout) ?? 0);
-    this.client = new ApiClient(io, this.credentials, server, limit);
+    const server = config.value.clusters.find((each) => each.name === (cluster || context?.cluster))?.server ?? '';
+    if (named('server') && named('server') !== server)
+      io.stderr('Warning: --server is ignored: this terminal reaches only its own cluster\n');
+    const limit = /^[\d.]+$/.test(timeout) ? Number(timeout) * 1000 : (parseDuration(timeout) ?? 0);
+    this.client = new ApiClient(io, this.credentials, server, limit, Number(named('v')));
     this.discovery = new Discovery(this.client, io);
     const given = flags.has('namespace') ? flags.string('namespace') : '';
     this.namespaceGiven = given !== '';

@@ -64,8 +64,8 @@ users:
   await run('config --kubeconfig=demo set contexts.work.namespace other');
   expect(await run('config --kubeconfig=demo unset users.ann')).toBe('Property "users.ann" unset.\n');
   expect(await run('config --kubeconfig=demo delete-context work')).toContain('deleted context work from demo');
-  expect(files['demo']).toContain('contexts: []');
-  expect(files['demo']).toContain('users: []');
+  expect(files['demo']).toContain('contexts: null');
+  expect(files['demo']).toContain('users: null');
   expect(own.config.value).toEqual(before);
 });
 

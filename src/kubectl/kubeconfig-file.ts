@@ -1,11 +1,11 @@
 // Kubeconfig files, as --kubeconfig and the variable KUBECONFIG name them. Of several files the first that has an entry counts, and a changed entry goes back to the
 // file it came from. ~/.kube/config is the page's own kubeconfig, unless somebody wrote a file there.
 
+import { CliError } from '../command/errors.ts';
 import type { Json } from '../env/env.ts';
-import { CliError } from './cli/errors.ts';
+import { toYaml } from '../lib/encoding/yaml.ts';
 import type { KubectlFiles } from './io.ts';
 import type { Kubeconfig, KubeconfigStore } from './kubeconfig.ts';
-import { toYaml } from './print/yaml.ts';
 import { parseDocuments } from './resource/documents.ts';
 
 type Fields = { [name: string]: Json };
@@ -23,7 +23,9 @@ const sorted = (fields: object): Fields =>
 /** A kubeconfig as it stands in a file; `show` may change what is seen of an entry. */
 export function kubeconfigAsFile(value: Kubeconfig, show: (list: List, settings: Fields) => Fields = (_, all) => all) {
   const entries = (list: List) =>
-    value[list].map(({ name, ...settings }) => ({ [lists[list]]: show(list, sorted(settings)), name }));
+    value[list].length === 0
+      ? null
+      : value[list].map(({ name, ...settings }) => ({ [lists[list]]: show(list, sorted(settings)), name }));
   return {
     apiVersion: 'v1',
     clusters: entries('clusters'),
@@ -93,7 +95,8 @@ export async function openKubeconfig(
       (sources.find((each) => each.value.currentContext) ?? home).value.currentContext = merged.currentContext;
     for (const { path, value, before } of sources) {
       if (path === '') own.changed?.(value);
-      else if (JSON.stringify(value) !== before) await files.write?.(path, toYaml(kubeconfigAsFile(value)));
+      else if (JSON.stringify(value) !== before)
+        await files.write?.(path, toYaml(kubeconfigAsFile(value)), { mode: 0o600 });
     }
   };
   const changed = () => {

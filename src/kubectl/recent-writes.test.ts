@@ -3,7 +3,7 @@ import { sleep } from '../env/clock.ts';
 import { onSimulatedCluster } from '../lessons/testing/simulated.ts';
 import type { KubectlIo } from './io.ts';
 import { recordWrite, waitForControllers } from './recent-writes.ts';
-import { pathOf, type Resource } from './rest/discovery.ts';
+import { collectionPathOf, type Resource } from './rest/discovery.ts';
 
 const resource = (kind: string, group = '') =>
   ({ kind, group, version: 'v1', name: `${kind.toLowerCase()}s`, namespaced: kind !== 'Namespace' }) as Resource;
@@ -13,10 +13,10 @@ test('a command waits for the controllers to react to the one before, but not fo
     const clock = cluster.simulation;
     const io = { fetch: cluster.fetch, clock, recentWrites: [] } as unknown as KubectlIo;
     const count = async (kind: string) =>
-      (await (await cluster.fetch(pathOf(resource(kind), 'shop'))).json()).items.length;
+      (await (await cluster.fetch(collectionPathOf(resource(kind), 'shop'))).json()).items.length;
     /** Resolves with how long the next command would wait. */
     const create = async (type: Resource, name: string, spec?: object) => {
-      const response = await cluster.fetch(pathOf(type, 'shop'), {
+      const response = await cluster.fetch(collectionPathOf(type, 'shop'), {
         method: 'POST',
         headers: { 'content-type': 'application/json' },
         body: JSON.stringify({ metadata: { name }, spec }),

@@ -3,6 +3,7 @@
 //
 // Invariant: no command waits longer than `reactionTimeout` after the write, so a stopped controller blocks nothing.
 
+import { apiPath } from '../api/paths.ts';
 import { sleep, timeoutSignal } from '../env/clock.ts';
 import type { KubectlIo } from './io.ts';
 import { at, type KubeObject } from './object.ts';
@@ -45,8 +46,8 @@ const reconciled: Record<string, (object: KubeObject, get: Get) => unknown> = {
       hasCondition(deployment, 'ReplicaFailure')),
   Job: (job) => at(job, 'status', 'startTime') || at(job, 'spec', 'suspend') || at(job, 'spec', 'managedBy'),
   Namespace: async ({ metadata: { name } }, get) =>
-    (await get(`/api/v1/namespaces/${name}/serviceaccounts/default`)) &&
-    get(`/api/v1/namespaces/${name}/configmaps/kube-root-ca.crt`),
+    (await get(apiPath`/api/v1/namespaces/${name}/serviceaccounts/default`)) &&
+    get(apiPath`/api/v1/namespaces/${name}/configmaps/kube-root-ca.crt`),
   PersistentVolume: (volume) => at(volume, 'status', 'phase') !== 'Pending',
   Pod: (pod) =>
     at(pod, 'spec', 'nodeName') ||
@@ -60,7 +61,7 @@ const reconciled: Record<string, (object: KubeObject, get: Get) => unknown> = {
   Service: (service, get) =>
     !at(service, 'spec', 'selector') ||
     at(service, 'spec', 'type') === 'ExternalName' ||
-    get(`/api/v1/namespaces/${service.metadata.namespace}/endpoints/${service.metadata.name}`),
+    get(apiPath`/api/v1/namespaces/${service.metadata.namespace}/endpoints/${service.metadata.name}`),
   StatefulSet: isObserved,
 };
 

@@ -1,45 +1,30 @@
 // Finds the command a line names, runs it, and turns what it throws into text on stderr and an exit code.
 
+import { CliError } from '../command/errors.ts';
+import type { FlagSpec } from '../command/flags.ts';
+import { shellSplit } from '../command/shell-words.ts';
+import { descend, firstWord, suggestions } from '../command/tree.ts';
 import { loadModule } from '../env/load-module.ts';
-import { type Command, descend, execute, firstWord, suggestions } from './cli/command.ts';
-import { CliError, renderError } from './cli/errors.ts';
-import { flagHelp } from './cli/flags.ts';
-import { shellSplit } from './cli/shell-words.ts';
+import { addonHints } from './advice/addon-hints.ts';
+import { type Command, execute, loadHelp } from './cli/command.ts';
+import { renderError } from './cli/errors.ts';
 import { groups, registry } from './commands/registry.ts';
 import type { KubectlIo } from './io.ts';
 import { globalFlags, Kube } from './kube.ts';
 import { waitForControllers } from './recent-writes.ts';
-import { forgetManifests, manifestsRead } from './resource/files.ts';
-
-function rootHelp(): string {
-  const width = (entries: { name: string }[]) => Math.max(...entries.map((each) => each.name.length), 13) + 3;
-  const sections = groups.map((group) => {
-    const entries = registry.filter((each) => each.group === group);
-    return `${group}\n${entries.map((each) => `  ${each.name.padEnd(width(entries) - 0)}${each.short}`).join('\n')}`;
-  });
-  return `kubectl controls the Kubernetes cluster manager.
-
- Find more information at: https://kubernetes.io/docs/reference/kubectl/
-
-${sections.join('\n\n')}
-
-Usage:
-  kubectl [flags] [options]
-
-Use "kubectl <command> --help" for more information about a given command.
-Use "kubectl options" for a list of global command-line options (applies to all commands).
-`;
-}
+import { forgetManifests, manifestsRead, withStdinFile } from './resource/files.ts';
 
 /**
  * Runs one command. `args` are the words after "kubectl" (a string is split as a shell would; a leading "kubectl" or "k" is dropped).
  * Output goes to `io`; the result is the exit code (130 after Ctrl-C). Never throws for a failed command.
  */
-export async function runKubectl(args: string | string[], io: KubectlIo): Promise<number> {
+export async function runKubectl(args: string | string[], terminal: KubectlIo): Promise<number> {
+  let io = terminal;
   let words: string[] = [];
   try {
     words = typeof args === 'string' ? shellSplit(args) : [...args];
     if (words[0] === 'kubectl' || (typeof args === 'string' && words[0] === 'k')) words.shift();
+    if (words.some((word) => word.includes('/dev/stdin'))) io = withStdinFile(io);
     const exitCode = await dispatch([...words], io);
     await suggestAddons(words, '', io);
     return exitCode;
@@ -48,11 +33,7 @@ export async function runKubectl(args: string | string[], io: KubectlIo): Promis
     const { text, exitCode } = renderError(error);
     io.stderr(text);
     await suggestAddons(words, text, io);
-    if (text.includes('autoscaling annotations must be put under'))
-      io.hint?.(
-        'Knative scales each Revision separately, so the annotation belongs in the template. Move it there, or run: kn service update NAME --annotation-revision KEY=VALUE',
-      );
-    const manifests = io.hint ? manifestsRead(io) : [];
+    const manifests = io.hint ? manifestsRead(io).filter(({ generated }) => !generated) : [];
     if (manifests.length > 0)
       for (const hint of (await import('./advice/hints.ts')).hintsFor(manifests, error)) io.hint?.(hint);
     return exitCode;
@@ -63,20 +44,30 @@ export async function runKubectl(args: string | string[], io: KubectlIo): Promis
 }
 
 async function suggestAddons(words: string[], error: string, io: KubectlIo): Promise<void> {
-  if (!io.hint || io.realCluster) return;
+  if (!io.hint) return;
   const crdFiles = manifestsRead(io).flatMap(({ text }) => (text.includes('CustomResourceDefinition') ? text : []));
-  if (
-    crdFiles.length === 0 &&
-    !/no matches for kind|have a resource type|gateways\.|samples\/addons|https:|github\.com/.test(`${error} ${words}`)
-  )
-    return;
-  for (const hint of await (await import('./advice/addon-hints.ts')).addonHints(io.fetch, words, error, crdFiles))
-    io.hint(hint);
+  for (const hint of await addonHints(io, words, error, crdFiles)) io.hint(hint);
+}
+
+const entryOf = (name: string) => registry.find((each) => each.name === name || each.aliases?.includes(name));
+
+const flagsWithin = ({ flags = [], commands }: Command): FlagSpec[] => [
+  ...flags,
+  ...(commands?.flatMap(flagsWithin) ?? globalFlags),
+];
+
+/** A command's own flags may precede its name, and only that command knows which of them take a value. */
+async function commandIndex(words: string[]): Promise<number> {
+  for (const [index, word] of words.entries()) {
+    const entry = words[0]?.startsWith('-') && entryOf(word);
+    if (entry && firstWord(words, flagsWithin(await loadModule(entry.load))) === index) return index;
+  }
+  return firstWord(words, globalFlags);
 }
 
 async function dispatch(words: string[], io: KubectlIo): Promise<number> {
   const print = (text: string) => io.stdout(text);
-  const at = firstWord(words, globalFlags);
+  const at = await commandIndex(words);
   const name = at < 0 ? undefined : words[at]!;
   if (name === undefined || name === 'help') {
     const topic = name === 'help' ? words.slice(at + 1) : [];
@@ -91,19 +82,24 @@ async function dispatch(words: string[], io: KubectlIo): Promise<number> {
     if (topic.length > 0) return await dispatch([...topic, '--help'], io);
     if (unknown && name === undefined)
       throw new CliError(`unknown flag: ${unknown.split('=')[0]}\nSee 'kubectl --help' for usage.`);
-    print(rootHelp());
+    print((await loadHelp()).rootHelp(groups, registry));
     return 0;
   }
   if (name === 'options') {
-    print(`The following options can be passed to any command:\n\n${globalFlags.map(flagHelp).join('\n')}`);
+    print((await loadHelp()).optionsHelp());
     return 0;
   }
-  const entry = registry.find((each) => each.name === name || each.aliases?.includes(name));
+  const entry = entryOf(name);
   if (!entry) {
     const maybe = suggestions(
       name,
       registry.map((each) => each.name),
     );
+    if (at > 0) {
+      io.stderr(`Error: flags cannot be placed before plugin name: ${words[0]}\n`);
+      io.hint?.(`"${name}" is not a kubectl command. Check its spelling, and that each flag before it has a value.`);
+      return 1;
+    }
     const hint =
       maybe.length > 0 ? `\n\nDid you mean this?\n${maybe.map((each) => `\t${each}`).join('\n')}` : ` for "kubectl"`;
     throw new CliError(
@@ -115,7 +111,7 @@ async function dispatch(words: string[], io: KubectlIo): Promise<number> {
   const command = await loadModule(() => entry.load());
   await waitForControllers(io);
   const root: Command = { use: 'kubectl', short: '', commands: [command] };
-  const found = descend(root, words, (each) => [...(each.flags ?? []), ...globalFlags]);
+  const found = descend(root, words, flagsWithin);
   let save: (() => Promise<void>) | undefined;
   const code = await execute(
     async (flags) => {

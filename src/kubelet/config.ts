@@ -35,11 +35,10 @@ export interface KubeletOptions {
   staticPodPath?: string;
   /** Added to the node's labels when it registers. */
   nodeLabels?: Record<string, string>;
-  /** "key=value:Effect" is written as objects here. */
   registerWithTaints?: { key: string; value?: string; effect: string }[];
-  /** The node's pod range, if it should bring its own instead of waiting for one to be put into node.spec.podCIDR. */
+  /** A fixed pod CIDR, used instead of waiting for node.spec.podCIDR to be allocated. */
   podCidr?: string;
-  /** The whole pod range. Default "10.244.0.0/16". */
+  /** The cluster's pod IP range. Default "10.244.0.0/16". */
   clusterCidr?: string;
   /** Default ["10.96.0.10"]. */
   clusterDns?: string[];
@@ -47,20 +46,22 @@ export interface KubeletOptions {
   clusterDomain?: string;
   /** Default 110. */
   maxPods?: number;
-  /** Kept from allocatable: cores and bytes. Default none. */
+  /** Subtracted from allocatable, in cores and bytes. Default none. */
   systemReserved?: { cpu?: number; memoryBytes?: number };
-  /** ms between looks at a pod that nothing happened to. Default 60 s. */
+  /** Interval between periodic pod syncs. Default 60 s. */
   syncFrequencyMs?: number;
-  /** ms between node status reports when nothing changed. Default 5 min. */
+  /** Interval between node status reports when nothing changes. Default 5 min. */
   nodeStatusReportFrequencyMs?: number;
-  /** Default 40, renewed every quarter of it. */
+  /** Default 40. The Lease is renewed at a quarter of this interval. */
   nodeLeaseDurationSeconds?: number;
-  /** Default "Watch"; "Get" spares thousands of simulated nodes a watch per object. */
+  /** Default "Watch". "Get" avoids one watch per object when simulating thousands of nodes. */
   configMapAndSecretChangeDetectionStrategy?: ChangeDetection;
-  /** Whether this node needs to know the other nodes' pod ranges. Default: true unless the runtime is hollow. */
+  /** Whether the node needs routes to other nodes' pod CIDRs. Default: true unless the runtime is hollow. */
   nodeRoutes?: boolean;
   /** Awaited before a deleted, ready pod gets SIGTERM, on nodes whose kube-proxies are slow. */
   waitForProxies?(pod: Pod, signal: AbortSignal): Promise<void>;
-  /** Pods are evicted when less memory than this is available. Default: 5 % of the node's, at most 100 MiB; 0: never. */
+  /**
+   * Pods are evicted when less memory than this is available. Default: 5 % of the node's, at most 100 MiB; 0: never.
+   */
   evictionHardMemoryBytes?: number;
 }

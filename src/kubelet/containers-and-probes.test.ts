@@ -6,7 +6,7 @@ import { boundPod } from './testing/node-world.ts';
 import { condition, containersOf, running, sharedWorld, status } from './testing/shared-node.ts';
 
 describe('init containers and sidecars', () => {
-  test('run in order before the others', async () => {
+  test('run in order before app containers', async () => {
     const { world } = await sharedWorld();
     const init = (name: string) => ({ name, image: 'busybox', command: ['sleep', '2'] });
     await world.create(pods, boundPod('app-17', { image: 'nginx' }, { initContainers: [init('one'), init('two')] }));
@@ -25,7 +25,7 @@ describe('init containers and sidecars', () => {
     expect(condition(done, 'Initialized')?.status).toBe('True');
   });
 
-  test('that fail keep the pod from starting, and end it when it may not restart', async () => {
+  test('a failing init container blocks startup, and fails the pod under restartPolicy Never', async () => {
     const { world } = await sharedWorld();
     const initContainers = [{ name: 'one', image: 'busybox', command: ['false'] }];
     await world.create(pods, boundPod('again-18', { image: 'nginx' }, { initContainers }));
@@ -36,7 +36,7 @@ describe('init containers and sidecars', () => {
     expect(status(failed)?.state?.waiting?.reason).toBe('PodInitializing');
   });
 
-  test('a sidecar runs beside the others and is restarted for itself', async () => {
+  test('a sidecar runs alongside app containers and restarts independently', async () => {
     const { world, node } = await sharedWorld();
     const initContainers = [
       { name: 'side', image: 'nginx', restartPolicy: 'Always' },
@@ -80,7 +80,7 @@ describe('probes', () => {
     );
   });
 
-  test('a readiness probe that succeeds makes it ready', async () => {
+  test('a successful readiness probe makes the pod ready', async () => {
     const { world } = await sharedWorld();
     await world.create(
       pods,
@@ -109,7 +109,7 @@ describe('probes', () => {
     expect(await world.events('app-22')).toContain('Killing Container main failed liveness probe, will be restarted');
   });
 
-  test('a preStop request of a container that is restarted goes to its pod', async () => {
+  test('an HTTP preStop hook targets the pod IP when a container restarts', async () => {
     const { world } = await sharedWorld();
     const lifecycle = { preStop: { httpGet: { path: '/bye', port: 80 } } };
     await world.create(pods, boundPod('app-24', { image: 'nginx', livenessProbe: exec('false'), lifecycle }));
@@ -117,7 +117,7 @@ describe('probes', () => {
     expect(await world.events('app-24')).not.toContain('FailedPreStopHook PreStopHook failed');
   });
 
-  test('a startup probe holds the others back', async () => {
+  test('a startup probe delays the other probes', async () => {
     const { world } = await sharedWorld();
     const startupProbe = { exec: { command: ['true'] }, initialDelaySeconds: 5, periodSeconds: 1 };
     await world.create(pods, boundPod('app-23', { image: 'nginx', startupProbe, livenessProbe: { ...exec('true') } }));

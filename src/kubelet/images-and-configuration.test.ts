@@ -1,4 +1,4 @@
-// What a pod needs before it starts: its images, and what it takes from other objects.
+// Tests image pulls and configuration from ConfigMaps and Services.
 
 import { describe, expect, test } from 'vitest';
 import { configMaps, pods, services } from '../client/resources.ts';
@@ -8,7 +8,7 @@ import { containersOf, running, sharedWorld, status, waiting, worldWithNode } fr
 describe('images', () => {
   const known = { hollow: { images: ['busybox', 'nginx:1.27'] } };
 
-  test('one that does not exist: ErrImagePull, then ImagePullBackOff, again after a while', async () => {
+  test('a missing image causes ErrImagePull, then ImagePullBackOff, then a retry', async () => {
     const { world } = await worldWithNode(known);
     await world.create(pods, boundPod('bad-12', { image: 'nginx:9.99', imagePullPolicy: 'IfNotPresent' }));
     const first = await world.until('bad-12', waiting('ErrImagePull'));
@@ -34,7 +34,7 @@ describe('images', () => {
     expect(list.length).toBe(2);
   });
 
-  test('a malformed name and a policy of Never', async () => {
+  test('reports a malformed image name, and an absent image with pull policy Never', async () => {
     const { world } = await worldWithNode(known);
     await world.create(pods, boundPod('name-13', { image: 'Not/A_Name', imagePullPolicy: 'IfNotPresent' }));
     const pod = await world.until('name-13', waiting('InvalidImageName'));
@@ -49,7 +49,7 @@ describe('images', () => {
 });
 
 describe('configuration', () => {
-  test('a missing ConfigMap in env is CreateContainerConfigError until it is made', async () => {
+  test('a missing ConfigMap in env causes CreateContainerConfigError until it is created', async () => {
     const { world, node } = await sharedWorld();
     const env = [
       { name: 'COLOR', valueFrom: { configMapKeyRef: { name: 'settings-14', key: 'color' } } },
@@ -73,7 +73,7 @@ describe('configuration', () => {
     );
   });
 
-  test("a pod's first container is told the address that the pod has just got", async () => {
+  test("a pod's first container sees the newly assigned status.podIP", async () => {
     const { world, node } = await sharedWorld();
     const env = [{ name: 'IP', valueFrom: { fieldRef: { fieldPath: 'status.podIP' } } }];
     await world.create(pods, boundPod('address', { image: 'nginx', env }));
@@ -83,7 +83,7 @@ describe('configuration', () => {
     expect(new TextDecoder().decode(stdout)).toBe(`${pod.status?.podIP}\n`);
   });
 
-  test('service variables are those of the services that are there', async () => {
+  test('containers get environment variables for existing Services', async () => {
     const { world, node } = await sharedWorld();
     const ports = [{ name: 'http', port: 80, targetPort: 8080 }];
     const made = await world.create(services, {

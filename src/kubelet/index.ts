@@ -1,4 +1,4 @@
-// Starts a kubelet: registers its node, follows the pods bound to it, and answers on `<nodeName>:10250`.
+// Starts a kubelet: registers the node, watches the pods bound to it, and listens on `<nodeName>:10250`.
 
 import type { Node, Pod } from '../api/generated/types.ts';
 import { InformerFactory, newEventRecorder, nodes, pods, RestClient, services } from '../client/index.ts';
@@ -19,10 +19,10 @@ import { UsageMeter } from './stats/usage.ts';
 
 export type { KubeletOptions } from './config.ts';
 
-/** ms of the machine's time for which what it said of itself is good: asking costs a round trip. */
+/** How long node info is cached (machine ms), since fetching it costs a round trip. */
 const infoTimeToLive = 60_000;
 
-/** Resolves when the runtime has answered and the loops run; registration and everything after it go on in the background. */
+/** Resolves once the runtime has responded and the loops are running. Registration continues in the background. */
 export async function startKubelet(env: Env, options: KubeletOptions): Promise<Running> {
   const { runtime, os, nodeName } = options;
   const stopping = new AbortController();
@@ -137,11 +137,10 @@ export async function startKubelet(env: Env, options: KubeletOptions): Promise<R
   });
 
   nodeInformer.addHandler({
-    onAdd: observeNode,
-    onUpdate: (_, current) => observeNode(current),
+    onAddOrUpdate: observeNode,
     onDelete: (gone) => {
       network.forget(gone);
-      // somebody deleted this node while its kubelet lives: it registers again
+      // Register again if the Node is deleted while its kubelet is running.
       if (gone.metadata.name === nodeName && !signal.aborted) void nodeStatus.register();
     },
   });
@@ -187,7 +186,7 @@ export async function startKubelet(env: Env, options: KubeletOptions): Promise<R
     if (signal.aborted) return;
     booted = true;
     void nodeStatus.run();
-    // as upstream, no pod is looked at before node and services are known: admission and environment need them
+    // As upstream does, wait for the Node and Services: pod admission and environment variables need them.
     await Promise.race([
       Promise.all([nodeInformer.synced(), serviceInformer.synced(), podInformer.synced()]),
       aborted(signal),

@@ -1,4 +1,4 @@
-// A kubelet on a hollow node: the life of a pod, its resizing, and what survives a restart.
+// Tests the pod lifecycle, in-place resize and restart recovery on a hollow node.
 
 import { describe, expect, test } from 'vitest';
 import type { Pod } from '../api/generated/types.ts';
@@ -7,7 +7,7 @@ import { boundPod } from './testing/node-world.ts';
 import { running, sharedWorld, status, waiting, worldWithNode } from './testing/shared-node.ts';
 
 describe('a pod', () => {
-  test('runs: status, events, trace with causes', async () => {
+  test('starts and reports its status, Events and causal trace', async () => {
     const { world } = await sharedWorld();
     const created = await world.create(pods, boundPod('web-3', { image: 'nginx:1.27' }));
     const pod = await world.until('web-3', running);
@@ -85,7 +85,7 @@ describe('a pod', () => {
     expect(started.length).toBeGreaterThanOrEqual(3);
   });
 
-  test('passes its termination message on', async () => {
+  test('reports its termination message', async () => {
     const { world } = await sharedWorld();
     await world.create(
       pods,
@@ -110,7 +110,7 @@ describe('a pod', () => {
     );
   });
 
-  test('past its deadline fails', async () => {
+  test('fails after activeDeadlineSeconds', async () => {
     const { world } = await sharedWorld();
     await world.create(pods, boundPod('late', { image: 'nginx' }, { activeDeadlineSeconds: 5 }));
     const pod = await world.until('late', (p) => p.status?.phase === 'Failed', 20_000);
@@ -120,7 +120,7 @@ describe('a pod', () => {
     });
   });
 
-  test('that does not fit, or asks for what it may not have, is rejected', async () => {
+  test('is rejected if it fails kubelet admission', async () => {
     const { world } = await sharedWorld();
     await world.create(pods, boundPod('big', { image: 'nginx', resources: { requests: { cpu: '5' } } }));
     const pod = await world.until('big', (p) => p.status?.phase === 'Failed');
@@ -145,7 +145,7 @@ describe('a pod', () => {
   });
 });
 
-test('a pod that is resized gets what it asks for when there is room, and keeps what it has until then', async () => {
+test('a resize is applied once it fits; until then the pod keeps its current resources', async () => {
   const { world } = await worldWithNode();
   const cpu = (amount: string) => ({ image: 'nginx', resources: { requests: { cpu: amount, memory: '64Mi' } } });
   await world.create(pods, boundPod('grows', cpu('1')));
@@ -204,8 +204,8 @@ test('a pod that is resized gets what it asks for when there is room, and keeps 
   );
 });
 
-describe('what survives', () => {
-  test('a new kubelet adopts what runs', async () => {
+describe('recovery', () => {
+  test('a restarted kubelet adopts running containers', async () => {
     const { world, node } = await worldWithNode();
     await world.create(pods, boundPod('web', { image: 'nginx' }));
     const before = await world.until('web', running);
@@ -219,7 +219,7 @@ describe('what survives', () => {
     expect(after.status?.podIP).toBe(before.status?.podIP);
   });
 
-  test('pods deleted while the kubelet was away are stopped when it is back', async () => {
+  test('pods deleted while the kubelet was down are stopped when it restarts', async () => {
     const { world, node } = await worldWithNode();
     await world.create(pods, boundPod('web', { image: 'nginx' }));
     await world.until('web', running);

@@ -1,13 +1,13 @@
-// The kubelet: makes the containers of this node's pods what their specs say, and tells the API what became of them. Upstream: pkg/kubelet/kubelet.go.
-//
-// Invariants: it acts on a pod only through that pod's worker; it keeps no state that a restart would need: running containers are found again in the runtime,
-// everything else in the API.
+// The kubelet: reconciles this node's containers with their pod specs, and reports pod status. Upstream:
+// pkg/kubelet/kubelet.go.
+// Invariants: it acts on a pod only through that pod's worker; it needs no checkpoint, because after a restart it
+// recovers running containers from the runtime and everything else from the API server.
 
 import type { Node, Pod, PodStatus, Service } from '../api/generated/types.ts';
-import type { EventRecorder } from '../client/event-recorder.ts';
-import type { Lister } from '../client/indexer.ts';
-import { causeOf, referenceTo } from '../client/keys.ts';
-import type { RestClient } from '../client/rest-client.ts';
+import type { Lister } from '../client/cache/indexer.ts';
+import { causeOf, referenceTo } from '../client/cache/keys.ts';
+import type { EventRecorder } from '../client/record/event-recorder.ts';
+import type { RestClient } from '../client/rest/rest-client.ts';
 import type { NodeInfo } from '../cri/node-os.ts';
 import type { Env } from '../env/env.ts';
 import { messageOf } from '../lib/errors.ts';
@@ -184,7 +184,7 @@ export class Kubelet implements PodSyncer {
     }
     const node = this.parts.node();
     if (node && !isTerminalPhase(pod) && pod.metadata.deletionTimestamp === undefined && !known) {
-      // Upstream preempts other pods for a static pod. Here it runs beside them.
+      // Upstream preempts other pods to fit a static pod. Drydock admits it alongside them.
       const others = isStaticPod(pod) ? [] : this.admitted(uid);
       const rejection = admitPod(this.allocations.given(pod), others, node, this.parts.pressures());
       if (rejection) {
@@ -205,7 +205,7 @@ export class Kubelet implements PodSyncer {
     this.workers.update(pod);
   }
 
-  /** The other pods that have a place here. */
+  /** The other admitted pods, with their allocated resources. */
   private admitted(uid: string): Pod[] {
     const others = this.workers.active().filter((other) => other.metadata.uid !== uid && !isTerminalPhase(other));
     return others.map((other) => this.allocations.given(other));
@@ -240,7 +240,7 @@ export class Kubelet implements PodSyncer {
     this.workers.remove(pod);
   }
 
-  /** Ends pods that run here but that the API no longer knows. To be called when the pods have been listed. */
+  /** Stops running pods that no longer exist in the API. Call after the pod informer has synced. */
   killOrphans(): void {
     const uids = this.cache.all().flatMap((pod) => (isStaticRuntimePod(pod) ? [] : pod.uid));
     for (const uid of [...uids, ...this.claims.users()]) if (!this.workers.has(uid)) this.workers.killOrphan(uid);
@@ -315,7 +315,7 @@ export class Kubelet implements PodSyncer {
     };
   }
 
-  /** The directory of a pod's volume, once it is there. */
+  /** The directory of a pod's volume, once it is set up. */
   volumePath(podUid: string, volume: string): string | undefined {
     return this.volumes.pathOf(podUid, volume);
   }
@@ -325,7 +325,7 @@ export class Kubelet implements PodSyncer {
     return this.claims.inUse();
   }
 
-  /** A volume may have become free or have been attached: the node's status was written, or a pod let go of its own. */
+  /** Resyncs pods that are waiting for volumes, after a node status update or another pod's unmount. */
   pokeWaiting(): void {
     for (const uid of this.waits.uids()) this.workers.poke(uid, { reason: 'volumes' });
   }
@@ -408,7 +408,7 @@ export class Kubelet implements PodSyncer {
           .catch(() => {});
   }
 
-  /** The pod's newest status, made now. */
+  /** Generates the pod's current status. */
   async makeStatus(pod: Pod, runtimePod: RuntimePod | undefined, terminal: boolean): Promise<PodStatus> {
     const uid = pod.metadata.uid ?? '';
     await this.messages.load(runtimePod?.containers ?? []);
@@ -454,7 +454,7 @@ export class Kubelet implements PodSyncer {
     this.parts.onNodeChange();
   }
 
-  /** Removes what the runtime still keeps of a pod that is gone. */
+  /** Removes a deleted pod's containers and sandboxes from the runtime. */
   private async cleanUp(uid: string): Promise<void> {
     const runtimePod = await this.cache.fresh(uid);
     if (!runtimePod) return;
@@ -483,7 +483,7 @@ export class Kubelet implements PodSyncer {
     return (start ? Date.parse(start) : now) + seconds * 1000 - now;
   }
 
-  /** `podIp`: of a sandbox that may be newer than what is known of the pod. */
+  /** `podIp` comes from a sandbox that may be newer than the pod's status. */
   private environmentOf(pod: Pod, podIp = ''): EnvironmentInputs {
     const uid = pod.metadata.uid ?? '';
     const status = this.statuses.get(uid) ?? pod.status ?? {};

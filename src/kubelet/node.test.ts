@@ -1,4 +1,4 @@
-// What a kubelet makes of its Node: registration, heartbeats, and coming back.
+// Tests node registration, heartbeats and restarts.
 
 import { describe, expect, test } from 'vitest';
 import { leases, nodes, pods } from '../client/resources.ts';
@@ -39,7 +39,7 @@ describe('node', () => {
     expect(Date.parse((await read()).spec?.renewTime ?? '')).toBeGreaterThan(Date.parse(before.spec?.renewTime ?? ''));
   });
 
-  test('that started with others does not report with them', async () => {
+  test('status reports are jittered across nodes that started together', async () => {
     const { world } = await worldWithNode();
     const names = ['node-2', 'node-3', 'node-4', 'node-5'];
     for (const name of names) await world.node(name);
@@ -57,7 +57,7 @@ describe('node', () => {
     expect(Math.max(...next) - Math.min(...next)).toBeGreaterThan(60_000);
   });
 
-  test('that comes back stays ready while its network is set up anew', async () => {
+  test('stays Ready while a restarted kubelet reconfigures the network', async () => {
     const { world, node } = await worldWithNode();
     world.simulation.kill('node-1');
     const { os } = node.hollow;
@@ -78,7 +78,7 @@ describe('node', () => {
     await back;
   });
 
-  test('says that its machine was rebooted, and not when only the kubelet starts anew', async () => {
+  test('records Rebooted after a machine reboot, but not after a kubelet restart', async () => {
     const { world, node } = await worldWithNode();
     const reboots = async () => {
       world.simulation.kill('node-1');
@@ -92,7 +92,7 @@ describe('node', () => {
     expect(await reboots()).toEqual([`Rebooted Node node-1 has been rebooted, boot id: ${bootId}`]);
   });
 
-  test('is not ready until it has a pod range', async () => {
+  test('is NotReady until it has a pod CIDR', async () => {
     const { world } = await worldWithNode({ kubelet: { podCidr: undefined } });
     const ready = async () =>
       (await world.call(world.client.get(nodes, { name: 'node-1' }))).status?.conditions?.find(

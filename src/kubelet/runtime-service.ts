@@ -1,19 +1,18 @@
-// The container runtime with every call that changes something passing the gate `runtime`, so that the conductor can hold it and the trace tells why it was made.
-//
-// Invariants: a kubelet that was stopped changes nothing any more; reads pass no gate. Errors are passed on as they are.
+// Wraps the container runtime so that mutating calls pass the `runtime` gate, where they are traced and can be paused.
+// Invariants: a stopped kubelet makes no mutating calls; reads are not gated; errors propagate unchanged.
 
 import type * as cri from '../cri/runtime.ts';
 import type { Env, Json } from '../env/env.ts';
 import type { ObjectReference, TraceContext } from '../env/trace.ts';
 import { messageOf } from '../lib/errors.ts';
 
-/** The last call that started or stopped a container: what its beginning or end comes from. */
+/** The last call that started or stopped a container, traced as the cause of its state change. */
 export interface LastCall {
   spanId: string;
   stopped: boolean;
 }
 
-/** On whose behalf a call is made. */
+/** The trace span and the object that a call is made for. */
 export interface CallContext {
   trace: TraceContext;
   subject: ObjectReference;

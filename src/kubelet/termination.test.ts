@@ -1,12 +1,12 @@
-// How pods end: gracefully, after the proxies have synced, late, hurried, or by force; in virtual time.
+// Tests graceful and forced pod termination, in virtual time.
 
 import { describe, expect, test } from 'vitest';
 import { pods } from '../client/resources.ts';
 import { boundPod, NodeWorld } from './testing/node-world.ts';
 import { condition, containersOf, running, sharedWorld, status } from './testing/shared-node.ts';
 
-describe('how a pod ends', () => {
-  test('is stopped: its containers end, the object goes, nothing is left', async () => {
+describe('pod termination', () => {
+  test('removes the containers, the sandbox and the Pod object', async () => {
     const { world, node } = await sharedWorld();
     await world.create(pods, boundPod('web-4', { image: 'nginx' }));
     await world.until('web-4', running);
@@ -20,7 +20,7 @@ describe('how a pod ends', () => {
     expect(await world.events('web-4')).toContain('Killing Stopping container main');
   });
 
-  test('is told to whoever holds it by a finalizer', async () => {
+  test('reports the final status of a pod that has a finalizer', async () => {
     const { world } = await sharedWorld();
     const pod = boundPod('held', { image: 'nginx' }, { restartPolicy: 'Never' });
     const metadata = { name: 'held', namespace: 'default', finalizers: ['example.com/hold'] };
@@ -33,7 +33,7 @@ describe('how a pod ends', () => {
     expect(last?.containerStatuses?.[0]?.state?.terminated).toBeDefined();
   });
 
-  test('is told also of a pod that never began', async () => {
+  test('reports the final status of a pod that never started', async () => {
     const { world } = await sharedWorld();
     const volumes = [{ name: 'v', configMap: { name: 'none' } }];
     const pod = boundPod('unborn', { image: 'nginx' }, { volumes });
@@ -48,7 +48,7 @@ describe('how a pod ends', () => {
     expect(last?.containerStatuses?.[0]?.state?.terminated?.exitCode).toBe(137);
   });
 
-  test('is signalled when the proxies have synced, or after a timeout within its grace period', async () => {
+  test('sends SIGTERM once the proxies have synced, or after a timeout within the grace period', async () => {
     const world = await NodeWorld.start();
     const synced = new Map<string | undefined, () => void>();
     const node = await world.node('node-1', {
@@ -74,7 +74,7 @@ describe('how a pod ends', () => {
     expect(await runningAfter(7000)).toEqual([]);
   });
 
-  test('that ignores SIGTERM keeps its grace period', async () => {
+  test('waits the full grace period for a container that ignores SIGTERM', async () => {
     const { world } = await sharedWorld();
     await world.create(
       pods,
@@ -92,7 +92,7 @@ describe('how a pod ends', () => {
     await expect(world.pod('stubborn')).rejects.toMatchObject({ reason: 'NotFound' });
   });
 
-  test('does not wait for a postStart hook that is still at it, and starts no further container', async () => {
+  test('does not wait for a running postStart hook, and starts no further containers', async () => {
     const { world, node } = await sharedWorld();
     const lifecycle = { postStart: { sleep: { seconds: 25 } } };
     const containers = [
@@ -111,7 +111,7 @@ describe('how a pod ends', () => {
     expect(events.filter((event) => /Fail|next/.test(event))).toEqual([]);
   });
 
-  test('with sidecars has one grace period for all; they outlive the others', async () => {
+  test('stops sidecars last, within one shared grace period', async () => {
     const { world, node } = await sharedWorld();
     const command = ['sh', '-c', "trap '' TERM; sleep 10000"];
     const sidecar = (name: string) => ({ name, image: 'busybox', restartPolicy: 'Always', command });
@@ -127,7 +127,7 @@ describe('how a pod ends', () => {
     await expect(world.pod('team')).rejects.toMatchObject({ reason: 'NotFound' });
   });
 
-  test('deleted again with less grace stops sooner', async () => {
+  test('finishes sooner after a second deletion with a shorter grace period', async () => {
     const { world } = await sharedWorld();
     await world.create(
       pods,
@@ -145,7 +145,7 @@ describe('how a pod ends', () => {
     await expect(world.pod('patient')).rejects.toMatchObject({ reason: 'NotFound' });
   });
 
-  test('deleted with force is gone at once, its containers soon', async () => {
+  test('force deletion removes the object immediately and the containers shortly after', async () => {
     const { world, node } = await sharedWorld();
     await world.create(pods, boundPod('web-6', { image: 'nginx' }));
     await world.until('web-6', running);
@@ -155,7 +155,7 @@ describe('how a pod ends', () => {
     expect(await containersOf(node, 'web-6')).toEqual([]);
   });
 
-  test('deleted with force has the time that its spec gives it', async () => {
+  test('force deletion still gives containers terminationGracePeriodSeconds', async () => {
     const { world, node } = await sharedWorld();
     const command = ['sh', '-c', "trap '' TERM; sleep 10000"];
     await world.create(pods, boundPod('writer', { command }, { terminationGracePeriodSeconds: 20 }));
@@ -171,7 +171,7 @@ describe('how a pod ends', () => {
     ['Never', 'exit 0', 'Succeeded', 'Completed'],
     ['Never', 'exit 3', 'Failed', 'Error'],
     ['OnFailure', 'exit 0', 'Succeeded', 'Completed'],
-  ])('with restartPolicy %s that does "%s" is %s', async (restartPolicy, script, phase, reason) => {
+  ])('a pod with restartPolicy %s that runs "%s" ends as %s', async (restartPolicy, script, phase, reason) => {
     const name = `once-${restartPolicy.toLowerCase()}-${script.slice(5)}`;
     const { world } = await sharedWorld();
     await world.create(pods, boundPod(name, { command: ['sh', '-c', script] }, { restartPolicy }));

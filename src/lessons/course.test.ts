@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { arrange, matches, nextLesson } from './course.ts';
-import type { LessonSummary } from './view.ts';
+import type { LessonSummary } from './render/view.ts';
 
 const lesson = (id: string, part: string, after: string[] = []): LessonSummary => ({
   id,

@@ -1,7 +1,7 @@
 // The structure of the course: parts, teaching order, learning paths and search.
 
-import type { PathName, Step } from './format.ts';
-import type { LessonSummary } from './view.ts';
+import type { PathName, Step } from './format/format.ts';
+import type { LessonSummary } from './render/view.ts';
 
 /** The bundled lessons in teaching order. Other parts and lessons follow, sorted by ID. */
 export const syllabus: Record<string, string[]> = {

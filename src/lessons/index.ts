@@ -1,16 +1,16 @@
 // The lesson catalog: lists bundled and imported lessons, and opens one.
 
-import { type ClusterPlan, planCluster } from './cluster-plan.ts';
 import { keyTerms } from './course.ts';
-import { checksOf } from './evaluate.ts';
-import { runExclusive } from './exclusive.ts';
-import type { LessonText } from './format.ts';
-import { currentId, currentPart } from './former-ids.ts';
-import { readImported, type Texts } from './imported.ts';
+import type { LessonText } from './format/format.ts';
+import { readImported, type Texts } from './format/imported.ts';
 import { lessonIds, lessonText, loadLesson } from './library.ts';
-import { renderInline, renderMarkdown } from './markdown.ts';
-import { LessonRun, type RunHost } from './run.ts';
-import type { LessonSummary } from './view.ts';
+import { currentId, currentPart } from './progress/former-ids.ts';
+import { renderInline, renderMarkdown } from './render/markdown.ts';
+import type { LessonSummary } from './render/view.ts';
+import { type ClusterPlan, planCluster } from './runner/cluster-plan.ts';
+import { checksOf } from './runner/evaluate.ts';
+import { runExclusive } from './runner/exclusive.ts';
+import { LessonRun, type RunHost } from './runner/run.ts';
 
 export type { Check, ChecksModule, Look, Verdict } from './check.ts';
 export { lessonIds, loadLesson } from './library.ts';

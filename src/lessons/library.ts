@@ -2,10 +2,10 @@
 
 import type { ChecksModule } from './check.ts';
 import { inTeachingOrder } from './course.ts';
-import { checksOf } from './evaluate.ts';
-import { readFolder } from './folder.ts';
-import { type Lesson, parseLesson } from './format.ts';
-import { currentId } from './former-ids.ts';
+import { readFolder } from './format/folder.ts';
+import { type Lesson, parseLesson } from './format/format.ts';
+import { currentId } from './progress/former-ids.ts';
+import { checksOf } from './runner/evaluate.ts';
 
 const texts = import.meta.glob<string>('../../lessons/*/lesson.md', { query: '?raw', import: 'default', eager: true });
 const files = import.meta.glob<string>(['../../lessons/*/{start,files,solution}/**', '../../lessons/*/**/*.svg'], {

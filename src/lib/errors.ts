@@ -1,8 +1,10 @@
-// Extracts the message of a thrown value.
+// Helpers for catching, wrapping and formatting errors.
 
 /** The message of an error; of anything else, itself as text. */
 export function messageOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
+  if (!(error instanceof Error)) return String(error);
+  // Node 26's DecompressionStream wraps zlib's errors in a TypeError without a message
+  return error.message || (error.cause instanceof Error ? error.cause.message : '');
 }
 
 /** A rejection handler that prefixes the message, like Go's `fmt.Errorf("context: %w", err)`. */
@@ -11,3 +13,25 @@ export const wrapError =
   (cause: unknown): never => {
     throw new Error(`${context}: ${messageOf(cause)}`, { cause });
   };
+
+/** Several messages as one, in the format of apimachinery's aggregate error. */
+export const joinErrors = (messages: readonly string[]): string =>
+  messages.length === 1 ? messages[0]! : `[${messages.join(', ')}]`;
+
+/** The synchronous form of `wrapError`. */
+export function withErrorContext<T>(context: string, work: () => T): T {
+  try {
+    return work();
+  } catch (error) {
+    return wrapError(context)(error);
+  }
+}
+
+/** The result of synchronous `work`, or undefined if it throws. */
+export function attempt<T>(work: () => T): T | undefined {
+  try {
+    return work();
+  } catch {
+    return undefined;
+  }
+}

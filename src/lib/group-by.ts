@@ -1,13 +1,13 @@
 // Map.groupBy, which Node 20 does not have.
 
+import { pushTo } from './maps.ts';
+
 /** The items by what `keyOf` gives for each, in their order. */
 export function groupBy<K, T>(items: Iterable<T>, keyOf: (item: T) => K): Map<K, T[]> {
   const groups = new Map<K, T[]>();
   for (const item of items) {
     const key = keyOf(item);
-    const group = groups.get(key);
-    if (group) group.push(item);
-    else groups.set(key, [item]);
+    pushTo(groups, key, item);
   }
   return groups;
 }

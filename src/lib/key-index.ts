@@ -2,6 +2,8 @@
 // inserts cost O(log n) comparisons and one splice of at most `chunkSize` pointers; sized for a million keys.
 // Invariants: no chunk is empty; entries are strictly ascending within and across chunks.
 
+import { partitionPoint } from './binary-search.ts';
+
 const chunkSize = 512;
 
 export interface Keyed {
@@ -81,26 +83,11 @@ export class KeyIndex<T extends Keyed> {
 
   /** Number of the first chunk whose last key is >= key; chunks.length if there is none. */
   private chunkFor(key: string): number {
-    let low = 0;
-    let high = this.chunks.length;
-    while (low < high) {
-      const middle = (low + high) >> 1;
-      const chunk = this.chunks[middle] as T[];
-      if ((chunk[chunk.length - 1] as T).key < key) low = middle + 1;
-      else high = middle;
-    }
-    return low;
+    return partitionPoint(this.chunks, (chunk) => (chunk[chunk.length - 1] as T).key < key);
   }
 }
 
 /** Of entries in key order: the index of the first whose key is >= `key`. */
 export function lowerBound(entries: readonly Keyed[], key: string): number {
-  let low = 0;
-  let high = entries.length;
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if ((entries[middle] as Keyed).key < key) low = middle + 1;
-    else high = middle;
-  }
-  return low;
+  return partitionPoint(entries, (entry) => entry.key < key);
 }

@@ -2,6 +2,9 @@
 //
 // A frame is  u32 length of the rest | u32 stream | u8 type | payload  (little endian). A list is a run of (u32 length | bytes) items.
 
+import { concat } from '../lib/encoding/bytes.ts';
+import { packFrames } from '../network/frames.ts';
+
 export const frameTypes = {
   open: 1,
   data: 2,
@@ -40,16 +43,7 @@ export function encodeAgentFrame(stream: number, type: number, payload: Uint8Arr
 
 /** Items as a list payload. */
 export function encodeList(items: readonly (string | Uint8Array)[]): Uint8Array {
-  const parts = items.map((item) => (typeof item === 'string' ? encoder.encode(item) : item));
-  const out = new Uint8Array(parts.reduce((sum, part) => sum + 4 + part.length, 0));
-  const view = new DataView(out.buffer);
-  let at = 0;
-  for (const part of parts) {
-    view.setUint32(at, part.length, true);
-    out.set(part, at + 4);
-    at += 4 + part.length;
-  }
-  return out;
+  return packFrames(items.map((item) => (typeof item === 'string' ? encoder.encode(item) : item)));
 }
 
 /** The items of a list payload, as text. Throws RangeError if it is cut short. */
@@ -87,12 +81,7 @@ export class FrameReader {
   /** Takes bytes as they came; payloads handed on are copies. */
   push(bytes: Uint8Array): void {
     if (this.buffer.length === 0) this.buffer = bytes.slice();
-    else {
-      const joined = new Uint8Array(this.buffer.length + bytes.length);
-      joined.set(this.buffer);
-      joined.set(bytes, this.buffer.length);
-      this.buffer = joined;
-    }
+    else this.buffer = concat([this.buffer, bytes]);
     let at = 0;
     const view = new DataView(this.buffer.buffer);
     while (this.buffer.length - at >= 9) {

@@ -2,7 +2,7 @@
 
 import { bodyOf, concat } from '../lib/encoding/bytes.ts';
 import { checksum } from '../lib/encoding/checksum.ts';
-import type { RemoteFile } from './deferred-pages.ts';
+import type { RemoteFile } from './snapshot/deferred-pages.ts';
 
 export interface ImageFile {
   name: string;
@@ -19,6 +19,8 @@ export interface NodeImageManifest {
   kernelVersion: string;
   osImage: string;
   runtimeVersion: string;
+  /** Whether the agent installs seccomp filters. That of an older, cached image would ignore them. */
+  agentSeccomp?: boolean;
   /** Without `coldPages` the state has all pages. `deferredPages` is the continuation of `coldPages`. */
   files: {
     state: ImageFile;

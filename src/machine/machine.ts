@@ -5,7 +5,7 @@
 
 import type { Clock } from '../env/clock.ts';
 import { Agent } from './agent.ts';
-import { type CreateEmulator, createEmulator, type Emulator } from './emulator.ts';
+import { type CreateEmulator, createEmulator, type Emulator } from './emulator/emulator.ts';
 import type { NodeImage, NodeImageManifest } from './image.ts';
 
 export interface MachineOptions {
@@ -129,10 +129,6 @@ export class Machine {
   resume(): void {
     this.paused = false;
     this.settle();
-  }
-
-  get isPaused(): boolean {
-    return this.paused;
   }
 
   /** Pulls the plug. */

@@ -1,8 +1,8 @@
 // Asks a gRPC server how it is (grpc.health.v1.Health/Check) over a connection in plain text: one call of HTTP/2, with no more of it than that takes (RFC 9113).
 
 import { concat } from '../lib/encoding/bytes.ts';
+import type { Duplex } from '../lib/socket.ts';
 import { readHeaderBlock, writeHeaderBlock } from './header-block.ts';
-import type { Connection } from './http-server.ts';
 
 export type Health =
   | { status: 'UNKNOWN' | 'SERVING' | 'NOT_SERVING' | 'SERVICE_UNKNOWN' }
@@ -34,7 +34,7 @@ function question(service: string): Uint8Array {
 
 /** Rejects if the connection ends before the answer. `authority`: "10.244.1.5:50051". */
 export async function checkHealth(
-  { readable, writable }: Connection,
+  { readable, writable }: Duplex,
   { authority, service, userAgent }: { authority: string; service: string; userAgent: string },
 ): Promise<Health> {
   const writer = writable.getWriter();

@@ -5,6 +5,7 @@
 // elsewhere; nothing is sent to or taken from a peer that is cut off; frames handed on are copies of their own.
 
 import type { Channel, Network } from '../env/network.ts';
+import { pushTo } from '../lib/maps.ts';
 import { destinationOf, isGroupAddressed, packFrames, sourceOf, unpackFrames } from './frames.ts';
 
 const ethernetChannel = 'ethernet';
@@ -73,11 +74,7 @@ export class EthernetSwitch {
       this.counters.framesSent++;
       this.counters.bytesSent += frame.length;
       this.tapped({ from: this.name, to, frame });
-      for (const peer of to) {
-        const batch = batches.get(peer);
-        if (batch) batch.push(frame);
-        else batches.set(peer, [frame]);
-      }
+      for (const peer of to) pushTo(batches, peer, frame);
     }
     for (const [peer, batch] of batches) this.channel.send(peer, packFrames(batch));
   }

@@ -3,6 +3,7 @@
 // Invariants: ready endpoints are used if there are any; otherwise those that terminate but still serve; the same once more among this node's own for "Local".
 
 import type { EndpointSlice } from '../api/generated/types.ts';
+import { getOrInsert } from '../lib/maps.ts';
 import { isIpv4, type ServicePort, type ServicePortName } from './service-ports.ts';
 
 export interface ProxyEndpoint {
@@ -53,11 +54,7 @@ export function endpointsByPort(slices: readonly EndpointSlice[], node: NodeView
         port: port.name ?? '',
         protocol,
       });
-      let endpoints = found.get(key);
-      if (!endpoints) {
-        endpoints = new Map();
-        found.set(key, endpoints);
-      }
+      const endpoints = getOrInsert(found, key, () => new Map());
       for (const endpoint of slice.endpoints ?? []) {
         const ip = endpoint.addresses[0];
         if (!ip || !isIpv4(ip)) continue;

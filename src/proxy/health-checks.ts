@@ -2,17 +2,21 @@
 // Upstream: pkg/proxy/healthcheck/service_health.go.
 
 import type { NodePorts } from '../cri/node-os.ts';
-import { answerHttp } from '../network/http-server.ts';
+import type { Clock } from '../env/clock.ts';
+import { type HttpResponse, textResponse } from '../lib/http/message.ts';
+import { HttpServer } from '../lib/http/server.ts';
 import type { Route } from './routes.ts';
 
 export class HealthChecks {
+  readonly #clock: Clock;
   readonly #ports: NodePorts;
   readonly #failed: (route: Route, error: unknown) => void;
   readonly #open = new Map<number, AbortController>();
   #routes: readonly Route[] = [];
 
   /** `failed`: a port could not be opened; the next change tries it again. */
-  constructor(ports: NodePorts, failed: (route: Route, error: unknown) => void) {
+  constructor(clock: Clock, ports: NodePorts, failed: (route: Route, error: unknown) => void) {
+    this.#clock = clock;
     this.#ports = ports;
     this.#failed = failed;
   }
@@ -29,8 +33,9 @@ export class HealthChecks {
       if (this.#open.has(port)) continue;
       const closing = new AbortController();
       this.#open.set(port, closing);
+      const server = new HttpServer(this.#clock, () => this.#answer(port));
       this.#ports
-        .accept(port, closing.signal, (connection) => void answerHttp(connection, async () => this.#answer(port)))
+        .accept(port, closing.signal, (connection) => void server.serve(connection))
         .catch((error) => {
           this.#open.delete(port);
           this.#failed(route, error);
@@ -42,13 +47,15 @@ export class HealthChecks {
     return this.#routes.filter(({ healthCheckNodePort }) => healthCheckNodePort === port);
   }
 
-  #answer(port: number): Response {
+  #answer(port: number): HttpResponse {
     const routes = this.#at(port);
     const here = new Set(routes.flatMap(({ local }) => local.filter(({ ready }) => ready).map(({ ip }) => ip)));
     const service = { namespace: routes[0]?.namespace, name: routes[0]?.name };
-    return new Response(JSON.stringify({ service, localEndpoints: here.size, serviceProxyHealthy: true }, null, '\t'), {
-      status: here.size > 0 ? 200 : 503,
-      headers: { 'Content-Type': 'application/json', 'X-Load-Balancing-Endpoint-Weight': String(here.size) },
+    const body = JSON.stringify({ service, localEndpoints: here.size, serviceProxyHealthy: true }, null, '\t');
+    return textResponse(here.size > 0 ? 200 : 503, body, {
+      'content-type': 'application/json',
+      'x-load-balancing-endpoint-weight': String(here.size),
+      connection: 'close',
     });
   }
 }

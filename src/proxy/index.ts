@@ -16,6 +16,7 @@ import {
   services,
 } from '../client/index.ts';
 import type { NodeOs } from '../cri/node-os.ts';
+import { sleep } from '../env/clock.ts';
 import type { Env, Running } from '../env/env.ts';
 import type { Cause } from '../env/trace.ts';
 import { messageOf } from '../lib/errors.ts';
@@ -84,7 +85,7 @@ export async function startKubeProxy(env: Env, options: KubeProxyOptions): Promi
   const former = new Map<ProxyMode, Backend>();
   const healthChecks =
     os.ports &&
-    new HealthChecks(os.ports, ({ namespace, name, healthCheckNodePort: port }, error) => {
+    new HealthChecks(env.clock, os.ports, ({ namespace, name, healthCheckNodePort: port }, error) => {
       const message = `node ${nodeName} failed to start healthcheck "${namespace}/${name}" on port ${port}: ${messageOf(error)}`;
       const service = serviceInformer.lister.get(namespace, name);
       if (service) recorder.event(service, 'Warning', 'FailedToStartServiceHealthcheck', message);
@@ -97,6 +98,8 @@ export async function startKubeProxy(env: Env, options: KubeProxyOptions): Promi
   let lastError = '';
   /** Pods that are ready in the current rules, or in those being written. */
   let readyPods = new Set<string>();
+  /** Counts of the changes seen, and of those that are in the rules. */
+  const changes = { seen: 0, synced: 0 };
 
   function zone(): string {
     return nodeInformer.lister.get(undefined, nodeName)?.metadata.labels?.['topology.kubernetes.io/zone'] ?? '';
@@ -131,6 +134,7 @@ export async function startKubeProxy(env: Env, options: KubeProxyOptions): Promi
     const pending = backend.next(routes, node);
     const nextReadyPods = readyPodsOf(allSlices);
     for (const uid of nextReadyPods) readyPods.add(uid);
+    const { seen } = changes;
     const because = causes;
     causes = [];
     if (pending) {
@@ -154,6 +158,7 @@ export async function startKubeProxy(env: Env, options: KubeProxyOptions): Promi
       }
     }
     readyPods = new Set(nextReadyPods);
+    changes.synced = seen;
     if (!signal.aborted) healthChecks?.follow(routes);
     for (const [before, left] of former) {
       await left.remove();
@@ -172,6 +177,7 @@ export async function startKubeProxy(env: Env, options: KubeProxyOptions): Promi
     run: sync,
   });
   function changed(object: KubernetesObject): void {
+    changes.seen++;
     causes.push(causeOf(object));
     if (causes.length > maxCauses) causes.shift();
     pendingSince ??= env.clock.now();
@@ -185,7 +191,7 @@ export async function startKubeProxy(env: Env, options: KubeProxyOptions): Promi
   if (options.configured) {
     const selection = { namespace: 'kube-system', fieldSelector: 'metadata.name=kube-proxy' };
     const configuration = new InformerFactory(env, client).of(configMaps, selection);
-    configuration.addHandler({ onAdd: configure, onUpdate: (_, object) => configure(object) });
+    configuration.addHandler({ onAddOrUpdate: configure });
     void configuration.run(signal);
   }
 
@@ -193,6 +199,11 @@ export async function startKubeProxy(env: Env, options: KubeProxyOptions): Promi
     const { pathname } = new URL(request.url);
     if (pathname.startsWith(readyPodPath))
       return new Response(null, { status: readyPods.has(pathname.slice(readyPodPath.length)) ? 200 : 404 });
+    if (pathname === '/synced') {
+      const { seen } = changes;
+      while (changes.synced < seen && !lastError && !signal.aborted) await sleep(env.clock, 20, request.signal);
+      return new Response(null, { status: 204 });
+    }
     if (pathname !== '/healthz' && pathname !== '/livez') return new Response('404 page not found', { status: 404 });
     const now = env.clock.now();
     const stuck = pendingSince !== undefined && now - pendingSince > 60_000;
@@ -213,12 +224,7 @@ export async function startKubeProxy(env: Env, options: KubeProxyOptions): Promi
   void informers.waitForCacheSync(signal).then((synced) => {
     if (!synced) return;
     listed = true;
-    for (const informer of [serviceInformer, sliceInformer])
-      informer.addHandler({
-        onAdd: changed,
-        onUpdate: (_: KubernetesObject, object: KubernetesObject) => changed(object),
-        onDelete: changed,
-      });
+    for (const informer of [serviceInformer, sliceInformer]) informer.addHandler({ onAnyEvent: changed });
     let knownZone = zone();
     nodeInformer.addHandler({
       onUpdate: (_, node) => {

@@ -198,7 +198,7 @@ skipIf(noImage).describe('kube-proxy on Linux', { timeout: 120_000 }, () => {
   });
 
   test('the health check says whether the node has endpoints, as long as the Service asks for it', async () => {
-    const checks = new HealthChecks(one.os.ports!, (_, error) => expect.fail(String(error)));
+    const checks = new HealthChecks(one.env.clock, one.os.ports!, (_, error) => expect.fail(String(error)));
     const spec = { externalTrafficPolicy: 'Local', healthCheckNodePort: 31000 };
     const asked = () => exchange(two, node.nodeIp, 31000, '/healthz').catch(String);
     checks.follow(routes(['near', 'far'], spec));

@@ -1,4 +1,4 @@
-// Feeds the scheduler's cache and queue from informers, and tells the queue what may help waiting pods. Upstream: pkg/scheduler eventhandlers.go.
+// Updates the cache and queue from informers, and requeues pods on cluster events. Upstream: eventhandlers.go.
 
 import type { Node, Pod, ResourceV1ResourceClaim } from '../api/generated/types.ts';
 import {
@@ -75,7 +75,7 @@ export function addEventHandlers(
     },
     onDelete: (node) => cache.removeNode(node.metadata.name),
   });
-  // pods select others by the labels of their namespaces
+  // Namespace labels affect the namespaceSelector of affinity terms.
   const onNamespace = () => {
     cache.journal.reset();
     queue.happened('namespace');
@@ -90,7 +90,7 @@ export function addEventHandlers(
   informers.of(resourceClaims).addHandler({
     onAdd: (claim) => queue.happened('claim', usersOf(claim)),
     onUpdate(old, claim) {
-      // devices that a claim gives back are there for all
+      // Deallocated devices may help any pod.
       if (old.status?.allocation && !claim.status?.allocation) onDevice();
       else if (JSON.stringify(old.status) !== JSON.stringify(claim.status)) queue.happened('claim', usersOf(claim));
     },
@@ -108,7 +108,7 @@ const isFinished = (pod: Pod) => pod.status?.phase === 'Succeeded' || pod.status
 const labelsOf = (pod: Pod) => JSON.stringify(pod.metadata.labels ?? {});
 const requestsOf = (pod: Pod) => JSON.stringify(pod.spec.containers.map((container) => container.resources?.requests));
 
-/** What of a node changed that pods may have been waiting for. Heartbeats are no news. */
+/** The node changes that may make a pod schedulable. Heartbeats produce no events. */
 function nodeChanges(old: Node, node: Node): ClusterEvent[] {
   const changed = (of: (node: Node) => unknown) => JSON.stringify(of(old)) !== JSON.stringify(of(node));
   const events: ClusterEvent[] = [];

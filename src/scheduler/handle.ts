@@ -1,6 +1,6 @@
-// What plugins may look at, out of the caches. Upstream: the framework's Handle, with SharedInformerFactory and plugins/helper.DefaultSelector.
+// Builds the plugin Handle from the caches. Upstream: the framework's Handle and plugins/helper.DefaultSelector.
 
-import { labelSelectorAsSelector, type Selector, selectorFromSet, selectorMatches } from '../api/labels.ts';
+import { labelSelectorAsSelector, type Selector, selectorFromSet, selectorMatches } from '../api/selection/labels.ts';
 import {
   AssumeCache,
   csiNodes,

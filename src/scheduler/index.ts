@@ -1,7 +1,7 @@
-// kube-scheduler: finds a node for each pod that has none. One replica leads by Lease; the others stand by. Upstream: cmd/kube-scheduler, pkg/scheduler.
+// kube-scheduler assigns pods to nodes. Replicas elect a leader with a Lease. Upstream: cmd/kube-scheduler.
 
 import type { ConfigMap, Pod } from '../api/generated/types.ts';
-import { serveHealthz } from '../client/healthz.ts';
+import { serveHealthz } from '../client/controller/healthz.ts';
 import {
   InformerFactory,
   newEventRecorder,
@@ -33,16 +33,16 @@ export interface SchedulerOptions {
   token?: string;
   /** Default true. */
   leaderElect?: boolean;
-  /** Who stands for election; default the host's name and a fresh UUID, as upstream. A process that takes an earlier one's identity takes its Lease at once. */
+  /** The leader election identity; default hostname_UUID. Reusing one acquires its Lease immediately. */
   identity?: string;
-  /** Default: what the cluster says (config/follow.ts). */
+  /** Default: read from a ConfigMap (config/follow.ts). */
   configuration?: SchedulerConfiguration;
   onError?: (where: string, error: unknown) => void;
   /** Freezes cached objects. For tests. */
   detectMutation?: boolean;
 }
 
-/** Starts; resolves at once, also when the API server is not up yet. */
+/** Resolves immediately, even if the API server is not up yet. */
 export async function startScheduler(env: Env, options: SchedulerOptions): Promise<Running> {
   const { leaderElect = true, identity = `${env.name}_${randomUuid(env.random)}` } = options;
   const client = new RestClient({
@@ -81,7 +81,7 @@ export async function startScheduler(env: Env, options: SchedulerOptions): Promi
   };
 }
 
-/** Schedules as the cluster's own configuration says, and anew when that changes. One that is wrong schedules nothing, as upstream's scheduler would not start. */
+/** Restarts scheduling when the ConfigMap changes. As upstream, an invalid configuration schedules nothing. */
 async function followCluster(env: Env, client: RestClient, options: SchedulerOptions, signal: AbortSignal) {
   const recorder = newEventRecorder(env, client, { component: 'kube-scheduler' });
   let term = new AbortController();
@@ -153,7 +153,7 @@ async function schedule(
     clock,
     initialBackoff: configuration.initialBackoff,
     maxBackoff: configuration.maxBackoff,
-    // one queue for all: their order is the same
+    // All profiles share one queue, and therefore one QueueSort plugin.
     less: (a, b) => frameworks[0]?.at('queueSort')[0]?.less(a, b) ?? false,
     gatedBy: (pod) => profileOf(pod).framework.preEnqueue(pod)?.plugin,
     helps: (event, rejectedBy) =>

@@ -1,4 +1,4 @@
-// Makes the plugins of a profile. Upstream: framework/plugins/registry.go and profile.
+// Instantiates a profile's plugins. Upstream: framework/plugins/registry.go and profile.
 
 import type { Profile } from './config/configuration.ts';
 import { Framework } from './framework/framework.ts';

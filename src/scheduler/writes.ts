@@ -1,8 +1,8 @@
-// What plugins change in the cluster: bindings, volumes, and pods that must make room. Each write carries the span of the decision it belongs to.
+// The plugins' API writes: bindings, volumes and evictions. They carry the trace span of their scheduling attempt.
 
 import type { Pod } from '../api/generated/types.ts';
 import {
-  isNotFound,
+  ignoreNotFound,
   persistentVolumeClaims,
   persistentVolumes,
   pods,
@@ -24,7 +24,7 @@ export interface WritesOptions {
   clock: Clock;
   recorder: SeriesRecorder;
   schedulerName: string;
-  /** By pod's uid, while its decision is carried out. */
+  /** The spans of attempts in progress, by pod UID. */
   spans: ReadonlyMap<string, TraceContext>;
 }
 
@@ -73,9 +73,5 @@ export function profileWrites({ client, clock, recorder, schedulerName, spans }:
 }
 
 async function unlessGone(write: () => Promise<unknown>): Promise<void> {
-  try {
-    await write();
-  } catch (error) {
-    if (!isNotFound(error)) throw error;
-  }
+  await write().catch(ignoreNotFound);
 }

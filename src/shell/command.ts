@@ -2,9 +2,11 @@
 
 import type { Cluster } from '../cluster/cluster.ts';
 import type { NodeClient } from '../cluster/node-client.ts';
+import type { CommandNode } from '../command/tree.ts';
+import type { ShellFiles } from '../files/shell-files.ts';
 import type { KubectlIo } from '../kubectl/io.ts';
-import type { ShellFiles } from './filesystem.ts';
-import type { State } from './interpreter/state.ts';
+import { manualUrl } from '../lib/manual.ts';
+import type { ArrayEntries, State } from './interpreter/state.ts';
 import type { Input, Output } from './interpreter/streams.ts';
 
 export interface ShellIo extends KubectlIo {
@@ -17,6 +19,10 @@ export interface ShellIo extends KubectlIo {
   loginNode?: string | undefined;
   /** Ends background jobs and traps, which `signal` does not. Traps that the line sets do not outlive it. */
   hangup?: AbortSignal | undefined;
+  /** The last known objects at an API path that the page watches. */
+  watchedList?(path: string): readonly unknown[] | undefined;
+  /** Set by an interactive terminal, in which each new session reads ~/.bashrc. */
+  readsBashrc?: boolean;
   /** Offers to switch to the kubeadm preset. */
   offerPreset?(): void;
 }
@@ -39,6 +45,16 @@ export interface CommandContext {
   line: { subshells: number; aborted: boolean };
   /** The number of enclosing scripts, aliases and commands such as `eval`. */
   depth: number;
+  /** For the next command only: `typed` lets an alias shadow a command, and `command` skips aliases and functions. */
+  lookup?: 'typed' | 'command' | undefined;
+  /** Aliases that are being expanded, and do not expand again. */
+  activeAliases?: string[];
+  /** The arrays among the arguments of `declare` and similar builtins, by name. */
+  arrays?: Map<string, ArrayEntries>;
+  /** The number of enclosing loops. */
+  loops?: number;
+  /** Keeps LINENO and BASH_COMMAND at the command that caused a trap. */
+  inTrap?: boolean;
   /** Runs one command given as words. */
   words(words: string[], run: CommandContext): Promise<number>;
   /** Makes the following lines run on a node. False if the caller is in a subshell or its input is redirected. */
@@ -47,10 +63,20 @@ export interface CommandContext {
   script(text: string, run: CommandContext): Promise<number>;
 }
 
-export type ShellCommand = (args: string[], run: CommandContext) => Promise<number>;
+export interface ShellCommand {
+  (args: string[], run: CommandContext): Promise<number>;
+  /** Its subcommands and flags, for completion. */
+  tree?: CommandNode;
+}
 
 export const out = (run: CommandContext, data: string | Uint8Array): void => void run.outputs.get(1)?.(data);
 export const err = (run: CommandContext, data: string | Uint8Array): void => void run.outputs.get(2)?.(data);
+
+export function warnIgnored(program: string, flag: string, run: CommandContext): void {
+  run.io.hint?.(
+    `This terminal's ${program} does not support ${flag}, and ignored it. See ${manualUrl('differences.md#kubectl-and-the-terminal')}`,
+  );
+}
 
 /** What a command prints; undefined if it failed. */
 export async function capture(words: string[], run: CommandContext): Promise<string | undefined> {
@@ -69,6 +95,12 @@ export const stdoutIsTty = (run: CommandContext): boolean =>
 /** An error that ends a script where another would only fail its command: a variable that is not set under `set -u`. */
 export class FatalError extends Error {}
 
+/** Fails a builtin with exit code 1. */
+export class BuiltinError extends Error {}
+
+/** A failed expansion or assignment. Outside a builtin, it discards the rest of the line. */
+export class ExpansionError extends BuiltinError {}
+
 /** break, continue, return and exit on their way up. */
 export class ControlFlow extends Error {
   readonly kind: 'break' | 'continue' | 'return' | 'exit';
@@ -81,5 +113,12 @@ export class ControlFlow extends Error {
     this.kind = kind;
     this.count = count;
     this.broken = broken;
+  }
+}
+
+/** Unwinds to the next line of the script after an ExpansionError. */
+export class DiscardLine extends ControlFlow {
+  constructor() {
+    super('exit', 1, true);
   }
 }

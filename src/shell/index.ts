@@ -1,6 +1,6 @@
 // The entry point of the terminal: kubectl, and the shell, which is loaded on first use.
 
-export { complete, exportManifests, runKubectl } from '../kubectl/index.ts';
+export { exportManifests, runKubectl } from '../kubectl/index.ts';
 export { runShell } from './run-shell.ts';
 
 /** Opens a shell that keeps its state between lines. Each entry of `textCommands` is a command that prints a text. */

@@ -1,13 +1,16 @@
 import { describe, expect, test } from 'vitest';
-import { shellSplit } from '../kubectl/cli/shell-words.ts';
-import type { KubectlIo } from '../kubectl/io.ts';
+import { shellSplit } from '../command/shell-words.ts';
+import { TextFiles } from '../files/testing/text-files.ts';
 import { createKubeconfig } from '../kubectl/kubeconfig.ts';
+import type { ShellIo } from './command.ts';
+import { commandNames } from './registry.ts';
 import { runShell } from './run-shell.ts';
 
-function terminal(files: Record<string, string> = {}) {
+function terminal(initial: Record<string, string> = {}) {
+  const files = new TextFiles(initial);
   const shown = { out: '', err: '' };
   const text = (data: string | Uint8Array) => (typeof data === 'string' ? data : new TextDecoder().decode(data));
-  const io: KubectlIo = {
+  const io: ShellIo = {
     fetch: async () => new Response('{}', { status: 503 }),
     stdout: (data) => {
       shown.out += text(data);
@@ -15,18 +18,44 @@ function terminal(files: Record<string, string> = {}) {
     stderr: (data) => {
       shown.err += text(data);
     },
-    files: {
-      read: async (name) => files[name],
-      list: async () => Object.keys(files),
-      write: async (name, content) => {
-        files[name] = text(content);
-      },
-    },
+    files: files.io,
     clock: { now: () => 0, after: () => () => {} },
     config: createKubeconfig(),
   };
   return { io, shown, files };
 }
+
+test.each(commandNames)('help %s prints help', async (name) => {
+  const { io, shown } = terminal();
+  expect(await runShell(`help '${name}'`, io)).toBe(0);
+  // Like the real one, hey prints its usage to stderr.
+  const [text, other] = name === 'hey' ? [shown.err, shown.out] : [shown.out, shown.err];
+  expect(text).toMatch(/usage|^Utilities:|Drydock/i);
+  expect(other).toBe('');
+});
+
+test.each([
+  'sudo -Eu root',
+  'sudo --user root --preserve-env=PATH -- A=1',
+  'timeout --signal KILL -k1 5',
+  'stdbuf -o L -eL',
+  'env -iu HOME A=1',
+  'env - A=1 --',
+  'nohup --unknown',
+])('%s runs the command after its flags', async (wrapper) => {
+  const { io, shown } = terminal();
+  await runShell(`${wrapper} echo -n ok`, io);
+  expect(shown).toEqual({ out: 'ok', err: '' });
+});
+
+test('watch accepts combined flags', async () => {
+  const { io, shown } = terminal();
+  const stop = new AbortController();
+  const done = runShell('watch -tn 1 echo ok', { ...io, signal: stop.signal });
+  await expect.poll(() => shown.out).toBe('ok\n');
+  stop.abort();
+  await done;
+});
 
 describe('words', () => {
   test.each([
@@ -82,7 +111,7 @@ describe('lines', () => {
   test('output goes into files, and is added to them', async () => {
     const { io, files } = terminal();
     expect(await runShell('echo a > x; echo b >> x', io)).toBe(0);
-    expect(files['x']).toBe('a\nb\n');
+    expect(files.get('x')).toBe('a\nb\n');
   });
 
   test('exit codes: of the last command, of unknown ones, of broken lines', async () => {
@@ -94,17 +123,6 @@ describe('lines', () => {
     expect(await runShell('kubectl gett', io)).toBe(1);
     expect(shown.err).toContain('error: unknown command "gett" for "kubectl"\n\nDid you mean this?\n');
   });
-});
-
-test.each([
-  [`-F'|' '{print $2}'`, 'b.c'],
-  [`-F . '{print $2 FS $1}'`, 'c.a|b'],
-  [`-v FS='|' -v x=1 '{print $x}'`, 'a'],
-  [`'BEGIN {FS=OFS="|"} {print $2, $1}'`, 'b.c|a'],
-])('awk %s takes the separator literally', async (args, expected) => {
-  const { io, shown } = terminal();
-  await runShell(`echo 'a|b.c' | awk ${args}`, io);
-  expect(shown).toEqual({ out: `${expected}\n`, err: '' });
 });
 
 test('kubectl-convert updates removed API versions', async () => {

@@ -3,13 +3,17 @@
 
 import type { Statement } from 'unbash';
 import type { NodeClient } from '../cluster/node-client.ts';
+import { loadModule } from '../env/load-module.ts';
 import { messageOf } from '../lib/errors.ts';
+import { readBashrc } from './bashrc.ts';
 import { reap } from './builtins/jobs.ts';
 import { type CommandContext, ControlFlow, type ShellIo } from './command.ts';
-import { operandCandidates } from './commands/ssh/complete.ts';
 import { connect, connectionLost, sshFailure, whileConnected } from './commands/ssh/connection.ts';
-import { runStatements } from './interpreter/execute.ts';
+import { nodeFileSystem } from './commands/ssh/node-file-system.ts';
+import { createStandardDirectories } from './filesystem.ts';
+import { runNext } from './interpreter/execute.ts';
 import { close, runTrap } from './interpreter/exit.ts';
+import { runAll } from './interpreter/output-file.ts';
 import { parseScript, plainText } from './interpreter/parse.ts';
 import { State } from './interpreter/state.ts';
 import { Input, type Output } from './interpreter/streams.ts';
@@ -17,6 +21,7 @@ import { Input, type Output } from './interpreter/streams.ts';
 interface Session {
   state: State;
   node: NodeClient | undefined;
+  hasStarted?: boolean;
   /** Descriptors opened by `exec 3> FILE`. 1 and 2 stand for the terminal's own outputs, as after `exec 3>&1`. */
   outputs: Map<number, Output | 1 | 2>;
   inputs: Map<number, Input>;
@@ -73,11 +78,30 @@ export class SessionStack {
     return this.#current.node?.name;
   }
 
-  /** Candidates for completing an operand at the end of `line`. */
-  async operands(line: string, io: ShellIo): Promise<string[]> {
+  /** Completes the last word of `line`. Lookups run silently in a subshell. */
+  async complete(line: string, terminal: Omit<ShellIo, 'stdout' | 'stderr'>) {
+    const io = { ...terminal, stdout() {}, stderr() {}, hint() {}, offerPreset() {}, recentWrites: undefined };
+    const { complete } = await loadModule(() => import('./completion/complete.ts'));
     this.#logIn(io);
     const { state, node } = this.#current;
-    return operandCandidates(line, state.folder, { ...io, node });
+    if (!node) await createStandardDirectories(io.files);
+    return complete(line, this.#context(state.fork(), node ? { ...io, node, files: nodeFileSystem(node) } : io));
+  }
+
+  #context(state: State, io: ShellIo): CommandContext {
+    return {
+      ...this.#interpreter,
+      state,
+      io,
+      input: Input.empty(),
+      outputs: new Map(),
+      inputs: new Map(),
+      signal: io.signal,
+      inCondition: false,
+      source: undefined,
+      line: { subshells: 0, aborted: false },
+      depth: 0,
+    };
   }
 
   /** Runs a script to its end; resolves with its exit code. Never rejects for what a command does. */
@@ -88,6 +112,7 @@ export class SessionStack {
       this.#current.state.set('SECONDS', '0');
     }
     this.left = false;
+    let syntaxError: string | undefined;
     const script: Script = { source: plainText(text), pending: [], input: Input.from(io.stdin, io.tty !== undefined) };
     try {
       this.#logIn(io);
@@ -95,14 +120,14 @@ export class SessionStack {
       return this.#fail(io, `${messageOf(error)}\n`, sshFailure);
     }
     try {
-      script.pending = [...parseScript(script.source).commands];
+      ({ commands: script.pending, error: syntaxError } = parseScript(script.source));
     } catch (error) {
       return this.#fail(io, `bash: ${messageOf(error)}\n`, 2);
     }
     do {
       const session = this.#current;
       const { node } = session;
-      const work = (own: ShellIo) => this.#runIn(session, script, own);
+      const work = (own: ShellIo) => session.state.account.whileRunning(() => this.#runIn(session, script, own));
       const code = await (node ? whileConnected(node, io, work) : work(io));
       if (code !== undefined) this.lastExit = io.signal?.aborted ? 130 : code;
       else if (node) {
@@ -110,7 +135,8 @@ export class SessionStack {
         this.left = true;
         this.#fail(io, connectionLost(node), sshFailure);
       }
-    } while (script.pending.length > 0 && !this.left);
+    } while ((script.pending.length > 0 || (io.readsBashrc && !this.#current.hasStarted)) && !this.left);
+    if (syntaxError && !this.left && !io.signal?.aborted) this.#fail(io, `bash: ${syntaxError}\n`, 2);
     reap(this.#current.state, io);
     if (machine.jobs.length === 0) {
       machine.passing.clear();
@@ -138,17 +164,11 @@ export class SessionStack {
     for (const [number, output] of session.outputs)
       outputs.set(number, output === 1 ? io.stdout : output === 2 ? io.stderr : output);
     const run: CommandContext = {
-      ...this.#interpreter,
-      state,
-      io,
+      ...this.#context(state, io),
       input,
       outputs,
       inputs: session.inputs,
-      signal: io.signal,
-      inCondition: false,
       source,
-      line: { subshells: 0, aborted: false },
-      depth: 0,
       startSession: (caller, node, initial) => {
         if (caller.state !== state || caller.input !== input) return false;
         if (this.#sessions.length >= maxSessions) throw new Error('too many nested sessions');
@@ -156,12 +176,17 @@ export class SessionStack {
         return true;
       },
     };
+    if (!session.node) await createStandardDirectories(io.files);
+    if (!session.hasStarted) {
+      session.hasStarted = true;
+      await readBashrc(run);
+    }
     const traps = io.hangup && new Map(state.traps);
     let code = 0;
     let hasExited = false;
     try {
-      for (let statement = pending.shift(); statement; statement = pending.shift()) {
-        code = await runStatements([statement], run);
+      for (let statement = pending[0]; statement; statement = pending[0]) {
+        code = await runNext(pending, run);
         if (this.#current !== session && source.slice(statement.pos, pending[0]?.pos).includes('\n')) break;
       }
     } catch (error) {
@@ -175,17 +200,23 @@ export class SessionStack {
     if (hasExited) {
       code = await runTrap('EXIT', code, run);
       this.#exit(session, code, io);
-    } else if (traps) state.traps = traps;
+    } else if (traps) {
+      state.traps.clear();
+      state.traps.inherit(traps);
+    }
+    session.outputs.clear();
     for (const [number, output] of outputs)
       if (number > 2) session.outputs.set(number, output === io.stdout ? 1 : output === io.stderr ? 2 : output);
-    await close(state);
-    return code;
+    return runAll([() => close(state), ...state.machine.unsaved]).then(
+      () => code,
+      (error) => this.#fail(io, `bash: ${messageOf(error)}\n`, 1),
+    );
   }
 
   #exit(session: Session, code: number, io: ShellIo): void {
     const { state, node } = session;
     const depth = this.#sessions.indexOf(session);
-    const hasFailed = state.errexit && code !== 0;
+    const hasFailed = state.options.errexit === true && code !== 0;
     this.#sessions.length = Math.max(1, depth);
     // After a failure, the remaining lines were meant for the node.
     this.left = depth === 0 || hasFailed;

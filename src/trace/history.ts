@@ -4,6 +4,7 @@
 
 import type { ProcessFaults } from '../env/process-faults.ts';
 import type { ObjectReference } from '../env/trace.ts';
+import { partitionPoint } from '../lib/binary-search.ts';
 import type { TraceEvent } from './event.ts';
 
 /** A revision and when it was made. */
@@ -162,14 +163,7 @@ export class History {
 
   /** The newest revision at a time; undefined before the first that is known. */
   at(time: number): Moment | undefined {
-    let low = 0;
-    let high = this.#moments.length;
-    while (low < high) {
-      const middle = (low + high) >> 1;
-      if ((this.#moments[middle] as Moment).time <= time) low = middle + 1;
-      else high = middle;
-    }
-    return this.#moments[low - 1];
+    return this.#moments[partitionPoint(this.#moments, (moment) => moment.time <= time) - 1];
   }
 
   /** The newest revision that was made earlier than something that happened at a time. */

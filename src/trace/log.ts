@@ -7,6 +7,7 @@
 
 import { qualifiedKind } from '../api/qualified-kind.ts';
 import type { Cause, Gate, ObjectReference } from '../env/trace.ts';
+import { pushTo } from '../lib/maps.ts';
 import type { TraceEvent, UnplacedEvent } from './event.ts';
 
 /**
@@ -52,14 +53,8 @@ export class TraceLog {
     const placed = batch.map((event) => ({ ...event, seq: this.#nextSeq++ }));
     for (const event of placed) {
       this.#events.push(event);
-      const ofSpan = this.#bySpan.get(event.spanId);
-      if (ofSpan) ofSpan.push(event);
-      else this.#bySpan.set(event.spanId, [event]);
-      if (event.parentSpanId && isOutcome(event)) {
-        const came = this.#came.get(event.parentSpanId);
-        if (came) came.push(event);
-        else this.#came.set(event.parentSpanId, [event]);
-      }
+      pushTo(this.#bySpan, event.spanId, event);
+      if (event.parentSpanId && isOutcome(event)) pushTo(this.#came, event.parentSpanId, event);
       const { resourceVersion: revision, uid } = event.subject ?? {};
       if (uid && event.gate === 'committed' && /^create \w+ /.test(event.will ?? '')) this.#made.set(uid, event);
       if (revision && event.gate === 'committed') this.#byRevision.set(revision, event);
@@ -192,11 +187,7 @@ export class TraceLog {
     for (const later of this.#events) {
       // an effect may have arrived a little before its cause, but has not happened long before it
       if (later.seq < event.seq && later.time < event.time - skew) continue;
-      for (const cause of this.#before(later)) {
-        const known = effects.get(cause);
-        if (known) known.push(later);
-        else effects.set(cause, [later]);
-      }
+      for (const cause of this.#before(later)) pushTo(effects, cause, later);
     }
     const reached = new Set<TraceEvent>([event]);
     const open = [event];

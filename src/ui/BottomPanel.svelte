@@ -1,13 +1,10 @@
 <!-- The bottom panel: terminals, timeline and preview. In a lesson, PaneNav replaces its tabs. -->
 <script lang="ts">
   import Icon, { type IconName } from './common/Icon.svelte';
-  import Preview from './preview/Preview.svelte';
+  import { useFeatures } from './state/features.ts';
   import type { BottomPanelTab } from './state/layout.svelte.ts';
-  import { useWorkspace } from './state/workspace.svelte.ts';
-  import Terminals from './terminal/Terminals.svelte';
 
-  const page = useWorkspace();
-  const layout = page.layout;
+  const { layout, stepping } = useFeatures();
   const all: { id: BottomPanelTab; label: string; icon: IconName }[] = [
     { id: 'terminal', label: 'Terminal', icon: 'terminal' },
     { id: 'timeline', label: 'Timeline', icon: 'timeline' },
@@ -16,6 +13,11 @@
   const tabs = all.filter(({ id }) => layout.shows(id));
   const shown = $derived(layout.narrow ? tabs.filter((tab) => (layout.pane === 'timeline') === (tab.id === 'timeline')) : tabs);
   const hasTabs = $derived(shown.length > 1 && !layout.inLesson);
+  /** The preview loads when it is first shown, and then keeps its page. */
+  let hasPreview = $state(false);
+  $effect(() => {
+    if (layout.tab === 'preview') hasPreview = true;
+  });
 
   function key(event: KeyboardEvent) {
     const step = { ArrowRight: 1, ArrowLeft: -1 }[event.key];
@@ -28,11 +30,11 @@
   }
 </script>
 
-<div class="panel" class:gutter={!hasTabs && !layout.narrow && layout.tab !== 'terminal'}>
+<div class="panel vstack" class:gutter={!hasTabs && !layout.narrow && layout.tab !== 'terminal'}>
   {#if hasTabs}
     <div class="tabs sized" role="tablist" aria-label="Bottom panel" tabindex="-1" onkeydown={key}>
       {#each shown as tab (tab.id)}
-        <button type="button"
+        <button class="text-muted" type="button"
           id="bench-tab-{tab.id}"
           role="tab"
           aria-selected={layout.tab === tab.id}
@@ -42,16 +44,20 @@
         >
           <Icon name={tab.icon} size={14} />
           {tab.label}
-          {#if tab.id === 'timeline' && page.conductor.waiting.length > 0}<b>{page.conductor.waiting.length}</b>{/if}
+          {#if tab.id === 'timeline' && stepping.conductor.waiting.length > 0}<b>{stepping.conductor.waiting.length}</b>{/if}
         </button>
       {/each}
     </div>
   {/if}
-  <div id="bench-terminal" role="tabpanel" aria-label="Terminal" class:hidden={layout.tab !== 'terminal'}><Terminals /></div>
+  <div id="bench-terminal" role="tabpanel" aria-label="Terminal" class:hidden={layout.tab !== 'terminal'}>
+    {#await import('./terminal/Terminals.svelte') then { default: Terminals }}<Terminals />{/await}
+  </div>
   <div id="bench-timeline" role="tabpanel" aria-label="Timeline" class:hidden={layout.tab !== 'timeline'}>
     {#if layout.tab === 'timeline'}{#await import('./timeline/Timeline.svelte') then { default: Timeline }}<Timeline />{/await}{/if}
   </div>
-  <div id="bench-preview" role="tabpanel" aria-label="Preview" class:hidden={layout.tab !== 'preview'}><Preview /></div>
+  <div id="bench-preview" role="tabpanel" aria-label="Preview" class:hidden={layout.tab !== 'preview'}>
+    {#if hasPreview}{#await import('./preview/Preview.svelte') then { default: Preview }}<Preview />{/await}{/if}
+  </div>
 </div>
 
 <style>
@@ -61,8 +67,6 @@
   }
 
   .panel {
-    display: flex;
-    flex-direction: column;
     height: 100%;
     min-height: 0;
   }
@@ -81,8 +85,6 @@
     gap: 6px;
     height: 34px;
     padding: 0 12px;
-    color: var(--ink-3);
-    font-size: var(--t-s);
     font-weight: 500;
     box-shadow: inset 0 0 transparent;
   }

@@ -1,8 +1,8 @@
 <!-- One pane of the page, with its maximise button. A hidden pane stays mounted, so it keeps its state. -->
 <script lang="ts">
   import type { Snippet } from 'svelte';
+  import { useFeatures } from './state/features.ts';
   import type { PaneId } from './state/layout.svelte.ts';
-  import { useWorkspace } from './state/workspace.svelte.ts';
 
   interface Props {
     id: PaneId;
@@ -13,8 +13,7 @@
     children: Snippet;
   }
   let { id, label, area, visible, children }: Props = $props();
-  const page = useWorkspace();
-  const layout = page.layout;
+  const { connection, layout } = useFeatures();
   const maximised = $derived(layout.maximised === id);
   const hasButton = $derived(!layout.narrow && layout.parts.filter((part) => part !== 'bar').length > 1);
   const name = $derived(id === 'panel' ? layout.tab : id === 'picture' ? 'cluster view' : id);
@@ -25,7 +24,7 @@
   this={id === 'inspector' ? 'aside' : 'section'}
   class="pane"
   class:has-button={hasButton}
-  class:past={page.past !== undefined && (id === 'picture' || id === 'inspector')}
+  class:past={connection.past !== undefined && (id === 'picture' || id === 'inspector')}
   data-pane={id}
   inert={!visible}
   style:grid-area={area}
@@ -80,7 +79,7 @@
 
   /* Each pane's toolbar leaves room for the button. */
   .pane.has-button > :global(:is(.files, .tools)),
-  .pane.has-button > :global(* > header) {
+  .pane.has-button > :global(:not(dialog) > header) {
     padding-right: 36px;
   }
 

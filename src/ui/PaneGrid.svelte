@@ -9,13 +9,12 @@
   import type { LessonSession } from './lesson/session.svelte.ts';
   import Pane from './Pane.svelte';
   import PaneNav from './PaneNav.svelte';
+  import { useFeatures } from './state/features.ts';
   import type { PaneId } from './state/layout.svelte.ts';
-  import { useWorkspace } from './state/workspace.svelte.ts';
   import ViewPane from './views/ViewPane.svelte';
 
   let { session, showGuide }: { session: LessonSession; showGuide: boolean } = $props();
-  const page = useWorkspace();
-  const layout = page.layout;
+  const { connection, layout, selection } = useFeatures();
 
   // not needed for the first paint
   const scrubber = import('./rewind/Scrubber.svelte');
@@ -27,12 +26,12 @@
 
   const hasPanel = layout.shows('terminal', 'timeline', 'preview');
   const hasUpper = $derived(layout.shows('picture') || layout.inLesson);
-  const hasLower = $derived(hasPanel || page.selection !== undefined);
+  const hasLower = $derived(hasPanel || selection.current !== undefined);
 
   /** The pane that fills the page, if any. */
   const single = $derived.by((): PaneId | undefined => {
     if (!layout.narrow) return hasUpper || hasPanel ? layout.maximised : 'editor';
-    if (layout.pane === 'picture' && page.selection && layout.inspectorCovers) return 'inspector';
+    if (layout.pane === 'picture' && selection.current && layout.inspectorCovers) return 'inspector';
     return layout.pane === 'terminal' || layout.pane === 'timeline' ? 'panel' : layout.pane;
   });
   /** The lesson text stays beside a maximised pane. */
@@ -42,7 +41,7 @@
   const limitSide = (pixels: number) => clamp(pixels, layout.inLesson ? 320 : 280, width * 0.6);
   const sideWidth = $derived(limitSide(layout.inLesson ? layout.lessonWidth * lessonScale : layout.left * width));
   /** On a low screen, a replay borrows height from the bottom panel. */
-  const lendsHeight = $derived(page.past?.frame !== undefined && !page.selection);
+  const lendsHeight = $derived(connection.past?.frame !== undefined && !selection.current);
   const lowerHeight = $derived(clamp(layout.panelShare * height, 120, lendsHeight ? Math.max(120, height - 420 * layout.scale) : height - 200));
   const inspectorWidth = $derived(Math.min(layout.inspector * layout.scale, (width - (hasSide ? sideWidth : 0)) * 0.7));
 
@@ -63,12 +62,12 @@
   }
 
   const placed = (id: PaneId) => ({ id, area: areaOf(id), visible: isVisible(id) });
-  const splitsLower = $derived(!single && hasPanel && page.selection !== undefined);
-  const showsScrubber = $derived(layout.narrow ? layout.pane === 'picture' : isVisible('picture') || page.past !== undefined);
+  const splitsLower = $derived(!single && hasPanel && selection.current !== undefined);
+  const showsScrubber = $derived(layout.narrow ? layout.pane === 'picture' : isVisible('picture') || connection.past !== undefined);
 
   $effect.pre(() => {
-    const { selection } = page;
-    untrack(() => (selection ? layout.show('inspector') : layout.closed('inspector')));
+    const selected = selection.current;
+    untrack(() => (selected ? layout.show('inspector') : layout.closed('inspector')));
   });
   $effect.pre(() => {
     if (layout.editorFocus > 0) untrack(() => layout.show('editor'));
@@ -76,6 +75,7 @@
 </script>
 
 <main
+  class="fill-height"
   bind:clientWidth={width}
   bind:clientHeight={height}
   style:grid-template-columns="{hasSide ? sideWidth : 0}px auto auto minmax(0, 1fr) auto {splitsLower ? inspectorWidth : 0}px"
@@ -122,7 +122,7 @@
       />
     </div>
   {/if}
-  {#if page.selection}
+  {#if selection.current}
     <Pane {...placed('inspector')} label="Inspector">{#await inspector then { default: Inspector }}<Inspector />{/await}</Pane>
   {/if}
 </main>
@@ -130,8 +130,6 @@
 
 <style>
   main {
-    flex: 1;
-    min-height: 0;
     display: grid;
     grid-template-areas:
       "side side-bar nav guide guide guide"

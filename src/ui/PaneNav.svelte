@@ -1,11 +1,10 @@
 <!-- Switches between panes: a bottom bar in a narrow window, and a rail beside the text of a lesson. -->
 <script lang="ts">
   import Icon, { type IconName } from './common/Icon.svelte';
+  import { useFeatures } from './state/features.ts';
   import type { View } from './state/layout.svelte.ts';
-  import { useWorkspace } from './state/workspace.svelte.ts';
 
-  const page = useWorkspace();
-  const layout = page.layout;
+  const { layout, stepping } = useFeatures();
   const buttons = {
     picture: { label: 'Cluster', icon: 'anchor' },
     editor: { label: 'Editor', icon: 'file' },
@@ -41,8 +40,8 @@
     <button type="button" aria-current={isVisible(pane.id) || undefined} onclick={() => show(pane.id)}>
       <Icon name={pane.icon} size={20} />
       <span>{pane.label}</span>
-      {#if pane.id === 'timeline' && page.conductor.waiting.length > 0}
-        <b>{page.conductor.waiting.length}<span class="visually-hidden"> waiting</span></b>
+      {#if pane.id === 'timeline' && stepping.conductor.waiting.length > 0}
+        <b>{stepping.conductor.waiting.length}<span class="visually-hidden"> waiting</span></b>
       {/if}
     </button>
   {/each}

@@ -8,10 +8,15 @@ import type { Cluster } from '../cluster/cluster.ts';
 import { messageOf } from '../lib/errors.ts';
 import App from './App.svelte';
 import { openAutomation } from './automation.ts';
+import LoadFailureBanner from './common/LoadFailureBanner.svelte';
+import { guardReload, watchLoadFailures } from './common/load-failures.ts';
 import './design/base.css';
+import { loadEditorFiles } from './editor/load-files.ts';
 import type { LessonCatalog } from './lesson/catalog.ts';
 import type { KubectlModule } from './state/kubectl.ts';
-import { Workspace } from './state/workspace.svelte.ts';
+import { Layout } from './state/layout.svelte.ts';
+import { pause } from './state/page-time.ts';
+import { Workspace } from './state/workspace.ts';
 
 export interface PageOptions {
   kubectl: () => Promise<KubectlModule>;
@@ -20,30 +25,77 @@ export interface PageOptions {
   lessons: LessonCatalog;
 }
 
+/** Delays the window's load event until the returned function is called: it waits for a frame whose document is open. */
+function delayLoadEvent(): () => void {
+  const frame = document.createElement('iframe');
+  frame.hidden = true;
+  document.body.append(frame);
+  frame.contentDocument?.open();
+  return () => {
+    frame.contentDocument?.close();
+    frame.remove();
+  };
+}
+
+const slowStorageMs = 20_000;
+
+/** Explains the wait on the loading screen, if that is still shown. Resolves if the user chooses not to wait. */
+function offerToSkipFiles(target: Element): Promise<unknown> {
+  return new Promise((onclick) => {
+    const text = Object.assign(document.createElement('p'), {
+      role: 'alert',
+      textContent: 'Still loading your files: browser storage is slow to respond. Closing other Drydock tabs may help.',
+    });
+    const button = Object.assign(document.createElement('button'), {
+      className: 'btn',
+      textContent: 'Continue without my files',
+      onclick,
+    });
+    target.querySelector(':scope > .boot')?.replaceChildren(text, button);
+  });
+}
+
 /** Builds the page into #app. Resolves once the cluster has been started (or has failed to; the page then says why). */
-export async function startPage({ kubectl, start, lessons }: PageOptions): Promise<Workspace> {
-  const workspace = new Workspace({ kubectl });
-  workspace.layout.applyTheme();
+export async function startPage({ kubectl, start, lessons }: PageOptions): Promise<void> {
   const target = document.getElementById('app') ?? document.body;
-  target.replaceChildren();
+  watchLoadFailures();
   if (new URLSearchParams(location.search).has('board')) {
+    new Layout().applyTheme();
+    target.replaceChildren();
+    mount(LoadFailureBanner, { target });
     const { showBoard } = await import('./lesson/board.ts');
     showBoard(target, lessons);
-    return workspace;
+    return;
   }
-  const attempt = async () => {
-    workspace.failure = '';
+  // Scripts expect the synchronous drydock.files to work once the page has loaded, but IndexedDB is asynchronous.
+  const allowLoadEvent = delayLoadEvent();
+  const skipped = pause(slowStorageMs).then(() => {
+    allowLoadEvent();
+    return offerToSkipFiles(target);
+  });
+  const mounted: Promise<Workspace> = loadEditorFiles(skipped).then((files) => {
+    const workspace = new Workspace({ kubectl, files });
+    guardReload(() => files.flush().then(() => files.storageFailed));
+    const restart = () => {
+      workspace.connection.failure = '';
+      return startCluster();
+    };
+    workspace.layout.applyTheme();
+    target.replaceChildren();
+    mount(App, { target, props: { workspace, lessons, restart } });
+    return workspace;
+  });
+  openAutomation(mounted);
+  void window.drydock.files.ready.finally(allowLoadEvent);
+
+  async function startCluster(): Promise<void> {
+    const adopt = async (cluster: Cluster) => (await mounted).adopt(cluster);
     try {
-      const replace = (cluster: Cluster) => workspace.adopt(cluster);
-      workspace.adopt(await start({ small: matchMedia('(max-width: 820px)').matches, replace }));
+      await adopt(await start({ small: matchMedia('(max-width: 820px)').matches, replace: adopt }));
     } catch (error) {
-      workspace.failure = messageOf(error);
+      (await mounted).connection.failure = messageOf(error);
     }
-  };
-  // Start the workers before rendering, since each takes about a second.
-  const started = attempt();
-  mount(App, { target, props: { workspace, lessons, restart: attempt } });
-  openAutomation(workspace);
-  await started;
-  return workspace;
+  }
+  // The workers start while the files load, since each takes about a second.
+  await startCluster();
 }

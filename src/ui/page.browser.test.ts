@@ -2,6 +2,8 @@ import axe from 'axe-core';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { page } from 'vitest/browser';
 import { kindList } from '../api/support/list.ts';
+import { lockNameOf } from '../cluster/browser/page-lock.ts';
+import { currentSandbox } from '../cluster/sandboxes/list.ts';
 import { choose, openPage, webDeployment } from './testing/open-page.ts';
 
 /** What axe finds serious on the page as it stands. */
@@ -32,7 +34,7 @@ describe('the page', () => {
     const asked: unknown[] = [];
     const { screen, workspace } = await openPage({
       kubectl: async (args, io) => {
-        asked.push([args, await io.files.read('web.yaml')]);
+        asked.push([args, new TextDecoder().decode((await io.files.read('web.yaml')) as Uint8Array)]);
         io.stdout('deployment.apps/web created\n');
         return 0;
       },
@@ -58,7 +60,7 @@ describe('the page', () => {
     await expect
       .element(screen.getByText(/so the Deployment controller created ReplicaSet web-7d4b9c6f5/).last())
       .toBeVisible();
-    expect(workspace.pods.all.length).toBe(2);
+    expect(workspace.lists.pods.all.length).toBe(2);
   });
 
   test('Help finds what is acted on, and what is not', async () => {
@@ -117,11 +119,13 @@ describe('the page', () => {
     workspace.adopt(cluster);
     await expect.element(screen.getByRole('button', { name: '12 min behind: catch up' })).toBeVisible();
 
-    await choose('Menu', 'Save or open a sandbox');
-    await expect.element(screen.getByText(/They use 12 MB/)).toBeVisible();
+    await choose('Menu', 'Sandboxes');
+    await expect.element(screen.getByText(/Browser storage: .* used/)).toBeVisible();
     await expect.element(screen.getByText(/has not granted persistent storage/)).toBeVisible();
-    await screen.getByRole('button', { name: 'Save to a file' }).click();
-    await expect.element(screen.getByText('no member of the store runs')).toBeVisible();
+    await navigator.locks.request(lockNameOf(currentSandbox.id), async () => {
+      await screen.getByRole('button', { name: `Save to a file: ${currentSandbox.title}` }).click();
+      await expect.element(screen.getByText(/is open in another tab: close that tab first/)).toBeVisible();
+    });
     expect(await seriousProblems()).toEqual([]);
     await screen.getByRole('button', { name: 'Close' }).click();
 
@@ -162,7 +166,7 @@ describe('the page', () => {
     await expect.element(screen.getByRole('tab', { name: 'mine.yaml' })).toBeVisible();
     expect(workspace.files.list.map((file) => file.name)).toEqual(['web.yaml', 'client.yaml', 'mine.yaml']);
     await screen.getByRole('button', { name: 'Files', exact: true }).click();
-    await screen.getByRole('menuitem', { name: /Delete from the editor/ }).click();
+    await screen.getByRole('menuitem', { name: /Delete this file/ }).click();
     await expect.element(screen.getByRole('tab', { name: 'mine.yaml' })).not.toBeInTheDocument();
   });
 

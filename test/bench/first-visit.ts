@@ -1,6 +1,8 @@
 // The `download` section of bench:node: what a first visit transfers until the example's pods are Ready, and until the
 // site works offline. The server is a static host with gzip, and all responses share one throttled link.
 
+import { readdirSync } from 'node:fs';
+import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { serve } from 'srvx';
 import { staticMiddleware } from 'srvx/static';
@@ -15,6 +17,9 @@ const smallFile = 150_000;
 interface Transfer {
   file: string;
   bytes: number;
+  /** The `performance.now()` of the request and of the latest byte. */
+  start: number;
+  end: number;
 }
 
 function serveThrottled(directory: string, transfers: Transfer[]) {
@@ -26,15 +31,18 @@ function serveThrottled(directory: string, transfers: Transfer[]) {
     silent: true,
     gracefulShutdown: false,
     async fetch(request) {
+      const start = performance.now();
       request.headers.set('accept-encoding', 'gzip');
       const { body, status, headers } = await files(request, () => new Response('Not found', { status: 404 }));
-      const transfer = { file: new URL(request.url).pathname + (status === 206 ? ' (ranges)' : ''), bytes: 0 };
+      const file = new URL(request.url).pathname + (status === 206 ? ' (ranges)' : '');
+      const transfer = { file, bytes: 0, start, end: start };
       if (body) transfers.push(transfer);
       const throttle = new TransformStream<Uint8Array, Uint8Array>({
         async transform(chunk, controller) {
           linkFreeAt = Math.max(linkFreeAt, performance.now()) + (8 * chunk.length) / (1000 * megabitsPerSecond);
           await sleep(Math.max(0, linkFreeAt - performance.now()));
           transfer.bytes += chunk.length;
+          transfer.end = performance.now();
           controller.enqueue(chunk);
         },
       });
@@ -43,10 +51,16 @@ function serveThrottled(directory: string, transfers: Transfer[]) {
   }).ready();
 }
 
+const sum = (list: Transfer[]) => list.reduce((total, { bytes }) => total + bytes, 0);
+
 function print(title: string, transfers: Transfer[]): void {
-  const sum = (list: Transfer[]) => list.reduce((total, { bytes }) => total + bytes, 0);
+  const seconds = (time: number) => ((time - (transfers[0]?.start ?? 0)) / 1000).toFixed(1).padStart(4);
+  const period = (list: Transfer[]) =>
+    `${seconds(Math.min(...list.map(({ start }) => start)))} to ${seconds(Math.max(...list.map(({ end }) => end)))} s`;
   const row = (name: string, list: Transfer[]) =>
-    console.log(`${(sum(list) / 1e6).toFixed(2).padStart(7)} MB ${String(list.length).padStart(4)} x  ${name}`);
+    console.log(
+      `${(sum(list) / 1e6).toFixed(2).padStart(7)} MB ${String(list.length).padStart(4)} x  ${period(list)}  ${name}`,
+    );
   const byFile = [...new Set(transfers.map(({ file }) => file))]
     .map((file) => ({ file, list: transfers.filter((each) => each.file === file) }))
     .sort((a, b) => sum(b.list) - sum(a.list));
@@ -77,15 +91,19 @@ export async function measureFirstVisit(directory: string): Promise<void> {
   try {
     await page.goto(server.url ?? '');
     await kubectl('apply -f web.yaml');
+    console.log(`example applied after ${elapsed().toFixed(1)} s`);
     await kubectl('rollout status deployment web --timeout=60s');
+    const transferTime = (8 * sum(transfers)) / (1e6 * megabitsPerSecond);
     print(
-      `first visit at ${megabitsPerSecond} Mbit/s: example Ready after ${elapsed().toFixed(1)} s (aim 15 MB)`,
+      `first visit at ${megabitsPerSecond} Mbit/s: example Ready after ${elapsed().toFixed(1)} s, ` +
+        `${(elapsed() / transferTime).toFixed(2)} times the transfer time of ${transferTime.toFixed(1)} s (aims: 2 times, 15 MB)`,
       transfers,
     );
     await until('offline cache', () =>
       page.evaluate(async () => !!navigator.serviceWorker.controller && !!(await caches.match('images/index.json'))),
     );
-    print(`available offline after ${elapsed().toFixed(1)} s`, transfers);
+    print(`available offline after ${elapsed().toFixed(1)} s and ${transfers.length} downloads (aim 300)`, transfers);
+    console.log(`${readdirSync(join(directory, 'assets')).length} files in assets/ (aim 400)`);
   } finally {
     await page.close();
     await server.close(true);

@@ -1,13 +1,13 @@
 // An API server with its store in this process, for benchmarks that start and kill components of their own beside it.
 
 import { startHeadless } from '../../src/bridge/headless/headless.ts';
-import type { ServeOptions } from '../../src/bridge/headless/options.ts';
 import type { Env, Running } from '../../src/env/env.ts';
 import { LocalNetwork } from '../../src/env/node/local-network.ts';
 import { createNodeEnv } from '../../src/env/node/node-env.ts';
 import { nullDisk } from '../../src/env/null-disk.ts';
 import { ScaledClock } from '../../src/env/scaled-clock.ts';
 import { silentTrace } from '../../src/env/trace.ts';
+import { plainCluster } from '../conformance/support/plain-cluster.ts';
 
 export const server = 'http://kube-apiserver:6443';
 
@@ -23,17 +23,7 @@ export interface Inside extends Running {
   answered: (method: string, url: string, status: number) => void;
 }
 
-const options: ServeOptions = {
-  port: 0,
-  bindAddress: '127.0.0.1',
-  kubeconfigOut: undefined,
-  tokenAuthFile: undefined,
-  etcdServers: [],
-  dataDir: undefined,
-  hollowNodes: 0,
-  controllers: false,
-  authorizationMode: 'RBAC',
-};
+const options = { ...plainCluster, hollowNodes: 0, controllers: false };
 
 export async function startInside(): Promise<Inside> {
   const headless = await startHeadless(options);

@@ -2,6 +2,7 @@
 //
 //   npm run bench:ui [-- --seconds=8 --revisions=100000]
 //   npm run bench:ui -- views [--seconds=8 --cores=N]    compares the views instead (from dist/: `npm run build` first)
+//   npm run bench:ui -- editor [--against=OLDER_DIST --dist=dist --rounds=3]    measures typing instead
 //
 // The picture is measured over the stand-in cluster (src/ui/testing), so that nothing but the page works; rewinding and answers over a real cluster with hollow nodes.
 // Main-thread time is the processor's, not the clock's: what else runs on the machine does not count. Aims are those of the issue that asked for them.
@@ -21,6 +22,7 @@ import { History } from '../../src/trace/history.ts';
 import { TraceLog } from '../../src/trace/log.ts';
 import type {} from '../../src/ui/automation.ts';
 import { median } from './median.ts';
+import { compareTyping } from './ui-editor.ts';
 import { compareViews } from './ui-views.ts';
 
 const seconds = wholeOption(process.argv, 'seconds', 8);
@@ -246,6 +248,12 @@ function memory(): void {
 
 if (process.argv.includes('views')) {
   await compareViews(seconds, wholeOption(process.argv, 'cores', availableParallelism()));
+  process.exit(0);
+}
+
+if (process.argv.includes('editor')) {
+  const path = (name: string) => process.argv.find((each) => each.startsWith(`--${name}=`))?.slice(name.length + 3);
+  await compareTyping(path('dist') ?? 'dist', path('against'), wholeOption(process.argv, 'rounds', 3));
   process.exit(0);
 }
 

@@ -1,10 +1,11 @@
 // The links, anchors, source paths and npm scripts that the documentation cites exist.
 
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { marked, type Token } from 'marked';
 import { describe, expect, test } from 'vitest';
 import manifest from '../../package.json' with { type: 'json' };
+import { buildManual } from '../../scripts/lib/manual.ts';
 
 const root = join(import.meta.dirname, '..', '..');
 const manual = readdirSync(join(root, 'docs')).flatMap((name) => (name.endsWith('.md') ? [`docs/${name}`] : []));
@@ -16,14 +17,14 @@ const notInRepository = /\bNAME\b|^images\/(packages|index)\.json$|^src\/rust\//
 const read = (page: string) => readFileSync(join(root, page), 'utf8');
 const exists = (path: string) => existsSync(join(root, path));
 
-function tokens(page: string): Token[] {
+function tokens(text: string): Token[] {
   const all: Token[] = [];
-  marked.walkTokens(marked.lexer(read(page)), (token) => void all.push(token));
+  marked.walkTokens(marked.lexer(text), (token) => void all.push(token));
   return all;
 }
 
-const relativeLinks = (page: string): string[] =>
-  tokens(page)
+const relativeLinks = (text: string): string[] =>
+  tokens(text)
     .flatMap((token) => (token.type === 'link' || token.type === 'image' ? [token.href] : []))
     .filter((href) => !URL.canParse(href));
 
@@ -38,16 +39,16 @@ function resolves(page: string, href: string): boolean {
   const [path, anchor] = href.split('#');
   const target = path ? join(dirname(page), path) : page;
   if (!exists(target)) return false;
-  return !anchor || tokens(target).some((token) => token.type === 'heading' && slug(token.text) === anchor);
+  return !anchor || tokens(read(target)).some((token) => token.type === 'heading' && slug(token.text) === anchor);
 }
 
 describe.each(['README.md', 'CONTRIBUTING.md', ...manual])('%s', (page) => {
   test('relative links and anchors resolve', () => {
-    expect(relativeLinks(page).filter((href) => !resolves(page, href))).toEqual([]);
+    expect(relativeLinks(read(page)).filter((href) => !resolves(page, href))).toEqual([]);
   });
 
   test('cited source paths exist', () => {
-    const paths = tokens(page)
+    const paths = tokens(read(page))
       .flatMap((token): string[] => (token.type === 'codespan' || token.type === 'code' ? token.text.split(/\s+/) : []))
       .filter((word) => sourcePath.test(word) && !notInRepository.test(word));
     expect(paths.filter((path) => !exists(path))).toEqual([]);
@@ -59,6 +60,21 @@ describe.each(['README.md', 'CONTRIBUTING.md', ...manual])('%s', (page) => {
   });
 });
 
-test('the README links to every page of the manual', () => {
-  expect(relativeLinks('README.md')).toEqual(expect.arrayContaining(manual));
+test('the built manual lists every page in its sidebar, and has every file that it links to', async () => {
+  const files = await buildManual();
+  const sidebar = String(files.get('sidebar.md'));
+  expect(manual.filter((page) => !sidebar.includes(`(${basename(page)})`))).toEqual(['docs/README.md']);
+  const links = [...files].flatMap(([name, text]) => (name.endsWith('.md') ? relativeLinks(String(text)) : []));
+  const paths = links.map((href) => href.replace(/#.*/, ''));
+  expect(paths.filter((path) => path !== '' && path !== '../' && !files.has(path))).toEqual([]);
+  // Unlike GitHub, Docsify puts an underscore before an anchor that starts with a digit.
+  expect(links.filter((href) => /#\d/.test(href))).toEqual([]);
+});
+
+test('links from help, hints and errors resolve', () => {
+  const sections = readdirSync(join(root, 'src'), { recursive: true, encoding: 'utf8' })
+    .filter((name) => /\.(ts|svelte)$/.test(name))
+    .flatMap((name) => read(`src/${name}`).match(/(?<=(manualUrl\(\s*|manual: )')[^']+/g) ?? []);
+  expect(sections).toContain('helm.md#differences');
+  expect(sections.filter((section) => !resolves('docs/README.md', section))).toEqual([]);
 });

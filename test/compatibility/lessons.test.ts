@@ -2,10 +2,10 @@
 // its task IDs and its questions as "block index:choices", with x for a correct choice.
 
 import { expect, test } from 'vitest';
-import { currentId } from '../../src/lessons/former-ids.ts';
 import { lessonCatalog, loadLesson } from '../../src/lessons/index.ts';
-import { readStudent, writeProgress } from '../../src/lessons/progress-file.ts';
-import { progressKey, readProgress, viewLesson } from '../../src/lessons/view.ts';
+import { currentId } from '../../src/lessons/progress/former-ids.ts';
+import { readStudent, writeProgress } from '../../src/lessons/progress/progress-file.ts';
+import { progressKey, readProgress, viewLesson } from '../../src/lessons/render/view.ts';
 import released from './released-lessons.json';
 
 const plain = { block: (text: string) => text, inline: (text: string) => text };

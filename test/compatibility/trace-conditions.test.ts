@@ -1,19 +1,17 @@
 // Teachers' lessons match trace records with `happened GATE ~ words`, so released phrases must keep matching.
 
-import { afterAll, beforeAll, expect, test } from 'vitest';
-import { type SimulatedCluster, startSimulatedCluster } from '../../src/cluster/in-process/in-process-cluster.ts';
-import { createMemoryDisks } from '../../src/env/simulated/memory-disk.ts';
+import { beforeAll, expect, test } from 'vitest';
+import { useSimulatedCluster } from '../../src/cluster/testing/simulated-cluster.ts';
 import { lookAt } from '../../src/lessons/check.ts';
-import { checksOf } from '../../src/lessons/evaluate.ts';
-import { parseLesson } from '../../src/lessons/format.ts';
+import { parseLesson } from '../../src/lessons/format/format.ts';
+import { checksOf } from '../../src/lessons/runner/evaluate.ts';
 
 const deployments = '/apis/apps/v1/namespaces/default/deployments';
-let cluster: SimulatedCluster;
+const { cluster, pass, send } = useSimulatedCluster();
 
-async function send(method: string, path: string, body: object): Promise<void> {
-  const init = { method, body: JSON.stringify(body), headers: { 'content-type': 'application/json' } };
-  expect((await cluster.simulation.finish(cluster.fetch(path, init))).ok).toBe(true);
-  await cluster.simulation.run(4000);
+async function write(method: string, path: string, body: object): Promise<void> {
+  await send(method, path, body);
+  await pass(4);
 }
 
 function happened(condition: string) {
@@ -24,29 +22,25 @@ function happened(condition: string) {
 }
 
 beforeAll(async () => {
-  cluster = startSimulatedCluster({ openDisk: createMemoryDisks().open, simulation: { seed: 1 } });
-  await cluster.simulation.run(15_000);
   const labels = { app: 'web' };
   const metadata = { name: 'web' };
   const containers = [{ name: 'main', image: 'nginx', readinessProbe: { httpGet: { port: 80 }, periodSeconds: 1 } }];
-  await send('POST', deployments, {
+  await write('POST', deployments, {
     metadata,
     spec: { selector: { matchLabels: labels }, template: { metadata: { labels }, spec: { containers } } },
   });
-  await send('POST', '/api/v1/namespaces/default/services', {
+  await write('POST', '/api/v1/namespaces/default/services', {
     metadata,
     spec: { selector: labels, ports: [{ port: 80 }] },
   });
-  await send('POST', '/api/v1/namespaces/default/pods', {
+  await write('POST', '/api/v1/namespaces/default/pods', {
     metadata: { name: 'typo' },
     spec: { containers: [{ name: 'main', image: 'nginx:does-not-exist' }] },
   });
-  await send('DELETE', `${deployments}/web`, {});
+  await write('DELETE', `${deployments}/web`, {});
   cluster.faults.cut('node-1', 'node-2');
   cluster.faults.kill('node-2');
 }, 60_000);
-
-afterAll(() => cluster.stop());
 
 test.each([
   'request ~ POST /apis/apps/v1',

@@ -2,6 +2,9 @@
 
 import { test } from '@playwright/test';
 import { apply, choose, patiently as expect, ok, openPage, seriousProblems } from './drydock.ts';
+import { hollowNodes } from './options.ts';
+
+test.use(hollowNodes);
 
 const route = `apiVersion: gateway.networking.k8s.io/v1
 kind: HTTPRoute
@@ -39,5 +42,5 @@ test('an add-on is enabled, diagnosed and disabled in the page', async ({ page }
   await dialog.getByRole('button', { name: 'Disable gateway-api' }).click();
   await expect(status('gateway-api')).toHaveText('Disabled');
   expect(question).toContain('deletes HTTPRoute default/web');
-  expect(await ok(page, 'get crd -o name')).not.toContain('gateway');
+  await expect.poll(() => ok(page, 'get crd -o name')).not.toContain('gateway');
 });

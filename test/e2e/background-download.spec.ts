@@ -4,6 +4,9 @@ import { test } from '@playwright/test';
 import { serve } from 'srvx';
 import { staticMiddleware } from 'srvx/static';
 import { apply, patiently as expect, ok, waitFor } from './drydock.ts';
+import { fullBrowser } from './options.ts';
+
+test.use(fullBrowser);
 
 const writer = `apiVersion: v1
 kind: PersistentVolumeClaim

@@ -88,11 +88,11 @@ test('each mistake gets its answer', async ({ page }) => {
   await test.step('an image that does not exist', async () => {
     await waitFor(page, 'get pod no-image', (stdout) => /ErrImagePull|ImagePullBackOff/.test(stdout));
     await waitFor(page, 'get pod no-image', (stdout) => /ImagePullBackOff/.test(stdout));
-    expect(await ok(page, 'describe pod no-image')).toMatch(/Failed to pull image "nosuchimage:1.0"/);
+    await waitFor(page, 'describe pod no-image', (stdout) => stdout.includes('Failed to pull image "nosuchimage:1.0"'));
   });
   await test.step('a container that exits', async () => {
     await waitFor(page, 'get pod crash', (stdout) => /CrashLoopBackOff/.test(stdout), 120_000);
-    expect(await ok(page, 'logs crash')).toContain('going down');
+    await waitFor(page, 'logs crash', (stdout) => stdout.includes('going down'));
     expect(await ok(page, 'describe pod crash')).toMatch(/Exit Code:\s+3/);
   });
   await test.step('a request nothing can hold', async () => {

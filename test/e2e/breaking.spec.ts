@@ -1,6 +1,6 @@
 // Breaking things as a reader does: by clicking. The leader of the store, the leading controller manager, a network, a node; and time that runs ahead.
 
-import { type Page, test } from '@playwright/test';
+import { type Locator, type Page, test } from '@playwright/test';
 import { apply, count, patiently as expect, kubectl, ok, openPage, waitFor, webManifest } from './drydock.ts';
 
 test.describe.configure({ mode: 'serial' });
@@ -20,6 +20,16 @@ test.afterAll(() => page.close());
 const inspector = () => page.getByRole('complementary', { name: 'Inspector' });
 const press = (name: string) => inspector().getByRole('button', { name, exact: true }).click();
 
+/** The array form retries while both the old and the new leader are shown. */
+const expectNewLeader = (leader: Locator, former: string) =>
+  expect(leader).toHaveText([new RegExp(`^(?!.*${former})`, 's')], { timeout: 180_000 });
+
+/** A write to a failing member may be committed without being acknowledged. */
+const write = (name: string) =>
+  expect
+    .poll(async () => (await kubectl(page, `create configmap ${name}`)).stderr, { timeout: 180_000 })
+    .toMatch(/^$|already exists/);
+
 test('killing the etcd leader elects another, and writes continue', async () => {
   const leader = page.getByRole('button', { name: /^etcd-\d leader/ });
   const before = ((await leader.textContent()) ?? '').trim().slice(0, 6);
@@ -27,11 +37,9 @@ test('killing the etcd leader elects another, and writes continue', async () => 
   await leader.click();
   await press('Kill');
   await expect(page.getByText(`${before} is down`)).toBeVisible();
-  await expect(page.getByRole('button', { name: /^etcd-\d leader/ })).not.toContainText(before, { timeout: 180_000 });
-  await expect
-    .poll(async () => (await kubectl(page, 'create configmap after --from-literal=a=1')).exitCode, { timeout: 180_000 })
-    .toBe(0);
-  expect(await ok(page, 'get configmaps -o name')).toContain('configmap/kept');
+  await expectNewLeader(leader, before);
+  await write('after');
+  expect(await ok(page, 'get configmaps -o name')).toMatch(/configmap\/after.*configmap\/kept/s);
   await press('Start');
   await expect(page.getByRole('button', { name: new RegExp(`^${before} follower`) })).toBeVisible({ timeout: 180_000 });
 });
@@ -41,11 +49,6 @@ test('each fault scenario is reported and can be undone', async () => {
     await page.getByRole('button', { name: 'Faults', exact: true }).click();
     await page.getByRole('dialog').getByRole('button', { name }).click();
   };
-  // a write that meets the member as it fails is not acknowledged, and may have been made all the same
-  const write = (name: string) =>
-    expect
-      .poll(async () => (await kubectl(page, `create configmap ${name}`)).stderr, { timeout: 180_000 })
-      .toMatch(/^$|already exists/);
   const broken = page.getByRole('list', { name: 'Active faults' });
   await play(/^Freeze etcd-\d/);
   await expect(broken).toContainText(/etcd-\d is frozen/);
@@ -83,9 +86,7 @@ test('the leading controller manager: the standby takes over', async () => {
   const before = ((await leader.textContent()) ?? '').trim().slice(0, 9);
   await leader.click();
   await press('Kill');
-  await expect(page.getByRole('button', { name: /^manager-\d leader/ })).not.toContainText(before, {
-    timeout: 180_000,
-  });
+  await expectNewLeader(leader, before);
   await ok(page, 'create deployment later --image=busybox:1.36 -- sleep 3600');
   await waitFor(page, 'get deployment later', (stdout) => /\s1\/1\s/.test(stdout), 240_000);
   await press('Start');

@@ -1,11 +1,12 @@
 // A class on the local network: a student joins by the link, passes a task, and the teacher's board shows it by itself.
 
-import { type ChildProcess, spawn } from 'node:child_process';
+import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
+import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from '@playwright/test';
-import { patiently as expect, ok } from './drydock.ts';
+import { choose, patiently as expect, ok } from './drydock.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'drydock-class-'));
 let server: ChildProcess | undefined;
@@ -14,24 +15,34 @@ test.afterAll(() => {
   rmSync(folder, { recursive: true, force: true });
 });
 
-test('the teacher sees who is there and each task as it is passed; a student sees nobody', async ({ browser }) => {
-  test.setTimeout(300_000);
+const env = { ...process.env, XDG_STATE_HOME: folder, LOCALAPPDATA: folder };
+const erase = () => spawnSync(process.execPath, ['scripts/drydock.mjs', 'class', '--erase'], { env }).status;
+
+async function kill(): Promise<void> {
+  if (server?.kill()) await once(server, 'exit');
+}
+
+/** Returns the students' link and the board's. */
+async function serve(port = '0'): Promise<string[]> {
   let printed = '';
   const flags = [
     'class',
     '--host=127.0.0.1',
-    '--port=0',
+    `--port=${port}`,
     '--offline',
     `--directory=${process.env['E2E_DIST'] ?? 'dist'}`,
   ];
-  server = spawn(process.execPath, ['scripts/drydock.mjs', ...flags], {
-    env: { ...process.env, XDG_STATE_HOME: folder },
-  });
+  server = spawn(process.execPath, ['scripts/drydock.mjs', ...flags], { env });
   server.stdout?.on('data', (text) => {
     printed += text;
   });
   await expect.poll(() => printed).toContain('Ctrl-C');
-  const [link = '', board = ''] = printed.match(/http:\S+/g) ?? [];
+  return printed.match(/http:\S+/g) ?? [];
+}
+
+test('the teacher sees who is there and each task as it is passed; a student sees nobody', async ({ browser }) => {
+  test.setTimeout(300_000);
+  const [link = '', board = ''] = await serve();
 
   const teacher = await browser.newPage();
   await teacher.goto(board);
@@ -43,7 +54,7 @@ test('the teacher sees who is there and each task as it is passed; a student see
   await student.goto(link);
   await student.getByRole('textbox', { name: 'Your name' }).fill('Ada <b>L</b>');
   await student.getByRole('button', { name: 'Join', exact: true }).click();
-  await expect(teacher.getByRole('rowheader')).toHaveText('Ada <b>L</b>');
+  await expect(teacher.getByRole('rowheader')).toHaveText(['Ada <b>L</b>']);
   await expect(student.getByText('You are in a class')).toBeVisible();
 
   await student.getByRole('button', { name: /^2\. Your first Deployment/ }).click();
@@ -53,8 +64,44 @@ test('the teacher sees who is there and each task as it is passed; a student see
   await expect(teacher.getByRole('cell')).toHaveText(/^1\//);
 
   expect(await student.evaluate(async () => (await fetch('./class')).status)).toBe(403);
-  await teacher.getByRole('button', { name: /^Remove Ada/ }).click();
-  await expect(teacher.getByText('Students appear here')).toBeVisible();
-  for (const page of [teacher, student]) await page.close();
+
+  // a sandbox link keeps the progress and the membership
+  await choose(student, 'Menu', 'Share this cluster');
+  const field = student.getByLabel('Link', { exact: true });
+  await expect(field).toHaveValue(/#sandbox=/);
+  const shared = await field.inputValue();
+  await student.goto('about:blank');
+  await student.goto(shared);
+  let reloaded = false;
+  const report = student.waitForRequest((request) => {
+    reloaded ||= request.isNavigationRequest();
+    return reloaded && request.url().endsWith('/class');
+  });
+  await student.getByRole('button', { name: 'Open cluster' }).click();
+  expect((await report).postData()).toContain('01-from-yaml-to-process');
   await context.close();
+
+  const namesake = await browser.newPage({ viewport: { width: 390, height: 844 } });
+  await namesake.goto(link);
+  await namesake.getByRole('textbox', { name: 'Your name' }).fill('Ada <b>L</b>');
+  await namesake.getByRole('button', { name: 'Join', exact: true }).click();
+  const rows = teacher.getByRole('rowheader', { name: /^Ada <b>L<\/b> \(\w{5}\)/ });
+  await expect(rows).toHaveCount(2);
+  await namesake.close();
+
+  expect(erase()).toBe(1);
+  await kill();
+  const { port } = new URL(link);
+  expect(await serve(port)).toEqual([link, board]);
+  await teacher.reload();
+  await expect(rows).toHaveCount(2);
+  await expect(teacher.getByRole('cell', { name: /^1\// })).toBeVisible();
+  await rows.first().getByRole('button').click();
+  await expect(teacher.getByRole('rowheader')).toHaveText(['Ada <b>L</b>']);
+
+  await kill();
+  expect(erase()).toBe(0);
+  await serve(port);
+  await expect(teacher.getByText('Students appear here')).toBeVisible();
+  await teacher.close();
 });

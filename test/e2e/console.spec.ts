@@ -2,6 +2,9 @@
 
 import { expect, test } from '@playwright/test';
 import { openPage } from './drydock.ts';
+import { hollowNodes } from './options.ts';
+
+test.use(hollowNodes);
 
 const released = {
   '': 'version ready kubectl shell fetch',

@@ -64,7 +64,12 @@ test('what was synced is there after pods, a node and the page were lost', async
   const check = async () => {
     await running(page);
     for (const member of members) {
-      const whole = await ok(page, `exec ${member} -- awk '$1 != NR {bad++} END {print NR, bad+0}' /data/ledger`);
+      // the pod's status can predate the restart of its node
+      const whole = await waitFor(
+        page,
+        `exec ${member} -- awk '$1 != NR {bad++} END {print NR, bad+0}' /data/ledger`,
+        Boolean,
+      );
       const [lines = 0, bad] = whole.trim().split(' ').map(Number);
       expect(bad, member).toBe(0);
       expect(lines, member).toBeGreaterThanOrEqual(least.get(member) ?? 0);
@@ -86,7 +91,7 @@ test('what was synced is there after pods, a node and the page were lost', async
   await waitFor(
     page,
     `get pod ledger-1 -o jsonpath={.status.containerStatuses[0].restartCount}`,
-    (text) => text !== '0',
+    (text) => Number(text) > 0,
     300_000,
   );
   await check();

@@ -180,8 +180,22 @@ export async function seeOnScreen(page: Page, pattern: RegExp, timeout = 90_000)
 /** `expect` for what a person waits for on a machine that has other things to do. */
 export const patiently = expect.configure({ timeout: 90_000 });
 
+/** Opens a file in the editor, whether or not it has a tab. */
+export async function openFile(page: Page, name: string): Promise<void> {
+  await choose(page, 'Files', 'Go to file…');
+  await page.getByRole('combobox', { name: 'File to open' }).fill(name);
+  await page.getByRole('option', { name, exact: true }).click();
+}
+
 /** Opens a menu and clicks one of its items. */
 export async function choose(page: Page, menu: string, item: string): Promise<void> {
   await page.getByRole('button', { name: menu, exact: true }).click();
   await page.getByRole('menu', { name: menu }).getByText(item, { exact: true }).click();
+}
+
+/** Switches to a sandbox through the list. */
+export async function openSandbox(page: Page, title: string): Promise<void> {
+  await page.getByRole('button', { name: /^Sandbox: / }).click();
+  const open = page.getByRole('button', { name: `Open: ${title}`, exact: true });
+  await Promise.all([page.waitForEvent('load'), open.click()]);
 }

@@ -6,6 +6,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from '@playwright/test';
 import { waitFor } from './drydock.ts';
+import { fullBrowser } from './options.ts';
+
+test.use(fullBrowser);
 
 const home = mkdtempSync(join(tmpdir(), 'drydock-elsewhere-'));
 const site = process.env['E2E_DIST'] ?? 'dist';

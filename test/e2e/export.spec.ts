@@ -8,6 +8,9 @@ import { expect, test } from '@playwright/test';
 import { serve } from 'srvx';
 import { staticMiddleware } from 'srvx/static';
 import { ok, waitFor } from './drydock.ts';
+import { fullBrowser } from './options.ts';
+
+test.use(fullBrowser);
 
 const subPath = '/courses/k8s/';
 const installation = process.env['E2E_PACKAGE'];
@@ -24,11 +27,13 @@ test.beforeAll(() => {
 test.afterAll(() => rmSync(webRoot, { recursive: true }));
 
 test('has Linux nodes, container images and all licences, and is never overwritten', () => {
-  for (const name of ['index.html', 'node/manifest.json', 'images/index.json', 'LICENSE', 'NOTICE'])
+  for (const name of ['index.html', 'docs/index.html', 'node/manifest.json', 'images/index.json', 'LICENSE', 'NOTICE'])
     expect(existsSync(join(site, name)), name).toBe(true);
   const notices = readFileSync(join(site, 'THIRD-PARTY-NOTICES.txt'), 'utf8').matchAll(/^(\S+) \d\S+\nLicence: /gm);
   // v86 is in workers only
-  expect([...notices].map(([, name]) => name)).toEqual(expect.arrayContaining(['monaco-editor', 'svelte', 'v86']));
+  expect([...notices].map(([, name]) => name)).toEqual(
+    expect.arrayContaining(['docsify', 'monaco-editor', 'svelte', 'v86']),
+  );
   expect(exportSite).toThrow(/is not empty/);
 });
 

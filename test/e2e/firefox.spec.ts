@@ -31,7 +31,7 @@ test('the cluster starts, and what the editor says is applied', async ({ baseURL
   await page.waitForFunction(() => 'drydock' in window);
   await sees('get nodes', /\sReady\s.*\n.*\sReady\s/);
   await page.evaluate((text) => window.drydock.files.write('web.yaml', text), webManifest);
-  await page.locator('button ::-p-text(Apply)').click();
+  await page.locator('footer button ::-p-text(Apply)').click();
   await sees('get deployment web', /\s2\/2\s/);
 });
 

@@ -2,7 +2,9 @@
 
 import { type Page, test } from '@playwright/test';
 import { choose, patiently as expect, kubectl, ok, seriousProblems, waitFor } from './drydock.ts';
+import { fullBrowser } from './options.ts';
 
+test.use(fullBrowser);
 test.describe.configure({ mode: 'serial' });
 test.setTimeout(600_000);
 
@@ -106,7 +108,8 @@ test('the editor completes fields and values, explains them, and marks what is w
     'apiVersion: serving.knative.dev/v1\nkind: Service\nspec: {traffic: []}\n---\napiVersion: v1\nkind: Service\ntypo: 1\n',
   );
   await seeOverWord(/^typo$/, 'Unknown field "typo".');
-  await expect(page.locator('.squiggly-error')).toHaveCount(1);
+  // The other error is that Knative is disabled.
+  await expect(page.locator('.squiggly-error')).toHaveCount(2);
   await page.mouse.move(900, 300);
 });
 

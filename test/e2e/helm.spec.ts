@@ -1,7 +1,10 @@
 // Helm in the page: a chart in the editor, a release from its archive, and a rollback.
 
 import { test } from '@playwright/test';
-import { patiently as expect, openPage } from './drydock.ts';
+import { patiently as expect, openFile, openPage } from './drydock.ts';
+import { hollowNodes } from './options.ts';
+
+test.use(hollowNodes);
 
 test('a chart is installed and rolled back, and an endless template changes nothing', async ({ page }) => {
   test.setTimeout(400_000);
@@ -12,7 +15,7 @@ test('a chart is installed and rolled back, and an endless template changes noth
     helm rollback shop && kubectl get service shop`);
   expect(released.stdout, released.stderr).toContain(' 80/TCP');
 
-  await page.getByRole('tab', { name: 'shop/templates/service.yaml' }).click();
+  await openFile(page, 'shop/templates/service.yaml');
   await page
     .getByRole('region', { name: 'Editor', exact: true })
     .getByRole('button', { name: /^Apply/ })

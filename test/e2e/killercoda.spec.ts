@@ -3,7 +3,7 @@
 import { test } from '@playwright/test';
 import { patiently as expect, ok, openPage, seeOnScreen, seriousProblems, waitFor } from './drydock.ts';
 
-test('a scenario runs after consent, in a separate cluster', async ({ page }) => {
+test('a scenario runs after consent, in its own sandbox', async ({ page }) => {
   test.setTimeout(480_000);
   const click = (name: string | RegExp) => page.getByRole('button', { name, exact: true }).click();
   const privateFile = () => page.evaluate(() => window.drydock.files.read('private.txt'));

@@ -46,8 +46,7 @@ const chart = () => page.getByRole('region', { name: 'Autoscaling chart' });
 
 test.beforeAll(async ({ browser }) => {
   test.setTimeout(400_000);
-  // The service worker would fetch every file for offline use.
-  page = await browser.newPage({ viewport: { width: 1366, height: 680 }, serviceWorkers: 'block' });
+  page = await browser.newPage({ viewport: { width: 1366, height: 680 } });
   page.on('request', (request) => /^http.*\.js$/.test(request.url()) && scripts.add(request.url()));
   await openPage(page);
 });
@@ -55,7 +54,7 @@ test.afterAll(() => page.close());
 
 test('the code of an add-on is loaded when it is enabled', async () => {
   // Strings from the autoscaler, the Gateway controller, the proxy and the cluster view's chips.
-  const markers = ['entering panic mode', 'NoMatchingListenerHostname', 'x-drydock-hops', 'scaled to zero'];
+  const markers = ['entering panic mode', 'NoMatchingListenerHostname', 'x-drydock-hops', '`scaled to zero`'];
   const loaded = async () => {
     const texts = await Promise.all([...scripts].map(async (script) => (await fetch(script)).text()));
     return markers.filter((marker) => texts.some((text) => text.includes(marker)));

@@ -29,7 +29,10 @@ test('the control plane follows its static pods, across reloads and in a saved f
     (config) => localStorage.setItem('drydock/config', config),
     JSON.stringify(kubeadmConfig({ workers: 1 })),
   );
-  await openPage(page);
+  await page.goto('/');
+  // A script's first command waits for the API server's static pod.
+  await ok(page, 'get namespace default');
+  await prints(page, 'get nodes', /\sReady\s.*\n.*\sReady\s/);
   await prints(page, 'get node controlplane -o wide', /control-plane .*Debian/);
 
   await test.step("move the scheduler's manifest", async () => {
@@ -75,7 +78,7 @@ test('the control plane follows its static pods, across reloads and in a saved f
     await stateOf(page, 'controlplane').toBe('running');
     await patiently(page.locator('section.terminal .xterm-rows').first()).toContainText('$');
     const logs = 'crictl logs $(crictl ps -aq --name kube-apiserver | head -1) || true';
-    await patiently.poll(() => ssh(page, logs)).toContain('unknown flag: --etcd-srevers');
+    await patiently.poll(() => ssh(page, logs).catch(String)).toContain('unknown flag: --etcd-srevers');
     await patiently(page.getByRole('status').filter({ hasText: 'unknown flag: --etcd-srevers' })).toBeVisible();
     await ssh(page, `sed -i s/srevers/servers/ ${manifests}/kube-apiserver.yaml`);
     await prints(page, 'get configmaps', /restored/);
@@ -85,7 +88,7 @@ test('the control plane follows its static pods, across reloads and in a saved f
     await page.evaluate(async () => {
       const { storage } = await window.drydock.ready;
       await storage?.open(await storage.save());
-      for (const key of Object.keys(localStorage)) if (key.startsWith('drydock/pki/')) localStorage.removeItem(key);
+      for (const key of Object.keys(localStorage)) if (key.includes('drydock/pki/')) localStorage.removeItem(key);
     });
     await openPage(page);
     expect(await ok(page, 'get configmaps')).toContain('restored');
@@ -138,7 +141,6 @@ test('ssh offers the preset, which can be forked and shared without changing the
   await Promise.all([page.waitForEvent('load'), click(page, 'Back to my sandbox')]);
   expect(await configMaps()).toEqual(['mine']);
 
-  // The sandbox has a CA by now, but not kubeadm's other keys.
   await page.goto(link);
   await openCluster();
   await prints(page, 'get configmaps,nodes -o name', /early.*controlplane/s);

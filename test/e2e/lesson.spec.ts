@@ -255,6 +255,7 @@ test('outside a lesson, a maximised pane fills the window', async () => {
   await button(/^etcd-1/).click();
   for (const name of ['editor', 'cluster view', 'terminal', 'inspector']) {
     await button(`Maximise the ${name}`).click();
+    await expect(page.locator('[data-pane]:visible')).toHaveCount(1);
     await expect(page.locator('[data-pane]:visible')).toHaveJSProperty('clientWidth', 1366);
     await button('Restore the layout').click();
     await expect(page.locator('[data-pane]:visible')).toHaveCount(4);

@@ -53,7 +53,7 @@ const sendUntilGraphed = () =>
 
 test.beforeAll(async ({ browser }) => {
   test.setTimeout(400_000);
-  page = await browser.newPage({ viewport: { width: 1366, height: 680 }, serviceWorkers: 'block' });
+  page = await browser.newPage({ viewport: { width: 1366, height: 680 } });
   page.on('pageerror', (error) => errors.push(error));
   await openPage(page);
 });

@@ -1,17 +1,23 @@
 // Code of the reader's own: written in the editor, run in the page, stopped when it never ends.
 
-import { expect, test } from '@playwright/test';
+import { expect, type Route, test } from '@playwright/test';
 import { ok, openPage, waitFor } from './drydock.ts';
+import { hollowNodes } from './options.ts';
 
+test.use(hollowNodes);
 test.setTimeout(600_000);
 
 test('a controller from the editor does its work, and one that never returns is named', async ({ page }) => {
+  // Run is pressed while TypeScript support is still downloading.
+  const download = new Promise<Route>((resolve) => void page.route(/tsMode/, resolve));
   await openPage(page, { readyNodes: 0 });
   await page.getByRole('button', { name: 'Files', exact: true }).click();
   await page.getByRole('menuitem', { name: /New controller/ }).click();
   const run = page.getByRole('button', { name: 'Run', exact: true });
+  const pending = await download;
   await run.click({ timeout: 60_000 });
-  await expect(page.getByText('Running.', { exact: true })).toBeVisible({ timeout: 60_000 });
+  await pending.continue();
+  await expect(page.locator('footer').getByRole('status')).toHaveText('Running.', { timeout: 60_000 });
   await ok(page, 'create namespace team-a');
   await waitFor(
     page,

@@ -95,7 +95,8 @@ test('a Docker host becomes a node, in reach of the others and they of it', asyn
     }
   }
 
-  const containers = async () => (await host?.engine.json<unknown[]>('GET', '/containers/json?all=1'))?.length;
+  const containers = async () =>
+    (await host?.engine.json<unknown[]>('GET', '/containers/json', { query: { all: true } }))?.length;
   expect(await containers()).toBeGreaterThan(1);
   await page.getByRole('button', { name: 'External clients' }).click();
   await page.getByRole('menuitem', { name: 'Remove node-3' }).click();
@@ -116,7 +117,7 @@ test('a real etcd holds the objects, and gives them back', async () => {
       const { kvs = [] } = (await answer.json()) as { kvs?: { key: string }[] };
       return kvs.map(({ key }) => atob(key).split('/').at(-1));
     };
-    const dialog = page.getByRole('dialog', { name: 'Your sandbox' });
+    const dialog = page.getByRole('dialog', { name: 'Sandboxes' });
     /** Only once the page was loaded anew: a write before that may be stored and lose its answer. */
     const moveAndCreate = async (button: string, name: string) => {
       await Promise.all([
@@ -128,7 +129,8 @@ test('a real etcd holds the objects, and gives them back', async () => {
         .toContain('created');
     };
     await kubectl('create', 'configmap', 'before');
-    await choose(page, 'Menu', 'Save or open a sandbox');
+    await choose(page, 'Menu', 'Sandboxes');
+    await dialog.getByText('Use an external etcd').click();
     await dialog.getByLabel('etcd.external.endpoints').fill('http://127.0.0.1:9');
     await dialog.getByRole('button', { name: 'Move to external etcd' }).click();
     await expect(dialog.getByRole('alert')).toContainText('http://127.0.0.1:9 is not responding');
@@ -139,7 +141,7 @@ test('a real etcd holds the objects, and gives them back', async () => {
     await expect(page.getByText('The connection to the external etcd')).toBeVisible();
     await expect(page.getByRole('button', { name: 'Kill' })).toHaveCount(0);
 
-    await choose(page, 'Menu', 'Save or open a sandbox');
+    await choose(page, 'Menu', 'Sandboxes');
     await moveAndCreate('Move back', 'back');
     expect(await kubectl('get', 'configmaps', '-o', 'name')).toMatch(/before[\s\S]*there/);
     expect(await keys()).not.toContain('back');

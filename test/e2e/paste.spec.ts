@@ -46,7 +46,7 @@ async function whenDone(): Promise<string> {
   }
 }
 
-const whole = process.env['CORPUS'] === 'all';
+const whole = process.env.npm_lifecycle_event === 'test:corpus';
 const slice: Record<string, number> = whole
   ? Object.fromEntries(snippetFiles().map((file) => [file, Number.POSITIVE_INFINITY]))
   : {
@@ -148,8 +148,8 @@ curl -s $(kubectl get node node-1 -o jsonpath='{.status.addresses[0].address}'):
   await seeOnScreen(page, /<title>Welcome to nginx!<\/title>[\s\S]*\n1\n/);
 });
 
-test('vi opens the editor; what is dropped on the page is a file of the shell', async () => {
-  await page.keyboard.type('vi notes.yaml\r');
+test('nano opens the editor; what is dropped on the page is a file of the shell', async () => {
+  await page.keyboard.type('nano notes.yaml\r');
   await expect(page.getByRole('tab', { name: 'notes.yaml' })).toHaveAttribute('aria-selected', 'true');
   await page.evaluate(() => {
     const text = '\ufeffkind: ConfigMap\r\napiVersion: v1\r\nmetadata: {name: dropped}\r\n';

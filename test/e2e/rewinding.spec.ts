@@ -1,8 +1,8 @@
-// A past moment becomes a sandbox of its own: the objects as they were, in a cluster that runs on from there; the one it came from is set aside and comes back.
+// A past moment becomes a sandbox of its own: the objects as they were, in a cluster that runs on from there; the one it came from is kept.
 
 import { test } from '@playwright/test';
 import { defaultClusterConfig } from '../../src/cluster/config/config.ts';
-import { apply, choose, patiently as expect, kubectl, openPage, waitFor } from './drydock.ts';
+import { apply, patiently as expect, kubectl, openPage, openSandbox, waitFor } from './drydock.ts';
 
 const greeting = (text: string) => `{apiVersion: v1, kind: ConfigMap, metadata: {name: letter}, data: {text: ${text}}}`;
 const read = 'get configmap letter -o jsonpath={.data.text}';
@@ -45,10 +45,9 @@ test('one goes on from a past moment, and comes back to what was left', async ({
 
   await waitFor(page, read, (text) => text === 'first');
   expect((await kubectl(page, 'get configmap later')).stderr).toContain('not found');
+  await expect(page.getByRole('button', { name: /^Sandbox: Fork of My sandbox at / })).toBeVisible();
 
-  await choose(page, 'Menu', 'Save or open a sandbox');
-  await page.getByRole('button', { name: 'Restore previous sandbox' }).click();
-  await page.getByRole('button', { name: 'Open cluster' }).click();
+  await openSandbox(page, 'My sandbox');
   await waitFor(page, read, (text) => text === 'second');
   await waitFor(page, 'get configmap later', (text) => text.includes('later'));
 });

@@ -38,7 +38,7 @@ const button = (page: Page, name: string) => page.getByRole('button', { name }).
 const prints = (page: Page, line: string, wanted: string) => waitFor(page, line, (text) => text === wanted, 300_000);
 
 async function chooseFile(page: Page, file: Parameters<Locator['setInputFiles']>[0]) {
-  await choose(page, 'Menu', 'Save or open a sandbox');
+  await choose(page, 'Menu', 'Sandboxes');
   await page.getByLabel('Sandbox to open').setInputFiles(file);
 }
 
@@ -53,11 +53,11 @@ test('a saved sandbox keeps its data, and a damaged one changes nothing', async 
   await waitFor(first, 'get pods', (text) => text.includes('static-node'));
   await apply(first, snapshot);
   await prints(first, 'get volumesnapshot backup -o jsonpath={.status.readyToUse}', 'true');
-  await choose(first, 'Menu', 'Save or open a sandbox');
+  await choose(first, 'Menu', 'Sandboxes');
   // No sync here: saving has to flush the page cache.
   await ok(first, `exec db -- sh -c 'echo new > /pvc/note; echo node > /host/note'`);
   const [download] = await Promise.all([first.waitForEvent('download'), button(first, 'Save to a file').click()]);
-  await expect(first.getByRole('dialog')).toContainText(/Saved [\d.]+ MB/);
+  await expect(first.getByRole('dialog')).toContainText(/Saved [\d.]+ [kM]B/);
   const file = info.outputPath('saved.sandbox');
   await download.saveAs(file);
   await first.close();
@@ -67,8 +67,8 @@ test('a saved sandbox keeps its data, and a damaged one changes nothing', async 
   await ok(second, 'create configmap mine');
   await chooseFile(second, { name: 'cut.sandbox', mimeType: '', buffer: readFileSync(file).subarray(0, -100) });
   await button(second, 'Open cluster').click();
-  await expect(second.getByRole('dialog')).toContainText('the file is truncated or damaged');
-  await button(second, 'Keep my cluster').click();
+  await expect(second.getByRole('dialog')).toContainText('The file is truncated or damaged');
+  await button(second, 'Cancel').click();
   await ok(second, 'get configmap mine');
 
   await chooseFile(second, file);

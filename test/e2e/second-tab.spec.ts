@@ -94,25 +94,25 @@ test('storage that is cleared under the running cluster is written again', async
 test('the whole sandbox goes into one file, and comes out of it in another browser', async ({ browser }) => {
   await apply(first, 'apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: filed\n');
   await first.setViewportSize({ width: 1280, height: 900 });
-  await choose(first, 'Menu', 'Save or open a sandbox');
+  await choose(first, 'Menu', 'Sandboxes');
   expect(await seriousProblems(first)).toEqual([]);
   const [download] = await Promise.all([
     first.waitForEvent('download'),
     first.getByRole('button', { name: 'Save to a file' }).click(),
   ]);
-  expect(download.suggestedFilename()).toMatch(/^drydock-[\d-]+\.sandbox$/);
+  expect(download.suggestedFilename()).toMatch(/^my-sandbox-[\d-]+\.sandbox$/);
   const file = await download.path();
 
   const elsewhere = await browser.newContext(small);
   const page = await elsewhere.newPage();
   await openPage(page, { readyNodes: 0 });
   const open = async (sandbox: Parameters<Locator['setInputFiles']>[0]) => {
-    await choose(page, 'Menu', 'Save or open a sandbox');
+    await choose(page, 'Menu', 'Sandboxes');
     await page.getByLabel('Sandbox to open').setInputFiles(sandbox);
   };
   await open({ name: 'x.sandbox', mimeType: '', buffer: Buffer.from('no such thing') });
   await expect(page.getByText('This is not a Drydock sandbox file')).toBeVisible();
-  await page.getByRole('button', { name: 'Keep my cluster' }).click();
+  await page.getByRole('dialog').getByRole('button', { name: 'Close' }).click();
   await open(file);
   await Promise.all([
     page.waitForEvent('load'),

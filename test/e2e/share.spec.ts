@@ -1,8 +1,10 @@
 // A cluster travels in a link: opened in another browser it is the same one, broken where it was broken, and the cluster that was there comes back.
 
 import { type Page, test } from '@playwright/test';
-import { defaultClusterConfig } from '../../src/cluster/config/config.ts';
-import { apply, choose, patiently as expect, kubectl, ok, openPage, waitFor } from './drydock.ts';
+import { apply, choose, patiently as expect, kubectl, ok, openPage, openSandbox, waitFor } from './drydock.ts';
+import { hollowNodes } from './options.ts';
+
+test.use(hollowNodes);
 
 /** A page with a ConfigMap. Nothing here needs a node. */
 async function openHolding(page: Page, name: string): Promise<void> {
@@ -19,21 +21,12 @@ test('a broken cluster is shared by link, mended elsewhere, and the reader’s o
   await openHolding(maker, 'letter');
   await maker.evaluate(() => window.drydock.cluster?.faults.kill('etcd-2'));
   await choose(maker, 'Menu', 'Share this cluster');
-  await maker.getByLabel('Message (optional)').fill('Fix <b>it</b>');
   const field = maker.getByLabel('Link', { exact: true });
   await expect(field).toHaveValue(/#sandbox=[\w-]{100,}$/);
-  let link = '';
-  // it is made anew with each word of the note
-  await expect
-    .poll(
-      async () => {
-        const before = link;
-        link = await field.inputValue();
-        return link === before;
-      },
-      { intervals: [1000] },
-    )
-    .toBe(true);
+  const withoutMessage = await field.inputValue();
+  await maker.getByLabel('Message (optional)').fill('Fix <b>it</b>');
+  await expect(field).not.toHaveValue(withoutMessage);
+  const link = await field.inputValue();
   await maker.context().close();
 
   const context = await browser.newContext();
@@ -55,9 +48,7 @@ test('a broken cluster is shared by link, mended elsewhere, and the reader’s o
     page.evaluate(() => window.drydock.cluster?.processes().find(({ name }) => name === 'etcd-2')?.state);
   await expect.poll(state, { timeout: 60_000 }).toBe('killed');
 
-  await choose(page, 'Menu', 'Save or open a sandbox');
-  await page.getByRole('button', { name: 'Restore previous sandbox' }).click();
-  await page.getByRole('button', { name: 'Open cluster' }).click();
+  await openSandbox(page, 'My sandbox');
   await waitFor(page, 'get configmap my-own', (text) => text.includes('my-own'));
   expect((await kubectl(page, 'get configmap letter')).exitCode).toBe(1);
   await ok(page, 'get nodes');
@@ -66,11 +57,8 @@ test('a broken cluster is shared by link, mended elsewhere, and the reader’s o
 
 test('a link does again what was done: a stuck rollout, with the same names and addresses', async ({ browser }) => {
   test.setTimeout(300_000);
-  const worker = { role: 'worker' as const, runtime: 'hollow' as const };
-  const config = { ...defaultClusterConfig, nodes: [{ role: 'control-plane' }, worker, worker] };
   const open = async () => {
     const page = await browser.newPage();
-    await page.addInitScript((text) => localStorage.setItem('drydock/config', text), JSON.stringify(config));
     await openPage(page);
     await waitFor(page, 'get nodes -o jsonpath={..taints}{..podCIDR}', (text) => /^10\S+ 10\S+$/.test(text));
     return page;
@@ -117,6 +105,6 @@ test('a page in another page shows the parts that its address names', async ({ p
 test('a link that was cut on its way is refused in words', async ({ page }) => {
   await page.goto('/#sandbox=H4sIAAAA');
   await expect(page.getByRole('dialog')).toContainText('The link is truncated or corrupted');
-  await page.getByRole('button', { name: 'Keep my cluster' }).click();
+  await page.getByRole('dialog').getByRole('button', { name: 'Close' }).click();
   await expect(page.getByRole('dialog')).toHaveCount(0);
 });

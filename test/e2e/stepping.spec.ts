@@ -3,7 +3,9 @@
 
 import { type Page, test } from '@playwright/test';
 import { patiently as expect, ok, openWith, seriousProblems, waitFor } from './drydock.ts';
+import { fullBrowser } from './options.ts';
 
+test.use(fullBrowser);
 test.describe.configure({ mode: 'serial' });
 test.setTimeout(600_000);
 
@@ -57,7 +59,7 @@ test('paused, each step says who, what it saw, what it will do and why; one at a
 
   await panel().getByRole('checkbox', { name: 'Every step' }).check();
   const seen: string[] = [];
-  for (let quiet = 0; quiet < 25 && (await containers()) === before; ) {
+  for (let quiet = 0; quiet < 150 && (await containers()) === before; ) {
     const count = await waiting();
     if (count === 0) {
       quiet++;

@@ -43,7 +43,7 @@ const enter = (line: string) => page.keyboard.type(`${line}\r`);
 test('get, and Tab for commands, resources, names, namespaces and flags', async () => {
   await enter('kubectl get po');
   await seeOnScreen(page, /NAME +READY +STATUS +RESTARTS +AGE\nshell-\w+-\w+ +1\/1 +Running/);
-  await page.keyboard.type('kub');
+  await page.keyboard.type('kubec');
   await page.keyboard.press('Tab');
   await seeOnScreen(page, /\$ kubectl$/m);
   await page.keyboard.type('desc');
@@ -122,8 +122,8 @@ test('exec -it: a shell with its size, Ctrl-C within, exit', async () => {
     )
     .not.toBe(before);
   await page.setViewportSize({ width: 1440, height: 900 });
-  await enter('sleep 100');
-  await page.waitForTimeout(700);
+  await enter("sh -c 'echo sleeping; exec sleep 100'");
+  await seeOnScreen(page, /\nsleeping$/m);
   await page.keyboard.press('Control+c');
   await enter('echo was $?');
   await seeOnScreen(page, /was 130/);
@@ -199,10 +199,11 @@ test('edit: opens the editor, a refused change opens again with the reason, a go
   await page.locator('section.terminal:not(.hidden) .xterm').click();
   await enter('kubectl edit deployment shell');
   await expect(page.getByRole('button', { name: 'Save to the cluster' })).toBeVisible();
+  await expect(page.getByRole('status', { name: 'Editor status' })).toContainText('NORMAL');
   await page.locator('section.terminal:not(.hidden) .xterm').click();
   await page.keyboard.press('Control+c');
   await seeOnScreen(page, /\n\$$/);
-  expect(await text()).toBeUndefined();
+  await expect.poll(text).toBeUndefined();
 });
 
 test('scale, create, explain, api-resources, pipes', async () => {
@@ -223,7 +224,7 @@ test('ssh: completion, the editor, programs of the guest, Ctrl-C and logging out
   await page.keyboard.press('Tab');
   await seeOnScreen(page, /cd \/etc\/kubernetes\/$/);
   await enter('; sudo vi note');
-  const save = page.getByRole('button', { name: 'Save to the cluster' });
+  const save = page.getByRole('button', { name: 'Save and close' });
   await expect(save).toBeVisible();
   await page.evaluate(() => window.drydock.files.write('edit-node-1-note', 'a: 1 # kept\n'));
   await save.click();

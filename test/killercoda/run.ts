@@ -6,8 +6,8 @@ import { fork } from 'node:child_process';
 import { appendFileSync, existsSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
-import type { Lesson } from '../../src/lessons/format.ts';
-import { readImported } from '../../src/lessons/imported.ts';
+import type { Lesson } from '../../src/lessons/format/format.ts';
+import { readImported } from '../../src/lessons/format/imported.ts';
 import { messageOf } from '../../src/lib/errors.ts';
 import { fromFiles } from '../../src/ui/lesson/sources.ts';
 

@@ -1,7 +1,7 @@
 // Takes one scenario as a learner who pastes the solution from its text.
 
 import { timeoutSignal } from '../../src/env/clock.ts';
-import type { Lesson, Step } from '../../src/lessons/format.ts';
+import type { Lesson, Step } from '../../src/lessons/format/format.ts';
 import { ScenarioRun, type ScriptHost, type ScriptsView } from '../../src/lessons/killercoda/run.ts';
 import { loginNode } from '../../src/lessons/killercoda/scenario.ts';
 import type { ScriptResult } from '../../src/lessons/killercoda/scripts.ts';

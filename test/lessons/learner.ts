@@ -3,7 +3,7 @@
 
 import type { Locator, Page } from '@playwright/test';
 import type {} from '../../src/ui/automation.ts';
-import { screenOf } from '../e2e/drydock.ts';
+import { openFile, screenOf } from '../e2e/drydock.ts';
 
 const activeTerminal = 'section.terminal:not(.hidden)';
 
@@ -147,11 +147,9 @@ export class Learner {
     await inspector.getByRole('button', { name: /^Close/ }).click();
   }
 
-  /** Opens a file in the editor. Its tab may be marked as changed. */
   async #open(name: string): Promise<void> {
     await this.#show('Editor');
-    const label = new RegExp(`^${name.replaceAll('.', '\\.')}( \\(|$)`);
-    await this.page.getByRole('tab', { name: label }).click();
+    await openFile(this.page, name);
   }
 
   /** Replaces a file's content by pasting. */

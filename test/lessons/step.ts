@@ -1,8 +1,8 @@
 // Takes one step of a lesson: answers its questions, presses its run buttons (with --by=mouse),
 // and follows the solution for the tasks that are still open.
-import type { Action, Command } from '../../src/lessons/actions.ts';
-import type { Lesson, Step } from '../../src/lessons/format.ts';
-import { solutionOf } from '../../src/lessons/show-me.ts';
+import type { Action, Command } from '../../src/lessons/format/actions.ts';
+import type { Lesson, Step } from '../../src/lessons/format/format.ts';
+import { solutionOf } from '../../src/lessons/runner/show-me.ts';
 import { keysFor } from '../../src/ui/lesson/commands.ts';
 import { eventually, type Learner } from './learner.ts';
 

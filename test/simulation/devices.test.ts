@@ -1,44 +1,28 @@
 // What a learner types from the docs about devices: a class, slices written by hand, a template, a claim that is shared, and a Job that uses both.
 
-import { afterAll, beforeAll, expect, test } from 'vitest';
-import { defaultClusterConfig } from '../../src/cluster/config/config.ts';
-import { type SimulatedCluster, startSimulatedCluster } from '../../src/cluster/in-process/in-process-cluster.ts';
-import { createMemoryDisks } from '../../src/env/simulated/memory-disk.ts';
-import { createClusterReader, explain } from '../../src/explain/diagnose/diagnose.ts';
+import { expect, test } from 'vitest';
+import { singleControlPlane, useSimulatedCluster } from '../../src/cluster/testing/simulated-cluster.ts';
+import { explain } from '../../src/explain/diagnose/diagnose.ts';
 import { loadAllocator } from '../../src/scheduler/plugins/dynamicresources/index.ts';
 
 // biome-ignore lint/suspicious/noExplicitAny: objects of every kind
 type Any = any;
 
-let cluster: SimulatedCluster;
-beforeAll(async () => {
-  await loadAllocator(); // in real time, of which the simulation knows nothing
-  const disks = createMemoryDisks();
-  const controlPlane = { etcd: 1, apiServers: 1, controllerManagers: 1, schedulers: 1 };
-  cluster = startSimulatedCluster({
-    config: { ...defaultClusterConfig, controlPlane },
-    openDisk: (process) => disks.open(process),
-    simulation: { seed: 1 },
-  });
-  await cluster.simulation.run(20_000);
-}, 60_000);
-afterAll(() => cluster.stop());
+// Virtual time does not wait for modules that load on demand.
+await loadAllocator();
+const { cluster, pass, call, reader } = useSimulatedCluster(singleControlPlane);
 
 async function ask(method: string, path: string, body?: object): Promise<Any> {
-  const init = body ? { body: JSON.stringify(body), headers: { 'content-type': 'application/json' } } : {};
-  const answer = await cluster.simulation.finish(cluster.fetch(path, { method, ...init }));
-  const said: Any = await cluster.simulation.finish(answer.json());
-  if (!answer.ok) throw new Error(`${method} ${path}: ${said.message}`);
+  const answer = await call(method, path, body);
+  if (answer.code >= 300) throw new Error(`${method} ${path}: ${answer.body.message}`);
   expect(answer.headers.get('warning')).toBeNull();
-  return said;
+  return answer.body;
 }
-const pass = (seconds: number) => cluster.simulation.run(seconds * 1000);
 const own = '/apis/resource.k8s.io/v1';
 const claims = `${own}/namespaces/default/resourceclaims`;
 const pods = '/api/v1/namespaces/default/pods';
 const why = async (name: string) => {
-  const world = createClusterReader({ fetch: cluster.fetch, now: cluster.clock.now(), processes: cluster.processes() });
-  return (await cluster.simulation.finish(explain(world, { kind: 'Pod', namespace: 'default', name })))?.sentence;
+  return (await cluster.simulation.finish(explain(reader(), { kind: 'Pod', namespace: 'default', name })))?.sentence;
 };
 
 const driver = 'toy.example.com';

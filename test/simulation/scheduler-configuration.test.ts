@@ -1,28 +1,12 @@
 // A cluster whose learner writes, breaks and deletes the configuration of its scheduler.
 
-import { afterAll, beforeAll, expect, test } from 'vitest';
-import { defaultClusterConfig } from '../../src/cluster/config/config.ts';
-import { type SimulatedCluster, startSimulatedCluster } from '../../src/cluster/in-process/in-process-cluster.ts';
-import { createMemoryDisks } from '../../src/env/simulated/memory-disk.ts';
-import { createClusterReader, explain } from '../../src/explain/diagnose/diagnose.ts';
+import { expect, test } from 'vitest';
+import { singleControlPlane, useSimulatedCluster } from '../../src/cluster/testing/simulated-cluster.ts';
+import { explain } from '../../src/explain/diagnose/diagnose.ts';
 
-let cluster: SimulatedCluster;
-beforeAll(async () => {
-  const disks = createMemoryDisks();
-  const openDisk = (process: string) => disks.open(process);
-  const controlPlane = { etcd: 1, apiServers: 1, controllerManagers: 1, schedulers: 1 };
-  const config = { ...defaultClusterConfig, controlPlane };
-  cluster = startSimulatedCluster({ config, openDisk, simulation: { seed: 1 } });
-  await cluster.simulation.run(20_000);
-}, 60_000);
-afterAll(() => cluster.stop());
+const { cluster, call, reader } = useSimulatedCluster(singleControlPlane);
 
-// biome-ignore lint/suspicious/noExplicitAny: objects of every kind
-async function ask(method: string, path: string, body?: object): Promise<any> {
-  const init = body ? { body: JSON.stringify(body), headers: { 'content-type': 'application/json' } } : {};
-  const answer = await cluster.simulation.finish(cluster.fetch(path, { method, ...init }));
-  return cluster.simulation.finish(answer.json());
-}
+const ask = async (method: string, path: string, body?: object) => (await call(method, path, body)).body;
 
 /** The first configuration is read by code that is loaded then, in real time. */
 async function pass(seconds: number): Promise<void> {
@@ -40,8 +24,7 @@ const run = async (name: string, schedulerName?: string) => {
 };
 const nodeOf = async (name: string) => (await ask('GET', `${pods}/${name}`)).spec.nodeName;
 const why = async (name: string) => {
-  const world = createClusterReader({ fetch: cluster.fetch, now: cluster.clock.now(), processes: cluster.processes() });
-  return cluster.simulation.finish(explain(world, { kind: 'Pod', namespace: 'default', name }));
+  return cluster.simulation.finish(explain(reader(), { kind: 'Pod', namespace: 'default', name }));
 };
 const configuration = (profiles: string) => ({
   metadata: { name: 'kube-scheduler' },

@@ -1,25 +1,20 @@
 // Objects that ask for what cannot be: upstream's conditions and events say so, and nobody runs in circles over them.
 
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { defaultClusterConfig } from '../../src/cluster/config/config.ts';
-import { type SimulatedCluster, startSimulatedCluster } from '../../src/cluster/in-process/in-process-cluster.ts';
-import { createMemoryDisks } from '../../src/env/simulated/memory-disk.ts';
-import { createClusterReader, explain } from '../../src/explain/diagnose/diagnose.ts';
+import { describe, expect, test } from 'vitest';
+import { singleControlPlane, useSimulatedCluster } from '../../src/cluster/testing/simulated-cluster.ts';
+import { explain } from '../../src/explain/diagnose/diagnose.ts';
 
 // biome-ignore lint/suspicious/noExplicitAny: objects of every kind
 type Any = any;
 
-let cluster: SimulatedCluster;
+const { cluster, pass, call, reader } = useSimulatedCluster(singleControlPlane);
 
 async function ask(method: string, path: string, body?: object): Promise<Any> {
   const type = method === 'PATCH' ? 'application/merge-patch+json' : 'application/json';
-  const init = body ? { body: JSON.stringify(body), headers: { 'content-type': type } } : {};
-  const answer = await cluster.simulation.finish(cluster.fetch(path, { method, ...init }));
-  const said: Any = await cluster.simulation.finish(answer.json());
-  if (!answer.ok && answer.status !== 404) throw new Error(`${method} ${path}: ${said.message}`);
-  return said;
+  const answer = await call(method, path, body, { 'content-type': type });
+  if (answer.code >= 300 && answer.code !== 404) throw new Error(`${method} ${path}: ${answer.body.message}`);
+  return answer.body;
 }
-const pass = (seconds: number) => cluster.simulation.run(seconds * 1000);
 const core = (plural: string, name = '', namespace = 'default') =>
   `/api/v1/namespaces/${namespace}/${plural}${name && `/${name}`}`;
 const apps = (plural: string, name = '') => `/apis/apps/v1/namespaces/default/${plural}${name && `/${name}`}`;
@@ -38,8 +33,7 @@ function condition({ status }: Any, type: string): string {
 
 /** The page's answer. */
 async function why(kind: string, name: string): Promise<string | undefined> {
-  const world = createClusterReader({ fetch: cluster.fetch, now: cluster.clock.now(), processes: cluster.processes() });
-  return (await cluster.simulation.finish(explain(world, { kind, namespace: 'default', name })))?.sentence;
+  return (await cluster.simulation.finish(explain(reader(), { kind, namespace: 'default', name })))?.sentence;
 }
 
 /** Writes in a minute, but for heartbeats and Leases. */
@@ -76,16 +70,6 @@ const volume = (name: string, node: string) => ({
     },
   },
 });
-
-beforeAll(async () => {
-  const disks = createMemoryDisks();
-  const openDisk = (process: string) => disks.open(process);
-  const controlPlane = { etcd: 1, apiServers: 1, controllerManagers: 1, schedulers: 1 };
-  const config = { ...defaultClusterConfig, controlPlane };
-  cluster = startSimulatedCluster({ config, openDisk, simulation: { seed: 1 } });
-  await pass(20);
-}, 60_000);
-afterAll(() => cluster.stop());
 
 describe('what cannot be', () => {
   test('a claim that no class can serve', async () => {

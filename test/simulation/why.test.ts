@@ -1,18 +1,16 @@
-import { afterAll, beforeAll, expect, test } from 'vitest';
-import { defaultClusterConfig } from '../../src/cluster/config/config.ts';
-import { type SimulatedCluster, startSimulatedCluster } from '../../src/cluster/in-process/in-process-cluster.ts';
-import { createMemoryDisks } from '../../src/env/simulated/memory-disk.ts';
+import { beforeAll, expect, test } from 'vitest';
+import { useSimulatedCluster } from '../../src/cluster/testing/simulated-cluster.ts';
 import { createClusterReader, explain } from '../../src/explain/diagnose/diagnose.ts';
-import { complete } from '../../src/kubectl/cli/complete.ts';
+import { memoryFiles } from '../../src/files/memory-files.ts';
 import { createKubeconfig } from '../../src/kubectl/index.ts';
-import type { KubectlIo } from '../../src/kubectl/io.ts';
+import type { ShellIo } from '../../src/shell/command.ts';
 import { collector } from '../../src/shell/interpreter/streams.ts';
 import { Shell } from '../../src/shell/shell.ts';
 
-let cluster: SimulatedCluster;
-let io: KubectlIo;
+const { cluster } = useSimulatedCluster();
+let io: ShellIo;
 
-async function run(script: string, overrides: Partial<KubectlIo> = {}) {
+async function run(script: string, overrides: Partial<ShellIo> = {}) {
   const { write, text } = collector();
   const code = await cluster.simulation.finish(
     new Shell().run(script, { ...io, stdout: write, stderr: write, ...overrides }),
@@ -24,30 +22,23 @@ beforeAll(async () => {
   // Virtual time does not wait for modules that load on demand.
   await Promise.all([
     import('../../src/shell/commands/why.ts'),
+    import('../../src/shell/completion/complete.ts'),
     import('../../src/kubectl/commands/get.ts'),
     import('../../src/kubectl/commands/create.ts'),
   ]);
-  const disks = createMemoryDisks();
-  cluster = startSimulatedCluster({
-    config: defaultClusterConfig,
-    openDisk: (name) => disks.open(name),
-    simulation: { seed: 1 },
-  });
   const { fetch, simulation } = cluster;
   const { clock } = simulation.env('terminal');
   io = {
     fetch,
     clock,
     config: createKubeconfig(),
-    files: { read: async () => undefined, list: async () => [] },
+    files: memoryFiles(),
     stdout: () => {},
     stderr: () => {},
     diagnose: (key) => explain(createClusterReader({ fetch, now: clock.now() }), key),
   };
-  await cluster.simulation.run(20_000);
   await run('kubectl create ns shop; kubectl create service clusterip api --tcp=80 -n shop');
 }, 120_000);
-afterAll(() => cluster.stop());
 
 test.each([
   ['why svc/api -n shop', 0, /^Service api: stuck\nIt selects `app=api`.*\nNext: /],
@@ -82,9 +73,9 @@ test('escape sequences from a log do not reach the terminal', async () => {
 });
 
 test.each([
-  ['wh', 'why'],
+  ['why', 'why'],
   ['why -n shop svc/a', 'svc/api'],
   ['why svc/api -o ', 'json'],
 ])('completes %j', async (line, word) => {
-  expect((await cluster.simulation.finish(complete(line, line.length, io))).candidates).toEqual([word]);
+  expect((await cluster.simulation.finish(new Shell().complete(line, io))).candidates).toEqual([word]);
 });

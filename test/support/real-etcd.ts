@@ -2,9 +2,9 @@
 
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
-import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { freePort } from '../../src/lib/testing/free-port.ts';
 
 export interface RealEtcd {
   /** "http://127.0.0.1:<port>", one a member. */
@@ -17,19 +17,6 @@ export interface RealEtcd {
 /** Whether an etcd binary is on the path. */
 export function hasRealEtcd(): boolean {
   return spawnSync('etcd', ['--version']).status === 0;
-}
-
-export function freePort(): Promise<number> {
-  return new Promise((resolve, reject) => {
-    const server = createServer();
-    server.on('error', reject);
-    server.listen(0, '127.0.0.1', () => {
-      const address = server.address();
-      server.close(() =>
-        address && typeof address === 'object' ? resolve(address.port) : reject(new Error('no port')),
-      );
-    });
-  });
 }
 
 /** Starts `count` members with data in a temporary directory; resolves when they serve. */

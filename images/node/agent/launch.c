@@ -1,15 +1,18 @@
 // Starts an ordinary container without crun, whose loading and parsing cost the emulated processor twice what the start itself does. The page says in keys what the
-// bundle's specification says (src/cri/v86/launch.ts).
+// bundle's specification says (src/cri/v86/containers/launch.ts).
 //
 // Keys: bundle cgroup set* ("memory.max=1") join* (files of namespaces) mask* lock* (paths) oom readonly(1), those of a process (exec.c), and for each mount in order
-// from, type ("bind" or a file system), flags, data, to.
+// from, type ("bind" or a file system), flags, data, to. deny* ("NUMBER ERRNO FLAGS") are the rules of a seccomp filter.
 // Invariants: the program runs with all of that or not at all; what fails here is left to crun, which has the words for it; a mount's place is looked for only once the
 // container's root is the root, so no link of the image leads out of it.
 #include "container.h"
 #include <linux/bpf.h>
+#include <linux/filter.h>
 #include <linux/sched.h>
+#include <linux/seccomp.h>
 #include <sched.h>
 #include <signal.h>
+#include <stddef.h>
 #include <sys/mount.h>
 #include <sys/stat.h>
 #include <sys/syscall.h>
@@ -148,6 +151,30 @@ static bool settle(const struct list *l, const int *streams) {
   return setsid() >= 0 && enter_root(l);
 }
 
+// Each rule makes a system call fail: always, or if its first argument has one of the flags. The kernel supports only i386, so the architecture needs no check.
+// This runs before privileges are dropped, because installing a filter without no_new_privs requires CAP_SYS_ADMIN.
+static bool install_seccomp(const struct list *l) {
+  if (!list_get(l, "deny")) return true;
+  struct sock_filter load_number = BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(struct seccomp_data, nr));
+  struct sock_filter *code = calloc(3 * l->count, sizeof *code); // a rule is two items and at most five instructions
+  if (!code) return false;
+  int n = 0;
+  code[n++] = load_number;
+  EACH(l, "deny", rule) {
+    char *rest;
+    uint32_t number = strtoul(rule, &rest, 10), error = strtoul(rest, &rest, 10), flags = strtoul(rest, NULL, 10);
+    code[n++] = (struct sock_filter)BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, number, 0, flags ? 4 : 1);
+    if (flags) {
+      code[n++] = (struct sock_filter)BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(struct seccomp_data, args));
+      code[n++] = (struct sock_filter)BPF_JUMP(BPF_JMP | BPF_JSET | BPF_K, flags, 0, 1);
+    }
+    code[n++] = (struct sock_filter)BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ERRNO | error);
+    if (flags) code[n++] = load_number;
+  }
+  code[n++] = (struct sock_filter)BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ALLOW);
+  return syscall(SYS_seccomp, SECCOMP_SET_MODE_FILTER, 0, &(struct sock_fprog){n, code}) == 0;
+}
+
 pid_t launch(const struct list *l, const int *streams, int report) {
   int cgroup = make_cgroup(l);
   if (cgroup < 0) return -1;
@@ -155,6 +182,6 @@ pid_t launch(const struct list *l, const int *streams, int report) {
   pid_t pid = syscall(SYS_clone3, &birth, sizeof birth);
   close(cgroup);
   if (pid != 0) return pid;
-  if (!settle(l, streams)) report_failure(report, "launch");
+  if (!settle(l, streams) || !install_seccomp(l)) report_failure(report, "launch");
   run_program(l, streams, report);
 }

@@ -10,6 +10,7 @@ import {
   RECURSION_DESIRED,
   TRUNCATED_RESPONSE,
 } from '@dnsquery/dns-packet';
+import { attempt } from '../../lib/errors.ts';
 import { authorityOf } from './kubernetes.ts';
 
 export interface Question {
@@ -46,12 +47,8 @@ const longest = 65_535;
 
 /** Undefined for what is no query: it gets no answer. */
 export function readQuery(bytes: Uint8Array, over: 'udp' | 'tcp' = 'udp'): Query | undefined {
-  let packet: Packet;
-  try {
-    packet = decode(bytes);
-  } catch {
-    return undefined;
-  }
+  const packet = attempt(() => decode(bytes));
+  if (packet === undefined) return undefined;
   const [question] = packet.questions ?? [];
   if (packet.type !== 'query' || !question) return undefined;
   const option = packet.additionals?.find(({ type }) => type === 'OPT') as { udpPayloadSize?: number } | undefined;

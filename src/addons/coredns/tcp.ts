@@ -1,7 +1,7 @@
 // DNS over TCP (RFC 7766): messages with their length before them, as many as the client likes.
 
-import type { Duplex } from '../../cri/runtime.ts';
 import { concat } from '../../lib/encoding/bytes.ts';
+import type { Duplex } from '../../lib/socket.ts';
 
 /** Answers until the client has ended. `respond` gives undefined for what is no query: the connection is then closed. */
 export async function serveTcp(

@@ -1,7 +1,7 @@
 // Gateway API: its CRDs, and our own implementation for HTTP and HTTPS.
 
 import type { Addon } from '../addon.ts';
-import { classFinalizer, controllerImage, proxyImage, version } from './names.ts';
+import { classFinalizer, componentName, controllerImage, proxyImage, version } from './names.ts';
 
 export const gatewayApi: Addon = {
   name: 'gateway-api',
@@ -22,6 +22,7 @@ export const gatewayApi: Addon = {
     ],
   },
   installUrls: ['kubernetes-sigs/gateway-api', 'nginx-gateway-fabric', 'envoyproxy/gateway'],
+  fieldManagers: [componentName],
   finalizers: [classFinalizer],
   manifests: async () => (await import('./manifests.ts')).manifests(),
   programs: {

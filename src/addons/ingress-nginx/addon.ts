@@ -9,6 +9,7 @@ export const ingressNginx: Addon = {
   // An unused nginx would cost every cluster memory.
   onDemand: { kinds: ['IngressClass'], trigger: ingresses },
   markerRole: 'ingress-nginx',
+  ingressClass: 'nginx',
   installUrls: ['kubernetes/ingress-nginx/', 'kind.sigs.k8s.io/examples/ingress/deploy-ingress-nginx'],
   manifests: async () => (await import('./manifests.ts')).manifests,
   programs: {

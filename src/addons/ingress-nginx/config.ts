@@ -1,6 +1,6 @@
 // Sites as nginx's configuration. What people wrote (hosts, paths, rewrites) stands in quotes, and stays what it is.
 
-import { afterTlsPort } from '../../api/visitor.ts';
+import { afterTlsPort } from '../../api/endpoints/visitor.ts';
 import { locationBody, toHttps } from './location.ts';
 import type { Route, Site } from './routes.ts';
 import { block, Declarations, literally, quoted } from './words.ts';

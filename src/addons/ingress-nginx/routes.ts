@@ -12,6 +12,7 @@ import {
   readIngressAnnotations,
 } from '../../api/support/ingress-annotations.ts';
 import { textOfBase64 } from '../../lib/encoding/base64.ts';
+import { getOrInsert } from '../../lib/maps.ts';
 
 export interface Backend {
   /** "10.244.1.5:8080"; none: nobody is ready. */
@@ -70,12 +71,7 @@ export function passwordsOf(ingress: Ingress, secrets: readonly Secret[]): strin
 export function sitesOf(objects: IngressObjects): Site[] {
   const sites = new Map<string, Site>();
   const siteOf = (host: string) => {
-    let site = sites.get(host);
-    if (!site) {
-      site = { host, routes: [], redirect: false };
-      sites.set(host, site);
-    }
-    return site;
+    return getOrInsert(sites, host, () => ({ host, routes: [], redirect: false }));
   };
   const ingresses = [...objects.ingresses].sort((a, b) => (isOlder(a, b) ? -1 : 1));
   for (const ingress of ingresses.filter((each) => !isCanary(each))) {

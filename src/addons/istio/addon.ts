@@ -1,6 +1,7 @@
 // The registry entry of the service mesh.
 
 import type { Addon } from '../addon.ts';
+import { hint } from './hint.ts';
 import { repositories, version } from './images.ts';
 import { kinds } from './kinds.ts';
 
@@ -10,6 +11,8 @@ export const istio: Addon = {
   description: 'A service mesh with sidecars, compatible with Istio',
   dependencies: ['coredns'],
   kinds,
+  hint,
+  fieldManagers: ['istiod'],
   manifests: async (_, values) => (await import('./manifests/index.ts')).manifests(values),
   currentValues: async (client, values) => (await import('./manifests/index.ts')).currentValues(client, values),
   programs: {

@@ -2,11 +2,11 @@
 
 import type { Pod } from '../../api/generated/types.ts';
 import { configMaps, namespacedKey } from '../../client/index.ts';
-import { istiodPorts, type MeshConfig } from '../../client/istio/index.ts';
-import { shadowedRoutes } from '../../client/istio/shadowed-routes.ts';
-import { messageOf } from '../../lib/errors.ts';
+import { withErrorContext } from '../../lib/errors.ts';
 import type { AddonContext } from '../shared/run-controllers.ts';
 import { serveWebhooks } from '../shared/webhook.ts';
+import { istiodPorts, type MeshConfig } from './api/index.ts';
+import { shadowedRoutes } from './api/shadowed-routes.ts';
 import { injectPod, skipReason } from './inject/inject.ts';
 import { injectorConfigMap, injectorValues } from './inject/values.ts';
 import { formatErrors, validate } from './validation/index.ts';
@@ -15,11 +15,9 @@ export function serveIstioWebhooks({ host, informers, log, beforeReady }: AddonC
   const { name, key } = injectorConfigMap;
   const settings = informers.of(configMaps, { namespace: host.namespace, fieldSelector: `metadata.name=${name}` });
   function currentValues() {
-    try {
-      return injectorValues(JSON.parse(settings.lister.get(host.namespace, name)?.data?.[key] ?? '{}'));
-    } catch (error) {
-      throw new Error(`could not parse ${key} in ConfigMap ${host.namespace}/${name}: ${messageOf(error)}`);
-    }
+    return withErrorContext(`could not parse ${key} in ConfigMap ${host.namespace}/${name}`, () =>
+      injectorValues(JSON.parse(settings.lister.get(host.namespace, name)?.data?.[key] ?? '{}')),
+    );
   }
   beforeReady(() =>
     serveWebhooks(host, istiodPorts.webhooks, {

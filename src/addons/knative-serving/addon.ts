@@ -12,6 +12,10 @@ export const knativeServing: Addon = {
   dependencies: ['coredns'],
   kinds,
   installUrls: ['knative/serving', '/net-kourier/'],
+  hint: async ({ error }) =>
+    error.includes('autoscaling annotations must be put under')
+      ? 'Knative scales each Revision separately, so the annotation belongs in the template. Move it there, or run: kn service update NAME --annotation-revision KEY=VALUE'
+      : undefined,
   manifests: async () => (await import('./manifests/index.ts')).manifests(),
   programs: {
     'knative-controller': {

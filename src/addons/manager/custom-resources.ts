@@ -1,9 +1,9 @@
 // Finds the custom resources of an add-on's kinds.
 
-import { ignoreNotFound } from '../../client/errors.ts';
 import type { Resource } from '../../client/resources.ts';
 import { customResourceDefinitions } from '../../client/resources.ts';
-import type { RestClient } from '../../client/rest-client.ts';
+import { ignoreNotFound } from '../../client/rest/errors.ts';
+import type { RestClient } from '../../client/rest/rest-client.ts';
 import type { Addon, Manifest } from '../addon.ts';
 import { displayName, isCrd, isInstalled } from './objects.ts';
 

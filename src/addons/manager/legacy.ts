@@ -1,8 +1,8 @@
 // Recognizes add-ons that were installed by releases without an add-on manager, which recorded no manifests.
 
 import type { Deployment } from '../../api/generated/types.ts';
-import { ignoreNotFound } from '../../client/errors.ts';
 import { clusterRoles, type RestClient } from '../../client/index.ts';
+import { ignoreNotFound } from '../../client/rest/errors.ts';
 import type { Addon, Manifest } from '../addon.ts';
 import { belongsTo, getLive, managerName } from './objects.ts';
 

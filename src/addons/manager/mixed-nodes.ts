@@ -2,7 +2,7 @@
 
 import type { Node } from '../../api/generated/types.ts';
 import { nodes } from '../../client/resources.ts';
-import type { RestClient } from '../../client/rest-client.ts';
+import type { RestClient } from '../../client/rest/rest-client.ts';
 
 const runtimeOf = ({ status }: Node) => status?.nodeInfo?.containerRuntimeVersion?.split(':')[0];
 

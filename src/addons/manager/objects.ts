@@ -2,10 +2,10 @@
 
 import { addonLabel } from '../../api/addon-state.ts';
 import { resources } from '../../api/resources.ts';
-import { ignoreNotFound } from '../../client/errors.ts';
-import { keyOf } from '../../client/keys.ts';
+import { keyOf } from '../../client/cache/keys.ts';
 import type { KubernetesObject, Resource } from '../../client/resources.ts';
-import type { RestClient } from '../../client/rest-client.ts';
+import { ignoreNotFound } from '../../client/rest/errors.ts';
+import type { RestClient } from '../../client/rest/rest-client.ts';
 import type { Addon, Manifest } from '../addon.ts';
 import { addons } from '../registry.ts';
 

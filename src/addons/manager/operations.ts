@@ -2,9 +2,9 @@
 
 import { addonSpecOf, addonStatusOf } from '../../api/addon-state.ts';
 import type { ConfigMap, Service } from '../../api/generated/types.ts';
-import { ignoreNotFound, isTransient } from '../../client/errors.ts';
 import { deployments, endpointSlices } from '../../client/resources.ts';
-import { RestClient, type RestConfig } from '../../client/rest-client.ts';
+import { ignoreNotFound, isTransient } from '../../client/rest/errors.ts';
+import { RestClient, type RestConfig } from '../../client/rest/rest-client.ts';
 import { messageOf } from '../../lib/errors.ts';
 import type { Addon, Manifest } from '../addon.ts';
 import { findAddon, listedAddons, withDependencies } from '../registry.ts';

@@ -2,9 +2,9 @@
 
 import { type AddonSpec, addonSpecOf, addonStateKey, addonStatusOf } from '../../api/addon-state.ts';
 import type { ConfigMap } from '../../api/generated/types.ts';
-import { ignoreNotFound, isAlreadyExists, isConflict } from '../../client/errors.ts';
 import { configMaps } from '../../client/resources.ts';
-import type { RestClient } from '../../client/rest-client.ts';
+import { ignoreNotFound, isAlreadyExists, isConflict } from '../../client/rest/errors.ts';
+import type { RestClient } from '../../client/rest/rest-client.ts';
 
 export type Requests = Record<string, Omit<AddonSpec, 'generation'>>;
 

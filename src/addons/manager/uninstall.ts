@@ -1,10 +1,10 @@
 // Removes an add-on: its webhooks, its controllers and their permissions, its custom resources, and then its CRDs and
 // namespaces. Throws Waiting until everything is gone, and can be repeated.
 
-import { rootCertificateConfigMaps } from '../../api/system-namespaces.ts';
-import { ignoreNotFound } from '../../client/errors.ts';
 import { discoverResources, type KubernetesObject, type RestClient } from '../../client/index.ts';
+import { ignoreNotFound } from '../../client/rest/errors.ts';
 import type { Addon, Manifest } from '../addon.ts';
+import { rootCertificateConfigMaps } from '../system-namespaces.ts';
 import { customResources, requireUnused } from './custom-resources.ts';
 import { isReplaced } from './install.ts';
 import { belongsTo, deleteOwn, displayName, getLive, inInstallOrder, isCrd, isInstalled, Waiting } from './objects.ts';

@@ -1,12 +1,12 @@
 // Envoy's limits on a cluster's requests, connections, pending requests and retries. An HTTP/1.1 request occupies one
 // connection, and only connections in use are counted.
 
-import type { Decision } from '../../api/request-record.ts';
 import type { Cancel } from '../../env/clock.ts';
 import { onAbort } from '../../lib/async/on-abort.ts';
 import type { Counters } from './counters.ts';
 import { resetReply } from './local-reply.ts';
 import type { UpstreamCluster } from './model.ts';
+import type { Decision } from './request-record.ts';
 
 /** Istio has no such limit. It bounds the memory of loops and retry storms. */
 const hardLimit = 1024;

@@ -4,9 +4,9 @@
 import { type Random, randomUuid } from '../../env/random.ts';
 import { toBytes } from '../../lib/encoding/bytes.ts';
 import { crc32 } from '../../lib/encoding/checksum.ts';
-import { formatAddress } from '../http/client.ts';
-import { queryOf } from '../http/message.ts';
-import type { ServerRequest } from '../http/server.ts';
+import { formatAddress } from '../../lib/http/client.ts';
+import { queryOf } from '../../lib/http/message.ts';
+import type { ServerRequest } from '../../lib/http/server.ts';
 import type { Endpoint, HashPolicy } from './model.ts';
 
 export function hashKeyOf(

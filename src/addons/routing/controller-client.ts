@@ -3,8 +3,8 @@
 import { gunzipSync } from 'fflate';
 import type { ContainerHost } from '../../cri/hosted-container.ts';
 import { timeoutSignal } from '../../env/clock.ts';
-import { readBytes, readJson, readText } from '../http/body.ts';
-import { HttpClient } from '../http/client.ts';
+import { readBytes, readJson, readText } from '../../lib/http/body.ts';
+import { HttpClient } from '../../lib/http/client.ts';
 import { pollDuration } from './config-protocol.ts';
 import { configPort } from './proxy-container.ts';
 

@@ -1,8 +1,8 @@
 // Chooses among weighted backends, for HTTP and TCP, and records the choice.
 
-import type { RequestRecord } from '../../api/request-record.ts';
 import type { Random } from '../../env/random.ts';
 import type { Backend, UpstreamCluster } from './model.ts';
+import type { RequestRecord } from './request-record.ts';
 
 export function pickBackend(random: Random, backends: readonly Backend[], record: RequestRecord): Backend | undefined {
   const total = backends.reduce((sum, { weight }) => sum + weight, 0);

@@ -1,12 +1,12 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { sleep, timeoutSignal } from '../../env/clock.ts';
 import { streamOf, toBytes } from '../../lib/encoding/bytes.ts';
+import { readText } from '../../lib/http/body.ts';
+import { HttpClient } from '../../lib/http/client.ts';
+import { jsonResponse, textResponse } from '../../lib/http/message.ts';
+import { at, streamedResponse, TestNetwork, unreachablePort } from '../../lib/http/testing/test-network.ts';
 import { connectTls } from '../../lib/tls/index.ts';
 import { issueCertificate } from '../../lib/tls/testing/certificates.ts';
-import { readText } from '../http/body.ts';
-import { HttpClient } from '../http/client.ts';
-import { jsonResponse, textResponse } from '../http/message.ts';
-import { at, streamedResponse, TestNetwork, unreachablePort } from '../http/testing/test-network.ts';
 import { accessLogLine } from './access-log.ts';
 import { ProxyEngine } from './engine.ts';
 import { ListenerManager } from './listeners.ts';

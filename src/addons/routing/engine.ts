@@ -1,19 +1,20 @@
 // The proxy engine: selects a route, runs the filters and the router, and records the result.
 // Invariant: every request produces exactly one record, when its response has ended.
 
-import type { RequestRecord } from '../../api/request-record.ts';
-import type { ConnectionInfo, ContainerHost } from '../../cri/hosted-container.ts';
+import type { ContainerHost } from '../../cri/hosted-container.ts';
 import type { Env } from '../../env/env.ts';
 import { randomUuid } from '../../env/random.ts';
 import { toBytes } from '../../lib/encoding/bytes.ts';
 import { messageOf } from '../../lib/errors.ts';
-import { type BodyOutcome, discard, isStream, observeStream, onResponseEnd } from '../http/body.ts';
-import { formatAddress } from '../http/client.ts';
-import { HttpError, type HttpResponse, textResponse } from '../http/message.ts';
-import type { ServerRequest } from '../http/server.ts';
+import { type BodyOutcome, discard, isStream, observeStream, onResponseEnd } from '../../lib/http/body.ts';
+import { formatAddress } from '../../lib/http/client.ts';
+import { HttpError, type HttpResponse, textResponse } from '../../lib/http/message.ts';
+import type { ServerRequest } from '../../lib/http/server.ts';
+import type { ConnectionInfo } from '../../lib/socket.ts';
 import { Exchange, type ProxyFilter } from './exchange.ts';
 import { LocalReply } from './local-reply.ts';
 import type { Listener, UpstreamCluster } from './model.ts';
+import type { RequestRecord } from './request-record.ts';
 import { type RouterContext, routeRequest } from './router.ts';
 import { changeHeaders, normalizeTarget } from './transform.ts';
 import { type Connector, Upstream } from './upstream.ts';

@@ -1,12 +1,12 @@
 // The state of one request in a proxy: its route, timeouts and record.
 
-import type { RequestRecord, ResponseFlag } from '../../api/request-record.ts';
 import type { Cancel, Clock } from '../../env/clock.ts';
 import { onAbort } from '../../lib/async/on-abort.ts';
-import type { HttpResponse } from '../http/message.ts';
-import type { ServerRequest } from '../http/server.ts';
+import type { HttpResponse } from '../../lib/http/message.ts';
+import type { ServerRequest } from '../../lib/http/server.ts';
 import { LocalReply } from './local-reply.ts';
 import type { Backend, Listener, Route } from './model.ts';
+import type { RequestRecord, ResponseFlag } from './request-record.ts';
 import { selectRoute } from './route-table.ts';
 
 /** Runs after route selection. It may change the request or the response, respond itself or throw a LocalReply. */

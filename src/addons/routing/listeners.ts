@@ -3,7 +3,7 @@
 import type { ContainerHost } from '../../cri/hosted-container.ts';
 import type { Env } from '../../env/env.ts';
 import { messageOf } from '../../lib/errors.ts';
-import { type HttpHandler, type HttpServer, serveHttp } from '../http/server.ts';
+import { type HttpHandler, type HttpServer, serveHttp } from '../../lib/http/server.ts';
 import { corsFilter } from './cors.ts';
 import type { ProxyEngine } from './engine.ts';
 import type { Listener, ProxyConfig } from './model.ts';

@@ -1,7 +1,7 @@
 // Responses that a proxy generates itself.
 
-import type { ResponseFlag } from '../../api/request-record.ts';
-import { HttpError } from '../http/message.ts';
+import { HttpError } from '../../lib/http/message.ts';
+import type { ResponseFlag } from './request-record.ts';
 
 /** Thrown to make the proxy itself respond. The message is the body. */
 export class LocalReply extends HttpError {

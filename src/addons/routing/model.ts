@@ -1,7 +1,7 @@
 // The routing model: what controllers compute and proxies execute. It is JSON, and follows Envoy's structure and names.
 // Durations are in milliseconds.
 
-import type { Endpoint, RouteSource } from '../../api/request-record.ts';
+import type { Endpoint, RouteSource } from './request-record.ts';
 
 export type { Endpoint, RouteSource };
 

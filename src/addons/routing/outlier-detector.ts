@@ -1,10 +1,10 @@
 // Envoy's outlier detection by consecutive errors. Ejections expire by comparing times, so it needs no timer.
 
-import type { Decision } from '../../api/request-record.ts';
 import type { Clock } from '../../env/clock.ts';
-import { formatAddress } from '../http/client.ts';
+import { formatAddress } from '../../lib/http/client.ts';
 import type { Counters } from './counters.ts';
 import type { Endpoint, OutlierDetection, UpstreamCluster } from './model.ts';
+import type { Decision } from './request-record.ts';
 
 const maxEjectionTime = 300_000;
 

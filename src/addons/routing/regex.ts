@@ -3,7 +3,7 @@
 
 import { RE2JS } from 're2js';
 import { messageOf } from '../../lib/errors.ts';
-import type { HttpRequest } from '../http/message.ts';
+import type { HttpRequest } from '../../lib/http/message.ts';
 import { LocalReply } from './local-reply.ts';
 
 const maxProgramSize = 2048;

@@ -1,16 +1,16 @@
 // Sends a request to a cluster, with per-try timeouts and retries. Failures become the responses that Envoy gives.
 
-import type { Attempt } from '../../api/request-record.ts';
 import { type Cancel, type Clock, sleep } from '../../env/clock.ts';
 import type { Random } from '../../env/random.ts';
 import { onAbort } from '../../lib/async/on-abort.ts';
 import { messageOf } from '../../lib/errors.ts';
-import { discard, isStream } from '../http/body.ts';
-import { ConnectError, ProtocolError, ResetError } from '../http/client.ts';
-import type { HttpRequest, HttpResponse } from '../http/message.ts';
+import { discard, isStream } from '../../lib/http/body.ts';
+import { ConnectError, ProtocolError, ResetError } from '../../lib/http/client.ts';
+import type { HttpRequest, HttpResponse } from '../../lib/http/message.ts';
 import type { Exchange } from './exchange.ts';
 import { LocalReply, resetReply } from './local-reply.ts';
 import type { RetryPolicy } from './model.ts';
+import type { Attempt } from './request-record.ts';
 import { tlsModeOf, type Upstream, type UpstreamConnection } from './upstream.ts';
 
 export const loopDetected = 508;

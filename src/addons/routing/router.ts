@@ -2,9 +2,9 @@
 
 import { type Clock, timeoutSignal } from '../../env/clock.ts';
 import type { Random } from '../../env/random.ts';
-import { bufferBody, isStream, readBytes } from '../http/body.ts';
-import { abortable } from '../http/connection.ts';
-import { HttpHeaders, type HttpRequest, type HttpResponse, textResponse } from '../http/message.ts';
+import { abortable } from '../../lib/async/abortable.ts';
+import { bufferBody, isStream, readBytes } from '../../lib/http/body.ts';
+import { HttpHeaders, type HttpRequest, type HttpResponse, textResponse } from '../../lib/http/message.ts';
 import { hashKeyOf } from './consistent-hash.ts';
 import { pickBackend, recordCluster } from './destination.ts';
 import type { Exchange } from './exchange.ts';

@@ -1,10 +1,10 @@
 // HTTPS listeners: selects a certificate by SNI, and keeps requests on the host that their connection was opened for.
 
-import type { Duplex } from '../../cri/runtime.ts';
 import { loadModule } from '../../env/load-module.ts';
+import { hostnameOf, textResponse } from '../../lib/http/message.ts';
+import type { ServerRequest } from '../../lib/http/server.ts';
+import type { Duplex } from '../../lib/socket.ts';
 import type { TlsConnection } from '../../lib/tls/index.ts';
-import { hostnameOf, textResponse } from '../http/message.ts';
-import type { ServerRequest } from '../http/server.ts';
 import type { ProxyFilter } from './exchange.ts';
 import type { TlsHost } from './model.ts';
 import { selectByDomain } from './route-table.ts';

@@ -1,18 +1,17 @@
 // A cluster at run time: its load balancer, limits and connection pool. These outlive configuration changes.
 
-import type { Attempt, Decision } from '../../api/request-record.ts';
-import type { SocketAddress } from '../../cri/hosted-container.ts';
-import type { Duplex } from '../../cri/runtime.ts';
 import type { Cancel, Clock } from '../../env/clock.ts';
 import { type Random, randomInt } from '../../env/random.ts';
-import { onResponseEnd } from '../http/body.ts';
-import { type ClientRequest, ConnectError, formatAddress, HttpClient } from '../http/client.ts';
-import type { HttpResponse } from '../http/message.ts';
+import { onResponseEnd } from '../../lib/http/body.ts';
+import { type ClientRequest, ConnectError, formatAddress, HttpClient } from '../../lib/http/client.ts';
+import type { HttpResponse } from '../../lib/http/message.ts';
+import type { Duplex, SocketAddress } from '../../lib/socket.ts';
 import { CircuitBreaker } from './circuit-breaker.ts';
 import { pickByHash } from './consistent-hash.ts';
 import { Counters } from './counters.ts';
 import type { Endpoint, UpstreamCluster } from './model.ts';
 import { OutlierDetector } from './outlier-detector.ts';
+import type { Attempt, Decision } from './request-record.ts';
 
 export type UpstreamConnection = Duplex & Pick<Attempt, 'peerIdentity'>;
 type UpstreamProtocol = 'http' | 'http2' | 'tcp';

@@ -3,9 +3,9 @@
 
 import type { ContainerHost } from '../../cri/hosted-container.ts';
 import { sleep } from '../../env/clock.ts';
+import { HttpError, queryOf, textResponse } from '../../lib/http/message.ts';
+import { type ServerRequest, serveHttp } from '../../lib/http/server.ts';
 import type { Program } from '../addon.ts';
-import { HttpError, queryOf, textResponse } from '../http/message.ts';
-import { type ServerRequest, serveHttp } from '../http/server.ts';
 import { ResourceUsage } from './resource-usage.ts';
 
 /** The original sieves every number below `prime`. We find the result directly, and use CPU time at this rate. */

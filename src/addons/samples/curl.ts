@@ -1,20 +1,21 @@
 // A subset of curl for `kubectl exec` on hollow nodes, which cannot run the real one.
 
+import { Flags, flagList } from '../../command/flags.ts';
+import type { FlagError } from '../../command/scan.ts';
 import type { ContainerHost } from '../../cri/hosted-container.ts';
 import { timeoutSignal } from '../../env/clock.ts';
 import { toBytes } from '../../lib/encoding/bytes.ts';
 import { messageOf } from '../../lib/errors.ts';
+import { discard, forEachChunk, isStream, observeStream } from '../../lib/http/body.ts';
+import { ConnectError, ProtocolError, ResetError } from '../../lib/http/client.ts';
+import { HttpHeaders } from '../../lib/http/message.ts';
 import type { Program } from '../addon.ts';
-import { discard, forEachChunk, isStream, observeStream } from '../http/body.ts';
-import { ConnectError, ProtocolError, ResetError } from '../http/client.ts';
-import { HttpHeaders } from '../http/message.ts';
 import { parseHttpUrl, UrlClient } from './shared/client.ts';
 import { exitAfter, print } from './shared/command.ts';
 import { formatHead } from './shared/headers.ts';
 
-const switches = { s: 'silent', S: 'show-error', f: 'fail', i: 'include', I: 'head', v: 'verbose' };
-const valued = { X: 'request', H: 'header', d: 'data', o: 'output', D: 'dump-header', w: 'write-out', m: 'max-time' };
-const longNames: Record<string, string> = { ...switches, ...valued };
+const specs = flagList(`s|silent S|show-error f|fail i|include I|head v|verbose
+  X|request= H|header= d|data= o|output= D|dump-header= w|write-out= m|max-time=`);
 /** Stands in for no timeout. */
 const day = 86_400_000;
 
@@ -41,55 +42,42 @@ async function curl(host: ContainerHost, args: string[]): Promise<number> {
 }
 
 const unsupported = (what: string) =>
-  new Error(`${what} needs a Linux node. On a hollow node, curl has only -${Object.keys(longNames).join(' -')}`);
+  new Error(
+    `${what} needs a Linux node. On a hollow node, curl has only -${specs.map(({ short }) => short).join(' -')}`,
+  );
 
-function parseFlags(args: string[]) {
-  const flags = new Map<string, string[]>();
-  const add = (name: string, value: string) => flags.set(name, [...(flags.get(name) ?? []), value]);
-  for (let arg = args.shift(); arg !== undefined; arg = args.shift()) {
-    const [, long, letter = '', rest] = /^--(.+)|^-(.)(.*)/s.exec(arg) ?? [];
-    const name = long ?? longNames[letter] ?? '';
-    if (!long && !letter) add('url', arg);
-    else if (Object.values(switches).includes(name)) {
-      add(name, '');
-      if (rest) args.unshift(`-${rest}`);
-    } else if (Object.values(valued).includes(name)) {
-      const value = rest || args.shift();
-      if (value === undefined) throw new Error(`option ${arg}: requires parameter`);
-      add(name, value);
-    } else throw unsupported(`option ${long ? arg : `-${letter}`}`);
-  }
-  return flags;
+function onError({ problem, flag }: FlagError): never {
+  throw problem === 'missing' ? new Error(`option ${flag}: requires parameter`) : unsupported(`option ${flag}`);
 }
 
 type Options = ReturnType<typeof parseOptions>;
 
 function parseOptions(args: string[]) {
-  const flags = parseFlags(args);
-  const last = (name: string) => flags.get(name)?.at(-1);
-  const urls = flags.get('url')?.map(parseHttpUrl);
-  if (!urls) throw new Error('(2) no URL specified');
-  const body = flags.get('data')?.join('&');
+  const flags = new Flags(specs);
+  const urls = flags.parse(args, { style: 'getopt', onError }).args.map(parseHttpUrl);
+  if (urls.length === 0) throw new Error('(2) no URL specified');
+  const last = (name: string) => flags.list(name).at(-1);
+  const body = flags.changed('data') ? flags.list('data').join('&') : undefined;
   const writesFile = ['output', 'dump-header'].some((name) => !['-', '/dev/null'].includes(last(name) ?? '-'));
   if (writesFile || body?.startsWith('@')) throw unsupported('access to files');
   const seconds = Number(last('max-time') ?? 0);
   if (!(seconds >= 0)) throw new Error('option -m: expected a proper numerical parameter');
   const headers = new HttpHeaders({ 'user-agent': 'curl/8.14.1', accept: '*/*' });
   if (body !== undefined) headers.set('content-type', 'application/x-www-form-urlencoded');
-  const fields = (flags.get('header') ?? []).map((field) => field.split(/:\s*(.*)/s));
+  const fields = flags.list('header').map((field) => field.split(/:\s*(.*)/s));
   for (const [name = ''] of fields) headers.delete(name);
   for (const [name, value] of fields) if (name && value) headers.append(name, value);
-  const method = last('request') ?? (flags.has('head') ? 'HEAD' : body === undefined ? 'GET' : 'POST');
+  const method = last('request') ?? (flags.changed('head') ? 'HEAD' : body === undefined ? 'GET' : 'POST');
   const printsBody = last('output') !== '/dev/null';
   return {
     urls,
     request: { method, headers, body },
     timeout: Math.min(seconds * 1000 || day, day),
     printsBody,
-    printsHead: last('dump-header') === '-' || (printsBody && (flags.has('head') || flags.has('include'))),
-    printsErrors: !flags.has('silent') || flags.has('show-error'),
-    verbose: flags.has('verbose'),
-    fail: flags.has('fail'),
+    printsHead: last('dump-header') === '-' || (printsBody && (flags.changed('head') || flags.changed('include'))),
+    printsErrors: !flags.changed('silent') || flags.changed('show-error'),
+    verbose: flags.changed('verbose'),
+    fail: flags.changed('fail'),
     writeOut: last('write-out') ?? '',
   };
 }

@@ -3,10 +3,10 @@
 import { parseDuration } from '../../api/time.ts';
 import type { ContainerHost } from '../../cri/hosted-container.ts';
 import { sleep } from '../../env/clock.ts';
+import { forEachChunk, isStream } from '../../lib/http/body.ts';
+import { HttpHeaders, type HttpResponse, jsonResponse, pathOf, queryOf, textResponse } from '../../lib/http/message.ts';
+import { type ServerRequest, serveHttp } from '../../lib/http/server.ts';
 import type { Program } from '../addon.ts';
-import { forEachChunk, isStream } from '../http/body.ts';
-import { HttpHeaders, type HttpResponse, jsonResponse, pathOf, queryOf, textResponse } from '../http/message.ts';
-import { type ServerRequest, serveHttp } from '../http/server.ts';
 import { asGoHeaders } from './shared/headers.ts';
 
 export const runEcho: Program = async (_, host) => {

@@ -1,9 +1,9 @@
 // A stand-in for Knative's helloworld-go: it greets $TARGET on $PORT.
 
 import { rfc3339 } from '../../env/clock.ts';
+import { textResponse } from '../../lib/http/message.ts';
+import { serveHttp } from '../../lib/http/server.ts';
 import type { Program } from '../addon.ts';
-import { textResponse } from '../http/message.ts';
-import { serveHttp } from '../http/server.ts';
 
 export const runHelloWorld: Program = async (env, host) => {
   const log = (message: string) => {

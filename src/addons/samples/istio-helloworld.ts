@@ -1,8 +1,8 @@
 // A stand-in for Istio's helloworld: /hello names its version and pod.
 
+import { pathOf, textResponse } from '../../lib/http/message.ts';
+import { serveHttp } from '../../lib/http/server.ts';
 import type { Program } from '../addon.ts';
-import { pathOf, textResponse } from '../http/message.ts';
-import { serveHttp } from '../http/server.ts';
 
 export const helloWorldProgram =
   (imageVersion: string): Program =>

@@ -1,7 +1,7 @@
 // Runs controllers in a pod, as controller-runtime's Manager does: an API client with the pod's token, shared
 // informers, leader election, a health port and log lines.
 
-import type { Controller, Reconcile } from '../../client/controller.ts';
+import type { Controller, Reconcile } from '../../client/controller/controller.ts';
 import {
   causeOf,
   type EventRecorder,

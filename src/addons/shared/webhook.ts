@@ -7,10 +7,10 @@ import type { ContainerHost } from '../../cri/hosted-container.ts';
 import { base64OfBytes } from '../../lib/encoding/base64.ts';
 import { toBytes } from '../../lib/encoding/bytes.ts';
 import { messageOf } from '../../lib/errors.ts';
+import { readJson } from '../../lib/http/body.ts';
+import { jsonResponse, pathOf, textResponse } from '../../lib/http/message.ts';
+import { serveHttp } from '../../lib/http/server.ts';
 import type { Manifest } from '../addon.ts';
-import { readJson } from '../http/body.ts';
-import { jsonResponse, pathOf, textResponse } from '../http/message.ts';
-import { serveHttp } from '../http/server.ts';
 
 export interface AdmissionRequest<T = KubernetesObject> {
   uid: string;

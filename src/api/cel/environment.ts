@@ -1,5 +1,6 @@
 // What an expression may name: variables with their types, and functions with their overloads.
 
+import { pushTo } from '../../lib/maps.ts';
 import { parseSignature, type Signature, type Type } from './types.ts';
 import type { Value } from './values.ts';
 
@@ -15,11 +16,8 @@ export type Declaration = readonly [name: string, signature: string, run: (...ar
 
 export function functionTable(...groups: readonly (readonly Declaration[])[]): Map<string, Overload[]> {
   const out = new Map<string, Overload[]>();
-  for (const [name, signature, run] of groups.flat()) {
-    const list = out.get(name) ?? [];
-    list.push({ ...parseSignature(signature), id: `${name} ${signature}`, run });
-    out.set(name, list);
-  }
+  for (const [name, signature, run] of groups.flat())
+    pushTo(out, name, { ...parseSignature(signature), id: `${name} ${signature}`, run });
   return out;
 }
 

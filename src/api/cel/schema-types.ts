@@ -4,6 +4,7 @@
 // Invariant: type and value agree: what the type calls a timestamp the value has as one.
 
 import { bytesOfBase64 } from '../../lib/encoding/base64.ts';
+import { attempt } from '../../lib/errors.ts';
 import type { JSONSchemaProps } from '../generated/types.ts';
 import {
   boolType,
@@ -204,11 +205,7 @@ const plain = (item: unknown): string =>
 function textValue(value: string, { format }: JSONSchemaProps): Value {
   switch (format) {
     case 'byte':
-      try {
-        return bytesOfBase64(value);
-      } catch {
-        return value;
-      }
+      return attempt(() => bytesOfBase64(value)) ?? value;
     case 'duration':
       return parseSchemaDuration(value) ?? value;
     case 'date':

@@ -3,7 +3,8 @@
 // Invariants: values are never changed once made; equality and order are CEL's (numbers compare across their types); JSON becomes values only where it is
 // looked at.
 
-import { equalJson } from '../patch/json-patch.ts';
+import { deepEqual } from '../../lib/deep-equal.ts';
+import { parseDurationNanos } from '../time.ts';
 
 export type Value =
   | bigint
@@ -270,7 +271,7 @@ export function equalValues(a: Value, b: Value): boolean {
       const right = b.get(key);
       if (left !== undefined && right !== undefined) return equalValues(left, right);
       // Preserved unknown fields cannot be selected, but they count.
-      return a instanceof JsonMap && b instanceof JsonMap && equalJson(a.raw[String(key)], b.raw[String(key)]);
+      return a instanceof JsonMap && b instanceof JsonMap && deepEqual(a.raw[String(key)], b.raw[String(key)]);
     });
   }
   return false;
@@ -359,29 +360,10 @@ export function parseTimestamp(text: string): Timestamp | undefined {
   return new Timestamp(BigInt(at + shift * 60_000) * 1_000_000n + fraction);
 }
 
-const units: Record<string, bigint> = {
-  ns: 1n,
-  us: 1000n,
-  µs: 1000n,
-  ms: 1_000_000n,
-  s: second,
-  m: 60n * second,
-  h: 3600n * second,
-};
-
 /** Go's time.ParseDuration, or undefined. */
 export function parseDurationText(text: string): Duration | undefined {
-  const match = /^([+-]?)(0|(?:(?:\d+(?:\.\d*)?|\.\d+)(?:ns|us|µs|ms|s|m|h))+)$/.exec(text);
-  if (!match) return undefined;
-  let nanos = 0n;
-  for (const [, whole = '', fraction = '', unit = 's'] of (match[2] as string).matchAll(
-    /(\d*)(?:\.(\d*))?([a-zµ]+)/g,
-  )) {
-    const factor = units[unit] as bigint;
-    nanos +=
-      BigInt(whole || '0') * factor + (fraction ? (BigInt(fraction) * factor) / 10n ** BigInt(fraction.length) : 0n);
-  }
-  return nanos >= 1n << 63n ? undefined : new Duration(match[1] === '-' ? -nanos : nanos);
+  const nanos = parseDurationNanos(text);
+  return nanos === undefined || nanos !== BigInt.asIntN(64, nanos) ? undefined : new Duration(nanos);
 }
 
 const day = 86_400n * second;

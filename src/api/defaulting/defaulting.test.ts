@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { decodeTyped } from '../decode.ts';
 import type { Deployment, Job, Pod, PodTemplate, Service, StatefulSet } from '../generated/types.ts';
+import { decodeTyped } from '../serializer/decode.ts';
 import { setDefaults } from './index.ts';
 import { imageTag } from './pods.ts';
 

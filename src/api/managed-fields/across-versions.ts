@@ -4,8 +4,8 @@
 // Invariants: what an owner has is compared with a write in the owner's version, so a field that another version calls by another name is known again; entries
 // stay in the version in which they were written; those of a version that is served no more are dropped.
 
+import { deepEqual } from '../../lib/deep-equal.ts';
 import type { JSONSchemaProps } from '../generated/types.ts';
-import { equalJson } from '../patch/json-patch.ts';
 import { newBadRequest } from '../status.ts';
 import type { FieldSet } from './field-set.ts';
 import { type ApplyWrite, type Conflict, reconciled, refuseConflicts, strip, unowned, viewFor } from './index.ts';
@@ -91,7 +91,7 @@ export async function applyAcrossVersions<T extends ManagedObject>(
   });
   refuseConflicts(conflicts, view, live, write);
   const unchanged =
-    mine?.fields.equals(applied) && mine.entry.apiVersion === config.apiVersion && equalJson(base, result);
+    mine?.fields.equals(applied) && mine.entry.apiVersion === config.apiVersion && deepEqual(base, result);
   const entry = unchanged && mine ? mine.entry : entryFor(write, 'Apply', config.apiVersion);
   return syncLastApplied(writeOwners(result as T, [...left, { entry, fields: applied }]), config, write.manager);
 }

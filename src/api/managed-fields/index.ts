@@ -4,11 +4,11 @@
 // applied before and no longer names, and refuses to change what others own unless forced. Other writes take what they change.
 // Invariants: objects given are not changed; an entry's time moves only when its fields do; nobody owns the fields that the server sets.
 
-import { isObject } from '../../lib/is-object.ts';
-import { blankObject } from '../decode.ts';
+import { deepEqual } from '../../lib/deep-equal.ts';
+import { getOrInsert } from '../../lib/maps.ts';
 import type { JSONSchemaProps } from '../generated/types.ts';
-import { equalJson } from '../patch/json-patch.ts';
 import { findType } from '../schema/schema.ts';
+import { blankObject } from '../serializer/decode.ts';
 import { newApplyConflict, newBadRequest, quote } from '../status.ts';
 import { FieldSet, formatFieldPath } from './field-set.ts';
 import { lastAppliedCovers, syncLastApplied } from './last-applied.ts';
@@ -25,16 +25,7 @@ import {
   withoutOwners,
   writeOwners,
 } from './owners.ts';
-import {
-  type Comparison,
-  compare,
-  extract,
-  fieldsOf,
-  type View,
-  viewOf,
-  viewOfSchema,
-  withAtomicFields,
-} from './typed.ts';
+import { type Comparison, compare, fieldsOf, type View, viewOf, viewOfSchema, withAtomicFields } from './typed.ts';
 
 export { FieldSet } from './field-set.ts';
 export { type ManagedObject, managedFieldsProblem } from './owners.ts';
@@ -95,11 +86,7 @@ const blanks = new Map<string, object>();
 /** The object of a type with nothing set: what a new object is compared with. */
 function blank(type: string, apiVersion: string): object {
   if (!findType(type)) return { apiVersion, metadata: {} };
-  let known = blanks.get(type);
-  if (!known) {
-    known = blankObject(type);
-    blanks.set(type, known);
-  }
+  const known = getOrInsert(blanks, type, () => blankObject(type));
   return { ...known, apiVersion };
 }
 
@@ -189,7 +176,7 @@ export function applyConfiguration<T extends ManagedObject>(config: T, live: T |
   const keep = others.reduce((set, owner) => set.union(owner.fields), applied.union(unowned));
   const result = (mine ? remove(view, merged, mine.fields, keep) : merged) as T;
   const unchanged =
-    mine?.fields.equals(applied) && mine.entry.apiVersion === config.apiVersion && base && equalJson(base, result);
+    mine?.fields.equals(applied) && mine.entry.apiVersion === config.apiVersion && base && deepEqual(base, result);
   const entry = unchanged && mine ? mine.entry : entryFor(write, 'Apply', config.apiVersion);
   // What went away with this apply is nobody's any more.
   const gone = base ? strip(compare(view, base, result).removed, write) : FieldSet.none;
@@ -241,23 +228,4 @@ function conflictError(conflicts: readonly Conflict[]) {
     for (const conflict of list) if (conflict.manager === manager) lines.push(`- ${conflict.field}`);
   }
   return newApplyConflict(causes, `Apply failed with ${list.length} conflicts: ${lines.join('\n')}`);
-}
-
-/** What `manager` applied to `object`, as a sparse configuration. */
-export function extractApplied(
-  object: ManagedObject,
-  type: string,
-  manager: string,
-  subresource = '',
-): object | undefined {
-  const owner = readOwners(object.metadata).find(
-    ({ entry }) =>
-      entry.manager === manager && entry.operation === 'Apply' && (entry.subresource ?? '') === subresource,
-  );
-  if (!owner) return undefined;
-  const part = extract(viewOf(type), withoutOwners(object), owner.fields);
-  const { apiVersion, kind, metadata } = object;
-  const inner = isObject(part) ? part : {};
-  const named = { name: metadata.name, ...(metadata.namespace ? { namespace: metadata.namespace } : {}) };
-  return { apiVersion, kind, ...inner, metadata: { ...named, ...(inner['metadata'] as object | undefined) } };
 }

@@ -1,6 +1,7 @@
 // From client-side to server-side apply with kubectl: what the annotation of the former says was applied may be taken over without a conflict, and the annotation is
 // kept in step (apimachinery, util/managedfields/internal: lastappliedmanager.go, lastappliedupdater.go). Other managers have nothing to do with it.
 
+import { attempt } from '../../lib/errors.ts';
 import { isObject } from '../../lib/is-object.ts';
 import { FieldSet } from './field-set.ts';
 import { type ManagedObject, withoutOwners } from './owners.ts';
@@ -13,12 +14,8 @@ const kubectl = 'kubectl';
 export function lastAppliedCovers(view: View, live: ManagedObject, manager: string): FieldSet {
   const text = manager === kubectl && live.metadata.annotations?.[annotation];
   if (!text) return FieldSet.none;
-  let applied: unknown;
-  try {
-    applied = JSON.parse(text);
-  } catch {
-    return FieldSet.none;
-  }
+  const applied: unknown = attempt(() => JSON.parse(text));
+  if (applied === undefined) return FieldSet.none;
   if (!isObject(applied) || applied['apiVersion'] !== live.apiVersion) return FieldSet.none;
   const { added, modified, removed } = compare(view, applied, withoutOwners(live));
   return fieldsOf(view, applied).difference(modified).difference(added).difference(removed);

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { Deployment } from '../generated/types.ts';
-import { applyConfiguration, extractApplied, FieldSet, updateManagedFields } from './index.ts';
+import { applyConfiguration, FieldSet, updateManagedFields } from './index.ts';
 
 const at = (second: number) => `2026-11-21T09:00:0${second}Z`;
 const apply = (config: unknown, live: Deployment | undefined, manager = 'a', force = false, second = 1) =>
@@ -55,10 +55,6 @@ test('what a manager applied', () => {
       },
     },
   ]);
-  expect(extractApplied(object, 'Deployment', 'a')).toMatchObject({
-    metadata: { name: 'web', labels: { l: '1' } },
-    spec: { replicas: 2 },
-  });
 });
 
 describe('conflicts', () => {

@@ -1,7 +1,7 @@
 // The two steps of server-side apply that change an object: merging the configuration in, and pruning what it dropped.
 
-import { setOwn } from '../decode.ts';
 import { cloneJson } from '../patch/json-patch.ts';
+import { setOwn } from '../serializer/decode.ts';
 import { FieldSet } from './field-set.ts';
 import {
   childView,

@@ -2,6 +2,7 @@
 // are not declared, values of their types, items of associative lists with their keys and each key once.
 
 import { isObject } from '../../lib/is-object.ts';
+import { goMap } from '../patch/strategic-merge.ts';
 import type { Scalar } from '../schema/schema.ts';
 import { formatFieldPath } from './field-set.ts';
 import { childView, itemKey, itemView, type View } from './typed.ts';
@@ -67,17 +68,17 @@ export function typeErrors(view: View, value: unknown): string[] {
     const other = typeof given === 'object';
     if (wanted === 'map') {
       if (isObject(given)) walkMap(at, given, open);
-      else fail(`expected map, got &{${plain(given)}}`);
+      else fail(`expected map, got &{${goMap(given)}}`);
     } else if (wanted === 'list') {
       if (Array.isArray(given)) walkList(at, given, open);
-      else fail(`expected list, got &{${plain(given)}}`);
+      else fail(`expected list, got &{${goMap(given)}}`);
     } else if (wanted === 'numeric') {
       if (typeof given !== 'number') fail(`expected numeric (int or float), got ${goType(given)}`);
     } else if (wanted === 'string') {
       if (typeof given !== 'string') fail(`expected string, got &value.valueUnstructured{Value:${literal(given)}}`);
     } else if (wanted === 'boolean') {
-      if (typeof given !== 'boolean') fail(`expected boolean, got &{${plain(given)}}`);
-    } else if (wanted === 'scalar' && other) fail(`expected any scalar, got &{${plain(given)}}`);
+      if (typeof given !== 'boolean') fail(`expected boolean, got &{${goMap(given)}}`);
+    } else if (wanted === 'scalar' && other) fail(`expected any scalar, got &{${goMap(given)}}`);
   };
   const walkMap = (at: View, given: Record<string, unknown>, open: boolean): void => {
     for (const name of Object.keys(given))
@@ -126,14 +127,6 @@ function goType(value: unknown): string {
   if (Array.isArray(value)) return '[]interface {}';
   if (isObject(value)) return 'map[string]interface {}';
   return typeof value === 'boolean' ? 'bool' : typeof value === 'number' ? 'float64' : typeof value;
-}
-
-/** Go's %v. */
-function plain(value: unknown): string {
-  if (Array.isArray(value)) return `[${value.map(plain).join(' ')}]`;
-  if (!isObject(value)) return value === null ? '<nil>' : String(value);
-  const members = Object.keys(value).sort();
-  return `map[${members.map((key) => `${key}:${plain(value[key])}`).join(' ')}]`;
 }
 
 /** Go's %#v. */

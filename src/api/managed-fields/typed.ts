@@ -3,11 +3,11 @@
 // Lists are atomic (one leaf), sets of scalars (v: keys) or maps by key fields (k: keys); objects are granular unless the schema calls them atomic.
 // A list of maps whose items lack their keys counts as atomic. Items that repeat a key are one leaf together.
 
+import { deepEqual } from '../../lib/deep-equal.ts';
 import { isObject } from '../../lib/is-object.ts';
+import { getOrInsert } from '../../lib/maps.ts';
 import { memoize } from '../../lib/memoize.ts';
-import { setOwn } from '../decode.ts';
 import type { JSONSchemaProps } from '../generated/types.ts';
-import { equalJson } from '../patch/json-patch.ts';
 import { type FieldSchema, findType, type Shape, type TypeSchema } from '../schema/schema.ts';
 import { FieldSet } from './field-set.ts';
 
@@ -51,12 +51,11 @@ export const viewOf = (type: string): View => {
 const views = new Map<Shape, View>();
 
 function viewOfShape(shape: Shape, field?: FieldSchema): View {
-  let view = views.get(shape);
-  if (!view) {
-    view = { shape, type: shape.kind === 'object' ? findType(shape.type) : undefined, field };
-    views.set(shape, view);
-  }
-  return view;
+  return getOrInsert(views, shape, () => ({
+    shape,
+    type: shape.kind === 'object' ? findType(shape.type) : undefined,
+    field,
+  }));
 }
 
 export const fieldKey = memoize((name) => `f:${name}`);
@@ -219,7 +218,7 @@ export function compare(view: View, old: unknown, now: unknown): Comparison {
   const empty = (old === null || now === null) && emptyLike(view, old ?? now);
   if (empty) return compare(view, old ?? empty, now ?? empty);
   if (isGranular(view, old) && isGranular(view, now)) return compareObjects(view, old, now);
-  if (equalJson(old, now)) return same;
+  if (deepEqual(old, now)) return same;
   const before = itemsOf(view, old);
   const after = before && itemsOf(view, now);
   if (!before || !after) {
@@ -257,20 +256,4 @@ function compareObjects(view: View, old: Record<string, unknown>, now: Record<st
 function newlyAdded(view: View, value: unknown): FieldSet {
   const added = allOf(view, value);
   return view.field?.always && added.children.size > 0 ? new FieldSet(false, added.children) : added;
-}
-
-/** The part of `value` that `set` names: what one manager applied (client-go's Extract). */
-export function extract(view: View, value: unknown, set: FieldSet): unknown {
-  const items = itemsOf(view, value);
-  if (items)
-    return [...items]
-      .filter(([key]) => set.children.has(key))
-      .map(([key, item]) => extract(itemView(view), item, set.children.get(key) as FieldSet));
-  if (!isGranular(view, value) || (set.self && set.children.size === 0)) return value;
-  const out: Record<string, unknown> = {};
-  for (const name of Object.keys(value)) {
-    const mine = set.children.get(fieldKey(name));
-    if (mine) setOwn(out, name, extract(childView(view, name), value[name], mine));
-  }
-  return out;
 }

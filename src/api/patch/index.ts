@@ -1,7 +1,7 @@
 // The three patch types that need no ownership, applied to an object as the API server does: errors become the answers that clients see.
 
 import { isObject } from '../../lib/is-object.ts';
-import { parseJsonDocument } from '../decode.ts';
+import { parseJsonDocument } from '../serializer/decode.ts';
 import { ApiError, newBadRequest, newGenericServerResponse, newRequestEntityTooLarge, quote } from '../status.ts';
 import {
   applyJsonPatch,
@@ -13,8 +13,8 @@ import {
 import { applyMergePatch } from './merge-patch.ts';
 import { applyStrategicMergePatch } from './strategic-merge.ts';
 
-export { applyJsonPatch, equalJson, PatchError } from './json-patch.ts';
-export { applyMergePatch, createMergePatch, createThreeWayJsonMergePatch } from './merge-patch.ts';
+export { applyJsonPatch, PatchError } from './json-patch.ts';
+export { applyMergePatch, createMergePatch } from './merge-patch.ts';
 export { applyStrategicMergePatch, goMap } from './strategic-merge.ts';
 export { conversionError } from './unfit.ts';
 

@@ -2,8 +2,9 @@
 //
 // Invariant: the document given is not changed; a failed patch has no effect.
 
+import { deepEqual } from '../../lib/deep-equal.ts';
 import { isObject } from '../../lib/is-object.ts';
-import { setOwn } from '../decode.ts';
+import { setOwn } from '../serializer/decode.ts';
 
 /** The patch is malformed, or does not apply. */
 export class PatchError extends Error {}
@@ -48,17 +49,6 @@ export function cloneJson<T>(value: T): T {
   const out: Record<string, unknown> = {};
   for (const key of Object.keys(value)) setOwn(out, key, cloneJson(value[key]));
   return out as T;
-}
-
-/** Equality of JSON values; the order of keys does not count. */
-export function equalJson(a: unknown, b: unknown): boolean {
-  if (a === b) return true;
-  if (Array.isArray(a)) return Array.isArray(b) && a.length === b.length && a.every((item, i) => equalJson(item, b[i]));
-  if (!isObject(a) || !isObject(b)) return false;
-  const keys = Object.keys(a);
-  return (
-    keys.length === Object.keys(b).length && keys.every((key) => Object.hasOwn(b, key) && equalJson(a[key], b[key]))
-  );
 }
 
 type Container = Record<string, unknown> | unknown[];
@@ -162,7 +152,7 @@ class Patcher {
         return;
       }
       case 'test': {
-        if (!equalJson(this.get(op, path), operation.value ?? null))
+        if (!deepEqual(this.get(op, path), operation.value ?? null))
           throw new PatchError(`testing value ${path} failed: test failed`);
         return;
       }

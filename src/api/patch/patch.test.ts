@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
+import { deepEqual } from '../../lib/deep-equal.ts';
 import { skipIf } from '../../lib/testing/skip.ts';
 import type { Deployment } from '../generated/types.ts';
 import { findKubectl } from '../testing/real-kubectl.ts';
@@ -13,8 +14,6 @@ import {
   applyPatch,
   applyStrategicMergePatch,
   createMergePatch,
-  createThreeWayJsonMergePatch,
-  equalJson,
   patchTypes,
 } from './index.ts';
 
@@ -98,9 +97,8 @@ test('a created merge patch, applied, gives the target', () => {
     object: fc.dictionary(fc.constantFrom('a', 'b', 'c', 'd'), fc.oneof({ maxDepth: 3 }, tie('leaf'), tie('object'))),
   }));
   fc.assert(
-    fc.property(object, object, (from, to) => equalJson(applyMergePatch(from, createMergePatch(from, to)), to)),
+    fc.property(object, object, (from, to) => deepEqual(applyMergePatch(from, createMergePatch(from, to)), to)),
   );
-  expect(createThreeWayJsonMergePatch({ a: 1, b: 2 }, { a: 3 }, { a: 1, b: 2, c: 4 })).toEqual({ a: 3, b: null });
 });
 
 const web = {

@@ -4,10 +4,11 @@
 // Invariants: neither argument is changed; the order of a merged list is the patch's for the elements it names, with the others kept as near to their
 // old place as that allows.
 
+import { deepEqual } from '../../lib/deep-equal.ts';
 import { isObject } from '../../lib/is-object.ts';
-import { setOwn } from '../decode.ts';
 import { type FieldSchema, findType, type Shape, type TypeSchema } from '../schema/schema.ts';
-import { cloneJson, equalJson, PatchError } from './json-patch.ts';
+import { setOwn } from '../serializer/decode.ts';
+import { cloneJson, PatchError } from './json-patch.ts';
 
 type Json = Record<string, unknown>;
 
@@ -87,7 +88,7 @@ function applyDeletions(out: Json, patch: Json): void {
     if (!Array.isArray(values)) throw new PatchError('invalid patch format of primitive list');
     const field = key.slice(deleteFrom.length);
     const old = out[field];
-    if (Array.isArray(old)) out[field] = old.filter((item) => !values.some((value) => equalJson(value, item)));
+    if (Array.isArray(old)) out[field] = old.filter((item) => !values.some((value) => deepEqual(value, item)));
   }
 }
 
@@ -121,7 +122,7 @@ function mergeList(original: unknown[], patch: unknown[], field: FieldSchema | u
   const sample = original[0] ?? patch[0];
   if (!isObject(sample)) {
     const merged: unknown[] = [];
-    for (const item of [...original, ...patch]) if (!merged.some((known) => equalJson(known, item))) merged.push(item);
+    for (const item of [...original, ...patch]) if (!merged.some((known) => deepEqual(known, item))) merged.push(item);
     return ordered(merged, patch, original, undefined);
   }
   const key = field.patchMergeKey;
@@ -160,7 +161,7 @@ const sameKey = (a: unknown, b: unknown, key: string): boolean =>
 
 /** Elements that `order` names come in that order; each of the others goes before the first of them that stood behind it in `before`. */
 function ordered(merged: unknown[], order: unknown[], before: unknown[], key: string | undefined): unknown[] {
-  const same = (a: unknown, b: unknown) => (key ? sameKey(a, b, key) : equalJson(a, b));
+  const same = (a: unknown, b: unknown) => (key ? sameKey(a, b, key) : deepEqual(a, b));
   const indexIn = (list: unknown[], item: unknown) => list.findIndex((other) => same(other, item));
   const named = merged
     .filter((item) => indexIn(order, item) >= 0)

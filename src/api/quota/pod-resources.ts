@@ -11,7 +11,7 @@ export function addTo(amounts: Amounts, name: string, quantity: Quantity): void 
   amounts.set(name, known ? addQuantity(known, quantity) : quantity);
 }
 
-function addAll(to: Amounts, more: Amounts): void {
+export function addAll(to: Amounts, more: Amounts): void {
   for (const [name, quantity] of more) addTo(to, name, quantity);
 }
 
@@ -46,7 +46,7 @@ function ofContainer(
  * Containers and sidecars together, or more if an init container (with the sidecars started before it) needs more; the pod's own amounts take the place of
  * its containers' where they are given; overhead is added (to limits only where there is one).
  */
-export function podAmounts({ spec, status }: Pod, field: Field): Amounts {
+export function podAmounts({ spec, status }: Pick<Pod, 'spec' | 'status'>, field: Field): Amounts {
   const refused = (status?.conditions ?? []).some(
     ({ type, reason }) => type === 'PodResizePending' && reason === 'Infeasible',
   );

@@ -1,7 +1,7 @@
 // Which objects a ResourceQuota with scopes is for (pkg/quota/v1/evaluator/core: podMatchesScopeFunc, pvcMatchesScopeFunc).
 
 import type { PersistentVolumeClaim, Pod, ResourceQuota } from '../generated/types.ts';
-import { qosClass } from '../qos.ts';
+import { qosClass } from '../helpers/qos.ts';
 import type { GroupResource } from '../status.ts';
 
 interface Requirement {

@@ -1,6 +1,7 @@
 // The list of what is acted on is whole, names what exists, and stands in the docs. `-u` writes the docs anew.
 
 import { readFileSync } from 'node:fs';
+import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
 import { resources } from '../resources.ts';
 import { findField } from '../schema/schema.ts';
@@ -47,5 +48,5 @@ test('docs/differences.md lists the same', async () => {
     ...kinds,
   ]);
   const whole = fill(withKinds, 'fields', ['| Kind | Field | What does not happen |', '|---|---|---|', ...fields]);
-  await expect(whole).toMatchFileSnapshot(file.pathname);
+  await expect(whole).toMatchFileSnapshot(fileURLToPath(file));
 });

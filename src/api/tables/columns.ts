@@ -3,7 +3,7 @@
 // Cells are computed in upstream's wide form; the client hides columns of priority 1.
 
 import type { Container, LabelSelector, ObjectMeta } from '../generated/types.ts';
-import { formatLabelSelector } from '../labels.ts';
+import { formatLabelSelector } from '../selection/labels.ts';
 import { translateTimestampSince } from '../time.ts';
 
 export interface ColumnDefinition {

@@ -2,8 +2,8 @@
 //
 // Invariant: the texts of fields are half a megabyte: they are loaded when the first table is asked for, and only those of columns are kept.
 
-import { fieldText } from '../field-texts.ts';
-import { type Descriptions, loadDescriptions } from '../openapi-v3.ts';
+import { fieldText } from '../openapi/field-texts.ts';
+import { type Descriptions, loadDescriptions } from '../openapi/openapi-v3.ts';
 import { typeSchema } from '../schema/schema.ts';
 import type { ColumnDefinition } from './columns.ts';
 

@@ -14,7 +14,7 @@ import type {
   Service,
   ServiceCIDR,
 } from '../generated/types.ts';
-import { formatLabels } from '../labels.ts';
+import { formatLabels } from '../selection/labels.ts';
 import { translateTimestampSince } from '../time.ts';
 import { age, columns, firstFew, none, selectorCell, sorted, unset } from './columns.ts';
 

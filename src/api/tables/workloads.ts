@@ -17,7 +17,7 @@ import type {
   V2MetricSpec,
   V2MetricStatus,
 } from '../generated/types.ts';
-import { formatLabels } from '../labels.ts';
+import { formatLabels } from '../selection/labels.ts';
 import { humanDuration, parseTime, translateTimestampSince } from '../time.ts';
 import { age, boolCell, columns, containerCells, none, selectorCell, unset } from './columns.ts';
 

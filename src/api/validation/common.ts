@@ -18,10 +18,10 @@ import {
   isDns1123Subdomain,
   isQualifiedName,
   isValidLabelValue,
-  isValidPathSegmentName,
   type NameCheck,
   regexError,
 } from '../names.ts';
+import { isValidPathSegmentName } from '../paths.ts';
 import { tryParseQuantity } from '../quantity.ts';
 import { parseGroupVersion } from '../resources.ts';
 import { isIpAddressName } from './ip.ts';

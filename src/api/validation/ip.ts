@@ -3,7 +3,16 @@
 // Fields that are older than the strict rules accept what is not canonical, and what the object had before (`old`).
 
 import { type FieldErrorList, type FieldPath, invalid, path } from '../field-error.ts';
-import { formatCidr, formatIp, type Ip, isIpv6Address, networkOf, parseCidrBlock, parseIp, sameIp } from '../ip.ts';
+import {
+  formatCidr,
+  formatIp,
+  type Ip,
+  isIpv6Address,
+  networkOf,
+  parseCidrBlock,
+  parseIp,
+  sameIp,
+} from '../util/ip.ts';
 
 const noAddress = 'must be a valid IP address, (e.g. 10.9.8.7 or 2001:db8::ffff)';
 const noBlock = 'must be a valid CIDR value, (e.g. 10.9.8.0/24 or 2001:db8::/64)';

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import { decodeTyped } from '../decode.ts';
 import { setDefaults } from '../defaulting/index.ts';
 import { renderErrors } from '../field-error.ts';
+import { decodeTyped } from '../serializer/decode.ts';
 import { validateCreate, validateUpdate } from './index.ts';
 
 const load = (type: string, value: object): { metadata: { name: string } } => {

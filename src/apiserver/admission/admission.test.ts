@@ -7,7 +7,7 @@ const of = (group: string, resource: string) => ({ groupResource: { group, resou
 const request = (resource: ResourceInfo) =>
   ({ resource, object: { kind: 'X', apiVersion: 'v1', metadata: { name: 'x' } } }) as unknown as AdmissionAttributes;
 
-test('a plugin is asked of the resources that it names, by plural and group; one that names none, of all', async () => {
+test('a plugin runs for the resources it lists, by plural and group, or for all if it lists none', async () => {
   const asked: string[] = [];
   const plugin = (name: string, resources?: string[]): AdmissionPlugin => ({
     name,
@@ -41,7 +41,7 @@ test('a plugin is asked of the resources that it names, by plural and group; one
   ]);
 });
 
-test('each plugin sees the object as those before it have made it', async () => {
+test('each plugin sees the mutations of earlier plugins', async () => {
   const rename = (name: string, later = false): AdmissionPlugin => ({
     name,
     mutate({ object }) {

@@ -1,16 +1,18 @@
-// Admission: what may change or refuse a write after it was authorized and before it is stored (apiserver/pkg/admission).
+// Admission mutates or rejects a write after authorization and before storage (apiserver/pkg/admission).
 //
-// Invariants: plugins run in upstream's recommended order, all mutating ones before all validating ones; when a policy or webhook has changed the object,
-// the mutating ones run a second time, and never a third.
+// Invariants: plugins run in upstream's recommended order, all mutating ones before any validating one. If a policy or
+// webhook changes the object, the mutating plugins are reinvoked exactly once.
 
 import { qualifiedResource } from '../../api/status.ts';
-import { deepCopy, deepEqual, type KubeObject } from '../object.ts';
+import { deepEqual } from '../../lib/deep-equal.ts';
+import { getOrInsert } from '../../lib/maps.ts';
+import { deepCopy, type KubeObject } from '../object.ts';
 import type { ResourceInfo } from '../registry/resource.ts';
 import type { RequestContext, UserInfo } from '../request/context.ts';
 
 export type Operation = 'CREATE' | 'UPDATE' | 'DELETE' | 'CONNECT';
 
-/** What a plugin that calls others (policies, webhooks) knows of those that it has called for one request: reinvocationPolicy IfNeeded. */
+/** Tracks which policies or webhooks of a plugin need reinvocation in one request (reinvocationPolicy IfNeeded). */
 export class Calls {
   readonly #rounds: Rounds;
   readonly #askedAgain = new Set<string>();
@@ -21,29 +23,29 @@ export class Calls {
     this.#rounds = rounds;
   }
 
-  /** To be called before the others are. What has changed since this plugin's last round makes those due that asked to be called again. */
+  /** Starts a round. If the object changed since this plugin's last round, its IfNeeded hooks become due. */
   begin(object: KubeObject | undefined): void {
     if (this.#rounds.again && this.#askedAgain.size > 0 && !deepEqual(this.#output, object)) this.#allDue();
   }
 
-  /** Whether what `key` names is not to be called in this round. */
+  /** Whether the hook identified by `key` is skipped in this round. */
   skips(key: string): boolean {
     return this.#rounds.again && !this.#due.has(key);
   }
 
-  /** Notes that `key` has been called, whether it is to be called again when others change the object after it, and whether it changed the object itself. */
+  /** Records a call: whether the hook's reinvocationPolicy is IfNeeded, and whether it changed the object. */
   called(key: string, ifNeeded: boolean, changed: boolean): void {
     if (changed) this.changed();
     if (ifNeeded) this.#askedAgain.add(key);
   }
 
-  /** Notes a change: there is a second round, and who asked for it takes part. */
+  /** Records a mutation, which triggers a second round for the IfNeeded hooks called so far. */
   changed(): void {
     this.#rounds.wanted = true;
     this.#allDue();
   }
 
-  /** To be called after the others were. */
+  /** Ends a round, saving the object so that `begin` can detect later changes. */
   end(object: KubeObject | undefined): void {
     if (this.#askedAgain.size > 0) this.#output = object && (deepCopy(object) as KubeObject);
   }
@@ -53,21 +55,16 @@ export class Calls {
   }
 }
 
-/** The one or two rounds in which the mutating plugins see one request. */
+/** Reinvocation state of one request. Mutating admission runs for one or two rounds. */
 export class Rounds {
   /** This is the second round. */
   again = false;
-  /** Set when there is to be one. */
+  /** A second round is needed. */
   wanted = false;
   readonly #calls = new Map<string, Calls>();
 
   of(plugin: string): Calls {
-    let calls = this.#calls.get(plugin);
-    if (!calls) {
-      calls = new Calls(this);
-      this.#calls.set(plugin, calls);
-    }
-    return calls;
+    return getOrInsert(this.#calls, plugin, () => new Calls(this));
   }
 }
 
@@ -78,25 +75,25 @@ export interface AdmissionAttributes {
   namespace: string;
   name: string;
   /**
-   * In the version of the request. Mutating plugins change it in place or return another. Of a subresource it is what was sent there (an Eviction, a Scale); of a
-   * CONNECT its options, which have no metadata.
+   * In the request's API version. Mutating plugins change it in place or return a new object. For a subresource this is
+   * the request body (an Eviction, a Scale); for CONNECT it is the options, which have no metadata.
    */
   object: KubeObject | undefined;
   old: KubeObject | undefined;
   user: UserInfo;
   dryRun: boolean;
   context: RequestContext;
-  /** There while the object may still be changed. */
+  /** Set only during mutating admission. */
   rounds?: Rounds;
 }
 
-/** What a refusal calls the object (admission.NewForbidden): the mutating plugins see it before its name is generated. */
+/** The object's name in errors (admission.NewForbidden). Mutating plugins run before a name is generated. */
 export const calledIn = ({ name, object }: Pick<AdmissionAttributes, 'name' | 'object'>): string =>
   name || object?.metadata?.name || object?.metadata?.generateName || 'Unknown';
 
 export interface AdmissionPlugin {
   name: string;
-  /** The resources that it has anything to say of ("pods", "jobs.batch"). Left out: all. */
+  /** The resources it handles ("pods", "jobs.batch"). Defaults to all. */
   resources?: readonly string[];
   mutate?(attributes: AdmissionAttributes): Promise<KubeObject | undefined> | KubeObject | undefined;
   validate?(attributes: AdmissionAttributes): Promise<void> | void;
@@ -118,7 +115,6 @@ export class Admission {
     this.#plugins = plugins;
   }
 
-  /** The plugins that a resource meets. */
   #chain(resource: ResourceInfo): Chain {
     let chain = this.#chains.get(resource);
     if (!chain) {
@@ -133,7 +129,7 @@ export class Admission {
     return chain;
   }
 
-  /** Returns the object as the plugins want it. Throws what a plugin throws. */
+  /** Returns the mutated object. Plugin errors propagate. */
   async mutate(attributes: AdmissionAttributes): Promise<KubeObject | undefined> {
     const rounds = new Rounds();
     const object = await this.#round({ ...attributes, rounds });

@@ -16,8 +16,8 @@ const noFiles = (): string => {
 };
 const read = (text: string) => readAdmissionConfiguration(text, noFiles);
 
-describe('the configuration of PodSecurity', () => {
-  test('is filled up with what holds without it', () => {
+describe('the PodSecurity configuration', () => {
+  test('gets defaults for omitted fields', () => {
     expect(
       read(within('defaults:\n  enforce: baseline\n  enforce-version: v1.29\nexemptions:\n  usernames: [ann]\n')),
     ).toEqual({
@@ -32,7 +32,7 @@ describe('the configuration of PodSecurity', () => {
     });
   });
 
-  test('may stand in a file of its own', () => {
+  test('can be read from a separate file', () => {
     const text = admission('- name: PodSecurity\n  path: psa.yaml\n');
     const files: string[] = [];
     const { podSecurity: found } = readAdmissionConfiguration(text, (path) => {
@@ -42,7 +42,7 @@ describe('the configuration of PodSecurity', () => {
     expect([files, found?.defaults.warn.level]).toEqual([['psa.yaml'], 'restricted']);
   });
 
-  test('is not there where nothing is said of it', () => {
+  test('is absent when the file does not provide one', () => {
     expect(read(admission('- name: PodSecurity\n'))).toEqual({});
     expect(read('apiVersion: apiserver.config.k8s.io/v1\nkind: AdmissionConfiguration\n')).toEqual({});
   });
@@ -59,10 +59,10 @@ describe('the configuration of PodSecurity', () => {
     ['exemptions: {usernames: [""]}', 'exemptions.usernames[0]: Invalid value: "": username must not be empty'],
     ['exemptions: {users: [a]}', 'strict decoding error: unknown field "exemptions.users"'],
     ['exemptions: {usernames: ann}', 'exemptions.usernames: must be a list of strings'],
-  ])('%s is refused', (lines, why) => {
+  ])('%s is rejected', (lines, why) => {
     expect(() => read(within(lines))).toThrow(why);
   });
-  test('names are checked as those of namespaces and runtime classes', () => {
+  test('validates the names of exempt namespaces and runtime classes', () => {
     expect(() => read(within('exemptions: {namespaces: [A], runtimeClasses: [b_c]}'))).toThrow(
       /exemptions\.namespaces\[0\]: Invalid value: "A": .*exemptions\.runtimeClasses\[0\]: Invalid value: "b_c": /,
     );
@@ -80,6 +80,6 @@ test.each([
   [admission('- name: PodSecurity\n  configuration: {kind: X}\n'), 'expected kind PodSecurityConfiguration'],
   [admission('- PodSecurity\n'), 'plugins[0]: must be an object'],
   [`${admission('')}plugins: []`, 'key "plugins" already set in map'],
-])('what is no configuration is refused: %s', (text, why) => {
+])('rejects an invalid AdmissionConfiguration: %s', (text, why) => {
   expect(() => read(text)).toThrow(why);
 });

@@ -1,9 +1,8 @@
-// --admission-control-config-file: an AdmissionConfiguration with the configurations of plugins, within it or in files beside it (apiserver/pkg/admission/config.go).
-//
-// Invariant: what is not understood is refused: a setting is never silently without effect.
+// Parses --admission-control-config-file, whose plugin configurations are inline or in separate files
+// (apiserver/pkg/admission/config.go). Unknown settings are rejected, never silently ignored.
 
-import { parseDocument } from '../../api/documents.ts';
 import { renderErrors } from '../../api/field-error.ts';
+import { parseDocument } from '../../api/serializer/documents.ts';
 import { isObject } from '../../lib/is-object.ts';
 import {
   configurationOf,
@@ -21,7 +20,7 @@ const podSecurityVersions = ['v1', 'v1beta1', 'v1alpha1'].map(
   (version) => `pod-security.admission.config.k8s.io/${version}`,
 );
 
-/** Reads the file's text; `readFile` gives those that it refers to. Throws an Error that says what is wrong. */
+/** Parses and validates the file. `readFile` loads the files it references. Throws if any is invalid. */
 export function readAdmissionConfiguration(text: string, readFile: (path: string) => string): AdmissionConfiguration {
   const { plugins = [] } = shaped(parsed(text), 'AdmissionConfiguration', versions, ['plugins']);
   if (!Array.isArray(plugins)) throw new Error('plugins: must be a list');
@@ -29,12 +28,12 @@ export function readAdmissionConfiguration(text: string, readFile: (path: string
   for (const [i, plugin] of plugins.entries()) {
     const at = `plugins[${i}]`;
     const { name, path, configuration } = fieldsOf(plugin, at, ['name', 'path', 'configuration']);
-    // The only one that is configured here.
+    // Only PodSecurity is configurable here.
     if (name !== 'PodSecurity')
       throw new Error(`${at}.name: the plugin ${JSON.stringify(name)} takes no configuration`);
     if (path !== undefined && typeof path !== 'string') throw new Error(`${at}.path: must be a string`);
     const given = configuration ?? (path ? parsed(readFile(path)) : undefined);
-    // Of several configurations of one plugin the first holds.
+    // If a plugin is configured more than once, the first entry wins.
     if (given !== undefined) out.podSecurity ??= podSecurityOf(given);
   }
   return out;
@@ -68,7 +67,7 @@ function podSecurityOf(value: unknown): PodSecurityConfiguration {
   return configuration;
 }
 
-/** The fields of an object of this kind. */
+/** Checks the kind, apiVersion and field names of a document, and returns its fields. */
 function shaped(
   value: unknown,
   kind: string,
@@ -85,6 +84,6 @@ function fieldsOf(value: unknown, at: string, names: readonly string[]): Record<
   for (const name of Object.keys(value))
     if (!names.includes(name))
       throw new Error(`strict decoding error: unknown field ${JSON.stringify(at === '' ? name : `${at}.${name}`)}`);
-  // An empty field is as if it were not there.
+  // A null field counts as absent.
   return Object.fromEntries(Object.entries(value).filter(([, field]) => field !== null));
 }

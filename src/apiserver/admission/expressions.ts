@@ -1,7 +1,6 @@
-// CEL in admission: the variables that policies and matchConditions may name, and expressions compiled against them
-// (apiserver/pkg/admission/plugin/cel).
+// Compiles and evaluates the CEL expressions of policies and matchConditions (apiserver/pkg/admission/plugin/cel).
 //
-// Invariant: a set of expressions shares one budget; what is compiled is kept by its text and by what it may name.
+// Invariant: the expressions of one evaluation share a cost budget.
 
 import { admissionEnvironment, type Scope } from '../../api/cel/admission.ts';
 import { type AuthorizationQuestion, AuthorizerValue, ResourceCheck } from '../../api/cel/functions/authorizer.ts';
@@ -9,6 +8,7 @@ import { type Compiled, CompileError, compile, type Environment, perCallLimit } 
 import { formatType } from '../../api/cel/types.ts';
 import { CelError, CostExceeded, fromJson, MapValue, type Value } from '../../api/cel/values.ts';
 import type { Namespace } from '../../api/generated/types.ts';
+import { joinErrors } from '../../lib/errors.ts';
 import type { Authorizer } from '../auth/authorizer.ts';
 import type { KubeObject } from '../object.ts';
 import type { AdmissionAttributes } from './admission.ts';
@@ -16,7 +16,7 @@ import type { Matched } from './matching.ts';
 
 const environments = new Map<string, Environment>();
 
-/** Those that no variables belong to are made once. */
+/** Environments without policy variables are cached. */
 function environment(scope: Scope): Environment {
   const { params, authorizer, mutation, variables } = scope;
   if (variables.size > 0) return admissionEnvironment(scope);
@@ -26,7 +26,7 @@ function environment(scope: Scope): Environment {
   return made;
 }
 
-/** Compiles an expression that must have one of these types ('any' for all). Returns what is wrong as text. */
+/** Compiles an expression whose type must be in `wanted` ('any' allows all). Returns a message on failure. */
 export function compileExpression(source: string, scope: Scope, wanted: readonly string[]): Compiled | string {
   try {
     const compiled = compile(source, environment(scope));
@@ -40,7 +40,7 @@ export function compileExpression(source: string, scope: Scope, wanted: readonly
   }
 }
 
-/** An expression that was accepted when its policy was, compiled when it is first needed. */
+/** A compiled expression or its compilation error. Built on first use, after its policy passed validation. */
 export interface Prepared {
   source: string;
   program: Compiled | undefined;
@@ -87,7 +87,7 @@ export interface Inputs {
   authorizer: Authorizer;
 }
 
-/** What one evaluation of a policy knows, and what is left of its budget. */
+/** One evaluation of a policy: its inputs, variable values and remaining cost budget. */
 export class Evaluation {
   #budget: number;
   readonly #inputs: Inputs;
@@ -100,7 +100,7 @@ export class Evaluation {
     this.#budget = budget;
   }
 
-  /** The value, or what went wrong as upstream words it. */
+  /** Returns the value, or upstream's error message. */
   run({ source, program, error }: Prepared): { value: Value } | { error: string } {
     if (!program) return { error: error as string };
     const outcome = program.run((name) => this.#variable(name), perCallLimit);
@@ -235,7 +235,7 @@ export function admissionRequest(attributes: AdmissionAttributes, { resource: ma
   };
 }
 
-/** matchConditions: whether all hold. Throws their errors joined, when the failure policy is Fail. */
+/** Whether all matchConditions are true. Throws their combined errors if the failurePolicy is Fail. */
 export function conditionsHold(evaluation: Evaluation, conditions: readonly Prepared[], failClosed: boolean): boolean {
   const errors: string[] = [];
   for (const condition of conditions) {
@@ -245,5 +245,5 @@ export function conditionsHold(evaluation: Evaluation, conditions: readonly Prep
   }
   if (errors.length === 0) return true;
   if (!failClosed) return false;
-  throw new CelError(errors.length === 1 ? (errors[0] as string) : `[${errors.join(', ')}]`);
+  throw new CelError(joinErrors(errors));
 }

@@ -1,4 +1,4 @@
-// Which requests webhooks and policies are for: rules, selectors, named resources (pkg/apis/admissionregistration/validation).
+// Validates the rules and selectors of webhooks and policies (pkg/apis/admissionregistration/validation).
 
 import {
   duplicate,
@@ -9,7 +9,7 @@ import {
   required,
 } from '../../api/field-error.ts';
 import type { LabelSelector, MatchResources } from '../../api/generated/types.ts';
-import { isValidPathSegmentName } from '../../api/names.ts';
+import { isValidPathSegmentName } from '../../api/paths.ts';
 import { validateLabelSelector } from '../../api/validation/index.ts';
 import type { Rule } from './matching.ts';
 
@@ -55,7 +55,7 @@ export function validateRules(errors: FieldErrorList, rules: readonly Rule[] | u
 
 function validateResources(errors: FieldErrorList, resources: readonly string[], at: FieldPath): void {
   const seen = new Set<string>();
-  // The last one without a subresource speaks for all of them, as upstream has it.
+  // As upstream, only the last entry without a subresource determines this flag.
   let plain = false;
   for (const [i, text] of resources.entries()) {
     if (text === '') {

@@ -1,8 +1,8 @@
-// Which requests a webhook or a policy is for: rules, namespace and object selectors, equivalent resources
+// Matches requests to webhooks and policies by rules, namespace and object selectors, and equivalent resources
 // (apiserver/pkg/admission/plugin/webhook/predicates, policy/matching).
 
 import type { LabelSelector, Namespace } from '../../api/generated/types.ts';
-import { labelSelectorAsSelector, selectorMatches } from '../../api/labels.ts';
+import { labelSelectorAsSelector, selectorMatches } from '../../api/selection/labels.ts';
 import type { KubeObject } from '../object.ts';
 import type { Catalog } from '../registry/catalog.ts';
 import type { ResourceInfo } from '../registry/resource.ts';
@@ -25,7 +25,7 @@ export interface Criteria {
   objectSelector: LabelSelector | undefined;
 }
 
-/** The request as the one who matches wants to see it: in the version that its rules name. */
+/** A matched request, converted to the API version named in the matching rule. */
 export interface Matched {
   resource: ResourceInfo;
   object: KubeObject | undefined;
@@ -58,13 +58,13 @@ function ruleMatches(
   );
 }
 
-/** The same object at another version. */
+/** Converts an object to another API version. */
 export async function convert(
   object: KubeObject | undefined,
   from: ResourceInfo,
   to: ResourceInfo,
 ): Promise<KubeObject | undefined> {
-  // What is sent to a subresource is the same for all versions.
+  // Subresource bodies are the same in every version.
   if (!object || from === to || object.kind !== from.kind) return object;
   if (to.conversion) return (await to.conversion.read([object]))[0];
   if (to.fromVersion) return to.fromVersion(object);
@@ -72,24 +72,30 @@ export async function convert(
   return to.fromStorage?.(stored) ?? stored;
 }
 
-/** The labels that a namespaceSelector looks at; undefined for what is in no namespace and is none (selected by every selector). */
+/** The labels for a namespaceSelector. Undefined, which always matches, for cluster-scoped kinds but Namespace. */
 async function namespaceLabels(
   catalog: Catalog,
-  { resource, subresource, namespace, object, old, name }: AdmissionAttributes,
+  { resource, subresource, namespace, object, old, name, context }: AdmissionAttributes,
 ): Promise<Record<string, string> | undefined> {
   if (resource.group === '' && resource.resource === 'namespaces') {
     if (subresource === '' && object) return object.metadata.labels ?? {};
-    return old?.metadata.labels ?? (await namespaceOf(catalog, name))?.metadata.labels ?? {};
+    return old?.metadata.labels ?? (await namespaceOf(catalog, name, context))?.metadata.labels ?? {};
   }
   if (!resource.namespaced || namespace === '') return undefined;
-  return (await namespaceOf(catalog, namespace))?.metadata.labels ?? {};
+  return (await namespaceOf(catalog, namespace, context))?.metadata.labels ?? {};
 }
 
-/** A Namespace as it is now, or undefined. */
-export async function namespaceOf(catalog: Catalog, name: string): Promise<Namespace | undefined> {
+/** Reads a Namespace from the watch cache, falling back to a live lookup. */
+export async function namespaceOf(
+  catalog: Catalog,
+  name: string,
+  context: AdmissionAttributes['context'],
+): Promise<Namespace | undefined> {
   const registry = catalog.registry('', 'namespaces');
   const collection = registry.store.cache.collection(registry.resource.storagePrefix);
-  const entry = collection.entries.get(registry.key('', name)) ?? (await registry.find('', name));
+  const entry = context.background
+    ? await registry.lookUp('', name, context)
+    : (collection.entries.get(registry.key('', name)) ?? (await registry.find('', name)));
   return entry?.object as unknown as Namespace | undefined;
 }
 
@@ -99,12 +105,12 @@ const selects = (selector: LabelSelector | undefined, labels: Record<string, str
 const isEmpty = (selector: LabelSelector | undefined) =>
   !selector || (!selector.matchExpressions?.length && Object.keys(selector.matchLabels ?? {}).length === 0);
 
-/** The configuration of admission itself is never subject to it. */
+/** Webhook configurations, policies and bindings are exempt from webhooks and policies. */
 export const isExempt = ({ resource }: AdmissionAttributes): boolean =>
   resource.group === 'admissionregistration.k8s.io' &&
   /^(validating|mutating)(webhookconfigurations|admissionpolicies|admissionpolicybindings)$/.test(resource.resource);
 
-// Questions that components ask all the time: a policy that refused them could break the cluster (kubeapiserver/admission/exclusion).
+// Components depend on these, so a policy that denied them could break the cluster (kubeapiserver/admission/exclusion).
 const reviews = new Set([
   'selfsubjectreviews.authentication.k8s.io',
   'tokenreviews.authentication.k8s.io',
@@ -114,11 +120,11 @@ const reviews = new Set([
   'subjectaccessreviews.authorization.k8s.io',
 ]);
 
-/** What policies, unlike webhooks, never see, beside what is exempt. */
+/** Policies skip the exempt resources and, unlike webhooks, also the reviews. */
 export const isBeyondPolicies = (attributes: AdmissionAttributes): boolean =>
   isExempt(attributes) || reviews.has(`${attributes.resource.resource}.${attributes.resource.group}`);
 
-/** What the criteria select of a request, or undefined. */
+/** Returns undefined if the request does not match the criteria. */
 export async function match(
   catalog: Catalog,
   criteria: Criteria,

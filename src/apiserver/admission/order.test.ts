@@ -6,7 +6,8 @@ import { type Harness, startHarness } from '../testing/harness.ts';
 import { jsonPatch } from '../testing/json-patch-answer.ts';
 import { builtInPlugins } from './plugins/index.ts';
 
-// AllOrderedPlugins, less those that are off by default (but NodeRestriction, which every installer turns on) and those of features that are off or not there.
+// Upstream's AllOrderedPlugins, without those that are off by default (except NodeRestriction, which installers enable)
+// or belong to disabled or unimplemented features.
 const upstream = [
   'NamespaceLifecycle',
   'LimitRanger',
@@ -43,9 +44,9 @@ const onlyValidate = [
 ];
 const both = ['LimitRanger', 'ServiceAccount', 'Priority', 'RuntimeClass'];
 
-test("the plugins stand in upstream's order and do what upstream's do", () => {
+test("plugins run in upstream's order and in the same admission phases", () => {
   const plugins = builtInPlugins({} as Catalog, {} as RbacAuthorizer, () => ({}) as Core)
-    // In the registry upstream, which asks it before the validating ones.
+    // Upstream runs this check in the registry, before validating admission.
     .filter(({ name }) => name !== 'RBACEscalationCheck');
   expect(plugins.map(({ name }) => name)).toEqual(upstream);
   const validating = plugins.filter(({ validate }) => validate).map(({ name }) => name);
@@ -134,7 +135,7 @@ const pod = (name: string, spec: object = {}) => ({
 const calls = () => seen.map(({ by }) => by);
 
 describe('one request', () => {
-  test('passes plugins, mutating policies, mutating webhooks, then all of them that validate, the quota last', async () => {
+  test('passes through built-in plugins, mutating policies, mutating webhooks and validating admission, with quota last', async () => {
     await mutatingPolicy('label', label('bypolicy'));
     await hooks('Mutating', 'b-later', ['second']);
     await hooks('Mutating', 'a-first', ['first']);
@@ -160,7 +161,7 @@ describe('one request', () => {
       },
     );
     answers['second'] = () => jsonPatch({ op: 'add', path: '/metadata/labels/bywebhook', value: 'x' });
-    // All refuse: what is said is the word of the first.
+    // When several would reject the request, the first error is returned.
     answers['judge'] = () => ({ allowed: false });
     const refused = async (name: string, labels: object = {}) => {
       seen = [];
@@ -177,7 +178,7 @@ describe('one request', () => {
     expect(await refused('two')).toBe('admission webhook "judge.example.com" denied the request without explanation');
     expect(calls()).toEqual(['first', 'second', 'judge']);
     const [first, second, judge] = seen.map((each) => each.pod) as [Seen['pod'], Seen['pod'], Seen['pod']];
-    // What the plugins and policies make is there for the webhooks, and what one webhook makes for the next and for those that judge.
+    // Each webhook sees the mutations of plugins, policies and earlier webhooks.
     expect(first.spec.serviceAccountName).toBe('default');
     expect(first.spec.containers[0]?.resources.requests).toEqual({ cpu: '100m' });
     expect(first.metadata.labels).toEqual({ app: 'two', bypolicy: '1' });
@@ -188,20 +189,20 @@ describe('one request', () => {
     expect(calls()).toEqual(['first', 'second', 'judge']);
   });
 
-  test('is refused by validation proper before it comes before those that judge', async () => {
+  test('fails object validation before it reaches validating webhooks', async () => {
     await hooks('Validating', 'judge', ['judge']);
     const { body } = await api.call('POST', pods, pod('Bad_Name'));
     expect([body.reason, calls()]).toEqual(['Invalid', []]);
   });
 });
 
-describe('a second round', () => {
+describe('reinvocation', () => {
   const sidecar = (existing: Seen['pod']) =>
     existing.spec.containers.some(({ name }) => name === 'sidecar')
       ? {}
       : jsonPatch({ op: 'add', path: '/spec/containers/-', value: { name: 'sidecar', image: 'i' } });
 
-  test('lets the plugins fill in what a webhook has added; containers share one token', async () => {
+  test('lets plugins default the containers that a webhook added, which share one token volume', async () => {
     await hooks('Mutating', 'inject', ['inject']);
     answers['inject'] = sidecar;
     const { body } = await api.call('POST', pods, pod('injected'));
@@ -213,8 +214,8 @@ describe('a second round', () => {
     expect([volumes?.length, containers.map(({ volumeMounts }) => volumeMounts?.[0]?.name)]).toEqual([1, [name, name]]);
   });
 
-  test('calls a webhook again that asked for it, when a plugin has filled in what a policy added after it was called', async () => {
-    // The policy is asked before the webhook; what the plugins make of its container is new to the webhook.
+  test('calls an IfNeeded webhook again when a plugin defaults a container that a policy added', async () => {
+    // The policy runs before the webhook, but plugins default its container only in the second round.
     await mutatingPolicy(
       'inject',
       'has(object.metadata.labels.injected) ? [] : [JSONPatch{op: "add", path: "/spec/containers/-", value: Object.spec.containers{name: "sidecar", image: "i"}}, JSONPatch{op: "add", path: "/metadata/labels/injected", value: "1"}]',
@@ -227,7 +228,7 @@ describe('a second round', () => {
     expect(requests(2)).toEqual([{ cpu: '100m' }, { cpu: '100m' }]);
   });
 
-  test('is not there when nothing has changed; a webhook does not make itself due', async () => {
+  test('does not call a webhook again if nothing changed, or for its own mutation', async () => {
     const again = { reinvocationPolicy: 'IfNeeded' };
     await hooks('Mutating', 'watch', ['again', again]);
     await api.call('POST', pods, pod('quiet'));
@@ -238,7 +239,7 @@ describe('a second round', () => {
     expect(calls()).toEqual(['again']);
   });
 
-  test('applies policies again that ask for it, and never a third time', async () => {
+  test('reapplies IfNeeded policies only once', async () => {
     await mutatingPolicy('count', label('ifneeded'), { reinvocationPolicy: 'IfNeeded' });
     await mutatingPolicy('once', label('never'));
     const { body } = await api.call('POST', pods, pod('counted'));
@@ -246,7 +247,7 @@ describe('a second round', () => {
     expect(body.metadata.labels).toEqual({ app: 'counted', ifneeded: '3', never: '2' });
   });
 
-  test('does not let a webhook smuggle in what a plugin would refuse', async () => {
+  test('does not let a webhook mutation bypass the built-in plugins', async () => {
     await hooks('Mutating', 'smuggle', ['smuggle']);
     answers['smuggle'] = () =>
       jsonPatch({ op: 'add', path: '/spec/containers/0/resources', value: { limits: { cpu: '2' } } });

@@ -78,7 +78,9 @@ test.each<[object, unknown]>([
     withRule({ resources: ['pods/*', 'pods/log', ''] }),
     `[${here}.resources[1]: Invalid value: "pods/log": if 'pods/*' is present, must not specify pods/log, ${here}.resources[2]: Required value]`,
   ],
-])('webhooks %#', (object, message) => expect(judge('validatingwebhookconfigurations', object)).toEqual(message));
+])('validates webhooks %#', (object, message) =>
+  expect(judge('validatingwebhookconfigurations', object)).toEqual(message),
+);
 
 const never = { matchConditions: [{ name: 'n', expression: 'nonsense' }] };
 test.each<[object, object, unknown]>([
@@ -86,7 +88,7 @@ test.each<[object, object, unknown]>([
   [hook({ admissionReviewVersions: ['v7'] }), hook({ admissionReviewVersions: ['v8'] }), '[]'],
   [hook(never), hook({ ...never, timeoutSeconds: 3 }), '[]'],
   [hook(), hook(never), expect.stringContaining(`${at}.matchConditions[0].expression: Invalid value: "nonsense"`)],
-])('an update of webhooks %#', (old, now, message) =>
+])('validates webhook updates %#', (old, now, message) =>
   expect(rejudge('validatingwebhookconfigurations', hooks(old), hooks(now))).toEqual(message),
 );
 
@@ -133,7 +135,7 @@ test.each<[object, unknown]>([
     policy({ matchConstraints: { ...constraints, resourceRules: [rule({ resourceNames: ['a/b', 'c', 'c'] })] } }),
     `[spec.matchConstraints.resourceRules[0].resourceNames[0]: Invalid value: "a/b": may not contain '/', spec.matchConstraints.resourceRules[0].resourceNames[2]: Duplicate value: "c"]`,
   ],
-])('policies %#', (object, message) => expect(judge('validatingadmissionpolicies', object)).toEqual(message));
+])('validates policies %#', (object, message) => expect(judge('validatingadmissionpolicies', object)).toEqual(message));
 
 const binding = (more: object = {}) => ({ spec: { policyName: 'p', validationActions: ['Deny'], ...more } });
 test.each<[object, unknown]>([
@@ -147,9 +149,11 @@ test.each<[object, unknown]>([
     `[spec.paramRef.name: Invalid value: "a/b": may not contain '/', spec.paramRef.name: Forbidden: name and selector are mutually exclusive, spec.paramRef.selector: Forbidden: name and selector are mutually exclusive, spec.paramRef.parameterNotFoundAction: Unsupported value: "Cry": supported values: "Deny", "Allow"]`,
   ],
   [binding({ validationActions: ['Deny', 'Deny'] }), 'spec.validationActions[1]: Duplicate value: "Deny"'],
-])('bindings %#', (object, message) => expect(judge('validatingadmissionpolicybindings', object)).toEqual(message));
+])('validates bindings %#', (object, message) =>
+  expect(judge('validatingadmissionpolicybindings', object)).toEqual(message),
+);
 
-test('what the type checker says has a place', () => {
+test('a type-checking warning requires a fieldRef and a message', () => {
   const status = { typeChecking: { expressionWarnings: [{ fieldRef: ' ', warning: '' }] } };
   const object = named('ValidatingAdmissionPolicy', { ...policy(), status });
   expect(renderErrors(strategy('validatingadmissionpolicies').validateStatus?.(object, object) ?? [])).toBe(

@@ -1,4 +1,4 @@
-// Webhook configurations, admission policies and their bindings as objects: what they must say (pkg/apis/admissionregistration/validation).
+// Validates webhook configurations, admission policies and bindings (pkg/apis/admissionregistration/validation).
 
 import type { Scope } from '../../api/cel/admission.ts';
 import {
@@ -24,10 +24,12 @@ import type {
   ValidatingWebhookConfiguration,
   Validation,
 } from '../../api/generated/types.ts';
-import { isDns1035Label, isDns1123Subdomain, isQualifiedName, isValidPathSegmentName } from '../../api/names.ts';
+import { isDns1035Label, isDns1123Subdomain, isQualifiedName } from '../../api/names.ts';
+import { isValidPathSegmentName } from '../../api/paths.ts';
 import { validateConditions as validateMetaConditions } from '../../api/validation/conditions.ts';
 import { validateLabelSelector } from '../../api/validation/index.ts';
-import { deepEqual, type KubeObject } from '../object.ts';
+import { deepEqual } from '../../lib/deep-equal.ts';
+import type { KubeObject } from '../object.ts';
 import type { ResourceInfo } from '../registry/resource.ts';
 import type { Strategy } from '../registry/strategy.ts';
 import { compileExpression } from './expressions.ts';
@@ -81,7 +83,7 @@ type Configuration = ValidatingWebhookConfiguration | MutatingWebhookConfigurati
 const noEffects = ['None', 'NoneOnDryRun'];
 const knownVersion = (versions: readonly string[] = []) => versions.some((each) => each === 'v1' || each === 'v1beta1');
 
-/** What an update finds already there may stay as it is. */
+/** Violations that an update may keep because the old object already had them. */
 function tolerated(now: Configuration, old: Configuration | undefined) {
   const before = old?.webhooks ?? [];
   const webhooks = now.webhooks ?? [];
@@ -172,7 +174,7 @@ function validateParamKind(errors: FieldErrorList, { apiVersion = '', kind = '' 
     errors.push(invalid(at.child('kind'), kind, `may have mixed case, but should otherwise match: ${wrong.join(',')}`));
 }
 
-/** What both kinds of policy share. Returns the scope of the other expressions. */
+/** Validates the fields common to both policy kinds. Returns the scope for the remaining expressions. */
 function validatePolicySpec(errors: FieldErrorList, it: PolicySpec, mutation: boolean, old?: PolicySpec): Scope {
   oneOf(errors, spec.child('failurePolicy'), it.failurePolicy, ['Fail', 'Ignore']);
   if (it.paramKind) validateParamKind(errors, it.paramKind, spec.child('paramKind'));
@@ -329,7 +331,6 @@ function validateBinding(object: KubeObject): FieldErrorList {
   return errors;
 }
 
-/** What the type checker has to say, and conditions. */
 function validatePolicyStatus(object: KubeObject): FieldErrorList {
   const { status } = object as unknown as ValidatingAdmissionPolicy;
   const errors: FieldErrorList = [];
@@ -352,7 +353,7 @@ const checks: Record<string, (object: KubeObject, old?: KubeObject) => FieldErro
   mutatingadmissionpolicybindings: validateBinding,
 };
 
-/** A strategy for the kinds of admission registration, laid over the general ones. */
+/** The strategy overrides for admissionregistration kinds. */
 export function registrationStrategyFor({ group, resource }: ResourceInfo): Strategy {
   const validate = group === 'admissionregistration.k8s.io' ? checks[resource] : undefined;
   if (!validate) return {};

@@ -1,7 +1,8 @@
-// How a webhook says where it is: a URL or a Service (apiserver/pkg/util/webhook/validation.go).
+// Validates a webhook's clientConfig: a URL or a Service (apiserver/pkg/util/webhook/validation.go).
 
 import { type FieldErrorList, type FieldPath, invalid, required } from '../../api/field-error.ts';
 import { isDns1123Subdomain, isValidPortNum } from '../../api/names.ts';
+import { attempt } from '../../lib/errors.ts';
 
 export interface WebhookClient {
   url?: string;
@@ -15,7 +16,7 @@ export function validateWebhookClient({ url, service }: WebhookClient, at: Field
   if (url !== undefined) return validateUrl(url, at.child('url'));
   const errors: FieldErrorList = [];
   const where = at.child('service');
-  // Upstream takes the one for the other, and so do its messages.
+  // Upstream swaps name and namespace in these errors.
   if (!service?.namespace) errors.push(required(where.child('name')));
   if (!service?.name) errors.push(required(where.child('namespace')));
   for (const wrong of isValidPortNum(service?.port ?? 443))
@@ -39,12 +40,9 @@ function validatePath(text: string | undefined, at: FieldPath): FieldErrorList {
 
 function validateUrl(text: string, at: FieldPath): FieldErrorList {
   const form = '; desired format: https://host[/path]';
-  let url: URL;
-  try {
-    url = new URL(text);
-  } catch {
+  const url = attempt(() => new URL(text));
+  if (url === undefined)
     return [required(at, `url must be a valid URL: parse ${JSON.stringify(text)}: invalid URI for request${form}`)];
-  }
   const errors: FieldErrorList = [];
   if (url.protocol !== 'https:')
     errors.push(invalid(at, url.protocol.slice(0, -1), `'https' is the only allowed URL scheme${form}`));

@@ -1,11 +1,12 @@
 import { expect, test } from 'vitest';
+import { backgroundHeader, webhookSkipped } from '../../api/endpoints/background.ts';
 import { channels, decodeFrames, encodeFrame } from '../../lib/http/channel-stream.ts';
 import { type Harness, startHarness } from '../testing/harness.ts';
 
 const apiServices = '/apis/apiregistration.k8s.io/v1/apiservices';
 const tides = { name: 'tides', kind: 'Tide', namespaced: true, verbs: ['get', 'list'] };
 
-/** An APIService that gets its Service, then a pod, which answers everything with `answer`. */
+/** Creates an APIService, then its Service, then a backend that responds to every request with `answer`. */
 async function start(answer: unknown = { resources: [tides] }) {
   const api = await startHarness();
   const heard: string[] = [];
@@ -38,7 +39,7 @@ async function start(answer: unknown = { resources: [tides] }) {
   return { api, call, heard, reasons };
 }
 
-test('an APIService says what it lacks, is in discovery once its pod answers, and goes from there with it', async () => {
+test('an APIService reports why it is unavailable, and is in discovery only while its backend responds', async () => {
   const { api, call, reasons } = await start();
   expect(reasons).toEqual(['ServiceNotFound', 'MissingEndpoints', 503, 'Passed']);
   const accept = 'application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList';
@@ -52,7 +53,7 @@ test('an APIService says what it lacks, is in discovery once its pod answers, an
   expect((await call('GET', '/apis/sea.example')).code).toBe(404);
 });
 
-test('the pod hears who asks from the server alone, and only of those who may', async () => {
+test('only authorized requests are proxied, with identity headers set by the API server', async () => {
   const { call, heard } = await start();
   const path = '/apis/sea.example/v1/namespaces/default/tides?limit=1';
   expect((await call('GET', path, undefined, { 'x-remote-user': 'neptune' })).code).toBe(200);
@@ -62,7 +63,16 @@ test('the pod hears who asks from the server alone, and only of those who may', 
   expect((await call('GET', path, undefined, { 'impersonate-user': 'guest' })).code).toBe(403);
 });
 
-test('a pod that answers nonsense stays out of discovery', async () => {
+test("the editor's dry runs are not proxied, but a user's are", async () => {
+  const { call, heard } = await start();
+  const path = '/apis/sea.example/v1/namespaces/default/tides?dryRun=All';
+  expect((await call('POST', path, {}, { [backgroundHeader]: '[]' })).body.message).toContain(webhookSkipped);
+  expect(heard.join()).not.toContain('POST');
+  await call('POST', path, {});
+  expect(heard.join()).toContain('POST');
+});
+
+test('a backend with an invalid resource list stays out of discovery', async () => {
   const { call, reasons } = await start({ resources: [{ name: 'tides', verbs: 7 }] });
   expect(reasons.at(-1)).toBe('FailedDiscoveryCheck');
   expect(JSON.stringify((await call('GET', '/apis')).body)).not.toContain('sea.example');

@@ -1,12 +1,14 @@
-// The aggregation layer: an APIService that names a Service has its group and version answered by the pods behind it (kube-aggregator's handler_proxy.go).
+// The aggregation layer proxies an APIService's group version to its Service (kube-aggregator's handler_proxy.go).
 //
-// Invariants: what this server serves itself is never passed on; a request is authenticated and authorized here, and who asks is told by this server alone.
+// Invariants: locally served APIs are never proxied. Requests are authenticated and authorized here, and only this
+// server sets the identity headers.
 
+import { webhookSkipped } from '../../api/endpoints/background.ts';
 import type { APIService } from '../../api/generated/types.ts';
-import { newServiceUnavailable } from '../../api/status.ts';
+import { newBadRequest, newServiceUnavailable } from '../../api/status.ts';
 import { textOfBase64 } from '../../lib/encoding/base64.ts';
 import { messageOf } from '../../lib/errors.ts';
-import { exchangeHttp } from '../../lib/http/http1-client.ts';
+import { exchangeHttp } from '../../lib/http/fetch-client.ts';
 import { readBody } from '../request/body.ts';
 import type { RequestContext } from '../request/context.ts';
 import type { Core } from '../server/core.ts';
@@ -24,7 +26,7 @@ export function remoteServices({ catalog, store }: Pick<Core, 'store' | 'catalog
     .filter(({ spec }) => spec?.service && !catalog.hasGroupVersion(spec.group ?? '', spec.version ?? ''));
 }
 
-/** Undefined: the request is this server's own. Rejects with ServiceUnavailable. */
+/** Returns undefined if the request is served locally. Rejects with ServiceUnavailable. */
 export function passOnToRemote(core: Dependencies, context: RequestContext): Promise<Response> | undefined {
   const { info, url } = context;
   if (info.isResource && core.catalog.find(info.group, info.version, info.resource)) return undefined;
@@ -32,6 +34,9 @@ export function passOnToRemote(core: Dependencies, context: RequestContext): Pro
   if (root !== 'apis' || !version) return undefined;
   const remote = remoteServices(core).find(({ spec }) => spec?.group === ofGroup && spec?.version === version);
   if (!remote) return undefined;
+  // It may ignore dryRun, and store a half-typed object.
+  if (context.background && context.request.method !== 'GET')
+    throw newBadRequest(`The extension API server ${webhookSkipped}`);
   return readBody(context.request).then((body) =>
     askRemote(core, context, remote, body).catch((error) => {
       throw newServiceUnavailable(`error trying to reach service: ${messageOf(error)}`);
@@ -39,7 +44,7 @@ export function passOnToRemote(core: Dependencies, context: RequestContext): Pro
   );
 }
 
-/** A header's characters are bytes. */
+/** Header values are byte strings, so text is encoded as UTF-8. */
 const asBytes = (text: string) => String.fromCharCode(...new TextEncoder().encode(text));
 
 export async function askRemote(
@@ -61,7 +66,7 @@ export async function askRemote(
   tell('x-remote-user', [user.name]);
   tell('x-remote-group', user.groups);
   for (const [key, values] of Object.entries(user.extra)) tell(`x-remote-extra-${encodeURIComponent(key)}`, values);
-  // Headers refuses what would break out of its line
+  // The Headers constructor rejects line breaks, which prevents header injection.
   const sent = new Headers(headers);
   const endpoint = await pickEndpoint(core, context, namespace, name, String(port));
   const plain = await dialFrom(core, context, endpoint.node, endpoint.address, endpoint.port, signal);

@@ -12,12 +12,12 @@ beforeAll(async () => {
 
 const names = async (): Promise<string[]> =>
   (await api.call('GET', path)).body.items.map(({ metadata }: { metadata: { name: string } }) => metadata.name);
-/** Asks until the answer is yes; the server's housekeeping has its turns meanwhile. */
+/** Polls the condition while advancing simulated time, so that the server's controllers run. */
 async function until(question: () => Promise<boolean>): Promise<void> {
   while (!(await question())) await api.simulation.run(100);
 }
 
-test('each group and version that is served has one, always available', async () => {
+test('every served group version has an available APIService', async () => {
   const groups = (await api.call('GET', '/apis')).body.groups as { versions: { groupVersion: string }[] }[];
   const served = groups.flatMap(({ versions }) => versions.map(({ groupVersion }) => groupVersion));
   const expected = served
@@ -32,14 +32,14 @@ test('each group and version that is served has one, always available', async ()
   expect(metadata.labels).toEqual({ 'kube-aggregator.kubernetes.io/automanaged': 'onstart' });
 });
 
-test('one of a service somewhere else is not said to be available', async () => {
+test('an APIService backed by a Service is not marked available on creation', async () => {
   const service = { namespace: 'default', name: 'metrics' };
   const spec = { group: 'm.io', version: 'v1', groupPriorityMinimum: 100, versionPriority: 100, service };
   const { code, body } = await api.call('POST', path, { metadata: { name: 'v1.m.io' }, spec });
   expect([code, body.status ?? {}]).toEqual([201, {}]);
 });
 
-test('those of custom resources come and go with their definition; a deleted one comes back', async () => {
+test('APIServices for custom resources follow their CRD, and are recreated if deleted', async () => {
   const version = (name: string, served: boolean) => ({
     name,
     served,
@@ -62,7 +62,7 @@ test('those of custom resources come and go with their definition; a deleted one
   await until(async () => (await ours()).length === 0);
 });
 
-test('a server that starts makes those of built-in groups again', async () => {
+test('APIServices for built-in groups are recreated at startup', async () => {
   await api.call('DELETE', `${path}/v1.apps`);
   expect(await names()).not.toContain('v1.apps');
   await createApiServer(api.simulation.env('kube-apiserver-2'), {

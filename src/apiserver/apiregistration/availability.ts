@@ -1,4 +1,4 @@
-// Asks the servers behind APIServices what they serve, for discovery, and writes whether they answer (kube-aggregator's remote availability controller).
+// Polls aggregated APIs for discovery and sets their Available condition (kube-aggregator's availability controller).
 
 import type { APIResource, APIResourceList, APIService } from '../../api/generated/types.ts';
 import { type Cancel, rfc3339, timeoutSignal } from '../../env/clock.ts';
@@ -13,7 +13,7 @@ import { group } from './objects.ts';
 const patienceMs = 5000;
 const againMs = 10_000;
 
-/** Follows APIServices until stopped. */
+/** Watches APIServices until stopped. */
 export function keepAvailability(
   core: Pick<Core, 'env' | 'config' | 'store' | 'catalog' | 'remoteApis' | 'stopping'>,
 ): { stop(): void } {
@@ -66,7 +66,7 @@ async function check(
   }
 }
 
-/** Whatever a pod says, all clients must be able to read discovery afterwards: throws for what is no list of resources. */
+/** Normalizes a backend's resource list so that it cannot break discovery for clients. Throws if malformed. */
 const listed = (resources: APIResource[]): RemoteApi['resources'] =>
   resources
     .filter(({ name }) => !name.includes('/'))
@@ -89,7 +89,7 @@ function whyNot({ spec }: APIService, error: string): [reason: string, message: 
   return ['FailedDiscoveryCheck', `failing or missing response from ${service}: ${error}`];
 }
 
-/** Written when the reason changes: messages may differ from pod to pod. What cannot be written now is in the next round. */
+/** Writes only when the reason changes, since messages vary by pod. A failed write is retried next round. */
 async function report(
   core: Pick<Core, 'env' | 'catalog'>,
   service: APIService,

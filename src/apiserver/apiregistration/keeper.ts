@@ -1,6 +1,6 @@
-// Keeps the APIServices of custom resources, which come and go with their definitions (kube-aggregator's pkg/controllers/autoregister and crdregistration).
+// Reconciles APIServices with CRDs (kube-aggregator's pkg/controllers/autoregister and crdregistration).
 //
-// Invariant: it writes only what differs, so that several servers over one store come to rest.
+// Invariant: only differences are written, so API servers that share an etcd converge.
 
 import type { APIService, CustomResourceDefinition } from '../../api/generated/types.ts';
 import { ensure, ownContext } from '../bootstrap.ts';
@@ -10,7 +10,7 @@ import { automanaged, customApiService, group } from './objects.ts';
 
 type Dependencies = Pick<Core, 'env' | 'store' | 'catalog'>;
 
-/** Follows definitions and APIServices until stopped. */
+/** Watches CRDs and APIServices until stopped. */
 export function keepApiServices(core: Dependencies): { stop(): void } {
   const collection = (of: string, resource: string) => {
     const prefix = core.catalog.registry(of, resource).resource.storagePrefix;

@@ -1,12 +1,12 @@
-// The APIServices of what this server serves itself, as objects (pkg/controlplane/apiserver's aggregator and crdregistration).
+// APIService objects for locally served groups (pkg/controlplane/apiserver's aggregator and crdregistration).
 
 import type { KubeObject } from '../object.ts';
 
 export const group = 'apiregistration.k8s.io';
-/** "onstart": made at a server's start; "true": kept in step with a definition. */
+/** "onstart": created at startup. "true": continuously reconciled with a CRD. */
 export const automanaged = 'kube-aggregator.kubernetes.io/automanaged';
 
-/** The order of groups, and of the versions in one: 15 where none is given. */
+/** Group and version priorities. The version priority defaults to 15. */
 const priorities: Record<string, [group: number, version?: number]> = {
   v1: [18_000, 1],
   'apps/v1': [17_800],
@@ -48,13 +48,12 @@ function apiService(
   };
 }
 
-/** Those of the built-in groups. */
 export const builtInApiServices = (): KubeObject[] =>
   Object.entries(priorities).map(([groupVersion, [first, second = 15]]) => {
     const [version = '', ofGroup = ''] = groupVersion.split('/').reverse();
     return apiService(ofGroup, version, 'onstart', [first, second]);
   });
 
-/** That of one version of custom resources' group: after all that is built in. */
+/** Custom resource groups have a lower priority than all built-in groups. */
 export const customApiService = (ofGroup: string, version: string): KubeObject =>
   apiService(ofGroup, version, 'true', [1000, 100]);

@@ -1,5 +1,5 @@
-// APIServices: one without a service is served by this server, and so is always available (kube-aggregator's pkg/registry/apiservice and local availability
-// controller).
+// An APIService without a Service is served locally, so it is always available (kube-aggregator's
+// pkg/registry/apiservice and local availability controller).
 
 import type { APIService } from '../../api/generated/types.ts';
 import { rfc3339 } from '../../env/clock.ts';
@@ -16,6 +16,5 @@ const strategy: Strategy = {
   },
 };
 
-/** What is particular to APIServices; nothing for any other resource. */
 export const apiServiceStrategyFor = ({ group, resource }: ResourceInfo): Strategy =>
   group === 'apiregistration.k8s.io' && resource === 'apiservices' ? strategy : {};

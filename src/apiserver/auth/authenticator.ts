@@ -1,7 +1,8 @@
-// Who is asking: bearer tokens and what else proves an identity, and impersonation on top (apiserver/pkg/authentication, endpoints/filters).
+// Authenticates requests by bearer token or client certificate (apiserver/pkg/authentication, endpoints/filters).
 
 import { newUnauthorized } from '../../api/status.ts';
 import { textOfBase64 } from '../../lib/encoding/base64.ts';
+import { attempt } from '../../lib/errors.ts';
 import type { UserInfo } from '../request/context.ts';
 
 export interface StaticToken {
@@ -11,7 +12,7 @@ export interface StaticToken {
   groups: string[];
 }
 
-/** Looks at a bearer token: the user, or undefined if it is not one of its own. Throws Unauthorized for one of its own that does not hold. */
+/** Returns the user, or undefined for an unrecognized token. Throws Unauthorized for a recognized, invalid one. */
 export type TokenAuthenticator = (token: string) => Promise<UserInfo | undefined>;
 
 export const anonymous: UserInfo = {
@@ -21,7 +22,10 @@ export const anonymous: UserInfo = {
   extra: {},
 };
 
-/** The header by which a trusted front (the bridge, after TLS) passes on who the client's certificate names: "<key> <whom>", the key proves that the front speaks. Stripped from all other requests. */
+/**
+ * Carries the client certificate's identity from the trusted proxy that terminates TLS (the bridge), as "<key>
+ * <identity>". The key authenticates the proxy. The header is stripped from all other requests.
+ */
 export const certificateHeader = 'x-drydock-client-certificate';
 
 export class Authenticator {
@@ -29,7 +33,7 @@ export class Authenticator {
   readonly #others: readonly TokenAuthenticator[];
   readonly #frontKey: string | undefined;
   readonly #allowAnonymous: boolean;
-  /** Certificates' users by the header that names them. */
+  /** Cache of certificate users, by header value. */
   readonly #certified = new Map<string, UserInfo>();
 
   constructor(
@@ -45,7 +49,7 @@ export class Authenticator {
     this.#allowAnonymous = allowAnonymous;
   }
 
-  /** Throws Unauthorized for credentials that are wrong; none at all is system:anonymous, where that is allowed. */
+  /** Throws Unauthorized for invalid credentials. Without any, the user is system:anonymous, if that is enabled. */
   async authenticate(request: Request): Promise<UserInfo> {
     const certificate = this.#certificate(request.headers.get(certificateHeader));
     if (typeof certificate === 'object') return certificate;
@@ -61,7 +65,7 @@ export class Authenticator {
     return known;
   }
 
-  /** Whom the front vouches for; a certificate that nobody trusts is worse than none. */
+  /** The identity asserted by the proxy. An untrusted certificate does not fall back to anonymous access. */
   #certificate(header: string | null): UserInfo | 'worthless' | undefined {
     if (header === null || this.#frontKey === undefined) return undefined;
     const known = this.#certified.get(header);
@@ -75,7 +79,6 @@ export class Authenticator {
     return user;
   }
 
-  /** The user a token stands for, if any. */
   async identify(token: string): Promise<UserInfo | undefined> {
     const known = this.#static.get(token);
     if (known) return known;
@@ -87,14 +90,14 @@ export class Authenticator {
   }
 }
 
-/** What a client certificate that holds says. */
+/** The identity in a verified client certificate. */
 export interface Certified {
   user: string;
   groups: string[];
   fingerprint?: string;
 }
 
-/** For tokens that carry a client certificate, which `verify` judges. */
+/** Authenticates tokens that carry a client certificate, using `verify`. */
 export const certificateTokens =
   (verify: ((token: string) => Promise<Certified | undefined>) | undefined): TokenAuthenticator =>
   async (token) => {
@@ -111,7 +114,7 @@ function certified({ user, groups, fingerprint }: Certified): UserInfo {
   };
 }
 
-/** Browsers cannot set headers on a WebSocket: the token comes as a subprotocol (base64url.bearer.authorization.k8s.io.<token>). */
+/** Browsers cannot set headers on a WebSocket, so the token is sent as a subprotocol. */
 function webSocketToken(request: Request): string | undefined {
   const protocols = request.headers.get('sec-websocket-protocol') ?? '';
   const prefix = 'base64url.bearer.authorization.k8s.io.';
@@ -120,9 +123,5 @@ function webSocketToken(request: Request): string | undefined {
     .map((text) => text.trim())
     .find((text) => text.startsWith(prefix));
   if (!found) return undefined;
-  try {
-    return atob(found.slice(prefix.length).replaceAll('-', '+').replaceAll('_', '/'));
-  } catch {
-    return undefined;
-  }
+  return attempt(() => atob(found.slice(prefix.length).replaceAll('-', '+').replaceAll('_', '/')));
 }

@@ -1,4 +1,4 @@
-// May they: the question put to authorizers, and how a refusal is worded (apiserver/pkg/authorization, endpoints/handlers/responsewriters).
+// The authorizer interface and Forbidden messages (apiserver/pkg/authorization, endpoints/handlers/responsewriters).
 
 import { newForbidden } from '../../api/status.ts';
 import type { UserInfo } from '../request/context.ts';
@@ -15,7 +15,7 @@ export interface AuthorizationAttributes {
   subresource: string;
   name: string;
   path: string;
-  /** fieldSelector of a list, watch or deletecollection, as it was written. */
+  /** The unparsed fieldSelector of a list, watch or deletecollection. */
   fieldSelector?: string;
 }
 
@@ -30,7 +30,7 @@ export interface Authorizer {
   authorize(attributes: AuthorizationAttributes): Verdict;
 }
 
-/** The first authorizer with an opinion decides; without one nothing is allowed. */
+/** The first authorizer with an opinion decides. If none has one, the request is not allowed. */
 export function union(authorizers: readonly Authorizer[]): Authorizer {
   return {
     authorize(attributes) {
@@ -66,7 +66,7 @@ export function attributesOf(user: UserInfo, info: RequestInfo, query: URLSearch
 
 const entities: Readonly<Record<string, string>> = { '&': '&amp;', '<': '&lt;', '>': '&gt;' };
 
-/** `User "x" cannot list resource "pods" in API group "" in the namespace "default"`, with nothing in it that a browser takes for HTML. */
+/** `User "x" cannot list resource "pods" in API group "" in the namespace "default"`, HTML-escaped. */
 export const forbiddenMessage = (attributes: AuthorizationAttributes): string =>
   plainMessage(attributes).replace(/[&<>]/g, (c) => entities[c] as string);
 

@@ -1,12 +1,12 @@
-// Who shows a bootstrap token, "abcdef.0123456789abcdef" (plugin/pkg/auth/authenticator/token/bootstrap).
+// Authenticates bootstrap tokens such as "abcdef.0123456789abcdef" (plugin/pkg/auth/authenticator/token/bootstrap).
 
-import { usableToken } from '../../api/bootstrap-token.ts';
 import type { Secret } from '../../api/generated/types.ts';
+import { usableToken } from '../../api/helpers/bootstrap-token.ts';
 import type { Clock } from '../../env/clock.ts';
 import type { Catalog } from '../registry/catalog.ts';
 import type { TokenAuthenticator } from './authenticator.ts';
 
-/** Takes as long wherever they differ. */
+/** Constant-time comparison. */
 const isSame = (a: string, b: string) =>
   [...a].reduce((differs, letter, i) => differs | (letter.charCodeAt(0) ^ b.charCodeAt(i)), a.length ^ b.length) === 0;
 

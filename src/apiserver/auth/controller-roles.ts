@@ -1,5 +1,5 @@
-// The roles of the controllers, one service account of kube-system each, by the names of the accounts (bootstrappolicy/controller_policy.go): those that are on by default
-// in v1.36, and the storage version migrator. Ours run under one identity and need none of them; they are there for whoever reads or binds them.
+// Controller roles, by kube-system service account (bootstrappolicy/controller_policy.go): the defaults of v1.36, plus
+// the storage version migrator. Our controllers share one identity, which default-roles.ts binds to all of them.
 
 import { eventsRule, read } from './role-notation.ts';
 

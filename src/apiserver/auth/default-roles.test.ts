@@ -81,7 +81,7 @@ const withoutBinding = [
   'system:persistent-volume-provisioner',
 ];
 const bound = [
-  // the cluster's own storage driver's
+  // Drydock's own roles come first.
   'disk-csi-driver',
   'disk-csi-snapshotter',
   'scheduler-extenders',
@@ -126,7 +126,7 @@ test('a fresh cluster has the roles and bindings that are on by default upstream
   }
 });
 
-test('every binding names a role that is there', async () => {
+test('every binding references an existing role', async () => {
   const roles = new Set(names(await items('clusterroles')));
   for (const { roleRef } of await items<ClusterRoleBinding>('clusterrolebindings'))
     expect(roles).toContain(roleRef.name);
@@ -135,7 +135,7 @@ test('every binding names a role that is there', async () => {
     expect(own).toContain(`${metadata.namespace}/${roleRef.name}`);
 });
 
-test('rules are as upstream writes them, each list sorted', async () => {
+test("rules have upstream's form, with sorted lists", async () => {
   const role = (await items<ClusterRole>('clusterroles')).find(({ metadata }) => metadata.name === 'system:kube-dns');
   expect(role?.rules).toEqual([
     { apiGroups: [''], resources: ['endpoints', 'services'], verbs: ['list', 'watch'] },
@@ -171,7 +171,7 @@ test('view reads no secrets; edit writes them and no roles; admin writes roles a
   ]);
 });
 
-test('the role of nodes is shown with its rules and given to nobody', async () => {
+test('the system:node role has rules, but its binding has no subjects', async () => {
   const role = (await items<ClusterRole>('clusterroles')).find(({ metadata }) => metadata.name === 'system:node');
   expect(has(role?.rules, 'patch', '', 'nodes/status')).toBe(true);
   expect(has(role?.rules, 'deletecollection', 'resource.k8s.io', 'resourceslices')).toBe(true);

@@ -1,7 +1,7 @@
-// The roles and bindings that every cluster has (plugin/pkg/auth/authorizer/rbac/bootstrappolicy), in the notation of role-notation.ts: those that are on by default in v1.36.
+// The default roles and bindings of v1.36 (plugin/pkg/auth/authorizer/rbac/bootstrappolicy). See role-notation.ts.
 //
-// Our controllers run under the one identity of the controller manager, as upstream's do without --use-service-account-credentials; so it is bound to the role
-// of every controller beside the controller's own service account.
+// Our controllers share the controller manager's identity, as upstream's do without --use-service-account-credentials.
+// Each controller role is therefore bound to that user as well as to the controller's service account.
 
 import type { PolicyRule } from '../../api/generated/types.ts';
 import { controllerRoles } from './controller-roles.ts';
@@ -68,7 +68,7 @@ const clusterRoles: Record<string, string[]> = {
   'system:aggregate-to-view': viewRules,
   'system:aggregate-to-edit': editRules,
   'system:aggregate-to-admin': adminRules,
-  // metrics-server brings it along
+  // Upstream, metrics-server installs this role.
   'system:aggregated-metrics-reader': [metricsRule],
   view: [...viewRules, metricsRule],
   edit: [...editRules, metricsRule, ...viewRules],
@@ -165,7 +165,7 @@ const clusterRoles: Record<string, string[]> = {
     'watch | core | events',
     eventsRule,
   ],
-  // not upstream's: what the storage driver of this cluster may do, as each driver brings its own
+  // Not upstream: the role of this cluster's CSI driver. Each driver installs its own.
   'disk-csi-driver': [
     `create,delete,patch,update,${read} | core | persistentvolumes`,
     `${read} | core | persistentvolumeclaims`,
@@ -175,7 +175,7 @@ const clusterRoles: Record<string, string[]> = {
     'patch,update | storage.k8s.io | volumeattachments/status',
     eventsRule,
   ],
-  // nor this: the scheduler calls extenders through the API server
+  // Not upstream: the scheduler calls extenders through the API server.
   'scheduler-extenders': ['create | core | services/proxy'],
   'disk-csi-snapshotter': [
     `create,${read} | apiextensions.k8s.io | customresourcedefinitions`,
@@ -197,7 +197,7 @@ const aggregatedInto: Record<string, string[]> = {
   edit: ['admin'],
 };
 
-/** By binding: the role, and subjects "Kind name"; service accounts are those of kube-system. */
+/** The role and subjects ("Kind name") of each binding. Service accounts are in kube-system. */
 const clusterRoleBindings: Record<string, [role: string, ...subjects: string[]]> = {
   'cluster-admin': ['cluster-admin', 'Group system:masters'],
   'system:monitoring': ['system:monitoring', 'Group system:monitoring'],
@@ -234,7 +234,7 @@ function subject(text: string) {
   return kind === 'ServiceAccount' ? { kind, name, namespace: 'kube-system' } : { apiGroup: group, kind, name };
 }
 
-/** A binding, or within a namespace that of a Role of it. */
+/** A ClusterRoleBinding or, given a namespace, a RoleBinding to a Role in it. */
 function binding(name: string, role: string, subjects: readonly string[], namespace?: string) {
   return {
     apiVersion: `${group}/v1`,
@@ -262,7 +262,7 @@ function clusterRole(name: string, rules: PolicyRule[]) {
   };
 }
 
-/** Everything as objects by resource, to be created where they are not there. */
+/** All default RBAC objects by resource, to be created if missing. */
 export function defaultRoles() {
   const controllers = Object.entries(controllerRoles);
   return {

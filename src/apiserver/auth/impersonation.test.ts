@@ -52,7 +52,7 @@ const pods = '/api/v1/pods';
 const jane = { 'impersonate-user': 'jane' };
 
 describe('constrained impersonation', () => {
-  test('allows what may be done as somebody, and only that', async () => {
+  test('allows only the permitted actions and identities', async () => {
     expect((await as('limited', 'GET', pods, jane)).code).toBe(200);
     expect(await refusal('limited', 'GET', '/api/v1/services', jane)).toEqual([
       403,
@@ -67,14 +67,14 @@ describe('constrained impersonation', () => {
       'pods is forbidden: User "limited" cannot impersonate-on:serviceaccount:list resource "pods" in API group "" at the cluster scope',
     ]);
   });
-  test('knows a node by its name', async () => {
+  test("derives a node's groups from its user name", async () => {
     const node = { 'impersonate-user': 'system:node:n1' };
     expect((await as('limited', 'POST', reviews, node)).body.status.userInfo).toEqual({
       username: 'system:node:n1',
       groups: ['system:nodes', 'system:authenticated'],
     });
   });
-  test('says what the first way lacks, unless another worked before', async () => {
+  test('reports the error of the first mode, or of the mode that last succeeded', async () => {
     expect((await refusal('nobody', 'GET', pods, jane))[1]).toBe(
       'pods is forbidden: User "nobody" cannot impersonate-on:user-info:list resource "pods" in API group "" at the cluster scope',
     );
@@ -83,14 +83,14 @@ describe('constrained impersonation', () => {
       'uids.authentication.k8s.io "7" is forbidden: User "legacy" cannot impersonate resource "uids" in API group "authentication.k8s.io" at the cluster scope',
     );
   });
-  test('the old way still makes masters of those who may', async () => {
+  test('the legacy verb still allows impersonating system:masters', async () => {
     expect(
       (await as('legacy', 'GET', '/api/v1/secrets', { ...jane, 'impersonate-group': 'system:masters' })).code,
     ).toBe(200);
   });
 });
 
-test('what is impersonated has a name', async () => {
+test('impersonation requires a user name', async () => {
   const message = (user: string) => `requested &user.DefaultInfo{${user}} without impersonating a user name`;
   expect(await refusal('admin-token', 'GET', pods, { 'impersonate-group': 'g' })).toEqual([
     400,
@@ -103,7 +103,7 @@ test('what is impersonated has a name', async () => {
   expect((await as('admin-token', 'GET', pods, { 'impersonate-user': '' })).code).toBe(200);
 });
 
-test('a key that is no escaped text stands for itself; nothing is taken for HTML', async () => {
+test('an extra key with invalid percent-encoding is used verbatim, and errors are HTML-escaped', async () => {
   const { code, body } = await as('admin-token', 'POST', reviews, { ...jane, 'impersonate-extra-%zz': 'y' });
   expect([code, body.status.userInfo.extra]).toEqual([201, { '%zz': ['y'] }]);
   expect((await refusal('admin-token', 'GET', '/x', { 'impersonate-user': '<b>' }))[1]).toBe(

@@ -1,12 +1,13 @@
-// Acting as somebody else: Impersonate-User, -Uid, -Group and -Extra-* headers (endpoints/filters/impersonation).
+// Impersonation with the Impersonate-User, -Uid, -Group and -Extra-* headers (endpoints/filters/impersonation).
 //
-// Invariants: each way of acting (as the node of one's pod, as any node, as a service account, as anybody else, and the old way of the plain verb
-// "impersonate") is tried in this order, but first the one that worked for this user before; when none works, what the first one lacked is the answer.
+// The mode that last succeeded for the user is tried first. The rest follow in order: associated node, arbitrary node,
+// service account, user info, and the legacy "impersonate" verb. If all fail, the first error is returned.
 
 import { type FieldErrorList, path, renderErrors } from '../../api/field-error.ts';
 import { isDns1123Subdomain } from '../../api/names.ts';
 import { newBadRequest, newForbidden } from '../../api/status.ts';
 import { domainPrefixedPath } from '../../api/validation/common.ts';
+import { getOrInsert } from '../../lib/maps.ts';
 import type { RequestContext, UserInfo } from '../request/context.ts';
 import type { Core } from '../server/core.ts';
 import { type AuthorizationAttributes, attributesOf, demand, forbiddenMessage } from './authorizer.ts';
@@ -14,7 +15,7 @@ import { type AuthorizationAttributes, attributesOf, demand, forbiddenMessage } 
 const extraPrefix = 'impersonate-extra-';
 const accountName = /^system:serviceaccount:([^:]+):([^:]+)$/;
 const nodeNameKey = 'authentication.kubernetes.io/node-name';
-/** From so many on, the right to all is asked for first. */
+/** With this many values or more, wildcard permission is checked first. */
 const many = 4;
 
 const nodeOf = (name: string): string | undefined => {
@@ -23,7 +24,7 @@ const nodeOf = (name: string): string | undefined => {
 };
 
 interface Mode {
-  /** After "impersonate:"; undefined: the plain verb, as before there were modes. */
+  /** The verb's suffix after "impersonate:". Undefined for the legacy verb. */
   name: string | undefined;
   applies(wanted: UserInfo, requestor: UserInfo): boolean;
 }
@@ -46,7 +47,7 @@ const modes: readonly Mode[] = [
   { name: undefined, applies: () => true },
 ];
 
-/** By user: the mode that worked last. */
+/** The last successful mode for each user. */
 const lastModes = new WeakMap<Pick<Core, 'authorizer'>, Map<string, Mode>>();
 
 /** Replaces the context's user by the one that is impersonated. Throws Forbidden, BadRequest. */
@@ -54,11 +55,7 @@ export async function impersonate(core: Pick<Core, 'authorizer'>, context: Reque
   const wanted = wantedUser(context.request.headers);
   if (!wanted) return;
   const attributes = attributesOf(context.user, context.info, context.url.searchParams);
-  let remembered = lastModes.get(core);
-  if (!remembered) {
-    remembered = new Map();
-    lastModes.set(core, remembered);
-  }
+  const remembered = getOrInsert(lastModes, core, () => new Map());
   const last = remembered.get(context.user.name);
   let first: unknown;
   for (const mode of last ? [last, ...modes.filter((mode) => mode !== last)] : modes) {
@@ -76,7 +73,7 @@ export async function impersonate(core: Pick<Core, 'authorizer'>, context: Reque
   throw first;
 }
 
-/** What the headers ask for, as it stands there; undefined if nothing. Throws BadRequest. */
+/** The identity in the impersonation headers, if any. Throws BadRequest. */
 function wantedUser(headers: Headers): UserInfo | undefined {
   const name = headers.get('impersonate-user') ?? '';
   const uid = headers.get('impersonate-uid') ?? '';
@@ -90,7 +87,7 @@ function wantedUser(headers: Headers): UserInfo | undefined {
     try {
       decoded = decodeURIComponent(encoded);
     } catch {
-      // A name that is no escaped text stands for itself.
+      // A key with invalid percent-encoding is used verbatim.
     }
     Object.defineProperty(extra, decoded, {
       value: listed(value),
@@ -105,7 +102,7 @@ function wantedUser(headers: Headers): UserInfo | undefined {
   return undefined;
 }
 
-/** The nameless user as Go prints it. */
+/** Formats a user without a name as Go prints it. */
 function inGo(uid: string, groups: readonly string[], extra: Readonly<Record<string, readonly string[]>>): string {
   const list = (texts: readonly string[]) => `{${texts.map((text) => JSON.stringify(text)).join(', ')}}`;
   const keys = Object.keys(extra).sort();
@@ -124,7 +121,7 @@ function attempt(
 ): UserInfo {
   const modern = mode.name !== undefined;
   const asNode = mode.name === 'associated-node';
-  // Of the asker's own notes only the names count there: the association itself has been checked.
+  // The node association is already verified, so the authorizer sees only the keys of the requestor's extras.
   const asker: UserInfo = asNode
     ? {
         ...request.user,

@@ -1,5 +1,5 @@
-// Service account tokens that live in Secrets of type kubernetes.io/service-account-token (pkg/serviceaccount/legacy.go): without an end, worth something only as long
-// as the Secret holds them.
+// Legacy service account tokens, stored in kubernetes.io/service-account-token Secrets (pkg/serviceaccount/legacy.go).
+// They never expire, but are valid only while the Secret contains them.
 
 import type { Secret } from '../../api/generated/types.ts';
 import type { Catalog } from '../registry/catalog.ts';
@@ -37,7 +37,7 @@ export const legacyClaims = ({ namespace, secret, name, uid }: LegacyAccount): L
   sub: `system:serviceaccount:${namespace}:${name}`,
 });
 
-/** The user of a token whose signature holds; undefined if its Secret does not hold it, or its account is gone or another one. */
+/** The user of a verified token. Undefined if its Secret lacks it, or its account was deleted or recreated. */
 export async function legacyUser(catalog: Catalog, token: string, claims: LegacyClaims): Promise<UserInfo | undefined> {
   const [namespace, name, uid] = [claims[claim.namespace], claims[claim.name], claims[claim.uid]];
   const secret = await catalog.registry('', 'secrets').find(namespace, claims[claim.secret]);

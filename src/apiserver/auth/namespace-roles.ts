@@ -1,4 +1,4 @@
-// The roles and bindings within the system's namespaces (bootstrappolicy/namespace_policy.go).
+// The default Roles and RoleBindings of the system namespaces (bootstrappolicy/namespace_policy.go).
 
 import { eventsRule, read } from './role-notation.ts';
 
@@ -6,7 +6,7 @@ interface NamespaceRole {
   namespace: string;
   name: string;
   rules: string[];
-  /** The binding's name, where it is not the role's. */
+  /** The binding's name, if it differs from the role's. */
   binding?: string;
   /** "User name", or "ServiceAccount name" of kube-system. */
   subjects: string[];

@@ -111,7 +111,7 @@ describe('the node authorizer', () => {
       ]);
   });
 
-  test('what a pod uses is its node’s only as long as the pod is there', async () => {
+  test('a node can read a Secret only while a pod that references it exists', async () => {
     await admin('POST', `${namespace}/secrets`, { metadata: { name: 'brief' } });
     const path = `${namespace}/secrets/brief`;
     expect((await kubelet('GET', path)).code).toBe(403);
@@ -134,7 +134,7 @@ describe('the node authorizer', () => {
 describe('NodeRestriction', () => {
   const node = (name: string, labels: Record<string, string> = {}) => ({ metadata: { name, labels } });
 
-  test('a kubelet makes its own Node, with what it may say of itself', async () => {
+  test('a kubelet can create only its own Node, with permitted labels', async () => {
     expect(await refusal('POST', '/api/v1/nodes', node('n2'))).toBe('node "n1" is not allowed to modify node "n2"');
     const wrong = {
       'node-role.kubernetes.io/control-plane': '',
@@ -153,7 +153,7 @@ describe('NodeRestriction', () => {
     expect((await kubelet('POST', '/api/v1/nodes', node('n1', right))).code).toBe(201);
   });
 
-  test('and keeps it, without what keeps pods away or others out', async () => {
+  test('a kubelet can update its Node, but not taints or reserved labels', async () => {
     const patch = (body: object, where = '') => refusal('PATCH', `/api/v1/nodes/n1${where}`, body, merge);
     await admin('PATCH', '/api/v1/nodes/n1', { metadata: { labels: { 'node-role.kubernetes.io/edge': '' } } });
     expect(await patch({ spec: { taints: [{ key: 'k', effect: 'NoSchedule' }] } })).toBe(
@@ -169,7 +169,7 @@ describe('NodeRestriction', () => {
     expect(await refusal('PATCH', '/api/v1/nodes/n2/status', { status: {} }, merge)).toContain('cannot patch node');
   });
 
-  test('it makes mirror pods only, which use nothing of the API', async () => {
+  test('a kubelet can create only mirror pods, which reference no API objects', async () => {
     const mirror = (spec: object, metadata: object = {}) =>
       refusal('POST', `${namespace}/pods`, {
         metadata: { name: 'mirror', annotations: { 'kubernetes.io/config.mirror': 'hash' }, ...metadata },
@@ -192,7 +192,7 @@ describe('NodeRestriction', () => {
     expect(await mirror({}, { ownerReferences: [{ ...owner, name: 'n1' }] })).toBe(201);
   });
 
-  test('it writes the status of its own pods, and deletes them', async () => {
+  test('a kubelet can update the status of, and delete, only its own pods', async () => {
     const status = { status: { phase: 'Running' } };
     expect(await refusal('PATCH', `${namespace}/pods/there/status`, status, merge)).toBe(
       'node "n1" can only update status for pods with spec.nodeName set to itself',
@@ -206,7 +206,7 @@ describe('NodeRestriction', () => {
     );
   });
 
-  test('it has one lease, one CSINode, and slices of its own devices', async () => {
+  test('a kubelet is limited to its own Lease, CSINode and ResourceSlices', async () => {
     const leases = (space: string) => `/apis/coordination.k8s.io/v1/namespaces/${space}/leases`;
     const named = (name: string, spec: object) => ({ metadata: { name }, spec });
     expect(await refusal('POST', leases('kube-node-lease'), named('n2', {}))).toBe(

@@ -1,7 +1,8 @@
-// The node authorizer: a kubelet sees of Secrets, ConfigMaps and the like only what pods bound to its node use (plugin/pkg/auth/authorizer/node).
+// The node authorizer limits a kubelet to the objects that its pods reference (plugin/pkg/auth/authorizer/node).
 
-import { parseFieldSelector } from '../../api/fields.ts';
 import type { PersistentVolume, Pod, VolumeAttachment } from '../../api/generated/types.ts';
+import { parseFieldSelector } from '../../api/selection/fields.ts';
+import { attempt } from '../../lib/errors.ts';
 import { type Collection, type EventSink, nodeNameOf } from '../storage/collection.ts';
 import type { Entry, StoreEvent } from '../storage/entry.ts';
 import type { WatchCache } from '../storage/watch-cache.ts';
@@ -13,7 +14,7 @@ import { ruleAllows } from './rules.ts';
 const podPrefix = '/registry/pods/';
 const volumePrefix = '/registry/persistentvolumes/';
 const attachmentPrefix = '/registry/volumeattachments/';
-// What upstream's authorizer allows by the node, beyond the rules of the role.
+// Upstream's authorizer allows ResourceSlices per node, in addition to the system:node rules.
 const rules = [...nodeRules, rule('create,get,list,patch,update,delete,watch | resource.k8s.io | resourceslices')];
 const allow: Verdict = { decision: 'allow', reason: '' };
 const none = (reason: string): Verdict => ({ decision: 'none', reason });
@@ -29,16 +30,16 @@ interface References {
   volumeattachments: Set<string>;
 }
 
-/** The name of the node that `groups` and `name` identify, if they do. */
+/** The node name, if the user is a node. */
 export function nodeOf(name: string, groups: readonly string[]): string | undefined {
   return groups.includes('system:nodes') && name.startsWith('system:node:')
     ? name.slice('system:node:'.length)
     : undefined;
 }
 
-/** Pods by the node they are bound to, as long as their collection lives. */
+/** Indexes pods by node for the lifetime of their watch cache collection. */
 class BoundPods implements EventSink {
-  /** Undefined once it tells no more. */
+  /** Undefined once the collection stops sending events. */
   collection: Collection | undefined;
   readonly #onChange: (node: string) => void;
   readonly #byNode = new Map<string, Map<string, Entry>>();
@@ -171,13 +172,13 @@ function restricted(
 }
 
 function selectsNode(selector: string | undefined, node: string): boolean {
-  try {
-    return parseFieldSelector(selector ?? '').some(
-      ({ field, operator, value }) => field === 'spec.nodeName' && operator !== '!=' && value === node,
-    );
-  } catch {
-    return false;
-  }
+  return (
+    attempt(() =>
+      parseFieldSelector(selector ?? '').some(
+        ({ field, operator, value }) => field === 'spec.nodeName' && operator !== '!=' && value === node,
+      ),
+    ) ?? false
+  );
 }
 
 function collect(pods: readonly Pod[], volumes: readonly PersistentVolume[]): References {

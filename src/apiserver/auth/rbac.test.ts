@@ -32,7 +32,7 @@ const rule = (verbs: string[], resources: string[], more: object = {}) => ({
 });
 
 describe('rules', () => {
-  test('hold where they are bound', async () => {
+  test('apply only within the scope of their binding', async () => {
     await made(`${rbac}/clusterroles`, {
       metadata: { name: 'reader' },
       rules: [rule(['get', 'list'], ['pods', 'pods/log']), { nonResourceURLs: ['/logs/*'], verbs: ['get'] }],
@@ -63,7 +63,7 @@ describe('rules', () => {
     );
   });
 
-  test('may name objects; a list of one name is that object', async () => {
+  test('can be limited by resourceNames, which also allow a list that selects one name', async () => {
     await made(`${rbac}/namespaces/two/roles`, {
       metadata: { name: 'one-map' },
       rules: [rule(['get', 'list', 'watch', 'update'], ['configmaps'], { resourceNames: ['mine'] })],
@@ -80,7 +80,7 @@ describe('rules', () => {
     expect((await as('helper', 'GET', `${path}?fieldSelector=metadata.name=mine`)).code).toBe(200);
   });
 
-  test('of a role that is not there are told of', async () => {
+  test('of a missing role are reported in the error', async () => {
     await made(`${rbac}/clusterrolebindings`, {
       metadata: { name: 'lost' },
       roleRef: ref('ClusterRole', 'none-such'),
@@ -92,7 +92,7 @@ describe('rules', () => {
   });
 });
 
-test('who is nobody, and who says he is somebody', async () => {
+test('anonymous requests reach only public paths, and invalid credentials are rejected', async () => {
   const nobody = await as('', 'GET', '/api/v1/nodes');
   expect([nobody.code, nobody.body.message]).toEqual([
     403,
@@ -107,14 +107,14 @@ test('who is nobody, and who says he is somebody', async () => {
   for (const { headers } of [nobody, liar]) expect(headers.get('x-content-type-options')).toBe('nosniff');
 });
 
-test('where everyone may do everything, nobody may do nothing', async () => {
+test('AlwaysAllow disables anonymous access', async () => {
   const { raw, call, server } = await startHarness({ authorizationMode: 'AlwaysAllow' });
   expect((await call('GET', '/api/v1/nodes')).code).toBe(200);
   expect((await raw('GET', '/api/v1/nodes', { headers: { authorization: '' } })).status).toBe(401);
   await server.stop();
 });
 
-describe('nobody gives away what he has not got', () => {
+describe('privilege escalation is prevented', () => {
   beforeAll(async () => {
     await made(`${rbac}/clusterroles`, {
       metadata: { name: 'role-maker' },
@@ -139,7 +139,7 @@ describe('nobody gives away what he has not got', () => {
   const grants =
     'user "chief" (groups=["system:authenticated"]) is attempting to grant RBAC permissions not currently held:';
 
-  test('and what is missing of their roles is told', async () => {
+  test("with an error that lists the user's missing roles", async () => {
     await made(`${rbac}/namespaces/one/rolebindings`, {
       metadata: { name: 'dangling' },
       roleRef: ref('ClusterRole', 'nowhere'),
@@ -177,7 +177,7 @@ describe('nobody gives away what he has not got', () => {
     );
   });
 
-  test('in bindings, unless he may bind the role', async () => {
+  test('in bindings, unless the user has the bind verb', async () => {
     const binding = (name: string, role: string) => ({
       metadata: { name },
       roleRef: ref('ClusterRole', role),
@@ -214,7 +214,7 @@ describe('nobody gives away what he has not got', () => {
     expect((await as('binder', 'POST', bindings, binding('edit-for-ann', 'edit'))).code).toBe(403);
   });
 
-  test('unless he may escalate', async () => {
+  test('unless the user has the escalate verb', async () => {
     await made(`${rbac}/namespaces/two/roles`, {
       metadata: { name: 'escalate' },
       rules: [{ apiGroups: ['rbac.authorization.k8s.io'], resources: ['roles'], verbs: ['create', 'escalate'] }],
@@ -285,7 +285,7 @@ describe('impersonation', () => {
     expect((await who({ 'impersonate-group': 'devs' })).code).toBe(400);
   });
 
-  test('of a service account: by its own right, and with its groups', async () => {
+  test("of a service account needs its own permission, and adds the account's groups", async () => {
     const headers = { 'impersonate-user': 'system:serviceaccount:one:robot' };
     const refused = await as('helper', 'GET', '/version', undefined, headers);
     expect(refused.body.message).toBe(
@@ -305,7 +305,7 @@ describe('reviews', () => {
     resourceAttributes: { verb, resource, namespace, group: '' },
   });
 
-  test('say whether, and why', async () => {
+  test('report the decision and its reason', async () => {
     const own = await as('ann', 'POST', `${group}/selfsubjectaccessreviews`, { spec: ask('list', 'pods', 'one') });
     expect([own.code, own.body.status]).toEqual([
       201,
@@ -323,7 +323,7 @@ describe('reviews', () => {
     expect((await api.call('POST', `${group}/subjectaccessreviews`, groups)).body.status.allowed).toBe(true);
   });
 
-  test('list the rules that hold in a namespace', async () => {
+  test('list the rules that apply in a namespace', async () => {
     const { body } = await as('ann', 'POST', `${group}/selfsubjectrulesreviews`, { spec: { namespace: 'one' } });
     expect(body.status.incomplete).toBe(false);
     expect(body.status.resourceRules).toContainEqual({

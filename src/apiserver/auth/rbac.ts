@@ -3,6 +3,8 @@
 // Invariant: the index of bindings by subject is rebuilt after any role or binding changed, before it is next read.
 
 import type { ClusterRole, ClusterRoleBinding, PolicyRule, RbacV1Subject, RoleRef } from '../../api/generated/types.ts';
+import { joinErrors } from '../../lib/errors.ts';
+import { pushTo } from '../../lib/maps.ts';
 import type { UserInfo } from '../request/context.ts';
 import type { Collection } from '../storage/collection.ts';
 import type { WatchCache } from '../storage/watch-cache.ts';
@@ -14,7 +16,7 @@ interface Grant {
   namespace: string;
   roleRef: RoleRef;
   binding: string;
-  /** The subject by which the user has it, as reasons name it. */
+  /** The matching subject, formatted for authorization reasons. */
   to: string;
 }
 
@@ -45,9 +47,7 @@ export class RbacAuthorizer implements Authorizer {
           const namespace = metadata.namespace ?? '';
           for (const subject of subjects ?? []) {
             const key = subjectKey(subject, namespace);
-            const list = this.#grants.get(key) ?? [];
-            list.push({ namespace, roleRef, binding: metadata.name, to: inWords(subject, namespace) });
-            this.#grants.set(key, list);
+            pushTo(this.#grants, key, { namespace, roleRef, binding: metadata.name, to: inWords(subject, namespace) });
           }
         }
     }
@@ -56,7 +56,7 @@ export class RbacAuthorizer implements Authorizer {
     return out;
   }
 
-  /** The rules of a role, or undefined when it is not there. */
+  /** The rules of a role, or undefined if it does not exist. */
   role({ kind, name }: RoleRef, namespace: string): PolicyRule[] | undefined {
     const entry =
       kind === 'ClusterRole'
@@ -65,7 +65,7 @@ export class RbacAuthorizer implements Authorizer {
     return entry && ((entry.object as unknown as ClusterRole).rules ?? []);
   }
 
-  /** All rules that hold for `user` in `namespace` ('': those that hold everywhere). */
+  /** All rules that apply to `user` in `namespace`. With '', only cluster-wide rules. */
   rulesFor(user: UserInfo, namespace: string): PolicyRule[] {
     const out: PolicyRule[] = [];
     for (const grant of this.#grantsOf(user)) {
@@ -75,7 +75,7 @@ export class RbacAuthorizer implements Authorizer {
     return out;
   }
 
-  /** Roles of the user's bindings there that do not exist, as errors tell it. */
+  /** Error messages for the user's bindings that reference missing roles. */
   missingFor(user: UserInfo, namespace: string): string[] {
     return this.#grantsOf(user)
       .filter((grant) => grant.namespace === '' || grant.namespace === namespace)
@@ -110,10 +110,10 @@ export class RbacAuthorizer implements Authorizer {
 const roleMissing = ({ kind, name }: RoleRef): string =>
   `${kind.toLowerCase()}.rbac.authorization.k8s.io ${JSON.stringify(name)} not found`;
 
-/** Several errors as one, each once (apimachinery's aggregate). */
+/** Joins errors without duplicates, like apimachinery's aggregate. */
 export function aggregate(errors: readonly string[]): string {
   const distinct = [...new Set(errors)];
-  return distinct.length === 1 ? (distinct[0] as string) : `[${distinct.join(', ')}]`;
+  return joinErrors(distinct);
 }
 
 function inWords({ kind, name, namespace }: RbacV1Subject, bindingNamespace: string): string {

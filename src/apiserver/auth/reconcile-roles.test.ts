@@ -1,5 +1,3 @@
-// A server that starts over a store with default roles in it gives back what somebody took away and leaves what somebody added.
-
 import { expect, test } from 'vitest';
 import { createApiServer } from '../index.ts';
 import { adminToken, startHarness } from '../testing/harness.ts';
@@ -8,7 +6,7 @@ const rbac = '/apis/rbac.authorization.k8s.io/v1';
 const roles = `${rbac}/clusterroles`;
 const bindings = `${rbac}/clusterrolebindings`;
 
-/** A server with changes made to its defaults, and after that another over the same store. */
+/** Applies `change` to the default roles, then starts a second API server on the same etcd. */
 async function restarted(change: (call: Awaited<ReturnType<typeof startHarness>>['call']) => Promise<void>) {
   const { call, etcd, simulation } = await startHarness();
   await change(call);
@@ -22,7 +20,7 @@ async function restarted(change: (call: Awaited<ReturnType<typeof startHarness>>
 
 const merge = { 'content-type': 'application/merge-patch+json' };
 
-test('rules, labels and subjects that went missing come back; additions stay', async () => {
+test('startup restores removed rules, labels and subjects, and keeps additions', async () => {
   const own = { apiGroups: ['a.io'], resources: ['things'], verbs: ['get'] };
   const reader = { kind: 'User', apiGroup: 'rbac.authorization.k8s.io', name: 'jane' };
   const call = await restarted(async (call) => {
@@ -52,7 +50,7 @@ test('rules, labels and subjects that went missing come back; additions stay', a
   expect((await call('GET', `${roles}/system:discovery`)).code).toBe(200);
 });
 
-test('a binding made anew to another role is replaced', async () => {
+test('a binding recreated with a different roleRef is replaced', async () => {
   const call = await restarted(async (call) => {
     const { body } = await call('GET', `${bindings}/system:kube-dns`);
     await call('DELETE', `${bindings}/system:kube-dns`);
@@ -67,7 +65,7 @@ test('a binding made anew to another role is replaced', async () => {
   expect((await call('GET', `${bindings}/system:kube-dns`)).body.roleRef.name).toBe('system:kube-dns');
 });
 
-test('what is marked autoupdate=false, and what nobody changed, is left alone', async () => {
+test('unchanged roles and those annotated autoupdate=false are not written', async () => {
   let untouched = '';
   const call = await restarted(async (call) => {
     await call(

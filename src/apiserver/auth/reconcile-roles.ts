@@ -1,16 +1,17 @@
-// Default roles and bindings that are there already, brought up to date when a server starts (plugin/pkg/auth/authorizer/rbac/bootstrappolicy and
-// component-helpers/auth/rbac/reconciliation): what somebody took away is given back, what somebody added stays, and an object annotated
-// rbac.authorization.kubernetes.io/autoupdate=false is left alone.
+// Reconciles default roles and bindings at startup (plugin/pkg/auth/authorizer/rbac/bootstrappolicy and
+// component-helpers/auth/rbac/reconciliation). Removals are restored and additions are kept. Objects annotated
+// rbac.authorization.kubernetes.io/autoupdate=false are skipped.
 
 import type { ClusterRole, RbacV1Subject, RoleBinding } from '../../api/generated/types.ts';
-import { deepCopy, deepEqual } from '../object.ts';
+import { deepEqual } from '../../lib/deep-equal.ts';
+import { deepCopy } from '../object.ts';
 import { compacted, uncovered } from './rules.ts';
 
 export type DefaultRole = ClusterRole | RoleBinding;
 
 const autoUpdate = 'rbac.authorization.kubernetes.io/autoupdate';
 
-/** The role of a binding cannot be changed: one that refers to another is to be made anew. */
+/** roleRef is immutable, so a binding that references a different role must be recreated. */
 export const refersElsewhere = (existing: DefaultRole, wanted: DefaultRole): boolean =>
   isKept(existing) &&
   'roleRef' in existing &&
@@ -22,7 +23,7 @@ const isKept = ({ metadata }: DefaultRole) => metadata.annotations?.[autoUpdate]
 const sameSubject = (one: RbacV1Subject, other: RbacV1Subject) =>
   one.kind === other.kind && one.name === other.name && (one.namespace ?? '') === (other.namespace ?? '');
 
-/** Adds to `existing` what it lacks of `wanted`; says whether that was anything. */
+/** Adds the missing parts of `wanted` to `existing`, and returns whether it changed. */
 export function addMissing(existing: DefaultRole, wanted: DefaultRole): boolean {
   if (!isKept(existing)) return false;
   const before = deepCopy(existing);

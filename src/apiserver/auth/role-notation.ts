@@ -1,12 +1,12 @@
-// A short notation for the rules of roles: "verbs | groups | resources", "core" for the core group, with "= name,..." for resource names; "verbs | /path,..." for
-// other paths.
+// Shorthand for RBAC rules: "verbs | groups | resources", with "core" for the core group and an optional "= name,..."
+// for resourceNames. Non-resource URLs are written "verbs | /path,...".
 
 import type { PolicyRule } from '../../api/generated/types.ts';
 
 export const read = 'get,list,watch';
 export const write = 'create,delete,deletecollection,patch,update';
 export const all = `${write},${read}`;
-/** What writes events (bootstrappolicy.eventsRule). */
+/** Permission to record Events (bootstrappolicy.eventsRule). */
 export const eventsRule = 'create,patch,update | core, events.k8s.io | events';
 
 export function rule(text: string): PolicyRule {

@@ -1,4 +1,4 @@
-// RBAC policy rules: does one allow, do some cover others (component-helpers/auth/rbac/validation).
+// RBAC rule matching and coverage (component-helpers/auth/rbac/validation).
 
 import type { PolicyRule } from '../../api/generated/types.ts';
 import type { AuthorizationAttributes } from './authorizer.ts';
@@ -66,12 +66,12 @@ function atomCovered(atom: PolicyRule, owned: readonly PolicyRule[]): boolean {
   });
 }
 
-/** What of `wanted` is not covered by `owned`, taken apart. Empty: all of it is. */
+/** The single-permission rules of `wanted` that `owned` does not cover. */
 export function uncovered(owned: readonly PolicyRule[], wanted: readonly PolicyRule[]): PolicyRule[] {
   return wanted.flatMap(atoms).filter((atom) => !atomCovered(atom, owned));
 }
 
-/** Rules of one group and resource (and name) each, those of different verbs as one (component-helpers' CompactRules). */
+/** Merges rules that differ only in their verbs (component-helpers' CompactRules). */
 export function compacted(atoms: readonly PolicyRule[]): PolicyRule[] {
   const out: PolicyRule[] = [];
   const byResource = new Map<string, PolicyRule>();
@@ -89,7 +89,7 @@ export function compacted(atoms: readonly PolicyRule[]): PolicyRule[] {
   return out;
 }
 
-/** As error messages show a rule: {APIGroups:[""], Resources:["pods"], Verbs:["get"]}. */
+/** Formats a rule for error messages: {APIGroups:[""], Resources:["pods"], Verbs:["get"]}. */
 export function compactRule({ apiGroups, resources, nonResourceURLs, resourceNames, verbs }: PolicyRule): string {
   const part = (title: string, list: readonly string[] | undefined) =>
     list && list.length > 0 ? [`${title}:[${list.map((text) => JSON.stringify(text)).join(' ')}]`] : [];

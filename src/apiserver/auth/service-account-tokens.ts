@@ -1,7 +1,7 @@
-// Service account tokens: JWTs signed with a key that all API servers share through the store, bound to what they were issued for
-// (pkg/serviceaccount, pkg/registry/core/serviceaccount/storage/token.go).
+// Bound service account tokens: JWTs signed with a key that all API servers share through etcd (pkg/serviceaccount,
+// pkg/registry/core/serviceaccount/storage/token.go).
 //
-// Invariant: a token is worth nothing once its service account, or the pod or secret or node it is bound to, is gone or has another uid, or it has expired.
+// Invariant: a token is invalid once it expires, or its account or bound Pod, Secret or Node is deleted or recreated.
 
 import { withCrypto } from '../../env/crypto.ts';
 import type { Env } from '../../env/env.ts';
@@ -74,7 +74,7 @@ export class ServiceAccountTokens {
     this.#publicJwk = publicJwk;
   }
 
-  /** Takes the key from the store; the first server to start makes it. */
+  /** Loads the signing key from etcd. The first server to start generates it. */
   static async open(env: Env, config: ApiServerConfig, catalog: Catalog): Promise<ServiceAccountTokens> {
     const jwk = await patiently(env.clock, () => sharedKey(config.etcd));
     const { d: _, key_ops: _ops, ...publicPart } = jwk;
@@ -148,7 +148,7 @@ export class ServiceAccountTokens {
     return { token: await this.#sign(claims), expires: claims.exp * 1000 };
   }
 
-  /** A token for a Secret that is to hold it, without an end. */
+  /** Issues a non-expiring token to be stored in a Secret. */
   issueLegacy(account: LegacyAccount): Promise<string> {
     return this.#sign(legacyClaims(account));
   }
@@ -161,13 +161,13 @@ export class ServiceAccountTokens {
     return `${body}.${base64UrlOfBytes(new Uint8Array(signature))}`;
   }
 
-  /** Whom a token that has been verified is meant for. */
+  /** The audiences of an already verified token. */
   audiencesOf(token: string): string[] {
     const claims = claimsOf(token);
     return isLegacy(claims) ? this.defaultAudiences : claims.aud;
   }
 
-  /** The user that a token stands for; undefined if it is not ours or does not hold (any more). */
+  /** Returns the token's user, or undefined if it is invalid or was not issued by this cluster. */
   async verify(token: string, audiences: readonly string[] = this.defaultAudiences): Promise<UserInfo | undefined> {
     const parts = token.split('.');
     if (parts.length !== 3) return undefined;

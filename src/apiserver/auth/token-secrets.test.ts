@@ -15,7 +15,7 @@ const secretOf = (name: string, account: string) => ({
   type: 'kubernetes.io/service-account-token',
 });
 const read = (name: string) => api.call('GET', `${core}/secrets/${name}`);
-/** Creates the Secret and waits for what the server makes of it. */
+/** Creates a token Secret and waits until the server populates or deletes it. */
 async function settled(name: string, account: string) {
   expect((await api.call('POST', `${core}/secrets`, secretOf(name, account))).code).toBe(201);
   for (let i = 0; i < 50; i++) {
@@ -28,7 +28,7 @@ async function settled(name: string, account: string) {
 const whoIs = async (token: string) =>
   (await api.call('POST', '/apis/authentication.k8s.io/v1/tokenreviews', { spec: { token } })).body.status;
 
-test('a Secret for an account gets its token, the namespace and the authority', async () => {
+test('a token Secret is populated with a token, the namespace and the CA certificate', async () => {
   const { body } = await settled('build-robot-secret', 'build-robot');
   expect(atob(body.data['ca.crt'])).toBe(caBundle);
   expect(atob(body.data.namespace)).toBe('default');
@@ -46,7 +46,7 @@ test('a Secret for an account gets its token, the namespace and the authority', 
   });
 });
 
-test('what is taken out of it comes back, and the token in it stays', async () => {
+test('a removed key is restored without replacing the token', async () => {
   const { body } = await settled('kept', 'build-robot');
   const patch = { data: { 'ca.crt': null } };
   await api.call('PATCH', `${core}/secrets/kept`, patch, { 'content-type': 'application/merge-patch+json' });
@@ -54,7 +54,7 @@ test('what is taken out of it comes back, and the token in it stays', async () =
   expect((await read('kept')).body.data).toEqual(body.data);
 });
 
-test('a token is worth nothing when its Secret holds another one or is gone', async () => {
+test('a token is invalid once its Secret is deleted or its signature is altered', async () => {
   const token = atob((await settled('short-lived', 'build-robot')).body.data.token);
   expect((await whoIs(token)).authenticated).toBe(true);
   await api.call('DELETE', `${core}/secrets/short-lived`);
@@ -62,7 +62,7 @@ test('a token is worth nothing when its Secret holds another one or is gone', as
   expect((await whoIs(`${token.slice(0, -4)}AAAA`)).authenticated).toBeUndefined();
 });
 
-test('a Secret of an account that is not there goes, and so do those of one that is deleted', async () => {
+test('the token Secrets of missing and deleted service accounts are deleted', async () => {
   expect((await settled('orphan', 'nobody')).code).toBe(404);
   await api.call('POST', `${core}/serviceaccounts`, { metadata: { name: 'leaver' } });
   const token = atob((await settled('of-leaver', 'leaver')).body.data.token);

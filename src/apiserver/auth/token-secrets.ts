@@ -1,7 +1,8 @@
-// Fills Secrets of type kubernetes.io/service-account-token and removes those whose account is gone (pkg/controller/serviceaccount/tokens_controller.go). Upstream's
-// controller manager does this; here it is the API server, which alone has the key.
+// Populates service account token Secrets and deletes orphaned ones
+// (pkg/controller/serviceaccount/tokens_controller.go). Upstream does this in the controller manager; here only the API
+// server has the signing key.
 //
-// Invariant: it writes only what differs, so that several servers over one store come to rest.
+// Invariant: only differences are written, so API servers that share an etcd converge.
 
 import type { Secret } from '../../api/generated/types.ts';
 import { isConflict, isInvalid, isNotFound } from '../../api/status.ts';
@@ -18,7 +19,7 @@ const annotation = {
 };
 const prefixes = { secrets: '/registry/secrets/', accounts: '/registry/serviceaccounts/' };
 
-/** Follows Secrets and service accounts until stopped. */
+/** Watches Secrets and service accounts until stopped. */
 export function keepTokenSecrets(core: Dependencies): { stop(): void } {
   const { cache } = core.store;
   return keep(core, {
@@ -32,14 +33,14 @@ async function settle(core: Dependencies): Promise<void> {
   const secrets = core.store.cache
     .collection(prefixes.secrets)
     .list(prefixes.secrets)
-    // most Secrets are of other types: they are not parsed
+    // Avoids parsing Secrets of other types.
     .filter(({ value }) => value.includes(tokenSecretType))
     .map(({ object }) => object as unknown as Secret)
     .filter(({ type, metadata }) => type === tokenSecretType && !metadata.deletionTimestamp);
   await Promise.all(
     secrets.map((secret) =>
       settleOne(core, secret).catch((error: unknown) => {
-        // another server was faster, or the Secret may not change
+        // Another server won the race, or the Secret is immutable.
         if (!isConflict(error) && !isNotFound(error) && !isInvalid(error)) throw error;
       }),
     ),

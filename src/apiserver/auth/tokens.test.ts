@@ -22,7 +22,7 @@ const useOf = async (token: string) =>
 const review = async (token: string, audiences?: string[]) =>
   (await api.call('POST', '/apis/authentication.k8s.io/v1/tokenreviews', { spec: { token, audiences } })).body.status;
 
-test('a token can be verified by whoever reads the keys of the server', async () => {
+test('a token can be verified with the published JWKS', async () => {
   const token = await issue({ expirationSeconds: 1200 });
   const { body: configuration, headers } = await api.call('GET', '/.well-known/openid-configuration');
   expect(headers.get('content-type')).toBe('application/json');
@@ -57,7 +57,7 @@ test('a token can be verified by whoever reads the keys of the server', async ()
   });
 });
 
-test('it stands for its account until it expires', async () => {
+test('a token authenticates as its service account until it expires', async () => {
   const token = await issue({ expirationSeconds: 600 });
   expect(await useOf(token)).toBe(200);
   expect(await review(token)).toEqual({
@@ -77,7 +77,7 @@ test('it stands for its account until it expires', async () => {
   expect(await review(token)).toMatchObject({ error: expect.stringContaining('invalid bearer token') });
 });
 
-test('it is for its audiences', async () => {
+test('a token is valid only for its audiences', async () => {
   const token = await issue({ audiences: ['vault', 'other'] });
   expect(await useOf(token)).toBe(401);
   expect((await review(token)).authenticated).toBe(undefined);
@@ -86,7 +86,7 @@ test('it is for its audiences', async () => {
   expect((await review('admin-token', ['vault'])).authenticated).toBe(undefined);
 });
 
-test('it is bound to what it was issued for', async () => {
+test('a token is bound to its boundObjectRef', async () => {
   const pods = '/api/v1/namespaces/default/pods';
   const spec = { containers: [{ name: 'c', image: 'i' }] };
   const pod = (await api.call('POST', pods, { metadata: { name: 'p' }, spec })).body;
@@ -108,7 +108,7 @@ test('it is bound to what it was issued for', async () => {
   expect([missing.code, missing.body.message]).toEqual([404, 'pods "x" not found']);
 });
 
-test('it goes with its account, and another of the same name does not bring it back', async () => {
+test('deleting a service account invalidates its tokens, even if it is recreated', async () => {
   const path = '/api/v1/namespaces/default/serviceaccounts';
   await api.call('POST', path, { metadata: { name: 'short' } });
   const { token } = (await api.call('POST', `${path}/short/token`, {})).body.status;
@@ -119,7 +119,7 @@ test('it goes with its account, and another of the same name does not bring it b
   expect(await useOf(token)).toBe(401);
 });
 
-test('what has been tampered with is worth nothing', async () => {
+test('a tampered token is rejected', async () => {
   const token = await issue();
   const [head, claims, signature] = token.split('.') as [string, string, string];
   const forged = btoa(JSON.stringify({ ...part(token, 1), sub: 'system:serviceaccount:kube-system:admin' }));
@@ -136,7 +136,7 @@ test('what has been tampered with is worth nothing', async () => {
 test.each([
   [{ expirationSeconds: 599 }, 'may not specify a duration less than 10 minutes'],
   [{ expirationSeconds: 2 ** 33 }, 'may not specify a duration larger than 2^32 seconds'],
-])('%j is refused', async (spec, why) => {
+])('%j is rejected', async (spec, why) => {
   const { code, body } = await api.call('POST', `${account}/token`, { spec });
   expect([code, body.message]).toEqual([
     422,

@@ -1,25 +1,26 @@
-// CustomResourceDefinitions at work: accepts names, establishes, serves and withdraws custom resources as definitions come, change and go
+// The CRD lifecycle: accepts names, establishes CRDs, and starts and stops serving their resources
 // (apiextensions-apiserver's naming, establishing and finalizing controllers, and its handler).
 //
-// Invariants: what is served follows the watch cache, so every API server serves the same set; conditions are written by compare-and-swap and only when they
-// change; a definition that is deleted goes only after all its objects are gone.
+// Invariants: served resources follow the watch cache, so all API servers serve the same set. Conditions are written by
+// compare-and-swap, and only on change. A deleted CRD is removed only after all its objects.
 
 import type { CustomResourceDefinition } from '../../api/generated/types.ts';
 import { rfc3339 } from '../../env/clock.ts';
+import { deepEqual } from '../../lib/deep-equal.ts';
+import { joinErrors } from '../../lib/errors.ts';
 import { ownContext, updateOwn } from '../bootstrap.ts';
-import { deepEqual } from '../object.ts';
 import type { Core } from '../server/core.ts';
 import { versionsOf } from './served-versions.ts';
 
 type Dependencies = Pick<Core, 'env' | 'config' | 'store' | 'catalog'>;
 
-// the finalizer that the strategy gives a definition whose deletion begins
+// Added by the strategy when a CRD's deletion begins.
 const cleanup = 'customresourcecleanup.apiextensions.k8s.io';
 const prefix = '/registry/apiextensions.k8s.io/customresourcedefinitions/';
 
 type Condition = NonNullable<NonNullable<CustomResourceDefinition['status']>['conditions']>[number];
 
-/** Follows the definitions until stopped. */
+/** Watches CRDs until stopped. */
 export function runDefinitions(core: Dependencies): { stop(): void } {
   const { cache } = core.store;
   const served = new Map<string, { uid: string; generation: number; keys: [string, string, string][] }>();
@@ -41,7 +42,7 @@ export function runDefinitions(core: Dependencies): { stop(): void } {
     served.delete(name);
   }
 
-  /** Serves exactly what is established. */
+  /** Updates the catalog to serve exactly the established CRDs. */
   function follow(): void {
     const all = list();
     const names = new Set(all.map(({ metadata }) => metadata.name));
@@ -55,11 +56,11 @@ export function runDefinitions(core: Dependencies): { stop(): void } {
       if (!established || (known && known.uid === uid && known.generation === generation)) continue;
       const keys: [string, string, string][] = [];
       for (const { resource, strategy } of versionsOf(core, definition, ({ served }) => served)) {
-        // what the server has built in answers first
+        // Built-in resources take precedence.
         if (core.catalog.find(resource.group, resource.version, resource.resource)?.resource.custom === false) continue;
         core.catalog.add(resource, strategy);
         keys.push([resource.group, resource.version, resource.resource]);
-        // Watches that began under the old definition end: whoever watches again sees objects as the new one has them.
+        // Close existing watches, so that clients reconnect and see objects under the new CRD.
         if (known) cache.collection(resource.storagePrefix).cutAll();
       }
       for (const [group, version, resource] of known?.keys ?? [])
@@ -69,14 +70,14 @@ export function runDefinitions(core: Dependencies): { stop(): void } {
     }
   }
 
-  /** Returns whether all is done. One definition that has to wait, such as for objects that finalizers hold, keeps no other waiting. */
+  /** Reconciles every CRD and returns whether all succeeded. One blocked by finalizers does not delay the rest. */
   async function settle(): Promise<boolean> {
     const all = list();
     let done = true;
     for (const definition of all) {
       if (stopped) return true;
       const work = definition.metadata.deletionTimestamp ? finalize(core, definition) : accept(core, definition, all);
-      // what fails has lost a race or the store, or waits
+      // A conflict, an etcd outage or pending finalizers: retry later.
       await work.catch(() => {
         done = false;
       });
@@ -127,7 +128,7 @@ const update = (
 
 type Names = CustomResourceDefinition['spec']['names'];
 
-/** What others of the group have been given. */
+/** The names already accepted for other CRDs in the group. */
 function takenNames(definition: CustomResourceDefinition, all: readonly CustomResourceDefinition[]) {
   const resources = new Set<string>();
   const kinds = new Set<string>();
@@ -142,7 +143,7 @@ function takenNames(definition: CustomResourceDefinition, all: readonly CustomRe
 
 const inUse = (name: string) => `${JSON.stringify(name)} is already in use`;
 
-/** The names that can be had, and why not all of those that are asked for (naming_controller.go). */
+/** The names that can be accepted, and the conflict if any is taken (naming_controller.go). */
 function acceptNames(
   definition: CustomResourceDefinition,
   all: readonly CustomResourceDefinition[],
@@ -164,7 +165,7 @@ function acceptNames(
     const messages = refused.map(inUse);
     conflict = {
       reason: 'ShortNamesConflict',
-      message: messages.length === 1 ? (messages[0] as string) : `[${messages.join(', ')}]`,
+      message: joinErrors(messages),
     };
   } else if (wanted.shortNames) names.shortNames = wanted.shortNames;
   else delete names.shortNames;
@@ -175,7 +176,7 @@ function acceptNames(
   return { names, conflict };
 }
 
-/** The conditions with `changes` in place of those of their types; a time moves only when its condition does. */
+/** Replaces conditions by type. An unchanged condition keeps its lastTransitionTime. */
 function withConditions(
   core: Pick<Core, 'env'>,
   old: readonly Condition[],
@@ -208,7 +209,7 @@ async function accept(
       ? ['NamesAccepted', 'False', conflict.reason, conflict.message]
       : ['NamesAccepted', 'True', 'NoConflicts', 'no conflicts found'],
   ];
-  // Once established a definition stays so.
+  // Established never reverts to False.
   if (!established)
     changes.push(
       conflict
@@ -256,9 +257,9 @@ async function finalize(core: Dependencies, definition: CustomResourceDefinition
       'InstanceDeletionInProgress',
       'CustomResource deletion is in progress',
     ]);
-  // also where no version is served any more
+  // Uses the storage version, which exists even if no version is served.
   for (const { resource, strategy } of versionsOf(core, definition, ({ storage }) => storage)) {
-    // APIServices and definitions lie where custom resources of those names would
+    // APIServices and CRDs use the storage prefix that custom resources of the same name would.
     const builtIn = core.catalog.findAny(resource.group, resource.resource)?.resource;
     if (builtIn?.custom === false && builtIn.storagePrefix === resource.storagePrefix) continue;
     const { registry } = core.catalog.of(resource, strategy);

@@ -1,4 +1,4 @@
-// How a CustomResourceDefinition says that its versions are converted (apiextensions-apiserver/pkg/apis/apiextensions/validation).
+// Validates a CRD's spec.conversion (apiextensions-apiserver/pkg/apis/apiextensions/validation).
 
 import {
   type FieldErrorList,
@@ -10,6 +10,7 @@ import {
 } from '../../api/field-error.ts';
 import type { CustomResourceConversion, CustomResourceDefinition } from '../../api/generated/types.ts';
 import { isDns1035Label } from '../../api/names.ts';
+import { attempt } from '../../lib/errors.ts';
 import { validateWebhookClient } from '../admission/webhook-client-validation.ts';
 
 export const isEstablished = ({ status }: CustomResourceDefinition): boolean =>
@@ -39,7 +40,7 @@ export function validateConversion(
   else {
     errors.push(...validateWebhookClient(webhook.clientConfig, client));
     const bundle = webhook.clientConfig.caBundle;
-    // A bundle that is no good is let be until the definition is established, and where it was none before.
+    // An invalid caBundle is tolerated until the CRD is established, or if the old one was also invalid.
     const before = old?.spec.conversion?.webhook?.clientConfig?.caBundle;
     if (bundle && old && isEstablished(old) && !(before && bundleProblem(before)) && bundleProblem(bundle))
       errors.push(invalid(client.child('caBundle'), bundle, noCertificates));
@@ -60,9 +61,5 @@ export function validateConversion(
 const noCertificates = 'unable to load root certificates: data does not contain any valid RSA or ECDSA certificates';
 
 function bundleProblem(bundle: string): boolean {
-  try {
-    return !/-----BEGIN CERTIFICATE-----[\s\S]+-----END CERTIFICATE-----/.test(atob(bundle));
-  } catch {
-    return true;
-  }
+  return attempt(() => !/-----BEGIN CERTIFICATE-----[\s\S]+-----END CERTIFICATE-----/.test(atob(bundle))) ?? true;
 }

@@ -102,7 +102,7 @@ beforeEach(() => {
 });
 
 describe('a conversion webhook', () => {
-  test('turns what is written into the stored version and back; metadata stays', async () => {
+  test('converts to and from the storage version, preserving metadata', async () => {
     const made = await api.call('POST', at('v2'), host('a', 'alpha:80'));
     expect([made.code, made.body.spec]).toEqual([201, { address: 'alpha:80', mode: 'fast' }]);
     expect(calls).toHaveLength(1);
@@ -121,7 +121,7 @@ describe('a conversion webhook', () => {
     expect(stored.metadata.uid).toBe(read.metadata.uid);
   });
 
-  test('is asked for updates and patches at either version, which are checked by the version they are made at', async () => {
+  test('converts updates and patches, which are validated in the version of the request', async () => {
     await api.call('POST', at('v1'), { ...host('b', ''), apiVersion: `${group}/v1`, spec: { host: 'beta', port: 1 } });
     const wrong = await api.call('PATCH', at('v2', '/b'), { spec: { address: 'nonsense' } }, mergePatch);
     expect(wrong.code).toBe(422);
@@ -136,7 +136,7 @@ describe('a conversion webhook', () => {
     expect([deleted.code, (await api.call('GET', at('v1', '/b'))).code]).toEqual([200, 404]);
   });
 
-  test('is asked once for all objects of a list; pages, selectors and tables see its version', async () => {
+  test('converts a list in one call, and pagination, selectors and tables use the result', async () => {
     for (const name of ['l1', 'l2', 'l3'])
       await api.call('POST', at('v1'), {
         apiVersion: `${group}/v1`,
@@ -163,7 +163,7 @@ describe('a conversion webhook', () => {
     expect(table.body.rows[0].cells).toEqual(['l1', 'l:1']);
   });
 
-  test('is asked for the events of a watch, which stay in their order', async () => {
+  test('converts watch events in order', async () => {
     await api.call('POST', at('v2'), host('w1', 'first:1'));
     const selector = `fieldSelector=metadata.name%3Dw1`;
     const controller = new AbortController();
@@ -187,7 +187,7 @@ describe('a conversion webhook', () => {
     ]);
   });
 
-  test('is asked what a write means to owners of fields in another version', async () => {
+  test('is used to track field ownership across versions', async () => {
     const apply = (version: string, manager: string, spec: object, query = '') =>
       api.call(
         'PATCH',
@@ -201,7 +201,7 @@ describe('a conversion webhook', () => {
           [entry.manager, entry.apiVersion.split('/')[1], ...Object.keys(entry.fieldsV1['f:spec'])].join(' '),
       );
     await apply('v2', 'one', { address: 'alpha:80', mode: 'slow' });
-    // the same in other words is no conflict
+    // An equivalent value in another version is not a conflict.
     const agreed = await apply('v1', 'two', { host: 'alpha', port: 80 });
     expect([agreed.code, owners(agreed)]).toEqual([200, ['one v2 f:address f:mode', 'two v1 f:host f:port']]);
     const refused = await apply('v1', 'two', { host: 'beta', port: 80 });
@@ -218,7 +218,7 @@ describe('a conversion webhook', () => {
       mergePatch,
     );
     expect(owners(patch)).toEqual(['one v2 f:mode', 'two v1 f:host', 'three v2 f:address']);
-    // who goes on in another version takes away what it no longer names
+    // A manager that switches versions gives up the fields it no longer applies.
     const moved = await apply('v1', 'one', { host: 'beta' });
     expect(moved.body.spec).toEqual({ host: 'beta', port: 81 });
     expect(owners(moved)).toEqual(['one v1 f:host', 'two v1 f:host', 'three v2 f:address']);
@@ -274,7 +274,7 @@ describe('a conversion webhook', () => {
       'returned invalid metadata: invalid metadata.annotations of type []interface {} in converted object',
       change((thing) => ({ ...thing, metadata: { ...thing.metadata, annotations: [] } })),
     ],
-  ])('that answers badly fails the request: %s', async (why, bad) => {
+  ])('with an invalid response fails the request: %s', async (why, bad) => {
     answer = bad;
     const { code, body } = await api.call('POST', at('v2'), host('x', 'xi:1'));
     expect([code, body.message]).toEqual([500, start + why]);
@@ -282,7 +282,7 @@ describe('a conversion webhook', () => {
     expect((await api.call('GET', at('v1', '/x'))).code).toBe(404);
   });
 
-  test('that cannot be asked fails reads and watches at the other version only, until it can', async () => {
+  test('that is unreachable fails only the reads and watches that need conversion, until it recovers', async () => {
     await api.call('POST', at('v1'), {
       ...host('u', ''),
       apiVersion: `${group}/v1`,
@@ -304,7 +304,7 @@ describe('a conversion webhook', () => {
     expect((await api.call('GET', at('v2', '/u'))).body.spec.address).toBe('upsilon:7');
   });
 
-  test('serves admission at the version that a webhook or policy matches', async () => {
+  test('converts to the version that an admission policy matches', async () => {
     const admission = '/apis/admissionregistration.k8s.io/v1';
     const rules = { apiGroups: [group], apiVersions: ['v1'], operations: ['CREATE'], resources: ['hosts'] };
     await api.call('POST', `${admission}/validatingadmissionpolicies`, {
@@ -324,7 +324,7 @@ describe('a conversion webhook', () => {
     await api.call('DELETE', `${admission}/validatingadmissionpolicybindings/ports`);
   });
 
-  test('moves objects to a new storage version when they are written unchanged; watches under the old definition end', async () => {
+  test('migrates objects to a new storage version on a no-op write; the CRD change closes watches', async () => {
     await api.call('POST', at('v1'), { ...host('s', ''), apiVersion: `${group}/v1`, spec: { host: 'sigma', port: 9 } });
     const watch = await api.raw('GET', at('v1', '?watch=true&resourceVersion=0'));
     const ended = watch.text();

@@ -1,8 +1,7 @@
-// Conversion webhooks: a custom resource's objects from one version to another, asked of whoever its definition names
-// (apiextensions-apiserver/pkg/apiserver/conversion/webhook_converter.go).
+// Calls a CRD's conversion webhook (apiextensions-apiserver/pkg/apiserver/conversion/webhook_converter.go).
 //
-// Invariants: objects that are in the wanted version already are not sent; of an object's metadata only labels and annotations may change; what an answer adds
-// beyond the wanted version's schema is dropped; what fails, fails the request.
+// Invariants: objects already in the target version are not sent. Of the metadata, only labels and annotations may
+// change. Results are pruned by the target version's schema. Any failure fails the request.
 
 import { type FieldErrorList, path, renderErrors } from '../../api/field-error.ts';
 import type {
@@ -13,16 +12,17 @@ import type {
 import { ApiError } from '../../api/status.ts';
 import { validateAnnotations, validateLabels } from '../../api/validation/common.ts';
 import { randomUuid } from '../../env/random.ts';
+import { deepEqual } from '../../lib/deep-equal.ts';
 import { CallError, postJson } from '../admission/webhooks/call.ts';
 import { ownContext } from '../bootstrap.ts';
-import { deepCopy, deepEqual, type KubeObject } from '../object.ts';
+import { deepCopy, type KubeObject } from '../object.ts';
 import { apiVersionOf } from '../registry/resource.ts';
 import type { Core } from '../server/core.ts';
 import type { VersionConversion } from '../storage/converted-store.ts';
 import { applyDefaults, prune } from './structural.ts';
 
 const timeoutSeconds = 30;
-/** Objects in one call. */
+/** Maximum objects per call. */
 const batch = 500;
 
 export const schemaOf = (version: CustomResourceDefinitionVersion | undefined): JSONSchemaProps | undefined =>
@@ -49,7 +49,7 @@ interface ConversionReview {
 
 class ConversionError extends Error {}
 
-/** How objects of a definition with a conversion webhook cross from and to one of its versions. */
+/** Converts objects to and from `version` through the CRD's webhook. */
 export function webhookConversion(
   core: Pick<Core, 'env' | 'config' | 'store' | 'catalog'>,
   { metadata, spec }: CustomResourceDefinition,
@@ -87,7 +87,7 @@ export function webhookConversion(
     }
   }
 
-  /** The objects of the answer. Throws a CallError when there is none to use. */
+  /** Returns the response's convertedObjects. Throws a CallError if there is no usable response. */
   async function call(objects: KubeObject[], desiredAPIVersion: string): Promise<unknown[]> {
     const { clientConfig = {}, conversionReviewVersions = [] } = spec.conversion?.webhook ?? {};
     const reviewVersion = conversionReviewVersions.find((each) => each === 'v1' || each === 'v1beta1');
@@ -114,7 +114,7 @@ export function webhookConversion(
     return response.convertedObjects ?? [];
   }
 
-  /** The answer's objects, checked one by one against those that were sent. Throws a ConversionError. */
+  /** Validates each converted object against its original. Throws a ConversionError. */
   function converted(sent: KubeObject[], to: string, got: unknown[]): KubeObject[] {
     if (got.length !== sent.length)
       throw new ConversionError(`returned ${got.length} objects, expected ${sent.length}`);
@@ -136,7 +136,7 @@ export function webhookConversion(
   };
 }
 
-/** Throws a ConversionError unless `value` is `original` in another form. Returns it with the original's metadata. */
+/** Returns `value` with the original metadata. Throws a ConversionError unless it is a conversion of `original`. */
 function check(original: KubeObject, value: unknown, to: string, index: number | undefined): KubeObject {
   const of = index === undefined ? 'object' : `converted object at index ${index}`;
   const invalid = (why: string) => new ConversionError(`returned invalid ${of}: ${why}`);
@@ -170,7 +170,7 @@ const goType = (value: unknown): string => {
   return typeof value === 'boolean' ? 'bool' : typeof value;
 };
 
-/** The original metadata with the labels and annotations of the answer. */
+/** The original metadata with the webhook's labels and annotations. */
 function restored(
   original: KubeObject['metadata'],
   given: Partial<KubeObject['metadata']>,

@@ -149,7 +149,7 @@ describe('after a change of the schema', () => {
     await thing.create({ spec: { b: 'lost' } }, 'v2');
     expect(await thing.spec('v2')).toEqual({ a: 'v1' });
   });
-  test('the owner of a part of what became atomic owns all of it', async () => {
+  test('the manager of a field in a map that becomes atomic owns the whole map', async () => {
     const thing = await define(withSpec(object({ a: string })));
     await thing.create({ spec: { a: '' } });
     await thing.redefine(withSpec(object({ a: string }, { 'x-kubernetes-map-type': 'atomic' })));

@@ -1,4 +1,4 @@
-// CustomResourceDefinitions as objects: what is checked when one is written (apiextensions-apiserver/pkg/registry/customresourcedefinition).
+// The registry strategy for CRDs (apiextensions-apiserver/pkg/registry/customresourcedefinition).
 
 import type { CustomResourceDefinition } from '../../api/generated/types.ts';
 import type { KubeObject } from '../object.ts';
@@ -62,6 +62,5 @@ export const definitionStrategy: Strategy = {
   validateStatus: (object) => validateDefinitionStatus(asDefinition(object)),
 };
 
-/** A strategy for the kinds that this folder knows, laid over the general ones. */
 export const definitionStrategyFor = ({ group, resource }: ResourceInfo): Strategy =>
   group === 'apiextensions.k8s.io' && resource === 'customresourcedefinitions' ? definitionStrategy : {};

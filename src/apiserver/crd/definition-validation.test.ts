@@ -111,7 +111,7 @@ test.each<[CustomResourceDefinition, string]>([
     `${approval}: Invalid value: "yes": protected groups must have approval annotation "api-approved.kubernetes.io" with either a URL or a reason starting with "unapproved", see https://github.com/kubernetes/enhancements/pull/1111`,
   ],
   [definition(protectedGroup, {}, protectedName('unapproved, for a test')), '[]'],
-])('%#', (it, message) => expect(renderErrors(validateDefinition(it, undefined))).toEqual(message));
+])('validates a new CRD %#', (it, message) => expect(renderErrors(validateDefinition(it, undefined))).toEqual(message));
 
 const bundle = (text: string) => webhook({ clientConfig: { url: 'https://a/b', caBundle: btoa(text) } });
 const cluster = { scope: 'Cluster', names: { ...names, kind: 'Bar', listKind: 'BarList' } };
@@ -136,14 +136,16 @@ test.each<[CustomResourceDefinition, CustomResourceDefinition, string]>([
     '[]',
   ],
   [definition(protectedGroup, {}, protectedName('no')), definition(protectedGroup, {}, protectedName('nay')), '[]'],
-])('update %#', (old, now, message) => expect(renderErrors(validateDefinition(now, old))).toBe(message));
+])('validates a CRD update %#', (old, now, message) =>
+  expect(renderErrors(validateDefinition(now, old))).toBe(message),
+);
 
-test('accepted names are names', () => {
+test('status.acceptedNames is validated', () => {
   const wrong = definition({}, { acceptedNames: { plural: 'A', kind: 'A' } });
   expect(renderErrors(validateDefinitionStatus(wrong))).toMatch(/^status.acceptedNames.plural: Invalid value: "A"/);
 });
 
-test('a new storage version is one of those that were stored; formats that nobody checks are warned of once', () => {
+test('a new storage version is added to storedVersions, and an unknown format gets one warning', () => {
   const object = (it: CustomResourceDefinition) => it as unknown as KubeObject;
   const properties = { a: { type: 'string', format: 'poem' }, b: { type: 'integer', format: 'int32' } };
   const spec = { versions: [version({ storage: false }), v2({ storage: true, schema: schema(properties) })] };

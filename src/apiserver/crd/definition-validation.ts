@@ -1,5 +1,5 @@
-// What a CustomResourceDefinition must be (apiextensions-apiserver/pkg/apis/apiextensions/validation): names, versions, columns, subresources, conversion.
-// Its schemas are checked in schema-rules.ts and structural-rules.ts.
+// Validates a CRD's names, versions, columns, subresources and conversion. Schemas are validated in schema-rules.ts and
+// structural-rules.ts (apiextensions-apiserver/pkg/apis/apiextensions/validation).
 
 import { type FieldErrorList, type FieldPath, invalid, notSupported, path, required } from '../../api/field-error.ts';
 import type {
@@ -9,7 +9,7 @@ import type {
   JSONSchemaProps,
 } from '../../api/generated/types.ts';
 import { isDns1035Label, isDns1123Subdomain } from '../../api/names.ts';
-import { deepEqual } from '../object.ts';
+import { deepEqual } from '../../lib/deep-equal.ts';
 import { isEstablished, validateConversion } from './conversion-validation.ts';
 import { schemaErrors } from './schema-rules.ts';
 import { maxSelectable, validateColumn, validateSelectable, validateSubresources } from './version-parts.ts';
@@ -19,7 +19,7 @@ const label = (errors: FieldErrorList, at: FieldPath, text: string | undefined, 
   if (wrong.length > 0) errors.push(invalid(at, text, prefix + wrong.join(',')));
 };
 
-/** Errors of a definition, new or in place of `old`. */
+/** `old` is undefined on create. */
 export function validateDefinition(
   definition: CustomResourceDefinition,
   old: CustomResourceDefinition | undefined,
@@ -62,7 +62,6 @@ export function validateDefinition(
   return errors;
 }
 
-/** Errors of a change of the status alone. */
 export function validateDefinitionStatus(definition: CustomResourceDefinition): FieldErrorList {
   const errors: FieldErrorList = [];
   validateStatusNames(errors, definition);
@@ -73,7 +72,7 @@ function validateStatusNames(errors: FieldErrorList, { status }: CustomResourceD
   if (status?.acceptedNames) validateNames(errors, path('status', 'acceptedNames'), status.acceptedNames);
 }
 
-/** What objects are stored by. */
+/** The fields that determine how objects are stored are immutable. */
 function validateFixed(
   errors: FieldErrorList,
   at: FieldPath,
@@ -100,7 +99,7 @@ function validateGroup(errors: FieldErrorList, at: FieldPath, group: string): vo
 
 type Part = 'schema' | 'subresources' | 'additionalPrinterColumns' | 'selectableFields';
 
-/** What all versions say alike is judged once, as the definition's own. */
+/** A part that is identical in all versions is validated once, as a top-level field of the spec. */
 const common = (versions: readonly CustomResourceDefinitionVersion[], part: Part): boolean =>
   versions.every((version) => deepEqual(version[part] ?? null, versions[0]?.[part] ?? null));
 
@@ -151,7 +150,7 @@ function validateVersions(
   validateParts(errors, at, at.child('validation'), own, first, beforeOf(first), hasStatus);
 }
 
-/** As upstream's errors show them: its internal type, without what all have alike. */
+/** Versions as upstream prints them in errors: the internal type, without the shared parts. */
 const shownVersions = (versions: readonly CustomResourceDefinitionVersion[], shared: Record<Part, boolean>) =>
   versions.map((version) => ({
     Name: version.name,
@@ -179,7 +178,7 @@ function deprecationProblems({ deprecated, deprecationWarning: text }: CustomRes
   return problems;
 }
 
-/** `part` has what is to be judged here, `whole` all that the version says. */
+/** `part` holds the fields to validate at this path; `whole` is the complete version. */
 function validateParts(
   errors: FieldErrorList,
   at: FieldPath,
@@ -221,7 +220,7 @@ function approvalState(given: string | undefined): 'missing' | 'bypassed' | 'app
   return /^[a-zA-Z][a-zA-Z0-9+.-]*:\/\/[^/]+/.test(given) ? 'approved' : 'invalid';
 }
 
-/** Groups of Kubernetes' own need a word of approval. */
+/** Groups under k8s.io and kubernetes.io require the API approval annotation. */
 function validateApproval(
   errors: FieldErrorList,
   { metadata, spec }: CustomResourceDefinition,

@@ -1,14 +1,15 @@
-// Paths to fields as rules and selectable fields write them: .spec.color, .labels['a.b'] (apiextensions-apiserver's cel.ValidFieldPath).
+// Field paths in CEL rules and selectable fields, such as .spec.color or .labels['a.b'] (upstream: cel.ValidFieldPath).
 
 import { valuesOf } from '../../api/cel/schema-types.ts';
 import type { FieldPath } from '../../api/field-error.ts';
 import type { JSONSchemaProps } from '../../api/generated/types.ts';
+import { attempt } from '../../lib/errors.ts';
 
 export interface ResolvedPath {
-  /** The names on the way; those of map entries are marked. */
+  /** Path segments. `key` marks a map key. */
   steps: readonly { name: string; key: boolean }[];
   schema: JSONSchemaProps;
-  /** This path below another. */
+  /** Appends this path to `at`. */
   under(at: FieldPath): FieldPath;
 }
 
@@ -47,11 +48,7 @@ export function resolveFieldPath(path: string, root: JSONSchemaProps, brackets =
   };
 }
 
-/** The same, or undefined for a path that leads nowhere. */
+/** Like resolveFieldPath, but returns undefined for an invalid path. */
 export function fieldPathOf(path: string, root: JSONSchemaProps): ResolvedPath | undefined {
-  try {
-    return resolveFieldPath(path, root);
-  } catch {
-    return undefined;
-  }
+  return attempt(() => resolveFieldPath(path, root));
 }

@@ -1,4 +1,4 @@
-// Formats that schemas name and nobody checks (apiextensions-apiserver/pkg/apiserver/validation/formats.go).
+// Finds unrecognized formats in CRD schemas (apiextensions-apiserver/pkg/apiserver/validation/formats.go).
 
 import type { CustomResourceDefinition } from '../../api/generated/types.ts';
 import { subschemas } from './structural.ts';
@@ -13,7 +13,7 @@ const ofNumbers: Record<string, readonly string[]> = { integer: ['int32', 'int64
 const isKnown = (type: string | undefined, format: string): boolean =>
   !type || type === 'string' ? ofStrings.has(format.replaceAll('-', '')) : (ofNumbers[type]?.includes(format) ?? false);
 
-/** Each as often as it is named, version by version. */
+/** One entry per occurrence. A schema shared by all versions counts once. */
 export function unknownFormats({ spec }: CustomResourceDefinition): string[] {
   const schemas = (spec.versions ?? []).map(({ schema }) => schema?.openAPIV3Schema);
   const alike = schemas.every((schema) => JSON.stringify(schema) === JSON.stringify(schemas[0]));

@@ -1,4 +1,4 @@
-// The simple JSON paths of printer columns, scale and selectable fields: .spec.replicas, .status.conditions[?(@.type=="Ready")].status, .a['b/c'], [0].
+// The JSONPath subset for printer columns, scale and selectable fields: .a, ['b/c'], [0], [*], [?(@.type=="Ready")].
 
 type Step = (value: unknown) => unknown[];
 
@@ -11,7 +11,7 @@ const field =
 
 const escapedField = (match: RegExpExecArray) => field((match[1] as string).replace(/\\(.)/g, '$1'));
 
-// What a step looks like, and what it does.
+// The syntax and implementation of each kind of step.
 const forms: [RegExp, (match: RegExpExecArray) => Step][] = [
   [/^\.((?:[^.[\]\\]|\\.)+)/, escapedField],
   [/^\[['"]([^'"]+)['"]\]/, escapedField],
@@ -29,7 +29,7 @@ const forms: [RegExp, (match: RegExpExecArray) => Step][] = [
   ],
 ];
 
-/** Reads a path. Returns a function to the values it finds; undefined when the path is not one we read. */
+/** Compiles a path into a function that returns its matches. Undefined if the syntax is unsupported. */
 export function jsonPath(text: string): ((value: unknown) => unknown[]) | undefined {
   const steps: Step[] = [];
   let rest = text.replace(/^\{?\$?/, '').replace(/\}$/, '');

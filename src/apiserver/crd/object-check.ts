@@ -1,4 +1,4 @@
-// Everything that a custom resource is checked for before it is stored: its schema, its rules, the numbers that its scale subresource reads
+// Validates a custom resource's schema, CEL rules and the replica counts of its scale subresource
 // (apiextensions-apiserver/pkg/registry/customresource).
 
 import { type FieldErrorList, FieldPath, invalid, path } from '../../api/field-error.ts';
@@ -11,13 +11,13 @@ import { listTypeErrors, validateSchema } from './structural.ts';
 
 export interface ObjectCheck {
   (object: KubeObject, old: KubeObject | undefined): FieldErrorList;
-  /** Of a write of the status: the rest is as it was. */
+  /** Validates a status update, which leaves the other fields unchanged. */
   status(object: KubeObject, old: KubeObject): FieldErrorList;
   warnings(object: KubeObject, old: KubeObject | undefined): string[];
   statusWarnings(object: KubeObject): string[];
 }
 
-/** Errors after which rules are not run: the object is not what they expect. */
+/** Schema errors that skip the CEL rules, which assume a well-formed object. */
 const blocking = new Set([
   'FieldValueNotSupported',
   'FieldValueRequired',
@@ -63,7 +63,7 @@ export function objectCheck(
   });
 }
 
-/** The numbers at these paths, which a Scale will show. */
+/** Validates the replica counts that the scale subresource exposes. */
 function scaleErrors(object: KubeObject, paths: readonly string[]): FieldErrorList {
   return paths.flatMap((where) => {
     const value = where

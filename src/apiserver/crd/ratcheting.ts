@@ -1,9 +1,9 @@
-// Pairs the parts of an updated object with their old values, so that unchanged parts are not validated again (apiserver/pkg/cel/common/equality.go).
+// Correlates new and old values, so that unchanged ones are not validated again (apiserver/pkg/cel/common/equality.go).
 
 import { itemsOf, propertyOf, valuesOf } from '../../api/cel/schema-types.ts';
 import type { JSONSchemaProps } from '../../api/generated/types.ts';
+import { deepEqual } from '../../lib/deep-equal.ts';
 import { isObject } from '../../lib/is-object.ts';
-import { deepEqual } from '../object.ts';
 
 /** Finds the old value of a list item. Only the items of a list with keys have one. */
 export function oldItems(list: JSONSchemaProps, old: unknown): (item: unknown) => unknown {
@@ -14,7 +14,7 @@ export function oldItems(list: JSONSchemaProps, old: unknown): (item: unknown) =
   return (item) => byKey.get(keyOf(item));
 }
 
-/** The order of a list with keys does not count. As upstream, an object with a field that the schema does not describe always counts as changed. */
+/** Ignores the order of map lists. As upstream, an object with a field outside the schema counts as changed. */
 export function isUnchanged(value: unknown, old: unknown, schema: JSONSchemaProps | undefined): boolean {
   if (!schema || old === undefined) return false;
   if (Array.isArray(value) && Array.isArray(old) && schema['x-kubernetes-list-map-keys']) {

@@ -1,8 +1,8 @@
-// x-kubernetes-validations at work: the CEL rules of a schema, compiled once, run over objects as they are written
-// (apiextensions-apiserver/pkg/apiserver/schema/cel).
+// Compiles and evaluates the CEL rules in x-kubernetes-validations (apiextensions-apiserver/pkg/apiserver/schema/cel).
 //
-// Invariants: a rule that names oldSelf runs only where there is an old value to compare with, unless it says optionalOldSelf; a rule that fails on a part
-// that an update leaves as it was is a warning; all rules of one object share one budget, after which nothing more is run and the object is refused.
+// Invariants: a transition rule (one that uses oldSelf) runs only if there is an old value or optionalOldSelf is set. A
+// failure on an unchanged value is only a warning (ratcheting). An object's rules share one cost budget; exceeding it
+// stops evaluation and rejects the object.
 
 import {
   type Compiled,
@@ -52,7 +52,7 @@ function attempt(text: string, self: Type, oldSelf: Type, strictLiterals: boolea
   }
 }
 
-/** Compiles one rule against the type of the part of the schema that it stands in. */
+/** Compiles a rule against the type of its schema node. */
 export function compileRule(rule: ValidationRule, { type }: SchemaType, stored = false): CompiledRule {
   const out: CompiledRule = {
     rule,
@@ -78,7 +78,7 @@ export function compileRule(rule: ValidationRule, { type }: SchemaType, stored =
   return out;
 }
 
-/** The rules of one part of a schema and of all within it. */
+/** The compiled rules of a schema node and its descendants. */
 interface Node {
   schema: JSONSchemaProps;
   root: boolean;
@@ -111,14 +111,14 @@ function nodeOf(schema: JSONSchemaProps, root: boolean): Node | undefined {
 
 export interface RuleOutcome {
   errors: FieldErrorList;
-  /** Failures of parts that did not change. */
+  /** Ratcheted failures: those on unchanged values. */
   warnings: string[];
 }
 
 /** Checks an object; `old` is what it replaces. */
 export type RuleCheck = (object: unknown, old: unknown, at: FieldPath) => RuleOutcome;
 
-/** The rules of a whole schema, or undefined if it has none. They are compiled when they are first needed. */
+/** Returns undefined if the schema has no rules. Rules are compiled on first use. */
 export function ruleCheck(schema: JSONSchemaProps | undefined, isRoot = true): RuleCheck | undefined {
   if (!schema || !JSON.stringify(schema).includes('"x-kubernetes-validations"')) return undefined;
   let root: Node | undefined;
@@ -138,7 +138,7 @@ class Run {
   #budget = runtimeBudget;
   #stopped = false;
 
-  /** `correlated`: old is this part's old value; `same`: this part, or one that holds it and has an old value, is as it was. */
+  /** `correlated`: `old` is this node's old value. `same`: this node or a correlated ancestor is unchanged. */
   node(node: Node, value: unknown, old: unknown, at: FieldPath, correlated: boolean, same: boolean): void {
     if (this.#stopped || value === null || value === undefined) return;
     this.#rules(node, value, correlated ? old : undefined, at, same);
@@ -233,7 +233,7 @@ class Run {
     this.#stopped = true;
   }
 
-  /** What messageExpression says, if it says something usable. */
+  /** The result of messageExpression, if it is a non-empty single line within the length limit. */
   #message({ message }: CompiledRule, variables: (name: string) => Value | undefined): string | undefined {
     if (!message) return undefined;
     const { value, cost } = message.run(variables, perCallLimit);

@@ -10,7 +10,7 @@ const spec = (properties: object, more: object = {}) =>
 const found = (schema: JSONSchemaProps, value: unknown, old?: unknown) =>
   schemaErrors({ spec: value }, schema, path(), old === undefined ? undefined : { spec: old }).map(renderError);
 
-describe('a value of the wrong type is named by what it is', () => {
+describe('a type error reports the actual type', () => {
   test.each<[object, unknown, string]>([
     [{ type: 'integer' }, 'x', 'Invalid value: "string": spec.a in body must be of type integer: "string"'],
     [{ type: 'string' }, 1, 'Invalid value: "integer": spec.a in body must be of type string: "integer"'],
@@ -23,7 +23,7 @@ describe('a value of the wrong type is named by what it is', () => {
       'Invalid value: "boolean": spec.a in body must be of type integer,string: "boolean"',
     ],
     [{ type: 'string', format: 'date-time' }, 'x', 'Invalid value: "x": spec.a in body must be of type date-time: "x"'],
-  ])('%j holds %j', (schema, value, message) => {
+  ])('schema %j with value %j', (schema, value, message) => {
     expect(found(spec({ a: schema }), { a: value })).toEqual([`spec.a: ${message}`]);
   });
   test('an integer is also checked against the range of its format', () => {
@@ -40,18 +40,18 @@ describe('a value of the wrong type is named by what it is', () => {
     expect(found(int32, { a: 2 ** 31 })).toEqual([`${range} with format int32 in spec.a`]);
     expect(found(int32, { a: 2 ** 31 - 1 })).toEqual([]);
   });
-  test('and its enum is looked at too', () => {
+  test('the enum is also checked', () => {
     expect(found(spec({ a: { type: 'string', enum: ['x'] } }), { a: 1 })).toEqual([
       'spec.a: Invalid value: "integer": spec.a in body must be of type string: "integer"',
       'spec.a: Unsupported value: 1: supported values: "x"',
     ]);
   });
-  test('values of maps have dotted names', () => {
+  test('map values have dotted paths', () => {
     expect(found(spec({ m: { type: 'object', additionalProperties: { type: 'string' } } }), { m: { k: 1 } })).toEqual([
       'spec.m.k: Invalid value: "integer": spec.m.k in body must be of type string: "integer"',
     ]);
   });
-  test('a value at the base has no name', () => {
+  test('the root value has an empty path', () => {
     const where = path('spec', 'default');
     expect(schemaErrors('x', { type: 'integer' } as JSONSchemaProps, where).map(renderError)).toEqual([
       'spec.default: Invalid value: "string":  in body must be of type integer: "string"',
@@ -62,18 +62,18 @@ describe('a value of the wrong type is named by what it is', () => {
 describe('alternatives', () => {
   const both = { properties: { x: { type: 'integer' }, z: { type: 'integer' } }, type: 'object' };
   const one = spec({ oo: { ...both, oneOf: [{ required: ['x'] }, { required: ['z'] }] } });
-  test('none of oneOf holds: the best is explained', () => {
+  test('the closest match is reported when no oneOf schema matches', () => {
     expect(found(one, { oo: {} })).toEqual([
       '<nil>: Invalid value: "": "spec.oo" must validate one and only one schema (oneOf). Found none valid',
       'spec.oo.x: Required value',
     ]);
   });
-  test('several of oneOf hold', () => {
+  test('matching several oneOf schemas is an error', () => {
     expect(found(one, { oo: { x: 1, z: 1 } })).toEqual([
       '<nil>: Invalid value: "": "spec.oo" must validate one and only one schema (oneOf). Found 2 valid alternatives',
     ]);
   });
-  test('anyOf, allOf, not', () => {
+  test('failures of anyOf, allOf and not are reported', () => {
     const schema = spec({
       any: { type: 'integer', anyOf: [{ minimum: 5 }, { maximum: 2 }] },
       all: { type: 'integer', allOf: [{ minimum: 5 }, { maximum: 9 }] },
@@ -109,7 +109,7 @@ test('a string gets its first error, other values all of theirs', () => {
   ]);
 });
 
-test('metadata that the schema speaks of is checked, and what was wrong before is let be', () => {
+test('metadata is validated against the schema, with ratcheting', () => {
   const schema = {
     type: 'object',
     properties: { metadata: { type: 'object', properties: { name: { type: 'string', maxLength: 3 } } } },
@@ -121,7 +121,7 @@ test('metadata that the schema speaks of is checked, and what was wrong before i
   expect(schemaErrors({ ...named('long'), spec: 1 }, schema, path(), named('long'))).toEqual([]);
 });
 
-test('embedded objects and unique lists', () => {
+test('validates embedded objects and the uniqueness of list items', () => {
   const schema = {
     type: 'object',
     properties: {
@@ -182,6 +182,6 @@ test.each([
   ['byte', 'aGk=', 'aGk'],
   ['k8s-short-name', 'a-b', 'a.b'],
   ['k8s-long-name', 'a.b', 'a_b'],
-])('format %s: %s, not %s', (name, good, bad) => {
+])('format %s accepts %s and rejects %s', (name, good, bad) => {
   expect([formatOf(name)?.(good), formatOf(name)?.(bad)]).toEqual([true, false]);
 });

@@ -1,8 +1,8 @@
-// Values of custom resources against their OpenAPI schema, in the order and the words of the validator that upstream uses (kube-openapi's
+// Validates custom resources against their OpenAPI schema, with upstream's messages and error order (kube-openapi's
 // pkg/validation/validate, apiextensions-apiserver/pkg/apiserver/validation).
 //
-// Invariants: what an update leaves as it was is not judged again (ratcheting); of the alternatives of anyOf and oneOf that all fail, the one of which most was
-// looked at is explained, as upstream counts it.
+// Invariants: unchanged values are not validated again (ratcheting). If every alternative of anyOf or oneOf fails, the
+// errors come from the one with the highest match count, computed as upstream does.
 
 import { matches } from '../../api/cel/regexp.ts';
 import {
@@ -16,14 +16,15 @@ import {
   typeInvalid,
 } from '../../api/field-error.ts';
 import type { JSONSchemaProps } from '../../api/generated/types.ts';
+import { deepEqual } from '../../lib/deep-equal.ts';
+import { attempt } from '../../lib/errors.ts';
 import { isObject } from '../../lib/is-object.ts';
-import { deepEqual } from '../object.ts';
 import { isUnchanged, oldItems } from './ratcheting.ts';
 import { formatOf } from './string-formats.ts';
 
 type Fields = Record<string, unknown>;
 
-/** What was found, and how much was looked at. */
+/** The errors, and the match count that ranks failed alternatives. */
 interface Result {
   errors: FieldErrorList;
   count: number;
@@ -38,7 +39,7 @@ function schemaTypeOf(value: unknown): string {
   return typeof value;
 }
 
-/** The format that upstream sees in a value that is no string. */
+/** The format that upstream infers for a non-string value. */
 const formatSeen = (value: unknown): string =>
   typeof value !== 'number' ? '' : Number.isInteger(value) ? 'int64' : 'float64';
 
@@ -47,7 +48,7 @@ const numberFormats: Readonly<Record<string, readonly string[]>> = {
   number: ['float', 'double'],
 };
 
-/** The format of a schema, if it is one that is known for its type. */
+/** The schema's format, or '' if it is not recognized for its type. */
 function formatFor({ type, format }: JSONSchemaProps): string {
   if (!format) return '';
   const known = type === undefined || type === 'string' ? formatOf(format) : numberFormats[type]?.includes(format);
@@ -70,7 +71,7 @@ class SchemaCheck {
     return name === '' ? this.#base : this.#base.child(name.replace(/^\./, ''));
   }
 
-  /** `name`: where the value is below the base, as messages have it. */
+  /** `name` is the value's path relative to the base, as printed in messages. */
   check(value: unknown, schema: JSONSchemaProps, name: string, old?: unknown): Result {
     if (isUnchanged(value, old, schema)) return fine;
     const parts =
@@ -150,7 +151,7 @@ class SchemaCheck {
     return { errors, count };
   }
 
-  /** The first of the three that fails. */
+  /** Reports only the first failure of maxLength, minLength and pattern. */
   #string(value: string, { maxLength, minLength, pattern }: JSONSchemaProps, name: string): Result {
     const length = [...value].length;
     if (maxLength !== undefined && length > maxLength) return failed(tooLong(this.#at(name), maxLength));
@@ -233,14 +234,10 @@ class SchemaCheck {
 }
 
 function matchesPattern(pattern: string, value: string): boolean {
-  try {
-    return matches(pattern, value);
-  } catch {
-    return true;
-  }
+  return attempt(() => matches(pattern, value)) ?? true;
 }
 
-/** Checks a value that is at `base`, in place of `old` if that is given. */
+/** Validates the value at path `base`. `old` enables ratcheting. */
 export function schemaErrors(
   value: unknown,
   schema: JSONSchemaProps | undefined,

@@ -1,7 +1,7 @@
-// What the schema of a CustomResourceDefinition may say, its CEL rules included
-// (apiextensions-apiserver/pkg/apis/apiextensions/validation: ValidateCustomResourceDefinitionOpenAPISchema).
+// Validates a CRD's schema and its CEL rules (apiextensions-apiserver/pkg/apis/apiextensions/validation:
+// ValidateCustomResourceDefinitionOpenAPISchema).
 //
-// Invariant: rules are only looked at where the schema around them is sound, so that their errors can be acted on.
+// Invariant: rules are checked only if the surrounding schema is valid, so that their errors are actionable.
 
 import { product } from '../../api/cel/cost.ts';
 import { itemsOf, type SchemaType, schemaType, unboundedCardinality, valuesOf } from '../../api/cel/schema-types.ts';
@@ -58,7 +58,7 @@ export function schemaErrors(schema: JSONSchemaProps, at: FieldPath, hasStatus: 
   return errors;
 }
 
-/** With a status subresource the status is validated alone: the root may say nothing that concerns it. */
+/** The status subresource is validated on its own, so the root may not use keywords that could constrain it. */
 function rootErrors(schema: JSONSchemaProps, at: FieldPath): FieldErrorList {
   if (schema.type !== undefined && schema.type !== 'object')
     return [
@@ -97,9 +97,9 @@ interface Place {
   meta: boolean;
   /** Why defaults are not allowed here; '' where they are. */
   noDefault: string;
-  /** The part above which old and new values cannot be told apart. */
+  /** The ancestor within which old and new values cannot be correlated. */
   uncorrelated: FieldPath | undefined;
-  /** How often a value stands here at most; undefined for no bound. */
+  /** The maximum number of values for this node. Undefined if unbounded. */
   cardinality: number | undefined;
 }
 
@@ -288,7 +288,7 @@ function ruleForm(errors: FieldErrorList, schema: JSONSchemaProps, rule: Validat
   if (!fieldPathOf(fieldPath, schema)) errors.push(invalid(at.child('fieldPath'), fieldPath, 'must be a valid path'));
 }
 
-/** Types of lists and maps, and the keys of lists of maps. */
+/** Validates x-kubernetes-list-type, -map-type and -list-map-keys. */
 function listErrors(errors: FieldErrorList, schema: JSONSchemaProps, at: FieldPath): void {
   const { type } = schema;
   const mapType = schema['x-kubernetes-map-type'];

@@ -1,12 +1,13 @@
-// A CustomResourceDefinition as resources that can be served: one per served version.
+// Builds a resource and a strategy for each served version of a CRD.
 
+import { storagePrefixOf } from '../../api/endpoints/storage-prefix.ts';
 import type { CustomResourceDefinition, CustomResourceDefinitionVersion } from '../../api/generated/types.ts';
 import { type GroupResource, newMethodNotSupported } from '../../api/status.ts';
-import { storagePrefixOf } from '../../api/storage-prefix.ts';
 import type { Cell, ColumnDefinition, Columns } from '../../api/tables/index.ts';
 import { parseTime, translateTimestampSince } from '../../api/time.ts';
+import { deepEqual } from '../../lib/deep-equal.ts';
 import { compareVersions } from '../discovery/discovery.ts';
-import { deepCopy, deepEqual, type KubeObject } from '../object.ts';
+import { deepCopy, type KubeObject } from '../object.ts';
 import { apiVersionOf, type ResourceInfo, type SubresourceInfo } from '../registry/resource.ts';
 import type { Strategy } from '../registry/strategy.ts';
 import type { Core } from '../server/core.ts';
@@ -48,7 +49,7 @@ function columnsOf(version: CustomResourceDefinitionVersion): Columns {
   };
 }
 
-/** A value as a column of its type shows it; null if it is of another type (tableconvertor.go, cellForJSONValue). */
+/** Formats a printer column's cell. Null if the value has the wrong type (tableconvertor.go, cellForJSONValue). */
 function cellOf(type: string, value: unknown, now: number): Cell {
   if (value === undefined || value === null) return null;
   if (type === 'string') return typeof value === 'object' ? JSON.stringify(value) : String(value);
@@ -66,7 +67,7 @@ export interface VersionedResource {
   strategy: Strategy;
 }
 
-/** That a version is deprecated, and which newer one is not (defaultDeprecationWarning). */
+/** The deprecation warning, which suggests a newer version if there is one (defaultDeprecationWarning). */
 function deprecationOf({ group, names, versions }: CustomResourceDefinition['spec'], version: string): string {
   const [better] = versions
     .filter(({ name, served, deprecated }) => served && !deprecated && compareVersions(name, version) < 0)
@@ -76,7 +77,7 @@ function deprecationOf({ group, names, versions }: CustomResourceDefinition['spe
   return `${what(version)} is deprecated${better === undefined ? '' : `; use ${what(better)}`}`;
 }
 
-/** Throws MethodNotSupported when the definition is going: its objects are being deleted, and no new ones come. */
+/** Throws MethodNotSupported while the CRD is terminating, so that no objects are created during cleanup. */
 function refuseWhileTerminating(core: Pick<Core, 'store'>, name: string, of: GroupResource): void {
   const prefix = storagePrefixOf('apiextensions.k8s.io', 'customresourcedefinitions', false);
   const entry = core.store.cache.collection(prefix).entries.get(`${prefix}${name}`);
@@ -88,8 +89,8 @@ function refuseWhileTerminating(core: Pick<Core, 'store'>, name: string, of: Gro
 }
 
 /**
- * One for each version that `wanted` chooses. Objects are stored at the storage version; versions differ in nothing but their apiVersion (conversion strategy None), or by
- * what a webhook says.
+ * One resource for each version selected by `wanted`. Objects are stored in the storage version. Conversion either
+ * changes only apiVersion (strategy None) or calls a webhook.
  */
 export function versionsOf(
   core: Pick<Core, 'env' | 'config' | 'store' | 'catalog'>,

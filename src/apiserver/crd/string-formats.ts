@@ -1,11 +1,11 @@
-// The formats that strings of custom resources are held to (apiextensions-apiserver/pkg/apiserver/validation/formats.go, kube-openapi's strfmt). A format that
-// is not here holds nobody to anything.
+// String formats for custom resources. Formats not listed here are not validated
+// (apiextensions-apiserver/pkg/apiserver/validation/formats.go, kube-openapi's strfmt).
 
 import { urlError } from '../../api/cel/functions/network.ts';
 import { parseSchemaDuration } from '../../api/cel/values.ts';
-import { parseCidrBlock, parseIp } from '../../api/ip.ts';
 import { isDns1123Label, isDns1123Subdomain } from '../../api/names.ts';
 import { parseTime } from '../../api/time.ts';
+import { parseCidrBlock, parseIp } from '../../api/util/ip.ts';
 
 type Format = (value: string) => boolean;
 
@@ -54,7 +54,7 @@ function isIsbn13(value: string): boolean {
 const cards =
   /^(?:4\d{12}(?:\d{3})?|5[1-5]\d{14}|6(?:011|5\d\d)\d{12}|3[47]\d{13}|3(?:0[0-5]|[68]\d)\d{11}|(?:2131|1800|35\d{3})\d{11})$/;
 
-/** By Luhn's sum. */
+/** Uses the Luhn checksum. */
 function isCreditCard(value: string): boolean {
   const text = value.replaceAll(/\D/g, '');
   const sums = digitsOf(text)
@@ -99,5 +99,5 @@ const formats = new Map<string, Format>(
   }),
 );
 
-/** How a format of strings is checked; dashes in its name do not matter. */
+/** The validator for a string format. Dashes in the name are ignored. */
 export const formatOf = (name: string | undefined): Format | undefined => formats.get((name ?? '').replaceAll('-', ''));

@@ -1,5 +1,5 @@
-// Whether a schema is structural: every value's type is said once, outside of allOf, anyOf, oneOf and not; and whether its defaults fit it
-// (apiextensions-apiserver/pkg/apiserver/schema: ValidateStructural, defaulting.ValidateDefaults).
+// Checks that a schema is structural (each value's type is declared outside allOf, anyOf, oneOf and not) and that its
+// defaults are valid (apiextensions-apiserver/pkg/apiserver/schema: ValidateStructural, defaulting.ValidateDefaults).
 
 import { regexpProblem } from '../../api/cel/regexp.ts';
 import { itemsOf, valuesOf } from '../../api/cel/schema-types.ts';
@@ -12,18 +12,19 @@ import {
   required,
 } from '../../api/field-error.ts';
 import type { JSONSchemaProps } from '../../api/generated/types.ts';
-import { deepCopy, deepEqual } from '../object.ts';
+import { deepEqual } from '../../lib/deep-equal.ts';
+import { deepCopy } from '../object.ts';
 import { ruleCheck } from './rules.ts';
 import { schemaErrors } from './schema-check.ts';
 import { embeddedErrors, prune } from './structural.ts';
 
 type Level = 'root' | 'item' | 'field';
 
-/** In upstream's order: by their text. */
+/** Errors are sorted by message, as upstream. */
 export function structuralErrors(schema: JSONSchemaProps, at: FieldPath): FieldErrorList {
   const errors: FieldErrorList = [];
   invariants(errors, schema, 'root', at);
-  // Upstream demands this of the root only.
+  // Upstream checks completeness only at the root.
   inParts(schema, at, (part, where) => complete(errors, schema, part, at, where));
   return errors.sort((a, b) => (renderError(a) < renderError(b) ? -1 : 1));
 }
@@ -163,7 +164,7 @@ function inParts(schema: JSONSchemaProps, at: FieldPath, each: (part: JSONSchema
   if (schema.not) each(schema.not, at.child('not'));
 }
 
-/** What allOf and the like look into must be in the structure itself. `at` is the place in the structure, `where` that of the part which looks into it. */
+/** Fields used in allOf, anyOf, oneOf or not (`part`, at `where`) must also be declared in `schema` (at `at`). */
 function complete(
   errors: FieldErrorList,
   schema: JSONSchemaProps,
@@ -186,7 +187,7 @@ function complete(
   inParts(part, where, (inner, by) => complete(errors, schema, inner, at, by));
 }
 
-/** Defaults must be of the schema's type, be valid by it, and hold nothing that would be pruned. Upstream does not check those below additionalProperties. */
+/** Defaults must be valid and survive pruning. Upstream does not check those under additionalProperties. */
 export function defaultErrors(schema: JSONSchemaProps, at: FieldPath): FieldErrorList {
   const errors: FieldErrorList = [];
   const value = schema.default;

@@ -1,11 +1,12 @@
-// Structural schemas of custom resources: pruning, defaulting and validation against the OpenAPI schema of a CustomResourceDefinition
+// Prunes, defaults and validates custom resources by their structural schema
 // (apiextensions-apiserver/pkg/apiserver/schema).
 
 import { itemsOf, propertyOf, valuesOf } from '../../api/cel/schema-types.ts';
-import { setOwn } from '../../api/decode.ts';
 import { duplicate, type FieldErrorList, type FieldPath, invalid, required } from '../../api/field-error.ts';
 import type { JSONSchemaProps, ObjectMeta } from '../../api/generated/types.ts';
-import { isDns1035Label, isDns1123Label, isValidPathSegmentName } from '../../api/names.ts';
+import { isDns1035Label, isDns1123Label } from '../../api/names.ts';
+import { isValidPathSegmentName } from '../../api/paths.ts';
+import { setOwn } from '../../api/serializer/decode.ts';
 import { validateAnnotations, validateLabels } from '../../api/validation/common.ts';
 import { isObject } from '../../lib/is-object.ts';
 import { deepCopy } from '../object.ts';
@@ -27,7 +28,7 @@ export function subschemas(value: unknown): JSONSchemaProps[] {
   ];
 }
 
-// Fields of a whole (or embedded) object that every schema has.
+// Implicit fields of root and embedded objects.
 const always = new Set(['apiVersion', 'kind', 'metadata']);
 
 interface PruneOptions {
@@ -38,7 +39,7 @@ interface PruneOptions {
   metadata?: (value: unknown, at: string) => unknown;
 }
 
-/** Drops, in place, the fields that the schema does not know, and null fields that are neither nullable nor defaulted. Returns the sorted paths of the former. */
+/** Drops unknown fields and non-nullable nulls without a default, in place. Returns the unknown paths, sorted. */
 export function prune(
   root: unknown,
   rootSchema: JSONSchemaProps | undefined,
@@ -83,7 +84,7 @@ export function applyDefaults(value: unknown, schema: JSONSchemaProps | undefine
   }
 }
 
-/** Checks a value that is at `at`, in place of `old` if that is given: its schema, the objects within it, what is unique in its lists. */
+/** Validates the schema, embedded objects and list uniqueness. `old` enables ratcheting. */
 export function validateSchema(
   value: unknown,
   schema: JSONSchemaProps | undefined,
@@ -97,7 +98,7 @@ export function validateSchema(
   ];
 }
 
-/** Runs `visit` for a value and all in it that the schema describes, with the place of each. */
+/** Visits each object and array that the schema describes, with its path. */
 function walk(
   value: unknown,
   schema: JSONSchemaProps | undefined,
@@ -118,7 +119,7 @@ function walk(
   }
 }
 
-/** An object within an object says what it is, and its metadata are those of an object. */
+/** An embedded resource needs an apiVersion, a kind and valid metadata. */
 export function embeddedErrors(value: unknown, schema: JSONSchemaProps | undefined, at: FieldPath): FieldErrorList {
   const errors: FieldErrorList = [];
   walk(value, schema, at, (part, its, where) => {
@@ -154,7 +155,7 @@ function metadataErrors(errors: FieldErrorList, given: unknown, at: FieldPath): 
   if (annotations) validateAnnotations(errors, annotations, at.child('annotations'));
 }
 
-/** What is there twice in sets and in lists with keys. What was so before is let be. */
+/** Reports duplicates in set and map lists, unless the old object already had such errors. */
 export function listTypeErrors(
   value: unknown,
   schema: JSONSchemaProps | undefined,
@@ -183,7 +184,7 @@ export function listTypeErrors(
   return errors;
 }
 
-/** Where an item is for the second time. */
+/** The index of each duplicated item's second occurrence. */
 function repeated(items: readonly unknown[]): number[] {
   const times = new Map<string, number>();
   return items.flatMap((item, i) => {

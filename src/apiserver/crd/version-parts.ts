@@ -1,4 +1,4 @@
-// What a version of a CustomResourceDefinition has beside its schema: subresources, printer columns, selectable fields
+// Validates a CRD version's subresources, printer columns and selectable fields
 // (apiextensions-apiserver/pkg/apis/apiextensions/validation).
 
 import { duplicate, type FieldErrorList, type FieldPath, invalid, required, tooMany } from '../../api/field-error.ts';

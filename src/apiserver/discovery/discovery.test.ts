@@ -7,7 +7,7 @@ beforeAll(async () => {
 });
 const get = (path: string, headers: Record<string, string> = {}) => api.raw('GET', path, { headers });
 
-test('OpenAPI v3: documents by their hashes', async () => {
+test('OpenAPI v3 documents are addressed by hash', async () => {
   const index = await get('/openapi/v3');
   const { paths } = (await index.json()) as { paths: Record<string, { serverRelativeURL: string }> };
   expect(Object.keys(paths)).toEqual(
@@ -37,7 +37,7 @@ test('OpenAPI v3: documents by their hashes', async () => {
   expect((await get('/openapi/v3/apis/none/v1')).status).toBe(404);
 });
 
-test.each(['/openapi/v2', '/openapi/v3/api/v1'])('%s comes compressed to who reads that', async (path) => {
+test.each(['/openapi/v2', '/openapi/v3/api/v1'])('%s is compressed for clients that accept gzip', async (path) => {
   const plain = await get(path);
   const packed = await get(path, { 'accept-encoding': 'gzip' });
   expect([packed.headers.get('content-encoding'), packed.headers.get('content-length')]).toEqual(['gzip', null]);
@@ -49,7 +49,7 @@ test.each(['/openapi/v2', '/openapi/v3/api/v1'])('%s comes compressed to who rea
   expect(await new Response(unpacked).text()).toBe(await plain.text());
 });
 
-test('aggregated discovery has an ETag, and changes with what is served', async () => {
+test('the ETag of aggregated discovery changes with the served resources', async () => {
   const accept = 'application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList';
   const first = await get('/apis', { accept });
   expect([first.status, first.headers.get('content-type')]).toEqual([200, accept]);
@@ -95,7 +95,7 @@ test('aggregated discovery has an ETag, and changes with what is served', async 
     },
   ]);
 
-  // One letter elsewhere in a text of the same length is a change too.
+  // The ETag must change even if the document's length does not.
   for (const shortNames of [['m'], ['n']]) {
     const before = (await get('/apis', { accept })).headers.get('etag') ?? '';
     await api.call(
@@ -109,12 +109,12 @@ test('aggregated discovery has an ETag, and changes with what is served', async 
   }
 });
 
-test('the version', async () => {
+test('/version reports the Kubernetes version', async () => {
   const { body } = await api.call('GET', '/version');
   expect(body).toMatchObject({ major: '1', minor: '36', gitVersion: 'v1.36.0', platform: 'linux/amd64' });
 });
 
-test('aggregated discovery is of version v2; who wants another gets the legacy form, or none', async () => {
+test('aggregated discovery supports only v2; other versions fall back to the legacy format or fail', async () => {
   const form = (version: string) => `application/json;g=apidiscovery.k8s.io;v=${version};as=APIGroupDiscoveryList`;
   const get = (accept: string) => api.call('GET', '/apis', undefined, { accept });
   const { body } = await get(form('v2'));

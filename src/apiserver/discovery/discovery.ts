@@ -1,10 +1,10 @@
-// Discovery: what the server serves, in the legacy form (one document per group and version) and aggregated (apidiscovery.k8s.io/v2, one for all).
+// API discovery, both legacy (one document per group version) and aggregated (apidiscovery.k8s.io/v2).
 
 import { withCrypto } from '../../env/crypto.ts';
 import type { Catalog } from '../registry/catalog.ts';
 import { apiVersionOf, type ResourceInfo } from '../registry/resource.ts';
 
-/** One version of a group, as an aggregated API server has it. */
+/** A group version served by an aggregated API server. */
 export interface RemoteApi {
   group: string;
   version: string;
@@ -50,7 +50,7 @@ function groups({ catalog, remoteApis }: Sources): GroupVersions[] {
     for (const each of resources) list.push(each);
     entry.versions.set(version, list);
   };
-  // The groups of CRDs have equal priority and are sorted by name, which decides what an ambiguous name means to kubectl.
+  // CRD groups have equal priority and are sorted by name, which decides how kubectl resolves an ambiguous name.
   const rank = ({ custom, group }: ResourceInfo) => (custom ? group : '');
   const local = [...catalog.all()].map(({ resource }) => resource);
   for (const resource of local.sort((a, b) => Number(rank(a) > rank(b)) - Number(rank(a) < rank(b))))
@@ -92,7 +92,7 @@ export const apiVersions = (host: string) => ({
   serverAddressByClientCIDRs: [{ clientCIDR: '0.0.0.0/0', serverAddress: host }],
 });
 
-/** The fingerprint of the version in which a resource is stored (discovery.StorageVersionHash); undefined: that one is not served. */
+/** Upstream's discovery.StorageVersionHash. Undefined if the storage version is not served. */
 async function storageVersionHash(catalog: Catalog, resource: ResourceInfo): Promise<string | undefined> {
   const { storagePrefix, storageVersion } = resource;
   const stored =
@@ -144,7 +144,7 @@ export async function apiResourceList(catalog: Catalog, group: string, version: 
   };
 }
 
-/** Group and version of a kind, which built-in ones name only where they are not the resource's. */
+/** The group and version of a responseKind. Built-in kinds omit them unless they differ from the resource's. */
 const own = ({ custom, ...resource }: Listed, { group, version }: { group?: string; version?: string } = {}) => ({
   group: group ?? (custom ? resource.group : ''),
   version: version ?? (custom ? resource.version : ''),

@@ -6,7 +6,7 @@ beforeAll(async () => {
   api = await startHarness();
 });
 
-/** The fields of a message: by number, each occurrence. */
+/** Decodes a protobuf message into the occurrences of each field number. */
 function fields(bytes: Uint8Array): Map<number, Uint8Array[]> {
   const out = new Map<number, Uint8Array[]>();
   let at = 0;
@@ -34,7 +34,7 @@ const text = (bytes: Uint8Array | undefined) => new TextDecoder().decode(bytes);
 const inner = (bytes: Uint8Array, ...path: number[]): Uint8Array =>
   path.reduce((at, number) => fields(at).get(number)?.[0] ?? new Uint8Array(), bytes);
 
-test('one Swagger document for all groups, with an ETag', async () => {
+test('serves one Swagger document for all groups, with an ETag', async () => {
   const { code, body, headers } = await api.call('GET', '/openapi/v2');
   expect(code).toBe(200);
   expect(body.swagger).toBe('2.0');
@@ -82,7 +82,7 @@ test('one Swagger document for all groups, with an ETag', async () => {
   expect([again.code, again.body]).toEqual([304, '']);
 });
 
-test('in protobuf for older clients', async () => {
+test('serves protobuf for older clients', async () => {
   const accept = 'application/com.github.proto-openapi.spec.v2@v1.0+protobuf';
   const response = await api.raw('GET', '/openapi/v2', { headers: { accept } });
   expect(response.headers.get('content-type')).toBe('application/com.github.proto-openapi.spec.v2.v1.0+protobuf');
@@ -116,11 +116,11 @@ test('in protobuf for older clients', async () => {
   expect(patch.map((each) => text(inner(each, 1, 2, 3, 4)))).toContain('dryRun');
 });
 
-test('nothing else is acceptable', async () => {
+test('returns 406 for other media types', async () => {
   expect((await api.raw('GET', '/openapi/v2', { headers: { accept: 'text/html' } })).status).toBe(406);
 });
 
-test('custom resources come and go', async () => {
+test('follows the creation and deletion of CRDs', async () => {
   const crds = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions';
   await api.call('POST', crds, {
     apiVersion: 'apiextensions.k8s.io/v1',

@@ -1,13 +1,13 @@
-// /openapi/v2: all groups in one Swagger document, made from their OpenAPI v3 documents; as JSON, and as the protobuf message that older kubectl reads
-// (gnostic's openapi.v2.Document).
+// Builds /openapi/v2, one Swagger document for all groups, from the OpenAPI v3 documents. Served as JSON, or as
+// protobuf for older kubectl (gnostic's openapi.v2.Document).
 
-import type { JsonSchema } from '../../api/openapi-v3.ts';
+import type { JsonSchema } from '../../api/openapi/openapi-v3.ts';
 import { isObject } from '../../lib/is-object.ts';
 import { ProtobufWriter } from '../request/protobuf/writer.ts';
 
 type Fields = Record<string, unknown>;
 
-/** A schema as version 2 writes it: references stand for themselves, nullable and oneOf are not known. */
+/** Converts a schema to v2, which has no allOf wrapper around references, no nullable and no oneOf. */
 function schemaV2(schema: unknown): Fields {
   if (!isObject(schema)) return {};
   const out: Fields = {};
@@ -47,7 +47,7 @@ interface Parameter {
   schema?: Fields;
 }
 
-/** The parameters that operations and paths of the document share, each once. */
+/** Deduplicates the parameters that operations and paths share. */
 class Shared {
   readonly all: Fields = {};
   readonly #names = new Map<string, string>();
@@ -119,7 +119,7 @@ function pathV2({ parameters, ...operations }: Fields, shared: Shared): Fields {
   };
 }
 
-/** One document out of those of all groups and versions. */
+/** Merges the v3 documents of all group versions. */
 export function openApiV2(documents: readonly JsonSchema[], version: string): JsonSchema {
   const definitions: Fields = {};
   const paths: Fields = {};
@@ -130,7 +130,7 @@ export function openApiV2(documents: readonly JsonSchema[], version: string): Js
       const known = definitions[name] as Fields | undefined;
       const made = schemaV2(schema);
       const gvks = 'x-kubernetes-group-version-kind';
-      // Types of all groups, such as DeleteOptions, are in each document.
+      // Shared types such as DeleteOptions appear in every document.
       if (known && Array.isArray(known[gvks]) && Array.isArray(made[gvks])) continue;
       definitions[name] = known ?? made;
     }
@@ -151,7 +151,7 @@ export function openApiV2(documents: readonly JsonSchema[], version: string): Js
   };
 }
 
-/** gnostic's Any: its YAML, for which JSON will do. */
+/** gnostic's Any holds YAML, of which JSON is a subset. */
 const any = (writer: ProtobufWriter, field: number, value: unknown) =>
   writer.message(field, (inner) => inner.string(2, JSON.stringify(value)));
 
@@ -169,7 +169,7 @@ function strings(writer: ProtobufWriter, field: number, values: unknown): void {
   if (Array.isArray(values)) for (const value of values) writer.string(field, String(value));
 }
 
-// Field numbers of gnostic's Schema, by what they hold.
+// Field numbers of gnostic's Schema, grouped by type.
 const schemaTexts: [string, number][] = [
   ['$ref', 1],
   ['format', 2],

@@ -1,7 +1,7 @@
-// /openapi/v3 and /openapi/v3/...: one schema document per group and version, named by its hash so that clients may keep it; custom resources included.
+// /openapi/v3: one document per group version, including CRDs. URLs contain a content hash so clients can cache them.
 
-import { pathsOf } from '../../api/openapi-paths.ts';
-import { type JsonSchema, loadDescriptions, openApiV3 } from '../../api/openapi-v3.ts';
+import { pathsOf } from '../../api/openapi/openapi-paths.ts';
+import { type JsonSchema, loadDescriptions, openApiV3 } from '../../api/openapi/openapi-v3.ts';
 import type { Catalog } from '../registry/catalog.ts';
 import type { ResourceInfo } from '../registry/resource.ts';
 import { encodeOpenApiV2, openApiV2 } from './openapi-v2.ts';
@@ -9,7 +9,7 @@ import { encodeOpenApiV2, openApiV2 } from './openapi-v2.ts';
 const meta = 'io.k8s.apimachinery.pkg.apis.meta.v1';
 const scale = 'io.k8s.api.autoscaling.v1.Scale';
 
-/** FNV-1a over the text, 128 bits, as a name for it. */
+/** A non-cryptographic content hash based on FNV-1a: 64 bits, repeated to make 32 hex digits. */
 export function fingerprint(text: string): string {
   let a = 0x811c9dc5;
   let b = 0x1b873593;
@@ -36,7 +36,7 @@ export class OpenApi {
     this.#catalog = catalog;
   }
 
-  /** Paths ("api/v1", "apis/apps/v1") of the documents that there are. */
+  /** The paths of all documents, such as "api/v1" and "apis/apps/v1". */
   #paths(): string[] {
     const out = new Set<string>();
     for (const { resource } of this.#catalog.all()) out.add(pathOf(resource));
@@ -54,10 +54,9 @@ export class OpenApi {
     return JSON.stringify({ paths: Object.fromEntries(entries) });
   }
 
-  /** One document, or undefined. */
   document(path: string): Promise<Document> | undefined {
     if (this.#generation !== this.#catalog.generation) {
-      // Built-in documents stay as they are.
+      // Built-in documents never change, so they stay cached.
       for (const key of this.#documents.keys())
         if (this.#resources(key).some(({ custom }) => custom) || this.#resources(key).length === 0)
           this.#documents.delete(key);
@@ -73,7 +72,7 @@ export class OpenApi {
     return found;
   }
 
-  /** The document of version 2, as JSON and as protobuf; made when it is asked for, again when what is served has changed. */
+  /** The v2 document, as JSON and protobuf. Built on demand and cached until the catalog changes. */
   async swagger(version: string): Promise<{ text: string; hash: string; protobuf(): Uint8Array<ArrayBuffer> }> {
     const generation = this.#catalog.generation;
     if (this.#swagger?.generation !== generation) {
@@ -108,7 +107,7 @@ export class OpenApi {
   }
 }
 
-/** Of the groups that every API server has: those that share a thread share them. */
+/** Documents of built-in groups, shared by the API servers in one thread. */
 const builtIn = new Map<string, Promise<Document>>();
 
 function written(document: JsonSchema): Document {

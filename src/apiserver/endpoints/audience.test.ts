@@ -44,7 +44,7 @@ class Ear implements Listener {
   }
 }
 
-/** An audience whose rounds a test calls. */
+/** An audience that delivers only when the test calls `round`. */
 function gathering(of: View = view) {
   const collection = new Collection('/registry/pods/', 1);
   const work: (() => void)[] = [];
@@ -55,7 +55,7 @@ function gathering(of: View = view) {
   return { collection, audience, work, round };
 }
 
-test('what gathers between two rounds is one piece, the same for all', () => {
+test('events between deliveries form one chunk, shared by all watchers', () => {
   const { collection, audience, work, round } = gathering();
   const [a, b] = [new Ear(), new Ear()];
   audience.join(a);
@@ -73,7 +73,7 @@ test('what gathers between two rounds is one piece, the same for all', () => {
   expect(a.lines[1]).toEqual(['MODIFIED y 5']);
 });
 
-test('who joins is not given what had gathered before', () => {
+test('a new watcher does not receive events buffered before it joined', () => {
   const { collection, audience, round } = gathering();
   const [a, late] = [new Ear(), new Ear()];
   audience.join(a);
@@ -83,7 +83,7 @@ test('who joins is not given what had gathered before', () => {
   expect([a.lines.length, late.lines.length]).toEqual([1, 0]);
 });
 
-test('a selection is shown what enters and what leaves it', () => {
+test('objects that enter and leave a selection are ADDED and DELETED', () => {
   const blue: View = {
     ...view,
     selection: {
@@ -104,7 +104,7 @@ test('a selection is shown what enters and what leaves it', () => {
   expect(ear.lines).toEqual([['ADDED x 3', 'MODIFIED x 4', 'DELETED x 5']]);
 });
 
-test('who cannot take more is cut off; the others go on', () => {
+test('a slow watcher is terminated without affecting the others', () => {
   const { collection, audience, round } = gathering();
   const [slow, quick] = [new Ear(), new Ear()];
   slow.patient = false;
@@ -115,7 +115,7 @@ test('who cannot take more is cut off; the others go on', () => {
   expect([slow.wasCut, quick.wasCut]).toEqual([true, false]);
 });
 
-test('when an audience is full the next ones sit in another, and a free seat is taken again', () => {
+test('a full audience overflows into a new one, and freed slots are reused', () => {
   const { collection, audience, work, round } = gathering();
   const ears = Array.from({ length: 128 }, () => new Ear());
   for (const ear of ears) audience.join(ear);
@@ -133,7 +133,7 @@ test('when an audience is full the next ones sit in another, and a free seat is 
   expect(collection.sinks.size).toBe(1);
 });
 
-test('an audience that everybody has left is forgotten', () => {
+test('an empty audience is discarded', () => {
   const { collection, audience } = gathering();
   const [a, b] = [new Ear(), new Ear()];
   audience.join(a);
@@ -147,7 +147,7 @@ test('an audience that everybody has left is forgotten', () => {
   expect(Audience.of(collection, 'key', view, (it) => it())).not.toBe(audience);
 });
 
-test('a collection that is rebuilt gives out what had gathered, then cuts everybody off', () => {
+test('rebuilding a collection flushes buffered events, then terminates all watchers', () => {
   const { collection, audience } = gathering();
   const ear = new Ear();
   audience.join(ear);

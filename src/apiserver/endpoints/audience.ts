@@ -1,8 +1,8 @@
-// Watchers of one collection who see the same: the same objects in the same form. What an event means to them is found out once, its bytes are made once, and
-// what gathers between two rounds of sending is one piece for all of them.
+// An audience groups the watchers of a collection that share a selector and a representation. Each event is filtered
+// and encoded once, and the events between two deliveries form one chunk for all of them.
 //
-// Invariants: each watcher is given every event after the revision it has reached, once and in order, or is cut off; whoever joins or sends a bookmark first has
-// what has gathered delivered.
+// Invariants: a watcher receives every event after its revision exactly once and in order, or is terminated. Buffered
+// events are flushed before a watcher joins or sends a bookmark.
 
 import { attachValues, valuesOnlyChunk } from '../../lib/http/json-lines.ts';
 import { type Collection, type EventSink, nameOf } from '../storage/collection.ts';
@@ -17,27 +17,27 @@ const encoder = new TextEncoder();
 
 export const eventLine = (type: string, object: string): string => `{"type":"${type}","object":${object}}\n`;
 
-/** Lines as one piece: encoding costs by the call more than by the byte. */
+/** Encodes lines as one chunk, because TextEncoder's per-call overhead outweighs its per-byte cost. */
 export const pieceOf = (lines: readonly string[]): Bytes => encoder.encode(lines.join(''));
 
-/** What watchers see. */
+/** The objects that a watch selects, and their representation. */
 export interface View {
-  /** Of the keys. */
+  /** The etcd key prefix. */
   prefix: string;
   selection: Selection;
   representation: Representation;
 }
 
-/** An event as watchers are shown it. */
+/** An event as it appears in a view. */
 export interface Shown {
   revision: number;
   type: EventType;
   entry: Entry;
-  /** In the form of the view, or in another one. */
+  /** Serializes the event, by default in the view's representation. */
   line(form?: Representation): string;
 }
 
-/** An event that is sent in one form to watchers with different selections is written out for the first of them. */
+/** Caches the serialized event per representation, so that watchers with different selectors share it. */
 function sharedLine(event: StoreEvent, type: EventType, entry: Entry, representation: Representation): string {
   if (representation.asStored) return eventLine(type, representation.one(entry));
   event.encodings ??= new Map();
@@ -47,7 +47,7 @@ function sharedLine(event: StoreEvent, type: EventType, entry: Entry, representa
   return line;
 }
 
-/** What one event means to a selection: its type there, or undefined if it does not concern it. */
+/** The event's type under a selection, or undefined if it is filtered out. */
 function seen(event: StoreEvent, selection: Selection): EventType | undefined {
   if (selection.all) return event.type;
   if (selection.name !== undefined && selection.name !== nameOf(event.entry)) return undefined;
@@ -57,12 +57,12 @@ function seen(event: StoreEvent, selection: Selection): EventType | undefined {
   return before ? 'DELETED' : undefined;
 }
 
-/** The event as it looks in a view, or undefined if it is not seen there. */
+/** Returns undefined if the event is outside the view. */
 export function shownAs(event: StoreEvent, { prefix, selection, representation }: View): Shown | undefined {
   if (!event.entry.key.startsWith(prefix)) return undefined;
   const type = seen(event, selection);
   if (!type) return undefined;
-  // An object that leaves the selection is shown as it last was in it, at the revision at which it left.
+  // An object that leaves the selection is sent in its last matching state, with the event's revision.
   const entry =
     type === 'DELETED' && event.type !== 'DELETED' && event.previous ? event.previous.at(event.revision) : event.entry;
   return {
@@ -73,7 +73,7 @@ export function shownAs(event: StoreEvent, { prefix, selection, representation }
   };
 }
 
-/** What has gathered for all watchers of an audience. */
+/** The events of one delivery to an audience. */
 export class Batch {
   readonly events: readonly Shown[];
   readonly #form: Representation;
@@ -92,7 +92,7 @@ export class Batch {
     return this.events[this.events.length - 1]?.revision ?? 0;
   }
 
-  /** All of it; made once. */
+  /** The encoded batch, cached. */
   get bytes(): Bytes {
     if (this.#bytes) return this.#bytes;
     const { value } = this.#form;
@@ -101,7 +101,7 @@ export class Batch {
     return this.#bytes;
   }
 
-  /** The same without its bytes, if the form has values. */
+  /** The batch as parsed objects without bytes, if the representation supports that. */
   get values(): Bytes {
     const { value } = this.#form;
     if (!value) return this.bytes;
@@ -114,18 +114,18 @@ export class Batch {
   }
 }
 
-/** One of an audience. */
+/** A watcher in an audience. */
 export interface Listener {
-  /** Takes what it has not had yet. Returns false when too much waits for it: it is then cut off. */
+  /** Accepts the events it has not yet seen. Returns false if its backlog is too large, which terminates it. */
   take(batch: Batch): boolean;
-  /** The watch cannot go on. */
+  /** Terminates the watch. */
   cut(): void;
 }
 
-/** Runs work that sends to so many watchers soon: at once, or after others have gathered. `narrow`: they follow one node or one name. */
+/** Schedules a delivery, immediately or after a batching delay. `narrow`: the watchers select one node or name. */
 export type Pace = (work: () => void, watchers: number, narrow: boolean) => void;
 
-/** Of an audience: a round of sending to more would keep everybody else waiting for too long. */
+/** Maximum watchers per audience, so that one delivery does not block the thread for too long. */
 const seats = 128;
 
 const audiences = new WeakMap<Collection, Map<string, Audience>>();
@@ -143,7 +143,7 @@ export class Audience implements EventSink {
     this.#leave = leave;
   }
 
-  /** An audience of a collection that sees what `key` stands for and has a free seat. */
+  /** Finds or creates an audience with a free slot for the view identified by `key`. */
   static of(collection: Collection, key: string, view: View, pace: Pace): Audience {
     const all = audiences.get(collection) ?? new Map<string, Audience>();
     audiences.set(collection, all);
@@ -181,7 +181,7 @@ export class Audience implements EventSink {
     return true;
   }
 
-  /** Gives everybody what has gathered. */
+  /** Flushes buffered events to all listeners. */
   deliver(): void {
     if (this.#gathered.length === 0) return;
     const batch = new Batch(this.#gathered, this.#view.representation);

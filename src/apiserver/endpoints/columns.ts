@@ -1,4 +1,4 @@
-// The columns of a resource's table: those of its kind, or those that its CustomResourceDefinition prints.
+// A resource's Table columns: the CRD's printer columns, or those of the built-in kind.
 
 import { type Columns, columnsFor } from '../../api/tables/index.ts';
 import type { ResourceInfo } from '../registry/resource.ts';

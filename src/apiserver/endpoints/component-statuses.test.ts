@@ -24,7 +24,7 @@ const healthy = (status: string, message: string) => [{ type: 'Healthy', status,
 const refused =
   'Get "http://kube-controller-manager-1:10257/healthz": dial tcp kube-controller-manager-1:10257: connect: connection refused';
 
-test('each component is asked, and a list has them all', async () => {
+test('a list probes every component', async () => {
   const { code, body } = await api.call('GET', path);
   expect(code).toBe(200);
   expect(body).toEqual({
@@ -40,7 +40,7 @@ test('each component is asked, and a list has them all', async () => {
   });
 });
 
-test('one is asked by its name', async () => {
+test('a get probes the named component', async () => {
   expect((await api.call('GET', `${path}/scheduler`)).body).toEqual({
     kind: 'ComponentStatus',
     apiVersion: 'v1',
@@ -51,7 +51,7 @@ test('one is asked by its name', async () => {
   expect([code, body.message]).toEqual([404, 'componentstatuses "nobody" not found']);
 });
 
-test('as a table, with a selector, and never written', async () => {
+test('supports Tables and selectors, and is read-only', async () => {
   const accept = 'application/json;as=Table;v=v1;g=meta.k8s.io';
   const { body } = await api.call('GET', `${path}?fieldSelector=metadata.name%3Detcd-0`, undefined, { accept });
   expect(body.rows.map(({ cells }: { cells: string[] }) => cells)).toEqual([['etcd-0', 'Healthy', 'ok', '']]);

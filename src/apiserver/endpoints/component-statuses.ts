@@ -1,4 +1,4 @@
-// ComponentStatuses are not stored: who asks for them has the components asked how they are (pkg/registry/core/componentstatus).
+// ComponentStatuses are not stored: each request probes the components (pkg/registry/core/componentstatus).
 
 import { messageOf } from '../../lib/errors.ts';
 import type { ComponentServer } from '../config.ts';
@@ -8,10 +8,9 @@ import { UnstoredEntry } from './unstored-entry.ts';
 
 type Dependencies = Pick<Core, 'env' | 'config'>;
 
-/** ms; upstream's probes wait as long. */
+/** Probe timeout in ms, as upstream. */
 const patience = 20_000;
 
-/** One component, asked now. */
 async function probe(
   { env }: Pick<Core, 'env'>,
   { name, url, fetch = env.network.fetch }: ComponentServer,
@@ -31,7 +30,7 @@ async function probe(
   return new UnstoredEntry(status);
 }
 
-/** What an answer says: the store answers in JSON, the others in a word. */
+/** Interprets a health response. etcd returns JSON, the other components plain text. */
 function judge(code: number, body: string): { status: string; message: string } {
   const healthy = code === 200 && !body.includes('"health":"false"');
   return { status: healthy ? 'True' : 'False', message: healthy ? 'ok' : body };
@@ -43,13 +42,13 @@ function reasonOf(error: unknown): string {
   return refused ? `dial tcp ${refused}: connect: connection refused` : message;
 }
 
-/** All components, by name. */
+/** Probes all components, sorted by name. */
 export async function componentStatuses(core: Dependencies): Promise<Entry[]> {
   const servers = [...(core.config.components ?? [])].sort((a, b) => (a.name < b.name ? -1 : 1));
   return Promise.all(servers.map((server) => probe(core, server)));
 }
 
-/** The component of this name; undefined if there is none. */
+/** Returns undefined for an unknown component. */
 export async function componentStatus(core: Dependencies, name: string): Promise<Entry | undefined> {
   const server = core.config.components?.find((each) => each.name === name);
   return server && probe(core, server);

@@ -4,7 +4,7 @@ import { type Harness, startHarness } from '../testing/harness.ts';
 const base = '/api/v1/namespaces/default/configmaps';
 const nameOf = (i: number) => `map-${String(i).padStart(3, '0')}`;
 
-/** A server with so many ConfigMaps, and the uid of the first. */
+/** Starts a server with `count` ConfigMaps, and returns the UID of the first. */
 async function withMaps(count: number): Promise<{ api: Harness; uid: string }> {
   const api = await startHarness();
   const made = await Promise.all(
@@ -16,7 +16,7 @@ async function withMaps(count: number): Promise<{ api: Harness; uid: string }> {
 const left = async (api: Harness): Promise<string[]> =>
   (await api.call('GET', base)).body.items.map(({ metadata }: { metadata: { name: string } }) => metadata.name);
 
-test('a large collection goes whole, and is answered in its order', async () => {
+test('deletes all of a large collection and returns it in order', async () => {
   const { api } = await withMaps(300);
   const before = await left(api);
   const { code, body } = await api.call('DELETE', base);
@@ -25,7 +25,7 @@ test('a large collection goes whole, and is answered in its order', async () => 
   expect(await left(api)).toEqual([]);
 });
 
-test.each([5, 300])('of %i objects the first that is refused is told, and those before it are gone', async (count) => {
+test.each([5, 300])('with %i objects, reports the first failure after deleting the earlier ones', async (count) => {
   const { api, uid } = await withMaps(count);
   const { code, body } = await api.call('DELETE', base, { preconditions: { uid } });
   expect([code, body.reason]).toEqual([409, 'Conflict']);

@@ -47,7 +47,7 @@ function admitDelete(context: RequestContext, served: Served, admission: Admissi
 
 export type Deleted = { entry: Entry; code: number } | { status: Status };
 
-/** DELETE on one object: the object while it lingers (or where upstream returns it), else a Status. */
+/** Returns the object if it is still terminating or upstream returns it for this kind, otherwise a Status. */
 export async function deleteOne(context: RequestContext, served: Served, admission: Admission): Promise<Deleted> {
   const options = await optionsOf(context, served);
   const { namespace, name } = context.info;
@@ -63,13 +63,13 @@ export async function deleteOne(context: RequestContext, served: Served, admissi
   return { status: successStatus({ name, ...(group && { group }), kind, ...(uid && { uid }) }) };
 }
 
-/** Of a large collection several objects are deleted at a time (--delete-collection-workers): they share a write to the store's disks. */
+/** Large collections are deleted concurrently (--delete-collection-workers), so etcd can batch its disk writes. */
 const objectsPerWorker = 50;
 const mostWorkers = 64;
 
 /**
- * DELETE on a collection: each object of the list as if alone, begun in its order; those that are gone already are passed over, the first that fails ends it. Returns the
- * list as it was: with a limit one page of it, with the token for the rest.
+ * Deletes each listed object, starting in list order. Skips those already deleted and stops at the first error. Returns
+ * the list as it was before deletion: with a limit, one page and a continue token.
  */
 export async function deleteCollection(
   context: RequestContext,

@@ -1,15 +1,15 @@
-// Query parameters of lists and watches (metav1.ListOptions), read and checked as upstream does (apimachinery/pkg/apis/meta/internalversion/validation).
+// Parses and validates metav1.ListOptions (apimachinery/pkg/apis/meta/internalversion/validation).
 
 import { type FieldErrorList, forbidden, notSupported, path } from '../../api/field-error.ts';
-import { type FieldSelector, parseFieldSelector } from '../../api/fields.ts';
-import { parseSelector, type Selector } from '../../api/labels.ts';
+import { type FieldSelector, parseFieldSelector } from '../../api/selection/fields.ts';
+import { parseSelector, type Selector } from '../../api/selection/labels.ts';
 import { newBadRequest, newInvalid } from '../../api/status.ts';
 import { integerOf, isTrue } from '../request/query.ts';
 
 export interface ListOptions {
   labelSelector: Selector;
   fieldSelector: FieldSelector;
-  /** Text as given: '' for none. */
+  /** Unparsed; '' if unset. */
   resourceVersion: string;
   resourceVersionMatch: string;
   limit: number;

@@ -1,8 +1,8 @@
-// Lists: from the watch cache where it can answer, from the store at an old revision where it must (resourceVersion semantics of the API concepts page).
+// Serves lists from the watch cache where possible, and from etcd when the resourceVersion requires an old revision.
 //
-// Invariant: all pages of one paged list show one revision, or the client is told with 410 that it cannot be had any more.
+// Invariant: all pages of a paginated list use one revision, or the request fails with 410 Expired.
 
-import { parseJson } from '../../api/json-text.ts';
+import { parseJson } from '../../api/serializer/json-text.ts';
 import { newBadRequest, newExpired, newTooLargeResourceVersion } from '../../api/status.ts';
 import { EtcdError, prefixEnd } from '../../etcd/client/types.ts';
 import { base64UrlOfBytes, bytesOfBase64Url } from '../../lib/encoding/base64.ts';
@@ -16,7 +16,7 @@ import type { Representation } from './representation.ts';
 import type { Selection } from './selection.ts';
 
 export interface ListResult {
-  /** 0: of what is not in the store. */
+  /** 0 for resources that are not stored. */
   revision: number;
   entries: Entry[];
   continue: string;
@@ -26,7 +26,7 @@ export interface ListResult {
 const waitForRevision = 3000;
 const storePage = 1000;
 
-/** Waits until the cache knows `revision`. Throws Timeout (504: resourceVersion from the future). */
+/** Waits until the cache reaches `revision`. Throws Timeout (504: too large resource version). */
 export async function waitUntilFresh(cache: WatchCache, revision: number): Promise<void> {
   if (!(await cache.waitFor(revision, waitForRevision))) throw newTooLargeResourceVersion(revision, cache.revision);
 }
@@ -60,7 +60,7 @@ function decodeToken(text: string): ContinueToken {
     throw invalidToken(': incorrect encoded start resourceVersion (version meta.k8s.io/v1)');
   if (typeof token.start !== 'string' || token.start === '')
     throw invalidToken(': encoded start key empty (version meta.k8s.io/v1)');
-  // Nothing above or beside the collection: the path is as path.Clean leaves it.
+  // The key must stay inside the collection, so reject any path that Go's path.Clean would change.
   const start = token.start.replace(/^\//, '');
   if (start.split('/').some((part) => part === '' || part === '.' || part === '..'))
     throw invalidToken(`: ${token.start}`);
@@ -132,7 +132,7 @@ export async function list(
   return page(await registry.view(fresh.list(prefix)), prefix, prefix, now, selection, options);
 }
 
-/** Cuts one page out of all entries of a prefix. */
+/** Selects one page from the entries under a prefix. */
 function page(
   all: readonly Entry[],
   prefix: string,
@@ -205,7 +205,7 @@ function translate(error: unknown, revision: number, registry: Registry, prefix:
 
 const batch = 500;
 
-/** The list as JSON: whole when it is short, else streamed in batches so that a long one is never held in one piece. */
+/** Serializes a list as JSON. A long list is streamed in batches to avoid holding all its text in memory. */
 export function renderList(
   result: ListResult,
   representation: Representation,

@@ -1,6 +1,7 @@
-// Owner references that are there twice are there once (handlers/rest.go, dedupOwnerReferencesAndAddWarning).
+// Deduplicates ownerReferences (handlers/rest.go, dedupOwnerReferencesAndAddWarning).
 
-import { deepEqual, type KubeObject } from '../object.ts';
+import { deepEqual } from '../../lib/deep-equal.ts';
+import type { KubeObject } from '../object.ts';
 
 /** Drops repeated owner references from the object, with a warning. */
 export function dropDuplicateOwners({ metadata }: KubeObject, warnings: Set<string>, admitted: boolean): void {

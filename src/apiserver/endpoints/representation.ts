@@ -1,15 +1,15 @@
-// How objects look to one client: as they are, as a Table, or as metadata alone. Chosen by the Accept header; shared by get, list and watch.
+// Response representations for get, list and watch, chosen by the Accept header: native, Table or metadata only.
 //
-// Invariant: `id` names the representation whole, so that an event encoded for one watcher serves all watchers with the same id.
+// Invariant: `id` fully identifies a representation, so watchers with the same id can share an encoded event.
 
 import type { ResourceInfo } from '../registry/resource.ts';
 import type { Entry } from '../storage/entry.ts';
 
 export interface Representation {
   readonly id: string;
-  /** An object looks as its entry has it. */
+  /** The stored JSON needs no conversion. */
   readonly asStored?: boolean;
-  /** What parsing `one` would give, where that is at hand. Shared: nobody changes it. */
+  /** The parsed form of `one`, if cheaply available. It is shared and must not be mutated. */
   readonly value?: ((entry: Entry) => object) | undefined;
   /** JSON text of one object. */
   one(entry: Entry): string;
@@ -19,13 +19,13 @@ export interface Representation {
   list(metadata: string): { head: string; tail: string };
   /** JSON text of the object in a BOOKMARK event, where it is not an empty object of the resource's kind. */
   bookmark?(metadata: object): string;
-  /** The order of a list, where that is not the order of names. */
+  /** The list order, if not by name. */
   compare?(a: Entry, b: Entry): number;
-  /** How the events of a watch look after the first, where they look different. */
+  /** The representation of watch events after the first, if different. */
   following?: Representation;
 }
 
-/** Objects as they are, in the version that was asked for. */
+/** Full objects in the requested API version. */
 export function nativeRepresentation(resource: ResourceInfo): Representation {
   const { fromStorage, apiVersion, listKind, custom } = resource;
   const text = fromStorage ? (entry: Entry) => JSON.stringify(fromStorage(entry.copy())) : (entry: Entry) => entry.json;
@@ -34,7 +34,7 @@ export function nativeRepresentation(resource: ResourceInfo): Representation {
     asStored: !fromStorage,
     value: fromStorage ? undefined : (entry) => entry.object,
     one: text,
-    // Items of built-in lists carry no kind and apiVersion: they are those of the list.
+    // Items of built-in lists omit kind and apiVersion, which the list implies.
     item: custom ? text : (entry) => withoutType(text(entry)),
     list: (metadata) => ({
       head: `{"kind":"${listKind}","apiVersion":"${apiVersion}","metadata":${metadata},"items":[`,
@@ -48,7 +48,7 @@ function withoutType(text: string): string {
   return at > 0 && text.lastIndexOf('"apiVersion"', at) > 0 ? `{${text.slice(at)}` : text;
 }
 
-/** metadata alone (meta.k8s.io PartialObjectMetadata). */
+/** Metadata only (meta.k8s.io PartialObjectMetadata). */
 export function metadataRepresentation(resource: ResourceInfo, version: string): Representation {
   const apiVersion = `meta.k8s.io/${version}`;
   const metadataOf = (entry: Entry) => (resource.fromStorage?.(entry.copy()) ?? entry.object).metadata;

@@ -1,4 +1,4 @@
-// Which objects a list or watch wants: label and field selector as one test.
+// Combines the label and field selectors of a list or watch into one predicate.
 
 import {
   checkFieldSelector,
@@ -6,8 +6,8 @@ import {
   fieldSelectorMatches,
   requiresExactMatch,
   selectableFields,
-} from '../../api/fields.ts';
-import { type Selector, selectorMatches } from '../../api/labels.ts';
+} from '../../api/selection/fields.ts';
+import { type Selector, selectorMatches } from '../../api/selection/labels.ts';
 import { qualifiedResource } from '../../api/status.ts';
 import type { KubeObject } from '../object.ts';
 import type { ResourceInfo } from '../registry/resource.ts';
@@ -16,16 +16,16 @@ import type { Strategy } from '../registry/strategy.ts';
 export interface Selection {
   /** Selects everything: nothing needs to be parsed. */
   all: boolean;
-  /** The one name that is selected, if the selector demands one. */
+  /** Set if the selector requires a single metadata.name. */
   name: string | undefined;
-  /** The one node to which what is selected is bound, if the selector demands one. */
+  /** Set if the selector requires a single spec.nodeName. */
   node?: string | undefined;
-  /** The same for selections that select the same of a resource. */
+  /** Equal for equivalent selections of a resource. */
   readonly key: string;
   matches(object: KubeObject): boolean;
 }
 
-/** Throws BadRequest when the field selector names a field that this resource does not offer. */
+/** Throws BadRequest if the field selector uses a field that this resource does not support. */
 export function selectionOf(
   resource: ResourceInfo,
   strategy: Strategy,

@@ -1,9 +1,10 @@
-// Objects as a meta.k8s.io Table: what kubectl get prints. The columns are those of the kind (src/api), or of the CustomResourceDefinition.
+// Renders objects as a meta.k8s.io Table for kubectl get. Columns come from the kind (src/api) or the CRD.
 
 import { invalid, path, renderErrors } from '../../api/field-error.ts';
 import { newBadRequest } from '../../api/status.ts';
 import { describeColumns } from '../../api/tables/descriptions.ts';
 import type { Clock } from '../../env/clock.ts';
+import { getOrInsert } from '../../lib/maps.ts';
 import type { KubeObject } from '../object.ts';
 import type { ResourceInfo } from '../registry/resource.ts';
 import type { RequestContext } from '../request/context.ts';
@@ -13,7 +14,7 @@ import type { Representation } from './representation.ts';
 
 const includes = ['Metadata', 'Object', 'None'];
 
-/** includeObject in the query: how much of each object goes along. Throws BadRequest. */
+/** Parses includeObject, which sets how much of the object each row carries. Throws BadRequest. */
 function includeOf({ url }: RequestContext): string {
   const include = url.searchParams.get('includeObject') || 'Metadata';
   if (includes.includes(include)) return include;
@@ -23,19 +24,14 @@ function includeOf({ url }: RequestContext): string {
 
 const described = new WeakMap<ResourceInfo, Promise<string>>();
 
-/** The columns of a resource as JSON, with what they are for. */
+/** A resource's column definitions as JSON, including descriptions. */
 function definitionsOf(resource: ResourceInfo): Promise<string> {
-  let text = described.get(resource);
-  if (!text) {
-    text = describeColumns(resource.type, columnsOf(resource).definitions).then((definitions) =>
-      JSON.stringify(definitions),
-    );
-    described.set(resource, text);
-  }
-  return text;
+  return getOrInsert(described, resource, () =>
+    describeColumns(resource.type, columnsOf(resource).definitions).then((definitions) => JSON.stringify(definitions)),
+  );
 }
 
-/** `version` is that of meta.k8s.io. In a watch, only the first event tells the columns. Throws BadRequest. */
+/** `version` is that of meta.k8s.io. Only a watch's first event has column definitions. Throws BadRequest. */
 export async function tableRepresentation(
   resource: ResourceInfo,
   context: RequestContext,
@@ -76,7 +72,7 @@ export async function tableRepresentation(
       },
     };
   };
-  // rows tell ages: they look the same for a second
+  // Rows contain ages, so an encoding can be shared for only one second.
   const idOf = (part: string) =>
     `table ${version} ${include} ${resource.apiVersion} ${part} ${Math.floor(clock.now() / 1000)}`;
   return {

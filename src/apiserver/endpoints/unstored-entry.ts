@@ -1,4 +1,4 @@
-// An object that is not in the store, and so at no revision of it: made for whoever asks.
+// An entry that is computed on request. It is not in etcd, so it has no revision.
 
 import type { KubeObject } from '../object.ts';
 import { Entry } from '../storage/entry.ts';

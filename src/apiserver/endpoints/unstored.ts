@@ -1,4 +1,4 @@
-// Resources that are only read and never stored: their objects are made when somebody asks for them.
+// Read-only resources that are computed on request instead of stored.
 
 import type { ResourceInfo } from '../registry/resource.ts';
 import { nodeMetrics, podMetrics } from '../resourcemetrics/reader.ts';
@@ -11,9 +11,9 @@ import type { Selection } from './selection.ts';
 type Dependencies = Pick<Core, 'env' | 'config' | 'store' | 'summaries'>;
 
 export interface UnstoredReader {
-  /** Undefined: there is none of this name. */
+  /** Returns undefined if not found. */
   get(core: Dependencies, namespace: string, name: string): Promise<Entry | undefined>;
-  /** By namespace and name. */
+  /** Sorted by namespace and name. */
   list(core: Dependencies, namespace: string, selection: Selection): Promise<Entry[]>;
 }
 
@@ -39,6 +39,6 @@ const readers: Record<string, UnstoredReader> = {
   [`pods.${metricsGroup}`]: listed(podMetrics),
 };
 
-/** How a resource is read that has no place in the store; undefined for all others. */
+/** Returns undefined for resources that are stored in etcd. */
 export const unstoredReaderOf = ({ group, resource }: ResourceInfo): UnstoredReader | undefined =>
   readers[group === '' ? resource : `${resource}.${group}`];

@@ -1,7 +1,7 @@
-// Watches: newline-delimited JSON events out of the watch cache, pushed to whoever sends them on.
+// Serves watches from the watch cache as newline-delimited JSON.
 //
-// Invariants: each change after the starting revision is sent once and in order; a change that makes an object enter or leave the selection is sent as ADDED or
-// DELETED; a watcher that does not read is cut off (its stream ends) rather than let grow; an encoding is made once for all watchers who look alike.
+// Invariants: each change after the starting revision is sent once and in order. Objects that enter or leave the
+// selection are ADDED or DELETED. A slow watcher is terminated to bound its buffer. Equal watches share encodings.
 
 import { ApiError, newTooLargeResourceVersion, newTooOldResourceVersion } from '../../api/status.ts';
 import type { PushSource } from '../request/push.ts';
@@ -10,7 +10,7 @@ import { eventLine, shownAs } from './audience.ts';
 import { parseResourceVersion } from './list-options.ts';
 import { type WatchEnvironment, Watcher } from './watcher.ts';
 
-/** Opens a watch. Resolves when its starting point is known. A resourceVersion that is too old is answered, as upstream's, by an ERROR event. */
+/** Resolves once the starting revision is known. As upstream, an expired resourceVersion yields an ERROR event. */
 export async function watch(environment: WatchEnvironment): Promise<PushSource> {
   const { registry, options, selection, representation } = environment;
   const { cache } = registry.store;

@@ -1,7 +1,7 @@
-// One watcher: what it is given first, what it is shown after that, its bookmarks, and its end.
+// One watch stream: initial events, later changes, bookmarks and termination.
 //
-// Invariants: what comes while its sink takes more is written at once; what comes while it does not waits in a queue, and beyond `queueLimit` events the watcher is
-// cut off.
+// Invariants: events are written immediately while the sink has room, and queued under backpressure. A watcher with
+// more than `queueLimit` pending events is terminated.
 
 import type { Clock } from '../../env/clock.ts';
 import type { Registry } from '../registry/registry.ts';
@@ -37,27 +37,27 @@ export interface WatchEnvironment {
   options: ListOptions;
   representation: Representation;
   signal: AbortSignal;
-  /** When watchers are given what has gathered for them. */
+  /** Schedules the delivery of buffered events. */
   pace: Pace;
 }
 
-/** Makes an event's line in the form in which it is due. */
+/** Serializes an event in the representation that applies when it is sent. */
 type Encode = (form: Representation) => string;
 
 export class Watcher implements Listener, EventSink, PushSource {
   reached = 0;
-  /** How the next event looks. */
+  /** The representation of the next event. */
   #form: Representation;
   readonly #environment: WatchEnvironment;
   readonly #view: View;
   readonly #converts: boolean;
   #queue: Encode[] = [];
-  /** Events that wait, be it for the sink or to be converted. */
+  /** The number of events waiting for the sink or for conversion. */
   #pending = 0;
   #sink: ByteSink | undefined;
   #hasRoom = false;
   #sparesBytes = false;
-  /** Where events come from. */
+  /** The subscription to an audience or collection. */
   #following: { settle(): void; leave(): void } | undefined;
   #ended = false;
   #work: Promise<void> = Promise.resolve();
@@ -90,12 +90,12 @@ export class Watcher implements Listener, EventSink, PushSource {
     this.#close();
   }
 
-  /** Begins to follow events as they come. */
+  /** Subscribes to live events. */
   follow(collection: Collection): void {
     const { clock, options, signal } = this.#environment;
     if (this.#ended) return;
     if (this.#converts) {
-      // Each event takes its time: nothing is shared but the conversion.
+      // Conversion is asynchronous, so these watchers share converted objects but not an audience.
       this.#following = { settle: () => {}, leave: collection.follow(this) };
     } else {
       const audience = this.#audience(collection);
@@ -136,13 +136,13 @@ export class Watcher implements Listener, EventSink, PushSource {
     this.#then(() => this.end());
   }
 
-  /** Does something after what has been asked for `later`, at once if that is nothing. */
+  /** Runs `work` after any pending conversions, or immediately if this resource needs none. */
   #then(work: () => void): void {
     if (this.#converts) this.later(async () => work());
     else work();
   }
 
-  /** Sends a BOOKMARK at what has been reached now. */
+  /** Sends a BOOKMARK at the current revision. */
   mark(initialEventsEnd: boolean): void {
     this.#following?.settle();
     const bookmark = this.#bookmark(initialEventsEnd);
@@ -151,7 +151,7 @@ export class Watcher implements Listener, EventSink, PushSource {
 
   #bookmark(initialEventsEnd: boolean): Encode {
     const { registry } = this.#environment;
-    // Between events the cache may have advanced without news for this watcher: so has the watcher.
+    // The bookmark also covers revisions that produced no event for this watcher.
     const { cache } = registry.store;
     if (cache.whole) this.reached = Math.max(this.reached, cache.revision);
     const { kind, apiVersion } = registry.resource;
@@ -178,7 +178,7 @@ export class Watcher implements Listener, EventSink, PushSource {
     return this.#pending < queueLimit;
   }
 
-  /** Puts an event at the end of what waits. */
+  /** Enqueues an event. */
   show(shown: Shown): void {
     this.#pending++;
     this.push((form) => {
@@ -187,7 +187,7 @@ export class Watcher implements Listener, EventSink, PushSource {
     });
   }
 
-  /** An event that has to be converted first. */
+  /** Receives an event that needs conversion. */
   event(event: StoreEvent): boolean {
     if (event.revision <= this.reached) return true;
     this.reached = event.revision;
@@ -201,13 +201,13 @@ export class Watcher implements Listener, EventSink, PushSource {
     return this.#pending < queueLimit;
   }
 
-  /** The event as this version has it. */
+  /** Converts an event to the watched API version. */
   async #converted({ type, revision, entry, previous }: StoreEvent): Promise<StoreEvent> {
     const [now, before] = await this.#environment.registry.view(previous ? [entry, previous] : [entry]);
     return { type, revision, entry: now as Entry, ...(before && { previous: before }) };
   }
 
-  /** Does what takes time, in the order of the calls. What it fails with ends the stream. */
+  /** Runs asynchronous work in call order. A failure ends the stream with an ERROR event. */
   later(work: () => Promise<void>): void {
     this.#work = this.#work.then(work).catch((error) => {
       if (this.#ended) return;
@@ -230,7 +230,7 @@ export class Watcher implements Listener, EventSink, PushSource {
     sink?.end();
   }
 
-  /** What waits, in one piece unless that is long. */
+  /** Dequeues events into one chunk of up to about `chunkTarget` characters. */
   #nextPiece(): Bytes {
     const lines: string[] = [];
     let size = 0;
@@ -244,7 +244,7 @@ export class Watcher implements Listener, EventSink, PushSource {
     return pieceOf(lines);
   }
 
-  /** Ends after what is queued. */
+  /** Ends the stream once the queue has drained. */
   end(): void {
     if (this.#ended) return;
     this.#close();

@@ -1,6 +1,5 @@
-// Query parameters of writes (metav1.CreateOptions, UpdateOptions, PatchOptions), read and checked as upstream does (apimachinery/pkg/apis/meta/v1/validation).
+// Parses and validates CreateOptions, UpdateOptions and PatchOptions (apimachinery/pkg/apis/meta/v1/validation).
 
-import type { FieldValidation } from '../../api/decode.ts';
 import {
   type FieldErrorList,
   forbidden,
@@ -10,6 +9,7 @@ import {
   required,
   tooLong,
 } from '../../api/field-error.ts';
+import type { FieldValidation } from '../../api/serializer/decode.ts';
 import { newInvalid } from '../../api/status.ts';
 import { contentType } from '../request/body.ts';
 import type { RequestContext } from '../request/context.ts';
@@ -51,7 +51,7 @@ export function readWriteQuery({ url, request, info }: RequestContext, optionsKi
 const validations = ['', 'Ignore', 'Strict', 'Warn'];
 const longestManager = 128;
 
-/** metav1 validation.ValidateFieldManager: short, and of characters that can be seen. */
+/** Upstream's ValidateFieldManager: a length limit, and printable characters only. */
 function managerErrors(manager: string): FieldErrorList {
   const at = path('fieldManager');
   const errors: FieldErrorList = [];
@@ -69,7 +69,7 @@ function managerErrors(manager: string): FieldErrorList {
   return errors;
 }
 
-/** The field manager of a client that names none: its program's name (handlers/create.go, managerOrUserAgent). */
+/** The default field manager: the product name in the User-Agent (handlers/create.go, managerOrUserAgent). */
 function managerOf(userAgent: string): string {
   return (userAgent.split('/')[0] ?? '').replace(/[^\x20-\x7e]/g, '').slice(0, longestManager) || 'unknown';
 }

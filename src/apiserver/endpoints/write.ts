@@ -1,6 +1,7 @@
-// create, update and patch through the main endpoint and through the subresources that read and write the object itself (status, finalize, approval, ...).
+// Create, update and patch, for resources and for subresources that write the object itself, such as status.
 //
-// Invariant: the order is upstream's: decode, mutating admission, strategy, validation, validating admission, write.
+// Invariant: steps run in upstream's order: decode, mutating admission, strategy, validation, validating admission,
+// write.
 
 import type { Versions } from '../../api/managed-fields/across-versions.ts';
 import { managedFieldsProblem } from '../../api/managed-fields/index.ts';
@@ -45,7 +46,7 @@ export const patchTypes = [
   applyType,
 ];
 
-/** Who writes, through which endpoint, when. */
+/** The manager, subresource and time to record in managedFields. */
 export const writerOf = ({ env, info }: RequestContext, manager: string): Writer => ({
   manager,
   subresource: info.subresource,
@@ -74,7 +75,7 @@ function attributes(
   };
 }
 
-/** Mutating admission. Owners of fields that it leaves unreadable are what they were before (fieldmanager/admission.go). */
+/** Runs mutating admission, and restores managedFields if a plugin made them invalid (fieldmanager/admission.go). */
 async function mutate(
   environment: WriteEnvironment,
   seen: AdmissionAttributes,
@@ -99,11 +100,11 @@ interface Making {
   dryRun: boolean;
   fieldManager: string;
   operation?: 'Update' | 'Apply';
-  /** Asked before the object is written: may they create it? */
+  /** Authorizes the create verb before the object is written. */
   demand?: () => void;
 }
 
-/** Writes a decoded object as new: the common end of POST, and of PUT and apply on a name that is not there. */
+/** Creates a decoded object. Shared by POST, and by PUT and apply when the object does not exist. */
 async function createObject(
   environment: WriteEnvironment,
   object: KubeObject,
@@ -145,7 +146,7 @@ export async function create(environment: WriteEnvironment): Promise<Written> {
   return { entry: await createObject(environment, object, query), code: 201 };
 }
 
-/** The versions of the resource, as ownership of fields asks for them. */
+/** Gives the field manager the schema and converter for each version of a resource. */
 const versionsOf =
   (catalog: Catalog, resource: ResourceInfo): Versions =>
   (apiVersion) => {
@@ -161,7 +162,7 @@ const versionsOf =
         convert: async (object) => {
           const from = find(object.apiVersion)?.resource ?? resource;
           const converted = (await convert(deepCopy(object) as KubeObject, from, to)) as KubeObject;
-          // webhooks are not shown it
+          // Conversion webhooks are not sent the resourceVersion, so restore it.
           const { resourceVersion } = object.metadata;
           return resourceVersion ? { ...converted, metadata: { ...converted.metadata, resourceVersion } } : converted;
         },
@@ -196,7 +197,7 @@ export async function update(environment: WriteEnvironment): Promise<Written> {
   return { entry, code: created ? 201 : 200 };
 }
 
-/** What is sent must be what the URL names (rest.go, checkName). Throws BadRequest. */
+/** The body's name and namespace must match the URL (rest.go, checkName). Throws BadRequest. */
 function checkNames(object: KubeObject, { context, served }: WriteEnvironment): void {
   settleNamespace(served.resource, object, context);
   checkName(object.metadata.name, context.info.name);
@@ -250,7 +251,7 @@ async function apply(environment: WriteEnvironment, query: WriteQuery, content: 
   return { entry, code: created ? 201 : 200 };
 }
 
-/** The object that an apply on a name that is not there makes. Throws Conflict if it was meant for one that was. */
+/** Builds the new object when an apply finds none. Throws Conflict if the configuration specifies a UID. */
 async function makeByApply(
   { context, served }: WriteEnvironment,
   { metadata }: KubeObject,
@@ -268,7 +269,7 @@ async function makeByApply(
 async function modify(
   environment: WriteEnvironment,
   query: WriteQuery & { replaces?: boolean },
-  /** Makes a new object of the one there is, which it must not change. */
+  /** Computes the updated object. Must not mutate `current`. */
   change: (current: KubeObject) => Promise<KubeObject>,
   makeNew?: () => Promise<KubeObject>,
   operation: 'Update' | 'Apply' = 'Update',

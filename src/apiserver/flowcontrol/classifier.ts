@@ -1,8 +1,8 @@
-// Which flow schema a request falls under, and so at which priority it is served (apiserver/pkg/util/flowcontrol: rule.go, apf_controller.go). Requests are told
-// apart and not queued.
+// Classifies requests by FlowSchema and priority level, without queuing them (apiserver/pkg/util/flowcontrol: rule.go,
+// apf_controller.go).
 //
-// Invariants: the schema that matches first decides, in the order of matchingPrecedence and then of names; one whose priority level does not exist is passed over;
-// "exempt" and "catch-all" are always there, so that there is always an answer.
+// Invariants: the first match wins, ordered by matchingPrecedence and then by name. A schema whose priority level is
+// missing is skipped. "exempt" and "catch-all" always apply, so every request is classified.
 
 import type {
   FlowcontrolV1Subject,
@@ -17,7 +17,7 @@ import type { Collection } from '../storage/collection.ts';
 import type { WatchCache } from '../storage/watch-cache.ts';
 import { flowSchemas, mandatory, priorityLevels } from './defaults.ts';
 
-/** Uids of what a request falls under; '' for what is applied without being there. */
+/** UIDs of the matching FlowSchema and priority level; '' for a mandatory one that has been deleted. */
 export interface Flow {
   schema: string;
   level: string;
@@ -98,7 +98,7 @@ function isSubject({ kind, user: one, group, serviceAccount }: FlowcontrolV1Subj
   return serviceAccount.name === '*' ? user.name.startsWith(start) : user.name === start + serviceAccount.name;
 }
 
-/** A wildcard stands alone. */
+/** A wildcard counts only as the sole entry. */
 const has = (list: readonly string[] | undefined, value: string): boolean =>
   list !== undefined && (list.includes(value) || (list.length === 1 && list[0] === '*'));
 

@@ -1,5 +1,4 @@
-// The flow schemas and priority levels that every cluster has (apiserver/pkg/apis/flowcontrol/bootstrap): who asks for what, in which order it is found out, and at
-// which priority it is served.
+// The default FlowSchemas and PriorityLevelConfigurations (apiserver/pkg/apis/flowcontrol/bootstrap).
 
 import type {
   FlowcontrolV1Subject,
@@ -11,7 +10,7 @@ import type {
 } from '../../api/generated/types.ts';
 
 const apiVersion = 'flowcontrol.apiserver.k8s.io/v1';
-/** Objects so marked follow the server's idea of them when it changes. */
+/** The server resets the spec of objects with this annotation to its defaults. */
 export const autoUpdate = 'apf.kubernetes.io/autoupdate-spec';
 const annotations = { [autoUpdate]: 'true' };
 
@@ -19,7 +18,7 @@ function level(name: string, spec: PriorityLevelConfigurationSpec): PriorityLeve
   return { apiVersion, kind: 'PriorityLevelConfiguration', metadata: { name, annotations }, spec };
 }
 
-/** A level with shares and queues; without queues it rejects what is too much. */
+/** A Limited priority level. Without queues, its limitResponse is Reject. */
 function limited(
   name: string,
   nominalConcurrencyShares: number,
@@ -117,5 +116,5 @@ export const flowSchemas: readonly FlowSchema[] = [
   schema('catch-all', 'catch-all', 10_000, 'ByUser', { subjects: everyone, ...everything }),
 ];
 
-/** What is applied even where it has been deleted: nobody can lock the administrators out. */
+/** These apply even when deleted, so administrators cannot be locked out. */
 export const mandatory: ReadonlySet<string> = new Set(['exempt', 'catch-all']);

@@ -31,7 +31,7 @@ async function named(plural: string): Promise<Map<string, string>> {
   );
 }
 
-/** Names of the schema and the level of the answer to a request. */
+/** The names of the FlowSchema and priority level identified in the response headers. */
 async function flowOf(user: string, method: string, path: string, headers: Record<string, string> = {}) {
   const answer = await cluster.raw(method, path, { headers: { ...as(user), ...headers } });
   await answer.body?.cancel();
@@ -64,11 +64,11 @@ test.each([
   ['', 'GET', '/nowhere', 'global-default', 'global-default'],
   ['nobody-knows', 'GET', '/api/v1/pods', null, null],
   ['admin', 'GET', '/api/v1/namespaces/default/pods/p/log', null, null],
-])('%s: %s %s falls under %s', async (user, method, path, schema, level) => {
+])('%s: %s %s matches %s', async (user, method, path, schema, level) => {
   expect(await flowOf(user, method, path)).toEqual([schema, level]);
 });
 
-test('whoever is impersonated counts', async () => {
+test('classification uses the impersonated user', async () => {
   const headers = { 'impersonate-user': 'system:kube-scheduler' };
   expect(await flowOf('admin', 'GET', '/api/v1/pods', headers)).toEqual(['kube-scheduler', 'workload-high']);
 });
@@ -85,8 +85,8 @@ const resources = (verbs: string[], group: string, names: string[], more: object
   ...more,
 });
 
-describe('schemas of one’s own', () => {
-  test('the lowest precedence decides, among equals the name; a level that is not there is passed over', async () => {
+describe('custom FlowSchemas', () => {
+  test('match by lowest precedence, then by name, and are skipped if their priority level is missing', async () => {
     const rule = {
       subjects: [{ kind: 'User', user: { name: 'ann' } }],
       resourceRules: [resources(['*'], '*', ['*'], { clusterScope: true, namespaces: ['*'] })],
@@ -141,7 +141,7 @@ describe('schemas of one’s own', () => {
   });
 });
 
-test('the objects of every cluster, with upstream’s figures', async () => {
+test("the default objects have upstream's values", async () => {
   const schemas = (await admin('GET', `${api}/flowschemas`)).body.items as FlowSchema[];
   expect(
     schemas.map(({ metadata, spec }) => [
@@ -178,14 +178,14 @@ test('the objects of every cluster, with upstream’s figures', async () => {
   ]);
 });
 
-describe('what the server keeps', () => {
+describe('reconciliation', () => {
   const dangling = async (name: string) => {
     const { body } = await admin('GET', `${api}/flowschemas/${name}`);
     const [condition] = body.status?.conditions ?? [];
     return condition && [condition.type, condition.status, condition.reason, condition.message];
   };
 
-  test('a status says whether the level exists, from moment to moment', async () => {
+  test('the Dangling condition tracks whether the priority level exists', async () => {
     await cluster.simulation.run(1000);
     const start = 'This FlowSchema references the PriorityLevelConfiguration object named';
     expect(await dangling('probes')).toEqual(['Dangling', 'False', 'Found', `${start} "exempt" and it exists`]);
@@ -209,7 +209,7 @@ describe('what the server keeps', () => {
     expect(await dangling('early')).toEqual(['Dangling', 'False', 'Found', `${start} "later" and it exists`]);
   });
 
-  test('a spec is the server’s unless it is said not to be', async () => {
+  test('a default spec is restored unless autoupdate-spec is false', async () => {
     const change = async (path: string, autoupdate: string, spec: object) => {
       const patch = { metadata: { annotations: { 'apf.kubernetes.io/autoupdate-spec': autoupdate } }, spec };
       const type = { 'content-type': 'application/merge-patch+json' };
@@ -227,7 +227,7 @@ describe('what the server keeps', () => {
     expect((await change('flowschemas/probes', 'false', { matchingPrecedence: 3 })).matchingPrecedence).toBe(3);
   });
 
-  test('what is deleted is applied still where it must be, and comes back', async () => {
+  test('deleted defaults are recreated, and mandatory ones apply in the meantime', async () => {
     const before = (await admin('GET', `${api}/flowschemas/exempt`)).body.metadata.uid;
     for (const path of ['flowschemas/exempt', 'flowschemas/probes', 'prioritylevelconfigurations/workload-low'])
       expect((await admin('DELETE', `${api}/${path}`)).code).toBe(200);

@@ -1,12 +1,13 @@
-// Keeps the flow schemas and priority levels of every cluster: what was deleted comes back, and what is the server's to say is as it says; each schema's status
-// says whether its priority level exists (flowcontrol's config producer and consumer).
+// Recreates deleted flow control defaults, restores their specs, and maintains each FlowSchema's Dangling condition
+// (upstream's config producer and consumer).
 //
-// Invariant: it writes only what differs, so that several servers over one store come to rest.
+// Invariant: only differences are written, so API servers that share an etcd converge.
 
 import type { FlowSchema, PriorityLevelConfiguration } from '../../api/generated/types.ts';
 import { rfc3339 } from '../../env/clock.ts';
+import { deepEqual } from '../../lib/deep-equal.ts';
 import { ensureFlowControl, updateOwn } from '../bootstrap.ts';
-import { deepCopy, deepEqual } from '../object.ts';
+import { deepCopy } from '../object.ts';
 import { keep } from '../registry/keeper.ts';
 import type { Core } from '../server/core.ts';
 import { levelsPrefix, objects, schemasPrefix } from './classifier.ts';
@@ -22,7 +23,7 @@ const defaults: [plural: string, prefix: string, all: readonly Kept[]][] = [
   ['flowschemas', schemasPrefix, flowSchemas],
 ];
 
-/** Follows the objects until stopped. */
+/** Watches FlowSchemas and priority levels until stopped. */
 export function keepFlowControl(core: Dependencies): { stop(): void } {
   const { cache } = core.store;
   return keep(core, {
@@ -44,7 +45,7 @@ async function settle(core: Dependencies): Promise<void> {
 
 const nameOf = ({ metadata }: Kept) => metadata?.name ?? '';
 
-/** Makes the spec what it should be, where that is not for others to say. */
+/** Restores the default spec if auto-update is enabled. */
 async function restore(
   core: Pick<Core, 'env' | 'catalog'>,
   plural: string,
@@ -58,7 +59,7 @@ async function restore(
   });
 }
 
-/** Notes in the status whether the schema's level exists. */
+/** Sets the Dangling condition, which is true if the schema's priority level is missing. */
 async function tell(
   core: Pick<Core, 'env' | 'catalog'>,
   schema: FlowSchema,

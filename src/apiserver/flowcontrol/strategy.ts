@@ -1,8 +1,9 @@
-// "exempt" and "catch-all" are as they are: nobody may define them away (pkg/apis/flowcontrol/validation, mandatory objects).
+// The mandatory "exempt" and "catch-all" objects have fixed specs (pkg/apis/flowcontrol/validation).
 
 import { type FieldErrorList, invalid, path } from '../../api/field-error.ts';
 import type { PriorityLevelConfigurationSpec } from '../../api/generated/types.ts';
-import { deepEqual, type KubeObject } from '../object.ts';
+import { deepEqual } from '../../lib/deep-equal.ts';
+import type { KubeObject } from '../object.ts';
 import type { Strategy } from '../registry/strategy.ts';
 import { flowSchemas, mandatory, priorityLevels } from './defaults.ts';
 
@@ -11,7 +12,7 @@ function fixed(object: KubeObject): FieldErrorList {
   if (!mandatory.has(name)) return [];
   const all = object.kind === 'FlowSchema' ? flowSchemas : priorityLevels;
   const wanted = all.find(({ metadata }) => metadata?.name === name);
-  // How much the exempt may borrow and lend is for the cluster to say.
+  // Administrators may change the exempt level's spec.exempt.
   const own = object.kind !== 'FlowSchema' && name === 'exempt';
   const compared = (spec: unknown) => (own ? { ...(spec as PriorityLevelConfigurationSpec), exempt: undefined } : spec);
   if (deepEqual(compared(object['spec']), compared(wanted?.spec))) return [];

@@ -141,13 +141,13 @@ test.each<[string, object, string]>([
     limited({ limitResponse: queuing({ queues: 512, handSize: 8 }) }),
     'spec.limited.limitResponse.queuing.handSize: Invalid value: 8: required entropy bits of deckSize 512 and handSize 8 should not be greater than 60',
   ],
-])('%s: %j', async (plural, object, message) => {
+])('rejects invalid %s: %j', async (plural, object, message) => {
   const { code, body } = await cluster.call('POST', `${api}/${plural}`, object);
   expect(code).toBe(422);
   expect(body.message.replace(/^.*? is invalid: /, '')).toBe(message);
 });
 
-test('what everybody must have cannot be defined away', async () => {
+test('the specs of mandatory objects cannot be changed', async () => {
   const change = async (path: string, spec: object) => {
     const { code, body } = await cluster.call('PATCH', `${api}/${path}`, { spec }, merge);
     return code === 422 ? body.message.replace(/^.*: /, '') : code;

@@ -1,9 +1,9 @@
-// Everything the server serves now: built-in resources from the table, and those that CustomResourceDefinitions add and remove while it runs.
+// The resources currently served: the built-in ones, and those that CRDs add and remove at run time.
 //
-// Invariants: versions of one resource share one key prefix, so one store of objects; the order is that of discovery, built-ins first.
+// Invariants: all versions of a resource share one etcd key prefix. Resources are in discovery order, built-ins first.
 
+import { storagePrefixOf } from '../../api/endpoints/storage-prefix.ts';
 import { resources as builtIns, groupKind, groupResource, groupVersion, type Resource } from '../../api/resources.ts';
-import { storagePrefixOf } from '../../api/storage-prefix.ts';
 import type { Store } from '../storage/store.ts';
 import { type Checks, Registry } from './registry.ts';
 import type { ResourceInfo } from './resource.ts';
@@ -11,13 +11,12 @@ import type { Served } from './served.ts';
 import type { Strategy } from './strategy.ts';
 import type { Conversions } from './versions.ts';
 
-// apimachinery's APILifecycleDeprecated: said to whoever uses them.
+// Deprecation warnings (apimachinery's APILifecycleDeprecated).
 const deprecations: Record<string, string> = {
   endpoints: 'v1 Endpoints is deprecated in v1.33+; use discovery.k8s.io/v1 EndpointSlice',
   componentstatuses: 'v1 ComponentStatus is deprecated in v1.19+',
 };
 
-/** A row of the table as the server uses it. */
 function builtInResource(row: Resource, conversions: Conversions): ResourceInfo {
   const { group, version, kind, plural, singular, shortNames, categories, namespaced, verbs, subresources } = row;
   const resource = plural;
@@ -37,7 +36,7 @@ function builtInResource(row: Resource, conversions: Conversions): ResourceInfo 
     type: row.type,
     apiVersion: groupVersion(row),
     groupResource: groupResource(row),
-    // refusals name an Event as the core group's, whichever way it came
+    // Errors report an Event in the core group, whichever API the request used.
     groupKind: row.kind === 'Event' ? { group: '', kind: 'Event' } : groupKind(row),
     storagePrefix: storagePrefixOf(group, plural, false),
     custom: false,
@@ -51,10 +50,10 @@ export class Catalog {
   readonly #store: Store;
   readonly #checks: Checks;
   readonly #served = new Map<string, Served>();
-  /** By "<plural>.<group>": the version that comes first. */
+  /** Cache for `findAny`, keyed by "<plural>.<group>". */
   readonly #first = new Map<string, Served>();
   readonly #listeners = new Set<() => void>();
-  /** Counts changes, so that derived documents know when they are stale. */
+  /** Incremented on each change, to invalidate derived documents. */
   generation = 0;
 
   constructor(
@@ -71,17 +70,17 @@ export class Catalog {
     }
   }
 
-  /** What can be done with a resource, served or not. */
+  /** Builds a registry for a resource without serving it. */
   of(resource: ResourceInfo, strategy: Strategy): Served {
     return { resource, registry: new Registry(resource, this.#store, strategy, this.#checks) };
   }
 
-  /** Serves a resource at a version, in place of an earlier definition. */
+  /** Serves a resource version, replacing any earlier definition. */
   add(resource: ResourceInfo, strategy: Strategy): Served {
     const { group, version, storagePrefix } = resource;
     const served = this.of(resource, strategy);
     this.#served.set(`${group}/${version}/${resource.resource}`, served);
-    // Reviews, bindings and measurements are answered, never stored.
+    // Reviews, bindings and metrics are never stored, so they need no watch cache.
     if (resource.verbs.includes('watch')) this.#store.cache.collection(storagePrefix);
     this.#changed();
     return served;
@@ -112,7 +111,7 @@ export class Catalog {
     return this.#served.get(`${group}/${version}/${resource}`);
   }
 
-  /** By group and plural, at whichever version comes first. */
+  /** Finds the first served version of a resource. */
   findAny(group: string, resource: string): Served | undefined {
     const key = `${resource}.${group}`;
     let found = this.#first.get(key);
@@ -142,11 +141,6 @@ export class Catalog {
 
   all(): IterableIterator<Served> {
     return this.#served.values();
-  }
-
-  hasGroup(group: string): boolean {
-    for (const { resource } of this.all()) if (resource.group === group) return true;
-    return false;
   }
 
   hasGroupVersion(group: string, version: string): boolean {

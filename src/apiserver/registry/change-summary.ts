@@ -1,7 +1,8 @@
-// A few words for the trace on what a write changes: ["replicas=3"]. Never includes the values of a Secret.
+// Summarizes a write for the trace, as in ["replicas=3"]. Never includes the values of a Secret.
 
+import { deepEqual } from '../../lib/deep-equal.ts';
 import { isObject } from '../../lib/is-object.ts';
-import { deepEqual, type KubeObject } from '../object.ts';
+import type { KubeObject } from '../object.ts';
 
 const maxChanges = 3;
 const maxValueLength = 32;

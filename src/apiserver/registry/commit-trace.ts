@@ -1,4 +1,4 @@
-// Says in the trace what is about to be written and, once it is, as which revision: the causal link between a client's span and the revision it made.
+// Traces each write before and after its commit, linking the client's span to the resulting revision.
 
 import type { PodStatus } from '../../api/generated/types.ts';
 import type { ObjectReference } from '../../env/trace.ts';

@@ -7,7 +7,7 @@ import type { Strategy } from './strategy.ts';
 
 const began = Date.parse('2026-11-22T10:00:00Z');
 const pods: Strategy = { gracePeriod: (_, requested) => requested ?? 30 };
-/** A pod that was deleted with 30 seconds of grace. */
+/** A terminating pod with a 30-second grace period. */
 const leaving = (finalizers: string[] = []): KubeObject => ({
   apiVersion: 'v1',
   kind: 'Pod',
@@ -21,13 +21,27 @@ const leaving = (finalizers: string[] = []): KubeObject => ({
 
 test.each<[string, KubeObject, object, number, string, object]>([
   ['again', leaving(), {}, 5, 'keep', {}],
-  ['with more grace', leaving(), { gracePeriodSeconds: 60 }, 5, 'keep', {}],
-  ['with another policy: finalizers stay', leaving(), { propagationPolicy: 'Foreground' }, 5, 'keep', {}],
-  ['with less grace', leaving(), { gracePeriodSeconds: 10 }, 5, 'mark', { ends: 10, grace: 10 }],
-  ['with less grace than is over already', leaving(), { gracePeriodSeconds: 10 }, 20, 'mark', { ends: 20, grace: 1 }],
-  ['without grace', leaving(), { gracePeriodSeconds: 0 }, 5, 'remove', {}],
-  ['without grace, held by a finalizer', leaving(['a/b']), { gracePeriodSeconds: 0 }, 5, 'mark', { ends: 5, grace: 0 }],
-])('a pod that is leaving is deleted %s', (_, object, options, seconds, action, left) => {
+  ['with a longer grace period', leaving(), { gracePeriodSeconds: 60 }, 5, 'keep', {}],
+  ['with another propagationPolicy', leaving(), { propagationPolicy: 'Foreground' }, 5, 'keep', {}],
+  ['with a shorter grace period', leaving(), { gracePeriodSeconds: 10 }, 5, 'mark', { ends: 10, grace: 10 }],
+  [
+    'with a grace period that has already elapsed',
+    leaving(),
+    { gracePeriodSeconds: 10 },
+    20,
+    'mark',
+    { ends: 20, grace: 1 },
+  ],
+  ['with a zero grace period', leaving(), { gracePeriodSeconds: 0 }, 5, 'remove', {}],
+  [
+    'with a zero grace period and a finalizer',
+    leaving(['a/b']),
+    { gracePeriodSeconds: 0 },
+    5,
+    'mark',
+    { ends: 5, grace: 0 },
+  ],
+])('a terminating pod is deleted %s', (_, object, options, seconds, action, left) => {
   const plan = planDeletion(pods, object, options, began + seconds * 1000);
   expect(plan.action).toBe(action);
   if (plan.action !== 'mark') return;
@@ -35,13 +49,13 @@ test.each<[string, KubeObject, object, number, string, object]>([
   expect({ ends: (Date.parse(deletionTimestamp as string) - began) / 1000, grace }).toEqual(left);
 });
 
-test('a pod that goes while it is deleted by force was deleted, and its successor is left alone', async () => {
+test('a force deletion that races with another succeeds, and spares a new pod of the same name', async () => {
   const api = await startHarness();
   const pods = '/api/v1/namespaces/default/pods';
   const make = () =>
     api.call('POST', pods, { metadata: { name: 'p' }, spec: { containers: [{ name: 'c', image: 'nginx' }] } });
   const { txn } = api.etcd.client;
-  /** Does something between the two steps of the next deletion. */
+  /** Runs `work` after the next deletion marks the pod and before it removes it. */
   const between = (work: () => Promise<unknown>) => {
     api.etcd.client.txn = async (request) => {
       if (request.success[0]?.type === 'delete') {

@@ -1,17 +1,17 @@
-// What a delete request does to an object: nothing, a mark, or its end (rest.BeforeDelete and the finalizer arithmetic of store.go).
+// Decides whether a delete keeps, marks or removes an object (rest.BeforeDelete and the finalizer logic of store.go).
 
 import { rfc3339 } from '../../env/clock.ts';
 import type { KubeObject } from '../object.ts';
 import type { DeleteOptions } from './preconditions.ts';
 import type { Strategy } from './strategy.ts';
 
-/** `done`: once it is marked, nothing keeps the object. */
+/** `done`: the object can be removed as soon as it has been marked. */
 export type DeletionPlan = { action: 'keep' } | { action: 'mark' | 'remove'; object: KubeObject; done?: boolean };
 
 const orphan = 'orphan';
 const foreground = 'foregroundDeletion';
 
-/** Finalizers after a delete with these options: orphan and foreground deletion are done by the garbage collector, which these two summon. */
+/** The finalizers after this delete. "orphan" and "foregroundDeletion" are handled by the garbage collector. */
 function finalizersFor(object: KubeObject, strategy: Strategy, options: DeleteOptions): string[] {
   const present = object.metadata.finalizers ?? [];
   const { propagationPolicy, orphanDependents } = options;
@@ -33,7 +33,7 @@ function finalizersFor(object: KubeObject, strategy: Strategy, options: DeleteOp
   return kept;
 }
 
-/** Decides, and prepares `object` (a copy) for it. `now` in cluster milliseconds. */
+/** Plans a deletion and mutates `object`, which must be a copy. `now` is cluster time in ms. */
 export function planDeletion(
   strategy: Strategy,
   object: KubeObject,
@@ -51,12 +51,12 @@ export function planDeletion(
 
   if (metadata.deletionTimestamp !== undefined) {
     const left = metadata.deletionGracePeriodSeconds ?? 0;
-    // While grace runs nothing changes, finalizers included, but that there may be less of it.
+    // During the grace period, another delete can only shorten it. Otherwise even finalizers stay unchanged.
     if (grace !== undefined && left > 0 && (options.gracePeriodSeconds === undefined || grace >= left) && grace > 0)
       return { action: 'keep' };
     const ends = Date.parse(metadata.deletionTimestamp);
     if (grace !== undefined && grace > 0 && left > 0) {
-      // Counted from the moment the first deletion was asked for; if that is over, there is a second for whoever has yet to notice.
+      // Counted from the first delete request. If that has elapsed, one second remains so that watchers can react.
       const wanted = ends - (left - grace) * 1000;
       metadata.deletionTimestamp = rfc3339(Math.max(wanted, now));
       metadata.deletionGracePeriodSeconds = wanted < now ? 1 : grace;

@@ -4,7 +4,7 @@ import { parseCidr, parseIpv4 } from '../../api/names.ts';
 
 export interface IpRange {
   first: number;
-  /** How many addresses may be given out: all but the first (network) and the last (broadcast). */
+  /** The number of allocatable IP addresses, which excludes the network and broadcast addresses. */
   size: number;
 }
 

@@ -1,19 +1,19 @@
-// Runs a piece of the server's own housekeeping whenever what it is about has changed in the cache, one run at a time.
+// The reconcile loop of the API server's internal controllers. Runs serially when their cached inputs change.
 
 import type { Core } from '../server/core.ts';
 
 const retry = 10_000;
 
 export interface Housekeeping {
-  /** Differs when there may be something to do. */
+  /** A fingerprint of the inputs. A change triggers a reconcile. */
   stamp(): string;
-  /** Puts things right. Rejects when the store is out of reach or another server was faster: it is called again later. */
+  /** Reconciles. A rejection, such as a conflict or an etcd outage, is retried later. */
   settle(): Promise<void>;
-  /** How many milliseconds changes are gathered for. Default 0. */
+  /** How long to batch changes, in ms. Default 0. */
   delay?: number;
 }
 
-/** Follows the cache until stopped. */
+/** Watches the cache until stopped. */
 export function keep(
   { env, store }: Pick<Core, 'env' | 'store'>,
   { stamp, settle, delay = 0 }: Housekeeping,

@@ -1,7 +1,7 @@
 // Delete options and the preconditions that deletes and updates carry.
 
-import { DecodeError, decodeTyped } from '../../api/decode.ts';
 import { invalid, notSupported, path } from '../../api/field-error.ts';
+import { DecodeError, decodeTyped } from '../../api/serializer/decode.ts';
 import { newBadRequest, newConflict, newInvalid } from '../../api/status.ts';
 import { isObject } from '../../lib/is-object.ts';
 import type { KubeObject } from '../object.ts';
@@ -50,7 +50,7 @@ function optionsOfBody(body: unknown): DeleteOptions {
   }
 }
 
-/** uid and resourceVersion in the query are preconditions, also where a list is asked for by that resourceVersion. */
+/** uid and resourceVersion in the query are preconditions, even if resourceVersion also selects the list. */
 function optionsOfQuery(query: URLSearchParams): DeleteOptions {
   const gracePeriodSeconds = integerOf(query, 'gracePeriodSeconds');
   const propagationPolicy = query.get('propagationPolicy');
@@ -68,7 +68,7 @@ function optionsOfQuery(query: URLSearchParams): DeleteOptions {
   };
 }
 
-/** Throws Conflict if the object is not the one that was meant (rest.BeforeDelete). */
+/** Throws Conflict if the UID or resourceVersion does not match (rest.BeforeDelete). */
 export function checkPreconditions(
   { group, kind }: ResourceInfo,
   { metadata }: KubeObject,

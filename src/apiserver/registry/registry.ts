@@ -1,12 +1,13 @@
-// The generic registry of one resource: create, get, update and delete with upstream's order of steps (apiserver/pkg/registry/generic/registry/store.go).
+// The generic registry: create, get, update and delete, with upstream's order of steps
+// (apiserver/pkg/registry/generic/registry/store.go).
 //
-// Invariants: nothing is written that was not validated; an update is computed from, and written over, one known revision, and computed anew when it loses the
-// race; a dry run goes through every step but the write.
+// Invariants: every write is validated. An update is a compare-and-swap on the revision it was computed from, and is
+// recomputed on conflict. A dry run performs every step except the write.
 
-import { blankObject, writeLists } from '../../api/decode.ts';
 import type { FieldErrorList } from '../../api/field-error.ts';
 import { invalid, path } from '../../api/field-error.ts';
 import type { ManagedFieldsEntry } from '../../api/generated/types.ts';
+import { blankObject, writeLists } from '../../api/serializer/decode.ts';
 import {
   ApiError,
   isAlreadyExists,
@@ -22,7 +23,8 @@ import {
 import { validateMetaUpdate } from '../../api/validation/common.ts';
 import { rfc3339 } from '../../env/clock.ts';
 import { randomUuid } from '../../env/random.ts';
-import { deepEqual, encodeForStorage, type KubeObject } from '../object.ts';
+import { deepEqual } from '../../lib/deep-equal.ts';
+import { encodeForStorage, type KubeObject } from '../object.ts';
 import type { RequestContext } from '../request/context.ts';
 import { ConvertedEntry, ConvertedStore, type ObjectStore } from '../storage/converted-store.ts';
 import { Entry } from '../storage/entry.ts';
@@ -34,7 +36,7 @@ import type { ResourceInfo } from './resource.ts';
 import type { Strategy } from './strategy.ts';
 import { generatedName, keepSystemFields } from './system-fields.ts';
 
-/** Schema-driven validation, from the floor below; plus what admission wants to see before a write. */
+/** Schema-driven validation, provided by the api layer. */
 export interface Checks {
   validate(resource: ResourceInfo, object: KubeObject, old?: KubeObject, endpoint?: 'main' | 'status'): FieldErrorList;
 }
@@ -46,11 +48,11 @@ export interface WriteOptions {
 }
 
 export interface UpdateOptions extends WriteOptions {
-  /** '' for the main endpoint. Others skip the strategy's prepareForUpdate: the caller sees to what may change. */
+  /** '' for the main endpoint. Subresources skip prepareForUpdate, so the caller must limit what changes. */
   subresource: string;
-  /** The new object is given whole (PUT): the uid that it names is a precondition. */
+  /** A full replacement (PUT), whose UID acts as a precondition. */
   replaces?: boolean;
-  /** Makes the object when there is none (PUT and apply on a name not there). */
+  /** Builds the object if it does not exist (create on PUT or apply). */
   create?: () => Promise<KubeObject>;
   createOptions?: WriteOptions;
 }
@@ -66,7 +68,7 @@ export class Registry {
   readonly strategy: Strategy;
   readonly #checks: Checks;
   readonly #objects: ObjectStore;
-  /** Objects whose names were made here: when such a name is taken, another is tried. */
+  /** Objects with a generated name, which is regenerated after a collision. */
   readonly #generated = new WeakSet<KubeObject>();
 
   constructor(resource: ResourceInfo, store: Store, strategy: Strategy, checks: Checks) {
@@ -77,12 +79,12 @@ export class Registry {
     this.#objects = resource.conversion ? new ConvertedStore(store, resource.conversion) : store;
   }
 
-  /** Whether stored objects must be converted to be seen at this version. */
+  /** Whether stored objects need a conversion webhook to be served in this version. */
   get converts(): boolean {
     return this.#objects instanceof ConvertedStore;
   }
 
-  /** Entries of the store as this version has them. Throws what the conversion fails with. */
+  /** Converts stored entries to this version. Conversion errors propagate. */
   async view(entries: readonly Entry[]): Promise<readonly Entry[]> {
     return this.#objects instanceof ConvertedStore ? this.#objects.view(entries) : entries;
   }
@@ -98,24 +100,46 @@ export class Registry {
   }
 
   /** Throws NotFound. */
-  async get(namespace: string, name: string): Promise<Entry> {
-    const entry = await this.find(namespace, name);
+  async get(namespace: string, name: string, context?: RequestContext): Promise<Entry> {
+    const entry = await this.find(namespace, name, context);
     if (!entry) throw newNotFound(this.resource.groupResource, name);
     return entry;
   }
 
-  find(namespace: string, name: string): Promise<Entry | undefined> {
-    return this.#objects.get(this.resource.storagePrefix, this.key(namespace, name));
+  /** A consistent read, except for a background request: that would send Raft messages, which can be paused. */
+  find(namespace: string, name: string, context?: RequestContext): Promise<Entry | undefined> {
+    const { storagePrefix } = this.resource;
+    const key = this.key(namespace, name);
+    if (!context?.background) return this.#objects.get(storagePrefix, key);
+    return Promise.resolve(this.store.cache.collection(storagePrefix).entries.get(key));
   }
 
-  /** For admission: from the cache, which may trail other servers' writes; from the store what the cache does not have. */
-  async lookUp(namespace: string, name: string): Promise<Entry | undefined> {
+  /** The objects of this resource that a background request assumes to exist. */
+  #assumed(namespace: string, { background }: RequestContext): Entry[] {
+    return (background?.assumed ?? [])
+      .filter(({ kind, metadata }) => kind === this.resource.kind && (metadata.namespace ?? '') === namespace)
+      .map((object) => new Entry(this.key(namespace, object.metadata.name), 0, encodeForStorage(object)));
+  }
+
+  /** For admission: reads the cache, which may lag other servers' writes, with a consistent read on a miss. */
+  async lookUp(namespace: string, name: string, context: RequestContext): Promise<Entry | undefined> {
+    if (context.background) {
+      const assumed = this.#assumed(namespace, context).findLast(({ object }) => object.metadata.name === name);
+      return assumed ?? this.find(namespace, name, context);
+    }
     if (this.converts) return this.find(namespace, name);
     const recent = await this.store.recent(this.resource.storagePrefix);
     return recent?.entries.get(this.key(namespace, name)) ?? this.find(namespace, name);
   }
 
-  /** Fills in what the system sets, after admission (rest.FillObjectMetaSystemFields and generateName). */
+  /** For admission: the cached objects of a namespace. */
+  async lookUpAll(namespace: string, context: RequestContext): Promise<readonly Entry[]> {
+    const stored = (await this.store.recent(this.resource.storagePrefix))?.list(this.prefixOf(namespace)) ?? [];
+    if (!context.background) return stored;
+    return [...new Map([...stored, ...this.#assumed(namespace, context)].map((entry) => [entry.key, entry])).values()];
+  }
+
+  /** Sets system metadata after mutating admission (rest.FillObjectMetaSystemFields and generateName). */
   fillSystemFields(object: KubeObject, context: RequestContext): void {
     const { metadata } = object;
     metadata.uid = randomUuid(context.env.random);
@@ -161,7 +185,7 @@ export class Registry {
       const key = this.key(metadata.namespace ?? '', metadata.name);
       if (metadata.resourceVersion) throw newBadRequest('resourceVersion should not be set on objects to be created');
       if (options.dryRun) {
-        const there = await this.find(metadata.namespace ?? '', metadata.name);
+        const there = await this.find(metadata.namespace ?? '', metadata.name, context);
         if (there) throw this.#exists(object, there, generated);
         return new Entry(key, 0, encodeForStorage(object));
       }
@@ -183,8 +207,8 @@ export class Registry {
   }
 
   /**
-   * Reads the object, lets `transform` make the new one (mutating admission included), checks it and writes it; again, if another writer was faster.
-   * A resourceVersion in the new object makes the write conditional on it. Throws Conflict, NotFound, Invalid.
+   * A read-modify-write, retried if another writer wins. `transform` computes the new object, including mutating
+   * admission. A resourceVersion in its result is a precondition. Throws Conflict, NotFound, Invalid.
    */
   async update(
     namespace: string,
@@ -195,10 +219,10 @@ export class Registry {
   ): Promise<UpdateResult> {
     const { resource } = this;
     const key = this.key(namespace, name);
-    // The first try is made on what the cache has; what fails on that may fail only because it is old.
+    // The first attempt uses the cached object, so its failure may only mean that the cache is stale.
     let current = options.dryRun ? undefined : this.#objects.known(resource.storagePrefix, key);
     let certain = current === undefined;
-    if (certain) current = await this.find(namespace, name);
+    if (certain) current = await this.find(namespace, name, context);
     for (let attempt = 0; ; attempt++) {
       if (!current) {
         if (!options.create) throw newNotFound(resource.groupResource, name);
@@ -229,7 +253,7 @@ export class Registry {
         continue;
       }
       if (outcome instanceof Entry) {
-        // Nothing to change, by what may be an old state.
+        // A no-op against a possibly stale object: confirm it with a consistent read.
         const now = await this.find(namespace, name);
         if (now?.revision === current.revision) return { entry: outcome, created: false };
         current = now;
@@ -241,7 +265,7 @@ export class Registry {
     }
   }
 
-  /** Throws Conflict when the new object names another revision or uid than the one that is there. */
+  /** Throws Conflict if the new object's resourceVersion or UID differs from the stored one. */
   #checkIdentity(object: KubeObject, old: KubeObject, name: string, { replaces }: UpdateOptions): void {
     const { groupResource } = this.resource;
     const { uid, resourceVersion: wanted = '' } = object.metadata;
@@ -259,7 +283,7 @@ export class Registry {
     }
   }
 
-  /** Throws Conflict when an object that would be made by its update names the uid of another. */
+  /** Throws Conflict if a create-on-update specifies a UID. */
   checkAbsent({ metadata }: KubeObject): void {
     const { uid, name, namespace = '' } = metadata;
     if (uid)
@@ -309,7 +333,7 @@ export class Registry {
       if (options.dryRun) return new Entry(current.key, current.revision, encodeForStorage(object));
       const observer = this.observer(context, context.info.verb === 'patch' ? 'patch' : 'update');
       if (nothingHoldsIt(object)) {
-        // The last finalizer of an object being deleted is gone: so is the object.
+        // Removing the last finalizer of a terminating object deletes it.
         const result = await this.#objects.delete(current, observer);
         if ('conflict' in result) return result;
         strategy.afterDelete?.(object);
@@ -330,8 +354,8 @@ export class Registry {
   }
 
   /**
-   * Deletes, or begins to: with grace or finalizers the object stays, marked. Returns the last state and whether it is gone.
-   * `admit` sees the object before anything happens to it.
+   * Removes the object, or sets its deletionTimestamp if it has a grace period or finalizers. Returns its last state
+   * and whether it was removed. `admit` runs before any change.
    */
   async delete(
     namespace: string,
@@ -348,7 +372,7 @@ export class Registry {
     if (certain) current = await this.get(namespace, name);
     let marked: Entry | undefined;
     for (;;) {
-      // Somebody else was faster with the second step: what has the name now, if anything, is not meant.
+      // Another request removed the marked object first. A new object with the same name must not be deleted.
       if (marked && current?.object.metadata.uid !== marked.object.metadata.uid) return { entry: marked, gone: true };
       if (!current) throw newNotFound(resource.groupResource, name);
       let plan: DeletionPlan;
@@ -401,10 +425,10 @@ export class Registry {
 }
 
 const maxNamesTried = 8;
-/** Subresources through which nobody changes what he wants. */
+/** Subresources that do not increment metadata.generation. */
 const ungenerated = ['status', 'binding'];
 
-/** What the store says of a uid that is not the object's (storage.Preconditions). */
+/** Upstream's message for a failed UID precondition (storage.Preconditions). */
 const uidPrecondition = (key: string, uid: string, there: KubeObject | undefined): string =>
   `StorageError: invalid object, Code: 4, Key: ${key}, ResourceVersion: 0, AdditionalErrorMsg: Precondition failed: UID in precondition: ${uid}, UID in object meta: ${there?.metadata.uid ?? ''}`;
 
@@ -420,7 +444,7 @@ function desiredChanged(object: KubeObject, old: KubeObject): boolean {
   return false;
 }
 
-/** Whether a write would change nothing but when its fields' owners last wrote (fieldmanager's skipNonApplied timestamps). */
+/** Whether a write would change only the timestamps in managedFields, which upstream treats as a no-op. */
 function sameButForTimes(object: KubeObject, old: KubeObject): boolean {
   const [owners, oldOwners] = [object.metadata.managedFields ?? [], old.metadata.managedFields ?? []];
   return (

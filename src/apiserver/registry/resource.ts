@@ -1,4 +1,4 @@
-// One served resource at one version: what discovery says of it, where it is stored, and how its objects cross versions.
+// Describes one version of a resource: its discovery data, storage location and conversions.
 
 import type { JSONSchemaProps } from '../../api/generated/types.ts';
 import type { GroupKind, GroupResource } from '../../api/status.ts';
@@ -34,13 +34,13 @@ export interface ResourceInfo {
   apiVersion: string;
   groupResource: GroupResource;
   groupKind: GroupKind;
-  /** Prefix of the store's keys, with a slash at the end. */
+  /** The etcd key prefix, with a trailing slash. */
   storagePrefix: string;
   /** Defined by a CustomResourceDefinition. */
   custom: boolean;
-  /** Fields that selectors may name beyond those of built-in kinds ("spec.color"). */
+  /** A custom resource's selectable fields, such as "spec.color". */
   selectableFields: readonly string[];
-  /** A warning for whoever uses this version. */
+  /** The deprecation warning for this version. */
   deprecation?: string;
   /** A custom resource's schema (openAPIV3Schema). */
   schema?: JSONSchemaProps;
@@ -48,14 +48,14 @@ export interface ResourceInfo {
   storageVersion?: string;
   /** A custom resource's printer columns. */
   columns?: Columns;
-  /** Where the scale subresource finds its numbers; left out for built-in kinds. */
+  /** Field paths for a custom resource's scale subresource. */
   scale?: { specReplicas: string[]; statusReplicas: string[]; selector: string[] };
-  /** Turns a stored object into this version, and back. Left out when this is the storage version. */
+  /** Conversions from and to the storage version. Omitted if this is the storage version. */
   fromStorage?: (object: KubeObject) => KubeObject;
   toStorage?: (object: KubeObject) => KubeObject;
-  /** Converts from any version directly, where the way through storage would prune or default. */
+  /** Converts directly from any version, avoiding the storage version's pruning and defaulting. */
   fromVersion?: (object: KubeObject) => KubeObject;
-  /** In place of those two, where it takes a conversion webhook. */
+  /** Replaces fromStorage and toStorage when a conversion webhook is needed. */
   conversion?: VersionConversion;
 }
 

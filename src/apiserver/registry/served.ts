@@ -1,4 +1,4 @@
-// A resource at one version together with the registry that keeps its objects. Versions of one resource share the stored objects.
+// A resource version and its registry. All versions of a resource share the same stored objects.
 
 import type { KubeObject } from '../object.ts';
 import type { Registry } from './registry.ts';

@@ -1,10 +1,11 @@
-// What is particular to one kind, as upstream's rest.RESTCreateStrategy, RESTUpdateStrategy and RESTDeleteStrategy. Everything else is generic.
+// Per-kind hooks for the generic registry, like upstream's RESTCreateStrategy, RESTUpdateStrategy and
+// RESTDeleteStrategy.
 
 import type { FieldErrorList } from '../../api/field-error.ts';
 import type { KubeObject } from '../object.ts';
 import type { RequestContext } from '../request/context.ts';
 
-/** What a subresource that is the object itself (status, resize, approval) keeps of the old object, and what it checks. */
+/** For subresources that update the object itself (status, resize, approval): resets other fields and validates. */
 export interface SubresourceStrategy {
   prepare(object: KubeObject, old: KubeObject, context: RequestContext): void;
   validate?(object: KubeObject, old: KubeObject): FieldErrorList;
@@ -15,7 +16,7 @@ export interface Strategy {
   prepareForCreate?(object: KubeObject, context: RequestContext): void;
   /** Sets and clears fields before validation of an update through the main endpoint. `old` must not be changed. */
   prepareForUpdate?(object: KubeObject, old: KubeObject, context: RequestContext): void;
-  /** The old object that an update starts from, where reading changes what is stored (pruning, defaulting). `stored` must not be changed. */
+  /** Prunes and defaults the stored object that an update starts from. Must not mutate `stored`. */
   afterRead?(stored: KubeObject): KubeObject;
   /** Last change before a write, after validation and admission. */
   beforeWrite?(object: KubeObject): void;
@@ -23,15 +24,15 @@ export interface Strategy {
   validate?(object: KubeObject): FieldErrorList;
   validateStatus?(object: KubeObject, old: KubeObject): FieldErrorList;
   validateUpdate?(object: KubeObject, old: KubeObject): FieldErrorList;
-  /** Reserves what must be unique in the cluster (cluster IPs, node ports). Returns what to do if the create fails after all. */
+  /** Allocates cluster-unique values (cluster IPs, node ports). Returns a rollback for a failed write. */
   beginCreate?(object: KubeObject, context: RequestContext): Promise<() => void>;
   beginUpdate?(object: KubeObject, old: KubeObject, context: RequestContext): Promise<() => void>;
-  /** After an update through the main endpoint has landed. */
+  /** Runs after an update through the main endpoint has committed. */
   afterUpdate?(object: KubeObject, old: KubeObject): void;
   afterDelete?(object: KubeObject): void;
-  /** Seconds of grace, or undefined for an immediate delete. `requested` is what the client asked for. */
+  /** The grace period in seconds, or undefined to delete immediately. `requested` is the client's value. */
   gracePeriod?(object: KubeObject, requested: number | undefined): number | undefined;
-  /** What the start of its deletion does to an object whose finalizers hold it, in place of a grace period of none and another generation. */
+  /** Marks an object with finalizers as terminating. The default zeroes the grace period and bumps generation. */
   markForDeletion?(object: KubeObject, now: string): void;
   /** A finalizer that an object gets when its deletion begins. */
   cleanup?: string;
@@ -39,23 +40,23 @@ export interface Strategy {
   warnings?(object: KubeObject, old: KubeObject | undefined): string[];
   /** Replaces `warnings` for the status endpoint of a built-in kind. */
   statusWarnings?(object: KubeObject, old: KubeObject): string[];
-  /** Keeps metadata.generation: 1 at creation, +1 when anything but metadata and status changes; 'once': 1 for ever. */
+  /** metadata.generation starts at 1 and increments on changes outside metadata and status. 'once': stays 1. */
   generation?: boolean | 'once';
   /** Main endpoint ignores status, /status ignores the rest. */
   hasStatus?: boolean;
-  /** A create may bring its status along (nodes register themselves with theirs). */
+  /** A create may set the status, as nodes do when they register. */
   statusAtCreate?: boolean;
-  /** What the main endpoint keeps of `old` beyond status, and what the status endpoint keeps (spec is kept always). */
+  /** Restores the fields of `old` that a status update may not change. The spec is always restored. */
   prepareStatusUpdate?(object: KubeObject, old: KubeObject): void;
   /** By the subresource's name. */
   subresources?: Record<string, SubresourceStrategy>;
-  /** PUT on a name that is not there creates it. */
+  /** A PUT creates the object if it does not exist. */
   allowCreateOnUpdate?: boolean;
   /** A PUT must carry a resourceVersion. */
   requireResourceVersion?: boolean;
-  /** Deleting answers with the object as it was, not with a Status. */
+  /** DELETE returns the deleted object instead of a Status. */
   returnDeletedObject?: boolean;
-  /** Dependents are orphaned unless the client says otherwise (ReplicationController, Job). */
+  /** The default propagationPolicy is Orphan (ReplicationController, Job). */
   orphanByDefault?: boolean;
   /** Selectable fields beyond metadata.name and metadata.namespace. */
   fields?(object: KubeObject): Record<string, string>;

@@ -1,4 +1,4 @@
-// metadata that is the system's: what a create must not bring along, what an update cannot change (apiserver/pkg/registry/rest/meta.go, update.go).
+// System-managed metadata, which clients cannot set or change (apiserver/pkg/registry/rest/meta.go, update.go).
 
 import { newBadRequest } from '../../api/status.ts';
 import { randomForTopic, randomNameSuffix } from '../../env/random.ts';
@@ -9,7 +9,7 @@ import type { ResourceInfo } from './resource.ts';
 export const otherNamespace = () =>
   newBadRequest('the namespace of the provided object does not match the namespace sent on the request');
 
-/** The object's namespace is the request's. Throws BadRequest. */
+/** Takes the object's namespace from the request. Throws BadRequest on a mismatch. */
 export function settleNamespace(resource: ResourceInfo, { metadata }: KubeObject, { info }: RequestContext): void {
   if (!resource.namespaced) {
     delete metadata.namespace;
@@ -19,7 +19,7 @@ export function settleNamespace(resource: ResourceInfo, { metadata }: KubeObject
   }
 }
 
-/** An object that is sent names itself as the URL does. Throws BadRequest. */
+/** Throws BadRequest unless the name in the body matches the URL. */
 export function checkName(given: string | undefined, name: string): void {
   if (!given)
     throw newBadRequest(`the name of the object (${name} based on URL) was undeterminable: name must be provided`);
@@ -27,7 +27,7 @@ export function checkName(given: string | undefined, name: string): void {
     throw newBadRequest(`the name of the object (${given}) does not match the name on the URL (${name})`);
 }
 
-/** Readies a new object for admission: without what only the system sets. Throws BadRequest. */
+/** Clears a new object's system-managed fields before admission. Throws BadRequest. */
 export function wipeSystemFields(resource: ResourceInfo, object: KubeObject, context: RequestContext): void {
   const { metadata } = object;
   settleNamespace(resource, object, context);
@@ -37,11 +37,11 @@ export function wipeSystemFields(resource: ResourceInfo, object: KubeObject, con
   delete metadata.deletionGracePeriodSeconds;
   delete metadata.selfLink;
   if (metadata.resourceVersion === '' || metadata.resourceVersion === '0') delete metadata.resourceVersion;
-  // One without a name is refused later, by that.
+  // Validation reports a missing name later.
   metadata.name ??= '';
 }
 
-/** What an update leaves as it is, whatever it says. A uid that it names is left for validation to judge. */
+/** Restores system-managed fields on update. A different UID is left for validation to reject. */
 export function keepSystemFields(resource: ResourceInfo, object: KubeObject, old: KubeObject): void {
   const { metadata } = object;
   if (resource.namespaced) metadata.namespace ??= old.metadata.namespace ?? '';
@@ -50,12 +50,12 @@ export function keepSystemFields(resource: ResourceInfo, object: KubeObject, old
     if (old.metadata[field] === undefined) delete metadata[field];
     else Object.assign(metadata, { [field]: old.metadata[field] });
   }
-  // A deletion cannot be taken back; that none can be begun this way is said by validation.
+  // An update cannot undo a deletion. Validation rejects an update that tries to start one.
   for (const field of ['deletionTimestamp', 'deletionGracePeriodSeconds'] as const)
     if (old.metadata[field] !== undefined) Object.assign(metadata, { [field]: old.metadata[field] });
   delete metadata.selfLink;
 }
 
-/** A name after `base` (names.SimpleNameGenerator). */
+/** Appends a random suffix to `base` (names.SimpleNameGenerator). */
 export const generatedName = (base: string, { env, info }: RequestContext): string =>
   base.slice(0, 58) + randomNameSuffix(randomForTopic(env.random, `name ${info.namespace} ${base}`));

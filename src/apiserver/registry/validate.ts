@@ -5,13 +5,13 @@ import { validateCreate, validateStatusUpdate, validateUpdate } from '../../api/
 import type { KubeObject } from '../object.ts';
 import type { ResourceInfo } from './resource.ts';
 
-// The schema type in which a resource is stored, where that is not its own.
+// Storage types that differ from the served type.
 const storedTypes: Record<string, string> = {
   HorizontalPodAutoscaler: 'V2HorizontalPodAutoscaler',
   EventsV1Event: 'CoreV1Event',
 };
 
-/** Validation of what is about to be stored; `old` is what it replaces through the main endpoint or, with `status`, through that one. */
+/** Validates a create or, given `old`, an update through `endpoint`. */
 export function validate(
   resource: ResourceInfo,
   object: KubeObject,

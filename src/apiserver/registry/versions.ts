@@ -1,7 +1,7 @@
-// Kinds that are served at more than one version, and how their objects cross: HorizontalPodAutoscaler (autoscaling/v1 over v2) and Event
-// (events.k8s.io/v1 over v1). The storage version is the one that loses nothing.
+// Conversions for built-in kinds with several versions: HorizontalPodAutoscaler (autoscaling/v1, stored as v2) and
+// Event (events.k8s.io/v1, stored as core v1). The storage version is the lossless one.
 
-import { decodeTyped } from '../../api/decode.ts';
+import { decodeTyped } from '../../api/serializer/decode.ts';
 import type { KubeObject } from '../object.ts';
 
 /** By "plural.group/version". */
@@ -54,7 +54,7 @@ function autoscalerToV1(object: KubeObject): KubeObject {
   };
 }
 
-/** A metric about resources as v2 has it: the annotation keeps autoscaling/v1's form. */
+/** Converts a resource metric from the autoscaling/v1 annotation format to v2. */
 function metricOfV2(metric: Fields): Fields {
   const field = metric['resource'] ? 'resource' : 'containerResource';
   const { targetAverageUtilization, targetAverageValue, ...source } = (metric[field] ?? {}) as Fields;
@@ -64,7 +64,7 @@ function metricOfV2(metric: Fields): Fields {
   return { ...metric, [field]: { ...source, target } };
 }
 
-/** What the annotations of a v1 object keep of v2, as its type has it. What cannot be read there is nothing. */
+/** Decodes a v2 field from a v1 round-trip annotation. A malformed annotation is ignored. */
 function kept(part: 'spec' | 'status', field: string, text: string | undefined): unknown {
   if (!text) return undefined;
   try {

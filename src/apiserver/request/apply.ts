@@ -1,10 +1,10 @@
 // Server-side apply: reads an apply configuration and merges it into the live object.
 
-import type { FieldValidation, RawDocument } from '../../api/decode.ts';
-import { readFaultless } from '../../api/faultless-json.ts';
 import { applyAcrossVersions, foreignVersions, type Versions } from '../../api/managed-fields/across-versions.ts';
 import { applyConfiguration, layOver, typeErrors, viewFor } from '../../api/managed-fields/index.ts';
 import { parseGroupVersion } from '../../api/resources.ts';
+import type { FieldValidation, RawDocument } from '../../api/serializer/decode.ts';
+import { readFaultless } from '../../api/serializer/faultless-json.ts';
 import { newBadRequest } from '../../api/status.ts';
 import { isObject } from '../../lib/is-object.ts';
 import { deepCopy, type KubeObject } from '../object.ts';
@@ -14,7 +14,7 @@ import { addStrictWarning, otherTypes, readOther, toCustomObject, toTypedObject 
 import { fieldManagerOptions, type Writer } from './managed-fields.ts';
 import { loadYaml, yaml } from './yaml.ts';
 
-/** Reads the body of a server-side apply: sparse, as its author wrote it, checked against the schema. Throws BadRequest. */
+/** Parses an apply configuration and checks it against the schema, without defaulting. Throws BadRequest. */
 export async function readConfiguration(
   content: Content,
   resource: ResourceInfo,
@@ -45,12 +45,12 @@ export async function readConfiguration(
       throw newBadRequest(`error strict decoding YAML: error converting YAML to JSON: ${error}`);
     if (validation === 'Warn') addStrictWarning(error, warnings);
   }
-  // Where it names nothing the live object's name stays.
+  // Without metadata, the live object's name applies.
   config.metadata ??= {} as KubeObject['metadata'];
   return config;
 }
 
-/** Most clients send JSON under the name of YAML. */
+/** Most clients send JSON under the YAML media type, so JSON is tried first. */
 async function readYamlPatch(text: string): Promise<RawDocument> {
   const faultless = readFaultless(text);
   if (faultless === undefined) await loadYaml();
@@ -68,7 +68,7 @@ async function readYamlPatch(text: string): Promise<RawDocument> {
   );
 }
 
-/** The live object with a configuration applied, owners noted. Throws Conflict. */
+/** Merges a configuration into the live object and updates managedFields. Throws Conflict. */
 export async function serverSideApply(
   resource: ResourceInfo,
   live: KubeObject | undefined,
@@ -88,7 +88,7 @@ export async function serverSideApply(
   return toTypedObject(resource, document, 'Ignore', new Set());
 }
 
-/** The object with sparse fields laid over it by the rules of server-side apply, owners left as they are. Throws BadRequest. */
+/** Merges `fields` by the rules of server-side apply, without updating managedFields. Throws BadRequest. */
 export function applyFields(resource: ResourceInfo, object: KubeObject, fields: KubeObject): KubeObject {
   if (object.kind !== resource.kind)
     return readOther(layOver({ type: otherTypes[object.kind] ?? '' }, object, fields) as KubeObject);

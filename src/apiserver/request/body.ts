@@ -38,13 +38,13 @@ export async function readBody(request: Request): Promise<Uint8Array> {
   return out;
 }
 
-/** A body: as text if its sender in this thread had it so. */
+/** A request body. It stays a string if a client in the same thread sent one. */
 export type Content = string | Uint8Array;
 
-/** What means the same after a way through UTF-8, and is within the limit however many bytes that takes. */
+/** Whether the text is certain to round-trip through UTF-8 and to fit the size limit. */
 const isPlain = (text: string) => 3 * text.length <= limit && !/^\ufeff|[\ud800-\udfff]/.test(text);
 
-/** The body, for whoever needs no bytes of a text. Throws as `readBody`. */
+/** Like `readBody`, but avoids encoding a body that is already a string. */
 export function readContent(request: Request): Content | Promise<Content> {
   const it: unknown = request;
   const text = it instanceof BufferedRequest ? it.givenText : undefined;
@@ -83,7 +83,7 @@ export function contentType(request: Request): string {
 /** Throws UnsupportedMediaType. */
 export function bodyType(request: Request): BodyType {
   const type = contentType(request);
-  // A fetch with a string body and no header of its own says text/plain: that is no one's choice.
+  // fetch defaults to text/plain for a string body, so treat that as unspecified.
   const found = Object.hasOwn(types, type) ? types[type] : type === 'text/plain' ? 'json' : undefined;
   if (!found)
     throw newUnsupportedMediaType(['application/json', 'application/yaml', 'application/vnd.kubernetes.protobuf']);

@@ -1,8 +1,9 @@
-// What is known about one request while it is served: who, what, since when, and the span it belongs to.
+// Per-request state: the user, request info, trace span, warnings and audit annotations.
 
 import type { Env } from '../../env/env.ts';
 import type { RequestFacts, TraceContext } from '../../env/trace.ts';
 import type { Flow } from '../flowcontrol/classifier.ts';
+import type { KubeObject } from '../object.ts';
 import type { RequestInfo } from './request-info.ts';
 
 export interface UserInfo {
@@ -18,21 +19,23 @@ export interface RequestContext {
   url: URL;
   info: RequestInfo;
   user: UserInfo;
-  /** The span of serving this request. */
+  /** The server span of this request. */
   span: TraceContext;
   /** The client's span, from traceparent. */
   parentSpanId: string | undefined;
-  /** Warning headers to send with the answer (RFC 7234, code 299), each text once. */
+  /** Warning headers for the response (RFC 7234, code 299). */
   warnings: Set<string>;
-  /** What it falls under; nothing before it is known who asks, nor for what takes long. */
+  /** The flow control classification. Unset before authentication and for long-running requests. */
   flow?: Flow;
-  /** Notes of admission for the audit event. */
+  /** Audit annotations added by admission. */
   annotations?: Map<string, string>;
   /** Filled in while the request is served, if it is traced. */
   facts?: RequestFacts;
+  /** Set for the editor's reads and dry runs, which must not reach etcd, a webhook or the trace. */
+  background?: { assumed: readonly KubeObject[] };
 }
 
-/** The component itself, when it writes without a request (bootstrapping). */
+/** The API server's identity for its own writes, such as bootstrapping. */
 export const loopbackUser: UserInfo = {
   name: 'system:apiserver',
   uid: '',
@@ -40,7 +43,7 @@ export const loopbackUser: UserInfo = {
   extra: {},
 };
 
-/** For a status that the component writes on its own account while it serves a request: that is not the deed of who asked. */
+/** Attributes a status write that is a side effect of a request to the API server instead of the client. */
 export const ownStatusWrite = (context: RequestContext): RequestContext => ({
   ...context,
   user: loopbackUser,

@@ -1,5 +1,8 @@
 // Decodes request bodies into typed objects with defaults applied.
 
+import { setDefaults } from '../../api/defaulting/index.ts';
+import { invalid, path } from '../../api/field-error.ts';
+import { findKind } from '../../api/resources.ts';
 import {
   DecodeError,
   decodeTyped,
@@ -8,11 +11,8 @@ import {
   type RawDocument,
   strictDecodingError,
   writeLists,
-} from '../../api/decode.ts';
-import { checkKind, decodeRequest } from '../../api/decode-request.ts';
-import { setDefaults } from '../../api/defaulting/index.ts';
-import { invalid, path } from '../../api/field-error.ts';
-import { findKind } from '../../api/resources.ts';
+} from '../../api/serializer/decode.ts';
+import { checkKind, decodeRequest } from '../../api/serializer/decode-request.ts';
 import { ApiError, newBadRequest, newInvalid } from '../../api/status.ts';
 import { hexOf } from '../../lib/encoding/bytes.ts';
 import { isObject } from '../../lib/is-object.ts';
@@ -28,7 +28,7 @@ export function parseBody(bytes: Uint8Array, type: BodyType): unknown {
   return readDocument(bytes, type).value;
 }
 
-// Kinds that are sent to subresources, and options: not in the table of resources.
+// Subresource bodies and options, which are not in the resource table.
 export const otherTypes: Record<string, string> = {
   TokenRequest: 'AuthenticationV1TokenRequest',
   Scale: 'Scale',
@@ -37,7 +37,7 @@ export const otherTypes: Record<string, string> = {
   DeleteOptions: 'DeleteOptions',
 };
 
-/** A body as plain data, with what strict decoding has to say of its text. Throws BadRequest. */
+/** Parses a body into plain data and strict decoding errors. Throws BadRequest. */
 export function readDocument(content: Content, type: BodyType): RawDocument {
   if (type === 'protobuf') {
     const typeOf = (apiVersion: string, kind: string) => findKind(apiVersion, kind)?.type ?? otherTypes[kind] ?? '';
@@ -47,13 +47,13 @@ export function readDocument(content: Content, type: BodyType): RawDocument {
   return type === 'yaml' ? yaml().parseDocument(text, type) : parseJsonDocument(text);
 }
 
-/** An empty list of owners is no missing one: it asks to forget them (fieldmanager's isResetManagedFields). */
+/** Preserves an empty managedFields list, which requests a reset (fieldmanager's isResetManagedFields). */
 function keepReset(value: unknown, { metadata }: KubeObject): void {
   const given = (value as Partial<KubeObject> | null)?.metadata?.managedFields;
   if (Array.isArray(given) && given.length === 0) metadata.managedFields = [];
 }
 
-/** Gives plain data the type of `resource`, by its schema. Throws BadRequest, or what `refuse` makes of a complaint. */
+/** Decodes plain data by the schema of `resource`. Throws BadRequest, or the error built by `refuse`. */
 export function toTypedObject(
   resource: ResourceInfo,
   document: RawDocument,
@@ -71,7 +71,7 @@ export function toTypedObject(
   return decoded.object;
 }
 
-/** The metadata of an object at `at` as its type has it; the paths of what it does not have go to `unknown`. Throws a DecodeError. */
+/** Decodes the metadata of the object at `at`, adding unknown field paths to `unknown`. Throws a DecodeError. */
 function readMetadata(value: unknown, at: string, unknown: string[]): KubeObject['metadata'] {
   const { object, strictErrors } = decodeTyped<{ metadata?: KubeObject['metadata'] }>('ConfigMap', { metadata: value });
   for (const text of strictErrors) {
@@ -81,7 +81,7 @@ function readMetadata(value: unknown, at: string, unknown: string[]): KubeObject
   return object.metadata ?? { name: '' };
 }
 
-/** As checkKind, of a resource whose kinds no scheme knows: the version must be right, and a kind that is not is invalid. Throws BadRequest and Invalid. */
+/** checkKind for custom resources. Throws BadRequest for a wrong apiVersion and Invalid for a wrong kind. */
 function checkCustomKind(value: unknown, resource: ResourceInfo): { apiVersion: string; kind: string } {
   const { apiVersion, kind, metadata } = (isObject(value) ? value : {}) as Partial<KubeObject>;
   if (isObject(value) && kind && (apiVersion ?? '') !== resource.apiVersion && typeof (apiVersion ?? '') === 'string')
@@ -143,7 +143,7 @@ export function decodeObject(
   }
 }
 
-/** What a body is called of which not even the kind can be read (handlers/rest.go, transformDecodeError). */
+/** The error for a body whose kind cannot be determined (handlers/rest.go, transformDecodeError). */
 function unrecognized(kind: string, bytes: Uint8Array, why: string): ApiError {
   const start = bytes.subarray(0, 30);
   const isJson = bytes[0] === 0x7b;
@@ -153,7 +153,7 @@ function unrecognized(kind: string, bytes: Uint8Array, why: string): ApiError {
   return newBadRequest(`the object provided is unrecognized (must be of type ${kind}): ${why} (${summary})`);
 }
 
-/** What is sent to a subresource, and is no object of the resource, with its own type if that is known. Throws BadRequest. */
+/** Decodes a subresource body, such as a Scale, by its own schema if it has one. Throws BadRequest. */
 export function readOther(object: KubeObject): KubeObject {
   const type = otherTypes[object.kind];
   if (type === undefined) return object;
@@ -164,7 +164,7 @@ export function readOther(object: KubeObject): KubeObject {
   }
 }
 
-/** A strict decoding error as warnings: one for each line of what YAML complains about. */
+/** Adds a strict decoding error as a warning. YAML errors produce one warning per line. */
 export function addStrictWarning(error: string, warnings: Set<string>): void {
   const lines = error.startsWith(yamlErrors) ? error.slice(yamlErrors.length).split('\n') : [error];
   for (const line of lines) warnings.add(line.trim());

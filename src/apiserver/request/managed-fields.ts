@@ -5,7 +5,7 @@ import { updateManagedFields } from '../../api/managed-fields/index.ts';
 import type { KubeObject } from '../object.ts';
 import type { ResourceInfo } from '../registry/resource.ts';
 
-/** Where a write comes from, for the ownership of fields. */
+/** Identifies a write in managedFields. */
 export interface Writer {
   manager: string;
   subresource: string;
@@ -30,7 +30,7 @@ export function fieldManagerOptions(resource: ResourceInfo, { manager, subresour
   return { type, ...(schema && { schema }), manager, time, subresource, resetFields };
 }
 
-/** Notes in managedFields who set what, for writes that are no apply. */
+/** Updates managedFields for a write other than an apply. */
 export function trackWrite(
   resource: ResourceInfo,
   object: KubeObject,
@@ -41,7 +41,7 @@ export function trackWrite(
   object.metadata = metadata;
 }
 
-/** The same for a change of an object some of whose fields may be owned in other versions. */
+/** Like trackWrite, but handles fields that are managed through other API versions. */
 export async function trackChange(
   resource: ResourceInfo,
   object: KubeObject,

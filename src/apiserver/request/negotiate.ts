@@ -1,4 +1,4 @@
-// Content negotiation: which form and encoding the Accept header asks for (apiserver/pkg/endpoints/handlers/negotiation).
+// Content negotiation by the Accept header (apiserver/pkg/endpoints/handlers/negotiation).
 
 import { newNotAcceptable } from '../../api/status.ts';
 import { memoize } from '../../lib/memoize.ts';
@@ -9,7 +9,7 @@ export interface Negotiated {
   encoding: Encoding;
   /** "Table", "PartialObjectMetadata", "PartialObjectMetadataList", "APIGroupDiscoveryList" or ''. */
   as: string;
-  /** Version of the form asked for: "v1", "v1beta1", "v2". */
+  /** The version of the `as` representation: "v1", "v1beta1" or "v2". */
   version: string;
   pretty: boolean;
 }
@@ -34,13 +34,13 @@ const parseAccept = memoize((header): readonly Clause[] => {
     const parameters = new Map(rest.map((piece) => [piece.split('=')[0] ?? '', piece.split('=')[1] ?? '']));
     return { type: type.toLowerCase(), parameters, q: Number(parameters.get('q') ?? 1) };
   });
-  // The sort is stable: among equals what is named comes before what is left open, and then the client's order holds.
+  // At equal q, specific types precede wildcards. The stable sort otherwise keeps the client's order.
   return clauses.filter(({ q }) => !(q <= 0)).sort((a, b) => b.q - a.q || openness(a.type) - openness(b.type));
 });
 
 const openness = (type: string): number => (type.startsWith('*/') ? 2 : type.endsWith('/*') ? 1 : 0);
 
-/** Whether a clause asks for a form, a stream or a version of the API group that there is (EndpointRestrictions). */
+/** Whether a clause's representation, stream type and server version are supported (EndpointRestrictions). */
 function allows(parameters: Clause['parameters'], encoding: Encoding, forms: readonly string[]): boolean {
   const stream = parameters.get('stream') ?? '';
   if (stream !== '' && (stream !== 'watch' || encoding === 'yaml')) return false;
@@ -50,15 +50,15 @@ function allows(parameters: Clause['parameters'], encoding: Encoding, forms: rea
   if (as === undefined) return !parameters.has('g') && !parameters.has('v');
   // Tables have no protobuf form.
   if (!forms.includes(as) || (as === 'Table' && encoding === 'protobuf')) return false;
-  // Aggregated discovery is served as v2 alone (v1.36 no longer knows v2beta1).
+  // Aggregated discovery is served only as v2; v1.36 no longer supports v2beta1.
   const discovery = as === 'APIGroupDiscoveryList';
   if (parameters.get('g') !== (discovery ? 'apidiscovery.k8s.io' : 'meta.k8s.io')) return false;
   return (discovery ? ['v2'] : ['v1', 'v1beta1']).includes(parameters.get('v') ?? '');
 }
 
 /**
- * The first clause that can be served. `forms` are the values of "as" that this endpoint knows, `binary` whether it can write protobuf.
- * Throws NotAcceptable.
+ * Picks the first acceptable clause. `forms` lists the endpoint's supported values of "as", and `binary` enables
+ * protobuf. Throws NotAcceptable.
  */
 export function negotiate(request: Request, url: URL, forms: readonly string[] = [], binary = false): Negotiated {
   const header = request.headers.get('accept');
@@ -74,7 +74,7 @@ export function negotiate(request: Request, url: URL, forms: readonly string[] =
   throw newNotAcceptable(accepted);
 }
 
-/** Whether JSON is to be read by people: as they say, or else by their program (negotiate.go, isPrettyPrint). */
+/** Whether to pretty-print JSON, by the `pretty` parameter or else the User-Agent (negotiate.go, isPrettyPrint). */
 function wantsLines(request: Request, url: URL): boolean {
   const pretty = url.search === '' ? null : url.searchParams.get('pretty');
   if (pretty) return ['1', 't', 'T', 'true', 'TRUE', 'True'].includes(pretty);

@@ -1,8 +1,8 @@
 // Applies JSON, merge and strategic merge patches.
 
-import type { FieldValidation } from '../../api/decode.ts';
 import { invalid, path } from '../../api/field-error.ts';
 import { applyPatch, conversionError, goMap, patchTypes } from '../../api/patch/index.ts';
+import type { FieldValidation } from '../../api/serializer/decode.ts';
 import { newInvalid } from '../../api/status.ts';
 import { isObject } from '../../lib/is-object.ts';
 import type { KubeObject } from '../object.ts';
@@ -10,7 +10,7 @@ import type { ResourceInfo } from '../registry/resource.ts';
 import { bodyText } from './body.ts';
 import { readOther, toTypedObject } from './decode.ts';
 
-/** Applies a JSON, merge or strategic merge patch; the result has the type of `resource` (or of the subresource's object) again. Throws BadRequest, Invalid. */
+/** Patches `current` and decodes the result as the same type. Throws BadRequest, Invalid. */
 export function patchObject(
   resource: ResourceInfo,
   mediaType: string,
@@ -31,7 +31,7 @@ export function patchObject(
   const { spec } = current;
   if (subresource !== 'status' || resource.type !== 'Pod' || !isObject(object) || object['spec'] !== spec)
     return toTypedObject(resource, { value: object, strictErrors }, validation, warnings, refuse);
-  // What kubelets send all day. The spec has its type, nothing changes it on the way of a status, and no default of the status depends on it.
+  // Fast path for kubelet status patches: the spec is already decoded, cannot change, and affects no status default.
   const patched = toTypedObject(
     resource,
     { value: { ...object, spec: null }, strictErrors },
@@ -43,7 +43,7 @@ export function patchObject(
   return patched;
 }
 
-/** What a strategic patch makes is read as the type that was patched, whatever it says of its kind: Ansible scales by one that says "Deployment". */
+/** A strategic merge patch cannot change the kind: Ansible patches a Scale with kind "Deployment". */
 function patchAs(mediaType: string, type: string, current: KubeObject, patch: string): ReturnType<typeof applyPatch> {
   const patched = applyPatch(mediaType, type, current, patch);
   if (mediaType !== patchTypes.strategic || !isObject(patched.object)) return patched;
@@ -53,7 +53,6 @@ function patchAs(mediaType: string, type: string, current: KubeObject, patch: st
 const inKeyOrder = (object: object): object =>
   Object.fromEntries(Object.entries(object).sort(([a], [b]) => (a < b ? -1 : 1)));
 
-/** A patch of a Scale. */
 export function patchScale(mediaType: string, current: KubeObject, bytes: Uint8Array): unknown {
   return patchAs(mediaType, 'Scale', current, bodyText(bytes)).object;
 }

@@ -1,37 +1,36 @@
-// Bodies that are pushed rather than pulled: a source gives each piece, as soon as there is one, to whoever sends it on. A thousand watchers get thousands of
-// pieces a second, which a stream of promises per piece cannot carry; hosts that know no better read the body as the stream that it also is.
+// Push-based response bodies. A thousand watchers receive thousands of chunks a second, too many for a ReadableStream's
+// promise per chunk. Hosts without push support read the same body as a stream.
 //
-// Invariants: pieces are given in order, each once; a sink that has said that it is full is given nothing until it asks for more; a piece may be given to many
-// sinks and is never changed.
+// Invariants: chunks are delivered once and in order. A full sink receives nothing until it calls `resume`. Chunks may
+// be shared between sinks and are never mutated.
 
 import { offerValues } from '../../lib/http/json-lines.ts';
 import { streamResponse } from './respond.ts';
 
 type Bytes = Uint8Array<ArrayBuffer>;
 
-/** Whoever sends the pieces on. */
+/** The transport that consumes the chunks. */
 export interface ByteSink {
-  /** Takes a piece, in any case. Returns false when it wants no more before it calls `resume`. */
+  /** Always accepts the chunk. Returns false to pause the source until `resume` is called. */
   write(piece: Bytes): boolean;
-  /** Nothing follows. */
   end(): void;
 }
 
 export interface PushSource {
-  /** Begins to give to `sink`; called once. */
+  /** Starts writing to `sink`. Called once. */
   start(sink: ByteSink): void;
-  /** The sink takes more again. */
+  /** The sink has drained. */
   resume(): void;
-  /** Its reader needs no bytes where it is given values (lib/http/json-lines.ts). */
+  /** The reader accepts parsed values, so encoding can be skipped (lib/http/json-lines.ts). */
   spareBytes?(): void;
-  /** Nobody listens any more. */
+  /** The reader has disconnected. */
   cancel(): void;
 }
 
-/** What a stream holds for a reader who is behind. */
+/** Bytes buffered for a slow reader. */
 const streamBuffer = 64 * 1024;
 
-/** The source as a stream. Nothing happens before somebody reads it. */
+/** Adapts a source to a ReadableStream. The source starts on the first read. */
 export function streamOf(source: PushSource): ReadableStream<Bytes> {
   let started = false;
   return new ReadableStream<Bytes>(
@@ -55,7 +54,6 @@ export function streamOf(source: PushSource): ReadableStream<Bytes> {
 
 const sources = new WeakMap<Response, PushSource>();
 
-/** An answer whose body is what the source gives. */
 export function pushResponse(source: PushSource, mediaType: string): Response {
   const response = streamResponse(streamOf(source), mediaType);
   sources.set(response, source);
@@ -63,5 +61,5 @@ export function pushResponse(source: PushSource, mediaType: string): Response {
   return response;
 }
 
-/** The source behind an answer, for a host that takes it in place of the body; undefined if there is none. */
+/** A response's push source, if any, which a host can consume instead of the body. */
 export const pushSourceOf = (response: Response): PushSource | undefined => sources.get(response);

@@ -3,7 +3,7 @@
 import { newBadRequest } from '../../api/status.ts';
 import { parseDuration } from '../../api/time.ts';
 
-/** Everything is true but 0 and false: also a name without a value. Absent: false. */
+/** Any value but "0" and "false" is true, even an empty one. An absent parameter is false. */
 export function isTrue(query: URLSearchParams, name: string): boolean {
   const value = query.get(name);
   return value !== null && value !== '0' && value.toLowerCase() !== 'false';
@@ -20,7 +20,7 @@ export function integerOf(query: URLSearchParams, name: string): number | undefi
   return Number(value);
 }
 
-/** `timeout` of a request that is not long-running (filters/request_deadline.go). Throws BadRequest when it is no duration. */
+/** Throws BadRequest if `timeout` is not a duration. Not for long-running requests (filters/request_deadline.go). */
 export function checkTimeout(query: URLSearchParams): void {
   const text = query.get('timeout');
   if (!text || parseDuration(text) !== undefined) return;

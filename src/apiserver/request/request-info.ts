@@ -1,11 +1,12 @@
-// What a request asks for, read from its method and path (apiserver/pkg/endpoints/request/requestinfo.go).
+// Parses a request's method and path into API attributes (apiserver/pkg/endpoints/request/requestinfo.go).
 
+import { attempt } from '../../lib/errors.ts';
 import { isTrue } from './query.ts';
 
 export interface RequestInfo {
-  /** Whether the path is one of a resource (below /api/v1 or /apis/<group>/<version>). */
+  /** Whether this is a resource request (under /api/v1 or /apis/<group>/<version>). */
   isResource: boolean;
-  /** API verb ("get", "list", "watch", "create", "update", "patch", "delete", "deletecollection"), or the lower-case method for other paths. */
+  /** The API verb, such as "list" or "deletecollection". For non-resource paths, the lower-case HTTP method. */
   verb: string;
   path: string;
   group: string;
@@ -88,7 +89,7 @@ export function parseRequestInfo(method: string, url: URL): RequestInfo {
   }
   if (watching && info.name !== '') info.verb = 'watch';
   if (info.name === '' && (info.verb === 'list' || info.verb === 'watch')) {
-    // A collection narrowed to one name is that object to an authorizer.
+    // A selector for one name is authorized as a request for that object.
     const match = /(?:^|,)metadata\.name={1,2}([^,=\\]+)(?:,|$)/.exec(url.searchParams.get('fieldSelector') ?? '');
     if (match) info.name = match[1] as string;
   }
@@ -96,9 +97,5 @@ export function parseRequestInfo(method: string, url: URL): RequestInfo {
 }
 
 function decode(part: string): string {
-  try {
-    return decodeURIComponent(part);
-  } catch {
-    return part;
-  }
+  return attempt(() => decodeURIComponent(part)) ?? part;
 }

@@ -1,4 +1,4 @@
-// Answers: JSON and YAML bodies with the headers that every answer carries.
+// Builds responses: encoding, compression, errors and common headers.
 
 import { ApiError, newInternalError, newUnclassifiedError } from '../../api/status.ts';
 import { EtcdError } from '../../etcd/client/types.ts';
@@ -11,12 +11,12 @@ export const protobufType = 'application/vnd.kubernetes.protobuf';
 export const jsonType = 'application/json';
 const uncached = 'no-cache, private';
 
-/** A body that is whole carries its length: by that hosts tell it from a stream. */
+/** A buffered body has a Content-Length, which hosts use to distinguish it from a stream. */
 function whole(body: string | Uint8Array<ArrayBuffer>, status: number, type: string): Response {
   return bufferedResponse(body, { status, headers: { 'cache-control': uncached, 'content-type': type } });
 }
 
-/** A complete JSON text as an answer, turned into YAML, protobuf or lines for the eye if that was asked for. */
+/** Responds with JSON text, converted to YAML or protobuf or pretty-printed as negotiated. */
 export function textResponse(json: string, code: number, accept?: Negotiated, mediaType = jsonType): Response {
   if (accept?.encoding === 'yaml') return yamlResponse(json, code);
   const binary = accept?.encoding === 'protobuf' ? encodeProtobuf(JSON.parse(json)) : undefined;
@@ -30,7 +30,7 @@ export function jsonResponse(value: unknown, code = 200, accept?: Negotiated): R
   return textResponse(JSON.stringify(value), code, accept);
 }
 
-/** JSON in lines, whatever was asked for (responsewriters.WriteRawJSON). */
+/** Pretty-printed JSON, regardless of Accept (responsewriters.WriteRawJSON). */
 export function rawJsonResponse(value: unknown): Response {
   return whole(indented(value), 200, jsonType);
 }
@@ -39,26 +39,25 @@ function yamlResponse(json: string, code: number): Response {
   return whole(yaml().toYaml(JSON.parse(json)), code, 'application/yaml');
 }
 
-/** A body that is sent as it is made. */
 export function streamResponse(body: ReadableStream<Uint8Array<ArrayBuffer>>, mediaType: string): Response {
   return new Response(body, { headers: { 'cache-control': uncached, 'content-type': mediaType } });
 }
 
-/** Whether a client reads gzip: said as such, without a weight, as upstream wants it. */
+/** As upstream, only a bare "gzip" token counts, without a q value. */
 const readsGzip = (request: Request): boolean =>
   (request.headers.get('accept-encoding') ?? '').split(',').some((token) => token.trim() === 'gzip');
 
-/** Upstream compresses what is longer. */
+/** Upstream's compression threshold, in bytes. */
 const longBody = 128 * 1024;
 
-/** A complete answer, compressed if it is long and the client reads that. */
+/** Compresses a buffered response above the threshold, if the client accepts gzip. */
 export function compressIfLarge(response: Response, request: Request): Response {
   if (!readsGzip(request) || Number(response.headers.get('content-length')) <= longBody) return response;
   response.headers.set('vary', 'Accept-Encoding');
   return compressed(response, request);
 }
 
-/** A body that is sent as it is made and is long: compressed, if the client reads that. Not for watches, whose events must not wait for each other. */
+/** Streams a large body, with gzip if accepted. Not for watches, whose events compression would delay. */
 export function largeResponse(
   body: ReadableStream<Uint8Array<ArrayBuffer>>,
   mediaType: string,
@@ -71,7 +70,7 @@ export function largeResponse(
   return response;
 }
 
-/** A long document, compressed if the client reads that; its ETag stays what it was. */
+/** Compresses a response if the client accepts gzip, keeping its ETag. */
 export function compressed(response: Response, request: Request): Response {
   if (!response.body || !readsGzip(request)) return response;
   const headers = new Headers(response.headers);
@@ -82,12 +81,12 @@ export function compressed(response: Response, request: Request): Response {
 }
 
 /**
- * Any failure as a Status, in the encoding that was asked for. What is not an ApiError is a 500: what the store says in its own words, the rest as an internal
- * error.
+ * Responds with a Status in the negotiated encoding. Anything but an ApiError is a 500: etcd errors keep their own
+ * message, and the rest become internal errors.
  */
 export function errorResponse(error: unknown, accept?: Negotiated): Response {
   const { status } = asApiError(error);
-  // Who reads nothing that could be written reads JSON in lines (WriteRawJSON).
+  // Without an acceptable encoding, fall back to pretty-printed JSON (WriteRawJSON).
   const text = JSON.stringify(status);
   const response = textResponse(accept ? text : indented(status), status.code ?? 500, accept);
   const retry = status.details?.retryAfterSeconds;

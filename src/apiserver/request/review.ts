@@ -1,7 +1,7 @@
-// Bodies of reviews and other objects that are answered and never stored.
+// Decodes reviews and other request objects that are never stored.
 
-import { decodeRequest } from '../../api/decode-request.ts';
 import { findType } from '../../api/schema/schema.ts';
+import { decodeRequest } from '../../api/serializer/decode-request.ts';
 import type { KubeObject } from '../object.ts';
 import { bodyType, readBody } from './body.ts';
 import type { RequestContext } from './context.ts';
@@ -10,7 +10,7 @@ import { readDocument } from './decode.ts';
 // Types whose name in the schema is not simply the kind.
 const typeNames: Record<string, string> = { TokenRequest: 'AuthenticationV1TokenRequest' };
 
-/** The body as an object of this kind; it may come in the form of an `older` version if nothing but its name differs. Throws BadRequest. */
+/** Decodes the body as this kind. Also accepts an `older` version with the same schema. Throws BadRequest. */
 export async function readReview(
   context: RequestContext,
   group: string,

@@ -1,18 +1,18 @@
-// YAML, which few requests speak: its reader and writer are loaded with the first that does.
+// Loads the YAML parser and serializer lazily, because few requests need them.
 //
-// Invariant: handle() has loaded it before anything of a request that speaks YAML is read or answered. Only a server-side apply, whose type says YAML and whose body
-// is mostly JSON, sees to it itself.
+// Invariant: handle() loads them before it serves a YAML request. Server-side apply loads them itself, because its body
+// is usually JSON despite the media type.
 
-type Yaml = typeof import('../../api/documents.ts');
+type Yaml = typeof import('../../api/serializer/documents.ts');
 
 let loaded: Yaml | undefined;
 
-/** Whether the request's body or its answer is YAML, an apply left out. */
+/** Whether the request body or the response is YAML. Excludes apply patches. */
 export const usesYaml = ({ headers }: Request): boolean =>
   /application\/yaml/i.test(headers.get('content-type') ?? '') || /yaml/i.test(headers.get('accept') ?? '');
 
 export async function loadYaml(): Promise<void> {
-  loaded ??= await import('../../api/documents.ts');
+  loaded ??= await import('../../api/serializer/documents.ts');
 }
 
 /** Throws if it could not be loaded. */

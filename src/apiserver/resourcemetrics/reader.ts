@@ -1,6 +1,6 @@
-// NodeMetrics and PodMetrics, made of what the kubelets measure. Upstream: metrics-server's pkg/api.
+// Builds NodeMetrics and PodMetrics from kubelet stats. Upstream: metrics-server's pkg/api.
 //
-// Invariants: a node or pod is in the list only when all of it has been measured; pods cost a question to their own nodes only.
+// Invariants: a node or pod is listed only if its metrics are complete. Pod metrics query only those pods' nodes.
 
 import type { Node, Pod } from '../../api/generated/types.ts';
 import { addQuantity, formatQuantity, type Quantity, quantityOf } from '../../api/quantity.ts';
@@ -10,14 +10,10 @@ import type { KubeObject } from '../object.ts';
 import type { Core } from '../server/core.ts';
 import type { Entry } from '../storage/entry.ts';
 import { metricsGroup, metricsVersion, type Usage } from './resources.ts';
+import type { Measured } from './summaries.ts';
 
-/** Kubelets look at their containers at least this often. */
+/** Kubelets sample their containers at least this often. */
 const window = '10s';
-
-interface Measured {
-  cpu: { time: string; usageNanoCores?: number };
-  memory: { workingSetBytes: number };
-}
 
 const cores = (nanos: number): Quantity => ({ nanos: BigInt(Math.round(nanos)), format: 'DecimalSI' });
 
@@ -54,7 +50,7 @@ function metricsObject(
   };
 }
 
-/** @param below the part of the collection that is meant: a namespace with its slash */
+/** @param below narrows the key prefix: a namespace with a trailing slash */
 async function selected<T extends Node | Pod>(
   core: Pick<Core, 'store'>,
   prefix: string,

@@ -1,4 +1,4 @@
-// metrics.k8s.io as discovery shows it where metrics-server is installed: NodeMetrics and PodMetrics, only to be read.
+// The read-only metrics.k8s.io resources, NodeMetrics and PodMetrics, as metrics-server advertises them.
 
 import type { JSONSchemaProps } from '../../api/generated/types.ts';
 import type { Cell, Columns } from '../../api/tables/index.ts';
@@ -70,7 +70,7 @@ function readOnly(
   };
 }
 
-/** @param sum what the containers of a PodMetrics use together */
+/** @param sum totals the usage of a pod's containers */
 export const metricsResources = (sum: (containers: readonly { usage: Usage }[]) => Usage): ResourceInfo[] => [
   readOnly(
     'nodes',

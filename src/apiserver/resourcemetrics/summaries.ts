@@ -1,6 +1,6 @@
-// What kubelets say of the use of their pods, asked for when it is wanted: nobody polls thousands of nodes for nobody.
+// Fetches kubelet stats summaries on demand, to avoid polling thousands of nodes when nothing reads metrics.
 //
-// Invariants: a kubelet is asked at most once in five seconds, however many want to know; one that does not answer in ten is left out.
+// Invariants: each kubelet is queried at most once every five seconds, and omitted after a ten-second timeout.
 
 import { timeoutSignal } from '../../env/clock.ts';
 import type { Env } from '../../env/env.ts';
@@ -8,7 +8,7 @@ import type { Env } from '../../env/env.ts';
 const freshMs = 5000;
 const patienceMs = 10_000;
 
-interface Measured {
+export interface Measured {
   cpu: { time: string; usageNanoCores?: number };
   memory: { workingSetBytes: number };
 }

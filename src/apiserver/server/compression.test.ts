@@ -16,7 +16,7 @@ beforeAll(async () => {
   expect(made.every(({ code }) => code === 201)).toBe(true);
 });
 
-test('a long list is compressed for who reads gzip', async () => {
+test('a large list is compressed for clients that accept gzip', async () => {
   const plain = await get(configMaps);
   expect([plain.headers.get('content-encoding'), plain.headers.get('vary')]).toEqual([null, null]);
   const packed = await get(configMaps, gzip);
@@ -27,7 +27,7 @@ test('a long list is compressed for who reads gzip', async () => {
   expect((await unpacked(await get(configMaps, { ...gzip, accept }))).rows).toHaveLength(501);
 });
 
-test('so is one long object', async () => {
+test('a large object is compressed', async () => {
   const data = { text: 'x'.repeat(128 * 1024) };
   await api.call('POST', '/api/v1/namespaces/kube-system/configmaps', { metadata: { name: 'long' }, data });
   for (const path of ['', '/long']) {
@@ -38,7 +38,7 @@ test('so is one long object', async () => {
   }
 });
 
-test('nothing else is: short lists, weighted encodings, watches', async () => {
+test('short lists, watches and requests without a bare gzip token are not compressed', async () => {
   for (const [path, encoding] of [
     [`${configMaps}?limit=10`, 'gzip'],
     [configMaps, 'gzip;q=0'],
@@ -55,7 +55,7 @@ test('nothing else is: short lists, weighted encodings, watches', async () => {
   await reader.cancel();
 });
 
-test('a client that goes away while a compressed list is sent does no harm', async () => {
+test('the server keeps serving after a client cancels a compressed list', async () => {
   const response = await get(configMaps, gzip);
   await response.body!.cancel();
   expect((await get(`${configMaps}/c1`)).status).toBe(200);

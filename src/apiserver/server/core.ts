@@ -25,20 +25,20 @@ export interface Core {
   admission: Admission;
   authenticator: Authenticator;
   authorizer: Authorizer;
-  /** What is asked of the server, told apart by who asks for what. */
+  /** Classifies requests for API Priority and Fairness. */
   flows: FlowClassifier;
   tokens: ServiceAccountTokens;
   openApi: OpenApi;
   metrics: Metrics;
-  /** What kubelets say of the use of their pods. */
+  /** Resource usage reported by kubelets. */
   summaries: KubeletSummaries;
-  /** What aggregated API servers serve, of those that answer. */
+  /** Discovery data of the available aggregated APIs. */
   remoteApis: readonly RemoteApi[];
-  /** The server has been told to stop: it is not ready any more. */
+  /** Shutdown has begun, so /readyz fails. */
   stopping: boolean;
-  /** The RBAC rules that hold for a user in a namespace. */
+  /** The RBAC rules that apply to a user in a namespace. */
   rulesFor(user: UserInfo, namespace: string): PolicyRule[];
 }
 
-/** Answers one subresource (or review) for all its verbs. Undefined: the verb is not supported. */
+/** Handles all verbs of a subresource or review. Returns undefined for an unsupported verb. */
 export type SpecialHandler = (core: Core, context: RequestContext, served: Served) => Promise<Response> | undefined;

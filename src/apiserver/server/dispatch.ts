@@ -1,6 +1,8 @@
-// Requests for resources: finds what is served, the representation that is wanted, and the endpoint for the verb.
+// Routes a resource request: resolves the resource, negotiates the representation and calls the verb's endpoint.
 
-import { requiresExactMatch } from '../../api/fields.ts';
+import { webhookSkipped } from '../../api/endpoints/background.ts';
+import type { CustomResourceDefinition } from '../../api/generated/types.ts';
+import { requiresExactMatch } from '../../api/selection/fields.ts';
 import {
   newBadRequest,
   newMethodNotAllowed,
@@ -8,6 +10,7 @@ import {
   newNotAcceptableForm,
   newPathNotFound,
 } from '../../api/status.ts';
+import { versionsOf } from '../crd/served-versions.ts';
 import { deleteCollection, deleteOne } from '../endpoints/delete.ts';
 import { list, renderList, waitUntilFresh } from '../endpoints/list.ts';
 import { parseResourceVersion, readListOptions } from '../endpoints/list-options.ts';
@@ -49,11 +52,26 @@ async function representationOf(
   return nativeRepresentation(served.resource);
 }
 
+/** The requested resource, if a CRD that a background request assumes to exist defines it. */
+function assumedResource(core: Core, { background, info }: RequestContext): Served | undefined {
+  const crd = background?.assumed.findLast(
+    ({ kind, metadata }) => kind === 'CustomResourceDefinition' && metadata.name === `${info.resource}.${info.group}`,
+  );
+  if (!crd) return undefined;
+  const [version] = versionsOf(
+    core,
+    crd as unknown as CustomResourceDefinition,
+    ({ name, served }) => served && name === info.version,
+  );
+  return version && core.catalog.of(version.resource, version.strategy);
+}
+
 export async function serveResource(core: Core, context: RequestContext): Promise<Response> {
   const { info } = context;
-  const served = core.catalog.find(info.group, info.version, info.resource);
+  const served = assumedResource(core, context) ?? core.catalog.find(info.group, info.version, info.resource);
   if (!served) throw newPathNotFound();
   const { resource } = served;
+  if (context.background && served.registry.converts) throw newBadRequest(`The conversion webhook ${webhookSkipped}`);
   if (context.facts) context.facts.kind = resource.kind;
   if (resource.deprecation) context.warnings.add(resource.deprecation);
   const special = findSpecial(resource, info.subresource);
@@ -70,12 +88,12 @@ export async function serveResource(core: Core, context: RequestContext): Promis
     throw newMethodNotAllowed();
   }
   if (info.rest !== '') throw newPathNotFound();
-  // What is one object's cannot be asked of a collection; and reading is GET.
+  // Collections cannot be updated or patched, and HEAD is not supported.
   const ofOne = info.verb === 'update' || info.verb === 'patch';
   if (context.request.method === 'HEAD' || (info.name === '' && ofOne)) throw newMethodNotAllowed();
   if (info.verb === 'create' && info.name !== '' && info.subresource === '') throw newMethodNotAllowed();
   if (resource.namespaced && info.namespace === '' && !['list', 'watch'].includes(info.verb)) {
-    // All namespaces' objects have a path; it is only read.
+    // The all-namespaces collection is read-only.
     throw info.name === '' ? newMethodNotAllowed() : newPathNotFound();
   }
   if (!resource.namespaced && info.namespace !== '' && resource.resource !== 'namespaces') throw newPathNotFound();
@@ -117,15 +135,15 @@ async function get(core: Core, context: RequestContext, served: Served): Promise
   const notOlderThan = context.url.searchParams.get('resourceVersion');
   if (notOlderThan) await waitUntilFresh(served.registry.store.cache, parseResourceVersion(notOlderThan));
   const { namespace, name } = context.info;
-  // what has no place in the store and is not there is asked of the registry, which says so
+  // A missing unstored object falls through to the registry, which throws NotFound.
   const unstored = await unstoredReaderOf(served.resource)?.get(core, namespace, name);
-  const entry = unstored ?? (await served.registry.get(namespace, name));
+  const entry = unstored ?? (await served.registry.get(namespace, name, context));
   checkForm(accept, 'PartialObjectMetadataList', served, false);
   if (context.facts && !accept.as) context.facts.returned = String(entry.revision);
   return compressIfLarge(textResponse(representation.one(entry), 200, accept), context.request);
 }
 
-/** Objects are no lists, and lists no objects (handlers/response.go). Throws NotAcceptable. */
+/** Throws NotAcceptable if a list representation is requested for an object, or the reverse (handlers/response.go). */
 function checkForm({ as }: Negotiated, wrong: string, { resource }: Served, list: boolean): void {
   if (as !== wrong) return;
   const { group, kind, listKind, custom } = resource;
@@ -140,6 +158,7 @@ function checkForm({ as }: Negotiated, wrong: string, { resource }: Served, list
 async function listAll(core: Core, context: RequestContext, served: Served): Promise<Response> {
   const accept = negotiate(context.request, context.url, forms, !served.resource.custom);
   const options = readListOptions(context.url.searchParams, false);
+  if (context.background && !options.continue) options.resourceVersion ||= '0';
   const { resource, registry } = served;
   const selection = selectionOf(resource, registry.strategy, options.labelSelector, options.fieldSelector);
   const { namespace } = context.info;
@@ -194,7 +213,7 @@ async function openWatch(core: Core, context: RequestContext, served: Served): P
   return pushResponse(source, jsonType);
 }
 
-/** Answers a write with the object as stored. */
+/** Responds to a write with the stored object. */
 async function writeResponse(
   core: Core,
   context: RequestContext,

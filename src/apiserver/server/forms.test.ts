@@ -14,7 +14,7 @@ beforeAll(async () => {
 const get = (path: string, headers: Record<string, string>, method = 'GET') => api.raw(method, path, { headers });
 
 describe('errors', () => {
-  test('come in protobuf to who reads that', async () => {
+  test('are encoded as protobuf on request', async () => {
     const response = await get(missing, { accept: `${protobuf},application/json` });
     expect([response.status, response.headers.get('content-type')]).toEqual([404, protobuf]);
     const bytes = new Uint8Array(await response.arrayBuffer());
@@ -30,13 +30,13 @@ describe('errors', () => {
     });
   });
 
-  test('come in YAML', async () => {
+  test('are encoded as YAML on request', async () => {
     const response = await get(missing, { accept: 'application/yaml' });
     expect([response.status, response.headers.get('content-type')]).toEqual([404, 'application/yaml']);
     expect(parse(await response.text())).toMatchObject({ kind: 'Status', reason: 'NotFound', code: 404 });
   });
 
-  test('of who may not ask are in their encoding, too', async () => {
+  test('from authentication and authorization use the requested encoding', async () => {
     const headers = { accept: 'application/yaml', authorization: 'Bearer wrong' };
     const refused = await get(missing, headers);
     expect([refused.status, parse(await refused.text()).reason]).toEqual([401, 'Unauthorized']);
@@ -46,16 +46,16 @@ describe('errors', () => {
 
   test.each([
     ['as a Table and as JSON', 'application/json;as=Table;v=v1;g=meta.k8s.io,application/json'],
-    ['only in what there is not', 'text/html'],
+    ['only in an unsupported media type', 'text/html'],
     ['only as a Table', 'application/json;as=Table;v=v1;g=meta.k8s.io'],
-  ])('are JSON for answers wanted %s', async (_, accept) => {
+  ])('are JSON when the response is requested %s', async (_, accept) => {
     const response = await get(missing, { accept });
     expect(response.headers.get('content-type')).toBe('application/json');
     expect((await response.json()).kind).toBe('Status');
   });
 });
 
-describe('what Accept asks for', () => {
+describe('content negotiation', () => {
   const one = '/api/v1/namespaces/default';
   const collection = '/api/v1/configmaps';
   const meta = 'g=meta.k8s.io';
@@ -83,7 +83,7 @@ describe('what Accept asks for', () => {
       `${collection}?watch=true`,
       'only the following media types are accepted: application/json;stream=watch, application/vnd.kubernetes.protobuf;stream=watch',
     ],
-  ])('%s of %s: %s', async (accept, path, message) => {
+  ])('rejects %s for %s: %s', async (accept, path, message) => {
     const response = await get(path, { accept });
     const { code, reason, message: said } = parse(await response.text());
     expect([response.status, code, reason, said]).toEqual([406, 406, 'NotAcceptable', message]);
@@ -96,24 +96,24 @@ describe('what Accept asks for', () => {
     ['text/html,*/*;q=0.8', 'application/json'],
     [`application/json;as=Table;v=v1;${meta}`, 'application/json'],
     ['application/json;charset=utf-8;stream=watch;sv=v1', 'application/json'],
-  ])('%s is answered in %s', async (accept, type) => {
+  ])('%s selects %s', async (accept, type) => {
     const response = await get(one, { accept });
     expect([response.status, response.headers.get('content-type')]).toEqual([200, type]);
   });
 
-  test('YAML is as Go writes it', async () => {
+  test('YAML is formatted as upstream', async () => {
     const text = await (await get(one, { accept: 'application/yaml' })).text();
     expect(text).toMatch(/^ {2}creationTimestamp: "2026-.*Z"$/m);
     expect(text).toMatch(/^ {2}finalizers:\n {2}- kubernetes$/m);
   });
 });
 
-describe('JSON in lines', () => {
+describe('pretty-printed JSON', () => {
   const path = '/api/v1/namespaces/default';
   const lines = async (at: string, agent?: string) =>
     (await (await get(at, agent === undefined ? {} : { 'user-agent': agent })).text()).split('\n').length > 5;
 
-  test('is for people: as they say, or by the program they use', async () => {
+  test('is selected by the pretty parameter or the User-Agent', async () => {
     expect(await lines(path)).toBe(false);
     expect(await lines(path, 'kubectl/v1.34.1 (linux/amd64)')).toBe(false);
     for (const agent of ['curl/7.88.1', 'Wget/1.21.3', 'Mozilla/5.0 (X11; Linux x86_64)'])
@@ -126,18 +126,18 @@ describe('JSON in lines', () => {
     expect((await (await get(path, asked)).text()).split('\n').length).toBeGreaterThan(5);
   });
 
-  test('is what those get who can read no answer', async () => {
+  test('is the fallback when no encoding is acceptable', async () => {
     const refused = await get(missing, { accept: 'text/html' });
     expect((await refused.text()).split('\n').length).toBeGreaterThan(5);
   });
 
-  test('is how the version and the list of paths always come', async () => {
+  test('is always used for /version and the path index', async () => {
     expect(await lines('/version')).toBe(true);
     expect(await lines('/')).toBe(true);
   });
 });
 
-test('the audit id is the one that the client gave, or a random UUID', async () => {
+test("the audit ID is the client's, or a random UUID", async () => {
   const id = async (headers: Record<string, string>) => (await get('/version', headers)).headers.get('audit-id');
   expect(await id({ 'audit-id': 'my-own' })).toBe('my-own');
   expect(await id({ 'audit-id': 'x'.repeat(100) })).toBe('x'.repeat(100));
@@ -146,13 +146,13 @@ test('the audit id is the one that the client gave, or a random UUID', async () 
   expect(own[0]).not.toBe(own[1]);
 });
 
-describe('requests that are wrong', () => {
-  test('objects are not made in all namespaces at once', async () => {
+describe('invalid requests', () => {
+  test('writes to the all-namespaces collection are rejected', async () => {
     for (const method of ['POST', 'DELETE']) expect((await get('/api/v1/pods', {}, method)).status).toBe(405);
     expect((await get('/api/v1/pods/x', {}, 'DELETE')).status).toBe(404);
   });
 
-  test('what has no name is refused as such', async () => {
+  test('an object without a name is rejected', async () => {
     for (const [path, kind] of [
       ['/api/v1/namespaces/default/configmaps', 'ConfigMap'],
       ['/api/v1/namespaces/default/services', 'Service'],
@@ -166,7 +166,7 @@ describe('requests that are wrong', () => {
     }
   });
 
-  test('a collection is not replaced or patched, nor is there more of it than GET gives', async () => {
+  test('PUT, PATCH, HEAD and OPTIONS on a collection return 405', async () => {
     const path = '/api/v1/namespaces/default/configmaps';
     for (const method of ['PUT', 'PATCH', 'HEAD', 'OPTIONS'])
       for (const query of ['', '?fieldSelector=metadata.name=kube-root-ca.crt'])
@@ -185,12 +185,12 @@ describe('requests that are wrong', () => {
     [token({ v: 'meta.k8s.io/v1', start: 'a' }), ': incorrect encoded start resourceVersion (version meta.k8s.io/v1)'],
     [token({ v: 'meta.k8s.io/v1', rv: 1 }), ': encoded start key empty (version meta.k8s.io/v1)'],
     [token({ v: 'meta.k8s.io/v1', rv: 1, start: '../x' }), ': ../x'],
-  ])('a list continued from %s', async (text, why) => {
+  ])('the continue token %s is rejected', async (text, why) => {
     const { code, body } = await api.call('GET', `/api/v1/pods?limit=1&continue=${encodeURIComponent(text)}`);
     expect([code, body.message]).toEqual([400, `invalid continue token: continue key is not valid${why}`]);
   });
 
-  test('an apply in another version, or in none', async () => {
+  test('an apply with a wrong or missing apiVersion is rejected', async () => {
     const apply = (body: object) =>
       api.call('PATCH', `${missing}?fieldManager=me`, body, { 'content-type': 'application/apply-patch+yaml' });
     expect((await apply({})).body).toMatchObject({ code: 400, message: 'invalid object type: /, Kind=' });
@@ -200,7 +200,7 @@ describe('requests that are wrong', () => {
   });
 });
 
-test('metadata alone is watched as the version that is asked has it', async () => {
+test('a metadata-only watch converts to the requested version', async () => {
   const at = (version: string) => `/apis/autoscaling/${version}/namespaces/default/horizontalpodautoscalers`;
   const since = (await (await get(at('v2'), {})).json()).metadata.resourceVersion;
   const target = { type: 'Utilization', averageUtilization: 50 };
@@ -220,7 +220,7 @@ test('metadata alone is watched as the version that is asked has it', async () =
   expect(annotations).toEqual([[], ['autoscaling.alpha.kubernetes.io/metrics']]);
 });
 
-test('a Table that is watched tells ages as they are, also of events that others saw earlier', async () => {
+test('a Table watch shows current ages, even for events already sent to other watchers', async () => {
   const path = '/api/v1/namespaces/default/configmaps';
   const since = (await (await get(path, {})).json()).metadata.resourceVersion;
   expect((await api.call('POST', path, { metadata: { name: 'aging' } })).code).toBe(201);

@@ -1,9 +1,11 @@
-// The chain that every request passes: who, may they, what (apiserver/pkg/server/config.go, DefaultBuildHandlerChain).
+// The handler chain: authentication, authorization, dispatch (apiserver/pkg/server/config.go,
+// DefaultBuildHandlerChain).
 //
-// Invariant: whatever happens the answer is a Response; an error is a Status; nothing is thrown.
+// Invariant: it never throws. Every error becomes a Status response.
 
+import { requestTargetError } from '../../api/endpoints/request-target.ts';
+import { storageGenerationHeader } from '../../api/endpoints/storage-prefix.ts';
 import { newBadRequest } from '../../api/status.ts';
-import { storageGenerationHeader } from '../../api/storage-prefix.ts';
 import { rfc3339Micro } from '../../env/clock.ts';
 import { randomUuid } from '../../env/random.ts';
 import { parseTraceparent } from '../../env/trace.ts';
@@ -12,6 +14,7 @@ import { passOnToRemote } from '../apiregistration/aggregator.ts';
 import { anonymous } from '../auth/authenticator.ts';
 import { attributesOf, demand } from '../auth/authorizer.ts';
 import { impersonate } from '../auth/impersonation.ts';
+import { detectBackground } from '../request/background.ts';
 import type { RequestContext } from '../request/context.ts';
 import { type Negotiated, negotiate } from '../request/negotiate.ts';
 import { checkTimeout } from '../request/query.ts';
@@ -53,7 +56,7 @@ export async function handle(core: Core, request: Request): Promise<Response> {
       ...(session && { session }),
     };
   }
-  // The client's own is kept as it is (filters/audit_init.go).
+  // A client-supplied ID is used verbatim (filters/audit_init.go).
   const auditId = request.headers.get('audit-id') || randomUuid(env.random);
   const began = env.clock.now();
   core.metrics.begin(context);
@@ -70,7 +73,7 @@ export async function handle(core: Core, request: Request): Promise<Response> {
   }
   core.metrics.end(core, context, response.status);
   if (context.warnings.size > 0) warn(response, context.warnings);
-  if (env.trace.wants('request')) audit(core, context, response, auditId, began);
+  if (env.trace.wants('request') && !context.background) audit(core, context, response, auditId, began);
   setHeader(response, 'audit-id', auditId);
   if (core.config.storageGeneration !== undefined && info.verb === 'watch')
     setHeader(response, storageGenerationHeader, String(core.config.storageGeneration));
@@ -82,11 +85,11 @@ export async function handle(core: Core, request: Request): Promise<Response> {
   return response;
 }
 
-// Characters of all warnings and, where there are more, of each (filters/warning.go).
+// The total character limit for warnings, and the limit for each once the total is exceeded (filters/warning.go).
 const mostWarned = 4096;
 const longestWarning = 256;
 
-/** Adds Warning headers, their characters being the bytes of UTF-8. A text with control characters gives none (recorder.AddWarning). */
+/** Adds UTF-8 encoded Warning headers, dropping any with control characters (recorder.AddWarning). */
 function warn(response: Response, warnings: ReadonlySet<string>): void {
   const texts = [...warnings].filter((text) => !/\p{Cc}/u.test(text)).map((text) => [...text]);
   const most = texts.reduce((sum, { length }) => sum + length, 0) > mostWarned ? longestWarning : mostWarned;
@@ -100,7 +103,7 @@ function warn(response: Response, warnings: ReadonlySet<string>): void {
   }
 }
 
-/** How this client reads errors; undefined if it reads nothing that we write. */
+/** The negotiated encoding for errors, or undefined if none is acceptable. */
 function errorForm({ catalog }: Core, { request, url, info }: RequestContext): Negotiated | undefined {
   const custom = info.isResource && catalog.find(info.group, info.version, info.resource)?.resource.custom === true;
   try {
@@ -116,9 +119,12 @@ async function answer(core: Core, context: RequestContext): Promise<Response> {
   const { info, request } = context;
   if (info.verb !== 'watch' && !longRunning.has(info.subresource)) checkTimeout(context.url.searchParams);
   context.user = await core.authenticator.authenticate(request);
+  detectBackground(context);
   await impersonate(core, context);
   if (!longRunning.has(info.subresource)) context.flow = core.flows.classify(context.user, info);
   if (/%(?![0-9a-fA-F]{2})/.test(info.path)) throw newBadRequest(`invalid URL escape in ${JSON.stringify(info.path)}`);
+  const misrouted = requestTargetError(request.method, request.url);
+  if (misrouted) throw misrouted;
   demand(core.authorizer, attributesOf(context.user, info, context.url.searchParams));
   return passOnToRemote(core, context) ?? (info.isResource ? serveResource : servePath)(core, context);
 }

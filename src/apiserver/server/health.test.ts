@@ -26,7 +26,7 @@ test.each([
   ['healthz', [...start, ...hooks]],
   ['livez', [...start, ...hooks]],
   ['readyz', [...start, '[+]etcd-readiness ok', '[+]informer-sync ok', ...hooks, '[+]shutdown ok']],
-])('/%s', async (name, lines) => {
+])('/%s returns ok, and lists its checks when verbose', async (name, lines) => {
   const brief = await api.call('GET', `/${name}`);
   expect([brief.code, brief.body]).toEqual([200, 'ok']);
   expect(Object.fromEntries(brief.headers)).toMatchObject({
@@ -41,7 +41,7 @@ test.each([
   }
 });
 
-test('checks can be left out; those there are not are named', async () => {
+test('checks can be excluded, with a warning about unknown names', async () => {
   const { code, body } = await api.call('GET', '/livez?verbose&exclude=etcd&exclude=zeta&exclude=log&exclude=alpha');
   expect([code, body]).toEqual([
     200,
@@ -58,7 +58,7 @@ test('checks can be left out; those there are not are named', async () => {
   expect((await api.call('GET', '/livez?exclude=none')).body).toBe('ok');
 });
 
-test('one check by its path', async () => {
+test('each check has its own path', async () => {
   for (const path of ['/readyz/ping', '/readyz/shutdown', '/livez/poststarthook/rbac/bootstrap-roles', '/healthz/etcd'])
     expect([path, await api.call('GET', path)]).toMatchObject([path, { code: 200, body: 'ok' }]);
   for (const path of ['/readyz/none', '/livez/shutdown', '/livez/etcd-readiness', '/healthz/', '/readyz/constructor']) {
@@ -72,7 +72,7 @@ test('one check by its path', async () => {
   }
 });
 
-test('anyone may ask whether it is well, and only those who watch over it what exactly ails it', async () => {
+test('overall health is public, but individual checks require authorization', async () => {
   const nobody = { authorization: '' };
   expect((await api.call('GET', '/readyz?verbose', undefined, nobody)).code).toBe(200);
   const refused = await api.call('GET', '/readyz/etcd', undefined, nobody);
@@ -82,15 +82,15 @@ test('anyone may ask whether it is well, and only those who watch over it what e
   ]);
 });
 
-test('the checks are among the paths of the server', async () => {
+test('the path index lists the health checks', async () => {
   const { body } = await api.call('GET', '/');
   expect(body.paths).toEqual(expect.arrayContaining(['/healthz', '/livez/ping', '/readyz/shutdown', '/apis/apps/v1']));
 });
 
 test.each([
-  ['does not answer', () => new Promise<never>(() => undefined), 'context deadline exceeded'],
-  ['refuses', () => Promise.reject(new Error('no leader')), 'no leader'],
-])('a store that %s', async (_what, answer, why) => {
+  ['times out', () => new Promise<never>(() => undefined), 'context deadline exceeded'],
+  ['returns an error', () => Promise.reject(new Error('no leader')), 'no leader'],
+])('/readyz fails when etcd %s', async (_what, answer, why) => {
   const other = await startHarness();
   vi.spyOn(other.etcd.client, 'range').mockImplementation(answer);
   const asked = (path: string) => other.simulation.finish(other.call('GET', path));
@@ -108,7 +108,7 @@ test.each([
   expect([one.code, one.body]).toEqual([500, `internal server error: error getting data from etcd: ${why}\n`]);
 });
 
-test('a server that stops is alive and not ready', async () => {
+test('a stopping server is live but not ready', async () => {
   const other = await startHarness();
   await other.server.stop();
   expect((await other.call('GET', '/livez')).code).toBe(200);

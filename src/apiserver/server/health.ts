@@ -1,11 +1,11 @@
-// /healthz, /livez and /readyz with their sub-checks, exclude and verbose (apiserver/pkg/server/healthz).
+// /healthz, /livez and /readyz, with individual checks, exclude and verbose (apiserver/pkg/server/healthz).
 //
-// Invariants: checks have upstream's names and stand in upstream's order; those that stand for what a server does when it starts are there for what ours does.
+// Checks have upstream's names and order. Post-start hooks are listed only for work that this server also does.
 
 import type { RequestContext } from '../request/context.ts';
 import type { Core } from './core.ts';
 
-/** Why it fails, or undefined. */
+/** Resolves to the failure reason, or undefined if healthy. */
 type Check = (core: Core) => Promise<string | undefined>;
 
 /** --etcd-healthcheck-timeout, --etcd-readycheck-timeout. */
@@ -29,7 +29,7 @@ const storeAnswers: Check = ({ store, env }) =>
 const cacheIsFilled: Check = async ({ store }) =>
   store.cache.whole ? undefined : '1 informers not started yet: [watch cache]';
 
-// A server does not serve before it has done all of them.
+// These always pass, because the server does not serve until startup is complete.
 const startHooks = [
   'start-apiserver-admission-initializer',
   'generic-apiserver-start-informers',
@@ -64,7 +64,7 @@ const groups: Readonly<Record<string, ReadonlyMap<string, Check>>> = {
   ]),
 };
 
-/** The path of each check, and of all together. */
+/** The paths of the aggregate endpoints and of each check. */
 export const healthPaths: readonly string[] = Object.entries(groups).flatMap(([root, checks]) => [
   `/${root}`,
   ...[...checks.keys()].map((name) => `/${root}/${name}`),
@@ -83,7 +83,7 @@ const answer = (body: string, status: number, sniff: boolean) =>
 /** http.Error */
 const failure = (body: string, status: number) => answer(`${body}\n`, status, false);
 
-/** Answers a health path, or undefined if `path` is none. */
+/** Returns undefined if the URL is not a health endpoint. */
 export function health(core: Core, { url }: RequestContext): Promise<Response> | undefined {
   const [, root = '', ...rest] = url.pathname.split('/');
   const checks = Object.hasOwn(groups, root) ? groups[root] : undefined;
@@ -110,7 +110,7 @@ async function all(
   );
   const lines = results.map(({ name, error }) => {
     if (excluded.has(name)) return `[+]${name} excluded: ok`;
-    // Everybody may read this; why it failed, only those who may ask for that check.
+    // This endpoint is public. The reason is available from the check's own path, which requires authorization.
     return error === undefined ? `[+]${name} ok` : `[-]${name} failed: reason withheld`;
   });
   if (unknown.length > 0) {

@@ -3,7 +3,7 @@ import { startHarness } from '../testing/harness.ts';
 
 const configMaps = '/api/v1/namespaces/default/configmaps';
 
-test('count requests and objects, and invent no labels', async () => {
+test('metrics count requests and objects, without labels from unknown paths', async () => {
   const { call } = await startHarness();
   await call('POST', configMaps, { metadata: { name: 'a' } });
   await call('POST', `${configMaps}?dryRun=All`, { metadata: { name: 'b' } });
@@ -29,7 +29,7 @@ test('count requests and objects, and invent no labels', async () => {
   expect(lines).toContain('# TYPE apiserver_request_total counter');
 });
 
-test('are for those who may read them', async () => {
+test('/metrics requires authorization', async () => {
   const { call } = await startHarness();
   expect((await call('GET', '/metrics', undefined, { 'impersonate-user': 'eve' })).code).toBe(403);
 });

@@ -1,6 +1,6 @@
-// /metrics in Prometheus' text form: what was asked of this server, what is being served, what is stored (apiserver/pkg/endpoints/metrics).
+// /metrics in the Prometheus text format: request, in-flight and object counts (apiserver/pkg/endpoints/metrics).
 //
-// Invariant: labels take only values that the server knows, never a client's, so that their number stays small.
+// Invariant: label values never come from arbitrary client input, which bounds their cardinality.
 
 import { defaults } from '../config.ts';
 import type { RequestContext } from '../request/context.ts';
@@ -24,13 +24,12 @@ export class Metrics {
   #reading = 0;
   #writing = 0;
 
-  /** Notes that a request is being served. */
   begin({ request }: RequestContext): void {
     if (readOnly.has(request.method)) this.#reading++;
     else this.#writing++;
   }
 
-  /** Notes that it has been answered, be it with the first of many events. */
+  /** Called when the response starts, even if it is a stream that stays open. */
   end(core: Core, context: RequestContext, code: number): void {
     if (readOnly.has(context.request.method)) this.#reading--;
     else this.#writing--;
@@ -38,7 +37,6 @@ export class Metrics {
     this.#requests.set(labels, (this.#requests.get(labels) ?? 0) + 1);
   }
 
-  /** All that is known, as text. */
   render({ catalog, config, store }: Core): string {
     const version = config.version ?? defaults.version;
     const [, major, minor] = /^v(\d+)\.(\d+)/.exec(version) ?? [];

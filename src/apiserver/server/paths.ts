@@ -1,4 +1,4 @@
-// Paths that are no resources: version, health, discovery, schema, keys (apiserver/pkg/server/routes).
+// Non-resource paths: version, health, discovery, OpenAPI and JWKS (apiserver/pkg/server/routes).
 
 import { newMethodNotAllowed, newPathNotFound } from '../../api/status.ts';
 import { defaults } from '../config.ts';
@@ -82,7 +82,7 @@ const swaggerTypes = [
   'application/json',
 ];
 
-/** OpenAPI v2: protobuf for those who ask for it by its name (kube-openapi's handler), JSON for all others. */
+/** Serves OpenAPI v2 as JSON, or as protobuf if explicitly requested, like kube-openapi's handler. */
 async function swagger(core: Core, context: RequestContext): Promise<Response> {
   const accepted = (context.request.headers.get('accept') || '*/*').split(',').map((part) => {
     const [type = '', ...parameters] = part.split(';').map((piece) => piece.trim());
@@ -103,7 +103,7 @@ async function swagger(core: Core, context: RequestContext): Promise<Response> {
   const response = new Response(body, {
     headers: {
       ...headers,
-      // The name with the @ is no media type that Go could read: the one with the dot is answered, as upstream does.
+      // Go cannot parse the media type that contains "@", so respond with the dotted form, as upstream does.
       'content-type': binary ? (swaggerTypes[0] as string) : wanted,
       'content-length': String(body.byteLength),
     },
@@ -115,7 +115,7 @@ function found(context: RequestContext, document: object | undefined): Response 
   return document && jsonResponse(document, 200, negotiate(context.request, context.url));
 }
 
-/** A document with an ETag: 304 for a client that has it. */
+/** Responds with an ETag, or with 304 if it matches If-None-Match. */
 function cached(context: RequestContext, text: string, type: string): Response {
   const etag = `"${fingerprint(text)}"`;
   const headers = { etag, vary: 'Accept', 'cache-control': 'public' };
@@ -125,7 +125,7 @@ function cached(context: RequestContext, text: string, type: string): Response {
   return response;
 }
 
-/** A schema document: one that is asked for by its hash never changes. */
+/** Serves an OpenAPI document. One requested by its hash is immutable. */
 function documentResponse(context: RequestContext, { text, hash }: { text: string; hash: string }): Response {
   const asked = context.url.searchParams.get('hash');
   const etag = `"${hash}"`;

@@ -1,4 +1,4 @@
-// Clients in the server's own thread are spared bytes, both ways, and are told the same as those behind a socket.
+// Clients in the server's thread skip byte encoding in both directions, and must get the same results as remote ones.
 
 import { expect, test } from 'vitest';
 import { configMaps, RestClient } from '../../client/index.ts';
@@ -16,7 +16,7 @@ async function start() {
   return { harness, fetch: network.for('client').fetch };
 }
 
-test('watchers share one object, whole or its metadata; who reads the bytes gets them', async () => {
+test('same-thread watchers share one object or its metadata, and the body is still readable as bytes', async () => {
   const { harness, fetch } = await start();
   const client = new RestClient({ fetch, server, token: adminToken, userAgent: 'test' });
   const { resourceVersion = '' } = (await client.list(configMaps, 'default')).metadata;
@@ -36,13 +36,13 @@ test('watchers share one object, whole or its metadata; who reads the bytes gets
 });
 
 test.each([
-  ['plain', '{"metadata":{"name":"a"},"data":{"a":"ü"}}'],
-  ['with a byte order mark', '\ufeff{"metadata":{"name":"a"},"data":{"a":"b"}}'],
-  ['with half a character', '{"metadata":{"name":"a"},"data":{"a":"\ud83d"}}'],
-  ['too large in bytes only', `{"metadata":{"name":"a"},"data":{"a":"${'€'.repeat(1_100_000)}"}}`],
-  ['no JSON', 'ü, and more than thirty bytes of it'],
-  ['empty', ''],
-])('a body that is %s means as text what it means as bytes', async (_, body) => {
+  ['a plain body', '{"metadata":{"name":"a"},"data":{"a":"ü"}}'],
+  ['a body with a byte order mark', '\ufeff{"metadata":{"name":"a"},"data":{"a":"b"}}'],
+  ['a body with a lone surrogate', '{"metadata":{"name":"a"},"data":{"a":"\ud83d"}}'],
+  ['a body that is too large only in bytes', `{"metadata":{"name":"a"},"data":{"a":"${'€'.repeat(1_100_000)}"}}`],
+  ['a non-JSON body', 'ü, and more than thirty bytes of it'],
+  ['an empty body', ''],
+])('%s gives the same result as text and as bytes', async (_, body) => {
   const { harness, fetch } = await start();
   const told = async (answer: Response) => {
     const { data, message } = await answer.json();

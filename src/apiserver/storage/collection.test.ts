@@ -16,7 +16,7 @@ function ear() {
   return { heard, sink: { event, cut: () => heard.push('cut') } satisfies EventSink };
 }
 
-test('who follows a node hears of what comes to it, changes there and leaves it, once each', () => {
+test("a node's watcher gets one event for each pod that is bound to it, changed or deleted", () => {
   const collection = new Collection(prefix, 1);
   const [a, b, unbound] = [ear(), ear(), ear()];
   const leave = collection.follow(a.sink, { node: 'a' });
@@ -35,7 +35,7 @@ test('who follows a node hears of what comes to it, changes there and leaves it,
   expect(a.heard).toHaveLength(3);
 });
 
-test('who can take no more is cut off, and all are when the collection ends', () => {
+test('a full sink is terminated, and cutAll terminates the rest', () => {
   const collection = new Collection(prefix, 1);
   const [full, other] = [ear(), ear()];
   collection.follow(full.sink, { node: 'a' });
@@ -47,7 +47,7 @@ test('who can take no more is cut off, and all are when the collection ends', ()
   expect(other.heard).toEqual(['cut']);
 });
 
-test('who follows a name hears of that object alone', () => {
+test("a watcher of one name gets only that object's events", () => {
   const collection = new Collection(prefix, 1);
   const { heard, sink } = ear();
   collection.follow(sink, { name: 'x' });
@@ -58,7 +58,7 @@ test('who follows a name hears of that object alone', () => {
   expect(heard).toEqual(['ADDED 2', 'DELETED 4', 'cut']);
 });
 
-test('the history of large objects is short, and says from where on it is whole', () => {
+test('history is limited by size, and is complete after its oldest revision', () => {
   const collection = new Collection(prefix, 1);
   const large = 'x'.repeat(100_000);
   for (let revision = 2; revision <= 500; revision++) collection.put(new Entry(`${prefix}x`, revision, large));

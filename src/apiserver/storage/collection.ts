@@ -1,46 +1,47 @@
-// The watch cache of one resource: its objects in key order, the recent events, and the watchers that follow them.
+// The watch cache of one resource: its objects in key order, recent events and watchers.
 //
-// Invariants: `keys` holds exactly the keys of `entries`; `history` is ordered by revision and complete for revisions > `historyStart`;
-// each watcher gets every event after the revision it began at, once, in order, or is cut off.
+// Invariants: `keys` holds exactly the keys of `entries`. `history` is ordered by revision and complete after
+// `historyStart`. A watcher gets every event after its starting revision once and in order, or is terminated.
 
+import { partitionPoint } from '../../lib/binary-search.ts';
 import { type Keyed, KeyIndex } from '../../lib/key-index.ts';
 import type { Entry, StoreEvent } from './entry.ts';
 
-/** Receives events in order. Returns false when it can take no more: it is then dropped. */
+/** Receives events in order. A sink that returns false is full and is dropped. */
 export interface EventSink {
   event(event: StoreEvent): boolean;
-  /** The watch cannot go on (the cache was rebuilt, or the sink fell behind). */
+  /** Terminates the watch, because the cache was rebuilt or the sink fell behind. */
   cut(): void;
 }
 
 type SinksBy = Map<string, Set<EventSink>>;
 
-/** All that a sink wants is bound to this node, or has this name. */
+/** Limits a sink to the objects on one node or with one name. */
 export interface Interest {
   node?: string | undefined;
   name?: string | undefined;
 }
 
-/** When history has more events, or more characters than this and than the objects themselves, its older half goes. */
+/** History is halved when it exceeds `mostEvents`, or its text exceeds both `mostText` and the live objects'. */
 const mostEvents = 8192;
 const mostText = 4 << 20;
-// Watchers read an event soon after it happened or not at all: its encodings need not live as long as the event.
+// Watchers usually read an event right away, so only recent events keep their cached encodings.
 const encodingsKept = 512;
 
 export class Collection {
   readonly prefix: string;
   readonly entries = new Map<string, Entry>();
-  /** Counts changes: whoever derives something from the objects knows by it when that is stale. */
+  /** Incremented on each change, to invalidate derived data. */
   changes = 0;
   readonly #keys = new KeyIndex<Keyed>();
   #history: StoreEvent[] = [];
   #historyStart: number;
-  /** Characters of the objects, and of those in the history. */
+  /** Total characters of the live objects, and of the history. */
   #text = 0;
   #historyText = 0;
-  /** Those who follow all events. */
+  /** Sinks that receive all events. */
   readonly sinks = new Set<EventSink>();
-  /** Those who follow what is bound to a node, and what has one name: with thousands of nodes nobody could ask each of them about every event. */
+  /** Sinks indexed by node and by name, so that an event is not offered to thousands of kubelet watches. */
   readonly #sinksOfNodes: SinksBy = new Map();
   readonly #sinksOfNames: SinksBy = new Map();
 
@@ -49,7 +50,7 @@ export class Collection {
     this.#historyStart = revision;
   }
 
-  /** Puts an entry in without an event: for filling a fresh cache. */
+  /** Adds an entry without an event, during the initial list. */
   fill(entry: Entry): void {
     this.entries.set(entry.key, entry);
     this.#keys.insert({ key: entry.key });
@@ -106,7 +107,7 @@ export class Collection {
     }
   }
 
-  /** Hands a sink all events to come, or those of objects that are or were of interest to it. Returns how to end that. */
+  /** Subscribes to events whose old or new object matches the interest. Returns an unsubscribe function. */
   follow(sink: EventSink, { node, name }: Interest = {}): () => void {
     if (name !== undefined) return enter(this.#sinksOfNames, name, sink);
     if (node !== undefined) return enter(this.#sinksOfNodes, node, sink);
@@ -130,20 +131,13 @@ export class Collection {
     return this.#historyStart;
   }
 
-  /** Events after `revision`, or undefined if some of them are forgotten. */
+  /** Events after `revision`, or undefined if some have been evicted from the history. */
   eventsAfter(revision: number): StoreEvent[] | undefined {
     if (revision < this.#historyStart) return undefined;
-    let low = 0;
-    let high = this.#history.length;
-    while (low < high) {
-      const middle = (low + high) >> 1;
-      if ((this.#history[middle] as StoreEvent).revision <= revision) low = middle + 1;
-      else high = middle;
-    }
-    return this.#history.slice(low);
+    return this.#history.slice(partitionPoint(this.#history, (event) => event.revision <= revision));
   }
 
-  /** Ends all watches. Who watches again may see the same events in another form. */
+  /** Terminates all watches and drops cached encodings, since new watches may represent the events differently. */
   cutAll(): void {
     const all = [this.sinks, ...this.#sinksOfNodes.values(), ...this.#sinksOfNames.values()].flatMap((sinks) => [
       ...sinks,
@@ -175,6 +169,6 @@ function tell(sinks: Set<EventSink> | undefined, event: StoreEvent): void {
 
 export const nameOf = ({ key }: Entry): string => key.slice(key.lastIndexOf('/') + 1);
 
-/** The node that an object is bound to, '' if to none. */
+/** The object's spec.nodeName, or '' if unbound. */
 export const nodeNameOf = ({ object }: Entry): string =>
   String((object['spec'] as { nodeName?: unknown } | undefined)?.nodeName ?? '');

@@ -1,12 +1,12 @@
-// Periodic compaction of the store's history (apiserver/pkg/storage/etcd3/compact.go).
+// Periodic etcd compaction (apiserver/pkg/storage/etcd3/compact.go).
 //
-// Every interval the revision that was current one interval ago is compacted away, so that each revision can be read for at least that long. Of several API
-// servers only one compacts in each interval: they take turns by compare-and-swap on one key, whose version is the clock.
+// Each interval compacts up to the revision of the previous one, so a revision stays readable for at least an interval.
+// Only one API server compacts per interval: they compare-and-swap a key whose version acts as a logical clock.
 
 import { type Clock, sleep } from '../../env/clock.ts';
 import type { EtcdClient } from '../../etcd/client/types.ts';
 
-// Outside /registry/: no resource, no watch event.
+// Outside /registry/, so it produces no watch events.
 const key = 'compact_rev_key';
 
 /** Compacts every `interval` milliseconds until stopped. Failures are tried again at the next interval. */
@@ -28,8 +28,8 @@ async function run(etcd: EtcdClient, clock: Clock, interval: number, signal: Abo
 }
 
 /**
- * One turn: notes the store's revision under the key if nobody else has since the turn that is remembered, and compacts the revision remembered with it.
- * Returns the turn to remember: the number of turns so far and the store's revision then. Exported for tests.
+ * Compacts to `revision` if the key's version is still `turn`, meaning that no other server has compacted since.
+ * Returns the key's version and etcd's current revision, for the next call.
  */
 async function compactOnce(
   etcd: EtcdClient,
@@ -41,7 +41,7 @@ async function compactOnce(
     success: [{ type: 'put', key, value: String(revision) }],
     failure: [{ type: 'range', key }],
   });
-  // Somebody else's turn: their count is taken over, and what they saw as current is compacted by whoever is first next time.
+  // Another server won this interval. Adopt its version in order to compete in the next one.
   if (!answer.succeeded) return { turn: answer.responses[0]?.kvs[0]?.version ?? 0, revision: answer.revision };
   if (revision > 0) await etcd.compact(revision).catch(() => {});
   return { turn: turn + 1, revision: answer.revision };

@@ -1,27 +1,27 @@
-// The stored objects of a resource as one of its versions has them, where versions differ by more than their name (a conversion webhook).
+// A view of stored objects in one API version, for resources with a conversion webhook.
 //
-// Invariants: what comes out is in the one version, what goes in is stored in the storage version; keys and revisions are those of the store, so compare-and-swap
-// works on converted entries. An entry of the watch cache is converted once.
+// Invariants: reads return the served version and writes use the storage version. Entries keep their etcd key and
+// revision, so compare-and-swap still works. Each watch cache entry is converted once.
 
 import { encodeForStorage, type KubeObject } from '../object.ts';
 import { Entry } from './entry.ts';
 import type { CommitObserver, Store, WriteResult } from './store.ts';
 
-/** How objects cross versions. Throws an ApiError. */
+/** Converts between a served version and the storage version. Failures throw an ApiError. */
 export interface VersionConversion {
   /** apiVersion in which objects are stored. */
   readonly storage: string;
   /** A copy of a stored object, pruned and defaulted. */
   decode(object: KubeObject): KubeObject;
-  /** Objects of any version in this one's form, in their order. */
+  /** Converts objects of any version to the served version, preserving their order. */
   read(objects: readonly KubeObject[]): Promise<KubeObject[]>;
-  /** An object of this version in the form in which it is stored. */
+  /** Converts an object to the storage version. */
   store(object: KubeObject): Promise<KubeObject>;
 }
 
-/** An entry in another form than that in which it is stored. */
+/** An entry converted to the served version. */
 export class ConvertedEntry extends Entry {
-  /** It was stored in another version than objects are stored in now: writing it unchanged changes that. */
+  /** Stored in an old storage version, so even a no-op update must write it. */
   readonly outdated: boolean;
 
   constructor({ key, revision }: Entry, object: KubeObject, outdated: boolean) {
@@ -30,7 +30,7 @@ export class ConvertedEntry extends Entry {
   }
 }
 
-/** What a registry does with stored objects. */
+/** The storage operations that a registry needs. */
 export type ObjectStore = Pick<Store, 'get' | 'known' | 'getFromStore' | 'create' | 'replace' | 'delete'>;
 
 export class ConvertedStore implements ObjectStore {
@@ -43,7 +43,7 @@ export class ConvertedStore implements ObjectStore {
     this.#conversion = conversion;
   }
 
-  /** Entries in this version, in their order. */
+  /** Converts entries in one batch, preserving their order. */
   async view(entries: readonly Entry[]): Promise<Entry[]> {
     const missing = entries.filter((entry) => !this.#converted.has(entry));
     if (missing.length > 0) {
@@ -51,7 +51,7 @@ export class ConvertedStore implements ObjectStore {
       for (const [i, entry] of missing.entries()) {
         const outdated = entry.object.apiVersion !== this.#conversion.storage;
         const one = batch.then((objects) => new ConvertedEntry(entry, objects[i] as KubeObject, outdated));
-        // What failed is tried again by the next who asks.
+        // Failed conversions are not cached.
         one.catch(() => this.#converted.delete(entry));
         this.#converted.set(entry, one);
       }
@@ -67,7 +67,7 @@ export class ConvertedStore implements ObjectStore {
     return this.#one(await this.#store.get(prefix, key));
   }
 
-  /** Nothing is known without asking. */
+  /** Conversion is asynchronous, so there is no synchronous cache lookup. */
   known(): undefined {
     return undefined;
   }

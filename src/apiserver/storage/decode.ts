@@ -1,12 +1,12 @@
 // Checks values that this server did not write: anything can be put into etcd with etcdctl.
 
-import { decodeTyped } from '../../api/decode.ts';
 import { setDefaults } from '../../api/defaulting/index.ts';
+import { storagePrefixOf } from '../../api/endpoints/storage-prefix.ts';
 import type { ObjectMeta } from '../../api/generated/types.ts';
 import { groupVersion, resources } from '../../api/resources.ts';
+import { decodeTyped } from '../../api/serializer/decode.ts';
 import { newUnclassifiedError } from '../../api/status.ts';
-import { storagePrefixOf } from '../../api/storage-prefix.ts';
-import { messageOf } from '../../lib/errors.ts';
+import { attempt, messageOf } from '../../lib/errors.ts';
 import { groupBy } from '../../lib/group-by.ts';
 import { isObject } from '../../lib/is-object.ts';
 import { encodeForStorage, type KubeObject } from '../object.ts';
@@ -61,9 +61,5 @@ export function mustDecodeEntry(stored: StoredValue): Entry {
 
 /** Undefined if the value is corrupt. */
 export function decodeEntry(stored: StoredValue): Entry | undefined {
-  try {
-    return mustDecodeEntry(stored);
-  } catch {
-    return undefined;
-  }
+  return attempt(() => mustDecodeEntry(stored));
 }

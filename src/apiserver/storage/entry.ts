@@ -1,12 +1,12 @@
-// One stored object at one revision. The text is kept; the parsed form is made when asked for and may be collected again.
+// A stored object at one revision. Its JSON text is retained; the parsed form is lazy and weakly held.
 //
-// Invariant: entries are immutable. `object` is shared by all readers: who wants to change it takes `copy()`.
+// Invariant: entries are immutable. All readers share `object`, so use `copy()` to modify it.
 
 import { type KubeObject, withResourceVersion } from '../object.ts';
 
 export class Entry {
   readonly key: string;
-  /** The store's modRevision: the object's resourceVersion. */
+  /** etcd's modRevision, which is the object's resourceVersion. */
   readonly revision: number;
   /** The stored text, without resourceVersion. */
   readonly value: string;
@@ -19,7 +19,7 @@ export class Entry {
     if (parsed) this.#parsed = new WeakRef(parsed);
   }
 
-  /** The same object as if it were at another revision: what a deletion shows. */
+  /** The same object at another revision, as sent in a DELETED event. */
   at(revision: number): Entry {
     return new Entry(this.key, revision, this.value);
   }
@@ -38,16 +38,16 @@ export class Entry {
     return parsed;
   }
 
-  /** The object as clients see it, to be changed at will. */
+  /** A mutable copy of `object`. */
   copy(): KubeObject {
     const parsed = JSON.parse(this.value) as KubeObject;
-    // one of a dry run was never written
+    // A dry-run entry was never written, so it has no resourceVersion.
     if (this.revision > 0) parsed.metadata.resourceVersion = String(this.revision);
     return parsed;
   }
 }
 
-/** What happened to one key at one revision. */
+/** A change to one key at one revision. */
 export interface StoreEvent {
   type: 'ADDED' | 'MODIFIED' | 'DELETED';
   revision: number;
@@ -55,6 +55,6 @@ export interface StoreEvent {
   entry: Entry;
   /** The object before the event; absent when ADDED. */
   previous?: Entry;
-  /** Encodings for watchers, made once each by representation; forgotten when the event is no longer fresh. */
+  /** Cached watch encodings by representation, dropped once the event is no longer recent. */
   encodings?: Map<string, string> | undefined;
 }

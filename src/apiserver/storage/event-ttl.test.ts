@@ -5,7 +5,7 @@ const events = '/api/v1/namespaces/default/events';
 const minutes = 60_000;
 const event = (name: string) => ({ metadata: { name }, involvedObject: { kind: 'Pod', namespace: 'default', name } });
 
-test('an Event goes an hour after it was last written, and nothing else does', async () => {
+test('an Event expires an hour after its last write, and other objects do not', async () => {
   const { call, simulation } = await startHarness();
   const names = async () =>
     (await call('GET', events)).body.items.map(({ metadata }: ReturnType<typeof event>) => metadata.name);

@@ -1,7 +1,7 @@
-// Events go an hour after they were last written (kube-apiserver's --event-ttl). Upstream hangs them on leases of the store; those run on the store's clock,
-// which is never put forward, so here each minute is noted with the revision that was the newest then.
+// Deletes Events an hour after their last write (--event-ttl). Upstream uses etcd leases, but etcd's clock is never
+// fast-forwarded here, so the current revision is sampled every minute instead.
 //
-// Invariants: an Event that is written again lives on; a server that starts gives those it finds a whole hour, as a store that starts does with its leases.
+// Invariants: an update resets the TTL. So does a server restart, just as an etcd restart renews leases.
 
 import { sleep } from '../../env/clock.ts';
 import type { Store } from './store.ts';
@@ -9,10 +9,10 @@ import type { Store } from './store.ts';
 const prefix = '/registry/events/';
 const timeToLive = 3_600_000;
 const beat = 60_000;
-/** Deletions that are under way together. */
+/** Maximum concurrent deletions. */
 const batch = 64;
 
-/** Deletes old Events until stopped. What fails is tried again at the next beat. */
+/** Deletes expired Events until stopped. Failures are retried in the next interval. */
 export function expireEvents(store: Store): { stop(): void } {
   const stopped = new AbortController();
   void run(store, stopped.signal);

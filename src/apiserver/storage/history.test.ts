@@ -1,4 +1,4 @@
-// How far back the store can be read: an hour, less when very much is written, never less than the last minute.
+// etcd history retention: an hour, less under heavy writes, and always at least a minute.
 
 import { expect, test } from 'vitest';
 import { startHarness } from '../testing/harness.ts';
@@ -6,7 +6,7 @@ import { startHarness } from '../testing/harness.ts';
 const path = '/api/v1/namespaces/default/configmaps';
 const hour = 3_600_000;
 
-test('every revision of the last hour can be read, older ones go', async () => {
+test('revisions stay readable for an hour and are then compacted', async () => {
   const { call, server, simulation } = await startHarness({ history: { age: hour, bytes: 2 ** 30 } });
   const first = (await call('POST', path, { metadata: { name: 'a' }, data: { at: 'first' } })).body;
   const exact = `${path}?resourceVersion=${first.metadata.resourceVersion}&resourceVersionMatch=Exact`;
@@ -19,7 +19,7 @@ test('every revision of the last hour can be read, older ones go', async () => {
   await server.stop();
 });
 
-test('a busy store forgets sooner, stays near its limit, and keeps the last minute', async () => {
+test('heavy writes trigger earlier compaction near the size limit, but the last minute is retained', async () => {
   const limit = 2_500_000;
   const { call, etcd, server, simulation } = await startHarness({ history: { age: hour, bytes: limit } });
   await call('POST', path, { metadata: { name: 'a' } });

@@ -1,28 +1,28 @@
-// How far back the store can be read: for as long as `age`, as long as all of it stays under `bytes`, and never less than `least`.
+// Compacts etcd history that is older than `age`, or earlier if etcd exceeds `bytes`.
 //
-// The store numbers its revisions and does not know when they were made. So every `beat` one API server notes time and revision under a key of its own, outside
-// /registry/: no resource, no watch event. The notes outlive the server, and of several servers the first in a beat wins by compare-and-swap.
+// Revisions have no timestamps, so every `beat` one API server, chosen by compare-and-swap, records the time and
+// revision in etcd. These samples survive restarts, and their key is outside /registry/ to avoid watch events.
 //
-// Invariant: what was written in the last `least` ms stays, however much it is: watches that were cut off go on from there.
+// Invariant: the last `least` ms are retained regardless of size, so that interrupted watches can resume.
 
 import { type Clock, sleep } from '../../env/clock.ts';
 import type { EtcdClient } from '../../etcd/client/types.ts';
 
 export interface HistoryLimits {
-  /** ms for which every revision can be read. */
+  /** How long revisions stay readable, in ms. */
   age: number;
-  /** Bytes that the store may hold, live objects included, before older revisions go sooner. */
+  /** The etcd size, including live objects, above which history is compacted early. */
   bytes: number;
 }
 
-/** Time and the revision that was the newest then. */
+/** A sample of the current revision. */
 type Note = [time: number, revision: number];
 
 const key = 'history_notes';
 const beat = 30_000;
 const least = 60_000;
 
-/** Keeps history within its limits until stopped. Failures are tried again at the next beat. */
+/** Enforces the limits until stopped. Failures are retried in the next interval. */
 export function keepHistory(etcd: EtcdClient, clock: Clock, limits: HistoryLimits): { stop(): void } {
   const stopped = new AbortController();
   void (async () => {
@@ -35,13 +35,13 @@ export function keepHistory(etcd: EtcdClient, clock: Clock, limits: HistoryLimit
   return { stop: () => stopped.abort() };
 }
 
-/** One beat. Exported for tests. */
+/** Records a sample and compacts as needed. */
 async function keepOnce(etcd: EtcdClient, now: number, limits: HistoryLimits): Promise<void> {
   const { kvs, revision } = await etcd.range({ key });
   const before = kvs[0];
   let notes = before ? (JSON.parse(before.value) as Note[]) : [];
   const last = notes.at(-1);
-  // half a beat: clocks of servers differ a little
+  // Skip if another server just sampled. Half an interval allows for clock skew.
   if (last && now - last[0] < beat / 2) return;
   notes = [...notes, [now, revision]];
   const noted = await etcd.txn({
@@ -59,14 +59,14 @@ async function keepOnce(etcd: EtcdClient, now: number, limits: HistoryLimits): P
     await compact(etcd, next);
     gone++;
     const left = await etcd.sizeInUse();
-    // a snapshot that is being read holds old revisions in place: they go when it is done
+    // A snapshot being read pins old revisions, so further compaction would free nothing yet.
     if (left >= size) break;
     size = left;
   }
   if (gone > 0) await etcd.put(key, JSON.stringify(notes.slice(gone)));
 }
 
-/** Somebody else may have done so. */
+/** Ignores errors, because the revision may already be compacted. */
 async function compact(etcd: EtcdClient, [, revision]: Note): Promise<void> {
   await etcd.compact(revision).catch(() => {});
 }

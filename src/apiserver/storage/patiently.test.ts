@@ -10,7 +10,7 @@ const clock = () => {
 };
 
 describe('start-up work', () => {
-  test('is done again while the store has no leader, with growing pauses of at most two seconds', async () => {
+  test('is retried while etcd has no leader, with exponential backoff capped at two seconds', async () => {
     const { simulation, clock: time } = clock();
     const tries: number[] = [];
     const begun = time.now();
@@ -28,7 +28,7 @@ describe('start-up work', () => {
     newInternalError('etcdserver: request timed out'),
     new TypeError('fetch failed: connect ECONNREFUSED etcd-1:2379'),
     new TypeError('etcd-1 is down'),
-  ])('%s passes', async (error) => {
+  ])('is retried after %s', async (error) => {
     const { simulation, clock: time } = clock();
     let tries = 0;
     const work = async () => {
@@ -42,7 +42,7 @@ describe('start-up work', () => {
     newBadRequest('no'),
     new TypeError('Cannot read properties of undefined'),
     new EtcdError(3, 'etcdserver: key is not provided'),
-  ])('%s does not', async (error) => {
+  ])('is not retried after %s', async (error) => {
     const { simulation, clock: time } = clock();
     let tries = 0;
     const work = async () => {

@@ -1,8 +1,8 @@
-// Reads and writes of single objects: compare-and-swap on the store's modRevision, linearizable reads from the watch cache.
+// Single-object storage: compare-and-swap writes on etcd's modRevision, and linearizable reads from the watch cache.
 //
-// Invariants: a write names the revision it replaces and loses to nobody silently; a read without a resourceVersion sees every write that was acknowledged,
-// by any API server, before the read began. The store's current revision is asked for once for all reads that wait at that moment. What writes and admission look
-// up first may be older, but never older than what this server itself has written.
+// Invariants: a write names the revision it replaces, so no update is silently lost. A read without a resourceVersion
+// sees every write that any API server acknowledged before it began. Lookups for admission and for the first attempt of
+// a write may be stale, though `recent` always includes this server's own writes.
 
 import type { Clock } from '../../env/clock.ts';
 import type { EtcdClient } from '../../etcd/client/types.ts';
@@ -14,7 +14,7 @@ import type { WatchCache } from './watch-cache.ts';
 
 const cacheWait = 3000;
 
-/** Called around each commit: `before` may hold the writer at a gate. */
+/** Called around each commit. `before` may pause the writer at a stepping gate. */
 export interface CommitObserver {
   before(key: string, object: KubeObject | undefined, previous: Entry | undefined): Promise<void> | undefined;
   after(key: string, revision: number, object: KubeObject | undefined, previous: Entry | undefined): void;
@@ -26,7 +26,7 @@ export class Store {
   readonly etcd: EtcdClient;
   readonly cache: WatchCache;
   readonly clock: Clock;
-  /** By the first part of the key: the last revision that this server wrote. */
+  /** The last revision that this server wrote, by top-level key prefix. */
   readonly #written = new Map<string, number>();
   #reading: Promise<number> | undefined;
   #next: Promise<number> | undefined;
@@ -37,13 +37,13 @@ export class Store {
     this.clock = clock;
   }
 
-  /** The store's revision at some moment after the call: one question to the store serves all who ask at the same time. */
+  /** etcd's revision at some point after this call. Concurrent callers share one request. */
   currentRevision(): Promise<number> {
     if (!this.#reading) {
       this.#reading = this.#ask();
       return this.#reading;
     }
-    // The question under way may have been answered by the store before this call: wait for the one after it.
+    // etcd may have served the in-flight request before this call, so linearizability requires the next one.
     this.#next ??= this.#reading.then(
       () => this.#advance(),
       () => this.#advance(),
@@ -66,14 +66,14 @@ export class Store {
     }
   }
 
-  /** The cache, once it has everything that was acknowledged before this call. Returns undefined if it does not catch up in time. */
+  /** Waits until the cache has every write acknowledged before this call. Returns undefined on timeout. */
   async fresh(prefix: string): Promise<Collection | undefined> {
     const revision = await this.currentRevision();
     if (!(await this.cache.waitFor(revision, cacheWait))) return undefined;
     return this.cache.collection(prefix);
   }
 
-  /** The cache, once it has what this server itself has written there: for look-ups that may trail other servers' writes by moments, as upstream's informers do. */
+  /** Waits only for this server's own writes. Like an informer, the result may briefly lag other servers. */
   async recent(prefix: string): Promise<Collection | undefined> {
     const own = this.#written.get(familyOf(prefix)) ?? 0;
     if (this.cache.whole && this.cache.revision >= own) return this.cache.collection(prefix);
@@ -81,7 +81,7 @@ export class Store {
     return this.cache.collection(prefix);
   }
 
-  /** What the cache holds of a key, possibly stale: good for a first try of a compare-and-swap. */
+  /** The cached entry. It may be stale, which is safe for the first attempt of a compare-and-swap. */
   known(prefix: string, key: string): Entry | undefined {
     return this.cache.whole ? this.cache.collection(prefix).entries.get(key) : undefined;
   }
@@ -105,12 +105,12 @@ export class Store {
     return kv && mustDecodeEntry(kv);
   }
 
-  /** Puts a new key. A conflict carries what is there already. */
+  /** Creates a key. A conflict carries the existing entry. */
   create(key: string, object: KubeObject, observer?: CommitObserver): Promise<WriteResult> {
     return this.#put(key, object, undefined, observer);
   }
 
-  /** Replaces `previous`. A conflict carries what is there now (undefined: nothing), also if it is the same text: two writers of one text are two. */
+  /** Replaces `previous`. Any intervening write, even an identical one, is a conflict with the current entry. */
   replace(previous: Entry, object: KubeObject, observer?: CommitObserver): Promise<WriteResult> {
     return this.#put(previous.key, object, previous, observer);
   }
@@ -154,7 +154,7 @@ export class Store {
   }
 }
 
-/** "/registry/pods/default/web" and "/registry/pods/" are of the family "/registry/pods/". */
+/** The top-level prefix of a key: "/registry/pods/" for "/registry/pods/default/web". */
 const familyOf = (key: string): string => key.slice(0, key.indexOf('/', '/registry/'.length) + 1);
 
 function found(kvs: readonly StoredValue[] | undefined): Entry | undefined {

@@ -1,7 +1,8 @@
-// The watch cache: everything in the store, held in memory, kept current by one watch on the whole key space.
+// The watch cache: an in-memory copy of etcd, updated by a single watch on the whole key space. Because all resources
+// share that stream, an idle resource is as fresh as a busy one and its bookmarks carry the same revision.
 //
-// Invariants: `revision` never goes back while the cache is whole; every event up to `revision` has been applied and handed to the watchers before `revision`
-// is announced. One stream for all resources means that a quiet resource is as fresh as a busy one: its bookmarks carry the same revision.
+// Invariants: `revision` never decreases while the cache is synced. Every event up to `revision` is applied and
+// dispatched to watchers before `revision` is announced.
 
 import { type Clock, sleep } from '../../env/clock.ts';
 import { type EtcdClient, EtcdError, prefixEnd, type WatchResponse } from '../../etcd/client/types.ts';
@@ -11,7 +12,7 @@ import { Entry } from './entry.ts';
 
 const root = '/registry/';
 const pageSize = 2000;
-/** Of a store with more keys, only the start of each value is checked at startup, which parsing would slow down. */
+/** Above this many keys, startup checks only the start of each value, because parsing them all is slow. */
 const maxParsedKeys = 5000;
 const maxExpected = 1024;
 
@@ -24,10 +25,10 @@ export class WatchCache {
   readonly #etcd: EtcdClient;
   readonly #clock: Clock;
   readonly #collections = new Map<string, Collection>();
-  /** Keys that no collection claims yet, so that a resource added later (a CRD) finds its objects. */
+  /** Entries without a collection, kept so that a resource added later (a CRD) finds its objects. */
   readonly #unclaimed = new Map<string, Entry>();
   readonly #stopped = new AbortController();
-  /** Keys whose value cannot be decoded. Their last valid state stays cached, so that no dependent is garbage collected. */
+  /** Keys that cannot be decoded. Their last valid state stays cached, so dependents are not garbage collected. */
   readonly corrupt = new Set<string>();
   readonly #expected = new Map<string, string>();
   #revision = 0;
@@ -35,9 +36,9 @@ export class WatchCache {
   #listeners = new Set<() => void>();
   #ready: Promise<void>;
   #markReady: () => void = () => {};
-  /** False until the first fill, and again while the cache is being rebuilt. */
+  /** Whether the cache is synced. False before the initial list and during a relist. */
   whole = false;
-  /** How often it was filled from scratch. */
+  /** The number of full lists so far. */
   fills = 0;
 
   constructor(etcd: EtcdClient, clock: Clock) {
@@ -52,7 +53,7 @@ export class WatchCache {
     return this.#revision;
   }
 
-  /** Starts following the store; resolves when the cache is filled. Keeps trying until stopped. */
+  /** Lists and watches etcd, retrying until stopped. Resolves when the cache is synced. */
   start(): Promise<void> {
     void this.#run();
     return this.#ready;
@@ -79,7 +80,7 @@ export class WatchCache {
     return found;
   }
 
-  /** Forgets a resource that is served no more; its watchers are cut. */
+  /** Drops the collection of a resource that is no longer served, and terminates its watchers. */
   drop(prefix: string): void {
     const gone = this.#collections.get(prefix);
     if (!gone) return;
@@ -176,7 +177,7 @@ export class WatchCache {
     this.#announce();
   }
 
-  /** The collection that a key belongs to: "/registry/pods/", or for grouped resources "/registry/<group>/<resource>/". */
+  /** Finds a key's collection, whose prefix is "/registry/<resource>/" or "/registry/<group>/<resource>/". */
   #owner(key: string): Collection | undefined {
     const second = key.indexOf('/', root.length);
     if (second < 0) return undefined;
@@ -204,7 +205,7 @@ export class WatchCache {
       }
     }
     const last = response.events[response.events.length - 1];
-    // The header of an answer with events may run ahead of events still to come: only what was applied counts. Without events it is a progress note.
+    // The header revision may be ahead of undelivered events, so trust it only in a progress notification.
     const reached = last ? last.kv.modRevision : response.created ? this.#revision : response.revision;
     if (reached > this.#revision) {
       this.#revision = reached;

@@ -1,10 +1,10 @@
-// What governs the cluster: roles, leases, priorities, certificates, admission (pkg/registry/{rbac,coordination,scheduling,...}).
+// Strategies for RBAC, Leases, PriorityClasses, CSRs and admission (pkg/registry/{rbac,coordination,scheduling,...}).
 
 import type { Lease } from '../../api/generated/types.ts';
 import type { Strategy } from '../registry/strategy.ts';
 import { certificateRequest } from './certificates.ts';
 
-/** Fields of coordinated leader election, which is not switched on by default. */
+/** Fields of coordinated leader election, which is disabled by default. */
 const coordinated = ['strategy', 'preferredHolder'] as const;
 
 const lease: Strategy = {

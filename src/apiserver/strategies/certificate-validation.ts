@@ -1,8 +1,7 @@
-// What CertificateSigningRequests must be, and what each of their endpoints may change (pkg/apis/certificates/validation).
+// Validates CertificateSigningRequests and the changes each endpoint may make (pkg/apis/certificates/validation).
 //
-// Invariants: no decision, once made, is taken back; approvers do not sign, signers do not approve; what was wrong before may stay so.
+// Invariants: decisions are final. /approval cannot sign and /status cannot approve. Existing violations are tolerated.
 
-import { DerError, derElement, pemBytes } from '../../api/der.ts';
 import {
   duplicate,
   type FieldErrorList,
@@ -13,8 +12,10 @@ import {
   required,
 } from '../../api/field-error.ts';
 import type { CertificateSigningRequest, CertificateSigningRequestCondition } from '../../api/generated/types.ts';
+import { DerError, derElement, pemBytes } from '../../api/util/der.ts';
 import { validateSignerName } from '../../api/validation/signer-name.ts';
-import { deepEqual } from '../object.ts';
+import { deepEqual } from '../../lib/deep-equal.ts';
+import { attempt } from '../../lib/errors.ts';
 
 type Endpoint = 'main' | 'approval' | 'status';
 
@@ -26,7 +27,7 @@ const decisions = ['Approved', 'Denied'];
 const final = [...decisions, 'Failed'];
 const minSeconds = 600;
 
-/** In the order of sorted sets. */
+/** Sorted, as upstream lists them in errors. */
 const usages = [
   'any',
   'cert sign',
@@ -54,20 +55,16 @@ const usages = [
 ];
 
 function textOf(base64: string | undefined): string {
-  try {
-    return atob(base64 ?? '');
-  } catch {
-    return '';
-  }
+  return attempt(() => atob(base64 ?? '')) ?? '';
 }
 
 const sequence = 0x30;
 
-/** As Go's parser says it, with its view of the tag. */
+/** Go's ASN.1 error message for an unexpected tag. */
 const wrongTag = (tag: number, length: number, offset: number): string =>
   `asn1: structure error: tags don't match (16 vs {class:${tag >> 6} tag:${tag & 0x1f} length:${length} isCompound:${(tag & 0x20) !== 0}}) {optional:false explicit:false application:false private:false defaultValue:<nil> tag:<nil> stringType:0 timeType:0 set:false omitEmpty:false} certificateRequest @${offset}`;
 
-/** Why the bytes are no certificate request; its signature is its signer's to look at. */
+/** The parse error of a certificate request, if any. Verifying its signature is left to the signer. */
 function requestProblem(request: string | undefined): string | undefined {
   const noRequest = 'PEM block type must be CERTIFICATE REQUEST';
   const text = textOf(request);
@@ -107,7 +104,7 @@ const ofType = (it: CertificateSigningRequest | undefined, type: string) =>
   it ? conditionsOf(it).filter((condition) => condition.type === type) : [];
 const repeated = (list: readonly string[]) => new Set(list).size < list.length;
 
-/** Errors of a request as it is; what `old` has wrong already is let be. */
+/** Validates a CSR, tolerating the violations that `old` already had. */
 export function validateRequest(
   it: CertificateSigningRequest,
   old: CertificateSigningRequest | undefined,
@@ -170,7 +167,6 @@ function validateConditions(
   }
 }
 
-/** Errors of a change through an endpoint. */
 export function validateRequestUpdate(
   it: CertificateSigningRequest,
   old: CertificateSigningRequest,

@@ -1,5 +1,5 @@
-// CertificateSigningRequests: the requester is who asks, approvers write conditions, signers the certificate
-// (pkg/registry/certificates/certificates/strategy.go). What they must be: certificate-validation.ts.
+// CSR strategy: the server records the requester, approvers write conditions, and signers write the certificate
+// (pkg/registry/certificates/certificates/strategy.go). Validation is in certificate-validation.ts.
 
 import type { CertificateSigningRequest, CertificateSigningRequestCondition } from '../../api/generated/types.ts';
 import { rfc3339 } from '../../env/clock.ts';
@@ -10,7 +10,7 @@ import { validateRequest, validateRequestUpdate } from './certificate-validation
 
 const asRequest = (object: KubeObject) => object as unknown as CertificateSigningRequest;
 
-/** Gives conditions the times that they lack. */
+/** Fills in missing condition timestamps. */
 function stamp(conditions: CertificateSigningRequestCondition[], old: CertificateSigningRequest, now: string): void {
   for (const condition of conditions) {
     const before = old.status?.conditions?.find(
@@ -24,7 +24,7 @@ function stamp(conditions: CertificateSigningRequestCondition[], old: Certificat
 
 const timeOf = (context: RequestContext) => rfc3339(context.env.clock.now());
 
-/** Decisions are not for signers: as many as there were are as they were. */
+/** Reverts a signer's edits to Approved and Denied conditions. Validation rejects additions and removals. */
 function preserveDecisions(now: CertificateSigningRequestCondition[], old: CertificateSigningRequest): void {
   for (const decision of ['Approved', 'Denied']) {
     const mine = ({ type }: CertificateSigningRequestCondition) => type === decision;

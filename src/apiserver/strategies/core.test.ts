@@ -1,4 +1,4 @@
-// What the server sets, clears and warns of in objects of the cluster.
+// Fields that the core, networking and storage strategies set, clear or warn about.
 
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { type Harness, startHarness } from '../testing/harness.ts';
@@ -19,7 +19,7 @@ async function make(path: string, object: object) {
   expect([answer.code, answer.body.message]).toEqual([201, undefined]);
   return answer;
 }
-/** Texts of the Warning header of a creation that is not meant to last. */
+/** The warnings from a dry-run create. */
 async function warningsOf(path: string, object: object): Promise<string[]> {
   const { headers } = await make(`${path}?dryRun=All`, { metadata: { name: 'w' }, ...object });
   const all = [...(headers.get('warning') ?? '').matchAll(/299 - "((?:[^"\\]|\\.)*)"/g)].map(([, text = '']) =>
@@ -28,7 +28,7 @@ async function warningsOf(path: string, object: object): Promise<string[]> {
   return all.filter((text) => !text.includes('not acted on in this cluster'));
 }
 
-test('a namespace is finalized by names that mean something', async () => {
+test('a namespace finalizer must be standard or fully qualified', async () => {
   await make('/api/v1/namespaces', { metadata: { name: 'n' } });
   const { body } = await api.call('PUT', '/api/v1/namespaces/n/finalize', {
     metadata: { name: 'n' },
@@ -39,7 +39,7 @@ test('a namespace is finalized by names that mean something', async () => {
   );
 });
 
-test('a node says its range once and in the plural; no configuration comes from the API', async () => {
+test("a node's podCIDR is copied to podCIDRs and is immutable, and configSource is dropped", async () => {
   const configSource = { configMap: { name: 'c', namespace: 'n', kubeletConfigKey: 'k' } };
   const { body } = await make('/api/v1/nodes', {
     metadata: { name: 'm' },
@@ -72,13 +72,13 @@ test('an event of events.k8s.io is checked more strictly than one of the core gr
   expect(older.code).toBe(200);
 });
 
-test('a service account names Secrets and nothing more', async () => {
+test("a service account's Secret references keep only the name", async () => {
   const secrets = [{ name: 's', namespace: 'other', kind: 'Secret' }];
   const { body } = await make(namespaced('serviceaccounts'), { metadata: { name: 'a' }, secrets });
   expect(body.secrets).toEqual([{ name: 's' }]);
 });
 
-test('an endpoint slice: topology of old is dropped, labels count', async () => {
+test('an EndpointSlice drops deprecatedTopology, and a label change increments its generation', async () => {
   const path = namespaced('endpointslices', '/apis/discovery.k8s.io/v1');
   const endpoints = [{ addresses: ['10.0.0.1'], deprecatedTopology: { a: 'b' } }];
   const { body } = await make(path, { metadata: { name: 's' }, addressType: 'IPv4', endpoints });
@@ -87,16 +87,16 @@ test('an endpoint slice: topology of old is dropped, labels count', async () => 
   expect([body.metadata.generation, patched.body.metadata.generation]).toEqual([1, 2]);
 });
 
-test('a priority class stays in its first generation', async () => {
+test("a PriorityClass's generation stays 1", async () => {
   const path = '/apis/scheduling.k8s.io/v1/priorityclasses';
   const { body } = await make(path, { metadata: { name: 'p' }, value: 5 });
   const patched = await api.call('PATCH', `${path}/p`, { description: 'x' }, merge);
   expect([body.metadata.generation, patched.body.metadata.generation]).toEqual([1, 1]);
 });
 
-describe('volumes and claims', () => {
+describe('PersistentVolumes and PVCs', () => {
   const hostPath = { accessModes: ['ReadWriteOnce'], capacity: { storage: '1Gi' }, hostPath: { path: '/a' } };
-  test('the phase of a volume is dated', async () => {
+  test('a PV records lastPhaseTransitionTime', async () => {
     const { body } = await make('/api/v1/persistentvolumes', { metadata: { name: 'v' }, spec: hostPath });
     const born = body.status.lastPhaseTransitionTime;
     expect(body.status).toEqual({ phase: 'Pending', lastPhaseTransitionTime: body.metadata.creationTimestamp });
@@ -119,17 +119,17 @@ describe('volumes and claims', () => {
   const snapshot = { apiGroup: 'snapshot.storage.k8s.io', kind: 'VolumeSnapshot', name: 's' };
   const thing = { apiGroup: 'a.io', kind: 'Thing', name: 't' };
   test.each<[string, object, object]>([
-    ['the older field', { dataSource: snapshot }, { dataSource: snapshot, dataSourceRef: snapshot }],
-    ['the newer field', { dataSourceRef: thing }, { dataSource: thing, dataSourceRef: thing }],
-    ['what the older field never took', { dataSource: thing }, {}],
-    ['what is in another namespace', { dataSourceRef: { ...thing, namespace: 'n' } }, {}],
-  ])('where a claim starts from: %s', async (_, spec, expected) => {
+    ['dataSource only', { dataSource: snapshot }, { dataSource: snapshot, dataSourceRef: snapshot }],
+    ['dataSourceRef only', { dataSourceRef: thing }, { dataSource: thing, dataSourceRef: thing }],
+    ['an unsupported kind in dataSource', { dataSource: thing }, {}],
+    ['a cross-namespace dataSourceRef', { dataSourceRef: { ...thing, namespace: 'n' } }, {}],
+  ])("normalizes a PVC's data source: %s", async (_, spec, expected) => {
     const { body } = await make(`${path}?dryRun=All`, { metadata: { name: 'c' }, ...claim(spec) });
     const { dataSource, dataSourceRef } = body.spec;
     expect({ ...(dataSource && { dataSource }), ...(dataSourceRef && { dataSourceRef }) }).toEqual(expected);
   });
 
-  test('the claim of a volume is owned field by field', async () => {
+  test("a PV's claimRef is managed field by field", async () => {
     const spec = { capacity: { storage: '1Gi' }, accessModes: ['ReadWriteOnce'], hostPath: { path: '/x' } };
     const claimRef = { namespace: 'default', name: 'c' };
     const volume = { metadata: { name: 'reserved' }, spec: { ...spec, claimRef } };
@@ -138,7 +138,7 @@ describe('volumes and claims', () => {
     expect(owned).toEqual({ '.': {}, 'f:name': {}, 'f:namespace': {} });
   });
 
-  test('what drivers may change counts', async () => {
+  test('a CSIDriver drops disabled fields, and a spec change increments its generation', async () => {
     const spec = { preventPodSchedulingIfMissing: true };
     const { body } = await make(`${storage}/csidrivers`, { metadata: { name: 'd' }, spec });
     expect(body.spec).not.toHaveProperty('preventPodSchedulingIfMissing');
@@ -146,7 +146,7 @@ describe('volumes and claims', () => {
     expect([body.metadata.generation, patched.body.metadata.generation]).toEqual([undefined, 1]);
   });
 
-  test('warnings', async () => {
+  test('deprecated storage fields produce warnings', async () => {
     const annotations = { 'volume.beta.kubernetes.io/storage-class': 's' };
     const old =
       'metadata.annotations[volume.beta.kubernetes.io/storage-class]: deprecated since v1.8; use "storageClassName" attribute instead';
@@ -207,7 +207,7 @@ describe('warnings', () => {
     expect(await warningsOf(namespaced('services'), { spec: { ports, ...spec } })).toEqual(texts);
   });
 
-  test('a Service with hints of old', async () => {
+  test('a Service with the deprecated topology-aware-hints annotation', async () => {
     const metadata = { name: 'w', annotations: { 'service.kubernetes.io/topology-aware-hints': 'Auto' } };
     expect(await warningsOf(namespaced('services'), { metadata, spec: { ports } })).toEqual([
       'annotation service.kubernetes.io/topology-aware-hints is deprecated, please use service.kubernetes.io/topology-mode instead',
@@ -216,7 +216,7 @@ describe('warnings', () => {
 
   const address = '2001:DB8::1';
   const canonical = `IPv6 address "${address}" should be in RFC 5952 canonical format ("2001:db8::1")`;
-  test('addresses that are written oddly', async () => {
+  test('non-canonical IP addresses and CIDRs', async () => {
     const subsets = [{ notReadyAddresses: [{ ip: address }] }];
     expect(await warningsOf(namespaced('endpoints'), { subsets })).toContain(
       `subsets[0].notReadyAddresses[0].ip: ${canonical}`,
@@ -231,7 +231,7 @@ describe('warnings', () => {
     ]);
   });
 
-  test('the class of an Ingress in an annotation, when it is made', async () => {
+  test('the Ingress class annotation, on create only', async () => {
     const path = namespaced('ingresses', networking);
     const object = {
       metadata: { name: 'i', annotations: { 'kubernetes.io/ingress.class': 'c' } },
@@ -245,7 +245,7 @@ describe('warnings', () => {
     expect(patched.headers.get('warning')).toBeNull();
   });
 
-  test('mountable Secrets, names of nodes elsewhere', async () => {
+  test("the enforce-mountable-secrets annotation and a node's externalID", async () => {
     const mountable = 'kubernetes.io/enforce-mountable-secrets';
     const metadata = { name: 'w', annotations: { [mountable]: 'true' } };
     expect(await warningsOf(namespaced('serviceaccounts'), { metadata })).toEqual([

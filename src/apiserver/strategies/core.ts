@@ -1,9 +1,11 @@
-// Namespaces, Nodes, Secrets, ServiceAccounts, services' endpoints and ingresses (pkg/registry/{core,networking,discovery}).
+// Strategies for Namespaces, Nodes, Secrets, ServiceAccounts, endpoints, Events and Ingresses
+// (pkg/registry/{core,networking,discovery}).
 
 import type { CoreV1Event, EndpointSlice, Namespace, Node, ServiceAccount } from '../../api/generated/types.ts';
 import { validateStrictEvent, validateStrictEventUpdate } from '../../api/validation/cluster/events.ts';
 import { validateNamespaceFinalize } from '../../api/validation/cluster/namespaces.ts';
-import { deepEqual, type KubeObject } from '../object.ts';
+import { deepEqual } from '../../lib/deep-equal.ts';
+import type { KubeObject } from '../object.ts';
 import type { Strategy } from '../registry/strategy.ts';
 import {
   endpointSliceWarnings,
@@ -23,7 +25,7 @@ function labelWithName({ metadata }: KubeObject): void {
 const namespace: Strategy = {
   prepareForCreate(object) {
     const it = asNamespace(object);
-    // The finalizer by which the namespace controller empties a namespace before it goes.
+    // This finalizer lets the namespace controller delete the contents before the namespace is removed.
     const finalizers = it.spec?.finalizers ?? [];
     it.spec = {
       ...it.spec,
@@ -75,7 +77,7 @@ const node: Strategy = {
 
 const mountable = 'kubernetes.io/enforce-mountable-secrets';
 
-/** Of Secrets, a ServiceAccount names no more than that. */
+/** A ServiceAccount's Secret references keep only the name. */
 function namesOnly(object: KubeObject): void {
   const account = object as unknown as ServiceAccount;
   if (account.secrets) account.secrets = account.secrets.map(({ name }) => (name ? { name } : {}));
@@ -93,7 +95,7 @@ const serviceAccount: Strategy = {
       : [],
 };
 
-/** Topology of v1beta1 is not written by v1's clients. */
+/** v1 clients cannot write the v1beta1 topology field. */
 function dropTopology(object: KubeObject, old?: KubeObject): void {
   const endpoints = (object as unknown as EndpointSlice).endpoints ?? [];
   if (old && deepEqual(endpoints, (old as unknown as EndpointSlice).endpoints ?? [])) return;
@@ -105,7 +107,7 @@ const endpointSlice: Strategy = {
   prepareForCreate: (object) => dropTopology(object),
   prepareForUpdate(object, old) {
     dropTopology(object, old);
-    // Labels say whose endpoints these are: a change of them counts.
+    // Labels identify the owning Service, so changing them increments the generation.
     if (!deepEqual(object.metadata.labels ?? {}, old.metadata.labels ?? {}))
       object.metadata.generation = (old.metadata.generation ?? 0) + 1;
   },
@@ -114,7 +116,7 @@ const endpointSlice: Strategy = {
 
 const asEvent = (object: KubeObject) => object as unknown as CoreV1Event;
 
-/** Through the newer group. The older one's rules hold too. */
+/** events.k8s.io adds strict validation to the core group's rules. */
 const strictEvent: Strategy = {
   allowCreateOnUpdate: true,
   validate: (object) => validateStrictEvent(asEvent(object)),

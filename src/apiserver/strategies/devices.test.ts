@@ -8,7 +8,7 @@ beforeAll(async () => {
   cluster = await startHarness();
 });
 
-test('what was said of devices goes with them, and the status endpoint leaves metadata alone', async () => {
+test('deallocation drops device status, and a status update ignores metadata', async () => {
   const claims = `${group}/namespaces/default/resourceclaims`;
   const requests = [{ name: 'r', exactly: { deviceClassName: 'gpu' } }];
   expect((await cluster.call('POST', claims, { metadata: { name: 'c' }, spec: { devices: { requests } } })).code).toBe(
@@ -26,7 +26,7 @@ test('what was said of devices goes with them, and the status endpoint leaves me
   expect([taken.message, taken.status]).toEqual([undefined, {}]);
 });
 
-test('taints of devices say since when', async () => {
+test('device taints get a timeAdded', async () => {
   const { code, body } = await cluster.call('POST', `${group}/resourceslices`, {
     metadata: { name: 's' },
     spec: {
@@ -40,7 +40,7 @@ test('taints of devices say since when', async () => {
   expect(body.spec.devices[0].taints[0].timeAdded).toMatch(/^\d{4}-.*Z$/);
 });
 
-test('an expression that cannot be is refused where it is written', async () => {
+test('an invalid CEL selector is rejected with its field path', async () => {
   const selectors = [{ cel: { expression: 'device.driver == "d"' } }, { cel: { expression: 'device.drivr == "d"' } }];
   const asks = { devices: { requests: [{ name: 'r', exactly: { deviceClassName: 'gpu', selectors } }] } };
   const said = async (path: string, spec: object) =>

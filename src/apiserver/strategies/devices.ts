@@ -11,7 +11,8 @@ import type {
   ResourceSlice,
 } from '../../api/generated/types.ts';
 import { rfc3339 } from '../../env/clock.ts';
-import { deepEqual, type KubeObject } from '../object.ts';
+import { deepEqual } from '../../lib/deep-equal.ts';
+import type { KubeObject } from '../object.ts';
 import type { Strategy } from '../registry/strategy.ts';
 import type { RequestContext } from '../request/context.ts';
 
@@ -19,7 +20,7 @@ type Device = { driver: string; pool: string; device: string };
 const idOf = ({ driver, pool, device }: Device) => `${driver}/${pool}/${device}`;
 const allocated = ({ status }: ResourceClaim) => new Set((status?.allocation?.devices?.results ?? []).map(idOf));
 
-/** What drivers said of devices goes when the claim has them no longer. */
+/** Drops the status of devices that are no longer allocated to the ResourceClaim. */
 function dropDeallocated(object: KubeObject, old: KubeObject): void {
   const claim = object as unknown as ResourceClaim;
   const [before, now] = [allocated(old as unknown as ResourceClaim), allocated(claim)];
@@ -30,7 +31,7 @@ function dropDeallocated(object: KubeObject, old: KubeObject): void {
 
 const ownedByMain = ['labels', 'annotations', 'finalizers', 'ownerReferences'] as const;
 
-/** Leaves metadata to the main endpoint (metav1.ResetObjectMetaForStatus). */
+/** A status update cannot change this metadata (metav1.ResetObjectMetaForStatus). */
 function keepMetadata({ metadata }: KubeObject, old: KubeObject): void {
   for (const field of ownedByMain) {
     delete metadata[field];

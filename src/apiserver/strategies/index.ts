@@ -1,4 +1,4 @@
-// The strategy of each built-in resource. Kinds that are not named here have the generic one.
+// The strategy of each built-in resource. Unlisted kinds use the generic behaviour.
 
 import type { ApiServerConfig } from '../config.ts';
 import { flowControlStrategies } from '../flowcontrol/strategy.ts';
@@ -15,7 +15,7 @@ import { serviceStrategy } from './service.ts';
 import { withSupportWarnings } from './support-warnings.ts';
 import { workloadStrategies } from './workloads.ts';
 
-/** Finds the strategy for a resource. Some keep books of what they gave out, so each server has its own. */
+/** Builds the strategy lookup for one server. Allocators are stateful, so servers cannot share it. */
 export function builtInStrategies(store: Store, config: ApiServerConfig): (resource: ResourceInfo) => Strategy {
   const own: Record<string, Strategy> = {
     ...coreStrategies,

@@ -1,4 +1,4 @@
-// What is accepted in Services, their endpoints, Ingresses and NetworkPolicies and yet unwise (pkg/api/service/warnings.go; the strategies' WarningsOnCreate).
+// Warnings for Services, endpoints, Ingresses and NetworkPolicies (pkg/api/service/warnings.go, WarningsOnCreate).
 
 import { path } from '../../api/field-error.ts';
 import type { EndpointSlice, Endpoints, Ingress, NetworkPolicy, Service } from '../../api/generated/types.ts';
@@ -60,7 +60,7 @@ export function endpointSliceWarnings(object: KubeObject, old: KubeObject | unde
 
 const classAnnotation = 'kubernetes.io/ingress.class';
 
-/** Said at creation only. */
+/** Only on create. */
 export function ingressWarnings(object: KubeObject, old: KubeObject | undefined): string[] {
   const { metadata, spec } = object as unknown as Ingress;
   if (old || metadata?.annotations?.[classAnnotation] === undefined || spec?.ingressClassName !== undefined) return [];

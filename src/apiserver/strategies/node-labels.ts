@@ -1,6 +1,6 @@
-// Labels of nodes that have been given other names (pkg/api/node/util.go: GetNodeLabelDeprecatedMessage).
+// Deprecated node labels (pkg/api/node/util.go: GetNodeLabelDeprecatedMessage).
 
-/** By label: what to say of its use. */
+/** The warning for each label. */
 export const deprecatedNodeLabels: Readonly<Record<string, string>> = {
   'beta.kubernetes.io/arch': 'deprecated since v1.14; use "kubernetes.io/arch" instead',
   'beta.kubernetes.io/os': 'deprecated since v1.14; use "kubernetes.io/os" instead',

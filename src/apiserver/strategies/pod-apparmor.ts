@@ -2,14 +2,14 @@
 
 import { path } from '../../api/field-error.ts';
 import type { AppArmorProfile, Pod } from '../../api/generated/types.ts';
-import { deepEqual } from '../object.ts';
+import { deepEqual } from '../../lib/deep-equal.ts';
 
 const prefix = 'container.apparmor.security.beta.kubernetes.io/';
 const localhost = 'localhost/';
 const maxProfile = 4095;
 const annotationsPath = path('metadata', 'annotations');
 
-/** The profile that an annotation means; undefined when it means none that is valid. */
+/** Parses an AppArmor annotation. Returns undefined if it is invalid. */
 function profileOf(annotation: string): AppArmorProfile | undefined {
   if (annotation === 'unconfined') return { type: 'Unconfined' };
   if (annotation === 'runtime/default') return { type: 'RuntimeDefault' };
@@ -18,7 +18,7 @@ function profileOf(annotation: string): AppArmorProfile | undefined {
   return { type: 'Localhost', localhostProfile: name };
 }
 
-/** A container that has the annotation and not the field gets the field; `warnings` tells its owner. */
+/** Copies each container's annotation to appArmorProfile, unless that is set, and adds a deprecation warning. */
 export function syncAppArmor({ metadata, spec }: Pod, warnings: Set<string>): void {
   const { annotations } = metadata;
   if (!annotations || spec.os?.name === 'windows') return;

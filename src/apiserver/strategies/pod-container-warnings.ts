@@ -1,5 +1,5 @@
-// Warnings about containers: annotations that have become fields, fractions of bytes, variables that hide each other, ports that meet
-// (pkg/api/pod/warnings.go).
+// Container warnings: deprecated annotations, fractional byte quantities, shadowed environment variables and
+// overlapping ports (pkg/api/pod/warnings.go).
 
 import type { FieldPath } from '../../api/field-error.ts';
 import type { Container, ContainerPort, EnvVar, PodSpec } from '../../api/generated/types.ts';
@@ -13,7 +13,7 @@ const appArmor = 'container.apparmor.security.beta.kubernetes.io/';
 const byteResources = ['memory', 'ephemeral-storage'];
 const quoted = (text: string): string => JSON.stringify(text);
 
-/** Bytes cannot be divided. `at` is the list's place. */
+/** Warns about a fractional byte quantity. `at` is the path of the resource list. */
 export function fractionWarnings(
   warn: Warn,
   list: Record<string, string> | undefined,
@@ -29,7 +29,7 @@ function variableWarnings(warn: Warn, variables: readonly EnvVar[], at: FieldPat
   const known = new Set<string>();
   for (const [i, { name, value = '', valueFrom }] of variables.entries()) {
     const reference = `$(${name})`;
-    // A later value that refers to the one it hides needs it.
+    // A redefinition that expands the earlier value is intentional.
     if (known.has(name) && (valueFrom || value === reference || !value.includes(reference)))
       warn(at.index(i), `hides previous definition of ${quoted(name)}, which may be dropped when using apply`);
     known.add(name);
@@ -61,7 +61,7 @@ interface Known {
   readonly port: ContainerPort;
 }
 
-/** How two definitions of one port of the pod get along. */
+/** Classifies the conflict between two definitions of the same container port. */
 function meeting(port: ContainerPort, other: ContainerPort): string | undefined {
   const [host, otherHost] = [port.hostPort ?? 0, other.hostPort ?? 0];
   const [ip, otherIp] = [port.hostIP ?? '', other.hostIP ?? ''];
@@ -91,7 +91,7 @@ function portWarnings(warn: Warn, ports: readonly ContainerPort[], at: FieldPath
 
 const lists = ['initContainers', 'containers', 'ephemeralContainers'] as const;
 
-/** `at` is the pod's or the template's place; that pods' AppArmor annotations are old-fashioned is said when they are read. */
+/** `at` is the path of the pod or template. For pods, syncAppArmor warns about AppArmor annotations instead. */
 export function containersWarnings(
   warn: Warn,
   spec: PodSpec,

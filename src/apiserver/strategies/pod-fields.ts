@@ -1,4 +1,4 @@
-// Fields of pods and pod templates that belong to features which are off by default: they are dropped, unless the object had them
+// Drops pod and pod template fields behind disabled feature gates, unless the old object already used them
 // (pkg/api/pod: DropDisabledTemplateFields, DropDisabledPodFields).
 
 import type { Lifecycle, PodSpec } from '../../api/generated/types.ts';
@@ -26,7 +26,7 @@ export function dropDisabledFields(spec: PodSpec | undefined, old: PodSpec | und
     for (const kind of projections) if (source[kind] && !sources(old).some((each) => each[kind])) delete source[kind];
 }
 
-/** The strategy of a kind that makes pods, by "plural.group", with its template freed of such fields. */
+/** Wraps the strategy of a workload ("plural.group") to drop disabled fields from its pod template. */
 export function withoutDisabledFields(resource: string, strategy: Strategy | undefined): Strategy {
   return {
     ...strategy,

@@ -1,4 +1,4 @@
-// Keys whose values a new pod's affinity and spreading take from its own labels: they become part of the selectors
+// Merges matchLabelKeys and mismatchLabelKeys into a new pod's affinity and topology spread selectors
 // (pkg/registry/core/pod: mutatePodAffinity, mutateTopologySpreadConstraints).
 
 import type { LabelSelector, Pod, PodAffinityTerm } from '../../api/generated/types.ts';
@@ -9,7 +9,7 @@ function merge(
   operator: 'In' | 'NotIn',
   labels: Record<string, string> | undefined,
 ): void {
-  // No selector selects nothing, whatever the keys.
+  // A missing selector matches nothing, regardless of the keys.
   if (!selector || !keys) return;
   const added = keys.flatMap((key) => {
     const value = labels?.[key];

@@ -1,4 +1,4 @@
-// What writes to pods/resize and pods/ephemeralcontainers are refused for.
+// Validation of pods/resize and pods/ephemeralcontainers.
 
 import { expect, test } from 'vitest';
 import { renderError } from '../../api/field-error.ts';
@@ -35,7 +35,7 @@ test.each<[Part, Part, string[]]>([
     spec({ containers: [sized({ cpu: '1', 'ephemeral-storage': '1Mi' })] }),
     ['spec: Forbidden: only cpu and memory resources are mutable'],
   ],
-  // Anything else of a container stays as it was.
+  // Changes to other container fields are ignored.
   [spec({}), spec({ containers: [{ ...cpu('2'), image: 'other' }] }), []],
   [
     spec({}),
@@ -62,7 +62,7 @@ test.each<[Part, Part, string[]]>([
     spec({ initContainers: [{ ...sized({ memory: '1Mi' }), name: 'i', restartPolicy: 'Always' }] }),
     ['spec.initContainers[0].resources.requests: Forbidden: resource requests cannot be removed'],
   ],
-  // The pod as a whole.
+  // Pod-level resources.
   [spec({}), spec({ resources: { requests: { cpu: '3' } } }), []],
   [
     spec({ resources: { requests: { cpu: '3', memory: '1Gi' } } }),
@@ -79,7 +79,7 @@ test.each<[Part, Part, string[]]>([
     spec({ resources: { requests: { cpu: '3', 'hugepages-2Mi': '2Mi' }, limits: { 'hugepages-2Mi': '2Mi' } } }),
     ['spec: Forbidden: only cpu and memory resources are mutable at pod-level'],
   ],
-])('resize: %j to %j', (old, now, expected) => {
+])('validates a resize from %j to %j', (old, now, expected) => {
   expect(errorsOf(resize, old, now)).toEqual(expected);
 });
 
@@ -106,18 +106,18 @@ test.each<[Part, Part, string[]]>([
     helped({ ...helper, volumeMounts: [{ name: 'v', mountPath: '/v', subPath: 's' }] }),
     [`${at}.volumeMounts[0].subPath: Forbidden: cannot be set for an Ephemeral Container`],
   ],
-  // Only these are taken from what is sent.
+  // Changes outside ephemeralContainers are ignored.
   [{}, { spec: { ...helped(helper).spec, hostNetwork: true } }, []],
   [
     helped(helper),
     helped(),
     ['spec.ephemeralContainers: Forbidden: existing ephemeral containers "e" may not be removed\n'],
   ],
-])('ephemeral containers: %j to %j', (old, now, expected) => {
+])('validates a change of ephemeral containers from %j to %j', (old, now, expected) => {
   expect(errorsOf(ephemeralContainers, old, now)).toEqual(expected);
 });
 
-test('an ephemeral container is not changed: how is told', () => {
+test('changing an ephemeral container is rejected with a diff', () => {
   const [text = ''] = errorsOf(ephemeralContainers, helped(helper), helped({ ...helper, image: 'other' }));
   expect(text).toContain('existing ephemeral containers "e" may not be changed\n');
   expect(text).toMatch(/-.*"i"[\s\S]*\+.*"other"/);

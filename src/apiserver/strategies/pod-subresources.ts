@@ -1,21 +1,22 @@
-// What a write to pods/ephemeralcontainers and pods/resize may change: that part of the spec and nothing else
-// (podEphemeralContainersStrategy and podResizeStrategy; ValidatePodEphemeralContainersUpdate, ValidatePodResize).
+// pods/ephemeralcontainers and pods/resize each change only their own part of the spec (podEphemeralContainersStrategy
+// and podResizeStrategy; ValidatePodEphemeralContainersUpdate, ValidatePodResize).
 
 import { type FieldError, type FieldErrorList, forbidden, invalid, path } from '../../api/field-error.ts';
 import type { Container, Pod, PodSpec, ResourceRequirements } from '../../api/generated/types.ts';
-import { qosClass } from '../../api/qos.ts';
+import { qosClass } from '../../api/helpers/qos.ts';
 import { describeChange, validateWholePod } from '../../api/validation/index.ts';
-import { deepCopy, deepEqual, type KubeObject } from '../object.ts';
+import { deepEqual } from '../../lib/deep-equal.ts';
+import { deepCopy, type KubeObject } from '../object.ts';
 import type { SubresourceStrategy } from '../registry/strategy.ts';
 
 const spec = path('spec');
-/** About the pod as a whole: upstream names no field. */
+/** An error about the whole pod, which has no field path upstream. */
 const refusal = (detail: string): FieldError => ({ ...forbidden(spec, detail), field: '' });
 const mirror = 'kubernetes.io/config.mirror';
 const asPod = (object: KubeObject) => object as unknown as Pod;
 const isStatic = (pod: Pod): boolean => pod.metadata.annotations?.[mirror] !== undefined;
 
-/** Everything as it was, but for what `take` brings over from the new object; ownership of fields is that of the write. */
+/** Resets `object` to `old`, except for managedFields and the fields that `take` copies. */
 function keepAllBut(object: KubeObject, old: KubeObject, take: (to: Pod, from: Pod) => void): void {
   const from = asPod(deepCopy(object));
   const { managedFields } = object.metadata;
@@ -53,7 +54,7 @@ export const ephemeralContainers: SubresourceStrategy = {
 
 const lists = ['containers', 'initContainers'] as const;
 
-/** The old containers with the new ones' resources; the new ones where they are others, so that validation says so. */
+/** Copies the new resources onto the old containers. If the names differ, returns `now` for validation to reject. */
 function takeResources(old: readonly Container[], now: readonly Container[]): Container[] {
   if (old.length !== now.length || old.some(({ name }, i) => now[i]?.name !== name)) return [...now];
   return old.map((container, i) => {
@@ -75,7 +76,7 @@ function anyRemoved(now: Record<string, string> = {}, old: Record<string, string
   return Object.keys(old).some((name) => now[name] === undefined);
 }
 
-/** The requirements without what may change. */
+/** The resource requirements that cannot be resized. */
 function fixedPart({ requests = {}, limits = {}, claims = [] }: ResourceRequirements = {}): unknown {
   const fixed = (list: Record<string, string>) =>
     Object.fromEntries(Object.entries(list).filter(([name]) => !resizable.includes(name)));
@@ -85,7 +86,7 @@ function fixedPart({ requests = {}, limits = {}, claims = [] }: ResourceRequirem
 const isSet = ({ resources }: PodSpec): boolean =>
   Object.keys(resources?.requests ?? {}).length + Object.keys(resources?.limits ?? {}).length > 0;
 
-/** spec.resources: may come and change, not go. */
+/** spec.resources can be added or changed, but not removed. */
 function podLevelErrors(errors: FieldErrorList, now: PodSpec, old: PodSpec): void {
   if (!isSet(now) && !isSet(old)) return;
   const at = spec.child('resources');
@@ -100,7 +101,7 @@ function podLevelErrors(errors: FieldErrorList, now: PodSpec, old: PodSpec): voi
     errors.push(forbidden(spec, 'only cpu and memory resources are mutable at pod-level'));
 }
 
-/** True: the same containers in the same order. */
+/** Whether both specs have the same containers in the same order. Adds errors if not. */
 function sameContainers(errors: FieldErrorList, now: PodSpec, old: PodSpec): boolean {
   const before = errors.length;
   for (const list of lists) {

@@ -1,11 +1,11 @@
-// Warnings about a pod's volumes: plugins that are gone, files that hide each other (pkg/api/pod/warnings.go).
+// Volume warnings: deprecated plugins and overlapping file paths (pkg/api/pod/warnings.go).
 
 import type { FieldPath } from '../../api/field-error.ts';
 import type { Volume, VolumeProjection } from '../../api/generated/types.ts';
 
 type Warn = (text: string) => void;
 
-/** In the order in which upstream looks for them, with its spelling of their places. */
+/** Uses upstream's order and its spelling of the field paths. */
 const deprecated: readonly (readonly [source: keyof Volume, place: string, text: string])[] = [
   ['photonPersistentDisk', 'photonPersistentDisk', 'deprecated in v1.11, non-functional in v1.16+'],
   ['gitRepo', 'gitRepo', 'deprecated in v1.11, and disabled by default in v1.33+'],
@@ -21,7 +21,7 @@ const deprecated: readonly (readonly [source: keyof Volume, place: string, text:
 const quoted = (text: string | undefined): string => JSON.stringify(text ?? '');
 const pathsOf = (items: readonly { path: string }[]): string[] => items.map(({ path }) => path);
 
-/** The file of `known` that `path` hides or is hidden by. */
+/** The path in `known` that overlaps with `path`. */
 function collision(known: ReadonlySet<string>, path: string): string | undefined {
   if (path === '' || known.has('')) return undefined;
   for (const other of known) if (`${other}/`.startsWith(path) || `${path}/`.startsWith(other)) return other;
@@ -66,7 +66,7 @@ function projectedWarnings(warn: Warn, volume: Volume): void {
   }
 }
 
-/** `at` is the list's place. */
+/** `at` is the path of the volume list. */
 export function volumeWarnings(warn: Warn, volumes: readonly Volume[], at: FieldPath): void {
   for (const [i, volume] of volumes.entries())
     for (const [source, place, text] of deprecated) if (volume[source]) warn(`${at.index(i).child(place)}: ${text}`);

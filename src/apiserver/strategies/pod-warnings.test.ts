@@ -86,7 +86,7 @@ const cases: [object, string[]][] = [
     volume({ gitRepo: { repository: 'r' } }),
     ['spec.volumes[0].gitRepo: deprecated in v1.11, and disabled by default in v1.33+'],
   ],
-  // Upstream looks at the beginnings of names, whatever follows.
+  // Upstream compares string prefixes, not path segments.
   [
     volume({ configMap: { name: 'm', items: items('a', 'a/b', 'ab', 'b') } }),
     [
@@ -128,12 +128,12 @@ const cases: [object, string[]][] = [
   ],
 ];
 
-test.each(cases)('%j', (part, expected) => {
+test.each(cases)('returns the warnings for %j', (part, expected) => {
   const texts = warningsOfPod(podOf(part), undefined);
   expect(texts.map((text, i) => (text.startsWith(expected[i] ?? '\0') ? expected[i] : text))).toEqual(expected);
 });
 
-test('a template says what a pod does not: that AppArmor annotations are old', () => {
+test('a pod template gets a warning about deprecated AppArmor annotations', () => {
   const template = podOf(annotated({ 'container.apparmor.security.beta.kubernetes.io/c': 'unconfined' }));
   const { warnings } = templateWarnings('deployments.apps');
   const deployment = { metadata: { name: 'd' }, spec: { template } } as never;
@@ -142,7 +142,7 @@ test('a template says what a pod does not: that AppArmor annotations are old', (
   ]);
 });
 
-test('an update is looked at for addresses only', () => {
+test('an update warns only about IP addresses', () => {
   const unwise = podOf({ spec: { terminationGracePeriodSeconds: -1 } });
   const later: Pod = { ...unwise, status: { ...unwise.status, podIPs: [{ ip: '::0' }], hostIPs: [{ ip: '1.2.3.4' }] } };
   expect(warningsOfPod(unwise, unwise)).toEqual([]);

@@ -1,4 +1,4 @@
-// What is accepted in a pod and yet unwise: texts for Warning headers (pkg/api/pod/warnings.go, pkg/api/node/util.go).
+// Warnings for pods and pod templates (pkg/api/pod/warnings.go, pkg/api/node/util.go).
 
 import { type FieldPath, path } from '../../api/field-error.ts';
 import type {
@@ -11,7 +11,7 @@ import type {
 } from '../../api/generated/types.ts';
 import { isDns1123Label, isValidLabelValue } from '../../api/names.ts';
 import { ipWarnings } from '../../api/validation/ip.ts';
-import { deepEqual } from '../object.ts';
+import { deepEqual } from '../../lib/deep-equal.ts';
 import type { Strategy } from '../registry/strategy.ts';
 import { deprecatedNodeLabels } from './node-labels.ts';
 import { containersWarnings, fractionWarnings } from './pod-container-warnings.ts';
@@ -29,7 +29,7 @@ const matchesNothing = 'a null labelSelector results in matching no pod';
 const hard = 'requiredDuringSchedulingIgnoredDuringExecution';
 const soft = 'preferredDuringSchedulingIgnoredDuringExecution';
 
-/** Values that no label can have are refused where a node must match, and only remarked on where it should. */
+/** Invalid label values are errors in required node affinity, but only warnings in preferred terms. */
 function nodeTermWarnings(warn: Warn, term: NodeSelectorTerm, at: FieldPath, checkValues: boolean): void {
   for (const [i, { key, values = [] }] of (term.matchExpressions ?? []).entries()) {
     const where = at.child('matchExpressions').index(i);
@@ -125,7 +125,7 @@ function podWarnings(
   return out;
 }
 
-/** A name becomes, or becomes part of, the hostnames of pods. */
+/** Warns if a name that is used in pod hostnames is not a DNS label. */
 function hostnameWarnings({ name }: ObjectMeta, use: string): string[] {
   const messages = name ? isDns1123Label(name) : [];
   if (messages.length === 0) return [];
@@ -134,7 +134,7 @@ function hostnameWarnings({ name }: ObjectMeta, use: string): string[] {
   ];
 }
 
-/** New pods are looked at as a whole, changed ones for the addresses in their status. */
+/** Checks the whole pod on create, and only the status IP addresses on update. */
 export function warningsOfPod(pod: Pod, old: Pod | undefined): string[] {
   const { metadata, spec, status } = pod;
   if (!old) return [...hostnameWarnings(metadata, "the Pod's hostname"), ...podWarnings(metadata, spec, path(), false)];
@@ -144,7 +144,7 @@ export function warningsOfPod(pod: Pod, old: Pod | undefined): string[] {
   );
 }
 
-// Where kinds that make pods keep their template.
+// The path of the pod template in each workload resource.
 const templates: Record<string, string[]> = {
   podtemplates: ['template'],
   replicationcontrollers: ['spec', 'template'],
@@ -155,21 +155,22 @@ const templates: Record<string, string[]> = {
   'jobs.batch': ['spec', 'template'],
   'cronjobs.batch': ['spec', 'jobTemplate', 'spec', 'template'],
 };
+export const workloadResources = Object.keys(templates);
 const unnamed = new Set(['podtemplates', 'daemonsets.apps']);
 
 /** Whether a kind has a pod template, by "plural.group". */
 export const makesPods = (resource: string): boolean => templates[resource] !== undefined;
-/** The fields that lead to the template of a kind that makes pods, by "plural.group". */
+/** The field path of a workload's pod template, by "plural.group". */
 export const templatePath = (resource: string): readonly string[] | undefined => templates[resource];
 
-/** The template of a kind that makes pods, by "plural.group". */
+/** A workload's pod template, by "plural.group". */
 export function templateOf(resource: string, object: unknown): PodTemplateSpec | undefined {
   let template = object;
   for (const field of templates[resource] ?? []) template = (template as Record<string, unknown> | undefined)?.[field];
   return template as PodTemplateSpec | undefined;
 }
 
-/** The warnings of a kind that makes pods, by "plural.group": on creation, and when an update changes more than metadata and status. */
+/** Pod template warnings for a workload ("plural.group"), on create and when its spec changes. */
 export function templateWarnings(resource: string): Pick<Strategy, 'warnings'> {
   const fields = templates[resource];
   if (!fields) return {};

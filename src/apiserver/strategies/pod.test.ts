@@ -1,4 +1,4 @@
-// What the server itself writes into pods and leaves out of them.
+// Fields that the pod strategy sets or drops.
 
 import { beforeAll, expect, test } from 'vitest';
 import { type Harness, startHarness } from '../testing/harness.ts';
@@ -27,7 +27,7 @@ const statusPatch = async (name: string, change: object) => {
   return body;
 };
 
-test('values of its labels become part of its selectors', async () => {
+test('matchLabelKeys and mismatchLabelKeys are merged into selectors', async () => {
   const selector = { matchLabels: { a: '1' } };
   const term = {
     topologyKey: 'zone',
@@ -69,9 +69,9 @@ test.each<[string, object, object | undefined, boolean]>([
   ['unconfined', {}, { type: 'Unconfined' }, true],
   ['runtime/default', {}, { type: 'RuntimeDefault' }, true],
   ['localhost/mine', {}, { type: 'Localhost', localhostProfile: 'mine' }, true],
-  // The pod says so already.
+  // The pod-level profile already matches.
   ['unconfined', { securityContext: { appArmorProfile: { type: 'Unconfined' } } }, undefined, false],
-  // AppArmor is Linux's.
+  // AppArmor is Linux-only.
   ['unconfined', { os: { name: 'windows' } }, undefined, false],
 ])('the AppArmor annotation %s with %j becomes %j', async (annotation, more, profile, warned) => {
   const spec = { containers: [container], ...more };
@@ -109,7 +109,7 @@ test.each([
       template: { metadata: { labels: { a: 'b' } }, spec },
     }),
   ],
-] as const)('%s lose what belongs to features that are off', async (kind, path, wrap) => {
+] as const)('%s drop the fields of disabled features', async (kind, path, wrap) => {
   const { spec } = await made('alpha', wrap(withAlpha), {}, path);
   const inner = kind === 'pods' ? spec : spec.template.spec;
   expect(inner.containers[0].lifecycle).toBeUndefined();
@@ -121,7 +121,7 @@ test.each([
   ]);
 });
 
-test('gated pods say so from the start', async () => {
+test('a pod with scheduling gates is created as SchedulingGated', async () => {
   const { status } = await made('gated', { containers: [container], schedulingGates: [{ name: 'a/b' }] });
   expect(status).toMatchObject({
     phase: 'Pending',
@@ -130,7 +130,7 @@ test('gated pods say so from the start', async () => {
   });
 });
 
-test('a status keeps what its writer did not know', async () => {
+test('a status update preserves fields that an older client omits', async () => {
   await made('known', { containers: [container] });
   const condition = { type: 'Ready', status: 'False', observedGeneration: 1 };
   await statusPatch('known', { status: { observedGeneration: 1, conditions: [condition] } });
@@ -144,14 +144,14 @@ test('a status keeps what its writer did not know', async () => {
   });
 });
 
-test('a status leaves owners alone', async () => {
+test('a status update cannot change ownerReferences', async () => {
   await made('owned', { containers: [container] });
   const ownerReferences = [{ apiVersion: 'v1', kind: 'Pod', name: 'x', uid: 'y' }];
   const { metadata } = await statusPatch('owned', { metadata: { ownerReferences }, status: { reason: 'r' } });
   expect(metadata.ownerReferences).toBeUndefined();
 });
 
-test('binding says where, and that the nomination is over', async () => {
+test('a binding is validated, sets nodeName and clears nominatedNodeName', async () => {
   await made('bound', { containers: [container] });
   await statusPatch('bound', { status: { nominatedNodeName: 'other' } });
   const bind = (name: string, target: object) =>

@@ -1,7 +1,7 @@
-// Pods: status at birth, quality of service, grace at deletion (pkg/registry/core/pod/strategy.go).
+// The pod strategy: initial status, QoS class and graceful deletion (pkg/registry/core/pod/strategy.go).
 
 import type { Pod, PodCondition, PodStatus } from '../../api/generated/types.ts';
-import { qosClass } from '../../api/qos.ts';
+import { qosClass } from '../../api/helpers/qos.ts';
 import { rfc3339 } from '../../env/clock.ts';
 import type { KubeObject } from '../object.ts';
 import type { Strategy } from '../registry/strategy.ts';
@@ -13,7 +13,7 @@ import { warningsOfPod } from './pod-warnings.ts';
 
 const asPod = (object: KubeObject) => object as unknown as Pod;
 
-/** A client that does not know of observedGeneration does not unset it. */
+/** Preserves observedGeneration when an older client omits it. */
 function keepObservedGenerations(status: PodStatus, old: PodStatus): void {
   if (!status.observedGeneration && old.observedGeneration) status.observedGeneration = old.observedGeneration;
   const before = [...(old.conditions ?? [])];
@@ -57,12 +57,12 @@ export const podStrategy: Strategy = {
     const before = asPod(old);
     const was = before.status ?? {};
     if (pod.status) {
-      // What clients drop because they do not know it.
+      // Older clients drop these fields.
       for (const field of ['qosClass', 'resourceClaimStatuses', 'extendedResourceClaimStatus'] as const)
         if (!pod.status[field] && was[field]) Object.assign(pod.status, { [field]: was[field] });
       keepObservedGenerations(pod.status, was);
     }
-    // The kubelet may not lift a deletion, nor change what the owner wrote.
+    // A status update cannot change deletionTimestamp or ownerReferences.
     pod.metadata.deletionTimestamp = before.metadata.deletionTimestamp as string;
     if (pod.metadata.deletionTimestamp === undefined) delete pod.metadata.deletionTimestamp;
     if (before.metadata.ownerReferences) pod.metadata.ownerReferences = before.metadata.ownerReferences;
@@ -74,7 +74,7 @@ export const podStrategy: Strategy = {
   gracePeriod(object, requested) {
     const pod = asPod(object);
     let seconds = requested ?? pod.spec?.terminationGracePeriodSeconds ?? 0;
-    // Nobody runs it: there is nothing to wait for.
+    // An unscheduled or finished pod has no containers to stop.
     if (!pod.spec?.nodeName || pod.status?.phase === 'Failed' || pod.status?.phase === 'Succeeded') seconds = 0;
     return seconds < 0 ? 1 : seconds;
   },

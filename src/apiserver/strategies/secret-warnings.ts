@@ -1,13 +1,12 @@
-// What is said of a TLS Secret whose certificate or key cannot be read (pkg/registry/core/secret: warningsForSecret; Go's tls.X509KeyPair).
-//
-// Whether the key belongs to the certificate is not looked at.
+// Warns about a TLS Secret with an unparsable certificate or key (pkg/registry/core/secret: warningsForSecret; Go's
+// tls.X509KeyPair). Does not check that the key matches the certificate.
 
 import type { Secret } from '../../api/generated/types.ts';
 import type { KubeObject } from '../object.ts';
 
 const block = /-----BEGIN ([A-Z0-9 ]+)-----[\s\S]*?-----END \1-----/g;
 
-/** Kinds of the PEM blocks in base64 text. */
+/** The types of the PEM blocks in base64 text. */
 const kindsOf = (base64 = ''): string[] => [...atob(base64).matchAll(block)].map(([, kind = '']) => kind);
 
 const isKey = (kind: string) => kind === 'PRIVATE KEY' || kind.endsWith(' PRIVATE KEY');

@@ -1,4 +1,4 @@
-// Which cluster IP a Service gets: from the server's own range or that of a ServiceCIDR (pkg/registry/core/service/ipallocator).
+// Allocates cluster IPs from --service-cluster-ip-range and ServiceCIDRs (pkg/registry/core/service/ipallocator).
 
 import { invalid, path } from '../../api/field-error.ts';
 import type { Service, ServiceCIDR } from '../../api/generated/types.ts';
@@ -8,10 +8,10 @@ import { type Random, randomInt } from '../../env/random.ts';
 import { addressAt, contains, type IpRange, ipRange } from '../registry/ip-range.ts';
 import type { Store } from '../storage/store.ts';
 
-/** Reserves an address or a port. False: somebody else has it. */
+/** Reserves an IP address or port. Resolves to false if it is already allocated. */
 export type Take = (what: string) => Promise<boolean>;
 
-/** Ranges of the ServiceCIDRs that are there to be used, after the server's own. */
+/** The default range, followed by those of ready ServiceCIDRs that are not terminating. */
 export async function serviceRanges(store: Store, own: IpRange): Promise<IpRange[]> {
   const prefix = '/registry/servicecidrs/';
   const out = [own];
@@ -29,7 +29,7 @@ export async function serviceRanges(store: Store, own: IpRange): Promise<IpRange
   return out;
 }
 
-/** The address asked for, or one that is free. Throws Invalid, or an internal error when all ranges are full. */
+/** Allocates the requested IP address or a free one. Throws Invalid, or InternalError if all ranges are full. */
 export async function chooseAddress(
   service: Service,
   ranges: readonly IpRange[],
@@ -61,7 +61,7 @@ async function nextFree(
   random: Random,
   take: Take,
 ): Promise<string | undefined> {
-  // The lower part of the range is for addresses that people choose (KEP-3070): it is used last.
+  // The lower band is meant for static assignment (KEP-3070), so it is used last.
   const band = Math.min(256, Math.max(16, Math.floor(range.size / 16)));
   const lower = range.size > 2 * band ? band : 0;
   const upper = range.size - lower;

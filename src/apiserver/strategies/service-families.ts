@@ -1,17 +1,18 @@
-// IP families of a Service, inferred from its addresses and from what the cluster has: IPv4 (pkg/registry/core/service/storage/alloc.go: initIPFamilyFields).
+// Infers a Service's IP families in this IPv4-only cluster (pkg/registry/core/service/storage/alloc.go:
+// initIPFamilyFields).
 
 import { type FieldErrorList, invalid, path } from '../../api/field-error.ts';
 import type { Service } from '../../api/generated/types.ts';
 import { newInvalid } from '../../api/status.ts';
 import { checkClusterIps, familyOf } from '../../api/validation/cluster/service-ips.ts';
-import { deepEqual } from '../object.ts';
+import { deepEqual } from '../../lib/deep-equal.ts';
 
 const clusterFamilies: readonly string[] = ['IPv4'];
 const ipsPath = path('spec', 'clusterIPs');
 const familiesPath = path('spec', 'ipFamilies');
 const policyPath = path('spec', 'ipFamilyPolicy');
 
-/** Fills `ipFamilies` and `ipFamilyPolicy`. Throws Invalid for what this cluster cannot give. */
+/** Sets `ipFamilies` and `ipFamilyPolicy`. Throws Invalid if the cluster cannot satisfy them. */
 export function initFamilies(service: Service, old: Service | undefined): void {
   const { spec } = service;
   if (spec.type === 'ExternalName') return;
@@ -40,7 +41,7 @@ export function initFamilies(service: Service, old: Service | undefined): void {
   if ((spec.ipFamilies ?? []).length === 0) spec.ipFamilies = [...clusterFamilies];
 }
 
-/** A second address or family is given up by the policy SingleStack only. */
+/** Releasing the secondary cluster IP or family requires ipFamilyPolicy SingleStack. */
 function checkReduction(errors: FieldErrorList, { spec }: Service, old: Service): void {
   for (const [field, what] of [
     ['clusterIPs', 'cluster IP'],
@@ -81,7 +82,7 @@ function inferFamilies(errors: FieldErrorList, { spec }: Service): void {
   }
 }
 
-/** Headless and without a selector: whoever makes its endpoints may make them of both families. */
+/** A headless Service without a selector has manually managed endpoints, which may use both families. */
 function completeSelectorless({ spec }: Service): void {
   const families = spec.ipFamilies ?? [];
   const [first = 'IPv4'] = families;

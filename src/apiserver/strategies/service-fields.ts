@@ -1,14 +1,14 @@
-// Fields of a Service that follow from others, and what a client meant by leaving them out (pkg/registry/core/service: strategy.go dropTypeDependentFields;
-// storage/storage.go normalizeClusterIPs, patchAllocatedValues).
+// Derives dependent Service fields and preserves omitted allocations (pkg/registry/core/service: strategy.go
+// dropTypeDependentFields; storage/storage.go normalizeClusterIPs, patchAllocatedValues).
 
 import type { Service, ServicePort } from '../../api/generated/types.ts';
 import { externallyAccessible, needsHealthCheck } from '../../api/validation/cluster/service-traffic.ts';
-import { deepEqual } from '../object.ts';
+import { deepEqual } from '../../lib/deep-equal.ts';
 
 export const needsClusterIp = ({ spec }: Service): boolean => spec.type !== 'ExternalName';
 export const isHeadless = ({ spec }: Service): boolean => spec.clusterIPs?.[0] === 'None';
 export const needsNodePorts = ({ spec }: Service): boolean => spec.type === 'NodePort' || spec.type === 'LoadBalancer';
-/** Whether ports that name no node port are given one. */
+/** Whether ports without a nodePort get one automatically. */
 export const allocatesNodePorts = (service: Service): boolean =>
   needsNodePorts(service) && (service.spec.type === 'NodePort' || service.spec.allocateLoadBalancerNodePorts !== false);
 
@@ -31,7 +31,7 @@ export function normalizeClusterIps({ spec }: Service, old: Service | undefined)
   }
 }
 
-/** A replacement that names no address and no node ports keeps those there are. */
+/** An update that omits the cluster IP or node ports keeps the allocated ones. */
 export function keepAllocated(service: Service, old: Service): void {
   const { spec } = service;
   if (needsClusterIp(old) && needsClusterIp(service) && old.spec.clusterIP) {
@@ -44,7 +44,7 @@ export function keepAllocated(service: Service, old: Service): void {
     spec.healthCheckNodePort = old.spec.healthCheckNodePort;
 }
 
-/** By the names of the ports, unless another port has taken the number. */
+/** Matches ports by name, and skips a node port that another port now uses. */
 function keepNodePorts(ports: readonly ServicePort[], old: readonly ServicePort[]): void {
   const now = new Set(ports.map(({ nodePort }) => nodePort));
   const used = new Set(old.map(({ nodePort }) => nodePort).filter((number) => now.has(number)));
@@ -57,7 +57,7 @@ function keepNodePorts(ports: readonly ServicePort[], old: readonly ServicePort[
   }
 }
 
-/** What a change of type makes meaningless goes, if the client did not change it too: then validation speaks. */
+/** Drops fields that the new type does not use. Those the client also changed are left for validation. */
 export function dropTypeDependentFields(service: Service, old: Service): void {
   const { spec } = service;
   if (needsClusterIp(old) && !needsClusterIp(service)) {

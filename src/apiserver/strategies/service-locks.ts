@@ -1,7 +1,7 @@
-// Who holds a cluster IP or a node port: one key in the store for each, made only if it is not there, so that of several API servers one gets it.
+// Allocation locks: each cluster IP and node port has an etcd key, created only if absent, so one API server wins.
 //
-// A cluster IP's key is its IPAddress object, as upstream's (pkg/registry/core/service/ipallocator/cidrallocator.go). A holder that died between taking and using
-// leaves its key behind: after a while, if no Service has the address, whoever wants it takes it over by compare-and-swap.
+// As upstream, a cluster IP's key is its IPAddress (pkg/registry/core/service/ipallocator/cidrallocator.go). A crash
+// after allocation leaks the key. If no Service uses it after a grace period, it can be reclaimed by compare-and-swap.
 
 import type { IPAddress, Service } from '../../api/generated/types.ts';
 import { rfc3339 } from '../../env/clock.ts';
@@ -11,12 +11,12 @@ import type { RequestContext } from '../request/context.ts';
 import type { Entry } from '../storage/entry.ts';
 import type { Store } from '../storage/store.ts';
 
-/** How long a key without a Service is left alone: its maker may be about to make the Service. */
+/** Grace period for a key without a Service, whose creation may still be in progress. */
 const patience = 60_000;
 
 const managedBy = 'ipaddress.kubernetes.io/managed-by';
 const allocator = 'ipallocator.k8s.io';
-/** Of addresses that an API server gives out. */
+/** Labels of the IPAddresses that the allocator manages. */
 export const addressLabels = { 'ipaddress.kubernetes.io/ip-family': 'IPv4', [managedBy]: allocator } as const;
 const addressKey = (ip: string) => `/registry/ipaddresses/${ip}`;
 /** `port`: "port/30080". */
@@ -47,7 +47,7 @@ function portObject(port: string, service: Service, { env }: RequestContext): Ku
   };
 }
 
-/** Made by an API server for a Service: what people reserve by hand is theirs. */
+/** Whether the allocator created this for a Service. Manual reservations are never reclaimed. */
 function isOurs({ metadata, spec }: KubeObject): boolean {
   const parent = (spec as IPAddress['spec'])?.parentRef;
   return metadata.labels?.[managedBy] === allocator && parent?.resource === 'services';
@@ -55,7 +55,7 @@ function isOurs({ metadata, spec }: KubeObject): boolean {
 
 export class ServiceLocks {
   readonly #store: Store;
-  /** Whether any Service has this address or port now, by a fresh read. */
+  /** Checks with a consistent read whether any Service uses this IP address or port. */
   readonly #inUse: (what: string) => Promise<boolean>;
 
   constructor(store: Store, inUse: (what: string) => Promise<boolean>) {
@@ -63,7 +63,7 @@ export class ServiceLocks {
     this.#inUse = inUse;
   }
 
-  /** Takes an address ("10.96.0.7") or port ("port/30080") for a Service. Undefined: somebody else has it. */
+  /** Locks an IP address ("10.96.0.7") or port ("port/30080"). Returns undefined if it is already allocated. */
   async take(what: string, service: Service, context: RequestContext): Promise<Entry | undefined> {
     const isPort = what.includes('/');
     const key = isPort ? portKey(what) : addressKey(what);
@@ -78,12 +78,12 @@ export class ServiceLocks {
     return 'entry' in taken ? taken.entry : undefined;
   }
 
-  /** Gives up what was taken but never used. Best effort: what stays behind is taken over in time. */
+  /** Rolls back an unused allocation. Best effort: a leaked key can be reclaimed later. */
   giveUp(entry: Entry): void {
     this.#store.delete(entry).catch(() => {});
   }
 
-  /** Frees what a Service that is gone held. */
+  /** Releases an IP address or port that a Service no longer uses. */
   free(what: string): void {
     const key = what.includes('/') ? portKey(what) : addressKey(what);
     this.#store

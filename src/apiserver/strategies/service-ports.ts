@@ -1,4 +1,5 @@
-// Which node ports a Service gets (pkg/registry/core/service/storage/alloc.go and portallocator). A number has one owner, whatever its protocols.
+// Allocates node ports. A number belongs to one Service, regardless of protocol
+// (pkg/registry/core/service/storage/alloc.go and portallocator).
 
 import { invalid, path } from '../../api/field-error.ts';
 import type { Service, ServicePort } from '../../api/generated/types.ts';
@@ -8,13 +9,13 @@ import { type Random, randomInt } from '../../env/random.ts';
 import type { Take } from './service-addresses.ts';
 import { allocatesNodePorts, needsNodePorts } from './service-fields.ts';
 
-/** How a port is called where addresses and ports are told apart by their names. */
+/** A port's allocation key, distinguishable from an IP address. */
 export const portName = (number: number): string => `port/${number}`;
 
 export interface PortAllocation {
   service: Service;
   old: Service | undefined;
-  /** Names of ports that have an owner. What is taken is added. */
+  /** Keys of allocated ports. New allocations are added. */
   used: Set<string>;
   range: readonly [number, number];
   random: Random;
@@ -28,7 +29,7 @@ class Ports {
     this.#allocation = allocation;
   }
 
-  /** Takes a number that was asked for; returns why it cannot be had. */
+  /** Allocates a requested port. Returns an error message on failure. */
   async claim(number: number): Promise<string | undefined> {
     const { range, used, take } = this.#allocation;
     const [first, last] = range;
@@ -39,7 +40,7 @@ class Ports {
     return undefined;
   }
 
-  /** Any free number: the lower part of the range, which people choose from, comes last (KEP-3668). */
+  /** Allocates a free port. The lower band is meant for static assignment (KEP-3668), so it is used last. */
   async next(): Promise<number | undefined> {
     const { range, used, random, take } = this.#allocation;
     const [first, last] = range;
@@ -71,7 +72,7 @@ class Ports {
   }
 }
 
-/** Gives the Service its node ports and, if load balancers must ask for its health, a port for that. Throws Invalid and internal errors. */
+/** Allocates node ports and, if needed, the healthCheckNodePort. Throws Invalid or InternalError. */
 export async function choosePorts(allocation: PortAllocation): Promise<void> {
   const { service, old } = allocation;
   const ports = new Ports(allocation);
@@ -80,7 +81,7 @@ export async function choosePorts(allocation: PortAllocation): Promise<void> {
   if (needsHealthCheck(service) && !(old && needsHealthCheck(old))) await healthPort(ports, service);
 }
 
-/** Ports of one number and several protocols share a node port. */
+/** Ports with the same number and different protocols share a node port. */
 async function newPorts(ports: Ports, list: readonly ServicePort[], service: Service): Promise<void> {
   const shared = new Map<number, number>();
   for (const [i, port] of list.entries()) {

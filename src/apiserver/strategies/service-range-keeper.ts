@@ -1,11 +1,11 @@
-// Keeps the ServiceCIDRs and the addresses given out of them (pkg/controller/servicecidrs, pkg/controlplane/controller/defaultservicecidr,
-// pkg/registry/core/service/ipallocator/controller): the server's own range is always there; a range goes only when no Service needs it any more; an IPAddress
-// that a Service has comes back when it was deleted.
+// Reconciles ServiceCIDRs and IPAddresses: recreates the default ServiceCIDR and deleted IPAddresses that are in use,
+// and blocks the deletion of a ServiceCIDR that Services still need (pkg/controller/servicecidrs,
+// pkg/controlplane/controller/defaultservicecidr, pkg/registry/core/service/ipallocator/controller).
 //
-// Invariant: it writes only what differs, so that several servers over one store come to rest.
+// Invariant: only differences are written, so API servers that share an etcd converge.
 
 import type { Condition, IPAddress, Service, ServiceCIDR } from '../../api/generated/types.ts';
-import { cidrContains, parseCidrBlock, parseIp } from '../../api/ip.ts';
+import { cidrContains, parseCidrBlock, parseIp } from '../../api/util/ip.ts';
 import { rfc3339 } from '../../env/clock.ts';
 import { ensure, ownRange, ownService, updateOwn } from '../bootstrap.ts';
 import { keep } from '../registry/keeper.ts';
@@ -21,10 +21,10 @@ const prefixes = {
   addresses: '/registry/ipaddresses/',
   services: '/registry/services/specs/',
 };
-/** Milliseconds that losses of addresses are gathered for. */
+/** How long to batch changes, in ms. */
 const delay = 1_000;
 
-/** Follows the objects until stopped. */
+/** Watches ServiceCIDRs and IPAddresses until stopped. */
 export function keepServiceRanges(core: Pick<Core, 'env' | 'config' | 'store' | 'catalog'>): { stop(): void } {
   const { cache } = core.store;
   let addresses = 0;
@@ -99,7 +99,7 @@ async function readyRange(core: Dependencies, range: ServiceCIDR): Promise<void>
   await tell(core, range, { status: 'True', reason: '', message: 'Kubernetes Service CIDR is ready' });
 }
 
-/** Lets a range go that is being deleted, unless addresses are in use that no other range has. */
+/** Removes a terminating ServiceCIDR's finalizer, unless it has allocated IPs that no other range covers. */
 async function endRange(
   core: Dependencies,
   range: ServiceCIDR,

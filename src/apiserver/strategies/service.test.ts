@@ -1,4 +1,4 @@
-// What the server makes of Services: families, addresses, node ports, and what a change of type leaves of them.
+// The Service strategy: IP families, cluster IPs, node ports and type changes.
 
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { ServiceSpec } from '../../api/generated/types.ts';
@@ -21,7 +21,7 @@ async function make(spec: object): Promise<{ name: string; spec: ServiceSpec; me
   return { name: made.metadata?.name, spec: made.spec, message };
 }
 
-/** Replaces the spec, as a client that leaves out what it does not know. */
+/** Replaces the spec, like a client that omits the allocated fields. */
 async function put(name: string, spec: object) {
   const { code, body: made } = await api.call('PUT', `${services}/${name}`, body(spec, name));
   return { code, spec: made.spec as ServiceSpec, message: made.message as string | undefined };
@@ -37,27 +37,31 @@ async function patch(name: string, spec: object) {
   return { code, spec: made.spec as ServiceSpec, message: made.message as string | undefined };
 }
 
-describe('families on a cluster of IPv4', () => {
+describe('IP families in an IPv4 cluster', () => {
   const one = { ipFamilies: ['IPv4'], ipFamilyPolicy: 'SingleStack' };
   test.each<[string, object, object]>([
-    ['nothing said', { selector }, one],
-    ['both preferred', { selector, ipFamilyPolicy: 'PreferDualStack' }, { ...one, ipFamilyPolicy: 'PreferDualStack' }],
-    ['headless', { selector, clusterIP: 'None' }, { ...one, clusterIPs: ['None'] }],
+    ['a Service without IP family fields', { selector }, one],
     [
-      'headless, endpoints made by hand',
+      'a PreferDualStack Service',
+      { selector, ipFamilyPolicy: 'PreferDualStack' },
+      { ...one, ipFamilyPolicy: 'PreferDualStack' },
+    ],
+    ['a headless Service', { selector, clusterIP: 'None' }, { ...one, clusterIPs: ['None'] }],
+    [
+      'a headless Service without a selector',
       { clusterIP: 'None' },
       { ipFamilies: ['IPv4', 'IPv6'], ipFamilyPolicy: 'RequireDualStack' },
     ],
     [
-      'headless, endpoints of IPv6 made by hand',
+      'a headless IPv6 Service without a selector',
       { clusterIP: 'None', ipFamilies: ['IPv6'], ipFamilyPolicy: 'SingleStack' },
       { ipFamilies: ['IPv6'], ipFamilyPolicy: 'SingleStack' },
     ],
-  ])('%s', async (_, spec, expected) => expect((await make(spec)).spec).toMatchObject(expected));
+  ])('defaults %s', async (_, spec, expected) => expect((await make(spec)).spec).toMatchObject(expected));
 
   test.each<[string, object, string]>([
     [
-      'both required',
+      'RequireDualStack',
       { selector, ipFamilyPolicy: 'RequireDualStack' },
       '422 spec.ipFamilyPolicy: Invalid value: "RequireDualStack": this cluster is not configured for dual-stack services',
     ],
@@ -67,25 +71,25 @@ describe('families on a cluster of IPv4', () => {
       '422 spec.ipFamilies[0]: Invalid value: "IPv6": not configured on this cluster',
     ],
     [
-      'two families of one stack',
+      'two families with SingleStack',
       { selector, ipFamilies: ['IPv4', 'IPv6'] },
       `422 spec.ipFamilyPolicy: Invalid value: "SingleStack": must be 'RequireDualStack' or 'PreferDualStack' when multiple IP families are specified`,
     ],
     [
-      'an address of IPv6',
+      'an IPv6 cluster IP',
       { selector, clusterIP: 'fd00::1' },
       '422 spec.clusterIPs[0]: Invalid value: ["fd00::1"]: IPv6 is not configured on this cluster',
     ],
     [
-      'an address elsewhere',
+      'a cluster IP outside the range',
       { selector, clusterIP: '10.1.0.1' },
       '422 spec.clusterIPs: Invalid value: ["10.1.0.1"]: failed to allocate IP 10.1.0.1: the provided network does not match the current range',
     ],
-  ])('%s', async (_, spec, message) => expect((await make(spec)).message).toBe(message));
+  ])('rejects %s', async (_, spec, message) => expect((await make(spec)).message).toBe(message));
 });
 
 describe('node ports', () => {
-  test('one for the protocols of a port', async () => {
+  test('are shared by all protocols of a port', async () => {
     const protocols = ['TCP', 'UDP'].map((protocol) => ({ name: protocol.toLowerCase(), port: 53, protocol }));
     const { spec } = await make({ type: 'NodePort', ports: protocols });
     const [tcp, udp] = (spec.ports ?? []).map(({ nodePort }) => nodePort);
@@ -94,18 +98,18 @@ describe('node ports', () => {
     const { message } = await make({ type: 'NodePort', ports: [{ port: 1, protocol: 'SCTP', nodePort: tcp }] });
     expect(message).toBe(`422 spec.ports[0].nodePort: Invalid value: ${tcp}: provided port is already allocated`);
   });
-  test('within the range', async () => {
+  test('must be within the range', async () => {
     expect((await make({ type: 'NodePort', ports: [{ port: 1, nodePort: 80 }] })).message).toBe(
       '422 spec.ports[0].nodePort: Invalid value: 80: provided port is not in the valid range. The range of valid ports is 30000-30099',
     );
   });
-  test('not for a load balancer that wants none', async () => {
+  test('are allocated only on request when allocateLoadBalancerNodePorts is false', async () => {
     const spec = { type: 'LoadBalancer', allocateLoadBalancerNodePorts: false };
     expect((await make(spec)).spec.ports?.[0]).not.toHaveProperty('nodePort');
     const asked = await make({ ...spec, ports: [{ port: 80, nodePort: 30_002 }] });
     expect(asked.spec.ports?.[0]).toHaveProperty('nodePort', 30_002);
   });
-  test('a health port for a load balancer that keeps to the node', async () => {
+  test('include a healthCheckNodePort for a LoadBalancer with externalTrafficPolicy Local', async () => {
     const local = { type: 'LoadBalancer', externalTrafficPolicy: 'Local' };
     const { name, spec } = await make(local);
     expect(spec.healthCheckNodePort).toBeGreaterThanOrEqual(30_000);
@@ -123,13 +127,13 @@ describe('node ports', () => {
   });
 });
 
-describe('replacing', () => {
-  test('what is not there makes it', async () => {
+describe('an update', () => {
+  test('creates a missing Service', async () => {
     const { code, spec } = await put('made-by-put', { type: 'NodePort' });
     expect(code).toBe(201);
     expect(spec.ports?.[0]?.nodePort).toBeGreaterThanOrEqual(30_000);
   });
-  test('what is not said stays', async () => {
+  test('keeps an omitted cluster IP and node ports', async () => {
     const { name, spec } = await make({
       type: 'NodePort',
       ports: [
@@ -148,7 +152,7 @@ describe('replacing', () => {
     const byName = (each: ServiceSpec) => Object.fromEntries((each.ports ?? []).map((p) => [p.name, p.nodePort]));
     expect(byName(now.spec)).toEqual(byName(spec));
   });
-  test('an address stays', async () => {
+  test('cannot change the cluster IP', async () => {
     const { name } = await make({ clusterIP: '10.96.0.50' });
     const { code, message } = await patch(name, { clusterIP: '10.96.0.51' });
     expect([code, message]).toEqual([
@@ -158,7 +162,7 @@ describe('replacing', () => {
     expect((await put(name, { clusterIP: '10.96.0.51' })).message).toContain('spec.clusterIPs: Required value');
     expect((await make({ clusterIP: '10.96.0.51' })).message).toBe('');
   });
-  test('to a name elsewhere and back', async () => {
+  test('can change the type to ExternalName and back', async () => {
     const { name, spec } = await make({ type: 'NodePort', selector });
     const named = (await patch(name, { type: 'ExternalName', externalName: 'a.example.com' })).spec;
     for (const field of ['clusterIP', 'clusterIPs', 'ipFamilies', 'ipFamilyPolicy', 'externalTrafficPolicy'])
@@ -169,7 +173,7 @@ describe('replacing', () => {
     expect(back.clusterIP).toMatch(/^10\.96\./);
     expect(spec.clusterIP).toMatch(/^10\.96\./);
   });
-  test('from a load balancer to an address of the cluster', async () => {
+  test('from LoadBalancer to ClusterIP drops the load balancer fields', async () => {
     const { name } = await make({ type: 'LoadBalancer', loadBalancerClass: 'a.io/b' });
     const now = (await patch(name, { type: 'ClusterIP' })).spec;
     for (const field of ['allocateLoadBalancerNodePorts', 'loadBalancerClass', 'externalTrafficPolicy'])
@@ -181,15 +185,15 @@ describe('replacing', () => {
   });
 });
 
-describe('ranges', () => {
+describe('ServiceCIDRs', () => {
   const cidrs = '/apis/networking.k8s.io/v1/servicecidrs';
   const addresses = '/apis/networking.k8s.io/v1/ipaddresses';
-  test("the server's own is there", async () => {
+  test('the default ServiceCIDR exists and is ready', async () => {
     const { body: own } = await api.call('GET', `${cidrs}/kubernetes`);
     expect(own.spec).toEqual({ cidrs: ['10.96.0.0/16'] });
     expect(own.status.conditions).toMatchObject([{ type: 'Ready', status: 'True' }]);
   });
-  test('another one is allocated from while it is there, and goes when nobody needs it', async () => {
+  test('an additional ServiceCIDR is allocatable, and is deleted only once unused', async () => {
     const spec = { clusterIP: '10.120.0.9' };
     expect((await make(spec)).message).toContain('the provided network does not match the current range');
     await api.call('POST', cidrs, { metadata: { name: 'more' }, spec: { cidrs: ['10.120.0.0/24', 'fd00::/112'] } });
@@ -217,7 +221,7 @@ describe('ranges', () => {
     await api.simulation.run(2_000);
     expect((await api.call('GET', `${cidrs}/more`)).code).toBe(404);
   });
-  test('a range inside another goes at once', async () => {
+  test('a ServiceCIDR covered by another is deleted without waiting', async () => {
     await api.call('POST', cidrs, { metadata: { name: 'part' }, spec: { cidrs: ['10.96.0.0/24'] } });
     await make({ clusterIP: '10.96.0.70' });
     await api.simulation.run(2_000);
@@ -225,14 +229,14 @@ describe('ranges', () => {
     await api.simulation.run(2_000);
     expect((await api.call('GET', `${cidrs}/part`)).code).toBe(404);
   });
-  test('the address of a Service comes back', async () => {
+  test("a Service's deleted IPAddress is recreated", async () => {
     const { name } = await make({ clusterIP: '10.96.0.80' });
     await api.call('DELETE', `${addresses}/10.96.0.80`);
     await api.simulation.run(2_000);
     const { body: restored } = await api.call('GET', `${addresses}/10.96.0.80`);
     expect(restored.spec.parentRef).toMatchObject({ resource: 'services', namespace: 'default', name });
   });
-  test('an address reserved by hand is not given out, however old', async () => {
+  test('a manually reserved IPAddress is never reclaimed', async () => {
     const parentRef = { group: 'a.io', resource: 'things', name: 'x' };
     await api.call('POST', addresses, { metadata: { name: '10.96.0.60' }, spec: { parentRef } });
     await api.simulation.run(120_000);

@@ -1,7 +1,7 @@
-// Services: cluster IPs and node ports are given out at creation and kept (pkg/registry/core/service/storage).
+// The Service strategy allocates cluster IPs and node ports (pkg/registry/core/service/storage).
 //
-// Invariant: no two Services share a cluster IP or a node port, whichever API servers make them at the same moment. What seems free by the Services
-// there are (the watch cache after a fresh read) is taken by a key of its own in the store (service-locks.ts) before it is used.
+// Invariant: no two Services share a cluster IP or node port, even if different API servers create them concurrently. A
+// value that appears free in a consistent read of the watch cache is locked in etcd before use (service-locks.ts).
 
 import type { Service } from '../../api/generated/types.ts';
 import { newInternalError } from '../../api/status.ts';
@@ -32,7 +32,7 @@ import { choosePorts, portName } from './service-ports.ts';
 const prefix = '/registry/services/specs/';
 const asService = (object: KubeObject) => object as unknown as Service;
 
-/** Addresses and names of ports that a Service has. */
+/** The allocation keys of a Service's cluster IPs and node ports. */
 function heldBy({ spec }: Service): Set<string> {
   const addresses = spec.clusterIPs ?? (spec.clusterIP ? [spec.clusterIP] : []);
   const ports = [...(spec.ports ?? []).map(({ nodePort }) => nodePort), spec.healthCheckNodePort];
@@ -47,9 +47,9 @@ export function serviceStrategy(store: Store, config: ApiServerConfig): Strategy
   const portRange = config.nodePortRange ?? defaults.nodePortRange;
   const locks = new ServiceLocks(store, async (what) => (await taken()).has(what));
 
-  async function taken(): Promise<Set<string>> {
+  async function taken(context?: RequestContext): Promise<Set<string>> {
     const out = new Set<string>();
-    const collection = await store.fresh(prefix);
+    const collection = context?.background ? store.cache.collection(prefix) : await store.fresh(prefix);
     if (!collection) throw newInternalError('failed to allocate a serviceIP: the range is not known now');
     for (const entry of collection.list(prefix)) for (const what of heldBy(asService(entry.object))) out.add(what);
     return out;
@@ -67,7 +67,7 @@ export function serviceStrategy(store: Store, config: ApiServerConfig): Strategy
     const wantsPorts = needsNodePorts(service) || needsHealthCheck(service);
     if (!wantsIp && !wantsPorts) return rollback;
     const dryRun = context.url.searchParams.getAll('dryRun').includes('All');
-    const used = await taken();
+    const used = await taken(context);
     const take = async (what: string): Promise<boolean> => {
       if (dryRun) return true;
       const entry = await locks.take(what, service, context);

@@ -1,4 +1,4 @@
-// What is accepted in volumes, claims and storage classes and yet unwise (pkg/api/{persistentvolume,persistentvolumeclaim,storage}/util.go).
+// Warnings for PVs, PVCs and StorageClasses (pkg/api/{persistentvolume,persistentvolumeclaim,storage}/util.go).
 
 import { path } from '../../api/field-error.ts';
 import type {

@@ -1,4 +1,4 @@
-// Volumes, claims and what drivers say of themselves (pkg/registry/core/{persistentvolume,persistentvolumeclaim}, pkg/registry/storage).
+// Strategies for PVs, PVCs and CSI objects (pkg/registry/core/persistentvolume{,claim}, pkg/registry/storage).
 
 import type {
   CSIDriver,
@@ -7,7 +7,8 @@ import type {
   PersistentVolumeClaimSpec,
 } from '../../api/generated/types.ts';
 import { rfc3339 } from '../../env/clock.ts';
-import { deepEqual, type KubeObject } from '../object.ts';
+import { deepEqual } from '../../lib/deep-equal.ts';
+import type { KubeObject } from '../object.ts';
 import type { Strategy } from '../registry/strategy.ts';
 import { claimWarnings, storageCapacityWarnings, storageClassWarnings, volumeWarnings } from './storage-warnings.ts';
 
@@ -21,7 +22,7 @@ const volume: Strategy = {
   },
   subresources: {
     status: {
-      /** When the phase last changed, unless who changes it says so. */
+      /** Updates lastPhaseTransitionTime when the phase changes, unless the client set it. */
       prepare(object, old, { env }) {
         const it = asVolume(object);
         const before = asVolume(old).status ?? {};
@@ -39,14 +40,14 @@ const isPlainSource = ({ kind, apiGroup = '' }: { kind?: string; apiGroup?: stri
   (kind === 'PersistentVolumeClaim' && apiGroup === '') ||
   (kind === 'VolumeSnapshot' && apiGroup === 'snapshot.storage.k8s.io');
 
-/** Sources that only `dataSourceRef` may name are dropped from `dataSource`, as they always were; one in another namespace needs an alpha feature. */
+/** Drops a cross-namespace `dataSourceRef` (alpha) and, for compatibility, a `dataSource` of an unsupported kind. */
 function dropSources(spec: PersistentVolumeClaimSpec, old: PersistentVolumeClaimSpec | undefined): void {
   if (spec.dataSourceRef?.namespace && !old?.dataSourceRef) delete spec.dataSourceRef;
   if (old?.dataSource || old?.dataSourceRef || spec.dataSourceRef) return;
   if (spec.dataSource && !isPlainSource(spec.dataSource)) delete spec.dataSource;
 }
 
-/** Each of `dataSource` and `dataSourceRef` says what the other does. */
+/** Mirrors `dataSource` and `dataSourceRef` when only one is set. */
 function alignSources(spec: PersistentVolumeClaimSpec): void {
   const { dataSource, dataSourceRef } = spec;
   if (dataSource && !dataSourceRef) spec.dataSourceRef = { ...dataSource };
@@ -68,7 +69,7 @@ const claim: Strategy = {
     const { spec } = asClaim(object);
     const { spec: before } = asClaim(old);
     dropSources(spec, before);
-    // An older client that knows `dataSource` only keeps the reference.
+    // Preserve `dataSourceRef` for an older client that knows only `dataSource`.
     if (spec.dataSource && !spec.dataSourceRef && before.dataSourceRef && deepEqual(spec.dataSource, before.dataSource))
       spec.dataSourceRef = before.dataSourceRef;
     alignSources(spec);

@@ -1,5 +1,5 @@
-// Warnings about what is stored and then acted on by nobody in this cluster: kinds at their creation, fields when they come into use.
-// What those are is data: src/api/support.
+// Warns about kinds (on create) and fields (on first use) that this cluster stores but does not implement. They are
+// listed in src/api/support.
 
 import { type FieldPath, path } from '../../api/field-error.ts';
 import { type UnusedField, unusedFields } from '../../api/support/fields.ts';
@@ -14,7 +14,7 @@ interface Row extends UnusedField {
   steps: readonly string[];
 }
 
-/** The rows that concern a kind, with the fields that lead to its pod template in front. */
+/** A kind's unimplemented fields, and the path of its pod template if it has one. */
 function rowsOf(resource: string): { at: readonly string[]; rows: Row[] } {
   const at = templatePath(resource);
   const of = at ? 'pods' : resource;
@@ -24,7 +24,7 @@ function rowsOf(resource: string): { at: readonly string[]; rows: Row[] } {
 
 type Fields = Record<string, unknown>;
 
-/** Calls `found` for every value that the steps lead to. */
+/** Calls `found` for every value that matches the path `steps`. */
 function walk(value: unknown, steps: readonly string[], at: FieldPath, found: (at: FieldPath, value: unknown) => void) {
   if (value === undefined || value === null) return;
   const [step, ...rest] = steps;
@@ -59,7 +59,7 @@ function annotationWarnings({ metadata }: KubeObject): string[] {
   });
 }
 
-/** Adds these warnings to those that the strategy of a resource ("plural.group") has. */
+/** Adds these warnings to the strategy of a resource ("plural.group"). */
 export function withSupportWarnings(resource: string, strategy: Strategy): Strategy {
   const support = Object.values(kindSupport).find((area) => area[resource])?.[resource];
   const fields = rowsOf(resource);
@@ -72,7 +72,7 @@ export function withSupportWarnings(resource: string, strategy: Strategy): Strat
     warnings(object, old) {
       const out = warnings?.call(strategy, object, old) ?? [];
       if (!old && support?.missing) out.push(`${object.kind} is ${notActedOn}: ${support.missing}`);
-      // a write of the status alone takes over the rest as it is
+      // A status update reuses the old spec object, so there is nothing new to check.
       const found = old && old['spec'] === object['spec'] && !isIngress ? [] : warningsOf(object);
       if (found.length === 0) return out;
       const known = new Set(old && warningsOf(old));

@@ -21,7 +21,7 @@ const make = async (path: string, name: string, spec: object, metadata: object =
 };
 const patch = async (path: string, change: object) => (await cluster.call('PATCH', path, change, merge)).body;
 
-test('a change of its annotations is a new generation of a Deployment, one of its labels is not', async () => {
+test("a Deployment's generation increments on annotation changes, but not on label changes", async () => {
   const spec = { selector: { matchLabels: labels }, template: template() };
   await make(`${apps}/deployments`, 'd', spec);
   const at = `${apps}/deployments/d`;
@@ -32,7 +32,7 @@ test('a change of its annotations is a new generation of a Deployment, one of it
   expect(status.metadata.labels.b).toBeUndefined();
 });
 
-test('a DaemonSet counts the changes of its template', async () => {
+test("a DaemonSet's template generation increments only on template changes", async () => {
   const key = 'deprecated.daemonset.template.generation';
   const spec = { selector: { matchLabels: labels }, template: template() };
   const made = await make(`${apps}/daemonsets`, 'd', spec);
@@ -44,7 +44,7 @@ test('a DaemonSet counts the changes of its template', async () => {
   expect(await count({ metadata: { annotations: null } })).toBe('2');
 });
 
-test('labels that a Job brings along are not replaced, and must fit', async () => {
+test("a Job's conflicting template labels are rejected instead of overwritten", async () => {
   const spec = { template: { ...template({ restartPolicy: 'Never' }), metadata: { labels: { 'job-name': 'mine' } } } };
   const { code, body } = await cluster.call('POST', `${batch}/jobs`, { metadata: { name: 'j' }, spec });
   expect([code, body.message]).toEqual([
@@ -56,7 +56,7 @@ test('labels that a Job brings along are not replaced, and must fit', async () =
   expect(made.spec.template.metadata.labels).toMatchObject({ app: 'x', 'job-name': 'j' });
 });
 
-test('what is accepted and yet unwise', async () => {
+test('risky workload settings produce warnings', async () => {
   const job = { template: template({ restartPolicy: 'Never' }) };
   const many = { ...job, completionMode: 'Indexed', completions: 100_001, parallelism: 10_001 };
   const { warning } = await make(`${batch}/jobs`, 'many', many);
@@ -80,7 +80,7 @@ test('what is accepted and yet unwise', async () => {
   expect(set.warning).toContain('spec.revisionHistoryLimit: a negative value retains all historical revisions');
 });
 
-test('leases are not coordinated', async () => {
+test('a Lease drops the coordinated leader election fields', async () => {
   const spec = { holderIdentity: 'me', strategy: 'OldestEmulationVersion', preferredHolder: 'you' };
   const made = await make('/apis/coordination.k8s.io/v1/namespaces/default/leases', 'l', spec);
   expect(made.spec).toEqual({ holderIdentity: 'me' });

@@ -1,8 +1,9 @@
-// Jobs, CronJobs and the apps group: what the server fills in (pkg/registry/batch, pkg/registry/apps).
+// Strategies for Jobs, CronJobs and the apps group (pkg/registry/batch, pkg/registry/apps).
 
 import type { CronJob, DaemonSet, Job, JobSpec, StatefulSet } from '../../api/generated/types.ts';
 import { quantityMilliValue, tryParseQuantity } from '../../api/quantity.ts';
-import { deepEqual, type KubeObject } from '../object.ts';
+import { deepEqual } from '../../lib/deep-equal.ts';
+import type { KubeObject } from '../object.ts';
 import type { Strategy } from '../registry/strategy.ts';
 import { templateWarnings } from './pod-warnings.ts';
 
@@ -11,14 +12,14 @@ const generation: Strategy = { generation: true };
 const controllerUid = 'batch.kubernetes.io/controller-uid';
 const jobName = 'batch.kubernetes.io/job-name';
 
-/** Gives a Job a selector and its pods the labels that it selects, unless it brings its own (generateSelector in job/strategy.go). */
+/** Generates a Job's selector and pod labels, unless manualSelector is set (generateSelector in job/strategy.go). */
 function generateSelector(job: Job): void {
   const { spec, metadata } = job;
   if (spec.manualSelector) return;
   const template = spec.template;
   template.metadata ??= {} as NonNullable<typeof template.metadata>;
   const uid = metadata.uid as string;
-  // What the template already says stays: validation refuses what does not fit.
+  // Existing labels win, so that validation can reject conflicting ones.
   template.metadata.labels = {
     'job-name': metadata.name,
     [jobName]: metadata.name,
@@ -38,7 +39,7 @@ const job: Strategy = {
   ),
   prepareForCreate(object: KubeObject) {
     const it = object as unknown as Job;
-    // The labels of a Job that has none are those of its pods: by defaulting they are one map, also for what is added now.
+    // Defaulting makes a Job without labels share its template's map, so it also gets the generated labels.
     const shared = it.metadata.labels === it.spec.template.metadata?.labels;
     generateSelector(it);
     if (shared || Object.keys(it.metadata.labels ?? {}).length === 0)
@@ -48,14 +49,14 @@ const job: Strategy = {
 
 const templateGeneration = 'deprecated.daemonset.template.generation';
 
-/** How often the template has changed: a field of the first API of DaemonSets, an annotation of today's. */
+/** Counts template changes. A field in the original DaemonSet API, now an annotation. */
 function setTemplateGeneration(object: KubeObject, generation: number): void {
   object.metadata.annotations = { ...object.metadata.annotations, [templateGeneration]: `${generation}` };
 }
 const templateGenerationOf = ({ metadata }: KubeObject): number =>
   Number(metadata.annotations?.[templateGeneration] ?? 0) || 0;
 
-/** Texts of its own before those about the template. */
+/** Prepends a kind's own warnings to its pod template warnings. */
 function alsoWarning(resource: string, own: NonNullable<Strategy['warnings']>): Pick<Strategy, 'warnings'> {
   const ofTemplate = templateWarnings(resource).warnings;
   return { warnings: (object, old) => [...own(object, old), ...(ofTemplate?.(object, old) ?? [])] };
@@ -109,7 +110,7 @@ export const workloadStrategies: Record<string, Strategy> = {
   'deployments.apps': {
     ...generation,
     prepareForUpdate(object, old) {
-      // An annotation asks for a new look as well as a field does.
+      // An annotation change needs a reconcile, just like a spec change.
       if (!deepEqual(object.metadata.annotations ?? {}, old.metadata.annotations ?? {}))
         object.metadata.generation = (old.metadata.generation ?? 0) + 1;
     },

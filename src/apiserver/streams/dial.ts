@@ -1,14 +1,14 @@
-// A raw TCP connection out of a node, through its kubelet's /dial.
+// Opens a raw TCP connection from a node, through its kubelet's /dial endpoint.
 
 import { loadModule } from '../../env/load-module.ts';
 import { openChannelConnection } from '../../lib/http/channel-connection.ts';
-import type { Connection } from '../../lib/http/http1-client.ts';
+import type { Duplex } from '../../lib/socket.ts';
 import { TlsError, type TlsFailure } from '../../lib/tls/errors.ts';
 import type { RequestContext } from '../request/context.ts';
 import type { Core } from '../server/core.ts';
 import { askKubelet, passOn } from './kubelet.ts';
 
-/** Connects from `node` to `host:port`, until the client goes or `signal` says so. Throws InternalError, ServiceUnavailable. */
+/** Connects from `node` until the client disconnects or `signal` aborts. Throws InternalError, ServiceUnavailable. */
 export async function dialFrom(
   core: Pick<Core, 'env'>,
   context: RequestContext,
@@ -16,7 +16,7 @@ export async function dialFrom(
   host: string,
   port: number,
   signal?: AbortSignal,
-): Promise<Connection> {
+): Promise<Duplex> {
   const path = `/dial?host=${encodeURIComponent(host)}&port=${port}`;
   return openChannelConnection(async (init) => {
     const ended = AbortSignal.any([init.signal, context.request.signal, ...(signal ? [signal] : [])]);
@@ -30,10 +30,10 @@ export async function dialFrom(
 /** Starts TLS on a connection to a Service's pod. Rejects with the messages of Go's crypto/tls. */
 export async function secured(
   { config, env }: Pick<Core, 'config' | 'env'>,
-  connection: Connection,
+  connection: Duplex,
   serverName: string,
   ca: string | undefined,
-): Promise<Connection> {
+): Promise<Duplex> {
   if (config.secure) return config.secure(connection, { serverName, ...(ca !== undefined && { ca }) });
   if (ca === undefined) return connection;
   const { connectTls } = await loadModule(() => import('../../lib/tls/index.ts'));

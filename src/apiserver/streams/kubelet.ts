@@ -1,7 +1,7 @@
-// Requests that end at a kubelet: container logs, exec, attach, port-forward, and what is proxied to nodes, pods and services.
+// Requests forwarded to a kubelet: logs, exec, attach, port-forward, and proxies to nodes, pods and Services.
 //
-// The kubelet serves http://<node>:10250 with upstream's paths; streams are channel streams (src/lib/http/channel-stream.ts). Its /dial?host=&port= is a raw TCP
-// connection out of the node: over it the server speaks plain HTTP/1.1 to pods.
+// The kubelet serves upstream's paths at http://<node>:10250, with channel streams (src/lib/http/channel-stream.ts).
+// Its /dial?host=&port= endpoint opens a raw TCP connection, over which the server sends plain HTTP/1.1 to pods.
 
 import type { Pod } from '../../api/generated/types.ts';
 import { ApiError, newBadRequest, newInternalError, newServiceUnavailable } from '../../api/status.ts';
@@ -11,13 +11,13 @@ import type { Core } from '../server/core.ts';
 
 const port = 10250;
 
-/** The name of the node that the pod was given to. Throws BadRequest. */
+/** Throws BadRequest if the pod is not scheduled. */
 export function nodeOf({ metadata, spec }: Pod): string {
   if (!spec.nodeName) throw newBadRequest(`pod ${metadata.name} does not have a host assigned`);
   return spec.nodeName;
 }
 
-/** The container that is meant: the one named, or the only regular one. Throws BadRequest in upstream's words (validateContainer). */
+/** The named container, or the only regular one. Throws BadRequest like upstream's validateContainer. */
 export function chooseContainer({ metadata: { name: pod }, spec }: Pod, wanted: string | null): string {
   const { containers, initContainers = [], ephemeralContainers = [] } = spec;
   const names = [...initContainers, ...containers, ...ephemeralContainers].map(({ name }) => name);
@@ -31,7 +31,7 @@ export function chooseContainer({ metadata: { name: pod }, spec }: Pod, wanted: 
   throw newBadRequest(`a container name must be specified for pod ${pod}${choice}`);
 }
 
-/** Asks a kubelet. Throws InternalError when it cannot be reached, as upstream words a failed dial. */
+/** Sends a request to a kubelet. Throws InternalError, with upstream's dial message, if it is unreachable. */
 export async function askKubelet(
   core: Pick<Core, 'env'>,
   node: string,
@@ -47,7 +47,7 @@ export async function askKubelet(
   }
 }
 
-/** A kubelet's answer as the API server's: the body streams through; an error becomes a Status. */
+/** Streams a kubelet's response through, converting an error into a Status. */
 export async function passOn(response: Response, what: string): Promise<Response> {
   if (response.status < 400) {
     const headers = new Headers(response.headers);
@@ -76,7 +76,7 @@ export async function passOn(response: Response, what: string): Promise<Response
   });
 }
 
-/** Opens a channel stream to a kubelet with the client's stream as its other half. */
+/** Connects the client's channel stream to a kubelet. */
 export async function connectStream(
   core: Pick<Core, 'env'>,
   context: RequestContext,

@@ -77,7 +77,7 @@ beforeEach(() => {
 });
 
 describe('CONNECT', () => {
-  test('is shown to webhooks with its options, whoever and whatever it is for', async () => {
+  test('sends its options to webhooks for every streaming and proxy subresource', async () => {
     await webhook('Validating', 'connects', rules('CONNECT', '*/*'));
     await api.call('POST', `${pods}/gone/exec?command=ls&command=-l&stdout=true&container=c`);
     await api.call('GET', `${pods}/gone/attach?stdin=1&tty=true`);
@@ -106,7 +106,7 @@ describe('CONNECT', () => {
     await api.call('DELETE', `${admission}/validatingwebhookconfigurations/connects`);
   });
 
-  test('can be refused by policies, before anything is known of the pod, and by webhooks', async () => {
+  test('can be denied by policies and webhooks before the pod is looked up', async () => {
     await deny('no-shell', rules('CONNECT', 'pods/exec'), "!('sh' in object.command)");
     const refused = await api.call('POST', `${pods}/gone/exec?command=sh`);
     expect([refused.code, refused.body.message]).toEqual([
@@ -130,7 +130,7 @@ describe('CONNECT', () => {
     await api.call('DELETE', `${admission}/validatingwebhookconfigurations/picky`);
   });
 
-  test('goes on with the options as mutating webhooks leave them', async () => {
+  test('uses the options as mutated by webhooks', async () => {
     await webhook('Mutating', 'changer', rules('CONNECT', 'pods/exec'));
     answers['changer'] = () => jsonPatch({ op: 'add', path: '/container', value: 'other' });
     const { body } = await api.call('POST', `${pods}/p/exec?command=ls`);
@@ -139,8 +139,8 @@ describe('CONNECT', () => {
   });
 });
 
-describe('what is sent to subresources', () => {
-  test('a Binding is created, seen, changed and refused', async () => {
+describe('subresource bodies', () => {
+  test('a Binding is admitted as a CREATE, and can be mutated or denied', async () => {
     await webhook('Mutating', 'binder', rules('CREATE', 'pods/binding', 'bindings'));
     answers['binder'] = () => jsonPatch({ op: 'replace', path: '/target/name', value: 'node-9' });
     await deny('reserved', rules('CREATE', 'pods/binding', 'bindings'), "object.target.name != 'node-7'");
@@ -163,7 +163,7 @@ describe('what is sent to subresources', () => {
     await api.call('DELETE', `${admission}/mutatingwebhookconfigurations/binder`);
   });
 
-  test('an Eviction is created; that the pod goes is no DELETE of its own', async () => {
+  test('an Eviction is admitted as a CREATE, without a separate pod DELETE', async () => {
     await webhook('Validating', 'evictions', [...rules('CREATE', 'pods/eviction'), ...rules('DELETE', 'pods')]);
     await deny('stay', rules('CREATE', 'pods/eviction'), "request.name != 'p'");
     const evict = (name: string) =>
@@ -182,7 +182,7 @@ describe('what is sent to subresources', () => {
     await api.call('DELETE', `${admission}/validatingwebhookconfigurations/evictions`);
   });
 
-  test('a Scale is updated from one to another, as a Scale', async () => {
+  test('a Scale is admitted as an UPDATE, with a Scale as the old and new object', async () => {
     const deployments = '/apis/apps/v1/namespaces/default/deployments';
     const labels = { app: 'web' };
     const template = { metadata: { labels }, spec: { containers: [{ name: 'c', image: 'x' }] } };
@@ -211,7 +211,7 @@ describe('what is sent to subresources', () => {
     await api.call('DELETE', `${admission}/mutatingwebhookconfigurations/scaler`);
   });
 
-  test('a TokenRequest is created: for an account of a namespace that is there, and as long as policies allow', async () => {
+  test('a TokenRequest is admitted as a CREATE, subject to policies and NamespaceLifecycle', async () => {
     await deny('brief', rules('CREATE', 'serviceaccounts/token'), 'object.spec.expirationSeconds <= 3600');
     const token = (namespace: string, expirationSeconds: number) =>
       api.call('POST', `/api/v1/namespaces/${namespace}/serviceaccounts/default/token`, {
@@ -223,7 +223,7 @@ describe('what is sent to subresources', () => {
   });
 });
 
-test('reviews are created: webhooks may refuse to answer them, policies may not', async () => {
+test('reviews can be denied by webhooks, but not by policies', async () => {
   const reviews = rules('CREATE', 'selfsubjectrulesreviews', 'subjectaccessreviews', 'tokenreviews');
   const ask = (group: string, kind: string, spec: object) => {
     const body = { kind, apiVersion: `${group}.k8s.io/v1`, spec };
@@ -247,7 +247,7 @@ test('reviews are created: webhooks may refuse to answer them, policies may not'
   await api.call('DELETE', `${admission}/validatingwebhookconfigurations/silent`);
 });
 
-test('mutating policies change Scales and options as they change objects', async () => {
+test('mutating policies apply to Scales and CONNECT options', async () => {
   const mutate = async (name: string, of: object[], mutation: object) => {
     const spec = { matchConstraints: { resourceRules: of }, mutations: [mutation], reinvocationPolicy: 'Never' };
     const policy = await api.call('POST', `${admission}/mutatingadmissionpolicies`, { metadata: { name }, spec });
@@ -291,7 +291,7 @@ describe('a node', () => {
     return code === 201 ? 'issued' : body.message.replace('serviceaccounts "default" is forbidden: ', '');
   };
 
-  test('evicts its own pods, and asks for tokens for them only', async () => {
+  test('can evict and request tokens for only its own pods', async () => {
     const mine = (await api.call('POST', pods, pod('mine', { nodeName: 'node-1' }))).body.metadata;
     const other = (await api.call('POST', pods, pod('other', { nodeName: 'node-2' }))).body.metadata;
     const to = ({ name, uid }: { name: string; uid: string }) => ({ apiVersion: 'v1', kind: 'Pod', name, uid });

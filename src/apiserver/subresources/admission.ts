@@ -1,4 +1,4 @@
-// Admission of what is sent to subresources that are no part of their object: Binding, Eviction, Scale, TokenRequest, and the options of a CONNECT
+// Admission for subresources with their own body: Binding, Eviction, Scale, TokenRequest and CONNECT options
 // (apiserver/pkg/endpoints/handlers: createHandler, UpdateResource, ConnectResource).
 
 import type { Admission, AdmissionAttributes, Operation } from '../admission/admission.ts';
@@ -10,13 +10,13 @@ import type { Core } from '../server/core.ts';
 export const isDryRun = ({ url }: RequestContext): boolean => url.searchParams.getAll('dryRun').includes('All');
 
 interface Gate {
-  /** The object as mutating admission wants it. Throws its refusal. */
+  /** Returns the mutated object. Throws if the request is denied. */
   mutate(object: KubeObject, old?: KubeObject): Promise<KubeObject>;
-  /** Throws the refusal of validating admission. */
+  /** Throws if the request is denied. */
   validate(object: KubeObject, old?: KubeObject): ReturnType<Admission['validate']>;
 }
 
-/** Admission of one request to a subresource; `name` is that of the object it belongs to. */
+/** Admission for one subresource request. `name` is the parent object's. */
 export function admissionOf(
   { admission }: Pick<Core, 'admission'>,
   context: RequestContext,
@@ -36,7 +36,7 @@ export function admissionOf(
   };
 }
 
-/** Lets admission see the options of a stream or a proxied request, and change them. They are an object without metadata. */
+/** Runs admission on the options of a stream or proxy request, which form an object without metadata. */
 export async function admitConnect<T extends object>(
   core: Pick<Core, 'admission'>,
   context: RequestContext,

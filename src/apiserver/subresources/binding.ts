@@ -23,7 +23,7 @@ interface BoundPod extends KubeObject {
   };
 }
 
-/** ValidatePodBinding. Upstream answers 500: here, too, it is the client that is told. */
+/** Upstream's ValidatePodBinding. Upstream responds with 500; this throws Invalid, a client error. */
 function checkTarget({ metadata, target }: Binding): void {
   const errors: FieldErrorList = [];
   if (target?.kind && target.kind !== 'Node')
@@ -75,7 +75,7 @@ async function bind(
       const lastTransitionTime = rfc3339(context.env.clock.now());
       const scheduled = { type: 'PodScheduled', status: 'True', lastProbeTime: null as never, lastTransitionTime };
       pod.status = { ...pod.status, conditions: [...conditions, scheduled] };
-      // Where it was to go is of no interest any more.
+      // The nomination is obsolete once the pod is bound.
       delete pod.status.nominatedNodeName;
       return pod;
     },

@@ -10,7 +10,7 @@ beforeAll(async () => {
   cluster = await startHarness();
 });
 
-/** A running pod with a label of its own, and budgets for it. */
+/** Creates a running pod with a unique label, and PodDisruptionBudgets that select it. */
 async function guarded(name: string, ready: boolean, ...specs: object[]): Promise<void> {
   const spec = { nodeName: 'n', containers: [{ name: 'c', image: 'i' }] };
   const made = await cluster.call('POST', pods, { metadata: { name, labels: { app: name } }, spec });
@@ -33,12 +33,12 @@ const evict = async (name: string, more: object = {}, query = '') => {
 };
 const cause = (message: string) => [{ reason: 'DisruptionBudget', message }];
 
-test('names the pod', async () => {
+test('an Eviction must name the pod in the URL', async () => {
   const refused = await evict('x', { metadata: {} });
   expect([refused.code, refused.message]).toEqual([400, 'name in URL does not match name in Eviction object']);
 });
 
-test('waits for the budget to be looked at, then for what it allows', async () => {
+test('an eviction is rejected until the budget is reconciled and allows a disruption', async () => {
   await guarded('a', true, { minAvailable: 1 });
   const early = await evict('a');
   expect([early.code, early.message]).toEqual([429, violated]);
@@ -68,13 +68,13 @@ test('waits for the budget to be looked at, then for what it allows', async () =
   expect(pod.metadata.deletionTimestamp).toBeDefined();
 });
 
-test('a dry run is refused as well', async () => {
+test('a dry run also respects the budget', async () => {
   await guarded('dry', true, { minAvailable: 1 });
   await allow('dry', {});
   expect((await evict('dry', {}, '?dryRun=All')).code).toBe(429);
 });
 
-test('what is not ready may go while the others are enough, or when the budget always lets it', async () => {
+test('an unready pod can be evicted if the budget is met or its policy is AlwaysAllow', async () => {
   await guarded('b', false, { minAvailable: 1 });
   await allow('b', { currentHealthy: 0 });
   expect((await evict('b')).code).toBe(429);
@@ -85,7 +85,7 @@ test('what is not ready may go while the others are enough, or when the budget a
   expect((await evict('c')).code).toBe(201);
 });
 
-test('two budgets are one too many', async () => {
+test('a pod with two budgets cannot be evicted', async () => {
   await guarded('d', true, { minAvailable: 1 }, { maxUnavailable: 1 });
   const { body } = await evict('d');
   expect(body).toMatchObject({

@@ -1,10 +1,11 @@
-// POST pods/<name>/eviction: a delete that asks the PodDisruptionBudgets first (pkg/registry/core/pod/storage/eviction.go).
+// POST pods/<name>/eviction: a delete that respects PodDisruptionBudgets (pkg/registry/core/pod/storage/eviction.go).
 //
-// Invariants: a disruption is counted before the pod goes; a pod that its budget does not count is only deleted as it was seen.
+// Invariants: the budget is decremented before the pod is deleted. A pod that bypasses its budget is deleted only if it
+// has not changed since it was read.
 
 import type { Condition, Pod, PodDisruptionBudget } from '../../api/generated/types.ts';
-import { labelSelectorAsSelector, selectorMatches } from '../../api/labels.ts';
-import { isReady } from '../../api/readiness.ts';
+import { isReady } from '../../api/helpers/readiness.ts';
+import { labelSelectorAsSelector, selectorMatches } from '../../api/selection/labels.ts';
 import { ApiError, newBadRequest, newForbidden, newTooManyRequests, successStatus } from '../../api/status.ts';
 import { rfc3339 } from '../../env/clock.ts';
 import { type DeleteOptions, readDeleteOptions } from '../registry/preconditions.ts';
@@ -77,13 +78,13 @@ async function budgetsOf(core: Pick<Core, 'store'>, { metadata }: Pod): Promise<
     .filter(({ spec }) => spec?.selector && selectorMatches(labelSelectorAsSelector(spec.selector), metadata.labels));
 }
 
-/** Pods that are not ready count for nothing: they may go while the others are enough, or at any time where the budget says so. */
+/** Unready pods use no budget. They can be evicted if enough pods are healthy, or under AlwaysAllow. */
 function mayGoUnhealthy({ spec, status }: PodDisruptionBudget): boolean {
   const { currentHealthy = 0, desiredHealthy = 0 } = status ?? {};
   return spec?.unhealthyPodEvictionPolicy === 'AlwaysAllow' || (currentHealthy >= desiredHealthy && desiredHealthy > 0);
 }
 
-/** The pod says why it goes before it does. */
+/** Adds the DisruptionTarget condition, then deletes the pod. */
 async function markAndDelete(
   core: Dependencies,
   context: RequestContext,
@@ -139,7 +140,7 @@ function refusal(retryAfterSeconds: number, message: string): ApiError {
 const stillProcessed = (name: string) =>
   refusal(10, `The disruption budget ${name} is still being processed by the server.`);
 
-/** Takes one of the disruptions that the budget allows, or says why there is none. */
+/** Decrements the budget's disruptionsAllowed. Throws if no disruption is allowed. */
 async function countDisruption(
   core: Dependencies,
   context: RequestContext,
@@ -182,7 +183,7 @@ async function countDisruption(
   );
 }
 
-/** The last disruption is taken: the condition says so (pkg/controller/disruption's UpdateDisruptionAllowedCondition). */
+/** Sets DisruptionAllowed to False once the budget is used up (upstream's UpdateDisruptionAllowedCondition). */
 function withNoneAllowed(status: NonNullable<PodDisruptionBudget['status']>, now: string): Condition[] {
   const { conditions = [], observedGeneration } = status;
   const type = 'DisruptionAllowed';

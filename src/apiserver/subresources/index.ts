@@ -1,4 +1,4 @@
-// Subresources and reviews that are more than reading and writing the object itself.
+// Subresources and reviews that need their own handler.
 
 import type { ResourceInfo } from '../registry/resource.ts';
 import type { SpecialHandler } from '../server/core.ts';
@@ -37,7 +37,7 @@ const handlers: Record<string, SpecialHandler> = {
   'nodes/proxy': nodeProxy,
 };
 
-/** The handler of a subresource ('' for the resource itself), or undefined where the generic endpoints serve. */
+/** The handler of a subresource ('' for the resource itself), or undefined if the generic endpoints serve it. */
 export function findSpecial(resource: ResourceInfo, subresource: string): SpecialHandler | undefined {
   if (subresource === 'scale') return scale;
   const base = resource.group === '' ? resource.resource : `${resource.resource}.${resource.group}`;

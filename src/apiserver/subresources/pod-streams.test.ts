@@ -1,4 +1,4 @@
-// What log, exec, attach and portforward are refused for before a kubelet is asked.
+// Validation of log, exec, attach and portforward requests before they reach a kubelet.
 
 import { beforeAll, expect, test } from 'vitest';
 import { type Harness, startHarness } from '../testing/harness.ts';
@@ -26,7 +26,7 @@ test.each<[string, number, string]>([
     invalid(': Forbidden: at most one of `sinceTime` or `sinceSeconds` may be specified'),
   ],
   ['one/log?stream=Stdout', 422, invalid('stream: Forbidden: may not be specified')],
-  // Options come first.
+  // Options are validated before the pod is looked up.
   [
     'none/log?limitBytes=0',
     422,
@@ -40,16 +40,16 @@ test.each<[string, number, string]>([
   ['two/attach?container=b', 400, 'pod two does not have a host assigned'],
   ['one/exec?command=ls', 400, 'pod one does not have a host assigned'],
   ['one/portforward?ports=80', 400, 'pod one does not have a host assigned'],
-])('%s: %d %s', async (path, code, message) => {
+])('rejects %s with %d: %s', async (path, code, message) => {
   const { code: got, body } = await cluster.call('GET', `${pods}/${path}`);
   expect([got, body.message]).toEqual([code, message]);
 });
 
-test('a time that is none', async () => {
+test('rejects an invalid sinceTime', async () => {
   const { code, body } = await cluster.call('GET', `${pods}/one/log?sinceTime=yesterday`);
   expect([code, body.reason]).toEqual([400, 'BadRequest']);
 });
 
-test('a pod that nobody runs has an empty log', async () => {
+test('an unscheduled pod has an empty log', async () => {
   expect(await cluster.call('GET', `${pods}/one/log`)).toMatchObject({ code: 200, body: '' });
 });

@@ -29,7 +29,7 @@ export const podLog: SpecialHandler = (core, context) => {
     const pod = await podNamed(core, context);
     const container = chooseContainer(pod, query.get('container'));
     const node = pod.spec.nodeName;
-    // Not scheduled yet: nothing has been written.
+    // An unscheduled pod has no log yet.
     if (!node) return new Response('', { headers: { 'content-type': 'text/plain' } });
     const passed = new URLSearchParams();
     for (const name of passedOn) {
@@ -45,7 +45,7 @@ export const podLog: SpecialHandler = (core, context) => {
 
 const timePattern = /^\d{4}-\d{2}-\d{2}T\d{2}:\d{2}:\d{2}(\.\d+)?(Z|[+-]\d{2}:\d{2})$/;
 
-/** ValidatePodLogOptions; `name` is the pod's. Throws BadRequest for what is no number or time, Invalid for what is too small. */
+/** ValidatePodLogOptions for pod `name`. Throws BadRequest for unparsable values, Invalid for out-of-range ones. */
 function checkLogOptions(query: URLSearchParams, name: string): void {
   const number = (field: string): number | undefined => {
     const text = query.get(field);
@@ -75,12 +75,12 @@ function checkLogOptions(query: URLSearchParams, name: string): void {
     });
   else if (sinceSeconds !== undefined && sinceSeconds < 1)
     errors.push(invalid(path('sinceSeconds'), sinceSeconds, 'must be greater than 0'));
-  // One of the two streams alone: a feature that is off by default.
+  // Selecting only stdout or stderr is behind a disabled feature gate.
   if (query.get('stream')) errors.push(forbidden(path('stream'), 'may not be specified'));
   if (errors.length > 0) throw newInvalid({ group: '', kind: 'PodLogOptions' }, name, errors);
 }
 
-/** PodExecOptions and PodAttachOptions; what is not asked for is left out. */
+/** PodExecOptions and PodAttachOptions. False flags are omitted. */
 interface StreamOptions {
   stdin?: true;
   stdout?: true;
@@ -126,7 +126,7 @@ const streamHandler =
 export const podExec = streamHandler('exec');
 export const podAttach = streamHandler('attach');
 
-/** POST pods/<name>/portforward?ports=80: one port a request. Without one it only says whether ports of the pod may be forwarded: 204. */
+/** POST pods/<name>/portforward?ports=80, one port per request. Without a port, 204 means forwarding is allowed. */
 export const podPortForward: SpecialHandler = (core, context, served) => {
   const { info, url } = context;
   if (info.verb !== 'create' && info.verb !== 'get') return undefined;

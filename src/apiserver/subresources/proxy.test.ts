@@ -1,9 +1,7 @@
-// What goes through the API server to a node, and what stays here.
-
 import { expect, test } from 'vitest';
 import { startHarness } from '../testing/harness.ts';
 
-test('whoever is behind the proxy does not learn how the client showed who it is', async () => {
+test("the proxy does not forward the client's credentials", async () => {
   const api = await startHarness({ frontKey: 'key' });
   let seen: string[] = [];
   api.simulation.env('node-1').network.serve('node-1:10250', async ({ headers }) => {
@@ -24,7 +22,7 @@ test('whoever is behind the proxy does not learn how the client showed who it is
   await api.server.stop();
 });
 
-test('a pod is asked at the port that is named, else at the first that any of its containers has', async () => {
+test('the pod proxy uses the requested port, or else the first container port', async () => {
   const api = await startHarness();
   const pods = '/api/v1/namespaces/default/pods';
   let dialled = '';

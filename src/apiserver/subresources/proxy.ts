@@ -1,11 +1,12 @@
-// nodes/proxy, pods/proxy and services/proxy: HTTP into the cluster through the API server (apimachinery/pkg/util/proxy, pkg/registry/core/service).
+// HTTP proxies into the cluster: nodes/proxy, pods/proxy and services/proxy (apimachinery/pkg/util/proxy,
+// pkg/registry/core/service).
 
+import { unwrap, visitorHeader, wrapCookies, wrappedHeaders } from '../../api/endpoints/visitor.ts';
 import type { EndpointSlice, Pod, Service } from '../../api/generated/types.ts';
 import { newBadRequest, newServiceUnavailable } from '../../api/status.ts';
-import { unwrap, visitorHeader, wrapCookies, wrappedHeaders } from '../../api/visitor.ts';
 import { randomInt } from '../../env/random.ts';
 import { channelStreamType } from '../../lib/http/channel-stream.ts';
-import { exchangeHttp } from '../../lib/http/http1-client.ts';
+import { exchangeHttp } from '../../lib/http/fetch-client.ts';
 import { certificateHeader } from '../auth/authenticator.ts';
 import type { Served } from '../registry/served.ts';
 import { readBody } from '../request/body.ts';
@@ -22,7 +23,7 @@ function splitName(text: string): { name: string; port: string; scheme: string }
   return { scheme: 'http', name: parts[0] ?? '', port: parts[1] ?? '' };
 }
 
-// Of one connection, or by which the client showed who it is: the latter would let whoever is behind the proxy act as the client, or as anybody.
+// Hop-by-hop headers, and credentials that would let the backend impersonate the client or any other user.
 const keptHere = [
   'connection',
   'authorization',
@@ -38,14 +39,14 @@ const keptHere = [
   visitorHeader,
 ];
 
-/** The request's headers, as far as they are for whoever is behind the proxy. */
+/** The request headers to forward to the backend. */
 export function headersFor(request: Request): Headers {
   const headers = new Headers(request.headers);
   for (const name of keptHere) headers.delete(name);
   return headers;
 }
 
-/** Lets admission see where in the target a request goes; the path as it leaves it, without the slash before it. */
+/** Runs admission on the proxied path. Returns the admitted path without its leading slash. */
 async function admittedPath(core: Pick<Core, 'admission'>, context: RequestContext, served: Served): Promise<string> {
   const { rest, path } = context.info;
   const below = rest !== '' ? `/${rest}` : path.endsWith('/') ? '/' : '';
@@ -62,7 +63,7 @@ async function relay(
   path: string,
 ): Promise<Response> {
   const { request, url } = context;
-  // as a connection that is upgraded upstream: from here on the bytes are the client's and the server's
+  // Like a connection upgrade upstream: raw bytes are tunnelled between the client and the backend.
   if (request.headers.get('content-type') === channelStreamType)
     return connectStream(core, context, node, `/dial?host=${encodeURIComponent(host)}&port=${port}`);
   const headers = headersFor(request);
@@ -86,7 +87,7 @@ async function relay(
   }
 }
 
-/** As Go dials it: a name is one of the machine's list of services, not one that the pod gave. Throws ServiceUnavailable. */
+/** As in Go's dialer, a name is a well-known service, not a container port name. Throws ServiceUnavailable. */
 function portNumber(port: string): number {
   const number = /^\d+$/.test(port) ? Number(port) : { http: 80, https: 443 }[port];
   if (number !== undefined && number <= 65535) return number;
@@ -112,7 +113,7 @@ interface Endpoint {
   appProtocol: string | undefined;
 }
 
-/** A ready endpoint of a Service's port (by name or number; '' for its only one). Throws NotFound, ServiceUnavailable. */
+/** A ready endpoint of a Service port (name, number, or '' for the only one). Throws NotFound, ServiceUnavailable. */
 export async function pickEndpoint(
   core: Pick<Core, 'store' | 'catalog'>,
   { env, request }: RequestContext,
@@ -141,7 +142,7 @@ export async function pickEndpoint(
   }
   if (candidates.length === 0)
     throw newServiceUnavailable(`no endpoints available for service ${JSON.stringify(name)}`);
-  // the page is one client, and new endpoints stand behind old ones
+  // The page is a single client. New endpoints are listed last, so choosing the first keeps its affinity.
   if (service.spec.sessionAffinity === 'ClientIP' && request.headers.has(visitorHeader))
     return candidates[0] as Endpoint;
   return candidates[randomInt(env.random, candidates.length)] as Endpoint;

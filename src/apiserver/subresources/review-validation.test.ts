@@ -46,7 +46,7 @@ test.each<['SubjectAccessReview' | 'LocalSubjectAccessReview' | 'SelfSubjectAcce
     },
     `[${at}.fieldSelector.requirements: Required value: when ${at}.fieldSelector is specified, requirements or rawSelector is required, ${at}.labelSelector.rawSelector: Invalid value: "a": may not specified at the same time as requirements, ${at}.labelSelector.requirements[0].values: Required value: must be specified when \`operator\` is 'In' or 'NotIn']`,
   ],
-])('%s %j', (kind, review, message) => {
+])('validates %s %j', (kind, review, message) => {
   const object = { metadata: { name: '' }, ...review } as KubeObject;
   expect(renderErrors(reviewErrors(kind, object, 'a'))).toBe(message);
 });
@@ -56,7 +56,7 @@ beforeAll(async () => {
   cluster = await startHarness();
 });
 
-test('a review that is none says so', async () => {
+test('an invalid review returns 422', async () => {
   const path = '/apis/authorization.k8s.io/v1/subjectaccessreviews';
   const { code, body } = await cluster.call('POST', path, { spec: { nonResourceAttributes: plain } });
   expect([code, body.message]).toEqual([
@@ -65,7 +65,7 @@ test('a review that is none says so', async () => {
   ]);
 });
 
-test('tokens are for the account they are asked for, and for what runs as it', async () => {
+test('a TokenRequest must match its service account, and so must its bound pod', async () => {
   const core = '/api/v1/namespaces/default';
   await cluster.call('POST', `${core}/serviceaccounts`, { metadata: { name: 'me' } });
   await cluster.call('POST', `${core}/serviceaccounts`, { metadata: { name: 'you' } });

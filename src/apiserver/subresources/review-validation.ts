@@ -1,4 +1,4 @@
-// What a question about access must say (pkg/apis/authorization/validation).
+// Validates access reviews (pkg/apis/authorization/validation).
 
 import { type FieldErrorList, type FieldPath, forbidden, invalid, path, required } from '../../api/field-error.ts';
 import type { LabelSelectorRequirement, NonResourceAttributes, ResourceAttributes } from '../../api/generated/types.ts';
@@ -62,7 +62,7 @@ export function reviewErrors(
   return errors;
 }
 
-/** A question has no name and leaves nothing behind. */
+/** Reviews are not stored, so their metadata must be empty. */
 function metadataErrors(errors: FieldErrorList, { metadata }: KubeObject, local: boolean): void {
   const entries = Object.entries(metadata).filter(([, value]) => value !== '' && value !== undefined && value !== null);
   const said = entries.filter(([field]) => field !== 'managedFields' && !(local && field === 'namespace'));
@@ -81,7 +81,7 @@ interface Selector {
   requirements?: Pick<LabelSelectorRequirement, 'key' | 'operator' | 'values'>[];
 }
 
-/** Operators that are not known here may be known to who asks. */
+/** Unknown operators are allowed, because the client may be newer than the server. */
 function selectorErrors(
   errors: FieldErrorList,
   selector: Selector | undefined,

@@ -1,4 +1,4 @@
-// The review kinds: who am I, who is this token, may they (pkg/registry/authentication, pkg/registry/authorization).
+// Authentication and authorization reviews (pkg/registry/authentication, pkg/registry/authorization).
 
 import type { PolicyRule } from '../../api/generated/types.ts';
 import { newBadRequest, newInvalid } from '../../api/status.ts';
@@ -59,7 +59,7 @@ function answer(core: Pick<Core, 'env'>, context: RequestContext, group: string,
 const authorization = 'authorization.k8s.io';
 const authentication = 'authentication.k8s.io';
 
-/** The body as a review of this kind, as admission wants it: asking is creating. Throws BadRequest and what admission refuses with. */
+/** Decodes a review and admits it as a CREATE. Throws BadRequest or the admission error. */
 async function admitted(
   core: Pick<Core, 'admission'>,
   context: RequestContext,
@@ -81,7 +81,7 @@ function accessReview(
       const review = await admitted(core, context, served, kind);
       const spec = (review['spec'] ?? {}) as AccessSpec;
       const errors = reviewErrors(kind, review, context.info.namespace);
-      // Upstream looks for the kind where it no longer is.
+      // Upstream reads the kind after decoding has cleared it, so its error has none.
       if (errors.length > 0) throw newInvalid({ group: authorization, kind: '' }, '', errors);
       const { user: name = '', uid = '', groups = [], extra = {} } = spec;
       const user = kind === 'SelfSubjectAccessReview' ? context.user : { name, uid, groups, extra };
@@ -139,7 +139,7 @@ export const tokenReview: SpecialHandler = (core, context, served) => {
     const wanted = spec.audiences?.length ? spec.audiences : core.tokens.defaultAudiences;
     const own = await core.tokens.verify(spec.token, wanted);
     const known = own ?? (await core.authenticator.identify(spec.token));
-    // Tokens that name no audience are for the server itself.
+    // A token without audiences is valid for the API server's own.
     const meant = own ? core.tokens.audiencesOf(spec.token) : core.tokens.defaultAudiences;
     const audiences = wanted.filter((audience) => meant.includes(audience));
     const status =

@@ -1,11 +1,11 @@
-// The scale subresource: one shape for everything that has replicas (autoscaling/v1 Scale).
+// The scale subresource: a common interface to all resources with replicas (autoscaling/v1 Scale).
 
-import { checkKind } from '../../api/decode-request.ts';
 import { invalid, path } from '../../api/field-error.ts';
 import type { LabelSelector } from '../../api/generated/types.ts';
-import { formatSelector, labelSelectorAsSelector } from '../../api/labels.ts';
 import { applyConfiguration, updateManagedFields } from '../../api/managed-fields/index.ts';
 import { type ReplicasPath, withReplicaOwners, withScaleOwners } from '../../api/managed-fields/scale.ts';
+import { formatSelector, labelSelectorAsSelector } from '../../api/selection/labels.ts';
+import { checkKind } from '../../api/serializer/decode-request.ts';
 import { newConflict, newInvalid, newPathNotFound, newUnsupportedMediaType } from '../../api/status.ts';
 import { validateCreate } from '../../api/validation/index.ts';
 import { tableRepresentation } from '../endpoints/table.ts';
@@ -31,7 +31,7 @@ interface Scale extends KubeObject {
   status?: { replicas: number; selector?: string };
 }
 
-/** Where a resource keeps what Scale shows, as paths of fields. */
+/** The paths in the parent object that a Scale's fields map to. */
 interface ScalePaths {
   specReplicas: string[];
   statusReplicas: string[];
@@ -100,7 +100,7 @@ function scaleOf(object: KubeObject, paths: ScalePaths, resource: string): Scale
 
 const asTables = new WeakMap<ResourceInfo, ResourceInfo>();
 
-/** The resource that describes the Scale of another, for tables and server-side apply. */
+/** Describes a resource's Scale as a resource, for tables and server-side apply. */
 function scaleResource(resource: ResourceInfo): ResourceInfo {
   let known = asTables.get(resource);
   if (!known) {

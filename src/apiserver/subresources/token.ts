@@ -13,7 +13,7 @@ import { admissionOf } from './admission.ts';
 
 const resources = { Pod: 'pods', Secret: 'secrets', Node: 'nodes' } as const;
 
-/** Throws Invalid, in the name of the account. */
+/** Throws Invalid if `value` is set and differs from the service account's. */
 function mustMatch(value: string | undefined, wanted: string, field: 'name' | 'namespace', account: string): void {
   if (!value || value === wanted) return;
   const detail = `must match the service account ${field} if specified`;

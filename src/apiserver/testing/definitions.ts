@@ -5,7 +5,7 @@ import type { Harness } from './harness.ts';
 
 export const crds = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions';
 
-/** A definition of one version in example.com. `more`: of the versions, `names`: of its names. */
+/** A single-version CRD in example.com. `more` extends the version, and `names` extends spec.names. */
 export const named = (plural: string, kind: string, schema: object, more: object = {}, names: object = {}) => ({
   apiVersion: 'apiextensions.k8s.io/v1',
   kind: 'CustomResourceDefinition',
@@ -30,7 +30,7 @@ export async function until(api: Harness, path: string, served: boolean): Promis
   throw new Error(`${path} is ${served ? 'not ' : ''}served`);
 }
 
-/** What a definition is refused with. */
+/** Expects the CRD to be rejected, and returns the error message. */
 export async function refused(api: Harness, definition: object): Promise<string> {
   const { code, body } = await api.call('POST', crds, definition);
   expect(code).toBe(422);

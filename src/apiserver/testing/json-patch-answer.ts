@@ -1,6 +1,4 @@
-// What a mutating webhook answers who changes the object.
-
-/** The response of an AdmissionReview that admits the object with these operations of JSON Patch (RFC 6902) applied to it. */
+/** An AdmissionReview response that admits the object with these JSON Patch (RFC 6902) operations. */
 export const jsonPatch = (...operations: object[]) => ({
   allowed: true,
   patchType: 'JSONPatch',

@@ -1,4 +1,4 @@
-// Requests that write, for tests.
+// Fixtures for write requests.
 
 export const maps = '/api/v1/namespaces/default/configmaps';
 export const deployments = '/apis/apps/v1/namespaces/default/deployments';

@@ -1,22 +1,32 @@
-// The teacher's board: each student's latest progress file, as text, in memory only.
+// The teacher's board: each student's latest progress file, as text.
 //
 // Invariants: only the holder of a row's key, which the student's browser generates, can change it; the number, size
 // and update rate of rows are limited; only the teacher can read them.
 
 import { createHash } from 'node:crypto';
 import type { Clock } from '../../env/clock.ts';
+import { isObject } from '../../lib/is-object.ts';
 
 export interface Row {
   /** Reveals nothing about the key. */
   id: string;
-  /** Untrusted input, parsed by src/lessons/progress-file.ts. */
+  /** Untrusted input, parsed by src/lessons/progress/progress-file.ts. */
   text: string;
   /** ms since the epoch. */
   updatedAt: number;
 }
 
+export type StoredRow = Row | { id: string; removed: true };
+
+export interface BoardStore {
+  /** The rows at start-up. */
+  rows: readonly StoredRow[];
+  save(row: StoredRow): void;
+}
+
 interface Kept extends Row {
-  from: string;
+  /** The sender's IP address, which is not stored. */
+  from?: string;
 }
 
 export type SubmitResult = 'taken' | 'too often' | 'full' | 'sent away' | 'no progress';
@@ -31,22 +41,38 @@ const rest = 1000;
 
 const idOf = (key: string): string => createHash('sha256').update(key).digest('base64url').slice(0, 16);
 
-function isProgress(text: string): boolean {
+/** Undefined unless the text is a progress file. */
+export function parseReport(text: string): { lessons: object } | undefined {
   try {
-    return (JSON.parse(text) as { drydock?: unknown } | null)?.drydock === 'progress';
+    const report = JSON.parse(text);
+    return report.drydock === 'progress'
+      ? { ...report, lessons: isObject(report.lessons) ? report.lessons : {} }
+      : undefined;
   } catch {
-    return false;
+    return undefined;
   }
+}
+
+/** Keeps the lessons that a report omits, such as those of a collection that the student has switched from. */
+function withEarlierLessons(text: string, earlier: string): string {
+  const report = parseReport(text);
+  const merged = JSON.stringify({ ...report, lessons: { ...parseReport(earlier)?.lessons, ...report?.lessons } });
+  return merged.length > 2 * maxRowLength ? text : merged;
 }
 
 export class Board {
   readonly #clock: Clock;
+  readonly #store: BoardStore;
   readonly #rows = new Map<string, Kept>();
   readonly #sentAway = new Set<string>();
   readonly #watchers = new Set<(id: string) => void>();
 
-  constructor(clock: Clock) {
+  constructor(clock: Clock, store: BoardStore) {
     this.#clock = clock;
+    this.#store = store;
+    for (const row of store.rows)
+      if ('removed' in row) this.#sentAway.add(row.id);
+      else this.#rows.set(row.id, row);
   }
 
   /** `from`: the sender's address. */
@@ -55,13 +81,16 @@ export class Board {
     const updatedAt = this.#clock.now();
     if (this.#sentAway.has(id)) return 'sent away';
     const known = this.#rows.get(id);
-    if (known && updatedAt - known.updatedAt < rest) return 'too often';
-    if (text.length > maxRowLength || !isProgress(text)) return 'no progress';
+    // a stored time may be in the future if the clock was set back
+    if (known && Math.abs(updatedAt - known.updatedAt) < rest) return 'too often';
+    if (text.length > maxRowLength || !parseReport(text)) return 'no progress';
     if (!known) {
       const neighbours = [...this.#rows.values()].filter((row) => row.from === from).length;
       if (this.#rows.size >= mostRows || neighbours >= mostFromOneAddress) return 'full';
     }
-    this.#rows.set(id, { id, text, updatedAt, from });
+    const row = { id, text: known ? withEarlierLessons(text, known.text) : text, updatedAt };
+    this.#rows.set(id, { ...row, from });
+    this.#store.save(row);
     this.#tell(id);
     return 'taken';
   }
@@ -70,6 +99,7 @@ export class Board {
   ban(id: string): void {
     if (!this.#rows.delete(id)) return;
     this.#sentAway.add(id);
+    this.#store.save({ id, removed: true });
     this.#tell(id);
   }
 

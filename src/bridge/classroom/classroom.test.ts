@@ -10,7 +10,7 @@ const links = ['https://192.0.2.7:4173/#class=abc'];
 function open() {
   let now = 0;
   const clock: Clock = { now: () => now, after: () => () => {} };
-  const route = classRoute({ code: 'abc', board: 'secret', clock, links: () => links });
+  const route = classRoute({ code: 'abc', board: 'secret', clock, store: { rows: [], save() {} }, links: () => links });
   const ask = async (method: string, body?: unknown, headers: HeadersInit = {}, path = 'class', ip = '192.0.2.1') => {
     const request = new Request(`http://localhost/${path}`, {
       method,

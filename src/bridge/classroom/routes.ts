@@ -11,7 +11,7 @@ import { limitRequestBody } from 'srvx/body-limit';
 import { type Clock, every } from '../../env/clock.ts';
 import { sameSecret } from '../site/browser-auth.ts';
 import type { Route } from '../site/routes.ts';
-import { Board, maxRowLength, type SubmitResult } from './board.ts';
+import { Board, type BoardStore, maxRowLength, type SubmitResult } from './board.ts';
 
 export interface ClassSecrets {
   /** In the students' link. */
@@ -22,6 +22,7 @@ export interface ClassSecrets {
 
 export interface ClassOptions extends ClassSecrets {
   clock: Clock;
+  store: BoardStore;
   /** The students' links, for the board to show. */
   links: () => readonly string[];
 }
@@ -36,8 +37,8 @@ const respond = (status: number, text: string) => new Response(`${text}\n`, { st
 /** ms between signs of life to a board. */
 const pulse = 10_000;
 
-export function classRoute({ code, board: secret, clock, links }: ClassOptions): Route {
-  const board = new Board(clock);
+export function classRoute({ code, board: secret, clock, store, links }: ClassOptions): Route {
+  const board = new Board(clock, store);
 
   async function take(request: Request): Promise<Response> {
     const sent: unknown = await limitRequestBody(request, 4 * maxRowLength)

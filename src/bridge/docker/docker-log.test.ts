@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { Simulation } from '../../env/simulated/simulation.ts';
+import { expectPrivateFile } from '../../lib/testing/posix.ts';
 import { openDockerLog } from './docker-log.ts';
 
 test('one line for each command, readable for its user alone; a large log is set aside', () => {
@@ -12,7 +13,7 @@ test('one line for each command, readable for its user alone; a large log is set
     const file = join(directory, 'new', 'docker.log');
     openDockerLog(file, clock)('docker-1')('run sh -c a\nb');
     expect(readFileSync(file, 'utf8')).toBe('2026-01-01T00:00:00.000Z docker-1 run sh -c a\\nb\n');
-    expect(statSync(file).mode & 0o777).toBe(0o600);
+    expectPrivateFile(file);
     writeFileSync(file, 'x'.repeat(11 * 1024 * 1024));
     openDockerLog(file, clock)('docker-2')('DELETE /containers/a');
     expect(readFileSync(file, 'utf8')).toMatch(/^\S+ docker-2 DELETE \/containers\/a\n$/);

@@ -7,12 +7,12 @@ import { defaults } from '../../apiserver/config.ts';
 import { apiServerUrl } from '../../cluster/config/plan.ts';
 import type { Machine } from '../../cluster/processes/node.ts';
 import { onKill, type ProcessHost } from '../../cluster/processes/process.ts';
-import { Engine } from '../../cri/docker/engine.ts';
+import { Engine } from '../../cri/docker/engine/engine.ts';
+import { planOf } from '../../cri/docker/host/plan.ts';
 import { createDockerNode } from '../../cri/docker/index.ts';
-import type { NodePorts, NodeServices } from '../../cri/docker/node-services.ts';
-import { planOf } from '../../cri/docker/plan.ts';
-import type { Duplex as Connection } from '../../cri/runtime.ts';
+import type { NodePorts, NodeServices } from '../../cri/docker/network/node-services.ts';
 import type { Env } from '../../env/env.ts';
+import type { Duplex as Connection } from '../../lib/socket.ts';
 import { EthernetSwitch } from '../../network/switch.ts';
 import { dockerNodeName, nodeAddresses } from './node-addresses.ts';
 

@@ -4,12 +4,13 @@ import { mkdtempSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
+import { needsPosix } from '../../lib/testing/posix.ts';
 import { lockDirectory } from './directory-lock.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'drydock-lock-'));
 afterAll(() => rmSync(directory, { recursive: true }));
 
-test('a directory is held once, by whatever name, until it is released', async () => {
+needsPosix('symlinks').test('a directory is held once, by whatever name, until it is released', async () => {
   const other = join(directory, 'other');
   symlinkSync(directory, other);
   const lock = await lockDirectory(directory);

@@ -1,7 +1,8 @@
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
+import { expectPrivateFile, needsPosix } from '../../lib/testing/posix.ts';
 import { writePrivateFile } from './private-file.ts';
 
 let folder = '';
@@ -15,11 +16,11 @@ it('is the owner’s alone, in folders made for it, and leaves nothing beside it
   writePrivateFile(path, 'one');
   writePrivateFile(path, 'two');
   expect(readFileSync(path, 'utf8')).toBe('two');
-  expect(statSync(path).mode & 0o777).toBe(0o600);
+  expectPrivateFile(path);
   expect(readdirSync(join(folder, 'a', 'b'))).toEqual(['key']);
 });
 
-it('what was there stays when the new one cannot be written', () => {
+needsPosix('POSIX error codes').test('what was there stays when the new one cannot be written', () => {
   const path = join(folder, 'key');
   writePrivateFile(path, 'one');
   mkdirSync(`${path}.new`);

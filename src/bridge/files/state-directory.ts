@@ -5,7 +5,7 @@ import { join } from 'node:path';
 export function stateDirectory(env: NodeJS.ProcessEnv = process.env): string {
   const folder =
     process.platform === 'win32'
-      ? (env['LOCALAPPDATA'] ?? join(homedir(), 'AppData', 'Local'))
-      : (env['XDG_STATE_HOME'] ?? join(homedir(), '.local', 'state'));
+      ? env['LOCALAPPDATA'] || join(homedir(), 'AppData', 'Local')
+      : env['XDG_STATE_HOME'] || join(homedir(), '.local', 'state');
   return join(folder, 'drydock');
 }

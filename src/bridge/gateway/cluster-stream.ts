@@ -8,6 +8,8 @@ import type { Clock } from '../../env/clock.ts';
 import type { Handler } from '../../env/network.ts';
 import { ByteQueue } from '../../lib/async/byte-queue.ts';
 import { channelStreamType, channels, decodeFrames, encodeFrame, type Frame } from '../../lib/http/channel-stream.ts';
+import { encodeHead } from '../../lib/http/head.ts';
+import { HttpHeaders } from '../../lib/http/message.ts';
 
 /** A connection whose client requested an upgrade. */
 export interface Upgrade {
@@ -96,17 +98,13 @@ export const closeChannel = (stream: ClusterStream, channel: number): Promise<vo
 export async function refuse(socket: Duplex, response: Response): Promise<void> {
   const body = Buffer.from(await response.arrayBuffer());
   const { status, headers } = response;
-  headers.set('content-length', String(body.length));
-  headers.set('connection', 'close');
-  headers.delete('transfer-encoding');
-  const lines = [...headers].map(([name, value]) => `${name}: ${value}\r\n`);
-  socket.end(
-    Buffer.concat([
-      Buffer.from(`HTTP/1.1 ${status} ${STATUS_CODES[status] ?? 'Refused'}\r\n${lines.join('')}\r\n`, 'latin1'),
-      body,
-    ]),
-    () => socket.destroy(),
+  const head = encodeHead(
+    `HTTP/1.1 ${status} ${STATUS_CODES[status] ?? 'Refused'}`,
+    new HttpHeaders(headers),
+    body.length,
+    'close',
   );
+  socket.end(Buffer.concat([head, body]), () => socket.destroy());
 }
 
 /** A Status of kind Failure as a response. */

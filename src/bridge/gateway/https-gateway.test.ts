@@ -1,3 +1,4 @@
+import { once } from 'node:events';
 import { get } from 'node:https';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { openAuthority } from '../../controllers/certificates/authority.ts';
@@ -43,4 +44,12 @@ test.each([true, false])('an answer without a length ends as its source does; wh
     return new Response(body);
   };
   expect(await read()).toEqual({ text: 'piece 1\npiece 2\n', complete: whole });
+});
+
+test('a write with a dot segment does not reach the handler', async () => {
+  answer = () => new Response('deleted');
+  const target = { host: '127.0.0.1', port: gateway.port, path: '/api/v1/namespaces/shop/secrets/..' };
+  const [response] = await once(get({ ...target, method: 'DELETE', rejectUnauthorized: false }), 'response');
+  expect(response.statusCode).toBe(400);
+  expect(JSON.parse((await response.toArray()).join(''))).toMatchObject({ kind: 'Status', reason: 'BadRequest' });
 });

@@ -7,11 +7,14 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import type { TLSSocket } from 'node:tls';
 import { gzipSync } from 'node:zlib';
+import { requestTargetError } from '../../api/endpoints/request-target.ts';
 import { pushSourceOf } from '../../apiserver/request/push.ts';
 import type { Clock } from '../../env/clock.ts';
 import type { Handler } from '../../env/network.ts';
+import { drained } from '../../lib/async/drained.ts';
 import { BufferedRequest, contentOf, headersOf } from '../../lib/http/buffered-http.ts';
 import { RequestHeaders } from '../../lib/http/request-headers.ts';
+import { getOrInsert } from '../../lib/maps.ts';
 import { createHttpsServer } from './https-server.ts';
 import { sendPushed } from './pushed-output.ts';
 import { serveUpgrades } from './upgrades.ts';
@@ -101,12 +104,7 @@ const subjects = new WeakMap<TLSSocket, string>();
  * because reading it costs more than a request.
  */
 function subjectOf(socket: TLSSocket): string {
-  let encoded = subjects.get(socket);
-  if (encoded === undefined) {
-    encoded = encodedSubject(socket);
-    subjects.set(socket, encoded);
-  }
-  return encoded;
+  return getOrInsert(subjects, socket, () => encodedSubject(socket));
 }
 
 function encodedSubject(socket: TLSSocket): string {
@@ -135,6 +133,11 @@ function toHeaders(message: IncomingMessage, frontKey: string): Headers {
 
 async function exchange(options: GatewayOptions, message: IncomingMessage, out: ServerResponse): Promise<void> {
   const method = message.method ?? 'GET';
+  const misrouted = requestTargetError(method, message.url ?? '/')?.status;
+  if (misrouted) {
+    out.writeHead(misrouted.code ?? 400, { 'content-type': 'application/json' }).end(JSON.stringify(misrouted));
+    return;
+  }
   let request: BufferedRequest;
   try {
     const fields = headersFrom(message, options.frontKey);
@@ -243,20 +246,7 @@ async function send(
     }
     out.end();
   } catch {
-    // it broke off: an orderly end would say that this was all
-    out.socket?.destroySoon();
+    // A final chunk would mark the body as complete. Node 26 buffers the earlier chunks until the next tick.
+    process.nextTick(() => out.socket?.destroySoon());
   }
-}
-
-/** Resolves when more can be written, or never will be. */
-function drained(out: ServerResponse): Promise<void> {
-  return new Promise((resolve) => {
-    const goOn = () => {
-      out.off('drain', goOn);
-      out.off('close', goOn);
-      resolve();
-    };
-    out.on('drain', goOn);
-    out.on('close', goOn);
-  });
 }

@@ -5,6 +5,7 @@
 
 import type { Duplex } from 'node:stream';
 import type { WebSocket } from 'ws';
+import { statusMessage } from '../../api/status.ts';
 import { ByteQueue } from '../../lib/async/byte-queue.ts';
 import { channels } from '../../lib/http/channel-stream.ts';
 import { type ClusterStream, closeChannel, drain, openClusterStream, pathOf, type Upgrade } from './cluster-stream.ts';
@@ -31,7 +32,7 @@ async function forward(upgrade: Upgrade, { port, input, output, fail }: Forwarde
   gone.addEventListener('abort', onGone, { once: true });
   try {
     const stream = await openClusterStream(upgrade, `${path}?ports=${port}`, over.signal);
-    if (stream instanceof Response) refused(messageOf(await stream.text()));
+    if (stream instanceof Response) refused(statusMessage(await stream.text()));
     else {
       void drain(input, (chunk) => stream.send(channels.stdin, chunk)).then((ended) =>
         ended ? closeChannel(stream, channels.stdin) : over.abort(),
@@ -57,17 +58,8 @@ async function receive(
     if (channel === channels.stdout) await output(payload);
     else if (channel === channels.error && payload.length > 0) {
       const text = new TextDecoder().decode(payload);
-      if ((JSON.parse(text) as { status?: string }).status === 'Failure') refused(messageOf(text));
+      if ((JSON.parse(text) as { status?: string }).status === 'Failure') refused(statusMessage(text));
     }
-  }
-}
-
-/** The message of a Status in JSON, or the text if it is none. */
-function messageOf(text: string): string {
-  try {
-    return (JSON.parse(text) as { message?: string }).message ?? text;
-  } catch {
-    return text;
   }
 }
 

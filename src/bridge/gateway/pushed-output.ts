@@ -4,6 +4,7 @@
 
 import type { Writable } from 'node:stream';
 import type { PushSource } from '../../apiserver/request/push.ts';
+import { getOrInsert } from '../../lib/maps.ts';
 
 /**
  * Sends `source` as the body of `out`, with back pressure. The headers must already be written. With `chunked`, it also
@@ -23,10 +24,7 @@ const lineEnd = Buffer.from('\r\n');
 const lastChunk = Buffer.from('0\r\n\r\n');
 
 function chunkOf(piece: Uint8Array): Buffer {
-  let chunk = chunks.get(piece);
-  if (!chunk) {
-    chunk = Buffer.concat([Buffer.from(`${piece.length.toString(16)}\r\n`), piece, lineEnd]);
-    chunks.set(piece, chunk);
-  }
-  return chunk;
+  return getOrInsert(chunks, piece, () =>
+    Buffer.concat([Buffer.from(`${piece.length.toString(16)}\r\n`), piece, lineEnd]),
+  );
 }

@@ -5,6 +5,7 @@
 
 import type { IncomingMessage } from 'node:http';
 import { type WebSocket, WebSocketServer } from 'ws';
+import { linesOf } from '../../lib/async/lines.ts';
 import { failure, refuse, type Upgrade } from './cluster-stream.ts';
 
 const base64 = 'base64.binary.k8s.io';
@@ -52,13 +53,3 @@ export async function serveReader(message: IncomingMessage, upgrade: Upgrade): P
 /** Sends a message; resolves when it is on its way, or the client is gone. */
 const print = (webSocket: WebSocket, content: string | Uint8Array): Promise<void> =>
   new Promise((resolve) => webSocket.send(content, () => resolve()));
-
-async function* linesOf(body: ReadableStream<Uint8Array>): AsyncGenerator<string> {
-  let rest = '';
-  const decoder = new TextDecoder();
-  for await (const chunk of body) {
-    const lines = (rest + decoder.decode(chunk, { stream: true })).split('\n');
-    rest = lines.pop() ?? '';
-    for (const line of lines) if (line !== '') yield line;
-  }
-}

@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { type AdmissionConfiguration, readAdmissionConfiguration } from '../../apiserver/admission/configuration.ts';
 import type { UnknownProgramPolicy } from '../../cri/hollow/unknown-programs.ts';
-import { messageOf } from '../../lib/errors.ts';
+import { messageOf, withErrorContext } from '../../lib/errors.ts';
 import type { SchedulerConfiguration } from '../../scheduler/config/configuration.ts';
 import { readSchedulerConfiguration } from '../../scheduler/config/read.ts';
 
@@ -57,11 +57,7 @@ export function readAdmissionFile(file: string): AdmissionConfiguration {
 
 /** Throws an Error naming the file. */
 export function readSchedulerFile(file: string): SchedulerConfiguration {
-  try {
-    return readSchedulerConfiguration(readFileSync(file, 'utf8'));
-  } catch (error) {
-    throw new Error(`--scheduler-config ${file}: ${messageOf(error)}`);
-  }
+  return withErrorContext(`--scheduler-config ${file}`, () => readSchedulerConfiguration(readFileSync(file, 'utf8')));
 }
 
 /**

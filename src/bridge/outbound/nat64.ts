@@ -1,7 +1,7 @@
 // On an IPv6-only network, DNS64 returns IPv6 addresses that embed IPv4 addresses (RFC 6052). This finds the IPv4
 // address behind one.
 
-import { parseIp } from '../../api/ip.ts';
+import { parseIp } from '../../api/util/ip.ts';
 
 /** The leading bytes of the addresses that a NAT64 gateway translates. */
 export type Nat64Prefix = readonly number[];

@@ -1,7 +1,7 @@
 // Chooses the HTTP proxy for a URL from HTTPS_PROXY, HTTP_PROXY and NO_PROXY, by the rules of Go's net/http, which
 // kubectl and containerd follow.
 
-import { cidrContains, parseCidrBlock, parseIp } from '../../api/ip.ts';
+import { cidrContains, parseCidrBlock, parseIp } from '../../api/util/ip.ts';
 
 /** The host name, without the brackets of an IPv6 address. */
 export const hostnameOf = (url: URL): string => url.hostname.replace(/^\[(.*)\]$/, '$1');

@@ -2,7 +2,6 @@
 
 import { execFile, spawn } from 'node:child_process';
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
@@ -11,19 +10,12 @@ import { type Descriptor, digestOf } from '../../cri/v86/images/bundled-registry
 import { unpackBytes } from '../../cri/v86/images/decompress.ts';
 import { outboundFetchVia } from '../../cri/v86/images/outbound-fetch.ts';
 import { RegistryClient } from '../../cri/v86/images/registry-client.ts';
+import { freePort } from '../../lib/testing/free-port.ts';
 import { skipIf } from '../../lib/testing/skip.ts';
 import { openSite } from '../site/site.ts';
 
 const run = promisify(execFile);
 const hasPrograms = existsSync('/usr/bin/docker-registry') && existsSync('/usr/bin/skopeo');
-
-const freePort = () =>
-  new Promise<number>((resolve) => {
-    const server = createServer().listen(0, '127.0.0.1', () => {
-      const { port } = server.address() as { port: number };
-      server.close(() => resolve(port));
-    });
-  });
 
 /** An OCI layout with one image for each architecture. */
 async function writeLayout(folder: string, architectures: string[]): Promise<void> {

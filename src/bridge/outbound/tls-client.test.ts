@@ -5,7 +5,8 @@ import { Duplex } from 'node:stream';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { type Authority, openAuthority } from '../../controllers/certificates/authority.ts';
 import { realNow } from '../../env/scaled-clock.ts';
-import { type Connection, exchangeHttp } from '../../lib/http/http1-client.ts';
+import { exchangeHttp } from '../../lib/http/fetch-client.ts';
+import type { Duplex as Connection } from '../../lib/socket.ts';
 import { fetchWithCa, secureConnection } from './tls-client.ts';
 
 const serverName = 'hook.default.svc';

@@ -3,9 +3,10 @@
 // Invariants: server certificates are always verified, against the given CA or else Node's roots; errors use the
 // wording of Go's crypto/tls, so that users can search for them.
 
-import { Duplex } from 'node:stream';
+import { Duplex, Readable } from 'node:stream';
 import { connect, type TLSSocket } from 'node:tls';
-import { type Connection, exchangeHttp } from '../../lib/http/http1-client.ts';
+import { exchangeHttp } from '../../lib/http/fetch-client.ts';
+import type { Duplex as Connection } from '../../lib/socket.ts';
 
 export interface TlsTrust {
   /** The name that the server's certificate must have. */
@@ -54,7 +55,13 @@ function handshake(socket: TLSSocket): Promise<Connection> {
     socket.once('error', failed).once('close', ended);
     socket.once('secureConnect', () => {
       socket.off('error', failed).off('close', ended);
-      resolve(Duplex.toWeb(socket) as Connection);
+      // Node's own adapter throws an uncaught error if it is closed after the server has ended the connection.
+      const writable = new WritableStream<Uint8Array>({
+        write: (bytes) => new Promise((done, fail) => socket.write(bytes, (error) => (error ? fail(error) : done()))),
+        close: () => void socket.end(),
+        abort: () => void socket.destroy(),
+      });
+      resolve({ readable: Readable.toWeb(socket) as Connection['readable'], writable });
     });
   });
 }

@@ -6,9 +6,9 @@ import { readFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { dirname, resolve } from 'node:path';
 import { createSecureContext, type SecureContextOptions } from 'node:tls';
-import { parseYamlValue } from '../../api/yaml-parser.ts';
+import { parseYamlValue } from '../../api/serializer/yaml-parser.ts';
 import { decodeText } from '../../lib/encoding/text.ts';
-import { messageOf } from '../../lib/errors.ts';
+import { messageOf, withErrorContext } from '../../lib/errors.ts';
 import { isObject } from '../../lib/is-object.ts';
 
 export interface ClusterAccess {
@@ -167,9 +167,5 @@ function accessIn(config: Fields, folder: string, asked: string | undefined): Cl
 }
 
 function checked(context: SecureContextOptions, what: string): void {
-  try {
-    createSecureContext(context);
-  } catch (error) {
-    throw new Error(`${what} cannot be used: ${messageOf(error)}`);
-  }
+  withErrorContext(`${what} cannot be used`, () => createSecureContext(context));
 }

@@ -1,8 +1,9 @@
-import { mkdtempSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { banner } from '../../cli/banner.ts';
+import { expectPrivateFile, needsPosix } from '../../lib/testing/posix.ts';
 import { fingerprintOf, pageCertificate } from './certificate.ts';
 
 const now = Date.UTC(2026, 5, 1);
@@ -17,7 +18,7 @@ const made = async (host: string, at = now) =>
 
 test('one certificate lasts until it expires or another address is asked for', async () => {
   const first = await made('192.0.2.77');
-  expect(statSync(join(folder, 'drydock', 'page.pem')).mode & 0o777).toBe(0o600);
+  expectPrivateFile(join(folder, 'drydock', 'page.pem'));
   expect(await made('192.0.2.77')).toBe(first);
   expect(await made('localhost', now + 300 * 86_400_000)).toBe(first);
   expect(await made('192.0.2.78')).not.toBe(first);
@@ -25,7 +26,7 @@ test('one certificate lasts until it expires or another address is asked for', a
   expect(await made('lab.example', now + 365 * 86_400_000)).not.toBe(second);
 });
 
-test('a file that is none, or cannot be, is no hindrance, and the terminal says what follows from it', async () => {
+needsPosix('POSIX error codes').test('replaces a damaged file, and warns if it cannot save one', async () => {
   await made('192.0.2.77');
   writeFileSync(join(folder, 'drydock', 'page.pem'), 'not a certificate');
   const again = await made('192.0.2.77');

@@ -5,8 +5,9 @@
 
 import { readFileSync } from 'node:fs';
 import type { WebSocket } from 'ws';
+import { statusMessage } from '../../api/status.ts';
 import type { Clock } from '../../env/clock.ts';
-import { messageOf } from '../../lib/errors.ts';
+import { withErrorContext } from '../../lib/errors.ts';
 import { HttpServerLink, textResponse } from '../../lib/http/http-link.ts';
 import { type Socket, SocketLink } from '../../lib/http/socket-link.ts';
 import type { ClusterAccess } from '../remote-cluster/kubeconfig.ts';
@@ -36,11 +37,7 @@ export function etcdServers(flags: {
   const pem = (name: 'etcd-cafile' | 'etcd-certfile' | 'etcd-keyfile') => {
     const file = flags[name];
     if (file === undefined) return undefined;
-    try {
-      return readFileSync(file, 'utf8');
-    } catch (error) {
-      throw new Error(`--${name}: ${messageOf(error)}`);
-    }
+    return withErrorContext(`--${name}`, () => readFileSync(file, 'utf8'));
   };
   const servers = (flags['etcd-servers'] ?? '').split(',').filter(Boolean);
   for (const server of servers)
@@ -86,7 +83,7 @@ export function serveEtcds(
     if (fit.has(origin)) return undefined;
     const answer = await handle(new Request(`${origin}/version`, { signal }));
     const text = await answer.text();
-    if (answer.status === 503) return textResponse(503, messageIn(text));
+    if (answer.status === 503) return textResponse(503, statusMessage(text));
     const version = /"etcdserver":\s*"((\d+)\.(\d+)[^"]*)"/.exec(text);
     if (!answer.ok || !version) return textResponse(421, `${origin} is not an etcd server`);
     const [major, minor] = [Number(version[2]), Number(version[3])];
@@ -111,18 +108,9 @@ export function serveEtcds(
     const answer = await requests.handle(request);
     if (answer.status !== 503) return answer;
     fit.delete(origin);
-    return textResponse(503, messageIn(await answer.text()));
+    return textResponse(503, statusMessage(await answer.text()));
   });
   webSocket.on('close', () => {
     for (const requests of known.values()) requests.close();
   });
-}
-
-/** What a Status says, or else the text itself. */
-function messageIn(text: string): string {
-  try {
-    return (JSON.parse(text) as { message?: string }).message ?? text;
-  } catch {
-    return text;
-  }
 }

@@ -9,6 +9,7 @@ import { openAuthority } from '../../controllers/certificates/authority.ts';
 import { ScaledClock } from '../../env/scaled-clock.ts';
 import { HttpClientLink, HttpServerLink } from '../../lib/http/http-link.ts';
 import { type Socket, SocketLink } from '../../lib/http/socket-link.ts';
+import { expectPrivateFile, needsPosix } from '../../lib/testing/posix.ts';
 import { openKubectlBridge, type PageEndpoint } from './kubectl-bridge.ts';
 import { openSite, type Site } from './site.ts';
 
@@ -114,7 +115,7 @@ it('takes no connection from a page of another site, with a key or without', asy
 it("passes kubectl's requests to the page, and says whose they are", async () => {
   const { socket } = await connect(await keyFor());
   await written();
-  expect(statSync(keysFile).mode & 0o777).toBe(0o600);
+  expectPrivateFile(keysFile);
   expect((await ask('/api/v1/pods')).body).toEqual({ user: 'the owner', path: '/api/v1/pods' });
   expect((await ask('/version', 'Bearer of-a-service-account')).body['user']).toBe('Bearer of-a-service-account');
   expect((await ask('/version', '')).body['user']).toBe('');
@@ -150,7 +151,7 @@ it('belongs to the last tab that came, and forgets one that was cut off', async 
   expect((await connect(second)).ended).toBe('4403');
 });
 
-it('speaks to Docker engines that it was started with, for browsers that were let in', async () => {
+needsPosix('Unix sockets').test('gives only invited pages access to the named Docker engines', async () => {
   const docker = (key: string) => {
     const socket = call('bridge/docker');
     socket.on('open', () => socket.send(key));

@@ -8,6 +8,7 @@ import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { selfSigned } from '../../controllers/certificates/authority.ts';
+import { needsPosix } from '../../lib/testing/posix.ts';
 import { isAllowedHost, isCrossSite, isLoopback } from './hosts.ts';
 import { openSite, type Site } from './site.ts';
 
@@ -23,7 +24,6 @@ beforeAll(async () => {
   const directory = join(folder, 'dist');
   mkdirSync(join(directory, 'assets'), { recursive: true });
   writeFileSync(join(folder, 'secret.txt'), 'secret');
-  symlinkSync(join(folder, 'secret.txt'), join(directory, 'link.txt'));
   writeFileSync(join(directory, 'index.html'), '<p>page</p>');
   writeFileSync(join(directory, 'assets', 'page-AbCd_12-.js'), '// words\n'.repeat(500));
   writeFileSync(join(directory, 'v86.wasm'), '');
@@ -92,7 +92,7 @@ describe('files', () => {
     expect((await raw('/node/manifest.json')).headers['content-type']).toBe('application/json');
   });
 
-  it.each(['/../secret.txt', '/%2e%2e/secret.txt', '/..%2fsecret.txt', '/assets/../../secret.txt', '/link.txt'])(
+  it.each(['/../secret.txt', '/%2e%2e/secret.txt', '/..%2fsecret.txt', '/assets/../../secret.txt'])(
     'outside the site are not served: %s',
     async (path) => {
       const { status, body } = await raw(path);
@@ -100,6 +100,13 @@ describe('files', () => {
       expect(body.toString()).not.toContain('secret');
     },
   );
+
+  needsPosix('symlinks').test('outside the site are not served through a symlink', async () => {
+    symlinkSync(join(folder, 'secret.txt'), join(folder, 'dist', 'link.txt'));
+    const { status, body } = await raw('/link.txt');
+    expect(status).toBe(404);
+    expect(body.toString()).not.toContain('secret');
+  });
 
   it('are only read', async () => {
     expect((await fetch(site.url, { method: 'PUT', body: 'x' })).status).toBe(405);

@@ -78,12 +78,15 @@ export async function openSite({
     }
   });
   async function fileFor(request: Parameters<typeof files>[0]): Promise<Response> {
+    const { pathname } = new URL(request.url);
+    // The manual's relative URLs need the slash, and its pages are hash routes.
+    const location = pathname.replace(/^\/docs$/, '/docs/').replace(/^\/docs\/([\w-]+)\/?$/, '/docs/#/$1');
+    if (location !== pathname) return new Response(null, { status: 307, headers: { location } });
     const response = await files(request, () =>
       request.method === 'GET' || request.method === 'HEAD'
         ? plain(404, 'not found')
         : plain(405, 'only GET and HEAD are allowed'),
     );
-    const { pathname } = new URL(request.url);
     const cached = response.ok && neverChanges.test(pathname);
     response.headers.set('cache-control', cached ? 'max-age=31536000, immutable' : 'no-cache');
     response.headers.set('x-content-type-options', 'nosniff');

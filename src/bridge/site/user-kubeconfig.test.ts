@@ -12,6 +12,7 @@ import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
 import { parse } from 'yaml';
+import { expectPrivateFile, needsPosix } from '../../lib/testing/posix.ts';
 import { addContext, userKubeconfig, withContext } from './user-kubeconfig.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'drydock-kubeconfig-'));
@@ -78,10 +79,10 @@ contexts:
   expect(withContext(text, context)).toBe(text);
 });
 
-it('is written for its owner only, through links, and under the lock of kubectl', () => {
+needsPosix('symlinks').test('is private, follows symlinks and respects the lock of kubectl', () => {
   const file = join(folder, 'new', 'config');
   addContext(file, context);
-  expect(statSync(file).mode & 0o777).toBe(0o600);
+  expectPrivateFile(file);
   const link = join(folder, 'link');
   writeFileSync(join(folder, 'real'), theirs);
   chmodSync(join(folder, 'real'), 0o640);

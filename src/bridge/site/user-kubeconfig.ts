@@ -18,7 +18,9 @@ import {
 } from 'node:fs';
 import { homedir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
+// biome-ignore lint/style/noRestrictedImports: the user's own kubeconfig is rewritten only if it is standard YAML
 import { type Document, isMap, isSeq, parseDocument, type YAMLMap, type YAMLSeq } from 'yaml';
+import { attempt } from '../../lib/errors.ts';
 
 export interface Context {
   /** Of the cluster, the user and the context. */
@@ -41,11 +43,7 @@ export function userKubeconfig(env: NodeJS.ProcessEnv = process.env): string {
 }
 
 function hasCurrentContext(file: string): boolean {
-  try {
-    return Boolean(parseDocument(readFileSync(file, 'utf8')).get('current-context'));
-  } catch {
-    return false;
-  }
+  return attempt(() => Boolean(parseDocument(readFileSync(file, 'utf8')).get('current-context'))) ?? false;
 }
 
 /** The `cluster`, `user` or `context` mapping of the entry with this name, created if it is missing. */

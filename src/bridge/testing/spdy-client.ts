@@ -67,7 +67,8 @@ export class SpdyClient {
     return new Promise((resolve) => {
       this.#deflate.write(Buffer.concat(parts));
       this.#deflate.flush(constants.Z_SYNC_FLUSH, () =>
-        resolve((this.#deflate.read() as Buffer | null) ?? Buffer.of()),
+        // without a size, Node 26 returns only the first buffered chunk
+        resolve(this.#deflate.read(this.#deflate.readableLength)),
       );
     });
   }

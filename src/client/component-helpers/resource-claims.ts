@@ -2,8 +2,8 @@
 // k8s.io/dynamic-resource-allocation/resourceclaim.
 
 import type { Pod, PodResourceClaim, ResourceV1ResourceClaim } from '../../api/generated/types.ts';
-import { keyOf } from '../keys.ts';
-import { isControlledBy } from '../owner-references.ts';
+import { keyOf } from '../cache/keys.ts';
+import { isControlledBy } from '../controller/owner-references.ts';
 
 /** Keeps a claim while it has devices. */
 export const claimFinalizer = 'resource.kubernetes.io/delete-protection';

@@ -8,9 +8,9 @@ import type {
   StorageClass,
   Volume,
 } from '../../api/generated/types.ts';
-import { labelSelectorAsSelector, selectorMatches } from '../../api/labels.ts';
 import { compareQuantity } from '../../api/quantity.ts';
-import { getControllerOf } from '../owner-references.ts';
+import { labelSelectorAsSelector, selectorMatches } from '../../api/selection/labels.ts';
+import { getControllerOf } from '../controller/owner-references.ts';
 import { nodeSelectorMatches } from './node-affinity.ts';
 
 export const volumeAnnotations = {

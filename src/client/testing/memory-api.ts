@@ -4,8 +4,8 @@
 // checks nothing else. Tests of real behaviour run against src/apiserver.
 
 import { applyStrategicMergePatch } from '../../api/patch/index.ts';
+import { applyMergePatch } from '../../api/patch/merge-patch.ts';
 import { findKind } from '../../api/resources.ts';
-import { applyMergePatch } from './merge-patch.ts';
 
 interface Stored {
   apiVersion?: string;

@@ -2,8 +2,8 @@
 
 import type { Env } from '../../env/env.ts';
 import { Simulation, type SimulationOptions } from '../../env/simulated/simulation.ts';
-import { InformerFactory } from '../informer-factory.ts';
-import { RestClient } from '../rest-client.ts';
+import { InformerFactory } from '../cache/informer-factory.ts';
+import { RestClient } from '../rest/rest-client.ts';
 import { MemoryApi } from './memory-api.ts';
 
 export interface TestProcess {

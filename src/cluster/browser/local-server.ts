@@ -2,6 +2,8 @@
 //
 // An invitation in the URL is exchanged for a key, which the browser stores and sends first on each connection.
 
+import { attempt } from '../../lib/errors.ts';
+
 /** The WebSocket close code for an unknown key. */
 export const unknownKey = 4403;
 export const unknownRemoteKey = 4404;
@@ -12,11 +14,7 @@ export function storedKey(name: string) {
   let unkept: string | null = null;
   return {
     read(): string | null {
-      try {
-        return unkept ?? localStorage.getItem(name);
-      } catch {
-        return null;
-      }
+      return attempt(() => unkept ?? localStorage.getItem(name)) ?? null;
     },
     write(key: string | undefined): void {
       unkept = null;

@@ -2,6 +2,7 @@
 //
 // Invariants: nodes are named by position, so only the last can be added or removed; Docker hosts come last.
 
+import { apiPath } from '../../api/paths.ts';
 import type { NodePool } from '../cluster.ts';
 import { type ClusterConfig, limits, withoutExternalHosts, workerNodes } from '../config/config.ts';
 import { readResources } from '../config/node-resources.ts';
@@ -47,7 +48,7 @@ export function nodePoolOf(cluster: Changeable, keep: (config: ClusterConfig) =>
       // first, or its kubelet would register again
       cluster.faults.kill(name);
       try {
-        const answer = await cluster.fetch(`/api/v1/nodes/${name}`, { method: 'DELETE' });
+        const answer = await cluster.fetch(apiPath`/api/v1/nodes/${name}`, { method: 'DELETE' });
         if (!answer.ok && answer.status !== 404) throw new Error((await answer.json()).message);
         if (last() !== name) throw new Error(`${last()} was added in the meantime`);
       } catch (error) {

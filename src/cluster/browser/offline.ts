@@ -5,8 +5,8 @@ import { reportDownload } from '../../env/download-status.ts';
 import { ScaledClock } from '../../env/scaled-clock.ts';
 import { bodyOf } from '../../lib/encoding/bytes.ts';
 import { checksum } from '../../lib/encoding/checksum.ts';
-import { backgroundDelayMs } from '../../machine/deferred-pages.ts';
 import { fileOf, type NodeImageManifest } from '../../machine/image.ts';
+import { backgroundDelayMs } from '../../machine/snapshot/deferred-pages.ts';
 import type { Cluster } from '../cluster.ts';
 
 /** A process that never finishes starting must not prevent offline use. */

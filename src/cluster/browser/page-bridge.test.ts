@@ -10,6 +10,7 @@ import { PageBridge } from './page-bridge.ts';
 let docker = true;
 /** What it says against the one that is asked for. */
 let refusal = '';
+const sockets: PageSocket[] = [];
 
 /** The page's end of a connection to a local server that says yes to everything else. */
 class PageSocket extends EventTarget {
@@ -21,6 +22,7 @@ class PageSocket extends EventTarget {
 
   constructor(url: string) {
     super();
+    sockets.push(this);
     queueMicrotask(() => {
       this.onopen();
       const refuses = !docker && url.endsWith('/docker');
@@ -81,6 +83,16 @@ afterEach(() => {
 });
 
 afterAll(() => clock.close());
+
+test('a tab reports that another took the bridge, and can take it back', async () => {
+  const replaced: boolean[] = [];
+  bridge.subscribe(() => replaced.push(bridge.replaced));
+  sockets.at(-1)?.dispatchEvent(Object.assign(new Event('close'), { code: 4409 }));
+  expect([bridge.open, replaced]).toEqual([false, [true]]);
+  bridge.reconnect();
+  await expect.poll(() => bridge.open).toBe(true);
+  expect(replaced.at(-1)).toBe(false);
+});
 
 test('a Docker host is removed once, however often that is asked for, and none is added meanwhile', async () => {
   const removed = [bridge.removeEngine(), bridge.removeEngine()];

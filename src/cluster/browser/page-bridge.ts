@@ -3,6 +3,7 @@
 // Invariants: it connects only with a key (local-server.ts); a rejected key is deleted; the API server authenticates
 // every incoming request.
 
+import { apiPath } from '../../api/paths.ts';
 import { type Cancel, type Clock, every, sleep } from '../../env/clock.ts';
 import { randomHex } from '../../env/random.ts';
 import { systemRandom } from '../../env/system-random.ts';
@@ -12,8 +13,8 @@ import { SocketLink } from '../../lib/http/socket-link.ts';
 import type { BridgeClient, Cluster, ClusterBridge } from '../cluster.ts';
 import { type NodeConfig, type WorkerNode, workerNodes } from '../config/config.ts';
 import type { LocalServer } from '../config/plan.ts';
+import { currentSandbox } from '../sandboxes/list.ts';
 import { connectToServer, redeemInvitation, serverAddress, storedKey, unknownKey } from './local-server.ts';
-import { separateCluster } from './separate-cluster.ts';
 
 const keyName = 'drydock/bridge';
 const ownKey = storedKey(keyName);
@@ -45,7 +46,7 @@ async function acceptInvitation(): Promise<void> {
 /** How processes connect to the local server. Undefined until this browser is authorized. */
 export function localServer(): LocalServer | undefined {
   const key = ownKey.read();
-  if (key === null || separateCluster) return undefined;
+  if (key === null || currentSandbox.isolated) return undefined;
   const cluster = ownCluster.read() ?? randomHex(systemRandom, 16);
   ownCluster.write(cluster);
   return { url: serverAddress(), key, cluster };
@@ -66,6 +67,7 @@ interface BridgedCluster {
 
 export class PageBridge implements ClusterBridge {
   open = false;
+  replaced = false;
   #engines: readonly string[] = [];
   readonly #cluster: Cluster;
   readonly #clock: Clock;
@@ -85,10 +87,7 @@ export class PageBridge implements ClusterBridge {
     this.#clock = clock;
     this.#change = change;
     const { signal } = this.#ending;
-    const newKey = () => {
-      this.#rest = 0;
-      this.#connect();
-    };
+    const newKey = () => this.reconnect();
     addEventListener(keyName, newKey, { signal });
     addEventListener('storage', (event) => (event as StorageEvent).key === keyName && newKey(), { signal });
     signal.addEventListener(
@@ -105,6 +104,13 @@ export class PageBridge implements ClusterBridge {
   subscribe(callback: () => void): () => void {
     this.#subscribers.add(callback);
     return () => this.#subscribers.delete(callback);
+  }
+
+  reconnect(): void {
+    this.#rest = 0;
+    this.replaced = false;
+    this.#connect();
+    this.#tell();
   }
 
   cut(): void {
@@ -144,7 +150,7 @@ export class PageBridge implements ClusterBridge {
         throw error;
       });
       this.#change.removeNode();
-      await this.#cluster.fetch(`/api/v1/nodes/${node.name}`, { method: 'DELETE' });
+      await this.#cluster.fetch(apiPath`/api/v1/nodes/${node.name}`, { method: 'DELETE' });
     } finally {
       this.#removing = false;
       this.#tell();
@@ -168,7 +174,7 @@ export class PageBridge implements ClusterBridge {
 
   #connect(): void {
     const key = ownKey.read();
-    if (this.#socket || key === null || this.#ending.signal.aborted) return;
+    if (this.#socket || this.replaced || key === null || this.#ending.signal.aborted) return;
     const socket = connectToServer(key);
     this.#socket = socket;
     const over = ({ code }: { code: number }) => this.#closed(code);
@@ -189,10 +195,11 @@ export class PageBridge implements ClusterBridge {
   #closed(code: number): void {
     this.#socket = undefined;
     this.open = false;
+    this.replaced = code === codes.replaced;
     this.#visitors.clear();
     this.#tell();
     if (code === codes.unknownKey) ownKey.write(undefined);
-    if (code === codes.replaced || this.#ending.signal.aborted) return;
+    if (this.replaced || this.#ending.signal.aborted) return;
     // the server may be starting anew, or be gone for good
     this.#rest = Math.min(longestRest, this.#rest * 2 + 1000);
     sleep(this.#clock, this.#rest, this.#ending.signal).then(

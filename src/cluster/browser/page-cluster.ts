@@ -8,22 +8,27 @@ import { randomInt, randomUuid } from '../../env/random.ts';
 import { realNow, ScaledClock } from '../../env/scaled-clock.ts';
 import { systemRandom } from '../../env/system-random.ts';
 import type { Cluster } from '../cluster.ts';
-import { type ClusterConfig, withDockerHosts } from '../config/config.ts';
+import { allNodes, type ClusterConfig, withDockerHosts } from '../config/config.ts';
 import { type ClusterPki, makePki } from '../config/pki.ts';
-import { dockerHostsKey, PageStorage, volumesOf } from '../persistence/page-storage.ts';
+import { PageStorage } from '../persistence/page-storage.ts';
 import {
   configKey,
+  dockerHostsKey,
   type StoredSeed,
   seedKey,
   storedConfig,
   storedExternalEtcd,
   storedSeed,
 } from '../persistence/stored-config.ts';
-import { FollowerCluster } from './follower-cluster.ts';
+import { running } from '../sandboxes/access.ts';
+import { currentSandbox, unlistedIds } from '../sandboxes/list.ts';
+import { maintainSandboxes } from '../sandboxes/maintenance.ts';
+import { volumeSetKey, volumesOf } from '../sandboxes/names.ts';
+import { loadSettings, readSetting, writeSetting } from '../sandboxes/settings.ts';
+import { findNodeImage, prefetchNodeImage } from './node-image.ts';
 import { nodePoolOf } from './node-pool.ts';
 import { localServer, PageBridge } from './page-bridge.ts';
 import { type ClusterLock, lockCluster } from './page-lock.ts';
-import { scopedKey, separateCluster } from './separate-cluster.ts';
 import { shareCluster } from './share-cluster.ts';
 import { startWorkerCluster, type WorkerCluster } from './worker-cluster.ts';
 
@@ -48,9 +53,9 @@ const imagePollInterval = 4000;
 /** Starts or follows the cluster. Rejects with advice if the browser lacks a required feature. */
 export async function startPageCluster(options: PageClusterOptions): Promise<Cluster> {
   if (!isSecureContext) throw new Error(insecure(location));
+  await loadSettings();
   const config = configNow(options);
   const lock = await lockCluster(config.name);
-  if (separateCluster) void import('../persistence/replaced-clusters.ts').then((each) => each.deleteReplacedClusters());
   return 'now' in lock ? run(options, lock.now) : follow(config, options, lock.later);
 }
 
@@ -58,7 +63,7 @@ export async function startPageCluster(options: PageClusterOptions): Promise<Clu
 const configNow = ({ config }: PageClusterOptions): ClusterConfig => ({
   ...withDockerHosts(config ?? storedConfig(readSetting), JSON.parse(readSetting(dockerHostsKey) ?? '[]')),
   ...storedExternalEtcd(readSetting),
-  ...(separateCluster && { name: separateCluster.name }),
+  ...(!config && { name: currentSandbox.id }),
 });
 
 /** What is wrong with plain HTTP from another machine, and the ways out. */
@@ -70,7 +75,15 @@ function insecure({ port, hostname }: Location): string {
   );
 }
 
-function follow(config: ClusterConfig, options: PageClusterOptions, later: Promise<ClusterLock>): Cluster {
+async function follow(
+  config: ClusterConfig,
+  options: PageClusterOptions,
+  later: Promise<ClusterLock>,
+): Promise<Cluster> {
+  const { FollowerCluster } = await import('./follower-cluster.ts').catch((error) => {
+    void later.then((lock) => lock.release());
+    throw error;
+  });
   const cluster = new FollowerCluster(config, new ScaledClock());
   const ending = new AbortController();
   const { signal } = ending;
@@ -87,15 +100,24 @@ function follow(config: ClusterConfig, options: PageClusterOptions, later: Promi
 }
 
 async function run(options: PageClusterOptions, lock: ClusterLock): Promise<Cluster> {
+  try {
+    if (unlistedIds().includes(currentSandbox.id)) throw new Error('This sandbox was deleted. Reload the page.');
+    // Another tab may have archived some before this one got the lock.
+    await loadSettings();
+  } catch (error) {
+    lock.release();
+    throw error;
+  }
   const config = configNow(options);
   const wantsLinux = !options.small;
-  const image = wantsLinux && (await hasNodeImage(options.base));
+  const image = wantsLinux && (await findNodeImage(options.base));
   const clockKey = `drydock/clock/${config.name}`;
   const clockOffset = Math.max(0, Number(readSetting(clockKey) ?? 0) || 0);
+  const seed = unusedSeed();
   const cluster = startWorkerCluster(config, {
     ...(image ? { assets: options.base } : {}),
-    restrictEgress: Boolean(separateCluster?.loginNode),
-    volumes: volumesOf(config.name, readSetting),
+    restrictEgress: Boolean(currentSandbox.loginNode),
+    volumes: volumesOf(config.name, readSetting(volumeSetKey)),
     // a page that was behind makes up for it by starting anew, as a machine that was off does
     clockOffset,
     ...(wantsLinux || config.kubeadm ? { pki: certificates(config, realNow() + clockOffset) } : {}),
@@ -107,8 +129,11 @@ async function run(options: PageClusterOptions, lock: ClusterLock): Promise<Clus
       return id;
     },
     localServer,
-    seed: unusedSeed(),
+    seed,
   });
+  const isFirstStart = seed !== undefined;
+  if (image && isFirstStart && allNodes(config).some(({ runtime = 'linux' }) => runtime === 'linux'))
+    void prefetchNodeImage(options.base, image);
   const storage = new PageStorage(cluster);
   cluster.storage = storage;
   cluster.nodePool = nodePoolOf(cluster, (changed) => writeSetting(configKey, JSON.stringify(changed)));
@@ -123,7 +148,7 @@ async function run(options: PageClusterOptions, lock: ClusterLock): Promise<Clus
     const engines = cluster.config.nodes.flatMap(({ engine }) => (engine ? [engine] : []));
     writeSetting(dockerHostsKey, JSON.stringify(engines));
   };
-  const bridge = separateCluster
+  const bridge = currentSandbox.isolated
     ? undefined
     : new PageBridge(cluster, new ScaledClock(), {
         used(inUse) {
@@ -141,11 +166,16 @@ async function run(options: PageClusterOptions, lock: ClusterLock): Promise<Clus
         },
       });
   if (bridge) cluster.bridge = bridge;
-  const handOver = () => {
+  const halt = () => {
     ending.abort();
     bridge?.end();
     endSharing();
     cluster.halt();
+    running.delete(config.name);
+  };
+  running.set(config.name, { cluster, halt });
+  const handOver = () => {
+    halt();
     lock.release();
     void startPageCluster(options).then(options.replace);
   };
@@ -159,6 +189,7 @@ async function run(options: PageClusterOptions, lock: ClusterLock): Promise<Clus
   addEventListener('pagehide', endSharing, { signal });
   document.addEventListener('visibilitychange', look, { signal });
   look();
+  void maintainSandboxes();
   const noteWork = collectGarbageAfterWork(wastefulEvents);
   cluster.trace.subscribe((events) => noteWork(events.length));
   const nodeImage = image ? Promise.resolve() : wantsLinux ? adoptImageWhenBuilt(cluster, options.base) : undefined;
@@ -176,18 +207,8 @@ function unusedSeed(): number | undefined {
   return kept.used ? undefined : kept.seed;
 }
 
-async function hasNodeImage(base: string): Promise<boolean> {
-  try {
-    const response = await fetch(new URL('node/manifest.json', base), { cache: 'no-cache' });
-    // a dev server answers unknown paths with the page itself
-    return response.ok && (response.headers.get('content-type') ?? '').includes('json');
-  } catch {
-    return false;
-  }
-}
-
 async function adoptImageWhenBuilt(cluster: WorkerCluster, base: string): Promise<void> {
-  while (!(await hasNodeImage(base))) {
+  while (!(await findNodeImage(base))) {
     await new Promise<void>((resolve) => cluster.clock.clock.after(imagePollInterval, resolve));
   }
   cluster.adoptAssets(base);
@@ -198,24 +219,8 @@ async function certificates(config: ClusterConfig, now: number): Promise<Cluster
   const key = `drydock/pki/${config.name}/${config.networking.serviceSubnet}`;
   const kept: ClusterPki | null = JSON.parse(readSetting(key) ?? 'null');
   if (kept && (kept.kubeadm || !config.kubeadm)) return kept;
-  // A link or file can turn the sandbox into a kubeadm-style cluster, which needs more keys.
+  // A kubeadm-style cluster needs more keys than it may have inherited.
   const made = { ...(await makePki(config, now)), ...kept };
   writeSetting(key, JSON.stringify(made));
   return made;
-}
-
-function readSetting(key: string): string | null {
-  try {
-    return localStorage.getItem(scopedKey(key));
-  } catch {
-    return null;
-  }
-}
-
-function writeSetting(key: string, value: string): void {
-  try {
-    localStorage.setItem(scopedKey(key), value);
-  } catch {
-    // storage is blocked or full: the next visit starts at real time
-  }
 }

@@ -4,9 +4,11 @@ export interface ClusterLock {
   release(): void;
 }
 
+export const lockNameOf = (cluster: string): string => `drydock/${cluster}`;
+
 /** Returns the lock if it is free, and otherwise `later`, which resolves when it is acquired. */
 export function lockCluster(cluster: string): Promise<{ now: ClusterLock } | { later: Promise<ClusterLock> }> {
-  const name = `drydock/${cluster}`;
+  const name = lockNameOf(cluster);
   const hold = (take: (lock: ClusterLock) => void) => new Promise<void>((release) => take({ release }));
   return new Promise((resolve) => {
     void navigator.locks.request(name, { ifAvailable: true }, (lock) => {

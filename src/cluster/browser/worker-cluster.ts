@@ -3,6 +3,7 @@
 
 import * as Comlink from 'comlink';
 import type { Json } from '../../env/env.ts';
+import { reloadAdvice } from '../../env/load-module.ts';
 import type { ProcessFaults } from '../../env/process-faults.ts';
 import { ScaledClock } from '../../env/scaled-clock.ts';
 import { systemRandom } from '../../env/system-random.ts';
@@ -25,6 +26,7 @@ import type { ClusterPki } from '../config/pki.ts';
 import { adminUser, apiServerUrl, type LocalServer, makeCredentials, tokenOf } from '../config/plan.ts';
 import type { Progress } from '../processes/process.ts';
 import { type Requests, requestsTo } from '../requests.ts';
+import { diskOf, volumesOf } from '../sandboxes/names.ts';
 import { WorkerPrograms } from '../user-code/user-programs.ts';
 import type { WorkerProcess } from './worker-process.ts';
 
@@ -116,7 +118,7 @@ export class WorkerCluster extends BaseCluster<Instance> implements Cluster {
       ...(options.assets ? { assets: options.assets } : {}),
       restrictEgress: options.restrictEgress,
     });
-    this.#volumes = options.volumes ?? `drydock/${config.name}/disks/`;
+    this.#volumes = options.volumes ?? volumesOf(config.name);
     this.#seed = options.seed;
     this.#electionId = options.electionId;
     this.#localServer = options.localServer;
@@ -132,7 +134,7 @@ export class WorkerCluster extends BaseCluster<Instance> implements Cluster {
       this.plan,
     );
     this.fetch = (path, init) => {
-      if (!['GET', 'HEAD'].includes(init?.method ?? 'GET')) this.onWrite();
+      if (!['GET', 'HEAD'].includes(init?.method ?? 'GET') && !/[?&]dryRun=All/.test(path)) this.onWrite();
       return fetch(path, init);
     };
     this.fetchEtcd = fetchEtcd;
@@ -251,8 +253,8 @@ export class WorkerCluster extends BaseCluster<Instance> implements Cluster {
 
   async destroy(): Promise<void> {
     await this.stop();
-    const all = `drydock/${this.config.name}/`;
-    // other volumes are of the sandbox that was set aside
+    const all = diskOf(this.config.name);
+    // Other volumes belong to a set-aside sandbox that awaits migration.
     await deleteIndexedDbDisks(all, [`${all}disks`]);
     await deleteIndexedDbDisks(this.#volumes);
     await deleteIndexedDbDisks(damagedPrefix + all);
@@ -272,7 +274,7 @@ export class WorkerCluster extends BaseCluster<Instance> implements Cluster {
       if (entry.instance !== instance) return;
       this.end(entry, 'failed', message);
     };
-    worker.onerror = (event) => fail(event.message || 'the worker crashed');
+    worker.onerror = (event) => fail(event.message || `The worker could not be loaded. ${reloadAdvice}`);
     const control = this.#attach(name);
     const workerInit = {
       ...this.#workerInit(name),
@@ -293,7 +295,8 @@ export class WorkerCluster extends BaseCluster<Instance> implements Cluster {
       const { port1, port2 } = new MessageChannel();
       if (entry.instance === instance) {
         instance.emulator = spawnEmulator();
-        instance.emulator.onerror = (event) => fail(event.message || 'the emulator could not be loaded');
+        instance.emulator.onerror = (event) =>
+          fail(event.message || `The emulator could not be loaded. ${reloadAdvice}`);
         instance.emulator.postMessage(port1, [port1]);
       }
       return Comlink.transfer(port2, [port2]);
@@ -353,7 +356,7 @@ export class WorkerCluster extends BaseCluster<Instance> implements Cluster {
     return {
       name,
       clock: this.clock.setting,
-      disk: `drydock/${this.config.name}/${name}`,
+      disk: diskOf(this.config.name, name),
       blocks: this.#volumes,
       cuts: this.#switchboard.cutsOf(name),
     };

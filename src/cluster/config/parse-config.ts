@@ -1,7 +1,7 @@
 // Parses a cluster configuration and reports all errors at once, each with its field path.
 
 import { listedAddons, withDependencies } from '../../addons/registry.ts';
-import { parseYamlValue } from '../../api/yaml-parser.ts';
+import { parseYamlValue } from '../../api/serializer/yaml-parser.ts';
 import { unknownProgramPolicies } from '../../cri/hollow/unknown-programs.ts';
 import { messageOf } from '../../lib/errors.ts';
 import { proxyModes } from '../../proxy/backend.ts';

@@ -3,20 +3,20 @@
 import type { ContainerHost } from '../../cri/hosted-container.ts';
 import { followProbe, probeTimedOut } from '../../cri/http-probe.ts';
 import type { HttpProbe, ProbeOutcome } from '../../cri/node-os.ts';
-import type { Duplex } from '../../cri/runtime.ts';
 import { timeoutSignal } from '../../env/clock.ts';
 import type { Env } from '../../env/env.ts';
 import { loadModule } from '../../env/load-module.ts';
 import { onAbort } from '../../lib/async/on-abort.ts';
+import { type FetchTarget, serveFetch } from '../../lib/http/fetch-server.ts';
+import type { Duplex } from '../../lib/socket.ts';
 import type { KeyPair } from '../../lib/tls/index.ts';
-import { type Answer, answerHttp } from '../../network/http-server.ts';
 
 interface Endpoint {
   addresses: string[];
   port: number;
   /** Without it, the port serves plain HTTP. */
   keyPair?: (() => Promise<KeyPair>) | undefined;
-  handle: Answer;
+  handle: FetchTarget;
 }
 
 export class Endpoints {
@@ -37,7 +37,7 @@ export class Endpoints {
     };
     const accept = (connection: Duplex) =>
       secure(connection).then(
-        (secured) => answerHttp(secured, handle),
+        (secured) => serveFetch(this.#env.clock, secured, handle),
         () => {}, // the client sees the failed handshake
       );
     for (const address of addresses) await host.accept(port, accept, { address });

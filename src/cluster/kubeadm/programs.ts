@@ -2,6 +2,7 @@
 // serves its port and relays its log until either of them ends.
 
 import type { Addon } from '../../addons/addon.ts';
+import { klog } from '../../api/util/klog.ts';
 import { selfSigned } from '../../controllers/certificates/authority.ts';
 import type { ContainerHost } from '../../cri/hosted-container.ts';
 import type { NodeFiles } from '../../cri/node-files.ts';
@@ -18,7 +19,6 @@ import { type DataDirectory, idFile } from './data-directory.ts';
 import type { Endpoints } from './endpoints.ts';
 import { dialFromNode } from './etcd-listener.ts';
 import { componentImages } from './files/layout.ts';
-import { klog } from './flags/checks.ts';
 import { CommandLine } from './flags/command-line.ts';
 import { readSettings } from './flags/index.ts';
 import type { Settings, StartContext } from './flags/settings.ts';

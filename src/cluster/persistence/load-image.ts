@@ -2,14 +2,10 @@
 
 import { BlobCache } from '../../cri/v86/images/blob-cache.ts';
 import { openIndexedDbDisk } from '../../env/worker/indexeddb-disk.ts';
-import { namePrefix, separateCluster } from '../browser/separate-cluster.ts';
+import { currentSandbox } from '../sandboxes/list.ts';
+import { imageDiskOf } from '../sandboxes/names.ts';
 
-/** The disk that all nodes share for images. A separate cluster has its own, so its scripts cannot touch the user's. */
-export const imageDiskOf = (cluster = ''): string =>
-  cluster.startsWith(namePrefix) ? `drydock/${cluster}/images` : 'drydock images';
-
-/** The image disk of this page's cluster. */
-export const imageDisk = imageDiskOf(separateCluster?.name);
+const imageDisk = imageDiskOf(currentSandbox.id);
 
 /** Names of the images that were loaded: "docker.io/library/shop:1". */
 export async function loadedImages(): Promise<string[]> {

@@ -8,8 +8,9 @@ import { openIndexedDbBlocks } from '../../env/worker/indexeddb-blocks.ts';
 import { openIndexedDbDisk } from '../../env/worker/indexeddb-disk.ts';
 import { sameBytes } from '../../lib/encoding/bytes.ts';
 import type { TransferOptions } from '../cluster.ts';
-import { imageDisk, loadedImages } from './load-image.ts';
-import { exportData, exportReplacedImages, importData, nameImages } from './sandbox-data.ts';
+import { firstId, imageDiskOf, volumesOf } from '../sandboxes/names.ts';
+import { loadedImages } from './load-image.ts';
+import { exportData, importData } from './sandbox-data.ts';
 import { packSandbox, type SandboxContent, unpackSandbox } from './sandbox-file.ts';
 
 async function clearBrowser() {
@@ -17,6 +18,7 @@ async function clearBrowser() {
 }
 beforeEach(clearBrowser);
 
+const imageDisk = imageDiskOf(firstId);
 const images = () => new BlobCache(openIndexedDbDisk(imageDisk));
 
 /** Resolves with the digest of its layer. */
@@ -39,7 +41,7 @@ async function write(prefix: string, name: string, offset: number, bytes: Uint8A
 }
 
 async function save(options: TransferOptions = {}) {
-  const { index, bytes } = await exportData('old/', options);
+  const { index, bytes } = await exportData(firstId, 'old/', options);
   return packSandbox({ now: 1, kept: {}, store: '\0', data: index }, bytes, options);
 }
 
@@ -61,12 +63,10 @@ test('sparse disks and imported images arrive in another browser byte for byte',
   await clearBrowser();
   const index = await indexOf(file);
   expect(index.disks?.map(({ name }) => name)).toEqual(['pvc-1']);
-  await importData(file, index, 'new/', {});
-  expect(await loadedImages()).toEqual([]);
-  await nameImages(index);
+  await importData(file, index, firstId, {});
   expect(await loadedImages()).toEqual(['shop:1']);
   expect(await images().source().config(layer)).toBe('one');
-  const disk = await openIndexedDbBlocks('new/').open('pvc-1');
+  const disk = await openIndexedDbBlocks(volumesOf(firstId)).open('pvc-1');
   expect([...(await disk.read(0, 14))]).toEqual([0, 0, 0, ...bytes.subarray(0, 10), 0]);
   expect(sameBytes(await disk.read(far, bytes.length), bytes)).toBe(true);
   await disk.close();
@@ -79,18 +79,7 @@ test('a file that is truncated or has a flipped bit in its data is rejected', as
   const flipped = Buffer.from(await file.arrayBuffer());
   flipped.writeUInt8(flipped.readUInt8(1_500_000) ^ 1, 1_500_000);
   for (const damaged of [file.slice(0, 1_500_000), file.slice(0, -1), new Blob([flipped])])
-    await expect(importData(damaged, index, 'new/', {})).rejects.toThrow('the file is truncated or damaged');
-});
-
-test('an image that would lose its name to one in the file is exported, to be set aside', async () => {
-  await importImage('shop:1', 'theirs');
-  await importImage('db:1', 'same');
-  const index = await indexOf(await save());
-  expect(await exportReplacedImages(index)).toBeUndefined();
-  await importImage('shop:1', 'mine');
-  const replaced = await exportReplacedImages(index);
-  expect(replaced?.index.images.map(({ name }) => name)).toEqual(['shop:1']);
-  expect(await replaced?.bytes.text()).toContain('mine');
+    await expect(importData(damaged, index, firstId, {})).rejects.toThrow('the file is truncated or damaged');
 });
 
 test('an incomplete image is left out with a warning', async () => {

@@ -5,10 +5,10 @@ import { BlobCache, type LoadedImage } from '../../cri/v86/images/blob-cache.ts'
 import { verifyDigest } from '../../cri/v86/images/bundled-registry.ts';
 import { chunkSize } from '../../env/block-store.ts';
 import { exportDisks, openIndexedDbBlocks } from '../../env/worker/indexeddb-blocks.ts';
-import { openIndexedDbDisk } from '../../env/worker/indexeddb-disk.ts';
+import { openIndexedDbDisk, readIndexedDbDisk } from '../../env/worker/indexeddb-disk.ts';
 import { messageOf } from '../../lib/errors.ts';
 import type { TransferOptions } from '../cluster.ts';
-import { imageDisk } from './load-image.ts';
+import { imageDiskOf, volumesOf } from '../sandboxes/names.ts';
 import { type DataIndex, readSandboxData, sizeOfData } from './sandbox-file.ts';
 
 export interface ExportedData {
@@ -19,28 +19,49 @@ export interface ExportedData {
 
 const writeSize = 64 * chunkSize;
 
-const imageStore = () => new BlobCache(openIndexedDbDisk(imageDisk));
+const imageStore = (id: string) => new BlobCache(openIndexedDbDisk(imageDiskOf(id)));
+const readImageStore = async (id: string) => new BlobCache(await readIndexedDbDisk(imageDiskOf(id)));
 
-/** The disks whose databases begin with `volumes`, and all imported images. */
-export async function exportData(volumes: string, options: TransferOptions): Promise<ExportedData> {
+/** The disks whose databases begin with `volumes`. */
+export async function exportVolumes(volumes: string): Promise<ExportedData> {
   const disks = await exportDisks(volumes);
-  const images = await exportImages(await imageStore().loaded(), options);
   return {
-    index: { disks: disks.map(({ name, extents }) => ({ name, extents })), ...images.index },
-    bytes: new Blob([...disks.map(({ bytes }) => bytes), images.bytes]),
+    index: { disks: disks.map(({ name, extents }) => ({ name, extents })), blobs: [], images: [] },
+    bytes: new Blob(disks.map(({ bytes }) => bytes)),
   };
 }
 
-/** The imported images that would lose their names to those of a file; undefined if there are none. */
-export async function exportReplacedImages({ images }: DataIndex): Promise<ExportedData | undefined> {
-  const replaced = (await imageStore().loaded()).filter(({ name, descriptor }) =>
-    images.some((other) => other.name === name && other.descriptor.digest !== descriptor.digest),
-  );
-  return replaced.length > 0 ? exportImages(replaced, {}) : undefined;
+/** A sandbox's disks and imported images. */
+export async function exportData(id: string, volumes: string, options: TransferOptions): Promise<ExportedData> {
+  const disks = await exportVolumes(volumes);
+  const images = await exportImages(id, [], options);
+  return { index: { ...disks.index, ...images.index }, bytes: new Blob([disks.bytes, images.bytes]) };
 }
 
-async function exportImages(wanted: LoadedImage[], { onWarning }: TransferOptions): Promise<ExportedData> {
-  const source = imageStore().source();
+/** Copies the imported images of another sandbox, except those whose names are taken. */
+export async function inheritImages(from: string, id: string): Promise<void> {
+  await copyData(await exportImages(from, await imageStore(id).loaded(), {}), id, {});
+}
+
+/** The bytes that `inheritImages` adds to a sandbox that has the images of `own`. */
+export async function sizeOfInherited(from: string, own: DataIndex | undefined): Promise<number> {
+  const store = await readImageStore(from);
+  const source = store.source();
+  const sizes = new Map<string, number>();
+  for (const { name, descriptor } of await store.loaded()) {
+    if (own?.images.some((image) => image.name === name)) continue;
+    const manifest = await source.manifest(descriptor.digest).catch(() => undefined);
+    if (manifest)
+      for (const { digest, size } of [descriptor, manifest.config, ...manifest.layers]) sizes.set(digest, size);
+  }
+  for (const { digest } of own?.blobs ?? []) sizes.delete(digest);
+  return [...sizes.values()].reduce((sum, size) => sum + size, 0);
+}
+
+async function exportImages(id: string, except: LoadedImage[], { onWarning }: TransferOptions): Promise<ExportedData> {
+  const store = await readImageStore(id);
+  const source = store.source();
+  const wanted = (await store.loaded()).filter(({ name }) => !except.some((other) => other.name === name));
   const images: LoadedImage[] = [];
   const blobs = new Map<string, Blob>();
   for (const image of wanted) {
@@ -59,43 +80,51 @@ async function exportImages(wanted: LoadedImage[], { onWarning }: TransferOption
   };
 }
 
-/**
- * Writes a file's disks to new databases that begin with `volumes`, and its image blobs to the cache. Rejects if the
- * file is damaged anywhere. Nothing in use changes: the images get their names from `nameImages`.
- */
-export async function importData(
-  file: Blob,
+/** Writes a file's disks and images to a new sandbox. Rejects if the file is damaged anywhere. */
+export const importData = (file: Blob, index: DataIndex, id: string, options: TransferOptions): Promise<void> =>
+  readSandboxData(file, (take) => writeData(take, index, id, options));
+
+/** Writes exported disks and images to a new sandbox. */
+export function copyData({ index, bytes }: ExportedData, id: string, options: TransferOptions): Promise<void> {
+  let end = 0;
+  const take = async (size: number) => {
+    end += size;
+    return new Uint8Array(await bytes.slice(end - size, end).arrayBuffer());
+  };
+  return writeData(take, index, id, options);
+}
+
+async function writeData(
+  take: (size: number) => Promise<Uint8Array<ArrayBuffer>>,
   index: DataIndex,
-  volumes: string,
-  { onProgress }: TransferOptions,
+  id: string,
+  { onProgress, signal }: TransferOptions,
 ): Promise<void> {
   const total = sizeOfData(index);
   let done = 0;
   const advance = (bytes: number) => {
+    signal?.throwIfAborted();
     done += bytes;
     onProgress?.(done, total);
   };
-  await readSandboxData(file, async (take) => {
-    for (const { name, extents } of index.disks ?? []) {
-      const disk = await openIndexedDbBlocks(volumes).open(name);
-      try {
-        for (const [offset, length] of extents)
-          for (let at = 0; at < length; at += writeSize) {
-            const size = Math.min(writeSize, length - at);
-            await disk.write(offset + at, await take(size));
-            advance(size);
-          }
-      } finally {
-        await disk.close();
-      }
+  for (const { name, extents } of index.disks ?? []) {
+    const disk = await openIndexedDbBlocks(volumesOf(id)).open(name);
+    try {
+      for (const [offset, length] of extents)
+        for (let at = 0; at < length; at += writeSize) {
+          const size = Math.min(writeSize, length - at);
+          await disk.write(offset + at, await take(size));
+          advance(size);
+        }
+    } finally {
+      await disk.close();
     }
-    // Not by way of the cache's eviction, which could make room for one of these blobs by deleting another.
-    const blobs = openIndexedDbDisk(imageDisk);
-    for (const { digest, size } of index.blobs) {
-      await blobs.put(digest, await verifyDigest(await take(size), digest));
-      advance(size);
-    }
-  });
+  }
+  // Not by way of the cache's eviction, which could make room for one of these blobs by deleting another.
+  const blobs = openIndexedDbDisk(imageDiskOf(id));
+  for (const { digest, size } of index.blobs) {
+    await blobs.put(digest, await verifyDigest(await take(size), digest));
+    advance(size);
+  }
+  if (index.images.length > 0) await imageStore(id).addLoaded(index.images);
 }
-
-export const nameImages = ({ images }: DataIndex): Promise<void> => imageStore().addLoaded(images);

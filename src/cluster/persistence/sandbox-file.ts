@@ -1,5 +1,5 @@
 // A sandbox as bytes: gzipped JSON, in a file or a link. It holds either an etcd backup with the page's settings, or a
-// recipe that recreates the cluster (sandbox-recipe.ts). In format 4 a zero byte and the data of disks and images
+// recipe that recreates the cluster (sandbox-recipe.ts). A zero byte and the bytes of files, disks and images may
 // follow the JSON.
 //
 // Invariant: what one version writes every later one reads. A change that older ones could not read raises `format`;
@@ -7,14 +7,18 @@
 
 import type { LoadedImage } from '../../cri/v86/images/blob-cache.ts';
 import type { Extent } from '../../env/block-store.ts';
+import type { FileEntry } from '../../files/archive.ts';
 import { StreamReader } from '../../lib/async/stream-reader.ts';
 import { toBytes } from '../../lib/encoding/bytes.ts';
 import { messageOf } from '../../lib/errors.ts';
 import { isObject } from '../../lib/is-object.ts';
 import type { TransferOptions } from '../cluster.ts';
+import { checkFiles, fileIndexOf, readFiles } from './file-index.ts';
+import { namedFilesOf } from './legacy-files.ts';
 import {
   damagedSandboxError,
   type Fields,
+  isSize,
   isStringMap,
   readConfig,
   readRecipe,
@@ -32,9 +36,11 @@ export interface SandboxContent {
   /** Static pod manifests as each node stores them, by node name and directory. */
   staticPods?: Record<string, Record<string, string>>;
   data?: DataIndex;
+  /** The file system, which is in `kept` before format 8. `entriesOf` reads both. */
+  entries?: FileEntry[];
 }
 
-/** Lists the bytes that follow the JSON: the extents of each disk, then the blobs. */
+/** Lists the bytes that follow those of the files: the extents of each disk, then the blobs. */
 export interface DataIndex {
   /** Omitted if the disks stayed in the browser. */
   disks?: { name: string; extents: Extent[] }[];
@@ -49,13 +55,14 @@ export const sizeOfData = ({ disks = [], blobs = [] }: Partial<DataIndex>): numb
   );
 
 const kind = 'DrydockSandbox';
-const format = 7;
+const format = 8;
 /** The longest string that V8 can hold. */
 const maxJsonSize = 2 ** 29;
 /** Larger than the chunks of Blob.stream(), each of which can take seconds on a busy machine. */
 const sliceSize = 512 << 10;
 
 function formatOf(content: SandboxContent | SandboxRecipe): number {
+  if (content.entries?.length) return 8;
   const config = 'store' in content ? storedConfig((key) => content.kept[key] ?? null) : content.config;
   const nodeBlobs = Object.values(('store' in content && content.staticPods) || {}).flatMap(Object.keys);
   // Before format 7, nodes stored only directories of manifests, by path.
@@ -66,22 +73,29 @@ function formatOf(content: SandboxContent | SandboxRecipe): number {
   return content.actions || content.faults.troubles || content.seed !== undefined ? 3 : 2;
 }
 
-/** Streams `head`, then the blob. */
-function streamBlob(blob: Blob, head?: Uint8Array, { onProgress }: TransferOptions = {}): ReadableStream<BufferSource> {
-  let at = 0;
+/** Streams the parts in slices, so that compressing a large one does not block the page. */
+function streamParts(parts: (Blob | Uint8Array)[], { onProgress }: TransferOptions = {}): ReadableStream<BufferSource> {
+  const sizeOf = (part: Blob | Uint8Array) => ('size' in part ? part.size : part.length);
+  const total = parts.reduce((sum, part) => sum + sizeOf(part), 0);
+  const slices = (function* () {
+    for (const part of parts) for (let at = 0; at < sizeOf(part); at += sliceSize) yield part.slice(at, at + sliceSize);
+  })();
+  let done = 0;
   return new ReadableStream({
-    start: (controller) => head && controller.enqueue(head as BufferSource),
     async pull(controller) {
-      if (at === blob.size) return controller.close();
-      const slice = new Uint8Array(await blob.slice(at, at + sliceSize).arrayBuffer());
-      at += slice.length;
-      controller.enqueue(slice);
-      onProgress?.(at, blob.size);
+      const batch: BlobPart[] = [];
+      for (const end = Math.min(total, done + sliceSize); done < end; ) {
+        const slice = slices.next().value!;
+        batch.push(slice);
+        done += sizeOf(slice);
+      }
+      if (batch.length === 0) return controller.close();
+      // Reading a Blob also yields to the event loop.
+      controller.enqueue(new Uint8Array(await new Blob(batch).arrayBuffer()));
+      onProgress?.(done, total);
     },
   });
 }
-
-const readerOf = (file: Blob) => new StreamReader(streamBlob(file).pipeThrough(new DecompressionStream('gzip')));
 
 /** `bytes`: what `content.data` lists. */
 export async function packSandbox(
@@ -89,50 +103,73 @@ export async function packSandbox(
   bytes = new Blob(),
   options?: TransferOptions,
 ): Promise<Blob> {
-  const json = JSON.stringify({ kind, format: formatOf(content), ...content });
-  const stream = streamBlob(bytes, toBytes(bytes.size > 0 ? `${json}\0` : json), options);
+  const { entries = [], ...fields } = content;
+  const tree = entries.length > 0 ? fileIndexOf(entries, 'store' in content) : undefined;
+  const json = JSON.stringify({ kind, format: formatOf(content), ...fields, tree });
+  const head = toBytes(tree || bytes.size > 0 ? `${json}\0` : json);
+  const stream = streamParts([head, ...entries.flatMap((entry) => entry.content ?? []), bytes], options);
   const headers = { 'content-type': 'application/gzip' };
   return new Response(stream.pipeThrough(new CompressionStream('gzip')), { headers }).blob();
 }
 
-/** Passes the bytes after the JSON to `read`. Their checksum is verified only when this resolves. */
-export async function readSandboxData(
-  file: Blob,
-  read: (take: (size: number) => Promise<Uint8Array<ArrayBuffer>>) => Promise<void>,
-): Promise<void> {
-  const reader = readerOf(file);
+type Take = (size: number) => Promise<Uint8Array<ArrayBuffer>>;
+
+interface OpenedFile {
+  fields: Fields;
+  isBackup: boolean;
+  entries: FileEntry[];
+  take: Take;
+  /** Verifies the checksum, and that no bytes are left. */
+  end(): Promise<void>;
+}
+
+/** Reads the JSON and the file system, and leaves the rest to `read`. */
+async function openFile<T>(file: Blob, read: (opened: OpenedFile) => Promise<T>): Promise<T> {
+  const reader = new StreamReader(streamParts([file]).pipeThrough(new DecompressionStream('gzip')));
   const fail = (): never => {
     throw new Error('the file is truncated or damaged');
   };
-  try {
-    await reader.takeUntil(0, maxJsonSize).catch(fail);
-    await read(async (size) => (await reader.take(size).catch(fail)) ?? fail());
+  const take: Take = async (size) => (await reader.take(size).catch(fail)) ?? fail();
+  const end = async () => {
     if (await reader.take(1).catch(fail)) fail();
+  };
+  try {
+    const fields = await readJson(reader);
+    if (!isObject(fields) || fields['kind'] !== kind) throw new Error('this is not a Drydock sandbox file');
+    if (typeof fields['format'] !== 'number' || fields['format'] > format)
+      throw new Error('a newer version of Drydock saved this sandbox: open it there');
+    const isBackup = fields['format'] >= 5 ? 'store' in fields : [1, 4].includes(fields['format']);
+    const entries = fields['format'] >= 8 ? await readFiles(fields['tree'], take) : [];
+    return await read({ fields, isBackup, entries, take, end });
   } finally {
     reader.cancel();
   }
 }
 
-/** Reads the JSON of a file. Rejects with a message for the user. */
-export async function unpackSandbox(file: Blob): Promise<SandboxContent | SandboxRecipe> {
-  const reader = readerOf(file);
-  let content: unknown;
+async function readJson(reader: StreamReader): Promise<unknown> {
   try {
-    content = JSON.parse(new TextDecoder().decode(await reader.takeUntil(0, maxJsonSize)));
+    return JSON.parse(new TextDecoder().decode(await reader.takeUntil(0, maxJsonSize)));
   } catch (error) {
     throw new Error(`this is not a Drydock sandbox file, or it is damaged (${messageOf(error)})`);
-  } finally {
-    reader.cancel();
   }
-  if (!isObject(content) || content['kind'] !== kind) throw new Error('this is not a Drydock sandbox file');
-  if (typeof content['format'] !== 'number' || content['format'] > format)
-    throw new Error('a newer version of Drydock saved this sandbox: open it there');
-  const isBackup = content['format'] >= 5 ? 'store' in content : [1, 4].includes(content['format']);
-  return isBackup ? readContent(content) : readRecipe(content);
+}
+
+/** Passes the bytes of disks and images to `read`. The file's checksum is verified only when this resolves. */
+export function readSandboxData(file: Blob, read: (take: Take) => Promise<void>): Promise<void> {
+  return openFile(file, ({ take, end }) => read(take).then(end));
+}
+
+/** Reads all but the bytes of disks and images. Rejects with a message for the user. */
+export function unpackSandbox(file: Blob): Promise<SandboxContent | SandboxRecipe> {
+  return openFile(file, async ({ fields, isBackup, entries, end }) => {
+    const content = await (isBackup ? readContent(fields) : readRecipe(fields));
+    if (!('data' in content) || sizeOfData(content.data ?? {}) === 0) await end();
+    checkFiles(entries, namedFilesOf(content));
+    return entries.length > 0 ? { ...content, entries } : content;
+  });
 }
 
 function readIndex(index: unknown): DataIndex {
-  const isSize = (value: unknown) => Number.isSafeInteger(value) && (value as number) >= 0;
   const isExtent = (value: unknown) => Array.isArray(value) && value.length === 2 && value.every(isSize);
   const all = (list: unknown, test: (item: Fields) => boolean) =>
     Array.isArray(list) && list.every((item) => isObject(item) && test(item));

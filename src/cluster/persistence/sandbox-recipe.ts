@@ -1,6 +1,7 @@
 // A recipe that recreates a sandbox: configuration, initial state and actions. It comes from links, so it is untrusted.
 
 import type { ProcessFaults } from '../../env/process-faults.ts';
+import type { FileEntry } from '../../files/archive.ts';
 import { isObject } from '../../lib/is-object.ts';
 import type { Cut } from '../cluster.ts';
 import { type ClusterConfig, processes } from '../config/config.ts';
@@ -31,8 +32,10 @@ export interface SandboxRecipe {
   /** The author's note. Untrusted: render it only as text. */
   note: string;
   config: ClusterConfig;
-  /** The editor's files. */
+  /** Text files, by name. `entriesOf` combines them with `entries`. */
   files: Record<string, string>;
+  /** The rest of the file system. */
+  entries?: FileEntry[];
   /** YAML to apply when the cluster is up. */
   manifests: string;
   /** Injected after the manifests have had time to start. */
@@ -51,6 +54,7 @@ export const maxActions = 40;
 export type Fields = Record<string, unknown>;
 export const isStringMap = (value: unknown): value is Record<string, string> =>
   isObject(value) && Object.values(value).every((each) => typeof each === 'string');
+export const isSize = (value: unknown): boolean => Number.isSafeInteger(value) && (value as number) >= 0;
 export const damagedSandboxError = () => new Error('this sandbox is damaged: parts of it are missing');
 
 const isUpTo = (value: unknown, most: number): value is number =>

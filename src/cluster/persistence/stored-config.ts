@@ -8,7 +8,7 @@ export const configKey = 'drydock/config';
 export function storedConfig(read: (key: string) => string | null): ClusterConfig {
   try {
     const kept = JSON.parse(read(configKey) ?? 'null') as ClusterConfig | null;
-    // all clusters of this browser live in one place
+    // The name selects the disks, so a file must not choose it.
     return kept?.kind === 'Cluster' ? { ...kept, name: defaultClusterConfig.name } : defaultClusterConfig;
   } catch {
     return defaultClusterConfig;
@@ -23,6 +23,9 @@ export function storedExternalEtcd(read: (key: string) => string | null): { etcd
   const kept = read(externalEtcdKey);
   return kept === null ? {} : { etcd: JSON.parse(kept) };
 }
+
+/** Stores the sockets of the sandbox's Docker hosts. */
+export const dockerHostsKey = 'drydock/docker';
 
 export const seedKey = 'drydock/seed';
 

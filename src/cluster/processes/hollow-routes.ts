@@ -2,7 +2,7 @@
 // but needs neither to run.
 
 import { KubernetesRecords } from '../../addons/coredns/kubernetes.ts';
-import { cidrContains, parseCidrBlock, parseIp } from '../../api/ip.ts';
+import { cidrContains, parseCidrBlock, parseIp } from '../../api/util/ip.ts';
 import { endpointSlices, InformerFactory, nodes, RestClient, services } from '../../client/index.ts';
 import type { ClusterRoutes } from '../../cri/hollow/hosting.ts';
 import type { Env } from '../../env/env.ts';

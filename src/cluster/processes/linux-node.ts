@@ -5,12 +5,13 @@ import type { ContainerHost } from '../../cri/hosted-container.ts';
 import { createV86Node, type V86NodeOptions } from '../../cri/v86/index.ts';
 import { every } from '../../env/clock.ts';
 import type { Env } from '../../env/env.ts';
+import { loadModule } from '../../env/load-module.ts';
 import { openIndexedDbDisk } from '../../env/worker/indexeddb-disk.ts';
-import { remoteEmulator } from '../../machine/remote-emulator.ts';
+import { remoteEmulator } from '../../machine/emulator/remote-emulator.ts';
 import { allNodes, components } from '../config/config.ts';
 import { advertiseAddress } from '../config/pki.ts';
 import { apiServerUrl, type ClusterPlan } from '../config/plan.ts';
-import { imageDiskOf } from '../persistence/load-image.ts';
+import { imageDiskOf } from '../sandboxes/names.ts';
 import { hollowMachine, type Machine, type MachineConfig, nodeProcess } from './node.ts';
 import { staticPodOnly } from './process.ts';
 
@@ -37,7 +38,7 @@ export async function linuxMachine(
   const programs = Object.entries({ ...hostedPrograms, ...node.programs }).map(([name, { load }]) => [
     name,
     async (host: ContainerHost) => {
-      const program = await load();
+      const program = await loadModule(load);
       if (!host.signal.aborted) await program(env, host, apiServerUrl);
     },
   ]);

@@ -1,7 +1,7 @@
 // The kubelet's kubeconfig and TLS bootstrapping. Components do not speak TLS to each other, so the address and the
 // certificates are checked here, once, and valid ones select the node's token. No request goes to the address itself.
 
-import { parseYaml } from '../../api/yaml-text.ts';
+import { parseYaml } from '../../api/serializer/yaml-text.ts';
 import type { Authority } from '../../controllers/certificates/authority.ts';
 import { proofOf, userOfProof } from '../../controllers/certificates/client-proof.ts';
 import { type NodeFiles, readTextFile } from '../../cri/node-files.ts';

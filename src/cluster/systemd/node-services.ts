@@ -71,6 +71,7 @@ export async function startNodeServices(env: Env, plan: ClusterPlan, options: Ku
       units: async (request) => (await manager()).handle(request),
       runtime: wire,
       os: wire,
+      'proxy-synced': ({ signal }) => env.network.fetch(`http://${env.name}:10256/synced`, { signal }),
       async health({ url }) {
         const isKubelet = url.endsWith('/kubelet');
         if (isKubelet && !port.isServed()) throw new Error('the kubelet is not running');

@@ -1,6 +1,7 @@
 // Reads unit files and their drop-ins, and expands ExecStart. See systemd.unit(5), systemd.service(5), systemd.exec(5).
 
-import { basename, dirname, type NodeFiles, readTextFile } from '../../cri/node-files.ts';
+import { type NodeFiles, readTextFile } from '../../cri/node-files.ts';
+import { basename, dirname } from '../../files/path.ts';
 
 export const adminUnitDirectory = '/etc/systemd/system';
 /** In order of increasing precedence. */

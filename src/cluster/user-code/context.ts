@@ -2,7 +2,7 @@
 
 import {
   type EventRecorder,
-  isNotFound,
+  ignoreNotFound,
   type KubernetesObject,
   newControllerRef,
   type ReconcileContext,
@@ -47,12 +47,9 @@ export function contextFor({ client, kinds, recorder, name, about, work, print }
   return {
     async get(kind, objectName, namespace = about.metadata.namespace ?? 'default') {
       const of = await kinds.of(kind);
-      try {
-        return asKube(await client.get(of, { name: objectName, ...(of.namespaced ? { namespace } : {}) }, call));
-      } catch (error) {
-        if (isNotFound(error)) return undefined;
-        throw error;
-      }
+      return await client
+        .get(of, { name: objectName, ...(of.namespaced ? { namespace } : {}) }, call)
+        .then(asKube, ignoreNotFound);
     },
     async list(kind, { namespace = '', labels = {} } = {}) {
       const of = await kinds.of(kind);
@@ -80,9 +77,7 @@ export function contextFor({ client, kinds, recorder, name, about, work, print }
       asKube(await client.updateStatus(await kinds.ofObject(object), object as KubernetesObject, call)),
     async delete(object) {
       const of = await kinds.ofObject(object);
-      await client.delete(of, place(of, object), {}, call).catch((error: unknown) => {
-        if (!isNotFound(error)) throw error;
-      });
+      await client.delete(of, place(of, object), {}, call).catch(ignoreNotFound);
     },
     event: (object, reason, message, type = 'Normal') =>
       recorder.event(object as KubernetesObject, type, reason, message, { trace }),

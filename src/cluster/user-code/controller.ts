@@ -84,16 +84,14 @@ export async function runController(
     queue.addAfter(key, rest);
   };
   const enqueue = (object: KubernetesObject) => add(keyOf(object), causeOf(object));
-  informer.addHandler({ onAdd: enqueue, onUpdate: (_old, object) => enqueue(object), onDelete: enqueue });
+  informer.addHandler({ onAnyEvent: enqueue });
   for (const kind of options.owns ?? []) {
     const owner = (object: KubernetesObject) => {
       const controller = getControllerOf(object.metadata);
       if (controller?.kind !== watched.kind) return;
       add(namespacedKey(watched.namespaced ? object.metadata.namespace : '', controller.name), causeOf(object));
     };
-    informers
-      .of(await awaited(kinds, kind, parts, signal))
-      .addHandler({ onAdd: owner, onUpdate: (_old, object) => owner(object), onDelete: owner });
+    informers.of(await awaited(kinds, kind, parts, signal)).addHandler({ onAnyEvent: owner });
   }
   informers.start(signal);
   if (!(await informers.waitForCacheSync(signal))) return;

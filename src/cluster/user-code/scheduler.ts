@@ -4,7 +4,6 @@
 
 import type { Node, Pod } from '../../api/generated/types.ts';
 import {
-  causeOf,
   InformerFactory,
   keyOf,
   newController,
@@ -56,12 +55,11 @@ export async function runScheduler(
     pod.spec.schedulerName === name && !pod.spec.nodeName && !pod.metadata.deletionTimestamp && !given.has(keyOf(pod));
   const look = (pod: Pod) => {
     if (pod.spec.nodeName) given.delete(keyOf(pod));
-    if (waits(pod)) queue.add(keyOf(pod), causeOf(pod));
+    if (waits(pod)) queue.addObject(pod);
   };
   const lookAgain = () => podInformer.lister.list().forEach(look);
   podInformer.addHandler({
-    onAdd: look,
-    onUpdate: (_old, pod) => look(pod),
+    onAddOrUpdate: look,
     onDelete(pod) {
       given.delete(keyOf(pod));
       lookAgain();

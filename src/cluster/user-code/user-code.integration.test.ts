@@ -1,24 +1,18 @@
 // The reader's code on a whole simulated cluster.
 
-import { afterAll, afterEach, beforeAll, expect, it } from 'vitest';
+import { afterEach, beforeAll, expect, it } from 'vitest';
 import type { Running } from '../../env/env.ts';
-import { createMemoryDisks } from '../../env/simulated/memory-disk.ts';
-import { defaultClusterConfig } from '../config/config.ts';
-import { type SimulatedCluster, startSimulatedCluster } from '../in-process/in-process-cluster.ts';
+import { useSimulatedCluster } from '../testing/simulated-cluster.ts';
 import type { ControllerOptions, SchedulerOptions } from './drydock.ts';
 import { type Registration, startProgram } from './program.ts';
 
-let cluster: SimulatedCluster;
+const { cluster, pass, call } = useSimulatedCluster();
 let token = '';
 let program: Running | undefined;
 let programs = 0;
 let said: string[] = [];
 
-async function ask(path: string, method = 'GET', body?: object) {
-  const headers = { 'content-type': 'application/json' };
-  const init = { method, headers, ...(body ? { body: JSON.stringify(body) } : {}) };
-  return (await cluster.simulation.finish(cluster.fetch(path, init))).json();
-}
+const ask = async (path: string, method = 'GET', body?: object) => (await call(method, path, body)).body;
 
 function start(...registrations: Registration[]): void {
   const env = cluster.simulation.env(`mine-${++programs}.ts`);
@@ -30,13 +24,8 @@ function start(...registrations: Registration[]): void {
 }
 const controller = (options: ControllerOptions) => start({ controller: options });
 const scheduler = (options: SchedulerOptions) => start({ scheduler: options });
-const pass = (seconds: number) => cluster.simulation.run(seconds * 1000);
 
 beforeAll(async () => {
-  const disks = createMemoryDisks();
-  const openDisk = (process: string) => disks.open(process);
-  cluster = startSimulatedCluster({ config: defaultClusterConfig, openDisk, simulation: { seed: 1 } });
-  await pass(20);
   const account = { kind: 'ServiceAccount', name: 'mine', namespace: 'default' };
   await ask('/api/v1/namespaces/default/serviceaccounts', 'POST', { metadata: { name: 'mine' } });
   await ask('/apis/rbac.authorization.k8s.io/v1/clusterrolebindings', 'POST', {
@@ -52,7 +41,6 @@ afterEach(async () => {
   program = undefined;
   said = [];
 });
-afterAll(() => cluster.stop());
 
 it('keeps what it makes as it should be, whoever changes it, and stops when told', async () => {
   const path = '/api/v1/namespaces/team-a/configmaps/welcome';

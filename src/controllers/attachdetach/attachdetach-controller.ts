@@ -1,8 +1,8 @@
-// Attaches volumes to the nodes whose pods use them, and detaches them when those are gone. Upstream: pkg/controller/volume/attachdetach.
-//
-// Two kinds of keys. "volume x": the nodes that want it against its VolumeAttachments. "node y": what node.status.volumesAttached should say.
-// Invariants: a volume that one node at a time may have is never attached to two; a volume that a node still has mounted is not taken from it, unless the node has
-// been unhealthy for six minutes or is marked as out of service; before a volume is detached its node is told.
+// Attaches volumes to the nodes whose pods use them, and detaches unused ones. Upstream:
+// pkg/controller/volume/attachdetach. The queue key "volume x" reconciles VolumeAttachments; "node y" reconciles
+// node.status.volumesAttached.
+// Invariants: a single-node volume is never attached to two nodes; a mounted volume is force-detached only from an
+// unhealthy node after six minutes, or from an out-of-service node; node status is updated before a detach.
 
 import type { Node, PersistentVolume, Pod, VolumeAttachment } from '../../api/generated/types.ts';
 import {
@@ -10,11 +10,10 @@ import {
   causeOf,
   claimKeysOf,
   csiDrivers,
-  isAlreadyExists,
-  isNotFound,
+  ignoreAlreadyExists,
+  ignoreNotFound,
   isShareable,
   namespacedKey,
-  newController,
   nodes,
   persistentVolumeClaims,
   persistentVolumes,
@@ -38,7 +37,7 @@ const byNode = 'attachments by node';
 const maxWaitForUnmount = 360_000;
 const outOfService = 'node.kubernetes.io/out-of-service';
 
-export const initAttachDetachController: InitController = ({ env, client, informers, recorder, onError }) => {
+export const initAttachDetachController: InitController = ({ env, client, informers, recorder, controller }) => {
   const queue = new WorkQueue({ clock: env.clock });
   const events = recorder('attachdetach-controller');
   const podInformer = informers.of(pods);
@@ -50,11 +49,11 @@ export const initAttachDetachController: InitController = ({ env, client, inform
   podInformer.addIndex(podsByClaim, claimKeysOf);
   attachmentInformer.addIndex(byVolume, ({ spec }) => [spec.source.persistentVolumeName ?? '']);
   attachmentInformer.addIndex(byNode, ({ spec }) => [spec.nodeName]);
-  /** Since when an attachment is wanted by nobody, by its name. */
+  /** When each attachment stopped being needed, by name. */
   const unwantedSince = new Map<string, number>();
-  /** Attachments that were deleted just now, though the cache may still have them; or were to be, and the server may not have heard it. */
+  /** Attachments whose deletion was requested. The cache may still hold them, and the request may have been lost. */
   const detached = new Set<string>();
-  /** "volume node" for which somebody was told that it has to wait. */
+  /** "volume node" pairs for which a Multi-Attach error was reported. */
   const reported = new Set<string>();
 
   const onPod = (pod: Pod) => {
@@ -74,7 +73,7 @@ export const initAttachDetachController: InitController = ({ env, client, inform
   const onVolume = (volume: PersistentVolume) => {
     if (attachableName(volume)) queue.add(`volume ${volume.metadata.name}`, causeOf(volume));
   };
-  volumeInformer.addHandler({ onAdd: onVolume, onUpdate: (_, volume) => onVolume(volume) });
+  volumeInformer.addHandler({ onAddOrUpdate: onVolume });
   claimInformer.addHandler({
     onUpdate(old, claim) {
       if (old.spec.volumeName !== claim.spec.volumeName) queue.add(`volume ${claim.spec.volumeName}`, causeOf(claim));
@@ -86,8 +85,7 @@ export const initAttachDetachController: InitController = ({ env, client, inform
     queue.add(`node ${nodeName}`, causeOf(attachment));
   };
   attachmentInformer.addHandler({
-    onAdd: onAttachment,
-    onUpdate: (_, attachment) => onAttachment(attachment),
+    onAddOrUpdate: onAttachment,
     onDelete(attachment) {
       unwantedSince.delete(attachment.metadata.name);
       detached.delete(attachment.metadata.name);
@@ -108,7 +106,7 @@ export const initAttachDetachController: InitController = ({ env, client, inform
     onDelete: onNode,
   });
 
-  /** Pods on nodes that use the volume. */
+  /** Scheduled pods that use the volume. */
   function usersOf({ spec }: PersistentVolume): Pod[] {
     const { claimRef } = spec;
     if (!claimRef) return [];
@@ -161,14 +159,10 @@ export const initAttachDetachController: InitController = ({ env, client, inform
     await context.plan({ subject: referenceTo(volume), will: `attach it to ${nodeName}` });
     const metadata = { name: await attachmentName(volumeHandle, driver, nodeName) };
     const spec = { attacher: driver, nodeName, source: { persistentVolumeName: volume.metadata.name } };
-    try {
-      await client.create(volumeAttachments, { metadata, spec }, { trace: context.trace });
-    } catch (error) {
-      if (!isAlreadyExists(error)) throw error;
-    }
+    await client.create(volumeAttachments, { metadata, spec }, { trace: context.trace }).catch(ignoreAlreadyExists);
   }
 
-  /** Resolves with the ms after which to come again if the node still has it mounted. */
+  /** Resolves with a requeue delay in ms if the volume is still mounted on the node. */
   async function detach(
     volume: PersistentVolume,
     attachment: VolumeAttachment,
@@ -189,33 +183,24 @@ export const initAttachDetachController: InitController = ({ env, client, inform
     const { name: attachmentName, uid } = attachment.metadata;
     detached.add(attachmentName);
     if (node) await writeAttached(node, attachedTo(nodeName), context);
-    try {
-      await client.delete(
-        volumeAttachments,
-        { name: attachmentName },
-        { preconditions: { uid } },
-        { trace: context.trace },
-      );
-    } catch (error) {
-      if (!isNotFound(error)) throw error;
-    }
+    await client
+      .delete(volumeAttachments, { name: attachmentName }, { preconditions: { uid } }, { trace: context.trace })
+      .catch(ignoreNotFound);
     return undefined;
   }
 
-  /** Tells the node again of an attachment that is wanted anew, if its deletion never reached the server. */
+  /** Restores an attachment that is needed again to the node's status, if its deletion never reached the server. */
   async function keep(attachment: VolumeAttachment, context: ReconcileContext): Promise<void> {
     const { name: attachmentName, uid } = attachment.metadata;
     const live = await client
       .get(volumeAttachments, { name: attachmentName }, { trace: context.trace })
-      .catch((error) => {
-        if (!isNotFound(error)) throw error;
-      });
+      .catch(ignoreNotFound);
     if (live?.metadata.uid !== uid || live?.metadata.deletionTimestamp) return;
     detached.delete(attachmentName);
     queue.add(`node ${attachment.spec.nodeName}`, causeOf(attachment));
   }
 
-  /** What is attached to the node and will stay so for now. */
+  /** Volumes that are attached to the node and not being detached. */
   function attachedTo(nodeName: string): string[] {
     return attachmentInformer.lister
       .byIndex(byNode, nodeName)
@@ -261,14 +246,14 @@ export const initAttachDetachController: InitController = ({ env, client, inform
     return volume ? syncVolume(volume, context) : {};
   }
 
-  // one worker: what a detach tells a node must not be undone by another's older view
-  return newController({ env, name, queue, reconcile, onError: onError(name) });
+  // A single worker, so that a concurrent reconcile with stale data cannot undo a detach's node status update.
+  return controller(name, { queue, reconcile });
 };
 
 const isHealthy = ({ status }: Node): boolean =>
   status?.conditions?.some((condition) => condition.type === 'Ready' && condition.status === 'True') ?? false;
 
-/** As CSI's attachers name them, so that one attachment has one name whoever makes it. */
+/** The deterministic VolumeAttachment name that CSI uses, which prevents duplicates. */
 async function attachmentName(handle: string, driver: string, nodeName: string): Promise<string> {
   const text = new TextEncoder().encode(`${handle}${driver}${nodeName}`);
   const hash = new Uint8Array(await withCrypto((subtle) => subtle.digest('SHA-256', text)));

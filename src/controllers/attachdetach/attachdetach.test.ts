@@ -1,4 +1,4 @@
-// Attaching over the real API server: one node at a time, and nothing is taken from a node that has it mounted.
+// Tests exclusive attachment and safe detachment against the real API server.
 
 import { expect, test } from 'vitest';
 import type { Node, Pod } from '../../api/generated/types.ts';
@@ -47,7 +47,7 @@ async function start() {
       );
       return { to, told: told.map(({ metadata }) => metadata.name) };
     },
-    /** What a kubelet says of itself. */
+    /** Posts node status, as a kubelet does. */
     report: (name: string, status: Partial<Node['status']>) =>
       cluster.do(client.patch(nodes, { name }, 'application/merge-patch+json', { status }, { subresource: 'status' })),
     said: async (name: string) =>
@@ -61,7 +61,7 @@ const ready = (status: string) => [
   { type: 'Ready', status, lastHeartbeatTime: rfc3339(0), lastTransitionTime: rfc3339(0) },
 ];
 
-test('a disk moves when its node has let go of it; until then the next pod waits and is told', async () => {
+test('a volume moves only after it is unmounted; until then the next pod gets a Multi-Attach error', async () => {
   const { cluster, volume, unique, attached, report, said } = await start();
   const first = await cluster.do(cluster.client.create(pods, user('first', 'a')));
   await cluster.run(2000);
@@ -85,7 +85,7 @@ test('a disk moves when its node has let go of it; until then the next pod waits
   expect(cluster.errors).toEqual([]);
 });
 
-test('from a node that is out of order it is taken after six minutes, or at once if the node is marked as out of service', async () => {
+test('a volume is force-detached from an unhealthy node after six minutes, or at once if it is out of service', async () => {
   const { cluster, unique, attached, report } = await start();
   const move = async (from: string, to: string, pod: string) => {
     await report(from, { volumesInUse: [unique], conditions: ready('Unknown') });

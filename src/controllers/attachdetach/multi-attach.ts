@@ -1,8 +1,8 @@
-// Why a volume that another node has cannot be attached here yet, in upstream's words (operationexecutor and reconciler reportMultiAttachError).
+// The Multi-Attach error message. Upstream: operationexecutor and the reconciler's reportMultiAttachError.
 
 import type { Pod } from '../../api/generated/types.ts';
 
-/** `rivals`: pods that use it on other nodes. Those of other namespaces are counted, not named. */
+/** `rivals` are the pods using the volume on other nodes. Those in other namespaces are counted, not named. */
 export function multiAttachMessage(volume: string, pod: Pod, rivals: readonly Pod[]): string {
   const head = `Multi-Attach error for volume "${volume}" `;
   if (rivals.length === 0)

@@ -1,13 +1,12 @@
-// Signs the kubeconfig in the ConfigMap kube-public/cluster-info with each bootstrap token, so that a node that knows one can trust what it reads there.
-// Upstream: pkg/controller/bootstrap/bootstrapsigner.go.
+// Signs the kubeconfig in the ConfigMap kube-public/cluster-info with each bootstrap token, so that a joining node can
+// verify it. Upstream: pkg/controller/bootstrap/bootstrapsigner.go.
 
-import { usableToken } from '../../api/bootstrap-token.ts';
+import { usableToken } from '../../api/helpers/bootstrap-token.ts';
 import { semanticEqual } from '../../client/equality.ts';
 import {
   causeOf,
   configMaps,
   type KubernetesObject,
-  newController,
   type ReconcileContext,
   type ReconcileResult,
   referenceTo,
@@ -23,7 +22,7 @@ const clusterInfo = 'kube-public/cluster-info';
 const prefix = 'jws-kubeconfig-';
 const bytes = (text: string) => new TextEncoder().encode(text);
 
-/** A JSON Web Signature without its content (RFC 7515, appendix F). */
+/** A JSON Web Signature with detached content (RFC 7515, appendix F). */
 export async function signDetached(content: string, { id, key }: { id: string; key: string }): Promise<string> {
   const header = base64UrlOfBytes(bytes(JSON.stringify({ alg: 'HS256', kid: id })));
   const signature = await withCrypto(async (subtle) => {
@@ -33,14 +32,14 @@ export async function signDetached(content: string, { id, key }: { id: string; k
   return `${header}..${base64UrlOfBytes(new Uint8Array(signature))}`;
 }
 
-export const initBootstrapSigner: InitController = ({ env, client, informers, onError }) => {
+export const initBootstrapSigner: InitController = ({ env, client, informers, controller }) => {
   const queue = new WorkQueue({ clock: env.clock });
   const secretInformer = informers.of(secrets, { namespace: 'kube-system' });
   const mapInformer = informers.of(configMaps, { namespace: 'kube-public' });
   const enqueue = (object: KubernetesObject) => {
     if (mapInformer.lister.getByKey(clusterInfo)) queue.add(clusterInfo, causeOf(object));
   };
-  const handler = { onAdd: enqueue, onUpdate: (_: unknown, now: KubernetesObject) => enqueue(now), onDelete: enqueue };
+  const handler = { onAddOrUpdate: enqueue, onDelete: enqueue };
   secretInformer.addHandler(handler);
   mapInformer.addHandler(handler);
 
@@ -59,5 +58,5 @@ export const initBootstrapSigner: InitController = ({ env, client, informers, on
     return {};
   }
 
-  return newController({ env, name, queue, reconcile, onError: onError(name) });
+  return controller(name, { queue, reconcile });
 };

@@ -28,7 +28,7 @@ async function start(fields: Record<string, string> = {}) {
   return { cluster, who };
 }
 
-test('a token lets in and signs until it expires; then it goes, and its signature with it', async () => {
+test('a token authenticates and signs cluster-info until it expires, then is deleted along with its signature', async () => {
   const { cluster, who } = await start({ 'auth-extra-groups': 'system:bootstrappers:workers' });
   const metadata = { namespace: 'kube-public', name: 'cluster-info' };
   await cluster.do(cluster.client.create(configMaps, { metadata, data: { kubeconfig: 'abc' } }));
@@ -52,6 +52,6 @@ test.each<Record<string, string>>([
   { expiration: 'tomorrow' },
   { 'usage-bootstrap-authentication': 'yes' },
   { 'auth-extra-groups': 'system:masters' },
-])('nobody is let in with %o', async (fields) => {
+])('a token with %o does not authenticate', async (fields) => {
   expect((await (await start(fields)).who())?.username).toBeUndefined();
 });

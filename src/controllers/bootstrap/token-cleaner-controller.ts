@@ -1,12 +1,8 @@
-// Deletes bootstrap tokens whose time is over. Upstream: pkg/controller/bootstrap/tokencleaner.go.
+// Deletes expired bootstrap tokens. Upstream: pkg/controller/bootstrap/tokencleaner.go.
 
-import { expirationOf, isBootstrapSecret } from '../../api/bootstrap-token.ts';
-import type { Secret } from '../../api/generated/types.ts';
+import { expirationOf, isBootstrapSecret } from '../../api/helpers/bootstrap-token.ts';
 import {
-  causeOf,
-  isNotFound,
-  keyOf,
-  newController,
+  ignoreNotFound,
   type ReconcileContext,
   type ReconcileResult,
   referenceTo,
@@ -17,11 +13,10 @@ import type { InitController } from '../shared/context.ts';
 
 const name = 'token-cleaner-controller';
 
-export const initTokenCleaner: InitController = ({ env, client, informers, onError }) => {
+export const initTokenCleaner: InitController = ({ env, client, informers, controller }) => {
   const queue = new WorkQueue({ clock: env.clock });
   const informer = informers.of(secrets, { namespace: 'kube-system' });
-  const enqueue = (secret: Secret) => queue.add(keyOf(secret), causeOf(secret));
-  informer.addHandler({ onAdd: enqueue, onUpdate: (_, secret) => enqueue(secret) });
+  informer.addHandler({ onAddOrUpdate: queue.addObject });
 
   async function reconcile(key: string, context: ReconcileContext): Promise<ReconcileResult> {
     const secret = informer.lister.getByKey(key);
@@ -29,13 +24,11 @@ export const initTokenCleaner: InitController = ({ env, client, informers, onErr
     const left = expirationOf(secret) - env.clock.now();
     if (left > 0) return Number.isFinite(left) ? { requeueAfterMs: left } : {};
     await context.plan({ subject: referenceTo(secret), will: `delete Secret ${key}: its token has expired` });
-    // its time may have been lengthened since
+    // The expiration may have been extended since the Secret was cached.
     const preconditions = { resourceVersion: secret.metadata.resourceVersion };
-    await client.delete(secrets, secret.metadata, { preconditions }, { trace: context.trace }).catch((error) => {
-      if (!isNotFound(error)) throw error;
-    });
+    await client.delete(secrets, secret.metadata, { preconditions }, { trace: context.trace }).catch(ignoreNotFound);
     return {};
   }
 
-  return newController({ env, name, queue, reconcile, onError: onError(name) });
+  return controller(name, { queue, reconcile });
 };

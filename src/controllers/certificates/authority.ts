@@ -1,6 +1,5 @@
-// A certificate authority for one cluster, and what it signs: the server's certificate, client certificates, signing requests.
-//
-// Keys are ECDSA P-256 (fast to make). Nothing here reads a clock: validity is given.
+// The cluster's certificate authority (CA): issues server and client certificates and signs CSRs.
+// Keys are ECDSA P-256, which are fast to generate. Callers supply the time; this module never reads a clock.
 
 import '../../lib/reflect-metadata.ts';
 import * as x509 from '@peculiar/x509';
@@ -28,11 +27,11 @@ export interface CertificateProfile {
 export interface Authority extends KeyPairPem {
   /** A new key and its certificate, by default valid for one year. */
   issue(profile: CertificateProfile, years?: number): Promise<KeyPairPem>;
-  /** A certificate for a server that answers at these names and addresses, valid for so many years (default 1). */
+  /** Issues a server certificate for these DNS names and IP addresses. `years` defaults to 1. */
   issueServer(names: string[], addresses: string[], years?: number): Promise<KeyPairPem>;
-  /** A certificate for a client: user name and groups. */
+  /** Issues a client certificate for a user and groups. */
   issueClient(user: string, groups: string[]): Promise<KeyPairPem>;
-  /** Signs the requests that the controller manager was asked to sign. */
+  /** Signs CSRs for the controller manager. */
   signer: CertificateSigner;
 }
 
@@ -70,7 +69,7 @@ const at = (names: string[], addresses: string[]) =>
     ...addresses.map((value) => ({ type: 'ip' as const, value })),
   ]);
 
-/** A certificate that vouches for itself, valid for a year, for a server at these names and addresses: who trusts it trusts nothing else with it. */
+/** A self-signed server certificate, valid for a year. Trusting it extends no trust to other certificates. */
 export async function selfSigned(now: number, name: string, names: string[], addresses: string[]): Promise<KeyPairPem> {
   const keys = await makeKeys();
   const certificate = await x509.X509CertificateGenerator.createSelfSigned({
@@ -90,7 +89,7 @@ export async function selfSigned(now: number, name: string, names: string[], add
   return { certificate: `${certificate.toString('pem')}\n`, key: await keyPem(keys) };
 }
 
-/** Makes an authority, or takes up one that was made before. `now` in milliseconds since the epoch. */
+/** Creates a CA, or loads a saved one. `now` is in milliseconds since the epoch. */
 export async function openAuthority(now: number, saved?: KeyPairPem, name = 'kubernetes'): Promise<Authority> {
   let keys: CryptoKeyPair;
   let ca: x509.X509Certificate;
@@ -127,7 +126,7 @@ export async function openAuthority(now: number, saved?: KeyPairPem, name = 'kub
       serialNumber: serial(),
       subject,
       issuer: ca.subject,
-      // As upstream: clocks that are a little behind see it as valid too.
+      // Backdated to tolerate clock skew, as upstream does.
       notBefore: new Date(from - 300_000),
       notAfter: new Date(until),
       signingKey: keys.privateKey,

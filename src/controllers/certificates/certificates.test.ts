@@ -8,7 +8,7 @@ import { has, requests } from './requests.ts';
 import type { CertificateSigner, RequestedCertificate } from './signer-policy.ts';
 
 const pem = (kind: string, body: string) => `-----BEGIN ${kind}-----\n${body}\n-----END ${kind}-----\n`;
-// Self-signed, made for these tests: to 2036 (UTCTime) and to 2126 (GeneralizedTime).
+// Self-signed fixtures that expire in 2036 (UTCTime) and 2126 (GeneralizedTime).
 const until2036 = pem(
   'CERTIFICATE',
   'MIIBWjCCAQCgAwIBAgIBATAKBggqhkjOPQQDAjAMMQowCAYDVQQDDAF4MB4XDTI2MTEyMTA5MDcxM1oXDTM2MTExODA5MDcxM1owDDEKMAgGA1UEAwwBeDBZMBMGByqGSM49AgEGCCqGSM49AwEHA0IABJlcpnfeVOBOguKtOHTBv5mbtTPrkiDbcp6gEA+fIFObZGBkpkZj4iFHdE8e+r3FbwHHMZJrljJRRrGAGv9auLyjUzBRMB0GA1UdDgQWBBSoLHWxPu717OYQb8Wa35ohzF0gfDAfBgNVHSMEGDAWgBSoLHWxPu717OYQb8Wa35ohzF0gfDAPBgNVHRMBAf8EBTADAQH/MAoGCCqGSM49BAMCA0gAMEUCIQCKmOkVTN0NBSWZ3u1WUhgS5tK0cvAToKXCsPqHz1DUpAIgF/1B8oyOpnfTZewNNiBzJP+Lj/SbY5CH6XiXMhMBtZc=',
@@ -18,10 +18,10 @@ const until2126 = pem(
   'MIIBXTCCAQKgAwIBAgIBAjAKBggqhkjOPQQDAjAMMQowCAYDVQQDDAF4MCAXDTI2MTEyMTA5MDcxM1oYDzIxMjYxMDI4MDkwNzEzWjAMMQowCAYDVQQDDAF4MFkwEwYHKoZIzj0CAQYIKoZIzj0DAQcDQgAEVKvIjN4MZZ3cirIyPPeK9Bm7KLlhZtXxjMOIqmdickhplienYXiCmS2+4RHo5iMgFVWADtg1WjjlKykLIpbImKNTMFEwHQYDVR0OBBYEFO1ERvaVXgSkBdjirNCgS6kk4gWgMB8GA1UdIwQYMBaAFO1ERvaVXgSkBdjirNCgS6kk4gWgMA8GA1UdEwEB/wQFMAMBAf8wCgYIKoZIzj0EAwIDSQAwRgIhAK52b1sKc/IiRyqaoi4gTWqAD1/BVlc9cGfNfpfbPjHbAiEAyWg/LFpKbGizhDYK6yrBO1P6exssNwKqjnTE8/8KnsY=',
 );
 
-/** A DER sequence, as any request is, with JSON in it. */
+/** A fake CSR body: a DER sequence containing JSON. */
 const sequence = (json: string) => String.fromCharCode(0x30, 0x82, json.length >> 8, json.length & 0xff) + json;
 
-/** Reads requests whose body is such a sequence, and signs with a certificate made before. */
+/** Parses the fake CSRs and returns a fixture certificate. */
 const signer: CertificateSigner = {
   async read(text) {
     const body = /-----\n([^-]+)\n-----/.exec(text)?.[1] ?? '';
@@ -58,7 +58,7 @@ const draft = (
   },
 });
 
-/** Creates as somebody else. */
+/** Creates a CSR while impersonating `user`. */
 const createAs = (
   cluster: ControllerCluster,
   user: string,
@@ -80,7 +80,7 @@ const createAs = (
   return cluster.do(impersonated).then((response) => expect(response.status).toBe(201));
 };
 
-/** Lets `group` create certificatesigningrequests and one of the subresources that stand for a right. */
+/** Binds `group` to the ClusterRole `role`. */
 async function permit(cluster: ControllerCluster, group: string, role: string) {
   const rbac = '/apis/rbac.authorization.k8s.io/v1/clusterrolebindings';
   const body = {
@@ -97,7 +97,7 @@ async function permit(cluster: ControllerCluster, group: string, role: string) {
 const certificates = 'system:certificates.k8s.io:certificatesigningrequests';
 
 describe('the approver', () => {
-  test('approves what a node asks for itself, if nodes may, and the certificate follows', async () => {
+  test("approves a node's own CSR if authorized for selfnodeclient, and the certificate is issued", async () => {
     const cluster = await start();
     await permit(cluster, 'bootstrappers', 'system:node-bootstrapper');
     await permit(cluster, 'bootstrappers', `${certificates}:selfnodeclient`);
@@ -117,7 +117,7 @@ describe('the approver', () => {
     expect(cluster.errors).toEqual([]);
   });
 
-  test('approves for others who may ask for a node, and takes up those that were not allowed before', async () => {
+  test('retries a bootstrap CSR and approves it once the requester is authorized for nodeclient', async () => {
     const cluster = await start();
     await permit(cluster, 'bootstrappers', 'system:node-bootstrapper');
     await createAs(cluster, 'joiner', ['bootstrappers'], draft('join', node));
@@ -130,7 +130,7 @@ describe('the approver', () => {
     );
   });
 
-  test('leaves alone what is no client certificate of a node', async () => {
+  test('ignores CSRs that are not for a node client certificate', async () => {
     const cluster = await start();
     const others = {
       serving: draft('serving', node, { signerName: 'kubernetes.io/kubelet-serving' }),
@@ -159,20 +159,20 @@ describe('the cleaner', () => {
 
   test.each([
     ['pending for a day', request(24 * 60, {}), undefined],
-    ['pending for longer', request(24 * 60 + 1, {}), 'nobody has decided on it'],
+    ['pending for over a day', request(24 * 60 + 1, {}), 'nobody has decided on it'],
     ['denied an hour ago', request(99, decided('Denied', 60)), undefined],
-    ['denied before that', request(99, decided('Denied', 61)), 'it was denied long ago'],
-    ['failed before that', request(99, decided('Failed', 61)), 'it failed long ago'],
+    ['denied over an hour ago', request(99, decided('Denied', 61)), 'it was denied long ago'],
+    ['failed over an hour ago', request(99, decided('Failed', 61)), 'it failed long ago'],
     ['approved and not signed', request(9999, decided('Approved', 9999)), undefined],
-    ['signed lately', request(9999, { ...decided('Approved', 9), certificate: btoa(until2036) }), undefined],
+    ['signed recently', request(9999, { ...decided('Approved', 9), certificate: btoa(until2036) }), undefined],
     [
-      'signed before that',
+      'signed over an hour ago',
       request(9999, { ...decided('Approved', 61), certificate: btoa(until2036) }),
       'it was approved long ago',
     ],
-  ])('a request %s', (_, object, why) => expect(outdated(object, now)).toBe(why));
+  ])('decides whether to delete a CSR: %s', (_, object, why) => expect(outdated(object, now)).toBe(why));
 
-  test('knows when a certificate ends', () => {
+  test("reads a certificate's expiry time", () => {
     expect(new Date(expiryOf(until2036)).toISOString()).toBe('2036-11-18T09:07:13.000Z');
     expect(new Date(expiryOf(until2126)).toISOString()).toBe('2126-10-28T09:07:13.000Z');
     const late = Date.parse('2036-11-18T09:08:00Z');
@@ -184,7 +184,7 @@ describe('the cleaner', () => {
       expect(() => expiryOf(pem('CERTIFICATE', btoa('\x30\x82\x01\x5a'.repeat(length))))).toThrow('malformed');
   });
 
-  test('deletes within an hour what is outdated, and nothing else', async () => {
+  test('deletes only outdated CSRs, within an hour', async () => {
     const cluster = await start();
     await cluster.do(
       cluster.client.create(requests, draft('stale', { commonName: 'jane' }, { usages: ['client auth'] })),

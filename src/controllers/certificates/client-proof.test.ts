@@ -8,12 +8,12 @@ const ann = await authority.issueClient('ann', ['crew', 'cooks']);
 const proof = await proofOf(ann.certificate, ann.key);
 const userOf = (token: string, at = now) => userOfProof(token, authority.certificate, at);
 
-test('a certificate with its key names a user and her groups', async () => {
+test('a certificate with its key authenticates a user and groups', async () => {
   const fingerprint = expect.stringMatching(/^[0-9a-f]{64}$/);
   expect(await userOf(proof)).toEqual({ user: 'ann', groups: ['crew', 'cooks'], fingerprint });
 });
 
-test("nobody is named by one that has run out, is another authority's, is a server's, or comes without its key", async () => {
+test('rejects a certificate that is expired, from another CA, for a server, or presented without its key', async () => {
   const foreign = await (await openAuthority(now)).issueClient('ann', []);
   const server = await authority.issueServer(['localhost'], []);
   const foreignProof = await proofOf(foreign.certificate, foreign.key);
@@ -23,7 +23,7 @@ test("nobody is named by one that has run out, is another authority's, is a serv
     expect(await userOf(token)).toBeUndefined();
 });
 
-test('what is no certificate or no key is refused in the words of TLS', async () => {
+test('an invalid certificate or key is rejected with crypto/tls error messages', async () => {
   await expect(proofOf('words', ann.key)).rejects.toThrow('failed to find any PEM data in certificate input');
   await expect(proofOf(ann.certificate, ann.certificate)).rejects.toThrow('failed to find any PEM data in key input');
   await expect(proofOf(ann.certificate, ann.key.replaceAll('PRIVATE', 'EC PRIVATE'))).rejects.toThrow('PKCS #8');

@@ -1,7 +1,6 @@
-// Client certificates where there is no TLS to show them on, as within a page: the client sends its certificate with a signature by its key, as a bearer token, and the
-// server judges it as it would a handshake. Upstream: apiserver/pkg/authentication/request/x509.
-//
-// Invariant: a certificate names its user only with the signature, and only while the cluster's authority vouches for it as a client's.
+// Client certificate authentication without TLS, for use inside the page. The bearer token carries the certificate and
+// a signature that proves possession of its key. Upstream: apiserver/pkg/authentication/request/x509.
+// Invariant: authentication needs both the signature and a currently valid client certificate from the cluster CA.
 
 import '../../lib/reflect-metadata.ts';
 import * as x509 from '@peculiar/x509';
@@ -24,7 +23,7 @@ async function holds(certificate: x509.X509Certificate, signature: BufferSource)
   return crypto.subtle.verify(algorithm, await certificate.publicKey.export(algorithm, ['verify']), signature, signed);
 }
 
-/** The token for a certificate and its key, both PEM. Rejects in the words of Go's crypto/tls. */
+/** Builds the token from a PEM certificate and key. Rejects with the error messages of Go's crypto/tls. */
 export const proofOf: typeof prove = (...args) => withCrypto(() => prove(...args));
 
 async function prove(certificatePem: string, keyPem: string): Promise<string> {
@@ -45,7 +44,7 @@ async function prove(certificatePem: string, keyPem: string): Promise<string> {
   return ['x509', ...[certificate.rawData, signature].map((part) => base64OfBytes(new Uint8Array(part)))].join('.');
 }
 
-/** Whom a token of `proofOf` names at this time, in ms; undefined if it proves nothing. */
+/** The user that a `proofOf` token authenticates at `now` (ms), or undefined if it is invalid. */
 export const userOfProof: typeof verify = (...args) => withCrypto(() => verify(...args));
 
 async function verify(token: string, authorityPem: string, now: number): Promise<CertifiedUser | undefined> {
@@ -61,6 +60,6 @@ async function verify(token: string, authorityPem: string, now: number): Promise
     const fingerprint = hexOf(new Uint8Array(await certificate.getThumbprint('SHA-256')));
     return { user, groups: certificate.subjectName.getField('O'), fingerprint };
   } catch {
-    return undefined; // it is no certificate
+    return undefined; // Malformed certificate.
   }
 }

@@ -1,14 +1,11 @@
-// Approves the client certificates that kubelets ask for, if the requester may have such a one without being asked.
-// Upstream: pkg/controller/certificates/approver.
-//
-// Invariants: who may is the authorizer's word (SubjectAccessReview for "create" on certificatesigningrequests/selfnodeclient or /nodeclient), asked with the
-// requester's identity as the API server recorded it; a request that is decided already is left alone; nothing is ever denied.
+// Auto-approves kubelet client CSRs from authorized requesters. Upstream: pkg/controller/certificates/approver.
+// Invariants: authorization is a SubjectAccessReview for "create" on certificatesigningrequests/selfnodeclient or
+// /nodeclient, with the requester's identity as recorded by the API server; approved or denied CSRs are skipped; this
+// controller never denies a CSR.
 
 import type { CertificateSigningRequest, SubjectAccessReview } from '../../api/generated/types.ts';
 import {
-  causeOf,
-  isNotFound,
-  keyOf,
+  ignoreNotFound,
   newController,
   type ReconcileContext,
   type ReconcileResult,
@@ -25,7 +22,7 @@ const name = 'certificatesigningrequest-approving-controller';
 const kubeletClient = 'kubernetes.io/kube-apiserver-client-kubelet';
 const reviews = '/apis/authorization.k8s.io/v1/subjectaccessreviews';
 
-/** Worth trying again later, not worth telling anybody. */
+/** Triggers a retry without being logged. */
 class NotPermitted extends Error {}
 
 interface Recognizer {
@@ -55,15 +52,15 @@ const undecided = (request: CertificateSigningRequest): boolean =>
   !request.status?.certificate && !has(request, 'Approved') && !has(request, 'Denied');
 
 export const initCsrApprovingController: InitController = ({ env, client, informers, config, onError }) => {
-  // Requests are read by who holds the authority. Where nobody does, nothing would be signed either.
+  // The signer parses CSRs. Without one, approved CSRs would not be signed anyway.
   const reader = config.certificateSigner;
   if (!reader) return { run: async () => {} };
   const queue = new WorkQueue({ clock: env.clock });
   const informer = informers.of(requests);
   const enqueue = (request: CertificateSigningRequest) => {
-    if (undecided(request)) queue.add(keyOf(request), causeOf(request));
+    if (undecided(request)) queue.addObject(request);
   };
-  informer.addHandler({ onAdd: enqueue, onUpdate: (_, request) => enqueue(request) });
+  informer.addHandler({ onAddOrUpdate: enqueue });
 
   async function isAllowed(
     { spec }: CertificateSigningRequest,
@@ -104,9 +101,7 @@ export const initCsrApprovingController: InitController = ({ env, client, inform
       const approved = { type: 'Approved', status: 'True', reason: 'AutoApproved', message, lastUpdateTime: now };
       const status = { ...request.status, conditions: [...(request.status?.conditions ?? []), approved] };
       const update = client.updateSubresource(requests, { ...request, status }, 'approval', { trace: context.trace });
-      await update.catch((error) => {
-        if (!isNotFound(error)) throw error;
-      });
+      await update.catch(ignoreNotFound);
       return {};
     }
     if (tried.length > 0)

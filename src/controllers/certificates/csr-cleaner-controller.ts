@@ -1,4 +1,4 @@
-// Deletes certificate requests that nobody needs any more, once an hour. Upstream: pkg/controller/certificates/cleaner.
+// Deletes outdated CSRs once an hour. Upstream: pkg/controller/certificates/cleaner.
 
 import type { CertificateSigningRequest } from '../../api/generated/types.ts';
 import { parseTime } from '../../api/time.ts';
@@ -11,11 +11,11 @@ import { requests } from './requests.ts';
 const name = 'certificatesigningrequest-cleaner-controller';
 const hour = 3_600_000;
 const pollingMs = hour;
-/** How long a request is kept after it was approved and signed, denied, or given up. */
+/** Retention period for issued, denied and failed CSRs. */
 const decidedMs = hour;
 const pendingMs = 24 * hour;
 
-/** Why a request may go, or undefined: it stays. Throws an Error when its certificate cannot be read. */
+/** The reason to delete a CSR, or undefined to keep it. Throws if its certificate cannot be parsed. */
 export function outdated({ metadata, status }: CertificateSigningRequest, now: number): string | undefined {
   const isOlder = (time: string | undefined, than: number) => {
     const at = parseTime(time ?? '');

@@ -1,12 +1,9 @@
-// Signs approved certificate requests of the cluster's own signers; says on the request why it will not. Upstream: pkg/controller/certificates/signer.
+// Signs approved CSRs for the built-in signers, or marks them Failed. Upstream: pkg/controller/certificates/signer.
 
 import type { CertificateSigningRequest } from '../../api/generated/types.ts';
 import {
-  causeOf,
   isConflict,
   isNotFound,
-  keyOf,
-  newController,
   type ReconcileContext,
   type ReconcileResult,
   referenceTo,
@@ -23,22 +20,21 @@ const name = 'certificatesigningrequest-signing-controller';
 const longest = 365 * 86_400;
 const shortest = 600;
 
-/** Whether a request waits for its certificate. */
 function waiting(request: CertificateSigningRequest): boolean {
   if (!Object.hasOwn(signers, request.spec.signerName) || request.status?.certificate) return false;
   return has(request, 'Approved') && !has(request, 'Denied') && !has(request, 'Failed');
 }
 
-export const initCsrSigningController: InitController = ({ env, client, informers, config, onError }) => {
-  // Without the authority's key upstream does not start it either.
+export const initCsrSigningController: InitController = ({ env, client, informers, config, controller }) => {
+  // Upstream also skips this controller when it has no CA key.
   if (!config.certificateSigner) return { run: async () => {} };
   const signer: CertificateSigner = config.certificateSigner;
   const queue = new WorkQueue({ clock: env.clock });
   const informer = informers.of(requests);
   const enqueue = (request: CertificateSigningRequest) => {
-    if (waiting(request)) queue.add(keyOf(request), causeOf(request));
+    if (waiting(request)) queue.addObject(request);
   };
-  informer.addHandler({ onAdd: enqueue, onUpdate: (_, request) => enqueue(request) });
+  informer.addHandler({ onAddOrUpdate: enqueue });
 
   async function reconcile(key: string, context: ReconcileContext): Promise<ReconcileResult> {
     const request = informer.lister.getByKey(key);
@@ -75,5 +71,5 @@ export const initCsrSigningController: InitController = ({ env, client, informer
     return {};
   }
 
-  return newController({ env, name, queue, reconcile, onError: onError(name) });
+  return controller(name, { queue, reconcile });
 };

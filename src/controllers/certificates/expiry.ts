@@ -1,6 +1,6 @@
-// When a certificate ends: notAfter, out of its DER (RFC 5280, 4.1).
+// Reads notAfter from a DER-encoded certificate (RFC 5280, 4.1).
 
-import { type DerElement, derChildren, derElement, pemBytes } from '../../api/der.ts';
+import { type DerElement, derChildren, derElement, pemBytes } from '../../api/util/der.ts';
 
 const broken = () => new Error('unable to parse certificate data: malformed certificate');
 
@@ -14,7 +14,7 @@ function readTime(bytes: Uint8Array, { tag, start, end }: DerElement): number {
   return Date.parse(`${year}-${month}-${day}T${hour}:${minute}:${second}Z`);
 }
 
-/** When the first certificate in a PEM text ends (cluster ms). Throws an Error. */
+/** The expiry time (cluster ms) of the first certificate in `pem`. Throws if it is malformed. */
 export function expiryOf(pem: string): number {
   const bytes = pemBytes(pem, 'CERTIFICATE');
   if (!bytes) throw new Error('expected the certificate associated with the CSR to be PEM encoded');

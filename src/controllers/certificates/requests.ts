@@ -1,4 +1,4 @@
-// What the certificate controllers share: the resource, and what a request's conditions say.
+// CertificateSigningRequest (CSR) helpers shared by the certificate controllers.
 
 import type { CertificateSigningRequest } from '../../api/generated/types.ts';
 import { findCondition } from '../../client/conditions.ts';

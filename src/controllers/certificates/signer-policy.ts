@@ -1,7 +1,7 @@
-// What the cluster's own signers demand of a certificate request before they sign it. Upstream: pkg/apis/certificates/helpers.go and
+// The built-in signers' validation rules for CSRs. Upstream: pkg/apis/certificates/helpers.go and
 // pkg/controller/certificates/signer.
 
-/** What a certificate request says, read by whoever can read them. */
+/** The subject and subject alternative names of a parsed CSR. */
 export interface RequestedCertificate {
   commonName: string;
   organizations: string[];
@@ -11,11 +11,11 @@ export interface RequestedCertificate {
   uris: string[];
 }
 
-/** Holds the cluster's authority. Where there is none, nothing is signed. */
+/** Signs with the cluster CA. Without a signer, no certificates are issued. */
 export interface CertificateSigner {
-  /** Reads a PEM request. Throws an Error that says what is wrong with it. */
+  /** Parses a PEM CSR. Throws a descriptive error if it is invalid. */
   read(request: string): Promise<RequestedCertificate>;
-  /** A PEM certificate for a PEM request, valid from now (cluster ms) for so many seconds. */
+  /** Issues a PEM certificate for a PEM CSR, valid for `seconds` from `now` (cluster ms). */
   sign(request: string, usages: readonly string[], now: number, seconds: number): Promise<string>;
 }
 
@@ -44,7 +44,7 @@ function usageProblem(
 const namesNobody = (request: RequestedCertificate) =>
   request.dnsNames.length + request.ipAddresses.length + request.emailAddresses.length + request.uris.length === 0;
 
-/** Why a signer will not sign, or undefined: it will. Signers by name; a name that is not here is somebody else's. */
+/** Validators by signer name; each returns the reason for rejection, if any. Unlisted signers are external. */
 export const signers: Readonly<
   Record<string, (request: RequestedCertificate, usages: readonly string[]) => string | undefined>
 > = {

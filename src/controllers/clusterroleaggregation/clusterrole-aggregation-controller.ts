@@ -1,16 +1,16 @@
-// ClusterRoles with an aggregationRule have the rules of all that their selectors choose. Upstream: pkg/controller/clusterroleaggregation.
+// Fills a ClusterRole that has an aggregationRule with the rules of the ClusterRoles it selects. Upstream:
+// pkg/controller/clusterroleaggregation.
 
 import type { ClusterRole, PolicyRule } from '../../api/generated/types.ts';
-import { labelSelectorAsSelector, selectorMatches } from '../../api/labels.ts';
+import { labelSelectorAsSelector, selectorMatches } from '../../api/selection/labels.ts';
 import { semanticEqual } from '../../client/equality.ts';
 import {
   causeOf,
-  isNotFound,
+  clusterRoles,
+  ignoreNotFound,
   keyOf,
-  newController,
   type ReconcileContext,
   type ReconcileResult,
-  type Resource,
   referenceTo,
   WorkQueue,
 } from '../../client/index.ts';
@@ -18,23 +18,16 @@ import type { InitController } from '../shared/context.ts';
 
 type Role = ClusterRole & { metadata: NonNullable<ClusterRole['metadata']> };
 
-const clusterRoles: Resource<Role> = {
-  group: 'rbac.authorization.k8s.io',
-  version: 'v1',
-  resource: 'clusterroles',
-  kind: 'ClusterRole',
-  namespaced: false,
-};
 const name = 'clusterrole-aggregation-controller';
 
-export const initClusterRoleAggregationController: InitController = ({ env, client, informers, onError }) => {
+export const initClusterRoleAggregationController: InitController = ({ env, client, informers, controller }) => {
   const queue = new WorkQueue({ clock: env.clock });
   const informer = informers.of(clusterRoles);
-  // Each change may concern any that aggregates.
+  // Any change may affect any aggregated role.
   const enqueue = (changed: Role) => {
     for (const role of informer.lister.list()) if (role.aggregationRule) queue.add(keyOf(role), causeOf(changed));
   };
-  informer.addHandler({ onAdd: enqueue, onUpdate: (_, role) => enqueue(role), onDelete: enqueue });
+  informer.addHandler({ onAnyEvent: enqueue });
 
   async function reconcile(key: string, context: ReconcileContext): Promise<ReconcileResult> {
     const role = informer.lister.getByKey(key);
@@ -46,23 +39,21 @@ export const initClusterRoleAggregationController: InitController = ({ env, clie
       will: `give ClusterRole ${key} the rules of those it aggregates`,
     });
     const { apiVersion, kind, metadata } = role;
-    try {
-      await client.request('PATCH', client.path(clusterRoles, '', metadata.name), {
+    await client
+      .request('PATCH', client.path(clusterRoles, '', metadata.name), {
         body: { apiVersion, kind, metadata: { name: metadata.name }, rules },
         contentType: 'application/apply-patch+yaml',
         query: { fieldManager: name, force: true },
         trace: context.trace,
-      });
-    } catch (error) {
-      if (!isNotFound(error)) throw error;
-    }
+      })
+      .catch(ignoreNotFound);
     return {};
   }
 
-  return newController({ env, name, queue, reconcile, onError: onError(name) });
+  return controller(name, { queue, reconcile });
 };
 
-/** The rules of all that are chosen, in the order of the selectors and then of names, each rule once. */
+/** The selected roles' rules, deduplicated, ordered by selector and then by role name. */
 function aggregate(role: Role, all: readonly Role[]): PolicyRule[] {
   const rules: PolicyRule[] = [];
   const sorted = [...all].sort((a, b) => (a.metadata.name < b.metadata.name ? -1 : 1));

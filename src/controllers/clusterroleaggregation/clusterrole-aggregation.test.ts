@@ -5,7 +5,7 @@ import { ControllerCluster } from '../testing/controller-cluster.ts';
 const path = '/apis/rbac.authorization.k8s.io/v1/clusterroles';
 const rule = (resource: string): PolicyRule => ({ apiGroups: ['example.com'], resources: [resource], verbs: ['get'] });
 
-test('a role has the rules of all that its selectors choose, as they come, change and go', async () => {
+test('an aggregated role tracks the rules of selected roles as they are created, updated and deleted', async () => {
   const cluster = await ControllerCluster.served({ controllers: ['clusterrole-aggregation-controller'], pods: false });
   const call = <T>(method: string, where: string, body?: object) =>
     cluster.do(cluster.client.request<T>(method, path + where, body ? { body } : {}));
@@ -15,7 +15,7 @@ test('a role has the rules of all that its selectors choose, as they come, chang
   await cluster.run(1000);
   const before = await read('admin');
 
-  // The roles that every cluster has are aggregated already.
+  // The default roles are already aggregated at bootstrap.
   expect(before.metadata?.resourceVersion).toBe((await read('admin')).metadata?.resourceVersion);
   expect(before.metadata?.managedFields?.map(({ manager }) => manager)).toEqual(['kube-apiserver']);
 

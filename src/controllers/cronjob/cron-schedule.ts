@@ -1,10 +1,9 @@
-// The times at which a cron schedule fires.
-//
-// If both day-of-month and day-of-week are restricted, either is enough; otherwise both must hold. Times that a change to summer time skips do not happen.
+// Computes when a cron schedule fires. If day-of-month and day-of-week are both restricted, either may match; otherwise
+// both must. Times skipped by a daylight saving change do not fire.
 
 import { type CalendarSchedule, type CronSchedule, weekdays } from '../../api/validation/workloads/cron-schedule.ts';
 
-/** The first time after `after` (cluster ms) that the schedule names, or undefined if there is none within 5 years. */
+/** The first scheduled time after `after` (cluster ms), or undefined if there is none within 5 years. */
 export function nextTime(schedule: CronSchedule, after: number): number | undefined {
   if ('everyMs' in schedule) return Math.floor(after / 1000) * 1000 + schedule.everyMs;
   // A lone comma is a valid field that matches nothing.
@@ -16,7 +15,7 @@ export function nextTime(schedule: CronSchedule, after: number): number | undefi
   while (at <= end) {
     const time = local(at);
     const today = schedule.month.allowed.has(time.month) && dayMatches(schedule, time);
-    // Hour by hour, so that a lost or gained hour cannot be stepped over.
+    // Advance hour by hour, so that a daylight saving change cannot cause a match to be skipped.
     if (!today || !schedule.hour.allowed.has(time.hour)) at += (60 - time.minute) * minute;
     else if (!schedule.minute.allowed.has(time.minute)) at += minute;
     else return at;

@@ -1,7 +1,6 @@
-// Makes Jobs at the times of a schedule. Upstream: pkg/controller/cronjob.
-//
-// Invariants: a Job's name is made from its scheduled minute, so a time is never run twice, whoever leads; after a long absence only the latest missed time is run, and
-// only if it is within startingDeadlineSeconds.
+// Creates Jobs on a cron schedule. Upstream: pkg/controller/cronjob.
+// Invariants: a Job's name derives from its scheduled minute, so no run is duplicated, even across leader changes;
+// after downtime only the latest missed run starts, and only if it is within startingDeadlineSeconds.
 
 import type { CronJob, Job, ObjectReference } from '../../api/generated/types.ts';
 import { parseTime } from '../../api/time.ts';
@@ -12,12 +11,11 @@ import {
   controllerUidIndex,
   cronJobs,
   getControllerOf,
+  ignoreNotFound,
   isAlreadyExists,
   isNotFound,
   jobs,
-  keyOf,
   namespacedKey,
-  newController,
   newControllerRef,
   OwnWrites,
   type ReconcileContext,
@@ -34,29 +32,31 @@ import { nextTime } from './cron-schedule.ts';
 const name = 'cronjob-controller';
 const jobsByOwner = 'controllerUid';
 const scheduledAnnotation = 'batch.kubernetes.io/cronjob-scheduled-timestamp';
-// More missed times than this and the clock is to be doubted.
+// More missed runs than this suggest clock skew.
 const manyMissed = 100;
 
-export const initCronJobController: InitController = ({ env, client, informers, recorder: newRecorder, onError }) => {
+export const initCronJobController: InitController = ({
+  env,
+  client,
+  informers,
+  recorder: newRecorder,
+  controller,
+}) => {
   const queue = new WorkQueue({ clock: env.clock });
   const recorder = newRecorder(name);
   const writes = new OwnWrites();
-  /** Jobs that were deleted here, by uid, until the cache knows. */
+  /** UIDs of Jobs that this controller deleted and that are still in the cache. */
   const deleted = new Set<string>();
   const cronInformer = informers.of(cronJobs);
   const jobInformer = informers.of(jobs);
   jobInformer.addIndex(jobsByOwner, controllerUidIndex);
-  cronInformer.addHandler({
-    onAdd: (cron) => queue.add(keyOf(cron), causeOf(cron)),
-    onUpdate: (_, cron) => queue.add(keyOf(cron), causeOf(cron)),
-  });
+  cronInformer.addHandler({ onAddOrUpdate: queue.addObject });
   const jobChanged = (job: Job) => {
     const owner = getControllerOf(job.metadata);
     if (owner?.kind === 'CronJob') queue.add(namespacedKey(job.metadata.namespace, owner.name), causeOf(job));
   };
   jobInformer.addHandler({
-    onAdd: jobChanged,
-    onUpdate: (_, job) => jobChanged(job),
+    onAddOrUpdate: jobChanged,
     onDelete(job) {
       deleted.delete(job.metadata.uid ?? '');
       jobChanged(job);
@@ -82,7 +82,7 @@ export const initCronJobController: InitController = ({ env, client, informers, 
 
   const isThere = (job: Job) => !deleted.has(job.metadata.uid ?? '');
 
-  /** Starts the latest time that is due, if any; ms until the next one. */
+  /** Starts the latest due run, if any. Returns the ms until the next one. */
   async function runDue(cron: CronJob, own: readonly Job[], context: ReconcileContext): Promise<number | undefined> {
     const { trace } = context;
     const now = env.clock.now();
@@ -168,7 +168,7 @@ export const initCronJobController: InitController = ({ env, client, informers, 
     return untilNext;
   }
 
-  /** Takes Jobs that ended, or are gone, off the active list. What somebody made from the template by hand is not on it, and an Event says so while it runs. */
+  /** Drops finished and missing Jobs from status.active. Manually created Jobs are not listed; they cause an Event. */
   async function noteFinished(cron: CronJob, own: readonly Job[], context: ReconcileContext): Promise<void> {
     const { trace } = context;
     const active: ObjectReference[] = [];
@@ -199,7 +199,7 @@ export const initCronJobController: InitController = ({ env, client, informers, 
     cron.status = { ...cron.status, active, ...(lastSuccessfulTime ? { lastSuccessfulTime } : {}) };
   }
 
-  /** Asked of the server: the cache may not have a Job yet that was made a moment ago. */
+  /** A live read, because a newly created Job may not be in the cache yet. */
   async function exists({ namespace, name: jobName = '', uid }: ObjectReference, { trace }: ReconcileContext) {
     if (deleted.has(uid ?? '')) return false;
     try {
@@ -224,19 +224,17 @@ export const initCronJobController: InitController = ({ env, client, informers, 
     }
   }
 
-  /** Deletes it and takes it off the active list. */
+  /** Deletes the Job and removes it from status.active. */
   async function deleteJob(cron: CronJob, job: Job, { trace }: ReconcileContext): Promise<void> {
     const { uid = '' } = job.metadata;
-    await client.delete(jobs, job.metadata, { propagationPolicy: 'Background' }, { trace }).catch((error) => {
-      if (!isNotFound(error)) throw error;
-    });
+    await client.delete(jobs, job.metadata, { propagationPolicy: 'Background' }, { trace }).catch(ignoreNotFound);
     if (jobInformer.lister.get(job.metadata.namespace, job.metadata.name)?.metadata.uid === uid) deleted.add(uid);
     const active = cron.status?.active?.filter((each) => each.uid !== uid);
     cron.status = { ...cron.status, ...(active && { active }) };
     recorder.event(cron, 'Normal', 'SuccessfulDelete', `Deleted job ${job.metadata.name}`, { trace });
   }
 
-  return newController({ env, name, queue, reconcile, onError: onError(name) });
+  return controller(name, { queue, reconcile });
 };
 
 interface Due {
@@ -245,7 +243,7 @@ interface Due {
   next?: number | undefined;
 }
 
-/** The latest time that should have been run since the last one that was, how many there were, and the first that is yet to come. */
+/** The latest time due since the last run, the number of missed times, and the next scheduled time. */
 function dueTime(cron: CronJob, schedule: CronSchedule, now: number): Due {
   const { startingDeadlineSeconds } = cron.spec;
   let earliest = parseTime(cron.status?.lastScheduleTime ?? cron.metadata.creationTimestamp ?? '') ?? now;
@@ -262,7 +260,7 @@ function dueTime(cron: CronJob, schedule: CronSchedule, now: number): Due {
   for (let at = nextTime(schedule, earliest); at !== undefined && at <= now; at = nextTime(schedule, at)) {
     due = at;
     missed++;
-    // Far behind: jump close to now instead of counting every one.
+    // Far behind: skip ahead instead of counting every missed time.
     if (missed === manyMissed + 1) at = Math.max(at, now - 3 * 86_400_000);
     if (missed > 10_000) break;
   }

@@ -31,7 +31,7 @@ describe('a cron schedule', () => {
     expect(next(schedule, after)).toBe(expected);
   });
 
-  test('follows a time zone through summer time', () => {
+  test('follows a time zone through daylight saving changes', () => {
     expect(next('0 8 * * *', '2026-01-01T00:00:00Z', 'Europe/Berlin')).toBe('2026-01-01T07:00');
     expect(next('0 8 * * *', '2026-07-01T00:00:00Z', 'Europe/Berlin')).toBe('2026-07-01T06:00');
     // 02:30 does not exist on 29 March 2026 in Berlin.
@@ -42,7 +42,7 @@ describe('a cron schedule', () => {
     expect(next('0 8 * * *', '2026-01-01T00:00:00Z', 'PST')).toBe('2026-01-01T16:00');
   });
 
-  test('31 February never comes', () => {
+  test('never fires on 31 February', () => {
     expect(next('0 0 31 2 *', '2026-01-01T00:00:00Z')).toBeUndefined();
   });
 
@@ -78,7 +78,7 @@ describe('a CronJob', () => {
     return cluster;
   };
 
-  test('makes one Job a minute, named after the minute', async () => {
+  test('creates one Job per minute, named after the scheduled time', async () => {
     const cluster = await start('Allow');
     await cluster.run(185_000);
     const names = (await cluster.list(jobs)).map((job) => job.metadata.name);
@@ -87,7 +87,7 @@ describe('a CronJob', () => {
     expect((await cluster.get(cronJobs, 'tick')).status?.active).toHaveLength(3);
   });
 
-  test('Forbid waits for the last one, Replace deletes it', async () => {
+  test('Forbid waits for the running Job; Replace deletes it', async () => {
     const forbid = await start('Forbid');
     await forbid.run(185_000);
     expect(await forbid.list(jobs)).toHaveLength(1);
@@ -98,7 +98,7 @@ describe('a CronJob', () => {
     expect(only?.metadata.name).toBe(`tick-${Math.floor(Date.UTC(2026, 0, 1) / 60_000) + 3}`);
   });
 
-  test('a Job that it deleted itself is neither missing nor seen to complete', async () => {
+  test('does not report a Job that it deleted as missing or completed', async () => {
     const reasons = async (cluster: ControllerCluster) =>
       new Set((await cluster.list(events)).map(({ reason, count }) => `${reason} ${count}`));
     const replace = await start('Replace');
@@ -119,13 +119,13 @@ describe('a CronJob', () => {
     expect(await reasons(trimmed)).toEqual(new Set(['SuccessfulCreate 1', 'SuccessfulDelete 1']));
   });
 
-  test('@every counts from the last time', async () => {
+  test('@every counts from the last scheduled time', async () => {
     const cluster = await start('Allow', '@every 2m');
     await cluster.run(305_000);
     expect(await cluster.list(jobs)).toHaveLength(2);
   });
 
-  test('Replace leaves alone what was made from the template by hand', async () => {
+  test('Replace does not delete manually created Jobs', async () => {
     const cluster = await start('Replace');
     const { metadata, spec } = await cluster.get(cronJobs, 'tick');
     const owner = { apiVersion: 'batch/v1', kind: 'CronJob', name: 'tick', uid: metadata.uid ?? '', controller: true };
@@ -140,7 +140,7 @@ describe('a CronJob', () => {
     ]);
   });
 
-  test('after a long absence only the latest missed time is run', async () => {
+  test('starts only the latest missed run after downtime', async () => {
     const cluster = await start('Allow');
     await cluster.run(1000);
     cluster.simulation.kill('kube-controller-manager-1');

@@ -1,6 +1,6 @@
-// What a pod of a DaemonSet looks like, and which nodes it belongs on. Upstream: pkg/controller/daemon/util and NodeShouldRunDaemonPod.
-//
-// Invariant: a daemon pod is bound by the scheduler like any other; the node it is meant for stands in a required node affinity to the node's name.
+// Builds daemon pods and decides which nodes should run them. Upstream: pkg/controller/daemon/util and
+// NodeShouldRunDaemonPod.
+// Invariant: the scheduler binds a daemon pod like any other; a required node affinity names its target node.
 
 import type { DaemonSet, Node, Pod, PodSpec, PodTemplateSpec, Toleration } from '../../api/generated/types.ts';
 import { findUntoleratedTaint, requiredNodeAffinityMatches } from '../../client/index.ts';
@@ -9,7 +9,7 @@ import { revisionHashLabel } from '../shared/revision-history.ts';
 const templateGenerationAnnotation = 'deprecated.daemonset.template.generation';
 const templateGenerationLabel = 'pod-template-generation';
 
-/** Conditions of a node under which daemons stay and are started all the same. */
+/** Node condition taints that every daemon pod tolerates. */
 const daemonTolerations: readonly Toleration[] = [
   ...['not-ready', 'unreachable'].map((key) => ({ key, effect: 'NoExecute' })),
   ...['disk-pressure', 'memory-pressure', 'pid-pressure', 'unschedulable'].map((key) => ({
@@ -47,7 +47,7 @@ export function daemonTemplate(set: DaemonSet, hash: string): PodTemplateSpec {
   };
 }
 
-/** The template with the node it is for, in place of whatever node affinity was required: this node has been found to fit it. */
+/** Pins the template to a node. This replaces any required node affinity, which the node is known to satisfy. */
 export function forNode(template: PodTemplateSpec, nodeName: string): PodTemplateSpec {
   const spec = template.spec!;
   const matchFields = [{ key: 'metadata.name', operator: 'In', values: [nodeName] }];
@@ -58,7 +58,7 @@ export function forNode(template: PodTemplateSpec, nodeName: string): PodTemplat
   return { ...template, spec: { ...spec, affinity: { ...spec.affinity, nodeAffinity } } };
 }
 
-/** The node a daemon pod is on or meant for. */
+/** The node that a daemon pod is bound or pinned to. */
 export function targetNode(pod: Pod): string | undefined {
   if (pod.spec.nodeName) return pod.spec.nodeName;
   const terms = pod.spec.affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms;
@@ -79,13 +79,13 @@ export function isUpdated(set: DaemonSet, pod: Pod, hash: string): boolean {
 }
 
 export interface Fit {
-  /** A pod should be started there. */
+  /** The node should run a daemon pod. */
   run: boolean;
-  /** A pod that is there may stay. */
+  /** An existing daemon pod may keep running. */
   stay: boolean;
 }
 
-/** Taints keep new pods away; one that is there goes only for a NoExecute taint that it does not tolerate. */
+/** Untolerated taints block new pods, but only NoExecute taints remove existing ones. */
 export function fitOf(set: DaemonSet, node: Node): Fit {
   const spec = set.spec.template.spec ?? { containers: [] };
   const elsewhere = spec.nodeName !== undefined && spec.nodeName !== '' && spec.nodeName !== node.metadata.name;

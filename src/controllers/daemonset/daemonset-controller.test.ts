@@ -48,7 +48,7 @@ const setImage = (image: string) => (set: DaemonSet) => {
   set.spec.template.spec!.containers[0]!.image = image;
 };
 
-test('a DaemonSet that takes the place of one whose pods are just being made has its own at once', async () => {
+test("a recreated DaemonSet creates pods without waiting for its predecessor's expectations", async () => {
   const cluster = await start();
   await cluster.do(cluster.client.delete(daemonSets, { namespace: 'default', name: 'agent' }));
   const { metadata } = await cluster.do(cluster.client.create(daemonSets, agent()));
@@ -58,7 +58,7 @@ test('a DaemonSet that takes the place of one whose pods are just being made has
 });
 
 describe('a DaemonSet', () => {
-  test('runs one pod on every node, follows nodes that come and go, and then writes nothing', async () => {
+  test('runs one pod per node as nodes are added and removed, and makes no writes once converged', async () => {
     const cluster = await start();
     expect(await settled(cluster, 3)).toBe(true);
     expect(await placed(cluster)).toEqual(names.map((name) => `${name} agent:1`));
@@ -96,7 +96,7 @@ describe('a DaemonSet', () => {
     expect(cluster.api.writes.slice(before)).toEqual([]);
   });
 
-  test('keeps to selector, affinity and taints; a pod stays under NoSchedule and goes under NoExecute', async () => {
+  test('respects selector, affinity and taints: NoSchedule keeps an existing pod, NoExecute removes it', async () => {
     const cluster = await start();
     await settled(cluster, 3);
     const taint = (effect: string) => (object: Node) => {
@@ -130,7 +130,7 @@ describe('a DaemonSet', () => {
     expect(await placed(cluster)).toEqual(['node-2 agent:1']);
   });
 
-  test('rolls an update out one node at a time, never with two pods on a node, and back to the old revision', async () => {
+  test('rolls out one node at a time, never with two pods on a node, and rolls back', async () => {
     const cluster = await start();
     await settled(cluster, 3);
     await cluster.change(daemonSets, 'agent', setImage('agent:2'));
@@ -150,7 +150,7 @@ describe('a DaemonSet', () => {
     expect(revisions.map(({ revision }) => revision).sort()).toEqual([2, 3]);
   });
 
-  test('with maxSurge the new pod is available before the old one goes', async () => {
+  test('with maxSurge, the new pod is available before the old one is deleted', async () => {
     const cluster = await start({
       updateStrategy: { type: 'RollingUpdate', rollingUpdate: { maxUnavailable: 0, maxSurge: 2 } },
     });
@@ -168,7 +168,7 @@ describe('a DaemonSet', () => {
     expect(most).toBe(5);
   });
 
-  test('an update does not surge onto a node that is gone, whose old pod is still there', async () => {
+  test('does not surge onto a deleted node whose old pod still exists', async () => {
     const cluster = await start({
       updateStrategy: { type: 'RollingUpdate', rollingUpdate: { maxUnavailable: 0, maxSurge: 1 } },
     });
@@ -194,7 +194,7 @@ describe('a DaemonSet', () => {
     expect((await cluster.get(daemonSets, 'agent')).status?.updatedNumberScheduled).toBe(1);
   });
 
-  test('a rollout that cannot succeed stops at maxUnavailable; a failed pod is replaced, later each time', async () => {
+  test('a failing rollout stops at maxUnavailable; failed pods are replaced with exponential backoff', async () => {
     const cluster = await start({}, { pods: { healthy: (pod) => imageOf(pod) !== 'agent:broken' } });
     await settled(cluster, 3);
     await cluster.change(daemonSets, 'agent', setImage('agent:broken'));
@@ -214,7 +214,7 @@ describe('a DaemonSet', () => {
       if (await fail()) failures++;
       await cluster.run(1000);
     }
-    // after 0, 1, 3, 7, 15, 31 s, and the time a new pod takes
+    // Replacements come after 0, 1, 3, 7, 15 and 31 s, plus pod startup time.
     expect(failures).toBeGreaterThan(3);
     expect(failures).toBeLessThan(9);
     const failed = (await cluster.list(events)).find(({ reason }) => reason === 'FailedDaemonPod');

@@ -1,10 +1,10 @@
-// Keeps one pod of each DaemonSet on every node that should run it. Upstream: pkg/controller/daemon.
-//
-// Invariants: nothing is created or deleted while earlier creations or deletions have not been seen (expectations), so a stale cache cannot put two pods on a node;
-// an update moves on only where the placement is in order; at most 250 pods are created or deleted per look.
+// Runs one pod of each DaemonSet on every eligible node. Upstream: pkg/controller/daemon.
+// Invariants: no pod is created or deleted until earlier creations and deletions are observed (expectations), so a
+// stale cache cannot put two pods on a node; a rollout advances only once placement is correct; a reconcile creates at
+// most 250 pods and deletes at most 250.
 
 import type { DaemonSet, Node, Pod } from '../../api/generated/types.ts';
-import { labelSelectorAsSelector, selectorMatches } from '../../api/labels.ts';
+import { labelSelectorAsSelector, selectorMatches } from '../../api/selection/labels.ts';
 import { semanticEqual } from '../../client/equality.ts';
 import {
   causeOf,
@@ -15,7 +15,6 @@ import {
   Expectations,
   getControllerOf,
   keyOf,
-  newController,
   newControllerRef,
   nodes,
   OwnWrites,
@@ -57,16 +56,12 @@ export const initDaemonSetController: InitController = (controllerContext) => {
   const revisionInformer = informers.of(controllerRevisions);
   podInformer.addIndex(podsByController, controllerUidIndex);
 
-  sets.addHandler({
-    onAdd: (set) => queue.add(keyOf(set), causeOf(set)),
-    onUpdate: (_, set) => queue.add(keyOf(set), causeOf(set)),
-    onDelete: (set) => queue.add(keyOf(set), causeOf(set)),
-  });
+  sets.addHandler({ onAnyEvent: queue.addObject });
   podInformer.addHandler(ownedPodHandler(sets, queue, expectations, selectorOf));
   nodeInformer.addHandler({
     onAdd: (node) => enqueueForNode(node, (set) => fitOf(set, node).run),
     onUpdate(old, node) {
-      // Heartbeats change nothing that decides where daemons run.
+      // Ignore heartbeats, which do not affect placement.
       if (semanticEqual(old.metadata.labels, node.metadata.labels) && semanticEqual(old.spec, node.spec)) return;
       enqueueForNode(node, (set) => !semanticEqual(fitOf(set, old), fitOf(set, node)));
     },
@@ -110,7 +105,7 @@ export const initDaemonSetController: InitController = (controllerContext) => {
       return {};
     }
     if (set.metadata.deletionTimestamp) return {};
-    // Asked before the caches are read: what is seen later is not in this look.
+    // Check expectations before reading the caches, so that the data read includes everything observed.
     const observed = expectations.satisfied(set);
     const claimed = await claimPods(set, context);
     const revisions = await claimRevisions(client, revisionInformer.lister, set, daemonSets, context.trace);
@@ -139,14 +134,14 @@ export const initDaemonSetController: InitController = (controllerContext) => {
       writes.note(await client.updateStatus(daemonSets, { ...set, status }, { trace: context.trace }));
     }
     if (failure !== undefined) throw failure;
-    // A second more than the wait, since times in conditions have whole seconds.
+    // Add a second, because condition timestamps have one-second resolution.
     return {
       lookedAt: allNodes.length,
       requeueAfterMs: soonest([wait === undefined ? undefined : wait + 1000, expectations.expiresIn(set)]),
     };
   }
 
-  /** Puts pods where they lack and takes them from where they are too many; if all are in place, moves an update on. Returns when to look again. */
+  /** Creates missing pods and deletes excess ones; otherwise advances the rollout. Returns a requeue delay. */
   async function manage(key: string, view: View, context: ReconcileContext): Promise<number | undefined> {
     const { set } = view;
     let laterMs: number | undefined;
@@ -203,12 +198,5 @@ export const initDaemonSetController: InitController = (controllerContext) => {
     return true;
   }
 
-  return newController({
-    env,
-    name,
-    queue,
-    reconcile,
-    workers: config.workers,
-    onError: controllerContext.onError(name),
-  });
+  return controllerContext.controller(name, { queue, reconcile, workers: config.workers });
 };

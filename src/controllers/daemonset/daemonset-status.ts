@@ -5,13 +5,13 @@ import { isPodAvailable, isPodReady } from '../shared/pods.ts';
 import { isUpdated } from './daemon-pod.ts';
 import type { View } from './placement.ts';
 
-/** @param observed whether this look acted on the present generation */
+/** @param observed whether this reconcile acted on the current generation */
 export function calculateStatus(view: View, observed: boolean): DaemonSetStatus {
   const { set, nodes, fits, podsByNode, hash, now } = view;
   const { status: before, metadata } = set;
   const counts = { desired: 0, current: 0, misscheduled: 0, ready: 0, updated: 0, available: 0 };
   for (const node of nodes) {
-    // The oldest stands for the node while an update surges.
+    // During a surge, the oldest pod represents the node.
     const [pod] = podsByNode.get(node.metadata.name) ?? [];
     if (!fits.get(node.metadata.name)?.run) {
       if (pod) counts.misscheduled++;
@@ -37,7 +37,7 @@ export function calculateStatus(view: View, observed: boolean): DaemonSetStatus 
   };
 }
 
-/** Zero counts are left out by the server. */
+/** The API server omits zero counts. */
 export function statusEqual(a: DaemonSetStatus | undefined, b: DaemonSetStatus): boolean {
   const fields = [
     'currentNumberScheduled',

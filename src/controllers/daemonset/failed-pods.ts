@@ -1,5 +1,5 @@
-// How soon a failed daemon pod is replaced: a kubelet that turns every pod away must not be kept busy with new ones. Upstream: flowcontrol.Backoff as the daemon
-// controller uses it: 1 s at first, doubled each time up to 15 minutes, forgotten after twice that.
+// Backoff for replacing failed daemon pods, which avoids a hot loop with a kubelet that rejects them. Starts at 1 s,
+// doubles up to 15 minutes and resets after 30. Upstream: flowcontrol.Backoff in the daemon controller.
 
 import type { Clock } from '../../env/clock.ts';
 
@@ -14,7 +14,7 @@ export class FailedPodsBackoff {
     this.#clock = clock;
   }
 
-  /** Milliseconds still to wait at this place; 0 if a pod may be replaced now, and then the next wait begins. */
+  /** The remaining backoff in ms. Returns 0 if the pod may be replaced now, which starts the next backoff period. */
   next(place: string): number {
     const now = this.#clock.now();
     const last = this.#waits.get(place);
@@ -25,7 +25,7 @@ export class FailedPodsBackoff {
     return 0;
   }
 
-  /** Forgets all places of a DaemonSet that is gone. */
+  /** Clears the entries of a deleted DaemonSet. */
   forget(prefix: string): void {
     for (const place of this.#waits.keys()) if (place.startsWith(prefix)) this.#waits.delete(place);
   }

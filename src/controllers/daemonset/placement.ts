@@ -1,45 +1,44 @@
-// Which pods a DaemonSet lacks and which it has too many: one per node that should run it, or two while an update surges. No I/O.
-// Upstream: pkg/controller/daemon podsShouldBeOnNode.
+// Computes which daemon pods to create and delete: one per eligible node, or two during a surge. No I/O. Upstream:
+// pkg/controller/daemon podsShouldBeOnNode.
 
 import type { DaemonSet, Node, Pod } from '../../api/generated/types.ts';
 import { parseTime } from '../../api/time.ts';
+import { pushTo } from '../../lib/maps.ts';
 import { isPodAvailable, isPodReady } from '../shared/pods.ts';
 import { type Fit, isUpdated, targetNode } from './daemon-pod.ts';
 
-/** What is to be done: nodes that get a pod, pods that go. */
+/** Nodes to create a pod on, and pods to delete. */
 export interface Changes {
   create: string[];
   remove: Pod[];
 }
 
-/** What a look at a DaemonSet is made on. */
+/** The input to one reconcile of a DaemonSet. */
 export interface View {
   set: DaemonSet;
   nodes: readonly Node[];
-  /** By the name of the node. */
+  /** Keyed by node name. */
   fits: ReadonlyMap<string, Fit>;
   podsByNode: ReadonlyMap<string, Pod[]>;
-  /** The newest revision's. */
+  /** The hash of the current revision. */
   hash: string;
   now: number;
 }
 
-/** Pods by the node they are on or meant for; those that ended and are being deleted count no more. */
+/** Groups pods by target node, excluding terminal pods that are being deleted. */
 export function groupByNode(pods: readonly Pod[]): Map<string, Pod[]> {
   const out = new Map<string, Pod[]>();
   for (const pod of pods) {
     const ended = pod.status?.phase === 'Succeeded' || pod.status?.phase === 'Failed';
     const node = targetNode(pod);
     if (node === undefined || (ended && pod.metadata.deletionTimestamp)) continue;
-    const there = out.get(node);
-    if (there) there.push(pod);
-    else out.set(node, [pod]);
+    pushTo(out, node, pod);
   }
   for (const each of out.values()) each.sort(byAge);
   return out;
 }
 
-/** Bound ones first, then the oldest. */
+/** Scheduled pods first, then oldest first. */
 function byAge(a: Pod, b: Pod): number {
   const created = ({ metadata }: Pod) => parseTime(metadata.creationTimestamp ?? '') ?? 0;
   return (
@@ -49,9 +48,7 @@ function byAge(a: Pod, b: Pod): number {
   );
 }
 
-/**
- * @param ended asked for each pod that has failed or succeeded: whether it may be replaced now
- */
+/** @param ended called for each Failed or Succeeded pod; returns whether it may be replaced now */
 export function placePods(view: View, ended: (pod: Pod, node: string) => boolean): Changes {
   const { fits, nodes, podsByNode } = view;
   const changes: Changes = { create: [], remove: [] };
@@ -75,14 +72,14 @@ export function placePods(view: View, ended: (pod: Pod, node: string) => boolean
     }
     changes.remove.push(...surplus(view, running));
   }
-  // Pods that wait for a node which is gone would wait for ever.
+  // Unscheduled pods that target a deleted node would stay Pending forever.
   for (const [node, pods] of podsByNode)
     if (!fits.has(node))
       changes.remove.push(...pods.filter((pod) => !pod.spec.nodeName && !pod.metadata.deletionTimestamp));
   return changes;
 }
 
-/** All but the oldest; when surging, all but the oldest old one and the oldest new one, and the old one as soon as the new one can do without it. */
+/** All but the oldest pod. A surge keeps the oldest new pod and, until that can take over, the oldest old one. */
 function surplus({ set, hash, now }: View, running: readonly Pod[]): Pod[] {
   if (running.length <= 1) return [];
   if (!allowsSurge(set)) return running.slice(1);

@@ -1,13 +1,13 @@
-// The ControllerRevisions of a DaemonSet. Upstream: pkg/controller/daemon/update.go constructHistory, snapshot, cleanupHistory.
-//
-// Invariants: one revision per template; the present one has the highest number; revisions that pods were made from are kept.
+// A DaemonSet's ControllerRevisions. Upstream: pkg/controller/daemon/update.go constructHistory, snapshot,
+// cleanupHistory.
+// Invariants: one revision per template; the current one has the highest number; revisions in use by pods are kept.
 
 import type { ControllerRevision, DaemonSet, Pod } from '../../api/generated/types.ts';
 import {
   controllerRevisions,
   daemonSets,
+  ignoreNotFound,
   isAlreadyExists,
-  isNotFound,
   newControllerRef,
   pods,
   type ReconcileContext,
@@ -27,9 +27,9 @@ export const hashOf = ({ metadata }: ControllerRevision): string =>
   metadata.labels?.[revisionHashLabel] ?? metadata.name;
 
 /**
- * Finds the revision of the set's template, or makes it; gives it the highest number.
+ * Finds or creates the revision for the set's template, and gives it the highest number.
  * @param all the set's revisions, oldest first
- * @param ofSet its pods: should two revisions be equal, those of the one that goes are labelled anew
+ * @param ofSet the set's pods; those of a duplicate revision are relabelled when it is deleted
  */
 export async function syncHistory(
   client: RestClient,
@@ -87,7 +87,7 @@ async function snapshot(
     );
   } catch (error) {
     if (!isAlreadyExists(error)) throw error;
-    // Ours, seen late; or the name is taken, and the next try has another hash.
+    // Either the cache missed our own revision, or the hash collided and the retry needs a new one.
     const taken = await client.get(controllerRevisions, { namespace, name }, { trace });
     if (isRevisionOf(taken, set.spec.template)) return taken;
     const collisionCount = (set.status?.collisionCount ?? 0) + 1;
@@ -96,7 +96,7 @@ async function snapshot(
   }
 }
 
-/** Deletes the oldest revisions beyond revisionHistoryLimit that no pod was made from. */
+/** Deletes the oldest unused revisions beyond revisionHistoryLimit. */
 export async function cleanupHistory(
   client: RestClient,
   set: DaemonSet,
@@ -109,9 +109,7 @@ export async function cleanupHistory(
   for (const revision of old) {
     if (excess <= 0) return;
     if (live.has(hashOf(revision))) continue;
-    await client.delete(controllerRevisions, revision.metadata, {}, { trace }).catch((error) => {
-      if (!isNotFound(error)) throw error;
-    });
+    await client.delete(controllerRevisions, revision.metadata, {}, { trace }).catch(ignoreNotFound);
     excess--;
   }
 }

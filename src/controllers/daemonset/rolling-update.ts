@@ -1,16 +1,15 @@
-// The next step of a DaemonSet's rolling update: which old pods make way, or which nodes get a new pod beside the old one. No I/O.
+// Computes the next step of a rolling update: which old pods to delete, or which nodes get a surge pod. No I/O.
 // Upstream: pkg/controller/daemon/update.go rollingUpdate.
-//
-// Invariants: no more than maxUnavailable nodes are without an available pod because of the update; no more than maxSurge nodes have a new pod beside an available old
-// one; an old pod that is not available anyway is replaced at once.
+// Invariants: the update leaves at most maxUnavailable nodes without an available pod; at most maxSurge nodes run a new
+// pod beside an available old one; an unavailable old pod is replaced immediately.
 
 import type { DaemonSet, Pod } from '../../api/generated/types.ts';
-import { scaledValue } from '../../api/int-or-string.ts';
+import { scaledValue } from '../../api/util/int-or-string.ts';
 import { isPodAvailable } from '../shared/pods.ts';
 import { isUpdated } from './daemon-pod.ts';
 import type { Changes, View } from './placement.ts';
 
-/** maxSurge and maxUnavailable as numbers of nodes; never both 0, or an update could not move. */
+/** maxSurge and maxUnavailable as node counts. Never both 0, which would block the update. */
 function limitsOf({ spec }: DaemonSet, nodes: number): { surge: number; unavailable: number } {
   const { maxSurge = 0, maxUnavailable = 1 } = spec.updateStrategy?.rollingUpdate ?? {};
   const surge = scaledValue(maxSurge, nodes, true);
@@ -22,7 +21,7 @@ interface OnNode {
   node: string;
   fresh?: Pod;
   old?: Pod;
-  /** More than one of a kind: the placement tidies up first. */
+  /** The node has several old or several new pods; placement removes the excess first. */
   crowded: boolean;
 }
 
@@ -38,7 +37,7 @@ export function nextUpdate(view: View): Changes {
   });
   const available = (pod: Pod) => isPodAvailable(pod, set.spec.minReadySeconds ?? 0, now);
   if (surge === 0) return replace(states, unavailable, available);
-  // A node that is gone, or takes no new daemon, gets none: the placement would take it away at once, again and again.
+  // Skip deleted and ineligible nodes: placement would delete the surge pod immediately, causing a hot loop.
   return surgeOnto(
     states.filter(({ node }) => fits.get(node)?.run),
     surge,

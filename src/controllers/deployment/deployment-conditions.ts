@@ -7,7 +7,6 @@ export function progressingCondition(status: DeploymentStatus | undefined): Depl
   return findCondition(status?.conditions, 'Progressing');
 }
 
-/** A condition that became so now. */
 export function newCondition(
   type: string,
   status: string,
@@ -18,7 +17,7 @@ export function newCondition(
   return { type, status, lastUpdateTime: now, lastTransitionTime: now, reason, message };
 }
 
-/** Sets unless status and reason are as they were; keeps the transition time while the status is the same. Changes `status`. */
+/** Mutates `status` unless the condition's status and reason match. Only a status change moves lastTransitionTime. */
 export function setDeploymentCondition(status: DeploymentStatus, condition: DeploymentCondition): void {
   const current = findCondition(status.conditions, condition.type);
   if (current?.status === condition.status && current.reason === condition.reason) return;

@@ -77,7 +77,7 @@ describe('a Deployment', () => {
     expect(cluster.errors).toEqual([]);
   });
 
-  test('once settled nothing is written any more', async () => {
+  test('makes no writes once converged', async () => {
     const cluster = await start();
     await settled(cluster);
     await cluster.run(30_000);
@@ -135,7 +135,7 @@ describe('a Deployment', () => {
     expect(web.metadata.annotations?.['deployment.kubernetes.io/revision']).toBe('3');
   });
 
-  test('Recreate takes all old pods away before the first new one', async () => {
+  test('Recreate deletes all old pods before creating new ones', async () => {
     const cluster = await start({ strategy: { type: 'Recreate' } });
     await settled(cluster);
     await cluster.change(deployments, 'web', setImage('web:2'));
@@ -149,7 +149,7 @@ describe('a Deployment', () => {
     expect(mixed).toBe(false);
   });
 
-  test('a rollout that does not move times out, and says so', async () => {
+  test('reports a stalled rollout after progressDeadlineSeconds', async () => {
     const cluster = await start(
       { progressDeadlineSeconds: 60 },
       { pods: { healthy: (pod) => image(pod) !== 'broken' } },
@@ -165,7 +165,7 @@ describe('a Deployment', () => {
     expect(condition(web, 'Available')?.status).toBe('True');
   });
 
-  test('scaled in the middle of a rollout, it grows in proportion', async () => {
+  test('scales proportionally during a rollout', async () => {
     const cluster = await start(
       { replicas: 10, strategy: { rollingUpdate: { maxSurge: 3, maxUnavailable: 2 } } },
       { pods: { healthy: (pod) => image(pod) !== 'broken' } },
@@ -179,11 +179,11 @@ describe('a Deployment', () => {
       object.spec.replicas = 15;
     });
     await cluster.run(20_000);
-    // The example of the Kubernetes documentation: 15 + 3 pods, shared 11 : 7.
+    // The example from the Kubernetes documentation: 15 + 3 pods, split 11:7.
     expect(await sizes()).toEqual([11, 7]);
   });
 
-  test('paused, it is scaled but not rolled out, until resumed', async () => {
+  test('scales while paused, but does not roll out until resumed', async () => {
     const cluster = await start();
     await settled(cluster);
     await cluster.change(deployments, 'web', (object) => {
@@ -224,7 +224,7 @@ describe('a Deployment', () => {
     expect(revisions.sort()).toEqual(['3', '4']);
   });
 
-  test('a ReplicaSet of the same name that is not its own is stepped around', async () => {
+  test('resolves a name collision with an unrelated ReplicaSet', async () => {
     const cluster = await start();
     await settled(cluster);
     const [own] = await cluster.list(replicaSets);

@@ -1,10 +1,10 @@
-// Rolls Deployments out by making and resizing ReplicaSets. Upstream: pkg/controller/deployment.
-//
-// Invariants: it never touches pods; of its ReplicaSets it changes only size, minReadySeconds and annotations; each look moves the rollout at most one step, and
-// the next step comes with the next event, so any look may be lost, repeated or made on a stale cache.
+// Rolls out Deployments by creating and scaling ReplicaSets. Upstream: pkg/controller/deployment.
+// Invariants: it never writes pods; it updates only replicas, minReadySeconds and annotations of its ReplicaSets; each
+// reconcile advances the rollout by at most one step and the next event triggers the next, so a reconcile can safely be
+// lost, repeated or run on a stale cache.
 
 import type { Deployment, Pod, ReplicaSet } from '../../api/generated/types.ts';
-import { labelSelectorAsSelector, selectorMatches } from '../../api/labels.ts';
+import { labelSelectorAsSelector, selectorMatches } from '../../api/selection/labels.ts';
 import {
   causeOf,
   claimObjects,
@@ -22,6 +22,7 @@ import {
 } from '../../client/index.ts';
 import type { Cause } from '../../env/trace.ts';
 import type { InitController } from '../shared/context.ts';
+import { resolveController } from '../shared/owned-pods.ts';
 import { newCondition, progressingCondition, setDeploymentCondition } from './deployment-conditions.ts';
 import { findNewReplicaSet, hasProgressDeadline, isRollingUpdate } from './deployment-math.ts';
 import { DeploymentSync } from './deployment-sync.ts';
@@ -45,11 +46,7 @@ export const initDeploymentController: InitController = (controllerContext) => {
   podInformer.addIndex(controllerUid, controllerUidIndex);
 
   const enqueue = (deployment: Deployment, cause: Cause) => queue.add(keyOf(deployment), cause);
-  deploymentInformer.addHandler({
-    onAdd: (deployment) => enqueue(deployment, causeOf(deployment)),
-    onUpdate: (_, deployment) => enqueue(deployment, causeOf(deployment)),
-    onDelete: (deployment) => enqueue(deployment, causeOf(deployment)),
-  });
+  deploymentInformer.addHandler({ onAnyEvent: (deployment) => enqueue(deployment, causeOf(deployment)) });
   replicaSetInformer.addHandler({
     onAdd: (replicaSet) => enqueueOwners(replicaSet),
     onUpdate(old, replicaSet) {
@@ -60,7 +57,7 @@ export const initDeploymentController: InitController = (controllerContext) => {
     onDelete: (replicaSet) => enqueueOwners(replicaSet),
   });
   podInformer.addHandler({
-    // Recreate waits for the last old pod to go.
+    // The Recreate strategy waits for the last old pod to be deleted.
     onDelete(pod) {
       const owner = getControllerOf(pod.metadata);
       if (owner?.kind !== 'ReplicaSet') return;
@@ -70,14 +67,9 @@ export const initDeploymentController: InitController = (controllerContext) => {
     },
   });
 
-  function ownerOf(replicaSet: ReplicaSet): Deployment | undefined {
-    const reference = getControllerOf(replicaSet.metadata);
-    if (reference?.kind !== 'Deployment') return undefined;
-    const deployment = deploymentInformer.lister.get(replicaSet.metadata.namespace, reference.name);
-    return deployment?.metadata.uid === reference.uid ? deployment : undefined;
-  }
+  const ownerOf = (replicaSet: ReplicaSet) => resolveController(deploymentInformer, replicaSet);
 
-  /** The owner; for an orphan all Deployments that select it and so may adopt it. */
+  /** Enqueues the owner or, for an orphan, every Deployment that could adopt it. */
   function enqueueOwners(replicaSet: ReplicaSet): void {
     const cause = causeOf(replicaSet);
     if (getControllerOf(replicaSet.metadata)) {
@@ -158,7 +150,7 @@ export const initDeploymentController: InitController = (controllerContext) => {
   });
 };
 
-/** One step. Returns ms after which to look again, if nothing else happens. */
+/** Performs one rollout step. Returns a requeue delay in ms, if one is needed. */
 async function syncDeployment(sync: DeploymentSync): Promise<number | undefined> {
   if (sync.deployment.metadata.deletionTimestamp) {
     await syncStatusOnly(sync, findNewReplicaSet(sync.deployment, sync.replicaSets));
@@ -176,7 +168,7 @@ async function syncDeployment(sync: DeploymentSync): Promise<number | undefined>
   return isRollingUpdate(sync.deployment) ? rolloutRolling(sync) : rolloutRecreate(sync);
 }
 
-/** Being paused is shown in the Progressing condition, so that the deadline does not run meanwhile. */
+/** Records a pause or resume in the Progressing condition, so that paused time does not count toward the deadline. */
 async function notePause(sync: DeploymentSync): Promise<void> {
   const { deployment } = sync;
   if (!hasProgressDeadline(deployment)) return;

@@ -1,8 +1,8 @@
 // The arithmetic of rollouts: no I/O. Upstream: pkg/controller/deployment/util/deployment_util.go.
 
 import type { Deployment, DeploymentStatus, PodTemplateSpec, ReplicaSet } from '../../api/generated/types.ts';
-import { scaledValue } from '../../api/int-or-string.ts';
 import { parseTime } from '../../api/time.ts';
+import { scaledValue } from '../../api/util/int-or-string.ts';
 import { semanticEqual } from '../../client/equality.ts';
 import { progressingCondition } from './deployment-conditions.ts';
 
@@ -23,7 +23,7 @@ export function isRollingUpdate(deployment: Deployment): boolean {
   return deployment.spec.strategy?.type !== 'Recreate';
 }
 
-/** maxSurge and maxUnavailable as numbers of pods; never both 0, or a rollout could not move. */
+/** maxSurge and maxUnavailable as pod counts. Never both 0, which would block the rollout. */
 function resolveFenceposts(deployment: Deployment): { surge: number; unavailable: number } {
   const { maxSurge = '25%', maxUnavailable = '25%' } = deployment.spec.strategy?.rollingUpdate ?? {};
   const replicas = wantedReplicas(deployment);
@@ -53,12 +53,11 @@ export function sumStatus(
   return replicaSets.reduce((sum, replicaSet) => sum + (replicaSet.status?.[field] ?? 0), 0);
 }
 
-/** Those that want pods. */
 export function activeReplicaSets(replicaSets: readonly ReplicaSet[]): ReplicaSet[] {
   return replicaSets.filter((replicaSet) => wantedReplicas(replicaSet) > 0);
 }
 
-/** Equal but for the hash label that the controller adds. */
+/** Compares templates, ignoring the pod-template-hash label. */
 export function equalIgnoringHash(a: PodTemplateSpec | undefined, b: PodTemplateSpec | undefined): boolean {
   return semanticEqual(withoutHash(a), withoutHash(b));
 }
@@ -79,14 +78,14 @@ export function revisionOf(replicaSet: ReplicaSet): number {
   return /^[0-9]+$/.test(text) ? Number(text) : 0;
 }
 
-/** The ReplicaSet whose template is the Deployment's: the oldest, should there be several. */
+/** The oldest ReplicaSet whose template matches the Deployment's. */
 export function findNewReplicaSet(deployment: Deployment, replicaSets: readonly ReplicaSet[]): ReplicaSet | undefined {
   return [...replicaSets]
     .sort(byCreation)
     .find((each) => equalIgnoringHash(each.spec?.template, deployment.spec.template));
 }
 
-/** How large the new ReplicaSet may be made now. */
+/** The replica count that the new ReplicaSet may be scaled to now. */
 export function newReplicaSetSize(deployment: Deployment, all: readonly ReplicaSet[], newOne: ReplicaSet): number {
   const wanted = wantedReplicas(deployment);
   if (!isRollingUpdate(deployment)) return wanted;
@@ -95,7 +94,7 @@ export function newReplicaSetSize(deployment: Deployment, all: readonly ReplicaS
   return room <= 0 ? current : current + Math.min(room, wanted - current);
 }
 
-/** Whether the rollout is over: all replicas updated and available, none left of the old. */
+/** Whether all replicas are updated and available, and no old ones remain. */
 export function deploymentComplete(deployment: Deployment, status: DeploymentStatus): boolean {
   const wanted = wantedReplicas(deployment);
   return (
@@ -106,7 +105,7 @@ export function deploymentComplete(deployment: Deployment, status: DeploymentSta
   );
 }
 
-/** Whether anything moved since the status was last written. */
+/** Whether the rollout has progressed since the last status update. */
 export function deploymentProgressing(deployment: Deployment, next: DeploymentStatus): boolean {
   const last = deployment.status ?? {};
   const oldOnes = (status: DeploymentStatus) => (status.replicas ?? 0) - (status.updatedReplicas ?? 0);
@@ -146,7 +145,7 @@ function fraction(replicaSet: ReplicaSet, deployment: Deployment): number {
   const current = wantedReplicas(replicaSet);
   const wanted = wantedReplicas(deployment);
   if (wanted === 0) return -current;
-  // The size of the whole when this ReplicaSet got its size: kept in an annotation, so that rounding errors do not pile up.
+  // The total size when this ReplicaSet was last scaled. It is annotated so that rounding errors do not accumulate.
   const before = Number(replicaSet.metadata.annotations?.[annotations.maxReplicas]) || deployment.status?.replicas || 0;
   if (before === 0) return 0;
   return Math.round((current * (wanted + maxSurge(deployment))) / before) - current;

@@ -1,4 +1,4 @@
-// One look at one Deployment: what the files of this folder share while they reconcile it.
+// State shared during one reconcile of a Deployment.
 
 import type { Deployment, DeploymentStatus, Pod, ReplicaSet } from '../../api/generated/types.ts';
 import {
@@ -20,11 +20,11 @@ export class DeploymentSync {
   readonly recorder: EventRecorder;
   readonly context: ReconcileContext;
   readonly #writes: OwnWrites;
-  /** Its ReplicaSets as the cache has them, after adoption; changed ones are replaced by what the server answered. */
+  /** The cached ReplicaSets, after adoption. Updated ones are replaced by the API server's response. */
   replicaSets: ReplicaSet[];
   /** Its pods, by the uid of their ReplicaSet. */
   readonly podsByReplicaSet: ReadonlyMap<string, Pod[]>;
-  /** A copy: may be changed here. */
+  /** A copy that is safe to mutate. */
   deployment: Deployment;
 
   constructor(options: {
@@ -47,12 +47,12 @@ export class DeploymentSync {
     this.podsByReplicaSet = options.podsByReplicaSet;
   }
 
-  /** Cluster time as conditions carry it. */
+  /** The cluster time as a condition timestamp. */
   now(): string {
     return rfc3339(this.env.clock.now());
   }
 
-  /** Tells the trace what comes next, and waits while it is held there. */
+  /** Records the next action in the trace, and waits if stepping is paused there. */
   plan(will: string, saw: { [key: string]: Json }, write: Omit<PlannedWrite, 'kind'>): Promise<void> {
     return this.context.plan({
       subject: referenceTo(this.deployment),
@@ -79,7 +79,6 @@ export class DeploymentSync {
     this.deployment = structuredClone(updated);
   }
 
-  /** Puts a changed ReplicaSet in place of the one of that uid, or adds it. */
   replace(replicaSet: ReplicaSet): void {
     const index = this.replicaSets.findIndex((each) => each.metadata.uid === replicaSet.metadata.uid);
     if (index >= 0) this.replicaSets[index] = replicaSet;

@@ -1,4 +1,5 @@
-// Recreate: all old pods go before the first new one comes. Upstream: pkg/controller/deployment/recreate.go.
+// The Recreate strategy: all old pods terminate before any new one is created. Upstream:
+// pkg/controller/deployment/recreate.go.
 
 import type { ReplicaSet } from '../../api/generated/types.ts';
 import { isPodTerminal } from '../shared/pods.ts';
@@ -20,7 +21,7 @@ export async function rolloutRecreate(sync: DeploymentSync): Promise<number | un
   return syncRolloutStatus(sync, newOne);
 }
 
-/** Whether a pod of an old ReplicaSet may still run: a terminating one does, until it is gone. */
+/** Whether any pod of an old ReplicaSet may still be running, including terminating pods. */
 function oldPodsRunning(sync: DeploymentSync, newOne: ReplicaSet | undefined, old: readonly ReplicaSet[]): boolean {
   if (sumStatus(old, 'replicas') > 0) return true;
   for (const [uid, pods] of sync.podsByReplicaSet) {

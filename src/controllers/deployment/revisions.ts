@@ -1,8 +1,7 @@
-// The new ReplicaSet (the one with the Deployment's template), the old ones, and the revision numbers that order them.
+// Finds the new ReplicaSet (the one with the Deployment's template) and the old ones, and numbers their revisions.
 // Upstream: pkg/controller/deployment/sync.go getAllReplicaSetsAndSyncRevision, getNewReplicaSet, cleanupDeployment.
-//
-// Invariants: there is at most one ReplicaSet per template; the new one has the highest revision; the Deployment carries that revision in its annotation. A rollback
-// (an old template put back) finds the old ReplicaSet and gives it a new revision.
+// Invariants: at most one ReplicaSet per template; the new one has the highest revision, which is also annotated on the
+// Deployment. A rollback (restoring an old template) reuses the old ReplicaSet with a new revision.
 
 import type { ReplicaSet } from '../../api/generated/types.ts';
 import {
@@ -10,9 +9,9 @@ import {
   type Draft,
   deployments,
   hasStatusCause,
+  ignoreNotFound,
   isAlreadyExists,
   isControlledBy,
-  isNotFound,
   newControllerRef,
   replicaSets as replicaSetResource,
 } from '../../client/index.ts';
@@ -38,7 +37,7 @@ export interface Revisions {
   old: ReplicaSet[];
 }
 
-// Of the Deployment's annotations these are its own and are not copied to ReplicaSets.
+// Deployment annotations that are not copied to ReplicaSets.
 const ownAnnotations = new Set<string>([
   'kubectl.kubernetes.io/last-applied-configuration',
   'deprecated.deployment.rollback.to',
@@ -46,7 +45,7 @@ const ownAnnotations = new Set<string>([
 ]);
 const maxHistoryLength = 2000;
 
-/** Finds new and old, creating the new one if asked to; brings revision annotations up to date. */
+/** Finds the new and old ReplicaSets, creates the new one if `create` is set, and updates revision annotations. */
 export async function syncRevisions(sync: DeploymentSync, create: boolean): Promise<Revisions> {
   const existing = findNewReplicaSet(sync.deployment, sync.replicaSets);
   const old = sync.replicaSets.filter((each) => each.metadata.uid !== existing?.metadata.uid).sort(byCreation);
@@ -149,7 +148,7 @@ async function createNew(sync: DeploymentSync, old: ReplicaSet[], revision: numb
   return created;
 }
 
-/** The name is taken: by ourselves, seen late (then it is the new ReplicaSet), or by something else (then the next try has another hash). */
+/** Handles AlreadyExists: either the cache missed our own ReplicaSet, or the hash collided and must change. */
 async function takenName(sync: DeploymentSync, name: string, error: unknown): Promise<ReplicaSet> {
   const { deployment, client } = sync;
   const { trace } = sync.context;
@@ -167,7 +166,7 @@ function progress(sync: DeploymentSync, reason: string, message: string, status 
   setDeploymentCondition(sync.deployment.status, newCondition('Progressing', status, reason, message, sync.now()));
 }
 
-/** Puts the revision on the Deployment; whether that changed it. */
+/** Sets the Deployment's revision annotation. Returns whether it changed. */
 function noteRevision(sync: DeploymentSync, revision: string): boolean {
   const { metadata } = sync.deployment;
   if (metadata.annotations?.[annotations.revision] === revision) return false;
@@ -175,7 +174,7 @@ function noteRevision(sync: DeploymentSync, revision: string): boolean {
   return true;
 }
 
-/** What the new ReplicaSet's annotations should be. Sizes only at creation: scaling writes them later. */
+/** The new ReplicaSet's desired annotations. Replica counts are set only on creation; scaling updates them later. */
 function replicaSetAnnotations(
   sync: DeploymentSync,
   replicaSet: ReplicaSet,
@@ -225,10 +224,8 @@ export async function cleanupHistory(sync: DeploymentSync, old: readonly Replica
       { oldReplicaSets: alive.length, limit },
       { verb: 'delete', name: each.metadata.name },
     );
-    try {
-      await sync.client.delete(replicaSetResource, each.metadata, {}, { trace: sync.context.trace });
-    } catch (error) {
-      if (!isNotFound(error)) throw error;
-    }
+    await sync.client
+      .delete(replicaSetResource, each.metadata, {}, { trace: sync.context.trace })
+      .catch(ignoreNotFound);
   }
 }

@@ -1,7 +1,7 @@
-// RollingUpdate: grow the new ReplicaSet and shrink the old ones, a step at a time, between maxSurge and maxUnavailable.
-// Upstream: pkg/controller/deployment/rolling.go.
-//
-// Invariants: never more than replicas + maxSurge pods are wanted; never are available pods taken away below replicas - maxUnavailable.
+// The RollingUpdate strategy: scales the new ReplicaSet up and the old ones down, one step at a time. Upstream:
+// pkg/controller/deployment/rolling.go.
+// Invariants: the ReplicaSets' desired replicas never total more than replicas + maxSurge; scaling down never takes the
+// number of available pods below replicas - maxUnavailable.
 
 import type { ReplicaSet } from '../../api/generated/types.ts';
 import {
@@ -34,7 +34,7 @@ async function growNew(sync: DeploymentSync, newOne: ReplicaSet): Promise<boolea
   return scaleReplicaSet(sync, newOne, newReplicaSetSize(sync.deployment, sync.replicaSets, newOne));
 }
 
-/** Its available pods, without those beyond its size: they are about to go. */
+/** Available replicas, excluding those beyond spec.replicas, which are about to be deleted. */
 const staying = (set: ReplicaSet): number => Math.min(set.status?.availableReplicas ?? 0, wantedReplicas(set));
 
 async function shrinkOld(sync: DeploymentSync, newOne: ReplicaSet, old: readonly ReplicaSet[]): Promise<boolean> {
@@ -42,7 +42,7 @@ async function shrinkOld(sync: DeploymentSync, newOne: ReplicaSet, old: readonly
   if (oldest.length === 0) return false;
   const minAvailable = wantedReplicas(sync.deployment) - maxUnavailable(sync.deployment);
   const newUnavailable = wantedReplicas(newOne) - staying(newOne);
-  // New pods that are not available yet might never be: they do not count as a reason to take old ones away.
+  // Unavailable new pods may never become available, so they do not justify scaling down old ones.
   const room = sumReplicas([...oldest, newOne]) - minAvailable - newUnavailable;
   if (room <= 0) return false;
   const unhealthy = await removeUnhealthy(sync, oldest, room);
@@ -50,7 +50,7 @@ async function shrinkOld(sync: DeploymentSync, newOne: ReplicaSet, old: readonly
   return unhealthy + removed > 0;
 }
 
-/** Old pods that are not available are no loss: they go first. */
+/** Scales down unavailable old replicas first, since that does not reduce availability. */
 async function removeUnhealthy(sync: DeploymentSync, old: ReplicaSet[], room: number): Promise<number> {
   let removed = 0;
   for (const [index, each] of old.entries()) {

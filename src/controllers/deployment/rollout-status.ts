@@ -1,4 +1,4 @@
-// The status of a Deployment: counts, Available, and whether its rollout progresses, is complete or got stuck. Upstream: pkg/controller/deployment/progress.go.
+// Computes a Deployment's replica counts and conditions. Upstream: pkg/controller/deployment/progress.go.
 
 import type { DeploymentCondition, DeploymentStatus, ReplicaSet } from '../../api/generated/types.ts';
 import { parseTime } from '../../api/time.ts';
@@ -22,7 +22,7 @@ import {
 } from './deployment-math.ts';
 import type { DeploymentSync } from './deployment-sync.ts';
 
-/** Writes the status if it changed. Returns the ms after which to look again for a missed progress deadline, if there is one to miss. */
+/** Updates the status if it changed. Returns the ms until the progress deadline must be checked, if one applies. */
 export async function syncRolloutStatus(
   sync: DeploymentSync,
   newOne: ReplicaSet | undefined,
@@ -43,7 +43,7 @@ export async function syncRolloutStatus(
   return undefined;
 }
 
-/** Counts and the Available condition, without looking at progress; for Deployments that are paused, scaled or being deleted. */
+/** Updates the counts and Available, but not Progressing, for a Deployment that is paused, scaling or being deleted. */
 export async function syncStatusOnly(sync: DeploymentSync, newOne: ReplicaSet | undefined): Promise<void> {
   const status = calculateDeploymentStatus(sync, newOne);
   if (!statusEqual(sync.deployment.status, status)) await sync.updateStatus(status);
@@ -63,7 +63,7 @@ function setProgress(
     setDeploymentCondition(status, newCondition('Progressing', 'True', 'NewReplicaSetAvailable', message, now));
   } else if (deploymentProgressing(deployment, status)) {
     const condition = newCondition('Progressing', 'True', 'ReplicaSetUpdated', `${name} is progressing.`, now);
-    // Every move renews the update time, from which the deadline counts.
+    // Any progress refreshes lastUpdateTime, from which the deadline is measured.
     if (current?.status === 'True') condition.lastTransitionTime = current.lastTransitionTime;
     removeDeploymentCondition(status, 'Progressing');
     setDeploymentCondition(status, condition);
@@ -141,7 +141,7 @@ function untilDeadline(sync: DeploymentSync, status: DeploymentStatus): number |
   return Math.max(0, deadline - sync.env.clock.now()) + 1000;
 }
 
-/** Zero counts are left out by the server. */
+/** The API server omits zero counts. */
 function statusEqual(a: DeploymentStatus | undefined, b: DeploymentStatus): boolean {
   return canonicalJson(withoutZeros(a ?? {})) === canonicalJson(withoutZeros(b));
 }

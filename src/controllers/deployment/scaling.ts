@@ -1,5 +1,5 @@
-// Changing the size of ReplicaSets: one at a time, or all in proportion when a Deployment is scaled in the middle of a rollout.
-// Upstream: pkg/controller/deployment/sync.go scale, scaleReplicaSet.
+// Scales ReplicaSets: individually, or proportionally when a Deployment is scaled during a rollout. Upstream:
+// pkg/controller/deployment/sync.go scale, scaleReplicaSet.
 
 import type { ReplicaSet } from '../../api/generated/types.ts';
 import { replicaSets as replicaSetResource } from '../../client/index.ts';
@@ -16,7 +16,7 @@ import {
 import type { DeploymentSync } from './deployment-sync.ts';
 import type { Revisions } from './revisions.ts';
 
-/** Sets a ReplicaSet's size and notes the Deployment's in its annotations; whether the size changed. */
+/** Scales a ReplicaSet and annotates it with the Deployment's replica count. Returns whether its size changed. */
 export async function scaleReplicaSet(sync: DeploymentSync, replicaSet: ReplicaSet, size: number): Promise<boolean> {
   const { deployment, client, recorder } = sync;
   const { trace } = sync.context;
@@ -48,7 +48,7 @@ export async function scaleReplicaSet(sync: DeploymentSync, replicaSet: ReplicaS
   return true;
 }
 
-/** Whether the Deployment was scaled since its ReplicaSets were given their sizes. */
+/** Whether the Deployment's spec.replicas changed since its ReplicaSets were last scaled. */
 export function isScalingEvent(sync: DeploymentSync): boolean {
   return activeReplicaSets(sync.replicaSets).some((each) => {
     const noted = each.metadata.annotations?.[annotations.desiredReplicas];
@@ -56,7 +56,7 @@ export function isScalingEvent(sync: DeploymentSync): boolean {
   });
 }
 
-/** Makes the ReplicaSets together as large as the Deployment wants, without moving the rollout on. */
+/** Scales the ReplicaSets to the Deployment's desired size without advancing the rollout. */
 export async function scaleDeployment(sync: DeploymentSync, { newOne, old }: Revisions): Promise<void> {
   const { deployment } = sync;
   const wanted = wantedReplicas(deployment);
@@ -73,7 +73,7 @@ export async function scaleDeployment(sync: DeploymentSync, { newOne, old }: Rev
   const active = activeReplicaSets(newOne ? [...old, newOne] : old);
   const allowed = wanted > 0 ? wanted + maxSurge(deployment) : 0;
   const toAdd = allowed - sumReplicas(active);
-  // The largest first; of equals the newest when growing, the oldest when shrinking.
+  // Largest first. Ties go to the newest when scaling up, and to the oldest when scaling down.
   active.sort((a, b) => wantedReplicas(b) - wantedReplicas(a) || (toAdd > 0 ? byCreation(b, a) : byCreation(a, b)));
   const sizes = new Map<ReplicaSet, number>();
   let added = 0;
@@ -87,7 +87,7 @@ export async function scaleDeployment(sync: DeploymentSync, { newOne, old }: Rev
   for (const [each, size] of sizes) await scaleReplicaSet(sync, each, size);
 }
 
-/** The one to scale if there is nothing to weigh: the only active one, or with none active the newest. */
+/** The only active ReplicaSet, or the newest if none is active. Undefined if several are active. */
 function activeOrLatest(newOne: ReplicaSet | undefined, old: readonly ReplicaSet[]): ReplicaSet | undefined {
   if (!newOne && old.length === 0) return undefined;
   const active = activeReplicaSets(newOne ? [...old, newOne] : old);
@@ -95,7 +95,7 @@ function activeOrLatest(newOne: ReplicaSet | undefined, old: readonly ReplicaSet
   return active[0] ?? newOne ?? [...old].sort((a, b) => byCreation(b, a))[0];
 }
 
-/** Whether the new ReplicaSet alone does what the Deployment wants. */
+/** Whether the new ReplicaSet alone provides all desired replicas. */
 function isSaturated(sync: DeploymentSync, newOne: ReplicaSet | undefined): boolean {
   if (!newOne) return false;
   const wanted = wantedReplicas(sync.deployment);

@@ -1,6 +1,6 @@
-// Deletes pods whose devices got a NoExecute taint that their claims do not, or no longer, tolerate. Upstream: pkg/controller/devicetainteviction.
-//
-// Invariant: a pod is deleted at the time its claims' tolerations give, not before; when the taint goes in time, it stays.
+// Evicts pods whose devices have a NoExecute taint that their ResourceClaims do not tolerate, or no longer do.
+// Upstream: pkg/controller/devicetainteviction.
+// Invariant: no pod is evicted before its tolerations expire; removing the taint in time cancels the eviction.
 
 import type {
   DeviceRequestAllocationResult,
@@ -14,7 +14,6 @@ import {
   causeOf,
   isReservedFor,
   keyOf,
-  newController,
   pods,
   type ReconcileContext,
   type ReconcileResult,
@@ -32,14 +31,14 @@ const name = 'device-taint-eviction-controller';
 const resultsOf = ({ status }: ResourceV1ResourceClaim) => status?.allocation?.devices?.results ?? [];
 const hasTaints = ({ spec }: ResourceSlice) => spec.devices?.some(({ taints = [] }) => taints.length > 0) ?? false;
 
-export const initDeviceTaintEvictionController: InitController = ({ env, client, informers, recorder, onError }) => {
+export const initDeviceTaintEvictionController: InitController = ({ env, client, informers, recorder, controller }) => {
   const { clock } = env;
   const queue = new WorkQueue({ clock });
   const events = recorder('device-taint-eviction');
   const podInformer = informers.of(pods);
   const claims = informers.of(resourceClaims);
   const slices = informers.of(resourceSlices);
-  /** Pods whose deletion is planned: key -> uid. */
+  /** Pending evictions: pod key -> UID. */
   const planned = new Map<string, string>();
 
   const enqueueUsers = (claim: ResourceV1ResourceClaim, cause: ResourceV1ResourceClaim | ResourceSlice = claim) => {
@@ -55,14 +54,14 @@ export const initDeviceTaintEvictionController: InitController = ({ env, client,
       if (resultsOf(claim).some((result) => result.driver === driver && result.pool === pool.name))
         enqueueUsers(claim, slice);
   };
-  claims.addHandler({ onAdd: enqueueIfTainted, onUpdate: (_, claim) => enqueueIfTainted(claim) });
+  claims.addHandler({ onAddOrUpdate: enqueueIfTainted });
   slices.addHandler({
     onAdd: (slice) => hasTaints(slice) && onSlice(slice),
     onUpdate: (old, slice) => (hasTaints(old) || hasTaints(slice)) && onSlice(slice),
   });
   podInformer.addHandler({ onDelete: (pod) => planned.delete(keyOf(pod)) });
 
-  /** As the newest slice that has the device says. */
+  /** The device's taints, from the newest ResourceSlice that lists it. */
   function taintsOf({ driver, pool, device }: DeviceRequestAllocationResult): readonly DeviceTaint[] {
     const [newest] = slices.lister
       .list()
@@ -113,5 +112,5 @@ export const initDeviceTaintEvictionController: InitController = ({ env, client,
     return {};
   }
 
-  return newController({ env, name, queue, reconcile, onError: onError(name) });
+  return controller(name, { queue, reconcile });
 };

@@ -5,7 +5,7 @@ import { ControllerCluster } from '../testing/controller-cluster.ts';
 
 const driver = 'gpu.example.com';
 
-test('pods leave a device with a NoExecute taint, at once or when their tolerations end', async () => {
+test('a NoExecute device taint evicts pods immediately or when their tolerations expire', async () => {
   const cluster = await ControllerCluster.served({
     controllers: ['serviceaccount-controller', 'device-taint-eviction-controller'],
     pods: false,

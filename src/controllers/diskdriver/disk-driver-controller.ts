@@ -1,5 +1,5 @@
-// The controller half of the cluster's storage driver (src/client/component-helpers/disk-driver.ts): what a real cluster runs as the sidecars external-provisioner,
-// external-attacher and external-resizer beside a CSI driver.
+// The controller side of the built-in CSI driver (src/client/component-helpers/disk-driver.ts). It does the work of the
+// external-provisioner, external-attacher and external-resizer sidecars.
 
 import type { PersistentVolume, PersistentVolumeClaim, VolumeAttachment } from '../../api/generated/types.ts';
 import {
@@ -10,7 +10,6 @@ import {
   isNotFound,
   keyOf,
   namespacedKey,
-  newController,
   persistentVolumeClaims,
   persistentVolumes,
   type ReconcileContext,
@@ -37,6 +36,7 @@ export const initDiskDriverController: InitController = ({
   informers,
   recorder: newRecorder,
   onError,
+  controller,
 }) => {
   const queue = new WorkQueue({ clock: env.clock });
   const recorder = newRecorder(diskDriver);
@@ -51,17 +51,16 @@ export const initDiskDriverController: InitController = ({
   const onAttachment = (attachment: VolumeAttachment) => {
     if (attachment.spec.attacher === diskDriver) queue.add(`attachment ${keyOf(attachment)}`, causeOf(attachment));
   };
-  claimInformer.addHandler({ onAdd: onClaim, onUpdate: (_, claim) => onClaim(claim) });
+  claimInformer.addHandler({ onAddOrUpdate: onClaim });
   classInformer.addHandler({
     onAdd(storageClass) {
       for (const claim of claimInformer.lister.list())
         if (classOf(claim) === storageClass.metadata.name) onClaim(claim);
     },
   });
-  volumeInformer.addHandler({ onAdd: onVolume, onUpdate: (_, volume) => onVolume(volume) });
+  volumeInformer.addHandler({ onAddOrUpdate: onVolume });
   attachmentInformer.addHandler({
-    onAdd: onAttachment,
-    onUpdate: (_, attachment) => onAttachment(attachment),
+    onAddOrUpdate: onAttachment,
     onDelete: (attachment) => queue.add(`volume ${attachment.spec.source.persistentVolumeName}`, causeOf(attachment)),
   });
 
@@ -109,10 +108,10 @@ export const initDiskDriverController: InitController = ({
     const { metadata, spec } = volume;
     const { claimRef } = spec;
     const claim = claimRef && claimInformer.lister.getByKey(namespacedKey(claimRef.namespace, claimRef.name ?? ''));
-    // a claim may have grown while its volume was not known yet
+    // The PVC may have been expanded before its PV reached the cache.
     if (claim) queue.add(`claim ${keyOf(claim)}`, causeOf(volume));
     if (!isDisposable(volume)) {
-      // its owner deletes the object alone: the disk stays
+      // The user is deleting only the PV object; the disk is retained.
       const kept = metadata.deletionTimestamp && (spec.persistentVolumeReclaimPolicy !== 'Delete' || !claimRef);
       if (kept) await letGo(volume, context);
       return {};
@@ -153,7 +152,7 @@ export const initDiskDriverController: InitController = ({
     );
   }
 
-  /** The node itself opens the disk when it mounts it, which takes it from whoever had it: attaching is giving leave to. */
+  /** Attaching only grants permission: the node opens the disk when mounting, taking it over from any other node. */
   async function syncAttachment(attachment: VolumeAttachment, { trace }: ReconcileContext): Promise<ReconcileResult> {
     const { metadata, status } = attachment;
     const finalizers = metadata.finalizers ?? [];
@@ -203,5 +202,5 @@ export const initDiskDriverController: InitController = ({
       }
     },
   };
-  return together(install, newController({ env, name, queue, reconcile, workers: 4, onError: onError(name) }));
+  return together(install, controller(name, { queue, reconcile, workers: 4 }));
 };

@@ -1,15 +1,14 @@
-// What the driver brings into a new cluster: its CSIDriver, and the default StorageClass `standard`.
-//
-// The class binds at once: these disks reach every node, so there is nothing to wait for, and a claim is Bound as soon as it is made, as courses on minikube show it.
-// Invariant: the class is made only where the driver's object is not there yet, so one that the learner deleted or changed stays so.
+// Installs the CSIDriver and the default StorageClass `standard` in a new cluster. The class uses Immediate binding:
+// every node can reach these disks, and courses based on minikube expect a new PVC to be Bound at once.
+// Invariant: the class is created only if the CSIDriver is absent, so a learner's edit or deletion persists.
 
 import type { CSIDriver, StorageClass } from '../../api/generated/types.ts';
 import {
   csiDrivers,
   type Draft,
   diskDriver,
-  isAlreadyExists,
-  isNotFound,
+  ignoreAlreadyExists,
+  ignoreNotFound,
   type KubernetesObject,
   type Resource,
   type RestClient,
@@ -31,10 +30,7 @@ const standard: Draft<StorageClass> = {
 };
 
 export async function installDriver(client: RestClient): Promise<void> {
-  const known = await client.get(csiDrivers, { name: diskDriver }).catch((error) => {
-    if (isNotFound(error)) return undefined;
-    throw error;
-  });
+  const known = await client.get(csiDrivers, { name: diskDriver }).catch(ignoreNotFound);
   if (known) return;
   await create(client, storageClasses, standard);
   await create(client, csiDrivers, driver);
@@ -45,7 +41,5 @@ async function create<T extends KubernetesObject>(
   of: Resource<T>,
   object: Draft<T>,
 ): Promise<void> {
-  await client.create(of, object).catch((error) => {
-    if (!isAlreadyExists(error)) throw error;
-  });
+  await client.create(of, object).catch(ignoreAlreadyExists);
 }

@@ -1,6 +1,5 @@
-// Makes volumes for claims of the driver's classes, and unmakes them. Upstream: the sidecar external-provisioner, whose Events and annotations these are.
-//
-// A disk takes room only as it is written, so making one is making its PersistentVolume.
+// Provisions and deletes the driver's volumes, with the Events and annotations of upstream's external-provisioner.
+// Disks are thin-provisioned, so provisioning only creates the PersistentVolume.
 
 import type { PersistentVolume, PersistentVolumeClaim, StorageClass } from '../../api/generated/types.ts';
 import { compareQuantity } from '../../api/quantity.ts';
@@ -16,7 +15,7 @@ import {
 
 export const provisionerFinalizer = 'external-provisioner.volume.kubernetes.io/finalizer';
 const largest = '16Ti';
-/** Less than this no ext4 can be made on. */
+/** The minimum size of an ext4 file system. */
 const smallest = '4Mi';
 const csiModes: Record<string, string> = {
   ReadWriteMany: 'MULTI_NODE_MULTI_WRITER',
@@ -36,7 +35,7 @@ export function wantsVolume(claim: PersistentVolumeClaim, storageClass: StorageC
   );
 }
 
-/** Why the driver cannot make such a volume. */
+/** The reason why the driver cannot provision this PVC, if any. */
 export function refusal(claim: PersistentVolumeClaim, { parameters = {} }: StorageClass): string | undefined {
   const { accessModes = [], selector } = claim.spec;
   if (selector) return 'claim Selector is not supported';
@@ -92,7 +91,7 @@ export function volumeFor(claim: PersistentVolumeClaim, storageClass: StorageCla
   };
 }
 
-/** Whether the disk is to be deleted: nobody's any more, and its class or its owner said so. */
+/** Whether the disk should be deleted: its PV was released and has the reclaim policy Delete. */
 export function isDisposable({ metadata, spec, status }: PersistentVolume): boolean {
   return (
     metadata.annotations?.[volumeAnnotations.provisionedBy] === diskDriver &&

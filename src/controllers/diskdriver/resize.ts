@@ -1,4 +1,4 @@
-// Lets a volume grow after its claim: the disk at once, the file system when its node next looks. Upstream: the sidecar external-resizer.
+// Expands a disk to match its PVC; the kubelet resizes the file system later. Upstream: external-resizer.
 
 import type { PersistentVolume, PersistentVolumeClaim } from '../../api/generated/types.ts';
 import { compareQuantity } from '../../api/quantity.ts';
@@ -14,7 +14,7 @@ import {
 } from '../../client/index.ts';
 import { rfc3339 } from '../../env/clock.ts';
 
-/** A bound claim that asks for more than it was given. */
+/** Whether a bound PVC requests more than its capacity. */
 export function wantsToGrow(claim: PersistentVolumeClaim, volume: PersistentVolume): boolean {
   const asked = requestedStorage(claim);
   return (

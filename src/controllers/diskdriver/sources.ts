@@ -1,4 +1,4 @@
-// What a new volume is to hold: nothing, what a snapshot has, or what another claim's volume has. Upstream: the sidecar external-provisioner, whose words these are.
+// Resolves a PVC's data source: a snapshot or another PVC. Error messages follow upstream's external-provisioner.
 
 import type { PersistentVolume, PersistentVolumeClaim } from '../../api/generated/types.ts';
 import { compareQuantity } from '../../api/quantity.ts';
@@ -14,7 +14,7 @@ import {
   volumeSnapshots,
 } from '../../client/index.ts';
 
-/** It cannot be made, not now or not ever. */
+/** The data source is invalid or not ready yet. */
 export class SourceError extends Error {}
 
 /** The handle of the disk or snapshot to copy, or undefined for an empty volume. Rejects with SourceError. */

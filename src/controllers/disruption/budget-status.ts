@@ -1,11 +1,11 @@
-// What a PodDisruptionBudget allows, from its pods. No I/O. Upstream: pkg/controller/disruption countHealthyPods, buildDisruptedPodMap, updatePdbStatus.
-//
-// Invariant: a pod whose eviction was granted counts as gone at once, whether or not its deletion has been seen; it counts again when it is still there after two
-// minutes.
+// Computes a PodDisruptionBudget's status from its pods. No I/O. Upstream: pkg/controller/disruption countHealthyPods,
+// buildDisruptedPodMap, updatePdbStatus.
+// Invariant: a pod stops counting as healthy as soon as its eviction is granted, even before its deletion is observed;
+// it counts again if it has not been deleted after two minutes.
 
 import type { Pod, PodDisruptionBudget, PodDisruptionBudgetStatus } from '../../api/generated/types.ts';
-import { scaledValue } from '../../api/int-or-string.ts';
 import { parseTime } from '../../api/time.ts';
+import { scaledValue } from '../../api/util/int-or-string.ts';
 import { setCondition } from '../../client/conditions.ts';
 import { semanticEqual } from '../../client/equality.ts';
 import { rfc3339 } from '../../env/clock.ts';
@@ -13,7 +13,7 @@ import { isPodReady } from '../shared/pods.ts';
 
 export const deletionTimeoutMs = 2 * 60_000;
 
-/** Whether the budget's numbers depend on how many pods the controllers want, not on how many there are. */
+/** Whether the budget depends on the controllers' desired replicas rather than the actual pod count. */
 export const needsScale = ({ spec }: PodDisruptionBudget): boolean =>
   spec?.maxUnavailable !== undefined || typeof spec?.minAvailable === 'string';
 
@@ -24,9 +24,9 @@ export function desiredHealthy({ spec }: PodDisruptionBudget, expected: number):
 }
 
 export interface Disrupted {
-  /** Evictions granted whose pods are still there, by the pod's name. */
+  /** Eviction times of pods that are not yet deleted, by pod name. */
   pods: Record<string, string>;
-  /** Those that should have gone by now. */
+  /** Pods that should have been deleted by now. */
   overdue: Pod[];
   /** Milliseconds until the next one is overdue. */
   recheckMs?: number;
@@ -71,7 +71,7 @@ export function calculateStatus(budget: PodDisruptionBudget, count: Count, now: 
   };
 }
 
-/** Nothing may be disrupted while the numbers are not known. */
+/** Fails safe: no disruptions are allowed while the counts are unknown. */
 export function failedStatus(budget: PodDisruptionBudget, message: string, now: number): PodDisruptionBudgetStatus {
   const { currentHealthy = 0, desiredHealthy: desired = 0, expectedPods = 0 } = budget.status ?? {};
   return {
@@ -98,7 +98,7 @@ function allowedCondition(budget: PodDisruptionBudget, reason: string, message: 
   return conditions.map((each) => (each.type === condition.type ? { ...each, observedGeneration } : each));
 }
 
-/** Zero counts and empty maps are left out by the server. */
+/** The API server omits zero counts and empty maps. */
 export function statusEqual(a: PodDisruptionBudgetStatus | undefined, b: PodDisruptionBudgetStatus): boolean {
   const fields = [
     'currentHealthy',

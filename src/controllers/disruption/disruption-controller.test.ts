@@ -22,7 +22,7 @@ const budget = (name: string, app: string, spec: PodDisruptionBudgetSpec): Draft
 });
 const condition = ({ status }: PodDisruptionBudget) => status?.conditions?.[0];
 
-test('shares are rounded up, of what the controllers ask for', () => {
+test('percentages of the expected pod count are rounded up', () => {
   const wanted = (spec: PodDisruptionBudgetSpec, expected: number) =>
     desiredHealthy(budget('b', 'a', spec) as PodDisruptionBudget, expected);
   expect(wanted({ minAvailable: 2 }, 7)).toBe(2);
@@ -32,7 +32,7 @@ test('shares are rounded up, of what the controllers ask for', () => {
   expect(wanted({ maxUnavailable: 9 }, 7)).toBe(0);
 });
 
-test('an eviction that was granted counts for two minutes', () => {
+test('a granted eviction counts as a disruption for two minutes', () => {
   const at = Date.UTC(2026, 0, 1);
   const one = { apiVersion: 'v1', kind: 'Pod', metadata: { name: 'one' }, spec: { containers: [] } };
   const status = { disruptedPods: { one: new Date(at).toISOString(), gone: new Date(at).toISOString() } };
@@ -46,7 +46,7 @@ test('an eviction that was granted counts for two minutes', () => {
 });
 
 describe('PodDisruptionBudgets', () => {
-  test('allow what the eviction subresource then grants, and say why they allow nothing', async () => {
+  test('limit the eviction subresource, and report why no disruptions are allowed', async () => {
     const cluster = await ControllerCluster.served({
       controllers: [
         'deployment-controller',
@@ -55,12 +55,12 @@ describe('PodDisruptionBudgets', () => {
         'disruption-controller',
         'serviceaccount-controller',
       ],
-      // the pod that is evicted stays away for a while
+      // Delay the evicted pod's replacement.
       pods: { startMs: 5000 },
     });
     const { client } = cluster;
     await cluster.do(client.create(nodes, { metadata: { name: 'node-1' }, spec: {} }));
-    // It is tainted as not ready until somebody says otherwise.
+    // Remove the not-ready taint that new nodes get.
     await cluster.change(nodes, 'node-1', (node) => {
       node.spec = {};
     });
@@ -102,7 +102,7 @@ describe('PodDisruptionBudgets', () => {
     expect(await cluster.until(allows(1)), 'a new pod has taken its place').toBe(true);
     expect(await evict(second!)).toBe('evicted');
 
-    // Nobody can say how many pods a DaemonSet wants.
+    // A DaemonSet has no scale subresource, so its expected pod count is unknown.
     expect(condition(await cluster.get(podDisruptionBudgets, 'agent'))).toMatchObject({
       status: 'False',
       reason: 'SyncFailed',
@@ -113,7 +113,7 @@ describe('PodDisruptionBudgets', () => {
     expect(cluster.errors).toEqual([]);
   });
 
-  test('pods that nobody controls are named in an event; a mark that a pod will go is taken back if it stays', async () => {
+  test('unmanaged pods are reported in an Event; a stale DisruptionTarget condition is reset', async () => {
     const cluster = new ControllerCluster({ controllers: ['disruption-controller'] });
     const lone = {
       metadata: { name: 'lone', namespace: 'default', labels: { app: 'lone' } },
@@ -145,10 +145,10 @@ describe('PodDisruptionBudgets', () => {
   });
 });
 
-test('a status that the server refuses again and again is written in the end', async () => {
+test('a status update is retried after repeated server errors', async () => {
   const cluster = new ControllerCluster({ controllers: ['disruption-controller'], pods: false });
   let refusals = 0;
-  // the second write says that the look failed, so the next failure has nothing new to say
+  // The second write records SyncFailed, so the next failure causes no status change that would requeue the budget.
   cluster.api.intercept = ({ method }) =>
     method === 'PUT' && [1, 3].includes(++refusals) ? new Response('busy', { status: 500 }) : undefined;
   await cluster.do(cluster.client.create(podDisruptionBudgets, budget('b', 'web', { minAvailable: 1 })));

@@ -1,10 +1,9 @@
-// Keeps count of how many pods of each PodDisruptionBudget may be evicted now, which the eviction subresource of the API server goes by. Upstream:
-// pkg/controller/disruption.
-//
-// Invariant: it and the eviction subresource write the same status, each conditional on the revision that it read, so no eviction is granted twice.
+// Computes how many evictions each PodDisruptionBudget allows, which the API server's eviction subresource enforces.
+// Upstream: pkg/controller/disruption.
+// Invariant: both update the same status conditionally on its resourceVersion, so no allowance is spent twice.
 
 import type { Pod, PodDisruptionBudget } from '../../api/generated/types.ts';
-import { labelSelectorAsSelector, selectorMatches } from '../../api/labels.ts';
+import { labelSelectorAsSelector, selectorMatches } from '../../api/selection/labels.ts';
 import { parseTime } from '../../api/time.ts';
 import { setCondition } from '../../client/conditions.ts';
 import {
@@ -49,10 +48,7 @@ export const initDisruptionController: InitController = (controllerContext) => {
   const podInformer = informers.of(pods);
   const expectedPods = new ExpectedPods(client, informers);
 
-  budgets.addHandler({
-    onAdd: (budget) => queue.add(keyOf(budget), causeOf(budget)),
-    onUpdate: (_, budget) => queue.add(keyOf(budget), causeOf(budget)),
-  });
+  budgets.addHandler({ onAddOrUpdate: queue.addObject });
   podInformer.addHandler({
     onAdd: podChanged,
     onUpdate(old, pod) {
@@ -87,7 +83,7 @@ export const initDisruptionController: InitController = (controllerContext) => {
       if (!statusEqual(budget.status, status)) {
         await client.updateStatus(podDisruptionBudgets, { ...budget, status }, { trace });
       }
-      // Nothing else would bring the next look.
+      // Rethrow to retry: nothing else would trigger another reconcile.
       if (isTransient(error)) throw error;
       return {};
     }
@@ -132,7 +128,7 @@ export const initDisruptionController: InitController = (controllerContext) => {
     return { lookedAt: selected.length, requeueAfterMs: recheckMs === undefined ? undefined : recheckMs + 1 };
   }
 
-  /** Milliseconds until a pod that was to be disrupted, and was not, no longer says that it will be. */
+  /** Milliseconds until the DisruptionTarget condition of a pod that was never deleted becomes stale. */
   function untilStale(pod: Pod): number | undefined {
     const condition = podCondition(pod, 'DisruptionTarget');
     if (pod.metadata.deletionTimestamp || condition?.status !== 'True') return undefined;

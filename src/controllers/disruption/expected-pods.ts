@@ -1,5 +1,5 @@
-// How many pods a PodDisruptionBudget's share is reckoned from: the sizes that the controllers of its pods ask for. Upstream: getExpectedScale and the finders of
-// pkg/controller/disruption.
+// A PodDisruptionBudget's expected pod count: the total desired replicas of its pods' controllers. Upstream:
+// getExpectedScale and the finders of pkg/controller/disruption.
 
 import type { OwnerReference, Pod, Scale } from '../../api/generated/types.ts';
 import {
@@ -23,7 +23,7 @@ interface Sized extends KubernetesObject {
   spec?: { replicas?: number };
 }
 
-/** A controller and how many pods it wants. */
+/** A controller and its desired replica count. */
 interface Share {
   uid: string;
   replicas: number;
@@ -31,7 +31,7 @@ interface Share {
 
 export interface ExpectedScale {
   expected: number;
-  /** Names of pods that nobody controls: they cannot be reckoned with. */
+  /** Names of pods without a controller, which are excluded from the count. */
   unmanaged: string[];
 }
 
@@ -46,7 +46,7 @@ export class ExpectedPods {
       informers.of<KubernetesObject>(of);
   }
 
-  /** Rejects when the size of a pod's controller cannot be told. */
+  /** Rejects if the scale of a pod's controller cannot be determined. */
   async of(pods: readonly Pod[], context: ReconcileContext): Promise<ExpectedScale> {
     const shares = new Map<string, number>();
     const unmanaged: string[] = [];
@@ -85,7 +85,7 @@ export class ExpectedPods {
     return found?.metadata.uid === uid ? found : undefined;
   }
 
-  /** Any other kind, by its scale subresource. */
+  /** Reads the scale subresource, for any other kind of controller. */
   async #scaleOf(
     { apiVersion, kind, name, uid }: OwnerReference,
     namespace: string,

@@ -1,6 +1,7 @@
-// The legacy Endpoints object of each Service, for readers older than EndpointSlices. Upstream: pkg/controller/endpoint.
-//
-// Invariants: at most 1000 addresses (with upstream's annotation when there would be more); the subsets' order is canonical, so equal sets of pods give equal objects.
+// Maintains each Service's legacy Endpoints, for clients that predate EndpointSlices. Upstream:
+// pkg/controller/endpoint.
+// Invariants: at most 1000 addresses, with the over-capacity annotation if truncated; subsets are in canonical order,
+// so equal sets of pods produce equal objects.
 
 import type {
   CoreV1EndpointPort,
@@ -12,11 +13,8 @@ import type {
 } from '../../api/generated/types.ts';
 import { semanticEqual } from '../../client/equality.ts';
 import {
-  causeOf,
   endpoints as endpointsResource,
-  isNotFound,
-  keyOf,
-  newController,
+  ignoreNotFound,
   pods,
   type ReconcileContext,
   type ReconcileResult,
@@ -25,6 +23,7 @@ import {
   splitKey,
   WorkQueue,
 } from '../../client/index.ts';
+import { getOrInsert } from '../../lib/maps.ts';
 import type { InitController } from '../shared/context.ts';
 import { isPodReady } from '../shared/pods.ts';
 import {
@@ -49,15 +48,9 @@ export const initEndpointsController: InitController = (controllerContext) => {
   const podInformer = informers.of(pods);
   const endpointsInformer = informers.of(endpointsResource);
   const triggerTimes = new TriggerTimes();
-  serviceInformer.addHandler({
-    onAdd: (service) => queue.add(keyOf(service), causeOf(service)),
-    onUpdate: (_, service) => queue.add(keyOf(service), causeOf(service)),
-    onDelete: (service) => queue.add(keyOf(service), causeOf(service)),
-  });
+  serviceInformer.addHandler({ onAnyEvent: queue.addObject });
   podInformer.addHandler(podMembershipHandler(serviceInformer.lister, queue));
-  endpointsInformer.addHandler({
-    onDelete: (gone) => queue.add(keyOf(gone), causeOf(gone)),
-  });
+  endpointsInformer.addHandler({ onDelete: queue.addObject });
 
   async function reconcile(key: string, context: ReconcileContext): Promise<ReconcileResult> {
     const { trace } = context;
@@ -67,9 +60,7 @@ export const initEndpointsController: InitController = (controllerContext) => {
       triggerTimes.forget(key);
       if (!current || current.metadata.labels?.[managedByLabel] === undefined) return {};
       await context.plan({ subject: referenceTo(current), will: `delete Endpoints ${key}` });
-      await client.delete(endpointsResource, splitKey(key), {}, { trace }).catch((error) => {
-        if (!isNotFound(error)) throw error;
-      });
+      await client.delete(endpointsResource, splitKey(key), {}, { trace }).catch(ignoreNotFound);
       return {};
     }
     if (!hasSelector(service)) return {};
@@ -96,14 +87,11 @@ export const initEndpointsController: InitController = (controllerContext) => {
     return { lookedAt: members.length };
   }
 
-  return newController({
-    env,
-    name: 'endpoints-controller',
+  return controllerContext.controller('endpoints-controller', {
     queue,
     reconcile,
     workers: config.workers,
     maxRetries: 15,
-    onError: controllerContext.onError('endpoints-controller'),
   });
 };
 
@@ -150,11 +138,7 @@ function desiredSubsets(service: Service, pods: readonly Pod[]): { subsets: Endp
       break;
     }
     const key = JSON.stringify(ports);
-    let group = groups.get(key);
-    if (!group) {
-      group = { ports, ready: [], notReady: [] };
-      groups.set(key, group);
-    }
+    const group = getOrInsert(groups, key, () => ({ ports, ready: [], notReady: [] }));
     (evenNotReady || isPodReady(pod) ? group.ready : group.notReady).push(addressOf(service, pod));
   }
   const byIp = (a: EndpointAddress, b: EndpointAddress) => (a.ip < b.ip ? -1 : 1);

@@ -1,6 +1,8 @@
-// The endpoints a Service should have, grouped by their ports. Upstream: k8s.io/endpointslice utils.go podToEndpoint, getEndpointPorts.
+// The endpoints a Service should have, grouped by their ports. Upstream: k8s.io/endpointslice utils.go podToEndpoint,
+// getEndpointPorts.
 
 import type { DiscoveryV1EndpointPort, Endpoint, Node, Pod, Service } from '../../api/generated/types.ts';
+import { getOrInsert } from '../../lib/maps.ts';
 import { isPodReady } from '../shared/pods.ts';
 import { belongsInEndpoints, findPort, hostnameUnder } from '../shared/service-members.ts';
 
@@ -17,7 +19,7 @@ export function addressTypesOf(service: Service): AddressType[] {
   return families.length > 0 ? families.map((family) => (family === 'IPv6' ? 'IPv6' : 'IPv4')) : ['IPv4'];
 }
 
-/** By the text of the ports. */
+/** Keyed by `portsText`. */
 export function desiredEndpoints(
   service: Service,
   pods: readonly Pod[],
@@ -30,20 +32,16 @@ export function desiredEndpoints(
     const addresses = addressesOf(pod, addressType);
     if (addresses.length === 0) continue;
     const ports = portsOf(service, pod);
-    // None of the Service's named ports is there.
+    // The pod has none of the Service's named ports.
     if (ports.length === 0 && (service.spec?.ports?.length ?? 0) > 0) continue;
     const key = portsText(ports);
-    let group = groups.get(key);
-    if (!group) {
-      group = { ports, endpoints: [] };
-      groups.set(key, group);
-    }
+    const group = getOrInsert(groups, key, () => ({ ports, endpoints: [] }));
     group.endpoints.push(endpointOf(service, pod, addresses, nodeOf));
   }
   return groups;
 }
 
-/** Equal for equal sets of ports, whatever their order. */
+/** An order-independent key for a set of ports. */
 export function portsText(ports: readonly DiscoveryV1EndpointPort[]): string {
   return ports
     .map((each) => [each.name ?? '', each.protocol ?? 'TCP', each.port, each.appProtocol ?? ''].join('/'))

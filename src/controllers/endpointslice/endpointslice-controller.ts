@@ -1,7 +1,7 @@
-// Keeps EndpointSlices in step with the pods that Services select. Upstream: pkg/controller/endpointslice.
-//
-// Invariants: touches only slices it manages (label endpointslice.kubernetes.io/managed-by); a Service without endpoints keeps one empty slice, so that readers can
-// tell "none" from "not yet"; it does not act while its cache lacks slices it wrote itself, so a stale cache makes no duplicates.
+// Keeps EndpointSlices in sync with the pods that Services select. Upstream: pkg/controller/endpointslice.
+// Invariants: it writes only slices it manages (label endpointslice.kubernetes.io/managed-by); a Service without
+// endpoints keeps an empty placeholder slice, so that clients can distinguish "none" from "not synced yet"; it waits
+// for its own writes to reach the cache, so a stale cache causes no duplicates.
 
 import type { EndpointSlice, Node, Pod, Service } from '../../api/generated/types.ts';
 import { semanticEqual } from '../../client/equality.ts';
@@ -12,7 +12,6 @@ import {
   isNotFound,
   keyOf,
   namespacedKey,
-  newController,
   newControllerRef,
   nodes,
   pods,
@@ -53,11 +52,7 @@ export const initEndpointSliceController: InitController = (controllerContext) =
   const nodeInformer = informers.of(nodes);
   sliceInformer.addIndex(byService, (slice) => (isManaged(slice) ? [serviceKeyOf(slice)] : []));
 
-  serviceInformer.addHandler({
-    onAdd: (service) => queue.add(keyOf(service), causeOf(service)),
-    onUpdate: (_, service) => queue.add(keyOf(service), causeOf(service)),
-    onDelete: (service) => queue.add(keyOf(service), causeOf(service)),
-  });
+  serviceInformer.addHandler({ onAnyEvent: queue.addObject });
   podInformer.addHandler(podMembershipHandler(serviceInformer.lister, queue));
   const topologyChanged = (node: Node) => {
     for (const service of serviceInformer.lister.list())
@@ -75,8 +70,7 @@ export const initEndpointSliceController: InitController = (controllerContext) =
       queue.add(serviceKeyOf(slice), causeOf(slice));
   };
   sliceInformer.addHandler({
-    onAdd: sliceChanged,
-    onUpdate: (_, slice) => sliceChanged(slice),
+    onAddOrUpdate: sliceChanged,
     onDelete(slice) {
       if (!isManaged(slice)) return;
       const ours = tracker.deleted(serviceKeyOf(slice), slice);
@@ -87,7 +81,7 @@ export const initEndpointSliceController: InitController = (controllerContext) =
   async function reconcile(key: string, context: ReconcileContext): Promise<ReconcileResult> {
     const service = serviceInformer.lister.getByKey(key);
     if (!service) {
-      // The garbage collector takes the slices: the Service owns them.
+      // The Service owns its slices, so the garbage collector deletes them.
       tracker.forget(key);
       triggerTimes.forget(key);
       return {};
@@ -95,7 +89,7 @@ export const initEndpointSliceController: InitController = (controllerContext) =
     if (!hasSelector(service) || service.metadata.deletionTimestamp) return {};
     const existing = sliceInformer.lister.byIndex(byService, key).filter((slice) => !slice.metadata.deletionTimestamp);
     if (tracker.isStale(key, existing)) {
-      // A slice that came and went while nobody watched is never seen: give up waiting at some point.
+      // A slice created and deleted while the watch was down is never observed, so retries are limited.
       if (queue.numRequeues(key) < maxStaleLooks) throw new Error('EndpointSlice informer cache is out of date');
       tracker.forget(key);
     }
@@ -165,7 +159,7 @@ export const initEndpointSliceController: InitController = (controllerContext) =
       const current = byPorts.get(ports) ?? [];
       const diff = diffSlices(current, group.endpoints, maxEndpointsPerSlice);
       if (group.endpoints.length === 0) {
-        // The one empty slice: any that is there will do.
+        // Any existing slice can serve as the empty placeholder.
         const [spare, ...others] = current;
         surplus.push(...others);
         if (!spare) create.push(draft(service, addressType, group, []));
@@ -235,14 +229,11 @@ export const initEndpointSliceController: InitController = (controllerContext) =
     }
   }
 
-  return newController({
-    env,
-    name: 'endpointslice-controller',
+  return controllerContext.controller('endpointslice-controller', {
     queue,
     reconcile,
     workers: config.workers,
     maxRetries: 15,
-    onError: controllerContext.onError('endpointslice-controller'),
   });
 };
 
@@ -254,7 +245,6 @@ function serviceKeyOf(slice: EndpointSlice): string {
   return namespacedKey(slice.metadata.namespace, slice.metadata.labels?.[serviceNameLabel] ?? '');
 }
 
-/** The Service's labels, and ours. */
 function labelsFor(service: Service): Record<string, string> {
   const labels = { ...service.metadata.labels };
   for (const own of [managedByLabel, serviceNameLabel, headlessLabel]) delete labels[own];

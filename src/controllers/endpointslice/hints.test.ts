@@ -5,7 +5,7 @@ import { ControllerCluster } from '../testing/controller-cluster.ts';
 const zoneLabel = 'topology.kubernetes.io/zone';
 const auto = { 'service.kubernetes.io/topology-mode': 'Auto' };
 
-/** Nodes `a` and `b` in zones of these names, and a pod on each node that is listed. */
+/** Creates nodes `a` and `b` in zones of the same names, and one pod per letter of `places`. */
 async function start(places: string, spec: object, annotations = {}, cpusOfB = '1') {
   const cluster = new ControllerCluster({ controllers: ['endpointslice-controller'] });
   const { client } = cluster;
@@ -45,7 +45,7 @@ test.each([
   expect(await (await start('ab', { trafficDistribution })).hints()).toBe(wanted);
 });
 
-test("hints follow a node's zone, and go with the field", async () => {
+test("hints follow a node's zone, and are removed when trafficDistribution is unset", async () => {
   const { cluster, hints } = await start('ab', { trafficDistribution: 'PreferSameZone' });
   await hints();
   await cluster.change(nodes, 'b', ({ metadata }) => Object.assign(metadata, { labels: { [zoneLabel]: 'c' } }));
@@ -60,7 +60,7 @@ test.each([
   ['a', '1', 'a>', 'Insufficient number of endpoints (1 endpoints, 2 zones), addressType: IPv4'],
   ['aab', '1', 'a> a> b>', 'without exceeding overload threshold (3 endpoints, 2 zones)'],
   ['ab', '0', 'a> b>', 'Insufficient Node information'],
-])('topology-mode Auto with pods on %s and %s processors in b', async (places, cpus, wanted, event) => {
+])('topology-mode Auto with pods on %s and %s CPUs in b', async (places, cpus, wanted, event) => {
   const { hints, told } = await start(places, { trafficDistribution: 'PreferSameNode' }, auto, cpus);
   expect(await hints()).toBe(wanted);
   expect(await told()).toEqual([expect.stringContaining(event)]);

@@ -1,11 +1,12 @@
-// Hints: for whose traffic an endpoint is meant. kube-proxy follows them where every endpoint has one. Upstream: k8s.io/endpointslice trafficdist and topologycache.
-//
-// Invariants: only ready endpoints get hints; the annotation wins over spec.trafficDistribution; the same endpoints get the same hints in whatever order they come.
+// Topology hints name the zone or node whose traffic an endpoint should serve. kube-proxy uses them only if every
+// endpoint has one. Upstream: k8s.io/endpointslice trafficdist and topologycache.
+// Invariants: only ready endpoints get hints; the annotation overrides spec.trafficDistribution; hints do not depend on
+// the order of the endpoints.
 
 import type { Endpoint, Node, Service } from '../../api/generated/types.ts';
 import { quantityMilliValue } from '../../api/quantity.ts';
 
-/** No endpoint is to get a fifth more than its share. */
+/** Overload threshold: 20% above an endpoint's fair share of traffic. */
 const overload = 1.2;
 
 /** Whether the Service asks for topology aware routing. */
@@ -17,7 +18,7 @@ export function isTopologyAware({ metadata: { annotations = {} } }: Service): bo
 
 const ready = (endpoints: readonly Endpoint[]) => endpoints.filter(({ conditions }) => conditions?.ready);
 
-/** spec.trafficDistribution: each endpoint is for the place where it is. */
+/** Implements spec.trafficDistribution: hints each endpoint for its own zone and, with PreferSameNode, its node. */
 export function hintWhereTheyAre(endpoints: readonly Endpoint[], distribution: string): void {
   for (const endpoint of ready(endpoints)) {
     const { zone, nodeName } = endpoint;
@@ -27,7 +28,7 @@ export function hintWhereTheyAre(endpoints: readonly Endpoint[], distribution: s
   }
 }
 
-/** All that hints take from a node. */
+/** The node fields that hints depend on. */
 export function topologyOf({ metadata: { labels = {} }, status }: Node) {
   const isReady = status?.conditions?.some((each) => each.type === 'Ready' && each.status === 'True') ?? false;
   const isWorker = !['control-plane', 'master'].some((role) => `node-role.kubernetes.io/${role}` in labels);
@@ -38,7 +39,7 @@ export function topologyOf({ metadata: { labels = {} }, status }: Node) {
   };
 }
 
-/** Gives each zone endpoints by its share of the processors, its own first. Returns why not, in upstream's words, where that cannot be done fairly. */
+/** Allocates endpoints to zones in proportion to CPU, local ones first. Returns upstream's message on failure. */
 export function hintByCapacity(all: readonly Endpoint[], nodes: readonly Node[]): string | undefined {
   const endpoints = ready(all).sort((a, b) => (`${a.addresses}` < `${b.addresses}` ? -1 : 1));
   const cpus = new Map<string, number>();

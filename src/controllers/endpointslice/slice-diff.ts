@@ -1,19 +1,19 @@
-// Turns the slices there are into slices that hold the wanted endpoints, with few writes. Upstream: k8s.io/endpointslice reconciler.go reconcileByPortMapping.
-//
-// Invariants: a slice holds at most `max` endpoints; every wanted endpoint is in exactly one slice; slices that need not change are not written; what is missing goes
-// into slices that are written anyway, then into new ones.
+// Diffs existing slices against the desired endpoints, minimizing writes. Upstream: k8s.io/endpointslice reconciler.go
+// reconcileByPortMapping.
+// Invariants: a slice holds at most `max` endpoints; each desired endpoint is in exactly one slice; unchanged slices
+// are not written; missing endpoints fill slices that already need an update before new slices are created.
 
 import type { Endpoint, EndpointSlice } from '../../api/generated/types.ts';
 import { semanticEqual } from '../../client/equality.ts';
 
 export interface SliceDiff {
-  /** The endpoints of each slice to be made. */
+  /** The endpoints of each slice to create. */
   create: Endpoint[][];
   update: { slice: EndpointSlice; endpoints: Endpoint[] }[];
   delete: EndpointSlice[];
 }
 
-/** Who an endpoint is: its pod, or its addresses. */
+/** Identifies an endpoint by its pod's UID, or else by its IP addresses. */
 function identityOf(endpoint: Endpoint): string {
   return endpoint.targetRef?.uid ?? endpoint.addresses.join(',');
 }
@@ -38,7 +38,7 @@ export function diffSlices(existing: readonly EndpointSlice[], wanted: readonly 
     kept.push({ slice, endpoints, changed });
   }
   const rest = [...missing.values()];
-  // First into slices that change anyway, the fullest first; then, for a remainder that does not fill a slice, into one with room.
+  // Fill already changed slices, fullest first. A remainder smaller than a slice goes into any slice with room.
   const writable = kept.filter(({ changed, endpoints }) => changed && endpoints.length > 0);
   for (const each of writable.sort((a, b) => b.endpoints.length - a.endpoints.length)) {
     each.endpoints.push(...rest.splice(0, max - each.endpoints.length));

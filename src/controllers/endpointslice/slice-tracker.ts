@@ -1,6 +1,7 @@
-// Remembers the slices this controller wrote, to notice that its cache has not seen them yet. Upstream: k8s.io/endpointslice/util EndpointSliceTracker.
+// Tracks the controller's writes to detect a stale cache. Upstream: k8s.io/endpointslice/util EndpointSliceTracker.
 
 import type { EndpointSlice } from '../../api/generated/types.ts';
+import { getOrInsert } from '../../lib/maps.ts';
 
 const deletionExpected = -1;
 
@@ -9,11 +10,7 @@ export class SliceTracker {
   readonly #byService = new Map<string, Map<string, number>>();
 
   wrote(service: string, slice: EndpointSlice): void {
-    let slices = this.#byService.get(service);
-    if (!slices) {
-      slices = new Map();
-      this.#byService.set(service, slices);
-    }
+    const slices = getOrInsert(this.#byService, service, () => new Map());
     slices.set(slice.metadata.uid ?? '', slice.metadata.generation ?? 0);
   }
 
@@ -29,20 +26,20 @@ export class SliceTracker {
     this.#byService.delete(service);
   }
 
-  /** A slice went; whether we deleted it ourselves. */
+  /** Records an observed deletion. Returns whether it was expected. */
   deleted(service: string, slice: EndpointSlice): boolean {
     const expected = this.#byService.get(service)?.get(slice.metadata.uid ?? '') === deletionExpected;
     this.forgetSlice(service, slice);
     return expected;
   }
 
-  /** Whether what the informer shows is just what we wrote. */
+  /** Whether the observed slice has the generation that this controller wrote. */
   isOwnWrite(service: string, slice: EndpointSlice): boolean {
     const written = this.#byService.get(service)?.get(slice.metadata.uid ?? '');
     return written !== undefined && written === slice.metadata.generation;
   }
 
-  /** Whether the cache lacks a slice that we made, shows one older than we wrote, or one that we deleted. */
+  /** Whether the cache has yet to reflect one of this controller's creations, updates or deletions. */
   isStale(service: string, cached: readonly EndpointSlice[]): boolean {
     const slices = this.#byService.get(service);
     if (!slices) return false;

@@ -1,6 +1,7 @@
-// Copies Endpoints that somebody made by hand into EndpointSlices, which is what proxies read. Upstream: pkg/controller/endpointslicemirroring.
-//
-// Invariants: touches only slices it manages (label endpointslice.kubernetes.io/managed-by); it does not act while its cache lacks slices it wrote itself.
+// Mirrors user-managed Endpoints into EndpointSlices, which proxies read. Upstream:
+// pkg/controller/endpointslicemirroring.
+// Invariants: it writes only slices it manages (label endpointslice.kubernetes.io/managed-by); it waits for its own
+// writes to reach the cache.
 
 import type { EndpointSlice, Endpoints } from '../../api/generated/types.ts';
 import { semanticEqual } from '../../client/equality.ts';
@@ -48,22 +49,20 @@ export const initEndpointSliceMirroringController: InitController = (controllerC
   const sliceInformer = informers.of(endpointSlices);
   sliceInformer.addIndex(byService, (slice) => (isManaged(slice) ? [serviceKeyOf(slice)] : []));
 
-  const changed = (object: Parameters<typeof causeOf>[0]) => queue.add(keyOf(object), causeOf(object));
-  endpointsInformer.addHandler({ onAdd: changed, onUpdate: (_, object) => changed(object), onDelete: changed });
+  endpointsInformer.addHandler({ onAnyEvent: queue.addObject });
   serviceInformer.addHandler({
-    onAdd: changed,
+    onAdd: queue.addObject,
     onUpdate(old, service) {
-      if ((old.spec?.selector === undefined) !== (service.spec?.selector === undefined)) changed(service);
+      if ((old.spec?.selector === undefined) !== (service.spec?.selector === undefined)) queue.addObject(service);
     },
-    onDelete: changed,
+    onDelete: queue.addObject,
   });
   const sliceChanged = (slice: EndpointSlice) => {
     if (isManaged(slice) && !tracker.isOwnWrite(serviceKeyOf(slice), slice))
       queue.add(serviceKeyOf(slice), causeOf(slice));
   };
   sliceInformer.addHandler({
-    onAdd: sliceChanged,
-    onUpdate: (_, slice) => sliceChanged(slice),
+    onAddOrUpdate: sliceChanged,
     onDelete(slice) {
       if (isManaged(slice) && !tracker.deleted(serviceKeyOf(slice), slice))
         queue.add(serviceKeyOf(slice), causeOf(slice));
@@ -151,7 +150,6 @@ const isManaged = ({ metadata }: EndpointSlice): boolean => metadata.labels?.[ma
 const serviceKeyOf = ({ metadata }: EndpointSlice): string =>
   namespacedKey(metadata.namespace, metadata.labels?.[serviceNameLabel] ?? '');
 
-/** The labels and annotations of the Endpoints, and our labels. */
 function metadataFor({ metadata }: Endpoints): { labels: Record<string, string>; annotations: Record<string, string> } {
   const annotations = { ...metadata.annotations };
   for (const annotation of notCopied) delete annotations[annotation];

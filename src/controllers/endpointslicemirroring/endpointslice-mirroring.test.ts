@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { endpointSlices, endpoints, services } from '../../client/index.ts';
 import { ControllerCluster } from '../testing/controller-cluster.ts';
 
-test('Endpoints made by hand are mirrored, follow changes, and go with a selector', async () => {
+test('user-managed Endpoints are mirrored and kept in sync until the Service gets a selector', async () => {
   const cluster = new ControllerCluster({ controllers: ['endpointslice-mirroring-controller'], pods: false });
   const metadata = { name: 'db', namespace: 'default' };
   await cluster.do(cluster.client.create(services, { metadata, spec: { ports: [{ port: 5432 }] } }));

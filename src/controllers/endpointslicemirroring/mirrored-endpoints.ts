@@ -1,4 +1,4 @@
-// An Endpoints object's subsets as the endpoints of slices. No I/O. Upstream: pkg/controller/endpointslicemirroring utils.go.
+// Converts Endpoints subsets to EndpointSlice endpoints. Upstream: pkg/controller/endpointslicemirroring utils.go.
 
 import type { Endpoint, EndpointAddress, Endpoints, Service } from '../../api/generated/types.ts';
 import { type AddressType, type PortGroup, portsText } from '../endpointslice/desired-endpoints.ts';
@@ -6,14 +6,14 @@ import { type AddressType, type PortGroup, portsText } from '../endpointslice/de
 const skipLabel = 'endpointslice.kubernetes.io/skip-mirror';
 const leaderAnnotation = 'control-plane.alpha.kubernetes.io/leader';
 
-/** Made by hand for a Service that selects no pods, and not somebody's lock. */
+/** True for the Endpoints of a selectorless Service, unless they opt out or serve as a leader election lock. */
 export function shouldMirror(endpoints: Endpoints | undefined, service: Service | undefined): boolean {
   if (!endpoints || !service || service.spec?.selector !== undefined) return false;
   const { labels = {}, annotations = {} } = endpoints.metadata;
   return labels[skipLabel] !== 'true' && annotations[leaderAnnotation] === undefined;
 }
 
-/** The endpoints of one address type, by the text of their ports. */
+/** The endpoints of one address type, keyed by `portsText`. */
 export function mirroredEndpoints({ subsets = [] }: Endpoints, type: AddressType): Map<string, PortGroup> {
   const groups = new Map<string, PortGroup>();
   for (const { addresses = [], notReadyAddresses = [], ports = [] } of subsets) {

@@ -1,13 +1,10 @@
-// Makes the claims of generic ephemeral volumes: one per volume, owned by its pod, gone with it. Upstream: pkg/controller/volume/ephemeral.
+// Creates a pod-owned PVC for each generic ephemeral volume. Upstream: pkg/controller/volume/ephemeral.
 
 import type { Pod, Volume } from '../../api/generated/types.ts';
 import {
-  causeOf,
   claimNameOf,
   foreignClaim,
   isAlreadyExists,
-  keyOf,
-  newController,
   newControllerRef,
   persistentVolumeClaims,
   pods,
@@ -21,17 +18,17 @@ import type { InitController } from '../shared/context.ts';
 const name = 'ephemeral-volume-controller';
 const ephemeralVolumes = (pod: Pod): Volume[] => (pod.spec.volumes ?? []).filter(({ ephemeral }) => ephemeral);
 
-export const initEphemeralVolumeController: InitController = ({ env, client, informers, recorder, onError }) => {
+export const initEphemeralVolumeController: InitController = ({ env, client, informers, recorder, controller }) => {
   const queue = new WorkQueue({ clock: env.clock });
   const events = recorder('ephemeral_volume');
   const podInformer = informers.of(pods);
   const claimInformer = informers.of(persistentVolumeClaims);
   const enqueue = (pod: Pod) => {
-    if (!pod.metadata.deletionTimestamp && ephemeralVolumes(pod).length > 0) queue.add(keyOf(pod), causeOf(pod));
+    if (!pod.metadata.deletionTimestamp && ephemeralVolumes(pod).length > 0) queue.addObject(pod);
   };
   podInformer.addHandler({ onAdd: enqueue });
   claimInformer.addHandler({
-    // somebody deleted a claim whose pod is still there
+    // Recreate a PVC that was deleted while its pod still exists.
     onDelete(claim) {
       const owner = claim.metadata.ownerReferences?.find(({ controller, kind }) => controller && kind === 'Pod');
       const pod = owner && podInformer.lister.get(claim.metadata.namespace, owner.name);
@@ -70,7 +67,7 @@ export const initEphemeralVolumeController: InitController = ({ env, client, inf
     try {
       await client.create(persistentVolumeClaims, { metadata, spec: template?.spec ?? {} }, { trace });
     } catch (error) {
-      // seen by the next look, which judges whose it is
+      // The retry finds the existing PVC and checks its owner.
       if (isAlreadyExists(error)) throw error;
       events.event(
         pod,
@@ -83,5 +80,5 @@ export const initEphemeralVolumeController: InitController = ({ env, client, inf
     }
   }
 
-  return newController({ env, name, queue, reconcile, onError: onError(name) });
+  return controller(name, { queue, reconcile });
 };

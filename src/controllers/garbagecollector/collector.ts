@@ -1,12 +1,12 @@
-// What to do with an object whose owners may be gone, and with an owner that leaves its dependents or waits for them.
-// Upstream: pkg/controller/garbagecollector garbagecollector.go attemptToDeleteItem, attemptToOrphanWorker.
-//
-// Invariants: nothing is deleted unless a live read (not the cache) says that every owner it names is gone; deletes carry the uid, so a namesake is safe.
+// Implements cascading deletion: background, foreground and orphan. Upstream: pkg/controller/garbagecollector
+// garbagecollector.go attemptToDeleteItem, attemptToOrphanWorker.
+// Invariants: owners are confirmed absent by a live read, never from the cache; deletes have a UID precondition, so a
+// new object with the same name is safe.
 
 import type { ObjectMeta, OwnerReference } from '../../api/generated/types.ts';
 import {
   type DiscoveredResource,
-  isNotFound,
+  ignoreNotFound,
   type KubernetesObject,
   type ReconcileContext,
   type Resource,
@@ -15,7 +15,7 @@ import {
 } from '../../client/index.ts';
 import type { GraphNode } from './graph.ts';
 
-/** The object is not there (any more): the caller takes it out of the graph. */
+/** "absent": the object does not exist, and the caller removes it from the graph. */
 export type Outcome = 'absent' | 'done' | 'wait';
 
 export class Collector {
@@ -27,14 +27,14 @@ export class Collector {
     this.#resources = resources;
   }
 
-  /** The resource of a node; rejects if the server does not serve its kind (a CRD that is gone, or not there yet). */
+  /** Throws if the API server does not serve the node's kind, as when its CRD is deleted or not yet installed. */
   resourceOf(node: GraphNode): Resource {
     const resource = node.resource ?? resourceForKind(this.#resources(), node.apiVersion, node.kind);
     if (!resource) throw new Error(`no matches for kind "${node.kind}" in version "${node.apiVersion}"`);
     return resource;
   }
 
-  /** Deletes the object if its owners are gone, or moves its foreground deletion on. */
+  /** Deletes the object if its owners are gone, or advances its foreground deletion. */
   async attemptToDelete(node: GraphNode, context: ReconcileContext): Promise<Outcome> {
     if (node.beingDeleted && !node.deletingDependents) return 'done';
     const resource = this.resourceOf(node);
@@ -71,11 +71,11 @@ export class Collector {
     if (foreground) await this.#unblock(node, context);
     const { uid, resourceVersion } = live.metadata;
     const options = { propagationPolicy, preconditions: { uid, resourceVersion } };
-    await this.#client.delete(resource, keyFor(node), options, { trace: context.trace }).catch(ignoreAbsent);
+    await this.#client.delete(resource, keyFor(node), options, { trace: context.trace }).catch(ignoreNotFound);
     return 'done';
   }
 
-  /** Takes the owner off all its dependents, then lets it go. */
+  /** Removes the owner reference from every dependent, then removes the owner's orphan finalizer. */
   async orphan(node: GraphNode, context: ReconcileContext): Promise<Outcome> {
     const resource = this.resourceOf(node);
     await context.plan({
@@ -111,7 +111,7 @@ export class Collector {
     return 'done';
   }
 
-  /** "waiting": in foreground deletion, for dependents such as this one. */
+  /** "waiting": the owner is in foreground deletion, waiting for its dependents. */
   async #ownerState(
     node: GraphNode,
     owner: OwnerReference,
@@ -119,7 +119,7 @@ export class Collector {
   ): Promise<'solid' | 'dangling' | 'waiting'> {
     const resource = resourceForKind(this.#resources(), owner.apiVersion, owner.kind);
     if (!resource) throw new Error(`no matches for kind "${owner.kind}" in version "${owner.apiVersion}"`);
-    // A cluster-scoped object cannot be owned by a namespaced one: nobody knows in which namespace. It is left alone.
+    // A cluster-scoped object's namespaced owner cannot be resolved, so the object is never collected.
     if (resource.namespaced && node.namespace === '') return 'solid';
     const live = await this.#read(resource, resource.namespaced ? node.namespace : '', owner.name, context);
     if (live?.metadata.uid !== owner.uid) return 'dangling';
@@ -128,7 +128,7 @@ export class Collector {
     return waits ? 'waiting' : 'solid';
   }
 
-  /** In a chain of foreground deletions, those further down must not block this one as well. */
+  /** Keeps dependents that are themselves in foreground deletion from blocking this deletion. */
   async #unblock(node: GraphNode, context: ReconcileContext): Promise<void> {
     for (const dependent of node.dependents) {
       if (!dependent.deletingDependents) continue;
@@ -146,12 +146,7 @@ export class Collector {
     name: string,
     { trace }: ReconcileContext,
   ): Promise<KubernetesObject | undefined> {
-    try {
-      return await this.#client.get(resource, { namespace, name }, { trace });
-    } catch (error) {
-      if (isNotFound(error)) return undefined;
-      throw error;
-    }
+    return await this.#client.get(resource, { namespace, name }, { trace }).catch(ignoreNotFound);
   }
 
   async #setOwners(
@@ -164,7 +159,7 @@ export class Collector {
     const patch = { metadata: { uid, resourceVersion, ownerReferences: owners.length > 0 ? owners : null } };
     await this.#client
       .patch(resource, live.metadata, 'application/merge-patch+json', patch, { trace })
-      .catch(ignoreAbsent);
+      .catch(ignoreNotFound);
   }
 
   async #removeFinalizer(
@@ -178,12 +173,8 @@ export class Collector {
     const patch = { metadata: { uid, resourceVersion, finalizers: finalizers.filter((each) => each !== finalizer) } };
     await this.#client
       .patch(resource, live.metadata, 'application/merge-patch+json', patch, { trace })
-      .catch(ignoreAbsent);
+      .catch(ignoreNotFound);
   }
-}
-
-function ignoreAbsent(error: unknown): void {
-  if (!isNotFound(error)) throw error;
 }
 
 function policyOf({ finalizers = [] }: ObjectMeta): string {

@@ -1,7 +1,7 @@
-// Deletes what belonged to what is gone. Upstream: pkg/controller/garbagecollector.
-//
-// Events of every resource keep a graph of owners and dependents (graph.ts); a change puts nodes on two queues by uid; workers decide with live reads (collector.ts).
-// Invariant: nothing is judged before every watched resource has been read once.
+// Deletes objects whose owners no longer exist. Upstream: pkg/controller/garbagecollector.
+// Watch events maintain a graph of owners and dependents (graph.ts). Changes add UIDs to the delete and orphan queues,
+// whose workers decide using live reads (collector.ts).
+// Invariant: nothing is processed until every informer has synced.
 
 import {
   causeOf,
@@ -68,7 +68,7 @@ export const initGarbageCollector: InitController = ({
         if (!dependent.deletingDependents) deleteQueue.add(dependent.uid, { spanId: context.trace.spanId });
       }
     }
-    // A virtual node that exists after all is seen by its informer sooner or later; until then ask again.
+    // A virtual node whose object exists will eventually be observed by its informer. Requeue until then.
     return outcome === 'done' && node.virtual ? { requeueAfterMs: 5000 } : {};
   }
 

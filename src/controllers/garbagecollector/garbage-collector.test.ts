@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { configMaps, events, namespaces } from '../../client/index.ts';
 import { ControllerCluster } from '../testing/controller-cluster.ts';
 
-test('an object that names an owner of another namespace goes, and an Event says why', async () => {
+test('an object with a cross-namespace owner reference is deleted, with an Event giving the reason', async () => {
   const cluster = await ControllerCluster.served({ controllers: ['garbage-collector-controller'], pods: false });
   await cluster.run(5000);
   await cluster.do(cluster.client.create(namespaces, { metadata: { name: 'shop' }, spec: {} }));

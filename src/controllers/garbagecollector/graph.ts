@@ -1,7 +1,6 @@
 // The graph of owners and dependents. Upstream: pkg/controller/garbagecollector graph.go, graph_builder.go.
-//
-// Invariants: one node per uid; an owner that was named but never seen is in it as a virtual node, until it is seen or found not to exist; links always agree with
-// the owner references last seen.
+// Invariants: one node per UID; an owner that is referenced but not observed is a virtual node, until it is observed or
+// confirmed absent; edges always match the last observed owner references.
 
 import type { OwnerReference } from '../../api/generated/types.ts';
 import type { KubernetesObject, Resource } from '../../client/index.ts';
@@ -16,18 +15,18 @@ export interface GraphNode {
   name: string;
   owners: readonly OwnerReference[];
   readonly dependents: Set<GraphNode>;
-  /** Named by a dependent, not yet seen itself. */
+  /** Referenced by a dependent, but not yet observed. */
   virtual: boolean;
   beingDeleted: boolean;
   /** Waits in foreground deletion until its blocking dependents are gone. */
   deletingDependents: boolean;
 }
 
-/** What a change of the graph makes worth looking at. */
+/** The nodes to process after a graph change. */
 export interface Consequences {
   attemptToDelete: Set<GraphNode>;
   attemptToOrphan: Set<GraphNode>;
-  /** Dependents that name an owner of another namespace, with that name. */
+  /** Dependents with a cross-namespace owner reference. */
   misplaced: [dependent: GraphNode, owner: OwnerReference][];
 }
 
@@ -44,7 +43,6 @@ export class OwnershipGraph {
     return this.#nodes.size;
   }
 
-  /** An object was added or changed. */
   observe(resource: Resource, object: KubernetesObject): Consequences {
     const found = nothing();
     const {
@@ -64,7 +62,7 @@ export class OwnershipGraph {
       };
       this.#nodes.set(uid, node);
     } else if (node.virtual) {
-      // Dependents in another namespace than the real one named it by mistake: their owner is absent.
+      // Cross-namespace owner references are invalid: for those dependents the owner counts as absent.
       for (const dependent of node.dependents) {
         found.attemptToDelete.add(dependent);
         const reference = dependent.owners.find((owner) => owner.uid === uid);
@@ -85,7 +83,7 @@ export class OwnershipGraph {
     return found;
   }
 
-  /** An object is gone, or was found not to exist. */
+  /** Removes an object that was deleted or confirmed absent. */
   remove(uid: string): Consequences {
     const found = nothing();
     const node = this.#nodes.get(uid);
@@ -126,7 +124,7 @@ export class OwnershipGraph {
           ...{ virtual: true, beingDeleted: false, deletingDependents: false },
         };
         this.#nodes.set(uid, owner);
-        // Does it exist at all?
+        // Queue the virtual owner to check whether it exists.
         found.attemptToDelete.add(owner);
       } else if (!owner.virtual && owner.namespace !== '' && owner.namespace !== node.namespace) {
         found.attemptToDelete.add(node);

@@ -1,7 +1,7 @@
-// Watches every resource that can be deleted, whatever it is. Upstream: pkg/controller/garbagecollector GraphBuilder monitors and GarbageCollector.Sync.
-//
-// Invariants: discovery is read again every 30 s, so new kinds (CRDs) are watched and removed ones let go; a resource that the manager caches anyway is not watched
-// twice; the rest is watched as metadata only.
+// Watches every deletable resource. Upstream: pkg/controller/garbagecollector GraphBuilder monitors and
+// GarbageCollector.Sync.
+// Invariants: discovery is refreshed every 30 s to follow added and removed CRDs; existing shared informers are reused;
+// other resources get metadata-only watches.
 
 import {
   apiVersionOf,
@@ -19,7 +19,7 @@ import { sleep } from '../../env/clock.ts';
 import type { Env } from '../../env/env.ts';
 
 const rediscoverMs = 30_000;
-// Events own nothing and are owned by nothing, and there are many (--ignored-resources).
+// Events are numerous and have no owners or dependents (--ignored-resources).
 const ignored = new Set(['events', 'events.events.k8s.io']);
 
 interface Monitor {
@@ -28,7 +28,7 @@ interface Monitor {
 }
 
 export class Monitors {
-  /** All that discovery told of last, watched or not. */
+  /** The latest discovery result, including unwatched resources. */
   resources: readonly DiscoveredResource[] = [];
   readonly #env: Env;
   readonly #client: RestClient;
@@ -48,7 +48,7 @@ export class Monitors {
     this.#handler = handler;
   }
 
-  /** Whether all that is watched has been read once, and something is. */
+  /** Whether there is at least one monitor and all have synced. */
   hasSynced(): boolean {
     return this.#monitors.size > 0 && [...this.#monitors.values()].every(({ informer }) => informer.hasSynced());
   }

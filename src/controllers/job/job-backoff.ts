@@ -1,15 +1,13 @@
-// How long new pods of a Job wait after failures. Upstream: pkg/controller/job backoff_utils.go.
-//
-// Kept in memory, as upstream: a failed pod that is gone still counts, and a success makes the wait start from nothing.
+// Backoff for replacing a Job's failed pods. Upstream: pkg/controller/job backoff_utils.go.
+// Held in memory, as upstream does: a failed pod still counts after its deletion, and a success resets the backoff.
 
 import type { Job, Pod } from '../../api/generated/types.ts';
 import { backoffMs, failureCounts, finishedAt, hasTrackingFinalizer, isFailed } from './job-pods.ts';
 
 export class JobBackoff {
-  /** By the Job's uid: when each of its pods failed, by the pod's uid. */
+  /** Job UID -> pod UID -> failure time. */
   readonly #failures = new Map<string, Map<string, number>>();
 
-  /** Takes in what its pods say now. */
   note(job: Job, pods: readonly Pod[]): void {
     const uid = job.metadata.uid ?? '';
     const failures = this.#failures.get(uid) ?? new Map<string, number>();
@@ -25,7 +23,7 @@ export class JobBackoff {
     else this.#failures.delete(uid);
   }
 
-  /** Cluster ms from which on new pods may be made. */
+  /** The earliest time (cluster ms) at which new pods may be created. */
   until(job: Job): number {
     const times = [...(this.#failures.get(job.metadata.uid ?? '')?.values() ?? [])];
     return times.length === 0 ? 0 : Math.max(...times) + backoffMs(times.length);

@@ -19,7 +19,6 @@ async function start(
   return cluster;
 }
 
-/** Ends pods that have not ended yet. */
 async function end(cluster: ControllerCluster, phase: 'Succeeded' | 'Failed', of = (_: Pod) => true) {
   for (const pod of await cluster.list(pods)) {
     if (pod.status?.phase === 'Succeeded' || pod.status?.phase === 'Failed' || !of(pod)) continue;
@@ -35,7 +34,7 @@ async function end(cluster: ControllerCluster, phase: 'Succeeded' | 'Failed', of
         state: { terminated: { exitCode, finishedAt } },
       },
     ];
-    // a patch, as a kubelet's: the controller may be taking its finalizer off meanwhile
+    // Patch, as a kubelet does, because the controller may be removing its finalizer concurrently.
     const patch = { status: { phase, containerStatuses } };
     await cluster.do(
       cluster.client.patch(pods, pod.metadata, 'application/merge-patch+json', patch, { subresource: 'status' }),
@@ -62,7 +61,7 @@ describe('a Job', () => {
     expect(cluster.errors).toEqual([]);
   });
 
-  test('waits longer after each failure and gives up after backoffLimit', async () => {
+  test('backs off exponentially and fails after backoffLimit', async () => {
     const cluster = await start({ backoffLimit: 2 });
     await end(cluster, 'Failed');
     await cluster.run(8000);
@@ -81,7 +80,7 @@ describe('a Job', () => {
     });
   });
 
-  test('Indexed: each index once, its pod knows it, a failed one is tried again', async () => {
+  test('Indexed: creates one pod per index, exposes the index to it, and retries a failed index', async () => {
     const cluster = await start({ completions: 3, parallelism: 3, completionMode: 'Indexed' });
     const first = await cluster.list(pods);
     expect(first.map(indexOf).sort()).toEqual([0, 1, 2]);
@@ -102,7 +101,7 @@ describe('a Job', () => {
     expect(condition(await job(cluster), 'FailureTarget')).toMatchObject({ reason: 'DeadlineExceeded' });
   });
 
-  test('suspended, it has no pods; resumed, it goes on', async () => {
+  test('creates no pods until it is resumed', async () => {
     const cluster = await start({ suspend: true });
     expect(await cluster.list(pods)).toEqual([]);
     expect(condition(await job(cluster), 'Suspended')).toMatchObject({ status: 'True', reason: 'JobSuspended' });
@@ -114,7 +113,7 @@ describe('a Job', () => {
     expect(condition(await job(cluster), 'Suspended')).toMatchObject({ status: 'False', reason: 'JobResumed' });
   });
 
-  test('a pod failure policy ends it at once for an exit code that cannot be helped', async () => {
+  test('fails immediately when an exit code matches a FailJob rule', async () => {
     const rules = [{ action: 'FailJob', onExitCodes: { operator: 'In', values: [3] } }];
     const cluster = await start({ podFailurePolicy: { rules } });
     await end(cluster, 'Failed');
@@ -142,7 +141,7 @@ describe('a Job', () => {
     expect(await cluster.list(pods)).toEqual([]);
   });
 
-  test('deleted while it runs, it leaves no pod behind that nobody counts', async () => {
+  test("removes its pods' tracking finalizers when deleted while running", async () => {
     const cluster = await start({});
     const key = { namespace: 'default', name: 'work' };
     await cluster.do(cluster.client.delete(jobs, key, { propagationPolicy: 'Background' }));
@@ -151,10 +150,10 @@ describe('a Job', () => {
     expect(left.map((pod) => pod.metadata.finalizers ?? [])).toEqual([[]]);
   });
 
-  test('a pod deleted by hand counts as failed, though it then exits with 0, and is replaced', async () => {
+  test('counts a manually deleted pod as failed even if it exits with 0, and replaces it', async () => {
     const cluster = await start({});
     const [first] = await cluster.list(pods);
-    // another's finalizer keeps it in sight, as a kubelet that waits for its containers would
+    // An extra finalizer keeps the pod terminating, as a kubelet waiting for its containers would.
     await cluster.change(pods, first!.metadata.name, (pod) => {
       pod.metadata.finalizers?.push('example.com/hold');
     });
@@ -167,7 +166,7 @@ describe('a Job', () => {
     expect(condition(await job(cluster), 'Complete')?.status).toBe('True');
   });
 
-  test('podReplacementPolicy Failed: no new pod before the old one has ended', async () => {
+  test('podReplacementPolicy Failed: replaces a pod only after it has terminated', async () => {
     const cluster = await start({ podReplacementPolicy: 'Failed' });
     const [first] = await cluster.list(pods);
     await cluster.do(cluster.client.delete(pods, first!.metadata));
@@ -179,7 +178,7 @@ describe('a Job', () => {
     expect((await cluster.list(pods)).map((pod) => pod.metadata.deletionTimestamp)).toEqual([undefined]);
   });
 
-  test('that waits for the end of its pods goes on when one is deleted that never got a node', async () => {
+  test('podReplacementPolicy Failed: replaces a deleted pod that was never scheduled', async () => {
     const cluster = new ControllerCluster({
       controllers: [...controllers, 'pod-garbage-collector-controller'],
       pods: false,
@@ -196,7 +195,7 @@ describe('a Job', () => {
     expect((await job(cluster)).status).toMatchObject({ failed: 1, active: 1, terminating: 0 });
   });
 
-  test('each index has its own limit, and the others go on', async () => {
+  test('backoffLimitPerIndex fails one index while the others continue', async () => {
     const cluster = await start({
       completionMode: 'Indexed',
       completions: 3,
@@ -221,7 +220,7 @@ describe('a Job', () => {
     });
   });
 
-  test('FailIndex gives an index up at once; more than maxFailedIndexes end the Job', async () => {
+  test('FailIndex fails an index immediately; exceeding maxFailedIndexes fails the Job', async () => {
     const cluster = await start({
       completionMode: 'Indexed',
       completions: 4,
@@ -236,7 +235,7 @@ describe('a Job', () => {
     expect(condition(await job(cluster), 'FailureTarget')).toMatchObject({ reason: 'MaxFailedIndexesExceeded' });
   });
 
-  test('a success policy ends it before every index has succeeded', async () => {
+  test('completes early when its success policy is met', async () => {
     const cluster = await start({
       completionMode: 'Indexed',
       completions: 4,
@@ -254,7 +253,7 @@ describe('a Job', () => {
     expect(done.status).toMatchObject({ completedIndexes: '0,1,3', succeeded: 3, active: 0 });
   });
 
-  test('suspended while it runs, its pods go and none counts as failed', async () => {
+  test('deletes its pods on suspension without counting them as failed', async () => {
     const cluster = await start({ backoffLimit: 0 });
     await cluster.change(jobs, 'work', (object) => {
       object.spec!.suspend = true;
@@ -270,7 +269,7 @@ describe('a Job', () => {
     expect(condition(await job(cluster), 'Suspended')?.status).toBe('False');
   });
 
-  test('is deleted ttlSecondsAfterFinished after its end', async () => {
+  test('is deleted ttlSecondsAfterFinished after it finishes', async () => {
     const cluster = await start({ ttlSecondsAfterFinished: 60 });
     await end(cluster, 'Succeeded');
     await cluster.run(55_000);
@@ -280,7 +279,7 @@ describe('a Job', () => {
   });
 });
 
-test('the API server accepts every status on the way: a killed pod that exits 0, the limit, the end', async () => {
+test('every status update passes API validation when a deleted pod exits 0 and the Job reaches backoffLimit', async () => {
   const served = await ControllerCluster.served({
     controllers: [...controllers, 'serviceaccount-controller'],
     pods: false,
@@ -308,7 +307,7 @@ test('the API server accepts every status on the way: a killed pod that exits 0,
   expect(cluster.errors).toEqual([]);
 });
 
-test('suspended a second time, it goes on all the same, and its deadline counts anew', async () => {
+test('a started Job can be suspended and resumed, which resets its deadline', async () => {
   const served = await ControllerCluster.served({
     controllers: [...controllers, 'serviceaccount-controller'],
     pods: false,
@@ -328,7 +327,7 @@ test('suspended a second time, it goes on all the same, and its deadline counts 
   expect(cluster.errors).toEqual([]);
 });
 
-test('a pod that loses its owner is adopted again, and counts', async () => {
+test('an orphaned pod is adopted again and counted', async () => {
   const served = await ControllerCluster.served({
     controllers: [...controllers, 'serviceaccount-controller'],
     pods: false,
@@ -356,7 +355,7 @@ test('indexes are written as ranges and read back', () => {
   expect(formatIndexes(parseIndexes(undefined))).toBe('');
 });
 
-test('a pod that comes when its Job has ended is not held by the finalizer', async () => {
+test('the tracking finalizer is removed from a pod created after its Job finished', async () => {
   const cluster = await start({ completions: 1 });
   const [{ metadata, spec }] = (await cluster.list(pods)) as [Pod];
   await end(cluster, 'Succeeded');

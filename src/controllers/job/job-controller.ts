@@ -1,21 +1,19 @@
 // Runs pods until enough of them have succeeded. Upstream: pkg/controller/job.
-//
-// Invariants: at most `parallelism` pods are active; every ended pod counts once (job-tracking.ts); after failures new pods wait longer and longer; a Job whose outcome
-// is decided (job-verdict.ts) first ends its pods, and only then says Complete or Failed.
+// Invariants: at most `parallelism` pods are active; each finished pod is counted once (job-tracking.ts); failed pods
+// are replaced with exponential backoff; once the outcome is decided (job-verdict.ts), the pods are terminated before
+// the Job is marked Complete or Failed.
 
 import type { Job, JobCondition, JobStatus, Pod } from '../../api/generated/types.ts';
-import { labelSelectorAsSelector, selectorMatches } from '../../api/labels.ts';
+import { labelSelectorAsSelector, selectorMatches } from '../../api/selection/labels.ts';
 import { findCondition, setCondition } from '../../client/conditions.ts';
 import { semanticEqual } from '../../client/equality.ts';
 import {
-  causeOf,
   claimObjects,
   controllerUidIndex,
   Expectations,
   isTransient,
   jobs,
   keyOf,
-  newController,
   OwnWrites,
   pods as podResource,
   type ReconcileContext,
@@ -42,7 +40,7 @@ const name = 'job-controller';
 const selectorOf = ({ spec }: Job) => labelSelectorAsSelector(spec?.selector);
 
 export const initJobController: InitController = (manager) => {
-  const { env, client, informers, config, onError } = manager;
+  const { env, client, informers, config, controller } = manager;
   const queue = new WorkQueue({ clock: env.clock });
   const expectations = new Expectations(env.clock);
   const backoff = new JobBackoff();
@@ -52,7 +50,7 @@ export const initJobController: InitController = (manager) => {
   const podInformer = informers.of(podResource);
   podInformer.addIndex(podsByController, controllerUidIndex);
   const currentPods = new CurrentPods(client, podInformer);
-  /** By the Job's key, while it runs: the status that this manager last wrote or went on from. */
+  /** The status that this controller manager last wrote or reconciled from, by key of each running Job. */
   const familiar = new Map<string, JobStatus>();
   const forget = (job: Job) => {
     backoff.forget(job);
@@ -60,8 +58,7 @@ export const initJobController: InitController = (manager) => {
     familiar.delete(keyOf(job));
   };
   jobInformer.addHandler({
-    onAdd: (job) => queue.add(keyOf(job), causeOf(job)),
-    onUpdate: (_, job) => queue.add(keyOf(job), causeOf(job)),
+    onAddOrUpdate: queue.addObject,
     onDelete: (job) => {
       expectations.delete(keyOf(job));
       forget(job);
@@ -73,7 +70,7 @@ export const initJobController: InitController = (manager) => {
 
   /** The Job's pods, after adopting what it selects and releasing what it no longer does. */
   async function claimPods(job: Job, { trace }: ReconcileContext): Promise<Pod[]> {
-    // The API server gives every Job a selector; without one it has what it made.
+    // The API server gives every Job a selector. Without one, fall back to owner references.
     if (!job.spec?.selector) return podInformer.lister.byIndex(podsByController, job.metadata.uid ?? '');
     const selector = selectorOf(job);
     const matches = (pod: Pod) => selectorMatches(selector, pod.metadata.labels);
@@ -99,14 +96,14 @@ export const initJobController: InitController = (manager) => {
       forget(cached);
       return {};
     }
-    // Another manager has counted pods, which the cache here may show as they were before: they would be counted twice.
+    // Another controller manager updated the counts. A stale pod cache would make this one count the same pods again.
     if (cached.status?.startTime && !statusEqual(familiar.get(key), cached.status)) currentPods.doubt(cached);
     familiar.set(key, cached.status ?? {});
     const now = env.clock.now();
     const suspended = cached.spec?.suspend === true;
     const startTime = cached.status?.startTime ?? (suspended ? undefined : rfc3339(now));
     const job: Job = { ...cached, status: { ...cached.status, ...(startTime ? { startTime } : {}) } };
-    // Both before the pods are read: what is seen later is not in this look.
+    // Capture both before reading the pods, so that the pods read include everything observed.
     const ready = expectations.satisfied(job);
     const known = released.known();
     const pods = (await claimPods(cached, context)).map(known);
@@ -129,7 +126,7 @@ export const initJobController: InitController = (manager) => {
       else if (managed) resumed = noteSuspension(job, now);
     }
 
-    // A pod whose making was not answered may be there all the same.
+    // A create request that got no response may still have succeeded.
     if (isTransient(error)) currentPods.doubt(job);
 
     const tracked = track(job, survey, verdict);
@@ -157,7 +154,8 @@ export const initJobController: InitController = (manager) => {
       familiar.set(key, status);
       if (final && verdict) recordEnd(job, status, verdict, context);
     }
-    // Only now that the uids are on record may the pods go. None may be under way in the next look, which would take it for done.
+    // Remove finalizers only after the UIDs are recorded. Await every removal, because the next reconcile would treat
+    // one still in flight as complete.
     const releases = await Promise.allSettled(tracked.release.map((pod) => released.release(pod, context.trace)));
     error ??= releases.find((release) => release.status === 'rejected')?.reason;
     if (error !== undefined) throw error;
@@ -166,7 +164,7 @@ export const initJobController: InitController = (manager) => {
     return { requeueAfterMs: soonest(waits) };
   }
 
-  /** What changes in the status when a Job is suspended or goes on. */
+  /** The status changes for suspending or resuming a Job. */
   function noteSuspension(job: Job, now: number): JobStatus {
     const noted = findCondition(job.status?.conditions, 'Suspended')?.status === 'True';
     const suspended = job.spec?.suspend === true;
@@ -178,7 +176,7 @@ export const initJobController: InitController = (manager) => {
     recorder.event(job, 'Normal', event, message);
     return {
       conditions: withCondition(job.status?.conditions, condition, now),
-      // The clock for activeDeadlineSeconds starts anew.
+      // Resuming resets the activeDeadlineSeconds timer.
       ...(suspended ? {} : { startTime: rfc3339(now) }),
     };
   }
@@ -201,12 +199,12 @@ export const initJobController: InitController = (manager) => {
   }
 
   return together(
-    newController({ env, name, queue, reconcile, workers: config.workers, onError: onError(name) }),
+    controller(name, { queue, reconcile, workers: config.workers }),
     initOrphanPods(manager, name, (job) => isOurs(job) && isFinished(job)),
   );
 };
 
-/** Whether this controller looks after it, and not another that its owner runs. */
+/** False if spec.managedBy delegates the Job to an external controller. */
 const isOurs = ({ spec }: Job): boolean =>
   (spec?.managedBy ?? 'kubernetes.io/job-controller') === 'kubernetes.io/job-controller';
 

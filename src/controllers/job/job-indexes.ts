@@ -1,4 +1,4 @@
-// Completion indexes of an Indexed Job: as text in its status, as annotations on its pods. Upstream: pkg/controller/job indexed_job_utils.go.
+// Completion indexes in Job status and pod annotations. Upstream: pkg/controller/job indexed_job_utils.go.
 
 import type { Job, Pod } from '../../api/generated/types.ts';
 
@@ -14,13 +14,13 @@ export function indexOf(pod: Pod): number | undefined {
   return /^[0-9]+$/.test(text) ? Number(text) : undefined;
 }
 
-/** The pod's index if it is one of the Job's. */
+/** The pod's completion index, if it is in range. */
 export function validIndex(job: Job, pod: Pod): number | undefined {
   const index = indexOf(pod);
   return index !== undefined && index < (job.spec?.completions ?? 0) ? index : undefined;
 }
 
-/** "1,3-5,7" to its numbers below `completions`; parts that are none are left out. */
+/** Parses "1,3-5,7" into the indexes below `completions`, skipping malformed parts. */
 export function parseIndexes(text: string | undefined, completions = Number.POSITIVE_INFINITY): Set<number> {
   const out = new Set<number>();
   for (const part of (text ?? '').split(',')) {
@@ -32,7 +32,7 @@ export function parseIndexes(text: string | undefined, completions = Number.POSI
   return out;
 }
 
-/** Numbers to "1,3-5,7"; two in a row are written one by one. */
+/** Formats indexes as "1,3-5,7". A range needs at least three consecutive indexes. */
 export function formatIndexes(indexes: Iterable<number>): string {
   const sorted = [...indexes].sort((a, b) => a - b);
   const parts: string[] = [];
@@ -45,7 +45,7 @@ export function formatIndexes(indexes: Iterable<number>): string {
   return parts.join(',');
 }
 
-/** How often the pods of an index had failed when this one was made: those that count, and those that a policy ignored. */
+/** The counted and policy-ignored failures of this pod's index before the pod was created. */
 export function earlierFailures(pod: Pod): { counted: number; ignored: number } {
   const read = (name: string) => {
     const text = pod.metadata.annotations?.[name] ?? '';
@@ -54,7 +54,7 @@ export function earlierFailures(pod: Pod): { counted: number; ignored: number } 
   return { counted: read(failureCountAnnotation), ignored: read(ignoredCountAnnotation) };
 }
 
-/** The annotations that carry those numbers on to the pod that replaces `replaced` (none for the first of its index). */
+/** The failure count annotations for the successor of `replaced`, which is undefined for an index's first pod. */
 export function failureAnnotations(replaced: Pod | undefined, counts: (pod: Pod) => boolean): Record<string, string> {
   if (!replaced) return { [failureCountAnnotation]: '0' };
   let { counted, ignored } = earlierFailures(replaced);

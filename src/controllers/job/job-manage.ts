@@ -1,4 +1,4 @@
-// Makes the pods that a Job lacks and ends those it has too many of. Upstream: manageJob in pkg/controller/job.
+// Creates a Job's missing pods and deletes excess ones. Upstream: manageJob in pkg/controller/job.
 
 import type { Job, Pod } from '../../api/generated/types.ts';
 import {
@@ -33,10 +33,10 @@ import { backoffMs, failureCounts, finishedAt, replacesFailedOnly, trackingFinal
 import type { Survey } from './job-survey.ts';
 
 export interface Managed {
-  /** Pods that are on their way out now. */
+  /** Pods deleted in this reconcile. */
   deleted: readonly Pod[];
   error?: unknown;
-  /** New pods have to wait so long. */
+  /** The remaining backoff before new pods can be created. */
   requeueAfterMs?: number | undefined;
 }
 
@@ -70,7 +70,7 @@ export function newPodManager({ env, client, recorder, expectations, backoff }: 
     };
   }
 
-  /** Deletes pods that have no part in the Job any more; they are counted when they have ended. */
+  /** Deletes the active pods of a finishing Job. They are counted once they terminate. */
   async function end(job: Job, active: readonly Pod[], why: string, context: ReconcileContext): Promise<Managed> {
     if (active.length === 0) return nothing;
     const will = `delete ${active.length} Pods: ${why}`;
@@ -84,7 +84,7 @@ export function newPodManager({ env, client, recorder, expectations, backoff }: 
     return remove(job, active, context, false);
   }
 
-  /** Deletes pods that there are too many of: they count neither as succeeded nor as failed. */
+  /** Deletes excess pods, which count as neither succeeded nor failed. */
   async function reduce(job: Job, victims: readonly Pod[], context: ReconcileContext): Promise<Managed> {
     expectations.expectDeletions(job, victims.map(keyOf));
     const result = await remove(job, victims, context, true);
@@ -138,14 +138,13 @@ export function newPodManager({ env, client, recorder, expectations, backoff }: 
   return { nothing, end, manage };
 }
 
-/** Each index waits for itself when each has its own limit. */
+/** The remaining backoff of one index, with backoffLimitPerIndex. */
 function waitOf(replaced: Pod | undefined, now: number): number {
   if (!replaced) return 0;
   const { counted, ignored } = earlierFailures(replaced);
   return finishedAt(replaced) + backoffMs(counted + ignored + 1) - now;
 }
 
-/** How many pods should be active. */
 function wantedPods({ spec }: Job, { active, succeeded }: Survey): number {
   const { parallelism = 1, completions, suspend } = spec ?? {};
   if (suspend) return 0;
@@ -153,7 +152,7 @@ function wantedPods({ spec }: Job, { active, succeeded }: Survey): number {
   return Math.min(parallelism, Math.max(0, completions - succeeded));
 }
 
-/** At least `count` pods to delete: first those whose index another has too, or that is none of the Job's. */
+/** At least `count` pods to delete, starting with those whose index is duplicated or out of range. */
 function superfluous(job: Job, active: readonly Pod[], count: number, now: number): Pod[] {
   const sorted = [...active].sort((a, b) => comparePods(a, b, () => 0, now));
   const out: Pod[] = [];
@@ -172,7 +171,7 @@ function superfluous(job: Job, active: readonly Pod[], count: number, now: numbe
   return out;
 }
 
-/** The first indexes that are neither done, nor given up, nor worked on. */
+/** The lowest indexes that are not succeeded, failed or in progress. */
 function freeIndexes(job: Job, survey: Survey, leaving: readonly Pod[], count: number): number[] {
   const { active, succeededIndexes, failedIndexes } = survey;
   const taken = new Set([...active, ...leaving].map(indexOf));
@@ -182,7 +181,7 @@ function freeIndexes(job: Job, survey: Survey, leaving: readonly Pod[], count: n
   return free;
 }
 
-// Names that the server completes have at most so many characters before the random ones.
+// The maximum length of a generateName prefix.
 const maxPrefix = 58;
 
 function podOf(job: Job, index: number | undefined, { awaiting }: Survey): Draft<Pod> {

@@ -1,12 +1,11 @@
-// Pods whose Job is gone or has ended: the finalizer that kept them until they were counted is taken off, or they would stay for ever. Upstream: syncOrphanPod in pkg/controller/job.
+// Removes the tracking finalizer from pods whose Job is deleted or finished; otherwise they could never be deleted.
+// Upstream: syncOrphanPod in pkg/controller/job.
 
 import type { Job, Pod } from '../../api/generated/types.ts';
 import {
-  causeOf,
   getControllerOf,
-  isNotFound,
+  ignoreNotFound,
   jobs,
-  keyOf,
   newController,
   pods as podResource,
   type ReconcileContext,
@@ -18,7 +17,7 @@ import type { ControllerContext, Runnable } from '../shared/context.ts';
 import { podsByController } from '../shared/owned-pods.ts';
 import { hasTrackingFinalizer, trackingFinalizer } from './job-pods.ts';
 
-/** A pod that is gone already is as good. `resourceVersion` given: throws Conflict if the pod has changed since. */
+/** Ignores NotFound. If `resourceVersion` is given, throws Conflict when the pod has changed. */
 export async function removeTrackingFinalizer(
   client: RestClient,
   pod: Pod,
@@ -33,14 +32,12 @@ export async function removeTrackingFinalizer(
       '$deleteFromPrimitiveList/finalizers': [trackingFinalizer],
     },
   };
-  try {
-    await client.patch(podResource, pod.metadata, 'application/strategic-merge-patch+json', patch, { trace });
-  } catch (error) {
-    if (!isNotFound(error)) throw error;
-  }
+  await client
+    .patch(podResource, pod.metadata, 'application/strategic-merge-patch+json', patch, { trace })
+    .catch(ignoreNotFound);
 }
 
-/** `mayRelease`: asked about a Job that is there still. */
+/** `mayRelease` decides whether to release the pods of a Job that still exists. */
 export function initOrphanPods(
   { env, client, informers, onError }: ControllerContext,
   name: string,
@@ -55,13 +52,12 @@ export function initOrphanPods(
     const owner = getControllerOf(pod.metadata);
     if (owner && owner.kind !== jobs.kind) return;
     const job = owner && jobInformer.lister.get(pod.metadata.namespace, owner.name);
-    if (!job || job.metadata.uid !== owner.uid || mayRelease(job)) queue.add(keyOf(pod), causeOf(pod));
+    if (!job || job.metadata.uid !== owner.uid || mayRelease(job)) queue.addObject(pod);
   };
   const lookAtPodsOf = (job: Job) => podInformer.lister.byIndex(podsByController, job.metadata.uid ?? '').forEach(look);
-  podInformer.addHandler({ onAdd: look, onUpdate: (_, pod) => look(pod) });
+  podInformer.addHandler({ onAddOrUpdate: look });
   jobInformer.addHandler({
-    onAdd: (job) => mayRelease(job) && lookAtPodsOf(job),
-    onUpdate: (_, job) => mayRelease(job) && lookAtPodsOf(job),
+    onAddOrUpdate: (job) => mayRelease(job) && lookAtPodsOf(job),
     onDelete: lookAtPodsOf,
   });
 
@@ -70,16 +66,13 @@ export function initOrphanPods(
     if (!pod || !hasTrackingFinalizer(pod)) return;
     const owner = getControllerOf(pod.metadata);
     if (owner) {
-      // Asked of the server: the cache of Jobs may be behind that of pods.
+      // A live read, because the Job cache may lag behind the pod cache.
       const job = await client
         .get(jobs, { namespace: pod.metadata.namespace, name: owner.name }, { trace })
-        .catch((error) => {
-          if (isNotFound(error)) return undefined;
-          throw error;
-        });
+        .catch(ignoreNotFound);
       if (job?.metadata.uid === owner.uid && !mayRelease(job)) return;
     }
-    // One without an owner may be adopted this very moment, and needs the finalizer then.
+    // An orphan may be adopted concurrently and would then need the finalizer, so its patch is conditional.
     await removeTrackingFinalizer(client, pod, trace, owner ? undefined : pod.metadata.resourceVersion);
   }
   return newController({ env, name: `${name} orphans`, queue, reconcile, onError: onError(name) });

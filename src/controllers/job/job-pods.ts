@@ -1,5 +1,5 @@
-// What one pod of a Job says: whether it failed, when it ended, what the failure policy makes of that. Upstream: pkg/controller/job job_controller.go,
-// backoff_utils.go, pod_failure_policy.go.
+// Classifies a Job's pods: failure, finish time and pod failure policy action. Upstream: pkg/controller/job
+// job_controller.go, backoff_utils.go, pod_failure_policy.go.
 
 import type { Job, Pod } from '../../api/generated/types.ts';
 import { parseTime } from '../../api/time.ts';
@@ -10,17 +10,17 @@ export function hasTrackingFinalizer(pod: Pod): boolean {
   return pod.metadata.finalizers?.includes(trackingFinalizer) ?? false;
 }
 
-/** Pods on their way out are replaced, and count as failed, only once they have ended. */
+/** Whether terminating pods are replaced, and counted as failed, only after reaching a terminal phase. */
 export const replacesFailedOnly = ({ spec }: Job): boolean =>
   spec?.podReplacementPolicy === 'Failed' || spec?.podFailurePolicy !== undefined;
 
-/** Failed, or on the way out without having succeeded (unless replacements wait for the end). */
+/** Whether the pod is Failed or, unless `replacesFailedOnly`, terminating without having succeeded. */
 export function isFailed(job: Job, pod: Pod): boolean {
   if (pod.status?.phase === 'Failed') return true;
   return pod.metadata.deletionTimestamp !== undefined && pod.status?.phase !== 'Succeeded' && !replacesFailedOnly(job);
 }
 
-/** Cluster ms when the last of its containers ended; for a pod that is being deleted and runs, when that began. */
+/** When the last container exited (cluster ms) or, for a terminating pod that still runs, when deletion began. */
 export function finishedAt({ metadata, status }: Pod): number {
   let latest: number | undefined;
   for (const { state } of status?.containerStatuses ?? []) {
@@ -33,14 +33,14 @@ export function finishedAt({ metadata, status }: Pod): number {
   return parseTime(metadata.creationTimestamp ?? '') ?? 0;
 }
 
-/** How long a new pod waits after so many failures in a row: 10 s, 20 s, 40 s, ... up to 10 minutes. */
+/** The backoff after consecutive failures: 10 s, 20 s, 40 s, ... up to 10 minutes. */
 export function backoffMs(failures: number): number {
   return failures === 0 ? 0 : Math.min(600_000, 10_000 * 2 ** (failures - 1));
 }
 
 export type FailureAction = 'FailJob' | 'FailIndex' | 'Ignore' | 'Count';
 
-/** What the pod failure policy says of a failed pod, and the message for FailJob. Without a rule that matches it counts. */
+/** The pod failure policy's action for a failed pod (Count if no rule matches), and the message for FailJob. */
 export function failureAction(job: Job, pod: Pod): { action: FailureAction; message: string } {
   for (const [i, { action, onExitCodes, onPodConditions = [] }] of (
     job.spec?.podFailurePolicy?.rules ?? []

@@ -1,4 +1,4 @@
-// The pods of a Job counted: those on record in its status and those that ended since. Upstream: the counters of pkg/controller/job syncJobCtx.
+// Adds newly finished pods to the counts in a Job's status. Upstream: pkg/controller/job syncJobCtx.
 
 import type { Job, Pod } from '../../api/generated/types.ts';
 import { isPodActive } from '../shared/pods.ts';
@@ -10,11 +10,11 @@ export interface Survey {
   active: readonly Pod[];
   succeeded: number;
   failed: number;
-  /** Of an Indexed Job. */
+  /** Indexed Jobs only. */
   succeededIndexes: ReadonlySet<number>;
-  /** With backoffLimitPerIndex: those that are given up. */
+  /** With backoffLimitPerIndex: the indexes that will not be retried. */
   failedIndexes: ReadonlySet<number> | undefined;
-  /** With backoffLimitPerIndex: the last failed pod of each index that is to be tried again. It stays until its replacement has taken over its failure count. */
+  /** With backoffLimitPerIndex: each retried index's last failed pod, kept until a successor inherits its count. */
   awaiting: ReadonlyMap<number, Pod>;
 }
 

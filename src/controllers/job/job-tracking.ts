@@ -1,8 +1,8 @@
-// Counting ended pods exactly once. Upstream: pkg/controller/job trackJobStatusAndRemoveFinalizers (KEP-2307).
-//
-// Each pod carries a finalizer, so it cannot vanish uncounted. An ended pod's uid is first written into status.uncountedTerminatedPods; then its finalizer is removed;
-// once that is seen (or the pod is gone), the uid moves into the counter. Any step may be repeated, or interrupted between two writes, without counting twice.
-// Invariant: a pod counts one way: who was counted as failed when it was deleted may still exit with 0.
+// Counts finished pods exactly once. Upstream: pkg/controller/job trackJobStatusAndRemoveFinalizers (KEP-2307).
+// A finalizer keeps each pod until it is counted. A finished pod's UID is first written to
+// status.uncountedTerminatedPods, then its finalizer is removed; once that is observed (or the pod is gone), the UID
+// moves into the counter. Any step can be repeated or interrupted without double counting.
+// Invariant: a pod counted as failed on deletion is not also counted as succeeded if it later exits with 0.
 
 import type { Job, JobStatus, Pod } from '../../api/generated/types.ts';
 import { formatIndexes, isIndexed, parseIndexes, validIndex } from './job-indexes.ts';
@@ -14,11 +14,11 @@ import type { Verdict } from './job-verdict.ts';
 const maxUncounted = 500;
 
 export interface Tracking {
-  /** The status with counters moved on. */
+  /** The status with updated counters. */
   status: JobStatus;
   /** Pods whose finalizer may be removed once that status is written. */
   release: Pod[];
-  /** Every ended pod is in the counters. */
+  /** Every finished pod has been counted. */
   settled: boolean;
 }
 
@@ -46,7 +46,7 @@ export function track(job: Job, survey: Survey, verdict: Verdict | undefined): T
         if (!succeeded.includes(uid)) succeeded.push(uid);
       } else if (index !== undefined) completed.add(index);
     } else if (lost || verdict?.type === 'FailureTarget') {
-      // When a Job has failed, so has whatever still ran.
+      // When a Job fails, its running pods count as failed.
       if ((!isIndexed(job) || index !== undefined) && failureCounts(job, pod)) failed.push(uid);
     }
   }

@@ -1,7 +1,7 @@
-// Whether a Job is over, and how: failed by a limit, a deadline or a policy, or good enough by its success policy. Upstream: syncJob in pkg/controller/job,
-// success_policy.go.
-//
-// Invariant: a verdict stands. It is first written as FailureTarget or SuccessCriteriaMet; Failed or Complete follow when every pod has ended and is counted.
+// Decides a Job's outcome from its limits, deadline, pod failure policy and success policy. Upstream: syncJob in
+// pkg/controller/job, success_policy.go.
+// Invariant: the outcome is final. It is first written as FailureTarget or SuccessCriteriaMet; Failed or Complete
+// follows once every pod has terminated and been counted.
 
 import type { Job, Pod } from '../../api/generated/types.ts';
 import { parseTime } from '../../api/time.ts';
@@ -18,14 +18,13 @@ export interface Verdict {
 
 const failure = (reason: string, message: string): Verdict => ({ type: 'FailureTarget', reason, message });
 
-/** All completions are there. */
 export const completed: Verdict = {
   type: 'SuccessCriteriaMet',
   reason: 'CompletionsReached',
   message: 'Reached expected number of succeeded pods',
 };
 
-/** The verdict that stands or is due; not `completed`, which is for those to say who see that no pod is left. */
+/** The recorded or newly reached outcome. The caller decides on `completed`, once no active pods remain. */
 export function verdictOf(job: Job, survey: Survey, now: number): Verdict | undefined {
   for (const type of ['SuccessCriteriaMet', 'FailureTarget'] as const) {
     const { status, reason = '', message = '' } = findCondition(job.status?.conditions, type) ?? {};
@@ -67,7 +66,7 @@ function restartedTooOften({ spec }: Job, pods: readonly Pod[]): boolean {
   return limit === 0 ? restarts > 0 : restarts >= limit;
 }
 
-/** Cluster ms at which activeDeadlineSeconds end; undefined while nothing counts towards them. */
+/** When activeDeadlineSeconds expires (cluster ms). Undefined if it is unset or the Job is not running. */
 export function deadlineOf({ spec, status }: Job): number | undefined {
   const startedAt = parseTime(status?.startTime ?? '');
   if (spec?.activeDeadlineSeconds === undefined || startedAt === undefined || spec.suspend) return undefined;

@@ -4,7 +4,7 @@ import { TestCluster } from '../../client/testing/test-cluster.ts';
 import { trackingFinalizer } from './job-pods.ts';
 import { ReleasedPods } from './released-pods.ts';
 
-test('a pod that was let go is known to be free before the cache tells so', async () => {
+test('a finalizer removal is visible before the cache reflects it', async () => {
   const cluster = new TestCluster();
   const { simulation } = cluster;
   const { client, env, informers } = cluster.process('manager');

@@ -1,6 +1,6 @@
-// Pods whose tracking finalizer was taken off while the cache still shows it. Upstream: pkg/controller/job tracking_utils.go.
-//
-// Invariant: a pod that was let go is not counted again, however late its cache: one that was deleted because the Job has succeeded would count as failed.
+// Tracks finalizer removals that the cache does not show yet. Upstream: pkg/controller/job tracking_utils.go.
+// Invariant: a released pod is never counted again, however stale the cache. Otherwise a pod deleted because its Job
+// succeeded would count as failed.
 
 import type { Pod } from '../../api/generated/types.ts';
 import type { RestClient, SharedInformer } from '../../client/index.ts';
@@ -34,7 +34,7 @@ export class ReleasedPods {
     }
   }
 
-  /** Makes of pods that are read from now on what they are by now: without the finalizer if that was taken off. */
+  /** Returns a function that applies the finalizer removals made so far to a cached pod. */
   known(): (pod: Pod) => Pod {
     const uids = new Set(this.#uids);
     return (pod) => {

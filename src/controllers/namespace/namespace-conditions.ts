@@ -1,4 +1,5 @@
-// What keeps a namespace from going, as conditions of its status. Upstream: pkg/controller/namespace/deletion/status_condition_utils.go.
+// Status conditions that report what blocks a namespace's deletion. Upstream:
+// pkg/controller/namespace/deletion/status_condition_utils.go.
 
 import type { NamespaceCondition } from '../../api/generated/types.ts';
 import { setCondition } from '../../client/conditions.ts';

@@ -1,7 +1,7 @@
-// Empties a namespace that is being deleted, then lets it go. Upstream: pkg/controller/namespace.
-//
-// Invariants: everything the server serves that can be listed and deleted is deleted, kinds it learned of since included; the finalizer "kubernetes" is removed only
-// after a look that found nothing left and no error; while pods are stopping it waits for them, and looks again when the last has gone.
+// Deletes the contents of a terminating namespace, then finalizes it. Upstream: pkg/controller/namespace.
+// Invariants: every listable and deletable resource is covered, including newly discovered ones; the "kubernetes"
+// finalizer is removed only after a reconcile finds no content and no errors; while pods terminate the controller
+// waits, and requeues when the last is deleted.
 
 import type { Namespace } from '../../api/generated/types.ts';
 import { semanticEqual } from '../../client/equality.ts';
@@ -10,10 +10,10 @@ import {
   type DiscoveredResource,
   discoverResources,
   groupResource,
+  ignoreNotFound,
   isNotFound,
   keyOf,
   namespaces,
-  newController,
   pods,
   type ReconcileContext,
   type ReconcileResult,
@@ -26,11 +26,11 @@ import type { InitController } from '../shared/context.ts';
 import { type DeletionReport, deletionConditions } from './namespace-conditions.ts';
 
 const ownFinalizer = 'kubernetes';
-// Time for watches of everybody else to learn that the namespace is closing (namespaceDeletionGracePeriod).
+// Gives other components time to observe that the namespace is terminating (namespaceDeletionGracePeriod).
 const gracePeriodMs = 5000;
 const maxWaitMs = 15_000;
 
-export const initNamespaceController: InitController = ({ env, client, informers, config, onError }) => {
+export const initNamespaceController: InitController = ({ env, client, informers, config, controller }) => {
   const queue = new WorkQueue({ clock: env.clock });
   const namespaceInformer = informers.of(namespaces);
   const enqueue = (namespace: Namespace) => {
@@ -39,13 +39,13 @@ export const initNamespaceController: InitController = ({ env, client, informers
   namespaceInformer.addHandler({
     onAdd: enqueue,
     onUpdate(old, namespace) {
-      // Our own status writes need no second look; the waits between looks are asked for.
+      // Ignore our own status updates; retries are scheduled explicitly.
       if (!old.metadata.deletionTimestamp || old.spec?.finalizers?.length !== namespace.spec?.finalizers?.length)
         enqueue(namespace);
     },
   });
 
-  /** Namespaces whose pods are told to go. */
+  /** Namespaces whose pods are being deleted. */
   const emptying = new Set<string>();
   const podInformer = informers.of(pods);
   podInformer.addHandler({
@@ -59,13 +59,8 @@ export const initNamespaceController: InitController = ({ env, client, informers
   async function reconcile(key: string, context: ReconcileContext): Promise<ReconcileResult> {
     const { trace } = context;
     if (!namespaceInformer.lister.getByKey(key)) return {};
-    let namespace: Namespace;
-    try {
-      namespace = await client.get(namespaces, { name: key }, { trace });
-    } catch (error) {
-      if (isNotFound(error)) return {};
-      throw error;
-    }
+    let namespace = await client.get(namespaces, { name: key }, { trace }).catch(ignoreNotFound);
+    if (!namespace) return {};
     if (!namespace.metadata.deletionTimestamp) return {};
     const finalizers = namespace.spec?.finalizers ?? [];
     if (!finalizers.includes(ownFinalizer)) return {};
@@ -90,13 +85,11 @@ export const initNamespaceController: InitController = ({ env, client, informers
     if (errors.length > 0) throw new Error(`deleting content of namespace ${key}: ${errors.join('; ')}`);
     if (report.remaining.size > 0) return { requeueAfterMs: Math.min(maxWaitMs, waitMs) };
     const spec = { finalizers: finalizers.filter((each) => each !== ownFinalizer) };
-    await client.updateSubresource(namespaces, { ...namespace, spec }, 'finalize', { trace }).catch((error) => {
-      if (!isNotFound(error)) throw error;
-    });
+    await client.updateSubresource(namespaces, { ...namespace, spec }, 'finalize', { trace }).catch(ignoreNotFound);
     return {};
   }
 
-  /** Deletes what can be deleted; says what is left, and how long that may take. */
+  /** Deletes the namespace's content. Returns what remains and how long to wait for it. */
   async function deleteContent(
     namespace: string,
     { trace }: ReconcileContext,
@@ -110,7 +103,7 @@ export const initNamespaceController: InitController = ({ env, client, informers
     let waitMs = 1000;
     const { resources, failed } = await discoverResources(client, { trace });
     report.discoveryErrors.push(...failed);
-    // Pods go first and alone: what they use (policies, config maps, secrets) outlives them (KEP-5080).
+    // Pods are deleted first, so that the policies, ConfigMaps and Secrets they use outlive them (KEP-5080).
     const isPods = ({ group, resource }: DiscoveredResource) => group === '' && resource === 'pods';
     const ordered = [...resources.filter(isPods), ...resources.filter((resource) => !isPods(resource))];
     for (const resource of ordered) {
@@ -140,9 +133,7 @@ export const initNamespaceController: InitController = ({ env, client, informers
         await client.deleteCollection(of, name, { propagationPolicy: 'Background' }, { trace });
       } else {
         for (const { metadata } of before.items) {
-          await client.delete(of, metadata, { propagationPolicy: 'Background' }, { trace }).catch((error) => {
-            if (!isNotFound(error)) throw error;
-          });
+          await client.delete(of, metadata, { propagationPolicy: 'Background' }, { trace }).catch(ignoreNotFound);
         }
       }
       return (await client.list(of, name, options)).items;
@@ -150,5 +141,5 @@ export const initNamespaceController: InitController = ({ env, client, informers
   }
 
   const name = 'namespace-controller';
-  return newController({ env, name, queue, reconcile, workers: config.workers, onError: onError(name) });
+  return controller(name, { queue, reconcile, workers: config.workers });
 };

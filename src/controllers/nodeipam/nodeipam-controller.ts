@@ -1,12 +1,10 @@
-// Gives each node a piece of the cluster's pod addresses. Upstream: pkg/controller/nodeipam RangeAllocator.
-//
-// Invariants: no two nodes have the same piece; a piece once given stays until the node is deleted. The first piece is left out, as kind leaves it to the
-// control plane; a node whose name ends in a number gets the piece of that number if it is free, so that node-2's pods are in 10.244.2.0/24.
+// Allocates each node a pod CIDR from the cluster CIDR. Upstream: pkg/controller/nodeipam RangeAllocator.
+// Invariants: pod CIDRs are unique and stay allocated until the node is deleted. The first subnet is skipped, because
+// kind gives it to the control plane. A node whose name ends in a number gets that subnet if it is free, so node-2's
+// pods are in 10.244.2.0/24.
 
 import type { Node } from '../../api/generated/types.ts';
 import {
-  causeOf,
-  keyOf,
   newController,
   nodes,
   type ReconcileContext,
@@ -22,7 +20,7 @@ export const initNodeIpamController: InitController = (controllerContext) => {
   const recorder = controllerContext.recorder('cidrAllocator');
   const nodeInformer = informers.of(nodes);
   const blocks = new CidrBlocks(config.clusterCidr, config.nodeCidrMaskSize);
-  /** By node, as its object says or as was decided here. */
+  /** Observed and newly allocated pod CIDRs, by node name. */
   const given = new Map<string, string>();
   const taken = new Set<string>();
 
@@ -33,11 +31,10 @@ export const initNodeIpamController: InitController = (controllerContext) => {
   }
   function observe(node: Node): void {
     if (node.spec?.podCIDR) give(node.metadata.name, node.spec.podCIDR);
-    else queue.add(keyOf(node), causeOf(node));
+    else queue.addObject(node);
   }
   nodeInformer.addHandler({
-    onAdd: observe,
-    onUpdate: (_, node) => observe(node),
+    onAddOrUpdate: observe,
     onDelete: ({ metadata: { name } }) => {
       taken.delete(given.get(name) ?? '');
       given.delete(name);
@@ -66,19 +63,19 @@ export const initNodeIpamController: InitController = (controllerContext) => {
     name: 'node-ipam-controller',
     queue,
     reconcile,
-    // One at a time: a piece must not be chosen twice.
+    // A single worker, so that no subnet is allocated twice.
     workers: 1,
     onError: controllerContext.onError('node-ipam-controller'),
   });
 };
 
-/** The pieces of an IPv4 range. */
+/** The subnets of an IPv4 CIDR. */
 export class CidrBlocks {
   readonly #base: number;
   readonly #mask: number;
   readonly count: number;
 
-  /** Throws RangeError for what is no IPv4 range, or one smaller than a piece. */
+  /** Throws RangeError if `cidr` is not an IPv4 CIDR or is smaller than one subnet. */
   constructor(cidr: string, mask: number) {
     const match = /^(\d+)\.(\d+)\.(\d+)\.(\d+)\/(\d+)$/.exec(cidr);
     const [, a, b, c, d, length] = match?.map(Number) ?? [];

@@ -1,8 +1,7 @@
-// Has a node been heard of lately? Its kubelet says so by renewing a Lease (every 10 s) and by posting its status (when it changes, and every 5 minutes).
-// Upstream: pkg/controller/nodelifecycle tryUpdateNodeHealth.
-//
-// Invariant: only our own clock counts: a node is silent when neither Lease nor status changed for the grace period since we last saw one change, whatever
-// times are written in them.
+// Tracks node heartbeats: Lease renewals (every 10 s) and status updates (on change, and every 5 minutes). Upstream:
+// pkg/controller/nodelifecycle tryUpdateNodeHealth.
+// Invariant: only the controller's clock is used. The grace period runs from when it last observed a change to the
+// Lease or status, regardless of the timestamps in them.
 
 import type { Lease, Node, NodeCondition } from '../../api/generated/types.ts';
 import { parseTime } from '../../api/time.ts';
@@ -13,14 +12,14 @@ const kubeletConditions = ['Ready', 'MemoryPressure', 'DiskPressure', 'PIDPressu
 interface Heard {
   status: string;
   renewTime: string;
-  /** Cluster ms when either last changed before our eyes. */
+  /** When a change to either was last observed (cluster ms). */
   at: number;
 }
 
 export class NodeHealth {
   readonly #heard = new Map<string, Heard>();
 
-  /** Notes what is seen of the node now; ms for which nothing was heard. */
+  /** Records the node's current state. Returns the ms since its last heartbeat. */
   observe(node: Node, lease: Lease | undefined, now: number): number {
     const { name } = node.metadata;
     const status = (node.status?.conditions ?? [])
@@ -29,7 +28,7 @@ export class NodeHealth {
     const renewTime = lease?.spec.renewTime ?? '';
     const before = this.#heard.get(name);
     if (!before) {
-      // Seen for the first time: for a node that never posted a status, silence counts from its creation.
+      // First observation. For a node that never posted a status, measure from its creation.
       const posted = findCondition(node.status?.conditions, 'Ready') !== undefined;
       const at = posted ? now : (parseTime(node.metadata.creationTimestamp ?? '') ?? now);
       this.#heard.set(name, { status, renewTime, at });
@@ -42,7 +41,7 @@ export class NodeHealth {
     return now - before.at;
   }
 
-  /** What this controller itself wrote into the status is no sign of life. */
+  /** Records the controller's own status update, so that it is not mistaken for a heartbeat. */
   wrote(node: Node): void {
     const heard = this.#heard.get(node.metadata.name);
     if (!heard) return;
@@ -56,7 +55,7 @@ export class NodeHealth {
   }
 }
 
-/** The conditions of a node that is silent: what its kubelet used to say becomes Unknown. The same list if they are so already. */
+/** Sets the kubelet-reported conditions to Unknown. Returns the same array if they already are. */
 export function silentConditions(node: Node, now: string): NodeCondition[] {
   const conditions = node.status?.conditions ?? [];
   const changed = conditions.map((condition) =>

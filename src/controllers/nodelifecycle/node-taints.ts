@@ -1,4 +1,5 @@
-// Taints that follow from a node's conditions. Upstream: pkg/controller/nodelifecycle, pkg/util/taints, core/v1 well_known_taints.go.
+// Derives taints from node conditions. Upstream: pkg/controller/nodelifecycle, pkg/util/taints, core/v1
+// well_known_taints.go.
 
 import type { Node, Taint } from '../../api/generated/types.ts';
 import { findCondition } from '../../client/conditions.ts';
@@ -17,7 +18,7 @@ const conditionTaints: [condition: string, status: string, taint: string][] = [
 ];
 const managedNoSchedule = new Set([...conditionTaints.map(([, , taint]) => taint), unschedulableTaint]);
 
-/** The NoSchedule taints the node should have for its conditions and for being cordoned; others are left as they are. */
+/** Syncs the NoSchedule taints for node conditions and cordoning, preserving other taints. */
 export function withNoScheduleTaints(node: Node, now: string): Taint[] {
   const wanted = conditionTaints
     .filter(([type, status]) => findCondition(node.status?.conditions, type)?.status === status)
@@ -31,7 +32,7 @@ export function withNoScheduleTaints(node: Node, now: string): Taint[] {
   return [...kept, ...added];
 }
 
-/** The NoExecute taint that evicts pods: of not-ready and unreachable the one that fits `ready`, or none. */
+/** Sets the not-ready or unreachable NoExecute taint according to `ready`, or removes both. */
 export function withNoExecuteTaints(node: Node, ready: string, now: string): Taint[] {
   const wanted = ready === 'False' ? notReadyTaint : ready === 'Unknown' ? unreachableTaint : undefined;
   const taints = node.spec?.taints ?? [];

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { nodes } from '../../client/index.ts';
 import { ControllerCluster } from '../testing/controller-cluster.ts';
 
-test('a node that never said how it is may be used until its time to start is over', async () => {
+test('a node that never posted a status is untainted until its startup grace period ends', async () => {
   const cluster = await ControllerCluster.served({ controllers: ['node-lifecycle-controller'], pods: false });
   await cluster.run(5000);
   await cluster.do(cluster.client.create(nodes, { metadata: { name: 'drawn' }, spec: {} }));

@@ -1,12 +1,11 @@
-// Notices nodes that have gone silent: marks them Unknown, taints them, marks their pods not ready. Upstream: pkg/controller/nodelifecycle.
-//
-// Invariants: a node is declared Unknown only after a whole grace period of silence on this process's clock; NoExecute taints, which evict pods, are put on one node
-// after the other, at the pace of its zone (zones.ts); while every node is silent none has them.
+// Detects nodes that miss heartbeats: marks them Unknown, taints them and marks their pods not ready. Upstream:
+// pkg/controller/nodelifecycle.
+// Invariants: a node becomes Unknown only after a full grace period on this process's clock; NoExecute taints, which
+// evict pods, are rate-limited per zone (zones.ts); while all nodes are down, none has them.
 
 import type { Node, Pod } from '../../api/generated/types.ts';
 import { findCondition } from '../../client/conditions.ts';
 import {
-  causeOf,
   isNotFound,
   keyOf,
   leases,
@@ -44,9 +43,9 @@ export const initNodeLifecycleController: InitController = (controllerContext) =
     onAdd(node) {
       const { name } = node.metadata;
       recorder.event(node, 'Normal', 'RegisteredNode', `Node ${name} event: Registered Node ${name} in Controller`);
-      queue.add(keyOf(node), causeOf(node));
+      queue.addObject(node);
     },
-    onUpdate: (_, node) => queue.add(keyOf(node), causeOf(node)),
+    onUpdate: (_, node) => queue.addObject(node),
     onDelete(node) {
       const { name } = node.metadata;
       health.forget(name);
@@ -63,7 +62,7 @@ export const initNodeLifecycleController: InitController = (controllerContext) =
     if (silentMs >= grace) node = await markUnknown(node, silentMs, context);
     const ready = findCondition(node.status?.conditions, 'Ready')?.status;
     if (ready === undefined) {
-      // one that never said anything is not held against it before the time it has to start is over
+      // A node that never posted a status counts as healthy during its startup grace period.
       await taint(node, 'True', context);
       return {};
     }

@@ -10,7 +10,7 @@ const node = (name: string, zone: string, ready: boolean): Node => ({
   status: { conditions: [{ type: 'Ready', status: ready ? 'True' : 'Unknown' }] },
 });
 
-test('the pace of a zone follows from the share of its nodes that are gone', () => {
+test("a zone's eviction rate depends on its fraction of unhealthy nodes", () => {
   expect(intervalOf({ ready: 9, notReady: 1 })).toBe(10_000);
   expect(intervalOf({ ready: 1, notReady: 2 }), 'two are no disruption').toBe(10_000);
   expect(intervalOf({ ready: 2, notReady: 3 })).toBe(Number.POSITIVE_INFINITY);
@@ -18,7 +18,7 @@ test('the pace of a zone follows from the share of its nodes that are gone', () 
   expect(intervalOf({ ready: 0, notReady: 5 }), 'a whole zone').toBe(10_000);
 });
 
-test('zones have turns of their own; when all nodes are gone there are none', () => {
+test('zones are rate-limited independently; evictions stop when no node is ready', () => {
   const zones = new Zones();
   const [a, b] = [node('a', 'east', false), node('b', 'west', false)];
   zones.observe([a, b, node('c', 'west', true)]);

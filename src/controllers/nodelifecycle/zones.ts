@@ -1,8 +1,8 @@
-// How fast nodes of a zone may be tainted NoExecute, which evicts their pods. Upstream: ComputeZoneState, setLimiterInZone and handleDisruption of
-// pkg/controller/nodelifecycle.
-//
-// Invariants: normally one node in 10 s; where most nodes of a zone are gone, one in 100 s in a large zone and none in a small one; a zone that is gone as a whole is
-// replaced at the normal pace, since the others can take its pods; when no node of the cluster is ready it is more likely us who are cut off: none.
+// Per-zone rate limits for NoExecute taints, which evict pods. Upstream: ComputeZoneState, setLimiterInZone and
+// handleDisruption of pkg/controller/nodelifecycle.
+// Invariants: normally one node per 10 s; if most of a zone is unhealthy, one per 100 s in a large zone and none in a
+// small one; a zone that is entirely down uses the normal rate, since other zones can take its pods; if no node in the
+// cluster is ready, evictions stop, because the control plane itself is probably partitioned.
 
 import type { Node } from '../../api/generated/types.ts';
 import { findCondition } from '../../client/conditions.ts';
@@ -21,13 +21,13 @@ interface Zone {
   notReady: number;
 }
 
-/** Region and zone of a node, as one text. */
+/** A key made of the node's region and zone. */
 function zoneOf({ metadata }: Node): string {
   const label = (name: string) => metadata.labels?.[`topology.kubernetes.io/${name}`] ?? '';
   return `${label('region')}:${label('zone')}`;
 }
 
-/** Milliseconds from one node to the next; Infinity: none. */
+/** Milliseconds between node evictions, or Infinity if they are suspended. */
 export function intervalOf({ ready, notReady }: Zone): number {
   const size = ready + notReady;
   const mostAreGone = ready > 0 && notReady > 2 && notReady / size >= unhealthyShare;
@@ -39,7 +39,6 @@ export class Zones {
   #zones = new Map<string, Zone>();
   readonly #lastTurn = new Map<string, number>();
 
-  /** Counts the nodes anew. */
   observe(nodes: readonly Node[]): void {
     this.#zones = new Map();
     for (const node of nodes) {
@@ -51,12 +50,11 @@ export class Zones {
     }
   }
 
-  /** Whether no node at all is ready. */
   get allAreGone(): boolean {
     return this.#zones.size > 0 && [...this.#zones.values()].every(({ ready }) => ready === 0);
   }
 
-  /** Takes a turn in the node's zone, if there is one now. */
+  /** Returns whether the zone's rate limit allows an eviction now, and if so consumes it. */
   takeTurn(node: Node, now: number): boolean {
     if (this.allAreGone) return false;
     const key = zoneOf(node);

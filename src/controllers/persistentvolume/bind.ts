@@ -1,7 +1,6 @@
-// Ties a claim and a volume together, and apart. Upstream: pv_controller.go bind and unbindVolume.
-//
-// Invariant: the volume names the claim before the claim names the volume, each by a conditional write: a binder that dies in between is continued by the next one,
-// and no volume ever serves two claims.
+// Binds and unbinds PVs and PVCs. Upstream: pv_controller.go bind and unbindVolume.
+// Invariant: the PV's claimRef is written before the PVC's volumeName, each with a conditional update, so a binding
+// interrupted by a crash is completed later and no PV is ever bound to two PVCs.
 
 import type { PersistentVolume, PersistentVolumeClaim } from '../../api/generated/types.ts';
 import { hasAnnotation, isBoundTo, volumeAnnotations } from '../../client/index.ts';
@@ -29,7 +28,7 @@ export async function bind(store: BinderStore, volume: PersistentVolume, claim: 
             annotations: {
               ...metadata.annotations,
               [bindCompleted]: 'yes',
-              // a volume that the claim's author chose is not taken back
+              // A binding that the user specified is never undone.
               ...(spec.volumeName ? {} : { [boundByController]: 'yes' }),
             },
           },
@@ -39,7 +38,7 @@ export async function bind(store: BinderStore, volume: PersistentVolume, claim: 
   await store.setClaimPhase(next, 'Bound', bound);
 }
 
-/** The volume with a reference to the claim; annotated if the choice was ours. */
+/** The PV with claimRef set, annotated as bound by the controller unless it was pre-bound. */
 function withClaim(volume: PersistentVolume, claim: PersistentVolumeClaim): PersistentVolume {
   const { namespace, name, uid, resourceVersion } = claim.metadata;
   const chosen = volume.spec.claimRef !== undefined && isBoundTo(volume, claim);
@@ -54,7 +53,7 @@ function withClaim(volume: PersistentVolume, claim: PersistentVolumeClaim): Pers
   };
 }
 
-/** Frees a volume: of a reference that its author wrote only the uid goes. */
+/** Unbinds a PV. A user-specified claimRef is kept, with its UID cleared. */
 export async function unbind(store: BinderStore, volume: PersistentVolume): Promise<void> {
   const { claimRef, ...spec } = volume.spec;
   const { [boundByController]: ours, ...annotations } = volume.metadata.annotations ?? {};

@@ -1,6 +1,6 @@
-// Binds PersistentVolumeClaims to PersistentVolumes, and decides what becomes of a volume whose claim is gone. Upstream: pkg/controller/volume/persistentvolume.
-//
-// Invariant: claims and volumes are looked at one at a time, so two claims are never promised one volume.
+// Binds PersistentVolumeClaims (PVCs) to PersistentVolumes (PVs) and reclaims released PVs. Upstream:
+// pkg/controller/volume/persistentvolume.
+// Invariant: PVCs and PVs are reconciled one at a time, so two PVCs are never matched to the same PV.
 
 import type { PersistentVolume, PersistentVolumeClaim, Pod } from '../../api/generated/types.ts';
 import {
@@ -11,7 +11,6 @@ import {
   hasAnnotation,
   keyOf,
   namespacedKey,
-  newController,
   persistentVolumeClaims,
   persistentVolumes,
   pods,
@@ -32,8 +31,8 @@ const podsByClaim = 'pods by claim';
 /** --pvclaimbinder-sync-period */
 const syncPeriodMs = 15_000;
 
-export const initPersistentVolumeBinder: InitController = ({ env, client, informers, recorder, onError }) => {
-  // one queue, so that one worker does both: "volume x", "claim ns/y"
+export const initPersistentVolumeBinder: InitController = ({ env, client, informers, recorder, controller }) => {
+  // One queue, so that a single worker handles both kinds of key: "volume x" and "claim ns/y".
   const queue = new WorkQueue({ clock: env.clock });
   const claimInformer = informers.of(persistentVolumeClaims);
   const volumeInformer = informers.of(persistentVolumes);
@@ -53,15 +52,14 @@ export const initPersistentVolumeBinder: InitController = ({ env, client, inform
   };
 
   const isWaiting = (claim: PersistentVolumeClaim) => !hasAnnotation(claim, volumeAnnotations.bindCompleted);
-  /** Claims that may have waited for this. */
+  /** Enqueues the pending PVCs that a change may unblock. */
   const lookAtWaiting = (cause: Cause, concerned: (claim: PersistentVolumeClaim) => boolean) => {
     for (const claim of claimInformer.lister.list())
       if (isWaiting(claim) && concerned(claim)) lookAtClaim(keyOf(claim), cause);
   };
   const onClaim = (claim: PersistentVolumeClaim) => lookAtClaim(keyOf(claim), causeOf(claim));
   claimInformer.addHandler({
-    onAdd: onClaim,
-    onUpdate: (_, claim) => onClaim(claim),
+    onAddOrUpdate: onClaim,
     onDelete(claim) {
       if (claim.spec.volumeName) lookAtVolume(claim.spec.volumeName, causeOf(claim));
     },
@@ -75,8 +73,7 @@ export const initPersistentVolumeBinder: InitController = ({ env, client, inform
     );
   };
   volumeInformer.addHandler({
-    onAdd: onVolume,
-    onUpdate: (_, volume) => onVolume(volume),
+    onAddOrUpdate: onVolume,
     onDelete(volume) {
       const { claimRef } = volume.spec;
       if (claimRef) lookAtClaim(namespacedKey(claimRef.namespace, claimRef.name ?? ''), causeOf(volume));
@@ -84,8 +81,8 @@ export const initPersistentVolumeBinder: InitController = ({ env, client, inform
   });
   const onClass = (object: Parameters<typeof causeOf>[0]) =>
     lookAtWaiting(causeOf(object), (claim) => ['', object.metadata.name].includes(classOf(claim)));
-  classInformer.addHandler({ onAdd: onClass, onUpdate: (_, object) => onClass(object) });
-  // the Event of a claim that waits for its first consumer names those that have come and are still without a node a while later
+  classInformer.addHandler({ onAddOrUpdate: onClass });
+  // Requeue after a delay, so that a WaitForFirstConsumer PVC's Event can name the pods that are still unscheduled.
   const onPod = (pod: Pod) => {
     if (pod.spec.nodeName) return;
     for (const key of claimKeysOf(pod)) {
@@ -106,5 +103,5 @@ export const initPersistentVolumeBinder: InitController = ({ env, client, inform
     return claim ? syncClaim(parts, store, claim) : {};
   }
 
-  return newController({ env, name, queue, reconcile, onError: onError(name) });
+  return controller(name, { queue, reconcile });
 };

@@ -1,4 +1,4 @@
-// Claims and volumes over the real API server: what serves what, what becomes of it, and in which words a claim waits.
+// Tests PV binding, reclaiming and Events against the real API server.
 
 import { describe, expect, test } from 'vitest';
 import type { PersistentVolume, PersistentVolumeClaim, StorageClass } from '../../api/generated/types.ts';
@@ -75,8 +75,8 @@ class Volumes {
   }
 }
 
-describe('claims and volumes', () => {
-  test('the smallest volume that fits serves; class, modes, size, selector, volumeMode and names are heeded', async () => {
+describe('PVCs and PVs', () => {
+  test('binds the smallest PV that matches class, access modes, size, selector, volumeMode and pre-binding', async () => {
     const cluster = await start();
     const it = new Volumes(cluster);
     await it.volume('small', '1Gi');
@@ -119,7 +119,7 @@ describe('claims and volumes', () => {
     expect(cluster.errors).toEqual([]);
   });
 
-  test('a claim whose driver is not there says whom it waits for', async () => {
+  test('a PVC reports which external provisioner it is waiting for', async () => {
     const cluster = await start();
     const it = new Volumes(cluster);
     await it.storageClass('far', { provisioner: 'disk.example.com' });
@@ -132,7 +132,7 @@ describe('claims and volumes', () => {
     );
   });
 
-  test('a claim without a class gets a disk of the default one; deleting it deletes the disk, or keeps it if the class says so', async () => {
+  test('a PVC without a class uses the default StorageClass; deletion follows the reclaim policy', async () => {
     const cluster = await start();
     const it = new Volumes(cluster);
     await cluster.run(2000);
@@ -143,7 +143,7 @@ describe('claims and volumes', () => {
     await cluster.run(3000);
     const names = [data, kept].map(({ metadata }) => `pvc-${metadata.uid}`);
     expect(await it.claims()).toEqual({ data: `Bound ${names[0]}`, kept: `Bound ${names[1]}` });
-    // the driver may be there before the binder says that it waits
+    // The driver may finish before the binder records ExternalProvisioning.
     expect((await it.said('data')).filter((said) => said.startsWith('Provisioning')).sort()).toEqual([
       'Provisioning: External provisioner is provisioning volume for claim "default/data"',
       `ProvisioningSucceeded: Successfully provisioned volume ${names[0]}`,
@@ -155,7 +155,7 @@ describe('claims and volumes', () => {
     expect(cluster.errors).toEqual([]);
   });
 
-  test('a claim that waits says why', async () => {
+  test('a Pending PVC reports the reason in an Event', async () => {
     const cluster = await start();
     const it = new Volumes(cluster);
     await cluster.run(2000);
@@ -184,7 +184,7 @@ describe('claims and volumes', () => {
     expect(await it.said('many')).toContain(
       'ProvisioningFailed: failed to provision volume with StorageClass "standard": rpc error: code = InvalidArgument desc = Volume capabilities MULTI_NODE_MULTI_WRITER not supported. Only AccessModes[ReadWriteOnce, ReadWriteOncePod] supported.',
     );
-    // what was missing comes: the claim does not wait for another event of its own
+    // Creating the missing StorageClass or PV requeues the PVC.
     await it.storageClass('standrad');
     await it.volume('by-hand', '1Gi', { storageClassName: '' });
     await cluster.run(3000);
@@ -192,7 +192,7 @@ describe('claims and volumes', () => {
     expect(cluster.errors).toEqual([]);
   });
 
-  test('of two claims for one volume one gets it; a claim whose volume is gone is lost', async () => {
+  test('only one of two PVCs binds to a PV; a PVC whose PV is deleted becomes Lost', async () => {
     const cluster = await start();
     const it = new Volumes(cluster);
     await it.volume('only', '1Gi', { persistentVolumeReclaimPolicy: 'Delete' });
@@ -224,7 +224,7 @@ describe('claims and volumes', () => {
     expect(cluster.errors).toEqual([]);
   });
 
-  test('a volume to be recycled is emptied by a pod and free again', async () => {
+  test('a PV with the Recycle policy is scrubbed by a pod and becomes Available', async () => {
     const cluster = await ControllerCluster.served({ controllers: ['*'] });
     const it = new Volumes(cluster);
     await it.volume('old', '1Gi', { persistentVolumeReclaimPolicy: 'Recycle' });
@@ -239,7 +239,7 @@ describe('claims and volumes', () => {
     expect(await cluster.list(pods)).toEqual([]);
   });
 
-  test('a claim may grow: the disk at once, the file system when its node has seen to it', async () => {
+  test('expanding a PVC resizes the disk immediately and leaves the file system resize to the node', async () => {
     const cluster = await start();
     const it = new Volumes(cluster);
     await cluster.run(2000);

@@ -1,10 +1,11 @@
-// Asks for a volume for a claim that none fits: marks the claim for its class's provisioner, or says why nobody can help. Upstream: pv_controller.go provisionClaim.
+// Dynamic provisioning: annotates an unmatched PVC for its StorageClass's provisioner, or reports why it cannot be
+// provisioned. Upstream: pv_controller.go provisionClaim.
 
 import type { PersistentVolumeClaim, StorageClass } from '../../api/generated/types.ts';
 import { volumeAnnotations } from '../../client/index.ts';
 import type { BinderStore } from './store.ts';
 
-/** Provisioners that once were part of Kubernetes, and the drivers that took their place (k8s.io/csi-translation-lib). */
+/** Former in-tree provisioners and the CSI drivers that replaced them (k8s.io/csi-translation-lib). */
 const successors: Readonly<Record<string, string>> = {
   'kubernetes.io/aws-ebs': 'ebs.csi.aws.com',
   'kubernetes.io/azure-disk': 'disk.csi.azure.com',

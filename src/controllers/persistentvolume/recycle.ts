@@ -1,8 +1,9 @@
-// The old reclaim policy Recycle: a pod empties the volume, which is then free for the next claim. Upstream: pv_controller.go recycleVolumeOperation and
-// pkg/volume/util/recyclerclient. Only hostPath and nfs volumes can be recycled.
+// The deprecated Recycle reclaim policy: a pod scrubs the volume, which then becomes Available again. Upstream:
+// pv_controller.go recycleVolumeOperation and pkg/volume/util/recyclerclient. Only hostPath and nfs volumes can be
+// recycled.
 
 import type { PersistentVolume, Pod } from '../../api/generated/types.ts';
-import { type Draft, isAlreadyExists, isNotFound, pods, type ReconcileResult } from '../../client/index.ts';
+import { type Draft, ignoreAlreadyExists, ignoreNotFound, pods, type ReconcileResult } from '../../client/index.ts';
 import { unbind } from './bind.ts';
 import type { BinderParts, BinderStore } from './store.ts';
 
@@ -24,17 +25,10 @@ export async function recycle(
   }
   const { client } = parts;
   const name = `recycler-for-${metadata.name}`;
-  const pod = await client.get(pods, { namespace, name }).catch((error) => {
-    if (isNotFound(error)) return undefined;
-    throw error;
-  });
+  const pod = await client.get(pods, { namespace, name }).catch(ignoreNotFound);
   if (!pod) {
     if (status?.phase === 'Failed') return {};
-    try {
-      await client.create(pods, recycler(name, volume));
-    } catch (error) {
-      if (!isAlreadyExists(error)) throw error;
-    }
+    await client.create(pods, recycler(name, volume)).catch(ignoreAlreadyExists);
     store.event(volume, 'Normal', 'RecyclerPod', `Recycler pod: Successfully created ${namespace}/${name}`);
     return look;
   }

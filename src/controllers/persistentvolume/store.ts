@@ -1,10 +1,11 @@
-// What the binder reads and writes. Every write carries the revision it was decided on, and counts at once in the caches, so that the next decision knows of it.
+// The binder's reads and writes. Every write is conditional on resourceVersion and updates the caches immediately, so
+// that the next reconcile sees it.
 
 import type { PersistentVolume, PersistentVolumeClaim, Pod, StorageClass } from '../../api/generated/types.ts';
 import {
   type AssumeCache,
   type EventRecorder,
-  isNotFound,
+  ignoreNotFound,
   type Lister,
   persistentVolumeClaims,
   persistentVolumes,
@@ -20,7 +21,7 @@ export interface BinderParts {
   claims: AssumeCache<PersistentVolumeClaim>;
   volumes: AssumeCache<PersistentVolume>;
   classes: Lister<StorageClass>;
-  /** Pods that use a claim, by its key. */
+  /** The pods that use a PVC. */
   podsOf(claimKey: string): Pod[];
   lookAtClaim(key: string, cause: Cause): void;
 }
@@ -61,7 +62,7 @@ export class BinderStore {
   async setVolumePhase(volume: PersistentVolume, phase: string, message = '', reason = ''): Promise<PersistentVolume> {
     const { status } = volume;
     if (status?.phase === phase && (status.message ?? '') === message) return volume;
-    // the API server notes when the phase changed
+    // The API server updates lastPhaseTransitionTime.
     const lastPhaseTransitionTime = status?.lastPhaseTransitionTime;
     const next = { phase, lastPhaseTransitionTime, ...(message && { message }), ...(reason && { reason }) };
     const options = { trace: this.#context.trace };
@@ -70,14 +71,14 @@ export class BinderStore {
     return written;
   }
 
-  /** Sets the phase, and what the claim has of `volume`. */
+  /** Sets the PVC's phase and the status fields derived from `volume`. */
   async setClaimPhase(
     claim: PersistentVolumeClaim,
     phase: string,
     volume?: PersistentVolume,
   ): Promise<PersistentVolumeClaim> {
     const { accessModes: _, capacity, phase: __, ...rest } = claim.status ?? {};
-    // a volume that grew is the resizer's to announce
+    // After an expansion, the resizer is responsible for updating the capacity.
     const size = capacity?.['storage'] ?? volume?.spec.capacity?.['storage'];
     const attributes = volume?.spec.volumeAttributesClassName;
     const status = {
@@ -98,16 +99,9 @@ export class BinderStore {
 
   async deleteVolume({ metadata }: PersistentVolume): Promise<void> {
     const { name, uid } = metadata;
-    try {
-      await this.#parts.client.delete(
-        persistentVolumes,
-        { name },
-        { preconditions: { uid } },
-        { trace: this.#context.trace },
-      );
-    } catch (error) {
-      if (!isNotFound(error)) throw error;
-    }
+    await this.#parts.client
+      .delete(persistentVolumes, { name }, { preconditions: { uid } }, { trace: this.#context.trace })
+      .catch(ignoreNotFound);
   }
 }
 

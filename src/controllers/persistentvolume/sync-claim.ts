@@ -1,13 +1,14 @@
-// One look at a claim: bind it, have a volume made for it, or say why it waits. Upstream: pv_controller.go syncClaim.
+// Reconciles a PVC: binds it, requests provisioning, or reports why it is Pending. Upstream: pv_controller.go
+// syncClaim.
 
 import type { PersistentVolumeClaim, StorageClass } from '../../api/generated/types.ts';
 import {
   classOf,
   findMatchingVolume,
   hasAnnotation,
+  ignoreNotFound,
   isBoundTo,
   isDelayedBinding,
-  isNotFound,
   keyOf,
   mismatch,
   namesClass,
@@ -19,7 +20,7 @@ import { bind } from './bind.ts';
 import { provision } from './provision.ts';
 import type { BinderParts, BinderStore } from './store.ts';
 
-/** A claim that waits is looked at again now and then, so that the Event that says why is there as long as it waits. */
+/** Pending PVCs are requeued periodically, so that the Event explaining the wait does not expire. */
 const repeatEvents: ReconcileResult = { requeueAfterMs: 300_000 };
 
 export async function syncClaim(
@@ -64,16 +65,11 @@ async function syncFree(
   return repeatEvents;
 }
 
-/** A class that was made together with the claim may not be in the cache yet: then the API server is asked for it. */
+/** Falls back to a live read, because a StorageClass created together with the PVC may not be cached yet. */
 async function findClass({ classes, client }: BinderParts, name: string): Promise<StorageClass | undefined> {
   const known = classes.getByKey(name);
   if (known) return known;
-  try {
-    return await client.get(storageClasses, { name });
-  } catch (error) {
-    if (isNotFound(error)) return undefined;
-    throw error;
-  }
+  return await client.get(storageClasses, { name }).catch(ignoreNotFound);
 }
 
 function whyDelayed({ podsOf }: BinderParts, claim: PersistentVolumeClaim): [reason: string, message: string] {
@@ -83,7 +79,7 @@ function whyDelayed({ podsOf }: BinderParts, claim: PersistentVolumeClaim): [rea
   return ['WaitForPodScheduled', `waiting for pod${waiting.length > 1 ? 's' : ''} ${names} to be scheduled`];
 }
 
-/** The claim asks for a volume by name. */
+/** Reconciles an unbound PVC that sets spec.volumeName. */
 async function syncNamed(
   parts: BinderParts,
   store: BinderStore,
@@ -114,7 +110,7 @@ async function syncNamed(
   return repeatEvents;
 }
 
-/** The claim was bound once: it is still, or its data is lost. */
+/** Reconciles a previously bound PVC, which either stays Bound or becomes Lost. */
 async function syncBound(
   parts: BinderParts,
   store: BinderStore,

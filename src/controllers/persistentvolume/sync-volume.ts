@@ -1,10 +1,10 @@
-// One look at a volume: is its claim there, and what becomes of it when it is not. Upstream: pv_controller.go syncVolume and reclaimVolume.
+// Reconciles a PV, and reclaims it if its PVC is gone. Upstream: pv_controller.go syncVolume and reclaimVolume.
 
 import type { PersistentVolume, PersistentVolumeClaim } from '../../api/generated/types.ts';
 import {
   causeOf,
   hasAnnotation,
-  isNotFound,
+  ignoreNotFound,
   keyOf,
   namespacedKey,
   persistentVolumeClaims,
@@ -22,7 +22,7 @@ export async function syncVolume(
 ): Promise<ReconcileResult> {
   const { claimRef } = volume.spec;
   if (!claimRef?.uid) {
-    // free, or kept by its author for a claim that has not found it yet
+    // Unbound, or pre-bound by the user to a PVC that has not bound yet.
     await store.setVolumePhase(volume, 'Available');
     if (claimRef) parts.lookAtClaim(namespacedKey(claimRef.namespace, claimRef.name ?? ''), causeOf(volume));
     return {};
@@ -42,14 +42,14 @@ export async function syncVolume(
     await store.setVolumePhase(volume, 'Bound');
     return {};
   }
-  // the claim took another volume
+  // The PVC is bound to a different PV.
   if (hasAnnotation(volume, volumeAnnotations.provisionedBy) && volume.spec.persistentVolumeReclaimPolicy === 'Delete')
     return release(parts, store, volume);
   await unbind(store, volume);
   return {};
 }
 
-/** The very claim that the volume was bound to, not a later one of its name. What the cache does not have the API server is asked for. */
+/** The PVC that the PV is bound to, matched by UID. Falls back to a live read on a cache miss. */
 async function claimOf(
   { claims, client }: BinderParts,
   { spec }: PersistentVolume,
@@ -58,12 +58,7 @@ async function claimOf(
   const isIt = (claim: PersistentVolumeClaim | undefined) => (claim?.metadata.uid === uid ? claim : undefined);
   const known = isIt(claims.get(namespacedKey(namespace, name)));
   if (known) return known;
-  try {
-    return isIt(await client.get(persistentVolumeClaims, { namespace, name }));
-  } catch (error) {
-    if (isNotFound(error)) return undefined;
-    throw error;
-  }
+  return await client.get(persistentVolumeClaims, { namespace, name }).then(isIt, ignoreNotFound);
 }
 
 async function release(parts: BinderParts, store: BinderStore, volume: PersistentVolume): Promise<ReconcileResult> {
@@ -80,7 +75,7 @@ async function release(parts: BinderParts, store: BinderStore, volume: Persisten
   }
 }
 
-/** What a provisioner made it also unmakes; of the others only directories below /tmp can be deleted. */
+/** Provisioners delete their own volumes. Of the rest, only hostPath directories under /tmp can be deleted. */
 async function remove(store: BinderStore, volume: PersistentVolume): Promise<void> {
   if (hasAnnotation(volume, volumeAnnotations.provisionedBy) || volume.metadata.deletionTimestamp) return;
   const { hostPath, csi } = volume.spec;

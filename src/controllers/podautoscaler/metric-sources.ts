@@ -1,6 +1,6 @@
-// What each metric of an autoscaler's spec proposes. Upstream: the computeStatusFor functions of pkg/controller/podautoscaler/horizontal.go.
-//
-// Invariant: a metric that cannot be had is a MetricError that carries the reason for the condition and the Event; it proposes nothing.
+// Computes a replica count for each metric of a HorizontalPodAutoscaler (HPA). Upstream: the computeStatusFor functions
+// of pkg/controller/podautoscaler/horizontal.go.
+// Invariant: an unavailable metric proposes nothing; its MetricError carries the reason for the condition and Event.
 
 import type {
   Pod,
@@ -11,14 +11,14 @@ import type {
 } from '../../api/generated/types.ts';
 import { formatQuantity, milliQuantityOf, quantityMilliValue } from '../../api/quantity.ts';
 import type { TraceContext } from '../../env/trace.ts';
-import { messageOf } from '../../lib/errors.ts';
+import { messageOf, wrapError } from '../../lib/errors.ts';
 import { printSelector } from '../shared/go-selector.ts';
 import type { MetricsClient } from './metrics-client.ts';
 import { byAverage, byUtilization, byValue, byValuePerPod, type Tolerances } from './replica-calculator.ts';
 
 export interface Target {
   hpa: V2HorizontalPodAutoscaler;
-  /** Of the scale subresource: wanted, and there. */
+  /** Desired and current replicas, from the scale subresource. */
   specReplicas: number;
   statusReplicas: number;
   /** The selector in its text form, and the pods that it selects. */
@@ -30,7 +30,7 @@ export interface Target {
 
 export interface MetricProposal {
   replicas: number;
-  /** As the conditions and Events name the metric. */
+  /** The metric's name in conditions and Events. */
   name: string;
   status: V2MetricStatus;
 }
@@ -38,7 +38,7 @@ export interface MetricProposal {
 export class MetricError extends Error {
   /** "FailedGetResourceMetric" */
   readonly reason: string;
-  /** What the metric is called where several failed. */
+  /** The metric's description in the combined error message. */
   readonly about: string;
 
   constructor(reason: string, about: string, error: unknown) {
@@ -57,7 +57,7 @@ function tolerancesOf({ spec }: V2HorizontalPodAutoscaler): Tolerances {
   return { up: share(spec.behavior?.scaleUp?.tolerance), down: share(spec.behavior?.scaleDown?.tolerance) };
 }
 
-/** Memory is told in powers of two, as metrics-server does. */
+/** Memory is formatted in binary units, as metrics-server does. */
 const amount = (milli: number, resource?: string) =>
   formatQuantity(milliQuantityOf(milli, resource === 'memory' ? 'BinarySI' : 'DecimalSI'));
 
@@ -117,9 +117,7 @@ async function ofResource(
   try {
     const metrics = await client
       .resource(resource, hpa.metadata.namespace!, selector, container, trace)
-      .catch((error: unknown) => {
-        throw new Error(`unable to get metrics for resource ${resource}: ${messageOf(error)}`);
-      });
+      .catch(wrapError(`unable to get metrics for resource ${resource}`));
     const measured = { pods, metrics, resource, now };
     if (wanted.averageValue !== undefined) {
       const { replicas, average } = byAverage(
@@ -154,9 +152,7 @@ async function ofPods(
 ): Promise<MetricProposal> {
   const metrics = await client
     .pods(metric.name, hpa.metadata.namespace!, selector, metric.selector, trace)
-    .catch((error: unknown) => {
-      throw new Error(`unable to get metric ${metric.name}: ${messageOf(error)}`);
-    });
+    .catch(wrapError(`unable to get metric ${metric.name}`));
   const wanted = quantityMilliValue(target.averageValue ?? '0');
   const { replicas, average } = byAverage({ pods, metrics, now }, specReplicas, wanted, tolerancesOf(hpa));
   const status: V2MetricStatus = { type: 'Pods', pods: { metric, current: { averageValue: amount(average) } } };
@@ -190,15 +186,15 @@ async function ofExternal(
 ): Promise<MetricProposal> {
   const { namespace = '' } = hpa.metadata;
   const selector = printSelector(metric.selector);
-  const value = await client.external(metric.name, namespace, metric.selector, trace).catch((error: unknown) => {
-    throw new Error(`unable to get external metric ${namespace}/${metric.name}/${selector}: ${messageOf(error)}`);
-  });
+  const value = await client
+    .external(metric.name, namespace, metric.selector, trace)
+    .catch(wrapError(`unable to get external metric ${namespace}/${metric.name}/${selector}`));
   const name = `external metric ${metric.name}(${selector})`;
   const statusOf = (current: object): V2MetricStatus => ({ type: 'External', external: { metric, current } });
   return shared(hpa, specReplicas, statusReplicas, pods, value, target, name, statusOf);
 }
 
-/** One value for all pods: either it is to be brought to the target, or each pod is to have its share of it. */
+/** Handles a metric with one value for all pods, against a Value or AverageValue target. */
 function shared(
   hpa: V2HorizontalPodAutoscaler,
   specReplicas: number,

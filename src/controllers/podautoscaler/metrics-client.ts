@@ -1,11 +1,10 @@
-// Where an autoscaler gets its numbers: the resource, custom and external metrics APIs. Upstream: pkg/controller/podautoscaler/metrics.
-//
-// Invariants: all values are in thousandths; every error says which API failed, in upstream's words.
+// Client for the resource, custom and external metrics APIs. Upstream: pkg/controller/podautoscaler/metrics.
+// Invariants: values are in milli-units; errors name the failing API, with upstream's messages.
 
 import type { LabelSelector, V2CrossVersionObjectReference } from '../../api/generated/types.ts';
-import { formatLabelSelector } from '../../api/labels.ts';
 import { quantityMilliValue } from '../../api/quantity.ts';
-import { parseTime } from '../../api/time.ts';
+import { formatLabelSelector } from '../../api/selection/labels.ts';
+import { parseDuration, parseTime } from '../../api/time.ts';
 import { discoverResources, groupResource, isNotFound, type RestClient, resourceForKind } from '../../client/index.ts';
 import type { TraceContext } from '../../env/trace.ts';
 import { messageOf } from '../../lib/errors.ts';
@@ -41,7 +40,7 @@ export class MetricsClient {
     this.#client = client;
   }
 
-  /** CPU or memory of the selected pods, or of one container in each, by the pods' names. */
+  /** CPU or memory usage of the selected pods, or of one container in each, by pod name. */
   async resource(
     resource: string,
     namespace: string,
@@ -71,7 +70,7 @@ export class MetricsClient {
     return metrics;
   }
 
-  /** A custom metric of the selected pods, by their names. */
+  /** A custom metric of the selected pods, by pod name. */
   async pods(
     metric: string,
     namespace: string,
@@ -137,7 +136,7 @@ export class MetricsClient {
     return list.items.reduce((sum, { value }) => sum + quantityMilliValue(value), 0);
   }
 
-  /** The path of the version that is served. */
+  /** The base path of the custom metrics API's preferred version. */
   async #customApi(trace: TraceContext): Promise<string> {
     const group = 'custom.metrics.k8s.io';
     try {
@@ -163,7 +162,7 @@ export class MetricsClient {
     try {
       return await this.#client.request<T>('GET', path, { query, trace });
     } catch (error) {
-      // an API that nobody serves: upstream's client adds what it asked for
+      // For an API that is not served, upstream's client appends the verb and resource.
       const asked = messageOf(error) === unserved ? ` (get ${resource})` : '';
       throw new Error(`unable to fetch metrics from ${api} metrics API: ${messageOf(error)}${asked}`);
     }
@@ -172,11 +171,4 @@ export class MetricsClient {
 
 const formatSelector = (selector: LabelSelector | undefined) => (selector ? formatLabelSelector(selector) : undefined);
 
-/** Go's duration text, as far as windows have it: "15.063s", "1m30s". */
-function secondsIn(duration: string): number {
-  const units: Record<string, number> = { h: 3600, m: 60, s: 1, ms: 0.001 };
-  return [...duration.matchAll(/([0-9.]+)(ms|h|m|s)/g)].reduce(
-    (sum, [, n, unit]) => sum + Number(n) * units[unit!]!,
-    0,
-  );
-}
+const secondsIn = (duration: string) => (parseDuration(duration) ?? 0) / 1000;

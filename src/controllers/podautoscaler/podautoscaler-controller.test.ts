@@ -1,4 +1,4 @@
-// Autoscalers over the real API server and its metrics, which ask a kubelet that says what the test wants.
+// Tests HPAs against the real API server and metrics API, backed by a fake kubelet.
 
 import { beforeAll, describe, expect, test } from 'vitest';
 import type { Deployment, V2HorizontalPodAutoscaler, V2MetricSpec } from '../../api/generated/types.ts';
@@ -38,7 +38,7 @@ const autoscaler = (name: string, metric?: V2MetricSpec, target = name): Draft<V
 });
 
 let cluster: ControllerCluster;
-/** Thousandths of a core that all pods of an app use together. */
+/** Total CPU usage per app, in millicores. */
 const load: Record<string, number> = { web: 100, idle: 0 };
 
 beforeAll(async () => {
@@ -85,7 +85,7 @@ const messagesOf = async (name: string) =>
     .filter(({ involvedObject }) => involvedObject.name === name)
     .map(({ reason, message }) => `${reason} ${message}`);
 
-test('metrics.k8s.io shows what nodes and pods use, as metrics-server would', async () => {
+test('metrics.k8s.io reports node and pod usage as metrics-server does', async () => {
   const { client } = cluster;
   const read = <T>(path: string, query = {}) =>
     cluster.do(client.request<T>('GET', `/apis/metrics.k8s.io/v1beta1${path}`, { query }));
@@ -107,7 +107,7 @@ test('metrics.k8s.io shows what nodes and pods use, as metrics-server would', as
 });
 
 describe('a HorizontalPodAutoscaler', () => {
-  test('scales up under load, as fast as it may, and down when its window has passed', async () => {
+  test('scales up at the maximum rate under load, and down after the stabilization window', async () => {
     await cluster.do(cluster.client.create(horizontalPodAutoscalers, autoscaler('web')));
     await cluster.run(20_000);
     expect(await condition('web', 'ScalingActive')).toBe(
@@ -138,7 +138,7 @@ describe('a HorizontalPodAutoscaler', () => {
     expect(await messagesOf('web')).toContain('SuccessfulRescale New size: 1; reason: All metrics below target');
   });
 
-  test('says what it lacks: a request, a metrics API, a target, a target of its own', async () => {
+  test('reports a missing resource request, metrics API or target, and an ambiguous selector', async () => {
     const external: V2MetricSpec = {
       type: 'External',
       external: { metric: { name: 'queue' }, target: { type: 'AverageValue', averageValue: '30' } },
@@ -167,7 +167,7 @@ describe('a HorizontalPodAutoscaler', () => {
       hpa.spec.metrics = [perPod];
     });
     await cluster.run(20_000);
-    // one entry for each metric, whether it could be had or not
+    // One entry per metric, even if it is unavailable.
     expect((await cluster.get(horizontalPodAutoscalers, 'idle')).status?.currentMetrics).toEqual([{ type: '' }]);
     expect(await messagesOf('idle')).toContain(
       'FailedGetPodsMetric unable to get metric requests: unable to fetch metrics from custom metrics API: no custom metrics API (custom.metrics.k8s.io) registered',

@@ -1,7 +1,7 @@
-// Scales whatever has a scale subresource, so that its metrics come to their targets. Upstream: pkg/controller/podautoscaler.
-//
-// Invariants: each autoscaler is looked at once per --horizontal-pod-autoscaler-sync-period, whatever happens in between; it never scales down on metrics of which some
-// could not be had; its status says at each look what it saw and why it did nothing.
+// The HorizontalPodAutoscaler (HPA) controller: scales workloads through the scale subresource to keep metrics on
+// target. Upstream: pkg/controller/podautoscaler.
+// Invariants: each HPA is reconciled once per --horizontal-pod-autoscaler-sync-period, regardless of events; it never
+// scales down while a metric is unavailable; its status reports the metrics observed and any reason for not scaling.
 
 import type {
   Scale,
@@ -10,8 +10,8 @@ import type {
   V2HorizontalPodAutoscalerStatus,
   V2MetricStatus,
 } from '../../api/generated/types.ts';
-import { parseSelector, selectorMatches } from '../../api/labels.ts';
 import { qualifiedKind } from '../../api/qualified-kind.ts';
+import { parseSelector, selectorMatches } from '../../api/selection/labels.ts';
 import { findCondition } from '../../client/conditions.ts';
 import { semanticEqual } from '../../client/equality.ts';
 import {
@@ -19,7 +19,6 @@ import {
   discoverResources,
   horizontalPodAutoscalers,
   keyOf,
-  newController,
   pods,
   type ReconcileContext,
   type ReconcileResult,
@@ -39,7 +38,7 @@ import { ScalingHistory, type Verdict } from './scaling-rules.ts';
 
 const name = 'horizontal-pod-autoscaler-controller';
 
-/** The end of a look that came to nothing: what it was is in the status. */
+/** Aborts a reconcile whose failure is already recorded in the status. */
 class GivenUp extends Error {}
 
 export const initPodAutoscalerController: InitController = (controllerContext) => {
@@ -50,13 +49,12 @@ export const initPodAutoscalerController: InitController = (controllerContext) =
   const podInformer = informers.of(pods);
   const metrics = new MetricsClient(client);
   const histories = new Map<string, ScalingHistory>();
-  /** The selectors of all targets: two autoscalers must not pull at the same pods. */
+  /** Every target's selector, to detect HPAs that select the same pods. */
   const selectors = new Map<string, string>();
 
   const later = (hpa: V2HorizontalPodAutoscaler) => queue.addAfter(keyOf(hpa), config.hpaSyncPeriodMs);
   autoscalers.addHandler({
-    onAdd: later,
-    onUpdate: (_, hpa) => later(hpa),
+    onAddOrUpdate: later,
     onDelete(hpa) {
       histories.delete(keyOf(hpa));
       selectors.delete(keyOf(hpa));
@@ -75,7 +73,7 @@ export const initPodAutoscalerController: InitController = (controllerContext) =
     return { requeueAfterMs: config.hpaSyncPeriodMs };
   }
 
-  /** One look at one autoscaler. */
+  /** One reconcile of an HPA. */
   class Look {
     readonly #hpa: V2HorizontalPodAutoscaler;
     readonly #context: ReconcileContext;
@@ -134,7 +132,7 @@ export const initPodAutoscalerController: InitController = (controllerContext) =
       const { apiVersion = '', kind, name: target } = this.#hpa.spec.scaleTargetRef;
       const { trace } = this.#context;
       try {
-        // What is scaled every day need not be looked up.
+        // Skip discovery for the common kinds.
         const of =
           resourceForKind<Resource>([deployments, statefulSets, replicaSets], apiVersion, kind) ??
           resourceForKind((await discoverResources(client, { trace })).resources, apiVersion, kind);
@@ -149,7 +147,7 @@ export const initPodAutoscalerController: InitController = (controllerContext) =
       }
     }
 
-    /** What all metrics propose that could be had. Gives up if none could, or if one could not and the others would scale down. */
+    /** Proposals from the available metrics. Aborts if all fail, or if one fails and the rest would scale down. */
     async #propose(
       scale: Scale,
       current: number,
@@ -159,7 +157,7 @@ export const initPodAutoscalerController: InitController = (controllerContext) =
       const results = await Promise.allSettled(specs.map((spec) => proposalOf(metrics, target, spec)));
       const proposals = results.flatMap((result) => (result.status === 'fulfilled' ? [result.value] : []));
       const errors = results.flatMap((result) => (result.status === 'rejected' ? [result.reason as MetricError] : []));
-      // readers find a metric's status by its place in the spec
+      // Clients match statuses to spec.metrics by index.
       const statuses = results.map((result) => (result.status === 'fulfilled' ? result.value.status : { type: '' }));
       for (const { reason, message } of errors) this.#warn(reason, message);
       const [first] = errors;
@@ -268,7 +266,7 @@ export const initPodAutoscalerController: InitController = (controllerContext) =
         : [...this.#conditions, next];
     }
 
-    /** Writes what is known and ends the look. */
+    /** Writes the partial status and aborts the reconcile. */
     async #giveUp(
       current?: number,
       metricStatus?: V2MetricStatus[],
@@ -304,8 +302,8 @@ export const initPodAutoscalerController: InitController = (controllerContext) =
   }
 
   const { workers } = config;
-  return newController({ env, name, queue, reconcile, workers, onError: controllerContext.onError(name) });
+  return controllerContext.controller(name, { queue, reconcile, workers });
 };
 
-/** Zero counts are left out by the server. */
+/** The API server omits zero counts. */
 const withoutZeros = (status: object) => Object.fromEntries(Object.entries(status).filter(([, value]) => value !== 0));

@@ -45,7 +45,7 @@ const utilization = (given: Given[], target: number, current = given.length) =>
   byUtilization(measured(given), undefined, current, target, tolerances);
 
 describe('by utilization', () => {
-  test('more replicas above the target, fewer below, none within the tolerance', () => {
+  test('scales up above the target, down below it, and not at all within the tolerance', () => {
     expect(utilization([{ cpu: 300 }, { cpu: 500 }, { cpu: 700 }], 30)).toEqual({
       replicas: 5,
       average: 500,
@@ -55,14 +55,14 @@ describe('by utilization', () => {
     expect(utilization([{ cpu: 540 }, { cpu: 540 }], 50).replicas).toBe(2);
   });
 
-  test('pods that are not ready, or have not been measured, soften a change and do not turn it', () => {
+  test('unready pods and missing metrics dampen a change but never reverse it', () => {
     expect(utilization([{ cpu: 500 }, { cpu: 700 }, { cpu: 900, ready: false, startedAgo: 30 }], 30).replicas).toBe(4);
     expect(utilization([{ cpu: 400 }, { phase: 'Pending' }, { phase: 'Pending' }], 30).replicas).toBe(3);
     expect(utilization([{ cpu: 100 }, { cpu: 100 }, {}], 50).replicas).toBe(3);
     expect(utilization([{ cpu: 1000 }, { deleted: true, cpu: 1000 }], 50, 1).replicas).toBe(2);
   });
 
-  test('says why it cannot tell', () => {
+  test('throws if there are no pods, resource requests or usable metrics', () => {
     expect(() => utilization([], 50)).toThrow('no pods returned by selector while calculating replica count');
     expect(() => utilization([{ cpu: 1, request: '' }], 50)).toThrow(
       'missing request for cpu in container main of Pod p0',
@@ -73,7 +73,7 @@ describe('by utilization', () => {
   });
 });
 
-test('by average, by one value, by a share for each pod', () => {
+test('computes replicas for pod average, Value and AverageValue targets', () => {
   const given = measured([{ cpu: 20_000 }, { cpu: 10_000 }, { cpu: 30_000 }]);
   expect(byAverage(given, 3, 15_000, tolerances)).toEqual({ replicas: 4, average: 20_000 });
   expect(byValue(given.pods, 3, 20_000, 15_000, tolerances)).toBe(4);
@@ -98,7 +98,7 @@ describe('behaviour', () => {
   });
   const range = { current: 10, min: 1, max: 100 };
 
-  test('policies limit what changes in a period, counting what has changed already', () => {
+  test('policies limit the change per period, including earlier scaling in that period', () => {
     const history = new ScalingHistory();
     const spec = rules({}, { policies: policies(20, 'Percent') });
     expect(history.limit(spec, 50, range, now)).toMatchObject({
@@ -124,7 +124,7 @@ describe('behaviour', () => {
     expect(limit(rules({}, { selectPolicy: 'Disabled' }), 1)).toBe(10);
   });
 
-  test('within the window the highest recommendation counts for going down, the lowest for going up', () => {
+  test('the stabilization window uses its highest recommendation to scale down and its lowest to scale up', () => {
     const history = new ScalingHistory();
     const spec = rules({ stabilizationWindowSeconds: 60 }, { stabilizationWindowSeconds: 300 });
     history.begin(10, now);
@@ -139,7 +139,7 @@ describe('behaviour', () => {
     expect(history.limit(spec, 5, range, now + 303_000).replicas).toBe(5);
   });
 
-  test('without a behaviour: down after five minutes, up to twice the size or four', () => {
+  test('by default, scales down after five minutes and up to at most double or four replicas', () => {
     const { behavior: _, ...spec } = rules({});
     const history = new ScalingHistory();
     history.begin(1, now);

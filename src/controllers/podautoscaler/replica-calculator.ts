@@ -1,7 +1,7 @@
-// From measurements to a number of replicas: pure arithmetic. Upstream: pkg/controller/podautoscaler/replica_calculator.go.
-//
-// Invariants: pods that were not measured, or are not ready, count so that they soften a change and never turn its direction; a ratio within the tolerance changes
-// nothing. Values are in thousandths.
+// Computes replica counts from metrics, in milli-units. No I/O. Upstream:
+// pkg/controller/podautoscaler/replica_calculator.go.
+// Invariants: unready pods and pods without metrics dampen a change but never reverse it; a usage ratio within the
+// tolerance causes no scaling.
 
 import type { Pod } from '../../api/generated/types.ts';
 import { quantityMilliValue } from '../../api/quantity.ts';
@@ -14,7 +14,7 @@ const cpuInitializationMs = 5 * 60_000;
 /** --horizontal-pod-autoscaler-initial-readiness-delay */
 const initialReadinessDelayMs = 30_000;
 
-/** How far usage may be from its target, as a share of it, before anything happens. */
+/** The fraction by which usage may deviate from the target without causing scaling. */
 export interface Tolerances {
   up: number;
   down: number;
@@ -30,9 +30,9 @@ export interface Measured {
 
 export interface Proposal {
   replicas: number;
-  /** The average over pods, in thousandths. */
+  /** The average over pods, in milli-units. */
   average: number;
-  /** Percent of what was requested. */
+  /** A percentage of the resource requests. */
   utilization?: number;
 }
 
@@ -62,7 +62,7 @@ function group({ pods, metrics, resource, now }: Measured): Groups {
   return out;
 }
 
-/** CPU use of a pod that starts says nothing about its load. */
+/** CPU usage during startup does not reflect a pod's load. */
 function isWarmingUp(pod: Pod, metric: PodMetric, now: number): boolean {
   const condition = podCondition(pod, 'Ready');
   const start = parseTime(pod.status?.startTime ?? '');
@@ -74,9 +74,9 @@ function isWarmingUp(pod: Pod, metric: PodMetric, now: number): boolean {
 }
 
 /**
- * The number of replicas at which the average is on target.
- * @param ratioOf how far the given use is above (more than 1) or below its target
- * @param full what a pod uses that is exactly on target or at its request: taken for pods that were not measured when there is less to do
+ * The replica count that brings average usage to the target.
+ * @param ratioOf the ratio of the given usage to the target
+ * @param full the usage assumed for a pod without metrics when scaling down: its target or its request
  */
 function propose(
   measured: Measured,
@@ -135,7 +135,7 @@ export function byAverage(measured: Measured, current: number, target: number, t
   return { replicas, average: averageOf(group(measured).usable) };
 }
 
-/** For a value that is one for all pods: they share it out, so more of them bring it down. */
+/** For a Value target: one value for all pods, assumed to fall as replicas are added. */
 export function byValue(
   pods: readonly Pod[],
   current: number,
@@ -152,7 +152,7 @@ export function byValue(
   return Math.ceil(ratio * pods.filter((pod) => pod.status?.phase === 'Running' && isPodReady(pod)).length);
 }
 
-/** For a value that is to be a certain amount per pod. */
+/** For an AverageValue target: one value divided by the replica count. */
 export function byValuePerPod(replicas: number, value: number, target: number, tolerances: Tolerances): Proposal {
   const ratio = value / (target * replicas);
   return {
@@ -161,7 +161,7 @@ export function byValuePerPod(replicas: number, value: number, target: number, t
   };
 }
 
-/** What a pod's containers ask for, sidecars included. Throws for one that asks for nothing. */
+/** The pod's total request, including sidecars. Throws if a container has no request. */
 function requestOf(pod: Pod, container: string | undefined, resource: string): number {
   const whole = pod.spec.resources?.requests?.[resource];
   if (!container && whole !== undefined) return quantityMilliValue(whole);

@@ -1,14 +1,13 @@
-// How fast and how far an autoscaler may go: the behaviour of its spec, and what it did and wanted lately. Upstream: the normalize functions of
+// Applies an HPA's spec.behavior: stabilization windows and scaling policies. Upstream: the normalize functions of
 // pkg/controller/podautoscaler/horizontal.go.
-//
-// Invariants: it scales down only to the highest number wanted during the stabilisation window, up only to the lowest; what it remembers is lost with the process, and a
-// new one starts from the present size.
+// Invariants: it scales down only to the highest recommendation in the window, and up only to the lowest. History is
+// held in memory; after a restart it begins from the current replica count.
 
 import type { V2HorizontalPodAutoscalerSpec, V2HPAScalingRules } from '../../api/generated/types.ts';
 
 /** --horizontal-pod-autoscaler-downscale-stabilization */
 const downscaleStabilizationSeconds = 300;
-/** No policy looks back further (validation sees to it). */
+/** The maximum periodSeconds that validation allows. */
 const longestPeriodSeconds = 1800;
 
 export interface Verdict {
@@ -18,9 +17,9 @@ export interface Verdict {
 
 export interface Limited {
   replicas: number;
-  /** Of the condition AbleToScale. */
+  /** For the AbleToScale condition. */
   able: Verdict;
-  /** Of ScalingLimited, which is True if `isLimited`. */
+  /** For the ScalingLimited condition, which is True if `isLimited`. */
   limit: Verdict;
   isLimited: boolean;
 }
@@ -63,18 +62,17 @@ const tooFastDown = {
   message: 'the desired replica count is decreasing faster than the maximum scale rate',
 };
 
-/** What one autoscaler remembers. */
+/** One HPA's recent recommendations and scale events. */
 export class ScalingHistory {
   #wanted: Moment[] = [];
   #ups: Moment[] = [];
   #downs: Moment[] = [];
 
-  /** The size that it is found at stands for what was wanted before. */
+  /** Seeds an empty history with the current replica count. */
   begin(current: number, now: number): void {
     if (this.#wanted.length === 0) this.#wanted.push({ at: now, replicas: current });
   }
 
-  /** It was scaled. */
   scaled(from: number, to: number, now: number): void {
     const recent = (moments: readonly Moment[]) => moments.filter(({ at }) => at > now - longestPeriodSeconds * 1000);
     this.#ups = recent(this.#ups);
@@ -83,7 +81,7 @@ export class ScalingHistory {
     else this.#downs.push({ at: now, replicas: from - to });
   }
 
-  /** What becomes of a recommendation. */
+  /** Applies stabilization, scaling policies and replica bounds to a recommendation. */
   limit({ behavior }: V2HorizontalPodAutoscalerSpec, desired: number, range: Range, now: number): Limited {
     const up = behavior?.scaleUp;
     const down = behavior?.scaleDown;
@@ -146,7 +144,7 @@ export class ScalingHistory {
   }
 }
 
-/** Without a behaviour: at most twice as many at once, or four. */
+/** Without spec.behavior, one step scales up to at most max(2 * current, 4). */
 function byDefault(desired: number, { current, min, max }: Range): [number, Verdict] {
   const fastest = Math.max(2 * current, 4);
   if (desired < min) return [min, tooFew];

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { nodes, pods } from '../../client/index.ts';
 import { ControllerCluster } from '../testing/controller-cluster.ts';
 
-test('pods that are being deleted end without their kubelet when their node is out of service', async () => {
+test('terminating pods on an out-of-service node are marked Failed without their kubelet', async () => {
   const cluster = new ControllerCluster({ controllers: ['pod-garbage-collector-controller'], pods: false });
   const taints = [{ key: 'node.kubernetes.io/out-of-service', value: 'nodeshutdown', effect: 'NoExecute' }];
   const node = async (name: string, status: string, spec = {}) => {
@@ -15,7 +15,7 @@ test('pods that are being deleted end without their kubelet when their node is o
   await node('back', 'True', { taints });
   for (const nodeName of ['dead', 'silent', 'back'])
     for (const name of [`${nodeName}-leaving`, `${nodeName}-staying`]) {
-      // kept in sight by somebody
+      // The finalizer keeps the pod visible after deletion.
       const metadata = { name, namespace: 'default', finalizers: ['example.com/hold'] };
       await cluster.do(cluster.client.create(pods, { metadata, spec: { nodeName, containers: [] } }));
       if (name.endsWith('leaving')) await cluster.do(cluster.client.delete(pods, metadata));

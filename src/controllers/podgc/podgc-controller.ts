@@ -1,11 +1,10 @@
-// Takes pods away that nobody else will. Upstream: pkg/controller/podgc.
-//
-// Every 20 s: ended pods beyond a threshold (oldest first); pods bound to a node that no longer exists (after it has been missing for 40 s, and a fresh read agrees);
-// pods being deleted whose node is out of service, or that never got one.
+// The pod garbage collector. Upstream: pkg/controller/podgc.
+// Every 20 s it deletes: terminated pods beyond a threshold, oldest first; pods whose node has been missing for 40 s
+// (confirmed by a live read); and terminating pods that are unscheduled or on an out-of-service node.
 
 import type { Node, Pod, PodCondition } from '../../api/generated/types.ts';
 import { findCondition, setCondition } from '../../client/conditions.ts';
-import { isConflict, isNotFound, keyOf, nodes, pods, referenceTo } from '../../client/index.ts';
+import { ignoreNotFound, isConflict, isNotFound, keyOf, nodes, pods, referenceTo } from '../../client/index.ts';
 import { every, rfc3339 } from '../../env/clock.ts';
 import { nodeNameIndex, podsByNode } from '../nodelifecycle/nodelifecycle-controller.ts';
 import type { InitController } from '../shared/context.ts';
@@ -20,7 +19,7 @@ const orphaned: PodCondition = {
   message: 'PodGC: node no longer exists',
 };
 
-/** An administrator says by a taint that it is down, and it does not say otherwise. */
+/** Whether the node has the out-of-service taint and is not Ready. */
 const isOutOfService = (node: Node | undefined): boolean =>
   findCondition(node?.status?.conditions, 'Ready')?.status !== 'True' &&
   !!node?.spec?.taints?.some(({ key }) => key === 'node.kubernetes.io/out-of-service');
@@ -30,7 +29,7 @@ export const initPodGcController: InitController = ({ env, client, informers, co
   const nodeInformer = informers.of(nodes);
   podInformer.addIndex(podsByNode, nodeNameIndex);
   const report = onError('pod-garbage-collector-controller');
-  /** Names of missing nodes, and since when we miss them. */
+  /** When each missing node was first noticed, by name. */
   const missing = new Map<string, number>();
 
   async function collect(): Promise<void> {
@@ -59,7 +58,7 @@ export const initPodGcController: InitController = ({ env, client, informers, co
     }
   }
 
-  /** What goes wrong with one pod, or changed meanwhile, keeps no other waiting. */
+  /** An error or conflict on one pod must not block the others. */
   const attempt = (pod: Pod, work: Promise<void>): Promise<void> =>
     work.catch((error) => {
       if (!isConflict(error)) report(keyOf(pod), error);
@@ -84,7 +83,7 @@ export const initPodGcController: InitController = ({ env, client, informers, co
     return gone;
   }
 
-  /** No kubelet will say that it has ended, and whoever holds it by a finalizer, as a Job does, waits for that. */
+  /** Marks the pod Failed first: no kubelet will, and finalizer owners such as Jobs wait for a terminal phase. */
   async function failAndRemove(pod: Pod, why: string, condition?: PodCondition): Promise<void> {
     if (!isPodTerminal(pod)) {
       const { conditions } = pod.status ?? {};
@@ -99,9 +98,7 @@ export const initPodGcController: InitController = ({ env, client, informers, co
           ),
         }),
       };
-      await client.updateStatus(pods, { ...pod, status }).catch((error) => {
-        if (!isNotFound(error)) throw error;
-      });
+      await client.updateStatus(pods, { ...pod, status }).catch(ignoreNotFound);
     }
     await remove(pod, why);
   }
@@ -117,9 +114,7 @@ export const initPodGcController: InitController = ({ env, client, informers, co
     });
     if (held) await held;
     const options = { gracePeriodSeconds: 0, preconditions: { uid: pod.metadata.uid } };
-    await client.delete(pods, pod.metadata, options, { trace }).catch((error) => {
-      if (!isNotFound(error)) throw error;
-    });
+    await client.delete(pods, pod.metadata, options, { trace }).catch(ignoreNotFound);
   }
 
   return {

@@ -1,13 +1,11 @@
-// Lets a PersistentVolumeClaim that is being deleted go once no pod uses it. Upstream: pkg/controller/volume/pvcprotection.
-//
-// Only pods that have a node count: a kubelet starts none whose claim is being deleted. A pod that has ended counts until it is deleted. Before a claim goes, the
-// API server itself is asked for pods: the cache may not know the newest.
+// Removes a terminating PVC's protection finalizer once no pod uses it. Upstream: pkg/controller/volume/pvcprotection.
+// Only scheduled pods count, because a kubelet does not start a pod whose PVC is terminating. A finished pod counts
+// until it is deleted. A live list confirms that the PVC is unused, since the cache may be stale.
 
 import type { PersistentVolumeClaim, Pod } from '../../api/generated/types.ts';
 import {
   causeOf,
   keyOf,
-  newController,
   persistentVolumeClaims,
   pods,
   type ReconcileContext,
@@ -22,19 +20,18 @@ const pvcFinalizer = 'kubernetes.io/pvc-protection';
 const name = 'persistentvolumeclaim-protection-controller';
 const byClaim = 'pods by claim';
 
-export const initPvcProtectionController: InitController = ({ env, client, informers, onError }) => {
+export const initPvcProtectionController: InitController = ({ env, client, informers, controller }) => {
   const queue = new WorkQueue({ clock: env.clock });
   const claimInformer = informers.of(persistentVolumeClaims);
   const podInformer = informers.of(pods);
   podInformer.addIndex(byClaim, claimsOf);
   const enqueue = (claim: PersistentVolumeClaim) => {
-    if (awaitsRelease(claim, pvcFinalizer) || lacksProtection(claim, pvcFinalizer))
-      queue.add(keyOf(claim), causeOf(claim));
+    if (awaitsRelease(claim, pvcFinalizer) || lacksProtection(claim, pvcFinalizer)) queue.addObject(claim);
   };
   const freed = (pod: Pod) => {
     for (const key of claimsOf(pod)) queue.add(key, causeOf(pod));
   };
-  claimInformer.addHandler({ onAdd: enqueue, onUpdate: (_, claim) => enqueue(claim) });
+  claimInformer.addHandler({ onAddOrUpdate: enqueue });
   podInformer.addHandler({
     onUpdate: (_, pod) => {
       if (isPodTerminal(pod) || isShutDown(pod)) freed(pod);
@@ -55,10 +52,10 @@ export const initPvcProtectionController: InitController = ({ env, client, infor
     return {};
   }
 
-  return newController({ env, name, queue, reconcile, onError: onError(name) });
+  return controller(name, { queue, reconcile });
 };
 
-/** The claims that a pod names, its ephemeral volumes' among them, as namespace/name. */
+/** The namespace/name keys of a pod's PVCs, including those of ephemeral volumes. */
 const claimsOf = ({ metadata, spec }: Pod): string[] =>
   (spec.volumes ?? []).flatMap(({ name: volume, persistentVolumeClaim, ephemeral }) => {
     const claim = persistentVolumeClaim?.claimName ?? (ephemeral && `${metadata.name}-${volume}`);
@@ -77,6 +74,6 @@ function podUsesClaim(pod: Pod, { metadata }: PersistentVolumeClaim): boolean {
   );
 }
 
-/** The kubelet is done with it, or it was deleted by force. */
+/** Whether the kubelet has finished terminating the pod, or it was force-deleted. */
 const isShutDown = ({ metadata }: Pod): boolean =>
   metadata.deletionTimestamp !== undefined && metadata.deletionGracePeriodSeconds === 0;

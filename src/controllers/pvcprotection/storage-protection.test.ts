@@ -29,8 +29,8 @@ const user = (nodeName?: string): Draft<Pod> => ({
 const at = { name: 'data', namespace: 'default' };
 const left = async (cluster: ControllerCluster) => (await cluster.list(persistentVolumeClaims)).length;
 
-describe('a claim', () => {
-  test('is protected from the start, and goes when nothing uses it', async () => {
+describe('a PVC', () => {
+  test('gets the finalizer on creation, and can be deleted when unused', async () => {
     const cluster = await start();
     const made = await cluster.do(cluster.client.create(persistentVolumeClaims, claim));
     expect(made.metadata.finalizers).toEqual(['kubernetes.io/pvc-protection']);
@@ -40,7 +40,7 @@ describe('a claim', () => {
     expect(cluster.errors).toEqual([]);
   });
 
-  test('stays, being deleted, while a pod on a node uses it, even one that has ended', async () => {
+  test('stays Terminating while a scheduled pod uses it, even a finished one', async () => {
     const cluster = await start();
     await cluster.do(cluster.client.create(nodes, { metadata: { name: 'n' }, spec: {} }));
     await cluster.do(cluster.client.create(persistentVolumeClaims, claim));
@@ -59,7 +59,7 @@ describe('a claim', () => {
     expect(cluster.errors).toEqual([]);
   });
 
-  test('is not held by a pod that has no node', async () => {
+  test('is not blocked by an unscheduled pod', async () => {
     const cluster = await start();
     await cluster.do(cluster.client.create(persistentVolumeClaims, claim));
     await cluster.run(1000);
@@ -69,7 +69,7 @@ describe('a claim', () => {
     expect(await left(cluster)).toBe(0);
   });
 
-  test('from which the finalizer was taken gets it back', async () => {
+  test('has its finalizer restored if it is removed', async () => {
     const cluster = await start();
     await cluster.do(cluster.client.create(persistentVolumeClaims, claim));
     await cluster.change(persistentVolumeClaims, 'data', ({ metadata }) => {
@@ -81,8 +81,8 @@ describe('a claim', () => {
   });
 });
 
-describe('a volume', () => {
-  test('stays, being deleted, while it is bound', async () => {
+describe('a PV', () => {
+  test('stays Terminating while it is bound', async () => {
     const cluster = await start();
     const made = await cluster.do(cluster.client.create(persistentVolumes, volume));
     expect(made.metadata.finalizers).toEqual(['kubernetes.io/pv-protection']);

@@ -1,7 +1,6 @@
-// Which pods go first when there are too many. Upstream: pkg/controller ActivePodsWithRanks.
-//
-// In this order: not assigned to a node; Pending, Unknown, Running; not ready; lower deletion cost; more siblings on its node; ready for a shorter time (on a
-// logarithmic scale, ties by uid); more restarts; younger (the same way).
+// Ranks pods for deletion on scale-down. Upstream: pkg/controller ActivePodsWithRanks.
+// Criteria, in order: unscheduled; Pending, Unknown, Running; not ready; lower deletion cost; more related pods on the
+// node; ready more recently (on a logarithmic scale, ties by UID); more restarts; created more recently (likewise).
 
 import type { Pod } from '../../api/generated/types.ts';
 import { parseTime } from '../../api/time.ts';
@@ -9,7 +8,7 @@ import { isPodActive, isPodReady, maxRestarts, readySince } from '../shared/pods
 
 const deletionCostAnnotation = 'controller.kubernetes.io/pod-deletion-cost';
 
-/** `count` of `candidates`, those to be deleted first. `related` are the pods of sibling owners, `candidates` included; they tell how crowded a node is. */
+/** Picks `count` pods to delete. `related` (the candidates and their siblings) gives the pod count per node. */
 export function podsToDelete(candidates: readonly Pod[], related: readonly Pod[], count: number, now: number): Pod[] {
   if (count >= candidates.length) return [...candidates];
   const perNode = new Map<string, number>();
@@ -22,7 +21,7 @@ export function podsToDelete(candidates: readonly Pod[], related: readonly Pod[]
   return [...candidates].sort((a, b) => comparePods(a, b, rank, now)).slice(0, count);
 }
 
-/** Negative: a goes first. */
+/** Negative if `a` should be deleted first. */
 export function comparePods(a: Pod, b: Pod, rank: (pod: Pod) => number, now: number): number {
   return (
     Number(Boolean(a.spec.nodeName)) - Number(Boolean(b.spec.nodeName)) ||
@@ -59,7 +58,7 @@ function compareAges(a: Pod, b: Pod, timeOf: (pod: Pod) => number | undefined, n
   return (a.metadata.uid ?? '') < (b.metadata.uid ?? '') ? -1 : 1;
 }
 
-/** The power of two of an age: pods of about the same age are equal, so that not always the youngest goes. */
+/** Buckets ages by log2, so that pods of similar age tie and the newest is not always the one deleted. */
 function magnitude(milliseconds: number): number {
   return milliseconds <= 0 ? -1 : Math.floor(Math.log2(milliseconds));
 }

@@ -1,13 +1,14 @@
-// What ReplicaSets and ReplicationControllers have in common, so that one loop serves both. Upstream: pkg/controller/replication conversion.go adapters.
+// Adapters that let one controller handle both ReplicaSets and ReplicationControllers. Upstream:
+// pkg/controller/replication conversion.go adapters.
 
 import type { ReplicaSet, ReplicationController } from '../../api/generated/types.ts';
-import { labelSelectorAsSelector, type Selector, selectorFromSet } from '../../api/labels.ts';
+import { labelSelectorAsSelector, type Selector, selectorFromSet } from '../../api/selection/labels.ts';
 import { type Resource, replicaSets, replicationControllers } from '../../client/index.ts';
 
 export type ReplicaOwner = ReplicaSet | ReplicationController;
 
 export interface ReplicaOwnerKind<T extends ReplicaOwner> {
-  /** The loop's name, and the source of its Events: "replicaset-controller". */
+  /** The controller's name and Event source, such as "replicaset-controller". */
   controllerName: string;
   resource: Resource<T>;
   selectorOf(owner: T): Selector;

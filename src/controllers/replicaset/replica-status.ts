@@ -1,7 +1,7 @@
 // The status of a ReplicaSet, from its pods. Upstream: pkg/controller/replicaset replica_set_utils.go.
 
 import type { Pod, ReplicaSetStatus } from '../../api/generated/types.ts';
-import { selectorFromSet, selectorMatches } from '../../api/labels.ts';
+import { selectorFromSet, selectorMatches } from '../../api/selection/labels.ts';
 import { findCondition, removeCondition, setCondition } from '../../client/conditions.ts';
 import { rfc3339 } from '../../env/clock.ts';
 import { messageOf } from '../../lib/errors.ts';
@@ -10,8 +10,7 @@ import type { ReplicaOwner } from './replica-owner.ts';
 
 /**
  * @param active pods that count as replicas
- * @param terminating pods being deleted
- * @param failure why pods could not be created or deleted just now, if so
+ * @param failure the error from creating or deleting pods in this reconcile, if any
  */
 export function calculateStatus(
   owner: ReplicaOwner,
@@ -45,7 +44,7 @@ export function calculateStatus(
   };
 }
 
-/** Zero counts are left out by the server: compare as numbers. */
+/** The API server omits zero counts. */
 export function statusEqual(a: ReplicaSetStatus | undefined, b: ReplicaSetStatus): boolean {
   const fields = [
     'replicas',

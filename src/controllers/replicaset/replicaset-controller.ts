@@ -1,10 +1,10 @@
-// Keeps as many pods as each ReplicaSet (or ReplicationController) asks for. Upstream: pkg/controller/replicaset.
-//
-// Invariants: nothing is created or deleted while earlier creations or deletions have not been seen (expectations), so a stale cache cannot make it act twice;
-// at most 500 pods are created or deleted per look; creation starts slowly (1, 2, 4, ...), so that a quota or admission error costs few requests.
+// Maintains the desired pod count of each ReplicaSet or ReplicationController. Upstream: pkg/controller/replicaset.
+// Invariants: no pod is created or deleted until earlier creations and deletions are observed (expectations), so a
+// stale cache cannot make it act twice; a reconcile creates or deletes at most 500 pods; creation uses slow start
+// (batches of 1, 2, 4, ...), so that a quota or admission error costs few requests.
 
 import type { Pod } from '../../api/generated/types.ts';
-import { selectorMatches } from '../../api/labels.ts';
+import { selectorMatches } from '../../api/selection/labels.ts';
 import {
   causeOf,
   claimObjects,
@@ -27,7 +27,7 @@ import { podCreations, podDeletions } from '../../trace/access.ts';
 import type { ControllerContext, InitController, Runnable } from '../shared/context.ts';
 import { CurrentPods } from '../shared/current-pods.ts';
 import { createExpected, deleteExpected } from '../shared/expected-pods.ts';
-import { podsByController } from '../shared/owned-pods.ts';
+import { podsByController, resolveController } from '../shared/owned-pods.ts';
 import { podFromTemplate } from '../shared/pod-control.ts';
 import { isPodActive, isPodReady, isPodTerminating, nextAvailability } from '../shared/pods.ts';
 import { soonest } from '../shared/soonest.ts';
@@ -39,7 +39,6 @@ const burstReplicas = 500;
 
 export const initReplicaSetController: InitController = (context) => initReplicaController(context, replicaSetKind);
 
-/** The loop for either kind of owner. */
 export function initReplicaController<T extends ReplicaOwner>(
   { env, client, informers, config, recorder: newRecorder, onError }: ControllerContext,
   kind: ReplicaOwnerKind<T>,
@@ -55,18 +54,17 @@ export function initReplicaController<T extends ReplicaOwner>(
   const currentPods = new CurrentPods(client, podInformer);
 
   owners.addHandler({
-    onAdd: (owner) => queue.add(keyOf(owner), causeOf(owner)),
-    onUpdate: (_, owner) => queue.add(keyOf(owner), causeOf(owner)),
+    onAddOrUpdate: queue.addObject,
     onDelete(owner) {
       expectations.delete(keyOf(owner));
       currentPods.forget(owner);
-      queue.add(keyOf(owner), causeOf(owner));
+      queue.addObject(owner);
     },
   });
 
   podInformer.addHandler({
     onAdd(pod) {
-      // A pod that comes into view while it is being deleted counts as a deletion, not as a creation.
+      // A pod that is already terminating when first observed counts as a deletion, not a creation.
       if (pod.metadata.deletionTimestamp) return podGone(pod);
       const owner = ownerOf(pod);
       if (owner) {
@@ -82,7 +80,7 @@ export function initReplicaController<T extends ReplicaOwner>(
       if (owner) {
         queue.add(keyOf(owner), causeOf(pod));
         const minReadySeconds = owner.spec?.minReadySeconds ?? 0;
-        // A second more than the wait, since times in conditions have whole seconds.
+        // Add a second, because condition timestamps have one-second resolution.
         if (!isPodReady(old) && isPodReady(pod) && minReadySeconds > 0)
           queue.addAfter(keyOf(owner), minReadySeconds * 1000 + 1000);
       } else if (!getControllerOf(pod.metadata)) enqueueMatching(pod);
@@ -97,13 +95,8 @@ export function initReplicaController<T extends ReplicaOwner>(
     queue.add(keyOf(owner), causeOf(pod));
   }
 
-  /** The owner in our cache that the pod's controller reference means, not merely a namesake. */
-  function ownerOf(pod: Pod): T | undefined {
-    const reference = getControllerOf(pod.metadata);
-    if (reference?.kind !== kind.resource.kind) return undefined;
-    const owner = owners.lister.get(pod.metadata.namespace, reference.name);
-    return owner?.metadata.uid === reference.uid ? owner : undefined;
-  }
+  /** Resolves the pod's controller reference from the cache, matching both name and UID. */
+  const ownerOf = (pod: Pod) => resolveController(owners, pod);
 
   /** An orphan may be adopted by any owner that selects it. */
   function enqueueMatching(pod: Pod): void {
@@ -138,7 +131,7 @@ export function initReplicaController<T extends ReplicaOwner>(
     const terminating = claimed.filter(isPodTerminating);
     let failure: unknown;
     if (needsSync && !owner.metadata.deletionTimestamp) failure = await manage(owner, active, context);
-    // A pod whose making was not answered may be there all the same.
+    // A create request that got no response may still have succeeded.
     if (isTransient(failure)) currentPods.doubt(owner);
     const now = env.clock.now();
     const status = calculateStatus(owner, active, terminating, failure, now);
@@ -161,7 +154,7 @@ export function initReplicaController<T extends ReplicaOwner>(
     };
   }
 
-  /** Creates what is missing or deletes what is too much; returns the first error. */
+  /** Creates missing pods or deletes excess ones. Returns the first error. */
   async function manage(owner: T, active: Pod[], context: ReconcileContext): Promise<unknown> {
     const wanted = owner.spec?.replicas ?? 1;
     const missing = wanted - active.length;

@@ -1,4 +1,4 @@
-// ReplicationControllers, the ancestors of ReplicaSets, are driven by the same loop. Upstream: pkg/controller/replication.
+// ReplicationControllers predate ReplicaSets and share their controller. Upstream: pkg/controller/replication.
 
 import { replicationControllerKind } from '../replicaset/replica-owner.ts';
 import { initReplicaController } from '../replicaset/replicaset-controller.ts';

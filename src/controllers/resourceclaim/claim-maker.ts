@@ -1,18 +1,15 @@
-// Makes the claims that pods want from templates, and tells each pod which are its own (status.resourceClaimStatuses). A pod that somebody gave a node without the
-// scheduler has its allocated claims reserved here.
-//
-// Invariant: a pod gets one claim for each entry of spec.resourceClaims: one that the informer does not know yet is remembered.
+// Creates ResourceClaims from templates and records them in each pod's status.resourceClaimStatuses. Also reserves
+// allocated claims for pods that bypassed the scheduler.
+// Invariant: one claim per entry of spec.resourceClaims; new claims are tracked until the informer observes them.
 
 import type { Pod, PodResourceClaim, ResourceV1ResourceClaim } from '../../api/generated/types.ts';
 import {
   asConsumer,
-  causeOf,
   getControllerOf,
   isControlledBy,
   isNotFound,
   isReservedFor,
   keyOf,
-  newController,
   newControllerRef,
   pods,
   type ReconcileContext,
@@ -34,7 +31,7 @@ const byOwner = 'resource claims by owner';
 const byClaim = 'pods by resource claim';
 const byTemplate = 'pods by resource claim template';
 
-/** What the server adds five letters to; a long one loses of both names alike. */
+/** The generateName prefix. If it is too long, both names are truncated proportionally. */
 function prefixOf(pod: string, entry: string): string {
   const [whole, longest] = [`${pod}-${entry}-`, 57];
   if (whole.length <= longest) return whole;
@@ -52,21 +49,21 @@ const madeFor = (uid = '', entry = '') => `${uid} ${entry}`;
 const ownerAndEntry = ({ metadata }: ResourceV1ResourceClaim) =>
   madeFor(getControllerOf(metadata)?.uid, metadata.annotations?.[entryAnnotation]);
 
-export const initClaimMaker: InitController = ({ env, client, informers, recorder, onError }) => {
+export const initClaimMaker: InitController = ({ env, client, informers, recorder, controller }) => {
   const queue = new WorkQueue({ clock: env.clock });
   const events = recorder('resource_claim');
   const podInformer = informers.of(pods);
   const claimInformer = informers.of(resourceClaims);
   const templateInformer = informers.of(resourceClaimTemplates);
   const claims = claimInformer.lister;
-  /** Names of claims that the informer has yet to bring, by pod and entry. */
+  /** Names of created claims that the informer has not observed yet, by pod and entry. */
   const unseen = new Map<string, string>();
 
   podInformer.addIndex(byClaim, (pod) => namesIn(pod, (entry) => usedClaim(pod, entry)?.name));
   podInformer.addIndex(byTemplate, (pod) => namesIn(pod, (entry) => entry.resourceClaimTemplateName));
   claimInformer.addIndex(byOwner, (claim) => [ownerAndEntry(claim)]);
 
-  /** The claim that an entry has. */
+  /** Resolves an entry of spec.resourceClaims to its ResourceClaim. */
   const claimOf = (pod: Pod, entry: PodResourceClaim): ResourceV1ResourceClaim | undefined => {
     const used = usedClaim(pod, entry);
     const claim = used?.name === undefined ? undefined : claims.get(pod.metadata.namespace, used.name);
@@ -77,7 +74,7 @@ export const initClaimMaker: InitController = ({ env, client, informers, recorde
     if (!entry.resourceClaimTemplateName || (used && used.name === undefined)) return false;
     return claimOf(pod, entry) === undefined;
   };
-  /** With a node, but not among those that the claim is reserved for. */
+  /** Whether a scheduled pod is missing from an allocated claim's reservedFor. */
   const lacksReservation = (pod: Pod, claim: ResourceV1ResourceClaim | undefined) =>
     pod.spec.nodeName !== undefined && claim?.status?.allocation !== undefined && !isReservedFor(claim, pod);
 
@@ -87,12 +84,12 @@ export const initClaimMaker: InitController = ({ env, client, informers, recorde
       isPodActive(pod) &&
       entries.some((entry) => lacksClaim(pod, entry) || lacksReservation(pod, claimOf(pod, entry)))
     )
-      queue.add(keyOf(pod), causeOf(pod));
+      queue.addObject(pod);
   };
   const enqueueUsers = (claim: ResourceV1ResourceClaim) => {
     for (const pod of podInformer.lister.byIndex(byClaim, keyOf(claim))) enqueue(pod);
   };
-  podInformer.addHandler({ onAdd: enqueue, onUpdate: (_, pod) => enqueue(pod) });
+  podInformer.addHandler({ onAddOrUpdate: enqueue });
   claimInformer.addHandler({
     onAdd(claim) {
       unseen.delete(ownerAndEntry(claim));
@@ -107,7 +104,7 @@ export const initClaimMaker: InitController = ({ env, client, informers, recorde
     },
   });
 
-  /** One that was made before, of which the pod was not told. */
+  /** Finds a claim that was created earlier but not recorded in the pod's status. */
   async function findMade(pod: Pod, entry: PodResourceClaim): Promise<string | undefined> {
     const key = madeFor(pod.metadata.uid, entry.name);
     const [known] = claims.byIndex(byOwner, key);
@@ -178,5 +175,5 @@ export const initClaimMaker: InitController = ({ env, client, informers, recorde
     return {};
   }
 
-  return newController({ env, name, queue, reconcile, onError: onError(name) });
+  return controller(name, { queue, reconcile });
 };

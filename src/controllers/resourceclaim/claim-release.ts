@@ -1,16 +1,14 @@
-// Frees claims: a pod that has ended or gone is no longer among those a claim is reserved for, a claim that nobody uses gives its devices back, and one that was made
-// for a pod goes with its end.
-//
-// Invariant: a reservation goes only when it is certain that its pod will not run: the API server is asked about pods that the cache does not have.
+// Releases ResourceClaims: removes finished and deleted pods from reservedFor, deallocates unused claims, and deletes
+// generated claims once their pod has finished.
+// Invariant: a reservation is removed only if its pod can never run; a cache miss is checked with a live read.
 
 import type { Pod, ResourceClaimConsumerReference, ResourceV1ResourceClaim } from '../../api/generated/types.ts';
 import {
   causeOf,
   claimFinalizer,
   getControllerOf,
+  ignoreNotFound,
   isNotFound,
-  keyOf,
-  newController,
   pods,
   type ReconcileContext,
   type ReconcileResult,
@@ -25,21 +23,21 @@ import { isPodTerminal } from '../shared/pods.ts';
 
 const name = 'resourceclaim-controller';
 
-/** None of its containers runs, nor ever will. */
+/** Whether the pod has no running containers and will never start any. */
 const isDone = (pod: Pod): boolean =>
   isPodTerminal(pod) || (pod.metadata.deletionTimestamp !== undefined && !pod.spec.nodeName);
 
-export const initClaimRelease: InitController = ({ env, client, informers, onError }) => {
+export const initClaimRelease: InitController = ({ env, client, informers, controller }) => {
   const queue = new WorkQueue({ clock: env.clock });
   const claimInformer = informers.of(resourceClaims);
   const podLister = informers.of(pods).lister;
 
-  /** Whether it runs or may run; undefined: the cache does not know it. */
+  /** Whether the pod is running or may run. Undefined on a cache miss. */
   const uses = (namespace: string | undefined, { name: pod, uid }: { name: string; uid: string }) => {
     const known = podLister.get(namespace, pod);
     return known && known.metadata.uid === uid && !isDone(known);
   };
-  /** Made for a pod that needs it no more. */
+  /** Whether the claim was generated for a pod that no longer needs it. */
   const isLeftOver = ({ metadata }: ResourceV1ResourceClaim) => {
     const owner = getControllerOf(metadata);
     return owner?.kind === 'Pod' && uses(metadata.namespace, owner) === false;
@@ -47,7 +45,7 @@ export const initClaimRelease: InitController = ({ env, client, informers, onErr
   const enqueue = (claim: ResourceV1ResourceClaim) => {
     const { namespace } = claim.metadata;
     const stale = claim.status?.reservedFor?.some((consumer) => !uses(namespace, consumer));
-    if (stale || awaitsRelease(claim, claimFinalizer) || isLeftOver(claim)) queue.add(keyOf(claim), causeOf(claim));
+    if (stale || awaitsRelease(claim, claimFinalizer) || isLeftOver(claim)) queue.addObject(claim);
   };
   const freed = (pod: Pod) => {
     for (const entry of pod.spec.resourceClaims ?? []) {
@@ -60,8 +58,8 @@ export const initClaimRelease: InitController = ({ env, client, informers, onErr
   const freedIfDone = (pod: Pod) => {
     if (isDone(pod)) freed(pod);
   };
-  claimInformer.addHandler({ onAdd: enqueue, onUpdate: (_, claim) => enqueue(claim) });
-  informers.of(pods).addHandler({ onAdd: freedIfDone, onUpdate: (_, pod) => freedIfDone(pod), onDelete: freed });
+  claimInformer.addHandler({ onAddOrUpdate: enqueue });
+  informers.of(pods).addHandler({ onAddOrUpdate: freedIfDone, onDelete: freed });
 
   async function isUsedBy(namespace: string | undefined, consumer: ResourceClaimConsumerReference): Promise<boolean> {
     if (consumer.apiGroup || consumer.resource !== 'pods')
@@ -100,12 +98,10 @@ export const initClaimRelease: InitController = ({ env, client, informers, onErr
     if (!claim.metadata.deletionTimestamp && isLeftOver(claim)) {
       await context.plan({ subject: referenceTo(claim), will: 'delete it: its pod has ended' });
       const { uid } = claim.metadata;
-      await client.delete(resourceClaims, claim.metadata, { preconditions: { uid } }, { trace }).catch((error) => {
-        if (!isNotFound(error)) throw error;
-      });
+      await client.delete(resourceClaims, claim.metadata, { preconditions: { uid } }, { trace }).catch(ignoreNotFound);
     }
     return {};
   }
 
-  return newController({ env, name, queue, reconcile, onError: onError(name) });
+  return controller(name, { queue, reconcile });
 };

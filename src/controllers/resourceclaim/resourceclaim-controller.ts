@@ -1,4 +1,4 @@
-// Claims for devices: made from templates for the pods that ask for them, and freed when those have ended. Upstream: pkg/controller/resourceclaim.
+// Creates and releases pods' ResourceClaims for dynamic resource allocation. Upstream: pkg/controller/resourceclaim.
 
 import { type InitController, together } from '../shared/context.ts';
 import { initClaimMaker } from './claim-maker.ts';

@@ -42,8 +42,8 @@ const end = (cluster: ControllerCluster, pod: Pod) =>
     ),
   );
 
-describe('a pod that asks for a claim from a template', () => {
-  test('gets one of its own, is told its name, and gets another when that is deleted', async () => {
+describe('a pod that references a ResourceClaimTemplate', () => {
+  test('gets its own claim, recorded in its status, and a new one if that is deleted', async () => {
     const cluster = await start();
     const { client } = cluster;
     await cluster.do(client.create(resourceClaimTemplates, template));
@@ -85,7 +85,7 @@ describe('a pod that asks for a claim from a template', () => {
     expect(cluster.errors).toEqual([]);
   });
 
-  test('is told when there is no template, and gets its claim when there is one', async () => {
+  test('gets an Event while the template is missing, and a claim once it exists', async () => {
     const cluster = await start();
     await cluster.run(1000);
     await cluster.do(cluster.client.create(pods, fromTemplate));
@@ -99,7 +99,7 @@ describe('a pod that asks for a claim from a template', () => {
     expect(await cluster.list(resourceClaims)).toHaveLength(1);
   });
 
-  test('loses it, with its devices, when it has ended', async () => {
+  test('has its claim deallocated and deleted when it finishes', async () => {
     const cluster = await start();
     await cluster.do(cluster.client.create(resourceClaimTemplates, template));
     await cluster.run(1000);
@@ -116,11 +116,11 @@ describe('a pod that asks for a claim from a template', () => {
   });
 });
 
-describe('a claim made by hand', () => {
+describe('a user-created ResourceClaim', () => {
   const shared: Draft<ResourceV1ResourceClaim> = { metadata: { name: 'shared', namespace: 'default' }, spec };
   const entry = [{ name: 'gpu', resourceClaimName: 'shared' }];
 
-  test('gives its devices back when the last of its pods has gone, and stays', async () => {
+  test('is deallocated, but not deleted, when its last pod is gone', async () => {
     const cluster = await start();
     const { client } = cluster;
     await cluster.do(client.create(resourceClaims, shared));
@@ -140,7 +140,7 @@ describe('a claim made by hand', () => {
     expect(cluster.errors).toEqual([]);
   });
 
-  test('that is deleted goes when nobody uses it any more', async () => {
+  test('finishes deleting only when no pod uses it', async () => {
     const cluster = await start();
     const { client } = cluster;
     await cluster.do(client.create(resourceClaims, shared));
@@ -155,7 +155,7 @@ describe('a claim made by hand', () => {
     expect(await cluster.list(resourceClaims)).toEqual([]);
   });
 
-  test('is reserved for a pod that somebody gave a node himself', async () => {
+  test('is reserved for a pod that sets nodeName directly', async () => {
     const cluster = await start();
     const { client } = cluster;
     await cluster.do(client.create(resourceClaims, shared));

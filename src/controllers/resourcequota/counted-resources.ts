@@ -1,7 +1,6 @@
-// The caches that quotas are counted from: one for each kind that some quota names, and for no other. Upstream: pkg/controller/resourcequota QuotaMonitor.
-//
-// Invariants: a kind that the manager caches anyway is not watched twice; kinds that are only counted are watched as metadata; a kind that no quota names any
-// more, or that the server does not serve any more, is let go.
+// Informers for exactly the kinds that some quota limits. Upstream: pkg/controller/resourcequota QuotaMonitor.
+// Invariants: existing shared informers are reused; kinds that only need an object count get metadata-only watches; a
+// watch stops when no quota names its kind or the kind is no longer served.
 
 import type { GroupResource } from '../../api/status.ts';
 import {
@@ -23,10 +22,10 @@ import { sleep } from '../../env/clock.ts';
 import type { Env } from '../../env/env.ts';
 import type { TraceContext } from '../../env/trace.ts';
 
-// A list that cannot be had must not keep the rest from being counted.
+// Sync timeout, so that one failing list does not block counting the other kinds.
 const patienceMs = 10_000;
 const rediscoverMs = 30_000;
-// Kinds whose size is counted, not only their number.
+// Kinds whose usage depends on the objects' contents, not only on their count.
 const measured: readonly Resource[] = [pods, services, persistentVolumeClaims, resourceClaims];
 
 interface Watched {
@@ -61,7 +60,7 @@ export class CountedResources {
     this.#handler = handler;
   }
 
-  /** What a namespace holds of a kind; undefined if that cannot be told (now). */
+  /** A namespace's objects of one kind, or undefined if they cannot currently be listed. */
   async objects(
     kind: GroupResource,
     namespace: string,
@@ -86,12 +85,12 @@ export class CountedResources {
     return informer.hasSynced() ? informer.lister.list(namespace) : undefined;
   }
 
-  /** Lets go of kinds that are not in `wanted` (ids). */
+  /** Stops watching kinds whose IDs are not in `wanted`. */
   keep(wanted: ReadonlySet<string>): void {
     for (const id of [...this.#watched.keys()]) if (!wanted.has(id)) this.#drop(id);
   }
 
-  /** Asks the server anew what it serves; lets go of what it does not serve any more, or serves at another version. */
+  /** Refreshes discovery, and stops watching kinds that are no longer served at the same version. */
   async rediscover(signal: AbortSignal): Promise<void> {
     await this.#discover({ signal });
     for (const [id, { apiVersion }] of [...this.#watched]) {

@@ -29,7 +29,7 @@ const refusal = (promise: Promise<unknown>) =>
   );
 
 describe('the quota controller', () => {
-  test('fills in the status of a new quota with what is there already', async () => {
+  test("initializes a new quota's status from existing objects", async () => {
     const cluster = await start();
     await configMap(cluster, 'before');
     await limit(cluster, { configmaps: '100', pods: '50', 'count/services': '7', 'hats.example.com/x': '1' });
@@ -40,7 +40,7 @@ describe('the quota controller', () => {
     expect(cluster.errors).toEqual([]);
   });
 
-  test('gives back at once what is deleted and what has ended', async () => {
+  test('immediately releases the usage of deleted objects and finished pods', async () => {
     const cluster = await start();
     await limit(cluster, { 'requests.cpu': '1', 'count/pods': '5', configmaps: '2' });
     await configMap(cluster, 'a');
@@ -57,7 +57,7 @@ describe('the quota controller', () => {
     expect(await refusal(cluster.do(cluster.client.create(pods, pod('two', '600m'))))).toBe('accepted');
   });
 
-  test('what is made never lowers the count: the cache may be behind what was charged', async () => {
+  test('never lowers usage after a creation, because the cache may lag behind admission', async () => {
     const cluster = await start();
     await limit(cluster, { configmaps: '5' });
     await configMap(cluster, 'a');
@@ -72,7 +72,7 @@ describe('the quota controller', () => {
     expect((await status(cluster))?.used).toEqual({ configmaps: '0' });
   });
 
-  test('follows changes of limits and of a Service, and sets right at the resync what was charged in vain', async () => {
+  test('tracks limit and Service updates, and corrects overcharged usage at resync', async () => {
     const cluster = await start();
     const ports = [{ port: 80 }];
     await cluster.do(

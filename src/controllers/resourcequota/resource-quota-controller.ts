@@ -1,8 +1,8 @@
-// Recounts what namespaces use of what their ResourceQuotas limit, and says so in status. Upstream: pkg/controller/resourcequota.
-//
-// Admission charges what is made; this loop fills in a new quota's status, gives back what is gone, and sets right what admission charged in vain.
-// Invariants: status.hard follows spec.hard; status.used has a value for every name in it that some kind is counted by; a write rests on the quota as it was
-// when the counting began (its resourceVersion), so that it does not undo what admission charged meanwhile.
+// Recalculates ResourceQuota usage. Upstream: pkg/controller/resourcequota.
+// Admission charges new objects. This controller initializes status, releases freed usage and corrects charges for
+// requests that later failed.
+// Invariants: status.hard mirrors spec.hard; status.used covers every countable name in it; updates are conditional on
+// the resourceVersion read before counting, so they never undo a concurrent admission charge.
 
 import type { PersistentVolumeClaim, Pod, ResourceQuota } from '../../api/generated/types.ts';
 import { compareQuantity, formatQuantity, parseQuantity } from '../../api/quantity.ts';
@@ -33,7 +33,8 @@ const name = 'resourcequota-controller';
 /** --resource-quota-sync-period */
 const resyncMs = 5 * 60_000;
 const discoveryMs = 30_000;
-// What is made was charged by admission: looking again soon is only to notice when a recount came between the charge and the object. It may only raise the count.
+// Delay before recounting after a creation. Admission has already charged it, so this only repairs a recount that ran
+// between the charge and the object's creation, and may only raise usage.
 const settleMs = 1000;
 
 const hardNames = ({ spec }: ResourceQuota): string[] => Object.keys(spec?.hard ?? {});
@@ -53,7 +54,7 @@ export const initResourceQuotaController: InitController = ({ env, client, infor
   const quotaInformer = informers.of(resourceQuotas);
   const counted = new CountedResources(env, client, informers, handlerFor);
   const report = onError(name);
-  /** Quotas of which something may be given back; of others the cache may lack what was charged a moment ago. */
+  /** Quotas whose usage may be lowered. For the others, the cache may lag behind a recent admission charge. */
   const relieved = new Set<string>();
   const recount = (quota: ResourceQuota, cause: Cause) => {
     relieved.add(keyOf(quota));
@@ -64,19 +65,19 @@ export const initResourceQuotaController: InitController = ({ env, client, infor
     {
       onAdd: (quota) => recount(quota, causeOf(quota)),
       onUpdate(old, quota) {
-        // Old and new are the same at a resync. Changes of status are admission's and our own.
+        // On resync, old and new are the same object. Status changes come from admission or this controller.
         if (old === quota) recount(quota, { reason: 'resync' });
         else if (!semanticEqual(old.spec?.hard, quota.spec?.hard)) recount(quota, causeOf(quota));
       },
       onDelete(quota) {
         relieved.delete(keyOf(quota));
-        queue.add(keyOf(quota), causeOf(quota));
+        queue.addObject(quota);
       },
     },
     { resyncPeriodMs: resyncMs },
   );
 
-  /** Puts the quotas on the queue that count a kind in the object's namespace. */
+  /** Enqueues the quotas in the object's namespace that limit its kind. */
   function enqueue(kind: GroupResource, object: KubernetesObject, made = false): void {
     for (const quota of quotaInformer.lister.list(object.metadata.namespace)) {
       if (namesOf(kind, hardNames(quota)).length === 0) continue;
@@ -130,7 +131,7 @@ export const initResourceQuotaController: InitController = ({ env, client, infor
     await client.updateStatus(resourceQuotas, { ...quota, status: { hard, used } }, { trace: context.trace });
   }
 
-  /** What is used now by the names in `hard`; of names that cannot be counted, what was known before. */
+  /** Current usage for each name in `hard`. Names that cannot be counted keep their previous value. */
   async function count(quota: ResourceQuota, { signal, trace }: ReconcileContext): Promise<Record<string, string>> {
     const { namespace = '' } = quota.metadata;
     const names = hardNames(quota);
@@ -150,7 +151,7 @@ export const initResourceQuotaController: InitController = ({ env, client, infor
     return used;
   }
 
-  /** New kinds that some quota names are counted when the server begins to serve them, those that it stops to serve are let go. */
+  /** Polls discovery to start counting newly served kinds and stop watching removed ones. */
   async function followDiscovery(signal: AbortSignal): Promise<void> {
     while (!signal.aborted) {
       await sleep(env.clock, discoveryMs, signal).catch(() => {});
@@ -186,7 +187,7 @@ function changesScope(of: GroupResource, old: KubernetesObject, object: Kubernet
   return !semanticEqual(classes(old as PersistentVolumeClaim), classes(object as PersistentVolumeClaim));
 }
 
-/** The counted amounts, but none below what was said before. */
+/** The greater of the counted and the previous amount, for each name. */
 function atLeast(counted: Record<string, string>, before: Record<string, string> = {}): Record<string, string> {
   const higher = ([each, amount]: [string, string]) => {
     const known = before[each];

@@ -1,4 +1,5 @@
-// Every namespace has a ConfigMap kube-root-ca.crt with the cluster's certificate authority. Upstream: pkg/controller/certificates/rootcacertpublisher.
+// Publishes the cluster's CA certificate in every namespace as the ConfigMap kube-root-ca.crt. Upstream:
+// pkg/controller/certificates/rootcacertpublisher.
 
 import {
   causeOf,
@@ -6,9 +7,7 @@ import {
   hasStatusCause,
   isAlreadyExists,
   isNotFound,
-  keyOf,
   namespaces,
-  newController,
   type ReconcileContext,
   type ReconcileResult,
   referenceTo,
@@ -19,14 +18,11 @@ import type { InitController } from '../shared/context.ts';
 const configMapName = 'kube-root-ca.crt';
 const description = 'The certificate authority of the API server, for clients inside the cluster.';
 
-export const initRootCaCertPublisher: InitController = ({ env, client, informers, config, onError }) => {
+export const initRootCaCertPublisher: InitController = ({ env, client, informers, config, controller }) => {
   const queue = new WorkQueue({ clock: env.clock });
   const namespaceInformer = informers.of(namespaces);
   const published = informers.of(configMaps, { fieldSelector: `metadata.name=${configMapName}` });
-  namespaceInformer.addHandler({
-    onAdd: (namespace) => queue.add(keyOf(namespace), causeOf(namespace)),
-    onUpdate: (_, namespace) => queue.add(keyOf(namespace), causeOf(namespace)),
-  });
+  namespaceInformer.addHandler({ onAddOrUpdate: queue.addObject });
   published.addHandler({
     onUpdate: (_, map) => queue.add(map.metadata.namespace ?? '', causeOf(map)),
     onDelete: (map) => queue.add(map.metadata.namespace ?? '', causeOf(map)),
@@ -60,5 +56,5 @@ export const initRootCaCertPublisher: InitController = ({ env, client, informers
   }
 
   const name = 'root-ca-certificate-publisher-controller';
-  return newController({ env, name, queue, reconcile, onError: onError(name) });
+  return controller(name, { queue, reconcile });
 };

@@ -1,51 +1,42 @@
-// Gives each Service of type LoadBalancer an address of the sandbox's own range, as a cloud's load balancer would. kube-proxy does the rest: a packet to that address is
-// taken to an endpoint on whichever node it arrives. Upstream: k8s.io/cloud-provider/controllers/service.
-//
-// Invariants: an address belongs to one Service at a time and stays its own while it is a load balancer; Services of another loadBalancerClass are left alone.
+// Assigns each LoadBalancer Service an IP address from the sandbox's range, as a cloud provider would. kube-proxy on
+// any node forwards that address to an endpoint. Upstream: k8s.io/cloud-provider/controllers/service.
+// Invariants: each address is unique, and stable while the Service remains a LoadBalancer; Services with a
+// loadBalancerClass are ignored.
 
 import type { Service } from '../../api/generated/types.ts';
-import {
-  causeOf,
-  keyOf,
-  newController,
-  type ReconcileContext,
-  type ReconcileResult,
-  services,
-  WorkQueue,
-} from '../../client/index.ts';
+import { keyOf, type ReconcileContext, type ReconcileResult, services, WorkQueue } from '../../client/index.ts';
 import type { InitController } from '../shared/context.ts';
 
 const name = 'service-lb-controller';
-/** Beside the nodes, which have the beginning of 172.18.0.0/16. */
+/** The end of the node subnet 172.18.0.0/16; node addresses come from its start. */
 const range = { prefix: '172.18.255.', first: 1, last: 254 };
 
 const isBalanced = ({ metadata, spec }: Service): boolean =>
   spec?.type === 'LoadBalancer' && !metadata.deletionTimestamp;
 
-/** Another controller sees to it, and to its status. */
+/** Whether another controller manages the load balancer and its status. */
 const isOthers = ({ spec }: Service): boolean => spec?.type === 'LoadBalancer' && !!spec.loadBalancerClass;
 
 const addressesOf = ({ status }: Service): string[] =>
   (status?.loadBalancer?.ingress ?? []).flatMap(({ ip }) => (ip ? [ip] : []));
 
-/** Whether an address is missing, or is there and should not be. */
+/** Whether an IP address needs to be assigned or removed. */
 const isWrong = (service: Service): boolean =>
   !isOthers(service) && isBalanced(service) !== addressesOf(service).length > 0;
 
-export const initServiceLbController: InitController = ({ env, client, informers, recorder, onError }) => {
+export const initServiceLbController: InitController = ({ env, client, informers, recorder, controller }) => {
   const queue = new WorkQueue({ clock: env.clock });
   const events = recorder('service-controller');
   const informer = informers.of(services);
-  /** Given out by us, and perhaps not yet seen in the informer. */
+  /** Assigned addresses, which the informer may not show yet. */
   const taken = new Map<string, string>();
   const enqueue = (service: Service) => {
     // The API server clears the status itself when the type changes.
     if (!isBalanced(service)) taken.delete(keyOf(service));
-    if (isWrong(service)) queue.add(keyOf(service), causeOf(service));
+    if (isWrong(service)) queue.addObject(service);
   };
   informer.addHandler({
-    onAdd: enqueue,
-    onUpdate: (_, service) => enqueue(service),
+    onAddOrUpdate: enqueue,
     onDelete: (service) => void taken.delete(keyOf(service)),
   });
 
@@ -84,5 +75,5 @@ export const initServiceLbController: InitController = ({ env, client, informers
     return {};
   }
 
-  return newController({ env, name, queue, reconcile, onError: onError(name) });
+  return controller(name, { queue, reconcile });
 };

@@ -9,7 +9,7 @@ const balanced = (name: string, spec: Service['spec'] = {}): Draft<Service> => (
 });
 const addressOf = ({ status }: Service) => status?.loadBalancer?.ingress?.[0]?.ip;
 
-test('load balancers get addresses of their own, keep them, and give them back', async () => {
+test('LoadBalancer Services get unique, stable IP addresses and release them', async () => {
   const cluster = await ControllerCluster.served({ controllers: ['service-lb-controller'], pods: false });
   const make = (draft: Draft<Service>) => cluster.do(cluster.client.create(services, draft));
   for (const name of ['a', 'b']) await make(balanced(name));
@@ -34,7 +34,7 @@ test('load balancers get addresses of their own, keep them, and give them back',
   expect(cluster.errors).toEqual([]);
 });
 
-test('what another controller reports for its own class stays', async () => {
+test('the status of a Service with another loadBalancerClass is preserved', async () => {
   const cluster = await ControllerCluster.served({ controllers: ['service-lb-controller'], pods: false });
   const ip = '203.0.113.7';
   const other = await cluster.do(

@@ -1,13 +1,11 @@
-// Every namespace has a ServiceAccount named default. Upstream: pkg/controller/serviceaccount ServiceAccountsController.
+// Creates each namespace's default ServiceAccount. Upstream: pkg/controller/serviceaccount ServiceAccountsController.
 
 import {
   causeOf,
   hasStatusCause,
   isAlreadyExists,
   isNotFound,
-  keyOf,
   namespaces,
-  newController,
   type ReconcileContext,
   type ReconcileResult,
   referenceTo,
@@ -16,21 +14,18 @@ import {
 } from '../../client/index.ts';
 import type { InitController } from '../shared/context.ts';
 
-export const initServiceAccountController: InitController = ({ env, client, informers, onError }) => {
+export const initServiceAccountController: InitController = ({ env, client, informers, controller }) => {
   const queue = new WorkQueue({ clock: env.clock });
   const namespaceInformer = informers.of(namespaces);
   const accountInformer = informers.of(serviceAccounts);
-  namespaceInformer.addHandler({
-    onAdd: (namespace) => queue.add(keyOf(namespace), causeOf(namespace)),
-    onUpdate: (_, namespace) => queue.add(keyOf(namespace), causeOf(namespace)),
-  });
+  namespaceInformer.addHandler({ onAddOrUpdate: queue.addObject });
   accountInformer.addHandler({
     onDelete: (account) => queue.add(account.metadata.namespace ?? '', causeOf(account)),
   });
 
   async function reconcile(key: string, context: ReconcileContext): Promise<ReconcileResult> {
     const namespace = namespaceInformer.lister.getByKey(key);
-    // A namespace that is going away takes nothing new.
+    // A terminating namespace rejects new objects.
     if (!namespace || namespace.metadata.deletionTimestamp || namespace.status?.phase === 'Terminating') return {};
     if (accountInformer.lister.get(key, 'default')) return {};
     await context.plan({ subject: referenceTo(namespace), will: `create ServiceAccount ${key}/default` });
@@ -44,5 +39,5 @@ export const initServiceAccountController: InitController = ({ env, client, info
   }
 
   const name = 'serviceaccount-controller';
-  return newController({ env, name, queue, reconcile, onError: onError(name) });
+  return controller(name, { queue, reconcile });
 };

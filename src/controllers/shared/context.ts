@@ -1,5 +1,7 @@
-// What every controller of the manager is given, and what it gives back. Upstream: cmd/kube-controller-manager/app ControllerContext and controller descriptors.
+// The interface between the controller manager and its controllers. Upstream: cmd/kube-controller-manager/app
+// ControllerContext and controller descriptors.
 
+import type { ControllerOptions } from '../../client/controller/controller.ts';
 import type { EventRecorder, InformerFactory, RestClient } from '../../client/index.ts';
 import type { Env } from '../../env/env.ts';
 import type { ControllerManagerConfig } from '../config.ts';
@@ -7,16 +9,18 @@ import type { ControllerManagerConfig } from '../config.ts';
 export interface ControllerContext {
   readonly env: Env;
   readonly client: RestClient;
-  /** One informer per resource for the whole manager; ask while initialising, they are started afterwards. */
+  /** Shared informers, one per resource. Request them during initialization; they are started afterwards. */
   readonly informers: InformerFactory;
   readonly config: ControllerManagerConfig;
   /** A recorder whose Events come from `component` ("deployment-controller"). */
   recorder(component: string): EventRecorder;
+  /** A controller whose failed reconciles are reported through `onError`. */
+  controller(name: string, options: Omit<ControllerOptions, 'env' | 'name' | 'onError'>): Runnable;
   /** For Controller's onError. */
   onError(controller: string): (key: string, error: unknown) => void;
 }
 
-/** A loop that works until its signal aborts. Informers have synced when it is run. */
+/** A controller that runs until its signal aborts. Informers have synced before `run` is called. */
 export interface Runnable {
   run(signal: AbortSignal): Promise<void>;
 }
@@ -24,7 +28,7 @@ export interface Runnable {
 /** Registers informers, indices and handlers; does nothing else until it is run. */
 export type InitController = (context: ControllerContext) => Runnable;
 
-/** Several loops as one. */
+/** Runs several controllers as one. */
 export function together(...parts: Runnable[]): Runnable {
   return { run: async (signal) => void (await Promise.all(parts.map((part) => part.run(signal)))) };
 }

@@ -7,7 +7,7 @@ import { podsByController } from './owned-pods.ts';
 const owner = { metadata: { name: 'web', namespace: 'default', uid: 'u' } };
 const ownerReferences = [{ apiVersion: 'apps/v1', kind: 'ReplicaSet', name: 'web', uid: 'u', controller: true }];
 
-/** The cache is another process's, so that it can be cut off while the client is not. */
+/** The informer runs in a separate process, so that it can be partitioned while the client stays connected. */
 async function start() {
   const cluster = new TestCluster();
   const { simulation } = cluster;
@@ -31,7 +31,7 @@ async function start() {
   };
 }
 
-test('pods come from the server until the cache has a write that was noted', async () => {
+test('reads pods from the API server until the cache reflects a tracked write', async () => {
   const { simulation, current, create, count } = await start();
   await simulation.finish(current.after(owner, create()));
   expect([await count(), current.recheckIn(owner)]).toEqual([1, 5000]);
@@ -40,7 +40,7 @@ test('pods come from the server until the cache has a write that was noted', asy
   expect([await count(), current.recheckIn(owner)]).toEqual([1, undefined]);
 });
 
-test('a write whose answer was lost is seen, and so is what others did before a doubt', async () => {
+test('reads pods from the API server after a lost response or a call to doubt()', async () => {
   const { simulation, current, create, count } = await start();
   const lost = create().then(() => Promise.reject(new TypeError('connection lost')));
   await expect(simulation.finish(current.after(owner, lost))).rejects.toThrow('connection lost');

@@ -1,10 +1,9 @@
-// The pods of an owner whose next step must not rest on an old picture of them: from the cache as a rule, and from the server for as long as the cache is known,
-// or feared, to lack something. Upstream waits for the cache instead, and only after its own writes that were answered (pkg/controller/util/consistency).
-//
-// Invariant: what `of` gives holds every write that was noted, and all that happened before a doubt was raised.
+// Read-your-writes access to an owner's pods: normally from the cache, but from the API server while the cache may be
+// stale. Upstream instead waits for the cache, and only after acknowledged writes (pkg/controller/util/consistency).
+// Invariant: `of` reflects every write passed to `after`, and everything that happened before a call to `doubt`.
 
 import type { Pod } from '../../api/generated/types.ts';
-import { formatSelector, type Selector } from '../../api/labels.ts';
+import { formatSelector, type Selector } from '../../api/selection/labels.ts';
 import { type KubernetesObject, keyOf, pods, type RestClient, type SharedInformer } from '../../client/index.ts';
 import type { TraceContext } from '../../env/trace.ts';
 import { podsToClaim } from './owned-pods.ts';
@@ -15,7 +14,7 @@ const recheckMs = 5000;
 export class CurrentPods {
   readonly #client: RestClient;
   readonly #informer: SharedInformer<Pod>;
-  /** By the owner's key: the revision that the cache has to reach. */
+  /** The resourceVersion that the cache must reach, by owner key. */
   readonly #needed = new Map<string, number>();
 
   constructor(client: RestClient, informer: SharedInformer<Pod>) {
@@ -23,7 +22,7 @@ export class CurrentPods {
     this.#informer = informer;
   }
 
-  /** Follows a write of one of the owner's pods. One that fails may have happened all the same. */
+  /** Tracks a write to one of the owner's pods. A failed request may still have been applied. */
   async after<T extends { metadata?: { resourceVersion?: string } }>(
     owner: KubernetesObject,
     write: Promise<T>,
@@ -36,12 +35,12 @@ export class CurrentPods {
     }
   }
 
-  /** Somebody may have seen more of the owner's pods than the cache has. */
+  /** Marks the cache as possibly stale for this owner. */
   doubt(owner: KubernetesObject): void {
     this.#needed.set(keyOf(owner), unknown);
   }
 
-  /** Ms after which to look again while the cache is behind: of a pod that it never had, it will not tell that it is gone. */
+  /** A requeue delay (ms) while the cache is stale: it emits no delete event for a pod that it never held. */
   recheckIn(owner: KubernetesObject): number | undefined {
     return this.#needed.has(keyOf(owner)) ? recheckMs : undefined;
   }
@@ -50,7 +49,7 @@ export class CurrentPods {
     this.#needed.delete(keyOf(owner));
   }
 
-  /** The owner's pods, and others that it may want. */
+  /** The owner's pods and candidates for adoption. */
   async of(
     owner: KubernetesObject,
     selector: Selector,

@@ -7,7 +7,7 @@ import { createExpected } from './expected-pods.ts';
 const owner = { metadata: { namespace: 'shop', name: 'web', uid: '1' } } as KubernetesObject;
 const draft = { metadata: { generateName: 'web-' }, spec: { containers: [] } } as Draft<Pod>;
 
-/** Tries to make 100 pods where every create is refused with this cause. */
+/** Tries to create 100 pods while every request is rejected with this cause. */
 async function refused(reason: string) {
   let asked = 0;
   const create = async () => {
@@ -27,11 +27,11 @@ async function refused(reason: string) {
   return { asked, error, triesAgain: expectations.satisfied(owner) };
 }
 
-test('one create finds out that a namespace is going away, and none follows while its pods go', async () => {
+test('NamespaceTerminating stops creation after one request, without a retry', async () => {
   expect(await refused('NamespaceTerminating')).toEqual({ asked: 1, error: undefined, triesAgain: false });
 });
 
-test('any other refusal is an error, and the owner tries again', async () => {
+test('any other rejection is an error and is retried', async () => {
   const { asked, error, triesAgain } = await refused('Quota');
   expect([asked, triesAgain]).toEqual([1, true]);
   expect(String(error)).toContain('forbidden');

@@ -1,14 +1,13 @@
-// Creating and deleting many pods under expectations: what was announced and will never be seen is taken off them at once. Upstream: the syncNodes and
-// manageReplicas of the controllers that own pods.
-//
-// Invariant: after these resolve, what an owner still expects is exactly what informers have yet to deliver. A namespace that is going away is the exception:
-// there the owner goes on expecting, so that it does not try again with each pod that goes.
+// Creates and deletes pods in bulk, lowering expectations for operations that will never be observed. Upstream: the
+// syncNodes and manageReplicas of the controllers that own pods.
+// Invariant: afterwards the owner expects exactly the events that informers have yet to deliver. In a terminating
+// namespace, expectations deliberately stay unsatisfied, so that each pod deletion does not trigger a retry.
 
 import type { Pod } from '../../api/generated/types.ts';
 import { type Draft, type Expectations, hasStatusCause, type KubernetesObject, keyOf } from '../../client/index.ts';
 import { createPod, deletePod, type PodControl, slowStartBatch } from './pod-control.ts';
 
-/** Creates `count` pods that `owner` already expects, slowly at first. Returns the first error; that a namespace is going away is none. */
+/** Creates `count` already expected pods with slow start. Returns the first error, except NamespaceTerminating. */
 export async function createExpected(
   control: PodControl,
   owner: KubernetesObject,
@@ -21,7 +20,7 @@ export async function createExpected(
     await createPod(control, owner, draftOf(index));
   });
   if (hasStatusCause(error, 'NamespaceTerminating')) return undefined;
-  // Neither failed creates nor those never tried will be seen.
+  // Failed and skipped creations will never be observed.
   for (let i = succeeded; i < count; i++) expectations.creationObserved(key);
   return error;
 }
@@ -39,7 +38,7 @@ export async function deleteExpected(
       try {
         deleted = await deletePod(control, owner, pod);
       } finally {
-        // One that was gone already may have been seen to go before it was expected to.
+        // If the pod was already gone, its delete event may have arrived before the expectation was set.
         if (!deleted) expectations.deletionObserved(keyOf(owner), keyOf(pod));
       }
     }),

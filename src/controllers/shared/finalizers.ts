@@ -1,7 +1,7 @@
-// Finalizers by which a controller keeps an object from going away while something uses it.
+// Protection finalizers, which block an object's deletion while it is in use.
 
 import {
-  isNotFound,
+  ignoreNotFound,
   type KubernetesObject,
   keyOf,
   type ReconcileContext,
@@ -13,11 +13,11 @@ import {
 export const hasFinalizer = ({ metadata }: KubernetesObject, finalizer: string): boolean =>
   metadata.finalizers?.includes(finalizer) ?? false;
 
-/** Not being deleted, and not protected: made before the admission plugin was there, or somebody took it away. */
+/** Whether a live object lacks the finalizer, because it predates the admission plugin or a user removed it. */
 export const lacksProtection = (object: KubernetesObject, finalizer: string): boolean =>
   !object.metadata.deletionTimestamp && !hasFinalizer(object, finalizer);
 
-/** Being deleted, and held by this finalizer. */
+/** Whether this finalizer is blocking the object's deletion. */
 export const awaitsRelease = (object: KubernetesObject, finalizer: string): boolean =>
   object.metadata.deletionTimestamp !== undefined && hasFinalizer(object, finalizer);
 
@@ -27,8 +27,8 @@ const withFinalizers = <T extends KubernetesObject>(object: T, finalizers: strin
 });
 
 /**
- * Gives an object the finalizer that it lacks, or takes it off one that is being deleted and no longer used. `isUsed` is asked only then. An object that is
- * gone meanwhile is of no concern.
+ * Adds a missing finalizer, or removes it from a terminating object that is unused. `isUsed` is called only for
+ * terminating objects. Ignores NotFound.
  */
 export async function keepProtection<T extends KubernetesObject>(
   client: RestClient,
@@ -44,7 +44,5 @@ export async function keepProtection<T extends KubernetesObject>(
   const next = lacking ? [...finalizers, finalizer] : finalizers.filter((each) => each !== finalizer);
   const what = `${object.kind} ${keyOf(object)}`;
   await context.plan({ subject: referenceTo(object), will: `${lacking ? 'protect' : 'let go of'} ${what}` });
-  await client.update(resource, withFinalizers(object, next), { trace: context.trace }).catch((error) => {
-    if (!isNotFound(error)) throw error;
-  });
+  await client.update(resource, withFinalizers(object, next), { trace: context.trace }).catch(ignoreNotFound);
 }

@@ -1,13 +1,12 @@
-// A pod template as Go prints it with "%#v" through go-spew (util/dump ForHash): what upstream feeds its hashes with.
-//
-// Invariants: fields stand in Go's order with their types; empty lists and maps are nil, as they are once they went through the store; a quantity remembers the text it
-// was read from. Quantities of 1Pi and more, which Go holds in another form, are not printed as there.
+// Prints a pod template as go-spew does with "%#v" (util/dump ForHash), which is the input to upstream's hashes.
+// Invariants: fields appear in Go's order with their types; empty lists and maps are nil, as after a round trip through
+// etcd; a quantity keeps its source string. Quantities of 1Pi or more, which Go stores differently, do not match.
 
 import { goStructs } from './go-structs.ts';
 
 interface Field {
   name: string;
-  /** Empty for an embedded struct, whose fields are its owner's in JSON. */
+  /** Empty for an embedded struct, whose fields are inlined in JSON. */
   json: string;
   type: string;
 }
@@ -96,7 +95,7 @@ const intOrString = (value: unknown): string =>
 
 const decimalSuffixes: Record<string, number> = { n: -9, u: -6, m: -3, '': 0, k: 3, M: 6, G: 9, T: 12, P: 15, E: 18 };
 
-/** What ParseQuantity makes of a text of up to 18 digits. */
+/** Prints the result of Go's ParseQuantity, for up to 18 digits. */
 function quantity(text: string): string {
   const [, sign = '', whole = '', fraction = '', suffix = ''] = /^([+-]?)(\d*)(?:\.(\d*))?(.*)$/.exec(text) ?? [];
   let value = BigInt(`${whole}${fraction}` || '0');

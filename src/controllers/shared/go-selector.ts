@@ -1,4 +1,4 @@
-// A label selector as Go prints it, which is how it stands in some of upstream's Events.
+// Formats a label selector as Go prints it in some upstream Events.
 
 import type { LabelSelector } from '../../api/generated/types.ts';
 

@@ -1,7 +1,7 @@
-// How Go lays out a pod template (k8s.io/api core/v1 and meta/v1 at v0.36): what its printed form, and so every hash of a template, depends on.
-//
-// A line is a struct and its fields in order, `Name/json:type`; the JSON name is left out where it is the Go name with a small first letter, and empty for an
-// embedded struct. Types of meta/v1 are written "meta.". A named type that has no line is a string.
+// The Go struct layout of a pod template (k8s.io/api core/v1 and meta/v1 at v0.36), which template hashes depend on.
+// Each line is a struct and its fields in order, as `Name/json:type`. The JSON name is omitted if it is the Go name
+// with a lowercase initial, and empty for an embedded struct. meta/v1 types have the prefix "meta.". A named type
+// without a line is a string.
 
 export const goStructs = `
 PodTemplateSpec ObjectMeta/metadata:meta.ObjectMeta Spec:PodSpec

@@ -1,4 +1,4 @@
-// Hashes that clusters have given: of the Deployment in the Kubernetes docs, and of kubeadm's DNS server.
+// Checks against hashes from real clusters: the Deployment in the Kubernetes docs and kubeadm's DNS server.
 
 import { expect, test } from 'vitest';
 import type { PodTemplateSpec } from '../../api/generated/types.ts';
@@ -97,7 +97,7 @@ const dns = {
   },
 };
 
-test('as clusters of v1.33 gave them, when Go had these fields less', () => {
+test('template hashes match v1.33 when fields added since are excluded', () => {
   const later = / (HostnameOverride|SchedulingGroup|PodCertificate|RestartPolicyRules|FileKeyRef):\S+/g;
   const old = parseStructs(goStructs.replace(later, ''));
   const hash = (template: object) => safeEncode(String(fnv1a(new TextEncoder().encode(printTemplate(template, old)))));
@@ -105,13 +105,13 @@ test('as clusters of v1.33 gave them, when Go had these fields less', () => {
   expect(hash(dns)).toBe('674b8bbfcf');
 });
 
-test('as v1.36 computes them', () => {
+test('template hashes match v1.36', () => {
   expect(computeHash(nginx('nginx:1.14.2'))).toBe('6c5f67b5f7');
   expect(computeHash(nginx('nginx:1.16.1'))).toBe('66b9cb6d4d');
   expect(computeHash(nginx('nginx:1.14.2'), 1)).not.toBe('6c5f67b5f7');
 });
 
-test('the revision of the StatefulSet in the docs, as clusters gave it when Go still wrote an empty creationTimestamp', () => {
+test("the revision hash matches the docs' StatefulSet, from releases that wrote a null creationTimestamp", () => {
   const [web] = nginx('k8s.gcr.io/nginx-slim:0.8').spec.containers;
   const main = {
     ...web,

@@ -1,7 +1,6 @@
-// The hashes in pod-template-hash labels and in the names of ReplicaSets and ControllerRevisions, equal to upstream's of v1.36: pkg/controller ComputeHash,
-// history HashControllerRevision, util/hash, util/rand SafeEncodeString.
-//
-// Invariant: equal templates give equal hashes; the text has only letters and digits that are safe in names.
+// Hashes for pod-template-hash labels and for ReplicaSet and ControllerRevision names, matching v1.36. Upstream:
+// pkg/controller ComputeHash, history HashControllerRevision, util/hash, util/rand SafeEncodeString.
+// Invariants: equal templates have equal hashes; a hash contains only characters that are safe in names.
 
 import { printTemplate } from './go-printed.ts';
 
@@ -16,12 +15,11 @@ export function fnv1a(bytes: Uint8Array, seed = offset): number {
   return hash >>> 0;
 }
 
-/** Each character replaced by a safe one. */
 export function safeEncode(text: string): string {
   return [...text].map((character) => alphanumerics[character.charCodeAt(0) % alphanumerics.length]).join('');
 }
 
-/** Of a pod template, up to 10 safe characters. `collisionCount` changes the hash when a name made from it was taken by something else. */
+/** Hashes a pod template to at most 10 characters. `collisionCount` changes the hash after a name collision. */
 export function computeHash(template: unknown, collisionCount?: number): string {
   let hash = fnv1a(new TextEncoder().encode(printTemplate(template)));
   if (collisionCount !== undefined) {
@@ -32,7 +30,7 @@ export function computeHash(template: unknown, collisionCount?: number): string 
   return safeEncode(String(hash));
 }
 
-/** Of the data of a StatefulSet's revision, its keys sorted: hashed as the JSON that Go writes (FNV-1, 32 bits). */
+/** Hashes a StatefulSet revision's data (keys already sorted) as Go-encoded JSON, with 32-bit FNV-1. */
 export function hashRevisionData(data: unknown, collisionCount: number): string {
   const text = JSON.stringify(data).replace(
     /[<>&\u2028\u2029]/g,

@@ -1,7 +1,7 @@
-// The pod events of a controller that owns pods: finds the owner, keeps its expectations, queues it. Used by Job, DaemonSet and StatefulSet.
+// Pod event handling for Jobs, DaemonSets and StatefulSets: finds the owner, updates its expectations, enqueues it.
 
 import type { Pod } from '../../api/generated/types.ts';
-import { type Selector, selectorMatches } from '../../api/labels.ts';
+import { type Selector, selectorMatches } from '../../api/selection/labels.ts';
 import {
   causeOf,
   type EventHandler,
@@ -16,7 +16,7 @@ import {
 
 export const podsByController = 'controllerUid';
 
-/** An owner's pods, and the orphans that it may want. */
+/** An owner's pods and the orphans that it could adopt. */
 export function podsToClaim(
   { lister }: SharedInformer<Pod>,
   { metadata }: KubernetesObject,
@@ -27,8 +27,8 @@ export function podsToClaim(
 }
 
 /**
- * @param expectations none: for controllers that create one pod at a time, by name
- * @param selectorOf given: orphans are brought to the owners that select them, which may adopt them
+ * @param expectations omit for controllers whose pods have deterministic names
+ * @param selectorOf if given, an orphan enqueues the owners that could adopt it
  */
 export function ownedPodHandler<T extends KubernetesObject>(
   owners: SharedInformer<T>,
@@ -36,12 +36,7 @@ export function ownedPodHandler<T extends KubernetesObject>(
   expectations?: Expectations,
   selectorOf?: (owner: T) => Selector,
 ): EventHandler<Pod> {
-  const ownerOf = (pod: Pod): T | undefined => {
-    const reference = getControllerOf(pod.metadata);
-    if (reference?.kind !== owners.resource.kind) return undefined;
-    const owner = owners.lister.get(pod.metadata.namespace, reference.name);
-    return owner?.metadata.uid === reference.uid ? owner : undefined;
-  };
+  const ownerOf = (pod: Pod) => resolveController(owners, pod);
   const orphan = (pod: Pod) => {
     if (!selectorOf || pod.metadata.deletionTimestamp || getControllerOf(pod.metadata)) return;
     for (const owner of owners.lister.list(pod.metadata.namespace)) {
@@ -73,4 +68,12 @@ export function ownedPodHandler<T extends KubernetesObject>(
     },
     onDelete: gone,
   };
+}
+
+/** The cached owner that the object's controller reference points to, if kind and UID match. */
+export function resolveController<T extends KubernetesObject>(owners: SharedInformer<T>, object: KubernetesObject) {
+  const reference = getControllerOf(object.metadata);
+  if (reference?.kind !== owners.resource.kind) return undefined;
+  const owner = owners.lister.get(object.metadata.namespace, reference.name);
+  return owner?.metadata.uid === reference.uid ? owner : undefined;
 }

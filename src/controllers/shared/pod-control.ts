@@ -19,7 +19,7 @@ export interface PodControl {
   trace: TraceContext;
 }
 
-/** A pod as a template describes it, owned by `owner`; named by the server after `namePrefix`. */
+/** Builds a pod from a template, with `owner` as its controller and a generateName based on `namePrefix`. */
 export function podFromTemplate(template: PodTemplateSpec, namePrefix: string, owner: OwnerReference): Draft<Pod> {
   const { labels, annotations, finalizers } = template.metadata ?? {};
   return {
@@ -34,7 +34,7 @@ export function podFromTemplate(template: PodTemplateSpec, namePrefix: string, o
   };
 }
 
-/** Rejects with the server's error after recording FailedCreate; a namespace that is going away is not worth an Event. */
+/** On failure, records FailedCreate (unless the namespace is terminating) and rethrows. */
 export async function createPod(control: PodControl, owner: KubernetesObject, pod: Draft<Pod>): Promise<Pod> {
   const { client, recorder, trace } = control;
   const { namespace } = owner.metadata;
@@ -50,7 +50,7 @@ export async function createPod(control: PodControl, owner: KubernetesObject, po
   }
 }
 
-/** Deletes this very pod (not a namesake). False if it was gone already. */
+/** Deletes the pod with a UID precondition. Returns false if it was already gone. */
 export async function deletePod(control: PodControl, owner: KubernetesObject, pod: Pod): Promise<boolean> {
   const { client, recorder, trace } = control;
   try {
@@ -65,8 +65,8 @@ export async function deletePod(control: PodControl, owner: KubernetesObject, po
 }
 
 /**
- * Calls `attempt` `count` times in batches of 1, 2, 4, ...: if something is wrong (quota, admission), few calls find out. Stops after a batch with a failure.
- * Upstream: slowStartBatch. Returns how many succeeded and the first error.
+ * Calls `attempt` `count` times in batches of 1, 2, 4, ... and stops after a batch with a failure, so that a quota or
+ * admission error costs few calls. Returns the success count and the first error. Upstream: slowStartBatch.
  */
 export async function slowStartBatch(
   count: number,

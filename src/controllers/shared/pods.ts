@@ -1,7 +1,7 @@
-// Questions about pods. Upstream: pkg/api/v1/pod and pkg/controller/controller_utils.go.
+// Pod status helpers. Upstream: pkg/api/v1/pod and pkg/controller/controller_utils.go.
 
 import type { Pod, PodCondition } from '../../api/generated/types.ts';
-import { isReady } from '../../api/readiness.ts';
+import { isReady } from '../../api/helpers/readiness.ts';
 import { parseTime } from '../../api/time.ts';
 
 export function podCondition(pod: Pod, type: string): PodCondition | undefined {
@@ -10,7 +10,7 @@ export function podCondition(pod: Pod, type: string): PodCondition | undefined {
 
 export const isPodReady: (pod: Pod) => boolean = isReady;
 
-/** Whether its containers have ended for good. */
+/** Whether the pod is in a terminal phase, so its containers will not restart. */
 export function isPodTerminal(pod: Pod): boolean {
   return pod.status?.phase === 'Succeeded' || pod.status?.phase === 'Failed';
 }
@@ -19,12 +19,12 @@ export function isPodTerminating(pod: Pod): boolean {
   return !isPodTerminal(pod) && pod.metadata.deletionTimestamp !== undefined;
 }
 
-/** Neither ended nor being deleted: counts as a replica. */
+/** Whether the pod counts as a replica: neither terminal nor being deleted. */
 export function isPodActive(pod: Pod): boolean {
   return !isPodTerminal(pod) && pod.metadata.deletionTimestamp === undefined;
 }
 
-/** Cluster ms since when the pod is ready; undefined if it is not. */
+/** When the pod became ready (cluster ms), or undefined if it is not ready. */
 export function readySince(pod: Pod): number | undefined {
   const condition = podCondition(pod, 'Ready');
   return condition?.status === 'True' ? parseTime(condition.lastTransitionTime ?? '') : undefined;
@@ -38,7 +38,7 @@ export function isPodAvailable(pod: Pod, minReadySeconds: number, now: number): 
   return since !== undefined && since + minReadySeconds * 1000 <= now;
 }
 
-/** Milliseconds until the first ready pod that is not yet available will be; undefined if there is none. */
+/** Milliseconds until the next ready pod becomes available, or undefined if none is waiting. */
 export function nextAvailability(pods: readonly Pod[], minReadySeconds: number, now: number): number | undefined {
   if (minReadySeconds === 0) return undefined;
   let next: number | undefined;
@@ -51,7 +51,6 @@ export function nextAvailability(pods: readonly Pod[], minReadySeconds: number, 
   return next;
 }
 
-/** The largest restart count among its containers. */
 export function maxRestarts(pod: Pod): number {
   const statuses = [...(pod.status?.initContainerStatuses ?? []), ...(pod.status?.containerStatuses ?? [])];
   return Math.max(0, ...statuses.map((status) => status.restartCount ?? 0));

@@ -1,10 +1,10 @@
-// ControllerRevisions: the templates a DaemonSet or StatefulSet has had. Upstream: pkg/controller/history and the getPatch of both controllers.
-//
-// Invariants: the data of a revision is a strategic merge patch that puts its template back; its keys are sorted, as `kubectl rollout undo` compares the text;
-// two revisions are equal if their data are, whatever their numbers.
+// ControllerRevisions: the template history of a DaemonSet or StatefulSet. Upstream: pkg/controller/history and the
+// getPatch of both controllers.
+// Invariants: a revision's data is a strategic merge patch that restores its template; its keys are sorted, because
+// `kubectl rollout undo` compares it as text; revisions are equal if their data is, regardless of their numbers.
 
 import type { ControllerRevision, PodTemplateSpec } from '../../api/generated/types.ts';
-import { labelSelectorAsSelector, selectorMatches } from '../../api/labels.ts';
+import { labelSelectorAsSelector, selectorMatches } from '../../api/selection/labels.ts';
 import { parseTime } from '../../api/time.ts';
 import { semanticEqual } from '../../client/equality.ts';
 import {
@@ -18,7 +18,7 @@ import {
 } from '../../client/index.ts';
 import type { TraceContext } from '../../env/trace.ts';
 
-/** The label by which pods tell which revision they were made from. */
+/** The pod label that identifies the revision it was created from. */
 export const revisionHashLabel = 'controller-revision-hash';
 
 interface Versioned extends KubernetesObject {

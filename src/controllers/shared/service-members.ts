@@ -1,11 +1,11 @@
-// Which Services a pod belongs to, and when a change of a pod matters to them. Upstream: k8s.io/endpointslice/util.
+// Maps pods to the Services that select them, and filters pod changes. Upstream: k8s.io/endpointslice/util.
 
 import type { Pod, Service } from '../../api/generated/types.ts';
-import { selectorFromSet, selectorMatches } from '../../api/labels.ts';
+import { selectorFromSet, selectorMatches } from '../../api/selection/labels.ts';
 import { causeOf, type EventHandler, keyOf, type Lister, type WorkQueue } from '../../client/index.ts';
 import { isPodReady, isPodTerminal } from './pods.ts';
 
-/** Whether a Service has a selector, and so endpoints that we keep. */
+/** Whether a Service has a selector, and therefore controller-managed endpoints. */
 export function hasSelector(service: Service): boolean {
   return service.spec?.type !== 'ExternalName' && service.spec?.selector !== undefined;
 }
@@ -32,7 +32,7 @@ export function podMembershipHandler(services: Lister<Service>, queue: WorkQueue
   };
 }
 
-/** All of a pod that shows in an endpoint. */
+/** A fingerprint of the pod fields that affect its endpoint. */
 function endpointText(pod: Pod): string {
   const { hostname, subdomain, nodeName } = pod.spec;
   const addresses = pod.status?.podIPs?.map(({ ip }) => ip).join(' ') ?? pod.status?.podIP;
@@ -40,14 +40,14 @@ function endpointText(pod: Pod): string {
   return [addresses, nodeName, hostname, subdomain, terminating, isPodReady(pod), isPodTerminal(pod)].join('|');
 }
 
-/** A pod with an address whose containers have not ended for good; terminating ones only if asked for. */
+/** Whether the pod has an IP address and is not terminal. Terminating pods need `includeTerminating`. */
 export function belongsInEndpoints(pod: Pod, includeTerminating: boolean): boolean {
   if (isPodTerminal(pod)) return false;
   if (!pod.status?.podIP && !pod.status?.podIPs?.length) return false;
   return includeTerminating || pod.metadata.deletionTimestamp === undefined;
 }
 
-/** The pod's port that a Service port means: its number, or that of the container port of that name and protocol; undefined if there is none. */
+/** Resolves a Service's targetPort on a pod. Undefined if no container port has that name and protocol. */
 export function findPort(
   pod: Pod,
   targetPort: number | string | undefined,
@@ -65,7 +65,7 @@ export function findPort(
   return undefined;
 }
 
-/** Whether DNS gives the pod a name of its own under the Service. */
+/** The pod's hostname, if it gets its own DNS record under the Service. */
 export function hostnameUnder(pod: Pod, service: Service): string | undefined {
   const { hostname, subdomain } = pod.spec;
   const named =

@@ -1,4 +1,4 @@
-// When the change came about that made endpoints be written anew, for the annotation by which upstream measures how long a Service takes to follow its pods.
+// Computes the last-change-trigger-time annotation, which upstream uses to measure network programming latency.
 // Upstream: k8s.io/endpointslice TriggerTimeTracker.
 
 import type { Pod, Service } from '../../api/generated/types.ts';
@@ -8,14 +8,14 @@ const annotation = 'endpoints.kubernetes.io/last-change-trigger-time';
 
 interface Seen {
   service: string;
-  /** By the pod's name: when it became ready or ceased to be. */
+  /** The time of each pod's last readiness transition, by pod name. */
   pods: Map<string, string>;
 }
 
 export class TriggerTimes {
   readonly #seen = new Map<string, Seen>();
 
-  /** The earliest of what changed since the last call for this Service; undefined if nothing did. */
+  /** The time of the earliest change since the last call for this Service, if any. */
   next(service: Service, members: readonly Pod[]): string | undefined {
     const before = this.#seen.get(keyOf(service));
     const created = service.metadata.creationTimestamp ?? '';
@@ -36,7 +36,7 @@ export class TriggerTimes {
   }
 }
 
-/** The annotations with this time in place of an earlier one's. */
+/** Sets the trigger time annotation, or removes it if `time` is undefined. */
 export function withTriggerTime(
   annotations: Record<string, string> | undefined,
   time: string | undefined,

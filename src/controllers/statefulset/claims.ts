@@ -1,15 +1,14 @@
-// The PersistentVolumeClaims of a StatefulSet's pods: made before the pod, kept or given away by persistentVolumeClaimRetentionPolicy.
-// Upstream: pkg/controller/statefulset/stateful_pod_control.go and the claim functions of stateful_set_utils.go.
-//
-// Invariants: a claim is never deleted here: with policy Delete it gets an owner (the set, or a pod that is being scaled away) and the garbage collector does it;
-// a claim that another controller manages is left alone.
+// Creates a StatefulSet's PVCs before their pods, and applies persistentVolumeClaimRetentionPolicy. Upstream:
+// pkg/controller/statefulset/stateful_pod_control.go and the claim functions of stateful_set_utils.go.
+// Invariants: PVCs are never deleted here: the Delete policy adds an owner (the set, or a pod being scaled down) and
+// the garbage collector does the rest; a PVC that another controller manages is left unchanged.
 
 import type { OwnerReference, PersistentVolumeClaim, Pod, StatefulSet } from '../../api/generated/types.ts';
 import { semanticEqual } from '../../client/equality.ts';
 import {
   type EventRecorder,
   getControllerOf,
-  isNotFound,
+  ignoreNotFound,
   type Lister,
   newControllerRef,
   persistentVolumeClaims,
@@ -40,7 +39,7 @@ function claimsOf({ claims }: ClaimControl, set: StatefulSet, ordinal: number): 
   });
 }
 
-/** Makes those that are missing. Rejects if one cannot be made or is being deleted. */
+/** Rejects if a PVC cannot be created or is being deleted. */
 export async function createMissingClaims(control: ClaimControl, set: StatefulSet, ordinal: number): Promise<void> {
   const { client, claims, recorder, trace } = control;
   const { namespace } = set.metadata;
@@ -73,7 +72,7 @@ export async function createMissingClaims(control: ClaimControl, set: StatefulSe
 const refersTo = (reference: OwnerReference, kind: string, name: string) =>
   reference.kind === kind && reference.name === name;
 
-/** The owners a claim should have by the policy: its other owners, and the set or the pod if they take it with them. */
+/** A PVC's desired owners: any unrelated ones, plus the set or pod whose deletion should cascade to it. */
 function wantedOwners(set: StatefulSet, pod: Pod, ordinal: number, claim: PersistentVolumeClaim): OwnerReference[] {
   const { whenDeleted, whenScaled } = policyOf(set);
   const others = (claim.metadata.ownerReferences ?? []).filter(
@@ -83,7 +82,7 @@ function wantedOwners(set: StatefulSet, pod: Pod, ordinal: number, claim: Persis
   return whenDeleted === 'Delete' ? [...others, newControllerRef(set, statefulSets)] : others;
 }
 
-/** Gives the claims of a pod that exists the owners that the policy asks for. */
+/** Updates the owner references of an existing pod's PVCs to match the policy. */
 export async function applyRetentionPolicy(
   control: ClaimControl,
   set: StatefulSet,
@@ -105,13 +104,11 @@ export async function applyRetentionPolicy(
       continue;
     }
     const updated = { ...claim, metadata: { ...claim.metadata, ownerReferences: owners } };
-    await client.update(persistentVolumeClaims, updated, { trace }).catch((error) => {
-      if (!isNotFound(error)) throw error;
-    });
+    await client.update(persistentVolumeClaims, updated, { trace }).catch(ignoreNotFound);
   }
 }
 
-/** Whether a claim of the ordinal still belongs to the pod that had it before and will go with that one: a new pod must wait for a new claim. */
+/** Whether a PVC still belongs to the ordinal's previous pod. A new pod must wait until it is garbage-collected. */
 export function hasStaleClaim(control: ClaimControl, set: StatefulSet, ordinal: number): boolean {
   if (policyOf(set).whenScaled === 'Retain') return false;
   const pod = podName(set, ordinal);

@@ -1,13 +1,12 @@
-// Who a pod of a StatefulSet is: the ordinal in its name, and the names of its claims. Upstream: pkg/controller/statefulset/stateful_set_utils.go.
-//
-// Invariant: a name belongs to one ordinal and an ordinal to one name, so the API server itself sees to it that there are never two pods of one ordinal.
+// A StatefulSet pod's identity: its ordinal and PVC names. Upstream: pkg/controller/statefulset/stateful_set_utils.go.
+// Invariant: names map one-to-one to ordinals, so the API server guarantees at most one pod per ordinal.
 
 import type { PersistentVolumeClaim, Pod, StatefulSet } from '../../api/generated/types.ts';
 
 export const podNameLabel = 'statefulset.kubernetes.io/pod-name';
 export const podIndexLabel = 'apps.kubernetes.io/pod-index';
 
-/** The ordinal of a pod of this set; undefined if the pod's name is none of its names. */
+/** The pod's ordinal, or undefined if its name is not <set>-<ordinal>. */
 export function ordinalOf(set: StatefulSet, pod: Pod): number | undefined {
   const { name } = pod.metadata;
   const digits = name.slice(set.metadata.name.length + 1);
@@ -22,7 +21,7 @@ export const startOrdinal = ({ spec }: StatefulSet): number => spec.ordinals?.st
 
 export const wantedReplicas = ({ spec }: StatefulSet): number => spec.replicas ?? 1;
 
-/** Whether the set wants a pod of this ordinal now. */
+/** Whether the ordinal is in the set's desired range. */
 export function inRange(set: StatefulSet, ordinal: number): boolean {
   const start = startOrdinal(set);
   return ordinal >= start && ordinal < start + wantedReplicas(set);
@@ -32,13 +31,13 @@ export function inRange(set: StatefulSet, ordinal: number): boolean {
 export const claimName = (set: StatefulSet, template: PersistentVolumeClaim, ordinal: number): string =>
   `${template.metadata.name}-${podName(set, ordinal)}`;
 
-/** Whether it still has the labels that tell who it is. */
+/** Whether the pod's identity labels match its name and ordinal. */
 export function identityMatches(pod: Pod, ordinal: number): boolean {
   const { labels = {}, name } = pod.metadata;
   return labels[podNameLabel] === name && labels[podIndexLabel] === String(ordinal);
 }
 
-/** Whether its volumes are the set's claims of its ordinal. */
+/** Whether the pod's volumes reference the PVCs for its ordinal. */
 export function storageMatches(set: StatefulSet, pod: Pod, ordinal: number): boolean {
   return (set.spec.volumeClaimTemplates ?? []).every((template) => {
     const volume = pod.spec.volumes?.find(({ name }) => name === template.metadata.name);

@@ -1,13 +1,12 @@
-// The ControllerRevisions of a StatefulSet: the one its pods had, and the one they are to get. Upstream: getStatefulSetRevisions, truncateHistory.
-//
-// Invariants: the template's revision has the highest number: a template that was put back takes its old revision, with a new number; revisions that pods were made from
-// are kept.
+// A StatefulSet's current and update ControllerRevisions. Upstream: getStatefulSetRevisions, truncateHistory.
+// Invariants: the template's revision has the highest number, so a rollback renumbers the old revision; revisions in
+// use by pods are kept.
 
 import type { ControllerRevision, Pod, StatefulSet } from '../../api/generated/types.ts';
 import {
   controllerRevisions,
+  ignoreNotFound,
   isAlreadyExists,
-  isNotFound,
   newControllerRef,
   type ReconcileContext,
   type RestClient,
@@ -73,14 +72,14 @@ async function create(
       return { update, collisionCount };
     } catch (error) {
       if (!isAlreadyExists(error)) throw error;
-      // Ours, seen late; or the name is taken by something else.
+      // Either the cache missed our own revision, or the hash collided.
       const taken = await client.get(controllerRevisions, metadata, { trace });
       if (isRevisionOf(taken, set.spec.template)) return { update: taken, collisionCount };
     }
   }
 }
 
-/** Deletes the oldest revisions beyond revisionHistoryLimit, of those that are in no use. */
+/** Deletes the oldest unused revisions beyond revisionHistoryLimit. */
 export async function truncateHistory(
   client: RestClient,
   set: StatefulSet,
@@ -94,8 +93,6 @@ export async function truncateHistory(
   const live = new Set([current.metadata.name, update.metadata.name, ...ofSet.map(revisionOf)]);
   const history = all.filter(({ metadata }) => !live.has(metadata.name));
   for (const revision of history.slice(0, Math.max(0, history.length - limit))) {
-    await client.delete(controllerRevisions, revision.metadata, {}, { trace }).catch((error) => {
-      if (!isNotFound(error)) throw error;
-    });
+    await client.delete(controllerRevisions, revision.metadata, {}, { trace }).catch(ignoreNotFound);
   }
 }

@@ -1,4 +1,4 @@
-// The pod of one ordinal, as a revision of the set describes it. Upstream: newVersionedStatefulSetPod, initIdentity, updateStorage.
+// Builds the pod for an ordinal from a revision. Upstream: newVersionedStatefulSetPod, initIdentity, updateStorage.
 
 import type { ControllerRevision, Pod, PodSpec, StatefulSet } from '../../api/generated/types.ts';
 import { type Draft, newControllerRef, statefulSets } from '../../client/index.ts';
@@ -6,10 +6,9 @@ import { podFromTemplate } from '../shared/pod-control.ts';
 import { revisionHashLabel, templateOf } from '../shared/revision-history.ts';
 import { claimName, podIndexLabel, podName, podNameLabel, startOrdinal } from './identity.ts';
 
-/** The revision a pod was made from. */
 export const revisionOf = (pod: Pod): string => pod.metadata.labels?.[revisionHashLabel] ?? '';
 
-/** The claims of the set's templates take the place of volumes of the same names. */
+/** PVCs from volumeClaimTemplates replace volumes of the same name. */
 export function withClaims(set: StatefulSet, spec: PodSpec, ordinal: number): PodSpec {
   const templates = set.spec.volumeClaimTemplates ?? [];
   if (templates.length === 0) return spec;
@@ -45,8 +44,8 @@ export function newStatefulPod(set: StatefulSet, revision: ControllerRevision, o
 }
 
 /**
- * The revision that a missing pod is made from: the old one below the partition, or, where no rolling update is described, for as many pods as still have it.
- * @param currentReplicas pods at the old revision now
+ * Picks the revision for a missing pod: the current one below the partition (or, if rollingUpdate is unset, for the
+ * first `currentReplicas` ordinals), and otherwise the update revision.
  */
 export function revisionFor(
   set: StatefulSet,

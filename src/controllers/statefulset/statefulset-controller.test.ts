@@ -43,7 +43,7 @@ const isReady = (pod: Pod) => pod.status?.conditions?.some(({ type, status }) =>
 const imageOf = (pod: Pod) => pod.spec.containers[0]?.image;
 const texts = async (cluster: ControllerCluster) =>
   (await cluster.list(pods)).map((pod) => `${pod.metadata.name} ${imageOf(pod)}`).sort();
-/** Ready, of these images by ordinal, and the status says so. */
+/** Waits until the pods are ready with these images, by ordinal, and the status agrees. */
 const settled = (cluster: ControllerCluster, images: string[], first = 0) =>
   cluster.until(async () => {
     const all = await cluster.list(pods);
@@ -66,13 +66,13 @@ const messagesOf = async (cluster: ControllerCluster) =>
   (await cluster.list(events)).map(({ reason, message }) => `${reason} ${message}`);
 
 describe('a StatefulSet', () => {
-  test('makes its pods in order, each with its name, index, host name and claim, and then writes nothing', async () => {
+  test('creates pods in order, each with its name, index, hostname and PVC, and makes no writes once converged', async () => {
     const cluster = await start({ volumeClaimTemplates: [dataClaim] });
     const seen = new Set<string>();
     const done = await cluster.until(async () => {
       const all = await cluster.list(pods);
       for (const pod of all) seen.add(pod.metadata.name);
-      // a pod is there only when all before it are ready
+      // A pod exists only if all its predecessors are ready.
       for (const pod of all) {
         const ordinal = Number(pod.metadata.name.slice(3));
         for (let before = 0; before < ordinal; before++)
@@ -116,7 +116,7 @@ describe('a StatefulSet', () => {
     expect(cluster.api.writes.slice(before)).toEqual([]);
   });
 
-  test('scales down from the last, up from its start ordinal, and keeps the claims', async () => {
+  test('numbers pods from ordinals.start, scales down in reverse order, and retains PVCs', async () => {
     const cluster = await start({ volumeClaimTemplates: [dataClaim], ordinals: { start: 5 } });
     expect(await settled(cluster, ['db:1', 'db:1', 'db:1'], 5)).toBe(true);
     await cluster.change(statefulSets, 'db', scale(1));
@@ -132,7 +132,7 @@ describe('a StatefulSet', () => {
     ]);
   });
 
-  test('updates from the last to the first, one at a time; down to the partition only; and goes back to the old revision', async () => {
+  test('updates one pod at a time in reverse order, stops at the partition, and rolls back', async () => {
     const cluster = await start({ updateStrategy: { type: 'RollingUpdate', rollingUpdate: { partition: 2 } } });
     await settled(cluster, ['db:1', 'db:1', 'db:1']);
     await cluster.change(statefulSets, 'db', setImage('db:2'));
@@ -141,7 +141,7 @@ describe('a StatefulSet', () => {
     const canary = (await cluster.get(statefulSets, 'db')).status!;
     expect(canary).toMatchObject({ currentReplicas: 2, updatedReplicas: 1 });
     expect(canary.currentRevision).not.toBe(canary.updateRevision);
-    // A pod below the partition comes back as it was.
+    // A pod below the partition is recreated at the current revision.
     await cluster.do(cluster.client.delete(pods, { namespace: 'default', name: 'db-0' }));
     await cluster.run(2000);
     expect(await settled(cluster, ['db:1', 'db:1', 'db:2'])).toBe(true);
@@ -180,7 +180,7 @@ describe('a StatefulSet', () => {
     expect(await settled(cluster, ['db:1', 'db:1', 'db:1'])).toBe(true);
   });
 
-  test('Parallel waits for nobody when scaling; maxUnavailable updates several at once', async () => {
+  test('Parallel scales without waiting; maxUnavailable updates several pods at once', async () => {
     const cluster = await start({
       replicas: 5,
       podManagementPolicy: 'Parallel',
@@ -200,7 +200,7 @@ describe('a StatefulSet', () => {
     expect(fewest).toBe(3);
   });
 
-  test('OnDelete, minReadySeconds, a pod that ended, and an orphan that fits', async () => {
+  test('respects OnDelete and minReadySeconds, recreates a finished pod, and adopts a matching orphan', async () => {
     const cluster = await start({ replicas: 2, updateStrategy: { type: 'OnDelete' }, minReadySeconds: 10 });
     await cluster.run(8000);
     expect(await texts(cluster)).toEqual(['db-0 db:1']);
@@ -211,7 +211,7 @@ describe('a StatefulSet', () => {
     const ended = await cluster.get(pods, 'db-1');
     await cluster.do(cluster.client.updateStatus(pods, { ...ended, status: { ...ended.status, phase: 'Succeeded' } }));
     expect(await settled(cluster, ['db:1', 'db:2'])).toBe(true);
-    // Released, it is taken back, with the labels of its place.
+    // An orphan is adopted and its identity labels are restored.
     await cluster.change(pods, 'db-0', (pod) => {
       pod.metadata.ownerReferences = [];
       pod.metadata.labels = { app: 'db' };
@@ -223,7 +223,7 @@ describe('a StatefulSet', () => {
     });
   });
 
-  test('persistentVolumeClaimRetentionPolicy: claims go with the pod scaled away, and with the set', async () => {
+  test('the Delete retention policy removes PVCs on scale-down and when the set is deleted', async () => {
     const cluster = await ControllerCluster.served({
       controllers: [
         'statefulset-controller',

@@ -1,9 +1,8 @@
-// Gives each StatefulSet its pods, one by one and each with its own name and claims. Upstream: pkg/controller/statefulset.
-//
-// Invariant: it needs no expectations: a pod's name follows from its ordinal, so a stale cache can at worst ask for a pod that is there already.
+// Manages each StatefulSet's pods in order, with stable names and PVCs. Upstream: pkg/controller/statefulset.
+// It needs no expectations: pod names derive from ordinals, so a stale cache can at worst cause AlreadyExists.
 
 import type { ControllerRevision, PersistentVolumeClaim, Pod, StatefulSet } from '../../api/generated/types.ts';
-import { labelSelectorAsSelector, selectorMatches } from '../../api/labels.ts';
+import { labelSelectorAsSelector, selectorMatches } from '../../api/selection/labels.ts';
 import {
   causeOf,
   claimObjects,
@@ -11,7 +10,6 @@ import {
   controllerUidIndex,
   getControllerOf,
   keyOf,
-  newController,
   OwnWrites,
   persistentVolumeClaims,
   pods,
@@ -47,11 +45,10 @@ export const initStatefulSetController: InitController = (controllerContext) => 
   const currentPods = new CurrentPods(client, podInformer);
 
   sets.addHandler({
-    onAdd: (set) => queue.add(keyOf(set), causeOf(set)),
-    onUpdate: (_, set) => queue.add(keyOf(set), causeOf(set)),
+    onAddOrUpdate: queue.addObject,
     onDelete(set) {
       currentPods.forget(set);
-      queue.add(keyOf(set), causeOf(set));
+      queue.addObject(set);
     },
   });
   podInformer.addHandler(ownedPodHandler(sets, queue, undefined, selectorOf));
@@ -61,7 +58,7 @@ export const initStatefulSetController: InitController = (controllerContext) => 
     onDelete: (revision) => enqueueOwner(revision),
   });
 
-  /** A pod may be waiting for the claim of its predecessor to go. */
+  /** A pod may be waiting for its predecessor's PVC to be deleted. */
   function enqueueClaimant(claim: PersistentVolumeClaim): void {
     for (const set of sets.lister.list(claim.metadata.namespace)) {
       const prefixes = (set.spec.volumeClaimTemplates ?? []).map(
@@ -77,7 +74,7 @@ export const initStatefulSetController: InitController = (controllerContext) => 
     if (set && set.metadata.uid === owner.uid) queue.add(keyOf(set), causeOf(revision));
   }
 
-  /** Its own pods, and orphans that it selects and whose names are its own. */
+  /** The set's pods, after adopting orphans that match its selector and naming pattern. */
   async function claimPods(set: StatefulSet, context: ReconcileContext): Promise<Pod[]> {
     const selector = selectorOf(set);
     const matches = (pod: Pod) => selectorMatches(selector, pod.metadata.labels) && ordinalOf(set, pod) !== undefined;
@@ -94,7 +91,7 @@ export const initStatefulSetController: InitController = (controllerContext) => 
     const { trace } = context;
     const claimed = await claimPods(set, context);
     const all = await claimRevisions(client, revisionInformer.lister, set, statefulSets, trace);
-    // What the garbage collector takes away is not made again.
+    // Do not recreate a revision that the garbage collector deleted.
     if (set.metadata.deletionTimestamp && !all.some((each) => isRevisionOf(each, set.spec.template))) return {};
     const revisions = await syncRevisions(client, set, all, context);
     const now = env.clock.now();
@@ -112,19 +109,12 @@ export const initStatefulSetController: InitController = (controllerContext) => 
     if (failure !== undefined) throw failure;
     await truncateHistory(client, set, all, revisions, claimed, context);
     const wait = nextAvailability(claimed, set.spec.minReadySeconds ?? 0, now);
-    // A second more than the wait, since times in conditions have whole seconds.
+    // Add a second, because condition timestamps have one-second resolution.
     return {
       lookedAt: claimed.length,
       requeueAfterMs: soonest([wait === undefined ? undefined : wait + 1000, currentPods.recheckIn(set)]),
     };
   }
 
-  return newController({
-    env,
-    name,
-    queue,
-    reconcile,
-    workers: config.workers,
-    onError: controllerContext.onError(name),
-  });
+  return controllerContext.controller(name, { queue, reconcile, workers: config.workers });
 };

@@ -37,7 +37,7 @@ export function calculateStatus(
   return status;
 }
 
-/** Zero counts are left out by the server. */
+/** The API server omits zero counts. */
 export function statusEqual(a: StatefulSetStatus | undefined, b: StatefulSetStatus): boolean {
   const numbers = [
     'observedGeneration',

@@ -1,10 +1,11 @@
-// One look at a StatefulSet: which pod is made, deleted or waited for. Upstream: pkg/controller/statefulset/stateful_set_control.go updateStatefulSet.
-//
-// Invariants (OrderedReady): a pod is made only when all before it are available; when scaling down the last one goes first, and only while all others are available;
-// scaling comes before updating. With podManagementPolicy Parallel scaling waits for nobody. An update deletes pods from the highest ordinal down to the partition.
+// One reconcile of a StatefulSet: decides which pod to create, delete or wait for. Upstream:
+// pkg/controller/statefulset/stateful_set_control.go updateStatefulSet.
+// Invariants (OrderedReady): a pod is created only when all its predecessors are available; scale-down removes the
+// highest ordinal first, and only while the others are available; scaling precedes updating. With Parallel, scaling
+// does not wait. An update deletes pods from the highest ordinal down to the partition.
 
 import type { Pod, StatefulSet } from '../../api/generated/types.ts';
-import { scaledValue } from '../../api/int-or-string.ts';
+import { scaledValue } from '../../api/util/int-or-string.ts';
 import {
   hasStatusCause,
   isAlreadyExists,
@@ -37,7 +38,7 @@ type Control = ClaimControl & { currentPods: CurrentPods };
 
 interface Member {
   ordinal: number;
-  /** Absent: it is to be made. */
+  /** Undefined if the pod needs to be created. */
   pod?: Pod;
 }
 
@@ -48,7 +49,7 @@ export class StatefulSetSync {
   readonly #context: ReconcileContext;
   readonly #now: number;
   readonly #replicas: Member[];
-  /** Pods of ordinals that are not wanted, highest first. */
+  /** Pods outside the desired ordinal range, highest first. */
   readonly #condemned: Required<Member>[];
   readonly #ordered: boolean;
 
@@ -87,7 +88,7 @@ export class StatefulSetSync {
     else await this.#updateSome(Math.max(1, scaledValue(maxUnavailable, this.#replicas.length, true)));
   }
 
-  /** One after the other until one says that the rest must wait; or, in parallel, all. False if the rest waits. */
+  /** Runs `step` in order until one returns false, or on all members if Parallel. Returns whether to continue. */
   async #forAll<M extends Member>(members: readonly M[], step: (member: M) => Promise<boolean>): Promise<boolean> {
     if (this.#ordered) {
       for (const member of members) if (!(await step(member))) return false;
@@ -106,7 +107,7 @@ export class StatefulSetSync {
     );
   }
 
-  /** Sees to it that a wanted pod is there and is who it should be. Whether those after it may be looked at. */
+  /** Ensures that a desired pod exists with the right identity. Returns whether later ordinals may proceed. */
   async #keep(member: Member): Promise<boolean> {
     const { ordinal, pod } = member;
     if (!pod) {
@@ -114,7 +115,7 @@ export class StatefulSetSync {
       return false;
     }
     if (isPodTerminal(pod)) {
-      // Whatever its exit code: it is made anew once it is gone.
+      // A finished pod is deleted and recreated, regardless of its exit code.
       if (!pod.metadata.deletionTimestamp) await this.#delete(pod, 'ended');
       return false;
     }
@@ -128,14 +129,14 @@ export class StatefulSetSync {
   async #scaleAway(member: Required<Member>): Promise<boolean> {
     const { pod } = member;
     if (pod.metadata.deletionTimestamp) return !this.#ordered;
-    // One that is not available itself may go if it is the first that is not: nothing else is being waited for.
+    // An unavailable pod may be deleted if it is the first unavailable one, as there is nothing else to wait for.
     const unavailable = [...this.#replicas, ...this.#condemned.toReversed()].find((each) => !this.#isAvailable(each));
     if (this.#ordered && !this.#isAvailable(member) && member !== unavailable) return false;
     await this.#delete(pod, 'surplus');
     return false;
   }
 
-  /** The highest pod of an old revision goes, once all above it are available. */
+  /** Deletes the outdated pod with the highest ordinal, once all pods above it are available. */
   async #updateOne(): Promise<void> {
     for (const member of this.#updatable()) {
       if (this.#isOutdated(member)) return this.#delete(member.pod!, 'outdated');
@@ -143,7 +144,7 @@ export class StatefulSetSync {
     }
   }
 
-  /** As many at once as may be unavailable. Old pods that are broken anyway do not count: the update may be what mends them. */
+  /** Updates up to maxUnavailable pods. Unavailable old pods do not block this, since the update may fix them. */
   async #updateSome(maxUnavailable: number): Promise<void> {
     const missing = this.#replicas.filter((member) => !this.#isAvailable(member) && !this.#isOutdated(member)).length;
     const victims = this.#updatable().filter((member) => this.#isOutdated(member));
@@ -205,7 +206,7 @@ export class StatefulSetSync {
     }
   }
 
-  /** An adopted pod, or one whose labels somebody changed. */
+  /** Restores the identity of a pod that was adopted or relabelled. */
   async #mendIdentity(pod: Pod, ordinal: number): Promise<void> {
     const { client, recorder, trace } = this.#control;
     const { name } = pod.metadata;

@@ -49,7 +49,7 @@ async function setUp() {
   };
 }
 
-test('custom objects are stored in the new version, page by page and past a manager that dies, so that the old one can go', async () => {
+test('migrates custom resources page by page across a controller crash, so the old version can be removed', async () => {
   const { cluster, migrate, conditions, define, setVersions, revisions } = await setUp();
   await define(520);
   await setVersions('v2', 'v1');
@@ -69,7 +69,7 @@ test('custom objects are stored in the new version, page by page and past a mana
   expect(await revisions({ ...boats, version: 'v2' })).toHaveLength(520);
 });
 
-test('what is stored as it would be is not written', async () => {
+test('does not rewrite objects that are already in the storage version', async () => {
   const { cluster, client, migrate, conditions, revisions } = await setUp();
   await cluster.do(client.create(secrets, { metadata: { name: 'key', namespace: 'default' } }));
   const before = await revisions(secrets);
@@ -79,7 +79,7 @@ test('what is stored as it would be is not written', async () => {
   expect(await revisions(secrets)).toEqual(before);
 });
 
-test('a resource that is not there is waited for, then it fails, as one that cannot be written', async () => {
+test('waits for a missing resource, and fails if it never appears or is not writable', async () => {
   const { cluster, migrate, conditions, define } = await setUp();
   for (const resource of ['boats', 'ships']) await migrate('example.com', resource);
   await migrate('', 'componentstatuses');
@@ -91,7 +91,7 @@ test('a resource that is not there is waited for, then it fails, as one that can
   expect((await conditions('componentstatuses'))?.[0]).toMatch(/^Failed=True .*does not support/);
 });
 
-test('it names a resource, for good, and its end is final', async () => {
+test('spec.resource is required and immutable, and a terminal condition is final', async () => {
   const { cluster, client, migrate } = await setUp();
   const nameless = { metadata: { name: 'a' }, spec: { resource: { group: '', resource: '' } } };
   await expect(cluster.do(client.create(storageVersionMigrations, nameless))).rejects.toThrow(

@@ -1,8 +1,7 @@
-// Has every object of a resource stored anew, in the version that is the storage version now: a write that changes nothing does that. Upstream:
+// Rewrites every object of a resource in the current storage version, using no-op patches. Upstream:
 // pkg/controller/storageversionmigrator.
-//
-// Invariants: Succeeded is set only after one whole pass during which the definition of the resource stayed as it was, and only then are its older versions taken out of
-// status.storedVersions; a pass that broke off begins again, since what is stored anew already is not written twice.
+// Invariants: Succeeded is set, and old versions are removed from status.storedVersions, only after a full pass with an
+// unchanged CRD; an interrupted pass restarts, which is safe because migrated objects are not written again.
 
 import type {
   Condition,
@@ -12,13 +11,10 @@ import type {
 import { findCondition, setCondition } from '../../client/conditions.ts';
 import {
   ApiError,
-  causeOf,
   customResourceDefinitions,
   discoverResources,
   isConflict,
   isNotFound,
-  keyOf,
-  newController,
   type ReconcileContext,
   type ReconcileResult,
   type Resource,
@@ -33,7 +29,7 @@ import type { InitController } from '../shared/context.ts';
 
 const name = 'storage-version-migrator-controller';
 const pageSize = 500;
-/** For which a resource may be missing from discovery: its definition may have come in the same apply. */
+/** How long to wait for a resource to appear in discovery; its CRD may have been part of the same apply. */
 const discoveryMs = 60_000;
 
 const reasons = {
@@ -45,15 +41,15 @@ const reasons = {
 const isOver = ({ status }: Migration) =>
   ['Succeeded', 'Failed'].some((type) => findCondition(status?.conditions, type)?.status === 'True');
 
-/** Whether the same request would be refused again. */
+/** Whether the error is not retryable. */
 const isFinal = (error: unknown) => error instanceof ApiError && [400, 403, 405, 413, 422].includes(error.code);
 
-export const initStorageVersionMigrator: InitController = ({ env, client, informers, config, onError }) => {
+export const initStorageVersionMigrator: InitController = ({ env, client, informers, config, controller }) => {
   const queue = new WorkQueue({ clock: env.clock });
   const informer = informers.of(storageVersionMigrations);
   informer.addHandler({
     onAdd(migration) {
-      if (!isOver(migration)) queue.add(keyOf(migration), causeOf(migration));
+      if (!isOver(migration)) queue.addObject(migration);
     },
   });
 
@@ -82,7 +78,7 @@ export const initStorageVersionMigrator: InitController = ({ env, client, inform
       const { items, metadata } = await client.list(resource, '', options);
       for (const { metadata: object } of items) {
         const same = { metadata: { resourceVersion: object.resourceVersion } };
-        // whoever changed or deleted it meanwhile has done the work
+        // A concurrent update or deletion makes migrating the object unnecessary.
         await client.patch(resource, object, 'application/merge-patch+json', same, { trace }).catch((error) => {
           if (!isConflict(error) && !isNotFound(error)) throw error;
         });
@@ -102,7 +98,7 @@ export const initStorageVersionMigrator: InitController = ({ env, client, inform
   async function reconcile(key: string, context: ReconcileContext): Promise<ReconcileResult> {
     const { trace } = context;
     if (!informer.lister.getByKey(key)) return {};
-    // the cache may not have our own last report yet
+    // A live read, because the cache may not reflect our last status update.
     let migration = await client.get(storageVersionMigrations, { name: key }, { trace });
     if (isOver(migration)) return {};
     const { group = '', resource: plural } = migration.spec.resource;
@@ -147,5 +143,5 @@ export const initStorageVersionMigrator: InitController = ({ env, client, inform
     return {};
   }
 
-  return newController({ env, name, queue, reconcile, workers: config.workers, onError: onError(name) });
+  return controller(name, { queue, reconcile, workers: config.workers });
 };

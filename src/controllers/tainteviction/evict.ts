@@ -1,4 +1,4 @@
-// Deletes a pod for a taint, and lets its status say so.
+// Evicts a pod because of a taint: sets its DisruptionTarget condition, then deletes it.
 
 import type { Pod } from '../../api/generated/types.ts';
 import { setCondition } from '../../client/conditions.ts';
@@ -10,7 +10,7 @@ export interface Eviction {
   client: RestClient;
   clock: Clock;
   trace: TraceContext;
-  /** Of the pod's condition DisruptionTarget. */
+  /** For the DisruptionTarget condition. */
   reason: string;
   message: string;
 }

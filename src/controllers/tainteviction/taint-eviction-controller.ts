@@ -1,14 +1,12 @@
-// Deletes pods from nodes whose NoExecute taints they do not, or no longer, tolerate. Upstream: pkg/controller/tainteviction.
-//
-// Invariants: a pod is deleted at the time its tolerations give, not before, also after a change of leader; each taint's time counts for itself; when the taint
-// goes in time, the pod stays.
+// Evicts pods that do not tolerate their node's NoExecute taints. Upstream: pkg/controller/tainteviction.
+// Invariants: no pod is evicted before its tolerationSeconds expire, even after a leader change; each taint is timed
+// independently; removing the taint in time cancels the eviction.
 
 import type { Pod, Taint } from '../../api/generated/types.ts';
 import { parseTime } from '../../api/time.ts';
 import {
   causeOf,
   keyOf,
-  newController,
   nodes,
   pods,
   type ReconcileContext,
@@ -23,7 +21,7 @@ import { evictionTime, secondsOnNode } from './toleration.ts';
 
 const textOf = ({ key, value = '', effect }: Taint) => `${key}=${value}:${effect}`;
 
-/** When the pod came to its node, as far as is known. */
+/** When the pod was scheduled, falling back to its creation time. */
 function arrivalOf({ metadata, status }: Pod): number {
   const bound = status?.conditions?.find(({ type, status: value }) => type === 'PodScheduled' && value === 'True');
   return parseTime(bound?.lastTransitionTime ?? metadata.creationTimestamp ?? '') ?? 0;
@@ -36,7 +34,7 @@ export const initTaintEvictionController: InitController = (controllerContext) =
   const nodeInformer = informers.of(nodes);
   const podInformer = informers.of(pods);
   podInformer.addIndex(podsByNode, nodeNameIndex);
-  /** Pods whose deletion is planned, and when each taint was first seen: one set by hand does not say when it came. */
+  /** Pending evictions, and when each taint was first observed, since manually added taints have no timeAdded. */
   const planned = new Map<string, { uid: string | undefined; seen: Map<string, number> }>();
 
   nodeInformer.addHandler({
@@ -46,11 +44,10 @@ export const initTaintEvictionController: InitController = (controllerContext) =
     },
   });
   podInformer.addHandler({
-    onAdd: (pod) => queue.add(keyOf(pod), causeOf(pod)),
+    onAdd: queue.addObject,
     onUpdate(old, pod) {
       const moved = old.spec.nodeName !== pod.spec.nodeName;
-      if (moved || JSON.stringify(old.spec.tolerations) !== JSON.stringify(pod.spec.tolerations))
-        queue.add(keyOf(pod), causeOf(pod));
+      if (moved || JSON.stringify(old.spec.tolerations) !== JSON.stringify(pod.spec.tolerations)) queue.addObject(pod);
     },
     onDelete: (pod) => planned.delete(keyOf(pod)),
   });
@@ -77,7 +74,7 @@ export const initTaintEvictionController: InitController = (controllerContext) =
       (taint) => secondsOnNode(pod.spec.tolerations, taint),
       (taint) => {
         const added = parseTime(taint.timeAdded ?? '');
-        // Who comes to a node that has the taint already has all of his time yet.
+        // A pod scheduled onto an already tainted node gets its full tolerationSeconds.
         return added === undefined ? (seen.get(textOf(taint)) ?? now) : Math.min(now, Math.max(added, arrivalOf(pod)));
       },
     );
@@ -106,12 +103,5 @@ export const initTaintEvictionController: InitController = (controllerContext) =
     return {};
   }
 
-  return newController({
-    env,
-    name: 'taint-eviction-controller',
-    queue,
-    reconcile,
-    workers: config.workers,
-    onError: controllerContext.onError('taint-eviction-controller'),
-  });
+  return controllerContext.controller('taint-eviction-controller', { queue, reconcile, workers: config.workers });
 };

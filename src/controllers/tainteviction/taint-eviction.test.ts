@@ -30,7 +30,7 @@ const bears = (key: string, tolerationSeconds?: number): Toleration => ({
   ...(tolerationSeconds !== undefined && { tolerationSeconds }),
 });
 
-test('the time of a taint does not count for one that comes later', async () => {
+test('each taint is timed independently', async () => {
   const { cluster, place, taint, staying } = await start();
   await place('p', [bears('a', 300), bears('b', 50)]);
   await taint('a');
@@ -42,7 +42,7 @@ test('the time of a taint does not count for one that comes later', async () => 
   expect(await staying()).toEqual([]);
 });
 
-test('a pod that comes to a node with an old taint has all of its time', async () => {
+test('a pod scheduled onto an already tainted node gets its full tolerationSeconds', async () => {
   const { cluster, place, staying } = await start((now) => [
     { key: 'a', effect: 'NoExecute', timeAdded: rfc3339(now - 3_600_000) },
   ]);
@@ -54,7 +54,7 @@ test('a pod that comes to a node with an old taint has all of its time', async (
   expect(await staying()).toEqual([]);
 });
 
-test('of several tolerations for a taint the first counts', async () => {
+test('the first matching toleration applies', async () => {
   const { cluster, place, taint, staying } = await start();
   await place('ever', [bears('a'), bears('a', 10)]);
   await place('brief', [bears('a', 10), bears('a')]);

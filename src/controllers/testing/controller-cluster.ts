@@ -1,14 +1,15 @@
-// A simulated cluster with some controllers and hollow pods, for controllers' tests: over a MemoryApi, or over the real API server and a one-member store.
+// A simulated cluster for controller tests, with hollow pods. It runs on a MemoryApi, or on the real API server with
+// single-member etcd.
 
 import { startApiServer } from '../../apiserver/index.ts';
-import { isConflict } from '../../client/errors.ts';
 import type { KubernetesObject, ObjectKey, Resource, RestClient } from '../../client/index.ts';
+import { isConflict } from '../../client/rest/errors.ts';
 import { TestCluster } from '../../client/testing/test-cluster.ts';
 import { type StandaloneEtcd, startStandaloneEtcd } from '../../etcd/testing/standalone.ts';
 import { type ControllerManagerOptions, startControllerManager } from '../index.ts';
 import { type HollowPodsOptions, runHollowPods } from './hollow-pods.ts';
 
-// The manager has no more rights than its default roles give it.
+// The controller manager has only the permissions of its default roles.
 const managerToken = 'manager-token';
 
 export interface ControllerClusterOptions extends Partial<ControllerManagerOptions> {
@@ -18,7 +19,7 @@ export interface ControllerClusterOptions extends Partial<ControllerManagerOptio
 
 export class ControllerCluster extends TestCluster {
   readonly client: RestClient;
-  /** Reconciles that failed, conflicts left out. */
+  /** Reconcile errors, excluding conflicts. */
   readonly errors: string[] = [];
   readonly #options: ControllerClusterOptions;
   #etcd: StandaloneEtcd | undefined;
@@ -35,14 +36,14 @@ export class ControllerCluster extends TestCluster {
     }
   }
 
-  /** With src/apiserver, which is up when this resolves. */
+  /** Uses the real API server, which is ready when this resolves. */
   static async served(options: ControllerClusterOptions): Promise<ControllerCluster> {
     const cluster = new ControllerCluster(options, false);
     await cluster.startApiServer();
     return cluster;
   }
 
-  /** A store that outlives API servers, and an API server. Call it again after killing kube-apiserver-1. */
+  /** Starts an API server, and etcd on first use. Call it again after killing kube-apiserver-1. */
   async startApiServer(): Promise<void> {
     this.#etcd ??= startStandaloneEtcd(this.simulation.env('etcd-1'));
     const starting = startApiServer(this.simulation.env('kube-apiserver-1'), {
@@ -85,7 +86,7 @@ export class ControllerCluster extends TestCluster {
     return (await this.do(this.client.list(of, namespace))).items;
   }
 
-  /** Reads, changes, writes; anew if a controller wrote in between. */
+  /** Read-modify-write, retried on conflict. */
   async change<T extends KubernetesObject>(of: Resource<T>, name: string, change: (object: T) => void): Promise<T> {
     for (let tries = 1; ; tries++) {
       const object = await this.get(of, name);
@@ -98,7 +99,7 @@ export class ControllerCluster extends TestCluster {
     }
   }
 
-  /** Runs until the question, asked twice a second, is answered with yes; false after `limit` ms. */
+  /** Polls `question` twice a second until it is true. Returns false after `limit` ms. */
   async until(question: () => Promise<boolean>, limit = 120_000): Promise<boolean> {
     const end = this.simulation.now() + limit;
     while (this.simulation.now() < end) {

@@ -1,4 +1,4 @@
-// A test double of scheduler and kubelets: pods get a node and an address and become ready after a while, and go when they are deleted.
+// A test double for the scheduler and kubelets: assigns nodes and IPs, marks pods ready and completes deletions.
 
 import type { Pod } from '../../api/generated/types.ts';
 import { type ObjectKey, pods, type RestClient } from '../../client/index.ts';
@@ -9,19 +9,19 @@ export interface HollowPodsOptions {
   nodes?: string[];
   /** Cluster ms from creation to ready. */
   startMs?: number;
-  /** Pods for which this says no never become ready. */
+  /** Pods for which this returns false never become ready. */
   healthy?: (pod: Pod) => boolean;
   /** Terminating pods are kept until this long after their deletion. */
   stopMs?: number;
 }
 
-/** The node whose name the pod's affinity asks for: a daemon's. */
+/** The node that a daemon pod's affinity pins it to. */
 function requiredNode(pod: Pod): string | undefined {
   const required = pod.spec.affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution;
   return required?.nodeSelectorTerms[0]?.matchFields?.[0]?.values?.[0];
 }
 
-/** Looks at all pods twice a second until the returned function is called. */
+/** Syncs all pods twice a second until the returned function is called. */
 export function runHollowPods(env: Env, client: RestClient, options: HollowPodsOptions = {}): () => void {
   const { nodes = ['node-1', 'node-2'], startMs = 1000, healthy = () => true, stopMs = 500 } = options;
   let next = 0;
@@ -42,7 +42,7 @@ export function runHollowPods(env: Env, client: RestClient, options: HollowPodsO
       await client.request('POST', path, { body: { apiVersion: 'v1', kind: 'Binding', metadata: key, target } });
       return;
     }
-    // Once started it is left alone: others may say that it is not ready any more.
+    // Leave started pods alone, so that other components can mark them not ready.
     if (pod.status?.startTime) return;
     if (age < startMs || !healthy(pod)) return;
     const uid = pod.metadata.uid ?? '';

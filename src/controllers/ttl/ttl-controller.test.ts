@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { nodes } from '../../client/index.ts';
 import { ControllerCluster } from '../testing/controller-cluster.ts';
 
-test('the more nodes, the longer they may go by what they read', async () => {
+test('the TTL annotation grows with the node count, with hysteresis', async () => {
   const cluster = new ControllerCluster({ controllers: ['ttl-controller'], pods: false });
   const add = (i: number) => cluster.do(cluster.client.create(nodes, { metadata: { name: `n${i}` }, spec: {} }));
   const told = async (name: string) =>
@@ -19,7 +19,7 @@ test('the more nodes, the longer they may go by what they read', async () => {
   });
   await cluster.run(1000);
   expect(await told('n0')).toBe('15');
-  // not at the same number, or a node that comes and goes would concern them all
+  // The TTL drops at a lower threshold; otherwise one flapping node would cause updates to every node.
   for (const i of [100, 99]) await cluster.do(cluster.client.delete(nodes, { name: `n${i}` }));
   await add(99);
   await cluster.run(1000);

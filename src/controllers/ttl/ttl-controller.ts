@@ -1,14 +1,11 @@
-// Tells each node for how long its kubelet may go by the ConfigMaps and Secrets that it read before: the longer, the more nodes there are. Upstream: pkg/controller/ttl.
-//
-// Invariant: the sizes at which the time grows and shrinks again overlap, so that a cluster at a boundary does not write to all its nodes with every one that comes or
-// goes; nodes learn of a new time when they next change.
+// Annotates each node with how long its kubelet may cache ConfigMaps and Secrets. The TTL grows with cluster size.
+// Upstream: pkg/controller/ttl.
+// Invariant: the size ranges overlap (hysteresis), so a cluster at a boundary does not update every node whenever one
+// joins or leaves. A node gets a new TTL on its next update.
 
 import type { Node } from '../../api/generated/types.ts';
 import {
-  causeOf,
-  isNotFound,
-  keyOf,
-  newController,
+  ignoreNotFound,
   nodes,
   type ReconcileContext,
   type ReconcileResult,
@@ -20,7 +17,7 @@ import type { InitController } from '../shared/context.ts';
 const name = 'ttl-controller';
 const annotation = 'node.alpha.kubernetes.io/ttl';
 
-/** From how many nodes to how many, and the time in seconds. */
+/** Node count ranges and their TTLs. */
 const steps: readonly [min: number, max: number, seconds: number][] = [
   [0, 100, 0],
   [90, 500, 15],
@@ -29,7 +26,7 @@ const steps: readonly [min: number, max: number, seconds: number][] = [
   [1800, Number.POSITIVE_INFINITY, 300],
 ];
 
-export const initTtlController: InitController = ({ env, client, informers, config, onError }) => {
+export const initTtlController: InitController = ({ env, client, informers, config, controller }) => {
   const queue = new WorkQueue({ clock: env.clock });
   const informer = informers.of(nodes);
   let count = 0;
@@ -37,7 +34,7 @@ export const initTtlController: InitController = ({ env, client, informers, conf
 
   const wanted = () => String(steps[step]?.[2]);
   const look = (node: Node) => {
-    if (node.metadata.annotations?.[annotation] !== wanted()) queue.add(keyOf(node), causeOf(node));
+    if (node.metadata.annotations?.[annotation] !== wanted()) queue.addObject(node);
   };
   informer.addHandler({
     onAdd(node) {
@@ -61,13 +58,11 @@ export const initTtlController: InitController = ({ env, client, informers, conf
       will: `tell Node ${key} how long it may use its copies of ConfigMaps and Secrets unchecked: ${seconds} s`,
     });
     const patch = { metadata: { annotations: { [annotation]: seconds } } };
-    try {
-      await client.patch(nodes, node.metadata, 'application/merge-patch+json', patch, { trace: context.trace });
-    } catch (error) {
-      if (!isNotFound(error)) throw error;
-    }
+    await client
+      .patch(nodes, node.metadata, 'application/merge-patch+json', patch, { trace: context.trace })
+      .catch(ignoreNotFound);
     return {};
   }
 
-  return newController({ env, name, queue, reconcile, workers: config.workers, onError: onError(name) });
+  return controller(name, { queue, reconcile, workers: config.workers });
 };

@@ -3,11 +3,8 @@
 import type { Job } from '../../api/generated/types.ts';
 import { parseTime } from '../../api/time.ts';
 import {
-  causeOf,
   isNotFound,
   jobs,
-  keyOf,
-  newController,
   type ReconcileContext,
   type ReconcileResult,
   referenceTo,
@@ -19,13 +16,13 @@ import type { InitController } from '../shared/context.ts';
 
 const name = 'ttl-after-finished-controller';
 
-export const initTtlAfterFinishedController: InitController = ({ env, client, informers, onError }) => {
+export const initTtlAfterFinishedController: InitController = ({ env, client, informers, controller }) => {
   const queue = new WorkQueue({ clock: env.clock });
   const jobInformer = informers.of(jobs);
   const enqueue = (job: Job) => {
-    if (job.spec?.ttlSecondsAfterFinished !== undefined && isFinished(job)) queue.add(keyOf(job), causeOf(job));
+    if (job.spec?.ttlSecondsAfterFinished !== undefined && isFinished(job)) queue.addObject(job);
   };
-  jobInformer.addHandler({ onAdd: enqueue, onUpdate: (_, job) => enqueue(job) });
+  jobInformer.addHandler({ onAddOrUpdate: enqueue });
 
   async function reconcile(key: string, context: ReconcileContext): Promise<ReconcileResult> {
     const cached = jobInformer.lister.getByKey(key);
@@ -33,7 +30,7 @@ export const initTtlAfterFinishedController: InitController = ({ env, client, in
     if (wait === undefined) return {};
     if (wait > 0) return { requeueAfterMs: wait };
     try {
-      // A fresh look: the TTL may have been lengthened.
+      // A live read, because the TTL may have been extended.
       const job = await client.get(jobs, splitKey(key), { trace: context.trace });
       const left = timeLeft(job, env.clock.now());
       if (left === undefined || left > 0) return left === undefined ? {} : { requeueAfterMs: left };
@@ -46,10 +43,10 @@ export const initTtlAfterFinishedController: InitController = ({ env, client, in
     return {};
   }
 
-  return newController({ env, name, queue, reconcile, onError: onError(name) });
+  return controller(name, { queue, reconcile });
 };
 
-/** Ms until the Job may be deleted; undefined if it is not to be. */
+/** Milliseconds until the Job's TTL expires, or undefined if no TTL applies. */
 function timeLeft(job: Job, now: number): number | undefined {
   const ttl = job.spec?.ttlSecondsAfterFinished;
   if (ttl === undefined || !isFinished(job) || job.metadata.deletionTimestamp) return undefined;

@@ -1,12 +1,11 @@
-// The types of kinds, out of the API server's OpenAPI documents: custom resources have theirs there too. Upstream: the ClientDiscoveryResolver of
-// apiserver/pkg/cel/openapi.
-//
-// Invariant: schemas that contain themselves end in a value of any type.
+// Derives CEL types for built-in and custom kinds from the API server's OpenAPI documents. Upstream: the
+// ClientDiscoveryResolver of apiserver/pkg/cel/openapi.
+// Invariant: a recursive schema reference is cut off with a dynamic type.
 
 import { schemaType } from '../../api/cel/schema-types.ts';
 import type { Type } from '../../api/cel/types.ts';
 import type { JSONSchemaProps } from '../../api/generated/types.ts';
-import { isNotFound, type RestClient } from '../../client/index.ts';
+import { ignoreNotFound, type RestClient } from '../../client/index.ts';
 import type { TraceContext } from '../../env/trace.ts';
 
 export interface GroupVersionKind {
@@ -32,17 +31,14 @@ export async function typeOfKind(
   const path = group === '' ? `api/${version}` : `apis/${group}/${version}`;
   const document = await client
     .request<{ components: { schemas: Schemas } }>('GET', `/openapi/v3/${path}`, { trace })
-    .catch((error) => {
-      if (isNotFound(error)) return undefined;
-      throw error;
-    });
+    .catch(ignoreNotFound);
   const schemas = document?.components.schemas ?? {};
   const isKind = (each: GroupVersionKind) => each.group === group && each.version === version && each.kind === kind;
   const found = Object.values(schemas).find((schema) => schema['x-kubernetes-group-version-kind']?.some(isKind));
   return found && schemaType(resolved(found, schemas, []), false, kind)?.type;
 }
 
-/** With all references followed. */
+/** Inlines every $ref. */
 function resolved(schema: Schema, schemas: Schemas, within: readonly string[]): JSONSchemaProps {
   const reference = schema.$ref ?? schema.allOf?.[0]?.$ref;
   if (reference) {

@@ -1,14 +1,11 @@
-// Says in the status of each ValidatingAdmissionPolicy which of its expressions do not fit the objects it is for. Upstream:
+// Reports type-checking warnings in each ValidatingAdmissionPolicy's status. Upstream:
 // pkg/controller/validatingadmissionpolicystatus.
-//
-// Invariants: a generation is checked once; a rule with a wildcard, and more than ten kinds, are not checked. The expression language is loaded when the first policy is.
+// Invariants: each generation is checked once; wildcard rules are skipped, as is a policy matching more than ten kinds.
+// CEL is loaded lazily, with the first policy.
 
 import type { ValidatingAdmissionPolicy } from '../../api/generated/types.ts';
 import {
-  causeOf,
   discoverResources,
-  keyOf,
-  newController,
   type ReconcileContext,
   type ReconcileResult,
   referenceTo,
@@ -21,13 +18,10 @@ import type { GroupVersionKind } from './open-api-types.ts';
 const name = 'validatingadmissionpolicy-status-controller';
 const maxKinds = 10;
 
-export const initPolicyStatusController: InitController = ({ env, client, informers, config, onError }) => {
+export const initPolicyStatusController: InitController = ({ env, client, informers, config, controller }) => {
   const queue = new WorkQueue({ clock: env.clock });
   const policies = informers.of(validatingAdmissionPolicies);
-  policies.addHandler({
-    onAdd: (policy) => queue.add(keyOf(policy), causeOf(policy)),
-    onUpdate: (_, policy) => queue.add(keyOf(policy), causeOf(policy)),
-  });
+  policies.addHandler({ onAddOrUpdate: queue.addObject });
 
   async function reconcile(key: string, context: ReconcileContext): Promise<ReconcileResult> {
     const policy = policies.lister.getByKey(key);
@@ -76,5 +70,5 @@ export const initPolicyStatusController: InitController = ({ env, client, inform
     return matching.length > maxKinds ? [] : matching;
   }
 
-  return newController({ env, name, queue, reconcile, workers: config.workers, onError: onError(name) });
+  return controller(name, { queue, reconcile, workers: config.workers });
 };

@@ -2,12 +2,12 @@ import { expect, test } from 'vitest';
 import type { ValidatingAdmissionPolicySpec } from '../../api/generated/types.ts';
 import { validatingAdmissionPolicies } from '../../client/index.ts';
 import { ControllerCluster } from '../testing/controller-cluster.ts';
-// Controller and API server load these when they need them, and simulated time does not wait for that.
+// Preload these lazily imported modules, because virtual time does not wait for dynamic imports.
 import '../../api/generated/descriptions.ts';
 import './open-api-types.ts';
 import './type-checking.ts';
 
-test('expressions that do not fit the objects are named in the status, once for a generation', async () => {
+test('type errors in expressions are reported in the status, once per generation', async () => {
   const cluster = await ControllerCluster.served({
     controllers: ['validatingadmissionpolicy-status-controller'],
     pods: false,

@@ -1,4 +1,4 @@
-// Checks the expressions of a ValidatingAdmissionPolicy against the types of the objects that it is for. Upstream: the TypeChecker of
+// Type-checks a ValidatingAdmissionPolicy's expressions against the kinds that it matches. Upstream: the TypeChecker of
 // apiserver/pkg/admission/plugin/policy/validating.
 
 import { admissionEnvironment, type Scope } from '../../api/cel/admission.ts';
@@ -15,7 +15,7 @@ export interface KnownType {
 const textOf = ({ group, version, kind }: GroupVersionKind) =>
   `${group === '' ? version : `${group}/${version}`}, Kind=${kind}`;
 
-/** What would go wrong, by the field of the policy. */
+/** The type errors, by policy field. */
 export function expressionWarnings(
   { spec }: ValidatingAdmissionPolicy,
   types: readonly KnownType[],
@@ -47,7 +47,7 @@ function problemOf(expression: string, scope: Scope): string | undefined {
   }
 }
 
-/** The variables of the policy have the types that they come to with such an object; one that does not compile may be anything. */
+/** Infers the policy variables' types for this object type. A variable that fails to compile is dynamic. */
 function scopeOf(spec: ValidatingAdmissionPolicy['spec'], object: Type): Scope {
   const variables = new Map<string, Type>();
   const scope: Scope = { params: spec?.paramKind !== undefined, authorizer: true, object, variables };

@@ -1,12 +1,9 @@
-// Says of a claim that asks for more that its volume's own driver has to see to it. Upstream: pkg/controller/volume/expand, of which that is all that is left since
-// volumes are CSI's; those that nobody can expand are told so.
+// Records an Event when a PVC's expansion awaits its CSI driver or is unsupported. Since the CSI migration, this is all
+// that remains of upstream's pkg/controller/volume/expand.
 
 import type { PersistentVolumeClaim } from '../../api/generated/types.ts';
 import { compareQuantity } from '../../api/quantity.ts';
 import {
-  causeOf,
-  keyOf,
-  newController,
   persistentVolumeClaims,
   persistentVolumes,
   type ReconcileContext,
@@ -18,14 +15,14 @@ import type { InitController } from '../shared/context.ts';
 
 const name = 'persistentvolume-expander-controller';
 
-export const initExpandController: InitController = ({ env, informers, recorder, onError }) => {
+export const initExpandController: InitController = ({ env, informers, recorder, controller }) => {
   const queue = new WorkQueue({ clock: env.clock });
   const events = recorder('volume_expand');
   const claimInformer = informers.of(persistentVolumeClaims);
   const volumeInformer = informers.of(persistentVolumes);
   claimInformer.addHandler({
     onUpdate(old, claim) {
-      if (compareQuantity(requestedStorage(old), requestedStorage(claim)) < 0) queue.add(keyOf(claim), causeOf(claim));
+      if (compareQuantity(requestedStorage(old), requestedStorage(claim)) < 0) queue.addObject(claim);
     },
   });
 
@@ -37,7 +34,7 @@ export const initExpandController: InitController = ({ env, informers, recorder,
     return {};
   }
 
-  return newController({ env, name, queue, reconcile, onError: onError(name) });
+  return controller(name, { queue, reconcile });
 };
 
 const awaitsExpansion = (claim: PersistentVolumeClaim): boolean =>

@@ -1,4 +1,4 @@
-// The custom resources of snapshots, as the project external-snapshotter defines them, and the class that serves whoever names none.
+// The volume snapshot CRDs, as external-snapshotter defines them, and the default VolumeSnapshotClass.
 
 import type { CustomResourceDefinition, JSONSchemaProps } from '../../api/generated/types.ts';
 import {
@@ -246,5 +246,5 @@ export const defaultClass: Draft<VolumeSnapshotClass> = {
   deletionPolicy: 'Delete',
 };
 
-/** On the driver's CSIDriver: these were brought once, and what the learner deletes of them stays away. */
+/** A CSIDriver annotation that records the installation, so that objects the learner deletes are not recreated. */
 export const installedMark = `${snapshotGroup}/installed`;

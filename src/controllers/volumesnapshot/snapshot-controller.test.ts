@@ -1,4 +1,4 @@
-// Snapshots over the real API server: taken, restored, cloned, kept or deleted, and in which words they wait.
+// Tests snapshot creation, restore, cloning, deletion and Events against the real API server.
 
 import { expect, test } from 'vitest';
 import type { PersistentVolumeClaim } from '../../api/generated/types.ts';
@@ -59,7 +59,7 @@ async function start() {
   };
 }
 
-test('a snapshot holds what was there; volumes are made from it and from claims; its class says what deletion means', async () => {
+test('snapshots are point-in-time; PVCs can be restored and cloned; deletion follows the deletionPolicy', async () => {
   const it = await start();
   const { cluster, client } = it;
   await it.claim('data');
@@ -104,7 +104,7 @@ test('a snapshot holds what was there; volumes are made from it and from claims;
     held?.metadata.name,
   ]);
 
-  // what stayed can be taken over by hand
+  // A retained snapshot can be imported as pre-provisioned content.
   await cluster.do(
     client.create(volumeSnapshotContents, {
       metadata: { name: 'by-hand' },
@@ -128,7 +128,7 @@ test('a snapshot holds what was there; volumes are made from it and from claims;
   expect(cluster.errors).toEqual([]);
 });
 
-test('what cannot be taken or restored says why, and goes on when the reason is gone', async () => {
+test('a blocked snapshot or restore reports the reason, and resumes when it is resolved', async () => {
   const it = await start();
   const { cluster } = it;
   await it.snapshot('early', 'data');

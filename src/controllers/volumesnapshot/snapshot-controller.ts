@@ -1,7 +1,5 @@
-// Snapshots of volumes: brings their custom resources into a new cluster and serves them. Upstream: the snapshot-controller that clusters install beside a CSI driver, and
-// the sidecar external-snapshotter.
-//
-// Its caches are its own: those of the manager must sync before any controller starts, and these kinds may not be there.
+// Installs the snapshot CRDs and reconciles them. Upstream: snapshot-controller and the external-snapshotter sidecar.
+// It has its own informers, because shared ones must sync before any controller starts and these CRDs may not exist.
 
 import {
   causeOf,
@@ -9,10 +7,10 @@ import {
   customResourceDefinitions,
   diskDriver,
   InformerFactory,
+  ignoreAlreadyExists,
   isAlreadyExists,
   isNotFound,
   keyOf,
-  newController,
   persistentVolumeClaims,
   persistentVolumes,
   type ReconcileContext,
@@ -33,10 +31,10 @@ import { syncContent } from './sync-content.ts';
 import { syncSnapshot } from './sync-snapshot.ts';
 
 const name = 'snapshot-controller';
-/** A cluster that starts has better things to do first. */
+/** An initial delay, to avoid competing with cluster startup. */
 const settledMs = 4000;
 
-export const initSnapshotController: InitController = ({ env, client, informers, recorder, onError }) => {
+export const initSnapshotController: InitController = ({ env, client, informers, recorder, onError, controller }) => {
   const claims = informers.of(persistentVolumeClaims);
   const volumes = informers.of(persistentVolumes);
   return {
@@ -75,12 +73,8 @@ export const initSnapshotController: InitController = ({ env, client, informers,
         const { namespace, name: owner } = content.spec.volumeSnapshotRef;
         queue.add(`snapshot ${namespace}/${owner}`, causeOf(content));
       };
-      own.of(volumeSnapshots).addHandler({ onAdd: onSnapshot, onUpdate: (_, snapshot) => onSnapshot(snapshot) });
-      own.of(volumeSnapshotContents).addHandler({
-        onAdd: onContent,
-        onUpdate: (_, content) => onContent(content),
-        onDelete: onContent,
-      });
+      own.of(volumeSnapshots).addHandler({ onAddOrUpdate: onSnapshot });
+      own.of(volumeSnapshotContents).addHandler({ onAnyEvent: onContent });
 
       async function reconcile(key: string, context: ReconcileContext): Promise<ReconcileResult> {
         const [kind, id = ''] = key.split(' ');
@@ -96,17 +90,17 @@ export const initSnapshotController: InitController = ({ env, client, informers,
       }
       own.start(signal);
       if (!(await own.waitForCacheSync(signal))) return;
-      await newController({ env, name, queue, reconcile, workers: 2, onError: onError(name) }).run(signal);
+      await controller(name, { queue, reconcile, workers: 2 }).run(signal);
     },
   };
 };
 
-/** Brings definitions and the default class into a cluster once. */
+/** Installs the CRDs and the default VolumeSnapshotClass, once per cluster. */
 async function install(client: RestClient, clock: Clock, signal: AbortSignal): Promise<void> {
   const driver = await client.get(csiDrivers, { name: diskDriver });
   if (driver.metadata.annotations?.[installedMark]) return;
   for (const definition of snapshotDefinitions)
-    await client.create(customResourceDefinitions, definition).catch(unlessThere);
+    await client.create(customResourceDefinitions, definition).catch(ignoreAlreadyExists);
   for (const { metadata } of snapshotDefinitions) {
     for (;;) {
       const { status } = await client.get(customResourceDefinitions, { name: metadata.name ?? '' });
@@ -114,11 +108,7 @@ async function install(client: RestClient, clock: Clock, signal: AbortSignal): P
       await sleep(clock, 200, signal);
     }
   }
-  await client.create(volumeSnapshotClasses, defaultClass).catch(unlessThere);
+  await client.create(volumeSnapshotClasses, defaultClass).catch(ignoreAlreadyExists);
   const patch = { metadata: { annotations: { [installedMark]: 'true' } } };
   await client.patch(csiDrivers, { name: diskDriver }, 'application/merge-patch+json', patch);
-}
-
-function unlessThere(error: unknown): void {
-  if (!isAlreadyExists(error)) throw error;
 }

@@ -1,4 +1,4 @@
-// What the two halves of the snapshot controller look at and say: caches, finalizers, errors in a status.
+// Listers and helpers shared by the VolumeSnapshot and VolumeSnapshotContent reconcilers.
 
 import type { PersistentVolume, PersistentVolumeClaim } from '../../api/generated/types.ts';
 import type {
@@ -25,7 +25,7 @@ export interface SnapshotStore {
   classes: Lister<VolumeSnapshotClass>;
 }
 
-/** The object with these finalizers added or taken away, written if that changes anything. */
+/** Adds and removes finalizers, updating the object only if they change. */
 export async function withFinalizers<T extends KubernetesObject>(
   client: RestClient,
   of: Resource<T>,

@@ -1,7 +1,7 @@
-// The driver's half: takes the snapshot that a VolumeSnapshotContent stands for, and deletes it. Upstream: external-snapshotter, pkg/sidecar-controller.
-//
-// A snapshot is a copy of the disk as it was at one moment, whoever writes to it. Nodes write out what pods wrote within a second or two (src/cri/v86/storage/disks.ts), and
-// that long is waited, so that what was written before the snapshot was asked for is on it.
+// The driver side: creates and deletes the snapshot behind a VolumeSnapshotContent. Upstream: external-snapshotter,
+// pkg/sidecar-controller.
+// A snapshot is a point-in-time copy of the disk, even while it is in use. Nodes flush writes within about two seconds
+// (src/cri/v86/storage/disks.ts), so the controller waits in order to include all writes made before the request.
 
 import { quantityValue } from '../../api/quantity.ts';
 import {
@@ -74,7 +74,7 @@ async function remove(
   if (!metadata.finalizers?.includes(contentProtection)) return {};
   const { namespace, name, uid } = spec.volumeSnapshotRef;
   const owner = snapshots.getByKey(`${namespace}/${name}`);
-  // somebody deleted it while its snapshot is there: it goes with that
+  // Deletion waits for as long as the bound VolumeSnapshot is not itself deleted.
   if (owner && owner.metadata.uid === uid && !owner.metadata.deletionTimestamp) return {};
   if (spec.deletionPolicy === 'Delete' && spec.driver === diskDriver) {
     await plan({ subject: referenceTo(content), will: 'delete the snapshot' });

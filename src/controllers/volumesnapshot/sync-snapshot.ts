@@ -1,4 +1,4 @@
-// A VolumeSnapshot gets a VolumeSnapshotContent, and tells what becomes of that. Upstream: external-snapshotter, pkg/common-controller.
+// Binds a VolumeSnapshot to its content and mirrors its status. Upstream: external-snapshotter, pkg/common-controller.
 
 import { canonicalQuantity, formatQuantity, quantityOf } from '../../api/quantity.ts';
 import {
@@ -22,7 +22,7 @@ const domain = 'snapshot.storage.kubernetes.io';
 const protections = [`${domain}/volumesnapshot-as-source-protection`, `${domain}/volumesnapshot-bound-protection`];
 export const contentProtection = `${domain}/volumesnapshotcontent-bound-protection`;
 
-/** What stands in the way, in a sentence for Events and the status. */
+/** A blocking error, reported in an Event and in the status. */
 class Obstacle extends Error {
   readonly reason: string;
   constructor(reason: string, message: string) {
@@ -143,7 +143,7 @@ async function createContent(
   recorder.event(current, 'Normal', 'CreatingSnapshot', waiting, { trace });
 }
 
-/** Binds both ways, and says of the snapshot what is true of its content. */
+/** Completes the two-way binding and copies the content's status to the snapshot. */
 async function follow(
   { client, recorder }: SnapshotStore,
   snapshot: VolumeSnapshot,
@@ -200,7 +200,7 @@ async function follow(
   return {};
 }
 
-/** A deleted snapshot takes its content along, if that says so, and goes when that is gone. */
+/** Finalizes a deleted snapshot, first deleting its content if the deletionPolicy requires it. */
 async function release(
   { client, contents }: SnapshotStore,
   snapshot: VolumeSnapshot,
@@ -214,7 +214,7 @@ async function release(
       await plan({ subject: referenceTo(snapshot), will: `delete VolumeSnapshotContent ${name}` });
       await client.delete(volumeSnapshotContents, { name }, { preconditions: { uid } }, { trace });
     }
-    return {}; // its deletion brings this here again
+    return {}; // The content's deletion requeues the snapshot.
   }
   await withFinalizers(client, volumeSnapshots, snapshot, { remove: protections }, trace);
   return {};

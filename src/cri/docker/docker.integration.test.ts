@@ -10,9 +10,9 @@ import { skipIf } from '../../lib/testing/skip.ts';
 import { exampleContainer, exampleSandbox } from '../conformance-examples.ts';
 import type { ContainerRuntime, RuntimeError } from '../runtime.ts';
 import { tarOf } from '../v86/testing/oci-layout.ts';
-import { Engine } from './engine.ts';
+import { Engine } from './engine/engine.ts';
+import { followProgress } from './engine/progress.ts';
 import { createDockerNode } from './index.ts';
-import { followProgress } from './progress.ts';
 import { noEngine, startTestEngine, type TestEngine } from './testing/engine.ts';
 
 const network = { nodeIp: '10.244.1.2', podCidr: '10.244.1.0/24', clusterCidr: '10.244.0.0/16', routes: [] };
@@ -70,11 +70,12 @@ skipIf(noEngine).describe('a Docker host', { timeout: 120_000 }, () => {
     }
     await clear();
 
-    const names = async (path: string, key: string) => JSON.stringify(await engine.json('GET', path)).includes(key);
+    const names = async (path: string, key: string) =>
+      JSON.stringify(await engine.json('GET', path, { query: { all: true } })).includes(key);
     expect(await engine.json('GET', `/containers/${Id}/json`)).toMatchObject({ State: { Running: true } });
     expect(await names('/volumes', 'my-data')).toBe(true);
     expect(await names('/networks', 'my-network')).toBe(true);
-    expect(await names('/containers/json?all=1', 'drydock-node-1')).toBe(false);
+    expect(await names('/containers/json', 'drydock-node-1')).toBe(false);
     expect(await names('/volumes', 'drydock-node-1')).toBe(false);
     expect(await names('/networks', 'drydock-node-1')).toBe(false);
     await engine.json('DELETE', `/containers/${Id}`, { query: { force: true } });

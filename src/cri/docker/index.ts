@@ -3,13 +3,13 @@
 import type { Clock } from '../../env/clock.ts';
 import type { NodeOs } from '../node-os.ts';
 import type { ContainerRuntime } from '../runtime.ts';
-import { DockerContainers } from './containers.ts';
-import { type CommandLog, Engine } from './engine.ts';
-import { DockerHost } from './host.ts';
-import type { NodeServices } from './node-services.ts';
-import { DockerOs } from './os.ts';
-import { PodRules } from './pod-rules.ts';
-import { DockerRuntime } from './runtime.ts';
+import { type CommandLog, Engine } from './engine/engine.ts';
+import { DockerHost } from './host/host.ts';
+import { DockerOs } from './host/os.ts';
+import type { NodeServices } from './network/node-services.ts';
+import { PodRules } from './network/pod-rules.ts';
+import { DockerContainers } from './runtime/containers.ts';
+import { DockerRuntime } from './runtime/runtime.ts';
 
 export interface DockerNodeOptions {
   /** The engine's unix socket. */

@@ -1,5 +1,6 @@
 // The files that a hollow node's containers see: volumes in memory, and hostPath mounts in the node's file system.
 
+import { concat } from '../../lib/encoding/bytes.ts';
 import type { FileStore } from '../file-store.ts';
 import type { VolumeFile } from '../node-os.ts';
 import type { Mount } from '../runtime.ts';
@@ -43,9 +44,7 @@ export class HollowFiles {
     if (!target || target.readonly) return;
     const before = write.append ? (this.read(target.hostPath) ?? new Uint8Array()) : new Uint8Array();
     const added = new TextEncoder().encode(write.content);
-    const joined = new Uint8Array(before.length + added.length);
-    joined.set(before);
-    joined.set(added, before.length);
+    const joined = concat([before, added]);
     if (madeHere.test(target.hostPath)) this.files.set(target.hostPath, joined);
     else this.host.put(target.hostPath, joined).catch(() => {}); // simulated commands have no write errors
   }

@@ -2,7 +2,8 @@
 
 import type { Env } from '../../env/env.ts';
 import { loadModule } from '../../env/load-module.ts';
-import type { ConnectionInfo, HostedContainers, SocketAddress } from '../hosted-container.ts';
+import type { ConnectionInfo, SocketAddress } from '../../lib/socket.ts';
+import type { HostedContainers } from '../hosted-container.ts';
 import type { PodSandboxConfig, PodSandboxStatus } from '../runtime.ts';
 import type { HollowFiles } from './files.ts';
 import type { HostedRuntime } from './hosted/index.ts';

@@ -3,6 +3,7 @@
 // Invariant: imageStatus says present exactly for what pullImage would accept, except images that were removed and not pulled again.
 
 import { randomHex, seededRandom } from '../../env/random.ts';
+import { getOrInsert } from '../../lib/maps.ts';
 import { formatImageReference, imageRepository, parseImageReference } from '../image-reference.ts';
 import { type Image, RuntimeError } from '../runtime.ts';
 
@@ -82,12 +83,7 @@ export class HollowImages {
 
   private lookup(name: string, repository: string): Image | undefined {
     if (this.known ? !this.match(name, repository) : nowhere.test(name)) return undefined;
-    let image = this.seen.get(name);
-    if (!image) {
-      image = describeImage(name, repository);
-      this.seen.set(name, image);
-    }
-    return image;
+    return getOrInsert(this.seen, name, () => describeImage(name, repository));
   }
 
   private pullError(name: string, repository: string): RuntimeError {

@@ -3,9 +3,10 @@
 
 import type { Env } from '../../env/env.ts';
 import { randomHex } from '../../env/random.ts';
+import type { Duplex } from '../../lib/socket.ts';
 import type { DirectoryListener, FileStore } from '../file-store.ts';
 import type * as node from '../node-os.ts';
-import { type Duplex, type ExecOptions, type ExecResult, type Process, RuntimeError } from '../runtime.ts';
+import { type ExecOptions, type ExecResult, type Process, RuntimeError } from '../runtime.ts';
 import type { HollowFiles } from './files.ts';
 import { cannotRun, hollowNotice, noTrafficNotice } from './process.ts';
 import type { HollowRuntime } from './runtime.ts';

@@ -8,6 +8,7 @@ import type { Cancel } from '../../env/clock.ts';
 import type { Env } from '../../env/env.ts';
 import { randomHex, randomInt } from '../../env/random.ts';
 import { messageOf } from '../../lib/errors.ts';
+import type { Duplex } from '../../lib/socket.ts';
 import { EventStream } from '../event-stream.ts';
 import type { ContainerHost, HostedContainers } from '../hosted-container.ts';
 import { execHosted, execProgramName } from '../hosted-exec.ts';
@@ -279,7 +280,7 @@ export class HollowRuntime implements cri.ContainerRuntime, Sandboxes {
     return cannotRun(['attach']);
   }
 
-  async portForward(podSandboxId: string, port: number): Promise<cri.Duplex> {
+  async portForward(podSandboxId: string, port: number): Promise<Duplex> {
     const sandbox = this.sandboxes.get(podSandboxId);
     if (!sandbox) throw new RuntimeError('NotFound', `failed to find sandbox id "${podSandboxId}": not found`);
     const network = this.hosting?.loaded?.network;

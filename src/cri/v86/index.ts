@@ -3,10 +3,10 @@
 import type { Env } from '../../env/env.ts';
 import type { Handler } from '../../env/network.ts';
 import { ScaledClock } from '../../env/scaled-clock.ts';
-import type { CreateEmulator } from '../../machine/emulator.ts';
-import { withHostTimers } from '../../machine/host-timers.ts';
+import type { CreateEmulator } from '../../machine/emulator/emulator.ts';
 import { type FetchFile, loadNodeImage, type NodeImage } from '../../machine/image.ts';
 import { Machine } from '../../machine/machine.ts';
+import { withHostTimers } from '../../machine/time/host-timers.ts';
 import { EthernetSwitch } from '../../network/switch.ts';
 import type { HostedContainers } from '../hosted-container.ts';
 import type { ImageMap } from '../image-map.ts';
@@ -98,7 +98,7 @@ export async function createV86Node(env: Env, options: V86NodeOptions): Promise<
       : {}),
     ...(blobCache ? { blobCache } : {}),
   });
-  const { runtimeVersion } = image.manifest;
+  const { runtimeVersion, agentSeccomp } = image.manifest;
   const podSandboxes = new PodSandboxes(env, machine.agent);
   const createRuntime = (sandboxes: PodSandboxes) =>
     new V86Runtime(
@@ -106,6 +106,7 @@ export async function createV86Node(env: Env, options: V86NodeOptions): Promise<
       images,
       sandboxes,
       runtimeVersion,
+      agentSeccomp,
     );
   const os = new V86Os(env, machine, podSandboxes, options.memory);
   if (options.apiServer) openApiGateway(env, machine.agent, images, options.apiServer).catch(() => {}); // the machine stopped

@@ -6,6 +6,7 @@ import type { Env } from '../../env/env.ts';
 import { randomHex, randomUuid, seededRandom } from '../../env/random.ts';
 import { crc32 } from '../../lib/encoding/checksum.ts';
 import { messageOf } from '../../lib/errors.ts';
+import type { Duplex } from '../../lib/socket.ts';
 import type { Machine } from '../../machine/machine.ts';
 import { FileStore } from '../file-store.ts';
 import type {
@@ -22,7 +23,7 @@ import type {
   VolumeDirectory,
   VolumeFile,
 } from '../node-os.ts';
-import { type Duplex, type ExecOptions, type ExecResult, type Process, RuntimeError } from '../runtime.ts';
+import { type ExecOptions, type ExecResult, type Process, RuntimeError } from '../runtime.ts';
 import { bridge, type PodSandboxes } from './containers/pod-sandboxes.ts';
 import { asProcess, dial, tcpProbe } from './containers/process.ts';
 import { connectionAttemptRules } from './network/connection-attempts.ts';
@@ -154,7 +155,6 @@ export class V86Os implements NodeOs {
         'eth0',
         macAddress(config.nodeIp),
       );
-      steps.push('file', '/etc/hosts', '644', `127.0.0.1 localhost\n${config.nodeIp} ${config.nodeName}\n`);
       steps.push('file', '/etc/machine-id', '444', `${this.machineId}\n`);
       steps.push('file', '/etc/localtime', '644', utcZone);
       // what collects logs mounts these, and may be the node's first pod
@@ -179,6 +179,7 @@ export class V86Os implements NodeOs {
       if (!config.routes.some((kept) => kept.podCidr === route.podCidr)) steps.push('route-delete', route.podCidr);
     for (const route of config.routes) steps.push('route', route.podCidr, route.via);
     await this.machine.agent.batch(steps);
+    if (!previous) await this.files.initializeEtc(`127.0.0.1 localhost\n${config.nodeIp} ${config.nodeName}\n`);
     if (config.podCidr && config.podCidr !== previous?.podCidr)
       await this.applyNftables(masquerade(config) + connectionAttemptRules);
     this.network = config;

@@ -1,6 +1,7 @@
 // The container runtime of a v86 node: real crun containers in an emulated Linux.
 
 import type { Env } from '../../env/env.ts';
+import type { Duplex } from '../../lib/socket.ts';
 import type { Agent } from '../../machine/agent.ts';
 import { AgentError, type AgentStream, errno } from '../../machine/agent-stream.ts';
 import { EventStream } from '../event-stream.ts';
@@ -30,13 +31,19 @@ export class V86Runtime implements cri.ContainerRuntime, PodInspector {
   private readonly crunVersion: string;
   private readonly node: HostingNode;
 
-  constructor(node: HostingNode, images: ImageStore, podSandboxes: PodSandboxes, crunVersion: string) {
+  constructor(
+    node: HostingNode,
+    images: ImageStore,
+    podSandboxes: PodSandboxes,
+    crunVersion: string,
+    agentSeccomp = false,
+  ) {
     const { env, agent } = node;
     this.env = env;
     this.agent = agent;
     this.images = images;
     this.podSandboxes = podSandboxes;
-    this.containers = new Containers(env, agent, images, this.stream);
+    this.containers = new Containers(env, agent, images, this.stream, agentSeccomp);
     this.crunVersion = crunVersion;
     this.node = node;
   }
@@ -163,7 +170,7 @@ export class V86Runtime implements cri.ContainerRuntime, PodInspector {
     return asProcess(stream);
   }
 
-  async portForward(podSandboxId: string, port: number): Promise<cri.Duplex> {
+  async portForward(podSandboxId: string, port: number): Promise<Duplex> {
     const podSandbox = this.podSandboxes.get(podSandboxId);
     if (!podSandbox) throw new RuntimeError('NotFound', `failed to find sandbox "${podSandboxId}": not found`);
     if (podSandbox.status.state !== 'ready')

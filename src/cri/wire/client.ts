@@ -4,8 +4,9 @@
 
 import type { Clock } from '../../env/clock.ts';
 import { linesOf } from '../../lib/async/lines.ts';
+import type { Duplex } from '../../lib/socket.ts';
 import type { NodeOs } from '../node-os.ts';
-import { type ContainerRuntime, type Duplex, type Process, RuntimeError } from '../runtime.ts';
+import { type ContainerRuntime, type Process, RuntimeError } from '../runtime.ts';
 import { decodeValue, encodeValue, errorOf, osCalls, runtimeCalls } from './calls.ts';
 import { pipe, remoteProcess } from './processes.ts';
 

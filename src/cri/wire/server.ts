@@ -3,8 +3,9 @@
 import type { Handler } from '../../env/network.ts';
 import { streamOf } from '../../lib/encoding/bytes.ts';
 import { bufferedResponse } from '../../lib/http/buffered-http.ts';
+import type { Duplex } from '../../lib/socket.ts';
 import type { NodeOs } from '../node-os.ts';
-import type { ContainerRuntime, Duplex, ExecOptions, LogOptions, Process, PullOptions } from '../runtime.ts';
+import type { ContainerRuntime, ExecOptions, LogOptions, Process, PullOptions } from '../runtime.ts';
 import { decodeValue, encodeValue, osCalls, refusalOf, runtimeCalls } from './calls.ts';
 import { serveProcess } from './processes.ts';
 

@@ -1,3 +1,4 @@
+import { execFileSync } from 'node:child_process';
 import { mkdtemp, open, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -44,4 +45,15 @@ test('an append that failed leaves nothing between the records before and after 
   log.close();
   const records = await (await openFileDisk(directory).openLog('wal')).read();
   expect(records.map(({ data }) => [...data])).toEqual([[1], [3]]);
+});
+
+test('an abandoned log is garbage-collected without an error', () => {
+  const script = `
+    import { setTimeout } from 'node:timers/promises';
+    import { openFileDisk } from ${JSON.stringify(new URL('./file-disk.ts', import.meta.url))};
+    await openFileDisk(${JSON.stringify(directory)}).openLog('wal').then(() => {});
+    process.throwDeprecation = true;
+    for (let i = 0; i < 5; i++) await setTimeout(10).then(() => gc());`;
+  const args = ['--expose-gc', '--import=tsx', '--input-type=module', '-e', script];
+  expect(() => execFileSync(process.execPath, args, { stdio: 'pipe' })).not.toThrow();
 });

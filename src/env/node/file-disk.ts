@@ -1,7 +1,7 @@
 // A Disk in a directory: logs in segment files, and one atomically replaced file per blob. Every write is fsynced.
 
 import { existsSync } from 'node:fs';
-import { mkdir, open, readdir, readFile, rename, rm } from 'node:fs/promises';
+import { type FileHandle, mkdir, open, readdir, readFile, rename, rm, truncate } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import type { Disk, Log } from '../disk.ts';
 import { openSegmentedLog, type SegmentFile, type SegmentFolder, type WatermarkFile } from '../disk-segments.ts';
@@ -95,6 +95,8 @@ class FileDisk implements Disk {
 }
 
 async function syncFolder(path: string): Promise<void> {
+  // Windows cannot flush a directory
+  if (process.platform === 'win32') return;
   const handle = await open(path, 'r');
   try {
     await handle.sync();
@@ -102,6 +104,9 @@ async function syncFolder(path: string): Promise<void> {
     await handle.close();
   }
 }
+
+/** A component that is killed may leave its log open, and Node 26 throws if it garbage-collects an open handle. */
+const abandoned = new FinalizationRegistry<FileHandle>((handle) => void handle.close().catch(() => {}));
 
 class Folder implements SegmentFolder {
   private readonly path: string;
@@ -125,9 +130,11 @@ class Folder implements SegmentFolder {
   async open(name: string): Promise<SegmentFile> {
     const path = join(this.path, name);
     const handle = await open(path, 'a+');
+    // Windows cannot truncate through a handle in append mode
+    const shrink = (to: number) => (process.platform === 'win32' ? truncate(path, to) : handle.truncate(to));
     await syncFolder(this.path);
     let size = (await handle.stat()).size;
-    return {
+    const file: SegmentFile = {
       size: () => size,
       readAll: () => readFile(path),
       append: async (bytes) => {
@@ -135,19 +142,21 @@ class Folder implements SegmentFolder {
           // a single write may take only a part, as when the disk is nearly full
           await handle.appendFile(bytes);
         } catch (error) {
-          await handle.truncate(size).catch(() => {});
+          await shrink(size).catch(() => {});
           throw error;
         }
         size += bytes.length;
         await handle.datasync();
       },
       truncate: async (to) => {
-        await handle.truncate(to);
+        await shrink(to);
         await handle.sync();
         size = to;
       },
       close: () => handle.close(),
     };
+    abandoned.register(file, handle);
+    return file;
   }
 
   async remove(name: string): Promise<void> {

@@ -3,6 +3,7 @@
 //
 // Invariants: acknowledged writes survive a crash; open() fences the disk's previous user.
 
+import { getOrInsert } from '../../lib/maps.ts';
 import type { Disk, Log, LogRecord } from '../disk.ts';
 import type { Random } from '../random.ts';
 
@@ -40,11 +41,12 @@ export const createMemoryDisks = (options: MemoryDiskOptions = {}): MemoryDisks 
 function over(disks: Map<string, DiskState>, options: MemoryDiskOptions): MemoryDisks {
   return {
     open(process) {
-      let state = disks.get(process);
-      if (!state) {
-        state = { logs: new Map(), blobs: new Map(), pending: [], opener: undefined };
-        disks.set(process, state);
-      }
+      const state = getOrInsert(disks, process, () => ({
+        logs: new Map(),
+        blobs: new Map(),
+        pending: [],
+        opener: undefined,
+      }));
       crash(state, options.random);
       return new MemoryDisk(state, options, (copy) => {
         let n = 1;
@@ -89,11 +91,7 @@ class MemoryDisk implements Disk {
   }
 
   async openLog(name: string): Promise<Log> {
-    let log = this.state.logs.get(name);
-    if (!log) {
-      log = { records: [], next: 1 };
-      this.state.logs.set(name, log);
-    }
+    const log = getOrInsert(this.state.logs, name, () => ({ records: [], next: 1 }));
     const it = log;
     return {
       read: async () => [...it.records],

@@ -3,9 +3,9 @@
 
 import { type DBSchema, deleteDB, type IDBPDatabase } from 'idb';
 import { type BlockStore, ChunkedDevice, type Chunks, chunkSize, type Extent } from '../block-store.ts';
+import { Connection, isConnectionClosedError, reopenAttempts, reopenDelay } from '../indexeddb-connection.ts';
 import { randomHex } from '../random.ts';
 import { systemRandom } from '../system-random.ts';
-import { Connection, isConnectionClosedError, reopenAttempts, reopenDelay } from './indexeddb-connection.ts';
 
 interface Schema extends DBSchema {
   /** Pieces by number, and under `openingKey` the name of the newest opening. */

@@ -11,7 +11,7 @@ import {
   isConnectionClosedError,
   reopenAttempts,
   reopenDelay,
-} from './indexeddb-connection.ts';
+} from '../indexeddb-connection.ts';
 
 interface Schema extends DBSchema {
   /** A row is one record, or several in order. Key: [log, index of the last]. */

@@ -2,11 +2,11 @@
 // One database per process. In a worker, the newest records of a log wait in a file (journal.ts).
 
 import { deleteDB } from 'idb';
-import type { Disk, Log } from '../disk.ts';
+import type { Disk, Log, LogRecord } from '../disk.ts';
 import { readWholeFile, type SegmentFolder } from '../disk-segments.ts';
 import { ignoreUnreadable, Reconnecting, seal, strict, unseal } from './indexeddb-database.ts';
 import { IndexedDbLog } from './indexeddb-log.ts';
-import { journalsOf, removeJournals, withJournal } from './journal.ts';
+import { journalsOf, readWithJournal, removeJournals, withJournal } from './journal.ts';
 import { OpfsFolder } from './opfs-folder.ts';
 
 const journalFolder: SegmentFolder = new OpfsFolder('journals');
@@ -18,6 +18,30 @@ export const damagedPrefix = 'damaged/';
 /** The database is created on first use. */
 export function openIndexedDbDisk(name: string, journals = journalFolder): Disk {
   return new IndexedDbDisk(name, journals);
+}
+
+export const hasDatabase = async (name: string): Promise<boolean> =>
+  (await indexedDB.databases()).some((database) => database.name === name);
+
+/** A read-only view, which works when storage is full: it creates no database and checkpoints no journal. */
+export async function readIndexedDbDisk(name: string, journals = journalFolder): Promise<Disk> {
+  const disk = (await hasDatabase(name)) ? new IndexedDbDisk(name, journals) : undefined;
+  const refuse = () => Promise.reject(new Error(`${name} is open read-only`));
+  return {
+    openLog: async (log) => ({
+      read: async () => disk?.readLog(log) ?? [],
+      append: refuse,
+      dropBefore: refuse,
+      dropFrom: refuse,
+      close() {},
+    }),
+    get: async (blob) => disk?.get(blob),
+    list: async () => disk?.list() ?? [],
+    put: refuse,
+    delete: refuse,
+    wipe: refuse,
+    setAside: refuse,
+  };
 }
 
 /** Marks the disk as in use until this thread ends, which may be a while after it is terminated. */
@@ -58,7 +82,15 @@ class IndexedDbDisk implements Disk {
   }
 
   openLog(name: string): Promise<Log> {
-    return withJournal(new IndexedDbLog(this.connection, name, this.locate('log', name)), this.journals, this.name);
+    return withJournal(this.backingLog(name), this.journals, this.name);
+  }
+
+  readLog(name: string): Promise<LogRecord[]> {
+    return readWithJournal(this.backingLog(name), this.journals, this.name);
+  }
+
+  private backingLog(name: string): IndexedDbLog {
+    return new IndexedDbLog(this.connection, name, this.locate('log', name));
   }
 
   async get(name: string): Promise<Uint8Array | undefined> {

@@ -9,7 +9,7 @@
 import { Serial } from '../../lib/async/serial.ts';
 import { CorruptLogError, type Log, type LogRecord } from '../disk.ts';
 import { frameOf, kinds, readFrames } from '../disk-frames.ts';
-import type { SegmentFile, SegmentFolder } from '../disk-segments.ts';
+import { readWholeFile, type SegmentFile, type SegmentFolder } from '../disk-segments.ts';
 import { randomInt } from '../random.ts';
 import { systemRandom } from '../system-random.ts';
 
@@ -35,9 +35,7 @@ const most = { records: 128, bytes: 512 << 10, bytesOfRecord: 32 << 10 };
 export async function withJournal(home: BackingLog, folder: SegmentFolder, disk: string): Promise<Log> {
   const known = await home.journal();
   const number = known ?? randomInt(systemRandom, 2 ** 48);
-  const name = [disk, home.name, number].map(encodeURIComponent).join(' ');
-  const location = `OPFS file "${folder.locate?.(name) ?? name}"`;
-  const isThere = async () => (await folder.list()).includes(name);
+  const { name, location, isThere } = journalFile(folder, disk, home.name, number);
   if (known === undefined) await removeJournals(folder, (of, log) => of === disk && log === home.name);
   else if (!(await isThere())) throw new CorruptLogError(location, 'the file is missing', await readableOf(home));
   const file = await folder.open(name).catch((error: unknown) => {
@@ -55,6 +53,45 @@ export async function withJournal(home: BackingLog, folder: SegmentFolder, disk:
     await file?.close();
     throw error;
   }
+}
+
+/** The records of `home` and its journal. Writes nothing, so it works when storage is full. */
+export async function readWithJournal(home: BackingLog, folder: SegmentFolder, disk: string): Promise<LogRecord[]> {
+  const number = await home.journal();
+  if (number === undefined) return home.read();
+  const { name, location, isThere } = journalFile(folder, disk, home.name, number);
+  if (!(await isThere())) throw new CorruptLogError(location, 'the file is missing', await readableOf(home));
+  const bytes = await readWholeFile(folder, name);
+  await home.findEnd();
+  const pending = await pendingRecords(home, bytes, location);
+  try {
+    return [...(await home.read()), ...pending];
+  } catch (error) {
+    if (!(error instanceof CorruptLogError)) throw error;
+    throw new CorruptLogError(disk, error.message, [...error.readable, ...pending]);
+  }
+}
+
+function journalFile(folder: SegmentFolder, disk: string, log: string, number: number) {
+  const name = [disk, log, number].map(encodeURIComponent).join(' ');
+  const location = `OPFS file "${folder.locate?.(name) ?? name}"`;
+  return { name, location, isThere: async () => (await folder.list()).includes(name) };
+}
+
+/** The records in a journal that are not checkpointed yet. */
+async function pendingRecords(home: BackingLog, bytes: Uint8Array, location: string): Promise<LogRecord[]> {
+  const { next } = home;
+  const { frames, end, rest } = readFrames(bytes);
+  const first = frames[0]?.index ?? next;
+  const isDamaged = rest === 'damaged' || rest === 'ambiguous';
+  if (isDamaged || first > next) {
+    const problem = isDamaged
+      ? `damaged record at offset ${end}`
+      : `records ${next} to ${first - 1} are missing before offset 0`;
+    const readable = [...(await readableOf(home)), ...frames.filter(({ index }) => index >= next)];
+    throw new CorruptLogError(location, problem, readable);
+  }
+  return first === next ? frames : [];
 }
 
 function readableOf(home: BackingLog): Promise<readonly LogRecord[]> {
@@ -102,18 +139,8 @@ class JournaledLog implements Log {
 
   /** Takes over what the last process left in the file. */
   async recover(location: string): Promise<void> {
-    const { next } = this.#home;
-    const { frames, end, rest } = readFrames(await this.#file.readAll());
-    const first = frames[0]?.index ?? next;
-    const isDamaged = rest === 'damaged' || rest === 'ambiguous';
-    if (isDamaged || first > next) {
-      const problem = isDamaged
-        ? `damaged record at offset ${end}`
-        : `records ${next} to ${first - 1} are missing before offset 0`;
-      const readable = [...(await readableOf(this.#home)), ...frames.filter(({ index }) => index >= next)];
-      throw new CorruptLogError(location, problem, readable);
-    }
-    if (first === next) this.#waiting = frames.map(({ data }) => data);
+    const pending = await pendingRecords(this.#home, await this.#file.readAll(), location);
+    this.#waiting = pending.map(({ data }) => data);
     await this.#moveHome();
   }
 

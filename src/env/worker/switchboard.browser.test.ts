@@ -98,9 +98,14 @@ test('channels reach peers, not through a cut, and again after a restart', async
   const b = await spawn('b');
   await a.remote.send('b', 'one');
   await vi.waitFor(async () => expect(await b.remote.received()).toEqual(['a: one']), 30_000);
-  switchboard.setCut('a', 'b', true);
+  // A cut travels on another port than `send`, which could overtake it.
+  async function setCut(cut: boolean) {
+    switchboard.setCut('a', 'b', cut);
+    for (const { remote } of [a, b]) await expect.poll(() => remote.isCut()).toBe(cut);
+  }
+  await setCut(true);
   await a.remote.send('b', 'lost');
-  switchboard.setCut('a', 'b', false);
+  await setCut(false);
   await a.remote.send('b', 'two');
   await vi.waitFor(async () => expect(await b.remote.received()).toEqual(['a: one', 'a: two']), 30_000);
   b.kill();

@@ -1,9 +1,10 @@
-// JSON as Go's encoding/json reads it, for what JSON.parse cannot tell: why a text is none, in the scanner's words, which is what etcd's gateway answers with; where
-// the first value ends, since the gateway reads one and passes over the rest; and how numbers were written, since 1.0 is no integer to Go and 2^63 - 1 is one.
+// Parses JSON like Go's encoding/json. Unlike JSON.parse, it reports Go's syntax errors, which etcd's gateway returns;
+// where the first value ends, since the gateway ignores the rest; and number literals, since Go accepts 2^63 - 1 as an
+// integer but not 1.0.
 
 class Complaint extends Error {}
 
-/** A number that JavaScript has no safe integer for, as it was written. */
+/** A number literal that cannot be read as a safe integer. */
 export class GoNumber {
   readonly text: string;
 
@@ -12,7 +13,7 @@ export class GoNumber {
   }
 }
 
-/** The first JSON value in the text and where it ends, or the scanner's complaint. Numbers other than safe integers are GoNumbers. */
+/** Returns the first JSON value and its end, or a syntax error. Numbers other than safe integers are GoNumbers. */
 export function scanJson(text: string): { value: unknown; end: number } | { complaint: string } {
   const scanner = new Scanner(text);
   try {

@@ -1,4 +1,4 @@
-// Field tables of etcd's v3 messages (rpc.proto, kv.proto, v3lock.proto, v3election.proto), in proto order; ../api/types.ts has their TypeScript shapes.
+// Field tables of etcd's v3 messages (rpc, kv, v3lock and v3election.proto), in proto order. See also types.ts.
 
 import { enumType, type Message, message } from './schema.ts';
 
@@ -56,7 +56,7 @@ const compare = message({
   lease: 'id',
 });
 
-/** A transaction may hold transactions: the tables refer to themselves. */
+/** Adds fields after construction, because transaction types are recursive. */
 function extend(type: Message, more: Message): void {
   type.fields.push(...more.fields);
   for (const [name, field] of more.byName) type.byName.set(name, field);
@@ -119,7 +119,7 @@ const leaderKey = message({ name: 'bytes', key: 'bytes', rev: 'int64', lease: 'i
 export interface Method {
   request: Message;
   response: Message;
-  /** Answers as a stream of {"result": ...} lines. */
+  /** The response is a stream of {"result": ...} lines. */
   stream?: boolean;
 }
 
@@ -134,7 +134,7 @@ const keepAlive: Method = {
   stream: true,
 };
 
-/** Of all that the calls about users and roles say, only names matter here (server/auth.ts). */
+/** Only the name in an auth request is used (server/auth.ts). */
 const auth: Method = { request: message({ name: 'string' }), response: headerOnly };
 
 /** Every call of the gateway, by path. */
@@ -230,7 +230,7 @@ export const methods = {
 
 export type Path = keyof typeof methods;
 
-/** Older spellings of some paths, still served. */
+/** Legacy paths. */
 export const aliases: Record<string, Path> = {
   '/v3/kv/lease/revoke': '/v3/lease/revoke',
   '/v3/kv/lease/timetolive': '/v3/lease/timetolive',

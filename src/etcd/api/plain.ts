@@ -1,5 +1,5 @@
-// The store's own form of the v3 messages (server/http.ts): asked for with `accept`, never assumed. A message is its form in memory as JSON, with two additions that
-// spare work: many calls in one exchange, and long ranges whose values follow their heads as they are.
+// The plain encoding: in-memory v3 messages as JSON, negotiated with `accept` (server/http.ts). It adds two
+// optimizations: batched calls, and packed range responses whose values are not escaped.
 
 import { encodeParts } from '../bytes.ts';
 import { EtcdError } from '../client/types.ts';
@@ -10,10 +10,10 @@ import type { KeyValue, RangeResponse } from './types.ts';
 
 export const plainType = 'application/vnd.drydock.etcd+json';
 
-/** Takes a JSON list of [path, request] and answers a list of { ok: response } or { code, message } in the same order. */
+/** Takes a JSON list of [path, request]; returns { ok: response } or { code, message } for each, in order. */
 export const batchPath = '/drydock/batch';
 
-/** Calls that may travel together, by what they wait for: reads for one question to the quorum, writes for one place in the log. */
+/** Batched reads share one ReadIndex request, and batched writes share one log append. */
 export const batchable: { [path in Path]?: 'read' | 'write' } = {
   '/v3/kv/range': 'read',
   '/v3/kv/put': 'write',
@@ -57,28 +57,27 @@ function isPlain(type: Message, value: unknown): boolean {
   return true;
 }
 
-/** A request in plain form, or INVALID_ARGUMENT: nothing of the wrong type may reach the log, where every member would stumble over it for ever. */
+/** Validates a request, or throws INVALID_ARGUMENT. A malformed log entry would crash every member on replay. */
 export function readPlain(type: Message, value: unknown): Record<string, unknown> {
   if (!isPlain(type, value)) throw new EtcdError(grpc.invalidArgument, 'malformed message in the plain form');
   return value as Record<string, unknown>;
 }
 
-/** Pairs from which on a range is packed. */
+/** The minimum number of key-value pairs in a packed range. */
 const packFrom = 8;
 
 type Row = [key: string, create: number, mod: number, version: number, lease: string, valueLength: number];
 
-/** First characters of packed ranges: of any, and of those that are ASCII throughout. */
+/** The first character of a packed range indicates whether it is all ASCII. */
 const marks = { any: '#', ascii: '=' } as const;
 
-/** Whether this is what writeRange made of a long range. */
 export function isPackedRange(text: string): boolean {
   return text.startsWith(marks.any) || text.startsWith(marks.ascii);
 }
 
 /**
- * A range's answer: a mark, "<length of head>\n", the head as JSON, then all values end to end; a short one is just JSON. A long one comes as UTF-8 at once: as one
- * string it would be copied twice more, which costs more than everything else about a range.
+ * Encodes a short range response as JSON, and a long one as a marker, "<header length>\n", a JSON header and the
+ * concatenated values. The latter goes straight to UTF-8: two more string copies would dominate the request's cost.
  */
 export function writeRange(response: RangeResponse): string | Uint8Array<ArrayBuffer> {
   const { kvs = [], ...rest } = response;
@@ -98,7 +97,7 @@ export function writeRange(response: RangeResponse): string | Uint8Array<ArrayBu
   return bytes;
 }
 
-/** Reads the text of what writeRange packed. */
+/** Decodes a packed range. */
 export function readRange(text: string): RangeResponse {
   const lineEnd = text.indexOf('\n');
   let at = lineEnd + 1 + Number(text.slice(1, lineEnd));

@@ -1,10 +1,9 @@
-// How many bytes a message takes in protobuf: what etcd's limits on requests count, though here nothing is ever encoded so.
-//
-// Every field number of the v3 messages is below 16 (a tag of one byte) but Compare.range_end; that one byte is passed over.
+// Computes protobuf message sizes, on which etcd's request limits are based. All tags count as one byte, although
+// Compare.range_end needs two.
 
 import type { Field, Message } from './schema.ts';
 
-/** Bytes of a non-negative whole number as a varint. */
+/** The size of a non-negative integer as a varint. */
 export function varintSize(value: number): number {
   let size = 1;
   for (let rest = value; rest >= 128; rest = Math.floor(rest / 128)) size++;
@@ -15,7 +14,7 @@ function numberSize(value: number): number {
   return value < 0 ? 10 : varintSize(value);
 }
 
-/** Bytes of one value without its tag; 0 for a zero value, which is not sent. */
+/** The size of a value without its tag. */
 function valueSize(type: Field['type'], value: unknown): number {
   if (typeof type === 'object') {
     if ('values' in type) return numberSize(typeof value === 'number' ? value : type.values.indexOf(value as string));
@@ -46,7 +45,6 @@ function isZero(field: Field, value: unknown): boolean {
   return typeof field.type === 'object' && 'values' in field.type && value === field.type.values[0];
 }
 
-/** Bytes of a message in memory (types.ts) as protobuf. */
 export function protoSize(type: Message, data: Record<string, unknown>): number {
   let size = 0;
   for (const field of type.fields) {

@@ -1,19 +1,19 @@
-// The gateway's JSON form of etcd's messages, driven by tables: 64-bit numbers as strings, bytes as base64, enums by name, zero values left out, proto field
-// names in answers and either spelling in requests (grpc-gateway with OrigName). Bad input is refused with the words of Go's decoder.
+// Table-driven codec for grpc-gateway's JSON (with OrigName): 64-bit integers as strings, bytes as base64, enums by
+// name, zero values omitted. Invalid input gets the error messages of Go's decoder.
 
 import { fromBase64, toBase64 } from '../bytes.ts';
 import { EtcdError } from '../client/types.ts';
 import { grpc } from '../errors.ts';
 import { GoNumber, scanJson } from './go-json.ts';
 
-/** 'id' and 'uid': 64 bits with and without a sign, decimal strings in memory. */
+/** 'id' and 'uid' are signed and unsigned 64-bit integers, held as decimal strings. */
 type Scalar = 'bytes' | 'string' | 'int64' | 'id' | 'uid' | 'uint32' | 'bool';
 export interface EnumType {
   enumName: string;
   values: string[];
 }
 export interface Field {
-  /** Name in proto and in answers. */
+  /** The proto field name, used in responses. */
   wire: string;
   /** Name in memory (and the other spelling accepted in requests). */
   name: string;
@@ -25,7 +25,7 @@ export interface Message {
   byName: Map<string, Field>;
 }
 
-/** Field types as written in the tables below: '[]' marks a repeated field. */
+/** Field types by proto name. An array marks a repeated field. */
 type Shape = Record<string, Scalar | EnumType | Message | [Scalar | EnumType | Message]>;
 
 const camel = (wire: string) => wire.replace(/_([a-z])/g, (_, letter: string) => letter.toUpperCase());
@@ -64,17 +64,17 @@ function misfit(value: unknown, type: string): EtcdError {
   return invalid(`json: cannot unmarshal ${goKind(value)} into Go value of type ${type}`);
 }
 
-/** A number that JSON.parse would make another of: a fraction, an exponent, or more than 15 digits. */
+/** Numbers that JSON.parse may alter: those with a fraction, an exponent or more than 15 digits. */
 const unsafeNumber = /(?:^|[[:,\s])-?(?:\d+[.eE]|\d{16})/;
 
-/** JSON text of a request into a value, with Go's complaints. An empty text is an empty message; what follows the first value is passed over. */
+/** Parses a request, with Go's errors. An empty body is an empty message. Text after the first value is ignored. */
 export function parseJson(text: string): unknown {
   if (text.trim() === '') return {};
   if (!unsafeNumber.test(text)) {
     try {
       return JSON.parse(text);
     } catch {
-      // the scanner says why, or where the first value ends
+      // The scanner finds the error, or the end of the first value.
     }
   }
   const found = scanJson(text);
@@ -82,7 +82,7 @@ export function parseJson(text: string): unknown {
   return found.value;
 }
 
-/** A gateway request into a message in memory. Unknown fields are passed over. Throws EtcdError INVALID_ARGUMENT. */
+/** Decodes a gateway request, ignoring unknown fields. Throws EtcdError INVALID_ARGUMENT. */
 export function decode(type: Message, json: unknown): Data {
   if (json === null) return {};
   if (typeof json !== 'object' || Array.isArray(json) || json instanceof GoNumber)
@@ -140,7 +140,7 @@ const bounds = {
   uint64: [0n, 2n ** 64n - 1n],
 } as const;
 
-/** A whole number given as a JSON number, or as the text of one in a string, in canonical decimal form. */
+/** Converts a quoted or unquoted integer to a canonical decimal string. */
 function integer(value: unknown, type: keyof typeof bounds): string {
   const number = typeof value === 'string' ? numberIn(value) : value;
   if (number === null) return '0';
@@ -153,7 +153,7 @@ function integer(value: unknown, type: keyof typeof bounds): string {
   return whole.toString();
 }
 
-/** The gateway takes the quotes off a number and reads what was between them as JSON. */
+/** The gateway parses the content of a quoted number as JSON. */
 function numberIn(text: string): unknown {
   if (/^-?(?:0|[1-9]\d{0,14})$/.test(text)) return Number(text);
   const found = scanJson(text);
@@ -179,7 +179,7 @@ function decodeEnum(type: EnumType, value: unknown): string | number {
   return type.values[number] ?? number;
 }
 
-/** A byte string may be a list of numbers, as Go takes it. */
+/** Go also accepts bytes as an array of numbers. */
 function decodeByte(value: unknown): number {
   if (value === null) return 0;
   if (typeof value === 'number' && Number.isInteger(value) && value >= 0 && value <= 255) return value;
@@ -188,7 +188,7 @@ function decodeByte(value: unknown): number {
   throw invalid(`json: cannot unmarshal ${kind} into Go value of type uint8`);
 }
 
-/** Where Go's decoder gives up on what is not base64: line breaks count, though they are passed over. */
+/** The offset that Go reports for invalid base64. Line breaks are skipped, but counted. */
 function firstBad(text: string): number {
   let digits = 0;
   let at = 0;
@@ -208,7 +208,7 @@ function firstBad(text: string): number {
   return text[at] === '=' ? at + 1 : at - 1;
 }
 
-/** A message in memory into the gateway's JSON value: zero values left out. */
+/** Encodes a message for the gateway, omitting zero values. */
 export function encode(type: Message, data: Data): Data {
   const out: Data = {};
   for (const field of type.fields) {

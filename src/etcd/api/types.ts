@@ -1,6 +1,6 @@
-// Requests and answers of etcd's v3 API (rpc.proto, kv.proto, v3lock.proto, v3election.proto), as the store handles them: proto3 messages with names in
-// camel case, bytes as byte strings (bytes.ts), revisions and counts as numbers, 64-bit ids as decimal strings ("0": none). As in proto3, a field that has its
-// zero value may be left out; answers leave it out.
+// In-memory requests and responses of etcd's v3 API (rpc, kv, v3lock and v3election.proto). Names are in camel case,
+// bytes are byte strings (bytes.ts), revisions and counts are numbers, and 64-bit IDs are decimal strings ("0": none).
+// As in proto3, zero values are optional, and responses omit them.
 
 export interface ResponseHeader {
   clusterId?: string;
@@ -42,7 +42,7 @@ export interface RangeResponse {
   kvs?: KeyValue[];
   more?: boolean;
   count?: number;
-  /** Only in the plain form: keys and values are all ASCII, so these byte strings are the texts themselves. */
+  /** Plain encoding only: all keys and values are ASCII, so they need no UTF-8 decoding. */
   ascii?: true;
 }
 
@@ -266,7 +266,6 @@ export interface ProclaimRequest {
   value?: string;
 }
 
-/** An empty answer: just the header. */
 export interface HeaderResponse {
   header?: ResponseHeader;
 }

@@ -1,7 +1,7 @@
-// Calls of one kind to one endpoint, gathered: while enough exchanges are under way, what is asked for meanwhile becomes the next one (the client's side of group
-// commit). One exchange costs the same however many calls it carries, and the member puts them into its log together.
+// Client-side group commit: once enough HTTP requests to an endpoint are in flight, further calls form the next batch.
+// This amortizes the request overhead, and lets the member append the calls to its log together.
 //
-// Invariant: a call waits at most `maxWait` for others, so a slow exchange holds up nobody.
+// Invariant: a call is delayed by at most `maxWait`, so a slow request blocks no others.
 
 import type { Cancel, Clock } from '../../env/clock.ts';
 
@@ -21,7 +21,7 @@ const maxUnderWay = 2;
 /** ms */
 const maxWait = 5;
 const maxCalls = 512;
-/** Characters of calls in one exchange. */
+/** The maximum batch size, in characters. */
 const maxText = 1 << 20;
 
 export class Batcher {
@@ -37,7 +37,7 @@ export class Batcher {
     this.exchange = exchange;
   }
 
-  /** `text`: one [path, request] as JSON. Rejects as the exchange does. */
+  /** `text` is one [path, request] as JSON. Rejects if the batch request fails. */
   call(text: string): Promise<BatchAnswer> {
     return new Promise((resolve, reject) => {
       this.queue.push({ text, resolve, reject });

@@ -31,8 +31,8 @@ const create = (key: string, value: string) => ({
   failure: [{ type: 'range' as const, key }],
 });
 
-describe('calls on a member in this process', () => {
-  test('write, refuse, read and delete as over a wire; text is kept, whatever it is', async () => {
+describe('in-process client', () => {
+  test('supports transactions, ranges, deletes, errors and non-ASCII values', async () => {
     const { client, finish } = await start();
     const text = 'ä → 😀';
     expect(await finish(client.txn(create('/a', text)))).toMatchObject({ revision: 2, succeeded: true });
@@ -49,7 +49,7 @@ describe('calls on a member in this process', () => {
     });
   });
 
-  test('what is asked for in one turn goes to the store together', async () => {
+  test('batches the calls of one event loop turn', async () => {
     const { client, finish, turns } = await start();
     await finish(Promise.all(Array.from({ length: 20 }, (_, i) => client.txn(create(`/${i}`, 'x')))));
     expect(turns.length).toBe(1);
@@ -67,7 +67,7 @@ describe('calls on a member in this process', () => {
     await expect(finish(client.leaseKeepAliveOnce(id))).rejects.toBeInstanceOf(EtcdError);
   });
 
-  test('a read waits for a leader; a call that is called off ends', async () => {
+  test('a read waits for a leader, and can be aborted', async () => {
     const { client, finish, simulation } = await start(3);
     expect((await finish(client.range({ key: '/' }))).count).toBe(0);
     const reason = new Error('enough');
@@ -77,7 +77,7 @@ describe('calls on a member in this process', () => {
     await expect(simulation.finish(asked)).rejects.toBe(reason);
   });
 
-  test('a write to a member that has stopped fails, once', async () => {
+  test('a write to a stopped member fails', async () => {
     const { client, finish, members } = await start();
     members[0]?.halt();
     await expect(finish(client.put('/a', 'b'))).rejects.toMatchObject({
@@ -101,7 +101,7 @@ describe('watches', () => {
     return { controller, seen, done, events };
   };
 
-  test('give history and news in order, and end when they are called off', async () => {
+  test('deliver past and new events in order, and end on abort', async () => {
     const { client, finish, members } = await start();
     await finish(client.put('/a', '1'));
     const watch = follow(client, 2);
@@ -115,7 +115,7 @@ describe('watches', () => {
     expect([members[0]?.streams.size, members[0]?.hub.size]).toEqual([0, 0]);
   });
 
-  test('lose nothing when more happens than the reader has taken', async () => {
+  test('lose no events when the reader falls behind', async () => {
     const { client, finish } = await start();
     const watch = follow(client, 0);
     await finish(client.put('/first', '1'));
@@ -126,7 +126,7 @@ describe('watches', () => {
     expect(watch.events().at(-1)).toBe('put /last 3003');
   });
 
-  test('from a revision that is compacted are refused with the revision', async () => {
+  test('fail with the compact revision if the start revision is compacted', async () => {
     const { client, finish } = await start();
     for (let i = 0; i < 5; i++) await finish(client.put('/a', String(i)));
     await finish(client.compact(5));

@@ -1,26 +1,25 @@
-// Calls on members that run in this very process: no text, no requests, no streams; messages are handed over as they are.
+// Transport for members in the same process, without serialization. Calls are flushed at the end of each event loop
+// turn, so writes share one log append and one WAL record.
 //
-// What is asked for in one turn goes to the store together, at the turn's end: writes share one place in the log and one record on the disk.
-//
-// Invariants: messages are as the plain form has them (../api/plain.ts), so all else is as over a wire: reads are tried again while there is no leader, a write
-// whose fate is unknown is not.
+// Messages (../api/plain.ts) and retries behave as over HTTP: reads are retried while there is no leader, and writes
+// with an unknown outcome are not.
 
 import { type Clock, sleep } from '../../env/clock.ts';
+import { abortable } from '../../lib/async/abortable.ts';
 import type { LeaseId, WatchCreateRequest, WatchResponse } from '../api/types.ts';
 import { etcdError, grpc } from '../errors.ts';
 import type { Backend } from '../server/backend.ts';
 import { calls } from '../server/service.ts';
 import { WatchSession } from '../server/watch-stream.ts';
 import { TransportedClient } from './index.ts';
-import { untilAborted } from './keep-alive.ts';
 import { type CallOptions, isCutOff, pause, rounds, type Transport } from './transport.ts';
 import { type EtcdClient, EtcdError } from './types.ts';
 
 export interface DirectClientConfig {
-  /** The member to ask now: the leader, if there is one. */
+  /** The member to call: the leader, if there is one. */
   member: () => { readonly backend: Backend };
   clock: Clock;
-  /** Does something at the end of this turn. */
+  /** Runs `work` at the end of this event loop turn. */
   atTurnsEnd: (work: () => void) => void;
 }
 
@@ -36,7 +35,7 @@ interface Waiting {
   reject(error: unknown): void;
 }
 
-/** Watch answers that may wait for the reader; after that the store feeds it from its history. */
+/** The maximum of buffered watch responses. Beyond it, the watcher catches up from MVCC history. */
 const mostWaiting = 256;
 const never = new AbortController().signal;
 
@@ -52,7 +51,7 @@ class DirectTransport implements Transport {
     for (let attempt = 1; ; attempt++) {
       try {
         const answered = this.ask(path, request);
-        return (await (signal ? untilAborted(answered, signal) : answered)) as T;
+        return (await (signal ? abortable(answered, signal) : answered)) as T;
       } catch (error) {
         signal?.throwIfAborted();
         if (!(error instanceof EtcdError) || !isCutOff(error) || !retry || attempt >= rounds) throw error;

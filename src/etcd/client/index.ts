@@ -1,9 +1,7 @@
-// The client of the store: etcd's v3 JSON gateway over fetch, for our members and for a real etcd alike; or calls on members in this process (direct.ts).
+// The etcd client. It uses the v3 JSON gateway of Drydock's members or a real etcd, or in-process calls (direct.ts).
 //
-// Over fetch it offers every endpoint the plain form (server/http.ts) and speaks base64 to those that do not take it up. Reads go on to the next endpoint when one does
-// not answer; a write whose fate is unknown is never repeated, its error says so.
-//
-// Invariant: what is sent and received as bytes is UTF-8 of the caller's strings.
+// Over HTTP it negotiates the plain encoding (server/http.ts), and falls back to the gateway's. Reads fail over to the
+// next endpoint; a write with an unknown outcome is never retried. Keys and values are sent as UTF-8.
 
 import type { Clock } from '../../env/clock.ts';
 import type { Random } from '../../env/random.ts';
@@ -32,12 +30,12 @@ export interface EtcdClientConfig {
   random: Random;
 }
 
-/** A client that spreads over the endpoints, starting at a random one. */
+/** Creates a client that starts at a random endpoint and fails over to the others. */
 export function createEtcdClient(config: EtcdClientConfig): EtcdClient {
   return new TransportedClient(new HttpTransport(config));
 }
 
-/** The calls, over whatever carries them. */
+/** Implements the client API on any transport. */
 export class TransportedClient implements EtcdClient {
   private readonly transport: Transport;
 

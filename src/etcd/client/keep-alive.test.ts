@@ -3,7 +3,7 @@ import { startCluster } from '../testing/cluster.ts';
 import { createEtcdClient } from './index.ts';
 import type { WatchResponse } from './types.ts';
 
-/** A client whose requests to members that stand still are never answered, and whose streams from them say nothing more. */
+/** Requests and streams hang while their member is in `still`. */
 async function clientOfThree() {
   const { simulation, env, names } = await startCluster({ seed: 3 });
   const still = new Set<string>();
@@ -28,7 +28,7 @@ async function clientOfThree() {
   return { simulation, clock: env.clock, client, still, asked };
 }
 
-test('a member that stands still is left: a write under way fails within ten seconds, the next one goes elsewhere', async () => {
+test('a write to a frozen member fails within ten seconds, and the next one fails over', async () => {
   const { simulation, clock, client, still, asked } = await clientOfThree();
   await simulation.finish(client.put('a', '1'));
   still.add(asked.at(-1) as string);
@@ -42,7 +42,7 @@ test('a member that stands still is left: a write under way fails within ten sec
   expect((await simulation.finish(client.range({ key: 'a' }))).kvs).toMatchObject([{ value: '3' }]);
 });
 
-test('a read goes on elsewhere by itself, and a watch ends so that it can be taken up elsewhere', async () => {
+test('when a member freezes, reads fail over and watches end with an error', async () => {
   const { simulation, client, still, asked } = await clientOfThree();
   await simulation.finish(client.put('a', '1'));
   const stop = new AbortController();
@@ -61,7 +61,7 @@ test('a read goes on elsewhere by itself, and a watch ends so that it can be tak
   expect((await simulation.finish(read)).count).toBe(1);
 });
 
-test('a slow answer is waited for as long as the member speaks', async () => {
+test('an idle watch stays open while the member responds to pings', async () => {
   const { simulation, clock, client } = await clientOfThree();
   const stop = new AbortController();
   const watching = client.watch({ key: 'quiet', startRevision: 0 }, stop.signal)[Symbol.asyncIterator]();

@@ -2,6 +2,7 @@
 // the member with a version request, and aborts them all if a ping times out.
 
 import { type Clock, sleep, timeoutSignal } from '../../env/clock.ts';
+import { abortable } from '../../lib/async/abortable.ts';
 import { grpc } from '../errors.ts';
 import { EtcdError } from './types.ts';
 
@@ -18,14 +19,14 @@ export class KeepAlive {
   #answers = 0;
   #asking = false;
 
-  /** `ask` resolves or rejects as soon as the member, or who stands in its place, says anything. */
+  /** `ask` sends a ping, and settles on any response or error. */
   constructor(name: string, clock: Clock, ask: (signal: AbortSignal) => Promise<unknown>) {
     this.#name = name;
     this.#clock = clock;
     this.#ask = ask;
   }
 
-  /** Settles as `answer` does; rejects as unavailable when the member falls silent before. */
+  /** Settles like `answer`, or rejects with UNAVAILABLE if a ping times out first. */
   async during<T>(answer: Promise<T>): Promise<T> {
     if (!this.#asking) void this.#askOnAndOn();
     let giveUp = (_: EtcdError) => {};
@@ -49,7 +50,7 @@ export class KeepAlive {
       if (this.#underWay.size === 0) break;
       const { signal, cancel } = timeoutSignal(this.#clock, timeout);
       const before = this.#answers;
-      await untilAborted(this.#ask(signal), signal).catch(() => {});
+      await abortable(this.#ask(signal), signal).catch(() => {});
       cancel();
       if (!signal.aborted || this.#answers > before) continue;
       const silent = new EtcdError(grpc.unavailable, `${this.#name} has not responded for ${timeout / 1000} s`);
@@ -57,14 +58,4 @@ export class KeepAlive {
     }
     this.#asking = false;
   }
-}
-
-/** The promise, or the signal's reason as soon as it aborts. */
-export function untilAborted<T>(promise: Promise<T>, signal: AbortSignal): Promise<T> {
-  return new Promise((resolve, reject) => {
-    const onAbort = () => reject(signal.reason);
-    if (signal.aborted) onAbort();
-    signal.addEventListener('abort', onAbort, { once: true });
-    promise.then(resolve, reject).finally(() => signal.removeEventListener('abort', onAbort));
-  });
 }

@@ -1,40 +1,41 @@
-// How a call reaches the store; and how it does over a wire: choice of endpoint, form of the body (plain or gateway), answers and errors, streams of lines.
+// The transport interface and its HTTP implementation: failover, encoding negotiation, errors and streaming.
 
 import { type Clock, sleep } from '../../env/clock.ts';
 import type { Random } from '../../env/random.ts';
+import { abortable } from '../../lib/async/abortable.ts';
 import { type Method, methods, type Path } from '../api/messages.ts';
 import { batchable, batchPath, isPackedRange, plainType, readRange } from '../api/plain.ts';
 import { decode, encode } from '../api/schema.ts';
 import { etcdError, grpc } from '../errors.ts';
 import { type BatchAnswer, Batcher } from './batcher.ts';
-import { KeepAlive, untilAborted } from './keep-alive.ts';
+import { KeepAlive } from './keep-alive.ts';
 import { EtcdError } from './types.ts';
 
 type Data = Record<string, unknown>;
 
 export interface CallOptions {
-  /** A request that met no member or a member without a leader is made again. */
+  /** Retries if the member is unreachable or has no leader. */
   retry?: boolean;
   signal?: AbortSignal | undefined;
 }
 
-/** Carries messages in their form in memory (../api/types.ts), by the path of the call. Rejects with an EtcdError where the store refuses. */
+/** Sends in-memory messages (../api/types.ts) to a gateway path. Error responses reject with an EtcdError. */
 export interface Transport {
-  /** One request, one answer. */
+  /** A unary call. */
   call<T>(path: string, request: object, options?: CallOptions): Promise<T>;
-  /** One request, answers one by one until the stream ends or the signal aborts. */
+  /** A server-streaming call. Yields responses until the stream ends or the signal aborts. */
   stream<T>(path: string, request: object, signal: AbortSignal): AsyncGenerator<T>;
 }
 
 interface Endpoint {
   url: string;
-  /** Whether it was seen to speak the plain form. */
+  /** Whether it has responded in the plain encoding. */
   plain: boolean;
   alive: KeepAlive;
   batchers: { read: Batcher; write: Batcher };
 }
 
-/** Rounds over all endpoints a read makes before it gives up, and the pause between them, ms. */
+/** How many times a read tries all endpoints, and the delay between rounds in ms. */
 export const rounds = 3;
 export const pause = 100;
 
@@ -65,7 +66,6 @@ export class HttpTransport implements Transport {
     this.current = Math.floor(config.random.next() * this.endpoints.length);
   }
 
-  /** With `retry` a request is made again elsewhere. */
   async call<T>(path: string, request: object, options: CallOptions = {}): Promise<T> {
     const attempts = options.retry ? rounds * this.endpoints.length : 1;
     for (let attempt = 1; ; attempt++) {
@@ -85,7 +85,6 @@ export class HttpTransport implements Transport {
     }
   }
 
-  /** The answers are lines. */
   async *stream<T>(path: string, request: object, signal: AbortSignal): AsyncGenerator<T> {
     const endpoint = this.endpoint();
     let reader: ReadableStreamDefaultReader<Uint8Array> | undefined;
@@ -123,16 +122,15 @@ export class HttpTransport implements Transport {
     return this.endpoints[this.current % this.endpoints.length] as Endpoint;
   }
 
-  /** Turns to the next endpoint, unless somebody already did. */
+  /** Fails over to the next endpoint, unless another call already has. */
   private leave(endpoint: Endpoint): void {
     endpoint.plain = false;
     if (this.endpoint() === endpoint) this.current = (this.current + 1) % this.endpoints.length;
   }
 
-  /** One call among others. */
   private async batched(batcher: Batcher, path: string, request: object, signal?: AbortSignal): Promise<Data> {
     const answered = batcher.call(`["${path}",${JSON.stringify(request)}]`);
-    const answer = await (signal ? untilAborted(answered, signal) : answered);
+    const answer = await (signal ? abortable(answered, signal) : answered);
     if (answer.ok) return answer.ok;
     throw new EtcdError(answer.code ?? grpc.unknown, answer.message ?? 'unknown error');
   }
@@ -177,7 +175,7 @@ export function readLine(path: string, line: string, plain: boolean): Data {
   return decode((methods as Record<string, Method>)[path]?.response as Method['response'], json.result ?? {});
 }
 
-/** Whether a member said that it cannot reach the others: one may be better served elsewhere. */
+/** Whether the member cannot reach a quorum, so that another endpoint may do better. */
 export function isCutOff(error: EtcdError): boolean {
   return error.code === grpc.unavailable || error.message === etcdError('deadlineExceeded').message;
 }
@@ -191,7 +189,7 @@ interface Refusal {
 function refusal(status: number, text: string): EtcdError {
   try {
     const body = JSON.parse(text) as Refusal & { error?: string | Refusal };
-    // of a stream that failed before it began, it is the stream's last line
+    // A stream that fails before its first message nests the status under `error`.
     const { code, grpc_code = code, message } = typeof body.error === 'object' ? body.error : body;
     return new EtcdError(grpc_code ?? grpc.unknown, message ?? (typeof body.error === 'string' ? body.error : text));
   } catch {

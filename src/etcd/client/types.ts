@@ -1,7 +1,7 @@
-// The store as its one user, the API server's storage, sees it: etcd v3's key-value, watch and lease calls with decoded keys and values.
-// One client class implements this over the v3 JSON gateway, against our members and against a real etcd alike.
+// The client interface of the API server's storage layer: etcd v3's KV, watch and lease calls. It works with both
+// Drydock's members and a real etcd.
 //
-// Keys and values are UTF-8 strings here (the API server stores JSON). Revisions are numbers: below 2^53.
+// Keys and values are decoded UTF-8 (the API server stores JSON). Revisions are numbers below 2^53.
 
 export interface KeyValue {
   key: string;
@@ -15,10 +15,10 @@ export interface KeyValue {
 
 export interface RangeRequest {
   key: string;
-  /** Exclusive end; prefixEnd(key) for a prefix. Left out: just the key. */
+  /** Exclusive end; prefixEnd(key) for a prefix. Omit it to read one key. */
   rangeEnd?: string;
   limit?: number;
-  /** Read as of this revision. Left out or 0: now. */
+  /** The revision to read at. Omitted or 0: the latest. */
   revision?: number;
   serializable?: boolean;
   keysOnly?: boolean;
@@ -26,7 +26,7 @@ export interface RangeRequest {
 }
 
 interface RangeResponse {
-  /** Store revision at which the answer was made. */
+  /** The current revision when the request was served. */
   revision: number;
   kvs: KeyValue[];
   more: boolean;
@@ -49,7 +49,7 @@ export type Op =
   | ({ type: 'range' } & RangeRequest);
 
 export interface OpResponse {
-  /** For range: what was read. For put and delete: the previous pairs, if asked for. */
+  /** The result of a range, or the previous pairs of a put or delete with `prevKv`. */
   kvs: KeyValue[];
   deleted?: number;
   more?: boolean;
@@ -71,7 +71,7 @@ interface TxnResponse {
 export interface WatchRequest {
   key: string;
   rangeEnd?: string;
-  /** First revision wanted. 0: from now. */
+  /** Inclusive. 0 watches future events only. */
   startRevision: number;
   prevKv?: boolean;
   progressNotify?: boolean;
@@ -84,14 +84,14 @@ interface WatchEvent {
   prevKv?: KeyValue;
 }
 
-/** Events of one revision always arrive in one response. Without events: a progress notification, or the first answer ("created"). */
+/** A revision is never split across responses. One without events confirms creation or notifies of progress. */
 export interface WatchResponse {
   revision: number;
   created: boolean;
   events: WatchEvent[];
 }
 
-/** What a call rejects with: etcd's gRPC code and message ("etcdserver: mvcc: required revision has been compacted"). */
+/** An error with etcd's gRPC code and message. */
 export class EtcdError extends Error {
   /** gRPC status code. */
   readonly code: number;
@@ -112,9 +112,9 @@ export interface EtcdClient {
   put(key: string, value: string, options?: { lease?: string }): Promise<{ revision: number }>;
   delete(key: string, rangeEnd?: string): Promise<{ revision: number; deleted: number }>;
   compact(revision: number): Promise<void>;
-  /** Bytes of all that the store holds, history included, as the member that answers reckons. */
+  /** The responding member's database size in bytes, including history. */
   sizeInUse(): Promise<number>;
-  /** Yields responses in order until the signal aborts; throws EtcdError (compacted, no leader) or a network error: then watch again from the last revision + 1. */
+  /** Yields in order until aborted. After an EtcdError or a network error, resume from the last revision + 1. */
   watch(request: WatchRequest, signal: AbortSignal): AsyncIterable<WatchResponse>;
   leaseGrant(ttlSeconds: number): Promise<{ id: string; ttl: number }>;
   leaseRevoke(id: string): Promise<void>;

@@ -1,20 +1,20 @@
-// Leases: which exist, which keys hang on them, and, on the leader only, when they run out. After etcd's lessor.
+// Tracks leases, their attached keys and, on the leader, their expiry. Upstream: etcd's lessor.
 //
-// Invariants: existence and attached keys are replicated state and change only by applied commands; expiry times are the leader's own, lost with its
-// leadership and started anew (from the checkpointed remainder) by the next leader, so that no lease ends before its time.
+// Invariants: leases and attached keys are replicated, and change only through applied commands. Expiry times are local
+// to the leader; a new leader restarts them from the checkpointed TTL, so no lease expires early.
 
 export interface Lease {
   readonly id: string;
   /** Granted time to live, seconds. */
   readonly ttl: number;
-  /** Checkpointed remainder, seconds; 0: none. */
+  /** Checkpointed remaining TTL in seconds, or 0 for none. */
   remainingTtl: number;
   readonly keys: Set<string>;
-  /** Cluster time at which it runs out; Infinity unless this member leads. */
+  /** Expiry time on the leader's clock; Infinity on other members. */
   expiry: number;
 }
 
-/** Longest and shortest time to live, seconds. */
+/** In seconds. */
 export const maxLeaseTtl = 9_000_000_000;
 
 export class Lessor {
@@ -40,7 +40,7 @@ export class Lessor {
     return lease;
   }
 
-  /** Forgets a lease; the caller deletes its keys. */
+  /** The caller must delete the attached keys. */
   remove(id: string): void {
     this.leases.delete(id);
   }
@@ -53,13 +53,13 @@ export class Lessor {
     if (id !== '0') this.leases.get(id)?.keys.delete(key);
   }
 
-  /** Notes what a lease had left, for the next leader; 0: all of it. The one who leads goes on by its own account. */
+  /** Records the remaining TTL for the next leader (0: the full TTL). The current expiry time is unaffected. */
   checkpoint(id: string, remainingTtl: number): void {
     const lease = this.leases.get(id);
     if (lease) lease.remainingTtl = remainingTtl;
   }
 
-  /** On the leader: begins the lease anew. Returns its time to live, or undefined if there is none (or it has run out). */
+  /** Leader only. Returns the TTL, or undefined if the lease is unknown or expired. */
   renew(id: string, now: number): number | undefined {
     const lease = this.leases.get(id);
     if (!lease || lease.expiry <= now) return undefined;
@@ -67,7 +67,7 @@ export class Lessor {
     return lease.ttl;
   }
 
-  /** This member leads from now: every lease gets its remainder, plus `extend` ms for the time in which nobody led. */
+  /** On becoming leader: restarts each lease with its remaining TTL, plus `extend` ms to cover the election. */
   promote(now: number, extend: number): void {
     this.primary = true;
     for (const lease of this.leases.values())
@@ -79,7 +79,7 @@ export class Lessor {
     for (const lease of this.leases.values()) lease.expiry = Infinity;
   }
 
-  /** On the leader: leases that have run out, up to `limit`. */
+  /** Leader only. Returns up to `limit` expired leases. */
   expired(now: number, limit: number): Lease[] {
     const out: Lease[] = [];
     if (!this.primary) return out;
@@ -91,7 +91,7 @@ export class Lessor {
     return out;
   }
 
-  /** Seconds left, as timeToLive answers: whole, rounded down, at least 0. */
+  /** The remaining TTL in whole seconds, as LeaseTimeToLive reports it. */
   remaining(lease: Lease, now: number): number {
     return lease.expiry === Infinity ? lease.ttl : Math.max(0, Math.floor((lease.expiry - now) / 1000));
   }
@@ -100,7 +100,7 @@ export class Lessor {
     this.leases.clear();
   }
 
-  /** Puts back what a snapshot held; keys are attached by the store's versions. */
+  /** Restores a lease from a snapshot. The caller reattaches its keys. */
   restore(id: string, ttl: number, remainingTtl: number): void {
     this.leases.set(id, { id, ttl, remainingTtl, keys: new Set(), expiry: Infinity });
   }

@@ -1,15 +1,15 @@
-// Old versions in a fraction of their memory. Objects differ little from one version to the next, and from their siblings: a value is cut where members of JSON
-// meet, and equal pieces are kept once. Any other value stays as it is.
+// Compresses ("folds") old versions. Objects differ little between versions and from their siblings, so JSON values are
+// split between fields and the fragments are interned. Other values are unchanged.
 //
-// Invariant: a folded version reads exactly as the one it was made of.
+// Invariant: a folded version reads exactly like the original.
 
 import { ownCopy } from '../bytes.ts';
 import type { Version } from './store.ts';
 
 const seam = '","';
-/** Shorter pieces, on average, save nothing. */
+/** Folding saves nothing below this average fragment length. */
 const shortestPiece = 16;
-/** Characters of pieces that are looked among; then all are forgotten, so that none outlives its versions for long. */
+/** The intern table is cleared at this many characters, so that unused fragments can be garbage collected. */
 const mostKnown = 2 << 20;
 
 export class FoldedVersion implements Version {
@@ -36,14 +36,14 @@ export class FoldedVersion implements Version {
   }
 }
 
-/** Gives what folds a version, or gives it back. */
+/** Returns a function that folds a version if that saves memory. */
 export function createFolder(): (version: Version) => Version {
   const known = new Map<string, string>();
   let characters = 0;
   const once = (piece: string) => {
     let kept = known.get(piece);
     if (kept === undefined) {
-      // a part of a text keeps all of it alive
+      // A substring would retain its parent string.
       kept = ownCopy(piece);
       known.set(kept, kept);
       characters += kept.length;

@@ -1,9 +1,9 @@
-// From the versions a disk or a message holds to what a store is made of: entries by key, events by revision. Versions come in runs, each ascending by key (a snapshot
-// has one, segments of one have several); runs are merged rather than sorted anew.
+// Rebuilds the key index and the event history from a snapshot. Each snapshot segment is a run sorted by key, so the
+// runs only need merging.
 
 import type { Entry, Version } from './store.ts';
 
-/** All versions by key, each key's ascending. A run ends where the next key is smaller. */
+/** Groups versions by key, in revision order. A smaller key starts a new run. */
 export function gatherEntries(versions: Iterable<Version>): Entry[] {
   const runs: Entry[][] = [];
   let run: Entry[] = [];
@@ -20,15 +20,15 @@ export function gatherEntries(versions: Iterable<Version>): Entry[] {
     entry = { key: version.key, versions: [version] };
     run.push(entry);
   }
-  // the newest are the shortest, as a rule
+  // Merge the newest runs first, since they are usually the shortest.
   for (let older = runs.pop(); older; older = runs.pop()) run = merge(older, run);
   for (const { versions: own } of run) if (own.length > 1 && !ascends(own)) own.sort(byRevision);
   return run;
 }
 
-/** The versions in the order they were made. `range`: how many revisions there are from `first` on. */
+/** Sorts versions by revision. `range` is the number of revisions from `first` on. */
 export function sortEvents(versions: readonly Version[], first: number, range: number): Version[] {
-  // a revision has one version at least, so counting costs no more than there is
+  // Counting sort is linear here, because every revision has at least one version.
   const starts = new Uint32Array(range + 1);
   for (const { modRevision } of versions) starts[modRevision - first + 1] = (starts[modRevision - first + 1] ?? 0) + 1;
   for (let i = 1; i <= range; i++) starts[i] = (starts[i] as number) + (starts[i - 1] as number);

@@ -11,7 +11,7 @@ interface Shown {
   version: number;
 }
 
-/** What a store is to show: every state there ever was, whole. */
+/** A reference model that stores a full copy of every revision. */
 class Model {
   states: Map<string, Shown>[] = [new Map(), new Map()];
   compacted = -1;
@@ -50,8 +50,8 @@ function change(random: Random): { key: string; value?: string } {
   return random.next() < 0.3 ? { key } : { key, value };
 }
 
-describe.each([1, 2, 3, 4])('a store against every state there was, seed %i', (seed) => {
-  test('reads at any revision, compaction, what is left after it', () => {
+describe.each([1, 2, 3, 4])('MVCC store, seed %i', (seed) => {
+  test('matches the model under random writes, reads and compactions', () => {
     const random = seededRandom(seed);
     const store = new Store();
     const model = new Model();
@@ -99,7 +99,7 @@ describe.each([1, 2, 3, 4])('a store against every state there was, seed %i', (s
           model.read(some.key, undefined, some.modRevision - 1)[0] as Shown,
         );
     }
-    // all gone, and forgotten: nothing is left of anything
+    // Deleting and compacting everything frees all space.
     store.write(() => store.deleteRange('', '\0'));
     store.compact(store.currentRevision);
     expect(store.keyCount).toBe(0);
@@ -110,7 +110,7 @@ describe.each([1, 2, 3, 4])('a store against every state there was, seed %i', (s
   });
 });
 
-test('replaced versions are folded, also those from a disk, and read as before', () => {
+test('folding preserves superseded versions, including restored ones', () => {
   const written = new Store();
   const values = Array.from({ length: 9 }, (_, n) => objectText(n));
   for (const [n, value] of values.entries()) written.write(() => written.put(n === 0 ? 'a' : 'b', value, '0'));

@@ -1,9 +1,12 @@
-// The multi-version key-value store: every put and delete makes a version, numbered (revision, sub); reads choose the revision at which they look.
-// Purely in memory and synchronous; durable because the raft log and snapshots (../raft, ../wal) rebuild it. After etcd's mvcc package.
+// The multi-version (MVCC) key-value store. Every put and delete creates a version numbered (revision, sub), and reads
+// can target past revisions. It is synchronous and in memory; the Raft log and snapshots make it durable. Upstream:
+// etcd's mvcc package.
 //
-// Invariants: `events` holds every version of revisions (compactRevision, currentRevision], in order; a key's versions ascend; a write transaction that changes
-// something makes exactly one revision; after compaction a key keeps, of the revisions up to the compacted one, only the version that is visible there.
+// Invariants: `events` holds every version in (compactRevision, currentRevision], in order. A key's versions ascend. A
+// transaction with changes creates exactly one revision. Of a key's versions up to the compact revision, compaction
+// retains only the one visible at that revision.
 
+import { partitionPoint } from '../../lib/binary-search.ts';
 import { KeyIndex } from '../../lib/key-index.ts';
 import { ownCopy } from '../bytes.ts';
 import { etcdError } from '../errors.ts';
@@ -35,13 +38,13 @@ export interface ReadOptions {
   countOnly?: boolean;
 }
 
-/** Holds old versions in place; void once the store was filled anew. */
+/** Defers the removal of compacted versions. `restore` invalidates it. */
 export interface Pin {
   readonly holds: boolean;
   release(): void;
 }
 
-/** What a version costs beyond its key and value, in the store's own account of its size. */
+/** Bytes counted for each version in addition to its key and value. */
 const versionOverhead = 64;
 
 export class Store {
@@ -51,20 +54,20 @@ export class Store {
   events: Version[] = [];
   /** Bytes of all versions held. */
   sizeInUse = 0;
-  /** Most bytes held since the last defragmentation: what a file that never shrinks by itself would measure. */
+  /** Peak size since the last defragmentation, which models a database file that never shrinks. */
   size = 0;
 
   private readonly index = new KeyIndex<Entry>();
   private sub = 0;
   private readonly pins = new Set<object>();
   private sweepTo = -1;
-  /** Deletions that compaction took out of the index, newest of each key: what is on disk from before is void by them. */
+  /** Each key's latest compacted tombstone, needed to mask its versions in older snapshot segments. */
   private readonly graves = new Map<string, Version>();
-  /** Values that are parts of larger texts: those of versions up to that revision; bytes of all that were and of those that went. */
+  /** Values up to revision `upTo` are substrings of snapshot chunks. Tracks their total and discarded bytes. */
   private borrowed = { upTo: 0, bytes: 0, gone: 0 };
   private changes = 0;
   private readonly folder = createFolder();
-  /** So many of `events` were looked at by `fold`. */
+  /** The number of `events` that `fold` has processed. */
   private folded = 0;
 
   /** Number of keys known, tombstones included. */
@@ -149,7 +152,7 @@ export class Store {
     return { revision, previous };
   }
 
-  /** Inside write: deletes the keys of a range. Returns what was there. */
+  /** Inside write: deletes a range, and returns the deleted versions. */
   deleteRange(key: string, end: string | undefined): { revision: number; deleted: Version[] } {
     const { kvs } = this.read(key, end);
     for (const kv of kvs) {
@@ -175,7 +178,7 @@ export class Store {
     if (this.sizeInUse > this.size) this.size = this.sizeInUse;
   }
 
-  /** Forgets what only revisions before `revision` could see. Throws compacted and futureRevision. */
+  /** Discards versions that are only visible before `revision`. Throws compacted and futureRevision. */
   compact(revision: number): void {
     if (revision <= this.compactRevision) throw etcdError('compacted');
     if (revision > this.currentRevision) throw etcdError('futureRevision');
@@ -184,7 +187,7 @@ export class Store {
     if (this.pins.size === 0) this.sweep();
   }
 
-  /** Keeps old versions in place, so that a snapshot can be read in pieces while writes go on. */
+  /** Retains old versions, so that a snapshot can be read in chunks while writes continue. */
   pin(): Pin {
     const { pins } = this;
     const pin: Pin = {
@@ -199,7 +202,7 @@ export class Store {
     return pin;
   }
 
-  /** Folds versions that were replaced since (folded.ts), but not the `newest`; looks at `most`. Nothing that can be read changes, the sizes included. */
+  /** Folds superseded versions, `most` at a time, except the `newest`. Reads and reported sizes are unaffected. */
   fold(newest: number, most: number): void {
     for (const end = Math.min(this.events.length - newest, this.folded + most); this.folded < end; this.folded++) {
       const version = this.events[this.folded] as Version;
@@ -214,7 +217,6 @@ export class Store {
     if (this.borrowed.gone * 2 > this.borrowed.bytes) this.own();
   }
 
-  /** Gives freed space back: the size becomes what is in use. */
   defragment(): void {
     this.size = this.sizeInUse;
   }
@@ -231,8 +233,8 @@ export class Store {
   }
 
   /**
-   * All versions with modRevision <= revision that a compaction at `compacted` leaves (whether or not they were swept already), by key from `from` (inclusive),
-   * until `visit` returns false.
+   * Visits the versions up to `revision` that survive a compaction at `compacted`, whether or not it has been swept.
+   * Proceeds in key order from `from` (inclusive), until `visit` returns false.
    */
   versions(from: string, revision: number, compacted: number, visit: (version: Version) => boolean | undefined): void {
     this.index.scan(from, undefined, ({ versions }) => {
@@ -245,7 +247,7 @@ export class Store {
     });
   }
 
-  /** Deletions later than `after` that are in the index no more, by key. */
+  /** Compacted tombstones newer than `after`, in key order. */
   *buried(after: number): Generator<Version> {
     const keys = [...this.graves.keys()].sort();
     for (const key of keys) {
@@ -254,14 +256,14 @@ export class Store {
     }
   }
 
-  /** Nothing on disk is older than `revision` any more that a deletion up to it would have to void. */
+  /** Drops compacted tombstones up to `revision`, once no snapshot segment has versions for them to mask. */
   forgetBuried(revision: number): void {
     for (const [key, { modRevision }] of this.graves) if (modRevision <= revision) this.graves.delete(key);
   }
 
   /**
-   * Empties the store and fills it with versions, in runs that ascend by key (then by revision); what a compaction at `compactRevision` does not leave may be among
-   * them. Values may be parts of larger texts.
+   * Replaces the contents with `versions`, given in runs sorted by key and then revision. They may include compacted
+   * versions, and values may be substrings of snapshot chunks.
    */
   restore(currentRevision: number, compactRevision: number, versions: Iterable<Version>): void {
     this.sizeInUse = 0;
@@ -289,7 +291,7 @@ export class Store {
     this.borrowed = { upTo: currentRevision, bytes: this.sizeInUse, gone: 0 };
   }
 
-  /** Drops of an entry what a compaction does not leave. Returns the bytes that takes. */
+  /** Drops a key's compacted versions. Returns the bytes freed. */
   private cutVersions(entry: Entry, compacted: number): number {
     const keep = firstKept(entry.versions, compacted);
     if (keep === 0) return 0;
@@ -323,7 +325,7 @@ export class Store {
     if (this.borrowed.gone * 2 > this.borrowed.bytes) this.own();
   }
 
-  /** Gives values memory of their own: half of what they are parts of is of no use any more. */
+  /** Copies values out of their snapshot chunks, to free those once half of their content is garbage. */
   private own(): void {
     const { upTo } = this.borrowed;
     this.borrowed = { upTo: 0, bytes: 0, gone: 0 };
@@ -337,7 +339,7 @@ export class Store {
   }
 }
 
-/** Position of the first version that a compaction at that revision leaves: the one visible there, or the first later one. */
+/** The position of the first version to survive compaction: the one visible at `compacted`, or the next. */
 function firstKept(versions: Version[], compacted: number): number {
   let keep = 0;
   while (keep + 1 < versions.length && (versions[keep + 1] as Version).modRevision <= compacted) keep++;
@@ -345,18 +347,11 @@ function firstKept(versions: Version[], compacted: number): number {
   return first.version === 0 && first.modRevision <= compacted ? keep + 1 : keep;
 }
 
-/** How many of these versions, which ascend, are of that revision or older. */
+/** Counts the sorted versions at or before `revision`. */
 function countUpTo(versions: Version[], revision: number): number {
-  let after = versions.length;
-  // the newest as a rule; an hour of a Lease is two thousand
-  if ((versions[after - 1]?.modRevision ?? 0) > revision) {
-    for (let low = 0; low < after; ) {
-      const middle = (low + after) >> 1;
-      if ((versions[middle] as Version).modRevision <= revision) low = middle + 1;
-      else after = middle;
-    }
-  }
-  return after;
+  // Most reads want the latest. Otherwise use binary search: a Lease gains 2,000 versions an hour.
+  if ((versions.at(-1)?.modRevision ?? 0) <= revision) return versions.length;
+  return partitionPoint(versions, (version) => version.modRevision <= revision);
 }
 
 function visibleAt(versions: Version[], revision: number): Version | undefined {

@@ -1,17 +1,18 @@
-// Watches: who wants which keys from which revision on, and the handing out of events (after etcd's watchableStore).
+// Dispatches events to watchers. Upstream: etcd's watchableStore.
 //
-// A watcher holds no queue. It is synced when it has been handed everything up to the current revision; then applied events go straight to it. When its sink
-// is full (a slow reader) or it starts in the past, it is unsynced: it is fed from the store's own history whenever the sink has room. So a slow watcher
-// costs no memory, blocks no writer, and misses nothing unless compaction passes it, which cancels it with the compacted revision.
+// Watchers have no queue. A synced watcher receives events as they are applied. One that starts in the past or has a
+// full sink is unsynced, and catches up from MVCC history. A slow watcher therefore uses no extra memory and blocks no
+// writer. It misses nothing unless compaction overtakes it, which cancels it with the compact revision.
 //
-// Invariants: a sink sees events in revision order, each once, all events of one revision in one call; `next` is the first revision not yet handed out.
+// Invariant: a sink receives each event once, in revision order, and all events of a revision in one call.
 
+import { pushTo } from '../../lib/maps.ts';
 import type { Event } from '../api/types.ts';
 import { toKeyValue } from './key-value.ts';
 import type { Store, Version } from './store.ts';
 
 export interface WatchSink {
-  /** Whether it takes more now. When it does again after false, the owner calls WatchHub.ready. */
+  /** False applies backpressure. Call WatchHub.ready when it becomes true again. */
   readonly hasRoom: boolean;
   events(events: Event[], revision: number): void;
   compacted(compactRevision: number): void;
@@ -30,12 +31,12 @@ export interface WatcherOptions {
 
 export interface Watcher extends Readonly<WatcherOptions> {
   readonly sink: WatchSink;
-  /** First revision not yet handed out. */
+  /** The first revision not yet delivered. */
   next: number;
   synced: boolean;
 }
 
-/** Most events handed out in one call while catching up (a revision is never split). */
+/** Events per call while catching up. A soft limit, since a revision is never split. */
 const catchUpBatch = 1000;
 
 export class WatchHub {
@@ -52,10 +53,6 @@ export class WatchHub {
     let size = this.ranges.size;
     for (const watchers of this.byKey.values()) size += watchers.size;
     return size;
-  }
-
-  get unsyncedCount(): number {
-    return this.unsynced.size;
   }
 
   add(options: WatcherOptions, sink: WatchSink): Watcher {
@@ -77,7 +74,7 @@ export class WatchHub {
     if (watchers?.delete(watcher) && watchers.size === 0) this.byKey.delete(watcher.key);
   }
 
-  /** Tells watchers of everything applied from revision `from` on. Call once per applied batch. */
+  /** Delivers the events from revision `from` on. Call once per applied batch. */
   notify(from: number): void {
     const { events } = this.store;
     const start = this.store.eventsFrom(from);
@@ -85,9 +82,7 @@ export class WatchHub {
       const matches = new Map<Watcher, Version[]>();
       const match = (watcher: Watcher, event: Version) => {
         if (!watcher.synced || event.modRevision < watcher.next) return;
-        const list = matches.get(watcher);
-        if (list) list.push(event);
-        else matches.set(watcher, [event]);
+        pushTo(matches, watcher, event);
       };
       for (let i = start; i < events.length; i++) {
         const event = events[i] as Version;
@@ -104,12 +99,11 @@ export class WatchHub {
     if (this.unsynced.has(watcher)) this.catchUp(watcher);
   }
 
-  /** Feeds whoever lags behind. */
   sync(): void {
     for (const watcher of this.unsynced) this.catchUp(watcher);
   }
 
-  /** The store was replaced: everybody looks again from where they are. */
+  /** Resyncs every watcher after the store has been replaced by a snapshot. */
   reset(): void {
     for (const watchers of [...this.byKey.values(), this.ranges])
       for (const watcher of watchers) {

@@ -1,5 +1,5 @@
-// A configuration that was acted on is remembered. Else this could happen (the simulation found it): all members apply that a third one votes, one of the old two
-// loses its disk, the others restart and know of the change only as an entry of their logs; they wait for a vote that nobody can give any more.
+// An applied configuration change must survive a restart. Otherwise: two voters add a third, one of the two loses its
+// disk, and the others restart with the old configuration, whose quorum can never be reached again.
 
 import { expect, test } from 'vitest';
 import { RaftLog } from './log.ts';
@@ -8,7 +8,7 @@ import type { ConfState, Unsaved } from './types.ts';
 
 const conf: ConfState = { voters: ['1'], votersOutgoing: [], learners: [], learnersNext: [], autoLeave: false };
 
-/** A leader of one, whose disk holds what `write` was given. */
+/** A single-member leader. `write` simulates persisting its state. */
 function leader() {
   const raft = new Raft({
     id: '1',
@@ -36,7 +36,7 @@ function leader() {
   return { raft, disk, write };
 }
 
-test('a committed change of the configuration waits until the disk knows that it is committed', () => {
+test('a configuration change is applied only after its commit index is persisted', () => {
   const { raft, disk, write } = leader();
   const change = { changes: [{ type: 'addLearner', id: '2' }], transition: 'simple' };
   raft.propose(['before']);
@@ -56,7 +56,7 @@ test('a committed change of the configuration waits until the disk knows that it
   expect(raft.hasUnsaved).toBe(false);
 });
 
-test('nothing is applied past it while a write is under way', () => {
+test('entries after a configuration change wait for the disk write too', () => {
   const { raft, write } = leader();
   raft.propose(['before']);
   raft.propose([JSON.stringify({ changes: [{ type: 'addLearner', id: '2' }], transition: 'simple' })], 1);

@@ -1,10 +1,10 @@
-// Elections: standing (with a pre-vote first), and granting or refusing votes.
+// Leader election: campaigning with PreVote, and handling vote requests.
 
 import { allVoters } from './quorum.ts';
 import type { Raft } from './raft.ts';
 import type { Message } from './types.ts';
 
-/** Stands for election, unless a committed change of the configuration is still to be applied. */
+/** Starts an election (MsgHup upstream), unless a committed configuration change is still unapplied. */
 export function hup(raft: Raft, how: 'preVote' | 'transfer'): void {
   if (raft.role === 'leader' || !raft.promotable) return;
   const { log } = raft;
@@ -13,7 +13,7 @@ export function hup(raft: Raft, how: 'preVote' | 'transfer'): void {
   campaign(raft, how);
 }
 
-/** Asks for votes: 'preVote' without raising the term, 'transfer' although the leader is alive. */
+/** Requests votes. 'preVote' does not increase the term; 'transfer' gets votes even if the leader is alive. */
 export function campaign(raft: Raft, how: 'preVote' | 'vote' | 'transfer'): void {
   const pre = how === 'preVote';
   if (pre) {
@@ -32,7 +32,7 @@ export function campaign(raft: Raft, how: 'preVote' | 'vote' | 'transfer'): void
   const { log } = raft;
   for (const id of allVoters(raft.conf)) {
     if (id === raft.id) {
-      // the own vote counts once it is on disk
+      // The candidate's own vote counts only once it is persisted.
       raft.sendAfterSave({ type: pre ? 'preVoteResp' : 'voteResp', to: id, term });
       continue;
     }
@@ -42,7 +42,7 @@ export function campaign(raft: Raft, how: 'preVote' | 'vote' | 'transfer'): void
   }
 }
 
-/** A vote goes to the first candidate of a term whose log is at least as far; a pre-vote to any such. */
+/** Grants one vote per term, or any number of pre-votes, to candidates whose log is at least as up to date. */
 export function handleVoteRequest(raft: Raft, m: Message): void {
   const free =
     raft.vote === m.from || (raft.vote === '' && raft.leader === '') || (m.type === 'preVote' && m.term > raft.term);

@@ -1,11 +1,11 @@
-// Figure 8 of the raft paper: an entry of an older term on a majority of disks may still be replaced, so a leader must not count it as committed. A leader that does
-// is caught by the invariants of the simulation.
+// Figure 8 of the Raft paper: an entry from an earlier term can be overwritten even if a quorum has it, so a leader
+// must not commit it by counting replicas. The simulation's invariant checker must catch a leader that does.
 
 import { expect, test } from 'vitest';
 import { Invariants, Violation } from '../../../test/simulation/store-invariants.ts';
 import { Transcript } from './testing/transcript.ts';
 
-/** Plays the figure; `broken`: leaders count replicas of entries of any term. */
+/** Runs the scenario. With `broken`, leaders count replicas of entries from any term. */
 function play(broken: boolean): void {
   const transcript = new Transcript();
   const invariants = new Invariants();
@@ -30,14 +30,14 @@ function play(broken: boolean): void {
     transcript.wire = [];
   };
   run('cluster 5');
-  // (a) 1 leads and gets its entry 2 to nobody but 2
+  // (a) Leader 1 replicates index 2 to member 2 only.
   run('depose 1');
   run('deliver');
   isolate('1', '2');
   run('propose 1 old');
   run('deliver');
   clear();
-  // (b) 1 is gone; 5 leads term 2 with the votes of 3 and 4, and dies with an entry of its own at the same place
+  // (b) 1 crashes. 5 wins term 2 with votes from 3 and 4, appends a different entry at index 2, and crashes.
   restart('1');
   isolate('3', '4', '5');
   run('depose 5');
@@ -45,7 +45,7 @@ function play(broken: boolean): void {
   expect(transcript.members.get('5')?.raft.role).toBe('leader');
   clear();
   restart('5');
-  // (c) 1 leads again, and 3 and 4 get its old entry, but nothing of its new term: the entry is on a majority
+  // (c) 1 is re-elected and replicates its old entry to a quorum, but nothing from its new term.
   isolate('1', '3', '4');
   run('depose 1');
   run('deliver');
@@ -56,7 +56,7 @@ function play(broken: boolean): void {
   expect(raft.progress.get('3')?.match).toBe(2);
   clear();
   restart('1');
-  // (d) 5 leads, its newer entry takes the place of the old one
+  // (d) 5 is re-elected and overwrites that entry.
   isolate('3', '4', '5');
   run('depose 5');
   run('deliver');

@@ -1,4 +1,4 @@
-// What a follower does with what its leader sends.
+// Follower behaviour: handling appends, heartbeats and snapshots from the leader.
 
 import type { Raft } from './raft.ts';
 import type { Message } from './types.ts';
@@ -34,7 +34,7 @@ export function handleSnapshot(raft: Raft, m: Message): void {
     return;
   }
   if (log.matches(snapshot.index, snapshot.term)) {
-    // the log reaches that far: only the commit index is news
+    // The log already covers the snapshot, so only advance the commit index.
     log.commitTo(snapshot.index);
     raft.sendAfterSave({ type: 'appResp', to: m.from, index: log.committed });
     return;

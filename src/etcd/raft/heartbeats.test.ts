@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { Transcript } from './testing/transcript.ts';
 
-/** Three members whose leader beats every third tick, and has one tick to go. Gives what runs commands and says whether the next tick brings a heartbeat. */
+/** Runs commands one tick before a heartbeat is due. Returns whether the next tick still sends it. */
 function beatsAfter(...commands: string[]): boolean {
   const cluster = new Transcript();
   cluster.run('cluster 3');
@@ -12,16 +12,16 @@ function beatsAfter(...commands: string[]): boolean {
   return cluster.wire.some(({ type }) => type === 'heartbeat');
 }
 
-test('a commit or a read that all have heard of stands for a heartbeat', () => {
+test('broadcasting a commit or a read resets the heartbeat timer', () => {
   expect(beatsAfter()).toBe(true);
   expect(beatsAfter('propose 1 a', 'deliver')).toBe(false);
   expect(beatsAfter('read 1 a', 'deliver')).toBe(false);
 });
 
-test('commits do not put off the heartbeat that finds a follower again', () => {
+test('commits do not delay the heartbeat while a follower lags', () => {
   expect(beatsAfter('cut 1 3', 'propose 1 a', 'deliver', 'tick 1 2', 'propose 1 b', 'deliver')).toBe(true);
 });
 
-test('nor the one that asks again for a read', () => {
+test('commits do not delay the heartbeat while a read is pending', () => {
   expect(beatsAfter('read 1 a', 'drop 1 2', 'drop 1 3', 'tick 1 2', 'propose 1 b', 'deliver')).toBe(true);
 });

@@ -1,4 +1,4 @@
-// What a leader does: replicate, commit, confirm reads, hand over its office.
+// Leader behaviour: log replication, commit, ReadIndex and leadership transfer.
 
 import { Progress } from './progress.ts';
 import { allMembers, committedIndex, isQuorum } from './quorum.ts';
@@ -17,7 +17,7 @@ export function becomeLeader(raft: Raft): void {
     }
     raft.progress.set(id, progress);
   }
-  // whatever change of the configuration may be among the uncommitted entries is respected by allowing no other before them
+  // The log may hold a pending configuration change, so allow no other until all of it is applied.
   raft.pendingConfIndex = raft.log.lastIndex;
   appendEntries(raft, [{ term: 0, index: 0, kind: 0, data: '' }]);
   broadcastAppend(raft);
@@ -28,7 +28,7 @@ function appendEntries(raft: Raft, entries: Entry[]): void {
   raft.log.append(
     entries.map((entry): Entry => ({ term: raft.term, index: ++index, kind: entry.kind, data: entry.data })),
   );
-  // the own copy counts once it is on disk
+  // The leader counts towards the quorum only once it has persisted the entries.
   raft.sendAfterSave({ type: 'appResp', to: raft.id, index });
 }
 
@@ -41,12 +41,12 @@ export function broadcastHeartbeat(raft: Raft, context = raft.pendingReads.at(-1
   const sent = raft.config.readMode === 'lease' ? raft.time : undefined;
   for (const [id, progress] of raft.progress) {
     if (id === raft.id) continue;
-    // never beyond what the follower has: its log may differ after that
+    // Cap the commit index at the match index: beyond it, the follower's log may diverge.
     raft.send({ type: 'heartbeat', to: id, commit: Math.min(progress.match, raft.log.committed), context, sent });
   }
 }
 
-/** Sends what comes next to a follower, or a snapshot if the log no longer has it. Returns whether something went. */
+/** Sends a follower its next entries, or a snapshot if they are compacted. Returns whether a message was sent. */
 function sendAppend(raft: Raft, to: string, evenIfEmpty: boolean): boolean {
   const progress = raft.progress.get(to);
   if (!progress || progress.paused) return false;
@@ -74,7 +74,7 @@ function sendAppend(raft: Raft, to: string, evenIfEmpty: boolean): boolean {
   return true;
 }
 
-/** Every election timeout: a leader that has not heard from a quorum gives up. */
+/** Runs every election timeout. The leader steps down unless a quorum was active. */
 export function checkQuorum(raft: Raft): void {
   if (!raft.quorumActive) {
     raft.becomeFollower(raft.term, '');
@@ -83,7 +83,7 @@ export function checkQuorum(raft: Raft): void {
   for (const [id, progress] of raft.progress) if (id !== raft.id) progress.recentActive = false;
 }
 
-/** Commits what a quorum has on disk, if it is of this term. Returns whether that is news. */
+/** Commits the highest index persisted by a quorum, if it is from this term. Returns whether commit advanced. */
 function maybeCommit(raft: Raft): boolean {
   const index = committedIndex(raft.conf, (id) => raft.progress.get(id)?.match ?? 0);
   if (index <= raft.log.committed || !raft.log.matches(index, raft.term)) return false;
@@ -91,7 +91,7 @@ function maybeCommit(raft: Raft): boolean {
   return true;
 }
 
-/** The configuration changed: a smaller quorum may commit more, and new members want to hear. */
+/** After a configuration change, a smaller quorum may commit more, and new members need probing. */
 export function reconfigured(raft: Raft): void {
   maybeCommit(raft);
   broadcastAppend(raft);
@@ -131,7 +131,7 @@ function propose(raft: Raft, proposed: Entry[]): boolean {
     const change = JSON.parse(entry.data) as ConfChange;
     const joint = raft.conf.votersOutgoing.length > 0;
     const refused = raft.pendingConfIndex > raft.log.applied || (change.transition === 'leave') !== joint;
-    // only one change of the configuration at a time: another becomes an empty entry
+    // Only one configuration change may be pending. Any other becomes a no-op entry.
     if (refused) entries.push({ ...entry, kind: 0, data: '' });
     else {
       raft.pendingConfIndex = raft.log.lastIndex + entries.length + 1;
@@ -171,7 +171,7 @@ function handleAppendResponse(raft: Raft, m: Message): void {
   if (m.from === raft.transferee && progress.match === raft.log.lastIndex) handOver(raft, m.from);
 }
 
-/** Whether a heartbeat would do more than an append to all: confirm a read, or find out what a follower has missed. */
+/** Whether a broadcast append cannot replace the heartbeat: a read needs confirming, or a follower lags. */
 function needsHeartbeat({ id, pendingReads, progress }: Raft): boolean {
   const isBehind = ({ state, inflight }: Progress) => state !== 'replicate' || inflight.length > 1;
   return pendingReads.length > 0 || [...progress].some(([member, its]) => member !== id && isBehind(its));
@@ -183,7 +183,7 @@ function handleHeartbeatResponse(raft: Raft, m: Message): void {
   progress.recentActive = true;
   progress.probeSent = false;
   if (m.sent !== undefined) progress.answered = Math.max(progress.answered, m.sent);
-  // what was lost on the way is found out here: the follower is alive and yet nothing moves
+  // Detect lost messages: the follower responds to heartbeats but makes no progress.
   const waiting = progress.state === 'snapshot' || progress.inflight.length > 0;
   progress.stale = waiting ? progress.stale + 1 : 0;
   if (progress.stale > (progress.state === 'snapshot' ? staleSnapshot : staleAppend)) {
@@ -194,7 +194,7 @@ function handleHeartbeatResponse(raft: Raft, m: Message): void {
   if (m.context) confirmReads(raft, m.from, m.context);
 }
 
-/** Heartbeats answered without progress after which an append, or a snapshot, is taken as lost. */
+/** An append or a snapshot is considered lost after this many heartbeat responses without progress. */
 const staleAppend = 5;
 const staleSnapshot = 50;
 
@@ -213,7 +213,7 @@ function readIndex(raft: Raft, m: Message): void {
   broadcastHeartbeat(raft, context);
 }
 
-/** Whether a quorum answered a heartbeat so lately that nobody else can lead yet. */
+/** Whether a quorum acknowledged a heartbeat so recently that no other leader can have been elected. */
 function leaseHolds(raft: Raft): boolean {
   if (raft.config.readMode !== 'lease' || raft.handedOver) return false;
   const { time, progress } = raft;
@@ -221,7 +221,7 @@ function leaseHolds(raft: Raft): boolean {
   return time < since + raft.config.lease;
 }
 
-/** A member answered the heartbeat sent for a read: it and all older ones are confirmed once a quorum did. */
+/** Records a heartbeat acknowledgement for a read. A quorum confirms that read and all earlier ones. */
 function confirmReads(raft: Raft, from: string, context: string): void {
   const at = raft.pendingReads.findIndex((read) => read.context === context);
   const read = raft.pendingReads[at];
@@ -236,7 +236,7 @@ function answer(raft: Raft, to: string, context: string, index: number): void {
   else raft.send({ type: 'readIndexResp', to, context, index });
 }
 
-/** Hands the office to a member, as soon as it has the whole log. */
+/** Transfers leadership once the transferee's log has caught up. */
 function transfer(raft: Raft, m: Message): void {
   const to = m.from;
   if (to === raft.id || raft.transferee === to || !raft.conf.voters.includes(to)) return;

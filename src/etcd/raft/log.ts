@@ -1,19 +1,20 @@
-// A member's log as it stands in memory: a snapshot's index and term, then entries without gaps. Tracks what is committed, applied and handed over for saving.
+// The in-memory Raft log: the index and term of the last compacted entry, followed by contiguous entries.
 //
-// Invariants: applied <= committed <= lastIndex; entries up to `committed` never change; `savedTo` only falls when entries beyond it are replaced.
+// Invariants: applied <= committed <= lastIndex. Committed entries never change. `handedOver` decreases only when
+// entries are overwritten.
 
 import type { Entry } from './types.ts';
 
 const maxReplaced = 8;
 
 export class RaftLog {
-  /** Index and term up to which entries were compacted away. */
+  /** The index and term of the last compacted entry. */
   offset: number;
   offsetTerm: number;
   entries: Entry[] = [];
   committed: number;
   applied: number;
-  /** Entries up to here were handed over for saving. */
+  /** The last index passed to the host for persisting. */
   handedOver: number;
   /** For display: the start of the suffix that a leader last overwrote, its length, and the new last index. */
   replaced: { entries: Entry[]; count: number; last: number } | undefined;
@@ -39,7 +40,7 @@ export class RaftLog {
     return this.termAt(this.lastIndex) as number;
   }
 
-  /** Term of an entry; undefined if it was compacted away or is not there yet. */
+  /** Returns undefined if the entry is compacted or beyond the end of the log. */
   termAt(index: number): number | undefined {
     if (index === this.offset) return this.offsetTerm;
     return this.entries[index - this.offset - 1]?.term;
@@ -68,7 +69,7 @@ export class RaftLog {
     for (const entry of entries) this.entries.push(entry);
   }
 
-  /** Follower: takes over entries that follow (index, term); replaces what conflicts. Returns the last index that now agrees, or undefined if the point before does not match. */
+  /** Appends after (index, term), overwriting conflicts. Returns the last new index, or undefined on a mismatch. */
   maybeAppend(index: number, term: number, entries: Entry[]): number | undefined {
     if (!this.matches(index, term)) return undefined;
     const last = index + entries.length;
@@ -108,7 +109,7 @@ export class RaftLog {
     return term > own || (term === own && index >= this.lastIndex);
   }
 
-  /** Forgets entries up to `upTo`, which must be applied; those not yet handed over for saving stay. */
+  /** Discards entries up to `upTo`, which must be applied, except those not yet passed to the host for persisting. */
   compact(upTo: number): void {
     if (upTo > this.applied) throw new Error(`cannot compact ${upTo}: applied is ${this.applied}`);
     const index = Math.min(upTo, this.handedOver);
@@ -119,7 +120,7 @@ export class RaftLog {
     this.offsetTerm = term;
   }
 
-  /** Starts over after a snapshot. */
+  /** Resets the log to a snapshot's position. */
   restore(index: number, term: number): void {
     this.offset = index;
     this.offsetTerm = term;

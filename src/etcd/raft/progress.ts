@@ -1,7 +1,7 @@
-// What a leader knows of one follower, and how much it may send it.
-//
-// probe: the point of agreement is unknown; one append at a time. replicate: appends are pipelined, at most `maxInflight` unanswered.
-// snapshot: the follower needs a snapshot; nothing is sent until it has it.
+// The leader's replication progress and flow control for one follower. The states are:
+// - probe: the match index is unknown, so one append is sent at a time.
+// - replicate: appends are pipelined, with at most `maxInflight` unacknowledged.
+// - snapshot: appends are paused until the follower has installed a snapshot.
 
 const maxInflight = 256;
 
@@ -11,16 +11,16 @@ export class Progress {
   /** Next index to send. */
   next: number;
   state: 'probe' | 'replicate' | 'snapshot' = 'probe';
-  /** In probe: an append is out. */
+  /** Whether a probe is in flight. */
   probeSent = false;
   pendingSnapshot = 0;
-  /** Heard from since the last quorum check. */
+  /** Whether the follower has responded since the last quorum check. */
   recentActive = false;
-  /** Heartbeats answered since the last progress while something was out. */
+  /** Heartbeat responses without progress while an append or snapshot was in flight. */
   stale = 0;
-  /** When the newest heartbeat it answered was sent, by the leader's clock. */
+  /** When the latest acknowledged heartbeat was sent, on the leader's clock. */
   answered = -Infinity;
-  /** Last index of each unanswered append. */
+  /** The last index of each unacknowledged append. */
   inflight: number[] = [];
 
   constructor(next: number) {
@@ -43,7 +43,7 @@ export class Progress {
     this.state = state;
   }
 
-  /** The follower has everything up to `index`. Returns whether that is news. */
+  /** Records an acknowledgement up to `index`. Returns whether the match index advanced. */
   update(index: number): boolean {
     const news = index > this.match;
     if (news) {
@@ -55,7 +55,7 @@ export class Progress {
     return news;
   }
 
-  /** The follower refused the append after `rejected`; `hint` is where it may agree. Returns false if the refusal is stale. */
+  /** Lowers `next` after a rejected append; the logs may match at `hint`. Returns false for a stale rejection. */
   decrease(rejected: number, hint: number): boolean {
     if (this.state === 'replicate') {
       if (rejected <= this.match) return false;
@@ -68,7 +68,7 @@ export class Progress {
     return true;
   }
 
-  /** Notes that appends up to `index` were answered. */
+  /** Releases the in-flight appends up to `index`. */
   freeTo(index: number): void {
     let n = 0;
     while (n < this.inflight.length && (this.inflight[n] as number) <= index) n++;

@@ -1,4 +1,4 @@
-// Majorities over one set of voters, or over both sets of a joint configuration.
+// Quorums and configuration changes. A quorum is a majority of voters; in a joint configuration, of both sets.
 
 import type { ConfState, Id } from './types.ts';
 
@@ -38,7 +38,7 @@ export function voteResult(conf: ConfState, voteOf: (id: Id) => boolean | undefi
   return 'pending';
 }
 
-/** Whether the members for which `has` says yes are a quorum. */
+/** Whether the members that satisfy `has` form a quorum. */
 export function isQuorum(conf: ConfState, has: (id: Id) => boolean): boolean {
   return voteResult(conf, has) === 'won';
 }

@@ -1,11 +1,15 @@
-// Raft as a pure state machine, after etcd-io/raft: step(message) and tick() change it, ready() hands out what is to be sent, saved and applied. No I/O, clock
-// or promise inside; ids are strings, randomness comes from the config.
+// Raft as a pure state machine, in the style of etcd-io/raft. step(message) and tick() update it, and ready() returns
+// what to send, persist and apply. It has no I/O, clock or promises, and randomness comes from the config.
 //
-// What a host must keep to: messages of ready() may go at once; `unsaved` is written before its `afterSave` messages are sent (those to itself are stepped),
-// one write after another; `committed` is applied in order. So a leader's entries travel while it writes them, yet nothing counts before it is on disk.
+// The host may send `messages` immediately. It must persist `unsaved`, one write at a time, before sending the
+// `afterSave` messages (or stepping those addressed to itself), and apply `committed` in order. A leader thus
+// replicates in parallel with its own disk write, but only persisted entries count towards a quorum.
 //
-// Invariants: one leader a term; a log entry is committed only by counting replicas of the leader's own term; a vote and an acknowledgement are given only with what backs
-// them on disk; a change of the configuration is applied only when the disk knows it to be committed.
+// Invariants:
+// - There is at most one leader per term.
+// - A leader commits by counting replicas only for entries of its own term.
+// - Votes and entries are persisted before they are acknowledged.
+// - A configuration change is applied only once the persisted commit index covers it.
 
 import { campaign, handleVoteRequest, hup } from './election.ts';
 import { handleAppend, handleHeartbeat, handleSnapshot } from './follower.ts';
@@ -32,22 +36,22 @@ export interface RaftConfig {
   log: RaftLog;
   hardState: { term: number; vote: Id };
   conf: ConfState;
-  /** A random float in [0, 1): spreads election timeouts. */
+  /** Returns a float in [0, 1), to randomize election timeouts. */
   random: () => number;
-  /** The state as of what is applied, for a follower that needs what the log no longer has. */
+  /** Snapshots the applied state, for a follower that needs compacted entries. */
   snapshot: () => Snapshot;
   electionTicks?: number;
   heartbeatTicks?: number;
   /** Bytes of entries in one append. */
   maxAppendBytes?: number;
   /**
-   * 'safe': a read asks a quorum. 'lease': it trusts that no other can lead while a quorum's answer is younger than `lease`; otherwise it asks. Members then
-   * refuse their vote for `electionTicks` after a leader's word, and after a restart.
+   * 'safe' confirms each read with a quorum (ReadIndex). 'lease' skips that for `lease` after a quorum acknowledged a
+   * heartbeat. To make this safe, members do not vote for `electionTicks` after a leader's message or a restart.
    */
   readMode?: 'safe' | 'lease';
   /**
-   * How long, in units of `time`, a quorum's answer keeps others from leading. At most (electionTicks - 1) ticks of the member whose clock is fastest, as the
-   * one whose clock is slowest counts them.
+   * The duration of the leader lease, in units of `time`. At most (electionTicks - 1) ticks of the fastest member's
+   * clock, as measured by the slowest.
    */
   lease?: number;
 }
@@ -61,7 +65,7 @@ export class Raft {
   role: Role = 'follower';
   leader: Id = '';
   conf: ConfState;
-  /** The host's clock, set by the host before it calls: only leases look at it. */
+  /** The current time, which the host sets before each call. Used only for the leader lease. */
   time = 0;
 
   /** Leader only. */
@@ -71,12 +75,12 @@ export class Raft {
   pendingConfIndex = 0;
   /** Leader: reads that wait for a quorum to confirm the leadership, oldest first. */
   pendingReads: { context: string; from: Id; index: number; acks: Set<Id> }[] = [];
-  /** Leader: reads that came before its term had a committed entry. */
+  /** Leader: reads deferred until an entry of this term is committed. */
   earlyReads: Message[] = [];
-  /** Leader: it told another to stand for election in its place, whenever that arrives, so its lease is void. */
+  /** Leader: it has sent timeoutNow, which may start an election at any time and so invalidates its lease. */
   handedOver = false;
 
-  /** Ticks since a leader was heard, whatever term it led. */
+  /** Ticks since the last message from a leader of any term. */
   sinceLeader: number;
 
   electionElapsed = 0;
@@ -86,7 +90,7 @@ export class Raft {
   private messages: Message[] = [];
   private afterSave: Message[] = [];
   private reads: ReadState[] = [];
-  /** What the newest write, done or under way, tells of. */
+  /** The hard state of the latest disk write, which may still be in progress. */
   private savedState: HardState;
   /** The commit index that is on disk. */
   private durableCommit: number;
@@ -108,12 +112,12 @@ export class Raft {
     this.savedState = { ...config.hardState, commit: this.log.committed };
     this.durableCommit = this.log.committed;
     this.conf = config.conf;
-    // what was promised before a restart is not known
+    // This member may have extended a leader's lease just before it restarted.
     this.sinceLeader = this.term > 0 ? 0 : this.config.electionTicks;
     this.becomeFollower(this.term, '');
   }
 
-  /** Whether some leader's lease may rest on this member: then it helps nobody else to the office. */
+  /** Whether a leader's lease may depend on this member, which must then withhold its vote. */
   private get keepsVote(): boolean {
     return this.config.readMode === 'lease' && this.sinceLeader < this.config.electionTicks;
   }
@@ -122,7 +126,7 @@ export class Raft {
     return this.conf.learners.includes(this.id);
   }
 
-  /** Whether this member may stand for election: a voter of the current configuration, with no snapshot pending. */
+  /** Whether this member may campaign: it is a voter and has no pending snapshot. */
   get promotable(): boolean {
     return (
       this.unsavedSnapshot === undefined &&
@@ -130,7 +134,7 @@ export class Raft {
     );
   }
 
-  /** One tick of the clock. */
+  /** Advances the election and heartbeat timers. */
   tick(): void {
     this.sinceLeader++;
     if (this.role === 'leader') {
@@ -151,7 +155,10 @@ export class Raft {
     }
   }
 
-  /** How many ticks may be given together: up to a leader's next heartbeat; for its follower one more than between two, and never past its election timeout. */
+  /**
+   * How many ticks may be batched. For a leader, until its next heartbeat. For a follower, one more than the heartbeat
+   * interval, but never past its election timeout.
+   */
   get slack(): number {
     const { heartbeatTicks } = this.config;
     if (this.role === 'leader') return Math.max(1, heartbeatTicks - this.heartbeatElapsed);
@@ -160,18 +167,18 @@ export class Raft {
       : Math.max(1, Math.min(heartbeatTicks + 1, this.electionTimeout - this.electionElapsed));
   }
 
-  /** Stands for election at once, with a pre-vote: where there is a leader that disturbs nobody. */
+  /** Starts an election immediately. PreVote keeps it from disrupting an existing leader. */
   campaign(): void {
     if (this.role !== 'leader' && this.promotable && !this.keepsVote) hup(this, 'preVote');
   }
 
-  /** Adds commands to the log, or forwards them to the leader. Returns false if there is nobody to take them. */
+  /** Appends commands to the log, or forwards them to the leader. Returns false if the proposal is dropped. */
   propose(data: string[], kind: 0 | 1 = 0): boolean {
     const entries = data.map((text): Entry => ({ term: 0, index: 0, kind, data: text }));
     return this.step({ type: 'prop', from: this.id, to: this.id, term: 0, entries });
   }
 
-  /** Asks for an index that, once applied, makes reads linearizable; answered in Ready.reads under the same context. Returns false without a leader. */
+  /** Requests the index that a linearizable read must wait for (see Ready.reads). Returns false without a leader. */
   readIndex(context: string): boolean {
     return this.step({ type: 'readIndex', from: this.id, to: this.id, term: 0, context });
   }
@@ -180,22 +187,22 @@ export class Raft {
     this.step({ type: 'transferLeader', from: to, to: this.leader, term: 0 });
   }
 
-  /** Takes in one message. Returns false if a request in it was dropped for want of a leader. */
+  /** Processes one message. Returns false if a request was dropped because no leader can accept it. */
   step(m: Message): boolean {
     const isVote = m.type === 'vote' || m.type === 'preVote';
     if (isVote && this.keepsVote && m.context !== 'transfer' && m.term >= this.term) return true;
     if (m.term > this.term) {
       if (isVote && m.context !== 'transfer' && this.leader !== '' && this.electionElapsed < this.config.electionTicks)
-        return true; // the leader is alive as far as this member knows: whoever asks was cut off
+        return true; // The leader appears healthy, so the candidate was probably partitioned.
       if (m.type === 'preVote' || (m.type === 'preVoteResp' && !m.reject)) {
-        // a pre-vote never changes the term of who hears of it
+        // Pre-votes carry a future term, which the receiver must not adopt.
       } else {
         const fromLeader = m.type === 'app' || m.type === 'heartbeat' || m.type === 'snap';
         this.becomeFollower(m.term, fromLeader ? m.from : '');
       }
     } else if (m.term !== 0 && m.term < this.term) {
       if (m.type === 'app' || m.type === 'heartbeat')
-        // a leader left behind hears of the newer term, else a member that was cut off could never come back
+        // Send the stale leader our term. Otherwise a member whose term grew in a partition could never rejoin.
         this.send({ type: 'appResp', to: m.from });
       else if (m.type === 'preVote') this.sendAfterSave({ type: 'preVoteResp', to: m.from, reject: true });
       return true;
@@ -229,7 +236,7 @@ export class Raft {
       case 'readIndex':
       case 'transferLeader':
         if (this.leader === '' || this.role !== 'follower') return false;
-        // logTerm: the term in which the request is meant to be taken up
+        // The leader accepts a forwarded proposal only in the term given as `logTerm`.
         this.send({
           ...m,
           to: this.leader,
@@ -270,7 +277,7 @@ export class Raft {
     this.leader = leader;
   }
 
-  /** Back to a blank state in a term; a new term has no vote yet. */
+  /** Resets volatile state, and clears the vote if the term changes. */
   reset(term: number): void {
     if (term !== this.term) {
       this.term = term;
@@ -290,12 +297,12 @@ export class Raft {
     this.progress = new Map();
   }
 
-  /** Queues a message that may go at once. */
+  /** Queues a message to send immediately. */
   send(m: Omit<Message, 'from' | 'term'> & { from?: Id; term?: number }): void {
     this.messages.push({ from: this.id, term: this.term, ...m });
   }
 
-  /** Queues a message that may go once everything decided so far is on disk. */
+  /** Queues a message to send once the current state is persisted. */
   sendAfterSave(m: Omit<Message, 'from' | 'term'> & { term?: number }): void {
     this.afterSave.push({ from: this.id, term: this.term, ...m });
   }
@@ -304,14 +311,14 @@ export class Raft {
     this.reads.push(read);
   }
 
-  /** Takes over a leader's snapshot; the host saves and applies its data. */
+  /** Installs a leader's snapshot. The host persists and applies its data. */
   restore(snapshot: Snapshot): void {
     this.log.restore(snapshot.index, snapshot.term);
     this.conf = snapshot.conf;
     this.unsavedSnapshot = snapshot;
   }
 
-  /** Applies a committed change of the configuration. An impossible one changes nothing. */
+  /** Applies a committed configuration change, or ignores it if it is invalid. */
   applyConfChange(change: ConfChange): ConfState {
     try {
       this.conf = changeConf(this.conf, change);
@@ -338,32 +345,32 @@ export class Raft {
     return this.conf;
   }
 
-  /** What there is to do. `save`: the host is free to write, so unsaved state is handed over as well. */
+  /** Returns pending work. Pass `save` when no disk write is in progress, to get the unsaved state too. */
   ready(save: boolean): Ready {
     const { messages, reads } = this;
     this.messages = [];
     this.reads = [];
-    // the host asks for the next write when the last one is done
+    // `save` implies that the previous write has finished.
     if (save) this.durableCommit = this.savedState.commit;
     const unsaved = save ? this.takeUnsaved() : undefined;
     const { log } = this;
     const unbacked = this.unbackedConf();
     const upTo = unbacked > 0 ? unbacked - 1 : log.committed;
-    // nothing is applied on top of a snapshot that the host has not got yet
+    // The host must receive a pending snapshot before the entries that follow it.
     const hold = this.unsavedSnapshot !== undefined || log.applied === upTo;
     const committed = hold ? [] : log.slice(log.applied + 1, upTo);
     log.applied += committed.length;
     return { messages, unsaved, committed, reads };
   }
 
-  /** Whether ready(true) would hand something over: to write, or to promise. */
+  /** Whether ready(true) would return state to persist or `afterSave` messages. */
   get hasUnsaved(): boolean {
     return this.afterSave.length > 0 || this.hasNews;
   }
 
   /**
-   * Index of the first change of the configuration that waits to be applied because the disk does not know yet that it is committed; 0: none. Members that acted on
-   * it and forgot it in a crash would ask the old configuration for votes, and that may never give them again.
+   * The index of the first committed configuration change beyond the persisted commit index, or 0. If it were applied
+   * now, a crash would revert members to the old configuration, which may never have a quorum again.
    */
   private unbackedConf(): number {
     const { log } = this;
@@ -372,7 +379,7 @@ export class Raft {
     return 0;
   }
 
-  /** Whether there is something that is not on disk. (A commit index need not be, but for a change of the configuration: it is learnt again.) */
+  /** Whether a disk write is needed. The commit index can be relearned, so it counts only for a conf change. */
   private get hasNews(): boolean {
     return (
       this.log.handedOver < this.log.lastIndex ||
@@ -405,7 +412,7 @@ export class Raft {
     return { term: this.term, vote: this.vote, commit: this.log.committed };
   }
 
-  /** Call after applying what ready() handed out: a leader then leaves a joint configuration whose time is over. */
+  /** Call after applying committed entries, so that a leader can leave a joint configuration automatically. */
   applied(): void {
     if (this.role !== 'leader' || !this.conf.autoLeave || this.conf.votersOutgoing.length === 0) return;
     if (this.log.applied < this.pendingConfIndex) return;
@@ -413,7 +420,7 @@ export class Raft {
     this.propose([JSON.stringify(change)], 1);
   }
 
-  /** Whether a quorum was heard from lately (leader). */
+  /** Leader: whether a quorum has responded since the last quorum check. */
   get quorumActive(): boolean {
     return isQuorum(this.conf, (id) => id === this.id || (this.progress.get(id)?.recentActive ?? false));
   }

@@ -1,4 +1,4 @@
-// Golden transcripts: each file in testdata/ is a scenario; DRYDOCK_REWRITE=1 writes the output anew, to be read before it is committed.
+// Golden tests of the scenarios in testdata/. DRYDOCK_REWRITE=1 regenerates the output; review it before committing.
 
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,12 +1,12 @@
-// Vocabulary of the raft core (after etcd-io/raft): entries, messages, configuration, and the batch of work a step leaves behind.
+// Raft's entries, messages, configuration and Ready batch, modelled on etcd-io/raft.
 
-/** A member's raft id; '' is nobody. */
+/** A member's Raft ID, or '' for none. */
 export type Id = string;
 
 export interface Entry {
   readonly term: number;
   readonly index: number;
-  /** 0: a command (or the empty entry a new leader begins with); 1: a change of the configuration, as JSON of ConfChange. */
+  /** 0: a command, or a new leader's no-op entry. 1: a ConfChange as JSON. */
   readonly kind: 0 | 1;
   readonly data: string;
 }
@@ -17,7 +17,7 @@ export interface HardState {
   commit: number;
 }
 
-/** Who decides and who only listens. While `votersOutgoing` is not empty the configuration is joint: both sets must agree. */
+/** Cluster membership. While `votersOutgoing` is not empty it is joint, and needs a majority of both sets. */
 export interface ConfState {
   voters: Id[];
   votersOutgoing: Id[];
@@ -29,9 +29,9 @@ export interface ConfState {
 
 export interface ConfChange {
   changes: { type: 'addVoter' | 'addLearner' | 'remove'; id: Id }[];
-  /** 'simple': at most one voter changes; 'joint': through a joint configuration that is left by itself; 'leave': end of one. */
+  /** 'simple' changes at most one voter. 'joint' enters joint consensus, and an automatic 'leave' ends it. */
   transition: 'simple' | 'joint' | 'leave';
-  /** Passed through for whoever applies it. */
+  /** Application data, opaque to Raft. */
   context?: string;
 }
 
@@ -63,21 +63,21 @@ export interface Message {
   type: MessageType;
   from: Id;
   to: Id;
-  /** 0 on messages that carry a request to the leader, whatever its term. */
+  /** 0 for local and forwarded requests, which skip the term check. */
   term: number;
-  /** app: term of the entry before the first. vote, preVote: term of the candidate's last entry. appResp (reject): term of the hint. prop: term it was sent in. */
+  /** The term of the preceding entry (app), last entry (vote, preVote), hint (appResp) or sender (prop). */
   logTerm?: number;
-  /** app: index before the first entry. vote: candidate's last index. appResp: last index that matches, or the rejected one. readIndexResp: the index to wait for. */
+  /** The preceding index (app), last index (vote), matched or rejected index (appResp), or read index. */
   index?: number;
   entries?: Entry[];
   commit?: number;
   reject?: boolean;
   /** appResp: where the follower's log may agree. */
   hint?: number;
-  /** heartbeat, readIndex: the read they confirm. vote: 'transfer' if the leader asked for it. */
+  /** heartbeat, readIndex: identifies a read. vote: 'transfer' during a leadership transfer. */
   context?: string;
   snapshot?: Snapshot;
-  /** heartbeat, heartbeatResp: the leader's time as it sent the heartbeat, where reads rest on a lease. */
+  /** heartbeat, heartbeatResp: when the leader sent the heartbeat. Lease reads only. */
   sent?: number;
 }
 
@@ -94,19 +94,19 @@ export interface Unsaved {
   /** Replaces everything from its first index on. */
   entries: Entry[];
   snapshot: Snapshot | undefined;
-  /** Nothing of it is news to the disk: the promises may go without a write. */
+  /** The state is already persisted, so `afterSave` can be sent without a write. */
   saved: boolean;
-  /** Promises that hold only once the above is on disk. Those to oneself are stepped. */
+  /** Votes and acknowledgements that depend on this state. The host steps those addressed to itself. */
   afterSave: Message[];
 }
 
 export interface Ready {
   /** To be sent at once. */
   messages: Message[];
-  /** Present if asked for and if there is something to write. */
+  /** Only from ready(true), and only if there is pending work. */
   unsaved: Unsaved | undefined;
   /** To be applied, in order, each once. */
   committed: Entry[];
-  /** Reads that may be answered once `index` is applied. */
+  /** Reads that may be served once `index` is applied. */
   reads: ReadState[];
 }

@@ -1,4 +1,4 @@
-// Users and roles as an etcd answers that has none and whose authentication was never enabled. Here none can be made: who may do what is the API server's business.
+// Responds like an etcd with auth disabled. Users and roles cannot be created: the API server does authorization.
 
 import type { HeaderResponse } from '../api/types.ts';
 import { type ErrorName, etcdError } from '../errors.ts';
@@ -12,7 +12,7 @@ const refused =
     throw etcdError(name);
   };
 
-/** Adding needs a name, and then is not supported. */
+/** Validates the name, then fails as unsupported. */
 const added =
   (nameless: ErrorName): AuthCall =>
   async (_, { name }) => {
@@ -21,7 +21,6 @@ const added =
 
 const nothing: AuthCall = async (backend) => ({ header: backend.header() });
 
-/** Calls by path. */
 export const authCalls: Record<string, AuthCall> = {
   '/v3/auth/enable': refused('rootUserNotExist'),
   '/v3/auth/disable': nothing,

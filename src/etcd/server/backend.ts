@@ -1,4 +1,4 @@
-// What the services (kv, lease, lock, ...) ask of the member they run on.
+// The interface between the services (KV, lease, lock, ...) and their member.
 
 import type { Clock } from '../../env/clock.ts';
 import type { Random } from '../../env/random.ts';
@@ -17,30 +17,30 @@ export interface Backend {
   readonly random: Random;
   readonly state: State;
   readonly hub: WatchHub;
-  /** Header of an answer made now; `revision` overrides the current one. */
+  /** A response header. `revision` defaults to the current one. */
   header(revision?: number): ResponseHeader;
   /**
-   * Replicates and applies a command; resolves with the answer (no header fields but the revision).
-   * Rejects with EtcdError: the command's own refusal, or timeout, in which case it may or may not happen later.
+   * Replicates and applies a command. The response header has only the revision.
+   * Rejects with the command's EtcdError, or with timeout, after which the command may still be applied.
    */
   propose(command: Command): Promise<{ header?: ResponseHeader }>;
-  /** Resolves once this member has applied everything committed before the call. Rejects with EtcdError timeout or leaderChanged. */
+  /** Resolves once everything committed before the call is applied locally. Rejects with an EtcdError on timeout. */
   readIndex(): Promise<void>;
-  /** Asks the leader to renew a lease: seconds, or 0 if there is no such lease. */
+  /** Renews a lease on the leader. Returns its TTL in seconds, or 0 if it does not exist. */
   leaseRenew(id: string): Promise<number>;
-  /** Asks the leader how many seconds a lease still has; undefined if there is no such lease. */
+  /** Gets a lease's remaining TTL in seconds from the leader, or undefined if it does not exist. */
   leaseRemaining(id: string): Promise<{ remaining: number; granted: number; keys: string[] } | undefined>;
-  /** Members as they are known here. */
+  /** This member's view of the membership. */
   members(): Member[];
   changeMember(change: MemberChange): Promise<Member | undefined>;
   moveLeader(target: string): Promise<void>;
   status(): StatusResponse;
-  /** Raises NOSPACE if `bytes` more would pass the quota; true if so. */
+  /** Whether `bytes` more would exceed the quota. */
   overQuota(bytes: number): boolean;
   raiseAlarm(alarm: AlarmMember): Promise<void>;
-  /** The whole state in the form of a snapshot file, in pieces. */
+  /** Streams a snapshot file. */
   snapshot(): AsyncIterable<string>;
-  /** Milliseconds between progress notifications of watches that asked for them. */
+  /** Milliseconds between watch progress notifications. */
   readonly progressNotifyInterval: number;
   /** Watch streams that are open. */
   readonly streams: Set<{ noLeader(): void }>;

@@ -1,7 +1,7 @@
-// A snapshot as a file: what /v3/maintenance/snapshot streams, and how a new cluster is made from it (etcdctl snapshot save and restore).
+// Snapshot files, as streamed by /v3/maintenance/snapshot (etcdctl snapshot save and restore).
 //
-// Lines of JSON: the head, the pieces of the state, and at the end { pieces, check }, a check sum over all before it. A restored cluster is a new one: its members have
-// new ids and an empty log; revisions, keys, leases go on where the snapshot was taken.
+// The format is JSON lines: a header, the chunks, and { pieces, check } with a checksum of all preceding lines.
+// Restoring creates a new cluster, with new member IDs and an empty log, but the same revisions, keys and leases.
 
 import { CorruptLogError, type Disk } from '../../env/disk.ts';
 import { crc32 } from '../../lib/encoding/checksum.ts';
@@ -15,7 +15,7 @@ import { Storage } from './storage.ts';
 const encoder = new TextEncoder();
 const add = (check: number, line: string) => (Math.imul(check, 31) ^ crc32(encoder.encode(line))) >>> 0;
 
-/** The lines of a backup, each with its end. */
+/** Yields the newline-terminated lines of a backup. */
 export function* writeBackup({ head, chunks, release }: Omit<StateSnapshot, 'parts'>): Generator<string> {
   try {
     let check = 0;
@@ -35,7 +35,7 @@ export function* writeBackup({ head, chunks, release }: Omit<StateSnapshot, 'par
   }
 }
 
-/** Checks a backup. Throws RangeError if something of it is missing or damaged. */
+/** Parses and verifies a backup. Throws RangeError if it is incomplete or corrupt. */
 export function readBackup(text: string): { head: StateHead; chunks: string[] } {
   const lines = text.trimEnd().split('\n');
   const end = lines.pop() ?? '';
@@ -49,7 +49,7 @@ export function readBackup(text: string): { head: StateHead; chunks: string[] } 
   };
 }
 
-/** The backup that would have been made at an earlier revision. Throws RangeError if it is damaged or does not reach back so far. */
+/** Rewinds a backup to an earlier revision. Throws RangeError if it is corrupt or lacks that revision. */
 export function backupAt(text: string, revision: number): string {
   const { head, chunks } = readBackup(text);
   if (revision > head.currentRevision) throw new RangeError(`revision ${revision} is a future revision`);
@@ -63,7 +63,7 @@ export function backupAt(text: string, revision: number): string {
   return [...writeBackup(earlier)].join('');
 }
 
-/** A backup made of what a client read, in the order of its keys, of a store that gives none in this form. What was before that revision is not in it. */
+/** Builds a backup without history from pairs sorted by key, for an etcd with a different snapshot format. */
 export function backupOf(revision: number, kvs: readonly KeyValue[], leases: StateHead['leases']): string {
   const versions = kvs.map(({ key, value, ...rest }) => ({
     ...rest,
@@ -76,8 +76,8 @@ export function backupOf(revision: number, kvs: readonly KeyValue[], leases: Sta
 }
 
 /**
- * Fills an empty disk so that a member of a new cluster starts with what the backup holds. Do so for every one of `members`, with the same backup.
- * Throws RangeError if the backup is damaged or the disk is not empty.
+ * Initializes the disk of a new cluster's member from a backup. Call it for all `members` with the same backup.
+ * Throws RangeError if the backup is corrupt or the disk is not empty.
  */
 export async function restoreBackup(
   disk: Disk,
@@ -112,7 +112,7 @@ export async function writeMember(
   const { head, chunks } = readBackup(text);
   const storage = new Storage(disk);
   const founding = foundingIdentity(config.name, config.members, {});
-  // members of the cluster the snapshot came from must not take this one for theirs
+  // A new cluster ID keeps members of the original cluster from communicating with this one.
   const clusterId = hashId(`${founding.clusterId}/restored/${text.slice(-64)}`);
   const initial = founding.initial.map((member) => ({ ...member, id: hashId(`${clusterId}/${member.name}`) }));
   const id = hashId(`${clusterId}/${config.name}`);

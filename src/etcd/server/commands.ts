@@ -1,6 +1,6 @@
-// What goes through the raft log: commands, each applied by every member in the same order with the same outcome (etcd's InternalRaftRequest).
+// Commands in the Raft log (etcd's InternalRaftRequest). All members apply them in the same order.
 //
-// Invariant: a command carries everything its outcome depends on (ids, times to live); applying reads no clock, no randomness and nothing local to a member.
+// Invariant: a command carries all its inputs (IDs, TTLs). Its result depends on no clock, randomness or local state.
 
 import type {
   AlarmRequest,
@@ -14,12 +14,12 @@ import type {
 
 export interface LeaseCheckpoint {
   ID: string;
-  /** Seconds the lease still had to live. */
+  /** In seconds. */
   remainingTTL: number;
 }
 
 export interface Command {
-  /** Who waits for the outcome: "member/number". */
+  /** Identifies the waiting request. */
   id?: string;
   put?: PutRequest;
   deleteRange?: DeleteRangeRequest;

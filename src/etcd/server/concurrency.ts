@@ -1,5 +1,5 @@
-// Lock and election services, as etcd's concurrency package defines them: a contender writes name/<lease id in hex> under its lease, and owns the lock (is
-// the leader) when no key under name/ was created before its own; until then it waits for the one just before it to go away.
+// Lock and election services, as in etcd's concurrency package. Each contender writes name/<lease ID in hex> with its
+// lease. The key with the lowest create revision wins, and the others wait for their predecessor's deletion.
 
 import type {
   CampaignRequest,
@@ -18,10 +18,9 @@ import { range, txn } from './txn.ts';
 
 type Answer<T = object> = T & { header?: ResponseHeader };
 
-/** Seconds a lease lives that is made for a caller who brought none (concurrency.NewSession's default). */
+/** The TTL in seconds of the lease created for a request without one (concurrency.NewSession's default). */
 const sessionTtl = 60;
 
-/** The lease a caller brought, or a new one. */
 async function sessionLease(backend: Backend, lease: string | undefined): Promise<string> {
   if (lease && lease !== '0') return lease;
   const ID = BigInt(`0x${Math.floor(backend.random.next() * 2 ** 52).toString(16)}1`).toString();
@@ -31,11 +30,11 @@ async function sessionLease(backend: Backend, lease: string | undefined): Promis
 
 interface Contender {
   key: string;
-  /** Revision at which its key was created: its place in the queue. */
+  /** The key's create revision, which orders the queue. */
   rev: number;
-  /** Revision of the answer to its attempt. */
+  /** The revision of the transaction's response. */
   revision: number;
-  /** Value it had already. */
+  /** The key's value, if it already existed. */
   existing?: string;
 }
 
@@ -99,7 +98,7 @@ function deletionOf(backend: Backend, key: string, signal: AbortSignal): Promise
 
 const hex = (lease: string) => BigInt(lease).toString(16);
 
-/** Resolves when it is the contender's turn; one that gives up leaves the queue. */
+/** Resolves when the contender is first in the queue. Deletes its key on abort. */
 async function waitInQueue(backend: Backend, prefix: string, contender: Contender, signal: AbortSignal): Promise<void> {
   const { key, rev } = contender;
   try {
@@ -176,7 +175,7 @@ export async function resign(backend: Backend, request: ProclaimRequest): Promis
   return { header: backend.header(answer.header?.revision) };
 }
 
-/** The oldest key under name/: who leads now. */
+/** The leader is the oldest key under name/. */
 function currentLeader(backend: Backend, name: string): KeyValue | undefined {
   const prefix = `${name}/`;
   const response = txn(backend.state.store, backend.state.lessor, {
@@ -202,7 +201,7 @@ export async function leader(backend: Backend, request: { name?: string }): Prom
   return { header: backend.header(), kv };
 }
 
-/** Yields who leads, whenever that or what the leader proclaims changes, until the signal aborts. */
+/** Yields the leader whenever it or its proclaimed value changes, until the signal aborts. */
 export async function* observe(
   backend: Backend,
   request: { name?: string },

@@ -1,6 +1,6 @@
-// Do all members hold the same? Compares hashes of one revision, and raises the CORRUPT alarm for those that differ from most (etcd's corruption check).
+// etcd's corruption check: compares members' hashes, and raises CORRUPT for those that differ from the most common.
 //
-// Invariant: only hashes of the same revision and the same compaction are compared; a member that cannot answer is passed over, not accused.
+// Invariant: only hashes with the same revision and compact revision are compared. Unresponsive members are skipped.
 
 import { every } from '../../env/clock.ts';
 import { EtcdError } from '../client/types.ts';
@@ -12,10 +12,10 @@ interface Answer {
   compactRevision: number;
 }
 
-/** ms a member has for its answer: it hashes all it holds. */
+/** The timeout in ms, long enough to hash the whole database. */
 const patience = 10_000;
 
-/** Compares all members at this one's current revision. Resolves with the ids that were found to differ, after their alarms are raised. */
+/** Compares all members at this one's revision. Raises alarms, then resolves with the IDs that differ. */
 export async function checkCorruption(member: EtcdMember): Promise<string[]> {
   await member.backend.readIndex();
   const { state, config } = member;
@@ -43,7 +43,7 @@ export async function checkCorruption(member: EtcdMember): Promise<string[]> {
   return corrupt;
 }
 
-/** Checks now and then while this member leads. Returns the end of it. */
+/** Checks periodically while this member is leader. Returns a cancel function. */
 export function checkRegularly(member: EtcdMember, interval: number): () => void {
   return every(member.clock, interval, () => {
     if (member.replica?.raft.role === 'leader') checkCorruption(member).catch(() => {});

@@ -39,8 +39,8 @@ function expectSame(copy: State, state: State): void {
   expect(copy.lessor.list()).toEqual(state.lessor.list());
 }
 
-describe.each([1, 2, 3, 4, 5, 6, 7, 8])('a state saved again and again, seed %i', (seed) => {
-  test('comes back as it was at each snapshot: changes, deletions and compactions between them', async () => {
+describe.each([1, 2, 3, 4, 5, 6, 7, 8])('incremental snapshots, seed %i', (seed) => {
+  test('restore the state after random puts, deletes and compactions', async () => {
     const random = seededRandom(seed);
     const device = createMemoryDisks().open('m');
     let disk = new DiskSnapshot(device);
@@ -62,7 +62,7 @@ describe.each([1, 2, 3, 4, 5, 6, 7, 8])('a state saved again and again, seed %i'
         else state.apply({ compaction: { revision: state.store.currentRevision - randomInt(random, 12) } }, 0);
       }
       if (random.next() < 0.2) {
-        // one that somebody else reads holds sweeping back
+        // A concurrent snapshot pins compacted versions.
         const other = takeSnapshot(state);
         state.apply({ compaction: { revision: state.store.currentRevision } }, 0);
         await save(disk, state, index, incoming);
@@ -79,12 +79,12 @@ describe.each([1, 2, 3, 4, 5, 6, 7, 8])('a state saved again and again, seed %i'
         if (snapshot) loadSnapshot(state, snapshot.head, snapshot.chunks);
       }
     }
-    // most were written in part only
+    // Make sure that incremental snapshots were exercised.
     expect(kept).toBeGreaterThan(10);
   });
 });
 
-/** The same state, swept. */
+/** A copy of the state without compacted versions. */
 function restarted(state: State): State {
   const { head, chunks } = takeSnapshot(state);
   const copy = new State();
@@ -98,7 +98,7 @@ function filled(keys: number): State {
   return state;
 }
 
-test('a deletion that was compacted away does not bring back what an older segment holds', async () => {
+test('a compacted tombstone still masks the key in an older segment', async () => {
   const device = createMemoryDisks().open('m');
   const disk = new DiskSnapshot(device);
   const state = filled(50);
@@ -112,7 +112,7 @@ test('a deletion that was compacted away does not bring back what an older segme
   expectSame(copy, state);
 });
 
-test('little is written for little that changed, and what is of no use any more is deleted', async () => {
+test('a small change writes a small segment, and obsolete segments are deleted', async () => {
   const device = createMemoryDisks().open('m');
   const disk = new DiskSnapshot(device);
   const state = filled(3000);
@@ -131,17 +131,17 @@ test('little is written for little that changed, and what is of no use any more 
   expect(await device.list()).toEqual(['snapshot/0000000000000003']);
 });
 
-test('which segments stay: the older, larger ones', () => {
+test('segmentsToKeep retains older, larger segments', () => {
   expect(segmentsToKeep([], 10, 100)).toBe(0);
   expect(segmentsToKeep([50], 10, 100)).toBe(1);
   expect(segmentsToKeep([50, 10], 10, 100)).toBe(2);
   expect(segmentsToKeep([50, 10, 10], 10, 100)).toBe(1);
   expect(segmentsToKeep([20, 30], 10, 100)).toBe(0);
-  // more than half of it is of no use
+  // More than half is garbage.
   expect(segmentsToKeep([50], 10, 29)).toBe(0);
 });
 
-test('a snapshot from elsewhere voids one that is being written', async () => {
+test("a leader's snapshot cancels a local one in progress", async () => {
   const device = createMemoryDisks().open('m');
   const disk = new DiskSnapshot(device);
   const state = filled(3000);
@@ -158,14 +158,14 @@ test('a snapshot from elsewhere voids one that is being written', async () => {
   const again = new DiskSnapshot(device);
   expectSame(await loaded(again), other);
   expect(again.index).toBe(9);
-  // what is held in place for the void one is free again, later ones are written
+  // Later snapshots succeed.
   own.release();
   other.apply({ put: { key: 'other', value: 'later' } }, 0);
   expect(await save(disk, other, 10, 100)).toBe(true);
   expectSame(await loaded(new DiskSnapshot(device)), other);
 });
 
-test('a crash at any write leaves the snapshot before or the new one', async () => {
+test('a crash at any write leaves either the old or the new snapshot', async () => {
   const before = filled(100);
   for (let writes = 0; ; writes++) {
     const device = createMemoryDisks().open('m');
@@ -191,13 +191,13 @@ test('a crash at any write leaves the snapshot before or the new one', async () 
     expect([before.store.currentRevision, state.store.currentRevision]).toContain(copy.store.currentRevision);
     expectSame(copy, copy.store.currentRevision === before.store.currentRevision ? before : state);
     if (!done) continue;
-    // a piece, the manifest, and the end of the one before
+    // One chunk, the manifest, and the deletion of the old manifest.
     expect(writes).toBe(3);
     return;
   }
 });
 
-test('a missing or damaged piece is an error', async () => {
+test('a missing or corrupt chunk is an error', async () => {
   const device = createMemoryDisks().open('m');
   await save(new DiskSnapshot(device), filled(10), 1, 10_000);
   const name = 'snapshot/0000000000000001/0';
@@ -240,7 +240,7 @@ test("a member writes no snapshot of its own while a leader's waits to be loaded
   await simulation.finish(member.start());
   const { raft } = await simulation.finish(member.running());
   await simulation.finish(member.backend.propose({ put: { key: 'a', value: '1' } }));
-  // more than a snapshot's worth is on its way to the disk when one comes from a leader
+  // The leader's snapshot arrives during a write that exceeds the snapshot threshold.
   holds = true;
   member.backend.propose({ put: { key: 'b', value: 'x'.repeat(20_000) } }).catch(() => {});
   await simulation.run(10);

@@ -1,11 +1,11 @@
-// The newest snapshot on a member's disk, in segments: each holds what changed after the one before it, so that a snapshot of a large state writes little. Segments
-// are merged as they gather: the oldest that is not larger than half of what is newer is written anew with all after it; and everything is, when more than half of
-// it is of no use any more.
+// Incremental snapshots on disk. Each segment holds the changes since the previous one, so a large state needs few
+// writes. The oldest segment that is at most half the size of all newer data is merged with that data. Everything is
+// rewritten when more than half is garbage.
 //
-// A snapshot "snapshot/<index>" is a manifest that is written last; a segment's pieces are "snapshot/<index it was written at>/<n>". Each blob begins with a checksum of
-// the rest.
+// The manifest "snapshot/<index>" is written last. A segment's chunks are "snapshot/<index when written>/<n>". Each
+// blob starts with a checksum.
 //
-// Invariant: the pieces of the newest manifest are whole on disk; what no manifest names is deleted, older manifests first.
+// Invariant: all chunks of the latest manifest are on disk. Unreferenced blobs are deleted, old manifests first.
 
 import { CorruptLogError, type Disk, locate } from '../../env/disk.ts';
 import { checksum, isIntact } from '../../lib/encoding/checksum.ts';
@@ -17,11 +17,11 @@ export interface Segment {
   name: string;
   pieces: number;
   bytes: number;
-  /** The newest revision it tells of. */
+  /** The last revision covered. */
   to: number;
 }
 
-/** Where in the log a state stands, and what of it is not in pieces. */
+/** A snapshot's log position and metadata. */
 export interface SnapshotPoint {
   index: number;
   term: number;
@@ -32,7 +32,7 @@ export interface SnapshotPoint {
 interface Manifest extends SnapshotPoint {
   /** Oldest first. */
   segments?: Segment[];
-  /** In place of segments, on disks written before there were any: the number of pieces under the manifest's own name. */
+  /** Legacy format without segments: the number of chunks under the manifest's name. */
   chunks?: number;
 }
 
@@ -44,10 +44,10 @@ const decoder = new TextDecoder();
 const nameOf = (index: number) => `snapshot/${String(index).padStart(16, '0')}`;
 const manifestName = /^snapshot\/\d{16}$/;
 const piecesOf = ({ name, pieces }: Segment) => Array.from({ length: pieces }, (_, n) => `${name}/${n}`);
-/** Pieces read at once. */
+/** Chunks read concurrently. */
 const readAhead = 8;
 
-/** How many segments, oldest first, a snapshot leaves as they are. `incoming`: bytes of what is new; `inUse`: bytes of the state. */
+/** How many of the oldest segments to reuse. `incoming` and `inUse` are the bytes of new data and of the state. */
 export function segmentsToKeep(sizes: readonly number[], incoming: number, inUse: number): number {
   let newer = incoming;
   for (const size of sizes) newer += size;
@@ -60,23 +60,23 @@ export function segmentsToKeep(sizes: readonly number[], incoming: number, inUse
 }
 
 export class DiskSnapshot {
-  /** Of the newest snapshot; 0 without. */
+  /** The log index of the latest snapshot, or 0. */
   index = 0;
   private readonly disk: Disk;
   private segments: Segment[] = [];
-  /** Counts snapshots that came from elsewhere: one of the own state that is being written is void then. */
+  /** Incremented to cancel a local snapshot in progress, such as when the leader sends one. */
   private replaced = 0;
 
   constructor(disk: Disk) {
     this.disk = disk;
   }
 
-  /** The disk was wiped: a snapshot that is being written is void. */
+  /** Cancels a snapshot in progress because the disk is being wiped. */
   abandon(): void {
     this.replaced++;
   }
 
-  /** Reads all of it. Rejects with CorruptLogError if some is missing or damaged. */
+  /** Rejects with CorruptLogError if a blob is missing or corrupt. */
   async load(): Promise<LoadedSnapshot | undefined> {
     const newest = (await this.disk.list()).filter((name) => manifestName.test(name)).at(-1);
     if (!newest) return undefined;
@@ -93,14 +93,14 @@ export class DiskSnapshot {
     return { ...point, chunks };
   }
 
-  /** The revision up to which the oldest segment has all; 0 without one. */
+  /** The last revision of the oldest segment, or 0. */
   get oldest(): number {
     return this.segments[0]?.to ?? 0;
   }
 
   /**
-   * Writes the member's own state. `parts` yields what changed after a revision; `incoming` and `inUse` are bytes, as for segmentsToKeep. Resolves with false if a
-   * snapshot from elsewhere came in between.
+   * Writes a local snapshot. `parts` yields the changes after a revision; see segmentsToKeep for `incoming` and
+   * `inUse`. Resolves with false if it was cancelled.
    */
   async write(
     point: SnapshotPoint,
@@ -118,7 +118,7 @@ export class DiskSnapshot {
     return !isVoid();
   }
 
-  /** Writes a state that came from elsewhere. */
+  /** Writes a full snapshot, such as one from the leader or a backup. */
   async replace(point: SnapshotPoint, chunks: readonly string[]): Promise<void> {
     this.replaced++;
     const pieces = chunks.map((chunk) => [chunk]);
@@ -138,7 +138,7 @@ export class DiskSnapshot {
     return segment;
   }
 
-  /** Makes the segments the newest snapshot, and deletes what is of no use any more. */
+  /** Writes the manifest and deletes unreferenced blobs. */
   private async finish(point: SnapshotPoint, segments: Segment[], isVoid: () => boolean): Promise<void> {
     const { index, term, conf, head } = point;
     const name = nameOf(index);
@@ -148,7 +148,7 @@ export class DiskSnapshot {
     this.segments = segments;
     const used = new Set([name, ...segments.flatMap(piecesOf)]);
     const stale = (await this.disk.list()).filter((old) => old.startsWith('snapshot/') && !used.has(old));
-    // manifests first, so that no manifest stands without its pieces
+    // Delete manifests first, so that none refers to missing chunks.
     stale.sort((a, b) => a.length - b.length);
     for (const old of stale) {
       if (isVoid()) return;
@@ -168,7 +168,7 @@ export class DiskSnapshot {
     return decoder.decode(data);
   }
 
-  /** `parts`: a text, in as many strings as it comes. Resolves with its size. */
+  /** Writes the concatenated parts with a checksum. Resolves with the blob's size. */
   private async put(name: string, parts: readonly string[]): Promise<number> {
     const sealed = encodeParts(parts, 4);
     new DataView(sealed.buffer).setUint32(0, checksum(sealed.subarray(4)));

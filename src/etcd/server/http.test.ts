@@ -4,7 +4,7 @@ import type { KeyValue } from '../api/types.ts';
 import { createEtcdClient } from '../client/index.ts';
 import { b64, startCluster } from '../testing/cluster.ts';
 
-test('nothing of the wrong type gets into the log by the plain form, and the members live on', async () => {
+test('rejects malformed plain requests before they reach the log', async () => {
   const c = await startCluster({ seed: 51 });
   const plain = async (path: string, body: string) => {
     const headers = { 'content-type': plainType };
@@ -55,7 +55,7 @@ test('nothing of the wrong type gets into the log by the plain form, and the mem
   for (const name of c.names) expect((await c.call('/v3/kv/range', { key: b64('a') }, name)).status).toBe(200);
 });
 
-test('many calls of one client share exchanges, and each has its own outcome', async () => {
+test('batched calls succeed or fail independently', async () => {
   const c = await startCluster({ seed: 52 });
   await c.simulation.finish(c.client.put('first', 'x'));
   const outcomes = await c.simulation.finish(
@@ -78,7 +78,7 @@ test('many calls of one client share exchanges, and each has its own outcome', a
   expect(values.map((answer) => answer.kvs[0])).toEqual(kvs);
 });
 
-test('a call that is aborted rejects at once, the others of its exchange go on', async () => {
+test('aborting a call does not affect the rest of its batch', async () => {
   const c = await startCluster({ seed: 53 });
   await c.simulation.finish(c.client.put('a', 'x'));
   for (const name of c.names.filter((other) => other !== c.leader())) c.member(name).faults.pause();
@@ -96,7 +96,7 @@ test('a call that is aborted rejects at once, the others of its exchange go on',
   expect((await c.simulation.finish(other)).kvs[0]?.value).toBe('x');
 });
 
-test('packed ranges read as they were written', () => {
+test('packed ranges round-trip', () => {
   const kvs = Array.from(
     { length: 20 },
     (_, i): KeyValue => ({
@@ -122,7 +122,7 @@ test('packed ranges read as they were written', () => {
   expect(readRange(new TextDecoder().decode(written as Uint8Array))).toEqual({ kvs: ascii, ascii: true });
 });
 
-test('health and version are told to whoever asks, and paths that are none are refused', async () => {
+test('serves /health and /version, and rejects unknown paths', async () => {
   const c = await startCluster({ seed: 54 });
   const get = async (path: string, name: string, method = 'GET') => {
     const response = await c.env.network.fetch(`http://${name}:2379${path}`, { method });
@@ -144,7 +144,7 @@ test('health and version are told to whoever asks, and paths that are none are r
   expect(status.body['errors']).toEqual(['etcdserver: no leader']);
 });
 
-test('what ends the process of an etcd 3.4 is refused, and the member lives on', async () => {
+test('survives requests that crash etcd 3.4', async () => {
   const c = await startCluster({ seed: 55, count: 1 });
   const key = b64('a');
   expect((await c.call('/v3/kv/range', { key, sort_target: 9 })).body).toMatchObject({
@@ -163,7 +163,7 @@ test('what ends the process of an etcd 3.4 is refused, and the member lives on',
   expect((await c.call('/v3/kv/put', { key })).status).toBe(200);
 });
 
-test('no leave is given to pages of other origins', async () => {
+test('sends no CORS headers', async () => {
   const c = await startCluster({ seed: 56, count: 1 });
   for (const method of ['OPTIONS', 'POST']) {
     const headers = { origin: 'https://example.com', 'content-type': 'application/json' };
@@ -175,7 +175,7 @@ test('no leave is given to pages of other origins', async () => {
   }
 });
 
-test('a renewal that nobody can grant is refused with a status, which the client understands', async () => {
+test('a keep-alive without a leader fails with a 503 that the client decodes', async () => {
   const c = await startCluster({ seed: 57 });
   const { id } = await c.simulation.finish(c.client.leaseGrant(600));
   const [alone, ...others] = c.names as [string, ...string[]];

@@ -1,7 +1,7 @@
-// etcd's v3 JSON gateway as a fetch handler: paths, bodies, errors and streams of grpc-gateway, so that one client talks to this and to a real etcd.
+// etcd's v3 JSON gateway as a fetch handler, with the paths, bodies, errors and streams of grpc-gateway.
 //
-// Beside the gateway's form (base64, numbers as strings) there is a plain one for our own client: the message in memory as JSON, byte strings as they are. A client
-// that sends `accept: plainType` is answered in it, and from then on may send it as the content type; a real etcd ignores both.
+// It also supports the plain encoding (../api/plain.ts). A client that sends `accept: plainType` gets plain responses,
+// and may then send plain requests. A real etcd ignores the header, so one client works with both.
 
 import type { Handler } from '../../env/network.ts';
 import { bufferedResponse } from '../../lib/http/buffered-http.ts';
@@ -21,16 +21,16 @@ import { WatchSession } from './watch-stream.ts';
 
 type Data = Record<string, unknown>;
 
-/** Most bytes of any message as protobuf: what etcd's own gRPC server takes (its limit on requests and a grace for what is around them). */
+/** The protobuf message limit of etcd's gRPC server: the request limit plus overhead. */
 const maxMessageBytes = maxRequestBytes + 512 * 1024;
-/** Bytes of watch answers that may wait in a stream for its reader; after that it is fed from the store's history, at its own pace. */
+/** Bytes buffered per watch stream. Beyond this, watchers catch up from MVCC history. */
 const streamBuffer = 1 << 20;
 
 /** Serves `backend` as etcd's client address does. */
 export function createHandler(backend: Backend): Handler {
   return async (request) => {
     const { pathname } = new URL(request.url);
-    // a browser asks before it sends what is not plain; it may, but gets no leave here to read the answer from another origin
+    // Preflight requests succeed without CORS headers, so other origins cannot read responses.
     if (request.method === 'OPTIONS') return whole('', undefined);
     const path = aliases[pathname] ?? pathname.replace(/^\/v3beta\//, '/v3/');
     if (path === batchPath && request.method === 'POST') return batch(backend, request);
@@ -63,7 +63,7 @@ const decoder = new TextDecoder('utf-8', { ignoreBOM: true });
 async function readMessage(request: Request, method: Method, codec: Codec): Promise<Data> {
   const text = codec.plainIn ? await request.text() : decoder.decode(await request.arrayBuffer());
   const message = codec.read(parseJson(text));
-  // its JSON is longer than a message
+  // JSON is larger than protobuf, so shorter bodies need no check.
   if (text.length > maxMessageBytes) {
     const size = protoSize(method.request, message);
     const tooLarge = `grpc: received message larger than max (${size} vs. ${maxMessageBytes})`;
@@ -73,8 +73,8 @@ async function readMessage(request: Request, method: Method, codec: Codec): Prom
 }
 
 /**
- * The messages of a streamed request. Its first is read at once; rejects as the gateway does, to which one that cannot be read is an unknown error. Later ones that
- * cannot be read end the requests, not the answers.
+ * Decodes a streaming request. As in the gateway, a malformed first message rejects with UNKNOWN, and a later one ends
+ * the request stream but not the response stream.
  */
 async function readMessages(request: Request, codec: Codec): Promise<AsyncIterable<Data>> {
   const values = jsonValues(request.body, parseJson);
@@ -99,7 +99,7 @@ async function readMessages(request: Request, codec: Codec): Promise<AsyncIterab
 
 const encoder = new TextEncoder();
 
-/** An answer that is all there: it states its length, and a link carries it in a single message. */
+/** A buffered response has a Content-Length and crosses a MessagePort in one message. */
 const whole = (content: string | Uint8Array<ArrayBuffer>, type: string | undefined, status = 200) =>
   bufferedResponse(content, { status, headers: type === undefined ? {} : { 'content-type': type } });
 
@@ -117,12 +117,12 @@ function failure(error: unknown): Response {
 
 interface Codec {
   type: string;
-  /** Whether requests come in the plain form. */
+  /** Whether the request uses the plain encoding. */
   plainIn: boolean;
   read(json: unknown): Data;
-  /** A message of a stream. */
+  /** Encodes a streamed message. */
   write(message: Data): string;
-  /** The answer to a call. */
+  /** Encodes a unary response. */
   answer(message: Data): string | Uint8Array<ArrayBuffer>;
 }
 
@@ -141,7 +141,7 @@ function codecFor(request: Request, path: string, method: Method): Codec {
   };
 }
 
-/** Many calls of our own client in one exchange; each has its own answer. */
+/** Handles a batch of calls, which succeed or fail independently. */
 async function batch(backend: Backend, request: Request): Promise<Response> {
   try {
     const list = parseJson(await request.text());
@@ -167,7 +167,7 @@ async function batch(backend: Backend, request: Request): Promise<Response> {
   }
 }
 
-/** What is no call: who and how the member is, and refusals. */
+/** Handles /version, /health and unknown paths. */
 function other(backend: Backend, path: string, method: string): Response {
   const json = (body: unknown, type: string, status = 200) => whole(JSON.stringify(body), type, status);
   if (path === '/version' || path === '/health') {
@@ -265,7 +265,7 @@ function stream(answers: Answers, codec: Codec): Response {
   return new Response(body, { headers: { 'content-type': codec.type } });
 }
 
-/** Where not even the first renewal comes about, the whole answer has the error's status. */
+/** If the first renewal fails, its error sets the HTTP status. */
 async function keepAlive(backend: Backend, request: Request, codec: Codec): Promise<Response> {
   const answers = renewals(backend, await readMessages(request, codec));
   let first: IteratorResult<Data>;

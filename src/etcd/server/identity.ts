@@ -1,10 +1,10 @@
-// Who a member is: its raft id and the cluster it belongs to; and how one with an empty disk finds that out.
+// A member's Raft ID and cluster ID, and how a member with an empty disk obtains them.
 //
-// A member that lost its disk must not come back under its old id: it forgot what it voted for and what it acknowledged. So one that starts empty asks the others.
-// If all are empty too, a new cluster begins. If one is part of a running cluster that this very incarnation did not found, the member joins under a new id: the old
-// one is taken out and the new one let in as a learner, in one joint change, and promoted when it has caught up.
+// A member that lost its disk has lost its votes and acknowledged entries, so it must not reuse its ID. It queries its
+// peers, and if all are empty they bootstrap a cluster. If a peer belongs to a cluster that this incarnation did not
+// bootstrap, one joint change removes the old ID and adds a new one as a learner, to be promoted once caught up.
 //
-// Invariant: two processes that do not share a disk never use the same id.
+// Invariant: two processes that do not share a disk never use the same ID.
 
 import type { MemberConfig } from './peers.ts';
 
@@ -18,11 +18,11 @@ interface InitialMember {
 export interface Identity {
   id: string;
   clusterId: string;
-  /** The members the cluster was founded with: the configuration before the first log entry. */
+  /** The bootstrap configuration, which applies before the first log entry. */
   initial: InitialMember[];
   /** Joined a running cluster: promoted from learner once caught up. */
   joined: boolean;
-  /** Founders seen empty, name to incarnation. */
+  /** The incarnations of the peers that were empty at bootstrap, by name. */
   saw: Record<string, string>;
 }
 
@@ -42,17 +42,17 @@ export function isConsistent({ id, clusterId, initial, saw }: Identity, name: st
 
 export interface HelloReply {
   name: string;
-  /** Present when the answering member is part of a cluster. */
+  /** Set if the responder belongs to a cluster. */
   identity?: Identity;
-  /** Set while the answering member is empty itself. */
+  /** Set if the responder's disk is empty. */
   incarnation?: string;
-  /** Names of the voters, once the answering member has loaded its log. */
+  /** The voters' names, once the responder has loaded its log. */
   voters?: string[];
-  /** The answering member has data that it cannot load. */
+  /** The responder has data that it cannot load. */
   damaged?: boolean;
 }
 
-/** The identity a founder has. */
+/** The identity of a member that bootstraps a cluster. */
 export function foundingIdentity(
   name: string,
   members: readonly MemberConfig[],
@@ -71,19 +71,19 @@ export function foundingIdentity(
   return { id: own.id, clusterId, initial, joined: false, saw };
 }
 
-/** The identity of one that joins a running cluster. */
+/** The identity of a member that joins a running cluster. */
 export function joiningIdentity(name: string, incarnation: string, cluster: Identity): Identity {
   return { ...cluster, id: hashId(`${cluster.clusterId}/${name}/${incarnation}`), joined: true, saw: {} };
 }
 
-/** The same, under the id that `member add` announced: an operator brought it in, and an operator promotes it. */
+/** Uses the ID assigned by `member add`. Promotion is then left to the operator. */
 export function announcedIdentity(joining: Identity, id: string): Identity {
   return { ...joining, id, joined: false };
 }
 
 /**
- * What a member that starts empty learns from the answers so far: found a cluster, join the one it was told of, or keep asking.
- * `patience` is over when some peers stayed silent for long: then a majority of empty ones founds, unless a member is known to have data.
+ * Decides whether an empty member bootstraps a cluster, joins one or keeps polling. After the discovery timeout
+ * (`patienceOver`), a quorum of empty members may bootstrap, unless a member is known to have data.
  */
 export function decide(
   own: { name: string; incarnation: string; damaged: boolean },

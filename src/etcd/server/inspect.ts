@@ -1,4 +1,4 @@
-// What a member shows of itself, for panels and tests.
+// Exposes a member's internal state to the UI and tests.
 
 import type { EtcdMember } from './member.ts';
 
@@ -6,11 +6,11 @@ export interface MemberInspection {
   name: string;
   id: string;
   clusterId: string;
-  /** 'starting' until the member takes part; then its role; 'stopped' at the end. */
+  /** The Raft role while the member is running. */
   role: 'starting' | 'follower' | 'preCandidate' | 'candidate' | 'leader' | 'stopped';
   paused: boolean;
   term: number;
-  /** Names, '' for nobody. */
+  /** Member names, or '' for none. */
   vote: string;
   leader: string;
   firstIndex: number;
@@ -19,7 +19,7 @@ export interface MemberInspection {
   applied: number;
   /** The newest entries of the log, oldest first. */
   log: { term: number; index: number; text: string }[];
-  /** Leader: what it knows of the others. */
+  /** Leader only: each follower's progress. */
   peers: { name: string; id: string; match: number; next: number; state: string; inflight: number; active: boolean }[];
   voters: string[];
   learners: string[];

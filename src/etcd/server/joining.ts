@@ -1,4 +1,4 @@
-// A member that starts empty or damaged, on its way to an identity: says hello to the others until it knows whether to found a cluster or to join one (identity.ts decides).
+// Discovery: an empty or damaged member polls its peers until it can bootstrap or join a cluster (identity.ts).
 
 import {
   announcedIdentity,
@@ -11,13 +11,13 @@ import {
 } from './identity.ts';
 import type { EtcdMember } from './member.ts';
 
-/** ms between hellos, and how long silent peers are waited for. */
+/** The polling interval and discovery timeout, in ms. */
 const helloInterval = 100;
 const helloTimeoutMs = 10_000;
 /** ms after which peers that respond but do not admit this member count as having no quorum. */
 const joinTimeout = 30_000;
 
-/** Resolves with the identity to keep, or undefined if the member stopped before. `replies` fills up meanwhile. It keeps trying after `noQuorum`. */
+/** Returns undefined if the member stops first. The caller fills `replies`. Polling continues after `noQuorum`. */
 export async function findIdentity(
   member: EtcdMember,
   incarnation: string,
@@ -51,7 +51,7 @@ export async function findIdentity(
   return undefined;
 }
 
-/** Asks a running cluster to let this member in under its new id. */
+/** Requests admission to a running cluster with a new ID. */
 async function join(
   member: EtcdMember,
   peer: string,

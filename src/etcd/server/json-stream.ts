@@ -1,6 +1,6 @@
-// A stream of JSON values, one after another with or without white space between, as gRPC's gateway takes streaming requests.
+// Parses concatenated JSON values, the format of grpc-gateway's streaming requests.
 
-/** Yields each value of the body, parsed by `parse`, as soon as it is whole. */
+/** Yields each value as soon as it is complete. */
 export async function* jsonValues(
   body: ReadableStream<Uint8Array> | null,
   parse: (text: string) => unknown,

@@ -1,4 +1,4 @@
-// What members ask of their leader outside the log: renewing leases, changing the membership, handing over the office; and of anybody: a hash to compare.
+// Peer RPCs outside the log. The leader serves leases, membership and leadership transfer; any member serves hashes.
 
 import type { Json } from '../../env/env.ts';
 import type { Member } from '../api/types.ts';
@@ -11,7 +11,7 @@ import type { Replica } from './replica.ts';
 
 type Args = { [key: string]: Json };
 
-/** Answers a call that came from a member (or from here). Rejects with notLeader where only a leader can answer. */
+/** Handles a local or remote call. Followers reject leader-only methods with notLeader. */
 export async function answerCall(member: EtcdMember, method: string, json: Json): Promise<Json> {
   const args = json as Args;
   const replica = await member.running();
@@ -44,7 +44,7 @@ export async function answerCall(member: EtcdMember, method: string, json: Json)
 
 type Request = MemberChange & { newId?: string };
 
-/** Sends a change of the membership to the leader; resolves with the member added, once it is in force. */
+/** Sends a membership change to the leader. Resolves once it is applied, with the added member if any. */
 export async function requestChange(member: EtcdMember, change: MemberChange): Promise<Member | undefined> {
   const request: Request = { ...change };
   if (change.type === 'add') request.newId = hashId(`${change.peerURLs.join()}/${member.random.next()}`);
@@ -63,7 +63,7 @@ async function changeMember(member: EtcdMember, replica: Replica, change: Reques
   if (change.type === 'add') {
     const shown: Member = { ID: change.newId as string, peerURLs: change.peerURLs };
     if (change.isLearner) shown.isLearner = true;
-    // asked again because the answer was lost
+    // A retry after a lost response.
     if (members.some(({ ID }) => ID === change.newId)) return shown as unknown as Json;
     const voters = votersOf(replica, members);
     if (!change.isLearner && !readyToAdd(voters)) throw etcdError('memberNotEnoughStarted');
@@ -92,30 +92,30 @@ async function changeMember(member: EtcdMember, replica: Replica, change: Reques
   return null;
 }
 
-/** The host of a member's address (as readPeerUrls lets it in): the name under which the member is expected. */
+/** The host of a URL validated by readPeerUrls, which is the member's expected name. */
 const hostOf = (url: string) => url.replace(/^\w+:\/\/(?:[^@]*@)?/, '').replace(/:\d*(?:[?#].*)?$/, '');
 
 const votersOf = (replica: Replica, members: Member[]) =>
   members.filter(({ ID = '' }) => replica.raft.conf.voters.includes(ID));
 
-/** A member that was only announced has no client addresses yet. */
+/** A member publishes its client URLs when it first starts. */
 const hasBegun = ({ clientURLs = [] }: Member) => clientURLs.length > 0;
 
 const isConnected = (replica: Replica, member: Member) =>
   member.ID === replica.raft.id ||
   (hasBegun(member) && (replica.raft.progress.get(member.ID ?? '')?.recentActive ?? false));
 
-/** Whether with one more voter those that have begun are a quorum. A single one may always take a second: it may be restoring a cluster. */
+/** Whether started voters remain a quorum after an addition. One may always add a second, to restore a cluster. */
 function readyToAdd(voters: Member[]): boolean {
   const begun = voters.filter(hasBegun).length;
   return (voters.length === 1 && begun === 1) || begun >= ((voters.length + 1) >> 1) + 1;
 }
 
-/** Refuses a removal that would leave too few that have begun, or too few that are alive. */
+/** Rejects a removal that would leave no quorum of started or of connected voters. */
 function mayRemove(replica: Replica, voters: Member[], id: string): void {
   const rest = voters.filter(({ ID }) => ID !== id);
   if (rest.filter(hasBegun).length < (rest.length >> 1) + 1) throw etcdError('memberNotEnoughStarted');
-  // one that is dead takes no vote with it
+  // Removing a disconnected member cannot lose quorum.
   const connected = voters.filter((voter) => isConnected(replica, voter));
   if (!connected.some(({ ID }) => ID === id)) return;
   if (connected.length - 1 < 1 + ((voters.length - 1) >> 1)) throw etcdError('unhealthy');
@@ -130,26 +130,26 @@ interface Newcomer {
 }
 
 /**
- * Lets a newcomer in. One that `member add` announced gets the announced id, once: that is the answer. One that lost its disk comes in under its new id, its old one
- * goes, in one step; the answer is null.
+ * Admits a joining member. If `member add` assigned it an ID, returns that ID, only once. Otherwise it has lost its
+ * disk: atomically replaces its old ID with the new one, and returns null.
  */
 async function replace(member: EtcdMember, replica: Replica, newcomer: Newcomer): Promise<Json> {
   const known = member.backend.members();
   if (known.some(({ ID }) => ID === newcomer.id)) return null;
   const announced = known.find(({ name, clientURLs = [] }) => name === newcomer.name && clientURLs.length === 0);
   if (announced?.ID) {
-    // from now on it has client addresses, so nobody is given this id again
+    // Publishing client URLs marks the ID as taken.
     const { name, clientURLs } = newcomer;
     await member.backend.propose({ memberAttributes: { ID: announced.ID, name, clientURLs } });
     return announced.ID;
   }
-  // a process that has died since: one that came after it is in already, and must not be put out by a request that was long on its way
+  // A delayed request from a dead process must not evict its successor.
   const { attributes } = member.state;
   if (known.some(({ ID, name }) => name === newcomer.name && (attributes.get(ID ?? '')?.begun ?? 0) > newcomer.begun))
     throw etcdError('memberNotFound');
   const old = known.filter(({ name }) => name === newcomer.name).map(({ ID }) => ID as string);
   const rest = replica.raft.conf.voters.filter((id) => !old.includes(id));
-  // with one voter left the newcomer could not be let in if that one died; yet there is no other way
+  // At least one voter must remain. A single one is a point of failure, but there is no alternative.
   if (rest.length === 0) throw etcdError('memberNotEnoughStarted');
   const added: Member = {
     ID: newcomer.id,

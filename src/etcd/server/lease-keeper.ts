@@ -1,8 +1,8 @@
-// The leader's side of leases: starts their time when it takes office, ends those that ran out, and notes the remainder of long ones in the log, so that the next
-// leader does not begin them anew.
+// Lease management on the leader: starts timers on election, revokes expired leases, and checkpoints long ones so that
+// the next leader does not reset their TTL.
 //
-// Invariants: a renewal is answered only by one whose leadership a quorum confirmed after it was asked for, and after everything earlier leaders decided was
-// applied; a lease is ended only by a command of the term in which it ran out. So none ends before the time last promised to its holder.
+// Invariants: a renewal succeeds only after ReadIndex has confirmed leadership and earlier entries are applied. An
+// expired lease is revoked only by an entry of the term in which it expired. So no lease ends before its TTL.
 
 import type { EtcdError } from '../client/types.ts';
 import { etcdError } from '../errors.ts';
@@ -12,7 +12,7 @@ import type { State } from './state.ts';
 
 /** ms between checkpoints, as etcd's lease checkpoint interval. */
 const defaultCheckpointInterval = 300_000;
-/** Most leases ended per tick, as etcd's revoke rate. */
+/** Maximum revocations per tick, like etcd's revoke rate. */
 const revokeLimit = 500;
 
 export interface LeaseHost {
@@ -35,7 +35,7 @@ export class LeaseKeeper {
     this.checkpointInterval = checkpointInterval;
   }
 
-  /** `extend`: ms for which nobody may have led. */
+  /** `extend` is added to every lease, in ms, to cover the time without a leader. */
   roleChanged(leads: boolean, extend: number): void {
     const { lessor } = this.host.state;
     if (leads === lessor.isPrimary) return;
@@ -72,7 +72,7 @@ export class LeaseKeeper {
     });
   }
 
-  /** Begins a lease anew; answers seconds, 0 if there is no such lease, or notLeader. */
+  /** Calls `done` with the TTL in seconds, 0 if the lease does not exist, or an error such as notLeader. */
   renew(id: string, done: (answer: number | EtcdError) => void): void {
     const { replica, state } = this.host;
     if (replica?.raft.role !== 'leader') {
@@ -87,7 +87,7 @@ export class LeaseKeeper {
       const ttl = state.lessor.renew(id, this.host.now());
       const noted = (state.lessor.get(id)?.remainingTtl ?? 0) > 0 || this.checkpointing > 0;
       if (ttl === undefined || !noted) done(ttl ?? 0);
-      // the next leader must not count from what was left before
+      // Clear the checkpoint, or the next leader would expire the lease early.
       else this.checkpoint(replica, [{ ID: id, remainingTTL: 0 }], (failure) => done(failure ?? ttl));
     });
   }

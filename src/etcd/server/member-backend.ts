@@ -1,6 +1,6 @@
-// What the services (kv, lease, lock, ...) ask of a member, on top of its replica: proposals, confirmed reads, calls to the leader, what it knows of the cluster.
+// Implements Backend on a member's replica: proposals, ReadIndex, leader RPCs and cluster status.
 //
-// Invariant: every call waits until the member takes part, and is given up in time.
+// Invariant: calls wait for the member to join, and have a timeout.
 
 import type { Json } from '../../env/env.ts';
 import type { AlarmMember, Member, ResponseHeader, StatusResponse } from '../api/types.ts';
@@ -55,7 +55,7 @@ export class MemberBackend implements Backend {
     return new Promise((resolve, reject) => replica.readIndex((error) => (error ? reject(error) : resolve())));
   }
 
-  /** Runs a call on the leader, here or elsewhere; waits for one, retries while it changes. */
+  /** Runs a call on the leader, retrying through elections until the request times out. */
   async onLeader(method: string, args: Json): Promise<Json> {
     const replica = await this.member.running();
     const deadline = this.clock.now() + this.member.timeout;

@@ -1,8 +1,8 @@
-// The life of one member of the store: loads its disk, finds its place in the cluster, runs the replica on the env's clock and channel, keeps its log short, ends.
-// What the services ask of it is in member-backend.ts.
+// A member's lifecycle: loading its disk, joining the cluster, driving the replica, compacting the log and stopping.
+// The services use it through member-backend.ts.
 //
-// Invariants: nothing is served from before the disk was read; a member whose disk is damaged neither votes nor changes the disk until a quorum has
-// replaced its ID.
+// Invariants: nothing is served before the disk is loaded. A member with a damaged disk neither votes nor modifies the
+// disk until a quorum has replaced its ID.
 
 import type { Cancel } from '../../env/clock.ts';
 import { CorruptLogError, LostDiskError } from '../../env/disk.ts';
@@ -30,7 +30,7 @@ import { Ticker } from './ticker.ts';
 
 export interface EtcdMemberConfig {
   name: string;
-  /** All founding members, this one included. */
+  /** The initial cluster, including this member. */
   members: MemberConfig[];
   /** Bytes above which writes are refused (etcd --quota-backend-bytes). Default 2 GiB. */
   quotaBytes?: number | undefined;
@@ -38,19 +38,19 @@ export interface EtcdMemberConfig {
   snapshotBytes?: number;
   /** ms between progress notifications of watches. Default 10 minutes. */
   progressNotifyInterval?: number;
-  /** ms of a tick; an election timeout is ten to twenty. Default 100. */
+  /** Tick length in ms. The election timeout is 10 to 20 ticks. Default 100. */
   tick?: number;
   /** Ticks from one heartbeat of the leader to the next (etcd --heartbeat-interval, in ticks). Default 1. */
   heartbeatTicks?: number;
-  /** Linearizable reads: ask a quorum each time ('safe', the default), or trust the leader's lease while it holds. The same on all members. */
+  /** Linearizable reads use ReadIndex ('safe', the default) or the leader lease. Must match on all members. */
   readMode?: 'safe' | 'lease';
   /** Leases are safe while no member's clock runs more than this many times as fast as another's. Default 1.5. */
   maxClockRatio?: number;
-  /** ms between the leader's comparisons of all members' hashes (etcd --experimental-corrupt-check-time). Default 0: only on request. */
+  /** ms between corruption checks (etcd --experimental-corrupt-check-time). Default 0: only on request. */
   corruptCheckInterval?: number;
-  /** Keeps old versions folded (mvcc/folded.ts): for a long history in little memory, at some work for each write. */
+  /** Compresses old versions (mvcc/folded.ts), trading CPU on each write for memory. */
   foldsHistory?: boolean;
-  /** It stays the only member, and its disk keeps nothing. */
+  /** Skips serializing commands. Only for a permanent single member whose disk discards writes. */
   logIsUnread?: boolean;
   /** Called when the disk turns out to be unusable, and with each change of `state`. */
   onDamage?: (damage: Damage) => void;
@@ -58,14 +58,14 @@ export interface EtcdMemberConfig {
 }
 
 const electionTicks = 10;
-/** From one look for leases that ran out to the next. */
+/** Ticks between checks for expired leases. */
 const leaseTicks = 5;
-/** How often a member that just started tries to be elected before its time. */
+/** Maximum early campaigns after startup. */
 const maxEarlyTries = 8;
 /** Entries kept in memory for followers that lag, and their bytes. */
 const keepEntries = 5000;
 const keepBytes = 8 << 20;
-/** Versions that stay unfolded, and that are folded at one time. */
+/** How many recent versions stay unfolded, and how many are folded per batch. */
 const folding = { newest: 1000, most: 200 };
 
 export class EtcdMember {
@@ -80,14 +80,13 @@ export class EtcdMember {
   readonly timeout: number;
   /** ms. */
   readonly tick: number;
-  /** What its services ask of it. */
   readonly backend: MemberBackend;
   identity: Identity | undefined;
   replica: Replica | undefined;
-  /** Resolves when the member takes part. */
+  /** Resolves when the replica is running. */
   readonly up: Promise<Replica>;
 
-  /** Resolves with what ended the member, if it was not asked to end. */
+  /** Resolves with the fatal error if the member fails. */
   readonly failed: Promise<unknown>;
 
   private readonly storage: Storage;
@@ -103,7 +102,7 @@ export class EtcdMember {
   private diskState: 'empty' | 'damaged' | undefined;
   private damage: Damage | undefined;
   private shown = '';
-  /** This member's clock: what it showed at cluster time `since`, and how fast it runs. */
+  /** The local clock: its reading at cluster time `since`, and its rate. */
   private own = { shown: 0, since: 0, rate: 1 };
   private lostLeaderTicks = 0;
 
@@ -137,7 +136,7 @@ export class EtcdMember {
     });
   }
 
-  /** Reads the disk and takes part; one that starts empty or damaged goes on finding its place in the background. */
+  /** Loads the disk and starts Raft. An empty or damaged member continues discovery in the background. */
   async start(): Promise<void> {
     let loaded: Loaded | undefined;
     try {
@@ -152,7 +151,7 @@ export class EtcdMember {
     }
     this.diskState = loaded ? 'empty' : 'damaged';
     const finding = this.findPlace(loaded);
-    // alone there is nobody to wait for
+    // A single member has no peers to wait for.
     if (loaded && this.config.members.length === 1) await finding;
     else finding.catch((error: unknown) => this.fail(error));
   }
@@ -164,12 +163,12 @@ export class EtcdMember {
       return { name, identity: this.identity, ...(voters && { voters }) };
     }
     if (!this.diskState) return undefined;
-    // seeing each other empty is mutual
+    // A hello also counts as a reply, so that both peers record each other as empty.
     this.replies.set(from, incarnation ? { name: from, incarnation } : { name: from, damaged: true });
     return this.diskState === 'empty' ? { name, incarnation: this.incarnation } : { name, damaged: true };
   }
 
-  /** Takes part as a founder, or as one that a running cluster let in. `empty`: undefined if the disk is damaged. */
+  /** Bootstraps or joins a cluster. `empty` is undefined if the disk is damaged. */
   private async findPlace(empty: Loaded | undefined): Promise<void> {
     const problem = this.damage?.problem ?? 'its data is missing';
     const identity = await findIdentity(this, this.incarnation, this.replies, {
@@ -250,7 +249,7 @@ export class EtcdMember {
     if (corruptCheckInterval > 0) this.cancels.push(checkRegularly(this, corruptCheckInterval));
     if (identity.initial.length === 1) raft.campaign();
     replica.drain();
-    // not before the log is applied: that outlasts the random waits, and all would stand at the same moment
+    // Only after log replay, which outlasts the jitter and would make all members campaign at once.
     if (identity.initial.length > 1) this.standSoon(replica);
     if (identity.joined) void this.promoteSelf();
     this.resolveUp(replica);
@@ -276,8 +275,8 @@ export class EtcdMember {
   }
 
   /**
-   * When all members start at once, nobody has to wait an election timeout to find out that nobody leads: a pre-vote does no harm if somebody does. Whoever sees another's
-   * new term waits for what comes of it.
+   * Campaigns early, so that members that start together need not wait for an election timeout. PreVote makes this
+   * harmless if there is a leader. A member that sees another candidate's new term skips an attempt.
    */
   private standSoon({ raft }: Replica): void {
     let tries = 0;
@@ -294,13 +293,13 @@ export class EtcdMember {
     this.cancels[0] = this.clock.after((0.2 + 2 * this.random.next()) * this.tick, stand);
   }
 
-  /** Index, term and configuration that the state stands at. */
+  /** The index, term and configuration of the applied state. */
   private appliedPoint() {
     const { raft, applied } = this.replica as Replica;
     return { index: applied, term: raft.log.termAt(applied) ?? 0, conf: raft.conf };
   }
 
-  /** Somebody deleted the disk under a running member. It has forgotten nothing yet, so it keeps its place: all it knows is written again. */
+  /** Rewrites a deleted disk from memory. No state was lost, so the member keeps its ID. */
   private async storeAnew({ message }: LostDiskError): Promise<void> {
     const { raft } = this.replica as Replica;
     this.env.trace.record({ gate: 'raft', will: `write everything to its disk again: ${message}` });
@@ -317,7 +316,7 @@ export class EtcdMember {
     });
   }
 
-  /** A member that joined as a learner asks, until it is heard, to be made a voter. */
+  /** Requests promotion from learner to voter until it succeeds. */
   private async promoteSelf(): Promise<void> {
     const replica = this.replica as Replica;
     while (!this.stopped) {
@@ -367,13 +366,13 @@ export class EtcdMember {
     return { role: raft.role, term: raft.term, leader, commit: raft.log.committed, applied: raft.log.applied };
   }
 
-  /** Watches on a member that has lost the cluster end, so that their clients go elsewhere. */
+  /** Closes watches after three election timeouts without a leader, so that clients fail over. */
   private watchLeader(): void {
     this.lostLeaderTicks = this.replica?.raft.leader === '' ? this.lostLeaderTicks + 1 : 0;
     if (this.lostLeaderTicks === 3 * electionTicks) for (const stream of [...this.streams]) stream.noLeader();
   }
 
-  /** Keeps the log short: in memory always, on disk by a snapshot now and then. */
+  /** Compacts the in-memory log, and takes a snapshot when the WAL is large enough. */
   private compact(raft: Raft): void {
     const { log } = raft;
     if (log.entries.length > 2 * keepEntries || (log.entries.length > 64 && this.logBytes(raft) > 2 * keepBytes)) {
@@ -384,13 +383,13 @@ export class EtcdMember {
     const { store } = this.state;
     const limit = Math.max(this.config.snapshotBytes ?? 16 << 20, store.sizeInUse / 4);
     if (storage.bytesSinceSnapshot < limit || storage.busy) return;
-    // a leader's snapshot waits to be loaded: the configuration is already its, the state is not
+    // A leader's snapshot is pending: its configuration is installed, but its state is not.
     if (log.termAt(this.appliedPoint().index) === undefined) return;
     const snapshot = takeSnapshot(this.state);
     storage
       .saveOwnSnapshot(this.appliedPoint(), snapshot, store.sizeInUse)
       .then((oldest) => store.forgetBuried(oldest))
-      // a disk that was deleted is seen to by the next write to the log
+      // The next WAL write handles a deleted disk.
       .catch((error: unknown) => error instanceof LostDiskError || this.fail(error))
       .finally(() => snapshot.release());
   }
@@ -406,13 +405,13 @@ export class EtcdMember {
 
   private fail(error: unknown): void {
     if (this.stopped) return;
-    // a member that cannot write must not answer: it is as good as dead
+    // A member that cannot persist its state must stop responding.
     this.env.trace.record({ gate: 'raft', will: `stop: ${messageOf(error)}` });
     this.halt();
     this.resolveFailed(error);
   }
 
-  /** Ends at once. */
+  /** Stops immediately, without transferring leadership. */
   halt(): void {
     this.stopped = true;
     this.ticker?.stop();
@@ -427,7 +426,7 @@ export class EtcdMember {
     return this.stopped;
   }
 
-  /** On the leader: begins a lease anew; seconds, or 0 if there is none. */
+  /** Leader only. Returns the TTL in seconds, or 0 if the lease does not exist. */
   renewLease(id: string): Promise<number> {
     return new Promise((resolve, reject) => {
       this.leases.renew(id, (answer) => (typeof answer === 'number' ? resolve(answer) : reject(answer)));

@@ -1,8 +1,6 @@
-// The line between members: raft messages, calls to the leader, and the first hello, over one message channel. Also where faults are injected and where every message
-// can be watched or held.
+// The peer transport: Raft messages, RPCs and discovery on one channel, with fault injection and tracing.
 //
-// Invariant: messages to one peer keep their order, whatever is gated or slow to build. Only the Raft view can
-// reorder them.
+// Invariant: messages to a peer stay in order, even if gated or slow to build. Only the Raft view can reorder them.
 
 import type { Clock } from '../../env/clock.ts';
 import type { Json } from '../../env/env.ts';
@@ -25,11 +23,11 @@ export interface MemberConfig {
   client: string;
 }
 
-/** What is done to messages on their way out to one peer. */
+/** A fault on outgoing messages to one peer. */
 export interface LinkFault {
-  /** Chance in [0, 1] that a message is lost. 1: cut. */
+  /** Loss probability in [0, 1]; 1 cuts the link. */
   drop?: number;
-  /** Milliseconds each message is late. */
+  /** Added latency in ms. */
   delay?: number;
 }
 
@@ -69,7 +67,7 @@ export class Peers {
   private readonly env: { clock: Clock; random: Random; trace: Trace; name: string };
   private readonly host: PeersHost;
   private readonly tails = new Map<string, Promise<void>>();
-  /** Who spoke under which raft id: one that just joined knows no other way the ids of members that came after the founding. */
+  /** Sender names by Raft ID. A new member has no other way to address peers that joined after bootstrap. */
   private readonly heard = new Map<string, string>();
   private readonly calls = new Map<number, (answer: Extract<Wire, { k: 'answer' }>) => void>();
   private nextCall = 1;
@@ -85,7 +83,7 @@ export class Peers {
     this.channel.close();
   }
 
-  /** Sends a raft message. Entries travel packed; a snapshot's pieces are read first. */
+  /** Sends a Raft message, after packing its entries or reading its snapshot's chunks. */
   send(m: Message): void {
     const to = this.host.nameOf(m.to) ?? this.heard.get(m.to);
     if (to === undefined) {
@@ -151,7 +149,7 @@ export class Peers {
     this.post(to, { k: 'hello', incarnation });
   }
 
-  /** Asks another member to do something. Rejects with its error, or timeout. */
+  /** Sends an RPC to a peer. Rejects with the peer's error, or timeout. */
   call(to: string, method: string, args: Json, timeout: number): Promise<Json> {
     const id = this.nextCall++;
     return new Promise((resolve, reject) => {
@@ -200,7 +198,7 @@ export class Peers {
         if (wire.cluster !== this.host.clusterId()) return;
         this.received++;
         this.note(from, wire, 'delivered');
-        // this one names who is to lead, not who speaks
+        // In transferLeader, `from` is the transferee rather than the sender.
         if (wire.m.type !== 'transferLeader') this.heard.set(wire.m.from, from);
         this.host.receive(wire.packed === undefined ? wire.m : { ...wire.m, entries: unpackEntries(wire.packed) });
         return;
@@ -227,7 +225,7 @@ export class Peers {
   }
 }
 
-/** Reads a snapshot's pieces, giving others a turn between them. False if the state was replaced meanwhile: there is nothing to send any more. */
+/** Reads a snapshot's chunks, yielding to the event loop. Returns false if the state was replaced meanwhile. */
 async function readPieces(wire: Extract<Wire, { k: 'raft' }>, clock: Clock): Promise<boolean> {
   const { snapshot } = wire.m;
   if (!snapshot) return true;
@@ -245,7 +243,7 @@ async function readPieces(wire: Extract<Wire, { k: 'raft' }>, clock: Clock): Pro
   return true;
 }
 
-/** A message in a form a panel can show. */
+/** Summarizes a message for the UI. */
 function summary(m: Message): { [key: string]: Json } {
   const out: { [key: string]: Json } = { type: m.type, term: m.term };
   if (m.index !== undefined) out.index = m.index;

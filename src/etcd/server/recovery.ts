@@ -1,7 +1,7 @@
 // Explicit recovery of a cluster that has lost its quorum to damaged disks. All members must be stopped.
 //
-// A member with a shortened log has forgotten votes and acknowledgements, so it must not run under its old ID. As with `etcdutl snapshot restore`, every member
-// is rebuilt as part of a new cluster.
+// A member with a truncated log has lost votes and acknowledged entries, so it must not reuse its ID. As with `etcdutl
+// snapshot restore`, every member is rebuilt as part of a new cluster.
 //
 // Invariants: no data is deleted; an interrupted recovery can be repeated, with the same result.
 
@@ -27,7 +27,7 @@ export interface RecoveryPlan {
   lostKeys: string[];
 }
 
-/** Finds the newest consistent state that the disks hold. `apply` rebuilds the members from it, and resolves with where their old data is. */
+/** Finds the latest consistent state. `apply` rebuilds the members, and returns the locations of their old data. */
 export async function planRecovery(disks: MemberDisks): Promise<{ plan: RecoveryPlan; apply(): Promise<string[]> }> {
   const state = new State();
   const lost = (await loadInterrupted(disks, state)) ? [] : await loadSalvaged(disks, state);
@@ -42,6 +42,15 @@ export async function planRecovery(disks: MemberDisks): Promise<{ plan: Recovery
       : 'No later write is readable; any that only the damaged data held is lost.';
   const lostKeys = [...new Set(lost.flatMap(keysOf))].map(bytesToUtf8).sort();
   return { plan: { summary: `${restored} ${loss}`, lostKeys }, apply: () => rebuild(disks, state) };
+}
+
+/** A backup of the newest state on the disks. Rejects if so many are damaged that a committed write may be missing. */
+export async function offlineBackup(disks: MemberDisks): Promise<string> {
+  const state = new State();
+  const damaged = new Set<Disk>();
+  if (!(await loadInterrupted(disks, state))) await loadSalvaged(disks, state, damaged);
+  if (damaged.size > disks.size / 2) throw new Error('etcd has damaged data: start the cluster and recover it first');
+  return [...writeBackup(takeSnapshot(state))].join('');
 }
 
 const count = (n: number, noun: string) => `${n} ${noun}${n === 1 ? '' : 's'}`;
@@ -61,16 +70,17 @@ async function loadInterrupted(disks: MemberDisks, state: State): Promise<boolea
   return false;
 }
 
-/** Resolves with the commands that are readable but cannot be applied. */
-async function loadSalvaged(disks: MemberDisks, state: State): Promise<Command[]> {
+/** Resolves with the commands that are readable but cannot be applied. Adds corrupt disks to `damaged`. */
+async function loadSalvaged(disks: MemberDisks, state: State, damaged = new Set<Disk>()): Promise<Command[]> {
   let newest: LoadedSnapshot | undefined;
   const logs = [];
   for (const disk of disks.values()) {
     const snapshot = await new DiskSnapshot(disk).load().catch((error: unknown) => {
       if (!(error instanceof CorruptLogError)) throw error;
+      damaged.add(disk);
     });
     if (snapshot && snapshot.index > (newest?.index ?? 0)) newest = snapshot;
-    logs.push(await readableRecords(disk));
+    logs.push(await readableRecords(disk, damaged));
   }
   if (newest) loadSnapshot(state, newest.head, newest.chunks);
   const { entries, unreachable } = salvageLog(logs, newest ?? { index: 0, term: 0 });
@@ -78,14 +88,15 @@ async function loadSalvaged(disks: MemberDisks, state: State): Promise<Command[]
   return commandsOf(unreachable);
 }
 
-async function readableRecords(disk: Disk): Promise<readonly LogRecord[]> {
+async function readableRecords(disk: Disk, damaged: Set<Disk>): Promise<readonly LogRecord[]> {
   let log: Log | undefined;
   try {
     log = await disk.openLog('wal');
     return await log.read();
   } catch (error) {
-    if (error instanceof CorruptLogError) return error.readable;
-    throw error;
+    if (!(error instanceof CorruptLogError)) throw error;
+    damaged.add(disk);
+    return error.readable;
   } finally {
     log?.close();
   }

@@ -1,10 +1,11 @@
-// One member between its raft core and its replicated state: proposes, saves, sends, applies, answers. Synchronous, with callbacks for what takes time, so that the
-// same code runs in a worker and, step by step, in the simulation.
+// The Ready loop between Raft and the state machine: propose, persist, send, apply and respond. It is synchronous, with
+// callbacks for I/O, so that the same code runs in a worker and step by step in the simulation.
 //
-// How it is fast: one write is in flight at a time, and everything that arrives meanwhile becomes the next record (group commit); the leader sends a batch to
-// its followers as it begins to write it.
+// One disk write is in flight at a time, and proposals that arrive meanwhile form the next record (group commit). The
+// leader replicates a batch while writing it.
 //
-// Invariants: a caller is answered only after its command was applied here, which is after a quorum has it on disk; commands are applied in log order, once.
+// Invariants: a request succeeds only after a quorum has persisted its command and this member has applied it. Commands
+// are applied once, in log order.
 
 import type { EtcdError } from '../client/types.ts';
 import { etcdError } from '../errors.ts';
@@ -18,17 +19,17 @@ import type { Outcome, State } from './state.ts';
 export interface ReplicaHost {
   now(): number;
   send(message: Message): void;
-  /** Writes durably, in the order of calls; `done` comes in a later turn. */
+  /** Persists in call order. Must call `done` asynchronously. */
   save(unsaved: Unsaved, done: () => void): void;
-  /** Runs `work` soon, in a later turn of its own or at once. */
+  /** Runs `work`, either deferred or synchronously. */
   soon(work: () => void): void;
-  /** A change of the configuration is about to be applied. */
+  /** Called before a configuration change is applied. */
   confChanging(change: ConfChange): void;
   /** A batch was applied, or role, term or leader changed. */
   changed(): void;
 }
 
-/** A snapshot's data once its pieces are at hand. */
+/** A snapshot whose chunks are all in memory. */
 export interface SnapshotData {
   head: StateHead;
   chunks: string[];
@@ -37,7 +38,7 @@ export interface SnapshotData {
 export interface ReplicaOptions {
   tag: string;
   timeout: number;
-  /** No disk and no peer will ever read the log: its entries only name their commands, which wait here for as long as it takes. */
+  /** No disk or peer reads the log, so entries hold only IDs. Commands stay in `pending`, with no timeout. */
   unread?: boolean | undefined;
 }
 
@@ -51,7 +52,7 @@ interface Proposal {
   id: string;
   data: string;
   kind: 0 | 1;
-  /** Set: void unless this member leads that term. */
+  /** If set, the proposal is rejected unless this member is the leader of that term. */
   term?: number;
 }
 
@@ -60,10 +61,10 @@ interface PendingRead {
   done(error?: EtcdError): void;
 }
 
-/** Most proposals put into the log at once, and most commands that may wait: above, callers are told to come later. */
+/** Maximum proposals per append, and pending commands before tooManyRequests. */
 const maxBatch = 4096;
 const maxPending = 20_000;
-/** Forwarded commands a leader remembers, at least. */
+/** The minimum number of forwarded proposal IDs retained for deduplication. */
 const maxTaken = 50_000;
 
 export class Replica {
@@ -72,7 +73,7 @@ export class Replica {
   private readonly hub: WatchHub;
   private readonly host: ReplicaHost;
   private readonly tag: string;
-  /** Milliseconds until a request is given up (etcd: 5 s and two election timeouts). */
+  /** The request timeout in ms (etcd: 5 s plus two election timeouts). */
   private readonly timeout: number;
   private readonly unread: boolean;
   private counter = 0;
@@ -89,7 +90,7 @@ export class Replica {
   private readonly askedReads = new Map<string, PendingRead[]>();
   private confirmedReads: { index: number; reads: PendingRead[] }[] = [];
   private shown = '';
-  /** Index up to which the state is applied: within a batch, ahead of raft's own account of it. */
+  /** The state machine's applied index. `raft.log.applied` runs ahead of it while a batch or snapshot is pending. */
   applied: number;
 
   constructor(raft: Raft, state: State, hub: WatchHub, host: ReplicaHost, options: ReplicaOptions) {
@@ -103,12 +104,12 @@ export class Replica {
     this.applied = raft.log.applied;
   }
 
-  /** Replicates and applies a command. `done` gets its answer, or timeout: then it may or may not happen later. */
+  /** Replicates and applies a command. After a timeout, it may still be applied. */
   propose(command: Command, done: Pending['done']): void {
     this.enqueue(command, done);
   }
 
-  /** The same for what only a leader may decide: the command is refused as soon as this member's term of office is over. */
+  /** Like `propose`, but never forwarded: a queued command is rejected if this member loses leadership. */
   proposeAsLeader(command: Command, done: Pending['done']): void {
     if (this.raft.role !== 'leader') done({ error: etcdError('notLeader') });
     else this.enqueue(command, done, this.raft.term);
@@ -127,7 +128,7 @@ export class Replica {
     this.schedule();
   }
 
-  /** Proposes a change of the configuration; `done` once it is applied. */
+  /** Calls `done` once the change is applied. */
   proposeConfChange(change: ConfChange, done: Pending['done']): void {
     const id = `${this.tag}.${++this.counter}`;
     this.pending.set(id, { command: undefined, deadline: this.host.now() + this.timeout, done });
@@ -154,8 +155,8 @@ export class Replica {
   }
 
   /**
-   * Commands that a follower forwards. A wire may deliver them twice, and late; each must get into the log once. So they count only in the term they were
-   * sent in, which has one leader in one incarnation, and that leader remembers what it has taken.
+   * Deduplicates proposals forwarded by followers, since the network may repeat or delay them. A proposal is valid only
+   * in the term in which it was sent. That term has a single leader process, which tracks the IDs it accepted.
    */
   private takeForwarded(message: Message): void {
     const { raft } = this;
@@ -179,7 +180,7 @@ export class Replica {
     this.drain();
   }
 
-  /** Stops taking part; whoever waits is told. */
+  /** Stops the replica and fails all pending requests. */
   stop(): void {
     if (this.stopped) return;
     this.stopped = true;
@@ -210,7 +211,7 @@ export class Replica {
     });
   }
 
-  /** Does all there is to do now. */
+  /** Runs the Ready loop until no work is left. */
   drain(): void {
     this.raft.time = this.host.now();
     for (let busy = true; busy && !this.stopped; ) {
@@ -254,7 +255,7 @@ export class Replica {
     pending?.done({ error: etcdError('leaderChanged') });
   }
 
-  /** All reads that wait share one question; the next ones wait for its answer. */
+  /** Batches waiting reads into one ReadIndex request. Only one is in flight at a time. */
   private flushReads(): void {
     if (this.waitingReads.length === 0 || this.askedReads.size > 0) return;
     const context = `${this.tag}.${++this.counter}`;
@@ -266,7 +267,7 @@ export class Replica {
   }
 
   private answerReads(): void {
-    // the state's own mark: raft's is ahead while a snapshot waits to be loaded
+    // Not `raft.log.applied`, which is ahead while a snapshot is pending.
     const { applied } = this;
     const ready = this.confirmedReads.filter((confirmed) => confirmed.index <= applied);
     if (ready.length === 0) return;
@@ -276,7 +277,7 @@ export class Replica {
 
   private write(unsaved: Unsaved): void {
     if (unsaved.saved) {
-      // a host is only asked to write while no other write is under way, so all of it is on disk
+      // No write is in progress here, so all earlier state is durable.
       this.promise(unsaved);
       return;
     }
@@ -319,7 +320,7 @@ export class Replica {
     this.host.changed();
   }
 
-  /** `from`: the first revision watchers were not told of. Returns the same, as of now. */
+  /** Takes and returns the first revision that watchers have not been notified of. */
   private applyCommand(data: string, from: number, answers: (() => void)[]): number {
     const space = data.indexOf(' ');
     const id = data.slice(0, space);
@@ -327,7 +328,7 @@ export class Replica {
     const command = pending?.command ?? (JSON.parse(data.slice(space + 1)) as Command);
     let told = from;
     if (command.compaction) {
-      // events of this very batch may go: watchers see them first
+      // Notify watchers first, since the compaction may discard events of this batch.
       this.hub.notify(from);
       told = this.state.store.currentRevision + 1;
     }
@@ -350,7 +351,7 @@ export class Replica {
     answers.push(() => pending.done({ response: {} }));
   }
 
-  /** Tells the host when role, term or leader changed; reads that a lost leader was asked are asked again. */
+  /** Notifies the host when the role, term or leader changes, and retries in-flight ReadIndex requests. */
   private noticeLeader(): void {
     const now = `${this.raft.role} ${this.raft.term} ${this.raft.leader}`;
     if (now === this.shown) return;

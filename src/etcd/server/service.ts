@@ -1,5 +1,4 @@
-// The unary calls of the v3 API: checks a request, puts it through the member, and completes the answer's header. Streams are in watch-stream.ts; lock and
-// election in concurrency.ts.
+// Handlers for the v3 API's unary calls. See watch-stream.ts for watches, and concurrency.ts for locks and elections.
 
 import { randomHex } from '../../env/random.ts';
 import type {
@@ -33,14 +32,14 @@ import { campaign, leader, lock, proclaim, resign, unlock } from './concurrency.
 import { isReadOnly, isSerializable, range, txn } from './txn.ts';
 import { checkDeleteRange, checkPut, checkRange, checkSize, checkTxn, readPeerUrls } from './validate.ts';
 
-/** What a put costs beyond key and value, as etcd's quota reckons. */
+/** Bytes of overhead that etcd's quota counts for a lease and for a put. */
 const leaseOverhead = 64;
 const kvOverhead = 256;
 
 type Answer = { header?: ResponseHeader };
 type Call = (backend: Backend, request: never, signal: AbortSignal) => Promise<Answer>;
 
-/** Completes an answer's header with who answered; the revision stays the one the call was made at. */
+/** Fills in the response header, preserving the revision at which the request was served. */
 function complete<T extends Answer>(backend: Backend, response: T): T {
   response.header = backend.header(response.header?.revision);
   return response;
@@ -110,7 +109,7 @@ async function doLeaseGrant(backend: Backend, request: LeaseGrantRequest): Promi
   return complete(backend, await backend.propose({ leaseGrant: { ID, TTL: Math.max(ttl, minLeaseTtl) } }));
 }
 
-/** A positive 63-bit number that is not 0. */
+/** A random positive 63-bit integer. */
 function newLeaseId(backend: Backend): string {
   return BigInt.asUintN(63, BigInt(`0x${randomHex(backend.random, 16)}`) | 1n).toString();
 }
@@ -121,7 +120,7 @@ async function doLeaseRevoke(backend: Backend, request: LeaseId): Promise<Answer
 
 const nobodyLeads = (backend: Backend) => (backend.status().leader ?? '0') === '0';
 
-/** What only a leader can answer: where none showed up in time, that is what is said. */
+/** Converts the timeout of a leader-only call to noLeader if there is still no leader. */
 export async function byLeader<T>(backend: Backend, asked: Promise<T>): Promise<T> {
   try {
     return await asked;
@@ -146,12 +145,12 @@ async function doLeases(backend: Backend): Promise<Answer> {
   return complete(backend, { header: {}, leases });
 }
 
-/** Cluster answers carry no revision (etcd fills their header from the membership, not the store). */
+/** As in etcd, membership responses have no revision in their header. */
 function clusterAnswer(backend: Backend, response: MemberChangeResponse): MemberChangeResponse {
   const { revision: _, ...header } = backend.header();
   const { members } = response;
   if (!members) return { ...response, header };
-  // one that was announced has a name of its own only when it has come
+  // An added member has no name until it starts.
   const shown = members.map((known) => (known.clientURLs?.length ? known : { ...known, name: '' }));
   return { ...response, members: shown, header };
 }
@@ -163,7 +162,7 @@ async function doMemberAdd(backend: Backend, request: MemberAddRequest): Promise
   return clusterAnswer(backend, { member, members: backend.members() });
 }
 
-/** An address that is none is refused here; etcd 3.4 takes it, and its process ends. */
+/** Rejects invalid URLs, which crash etcd 3.4. */
 async function doMemberUpdate(backend: Backend, request: MemberUpdateRequest): Promise<Answer> {
   const { ID = '0' } = request;
   if (!backend.members().some((member) => member.ID === ID)) throw etcdError('memberNotFound');
@@ -176,7 +175,7 @@ async function doMemberChange(backend: Backend, type: 'remove' | 'promote', requ
   return clusterAnswer(backend, { members: backend.members() });
 }
 
-/** Also who only asks what alarms there are goes through the log, as in etcd. */
+/** As in etcd, even listing alarms goes through the log. */
 async function doAlarm(backend: Backend, request: AlarmRequest): Promise<Answer> {
   return backend.propose({ alarm: request });
 }
@@ -196,7 +195,7 @@ async function doMoveLeader(backend: Backend, request: { targetID?: string }): P
   return {};
 }
 
-/** etcd's lock and election services are clients of its own; what those are refused comes out without its code. */
+/** etcd's lock and election services use an internal client, so their errors lose the gRPC code. */
 function viaClient(call: Call): Call {
   return async (backend, request, signal) => {
     try {

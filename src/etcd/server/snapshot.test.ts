@@ -25,7 +25,7 @@ function filled(): State {
   return state;
 }
 
-test('a state comes back from its snapshot: all versions, tombstones, leases, whatever bytes it holds', () => {
+test('a snapshot restores all versions, tombstones, leases and binary values', () => {
   const state = filled();
   const { head, chunks } = takeSnapshot(state);
   const pieces = [...chunks()];
@@ -43,7 +43,7 @@ test('a state comes back from its snapshot: all versions, tombstones, leases, wh
 test.each([
   ['values in rows', ['[["a","1",2,2,0,1,"0"],["a","",0,3,0,0,"0"]]', '[["b","x\\n",4,4,0,1,"7"]]']],
   ['values behind rows', ['#41\n[["a",1,2,2,0,1,"0"],["a",0,0,3,0,0,"0"]]1', '#21\n[["b",2,4,4,0,1,"7"]]x\n']],
-])('pieces of older forms are read: %s', (_, pieces) => {
+])('reads legacy chunk formats: %s', (_, pieces) => {
   const { head } = takeSnapshot(filled());
   const copy = new State();
   loadSnapshot(copy, head, pieces);
@@ -52,7 +52,7 @@ test.each([
   expect(copy.lessor.get('7')?.keys).toEqual(new Set(['b']));
 });
 
-test('a snapshot shows the moment it was taken at, whatever is written, compacted or deleted while it is read', () => {
+test('a snapshot is isolated from concurrent puts, deletes and compactions', () => {
   const state = new State();
   for (let i = 0; i < 3000; i++) state.apply({ put: { key: `k${i}`, value: 'x'.repeat(1000) } }, 0);
   const before = state.hash();
@@ -68,6 +68,6 @@ test('a snapshot shows the moment it was taken at, whatever is written, compacte
   const copy = new State();
   loadSnapshot(copy, head, pieces);
   expect(copy.hash()).toEqual(before);
-  // released: what compaction hid is gone now
+  // Releasing the pin lets compaction finish.
   expect(state.store.keyCount).toBe(1);
 });

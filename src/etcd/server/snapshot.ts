@@ -1,7 +1,7 @@
-// The replicated state as text, in pieces, and back. Versions never change once made, so the pieces can be read while writes go on: what is later than the
-// snapshot's revision is passed over, and the store is pinned so that compaction leaves the rest in place.
+// Serializes the replicated state in chunks. Versions are immutable, so writes can continue meanwhile: later revisions
+// are skipped, and a pin keeps compaction from removing earlier ones.
 //
-// A snapshot may hold only what came after an earlier one; put behind it, the two make the whole (../mvcc/restore.ts).
+// An incremental snapshot is loaded by appending its chunks to those of its base (../mvcc/restore.ts).
 
 import type { Version } from '../mvcc/store.ts';
 import type { MemberAttributes, State } from './state.ts';
@@ -17,16 +17,16 @@ export interface StateHead {
 export interface StateSnapshot {
   head: StateHead;
   /**
-   * Pieces: "%<length of head>\n" and the head as JSON, one list for each field of the versions, then the values end to end. Read them to the end or call release.
-   * `after`: only what changed in later revisions, deletions that void what came before among it. Throws when the state was replaced meanwhile.
+   * Yields chunks: "%<header length>\n", a JSON header of columns, then the concatenated values. Read to the end or
+   * call `release`. `after` selects later changes only, including tombstones. Throws if the state is replaced.
    */
   parts(after?: number): Generator<string[]>;
-  /** All of it, each piece in one. */
+  /** The full snapshot, with one string per chunk. */
   chunks(): Generator<string>;
   release(): void;
 }
 
-/** One list for each field: a list for each version would cost a start more than all else in it. */
+/** A columnar layout, because parsing one array per version would dominate startup time. */
 type Columns = [
   keys: string[],
   lengths: number[],
@@ -41,7 +41,7 @@ type Row = [key: string, length: number, create: number, mod: number, sub: numbe
 
 type OldRow = [key: string, value: string, create: number, mod: number, sub: number, version: number, lease: string];
 
-/** Characters of keys and values in one piece. */
+/** Characters of keys and values per chunk. */
 const chunkSize = 2 << 20;
 
 /** Captures the state as it is now. */
@@ -58,7 +58,7 @@ export function takeSnapshot(state: State): StateSnapshot {
   };
   function* parts(after = 0): Generator<string[]> {
     let from: string | undefined = '';
-    // what compaction voids but was not swept yet must void what is on disk, too
+    // An increment must include compacted but unswept tombstones, which mask versions in older segments.
     const compacted = after > 0 ? -1 : head.compactRevision;
     while (from !== undefined) {
       const piece = new Piece();
@@ -66,7 +66,7 @@ export function takeSnapshot(state: State): StateSnapshot {
       if (!pin.holds) throw new Error('the state was replaced while its snapshot was read');
       store.versions(from, revision, compacted, (v) => {
         if (v.modRevision <= after) return undefined;
-        // a key's versions stay together, so that the next piece can start at a key
+        // Keep a key's versions together, so that the next chunk can resume by key.
         if (piece.isFull && v.key !== piece.last) {
           next = v.key;
           return false;
@@ -96,9 +96,9 @@ export function takeSnapshot(state: State): StateSnapshot {
   return { head, parts, chunks, release: () => pin.release() };
 }
 
-/** A piece in the making. */
+/** Builds one chunk. */
 class Piece {
-  /** Its newest key. */
+  /** The last key added. */
   last: string | undefined;
   private readonly columns: Columns = [[], [], [], [], [], [], []];
   private readonly values: string[] = [];
@@ -128,7 +128,7 @@ class Piece {
   }
 }
 
-/** A snapshot's pieces as they would have been at an earlier revision; `leases`: those that there still are. What hung on another one has run out. */
+/** Rewinds chunks to an earlier revision. Versions whose lease is no longer in `leases` become tombstones. */
 export function* piecesAt(chunks: Iterable<string>, revision: number, leases: ReadonlySet<string>): Generator<string> {
   for (const chunk of chunks) {
     const versions: Version[] = [];
@@ -143,7 +143,7 @@ export function* piecesAt(chunks: Iterable<string>, revision: number, leases: Re
   }
 }
 
-/** The pieces of these versions, which are in the order of their keys. */
+/** Encodes versions, which must be sorted by key, as chunks. */
 export function* piecesOf(versions: Iterable<Version>): Generator<string> {
   let piece = new Piece();
   for (const version of versions) {
@@ -155,7 +155,7 @@ export function* piecesOf(versions: Iterable<Version>): Generator<string> {
   if (piece.last !== undefined) yield piece.parts().join('');
 }
 
-/** Makes `state` what the snapshot holds, or the snapshots that follow each other; `chunks` are their pieces, `head` is the newest one's. */
+/** Replaces `state` with a snapshot and any increments. `head` is that of the latest. */
 export function loadSnapshot(state: State, head: StateHead, chunks: Iterable<string>): void {
   state.alarms.clear();
   for (const alarm of head.alarms) state.alarms.add(alarm);
@@ -192,14 +192,14 @@ export function readPiece(text: string, out: Version[]): void {
       modRevision: mods[i] as number,
       sub: subs[i] as number,
       version: versions[i] as number,
-      // one text for all that have none
+      // Share one string among all versions without a lease.
       lease: leases[i] === '0' ? '0' : (leases[i] as string),
     });
     at = end;
   }
 }
 
-/** Pieces as they were written before, with their values in the rows or behind them: disks may still hold some. */
+/** Reads the legacy row formats, which may still be on disk. Values are either in the rows or after them. */
 function readOldPiece(text: string, out: Version[]): void {
   if (text.startsWith('[')) {
     for (const [key, value, createRevision, modRevision, sub, version, lease] of JSON.parse(text) as OldRow[])

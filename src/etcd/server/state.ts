@@ -1,7 +1,6 @@
-// The replicated state of one member and the one way to change it: apply(command), in log order. Every member that applied the same commands holds the same
-// state and gave the same answers.
+// The replicated state machine. Members that apply the same commands in order have the same state and responses.
 //
-// Invariant: apply never throws; a command that is refused leaves the state untouched and answers with etcd's error.
+// Invariant: a rejected command leaves the state unchanged, and `apply` returns its error instead of throwing it.
 
 import type { AlarmMember, AlarmResponse, LeaseGrantResponse, ResponseHeader } from '../api/types.ts';
 import { EtcdError } from '../client/types.ts';
@@ -11,14 +10,13 @@ import { Store } from '../mvcc/store.ts';
 import type { Command } from './commands.ts';
 import { deleteRange, put, txn } from './txn.ts';
 
-/** An answer to a command: a message with a header, or an error. */
 export type Outcome = { response: { header?: ResponseHeader } } | { error: EtcdError };
 
 export interface MemberAttributes {
   name: string;
   clientURLs: string[];
   peerURLs?: string[];
-  /** Cluster time at which the process began that joined under this id. */
+  /** The start time, on the cluster clock, of the process that joined with this ID. */
   begun?: number;
 }
 
@@ -30,7 +28,7 @@ export class State {
   /** What members published about themselves, by id. */
   readonly attributes = new Map<string, MemberAttributes>();
 
-  /** Applies one command. `now` is this member's cluster time: only lease expiry times, which are not replicated, depend on it. */
+  /** `now` is the local time. Only lease expiry times, which are not replicated, depend on it. */
   apply(command: Command, now: number): Outcome {
     try {
       return { response: this.run(command, now) };
@@ -85,7 +83,7 @@ export class State {
     return { header: { revision: this.store.currentRevision }, ID: request.ID, TTL: request.TTL };
   }
 
-  /** Ends a lease and deletes its keys, in one revision. */
+  /** Revokes a lease and deletes its keys in one revision. */
   private revoke(id: string): { header: ResponseHeader } {
     const lease = this.lessor.get(id);
     if (!lease) throw etcdError('leaseNotFound');
@@ -127,7 +125,7 @@ export class State {
     return answer(this.alarmList(type));
   }
 
-  /** A number that is equal on all members that hold the same versions up to `revision` (0: now) since the same compaction: FNV-1a over them. */
+  /** FNV-1a of the versions up to `revision` (0: latest). Comparable only at the same compact revision. */
   hash(revision = 0): { hash: number; compactRevision: number; revision: number } {
     const upTo = revision > 0 ? revision : this.store.currentRevision;
     if (upTo > this.store.currentRevision) throw etcdError('futureRevision');

@@ -1,8 +1,8 @@
-// What one member keeps on its disk: who it is, a log of records (../wal/records.ts), and the newest snapshot (./disk-snapshot.ts). Loads all of it at start; saves in
-// order.
+// A member's persistent state: its identity, WAL (../wal/records.ts) and latest snapshot (./disk-snapshot.ts).
 //
-// Invariants: log records are dropped only after a snapshot that makes them superfluous is whole on disk; the newest record is never dropped (it holds the hard state);
-// the identity is written after the first record, so either one without the other reveals a loss.
+// Invariants: WAL records are dropped only after a snapshot that covers them is durable. The last record is never
+// dropped, since it holds the hard state. The identity is written after the first record, so that the loss of either is
+// detectable.
 
 import { CorruptLogError, type Disk, type Log, locate } from '../../env/disk.ts';
 import { sealJson, unsealJson } from '../../lib/encoding/checksum.ts';
@@ -31,7 +31,7 @@ const decoder = new TextDecoder();
 export class Storage {
   private readonly disk: Disk;
   private log!: Log;
-  /** Newest entry of each log record that is on disk. */
+  /** The last entry index of each WAL record. */
   private records: { record: number; lastEntry: number }[] = [];
   private snapshot: DiskSnapshot;
   /** Bytes written to the log since the newest snapshot. */
@@ -44,9 +44,9 @@ export class Storage {
     this.snapshot = new DiskSnapshot(disk);
   }
 
-  /** Reads the log and the snapshot that belong to `identity`. Rejects with CorruptLogError if anything is damaged or missing. */
+  /** Loads the WAL and snapshot. Rejects with CorruptLogError if anything is corrupt or missing. */
   async load(identity?: Identity): Promise<Loaded> {
-    // the snapshot is read meanwhile
+    // Load the snapshot concurrently with the WAL.
     const loading = this.snapshot.load();
     loading.catch(() => {});
     this.log = await this.disk.openLog('wal');
@@ -68,7 +68,7 @@ export class Storage {
     if (!identity && (snapshot || restored.hardState.term > 0))
       throw new CorruptLogError(locate(this.disk, 'blob', 'member'), 'missing or unreadable');
     if (identity && !this.identityIsSealed) await this.writeIdentity(identity);
-    // a crash may have come between a snapshot and this
+    // The member may have crashed between writing a snapshot and truncating the WAL.
     await this.dropCovered(this.snapshot.index);
     return { ...restored, snapshot };
   }
@@ -90,8 +90,8 @@ export class Storage {
   }
 
   /**
-   * Writes a snapshot of the member's own state piece by piece, then drops what it covers. One at a time. `inUse`: bytes of the state. Resolves with the revision up
-   * to which the oldest part of what is on disk now has all.
+   * Writes a local snapshot, one at a time, then drops the WAL records that it covers. `inUse` is the state's size in
+   * bytes. Resolves with the last revision of the oldest segment, or 0 if no snapshot was written.
    */
   async saveOwnSnapshot(
     point: { index: number; term: number; conf: ConfState },
@@ -174,13 +174,13 @@ export class Storage {
     this.snapshot = new DiskSnapshot(this.disk);
   }
 
-  /** Writes all that a running member knows to a disk from which everything was deleted. */
+  /** Rewrites a running member's full state after its disk was deleted. */
   async storeAnew(identity: Identity, unsaved: Unsaved): Promise<void> {
     this.reset();
     await this.disk.wipe();
     await this.load();
     await this.save(unsaved);
-    // last: a member without it has no place yet, and its log means nothing
+    // Write the identity last, so that an incomplete log is never used.
     await this.writeIdentity(identity);
   }
 

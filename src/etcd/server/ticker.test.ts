@@ -21,7 +21,7 @@ function start(slack: number) {
   return { world, ticker };
 }
 
-test('it wakes once for all the ticks of its slack', () => {
+test('wakes once per batch of ticks', () => {
   const { world } = start(3);
   expect(world.timer?.due).toBe(300);
   world.now = 300;
@@ -29,7 +29,7 @@ test('it wakes once for all the ticks of its slack', () => {
   expect([world.ticks, world.timer?.due]).toEqual([3, 600]);
 });
 
-test('catching up gives the ticks whose time has come, keeps the beat and sleeps on from there', () => {
+test('catchUp delivers due ticks and reschedules without drift', () => {
   const { world, ticker } = start(4);
   for (const [now, ticks, due] of [
     [99, 0, 400],
@@ -43,7 +43,7 @@ test('catching up gives the ticks whose time has come, keeps the beat and sleeps
   }
 });
 
-test('a thread that stood still for a minute is not given a minute of ticks', () => {
+test('a stalled thread receives only the planned ticks', () => {
   const { world, ticker } = start(4);
   world.now = 60_000;
   ticker.catchUp();
@@ -51,7 +51,7 @@ test('a thread that stood still for a minute is not given a minute of ticks', ()
   expect([world.ticks, world.timer?.due]).toEqual([4, 60_400]);
 });
 
-test('stopped, it gives nothing more', () => {
+test('delivers no ticks after stop', () => {
   const { world, ticker } = start(1);
   ticker.stop();
   world.now = 500;
@@ -59,7 +59,7 @@ test('stopped, it gives nothing more', () => {
   expect([world.ticks, world.timer]).toEqual([0, undefined]);
 });
 
-test('members that sleep between heartbeats replace a dead leader within one election timeout, as a rule', async () => {
+test('with batched ticks, failover usually takes one election timeout', async () => {
   const took: number[] = [];
   for (let seed = 1; seed <= 60; seed++) {
     const cluster = await startCluster({ seed, config: { heartbeatTicks: 3 } });

@@ -1,6 +1,6 @@
-// Gives raft its ticks without waking for each: waking up is most of what a member at rest costs. Ticks at which nothing can happen are given late, together.
+// Batches Raft ticks at which no timer can fire, because wakeups dominate an idle member's CPU use.
 //
-// Invariants: no tick is given before its time; after `catchUp` none is owed; a thread that stood still gets no more ticks for it than it meant to sleep.
+// Invariants: no tick is early; none is overdue after `catchUp`; a stalled thread gets only the ticks it planned.
 
 import type { Cancel } from '../../env/clock.ts';
 
@@ -8,7 +8,7 @@ export interface TickerHost {
   /** Ms on the member's own clock. */
   now(): number;
   after(milliseconds: number, callback: () => void): Cancel;
-  /** How many ticks from now the next one comes that must not be late; at least 1. */
+  /** Ticks until the next one that must be on time; at least 1. */
   slack(): number;
   tick(): void;
 }
@@ -16,7 +16,7 @@ export interface TickerHost {
 export class Ticker {
   readonly #host: TickerHost;
   readonly #period: number;
-  /** When the last tick that was given was due. */
+  /** When the last delivered tick was due. */
   #last: number;
   #planned = 0;
   #cancel: Cancel = () => {};
@@ -30,12 +30,12 @@ export class Ticker {
     this.#sleep();
   }
 
-  /** Ticks that are due but have not been given yet. */
+  /** Ticks that are due but undelivered. */
   get owed(): number {
     return Math.min(Math.floor((this.#host.now() - this.#last) / this.#period), this.#planned);
   }
 
-  /** To be called before raft hears of anything that starts its timers anew. */
+  /** Call before passing Raft a message that may reset its timers. */
   catchUp(): void {
     const { owed } = this;
     if (owed > 0) this.#give(owed);

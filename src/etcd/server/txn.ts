@@ -1,5 +1,5 @@
-// Key-value requests against the store: range, put, delete, transactions. Checks that need no state are in validate.ts; what is checked here depends on the
-// store and gives the same answer on every member. After etcd's server/apply and v3rpc/key.
+// Executes ranges, puts, deletes and transactions. The checks here depend on state, and give the same result on every
+// member; stateless ones are in validate.ts. Upstream: etcd's server/apply and v3rpc/key.
 
 import type {
   Compare,
@@ -32,7 +32,7 @@ const sortTargets = {
 export function range(store: Store, request: RangeRequest): RangeResponse {
   const target = typeof request.sortTarget === 'string' ? request.sortTarget : 'KEY';
   const asked = request.sortOrder ?? 'NONE';
-  // as in etcd: an order that was not asked for sorts what the limit has left over, one that is not known sorts nothing
+  // As in etcd, an implicit order sorts after the limited read, and an unknown order does not sort.
   const order = asked === 'NONE' && target !== 'KEY' ? 'ASCEND' : asked;
   const bounds = [
     request.minModRevision,
@@ -107,7 +107,7 @@ function doDelete(store: Store, lessor: Lessor, request: DeleteRangeRequest): De
 }
 
 export function put(store: Store, lessor: Lessor, request: PutRequest): PutResponse {
-  // alone, a put is judged by its lease first; in a transaction by its key
+  // A standalone put checks the lease first; in a transaction, the key is checked first.
   checkLease(lessor, request);
   checkPut(store, lessor, request);
   return store.write(() => doPut(store, lessor, request));
@@ -117,7 +117,7 @@ export function deleteRange(store: Store, lessor: Lessor, request: DeleteRangeRe
   return store.write(() => doDelete(store, lessor, request));
 }
 
-/** Whether one comparison holds for every pair of its range; a missing key compares as version 0, and never by value. */
+/** Whether a comparison holds for every key in its range. A missing key has version 0, and fails on VALUE. */
 function holds(store: Store, compare: Compare): boolean {
   const { target = 'VERSION' } = compare;
   const { kvs } = store.read(compare.key ?? '', rangeEndOf(compare));
@@ -130,7 +130,7 @@ function holds(store: Store, compare: Compare): boolean {
 
 type Target = NonNullable<Compare['target']>;
 
-/** What a comparison is about; of a target that etcd does not know, any two are equal. */
+/** The comparison's operand. As in etcd, unknown targets compare as equal. */
 function expected(compare: Compare, target: Target): number | string | bigint {
   if (typeof target === 'number') return 0;
   if (target === 'VALUE') return compare.value ?? '';
@@ -181,7 +181,7 @@ function visitTaken(request: TxnRequest, path: boolean[], visit: (op: RequestOp)
   }
 }
 
-/** Refuses what cannot be done before anything is: all puts are looked at before the first range, as in etcd. */
+/** Validates the chosen branches before any change. As in etcd, puts are checked before ranges. */
 function checkTaken(store: Store, lessor: Lessor, request: TxnRequest, path: boolean[]): void {
   visitTaken(request, path, ({ requestPut }) => requestPut && checkPut(store, lessor, requestPut));
   visitTaken(request, path, ({ requestRange }) => requestRange && checkRange(store, requestRange));
@@ -194,7 +194,7 @@ function checkRange(store: Store, request: RangeRequest): void {
   if (revision < store.compactRevision) throw etcdError('compacted');
 }
 
-/** A transaction: compares, then all of one branch in one revision, or an error and nothing. */
+/** Evaluates the comparisons, then runs one branch atomically in one revision. */
 export function txn(store: Store, lessor: Lessor, request: TxnRequest): TxnResponse {
   const path = choosePath(store, request);
   checkTaken(store, lessor, request, path);
@@ -221,14 +221,14 @@ function runOp(store: Store, lessor: Lessor, op: RequestOp, path: boolean[], at:
   return {};
 }
 
-/** Whether a request only reads, and so needs no place in the log. */
+/** Read-only transactions bypass the Raft log. */
 export function isReadOnly(request: TxnRequest): boolean {
   const reads = (ops: RequestOp[] = []) =>
     ops.every((op) => (op.requestTxn ? isReadOnly(op.requestTxn) : op.requestRange !== undefined));
   return reads(request.success) && reads(request.failure);
 }
 
-/** Whether all reads of a read-only transaction accept any member's state. */
+/** Whether all reads of a read-only transaction may be served from local, possibly stale state. */
 export function isSerializable(request: TxnRequest): boolean {
   const all = (ops: RequestOp[] = []) =>
     ops.every((op) => (op.requestTxn ? isSerializable(op.requestTxn) : op.requestRange?.serializable === true));

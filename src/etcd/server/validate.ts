@@ -1,16 +1,16 @@
-// Checks of requests that need no state (etcd's v3rpc): made once, where a request enters the store.
+// Stateless request validation (etcd's v3rpc), done once by the member that receives the request.
 
 import { methods } from '../api/messages.ts';
 import { protoSize, varintSize } from '../api/proto-size.ts';
 import type { DeleteRangeRequest, PutRequest, RangeRequest, RequestOp, TxnRequest } from '../api/types.ts';
 import { etcdError } from '../errors.ts';
 
-/** Most operations in each branch of a transaction (etcd's --max-txn-ops). */
+/** Maximum operations per transaction branch (etcd's --max-txn-ops). */
 const maxTxnOps = 128;
-/** Most bytes of one request (etcd's --max-request-bytes). */
+/** etcd's --max-request-bytes. */
 export const maxRequestBytes = 1.5 * 1024 * 1024;
 
-/** What a command costs on etcd's wire beyond the request: its header with an id, the request's tag. */
+/** The protobuf overhead of an InternalRaftRequest: its header with an ID, and the request's tag. */
 const envelopeBytes = 15;
 
 const requestTypes = {
@@ -19,7 +19,7 @@ const requestTypes = {
   txn: methods['/v3/kv/txn'].request,
 } as const;
 
-/** Refuses what is larger than a command of the log may be. */
+/** Rejects a request that is too large for a log entry. */
 export function checkSize(
   kind: keyof typeof requestTypes,
   request: PutRequest | DeleteRangeRequest | TxnRequest,
@@ -28,7 +28,7 @@ export function checkSize(
   if (envelopeBytes + varintSize(size) + size > maxRequestBytes) throw etcdError('requestTooLarge');
 }
 
-/** What etcd sorts by; a target beyond these ends the process of an etcd 3.4, later ones refuse it so. */
+/** An unknown sort target crashes etcd 3.4. It is rejected here as in later versions. */
 export function checkRange(request: RangeRequest): void {
   if (!request.key) throw etcdError('emptyKey');
   if (typeof request.sortTarget === 'number') throw etcdError('invalidSortOption');
@@ -72,8 +72,8 @@ interface Interval {
 }
 
 /**
- * One transaction may put a key once, and not both put and delete it; branches of a nested transaction exclude each other. Like etcd's, the check is blind to deletions
- * without end, and to a nested deletion after a nested put: those happen in their order.
+ * A transaction may not put a key twice, or both put and delete it; nested branches are mutually exclusive. As in etcd,
+ * unbounded deletes and a nested delete after a nested put go undetected, and run in order.
  */
 function checkOverlap(ops: RequestOp[]): { puts: Set<string>; deletes: Interval[] } {
   const puts = new Set<string>();
@@ -109,7 +109,7 @@ const covered = (intervals: Interval[], key: string) => intervals.some(({ from, 
 
 const peerUrl = /^(https?|unixs?)(:\/\/(?:[^/?#@]*@)?(?:\[[0-9a-f:.]*\]|[^\s:/?#@%^`{|}\\[\]]*):\d*(?:[?#].*)?)$/i;
 
-/** Addresses of a member for its peers as etcd keeps them, in order. Each is a scheme, a host and a port (which may be empty), and no path; else memberBadUrls. */
+/** Normalizes and sorts peer URLs. Throws memberBadUrls unless each is scheme://host:[port], with no path. */
 export function readPeerUrls(urls: readonly string[] | undefined): string[] {
   if (!urls || urls.length === 0) throw etcdError('memberBadUrls');
   return urls

@@ -1,6 +1,6 @@
-// /v3/watch: one streamed request of create, cancel and progress messages, one streamed answer of {"result": WatchResponse} lines (etcd's gateway).
+// /v3/watch: a stream of create, cancel and progress requests, and a stream of {"result": WatchResponse} lines.
 //
-// Invariants: what goes out for one watch is in revision order; a reader that does not read stops its watches, not the store (WatchHub).
+// Invariants: each watch's events are in revision order. A slow reader stalls only its own watches (see WatchHub).
 
 import { every } from '../../env/clock.ts';
 import type { Event, ResponseHeader, WatchCreateRequest, WatchRequest, WatchResponse } from '../api/types.ts';
@@ -12,18 +12,18 @@ interface Open {
   watcher: Watcher;
   id: string;
   progressNotify: boolean;
-  /** Whether events went out since the last progress tick. */
+  /** Whether events were sent since the last progress tick. */
   busy: boolean;
 }
 
 export interface WatchOutput {
-  /** Whether the reader takes more. */
+  /** False applies backpressure. */
   hasRoom(): boolean;
   write(response: WatchResponse): void;
   fail(error: unknown): void;
 }
 
-/** The watches of one stream. Call ready() when the reader takes more again, close() when it is gone. */
+/** The watches of one stream. Call ready() when backpressure ends, and close() when the client disconnects. */
 export class WatchSession {
   private readonly backend: Backend;
   private readonly output: WatchOutput;
@@ -121,7 +121,7 @@ export class WatchSession {
     this.output.write({ header: this.header(), watchId: id, canceled: true });
   }
 
-  /** Says how far the stream has come, once every watch of it has seen all of that. */
+  /** Sends a progress notification if every watcher of the stream is synced. */
   private progress(): void {
     for (const { watcher } of this.open.values()) if (!watcher.synced) return;
     this.output.write({ header: this.header(), watchId: '-1' });
@@ -135,7 +135,7 @@ export class WatchSession {
     }
   }
 
-  /** Ends the stream because this member lost touch with the cluster. */
+  /** Fails the stream because this member has no leader. */
   noLeader(): void {
     this.output.fail(etcdError('noLeader'));
   }

@@ -1,4 +1,4 @@
-// A whole cluster of the store in the simulated host, driven over its JSON API, for tests.
+// A simulated etcd cluster for tests, driven through its JSON API.
 
 import type { Disk } from '../../env/disk.ts';
 import type { Env, Json } from '../../env/env.ts';
@@ -26,18 +26,18 @@ export interface TestCluster {
   wipe(name: string): void;
   disk(name: string): Disk;
   leader(): string;
-  /** POSTs a body to one member (the leader if not said which); runs until it is answered. */
+  /** POSTs to a member (default: the leader), and runs the simulation until it responds. */
   call(path: string, body: Json, name?: string): Promise<Answer>;
   /** The same, without running the simulation. */
   send(path: string, body: Json, name?: string, signal?: AbortSignal): Promise<Answer>;
   until(condition: () => boolean, limit?: number): Promise<void>;
 }
 
-/** base64 of a text, as the gateway wants keys and values. */
+/** The gateway encodes keys and values as base64. */
 export const b64 = (text: string) => btoa(text);
 export const unb64 = (text: unknown) => atob(String(text ?? ''));
 
-/** Starts three members (or as many as said); resolves when one leads. */
+/** Starts `count` members (default 3), and waits for a leader. */
 export async function startCluster(
   options: {
     seed?: number;

@@ -29,7 +29,7 @@ test('puts, reads, compares and deletes', async () => {
   expect((await client.range({ key: '/registry/pods/a', revision: 3 })).kvs[0]?.value).toBe('two');
 });
 
-test('watches from the past, live, and past compaction', async () => {
+test('watches deliver past and live events, and fail on a compacted revision', async () => {
   const { client } = start();
   await client.put('a', '1');
   await client.put('a', '2');
@@ -51,7 +51,7 @@ test('watches from the past, live, and past compaction', async () => {
   await expect(client.range({ key: 'a', revision: 2 })).rejects.toMatchObject({ code: 11 });
 });
 
-test('leases', async () => {
+test('grants, renews and revokes leases', async () => {
   const { client } = start();
   const { id, ttl } = await client.leaseGrant(10);
   expect(ttl).toBe(10);

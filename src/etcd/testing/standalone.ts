@@ -1,4 +1,4 @@
-// A store of one member without log, peers or network, for unit tests of what stands on the store: same state, same handler, same client as a real one.
+// An etcd for unit tests, with the real state machine, handler and client, but no Raft or network.
 
 import type { Env } from '../../env/env.ts';
 import type { Handler } from '../../env/network.ts';
@@ -18,11 +18,10 @@ export interface StandaloneEtcd {
   handler: Handler;
   backend: Backend;
   state: State;
-  /** Ends expired leases; call after advancing the clock. */
+  /** Call after advancing the clock. */
   expireLeases(): void;
 }
 
-/** A fresh, empty store. Only clock and random of the env are used. */
 export function startStandaloneEtcd(env: Pick<Env, 'clock' | 'random'>): StandaloneEtcd {
   const backend = new StandaloneBackend(env);
   const handler = createHandler(backend);

@@ -1,21 +1,22 @@
-// What one record of the write-ahead log holds: the hard state, and all entries that queued up while the last record was being written, packed into one string.
-// The same packing carries entries in messages, so that a batch is packed once.
+// A write-ahead log (WAL) record holds the hard state and a batch of entries. Peer messages use the same packing, so a
+// batch is packed only once.
 //
-// A record: "<term> <vote> <commit>[ <snapshot index>:<snapshot term>]\n" then packed entries. Packed entries: "<term>.<index>.<kind>.<length>,...\n" then their data, end to end.
+// Record: "<term> <vote> <commit>[ <snapshot index>:<snapshot term>]\n", then the packed entries.
+// Packed entries: "<term>.<index>.<kind>.<length>,...\n", then their concatenated data.
 
 import type { Entry, HardState } from '../raft/types.ts';
 
 export interface WalRecord {
   hardState: HardState;
   entries: Entry[];
-  /** Set when the log starts over after a snapshot: everything before this record is void. */
+  /** Set when a snapshot replaces the log, which invalidates all earlier records. */
   reset?: { index: number; term: number };
 }
 
 let packedFor: readonly Entry[] = [];
 let packedText = '';
 
-/** Entries as one string. Packing the same run of entries again is free. */
+/** Packs entries into one string, and caches the last result. */
 export function packEntries(entries: readonly Entry[]): string {
   const first = entries[0];
   if (!first) return '\n';
@@ -74,7 +75,7 @@ export function decodeRecord(data: Uint8Array): WalRecord {
   return record;
 }
 
-/** The log that a sequence of records leaves behind: later records replace entries of earlier ones from their first index on. */
+/** Replays WAL records. Each overwrites earlier entries from its first index on. */
 export function replay(records: Iterable<WalRecord>): {
   hardState: HardState;
   entries: Entry[];

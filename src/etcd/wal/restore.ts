@@ -1,12 +1,12 @@
-// From what a disk holds (log records and the newest snapshot) to the raft log a member starts with.
+// Rebuilds the Raft log at startup from the WAL and the latest snapshot.
 
 import { RaftLog } from '../raft/log.ts';
 import type { HardState } from '../raft/types.ts';
 import { replay, type WalRecord } from './records.ts';
 
 /**
- * `snapshot`: index and term of the newest one, zeros without. Entries that it covers go, as do all that cannot follow it (a log that the snapshot replaced).
- * Returns undefined if something between snapshot and log is missing.
+ * Drops entries that the snapshot covers or conflicts with. Without a snapshot, pass index and term 0.
+ * Returns undefined if entries after the snapshot are missing.
  */
 export function restoreLog(
   records: Iterable<WalRecord>,

@@ -22,8 +22,8 @@ test.each([
   ['ignores a gap that the snapshot covers', ['1.1 x 2.3'], 2, '2.3', ''],
   ['prefers a later term to a longer log', ['1.1 1.2 1.3', '1.1 2.2'], 0, '1.1 2.2', ''],
   ['does not join the branches of two leaders', ['1.1 1.2 x 2.3', '1.1 x 2.3'], 0, '1.1 1.2', '2.3'],
-  ["passes over a single member's lost vote", ['1.1 x 2.2'], 0, '1.1 2.2', ''],
-  ['has nothing without the snapshot', ['1.5 1.6'], 0, '', '1.5 1.6'],
+  ["skips a single member's lost vote record", ['1.1 x 2.2'], 0, '1.1 2.2', ''],
+  ['recovers nothing without the snapshot', ['1.5 1.6'], 0, '', '1.5 1.6'],
 ])('salvage %s', (_, logs, index, kept, lost) => {
   const { entries, unreachable } = salvageLog(logs.map(logOf), { index, term: index && 1 });
   expect([textOf(entries), textOf(unreachable)]).toEqual([kept, lost]);

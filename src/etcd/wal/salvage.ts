@@ -1,5 +1,5 @@
-// Rebuilds one log from the readable records of all members. By Raft's log matching property, index and term identify an entry and everything before it, so
-// one member's entry can fill a gap in another's log.
+// Rebuilds one log from the readable records of all members. By Raft's log matching property, index and term identify
+// an entry and everything before it, so one member's entry can fill a gap in another's log.
 //
 // Invariant: the result is a prefix of a log that some leader had; it never skips an entry.
 
@@ -16,7 +16,7 @@ interface Link {
 }
 
 export interface Salvaged {
-  /** The entries after the snapshot, up to the first gap. The stored commit index lags behind acknowledgements, so it is no limit. */
+  /** Entries from the snapshot to the first gap, even past the stored commit index, which lags acknowledgements. */
   entries: Entry[];
   /** Readable entries beyond the gap. */
   unreachable: Entry[];

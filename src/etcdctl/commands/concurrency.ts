@@ -1,9 +1,9 @@
 // lock and elect. Each holds a key under a lease, its session, which is revoked when the command ends.
 
+import { bool, int } from '../../command/flags.ts';
 import { timeoutSignal } from '../../env/clock.ts';
 import { bytesToUtf8, utf8ToBytes } from '../../etcd/bytes.ts';
 import { etcdError } from '../../etcd/errors.ts';
-import { bool, int } from '../../kubectl/cli/flags.ts';
 import type { Command, Context } from '../command.ts';
 import { badArgs } from '../errors.ts';
 import { getResult } from './kv.ts';

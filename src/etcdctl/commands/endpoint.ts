@@ -1,8 +1,8 @@
 // Commands that address every endpoint separately.
 
+import { PlainError } from '../../command/errors.ts';
+import { bool, int } from '../../command/flags.ts';
 import type { MemberApi } from '../../etcd/client/member-api.ts';
-import { PlainError } from '../../kubectl/cli/errors.ts';
-import { bool, int } from '../../kubectl/cli/flags.ts';
 import { messageOf } from '../../lib/errors.ts';
 import { type Command, type Context, onlyArgument, parseInteger } from '../command.ts';
 import { badArgs } from '../errors.ts';

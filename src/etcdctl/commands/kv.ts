@@ -1,9 +1,9 @@
 // get, put, del and compaction. `txn` shares the requests, which take their arguments as byte strings, and the results.
 
 import { quote } from '../../api/status.ts';
+import { bool, type Flags, int, text } from '../../command/flags.ts';
 import type * as wire from '../../etcd/api/types.ts';
 import { prefixRangeEnd, utf8ToBytes } from '../../etcd/bytes.ts';
-import { bool, type Flags, int, text } from '../../kubectl/cli/flags.ts';
 import { type Command, inputChunks, onlyArgument, parseInteger } from '../command.ts';
 import { badArgs, badFeature } from '../errors.ts';
 import { fieldLines, headerFields, jsonOf, kvFields, type Printer } from '../printer.ts';

@@ -1,10 +1,10 @@
 // The lease subcommands.
 
+import { bool } from '../../command/flags.ts';
 import { sleep } from '../../env/clock.ts';
 import type { HeaderResponse, LeaseKeepAliveResponse } from '../../etcd/api/types.ts';
 import { toBase64 } from '../../etcd/bytes.ts';
 import { etcdError } from '../../etcd/errors.ts';
-import { bool } from '../../kubectl/cli/flags.ts';
 import { messageOf } from '../../lib/errors.ts';
 import type { Client } from '../client.ts';
 import { type Command, type Context, onlyArgument, parseInteger } from '../command.ts';

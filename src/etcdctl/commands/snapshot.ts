@@ -2,10 +2,10 @@
 // Invariant: nothing is written until the whole snapshot has been verified.
 
 import { quote } from '../../api/status.ts';
+import { bool, type Flags, int, text } from '../../command/flags.ts';
 import type { Version } from '../../etcd/mvcc/store.ts';
 import { readBackup, writeBackup } from '../../etcd/server/backup.ts';
 import { readPiece } from '../../etcd/server/snapshot.ts';
-import { bool, type Flags, int, text } from '../../kubectl/cli/flags.ts';
 import { toBytes } from '../../lib/encoding/bytes.ts';
 import { crc32 } from '../../lib/encoding/checksum.ts';
 import { messageOf } from '../../lib/errors.ts';

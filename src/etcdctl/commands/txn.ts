@@ -1,7 +1,7 @@
 // txn reads three lists from standard input, each ended by an empty line: comparisons, success and failure requests.
 
+import { bool, Flags } from '../../command/flags.ts';
 import type { Compare, RequestOp, ResponseOp } from '../../etcd/api/types.ts';
-import { bool, Flags } from '../../kubectl/cli/flags.ts';
 import { type Command, lineReader, parseInteger, splitWords, unquote } from '../command.ts';
 import { badArgs, invalidInput } from '../errors.ts';
 import { fieldLines, headerFields, jsonOf, type Printer } from '../printer.ts';

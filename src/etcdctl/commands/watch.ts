@@ -1,11 +1,11 @@
 // watch. After a lost connection it resumes at the next revision, so it prints each event once.
 
 import { quote } from '../../api/status.ts';
+import { PlainError } from '../../command/errors.ts';
+import { bool, Flags, int } from '../../command/flags.ts';
 import type { WatchCreateRequest, WatchResponse } from '../../etcd/api/types.ts';
 import { bytesToUtf8, prefixRangeEnd, utf8ToBytes } from '../../etcd/bytes.ts';
 import { etcdError } from '../../etcd/errors.ts';
-import { PlainError } from '../../kubectl/cli/errors.ts';
-import { bool, Flags, int } from '../../kubectl/cli/flags.ts';
 import { messageOf } from '../../lib/errors.ts';
 import { type Command, type Context, lineReader, splitWords } from '../command.ts';
 import { badArgs, interrupted } from '../errors.ts';

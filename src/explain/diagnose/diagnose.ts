@@ -4,7 +4,6 @@ import type {
   CronJob,
   DaemonSet,
   Deployment,
-  Ingress,
   Job,
   Namespace,
   NetworkPolicy,
@@ -21,12 +20,11 @@ import type {
   V2HorizontalPodAutoscaler,
 } from '../../api/generated/types.ts';
 import { splitKind } from '../../api/qualified-kind.ts';
+import { addonDiagnoses } from '../addons/registry.ts';
 import { type ClusterReader, find, type KubeObject } from '../cluster-reader.ts';
 import { type Explanation, formatList, type ObjectKey } from '../explanation.ts';
-import { addonDiagnoses } from './addons/registry.ts';
 import { explainConfiguration } from './configuration.ts';
 import { explainDeletion } from './deletion.ts';
-import { explainIngress } from './network/ingress.ts';
 import { explainPolicy } from './network/network-policy.ts';
 import { explainService } from './network/service.ts';
 import { explainNode } from './node.ts';
@@ -55,7 +53,6 @@ const byKind: Readonly<Record<string, Explain>> = {
   CronJob: (reader, object) => explainCronJob(reader, object as CronJob),
   Service: (reader, object) => explainService(reader, object as Service),
   NetworkPolicy: (reader, object) => explainPolicy(reader, object as NetworkPolicy),
-  Ingress: (reader, object) => explainIngress(reader, object as Ingress),
   Role: (_, object) => explainRole(object as Role),
   ClusterRole: (_, object) => explainRole(object as Role),
   RoleBinding: (reader, object) => explainBinding(reader, object as RoleBinding),

@@ -1,7 +1,7 @@
 // Why a control-plane component's static pod is not running. It reads the node itself, so it needs no API server.
 
 import type { Pod } from '../../api/generated/types.ts';
-import { parseYaml } from '../../api/yaml-text.ts';
+import { parseYaml } from '../../api/serializer/yaml-text.ts';
 import { messageOf } from '../../lib/errors.ts';
 import type { Process, StaticPodHost } from '../cluster-reader.ts';
 import type { Explanation } from '../explanation.ts';

@@ -1,21 +1,12 @@
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { beforeAll, describe, expect, it } from 'vitest';
 import type { CoreV1Event } from '../../api/generated/types.ts';
 import { findKind } from '../../api/resources.ts';
-import { defaultClusterConfig } from '../../cluster/config/config.ts';
-import { type SimulatedCluster, startSimulatedCluster } from '../../cluster/in-process/in-process-cluster.ts';
-import { createMemoryDisks } from '../../env/simulated/memory-disk.ts';
+import { useSimulatedCluster } from '../../cluster/testing/simulated-cluster.ts';
 import { summarizeEvents } from '../narrate/event-summaries.ts';
 import { stuckStates } from '../testing/stuck-states.ts';
 import { createClusterReader, explain } from './diagnose.ts';
 
-let cluster: SimulatedCluster;
-
-async function send(method: string, path: string, body?: object): Promise<void> {
-  const type = method === 'PATCH' ? 'application/strategic-merge-patch+json' : 'application/json';
-  const init = body ? { body: JSON.stringify(body), headers: { 'content-type': type } } : {};
-  const response = await cluster.simulation.finish(cluster.fetch(path, { method, ...init }));
-  if (!response.ok) throw new Error(`${method} ${path}: ${await response.text()}`);
-}
+const { cluster, send, reader } = useSimulatedCluster();
 
 const namespaceOf = (index: number) => `case-${index + 1}`;
 
@@ -27,22 +18,10 @@ function collection(apiVersion: string, kind: string, namespace: string): string
 }
 
 const ask = (kind: string, name: string, namespace?: string) => {
-  const reader = createClusterReader({
-    fetch: cluster.fetch,
-    now: cluster.clock.now(),
-    processes: cluster.processes(),
-  });
-  return cluster.simulation.finish(explain(reader, { kind, namespace, name }));
+  return cluster.simulation.finish(explain(reader(), { kind, namespace, name }));
 };
 
 beforeAll(async () => {
-  const disks = createMemoryDisks();
-  cluster = startSimulatedCluster({
-    config: defaultClusterConfig,
-    openDisk: (process) => disks.open(process),
-    simulation: { seed: 1 },
-  });
-  await cluster.simulation.run(20_000);
   for (const [index, { objects }] of stuckStates.entries()) {
     const namespace = namespaceOf(index);
     await send('POST', '/api/v1/namespaces', { apiVersion: 'v1', kind: 'Namespace', metadata: { name: namespace } });
@@ -62,8 +41,6 @@ beforeAll(async () => {
     }
   await cluster.simulation.run(25_000);
 }, 120_000);
-
-afterAll(() => cluster.stop());
 
 describe('why? on states in which learners get stuck', () => {
   it.each(stuckStates.map((state, index) => ({ ...state, index })))('$name', async (state) => {

@@ -1,10 +1,10 @@
 // Finds the most important problem in the cluster that has lasted long enough to report unprompted.
 
 import type { Deployment, Node, Pod, Service } from '../../api/generated/types.ts';
+import { explainAddonFailure } from '../addons/failure.ts';
+import { addonDiagnoses } from '../addons/registry.ts';
 import { type ClusterReader, type KubeObject, keyOf } from '../cluster-reader.ts';
 import type { Explanation, ObjectKey } from '../explanation.ts';
-import { explainAddonFailure } from './addons/failure.ts';
-import { addonDiagnoses } from './addons/registry.ts';
 import { explainControlPlane } from './control-plane.ts';
 import { explain } from './diagnose.ts';
 

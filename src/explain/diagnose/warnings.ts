@@ -1,11 +1,9 @@
 // Adds to an object's diagnosis what its status does not show.
 
-import type { Ingress } from '../../api/generated/types.ts';
 import { splitKind } from '../../api/qualified-kind.ts';
+import { addonDiagnoses } from '../addons/registry.ts';
 import { type ClusterReader, type KubeObject, newest, podsOf } from '../cluster-reader.ts';
 import type { Explanation, Finding } from '../explanation.ts';
-import { addonDiagnoses } from './addons/registry.ts';
-import { failedRequest } from './network/ingress-requests.ts';
 import { runtimeWarning, specWarnings } from './pods/pod-warnings.ts';
 import { unitMistakes } from './units.ts';
 
@@ -17,11 +15,8 @@ async function builtInWarnings(
   const pod = newest(await podsOf(reader, object));
   const found: Finding[] = pod ? await specWarnings(reader, pod) : unitMistakes(object.spec);
   if (why.state === 'ok' || (object.kind === 'Job' && why.state === 'waiting')) {
-    const observed =
-      object.kind === 'Ingress'
-        ? await failedRequest(reader, object as Ingress)
-        : pod && (await runtimeWarning(reader, pod));
-    if (observed) found.unshift(pod && pod !== object ? { ...observed, field: pod.metadata.name } : observed);
+    const observed = pod && (await runtimeWarning(reader, pod));
+    if (observed) found.unshift(pod !== object ? { ...observed, field: pod.metadata.name } : observed);
   }
   return found;
 }
@@ -35,7 +30,7 @@ export async function withWarnings(
 ): Promise<Explanation> {
   const found = splitKind(kind).group ? [] : await builtInWarnings(reader, object, why);
   for (const addon of await addonDiagnoses(reader, kind))
-    found.push(...((await addon.warnings?.(reader, object)) ?? []));
+    found.push(...((await addon.warnings?.(reader, object, why, kind)) ?? []));
   const [first, ...rest] = found
     .filter(
       ({ text }, i) =>

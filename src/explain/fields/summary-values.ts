@@ -14,8 +14,8 @@ import type {
   StatefulSet,
   V2HorizontalPodAutoscaler,
 } from '../../api/generated/types.ts';
+import { isReady } from '../../api/helpers/readiness.ts';
 import { quantityMilliValue } from '../../api/quantity.ts';
-import { isReady } from '../../api/readiness.ts';
 import { type ClusterReader, type KubeObject, keyOf, ownedBy } from '../cluster-reader.ts';
 import { explain } from '../diagnose/diagnose.ts';
 import { explainPod } from '../diagnose/pods/pod.ts';

@@ -1,34 +1,15 @@
-import { afterAll, beforeAll, expect, it } from 'vitest';
-import { defaultClusterConfig } from '../../cluster/config/config.ts';
-import { type SimulatedCluster, startSimulatedCluster } from '../../cluster/in-process/in-process-cluster.ts';
-import { createMemoryDisks } from '../../env/simulated/memory-disk.ts';
+import { expect, it } from 'vitest';
+import { useSimulatedCluster } from '../../cluster/testing/simulated-cluster.ts';
 import { causalChain } from './causal-chain.ts';
 
 const deployments = '/apis/apps/v1/namespaces/default/deployments';
-let cluster: SimulatedCluster;
-
-const send = (method: string, path: string, body: object, type = 'application/json') =>
-  cluster.simulation.finish(
-    cluster.fetch(path, { method, body: JSON.stringify(body), headers: { 'content-type': type } }),
-  );
+const { cluster, send } = useSimulatedCluster();
 
 /** The story of the newest change of any pod. */
 function story(): string[] {
   const event = cluster.trace.events({ gates: ['committed'], subject: { kind: 'Pod', namespace: 'default' } }, 1)[0]!;
   return causalChain(cluster.trace, event).map(({ text }) => text.replace(/web-\w+(-\w{5})?/g, 'web-x'));
 }
-
-beforeAll(async () => {
-  const disks = createMemoryDisks();
-  cluster = startSimulatedCluster({
-    config: defaultClusterConfig,
-    openDisk: (process) => disks.open(process),
-    simulation: { seed: 1 },
-  });
-  await cluster.simulation.run(20_000);
-}, 60_000);
-
-afterAll(() => cluster.stop());
 
 it('begins with what the reader did, and names each who decided something', async () => {
   const template = { metadata: { labels: { app: 'web' } }, spec: { containers: [{ name: 'c', image: 'nginx' }] } };

@@ -1,21 +1,15 @@
 // The causal chain of a timeline row leads to a user action, even across waits, failures and timers.
 
-import { afterAll, beforeAll, expect, it } from 'vitest';
-import { defaultClusterConfig } from '../../cluster/config/config.ts';
-import { type SimulatedCluster, startSimulatedCluster } from '../../cluster/in-process/in-process-cluster.ts';
-import { createMemoryDisks } from '../../env/simulated/memory-disk.ts';
+import { beforeAll, expect, it } from 'vitest';
+import { useSimulatedCluster } from '../../cluster/testing/simulated-cluster.ts';
 import { isYours, type TraceEvent } from '../../trace/event.ts';
 import { causalChain } from './causal-chain.ts';
 import { narrate } from './narrate.ts';
 
-let cluster: SimulatedCluster;
+const { cluster, send } = useSimulatedCluster();
 
-async function create(group: string, plural: string, name: string, rest: object): Promise<void> {
-  const body = JSON.stringify({ metadata: { name }, ...rest });
-  const init = { method: 'POST', body, headers: { 'content-type': 'application/json' } };
-  const answer = await cluster.simulation.finish(cluster.fetch(`${group}/namespaces/default/${plural}`, init));
-  expect(answer.status).toBe(201);
-}
+const create = (group: string, plural: string, name: string, rest: object) =>
+  send('POST', `${group}/namespaces/default/${plural}`, { metadata: { name }, ...rest });
 
 const podSpec = (container: object, more: object = {}) => ({
   containers: [{ name: 'main', image: 'busybox', command: ['sleep', '9999'], ...container }],
@@ -38,13 +32,6 @@ const told = (events: TraceEvent[]) => events.map((event) => narrate(event, clus
 let begun = 0;
 
 beforeAll(async () => {
-  const disks = createMemoryDisks();
-  cluster = startSimulatedCluster({
-    config: defaultClusterConfig,
-    openDisk: (process) => disks.open(process),
-    simulation: { seed: 1 },
-  });
-  await cluster.simulation.run(20_000);
   begun = cluster.trace.events({}, 1)[0]!.seq;
   const failing = { exec: { command: ['false'] }, periodSeconds: 2 };
   await pod('crash', { command: ['false'] });
@@ -65,8 +52,6 @@ beforeAll(async () => {
   });
   await cluster.simulation.run(100_000);
 }, 120_000);
-
-afterAll(() => cluster.stop());
 
 it('no chain of causes ends before it has reached the reader', () => {
   const all = decisions().filter(({ seq }) => seq > begun);

@@ -1,5 +1,6 @@
 // Finds the commits through which a trace event became visible in the API.
 
+import { pushTo } from '../../lib/maps.ts';
 import type { TraceEvent } from '../../trace/event.ts';
 import type { TraceLog } from '../../trace/log.ts';
 import { asRecord } from './names.ts';
@@ -30,9 +31,7 @@ export class CommitIndex {
     this.#commits = log.events({ gates: ['committed'] }).sort((a, b) => revisionOf(a) - revisionOf(b));
     for (const commit of this.#commits) {
       if (commit.subject?.kind !== 'Pod') continue;
-      const ofPod = this.#byPod.get(podKey(commit));
-      if (ofPod) ofPod.push(commit);
-      else this.#byPod.set(podKey(commit), [commit]);
+      pushTo(this.#byPod, podKey(commit), commit);
     }
   }
 

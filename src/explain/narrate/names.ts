@@ -4,6 +4,7 @@ import { qualifiedKind } from '../../api/qualified-kind.ts';
 import type { Json } from '../../env/env.ts';
 import type { ObjectReference } from '../../env/trace.ts';
 import type { UnplacedEvent } from '../../trace/event.ts';
+import { addonDisplayNames, explainAddons } from '../addons/registry.ts';
 
 export const asRecord = (value: Json | undefined): Readonly<Record<string, Json>> =>
   value && typeof value === 'object' && !Array.isArray(value) ? value : {};
@@ -18,8 +19,7 @@ export const withShortIds = (text: string): string => text.replace(/(-[0-9a-f]{8
 export function objectOf(subject: ObjectReference | undefined): string {
   if (!subject) return '';
   const { namespace } = subject;
-  const isAmbiguous = /^(Service|Ingress)\..*\.knative\.dev$/.test(qualifiedKind(subject));
-  const kind = isAmbiguous ? `Knative ${subject.kind}` : subject.kind;
+  const kind = addonDisplayNames.get(qualifiedKind(subject)) ?? subject.kind;
   const name = withShortIds(subject.name).replace(kind === 'Event' ? noteId : '', '');
   return `${kind === 'Node' ? '' : `${kind} `}${name}${namespace && namespace !== 'default' ? ` in ${namespace}` : ''}`.trim();
 }
@@ -93,22 +93,14 @@ const kinds = [
   'ServiceAccount',
   'PersistentVolume',
   'PersistentVolumeClaim',
-  'Gateway',
-  'GatewayClass',
-  'HTTPRoute',
-  'Revision',
-  'DomainMapping',
+  ...explainAddons.flatMap((addon) => addon.kinds ?? []),
 ];
 const named = new Map([...kinds.map((kind) => [kind.toLowerCase(), kind] as const), ['endpoint', 'Endpoints']]);
 
 const special: Readonly<Record<string, string>> = {
   'addon-manager': 'add-on manager',
-  discovery: 'istiod discovery server',
   'garbage-collector': 'garbage collector',
   'horizontal-pod-autoscaler': 'autoscaler',
-  'kpa-autoscaler': 'Knative autoscaler',
-  'hpa-autoscaler': 'Knative HPA controller',
-  serverlessservice: 'ServerlessService controller',
   'ttl-after-finished': 'TTL controller',
   'node-ipam': 'node IPAM controller',
   'persistentvolume-attach-detach': 'attach/detach controller',
@@ -118,7 +110,7 @@ const special: Readonly<Record<string, string>> = {
 export function controllerName(name: Json): string {
   const short = String(name).replace(/-controller$/, '');
   const words = short.split('-').map((word) => named.get(word.toLowerCase()) ?? word);
-  return special[short] ?? `${words.join(' ')} controller`;
+  return special[short] ?? addonDisplayNames.get(short) ?? `${words.join(' ')} controller`;
 }
 
 /** "networkpolicy" for "networkpolicies". */

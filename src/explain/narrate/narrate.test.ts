@@ -1,16 +1,9 @@
 import { describe, expect, test } from 'vitest';
 import type { TraceEvent, UnplacedEvent } from '../../trace/event.ts';
 import { TraceLog } from '../../trace/log.ts';
+import { event } from '../../trace/testing/event.ts';
 import { narrate } from './narrate.ts';
 
-const event = (change: Partial<UnplacedEvent>): UnplacedEvent => ({
-  gate: 'reconcile',
-  component: 'kube-controller-manager-1',
-  time: 0,
-  traceId: 't',
-  spanId: 's',
-  ...change,
-});
 const pod = { kind: 'Pod', namespace: 'default', name: 'web-1' };
 const set = { kind: 'ReplicaSet', namespace: 'default', name: 'web' };
 

@@ -1,15 +1,8 @@
 import { expect, test } from 'vitest';
 import type { UnplacedEvent } from '../../trace/event.ts';
+import { event } from '../../trace/testing/event.ts';
 import { describeObserved, describeReason } from './observations.ts';
 
-const event = (change: Partial<UnplacedEvent>): UnplacedEvent => ({
-  gate: 'reconcile',
-  component: 'kube-controller-manager-1',
-  time: 0,
-  traceId: 't',
-  spanId: 's',
-  ...change,
-});
 const refused = [
   { node: 'node-2', plugin: 'NodeResourcesFit', reasons: ['Insufficient cpu', 'Insufficient memory'] },
   { node: 'node-3', plugin: 'TaintToleration', reasons: ['node(s) had untolerated taint {a: b}'] },

@@ -1,16 +1,10 @@
-import { afterAll, beforeAll, expect, it } from 'vitest';
-import { type SimulatedCluster, startSimulatedCluster } from '../../cluster/in-process/in-process-cluster.ts';
-import { createMemoryDisks } from '../../env/simulated/memory-disk.ts';
+import { beforeAll, expect, it } from 'vitest';
+import { useSimulatedCluster } from '../../cluster/testing/simulated-cluster.ts';
 import { scenesOf } from './scenes.ts';
 
 const deployments = '/apis/apps/v1/namespaces/default/deployments';
-let cluster: SimulatedCluster;
+const { cluster, send } = useSimulatedCluster();
 let seq = 0;
-
-const send = (method: string, path: string, body: object, type = 'application/json') =>
-  cluster.simulation.finish(
-    cluster.fetch(path, { method, body: JSON.stringify(body), headers: { 'content-type': type } }),
-  );
 
 /** What the scenes since the last call say, with the names that are drawn by lot replaced. */
 async function told(): Promise<string[]> {
@@ -29,12 +23,8 @@ async function told(): Promise<string[]> {
 }
 
 beforeAll(async () => {
-  cluster = startSimulatedCluster({ openDisk: createMemoryDisks().open, simulation: { seed: 1 } });
-  await cluster.simulation.run(20_000);
   seq = cluster.trace.events({}, 1)[0]!.seq;
 }, 60_000);
-
-afterAll(() => cluster.stop());
 
 it('tells a first Apply in about ten sentences, whatever the number of pods', async () => {
   const template = { metadata: { labels: { app: 'web' } }, spec: { containers: [{ name: 'nginx', image: 'nginx' }] } };

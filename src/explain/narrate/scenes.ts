@@ -2,7 +2,7 @@
 // Simultaneous changes to many pods form one scene and later repetitions form a final one, so a rollout of thirty pods
 // reads like one of three. Each scene is pinned to the etcd revision that completes what its caption describes.
 
-import { isSystemNamespace } from '../../api/system-namespaces.ts';
+import { isSystemNamespace } from '../../addons/system-namespaces.ts';
 import { isYours, type TraceEvent } from '../../trace/event.ts';
 import type { TraceLog } from '../../trace/log.ts';
 import { formatList, pluralize } from '../explanation.ts';

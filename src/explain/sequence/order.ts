@@ -1,6 +1,8 @@
 // Orders rows by happened-before. Processes report in batches and their clocks differ, so neither arrival nor time is
 // enough. This merges the processes' own orders so that no message is received before it is sent.
 
+import { partitionPoint } from '../../lib/binary-search.ts';
+import { pushTo } from '../../lib/maps.ts';
 import type { TraceEvent } from '../../trace/event.ts';
 import { isServerEvent } from './request.ts';
 import type { Row } from './rows.ts';
@@ -34,13 +36,7 @@ function prerequisites(index: TraceIndex, rows: readonly Row[]): Map<Row, Row[]>
   const byProcess = groupByProcess(rows);
   function lastRowUpTo({ component, seq }: TraceEvent): Row | undefined {
     const own = byProcess.get(component) ?? [];
-    let [low, high] = [0, own.length];
-    while (low < high) {
-      const middle = (low + high) >> 1;
-      if ((own[middle] as Row).event.seq <= seq) low = middle + 1;
-      else high = middle;
-    }
-    return own[low - 1];
+    return own[partitionPoint(own, (row) => row.event.seq <= seq) - 1];
   }
 
   return new Map(rows.map((row) => [row, before(row.event).filter((other) => other !== undefined)]));
@@ -48,11 +44,7 @@ function prerequisites(index: TraceIndex, rows: readonly Row[]): Map<Row, Row[]>
 
 function groupByProcess(rows: readonly Row[]): Map<string, Row[]> {
   const groups = new Map<string, Row[]>();
-  for (const row of rows) {
-    const group = groups.get(row.event.component);
-    if (group) group.push(row);
-    else groups.set(row.event.component, [row]);
-  }
+  for (const row of rows) pushTo(groups, row.event.component, row);
   return groups;
 }
 

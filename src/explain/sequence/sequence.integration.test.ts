@@ -1,6 +1,5 @@
-import { afterAll, beforeAll, expect, it } from 'vitest';
-import { type SimulatedCluster, startSimulatedCluster } from '../../cluster/in-process/in-process-cluster.ts';
-import { createMemoryDisks } from '../../env/simulated/memory-disk.ts';
+import { beforeAll, expect, it } from 'vitest';
+import { useSimulatedCluster } from '../../cluster/testing/simulated-cluster.ts';
 import { isDecision } from '../../trace/decisions.ts';
 import type { TraceEvent } from '../../trace/event.ts';
 import { buildSequence, type Sequence, type SequenceOptions } from './sequence.ts';
@@ -9,7 +8,7 @@ import { TraceIndex } from './trace-index.ts';
 
 const deployments = '/apis/apps/v1/namespaces/default/deployments';
 const configMaps = '/api/v1/namespaces/default/configmaps';
-let cluster: SimulatedCluster;
+const { cluster, call } = useSimulatedCluster();
 
 /** Waits afterwards, so that each write is an action of its own. */
 async function send(method: string, path: string, body?: object, session = '') {
@@ -18,11 +17,9 @@ async function send(method: string, path: string, body?: object, session = '') {
     'kubectl-session': session,
     'content-type': `application/${method === 'PATCH' ? 'merge-patch+' : ''}json`,
   };
-  const response = await cluster.simulation.finish(
-    cluster.fetch(path, { method, headers, body: JSON.stringify(body) }),
-  );
+  const response = await call(method, path, body, headers);
   await cluster.simulation.run(2000);
-  return response.json();
+  return response.body;
 }
 
 function diagram(options: SequenceOptions = {}, position = -1, events = cluster.trace.events()): Sequence {
@@ -42,15 +39,11 @@ function lines({ rows }: Sequence): string[] {
 }
 
 beforeAll(async () => {
-  cluster = startSimulatedCluster({ openDisk: createMemoryDisks().open, simulation: { seed: 1 } });
-  await cluster.simulation.run(20_000);
   const template = { metadata: { labels: { app: 'web' } }, spec: { containers: [{ name: 'nginx', image: 'nginx' }] } };
   const spec = { replicas: 6, selector: { matchLabels: { app: 'web' } }, template };
   await send('POST', deployments, { metadata: { name: 'web' }, spec });
   await cluster.simulation.run(5000);
 }, 120_000);
-
-afterAll(() => cluster.stop());
 
 const creation = [
   'You (kubectl) to API server: POST Deployment web; API server to etcd: put if absent',

@@ -1,6 +1,7 @@
 // Indexes the trace incrementally by span, revision and object, and groups the user's writes and faults into actions.
 // It leaves out heartbeats, so it reaches further back than the log does once that is trimmed.
 
+import { pushTo } from '../../lib/maps.ts';
 import type { TraceEvent } from '../../trace/event.ts';
 import { displayIntent } from '../../trace/intent.ts';
 import { formatList } from '../explanation.ts';
@@ -47,12 +48,6 @@ function isRelevant({ gate, subject, will, detail, parentSpanId }: TraceEvent): 
 
 const processOf = ({ pod, component }: TraceEvent): string => pod ?? component;
 
-function append<T>(map: Map<string, T[]>, key: string, value: T): void {
-  const list = map.get(key);
-  if (list) list.push(value);
-  else map.set(key, [value]);
-}
-
 export class TraceIndex {
   readonly actions: Action[] = [];
   /** By span ID, in order of arrival. */
@@ -78,12 +73,12 @@ export class TraceIndex {
       if (!isRelevant(event)) continue;
       this.size++;
       if (isServerEvent(event)) this.#addServerEvent(event);
-      else append(this.steps, event.spanId, event);
+      else pushTo(this.steps, event.spanId, event);
       if (event.gate === 'process') this.#addFault(event);
       if (event.gate === 'watch event' && event.subject?.name) {
         const key = `${processOf(event)} ${event.subject.resourceVersion}`;
         if (!this.#watchEvents.has(key)) this.#watchEvents.set(key, event);
-      } else if (event.gate === 'watch event') append(this.#lists, `${processOf(event)} ${event.subject?.kind}`, event);
+      } else if (event.gate === 'watch event') pushTo(this.#lists, `${processOf(event)} ${event.subject?.kind}`, event);
     }
   }
 
@@ -110,7 +105,7 @@ export class TraceIndex {
     this.requests.set(event.spanId, request);
     addToRequest(request, event);
     if (event.gate === 'committed') this.requestByRevision.set(event.subject?.resourceVersion ?? '', request);
-    if (!wasIdentified && request.object.kind) append(this.requestsByObject, objectKey(request.object), request);
+    if (!wasIdentified && request.object.kind) pushTo(this.requestsByObject, objectKey(request.object), request);
     if (isInteractive(request) && !isRead(request) && !this.actionBySpan.has(event.spanId))
       this.#actionAt(event, 'requests', request.facts.session).requests.push(request);
   }

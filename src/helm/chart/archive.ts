@@ -2,9 +2,9 @@
 
 import { Gunzip, gzipSync } from 'fflate';
 import { packTar, unpackTar } from 'modern-tar';
+import { cleanPath } from '../../files/path.ts';
 import { concat, isGzip } from '../../lib/encoding/bytes.ts';
 import type { HelmIo } from '../context.ts';
-import { cleanPath } from '../paths.ts';
 
 /** Contents by path within the chart. */
 export type Files = Map<string, Uint8Array>;

@@ -3,11 +3,12 @@
 import { groupVersion, resources } from '../../api/resources.ts';
 import { at } from '../../kubectl/object.ts';
 import { base64OfBytes } from '../../lib/encoding/base64.ts';
+import { matchesGlob } from '../../lib/glob.ts';
 import { fn } from '../../lib/go-template/function.ts';
 import { type Dict, fromJson, Struct, stringOf, type Value, withMethods } from '../../lib/go-template/value.ts';
 import { isObject } from '../../lib/is-object.ts';
 import { yamlOf } from '../functions/encoding.ts';
-import { baseName, matchesGlob } from '../paths.ts';
+import { baseName } from '../paths.ts';
 import { parseVersion } from '../semver.ts';
 import { type Metadata, metadataShape } from './metadata.ts';
 

@@ -2,9 +2,10 @@
 
 import { decodeText } from '../../lib/encoding/text.ts';
 import { messageOf } from '../../lib/errors.ts';
+import { matchesGlob } from '../../lib/glob.ts';
 import { type Dict, sortedEntries } from '../../lib/go-template/value.ts';
 import { type HelmIo, readFile } from '../context.ts';
-import { matchesGlob } from '../paths.ts';
+
 import { readValues } from '../yaml.ts';
 import { type Files, newBudget, unpack } from './archive.ts';
 import { type Metadata, readMetadata, validateMetadata } from './metadata.ts';

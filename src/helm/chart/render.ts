@@ -3,7 +3,7 @@
 import { isNotFound } from '../../kubectl/cli/errors.ts';
 import type { Kube } from '../../kubectl/kube.ts';
 import { groupVersion, type ListObject } from '../../kubectl/object.ts';
-import { pathOf } from '../../kubectl/rest/discovery.ts';
+import { collectionPathOf, pathOf } from '../../kubectl/rest/discovery.ts';
 import { messageOf } from '../../lib/errors.ts';
 import { ExecError, Executor, runAsync } from '../../lib/go-template/execute.ts';
 import { type Functions, fn, type Task } from '../../lib/go-template/function.ts';
@@ -48,8 +48,10 @@ async function lookup(kube: Kube, apiVersion: string, kind: string, namespace: s
   const { group, version } = groupVersion(apiVersion);
   const resource = await kube.discovery.forKind(group, version, kind);
   if (!resource) throw new Error(`unable to get apiresource from unstructured: ${apiVersion}, Kind=${kind}`);
+  if (name && resource.namespaced && !namespace) return new Map();
   try {
-    const found = await kube.client.json<ListObject>(pathOf(resource, namespace || undefined, name || undefined));
+    const path = name ? pathOf(resource, namespace, name) : collectionPathOf(resource, namespace);
+    const found = await kube.client.json<ListObject>(path);
     return fromJson(
       name ? found : { ...found, items: found.items.map((item) => ({ ...item, apiVersion, kind })) },
       true,

@@ -1,9 +1,11 @@
 // Validates values against values.schema.json, with Helm's messages. Patterns run on RE2, as in Go.
+// Ajv needs eval, which the CSP forbids. @cfworker/json-schema uses RegExp, so a chart's pattern could freeze the page.
+// json-schema-library can use RE2, but adds 31 kB gzipped and needs an adapter nearly as long as this file.
 
 import { compileRegexp } from '../../api/cel/regexp.ts';
 import type { Json } from '../../env/env.ts';
-import { equal } from '../../kubectl/apply/strategic.ts';
 import { at } from '../../kubectl/object.ts';
+import { deepEqual } from '../../lib/deep-equal.ts';
 import { messageOf } from '../../lib/errors.ts';
 import { jsonOf, type Value } from '../../lib/go-template/value.ts';
 import type { HelmIo } from '../context.ts';
@@ -53,7 +55,7 @@ function* checkValue(schema: Keywords, value: Json): Generator<string> {
   if (!types.includes(type) && !(types.includes('integer') && Number.isInteger(value)))
     yield `got ${type}, want ${types.join(' or ')}`;
   const allowed = schema.const === undefined ? schema.enum : [schema.const];
-  if (allowed?.every((each) => !equal(each, value)))
+  if (allowed?.every((each) => !deepEqual(each, value)))
     yield `value must be ${allowed.length > 1 ? 'one of ' : ''}${listed(allowed)}`;
   if (typeof value === 'number') {
     const { exclusiveMinimum: min, exclusiveMaximum: max, multipleOf } = schema;

@@ -25,6 +25,17 @@ function withDefaults(values: Dict, defaults: Dict): Dict {
   return result;
 }
 
+/** For --reuse-values: a null deletes a previous value, and previous nulls are kept. */
+export function withPrevious(values: Dict, previous: Dict): Dict {
+  const result = new Map([...previous, ...values]);
+  for (const [key, value] of values) {
+    const before = previous.get(key) ?? null;
+    if (value === null && before !== null) result.delete(key);
+    else if (value instanceof Map && before instanceof Map) result.set(key, withPrevious(value, before));
+  }
+  return result;
+}
+
 /** The result shares nothing with the arguments, because templates may change it. */
 export function coalesce(chart: Pick<Chart, 'values' | 'subcharts'>, given: Dict): Dict {
   const values = withDefaults(given, chart.values);

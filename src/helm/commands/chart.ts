@@ -1,10 +1,10 @@
 // helm create, package, pull and show.
 
-import { bool, text } from '../../kubectl/cli/flags.ts';
+import { bool, text } from '../../command/flags.ts';
 import { asJson } from '../../kubectl/object.ts';
 import { compileJsonPath } from '../../kubectl/print/jsonpath.ts';
-import { toYaml } from '../../kubectl/print/yaml.ts';
 import { toBytes } from '../../lib/encoding/bytes.ts';
+import { toYaml } from '../../lib/encoding/yaml.ts';
 import { jsonOf } from '../../lib/go-template/value.ts';
 import { pack } from '../chart/archive.ts';
 import { type Chart, crdsOf, loadArchive, loadPath, textIn } from '../chart/load.ts';

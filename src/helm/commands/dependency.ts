@@ -1,10 +1,10 @@
 // helm dependency update, build and list.
 
-import { bool, int } from '../../kubectl/cli/flags.ts';
+import { bool, int } from '../../command/flags.ts';
 import { asJson } from '../../kubectl/object.ts';
 import { escapeHtml } from '../../kubectl/print/json.ts';
-import { toYaml } from '../../kubectl/print/yaml.ts';
 import { toBytes } from '../../lib/encoding/bytes.ts';
+import { toYaml } from '../../lib/encoding/yaml.ts';
 import { type Files, pack } from '../chart/archive.ts';
 import { type Chart, loadArchive, loadPath, textIn } from '../chart/load.ts';
 import { chartId, type Dependency } from '../chart/metadata.ts';
@@ -84,7 +84,7 @@ export async function updateDependencies(
     wanted.some(({ name, repository }) => !repository && path.startsWith(`charts/${name}-`));
   for (const path of chart.files.keys())
     if (/^charts\/[^/]+\.tgz$/.test(path) && !archives.has(path) && !isVendored(path))
-      await io.files.remove?.(`${directory}/${path}`);
+      await io.files.remove?.(`${directory}/${path}`).then(io.files.sync);
   const digest = lockDigest(declared, dependencies);
   if (digest !== lock.digest)
     await writeFile(io, `${directory}/${lockFile}`, toYaml(asJson({ dependencies, digest, generated: timestamp(io) })));

@@ -1,12 +1,11 @@
 // Flags that several commands share, Helm 3's names for them, and the flags and commands that are not supported.
 
-import { array, bool, duration, type FlagSpec, type Flags, int, strings, text } from '../../kubectl/cli/flags.ts';
+import { array, bool, duration, type FlagSpec, type Flags, int, strings, text } from '../../command/flags.ts';
+import { manualUrl } from '../../lib/manual.ts';
 import { noOci } from '../repository.ts';
 
-type HelmFlag = FlagSpec & { choices?: string[] };
-
 /** The first choice is the default. */
-export const choice = (name: string, usage: string, choices: string[], extra: Partial<FlagSpec> = {}): HelmFlag => ({
+export const choice = (name: string, usage: string, choices: string[], extra: Partial<FlagSpec> = {}): FlagSpec => ({
   ...text(name, `${usage}: ${choices.join(', ')}`, { default: choices[0], ...extra }),
   choices,
 });
@@ -30,7 +29,6 @@ export const commonFlags = [
   array('kube-as-group', 'Group to impersonate'),
   text('repository-config', 'Path to the file that lists repositories'),
   bool('debug', 'Also print values, manifests and invalid YAML'),
-  bool('help', 'Help for this command', { short: 'h' }),
 ];
 
 export const outputFlag = choice('output', 'Output format', ['table', 'json', 'yaml'], { short: 'o' });
@@ -93,14 +91,14 @@ export const ignoredFlags = [
   ...['burst-limit', 'qps', 'color', 'colour', 'repository-cache', 'content-cache', 'registry-config'].map((name) =>
     text(name, ''),
   ),
-];
+].map((spec): FlagSpec => ({ ...spec, hidden: true }));
 
 const renamed: Record<string, string> = { atomic: 'rollback-on-failure', force: 'force-replace' };
 
 /** Validates choices, and maps Helm 3's flags to Helm 4's. */
 export function normalizeFlags(flags: Flags, warn: (text: string) => void): void {
   for (const [name, value] of [...flags.given]) {
-    const spec: HelmFlag = flags.spec(name)!;
+    const spec = flags.spec(name)!;
     if (spec.choices && !spec.choices.includes(value))
       throw new Error(`invalid argument "${value}" for "--${name}" flag: must be one of ${spec.choices.join(', ')}`);
     if (ignoredFlags.includes(spec)) warn(`Warning: --${name} has no effect\n`);
@@ -130,5 +128,6 @@ const unsupported: [names: RegExp, reason: string][] = [
 /** Takes a flag or a command path. */
 export function rejectUnsupported(name: string): void {
   const [, reason] = unsupported.find(([names]) => names.test(name)) ?? [];
-  if (reason) throw new Error(`${name} is not supported by Drydock's helm. ${reason}.`);
+  if (reason)
+    throw new Error(`${name} is not supported by Drydock's helm. ${reason}. See ${manualUrl('helm.md#differences')}`);
 }

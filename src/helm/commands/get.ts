@@ -1,14 +1,15 @@
 // helm get and helm status.
 
-import { formatSelector, labelSelectorAsSelector } from '../../api/labels.ts';
+import { apiPath } from '../../api/paths.ts';
+import { formatSelector, labelSelectorAsSelector } from '../../api/selection/labels.ts';
+import { bool, type FlagSpec, int, text } from '../../command/flags.ts';
+import { alignTabs, tableTabs } from '../../command/tabwriter.ts';
 import { isNotFound } from '../../kubectl/cli/errors.ts';
-import { bool, type FlagSpec, int, text } from '../../kubectl/cli/flags.ts';
 import { asJson } from '../../kubectl/object.ts';
 import { compileTemplate } from '../../kubectl/print/go-template.ts';
-import { alignTabs, tableTabs } from '../../kubectl/print/tabwriter.ts';
-import { toYaml } from '../../kubectl/print/yaml.ts';
 import { type Query, tableAccept } from '../../kubectl/rest/client.ts';
 import { pathOf } from '../../kubectl/rest/discovery.ts';
+import { toYaml } from '../../lib/encoding/yaml.ts';
 import { jsonOf } from '../../lib/go-template/value.ts';
 import { isObject } from '../../lib/is-object.ts';
 import { chartObject } from '../chart/built-in-objects.ts';
@@ -42,7 +43,7 @@ async function resourceTables(context: Context, release: Release): Promise<strin
     if (name) await add(`${resource.version}/${resource.kind}`, pathOf(resource, namespace, name));
     const selector = object.spec?.['selector'];
     if (resource.group === 'apps' && isObject(selector))
-      await add('v1/Pod(related)', `/api/v1/namespaces/${namespace}/pods`, {
+      await add('v1/Pod(related)', apiPath`/api/v1/namespaces/${namespace}/pods`, {
         labelSelector: formatSelector(labelSelectorAsSelector(selector)),
       });
   }

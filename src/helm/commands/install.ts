@@ -1,9 +1,9 @@
 // helm install and helm upgrade.
 
-import { bool } from '../../kubectl/cli/flags.ts';
+import { bool } from '../../command/flags.ts';
 import { messageOf } from '../../lib/errors.ts';
 import { jsonOf } from '../../lib/go-template/value.ts';
-import { selectSubcharts } from '../chart/values.ts';
+import { selectSubcharts, withPrevious } from '../chart/values.ts';
 import type { Context, HelmCommand } from '../context.ts';
 import {
   applyMethod,
@@ -17,7 +17,6 @@ import {
 import { joinDocuments } from '../release/manifests.ts';
 import { computedValuesOf, type Release, storedChart, timestamp, userValuesOf } from '../release/release.ts';
 import { historyOf, inProgress, systemLabels } from '../release/storage.ts';
-import { mergeMaps } from '../yaml.ts';
 import { outputFlag, revisionFlags } from './flags.ts';
 import { givenValues, installableChart } from './inputs.ts';
 import { printRelease } from './output.ts';
@@ -50,7 +49,7 @@ async function chartAndValues(context: Context, previous: Release | undefined) {
   if (previous && !flags.bool('reset-values')) {
     if (flags.bool('reuse-values')) chart.values = computedValuesOf(previous);
     if (flags.bool('reuse-values') || flags.bool('reset-then-reuse-values') || values.size === 0)
-      values = mergeMaps(userValuesOf(previous), values);
+      values = withPrevious(values, userValuesOf(previous));
   }
   return { chart: selectSubcharts(chart, values), values };
 }

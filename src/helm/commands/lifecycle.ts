@@ -1,6 +1,6 @@
 // helm rollback, helm uninstall and helm test.
 
-import { bool, strings } from '../../kubectl/cli/flags.ts';
+import { bool, strings } from '../../command/flags.ts';
 import type { HelmCommand } from '../context.ts';
 import { isDryRun, rollBack, uninstall as uninstallRelease } from '../release/actions.ts';
 import { printLogs, runHooks } from '../release/hooks.ts';

@@ -1,8 +1,9 @@
 // helm lint.
 
-import { isDns1035Label, isDns1123Subdomain, isValidPathSegmentName } from '../../api/names.ts';
+import { isDns1035Label, isDns1123Subdomain } from '../../api/names.ts';
+import { isValidPathSegmentName } from '../../api/paths.ts';
 import { findKind, groupVersion, resources } from '../../api/resources.ts';
-import { bool } from '../../kubectl/cli/flags.ts';
+import { bool } from '../../command/flags.ts';
 import { at, type KubeObject } from '../../kubectl/object.ts';
 import { messageOf } from '../../lib/errors.ts';
 import type { Dict } from '../../lib/go-template/value.ts';

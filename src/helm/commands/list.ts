@@ -1,8 +1,8 @@
 // helm list and helm history.
 
 import { compileRegexp } from '../../api/cel/regexp.ts';
-import { parseSelector, selectorMatches } from '../../api/labels.ts';
-import { bool, int, text } from '../../kubectl/cli/flags.ts';
+import { parseSelector, selectorMatches } from '../../api/selection/labels.ts';
+import { bool, int, text } from '../../command/flags.ts';
 import { sortedEntries } from '../../lib/go-template/value.ts';
 import { chartId } from '../chart/metadata.ts';
 import type { HelmCommand } from '../context.ts';

@@ -1,7 +1,8 @@
 // Helm's tables, its JSON and YAML output, and the summary of a release.
 
+import { formatTable } from '../../command/tabwriter.ts';
 import { asJson } from '../../kubectl/object.ts';
-import { toYaml } from '../../kubectl/print/yaml.ts';
+import { toYaml } from '../../lib/encoding/yaml.ts';
 import { jsonOf } from '../../lib/go-template/value.ts';
 import type { Context } from '../context.ts';
 import { formatDate } from '../functions/dates.ts';
@@ -16,11 +17,12 @@ export function table({ flags }: Context, headings: string[], records: object[])
   const limit = flags.int('max-col-width') || Number.POSITIVE_INFINITY;
   const rows = [...(flags.bool('no-headers') ? [] : [headings]), ...records.map(Object.values)].map((row) =>
     row
-      .map((cell) => String(cell ?? '').replaceAll('\n', ' '))
+      .map((cell) => String(cell ?? '').replace(/[\n\t]/g, ' '))
       .map((cell) => (cell.length > limit ? `${cell.slice(0, limit - 3)}...` : cell)),
   );
-  const widths = headings.map((_, i) => rows.reduce((width, row) => Math.max(width, row[i]!.length), 0));
-  return rows.map((row) => `${row.map((cell, i) => cell.padEnd(widths[i]!)).join('\t')}\n`).join('');
+  // The empty cell makes the last column padded too.
+  const padded = rows.map((row) => [...row, '']);
+  return formatTable(padded, { minWidth: 0, padding: 0, separator: '\t' }).replaceAll('\t\n', '\n');
 }
 
 /** Prints `data` if --output is json or yaml, and otherwise `text`. */

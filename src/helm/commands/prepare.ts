@@ -1,6 +1,6 @@
 // What install, upgrade and template share: their flags, the release name, and rendering.
 
-import { bool, strings, text } from '../../kubectl/cli/flags.ts';
+import { bool, strings, text } from '../../command/flags.ts';
 import { compileTemplate } from '../../kubectl/print/go-template.ts';
 import { apiVersionOf } from '../../kubectl/rest/discovery.ts';
 import { type Dict, sortedEntries } from '../../lib/go-template/value.ts';

@@ -1,10 +1,10 @@
 // helm repo and helm search.
 
 import { compileRegexp } from '../../api/cel/regexp.ts';
-import { bool, int, text } from '../../kubectl/cli/flags.ts';
+import { bool, int, text } from '../../command/flags.ts';
 import { asJson } from '../../kubectl/object.ts';
-import { toYaml } from '../../kubectl/print/yaml.ts';
 import { deadline } from '../../kubectl/resource/watching.ts';
+import { toYaml } from '../../lib/encoding/yaml.ts';
 import { messageOf } from '../../lib/errors.ts';
 import { groupBy } from '../../lib/group-by.ts';
 import { loadArchive } from '../chart/load.ts';

@@ -1,6 +1,6 @@
 // The tree of Helm's commands, with helm version and helm env.
 
-import { bool, text } from '../../kubectl/cli/flags.ts';
+import { bool, text } from '../../command/flags.ts';
 import { compileTemplate } from '../../kubectl/print/go-template.ts';
 import { buildInfo } from '../chart/built-in-objects.ts';
 import type { HelmCommand } from '../context.ts';

@@ -1,12 +1,13 @@
 // helm template.
 
-import { array, bool, strings, text } from '../../kubectl/cli/flags.ts';
+import { array, bool, strings, text } from '../../command/flags.ts';
+import { cleanPath } from '../../files/path.ts';
 import { messageOf } from '../../lib/errors.ts';
+import { matchesGlob } from '../../lib/glob.ts';
 import { groupBy } from '../../lib/group-by.ts';
 import { crdsOf } from '../chart/load.ts';
 import { selectSubcharts } from '../chart/values.ts';
 import { type HelmCommand, writeFile } from '../context.ts';
-import { cleanPath, matchesGlob } from '../paths.ts';
 import { type Document, joinDocuments } from '../release/manifests.ts';
 import { targetsOf } from '../release/resources.ts';
 import { kubeVersionFlag } from './flags.ts';

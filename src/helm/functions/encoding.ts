@@ -2,15 +2,31 @@
 
 import { stringify } from 'yaml';
 import { loadModule } from '../../env/load-module.ts';
-import { toCompactJson, toJson } from '../../kubectl/print/json.ts';
-import { toYaml } from '../../kubectl/print/yaml.ts';
+import { escapeHtml } from '../../kubectl/print/json.ts';
 import { base64OfBytes, bytesOfBase64 } from '../../lib/encoding/base64.ts';
-import { messageOf } from '../../lib/errors.ts';
+import { toYaml } from '../../lib/encoding/yaml.ts';
+import { attempt, messageOf } from '../../lib/errors.ts';
 import { type Functions, fn } from '../../lib/go-template/function.ts';
 import { bytesOf, dict, fromJson, jsonOf, stringOf, typeOf, type Value } from '../../lib/go-template/value.ts';
 import { readMapping, readYaml } from '../yaml.ts';
 
-export const yamlOf = (value: Value): string => toYaml(jsonOf(value)).slice(0, -1);
+const exactJson = (value: Value) => jsonOf(value, { exact: true });
+
+/** Go's encoding: 64-bit integers keep their digits, and numeric keys sort as text. */
+function jsonText(value: unknown, indent = ''): string {
+  if (typeof value === 'bigint') return String(value);
+  if (typeof value !== 'object' || value === null) return JSON.stringify(value);
+  const items = Array.isArray(value)
+    ? value.map((item) => jsonText(item, indent))
+    : Object.entries(value)
+        .sort(([a], [b]) => (a < b ? -1 : 1))
+        .map(([key, item]) => `${JSON.stringify(key)}:${indent && ' '}${jsonText(item, indent)}`);
+  const body =
+    indent && items.length > 0 ? `\n${indent}${items.join(',\n').replaceAll('\n', `\n${indent}`)}\n` : items.join();
+  return Array.isArray(value) ? `[${body}]` : `{${body}}`;
+}
+
+export const yamlOf = (value: Value): string => toYaml(exactJson(value)).slice(0, -1);
 
 /** Helm's decoders return an error as data: under the key "Error", or as the only item. */
 function decode(empty: Value, read: () => unknown, integers = false): Value {
@@ -34,24 +50,23 @@ function regroup(digits: Iterable<number>, from: number, to: number): number[] {
 
 export const encodingFunctions: Functions = {
   toYaml: fn('any', yamlOf),
-  toYamlPretty: fn('any', (value) => stringify(jsonOf(value), { version: '1.1', lineWidth: 0 }).slice(0, -1)),
+  toYamlPretty: fn('any', (value) => stringify(exactJson(value), { version: '1.1', lineWidth: 0 }).slice(0, -1)),
   fromYaml: fn('string', (text) => decode(new Map(), () => readMapping(text, ''))),
   fromYamlArray: fn('string', (text) => decode([], () => readYaml(text))),
-  toJson: fn('any', (value) => toCompactJson(jsonOf(value))),
-  toPrettyJson: fn('any', (value) => toJson(jsonOf(value), 2).slice(0, -1)),
-  toRawJson: fn('any', (value) => JSON.stringify(jsonOf(value))),
+  toJson: fn('any', (value) => escapeHtml(jsonText(exactJson(value)))),
+  toPrettyJson: fn('any', (value) => escapeHtml(jsonText(exactJson(value), '  '))),
+  toRawJson: fn('any', (value) => jsonText(exactJson(value))),
   fromJson: fn('string', (text) => decode(new Map(), () => JSON.parse(text))),
   fromJsonArray: fn('string', (text) => decode([], () => JSON.parse(text))),
   mustFromJson: fn('string', (text) => fromJson(JSON.parse(text))),
-  toToml: fn('any', async (value) => (await toml()).stringify(jsonOf(value))),
+  toToml: fn('any', async (value) => (await toml()).stringify(exactJson(value))),
   fromToml: fn('string', (text) => toml().then(({ parse }) => decode(new Map(), () => parse(text), true))),
   b64enc: fn('string', (text) => base64OfBytes(bytesOf(text))),
   b64dec: fn('string', (text) => {
-    try {
-      return stringOf(bytesOfBase64(text));
-    } catch {
-      return `illegal base64 data at input byte ${text.search(/[^A-Za-z\d+/]|.$/)}`;
-    }
+    return (
+      attempt(() => stringOf(bytesOfBase64(text))) ??
+      `illegal base64 data at input byte ${text.search(/[^A-Za-z\d+/]|.$/)}`
+    );
   }),
   b32enc: fn('string', (text) => {
     const digits = regroup(bytesOf(text), 8, 5).map((digit) => base32[digit]);

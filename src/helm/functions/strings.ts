@@ -1,10 +1,12 @@
 // Sprig's functions for strings, regular expressions, paths and URLs.
 
 import { compileRegexp } from '../../api/cel/regexp.ts';
+import { cleanPath } from '../../files/path.ts';
+import { attempt } from '../../lib/errors.ts';
 import { quote, show } from '../../lib/go-template/format.ts';
 import { type Functions, fn } from '../../lib/go-template/function.ts';
 import { checkSize, type Dict, dict, isNil, stringOf, type Value } from '../../lib/go-template/value.ts';
-import { baseName, cleanPath, dirName } from '../paths.ts';
+import { baseName, dirName } from '../paths.ts';
 
 export const toText = (value: Value): string => (value instanceof Uint8Array ? stringOf(value) : show(value));
 const toStrings = (value: Value) => (Array.isArray(value) ? value : [value]).filter((item) => !isNil(item)).map(toText);
@@ -176,11 +178,7 @@ export const stringFunctions: Functions = {
     return numbered(parts);
   }),
   regexMatch: fn('string string', (pattern, text) => {
-    try {
-      return findAll(pattern, text, 1).length > 0;
-    } catch {
-      return false;
-    }
+    return attempt(() => findAll(pattern, text, 1).length > 0) ?? false;
   }),
   mustRegexMatch: fn('string string', (pattern, text) => findAll(pattern, text, 1).length > 0),
   regexFind: fn('string string', (pattern, text) => findAll(pattern, text, 1)[0] ?? ''),

@@ -97,6 +97,9 @@ export async function deploy(
   }
   if (isDryRun(context)) return;
   if (operation === 'install' && flags.bool('create-namespace')) await createNamespace(context, release.namespace);
+  const last = history.at(-1);
+  if (operation === 'install' && last?.info.status === 'uninstalled')
+    await setStatus(context, last, 'superseded', 'superseded by new release');
   await createRevision(context, release);
   try {
     await runHooks(context, release, `pre-${operation}`);

@@ -1,6 +1,7 @@
 // Runs the hooks of one event, one at a time in order of weight, and applies their deletion and log policies.
 
 import type { Pod } from '../../api/generated/types.ts';
+import { apiPath } from '../../api/paths.ts';
 import { messageOf } from '../../lib/errors.ts';
 import type { Context } from '../context.ts';
 import { type Hook, type Release, timestamp } from './release.ts';
@@ -10,7 +11,7 @@ import { waitUntilDeleted, waitUntilFinished } from './wait.ts';
 export async function printLogs({ kube, io }: Context, targets: Target[]): Promise<void> {
   for (const { resource, namespace, name } of targets) {
     if (resource.kind !== 'Pod' && resource.kind !== 'Job') continue;
-    const path = `/api/v1/namespaces/${namespace}/pods`;
+    const path = apiPath`/api/v1/namespaces/${namespace}/pods`;
     const query =
       resource.kind === 'Pod' ? { fieldSelector: `metadata.name=${name}` } : { labelSelector: `job-name=${name}` };
     for (const { metadata, spec } of (await kube.client.json<{ items: Pod[] }>(path, { query })).items) {

@@ -1,6 +1,8 @@
 // Reads, applies and deletes the Kubernetes objects of a release.
 
+import { isValidPathSegmentName } from '../../api/paths.ts';
 import type { Json } from '../../env/env.ts';
+import { entriesOf, migratedEntries } from '../../kubectl/apply/migrate.ts';
 import { patchSchemaOf } from '../../kubectl/apply/patch-schema.ts';
 import { threeWayStrategicPatch, twoWayMergePatch } from '../../kubectl/apply/strategic.ts';
 import { isNotFound, isReason } from '../../kubectl/cli/errors.ts';
@@ -27,11 +29,12 @@ export const keyOf = ({ resource, namespace, name }: Target) =>
   [resource.group, resource.kind, namespace, name].join('/');
 export const isKept = (object: KubeObject) => object.metadata.annotations?.['helm.sh/resource-policy'] === 'keep';
 
-/** In a `stored` manifest, objects whose CRD has since been deleted are skipped. */
+/** In a `stored` manifest, objects that cannot exist are skipped: their name is invalid, or their CRD was deleted. */
 export async function targetsOf({ kube, io }: Context, manifest: string, stored = false): Promise<Target[]> {
   const failure = 'unable to build kubernetes objects from release manifest';
   const targets: Target[] = [];
-  for (const text of manifest.split(/^---/m)) {
+  // A hook's manifest may be trimmed. Upstream's reader restores the newline, which matters in a `|` block.
+  for (const text of manifest.replace(/(?<!\n)$/, '\n').split(/^---/m)) {
     await io.pause();
     const parsed = readMapping<KubeObject>(text, failure);
     if (Object.keys(parsed).length === 0) continue;
@@ -45,6 +48,8 @@ export async function targetsOf({ kube, io }: Context, manifest: string, stored 
       const [name, namespace] = [object.metadata.name ?? '', object.metadata.namespace ?? ''];
       if (!name && !object.metadata.generateName)
         throw new Error(`${failure}: ${object.kind}: resource name may not be empty`);
+      const scope = resource?.namespaced ? namespace : '';
+      if (stored && [name, scope].some((each) => isValidPathSegmentName(String(each)).length > 0)) continue;
       if (resource)
         targets.push({ resource, name, object, namespace: resource.namespaced ? namespace || kube.namespace : '' });
       else if (!stored)
@@ -56,7 +61,7 @@ export async function targetsOf({ kube, io }: Context, manifest: string, stored 
   return targets;
 }
 
-/** Undefined if the object does not exist. Without a name, the path would address the whole collection. */
+/** Undefined if the object does not exist. One with only a generateName cannot be looked up. */
 async function request({ kube }: Context, { resource, namespace, name }: Target, method: string, body?: object) {
   try {
     return name ? await kube.client.json(pathOf(resource, namespace, name), { method, body }) : undefined;
@@ -92,18 +97,9 @@ export const ownershipErrors = (live: KubeObject, release: Release): string[] =>
 
 /** Fields that Helm set with client-side apply would otherwise conflict with its own server-side apply. */
 async function migrateManagedFields({ kube }: Context, target: Target, live: KubeObject): Promise<void> {
-  const entries = (live.metadata.managedFields ?? []) as Fields[];
-  const own = entries.filter(({ manager }) => manager === options.fieldManager);
-  if (!own.some(({ operation }) => operation === 'Update')) return;
-  const union = (a: Fields, b: Fields): Fields =>
-    Object.fromEntries(
-      Object.keys({ ...a, ...b }).map((key) => [key, union((a[key] ?? {}) as Fields, (b[key] ?? {}) as Fields)]),
-    );
-  const fieldsV1 = own.map((entry) => entry['fieldsV1'] as Fields).reduce(union);
-  const managedFields = [
-    ...entries.filter((entry) => !own.includes(entry)),
-    { ...own[0], operation: 'Apply', fieldsV1 },
-  ];
+  const { fieldManager } = options;
+  if (!entriesOf(live).some(({ manager, operation }) => manager === fieldManager && operation === 'Update')) return;
+  const managedFields = migratedEntries(live, [fieldManager], fieldManager);
   await patchObject(kube, target, patchTypes.merge, { metadata: { managedFields } }, options);
 }
 

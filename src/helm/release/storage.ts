@@ -2,6 +2,7 @@
 
 import { gzipSync } from 'fflate';
 import { isDns1123Subdomain } from '../../api/names.ts';
+import { apiPath } from '../../api/paths.ts';
 import { timeoutSignal } from '../../env/clock.ts';
 import { isReason } from '../../kubectl/cli/errors.ts';
 import { at, type ListObject } from '../../kubectl/object.ts';
@@ -15,9 +16,13 @@ import type { Release, Status } from './release.ts';
 export const systemLabels = ['name', 'owner', 'status', 'version', 'createdAt', 'modifiedAt'];
 export const inProgress = 'another operation (install/upgrade/rollback) is in progress';
 
-const secrets = (namespace: string) => `/api/v1${namespace && `/namespaces/${encodeURIComponent(namespace)}`}/secrets`;
+/** Upstream's records get this manager from its User-Agent. */
+const asHelm = { fieldManager: 'Helm' };
+const secrets = (namespace: string) =>
+  namespace ? apiPath`/api/v1/namespaces/${namespace}/secrets` : '/api/v1/secrets';
 const secretName = ({ name, version }: Release) => `sh.helm.release.v1.${name}.v${version}`;
-const secretPath = (release: Release) => `${secrets(release.namespace)}/${encodeURIComponent(secretName(release))}`;
+const secretPath = (release: Release) =>
+  apiPath`/api/v1/namespaces/${release.namespace}/secrets/${secretName(release)}`;
 
 export function validateName(name: string): void {
   if (name.length > 53 || isDns1123Subdomain(name).length > 0)
@@ -84,6 +89,7 @@ function secretOf({ io }: Context, release: Release, timeLabel: string) {
 export async function createRevision(context: Context, release: Release): Promise<void> {
   try {
     await context.kube.client.json(secrets(release.namespace), {
+      query: asHelm,
       method: 'POST',
       body: secretOf(context, release, 'createdAt'),
     });
@@ -103,7 +109,9 @@ export async function setStatus(
   Object.assign(release.info, { status, description });
   const grace = io.signal?.aborted ? timeoutSignal(io.clock, 5000) : undefined;
   const body = secretOf(context, release, 'modifiedAt');
-  await kube.client.json(secretPath(release), { method: 'PUT', body, signal: grace?.signal }).finally(grace?.cancel);
+  await kube.client
+    .json(secretPath(release), { method: 'PUT', query: asHelm, body, signal: grace?.signal })
+    .finally(grace?.cancel);
 }
 
 export async function deleteRevisions({ kube }: Context, releases: Release[]): Promise<void> {

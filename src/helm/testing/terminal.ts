@@ -2,11 +2,12 @@
 
 import { execFile } from 'node:child_process';
 import { readdirSync, readFileSync, statSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, sep } from 'node:path';
 import { condaProgram } from '../../api/testing/conda.ts';
 import { ScaledClock } from '../../env/scaled-clock.ts';
-import type { KubectlIo } from '../../kubectl/io.ts';
+import { TextFiles } from '../../files/testing/text-files.ts';
 import { createKubeconfig } from '../../kubectl/kubeconfig.ts';
+import type { ShellIo } from '../../shell/command.ts';
 import { Shell } from '../../shell/shell.ts';
 
 export interface Result {
@@ -15,17 +16,12 @@ export interface Result {
   stderr: string;
 }
 
-export function openTerminal(initial: Record<string, string | Uint8Array> = {}, overrides: Partial<KubectlIo> = {}) {
-  const files = new Map(Object.entries(initial));
+export function openTerminal(initial: Record<string, string | Uint8Array> = {}, overrides: Partial<ShellIo> = {}) {
+  const files = new TextFiles(initial);
   const shell = new Shell();
-  const io: Omit<KubectlIo, 'stdout' | 'stderr'> = {
+  const io: Omit<ShellIo, 'stdout' | 'stderr'> = {
     fetch: () => Promise.reject(new Error('no cluster')),
-    files: {
-      read: async (name) => files.get(name),
-      list: async () => [...files.keys()],
-      write: async (name, content) => void files.set(name, content),
-      remove: async (name) => void files.delete(name),
-    },
+    files: files.io,
     clock: new ScaledClock(),
     config: createKubeconfig(),
     ...overrides,
@@ -49,7 +45,7 @@ export function outputOf({ code, stdout, stderr }: Result): string {
 export function readTree(directory: string): Record<string, Uint8Array> {
   const names = readdirSync(directory, { recursive: true, encoding: 'utf8' });
   const files = names.filter((name) => statSync(join(directory, name), { throwIfNoEntry: false })?.isFile());
-  return Object.fromEntries(files.map((name) => [name, readFileSync(join(directory, name))]));
+  return Object.fromEntries(files.map((name) => [name.replaceAll(sep, '/'), readFileSync(join(directory, name))]));
 }
 
 export const findHelm = () => condaProgram('helm', 'kubernetes-helm', '4.2.0');

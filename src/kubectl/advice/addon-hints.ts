@@ -30,21 +30,18 @@ async function stateOf(fetch: KubectlIo['fetch'], name: string) {
  * @param crdFiles the manifest files that it read and that contain CRDs
  */
 export async function addonHints(
-  fetch: KubectlIo['fetch'],
+  { fetch, realCluster = false }: Pick<KubectlIo, 'fetch' | 'realCluster'>,
   args: readonly string[],
   error: string,
   crdFiles: readonly string[] = [],
 ): Promise<string[]> {
   const installs = args.some((arg) => ['apply', 'create', 'kustomize'].includes(arg));
-  if (installs && args.some((arg) => /\bsamples\/addons\b/.test(arg)))
-    return [
-      "Istio's telemetry add-ons (Kiali, Prometheus, Grafana, Jaeger) do not run here, so skip this step. For the built-in service graph and traces, run: istioctl dashboard kiali",
-    ];
-  if (
-    /gateways\.gateway\.networking\.k8s\.io "[^"]+" not found/.test(error) &&
-    (await stateOf(fetch, 'istio')) === 'enabled'
-  )
-    return ["This looked for Gateway API's Gateway. For Istio's, use the short name gw: kubectl get gw"];
+  for (const { name, hint } of listedAddons) {
+    const isEnabled = async () => (await stateOf(fetch, name)) === 'enabled';
+    const text = await hint?.({ args, error, installs, realCluster, isEnabled });
+    if (text) return [text];
+  }
+  if (realCluster) return [];
   const urls = installs
     ? args.filter((arg) => /https?:\/\/|github\.com\//.test(arg) && !/\/examples\/(?!.*deploy-)/.test(arg))
     : [];

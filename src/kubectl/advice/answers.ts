@@ -29,7 +29,7 @@ export function refusedAt(text: string, refusal: Refusal, body = ''): Problem[] 
 }
 
 /** "Invalid value: -1: must be ..." of spec.replicas as "`replicas` cannot be `-1`: it must be ...". */
-function plainly(path: string, message: string): string {
+export function plainly(path: string, message: string): string {
   const field = `\`${pathSteps(path).findLast((step) => typeof step === 'string') ?? path}\``;
   const invalid = /^Invalid value: ("(?:\\.|[^"\\])*"|[^:{[]+): (.*)$/s.exec(message);
   if (invalid) {

@@ -176,3 +176,9 @@ export function characterFindings(text: string): Finding[] {
     return { start, end: at.start + at.text.length, message: message(numbers), label, edits };
   });
 }
+
+/** Lines to append to a parser's message, which does not reveal what pasting from a web page or a chat did to a text. */
+export const pasteHints = (text: string): string =>
+  characterFindings(text)
+    .map(({ start, message }) => `\nLine ${text.slice(0, start).split('\n').length}: ${message}`)
+    .join('');

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { memoryFiles } from '../../files/memory-files.ts';
 import { runKubectl } from '../index.ts';
 import { podsTerminal } from '../testing/pods-server.ts';
 import { advise } from './advise.ts';
@@ -23,7 +24,7 @@ function terminal(files: Record<string, string>) {
       : Response.json({ kind: 'Status', reason: 'NotFound' }, { status: 404 }),
   );
   const hints: string[] = [];
-  const own = { read: async (name: string) => files[name], list: async () => Object.keys(files) };
+  const own = memoryFiles(files);
   return { io: { ...io, files: own, hint: (sentence: string) => void hints.push(sentence) }, seen, hints };
 }
 

@@ -5,7 +5,9 @@
 
 import { isMap, isScalar, isSeq, type YAMLMap, type YAMLParseError } from 'yaml';
 import { typeSchema } from '../../api/schema/schema.ts';
-import { documentsOf } from '../resource/documents.ts';
+import { parseAllDocuments } from '../../api/serializer/yaml-parser.ts';
+import { goYamlOptions } from '../../api/serializer/yaml-text.ts';
+import { runToEnd } from '../../lib/run-to-end.ts';
 import { characterFindings } from './characters.ts';
 import { FieldCheck } from './fields.ts';
 import { edited, type Finding } from './finding.ts';
@@ -20,8 +22,12 @@ export interface Mistake extends Place {
   fix?: { label: string /** The whole text, mended. */; text: string };
 }
 
+/** kubectl accepts a duplicate key, but in a refused manifest it is a likely cause. */
+const documentsOf = (text: string) => parseAllDocuments(text, { ...goYamlOptions, uniqueKeys: true });
+
 /** Above this many characters nothing is tried: each try reads the whole text. */
 const longest = 60_000;
+const syntaxErrorWeight = 1000;
 
 /** What is wrong with a text that was refused, from its top to its end. Empty when only the server knows. */
 export function findMistakes(text: string): Mistake[] {
@@ -71,7 +77,7 @@ function mistakeOf(text: string, finding: Finding, fixed: string | undefined): M
 /** How bad a text is: what cannot be read weighs more than any field. */
 function weight(text: string): number {
   const unreadable = documentsOf(text).reduce((sum, document) => sum + document.errors.length, 0);
-  return unreadable * 1000 + structureFindings(text).length;
+  return unreadable * syntaxErrorWeight + structureFindings(text).length;
 }
 
 /** Tries the mend of a finding, then the indentation of its line; undefined when neither helps for certain. */
@@ -86,25 +92,40 @@ function fix(text: string, finding: Finding, before: number): { finding: Finding
       if (weight(all) < before) return { finding, text: all };
     }
   }
-  return finding.sure ? undefined : indentation(text, finding, before);
+  if (finding.sure) return undefined;
+  return runToEnd(indentation(text, finding, before));
+}
+
+/** The line whose indentation causes all of a document's syntax errors, if there is one. Yields before each trial. */
+export function* findIndentationMistake(text: string): Generator<void, Finding | undefined> {
+  const error = structureFindings(text).find((finding) => finding.unreadable);
+  // Indenting a half-typed key would make it part of the value above.
+  const found = error && (yield* indentation(text, error, syntaxErrorWeight))?.finding;
+  return found && /^- |:( |$)/.test(text.slice(found.start, found.end)) ? found : undefined;
 }
 
 /** The one way to move a line near the finding that makes the text right. Several ways are one when they say the same. */
-function indentation(text: string, finding: Finding, before: number): { finding: Finding; text: string } | undefined {
-  const tries = movedLines(text, finding.start, finding.unreadable ? 2 : 0).map((move) => {
+function* indentation(
+  text: string,
+  finding: Finding,
+  before: number,
+): Generator<void, { finding: Finding; text: string } | undefined> {
+  const tries = [];
+  for (const move of movedLines(text, finding.start, finding.unreadable ? 2 : 0)) {
+    yield;
     const fixed = edited(text, move.edits);
-    return { ...move, fixed, weight: weight(fixed) };
-  });
+    tries.push({ ...move, fixed, weight: weight(fixed) });
+  }
   const best = Math.min(...tries.map((each) => each.weight));
   const good = tries.filter((each) => each.weight === best);
   if (best >= before || new Set(good.map((each) => meaning(each.fixed))).size > 1) return undefined;
-  const { line, start, from, to, fixed } = good.sort(
+  const { line, start, from, to, fixed, edits } = good.sort(
     (a, b) => (a.to % 2) - (b.to % 2) || a.edits.length - b.edits.length,
   )[0]!;
   const word = /^(?:- )*[^:]+/.exec(line)?.[0] ?? line;
   const message = `\`${word}\` is indented incorrectly: it belongs ${Math.abs(to - from)} further to the ${to > from ? 'right' : 'left'}, after ${to} space${to === 1 ? '' : 's'}.`;
   const label = to === 0 ? 'Remove the indentation' : `Indent with ${to} space${to === 1 ? '' : 's'}`;
-  return { finding: { start, end: start + line.length, message, label }, text: fixed };
+  return { finding: { start, end: start + line.length, message, label, edits }, text: fixed };
 }
 
 const meaning = (text: string): string =>

@@ -1,7 +1,7 @@
 // From the API server's words to places in YAML text: which line a field path means, so that an error stands where it was made.
 
 import { isMap, isSeq, type Pair, type Scalar, type Node as YamlNode } from 'yaml';
-import { parseAllDocuments } from '../../api/yaml-parser.ts';
+import { parseAllDocuments } from '../../api/serializer/yaml-parser.ts';
 
 export interface Place {
   /** From 1. */

@@ -1,8 +1,9 @@
 // Client-side apply: the file is remembered in an annotation, and the patch is worked out from the remembered file, the new one and what is live.
 
+import { CliError } from '../../command/errors.ts';
 import type { Json } from '../../env/env.ts';
 import { messageOf } from '../../lib/errors.ts';
-import { CliError, isNotFound, StatusError, sourced } from '../cli/errors.ts';
+import { isNotFound, StatusError, sourced } from '../cli/errors.ts';
 import type { Kube } from '../kube.ts';
 import { asJson, clone, type KubeObject } from '../object.ts';
 import { sortKeys } from '../print/json.ts';
@@ -10,7 +11,7 @@ import { createObject, lastApplied, patchObject, patchTypes, type WriteOptions }
 import { deadline, watchObject } from '../resource/watching.ts';
 import { pathOf, type Resource } from '../rest/discovery.ts';
 import { patchSchemaOf } from './patch-schema.ts';
-import { threeWayMergePatch, threeWayStrategicPatch } from './strategic.ts';
+import { conflictsOf, threeWayMergePatch, threeWayStrategicPatch, twoWayStrategicPatch } from './strategic.ts';
 
 type Obj = { [key: string]: Json };
 
@@ -44,9 +45,11 @@ export async function patchFor(
   kube: Kube,
   target: ApplyTarget,
   live: KubeObject,
+  { annotate = true, overwrite = true } = {},
 ): Promise<{ body: Obj; type: string } | undefined> {
   const { resource } = target;
-  const modified = asJson(modifiedConfiguration(target.object).object) as Obj;
+  const { text, object } = modifiedConfiguration(target.object);
+  const modified = (annotate ? asJson(object) : JSON.parse(text)) as Obj;
   const remembered = live.metadata.annotations?.[lastApplied];
   const original = (remembered ? JSON.parse(remembered) : {}) as Obj;
   const current = asJson(live) as Obj;
@@ -55,6 +58,15 @@ export async function patchFor(
     ? threeWayStrategicPatch(original, modified, current, schema)
     : threeWayMergePatch(original, modified, current);
   if (Object.keys(body).length === 0) return undefined;
+  if (!overwrite) {
+    const conflicts = conflictsOf(body, twoWayStrategicPatch(original, current, schema), schema).filter(
+      (path) => !path.endsWith(lastApplied) && !path.endsWith('.creationTimestamp'),
+    );
+    if (conflicts.length > 0)
+      throw new CliError(
+        `error when patching ${JSON.stringify(target.source)}: the patch for ${resource.name}/${live.metadata.name} conflicts with changes made from original to current: ${conflicts.join(', ')}`,
+      );
+  }
   return { body, type: schema ? patchTypes.strategic : patchTypes.merge };
 }
 
@@ -90,7 +102,6 @@ async function recreate(
     return await createObject(kube, resource, namespace, modifiedConfiguration(object).object, options);
   } catch (error) {
     const before = clone(live);
-    delete before.metadata.resourceVersion;
     delete before.metadata.uid;
     await createObject(kube, resource, namespace, before, {}).catch((failure: unknown) => {
       throw new CliError(
@@ -107,7 +118,7 @@ export type ApplyResult = { object: KubeObject; operation: 'created' | 'configur
 export async function applyClientSide(
   kube: Kube,
   target: ApplyTarget,
-  options: WriteOptions,
+  options: WriteOptions & { overwrite?: boolean },
   recreation?: Recreation,
 ): Promise<ApplyResult> {
   const { resource, namespace, source } = target;
@@ -137,7 +148,7 @@ export async function applyClientSide(
   }
   for (let attempt = 0; ; attempt++) {
     if (options.dryRun === 'client') return { object: live, operation: 'configured' };
-    const patch = await patchFor(kube, target, live);
+    const patch = await patchFor(kube, target, live, options);
     if (!patch) return { object: live, operation: 'unchanged' };
     try {
       const patched = await patchObject(kube, { resource, namespace, name }, patch.type, patch.body, options);
@@ -159,4 +170,4 @@ export async function applyClientSide(
 }
 
 const resourceText = ({ group, version, name }: Resource): string => `${group}/${version}, Resource=${name}`;
-const kindText = ({ group, version, kind }: Resource): string => `${group}/${version}, Kind=${kind}`;
+export const kindText = ({ group, version, kind }: Resource): string => `${group}/${version}, Kind=${kind}`;

@@ -1,12 +1,14 @@
 // kubectl apply --prune: deletes what apply once made and what the files no longer hold. Looked at are the kinds of upstream's list, or those of
 // --prune-allowlist, in the namespaces of the files; never an object without apply's annotation.
 
+import { klog } from '../../api/util/klog.ts';
+import { CliError } from '../../command/errors.ts';
+import type { Flags } from '../../command/flags.ts';
 import type { Json } from '../../env/env.ts';
 import type { CommandContext } from '../cli/command.ts';
-import { CliError, isNotFound } from '../cli/errors.ts';
-import type { Flags } from '../cli/flags.ts';
+import { isNotFound } from '../cli/errors.ts';
 import type { KubeObject } from '../object.ts';
-import { type DryRun, type ResultPrinter, warnInLog } from '../print/printer.ts';
+import type { DryRun, ResultPrinter } from '../print/printer.ts';
 import { listAll } from '../resource/builder.ts';
 import { lastApplied } from '../resource/helper.ts';
 import { pathOf, type Resource } from '../rest/discovery.ts';
@@ -21,12 +23,9 @@ const ofTheCluster = ['v1/Namespace', 'v1/PersistentVolume'];
 /** The kinds that --prune looks at; refuses what --prune-allowlist names wrongly. */
 export async function prunedKinds({ kube, flags }: CommandContext): Promise<Resource[]> {
   const asked = [...flags.list('prune-allowlist'), ...flags.list('prune-whitelist')];
-  if (asked.length === 0)
-    warnInLog(
-      kube,
-      'prune.go:71',
-      'Deprecated: kubectl apply will no longer prune non-namespaced resources by default when used with the --namespace flag in a future release. To preserve the current behaviour, list the resources you want to target explicitly in the --prune-allowlist flag.',
-    );
+  const warning =
+    'Deprecated: kubectl apply will no longer prune non-namespaced resources by default when used with the --namespace flag in a future release. To preserve the current behaviour, list the resources you want to target explicitly in the --prune-allowlist flag.';
+  if (asked.length === 0) kube.err(`${klog(kube.io.clock, 'W', 'prune.go:71', warning)}\n`);
   const found: Resource[] = [];
   for (const each of asked.length > 0 ? asked : [...inNamespaces, ...ofTheCluster]) {
     const parts = each.split('/');
@@ -45,7 +44,9 @@ export async function prunedKinds({ kube, flags }: CommandContext): Promise<Reso
 /** How --cascade and --grace-period want an object deleted. */
 export function deletionOf(flags: Flags): { [key: string]: Json } {
   const grace = flags.int('grace-period');
-  const cascade = { background: 'Background', foreground: 'Foreground', orphan: 'Orphan' }[flags.string('cascade')];
+  const cascade = { background: 'Background', foreground: 'Foreground', orphan: 'Orphan', false: 'Orphan' }[
+    flags.string('cascade')
+  ];
   return {
     kind: 'DeleteOptions',
     apiVersion: 'v1',

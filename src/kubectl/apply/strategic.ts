@@ -3,6 +3,7 @@
 // Behaviour of apimachinery's CreateThreeWayMergePatch. Schemas come from the server (merge key, strategies per field).
 
 import type { Json } from '../../env/env.ts';
+import { deepEqual } from '../../lib/deep-equal.ts';
 import { isObject } from '../../lib/is-object.ts';
 import type { SchemaNode } from '../rest/openapi.ts';
 
@@ -13,16 +14,6 @@ interface Options {
   ignoreChangesAndAdditions: boolean;
 }
 
-export function equal(a: Json | undefined, b: Json | undefined): boolean {
-  if (a === b) return true;
-  if (Array.isArray(a) && Array.isArray(b)) return a.length === b.length && a.every((each, i) => equal(each, b[i]));
-  if (isObject(a) && isObject(b)) {
-    const keys = Object.keys(a);
-    return keys.length === Object.keys(b).length && keys.every((key) => Object.hasOwn(b, key) && equal(a[key], b[key]));
-  }
-  return false;
-}
-
 function diffMaps(
   original: Obj,
   modified: Obj,
@@ -31,13 +22,7 @@ function diffMaps(
   mergeKey?: string,
 ): Obj {
   const patch: Obj = {};
-  if (schema?.strategies.includes('retainKeys')) {
-    const keys = Object.keys(modified).sort();
-    const changed =
-      Object.keys(original).some((key) => !Object.hasOwn(modified, key)) ||
-      keys.some((key) => !equal(original[key], modified[key]));
-    if (changed && !options.ignoreChangesAndAdditions) patch['$retainKeys'] = keys;
-  }
+
   for (const key of Object.keys(original)) {
     if (!Object.hasOwn(modified, key)) {
       if (!options.ignoreDeletions && key !== mergeKey) patch[key] = null;
@@ -55,10 +40,17 @@ function diffMaps(
       if (Object.keys(inner).length > 0) patch[key] = inner;
     } else if (Array.isArray(before) && Array.isArray(after)) {
       diffLists(patch, key, before, after, child, options);
-    } else if (!equal(before, after) && !options.ignoreChangesAndAdditions) patch[key] = after;
+    } else if (!deepEqual(before, after) && !options.ignoreChangesAndAdditions) patch[key] = after;
   }
   if (!options.ignoreChangesAndAdditions) {
     for (const key of Object.keys(modified)) if (!Object.hasOwn(original, key)) patch[key] = modified[key]!;
+    if (schema?.strategies.includes('retainKeys')) {
+      const keys = Object.keys(modified).filter((key) => modified[key] !== null);
+      const changed =
+        Object.keys(patch).length > 0 || Object.keys(original).some((key) => !Object.hasOwn(modified, key));
+      // An empty object, such as a generated `strategy: {}`, leaves the server's defaults alone.
+      if (changed && keys.length > 0) patch['$retainKeys'] = keys.sort();
+    }
   }
   return patch;
 }
@@ -77,7 +69,7 @@ function diffLists(
     const inner = diffKeyedLists(before as Obj[], after as Obj[], schema!, mergeKey, options);
     if (inner.length > 0) patch[key] = inner;
     const ofKey = (item: Json) => ({ [mergeKey]: (item as Obj)[mergeKey]! });
-    if (inner.length > 0 || !equal(before.map(ofKey), after.map(ofKey))) {
+    if (inner.length > 0 || !deepEqual(before.map(ofKey), after.map(ofKey))) {
       const order = after.map(ofKey);
       if (order.length > 0 && (inner.length > 0 || !options.ignoreChangesAndAdditions))
         patch[`$setElementOrder/${key}`] = order;
@@ -95,13 +87,13 @@ function diffLists(
     if (added.length > 0 || removed.length > 0) patch[`$setElementOrder/${key}`] = after;
     return;
   }
-  if (!equal(before, after) && !options.ignoreChangesAndAdditions) patch[key] = after;
+  if (!deepEqual(before, after) && !options.ignoreChangesAndAdditions) patch[key] = after;
 }
 
 function diffKeyedLists(before: Obj[], after: Obj[], schema: SchemaNode, mergeKey: string, options: Options): Json[] {
   const patch: Obj[] = [];
   const items = schema.items();
-  const find = (list: Obj[], item: Obj) => list.find((each) => equal(each[mergeKey], item[mergeKey]));
+  const find = (list: Obj[], item: Obj) => list.find((each) => deepEqual(each[mergeKey], item[mergeKey]));
   // Items can share a merge key, as port 53 does for UDP and TCP. They are paired in order.
   let unpaired = before;
   for (const item of after) {
@@ -130,11 +122,11 @@ function mergePatches(deletions: Obj, changes: Obj, schema: SchemaNode | undefin
     else if (Array.isArray(before) && Array.isArray(value) && child?.mergeKey && child.strategies.includes('merge')) {
       const mergeKey = child.mergeKey;
       const list = (before as Obj[]).map((item) => {
-        const other = (value as Obj[]).find((each) => equal(each[mergeKey], item[mergeKey]));
+        const other = (value as Obj[]).find((each) => deepEqual(each[mergeKey], item[mergeKey]));
         return other ? mergePatches(item, other, child.items()) : item;
       });
       for (const item of value as Obj[])
-        if (!(before as Obj[]).some((each) => equal(each[mergeKey], item[mergeKey]))) list.push(item);
+        if (!(before as Obj[]).some((each) => deepEqual(each[mergeKey], item[mergeKey]))) list.push(item);
       merged[key] = list;
     } else merged[key] = value;
   }
@@ -169,4 +161,27 @@ export function twoWayMergePatch(original: Obj, modified: Obj): Obj {
 /** JSON merge patch with deletions against the last applied version: for kinds without merge keys (custom resources). */
 export function threeWayMergePatch(original: Obj, modified: Obj, current: Obj): Obj {
   return threeWayStrategicPatch(original, modified, current, undefined);
+}
+
+/** The paths of the fields that two patches set to different values. */
+export function conflictsOf(
+  a: Json | undefined,
+  b: Json | undefined,
+  schema: SchemaNode | undefined,
+  path = '',
+): string[] {
+  if (a === undefined || b === undefined) return [];
+  if (isObject(a) && isObject(b) && a['$patch'] === b['$patch'])
+    return Object.keys(a)
+      .filter((key) => !key.startsWith('$') && Object.hasOwn(b, key))
+      .flatMap((key) => conflictsOf(a[key], b[key], schema?.property(key), `${path}.${key}`));
+  if (Array.isArray(a) && Array.isArray(b) && schema?.strategies.includes('merge')) {
+    const key = schema.mergeKey;
+    if (!key) return [];
+    return (a as Obj[]).flatMap((item) => {
+      const other = (b as Obj[]).find((each) => deepEqual(each[key], item[key]));
+      return conflictsOf(item, other, schema.items(), `${path}[${key}=${JSON.stringify(item[key])}]`);
+    });
+  }
+  return deepEqual(a, b) ? [] : [path];
 }

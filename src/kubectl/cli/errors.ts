@@ -1,28 +1,8 @@
 // How a failed command ends: which text goes to stderr and which exit code follows, as kubectl's own CheckErr decides.
 
+import { CliError, PlainError, UsageError } from '../../command/errors.ts';
 import type { Json } from '../../env/env.ts';
 import { messageOf } from '../../lib/errors.ts';
-
-/** An error printed as "error: <message>". */
-export class CliError extends Error {
-  readonly exitCode: number;
-  constructor(message: string, exitCode = 1) {
-    super(message);
-    this.exitCode = exitCode;
-  }
-}
-
-/** A wrong call of a command: the message, then where to read how to call it. */
-export class UsageError extends CliError {
-  readonly commandPath: string;
-  constructor(commandPath: string, message: string) {
-    super(message);
-    this.commandPath = commandPath;
-  }
-}
-
-/** Printed to stderr as it stands, nothing put before it. An empty message prints nothing. */
-export class PlainError extends CliError {}
 
 /** Several errors of one run, each on its own line. */
 export class AggregateCliError extends CliError {

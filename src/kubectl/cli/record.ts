@@ -1,7 +1,7 @@
 // --record: the command line is remembered in an annotation of what it changes; `rollout history` shows it. Upstream has called it deprecated for years, and
 // courses go on using it.
 
-import { bool, type Flags } from './flags.ts';
+import { bool, type Flags } from '../../command/flags.ts';
 
 export const changeCause = 'kubernetes.io/change-cause';
 

@@ -1,11 +1,12 @@
 // kubectl api-resources and api-versions: what the server has.
 
+import { CliError } from '../../command/errors.ts';
+import { bool, strings, text } from '../../command/flags.ts';
+import { alignTabs, tableTabs } from '../../command/tabwriter.ts';
 import type { Json } from '../../env/env.ts';
+import { toYaml } from '../../lib/encoding/yaml.ts';
 import type { Command } from '../cli/command.ts';
-import { CliError } from '../cli/errors.ts';
-import { bool, strings, text } from '../cli/flags.ts';
-import { alignTabs, tableTabs } from '../print/tabwriter.ts';
-import { toYaml } from '../print/yaml.ts';
+import { toKyaml } from '../print/kyaml.ts';
 import { apiVersionOf, type Resource } from '../rest/discovery.ts';
 
 /** Every resource once, in its preferred version. */
@@ -34,25 +35,25 @@ const described = (each: Resource): { [key: string]: Json } => ({
 export const command: Command = {
   use: 'api-resources [flags]',
   short: 'Print the supported API resources on the server',
-  examples: ['kubectl api-resources --namespaced=false', 'kubectl api-resources --api-group=apps -o wide'],
   arguments: 'none',
   flags: [
-    text('output', 'Output format. One of: (json, yaml, name, wide).', { short: 'o' }),
+    text('output', 'Output format. One of: (json, yaml, kyaml, name, wide).', { short: 'o' }),
     text('api-group', 'Limit to resources in this API group.'),
     bool('namespaced', 'Only namespaced resources, or with =false only the others.', { default: 'true' }),
     strings('verbs', 'Only resources that support these verbs.'),
     strings('categories', 'Only resources in these categories.'),
     text('sort-by', 'Sort by name or kind.'),
     bool('no-headers', "Don't print headers."),
-    bool('show-managed-fields', 'Has no effect on this command.'),
+    bool('show-managed-fields', 'Keep the managedFields.'),
     bool('cached', 'Use cached discovery information.'),
   ],
+  ignoredFlags: { 'show-managed-fields': 'API resources have no managedFields' },
   async run({ kube, flags, args, usage }) {
     if (args.length > 0) throw usage(`unexpected arguments: [${args.join(' ')}]`);
-    const output = flags.string('output');
-    if (!['', 'wide', 'name', 'json', 'yaml'].includes(output))
+    const output = flags.string('output').toLowerCase();
+    if (!['', 'wide', 'name', 'json', 'yaml', 'kyaml'].includes(output))
       throw new CliError(
-        `unable to match a printer suitable for the output format ${JSON.stringify(output)}, allowed formats are: json,name,wide,yaml`,
+        `unable to match a printer suitable for the output format ${JSON.stringify(output)}, allowed formats are: json,kyaml,name,wide,yaml`,
       );
     if (!['', 'name', 'kind'].includes(flags.string('sort-by')))
       throw new CliError('--sort-by accepts only name or kind');
@@ -74,9 +75,10 @@ export const command: Command = {
       for (const each of list) kube.out(`${each.name}${each.group ? `.${each.group}` : ''}\n`);
       return 0;
     }
-    if (output === 'json' || output === 'yaml') {
+    if (output === 'json' || output.endsWith('yaml')) {
       const document = { kind: 'APIResourceList', apiVersion: 'v1', groupVersion: '', resources: list.map(described) };
-      kube.out(output === 'yaml' ? toYaml(document) : `${JSON.stringify(document, null, 4)}\n`);
+      if (output === 'kyaml') kube.out(toKyaml(document));
+      else kube.out(output === 'yaml' ? toYaml(document) : `${JSON.stringify(document, null, 4)}\n`);
       return 0;
     }
     const wide = output === 'wide';
@@ -100,7 +102,6 @@ export const command: Command = {
 export const versions: Command = {
   use: 'api-versions',
   short: 'Print the supported API versions on the server, in the form of "group/version"',
-  examples: ['kubectl api-versions'],
   arguments: 'none',
   async run({ kube, args, usage }) {
     if (args.length > 0) throw usage(`unexpected arguments: [${args.join(' ')}]`);

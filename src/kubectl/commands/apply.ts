@@ -1,11 +1,13 @@
 // kubectl apply: makes the cluster hold what the files say; client-side by default, server-side on request.
 
-import { parseSelector, selectorMatches } from '../../api/labels.ts';
+import { CliError } from '../../command/errors.ts';
+import { array, bool, type Flags, strings, text } from '../../command/flags.ts';
+import { messageOf } from '../../lib/errors.ts';
 import { type ApplyTarget, applyClientSide } from '../apply/client-side.ts';
+import { migrateToServerSide } from '../apply/migrate.ts';
 import { deletionOf, prune, prunedKinds } from '../apply/prune.ts';
 import type { Command, CommandContext } from '../cli/command.ts';
-import { CliError, StatusError, throwAll } from '../cli/errors.ts';
-import { array, bool, type Flags, strings, text } from '../cli/flags.ts';
+import { StatusError, throwAll } from '../cli/errors.ts';
 import { changeCause } from '../cli/record.ts';
 import { asJson, type KubeObject, put } from '../object.ts';
 import {
@@ -20,6 +22,7 @@ import {
 } from '../print/printer.ts';
 import { fileFlags, filenamesOf, selectorFlag, targetsOfFiles } from '../resource/builder.ts';
 import {
+  applyManagerOf,
   deletionFlags,
   fieldManagerFlag,
   fieldValidation,
@@ -36,15 +39,24 @@ async function applyServerSide(
 ): Promise<KubeObject> {
   const { resource, namespace, object } = target;
   const name = object.metadata.name ?? '';
-  const manager = flags.changed('field-manager') ? flags.string('field-manager') : 'kubectl';
-  try {
-    return await patchObject(kube, { resource, namespace, name }, patchTypes.apply, object, {
+  const manager = applyManagerOf(flags);
+  const apply = () =>
+    patchObject(kube, { resource, namespace, name }, patchTypes.apply, object, {
       dryRun,
       fieldManager: manager,
       validation: fieldValidation(flags),
       force: flags.bool('force-conflicts'),
       subresource: flags.string('subresource'),
     });
+  try {
+    const applied = await apply();
+    if (dryRun !== 'none' || flags.string('subresource')) return applied;
+    return await migrateToServerSide(kube, { resource, namespace, name, object: applied }, manager)
+      .then((migrated) => (migrated ? apply() : applied))
+      .catch((error: unknown) => {
+        kube.err(`Warning: failed to migrate ${resource.name}/${name} from client-side apply: ${messageOf(error)}\n`);
+        return applied;
+      });
   } catch (error) {
     if (error instanceof StatusError && error.reason === 'Conflict') {
       throw new CliError(
@@ -65,18 +77,16 @@ async function run(context: CommandContext): Promise<number> {
   checkFlags(flags, dryRun);
   const kinds = flags.bool('prune') ? await prunedKinds(context) : [];
   const validation = fieldValidation(flags);
-  const { targets, errors } = await targetsOfFiles(kube, filenames, flags.bool('recursive'));
+  const { targets, errors } = await targetsOfFiles(kube, filenames, flags.bool('recursive'), flags.string('selector'));
   const refused: unknown[] = [];
-  const selector = flags.string('selector') ? parseSelector(flags.string('selector')) : undefined;
-  const chosen = targets.filter((target) => !selector || selectorMatches(selector, target.object.metadata.labels));
-  if (chosen.length === 0 && errors.length === 0 && !flags.bool('prune'))
-    throw new CliError('no objects passed to apply');
+
+  if (targets.length === 0 && errors.length === 0) throw new CliError('no objects passed to apply');
 
   const { format } = outputOf(flags);
   const collected: KubeObject[] = [];
   const print = format === '' || format === 'name' ? await resultPrinter(kube, flags, dryRun) : undefined;
   const applied: KubeObject[] = [];
-  for (const target of chosen) {
+  for (const target of targets) {
     try {
       if (!target.object.metadata.name) {
         const generated = target.object.metadata.generateName;
@@ -96,7 +106,8 @@ async function run(context: CommandContext): Promise<number> {
         const options = {
           dryRun,
           validation,
-          fieldManager: flags.changed('field-manager') ? flags.string('field-manager') : 'kubectl-client-side-apply',
+          fieldManager: applyManagerOf(flags),
+          overwrite: flags.bool('overwrite'),
         };
         const recreation = flags.bool('force')
           ? { deletion: deletionOf(flags), timeout: flags.duration('timeout') }
@@ -121,7 +132,7 @@ async function run(context: CommandContext): Promise<number> {
   throwAll([...refused, ...errors]);
   if (flags.bool('prune')) {
     // objects that are not there yet, under a dry run, have no namespace of the server's
-    const namespaces = chosen.filter(({ resource }) => resource.namespaced).map(({ namespace }) => namespace);
+    const namespaces = targets.filter(({ resource }) => resource.namespaced).map(({ namespace }) => namespace);
     await prune(context, { applied, kinds, namespaces, dryRun, print: await resultPrinter(kube, flags, dryRun) });
   }
   return 0;
@@ -153,12 +164,6 @@ export const command: Command = {
   use: 'apply (-f FILENAME | -k DIRECTORY)',
   short: 'Apply a configuration to a resource by file name or stdin',
   long: 'Apply a configuration to objects by file, directory or stdin. An object that does not exist is created. YAML and JSON are accepted.',
-  examples: [
-    'kubectl apply -f ./web.yaml',
-    'kubectl apply -f .',
-    'cat web.json | kubectl apply -f -',
-    'kubectl apply --server-side -f web.yaml',
-  ],
   arguments: 'file',
   commands: [editLastApplied, setLastApplied, viewLastApplied],
   records: true,
@@ -184,5 +189,9 @@ export const command: Command = {
     ...deletionFlags,
     text('subresource', 'Apply to this subresource; only with --server-side.'),
   ],
+  ignoredFlags: {
+    'openapi-patch': 'patches are always computed from OpenAPI schemas',
+    wait: 'apply waits only for the deletions of --force; use kubectl wait or kubectl rollout status',
+  },
   run,
 };

@@ -1,12 +1,21 @@
 // kubectl auth can-i | whoami | reconcile: what the server lets this user do, and who it takes the user for.
 
+import { CliError, PlainError } from '../../command/errors.ts';
+import { bool } from '../../command/flags.ts';
+import { alignTabs, tableTabs } from '../../command/tabwriter.ts';
 import type { Json } from '../../env/env.ts';
 import type { Command, CommandContext } from '../cli/command.ts';
-import { CliError, isNotFound, PlainError, StatusError, throwAll } from '../cli/errors.ts';
-import { bool } from '../cli/flags.ts';
+import { isNotFound, StatusError, throwAll } from '../cli/errors.ts';
 import { asJson, at, clone, type KubeObject } from '../object.ts';
-import { dryRunFlag, dryRunOf, machineFormat, outputOf, printFlags, resultPrinter } from '../print/printer.ts';
-import { alignTabs, tableTabs } from '../print/tabwriter.ts';
+import {
+  dryRunFlag,
+  dryRunOf,
+  machineFormat,
+  outputOf,
+  printFlags,
+  resultPrinter,
+  withoutManagedFields,
+} from '../print/printer.ts';
 import { toTypedJson } from '../print/typed-order.ts';
 import { allNamespacesFlag, fileFlags, filenamesOf, subresourceFlag, targetsOfFiles } from '../resource/builder.ts';
 import { createObject, replaceObject } from '../resource/helper.ts';
@@ -68,12 +77,6 @@ const pathVerbs = ['get', 'put', 'post', 'head', 'options', 'delete', 'patch', '
 const canI: Command = {
   use: 'can-i VERB [TYPE | TYPE/NAME | NONRESOURCEURL]',
   short: 'Check whether an action is allowed',
-  examples: [
-    'kubectl auth can-i create pods --all-namespaces',
-    'kubectl auth can-i list deployments.apps',
-    'kubectl auth can-i get /logs/',
-    'kubectl auth can-i --list --namespace=foo',
-  ],
   flags: [
     allNamespacesFlag,
     subresourceFlag,
@@ -92,8 +95,6 @@ const canI: Command = {
         "you must specify two arguments: verb resource or verb resource/resourceName.\nSee 'kubectl auth can-i -h' for help and examples.",
       );
     const [verb, what] = args as [string, string];
-    const verbs = what.startsWith('/') ? pathVerbs : standardVerbs;
-    if (!verbs.includes(verb)) kube.err(`Warning: verb '${verb}' is not a known verb\n\n`);
     let spec: { [key: string]: Json };
     if (what.startsWith('/')) spec = { nonResourceAttributes: { path: what, verb } };
     else {
@@ -113,13 +114,15 @@ const canI: Command = {
         resourceAttributes: {
           ...(flags.bool('all-namespaces') ? {} : { namespace: kube.namespace }),
           verb,
-          ...(known?.group ? { group: known.group } : type === '*' ? { group: '*' } : {}),
+          ...(known?.group ? { group: known.group } : {}),
           resource: known?.name ?? type,
           ...(flags.string('subresource') ? { subresource: flags.string('subresource') } : {}),
           ...(inline ? { name: inline } : {}),
         },
       };
     }
+    const verbs = what.startsWith('/') ? pathVerbs : standardVerbs;
+    if (!verbs.includes(verb)) kube.err(`Warning: verb '${verb}' is not a known verb\n\n`);
     const body = { apiVersion: 'authorization.k8s.io/v1', kind: 'SelfSubjectAccessReview', metadata: {}, spec };
     const answer = await kube.client.json('/apis/authorization.k8s.io/v1/selfsubjectaccessreviews', {
       method: 'POST',
@@ -141,7 +144,6 @@ const canI: Command = {
 const whoami: Command = {
   use: 'whoami',
   short: 'Experimental: Check self subject attributes',
-  examples: ['kubectl auth whoami', 'kubectl auth whoami -o json'],
   flags: printFlags,
   async run({ kube, flags }) {
     const body = {
@@ -163,7 +165,7 @@ const whoami: Command = {
       });
     if (outputOf(flags).format !== '') {
       const render = outputOf(flags).format === 'json' ? toTypedJson : (await machineFormat(kube, flags))!;
-      kube.out(render(asJson(answer)));
+      kube.out(render(asJson(withoutManagedFields(answer, flags))));
       return 0;
     }
     const user = (at(answer, 'status', 'userInfo') ?? {}) as {
@@ -216,7 +218,6 @@ function difference(live: KubeObject | undefined, object: KubeObject, only: bool
 const reconcile: Command = {
   use: 'reconcile -f FILENAME',
   short: 'Reconciles rules for RBAC role, role binding, cluster role, and cluster role binding objects',
-  examples: ['kubectl auth reconcile -f my-rbac-rules.yaml'],
   arguments: 'file',
   flags: [
     ...fileFlags('reconcile'),

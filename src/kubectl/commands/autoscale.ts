@@ -1,9 +1,11 @@
 // kubectl autoscale: a HorizontalPodAutoscaler for a workload.
 
+import { canonicalQuantity } from '../../api/quantity.ts';
+import { CliError } from '../../command/errors.ts';
+import { int, text } from '../../command/flags.ts';
 import type { Json } from '../../env/env.ts';
 import type { Command } from '../cli/command.ts';
-import { CliError, throwAll } from '../cli/errors.ts';
-import { int, text } from '../cli/flags.ts';
+import { throwAll } from '../cli/errors.ts';
 import type { KubeObject } from '../object.ts';
 import { fetchInfos, fileFlags, filenamesOf } from '../resource/builder.ts';
 import { fieldManagerFlag } from '../resource/helper.ts';
@@ -17,14 +19,13 @@ function metric(name: string, value: string): Json {
   const bare = percent && !(name === 'memory' && !value.endsWith('%'));
   const target: Json = bare
     ? { averageUtilization: Number(percent![1]), type: 'Utilization' }
-    : { averageValue: value, type: 'AverageValue' };
+    : { averageValue: canonicalQuantity(value), type: 'AverageValue' };
   return { resource: { name, target }, type: 'Resource' };
 }
 
 export const command: Command = {
   use: 'autoscale (-f FILENAME | TYPE NAME | TYPE/NAME) [--min=MINPODS] --max=MAXPODS [--cpu=CPU] [--memory=MEMORY]',
   short: 'Auto-scale a deployment, replica set, stateful set, or replication controller',
-  examples: ['kubectl autoscale deployment web --min=2 --max=10', 'kubectl autoscale deployment web --max=5 --cpu=80%'],
   arguments: 'workload',
   records: true,
   flags: [
@@ -56,9 +57,13 @@ export const command: Command = {
     if (max < min)
       throw new CliError(`--max=MAXPODS must be larger or equal to --min=MINPODS, max: ${max}, min: ${min}`);
     const filenames = filenamesOf(flags);
-    // what a file says is enough, whether it was applied or not
-    const local = filenames.length > 0;
-    const { infos, errors } = await fetchInfos(kube, { args, filenames, requireName: true, local });
+    const { infos, errors } = await fetchInfos(kube, {
+      args,
+      filenames,
+      recursive: flags.bool('recursive'),
+      requireName: true,
+      fromFiles: true,
+    });
     throwAll(errors);
     for (const { resource, name } of infos) {
       if (

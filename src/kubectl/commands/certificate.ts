@@ -1,9 +1,10 @@
 // kubectl certificate approve | deny: decides on certificate signing requests.
 
 import { formatTime } from '../../api/time.ts';
+import { CliError } from '../../command/errors.ts';
+import { bool } from '../../command/flags.ts';
 import type { Command } from '../cli/command.ts';
-import { CliError, throwAll } from '../cli/errors.ts';
-import { bool } from '../cli/flags.ts';
+import { throwAll } from '../cli/errors.ts';
 import { asJson, at, clone, put } from '../object.ts';
 import { printFlags, resultPrinter } from '../print/printer.ts';
 import { fetchInfos, fileFlags, filenamesOf } from '../resource/builder.ts';
@@ -20,7 +21,6 @@ interface Condition {
 const decide = (verb: 'approve' | 'deny', type: 'Approved' | 'Denied', reason: string, past: string): Command => ({
   use: `${verb} (-f FILENAME | NAME)`,
   short: verb === 'approve' ? 'Approve a certificate signing request' : 'Deny a certificate signing request',
-  examples: [`kubectl certificate ${verb} csr-sqgzp`],
   flags: [...fileFlags(verb), ...printFlags, bool('force', 'Update the CSR even if it is already approved or denied.')],
   async run({ kube, flags, args }) {
     const filenames = filenamesOf(flags);
@@ -29,7 +29,9 @@ const decide = (verb: 'approve' | 'deny', type: 'Approved' | 'Denied', reason: s
     const print = await resultPrinter(kube, flags);
     const { infos, errors } = await fetchInfos(
       kube,
-      filenames.length > 0 ? { args: [], filenames } : { args, defaultType: 'certificatesigningrequests' },
+      filenames.length > 0
+        ? { args: [], filenames, recursive: flags.bool('recursive') }
+        : { args, defaultType: 'certificatesigningrequests' },
     );
     for (const info of infos) {
       try {

@@ -1,12 +1,13 @@
 // kubectl cluster-info: where the control plane answers.
 
+import { apiPath } from '../../api/paths.ts';
+import { CliError } from '../../command/errors.ts';
+import { duration, strings, text } from '../../command/flags.ts';
 import { messageOf } from '../../lib/errors.ts';
 import type { Command, CommandContext } from '../cli/command.ts';
-import { CliError } from '../cli/errors.ts';
-import { duration, strings, text } from '../cli/flags.ts';
 import { contextOf } from '../kubeconfig.ts';
 import { asJson, at, type KubeObject, type ListObject } from '../object.ts';
-import { machineFormat, printFlags, withoutManagedFields } from '../print/printer.ts';
+import { machineFormat, outputOf, printFlags, withoutManagedFields } from '../print/printer.ts';
 import { toTypedJson } from '../print/typed-order.ts';
 import { allNamespacesFlag } from '../resource/builder.ts';
 
@@ -16,7 +17,7 @@ const dumped = [
 ];
 
 async function dump({ kube, flags }: CommandContext): Promise<number> {
-  const json = flags.string('output') === 'json';
+  const json = outputOf(flags).format === 'json';
   const render = json ? toTypedJson : (await machineFormat(kube, flags))!;
   const folder = flags.string('output-directory').replace(/^-$/, '').replace(/\/$/, '');
   const { write } = kube.io.files;
@@ -25,7 +26,7 @@ async function dump({ kube, flags }: CommandContext): Promise<number> {
     else if (write) await write(`${folder}/${name}`, content);
     else throw new CliError('this terminal has no writable file system');
   };
-  const extension = flags.string('output') === 'yaml' ? 'yaml' : 'json';
+  const extension = outputOf(flags).format === 'yaml' ? 'yaml' : 'json';
   const show = async (path: string, name: string): Promise<ListObject> => {
     const list = await kube.client.json<ListObject>(path);
     const shown = { ...withoutManagedFields(list, flags), items: list.items.length > 0 ? list.items : null };
@@ -48,7 +49,7 @@ async function dump({ kube, flags }: CommandContext): Promise<number> {
       )) {
         const what = `logs for container ${name} of pod ${namespace}/${metadata.name}`;
         const log = await kube.client
-          .request(`/api/v1/namespaces/${namespace}/pods/${metadata.name}/log`, { query: { container: name } })
+          .request(apiPath`/api/v1/namespaces/${namespace}/pods/${metadata.name}/log`, { query: { container: name } })
           .then((answer) => answer.text())
           .catch((error: unknown) => `Request log error: ${messageOf(error)}\n`);
         await put(`${namespace}/${metadata.name}/logs.txt`, `==== START ${what} ====\n${log}==== END ${what} ====\n`);
@@ -61,25 +62,21 @@ async function dump({ kube, flags }: CommandContext): Promise<number> {
 export const command: Command = {
   use: 'cluster-info [flags]',
   short: 'Display cluster information',
-  examples: ['kubectl cluster-info'],
   arguments: 'none',
   commands: [
     {
       use: 'dump [flags]',
       short: 'Dump relevant information for debugging and diagnosis',
-      examples: [
-        'kubectl cluster-info dump',
-        'kubectl cluster-info dump --namespaces=default,shop --output-directory=state',
-      ],
       flags: [
         ...printFlags.map((spec) => (spec.name === 'output' ? { ...spec, default: 'json' } : spec)),
         { ...allNamespacesFlag, usage: 'Dump every namespace.' },
         strings('namespaces', 'The namespaces to dump.'),
         text('output-directory', 'The output directory; defaults to stdout.'),
-        duration('pod-running-timeout', 'Has no effect here: logs are read immediately.', {
+        duration('pod-running-timeout', 'How long to wait for a pod to run.', {
           default: '20s',
         }),
       ],
+      ignoredFlags: { 'pod-running-timeout': 'logs are read immediately' },
       run: dump,
     },
   ],

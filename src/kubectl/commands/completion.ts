@@ -7,7 +7,6 @@ const shells = ['bash', 'zsh', 'fish', 'powershell'];
 export const command: Command = {
   use: 'completion SHELL',
   short: 'Output shell completion code for the specified shell (bash, zsh, fish, or powershell)',
-  examples: ['source <(kubectl completion bash)'],
   arguments: 'none',
   async run({ kube, args, usage }) {
     if (args.length === 0) throw usage('Shell not specified.');

@@ -1,10 +1,10 @@
 // kubectl config set-credentials, set-cluster, set and unset: the settings of a kubeconfig's entries.
 
+import { CliError } from '../../command/errors.ts';
+import { array, bool, type Flags, text } from '../../command/flags.ts';
 import type { Json } from '../../env/env.ts';
 import { base64OfBytes } from '../../lib/encoding/base64.ts';
 import type { Command } from '../cli/command.ts';
-import { CliError } from '../cli/errors.ts';
-import { array, bool, type Flags, text } from '../cli/flags.ts';
 import type { Kube } from '../kube.ts';
 import type { KubeconfigStore } from '../kubeconfig.ts';
 
@@ -60,7 +60,6 @@ export const setCredentials: Command = {
   use: 'set-credentials NAME [--client-certificate=path/to/certfile] [--client-key=path/to/keyfile] [--token=bearer_token] [--username=basic_user] [--password=basic_password] [--auth-provider=provider_name] [--auth-provider-arg=key=value] [--exec-command=exec_command] [--exec-api-version=exec_api_version] [--exec-arg=arg] [--exec-env=key=value]',
   short: 'Set a user entry in kubeconfig',
   long: 'Set a user entry in the kubeconfig, with a token or a client certificate and key.',
-  examples: ['kubectl config set-credentials reader --token=$(kubectl create token reader)'],
   arguments: 'none',
   flags: [
     text('token', 'token for the user entry in kubeconfig'),
@@ -98,7 +97,6 @@ export const setCredentials: Command = {
 export const setCluster: Command = {
   use: 'set-cluster NAME [--server=server] [--certificate-authority=path/to/certificate/authority] [--insecure-skip-tls-verify=true] [--tls-server-name=example.com]',
   short: 'Set a cluster entry in kubeconfig',
-  examples: ['kubectl config set-cluster e2e --server=https://1.2.3.4'],
   arguments: 'none',
   flags: [
     text('server', 'server for the cluster entry in kubeconfig'),
@@ -139,7 +137,6 @@ function property(store: KubeconfigStore, path: string) {
 export const set: Command = {
   use: 'set PROPERTY_NAME PROPERTY_VALUE',
   short: 'Set an individual value in a kubeconfig file',
-  examples: ['kubectl config set contexts.my-context.namespace kube-system'],
   arguments: 'none',
   flags: [bool('set-raw-bytes', 'The value of a -data setting is bytes, not base64 text.')],
   async run({ kube, flags, args, usage }) {
@@ -167,7 +164,6 @@ export const set: Command = {
 export const unset: Command = {
   use: 'unset PROPERTY_NAME',
   short: 'Unset an individual value in a kubeconfig file',
-  examples: ['kubectl config unset users.reader'],
   arguments: 'none',
   async run({ kube, args, usage }) {
     const [path] = args;

@@ -1,17 +1,17 @@
 // kubectl config: the contexts of this page, or those of a kubeconfig file.
 
+import { CliError } from '../../command/errors.ts';
+import { bool, type Flags, text } from '../../command/flags.ts';
+import { alignTabs, tableTabs } from '../../command/tabwriter.ts';
 import type { Json } from '../../env/env.ts';
 import { base64OfBytes } from '../../lib/encoding/base64.ts';
 import { toBytes } from '../../lib/encoding/bytes.ts';
+import { toYaml } from '../../lib/encoding/yaml.ts';
 import type { Command } from '../cli/command.ts';
-import { CliError } from '../cli/errors.ts';
-import { bool, type Flags, text } from '../cli/flags.ts';
 import type { Kube } from '../kube.ts';
 import type { Kubeconfig, KubeconfigStore } from '../kubeconfig.ts';
 import { kubeconfigAsFile } from '../kubeconfig-file.ts';
 import { machineFormat, printFlags } from '../print/printer.ts';
-import { alignTabs, tableTabs } from '../print/tabwriter.ts';
-import { toYaml } from '../print/yaml.ts';
 import { set, setCluster, setCredentials, unset } from './config-entries.ts';
 
 /** What is never shown: tokens and passwords, and certificates unless they are asked for. */
@@ -62,7 +62,6 @@ const placeOf = (store: KubeconfigStore) => store.place ?? 'memory';
 const view: Command = {
   use: 'view [flags]',
   short: 'Display merged kubeconfig settings or a specified kubeconfig file',
-  examples: ['kubectl config view', 'kubectl config view --minify --raw'],
   flags: [
     ...printFlags.map((spec) => (spec.name === 'output' ? { ...spec, default: 'yaml' } : spec)),
     bool('merge', 'Merge all kubeconfig files.', { default: 'true' }),
@@ -70,7 +69,10 @@ const view: Command = {
     bool('raw', 'Show tokens, passwords and certificates.'),
     bool('flatten', 'Embed the certificate and key files, for a portable kubeconfig.'),
   ],
+  ignoredFlags: { 'show-managed-fields': 'a kubeconfig has no managedFields' },
   async run({ kube, flags }) {
+    if (!flags.bool('merge') && !flags.string('kubeconfig'))
+      kube.err('Warning: --merge=false is ignored: it needs --kubeconfig to select one file\n');
     const render = (await machineFormat(kube, flags)) ?? toYaml;
     kube.out(render(await asFile(kube, flags)));
     return 0;
@@ -80,7 +82,6 @@ const view: Command = {
 const currentContext: Command = {
   use: 'current-context [flags]',
   short: 'Display the current-context',
-  examples: ['kubectl config current-context'],
   async run({ kube }) {
     const name = kube.config.value.currentContext;
     if (!name) throw new CliError('current-context is not set');
@@ -92,7 +93,6 @@ const currentContext: Command = {
 const getContexts: Command = {
   use: 'get-contexts [(-o|--output=)name)]',
   short: 'Describe one or many contexts',
-  examples: ['kubectl config get-contexts', 'kubectl config get-contexts -o name'],
   arguments: 'context',
   flags: [text('output', 'name', { short: 'o' }), bool('no-headers', "Don't print headers.")],
   async run({ kube, flags, args }) {
@@ -125,7 +125,6 @@ const useContext: Command = {
   use: 'use-context CONTEXT_NAME',
   aliases: ['use'],
   short: 'Set the current-context in a kubeconfig file',
-  examples: ['kubectl config use-context kubernetes-admin@drydock'],
   arguments: 'context',
   async run({ kube, args, usage }) {
     if (args.length !== 1) throw usage(`Unexpected args: [${args.join(' ')}]`);
@@ -142,7 +141,6 @@ const useContext: Command = {
 const setContext: Command = {
   use: 'set-context [NAME | --current] [--cluster=cluster_nickname] [--user=user_nickname] [--namespace=namespace]',
   short: 'Set a context entry in kubeconfig',
-  examples: ['kubectl config set-context --current --namespace=kube-system'],
   arguments: 'context',
   flags: [
     bool('current', 'Modify the current context'),
@@ -176,7 +174,6 @@ const setContext: Command = {
 const deleteContext: Command = {
   use: 'delete-context NAME',
   short: 'Delete the specified context from the kubeconfig',
-  examples: ['kubectl config delete-context old'],
   arguments: 'context',
   async run({ kube, args, usage }) {
     const { value } = kube.config;
@@ -197,7 +194,6 @@ const deleteContext: Command = {
 const removal = (what: 'cluster' | 'user', listOf: (store: KubeconfigStore) => { name: string }[]): Command => ({
   use: `delete-${what} NAME`,
   short: `Delete the specified ${what} from the kubeconfig`,
-  examples: [`kubectl config delete-${what} old`],
   arguments: 'none',
   async run({ kube, args, usage }) {
     if (args.length !== 1) throw usage(`you must specify a ${what} name`);
@@ -214,7 +210,6 @@ const removal = (what: 'cluster' | 'user', listOf: (store: KubeconfigStore) => {
 const renameContext: Command = {
   use: 'rename-context CONTEXT_NAME NEW_NAME',
   short: 'Rename a context from the kubeconfig file',
-  examples: ['kubectl config rename-context old new'],
   arguments: 'context',
   async run({ kube, args, usage }) {
     if (args.length !== 2) throw usage('both the old and the new name are needed');
@@ -236,7 +231,6 @@ const renameContext: Command = {
 const listing = (use: string, short: string, names: (store: KubeconfigStore) => string[]): Command => ({
   use,
   short,
-  examples: [`kubectl config ${use.split(' ')[0]}`],
   async run({ kube }) {
     kube.out(
       `NAME\n${names(kube.config)

@@ -1,12 +1,12 @@
 // kubectl convert, upstream's plugin: rewrites manifests from removed API versions to the served ones.
 
 import { groupVersion } from '../../api/resources.ts';
+import { CliError } from '../../command/errors.ts';
+import { array, bool, text } from '../../command/flags.ts';
+import { toYaml } from '../../lib/encoding/yaml.ts';
 import { meantBy } from '../advice/versions.ts';
 import type { Command } from '../cli/command.ts';
-import { CliError } from '../cli/errors.ts';
-import { array, bool, text } from '../cli/flags.ts';
 import { asJson, at, type KubeObject, put } from '../object.ts';
-import { toYaml } from '../print/yaml.ts';
 import { readObjects } from '../resource/files.ts';
 
 const listAt = (value: unknown, ...path: string[]) => [at(value, ...path) ?? []].flat();
@@ -76,14 +76,14 @@ export const command: Command = {
   use: 'convert -f FILENAME',
   short: 'Convert config files between different API versions',
   long: 'Print manifests that use removed API versions in the versions that this cluster serves. Elsewhere, this command needs the kubectl-convert plugin.',
-  examples: ['kubectl convert -f old.yaml --output-version apps/v1', 'kubectl convert -f . | kubectl apply -f -'],
   flags: [
     array('filename', 'Filename, folder or - to convert', { short: 'f' }),
     bool('recursive', 'Process the folder used in -f, --filename recursively.', { short: 'R' }),
-    bool('local', 'The conversion never contacts the API server.', { default: 'true' }),
+    bool('local', 'Convert without the server.', { default: 'true' }),
     text('output', 'Output format: json or yaml.', { short: 'o', default: 'yaml' }),
     text('output-version', 'The group and version to convert to, such as apps/v1.'),
   ],
+  ignoredFlags: { local: 'the conversion never contacts the API server' },
   async run({ kube, flags }) {
     const [names, format] = [flags.list('filename'), flags.string('output')];
     if (names.length === 0) throw new CliError('must specify -f');

@@ -1,11 +1,13 @@
 import { packTar, unpackTar } from 'modern-tar';
 import { beforeEach, expect, test } from 'vitest';
+import { FileError } from '../../files/file-system.ts';
+import { TextFiles } from '../../files/testing/text-files.ts';
 import { concat, toBytes } from '../../lib/encoding/bytes.ts';
 import { channels, decodeFrames, encodeFrame } from '../../lib/http/channel-stream.ts';
 import { runKubectl } from '../index.ts';
 import { podsTerminal, textOf } from '../testing/pods-server.ts';
 
-const local = new Map<string, string>();
+let local: TextFiles;
 const remote = new Map<string, string>();
 
 /** A container with `test -d` and `tar`, its files in `remote`. */
@@ -50,16 +52,11 @@ function terminal() {
       ]),
     );
   });
-  const files = {
-    read: async (name: string) => local.get(name),
-    list: async () => [...local.keys()],
-    write: async (name: string, content: string | Uint8Array) => void local.set(name, textOf(content)),
-  };
-  return { io: { ...io, files }, seen };
+  return { io: { ...io, files: local.io }, seen };
 }
 
 beforeEach(() => {
-  local.clear();
+  local = new TextFiles();
   remote.clear();
   local.set('a.txt', 'a').set('site/index.html', 'hello').set('site/css/main.css', 'red');
   remote.set('/tmp/old', 'x').set('/srv/data/one', '1').set('/srv/data/deep/two', '2');
@@ -88,5 +85,12 @@ test.each([
   const { io } = terminal();
   expect(await runKubectl(`cp ${line}`, io)).toBe(0);
   expect(Object.fromEntries(local)).toMatchObject(files);
-  expect(local.size).toBe(3 + Object.keys(files).length);
+  expect(local.keys().length).toBe(3 + Object.keys(files).length);
+});
+
+test('a download that cannot be stored fails', async () => {
+  const { io, seen } = terminal();
+  local.tree.sync = () => Promise.reject(new FileError('ENOSPC', '/'));
+  expect(await runKubectl('cp p:/tmp/old a.txt', io)).toBe(1);
+  expect(seen.err).toContain('a.txt: No space left on device');
 });

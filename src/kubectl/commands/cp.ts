@@ -2,10 +2,11 @@
 
 import { packTar, type TarHeader, unpackTar } from 'modern-tar';
 import type { Pod } from '../../api/generated/types.ts';
+import { apiPath } from '../../api/paths.ts';
+import { CliError, PlainError } from '../../command/errors.ts';
+import { bool, int, text } from '../../command/flags.ts';
 import { concat, streamOf, toBytes } from '../../lib/encoding/bytes.ts';
 import type { Command, CommandContext } from '../cli/command.ts';
-import { CliError, PlainError } from '../cli/errors.ts';
-import { bool, int, text } from '../cli/flags.ts';
 import { defaultContainer } from '../resource/pods.ts';
 import { runRemote } from '../resource/remote.ts';
 
@@ -34,7 +35,7 @@ async function remote(
   command: string[],
   stdin?: Uint8Array,
 ): Promise<{ code: number; output: Uint8Array }> {
-  const base = `/api/v1/namespaces/${place.namespace}/pods/${place.pod}`;
+  const base = apiPath`/api/v1/namespaces/${place.namespace}/pods/${place.pod}`;
   const pod = (await kube.client.json(base)) as unknown as Pod;
   place.container ??= flags.string('container') || defaultContainer(kube, pod);
   const { container } = place;
@@ -60,24 +61,27 @@ const baseName = (path: string) => path.replace(/\/+$/, '').replace(/^.*\//, '')
 
 async function upload(context: CommandContext, from: Place, to: Place): Promise<void> {
   const { io } = context.kube;
-  const plain = from.file.replace(/^\.\//, '').replace(/\/+$/, '');
-  const single = await io.files.read(plain);
-  const inside = (await io.files.list()).filter((file) => file.startsWith(`${plain}/`));
-  if (single === undefined && inside.length === 0) throw new CliError(`${from.file} doesn't exist in local filesystem`);
+  const inside = await io.files.list(from.file, { recursive: true });
+  if (!inside && (await io.files.read(from.file)) === undefined)
+    throw new CliError(`${from.file} doesn't exist in local filesystem`);
   // into a folder that is there, under its own name; else the last part of the path is the new name
   const isFolder = (await remote(context, to, ['test', '-d', to.file])).code === 0;
-  const target = isFolder ? `${to.file.replace(/\/+$/, '')}/${baseName(plain)}` : to.file.replace(/(?<=.)\/+$/, '');
+  const target = isFolder ? `${to.file.replace(/\/+$/, '')}/${baseName(from.file)}` : to.file.replace(/(?<=.)\/+$/, '');
   const name = baseName(target);
   const folder = target.slice(0, -name.length).replace(/(?<=.)\/+$/, '') || '.';
   const mtime = new Date(io.clock.now());
-  const entry = (entryName: string, content: string | Uint8Array) => {
-    const body = toBytes(content);
-    const header: TarHeader = { name: entryName, type: 'file', size: body.length, mode: 0o644, mtime };
-    return { header, body };
-  };
-  const entries = single !== undefined ? [entry(name, single)] : [];
-  for (const file of inside)
-    entries.push(entry(`${name}${file.slice(plain.length)}`, (await io.files.read(file)) ?? ''));
+  const entries: { header: TarHeader; body?: Uint8Array }[] = [];
+  const suffixes = inside ? ['', ...inside].map((each) => `/${each}`) : [''];
+  for (const suffix of suffixes) {
+    const path = from.file + suffix;
+    const header = { name: name + suffix, mtime, mode: (await io.files.stat?.(path))?.mode ?? 0o644 };
+    const content = await io.files.read(path);
+    if (content !== undefined) {
+      const body = toBytes(content);
+      entries.push({ header: { ...header, type: 'file', size: body.length }, body });
+    } else if ((await io.files.list(path))?.length === 0)
+      entries.push({ header: { ...header, type: 'directory', size: 0 } });
+  }
   await tar(context, to, ['-xmf', '-', '-C', folder], await packTar(entries));
 }
 
@@ -85,35 +89,37 @@ async function download(context: CommandContext, from: Place, to: Place): Promis
   const { io } = context.kube;
   if (!io.files.write) throw new CliError('this terminal has no writable file system');
   const archive = await tar(context, from, ['cf', '-', from.file]);
-  // folders come with their files; links and devices have no place in the editor
-  const entries = await unpackTar(archive, { filter: ({ type }) => type === 'file' });
+  // Like upstream, skips links and devices.
+  const entries = await unpackTar(archive, { filter: ({ type }) => type === 'file' || type === 'directory' });
   if (entries.length === 0) throw new CliError(`${from.file} no such file or directory`);
   const root = from.file.replace(/^\/+/, '').replace(/\/+$/, '');
-  const plain = to.file.replace(/^\.\//, '').replace(/\/+$/, '');
-  const isFolder =
-    plain === '.' || plain === '' || (await io.files.list()).some((file) => file.startsWith(`${plain}/`));
-  const here = [plain === '.' ? '' : plain, isFolder ? baseName(root) : ''].filter((part) => part !== '').join('/');
+  const plain = to.file.replace(/\/+$/, '');
+  const here = (await io.files.list(to.file)) ? `${plain}/${baseName(root).replace(/^\.\.$/, '.')}` : plain;
   for (const { header, data } of entries) {
     const relative = header.name.replace(/^\/+/, '').slice(root.length).replace(/^\/+/, '');
-    await io.files.write(relative === '' ? here : `${here}/${relative}`, data ?? new Uint8Array());
+    const path = relative === '' ? here : `${here}/${relative}`;
+    if (relative.split('/').includes('..'))
+      io.stderr(`warning: file "${header.name}" is outside target destination, skipping\n`);
+    else if (header.type === 'directory') await io.files.mkdir?.(path, { recursive: true });
+    else await io.files.write(path, data ?? new Uint8Array());
   }
+  await io.files.sync?.();
 }
 
 export const command: Command = {
   use: 'cp <file-spec-src> <file-spec-dest>',
   short: 'Copy files and directories to and from containers',
   long: "Copy files between the editor's files and a container. The container needs a tar program.",
-  examples: [
-    'kubectl cp index.html web:/usr/share/nginx/html/index.html',
-    'kubectl cp site web:/usr/share/nginx/html',
-    'kubectl cp default/web:/etc/hosts hosts.txt',
-  ],
   arguments: 'file',
   flags: [
     text('container', 'The container name; defaults to the first container.', { short: 'c' }),
-    bool('no-preserve', 'Owners and permissions are never preserved here.'),
+    bool('no-preserve', 'Do not preserve owners and permissions.'),
     int('retries', 'The number of times to retry a copy.'),
   ],
+  ignoredFlags: {
+    'no-preserve': 'uploads always keep modes and never keep owners',
+    retries: 'a failed copy is not resumed',
+  },
   async run(context) {
     const { args, kube } = context;
     if (args.length !== 2) throw new CliError('source and destination are required');

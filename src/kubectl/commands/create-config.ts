@@ -1,9 +1,9 @@
 // Generators of `kubectl create` for configuration and accounts: namespaces, config maps, secrets, service accounts.
 
+import { CliError } from '../../command/errors.ts';
+import { array, bool, type FlagSpec, text } from '../../command/flags.ts';
 import { toBytes } from '../../lib/encoding/bytes.ts';
 import type { CommandContext } from '../cli/command.ts';
-import { CliError } from '../cli/errors.ts';
-import { array, bool, type FlagSpec, text } from '../cli/flags.ts';
 import { appendedHash } from '../kustomize/hash.ts';
 import type { KubeObject } from '../object.ts';
 import { configMapData, readDataSources, secretData, toBase64 } from '../resource/data-sources.ts';
@@ -48,10 +48,6 @@ const configMap: Generator = {
   use: 'configmap NAME [--from-file=[key=]source] [--from-literal=key1=value1] [--dry-run=server|client|none]',
   aliases: ['cm'],
   short: 'Create a config map from a local file, directory or literal value',
-  examples: [
-    'kubectl create configmap app --from-literal=mode=fast',
-    'kubectl create configmap app --from-file=app.conf',
-  ],
   namespaced: true,
   flags: [...sources, hashFlag],
   async make(context, name) {
@@ -64,16 +60,12 @@ const configMap: Generator = {
 const secret: Generator = {
   use: 'secret (docker-registry | generic | tls)',
   short: 'Create a secret using a specified subcommand',
-  examples: [],
   namespaced: true,
   flags: [],
   generators: [
     {
       use: 'docker-registry NAME --docker-username=user --docker-password=password --docker-email=email [--docker-server=string] [--from-file=[key=]source] [--dry-run=server|client|none]',
       short: 'Create a secret for use with a Docker registry',
-      examples: [
-        'kubectl create secret docker-registry my-secret --docker-server=registry.example --docker-username=u --docker-password=p',
-      ],
       namespaced: true,
       flags: [
         hashFlag,
@@ -119,7 +111,6 @@ const secret: Generator = {
     {
       use: 'generic NAME [--type=string] [--from-file=[key=]source] [--from-literal=key1=value1] [--dry-run=server|client|none]',
       short: 'Create a secret from a local file, directory, or literal value',
-      examples: ['kubectl create secret generic my-secret --from-literal=password=top'],
       namespaced: true,
       flags: [...sources, hashFlag, text('type', 'The type of secret to create')],
       async make(context, name) {
@@ -137,7 +128,6 @@ const secret: Generator = {
     {
       use: 'tls NAME --cert=path/to/cert/file --key=path/to/key/file [--dry-run=server|client|none]',
       short: 'Create a TLS secret',
-      examples: ['kubectl create secret tls tls-secret --cert=tls.crt --key=tls.key'],
       namespaced: true,
       flags: [
         hashFlag,
@@ -173,7 +163,6 @@ const namespace: Generator = {
   use: 'namespace NAME [--dry-run=server|client|none]',
   aliases: ['ns'],
   short: 'Create a namespace with the specified name',
-  examples: ['kubectl create namespace my-namespace'],
   namespaced: false,
   flags: [],
   make: (_context, name) => ({ apiVersion: 'v1', kind: 'Namespace', metadata: { name }, spec: {}, status: {} }),
@@ -183,7 +172,6 @@ const serviceAccount: Generator = {
   use: 'serviceaccount NAME [--dry-run=server|client|none]',
   aliases: ['sa'],
   short: 'Create a service account with the specified name',
-  examples: ['kubectl create serviceaccount my-service-account'],
   namespaced: true,
   flags: [],
   make: (_context, name) => ({ apiVersion: 'v1', kind: 'ServiceAccount', metadata: { name } }),

@@ -1,9 +1,9 @@
 // Generators of `kubectl create` for services and ingresses.
 
+import { CliError } from '../../command/errors.ts';
+import { array, type FlagSpec, strings, text } from '../../command/flags.ts';
 import type { Json } from '../../env/env.ts';
 import type { CommandContext } from '../cli/command.ts';
-import { CliError } from '../cli/errors.ts';
-import { array, type FlagSpec, strings, text } from '../cli/flags.ts';
 import type { KubeObject } from '../object.ts';
 import type { Generator } from './create.ts';
 
@@ -41,14 +41,12 @@ const serviceGenerator: Generator = {
   use: 'service',
   aliases: ['svc'],
   short: 'Create a service using a specified subcommand',
-  examples: [],
   namespaced: true,
   flags: [],
   generators: [
     {
       use: 'clusterip NAME [--tcp=<port>:<targetPort>] [--dry-run=server|client|none]',
       short: 'Create a ClusterIP service',
-      examples: ['kubectl create service clusterip web --tcp=5678:8080'],
       namespaced: true,
       flags: [
         tcp,
@@ -63,7 +61,6 @@ const serviceGenerator: Generator = {
     {
       use: 'externalname NAME --external-name external.name [--dry-run=server|client|none]',
       short: 'Create an ExternalName service',
-      examples: ['kubectl create service externalname my-ns --external-name bar.com'],
       namespaced: true,
       flags: [tcp, text('external-name', 'External name of service', { required: true })],
       make: (context, name) =>
@@ -72,7 +69,6 @@ const serviceGenerator: Generator = {
     {
       use: 'loadbalancer NAME [--tcp=port:targetPort] [--dry-run=server|client|none]',
       short: 'Create a LoadBalancer service',
-      examples: ['kubectl create service loadbalancer web --tcp=5678:8080'],
       namespaced: true,
       flags: [tcp],
       make(context, name) {
@@ -84,7 +80,6 @@ const serviceGenerator: Generator = {
     {
       use: 'nodeport NAME [--tcp=port:targetPort] [--dry-run=server|client|none]',
       short: 'Create a NodePort service',
-      examples: ['kubectl create service nodeport web --tcp=5678:8080'],
       namespaced: true,
       flags: [
         tcp,
@@ -114,10 +109,6 @@ const ingress: Generator = {
   use: 'ingress NAME --rule=host/path=service:port[,tls[=secret]] ',
   aliases: ['ing'],
   short: 'Create an ingress with the specified name',
-  examples: [
-    'kubectl create ingress simple --rule="foo.com/bar=svc1:8080,tls=my-cert"',
-    'kubectl create ingress any --rule="/*=web:80"',
-  ],
   namespaced: true,
   flags: [
     array('rule', 'Rule in format host/path=service:port[,tls=secretname]. Paths that end in * are prefixes.'),

@@ -1,12 +1,13 @@
 // Generators of `kubectl create` for who may do what and how much: roles, bindings, quotas, budgets, priorities, tokens.
 
+import { apiPath } from '../../api/paths.ts';
+import { CliError, PlainError } from '../../command/errors.ts';
+import { array, bool, duration, type FlagSpec, int, strings, text } from '../../command/flags.ts';
 import type { Json } from '../../env/env.ts';
 import { messageOf } from '../../lib/errors.ts';
 import type { Command, CommandContext } from '../cli/command.ts';
-import { CliError, PlainError } from '../cli/errors.ts';
-import { array, bool, duration, type FlagSpec, int, strings, text } from '../cli/flags.ts';
 import { asJson, at, type KubeObject } from '../object.ts';
-import { machineFormat, outputOf, printFlags } from '../print/printer.ts';
+import { machineFormat, outputOf, printFlags, withoutManagedFields } from '../print/printer.ts';
 import { amountsOf } from '../resource/amounts.ts';
 import { parseLabelSelector } from '../resource/label-text.ts';
 import type { Generator } from './create.ts';
@@ -37,7 +38,7 @@ export const standardVerbs = [
   'sign',
 ];
 
-/** The rules of --verb, --resource, --resource-name: one per API group, in the order the groups appear. */
+/** The rules of --verb, --resource, --resource-name: one per API group. */
 async function rules({ kube, flags }: CommandContext): Promise<Json[]> {
   let verbs = [...new Set(flags.list('verb'))];
   if (verbs.includes('*')) verbs = ['*'];
@@ -45,31 +46,34 @@ async function rules({ kube, flags }: CommandContext): Promise<Json[]> {
     if (!standardVerbs.includes(verb)) kube.err(`Warning: '${verb}' is not a standard resource verb\n`);
   const names = flags.list('resource-name');
   const byGroup = new Map<string, string[]>();
-  for (const each of flags.list('resource')) {
+  const wanted = flags.list('resource');
+  if (wanted.includes('*'))
+    kube.io.hint?.("`--resource='*'` covers only the core API group. For all groups, use `--resource='*.*'`.");
+  for (const each of wanted.includes('*') ? ['*'] : wanted) {
     const [full, ...sub] = each.split('/') as [string, ...string[]];
-    let group = '';
-    let name = full;
-    if (full !== '*') {
+    let [name, group] = ['*', full.slice('*.'.length)];
+    if (full.split('.')[0] !== '*') {
       const resource = await kube.discovery.find(full).catch((error: unknown) => {
         throw new PlainError(messageOf(error));
       });
       group = resource.group;
       name = resource.name;
-    } else group = '*';
+    }
     byGroup.set(group, [...(byGroup.get(group) ?? []), sub.length > 0 ? `${name}/${sub.join('/')}` : name]);
   }
-  return [...byGroup].map(([group, resources]) => ({
-    apiGroups: [group],
-    ...(names.length > 0 ? { resourceNames: names } : {}),
-    resources,
-    verbs,
-  }));
+  return [...byGroup]
+    .sort(([a], [b]) => (a < b ? -1 : 1))
+    .map(([group, resources]) => ({
+      apiGroups: [group],
+      ...(names.length > 0 ? { resourceNames: names } : {}),
+      resources: [...new Set(resources)],
+      verbs,
+    }));
 }
 
 const role: Generator = {
   use: 'role NAME --verb=verb --resource=resource.group/subresource [--resource-name=resourcename] [--dry-run=server|client|none]',
   short: 'Create a role with single rule',
-  examples: ['kubectl create role pod-reader --verb=get,list,watch --resource=pods'],
   namespaced: true,
   flags: ruleFlags,
   async make(context, name) {
@@ -83,10 +87,6 @@ const role: Generator = {
 const clusterRole: Generator = {
   use: 'clusterrole NAME --verb=verb --resource=resource.group [--resource-name=resourcename] [--dry-run=server|client|none]',
   short: 'Create a cluster role',
-  examples: [
-    'kubectl create clusterrole pod-reader --verb=get,list,watch --resource=pods',
-    'kubectl create clusterrole logs --verb=get --non-resource-url=/logs/*',
-  ],
   namespaced: false,
   flags: [
     ...ruleFlags,
@@ -145,7 +145,6 @@ function subjects({ flags }: CommandContext): Json[] {
 const roleBinding: Generator = {
   use: 'rolebinding NAME --clusterrole=NAME|--role=NAME [--user=username] [--group=groupname] [--serviceaccount=namespace:serviceaccountname] [--dry-run=server|client|none]',
   short: 'Create a role binding for a particular role or cluster role',
-  examples: ['kubectl create rolebinding admin --clusterrole=admin --user=user1'],
   namespaced: true,
   flags: [
     text('clusterrole', 'ClusterRole this RoleBinding should reference'),
@@ -170,7 +169,6 @@ const roleBinding: Generator = {
 const clusterRoleBinding: Generator = {
   use: 'clusterrolebinding NAME --clusterrole=NAME [--user=username] [--group=groupname] [--serviceaccount=namespace:serviceaccountname] [--dry-run=server|client|none]',
   short: 'Create a cluster role binding for a particular cluster role',
-  examples: ['kubectl create clusterrolebinding admin --clusterrole=cluster-admin --user=user1'],
   namespaced: false,
   flags: [
     text('clusterrole', 'ClusterRole this ClusterRoleBinding should reference', { required: true }),
@@ -192,7 +190,6 @@ const quota: Generator = {
   use: 'quota NAME [--hard=key1=value1,key2=value2] [--scopes=Scope1,Scope2] [--dry-run=server|client|none]',
   aliases: ['resourcequota'],
   short: 'Create a quota with the specified name',
-  examples: ['kubectl create quota my-quota --hard=cpu=1,memory=1G,pods=2'],
   namespaced: true,
   flags: [
     text('hard', 'A comma-delimited set of resource=quantity pairs that define a hard limit.'),
@@ -220,7 +217,6 @@ const budget: Generator = {
   use: 'poddisruptionbudget NAME --selector=SELECTOR --min-available=N [--dry-run=server|client|none]',
   aliases: ['pdb'],
   short: 'Create a pod disruption budget with the specified name',
-  examples: ['kubectl create poddisruptionbudget my-pdb --selector=app=web --min-available=1'],
   namespaced: true,
   flags: [
     text('min-available', 'The minimum number or percentage of available pods this budget requires.'),
@@ -251,7 +247,6 @@ const priorityClass: Generator = {
   use: 'priorityclass NAME --value=VALUE --global-default=BOOL [--dry-run=server|client|none]',
   aliases: ['pc'],
   short: 'Create a priority class with the specified name',
-  examples: ['kubectl create priorityclass high-priority --value=1000 --description="high priority"'],
   namespaced: false,
   flags: [
     int('value', 'the value of this priority class.'),
@@ -292,7 +287,6 @@ export const policyGenerators: Generator[] = [
 export const token: Command = {
   use: 'token SERVICE_ACCOUNT_NAME',
   short: 'Request a service account token',
-  examples: ['kubectl create token default', 'kubectl create token default --duration 10m'],
   flags: [
     ...printFlags,
     array('audience', 'Audience of the requested token.'),
@@ -330,7 +324,7 @@ export const token: Command = {
       },
     };
     const answer = await kube.client
-      .json<KubeObject>(`/api/v1/namespaces/${kube.namespace}/serviceaccounts/${args[0]}/token`, {
+      .json<KubeObject>(apiPath`/api/v1/namespaces/${kube.namespace}/serviceaccounts/${args[0]}/token`, {
         method: 'POST',
         body,
       })
@@ -338,7 +332,7 @@ export const token: Command = {
         throw new CliError(`failed to create token: ${messageOf(error)}`);
       });
     if (outputOf(flags).format !== '') {
-      kube.out((await machineFormat(kube, flags))!(asJson(answer)));
+      kube.out((await machineFormat(kube, flags))!(asJson(withoutManagedFields(answer, flags))));
       return 0;
     }
     kube.out(`${String(at(answer, 'status', 'token') ?? '')}\n`);

@@ -1,8 +1,8 @@
 // Generators of `kubectl create` for what runs: deployments, jobs, cron jobs.
 
+import { CliError } from '../../command/errors.ts';
+import { array, int, text } from '../../command/flags.ts';
 import type { Json } from '../../env/env.ts';
-import { CliError } from '../cli/errors.ts';
-import { array, int, text } from '../cli/flags.ts';
 import type { KubeObject } from '../object.ts';
 import { pathOf } from '../rest/discovery.ts';
 import type { Generator } from './create.ts';
@@ -17,11 +17,6 @@ const deployment: Generator = {
   use: 'deployment NAME --image=image -- [COMMAND] [args...]',
   aliases: ['deploy'],
   short: 'Create a deployment with the specified name',
-  examples: [
-    'kubectl create deployment web --image=nginx',
-    'kubectl create deployment web --image=busybox -- date',
-    'kubectl create deployment web --image=nginx --replicas=3 --port=80',
-  ],
   namespaced: true,
   flags: [
     array('image', 'Image names to run. Repeat the flag for several containers.', { required: true }),
@@ -35,7 +30,7 @@ const deployment: Generator = {
       throw new CliError('cannot specify multiple --image options and command');
     if (flags.int('replicas') < 0) throw new CliError(`replicas cannot be negative, got ${flags.int('replicas')}`);
     const used = new Set<string>();
-    const containers = images.map((image) => {
+    const containers = images.map((image, index) => {
       let unique = containerName(image);
       while (used.has(unique)) unique = `${containerName(image)}-${used.size}`;
       used.add(unique);
@@ -45,7 +40,7 @@ const deployment: Generator = {
         image,
         resources: {},
         ...(command.length > 0 ? { command } : {}),
-        ...(port >= 0 ? { ports: [{ containerPort: port }] } : {}),
+        ...(port >= 0 && index === 0 ? { ports: [{ containerPort: port }] } : {}),
       };
     });
     return {
@@ -66,7 +61,6 @@ const deployment: Generator = {
 const job: Generator = {
   use: 'job NAME --image=image [--from=cronjob/name] -- [COMMAND] [args...]',
   short: 'Create a job with the specified name',
-  examples: ['kubectl create job hello --image=busybox -- date', 'kubectl create job test --from=cronjob/a-cronjob'],
   namespaced: true,
   flags: [
     text('image', 'Image name to run.'),
@@ -125,7 +119,6 @@ const cronJob: Generator = {
   use: "cronjob NAME --image=image --schedule='0/5 * * * ?' -- [COMMAND] [args...] [flags]",
   aliases: ['cj'],
   short: 'Create a cron job with the specified name',
-  examples: ['kubectl create cronjob hello --image=busybox --schedule="*/1 * * * *" -- date'],
   namespaced: true,
   flags: [
     text('image', 'Image name to run.', { required: true }),

@@ -1,16 +1,17 @@
 // kubectl create: from files as they are, or with a generator per kind (create-*.ts).
 
-import { applyMergePatch } from '../../api/patch/index.ts';
+import { CliError } from '../../command/errors.ts';
+import { bool, type FlagSpec, type Flags, text } from '../../command/flags.ts';
 import { modifiedConfiguration } from '../apply/client-side.ts';
+import { patchLocally } from '../apply/local-patch.ts';
 import type { Command, CommandContext } from '../cli/command.ts';
-import { CliError, sourced, throwAll } from '../cli/errors.ts';
-import { bool, type FlagSpec, text } from '../cli/flags.ts';
+import { sourced, throwAll } from '../cli/errors.ts';
 import { header, lineEndFlag, sit } from '../edit/session.ts';
 import type { KubeObject } from '../object.ts';
-import { dryRunFlag, dryRunOf, printFlags, resultPrinter } from '../print/printer.ts';
+import { dryRunFlag, dryRunOf, outputOf, printFlags, resultPrinter } from '../print/printer.ts';
 import { fileFlags, filenamesOf, mappingFor, selectorFlag, targetsOfFiles } from '../resource/builder.ts';
 import { readText } from '../resource/files.ts';
-import { createObject, fieldManagerFlag, fieldValidation, validateFlag } from '../resource/helper.ts';
+import { createObject, fieldManagerFlag, fieldValidation, patchTypes, validateFlag } from '../resource/helper.ts';
 import { configGenerators } from './create-config.ts';
 import { networkGenerators } from './create-network.ts';
 import { policyGenerators, token } from './create-policy.ts';
@@ -21,7 +22,6 @@ export interface Generator {
   use: string;
   aliases?: string[];
   short: string;
-  examples: string[];
   flags: FlagSpec[];
   /** Sub-generators (secret generic, service clusterip). */
   generators?: Generator[];
@@ -37,31 +37,37 @@ export const creationFlags: FlagSpec[] = [
   bool('save-config', 'Keep the configuration in an annotation, for a later apply.'),
 ];
 
-/** A generated object with the JSON of --overrides laid over it. Throws when that is none. */
-export function overridden(object: KubeObject, overrides: string): KubeObject {
+export const overrideFlags: FlagSpec[] = [
+  text('overrides', 'An inline JSON patch for the generated object.'),
+  text('override-type', 'The patch type of --overrides: json, merge or strategic.', { default: 'merge' }),
+];
+
+/** A generated object, patched with --overrides. */
+export function overridden(object: KubeObject, flags: Flags): KubeObject {
+  const [overrides, type] = [flags.string('overrides'), flags.string('override-type') || 'merge'];
   if (overrides === '') return object;
+  if (type !== 'json' && type !== 'merge' && type !== 'strategic') throw new CliError(`invalid override type: ${type}`);
   try {
-    return applyMergePatch(object, JSON.parse(overrides)) as KubeObject;
-  } catch {
-    throw new CliError('Invalid JSON Patch');
+    return patchLocally(object, patchTypes[type], overrides);
+  } catch (error) {
+    throw error instanceof SyntaxError ? new CliError('Invalid JSON Patch') : error;
   }
 }
 
-/** Sends (or only prints) a generated object. */
-export async function createGenerated(
+/** Creates a generated object, except in a client dry run. Resolves with a function that prints the result. */
+export async function submitGenerated(
   context: CommandContext,
   object: KubeObject,
   namespaced: boolean,
   operation = 'created',
-): Promise<void> {
+): Promise<() => void> {
   const { kube, flags } = context;
   const dryRun = dryRunOf(kube, flags);
   const print = await resultPrinter(kube, flags, dryRun, true);
   const made = flags.has('save-config') && flags.bool('save-config') ? modifiedConfiguration(object).object : object;
   if (dryRun === 'client') {
     if (namespaced && kube.namespaceGiven) made.metadata.namespace = kube.namespace;
-    print(made, operation);
-    return;
+    return () => print(made, operation);
   }
   if (namespaced) made.metadata.namespace = kube.namespace;
   const resource = await mappingFor(kube, made, undefined);
@@ -69,12 +75,17 @@ export async function createGenerated(
   const created = await createObject(kube, resource, namespaced ? kube.namespace : '', made, {
     dryRun,
     fieldManager: manager,
-    validation: fieldValidation(flags),
+    ...(flags.has('validate') && { validation: fieldValidation(flags) }),
   }).catch((error: unknown) => {
     throw context.path.startsWith('kubectl create') ? prefixed(error, made) : error;
   });
   // the types of what was made here say an empty status, too
-  print(made['status'] ? { ...created, status: created['status'] ?? made['status'] } : created, operation);
+  return () => print(made['status'] ? { ...created, status: created['status'] ?? made['status'] } : created, operation);
+}
+
+export async function createGenerated(...args: Parameters<typeof submitGenerated>): Promise<void> {
+  const print = await submitGenerated(...args);
+  print();
 }
 
 /** Kinds whose generators hand on what the server says as it is; the others say first what failed. */
@@ -101,7 +112,6 @@ function toCommand(generator: Generator): Command {
   return {
     use: generator.use,
     short: generator.short,
-    examples: generator.examples,
     ...(generator.aliases ? { aliases: generator.aliases } : {}),
     ...(sub ? { commands: sub } : {}),
     flags: generator.make ? [...creationFlags, ...generator.flags] : [],
@@ -135,14 +145,14 @@ async function run(context: CommandContext): Promise<number> {
   }
   const dryRun = dryRunOf(kube, flags);
   const print = await resultPrinter(kube, flags, dryRun);
-  const { targets, errors } = await targetsOfFiles(kube, filenames, flags.bool('recursive'));
+  const { targets, errors } = await targetsOfFiles(kube, filenames, flags.bool('recursive'), flags.string('selector'));
   const refused: unknown[] = [];
   if (targets.length === 0 && errors.length === 0) throw new CliError('no objects passed to create');
   if (flags.bool('edit')) {
     throwAll(errors);
     return await sit(context, {
       header,
-      json: flags.string('output') === 'json',
+      json: outputOf(flags).format === 'json',
       subjects: targets.map((target) => ({ ...target, name: target.object.metadata.name ?? '' })),
       skipped: ({ object }) => print(object, 'skipped'),
       async take({ resource, namespace }, object) {
@@ -179,11 +189,6 @@ export const command: Command = {
   use: 'create -f FILENAME',
   short: 'Create a resource from a file or from stdin',
   long: 'Create objects from a file or from stdin, YAML or JSON, or one object from arguments.',
-  examples: [
-    'kubectl create -f ./pod.yaml',
-    'cat pod.json | kubectl create -f -',
-    'kubectl create deployment web --image=nginx --replicas=2',
-  ],
   arguments: 'none',
   commands: [
     ...[...workloadGenerators, ...configGenerators, ...networkGenerators, ...policyGenerators].map(toCommand),

@@ -1,10 +1,11 @@
 // kubectl debug: a container to look around with: added to a running pod, in a copy of a pod, or on a node.
 
 import type { Container, EphemeralContainer, Pod, PodSpec } from '../../api/generated/types.ts';
+import { apiPath } from '../../api/paths.ts';
+import { CliError } from '../../command/errors.ts';
+import { array, bool, text } from '../../command/flags.ts';
 import { systemRandom } from '../../env/system-random.ts';
 import type { Command, CommandContext } from '../cli/command.ts';
-import { CliError } from '../cli/errors.ts';
-import { array, bool, text } from '../cli/flags.ts';
 import { applyProfile, customized, profileNames } from '../debug/profiles.ts';
 import { attachToContainer } from '../debug/session.ts';
 import { clone, type KubeObject } from '../object.ts';
@@ -146,7 +147,9 @@ async function asCopy(context: CommandContext, info: Info): Promise<{ pod: strin
   const old = podOf(info);
   await createObject(kube, info.resource, info.namespace, { ...copy, apiVersion: 'v1', kind: 'Pod' }, {});
   if (flags.bool('replace'))
-    await kube.client.json(`/api/v1/namespaces/${info.namespace}/pods/${old.metadata.name}`, { method: 'DELETE' });
+    await kube.client.json(apiPath`/api/v1/namespaces/${info.namespace}/pods/${old.metadata.name}`, {
+      method: 'DELETE',
+    });
   return { pod: copy.metadata.name ?? '', container: name || (spec.containers[0]?.name ?? '') };
 }
 
@@ -207,12 +210,6 @@ export const command: Command = {
   use: 'debug (POD | TYPE[[.VERSION].GROUP]/NAME) [ -- COMMAND [args...] ]',
   short: 'Create debugging sessions for troubleshooting workloads and nodes',
   long: 'Debug a pod or a node with tools that its containers lack: add an ephemeral container to the running pod, create a copy of the pod (--copy-to), or run a pod on the node.',
-  examples: [
-    'kubectl debug -it web --image=busybox',
-    'kubectl debug -it web --image=busybox --target=nginx',
-    'kubectl debug web -it --copy-to=web-debug --container=nginx -- sh',
-    'kubectl debug node/node-1 -it --image=busybox',
-  ],
   arguments: 'pod-or-type',
   flags: [
     ...fileFlags('debug').filter((spec) => spec.name === 'filename'),

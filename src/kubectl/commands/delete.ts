@@ -1,12 +1,13 @@
 // kubectl delete: by file, name, selector or all of a type; waits until the objects are gone.
 
+import { readConfirmation } from '../../command/confirm.ts';
+import { CliError } from '../../command/errors.ts';
+import { bool, duration, int, text } from '../../command/flags.ts';
 import { timeoutSignal } from '../../env/clock.ts';
 import type { Command, CommandContext } from '../cli/command.ts';
-import { readConfirmation } from '../cli/confirm.ts';
-import { CliError, isNotFound, sourced, throwAll } from '../cli/errors.ts';
-import { bool, duration, int, text } from '../cli/flags.ts';
+import { isNotFound, sourced, throwAll } from '../cli/errors.ts';
 import type { KubeObject } from '../object.ts';
-import { dryRunFlag, dryRunOf, resultPrinter } from '../print/printer.ts';
+import { dryRunFlag, dryRunOf, dryRunSuffix, resultPrinter } from '../print/printer.ts';
 import {
   allNamespacesFlag,
   fetchInfos,
@@ -152,7 +153,7 @@ async function run(context: CommandContext): Promise<number> {
       return;
     }
     const kind = `${resource.kind.toLowerCase()}${resource.group ? `.${resource.group}` : ''}`;
-    const suffix = dryRun === 'client' ? ' (dry run)' : dryRun === 'server' ? ' (server dry run)' : '';
+    const suffix = dryRunSuffix[dryRun];
     const where = resource.namespaced ? ` from ${target.namespace} namespace` : '';
     kube.out(
       `${kind} ${JSON.stringify(target.name)} ${force && grace === 0 ? 'force ' : ''}deleted${where}${suffix}\n`,
@@ -194,13 +195,6 @@ export const command: Command = {
   use: 'delete ([-f FILENAME] | [-k DIRECTORY] | TYPE [(NAME | -l label | --all)])',
   short: 'Delete resources by file names, stdin, resources and names, or by resources and label selector',
   long: 'Delete objects by file, stdin, type and name, or type and selector. Pods get a grace period to terminate; the command waits until the objects are gone.',
-  examples: [
-    'kubectl delete -f ./pod.json',
-    'kubectl delete pod,service web',
-    'kubectl delete pods -l app=web',
-    'kubectl delete pod web --now',
-    'kubectl delete pods --all',
-  ],
   arguments: 'resource',
   flags: [
     ...fileFlags('delete'),

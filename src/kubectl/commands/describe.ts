@@ -1,8 +1,9 @@
 // kubectl describe: everything about objects, with their events, for people.
 
+import { CliError } from '../../command/errors.ts';
+import { bool, int } from '../../command/flags.ts';
 import type { Command } from '../cli/command.ts';
-import { CliError, isNotFound, throwAll } from '../cli/errors.ts';
-import { bool, int } from '../cli/flags.ts';
+import { isNotFound, throwAll } from '../cli/errors.ts';
 import { describeObject } from '../describe/index.ts';
 import { DescribeWriter } from '../describe/writer.ts';
 import type { Info } from '../resource/builder.ts';
@@ -20,12 +21,6 @@ export const command: Command = {
   use: 'describe (-f FILENAME | TYPE [NAME_PREFIX | -l label] | TYPE/NAME)',
   short: 'Show details of a specific resource or group of resources',
   long: 'Show details of objects: their fields, related objects and events. A name also matches as a prefix.',
-  examples: [
-    'kubectl describe nodes node-1',
-    'kubectl describe pods/web',
-    'kubectl describe -f pod.yaml',
-    'kubectl describe pods -l app=web',
-  ],
   arguments: 'resource',
   flags: [
     ...fileFlags('describe'),
@@ -46,6 +41,7 @@ export const command: Command = {
       filenames,
       recursive: flags.bool('recursive'),
       selector: flags.string('selector'),
+      chunkSize: flags.int('chunk-size'),
       allNamespaces: flags.bool('all-namespaces'),
     };
     let prefixed = false;

@@ -29,7 +29,19 @@ async function drain(pods: object[], evict: (name: string) => Response) {
     path === '/api'
       ? Response.json({
           kind: 'APIGroupDiscoveryList',
-          items: [{ versions: [{ version: 'v1', resources: [nodes] }] }],
+          items: [
+            {
+              versions: [
+                {
+                  version: 'v1',
+                  resources: [
+                    nodes,
+                    { ...nodes, resource: 'pods', singularResource: 'pod', responseKind: { kind: 'Pod' } },
+                  ],
+                },
+              ],
+            },
+          ],
         })
       : await io.fetch(path, init);
   const after = (_delay: number, then: () => void) => {

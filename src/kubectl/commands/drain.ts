@@ -1,13 +1,17 @@
 // kubectl cordon, uncordon and drain: takes a node out of service, its pods evicted within their disruption budgets.
 
 import type { Pod } from '../../api/generated/types.ts';
+import { apiPath } from '../../api/paths.ts';
+import { formatDuration } from '../../api/time.ts';
+import { CliError, PlainError } from '../../command/errors.ts';
+import { bool, duration, int, text } from '../../command/flags.ts';
 import { sleep } from '../../env/clock.ts';
+import { joinErrors, messageOf } from '../../lib/errors.ts';
 import type { Command, CommandContext } from '../cli/command.ts';
-import { CliError, isNotFound, StatusError, throwAll } from '../cli/errors.ts';
-import { bool, duration, int, text } from '../cli/flags.ts';
+import { isNotFound, StatusError, throwAll } from '../cli/errors.ts';
 import { at } from '../object.ts';
-import { type DryRun, dryRunFlag, dryRunOf } from '../print/printer.ts';
-import { fetchInfos, type Info, selectorFlag } from '../resource/builder.ts';
+import { type DryRun, dryRunFlag, dryRunOf, dryRunSuffix } from '../print/printer.ts';
+import { fetchInfos, type Info, listAll, selectorFlag } from '../resource/builder.ts';
 import { patchObject, patchTypes } from '../resource/helper.ts';
 import { deadline } from '../resource/watching.ts';
 
@@ -19,7 +23,7 @@ async function nodesOf({ kube, flags, args, usage }: CommandContext, verb: strin
     kube,
     selector ? { args: ['nodes'], selector } : { args, defaultType: 'nodes' },
   );
-  throwAll(errors);
+  throwAll(errors.slice(0, 1));
   return infos;
 }
 
@@ -29,7 +33,7 @@ async function setSchedulable(
   unschedulable: boolean,
   dryRun: DryRun,
 ): Promise<void> {
-  const suffix = dryRun === 'client' ? ' (dry run)' : dryRun === 'server' ? ' (server dry run)' : '';
+  const suffix = dryRunSuffix[dryRun];
   const already = Boolean(at(info.object, 'spec', 'unschedulable')) === unschedulable;
   const word = unschedulable ? 'cordoned' : 'uncordoned';
   if (!already && dryRun !== 'client') {
@@ -47,7 +51,6 @@ async function setSchedulable(
 const cordonLike = (verb: 'cordon' | 'uncordon', short: string): Command => ({
   use: `${verb} NODE`,
   short,
-  examples: [`kubectl ${verb} node-1`],
   arguments: 'name:nodes',
   flags: [dryRunFlag, selectorFlag],
   async run(context) {
@@ -84,7 +87,7 @@ async function sortPods({ kube, flags }: CommandContext, pods: Pod[]): Promise<S
     if (patience > 0 && leaving > patience * 1000) continue;
     if (owner?.kind === 'DaemonSet' && !done) {
       const alive = await kube.client
-        .json(`/apis/apps/v1/namespaces/${pod.metadata.namespace}/daemonsets/${owner.name}`)
+        .json(apiPath`/apis/apps/v1/namespaces/${pod.metadata.namespace}/daemonsets/${owner.name}`)
         .then(() => true)
         .catch((error: unknown) => !isNotFound(error));
       if (alive) {
@@ -124,24 +127,33 @@ async function sortPods({ kube, flags }: CommandContext, pods: Pod[]): Promise<S
   return { evict, warnings, errors };
 }
 
-async function evictPod(context: CommandContext, pod: Pod, signal: AbortSignal): Promise<void> {
+async function evictPod(context: CommandContext, pod: Pod, dryRun: DryRun, signal: AbortSignal): Promise<void> {
   const { kube, flags } = context;
   const { name, namespace, uid } = pod.metadata;
-  const path = `/api/v1/namespaces/${namespace}/pods/${name}`;
+  const path = apiPath`/api/v1/namespaces/${namespace}/pods/${name}`;
   const grace = flags.int('grace-period');
-  const deleteOptions = grace >= 0 ? { deleteOptions: { gracePeriodSeconds: grace } } : {};
-  kube.out(`evicting pod ${namespace}/${name}\n`);
+  const deleteOptions = {
+    ...(grace >= 0 && { gracePeriodSeconds: grace }),
+    ...(dryRun === 'server' && { dryRun: ['All'] }),
+  };
+  const [quoted, where] = [JSON.stringify(name), JSON.stringify(namespace)];
+  const failure = (reason: string) => new CliError(`error when evicting pods/${quoted} -n ${where}: ${reason}`);
+  const pause = (milliseconds: number) =>
+    sleep(kube.io.clock, milliseconds, signal).catch(() => kube.signal?.throwIfAborted());
   for (;;) {
+    if (!flags.bool('disable-eviction') || dryRun === 'server')
+      kube.out(`evicting pod ${namespace}/${name}${dryRunSuffix[dryRun]}\n`);
+    if (signal.aborted) throw failure(`global timeout reached: ${formatDuration(flags.duration('timeout'))}`);
     try {
       if (flags.bool('disable-eviction'))
         await kube.client.json(path, {
           method: 'DELETE',
-          body: { kind: 'DeleteOptions', apiVersion: 'v1', ...(grace >= 0 ? { gracePeriodSeconds: grace } : {}) },
+          body: { kind: 'DeleteOptions', apiVersion: 'v1', ...deleteOptions },
         });
       else
         await kube.client.json(`${path}/eviction`, {
           method: 'POST',
-          body: { apiVersion: 'policy/v1', kind: 'Eviction', metadata: { name, namespace }, ...deleteOptions },
+          body: { apiVersion: 'policy/v1', kind: 'Eviction', metadata: { name, namespace }, deleteOptions },
         });
       break;
     } catch (error) {
@@ -150,30 +162,66 @@ async function evictPod(context: CommandContext, pod: Pod, signal: AbortSignal):
       // a namespace that is being deleted takes no Eviction, and deletes its pods by itself
       const isClosing = error.status.details?.causes?.some(({ reason }) => reason === 'NamespaceTerminating');
       if (isClosing && pod.metadata.deletionTimestamp) break;
-      if (!isClosing && error.reason !== 'TooManyRequests') throw error;
-      const [quoted, where] = [JSON.stringify(name), JSON.stringify(namespace)];
+      if (!isClosing && error.reason !== 'TooManyRequests') throw failure(error.message);
       const which = isClosing ? `pod ${quoted} from terminating namespace ${where}` : `pods/${quoted} -n ${where}`;
       kube.err(`error when evicting ${which} (will retry after 5s): ${error.message}\n`);
-      await sleep(kube.io.clock, 5000, signal);
+      await pause(5000);
     }
   }
+  if (dryRun === 'server') return;
   for (;;) {
     try {
-      const now = await kube.client.json(path, { signal });
+      const now = await kube.client.json(path);
       if (now.metadata.uid !== uid) break;
     } catch (error) {
       if (!isNotFound(error)) throw error;
       break;
     }
-    await sleep(kube.io.clock, 1000, signal);
+    await pause(1000);
+    if (signal.aborted)
+      throw new CliError(
+        `error when waiting for pod ${quoted} in namespace ${where} to terminate: context deadline exceeded`,
+      );
   }
   kube.out(`pod/${name} ${flags.bool('disable-eviction') ? 'deleted' : 'evicted'}\n`);
+}
+
+/** Resolves with the errors that kept the node from being drained. */
+async function drainNode(context: CommandContext, name: string, dryRun: DryRun): Promise<string[]> {
+  const { kube, flags } = context;
+  const listPods = async () => {
+    const query = {
+      fieldSelector: `spec.nodeName=${name}`,
+      selector: flags.string('pod-selector'),
+      chunkSize: flags.int('chunk-size'),
+    };
+    const { items } = await listAll(kube, await kube.discovery.find('pods'), '', query);
+    return sortPods(context, items as unknown as Pod[]);
+  };
+  const { evict, warnings, errors } = await listPods();
+  if (errors.length > 0) return errors;
+  if (warnings.length > 0) kube.err(`Warning: ${warnings.join('; ')}\n`);
+  if (dryRun === 'client') {
+    for (const { metadata } of evict)
+      kube.out(`evicting pod ${metadata.namespace}/${metadata.name}${dryRunSuffix[dryRun]}\n`);
+    return [];
+  }
+  const timer = deadline(kube, flags.duration('timeout'));
+  const results = await Promise.allSettled(evict.map((pod) => evictPod(context, pod, dryRun, timer.signal)));
+  timer.cancel();
+  kube.signal?.throwIfAborted();
+  const failures = results.flatMap((result) => (result.status === 'rejected' ? messageOf(result.reason) : []));
+  const pending = failures.length > 0 ? (await listPods()).evict.map((pod) => `pod/${pod.metadata.name}\n`) : [];
+  if (pending.length > 0)
+    kube.err(
+      `There are pending pods in node ${JSON.stringify(name)} when an error occurred: ${joinErrors(failures)}\n${pending.join('')}`,
+    );
+  return failures;
 }
 
 export const drain: Command = {
   use: 'drain NODE',
   short: 'Drain node in preparation for maintenance',
-  examples: ['kubectl drain node-1 --ignore-daemonsets', 'kubectl drain node-1 --force --delete-emptydir-data'],
   arguments: 'name:nodes',
   flags: [
     dryRunFlag,
@@ -186,7 +234,7 @@ export const drain: Command = {
       default: '-1',
     }),
     duration('timeout', 'How long to wait before giving up; zero means no timeout.'),
-    int('chunk-size', 'Has no effect here: lists are not paginated.', { default: '500' }),
+    int('chunk-size', 'Request long lists in pages of this size.', { default: '500' }),
     int(
       'skip-wait-for-delete-timeout',
       'Skip pods that have been terminating for more than this many seconds; 0 skips none.',
@@ -198,43 +246,19 @@ export const drain: Command = {
     const dryRun = dryRunOf(kube, flags);
     const nodes = await nodesOf(context, 'drain');
     for (const info of nodes) await setSchedulable(context, info, true, dryRun);
-    const timer = deadline(kube, flags.duration('timeout'));
-    const { signal } = timer;
-    const failed: unknown[] = [];
-    try {
-      for (const { name } of nodes) {
-        const query = { fieldSelector: `spec.nodeName=${name}`, labelSelector: flags.string('pod-selector') };
-        const pods = (await kube.client.json<{ items: Pod[] }>('/api/v1/pods', { query })).items;
-        const { evict, warnings, errors } = await sortPods(context, pods);
-        if (errors.length > 0) {
-          const text = errors.length === 1 ? errors[0]! : `[${errors.join(', ')}]`;
-          kube.err(
-            `error: unable to drain node ${JSON.stringify(name)} due to error: ${text}, continuing command...\nThere are pending nodes to be drained:\n ${name}\n${errors.map((each) => `${each}\n`).join('')}`,
-          );
-          failed.push(name);
-          continue;
-        }
-        for (const warning of warnings) kube.err(`Warning: ${warning}\n`);
-        if (dryRun !== 'none')
-          for (const pod of evict)
-            kube.out(
-              `evicting pod ${pod.metadata.namespace}/${pod.metadata.name} (${dryRun === 'client' ? 'dry run' : 'server dry run'})\n`,
-            );
-        else {
-          // the others go on when one cannot be evicted, and nothing goes on once the command has ended
-          const ends = await Promise.allSettled(evict.map((pod) => evictPod(context, pod, signal)));
-          for (const end of ends) if (end.status === 'rejected') throw end.reason;
-        }
-        kube.out(
-          `node/${name} drained${dryRun === 'none' ? '' : dryRun === 'client' ? ' (dry run)' : ' (server dry run)'}\n`,
+    const pending = new Map<string, string[]>();
+    for (const { name } of nodes) {
+      const errors = await drainNode(context, name, dryRun);
+      if (errors.length === 0) kube.out(`node/${name} drained${dryRunSuffix[dryRun]}\n`);
+      else {
+        kube.err(
+          `error: unable to drain node ${JSON.stringify(name)} due to error: ${joinErrors(errors)}, continuing command...\n`,
         );
+        pending.set(name, errors);
       }
-    } catch (error) {
-      if (timer.expired()) throw new CliError(`global timeout reached: ${flags.string('timeout')}`);
-      throw error;
-    } finally {
-      timer.cancel();
     }
-    return failed.length > 0 ? 1 : 0;
+    if (pending.size === 0) return 0;
+    kube.err(`There are pending nodes to be drained:\n ${[...pending.keys()].join('\n ')}\n`);
+    throw new PlainError([...pending.values()].flat().join('\n'));
   },
 };

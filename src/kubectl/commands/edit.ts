@@ -1,13 +1,14 @@
 // kubectl edit: live objects as YAML in the editor; what was changed is sent as patches.
 
+import { CliError } from '../../command/errors.ts';
+import { bool, text } from '../../command/flags.ts';
 import { patchSchemaOf } from '../apply/patch-schema.ts';
 import { twoWayMergePatch, twoWayStrategicPatch } from '../apply/strategic.ts';
 import type { Command } from '../cli/command.ts';
-import { CliError, throwAll } from '../cli/errors.ts';
-import { bool, text } from '../cli/flags.ts';
+import { throwAll } from '../cli/errors.ts';
 import { header, lineEndFlag, sit } from '../edit/session.ts';
 import { asJson } from '../object.ts';
-import { printFlags, resultPrinter, withoutManagedFields } from '../print/printer.ts';
+import { outputOf, printFlags, resultPrinter, withoutManagedFields } from '../print/printer.ts';
 import { fetchInfos, fileFlags, filenamesOf, subresourceFlag } from '../resource/builder.ts';
 import {
   fieldManagerFlag,
@@ -22,7 +23,6 @@ export const command: Command = {
   use: 'edit (RESOURCE/NAME | -f FILENAME)',
   short: 'Edit a resource on the server',
   long: 'Open an object in the editor as YAML; what is saved is sent to the server.',
-  examples: ['kubectl edit svc/web', 'kubectl edit deployment web -o json'],
   arguments: 'resource',
   records: true,
   flags: [
@@ -50,7 +50,7 @@ export const command: Command = {
     const subjects = infos.map((info) => ({ ...info, object: withoutManagedFields(info.object, flags) }));
     return await sit(context, {
       header,
-      json: flags.string('output') === 'json',
+      json: outputOf(flags).format === 'json',
       subjects,
       skipped: ({ object }) => print(object, 'skipped'),
       async take(subject, edited) {

@@ -1,20 +1,20 @@
 // kubectl events: what has happened, oldest first.
 
 import type { CoreV1Event } from '../../api/generated/types.ts';
+import { apiPath } from '../../api/paths.ts';
+import { CliError } from '../../command/errors.ts';
+import { bool, int, strings, text } from '../../command/flags.ts';
+import { alignTabs, tableTabs } from '../../command/tabwriter.ts';
 import type { Command } from '../cli/command.ts';
-import { CliError } from '../cli/errors.ts';
-import { bool, int, strings, text } from '../cli/flags.ts';
 import { lastSeen } from '../describe/common.ts';
 import { since } from '../describe/writer.ts';
 import { asJson, type KubeObject, type ListObject } from '../object.ts';
 import { machineFormat, outputOf, printFlags, withoutManagedFields } from '../print/printer.ts';
-import { alignTabs, tableTabs } from '../print/tabwriter.ts';
 import { allNamespacesFlag } from '../resource/builder.ts';
 
 export const command: Command = {
-  use: 'events [(-o|--output=)json|yaml|name|go-template|go-template-file|template|templatefile|jsonpath|jsonpath-as-json|jsonpath-file] [--for TYPE/NAME] [--watch] [--types=Normal,Warning]',
+  use: 'events [(-o|--output=)json|yaml|kyaml|name|go-template|go-template-file|template|templatefile|jsonpath|jsonpath-as-json|jsonpath-file] [--for TYPE/NAME] [--watch] [--types=Normal,Warning]',
   short: 'List events',
-  examples: ['kubectl events', 'kubectl events --for pod/web --watch', 'kubectl events --types=Warning -A'],
   arguments: 'none',
   flags: [
     ...printFlags,
@@ -28,7 +28,7 @@ export const command: Command = {
   async run({ kube, flags, args, usage }) {
     if (args.length > 0) throw usage(`unexpected arguments: [${args.join(' ')}]`);
     const everywhere = flags.bool('all-namespaces');
-    const path = everywhere ? '/api/v1/events' : `/api/v1/namespaces/${kube.namespace}/events`;
+    const path = everywhere ? '/api/v1/events' : apiPath`/api/v1/namespaces/${kube.namespace}/events`;
     let fieldSelector = '';
     const subject = flags.string('for');
     if (subject) {
@@ -59,13 +59,22 @@ export const command: Command = {
       kube.err(everywhere ? 'No events found.\n' : `No events found in ${kube.namespace} namespace.\n`);
       return 0;
     }
+    const watch = async (format: (event: CoreV1Event) => string) => {
+      if (!flags.bool('watch')) return 0;
+      const query = { fieldSelector, resourceVersion };
+      for await (const { type, object } of kube.client.watch<CoreV1Event>(path, { query })) {
+        if (type !== 'DELETED' && type !== 'BOOKMARK' && wanted(object)) kube.out(format(object));
+      }
+      return kube.signal?.aborted ? 130 : 0;
+    };
     if (outputOf(flags).format !== '') {
       const render = (await machineFormat(kube, flags))!;
       const items = events.map((event) =>
         asJson(withoutManagedFields({ ...event, apiVersion: 'v1', kind: 'Event' } as unknown as KubeObject, flags)),
       );
       kube.out(render({ apiVersion: 'v1', items, kind: 'List', metadata: { resourceVersion: '' } }));
-      return 0;
+      const separator = outputOf(flags).format === 'yaml' ? '---\n' : '';
+      return await watch((event) => separator + render(asJson(withoutManagedFields(event, flags))));
     }
     const widths: number[] = [];
     const row = (event: CoreV1Event) => {
@@ -88,12 +97,6 @@ export const command: Command = {
       ? []
       : [[...(everywhere ? ['NAMESPACE'] : []), 'LAST SEEN', 'TYPE', 'REASON', 'OBJECT', 'MESSAGE'].join('\t')];
     kube.out(alignTabs(`${[...head, ...events.map(row)].join('\n')}\n`, tableTabs, widths));
-    if (!flags.bool('watch')) return 0;
-    const query = { fieldSelector, resourceVersion };
-    for await (const { type, object } of kube.client.watch<CoreV1Event>(path, { query })) {
-      if (type !== 'DELETED' && type !== 'BOOKMARK' && wanted(object))
-        kube.out(alignTabs(`${row(object)}\n`, tableTabs, widths));
-    }
-    return kube.signal?.aborted ? 130 : 0;
+    return await watch((event) => alignTabs(`${row(event)}\n`, tableTabs, widths));
   },
 };

@@ -1,9 +1,11 @@
 // kubectl exec and attach: a command, or the main process, of a running container joined to this terminal.
 
 import type { Pod } from '../../api/generated/types.ts';
+import { apiPath } from '../../api/paths.ts';
+import { CliError, PlainError } from '../../command/errors.ts';
+import { bool, duration, text } from '../../command/flags.ts';
 import type { Command, CommandContext } from '../cli/command.ts';
-import { CliError, PlainError, StatusError } from '../cli/errors.ts';
-import { bool, duration, text } from '../cli/flags.ts';
+import { StatusError } from '../cli/errors.ts';
 import { fetchInfos, fileFlags, filenamesOf } from '../resource/builder.ts';
 import { defaultContainer, podsOfWorkload } from '../resource/pods.ts';
 import { attachNotice, runRemote } from '../resource/remote.ts';
@@ -25,7 +27,7 @@ async function podOf({ kube, flags }: CommandContext, argument: string | undefin
   if (errors.length > 0) throw errors[0];
   const info = infos[0]!;
   if (info.resource.kind === 'Pod') return info.object as unknown as Pod;
-  const pod = (await podsOfWorkload(kube, info))[0];
+  const pod = (await podsOfWorkload(kube, info, flags.duration('pod-running-timeout')))[0];
   if (!pod) throw new CliError('timed out waiting for the condition');
   return pod;
 }
@@ -77,7 +79,7 @@ async function join(
   if (subresource === 'attach' && !flags.bool('quiet')) kube.err(attachNotice);
   kube.io.quoting?.({ namespace: namespace ?? kube.namespace, pod: name ?? '', command });
   const code = await runRemote(kube, {
-    path: `/api/v1/namespaces/${namespace}/pods/${name}/${subresource}`,
+    path: apiPath`/api/v1/namespaces/${namespace}/pods/${name}/${subresource}`,
     query: { command, container, stdin: stdin !== undefined, stdout: true, stderr: !tty, tty },
     stdin,
     tty,
@@ -100,7 +102,6 @@ async function join(
 export const exec: Command = {
   use: 'exec (POD | TYPE/NAME) [-c CONTAINER] [flags] -- COMMAND [args...]',
   short: 'Execute a command in a container',
-  examples: ['kubectl exec web -- date', 'kubectl exec -it web -- sh', 'kubectl exec deploy/web -c app -- ls /'],
   arguments: 'pod-or-type',
   flags: [...streamFlags, ...fileFlags('exec into').filter((spec) => spec.name === 'filename')],
   async run(context) {
@@ -123,9 +124,12 @@ export const attach: Command = {
   use: 'attach (POD | TYPE/NAME) -c CONTAINER',
   short: 'Attach to a running container',
   long: 'Attach to a process that is already running inside an existing container.',
-  examples: ['kubectl attach web', 'kubectl attach web -c app -i -t'],
   arguments: 'pod-or-type',
-  flags: streamFlags,
+  flags: [
+    ...streamFlags,
+    text('detach-keys', 'The key sequence that detaches from the container.', { default: 'ctrl-p,ctrl-q' }),
+  ],
+  ignoredFlags: { 'detach-keys': 'detach sequences are not supported' },
   async run(context) {
     if (context.args.length === 0) throw new CliError('at least 1 argument is required for attach');
     if (context.args.length > 1)

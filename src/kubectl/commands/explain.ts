@@ -1,9 +1,9 @@
 // kubectl explain: what a kind's fields mean, out of the server's OpenAPI documents.
 
+import { CliError, PlainError } from '../../command/errors.ts';
+import { bool, text } from '../../command/flags.ts';
 import { messageOf } from '../../lib/errors.ts';
 import type { Command } from '../cli/command.ts';
-import { CliError, PlainError } from '../cli/errors.ts';
-import { bool, text } from '../cli/flags.ts';
 import { type SchemaNode, schemaOf } from '../rest/openapi.ts';
 
 /** Breaks text at `width` columns between words, keeping its own line breaks and spacing, and indents every line. */
@@ -92,15 +92,9 @@ export const command: Command = {
   use: 'explain TYPE [--recursive=FALSE|TRUE] [--api-version=api-version-group] [-o|--output=plaintext|plaintext-openapiv2]',
   short: 'Get documentation for a resource',
   long: 'Describe the fields of a kind and what they mean. A path of fields may follow the type: pods.spec.containers.',
-  examples: [
-    'kubectl explain pods',
-    'kubectl explain pods --recursive',
-    'kubectl explain pods.spec.containers',
-    'kubectl explain deployment --api-version=apps/v1',
-  ],
   arguments: 'type',
   flags: [
-    bool('recursive', 'Print the names of all fields below, without their descriptions.'),
+    bool('recursive', 'Print the names of all fields below, without their descriptions.', { short: 'R' }),
     text('api-version', 'Use this version of the API: group/version.'),
     text('output', 'Format in which to render the schema. Valid values are: (plaintext).', {
       short: 'o',

@@ -1,15 +1,16 @@
 // kubectl expose: a service in front of what exists, its selector and ports read from it.
 
 import type { Container } from '../../api/generated/types.ts';
+import { CliError } from '../../command/errors.ts';
+import { bool, text } from '../../command/flags.ts';
 import type { Command } from '../cli/command.ts';
-import { CliError, throwAll } from '../cli/errors.ts';
-import { bool, text } from '../cli/flags.ts';
+import { throwAll } from '../cli/errors.ts';
 import { at, type KubeObject } from '../object.ts';
 import { dryRunFlag, printFlags } from '../print/printer.ts';
 import { fetchInfos, fileFlags, filenamesOf, type Info } from '../resource/builder.ts';
 import { fieldManagerFlag } from '../resource/helper.ts';
 import { parseLabels } from '../resource/label-text.ts';
-import { createGenerated, overridden } from './create.ts';
+import { createGenerated, overridden, overrideFlags } from './create.ts';
 
 type Labels = { [key: string]: string };
 
@@ -60,10 +61,6 @@ const numberOrName = (value: string) => (/^\d+$/.test(value) ? Number(value) : v
 export const command: Command = {
   use: 'expose (-f FILENAME | TYPE NAME) [--port=port] [--protocol=TCP|UDP|SCTP] [--target-port=number-or-name] [--name=name] [--external-ip=external-ip-of-service] [--type=type]',
   short: 'Take a replication controller, service, deployment or pod and expose it as a new Kubernetes service',
-  examples: [
-    'kubectl expose deployment web --port=80 --target-port=8000',
-    'kubectl expose pod web --port=444 --name=frontend',
-  ],
   arguments: 'workload',
   records: true,
   flags: [
@@ -72,10 +69,7 @@ export const command: Command = {
     dryRunFlag,
     fieldManagerFlag('kubectl-expose'),
     text('selector', 'A label selector to use for this service; introspected when empty.'),
-    text('overrides', 'An inline JSON object merged into the generated one.'),
-    text('override-type', 'The method used to override the generated object; only merge is supported.', {
-      default: 'merge',
-    }),
+    ...overrideFlags,
     text('port', 'The port that the service should serve on. Copied from the resource being exposed, if unspecified'),
     text('protocol', 'The network protocol for the service to be created.'),
     text('target-port', 'Name or number for the port on the container that the service should direct traffic to.'),
@@ -97,9 +91,13 @@ export const command: Command = {
   async run(context) {
     const { kube, flags, args } = context;
     const filenames = filenamesOf(flags);
-    // what a file says is enough, whether it was applied or not
-    const local = filenames.length > 0;
-    const { infos, errors } = await fetchInfos(kube, { args, filenames, requireName: true, local });
+    const { infos, errors } = await fetchInfos(kube, {
+      args,
+      filenames,
+      recursive: flags.bool('recursive'),
+      requireName: true,
+      fromFiles: true,
+    });
     throwAll(errors);
     for (const info of infos) {
       const given = flags.string('selector');
@@ -141,7 +139,7 @@ export const command: Command = {
         },
         status: { loadBalancer: {} },
       };
-      await createGenerated(context, overridden(service, flags.string('overrides')), true, 'exposed');
+      await createGenerated(context, overridden(service, flags), true, 'exposed');
     }
     return 0;
   },

@@ -1,11 +1,12 @@
 // kubectl get: the server's Tables for people, objects for machines, and both under a watch.
 
 import { humanDuration } from '../../api/time.ts';
+import { CliError, PlainError } from '../../command/errors.ts';
+import { bool, int, strings, text } from '../../command/flags.ts';
 import type { Json } from '../../env/env.ts';
 import { messageOf } from '../../lib/errors.ts';
 import type { Command, CommandContext } from '../cli/command.ts';
-import { CliError, isNotFound, PlainError, throwAll } from '../cli/errors.ts';
-import { bool, int, strings, text } from '../cli/flags.ts';
+import { AggregateCliError, isNotFound, throwAll } from '../cli/errors.ts';
 import { asJson, type KubeObject, type ListObject } from '../object.ts';
 import { columnsText, parseColumns, parseColumnsFile } from '../print/custom-columns.ts';
 import { machineFormat, outputOf, printFlags, templateFormats, withoutManagedFields } from '../print/printer.ts';
@@ -18,6 +19,7 @@ import {
   fileFlags,
   filenamesOf,
   listAll,
+  readError,
   resolveTargets,
   selectorFlag,
   subresourceFlag,
@@ -25,7 +27,7 @@ import {
 } from '../resource/builder.ts';
 import { readText } from '../resource/files.ts';
 import { tableAccept, type WatchEvent } from '../rest/client.ts';
-import { nameOf, pathOf, type Resource } from '../rest/discovery.ts';
+import { collectionPathOf, nameOf, pathOf, type Resource } from '../rest/discovery.ts';
 
 const allowed = [
   'custom-columns',
@@ -33,6 +35,7 @@ const allowed = [
   ...templateFormats.slice(0, 2),
   'json',
   ...templateFormats.slice(2, 5),
+  'kyaml',
   'name',
   'template',
   'templatefile',
@@ -58,7 +61,7 @@ async function asTable(context: CommandContext, target: Target, watching = false
   do {
     const page = toTable(
       await explained(target.resource, { selector: query.labelSelector, fieldSelector: query.fieldSelector }, () =>
-        kube.client.json<Table>(pathOf(target.resource, target.namespace), {
+        kube.client.json<Table>(collectionPathOf(target.resource, target.namespace), {
           accept,
           query: { ...query, limit: flags.int('chunk-size') || undefined, continue: next },
         }),
@@ -111,7 +114,7 @@ function printerFor(context: CommandContext, resource: Resource, several: boolea
   });
 }
 
-async function printTables(context: CommandContext, targets: Target[]): Promise<unknown[]> {
+async function printTables(context: CommandContext, targets: Target[], hasFileErrors: boolean): Promise<unknown[]> {
   const { kube, flags } = context;
   const errors: unknown[] = [];
   const groups: { resource: Resource; table: Table }[] = [];
@@ -119,25 +122,32 @@ async function printTables(context: CommandContext, targets: Target[]): Promise<
     try {
       const table = await asTable(context, target);
       const last = groups.at(-1);
-      if (last && last.resource === target.resource) last.table.rows.push(...table.rows);
+      if (last && kindPrefix(last.resource) === kindPrefix(target.resource)) last.table.rows.push(...table.rows);
       else groups.push({ resource: target.resource, table });
     } catch (error) {
-      if (!(flags.bool('ignore-not-found') && isNotFound(error))) errors.push(error);
+      if (!(flags.bool('ignore-not-found') && isNotFound(error))) errors.push(await readError(kube, target, error));
     }
   }
-  const several = new Set(groups.map((group) => group.resource)).size > 1;
+  const several = new Set(groups.map((group) => kindPrefix(group.resource))).size > 1;
   const filled = groups.filter((group) => group.table.rows.length > 0);
   if (flags.string('sort-by')) {
     // upstream looks for the field in the tables then
     if (targets.length > 1 && filled.length > 0) throw new CliError(noField(flags.string('sort-by')));
     for (const { table } of filled)
-      table.rows = sortByPath(table.rows, flags.string('sort-by'), (row) => row.object!, true);
+      table.rows = sortByPath(
+        table.rows,
+        flags.string('sort-by'),
+        (row) => row.object!,
+        (message) => {
+          if (table.rows.length > 1) kube.err(`Warning: ${message}; real kubectl prints "No resources found"\n`);
+        },
+      );
   }
   filled.forEach(({ resource, table }, i) => {
     kube.out(printerFor(context, resource, several).print(table));
     if (i < filled.length - 1 && !flags.bool('no-headers')) kube.out('\n');
   });
-  const quiet = flags.bool('ignore-not-found');
+  const quiet = hasFileErrors || flags.bool('ignore-not-found');
   if (filled.length === 0 && errors.length === 0 && !quiet) {
     const everywhere = flags.bool('all-namespaces') || !targets.some((target) => target.resource.namespaced);
     kube.err(everywhere ? 'No resources found\n' : `No resources found in ${kube.namespace} namespace.\n`);
@@ -153,14 +163,18 @@ async function printObjects(context: CommandContext, targets: Target[]): Promise
   for (const target of targets) {
     try {
       if (target.name === undefined) {
-        const query = { selector: flags.string('selector'), fieldSelector: flags.string('field-selector') };
+        const query = {
+          selector: flags.string('selector'),
+          fieldSelector: flags.string('field-selector'),
+          chunkSize: flags.int('chunk-size'),
+        };
         objects.push(...(await listAll(kube, target.resource, target.namespace, query)).items);
       } else {
         const path = pathOf(target.resource, target.namespace, target.name, flags.string('subresource'));
         objects.push(await kube.client.json(path));
       }
     } catch (error) {
-      if (!(flags.bool('ignore-not-found') && isNotFound(error))) errors.push(error);
+      if (!(flags.bool('ignore-not-found') && isNotFound(error))) errors.push(await readError(kube, target, error));
     }
   }
   if (flags.string('sort-by')) objects = sortByPath(objects, flags.string('sort-by'), (object) => object);
@@ -204,7 +218,7 @@ async function watchTargets(context: CommandContext, targets: Target[]): Promise
   const { format } = outputOf(flags);
   const human = format === '' || format === 'wide';
   const withEvents = flags.bool('output-watch-events');
-  const path = pathOf(target.resource, target.namespace);
+  const path = collectionPathOf(target.resource, target.namespace);
   const fieldSelector = target.name === undefined ? flags.string('field-selector') : `metadata.name=${target.name}`;
   const query = { labelSelector: flags.string('selector'), fieldSelector };
   const accept = human && flags.bool('server-print') ? tableAccept : 'application/json';
@@ -276,20 +290,9 @@ async function printRaw(context: CommandContext): Promise<number> {
 }
 
 export const command: Command = {
-  use: 'get [(-o|--output=)json|yaml|name|go-template|go-template-file|template|templatefile|jsonpath|jsonpath-as-json|jsonpath-file|custom-columns|custom-columns-file|wide] (TYPE[.VERSION][.GROUP] [NAME | -l label] | TYPE[.VERSION][.GROUP]/NAME ...) [flags]',
+  use: 'get [(-o|--output=)json|yaml|kyaml|name|go-template|go-template-file|template|templatefile|jsonpath|jsonpath-as-json|jsonpath-file|custom-columns|custom-columns-file|wide] (TYPE[.VERSION][.GROUP] [NAME | -l label] | TYPE[.VERSION][.GROUP]/NAME ...) [flags]',
   short: 'Display one or many resources',
   long: 'Display one or many resources: a table with the most important facts of each, or with -o the whole objects.\n\nBy default, objects that are not initialized or live in other namespaces are not shown; -A looks in every namespace.',
-  examples: [
-    'kubectl get pods',
-    'kubectl get pods -o wide',
-    'kubectl get deployment web -o yaml',
-    'kubectl get -f pod.yaml -o json',
-    'kubectl get pods -l app=web --watch',
-    "kubectl get pod web -o jsonpath='{.status.phase}'",
-    'kubectl get pods -o custom-columns=NAME:.metadata.name,IMAGE:.spec.containers[*].image',
-    'kubectl get deployments,services',
-    'kubectl get all -A',
-  ],
   arguments: 'resource',
   flags: [
     ...printFlags.filter((spec) => spec.name !== 'output'),
@@ -340,10 +343,16 @@ export const command: Command = {
     const human = format === '' || format === 'wide';
     if (!human && !format.startsWith('custom-columns')) await machineFormat(kube, flags, allowed);
     if (flags.bool('watch') || flags.bool('watch-only')) {
+      for (const name of ['sort-by', 'subresource'])
+        if (flags.string(name))
+          kube.err(`Warning: --${name} is ignored: a watch prints whole objects as they change\n`);
       await watchTargets(context, targets);
       return 0;
     }
-    errors.push(...(human ? await printTables(context, targets) : await printObjects(context, targets)));
+    const hasFileErrors = filenames.length > 0 && errors.length > 0;
+    errors.push(...(human ? await printTables(context, targets, hasFileErrors) : await printObjects(context, targets)));
+    // Upstream nests these in a second aggregate, so even a single one has no "error:" prefix.
+    if (human && hasFileErrors) throw new AggregateCliError(errors);
     throwAll(errors);
     return 0;
   },

@@ -1,27 +1,81 @@
 // kubectl kustomize: prints what a kustomization builds. `-k` of other commands takes the same.
 
+import { CliError } from '../../command/errors.ts';
+import { array, bool, text } from '../../command/flags.ts';
+import { toYaml } from '../../lib/encoding/yaml.ts';
 import type { Command } from '../cli/command.ts';
-import { CliError } from '../cli/errors.ts';
-import { text } from '../cli/flags.ts';
 import { buildKustomization } from '../kustomize/build.ts';
-import { asJson } from '../object.ts';
-import { toYaml } from '../print/yaml.ts';
+import { idOf, namespaceOf } from '../kustomize/item.ts';
+import { asJson, type KubeObject } from '../object.ts';
+
+/** The files that `--output DIRECTORY` writes. Names start with the namespace if there are several. */
+function separateFiles(objects: KubeObject[]): [string, KubeObject][] {
+  const namespaces = new Set(objects.map((object) => namespaceOf(idOf(object))).filter(Boolean));
+  return objects.map((object) => {
+    const id = idOf(object);
+    const parts = [namespaces.size > 1 && namespaceOf(id), id.group, id.version, id.kind, id.name];
+    return [`${parts.filter(Boolean).join('_').replaceAll('/', '_').toLowerCase()}.yaml`, object];
+  });
+}
 
 export const command: Command = {
   use: 'kustomize DIR [flags]',
   short: 'Build a kustomization target from a directory or URL',
   long: 'Print the objects that the kustomization.yaml of a folder builds: its resources and bases with prefixes, labels, images, patches and generated ConfigMaps and Secrets.',
-  examples: ['kubectl kustomize overlays/production', 'kubectl kustomize . | kubectl apply -f -', 'kubectl apply -k .'],
+
   arguments: 'file',
-  flags: [text('output', 'If specified, write output to this path.', { short: 'o' })],
+  flags: [
+    text('output', 'Write to this file, or one file per object to this directory.', { short: 'o' }),
+    text('load-restrictor', "LoadRestrictionsNone allows files outside a kustomization's directory.", {
+      default: 'LoadRestrictionsRootOnly',
+    }),
+    text('reorder', 'legacy or none', {
+      default: 'legacy',
+      deprecated: "use the new 'sortOptions' field in kustomization.yaml instead.",
+    }),
+  ],
   async run({ kube, flags, args }) {
     if (args.length > 1) throw new CliError('specify one path to kustomization.yaml');
-    const objects = await buildKustomization(kube.io, args[0] ?? '.');
+    const choice = (name: string, ...values: string[]) => {
+      if (values.includes(flags.string(name))) return flags.string(name);
+      throw new CliError(`illegal flag value --${name} ${flags.string(name)}; legal values: [${values.join(' ')}]`);
+    };
+    const objects = await buildKustomization(kube.io, args[0] ?? '.', {
+      rootOnly:
+        choice('load-restrictor', 'LoadRestrictionsRootOnly', 'LoadRestrictionsNone') !== 'LoadRestrictionsNone',
+      order: choice('reorder', 'legacy', 'none') === 'none' ? 'fifo' : 'legacy',
+    });
     const printed = objects.map((object) => toYaml(asJson(object))).join('---\n');
-    const file = flags.string('output');
-    if (!file) kube.out(printed);
-    else if (kube.io.files.write) await kube.io.files.write(file, printed);
-    else throw new CliError('this terminal has no writable file system');
+    const { files } = kube.io;
+    const path = flags.string('output');
+    if (!path) kube.out(printed);
+    else if (!files.write) throw new CliError('this terminal has no writable file system');
+    else if (!(await files.list(path))) await files.write(path, printed);
+    else
+      for (const [name, object] of separateFiles(objects)) await files.write(`${path}/${name}`, toYaml(asJson(object)));
     return 0;
   },
+};
+
+const extensionFlags = [
+  bool('as-current-user', 'Run function containers as the current user.'),
+  bool('enable-alpha-plugins', 'Enable plugins.'),
+  bool('enable-helm', 'Render helmCharts.'),
+  array('env', 'Environment variables for functions.', { short: 'e' }),
+  array('helm-api-versions', 'The API versions that charts see.'),
+  text('helm-command', 'The Helm executable.', { default: 'helm' }),
+  bool('helm-debug', "Print Helm's debug output."),
+  text('helm-kube-version', 'The Kubernetes version that charts see.'),
+  array('mount', 'Volumes for function containers.'),
+  bool('network', 'Give functions network access.'),
+  text('network-name', 'The Docker network for functions.', { default: 'bridge' }),
+];
+
+/** Also accepts the flags for plugins and Helm, with a warning: scripts often pass them for every kustomization. */
+export const withExtensionFlags: Command = {
+  ...command,
+  flags: [...command.flags!, ...extensionFlags],
+  ignoredFlags: Object.fromEntries(
+    extensionFlags.map(({ name }) => [name, 'plugins and helmCharts are not supported']),
+  ),
 };

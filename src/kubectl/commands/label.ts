@@ -1,10 +1,11 @@
 // kubectl label and annotate: key=value sets, key- removes.
 
 import { isValidLabelValue } from '../../api/names.ts';
+import { CliError } from '../../command/errors.ts';
+import { bool, text } from '../../command/flags.ts';
 import { twoWayMergePatch } from '../apply/strategic.ts';
 import type { Command, CommandContext } from '../cli/command.ts';
-import { CliError, throwAll } from '../cli/errors.ts';
-import { bool, text } from '../cli/flags.ts';
+import { throwAll } from '../cli/errors.ts';
 import { asJson, clone, type KubeObject } from '../object.ts';
 import { dryRunFlag, dryRunOf, outputOf, printFlags, resultPrinter } from '../print/printer.ts';
 import {
@@ -163,11 +164,6 @@ export const label: Command = {
   records: true,
   use: 'label [--overwrite] (-f FILENAME | TYPE NAME) KEY_1=VAL_1 ... KEY_N=VAL_N [--resource-version=version]',
   short: 'Update the labels on a resource',
-  examples: [
-    'kubectl label pods web unhealthy=true',
-    'kubectl label --overwrite pods web status=ok',
-    'kubectl label pods web status-',
-  ],
   arguments: 'resource',
   flags: shared('label'),
   run: (context) => run(context, 'label'),
@@ -177,7 +173,6 @@ export const annotate: Command = {
   records: true,
   use: 'annotate [--overwrite] (-f FILENAME | TYPE NAME) KEY_1=VAL_1 ... KEY_N=VAL_N [--resource-version=version]',
   short: 'Update the annotations on a resource',
-  examples: ["kubectl annotate pods web description='my frontend'", 'kubectl annotate pods web description-'],
   arguments: 'resource',
   flags: shared('annotation'),
   run: (context) => run(context, 'annotation'),

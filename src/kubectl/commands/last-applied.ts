@@ -1,16 +1,24 @@
 // kubectl apply view-, set- and edit-last-applied: the annotation in which apply remembers the file it last saw.
 
+import { CliError } from '../../command/errors.ts';
+import { bool, Flags, text } from '../../command/flags.ts';
+import { toYaml } from '../../lib/encoding/yaml.ts';
 import { configurationText, modifiedConfiguration } from '../apply/client-side.ts';
 import type { Command } from '../cli/command.ts';
-import { CliError, throwAll } from '../cli/errors.ts';
-import { bool, Flags, text } from '../cli/flags.ts';
+import { throwAll } from '../cli/errors.ts';
 import { lineEndFlag, sit } from '../edit/session.ts';
 import { asJson, type KubeObject } from '../object.ts';
 import { toJson } from '../print/json.ts';
-import { dryRunFlag, dryRunOf, printFlags, resultPrinter } from '../print/printer.ts';
-import { toYaml } from '../print/yaml.ts';
+import { dryRunFlag, dryRunOf, outputOf, printFlags, resultPrinter } from '../print/printer.ts';
 import { fetchInfos, fileFlags, filenamesOf, selectorFlag, targetsOfFiles } from '../resource/builder.ts';
-import { fieldManagerFlag, lastApplied, patchObject, patchTypes, validateFlag } from '../resource/helper.ts';
+import {
+  fieldManagerFlag,
+  fieldValidation,
+  lastApplied,
+  patchObject,
+  patchTypes,
+  validateFlag,
+} from '../resource/helper.ts';
 import { pathOf } from '../rest/discovery.ts';
 
 const rememberedFlags = [
@@ -23,18 +31,18 @@ const rememberedFlags = [
 export const viewLastApplied: Command = {
   use: 'view-last-applied (TYPE [NAME | -l label] | TYPE/NAME | -f FILENAME)',
   short: 'View the latest last-applied-configuration annotations of a resource/object',
-  examples: ['kubectl apply view-last-applied deployment/web -o json'],
   arguments: 'resource',
   flags: rememberedFlags,
   async run({ kube, flags, args, usage }) {
     const { infos, errors } = await fetchInfos(kube, {
       args,
       filenames: filenamesOf(flags),
+      recursive: flags.bool('recursive'),
       selector: flags.string('selector'),
       all: flags.bool('all'),
       requireName: true,
     });
-    const output = flags.string('output');
+    const output = flags.string('output').toLowerCase();
     if (output !== 'yaml' && output !== 'json')
       throw usage(`Unexpected -o output mode: ${output}, the flag 'output' must be one of yaml|json`);
     for (const { object, resource, namespace, name } of infos) {
@@ -54,7 +62,6 @@ export const viewLastApplied: Command = {
 export const setLastApplied: Command = {
   use: 'set-last-applied -f FILENAME',
   short: 'Set the last-applied-configuration annotation on a live object to match the contents of a file',
-  examples: ['kubectl apply set-last-applied -f web.yaml --create-annotation'],
   arguments: 'file',
   flags: [
     ...fileFlags('read').filter((spec) => spec.name === 'filename'),
@@ -102,7 +109,6 @@ const header = `# Please edit the 'last-applied-configuration' annotations below
 export const editLastApplied: Command = {
   use: 'edit-last-applied (RESOURCE/NAME | -f FILENAME)',
   short: 'Edit latest last-applied-configuration annotations of a resource/object',
-  examples: ['kubectl apply edit-last-applied deployment/web'],
   arguments: 'resource',
   flags: [
     ...fileFlags('edit'),
@@ -111,6 +117,11 @@ export const editLastApplied: Command = {
     lineEndFlag,
     fieldManagerFlag('kubectl-client-side-apply'),
   ],
+  ignoredFlags: {
+    template: 'the editor shows YAML or JSON',
+    'allow-missing-template-keys': 'the editor shows YAML or JSON',
+    'show-managed-fields': 'the annotation is shown whole',
+  },
   async run(context) {
     const { kube, flags, args } = context;
     const { infos, errors } = await fetchInfos(kube, {
@@ -130,13 +141,19 @@ export const editLastApplied: Command = {
       );
     return await sit(context, {
       header,
-      json: flags.string('output') === 'json',
+      json: outputOf(flags).format === 'json',
       subjects,
       skipped: ({ object }) => print(object, 'skipped'),
       async take(subject, edited) {
         const patch = { metadata: { annotations: { [lastApplied]: modifiedConfiguration(edited).text } } };
         const fieldManager = flags.string('field-manager');
-        print(await patchObject(kube, subject, patchTypes.merge, patch, { fieldManager }), 'edited');
+        print(
+          await patchObject(kube, subject, patchTypes.merge, patch, {
+            fieldManager,
+            validation: fieldValidation(flags),
+          }),
+          'edited',
+        );
       },
     });
   },

@@ -1,10 +1,12 @@
 // kubectl logs: of a pod's container, of all of them, of the pods of a workload or a selector.
 
 import type { Container, Pod } from '../../api/generated/types.ts';
+import { apiPath } from '../../api/paths.ts';
+import { CliError } from '../../command/errors.ts';
+import { bool, duration, int, text } from '../../command/flags.ts';
 import { messageOf } from '../../lib/errors.ts';
 import type { Command, CommandContext } from '../cli/command.ts';
-import { CliError, isNotFound } from '../cli/errors.ts';
-import { bool, duration, int, text } from '../cli/flags.ts';
+import { isNotFound } from '../cli/errors.ts';
 import type { Kube } from '../kube.ts';
 import { fetchInfos, listAll, selectorFlag } from '../resource/builder.ts';
 import { defaultContainer, podsOfWorkload } from '../resource/pods.ts';
@@ -45,7 +47,7 @@ async function streamsOf({ kube, flags, args, usage }: CommandContext): Promise<
     const info = infos[0]!;
     if (info.resource.kind === 'Pod') pods = [info.object as unknown as Pod];
     else {
-      const all = await podsOfWorkload(kube, info);
+      const all = await podsOfWorkload(kube, info, flags.duration('pod-running-timeout'));
       if (all.length === 0) throw new CliError(`timed out waiting for the condition`);
       if (all.length > 1 && !flags.bool('all-pods'))
         kube.err(`Found ${all.length} pods, using pod/${all[0]!.metadata.name}\n`);
@@ -71,6 +73,7 @@ function queryOf(flags: CommandContext['flags'], selecting: boolean) {
   const since = flags.duration('since');
   return {
     follow: flags.bool('follow'),
+    insecureSkipTLSVerifyBackend: flags.bool('insecure-skip-tls-verify-backend'),
     previous: flags.bool('previous'),
     timestamps: flags.bool('timestamps'),
     tailLines: tail >= 0 ? tail : undefined,
@@ -86,7 +89,7 @@ async function copy(
   query: ReturnType<typeof queryOf>,
   prefix: string,
 ): Promise<void> {
-  const path = `/api/v1/namespaces/${pod.metadata.namespace}/pods/${pod.metadata.name}/log`;
+  const path = apiPath`/api/v1/namespaces/${pod.metadata.namespace}/pods/${pod.metadata.name}/log`;
   const response = await kube.client.request(path, { query: { container, ...query }, accept: '*/*' });
   const decoder = new TextDecoder();
   let rest = '';
@@ -106,13 +109,6 @@ export const command: Command = {
   use: 'logs [-f] [-p] (POD | TYPE/NAME) [-c CONTAINER]',
   short: 'Print the logs for a container in a pod',
   long: 'Print what a container has written to its standard output and error. For a workload, print the logs of one of its pods.',
-  examples: [
-    'kubectl logs web',
-    'kubectl logs -f -c app web',
-    'kubectl logs -p web',
-    'kubectl logs -l app=web --all-containers',
-    'kubectl logs --tail=20 deployment/web',
-  ],
   arguments: 'pod-or-type',
   flags: [
     bool('follow', 'Stream new lines as they are written.', { short: 'f' }),

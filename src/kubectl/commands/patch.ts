@@ -1,37 +1,24 @@
 // kubectl patch: a strategic, merge or JSON patch, written as YAML or JSON.
 
-import { applyJsonPatch, applyMergePatch, applyStrategicMergePatch } from '../../api/patch/index.ts';
-import { parseJsonPatch } from '../../api/patch/json-patch.ts';
-import { groupVersion, resources } from '../../api/resources.ts';
-import { parseYamlValue } from '../../api/yaml-parser.ts';
-import { goYamlOptions } from '../../api/yaml-text.ts';
+import { parseYamlValue } from '../../api/serializer/yaml-parser.ts';
+import { goYamlOptions } from '../../api/serializer/yaml-text.ts';
+import { CliError } from '../../command/errors.ts';
+import { text } from '../../command/flags.ts';
+import { deepEqual } from '../../lib/deep-equal.ts';
 import { messageOf } from '../../lib/errors.ts';
+import { kindText } from '../apply/client-side.ts';
+import { patchLocally } from '../apply/local-patch.ts';
 import type { Command } from '../cli/command.ts';
-import { CliError, throwAll } from '../cli/errors.ts';
-import { text } from '../cli/flags.ts';
-import type { KubeObject } from '../object.ts';
+import { isReason, throwAll } from '../cli/errors.ts';
+import { clone } from '../object.ts';
 import { dryRunFlag, dryRunOf, printFlags, resultPrinter } from '../print/printer.ts';
-import { fetchInfos, fileFlags, filenamesOf, type Info, localFlag, subresourceFlag } from '../resource/builder.ts';
+import { fetchInfos, fileFlags, filenamesOf, localFlag, subresourceFlag } from '../resource/builder.ts';
 import { readText } from '../resource/files.ts';
 import { fieldManagerFlag, patchObject, patchTypes } from '../resource/helper.ts';
-
-/** What the patch makes of the object, without a server. */
-function patched({ object }: Info, type: string, given: unknown): KubeObject {
-  const body = typeof given === 'string' ? (JSON.parse(given) as unknown) : given;
-  if (type === patchTypes.json) return applyJsonPatch(object, parseJsonPatch(body));
-  const known = resources.find((each) => groupVersion(each) === object.apiVersion && each.kind === object.kind);
-  return type === patchTypes.strategic && known
-    ? applyStrategicMergePatch(known.type, object, body)
-    : (applyMergePatch(object, body) as KubeObject);
-}
 
 export const command: Command = {
   use: 'patch (-f FILENAME | TYPE NAME) [-p PATCH|--patch-file FILE]',
   short: 'Update fields of a resource',
-  examples: [
-    `kubectl patch node n1 -p '{"spec":{"unschedulable":true}}'`,
-    `kubectl patch deployment web --type=json -p='[{"op": "replace", "path": "/spec/replicas", "value":3}]'`,
-  ],
   arguments: 'resource',
   records: true,
   flags: [
@@ -63,7 +50,8 @@ export const command: Command = {
     }
     const local = flags.bool('local');
     const dryRun = local ? 'client' : dryRunOf(kube, flags);
-    const print = await resultPrinter(kube, flags, local ? 'none' : dryRun);
+    // Upstream's output does not mention a dry run.
+    const print = await resultPrinter(kube, flags);
     const subresource = flags.string('subresource');
     const { infos, errors } = await fetchInfos(kube, {
       args,
@@ -75,12 +63,9 @@ export const command: Command = {
     });
     for (const info of infos) {
       try {
-        if (local) {
-          print(patched(info, type, body), 'patched');
-          continue;
-        }
         if (dryRun === 'client') {
-          print(info.object, 'patched');
+          const result = patchLocally(clone(info.object), type, body);
+          print(result, deepEqual(result, info.object) ? 'patched (no change)' : 'patched');
           continue;
         }
         const answer = await patchObject(kube, info, type, body, {
@@ -88,10 +73,13 @@ export const command: Command = {
           fieldManager: flags.string('field-manager'),
           subresource,
         });
-        const same = answer.metadata.resourceVersion === info.object.metadata.resourceVersion;
-        print(answer, same && dryRun === 'none' ? 'patched (no change)' : 'patched');
+        print(answer, deepEqual(answer, info.object) ? 'patched (no change)' : 'patched');
       } catch (error) {
-        errors.push(error);
+        errors.push(
+          isReason(error, 'UnsupportedMediaType')
+            ? new CliError(`${type} is not supported by ${kindText(info.resource)}: ${error.message}`)
+            : error,
+        );
       }
     }
     throwAll(errors);

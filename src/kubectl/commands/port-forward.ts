@@ -1,9 +1,11 @@
 // kubectl port-forward: a page cannot listen on a port. The forwarded port opens in the preview, and in a terminal it is there for that terminal's curl.
 
 import type { Container, Pod } from '../../api/generated/types.ts';
+import { apiPath } from '../../api/paths.ts';
+import { CliError } from '../../command/errors.ts';
+import { duration, strings } from '../../command/flags.ts';
 import type { Command } from '../cli/command.ts';
-import { CliError, throwAll } from '../cli/errors.ts';
-import { duration, strings } from '../cli/flags.ts';
+import { throwAll } from '../cli/errors.ts';
 import type { Kube } from '../kube.ts';
 import { at } from '../object.ts';
 import { fetchInfos } from '../resource/builder.ts';
@@ -38,7 +40,7 @@ const stopped = (signal: AbortSignal | undefined): Promise<void> =>
 /** The page forwards the traffic with its own credentials, so any other user's permission is checked here. */
 async function authorize(kube: Kube, { metadata: { namespace, name } }: Pod): Promise<void> {
   if (Object.keys(await kube.credentials()).length === 0) return;
-  const response = await kube.client.send(`/api/v1/namespaces/${namespace}/pods/${name}/portforward`, {
+  const response = await kube.client.send(apiPath`/api/v1/namespaces/${namespace}/pods/${name}/portforward`, {
     method: 'POST',
   });
   if (response.status === 403)
@@ -50,24 +52,33 @@ export const command: Command = {
   use: 'port-forward TYPE/NAME [options] [LOCAL_PORT:]REMOTE_PORT [...[LOCAL_PORT_N:]REMOTE_PORT_N]',
   short: 'Forward one or more local ports to a pod',
   long: 'Forward a port of a pod. In a page there is no local port to listen on: the port opens in the browser preview, and curl in the terminal finds it on localhost.',
-  examples: ['kubectl port-forward pod/web 8080:80', 'kubectl port-forward service/web 8080:80'],
   arguments: 'pod-or-type',
   flags: [
-    strings('address', 'Addresses to listen on; there are none in a page.', { default: 'localhost' }),
+    strings(
+      'address',
+      "Addresses to listen on, separated by commas. With 0.0.0.0 the port is also open at the nodes' addresses.",
+      { default: 'localhost' },
+    ),
     duration('pod-running-timeout', 'How long to wait for a pod to run.', { default: '1m0s' }),
   ],
-  async run({ kube, args, usage }) {
+  async run({ kube, args, flags, usage }) {
     if (args.length < 2) throw usage('TYPE/NAME and list of ports are required for port-forward');
     const { infos, errors } = await fetchInfos(kube, { args: [args[0]!], defaultType: 'pods' });
     throwAll(errors);
     const info = infos[0]!;
-    const pod = info.resource.kind === 'Pod' ? (info.object as unknown as Pod) : (await podsOfWorkload(kube, info))[0];
+    const pod =
+      info.resource.kind === 'Pod'
+        ? (info.object as unknown as Pod)
+        : (await podsOfWorkload(kube, info, flags.duration('pod-running-timeout')))[0];
     if (!pod) throw new CliError('timed out waiting for the condition');
     if (pod.status?.phase !== 'Running')
       throw new CliError(
         `unable to forward port because pod is not running. Current status=${pod.status?.phase ?? ''}`,
       );
     await authorize(kube, pod);
+    const addresses = flags.list('address').flatMap((each) => (each === 'localhost' ? ['127.0.0.1', '::1'] : each));
+    const invalid = addresses.find((each) => !/^\d+(\.\d+){3}$|:/.test(each));
+    if (invalid !== undefined) throw new CliError(`${invalid} is not a valid IP`);
     const { ports } = kube.io;
     const opened: number[] = [];
     for (const spec of args.slice(1)) {
@@ -92,9 +103,11 @@ export const command: Command = {
           namespace: pod.metadata.namespace ?? '',
           pod: pod.metadata.name,
           port: number,
+          addresses,
         });
         opened.push(wanted);
-        kube.out(`Forwarding from 127.0.0.1:${wanted} -> ${number}\nForwarding from [::1]:${wanted} -> ${number}\n`);
+        for (const each of addresses)
+          kube.out(`Forwarding from ${each.includes(':') ? `[${each}]` : each}:${wanted} -> ${number}\n`);
         // in the background it leaves the terminal to what is typed next
         const quietly = kube.io.tty === undefined;
         const target = { namespace: pod.metadata.namespace ?? '', pod: pod.metadata.name, port: number };

@@ -1,32 +1,51 @@
 // kubectl proxy: the API on a port of localhost. In a page that is the terminal's own localhost: `curl localhost:8001/api` works there while it runs, and so does the preview.
 
+import { CliError } from '../../command/errors.ts';
+import { bool, duration, int, text } from '../../command/flags.ts';
 import type { Command } from '../cli/command.ts';
-import { CliError } from '../cli/errors.ts';
-import { bool, duration, int, text } from '../cli/flags.ts';
 
-const noUse = 'Has no effect here: only this page reaches the port.';
+const noSocket = 'the port exists only in this page';
+const noFilter = 'this proxy forwards every request';
+const onlyApi = 'this proxy serves only the API, at /';
 
 export const command: Command = {
   use: 'proxy [--port=PORT] [--www=static-dir] [--www-prefix=prefix] [--api-prefix=prefix]',
   short: 'Run a proxy to the Kubernetes API server',
   long: 'Run a proxy to the API server on localhost; its clients need no credentials. The port exists only in this page: curl in its terminals and the Preview tab can reach it, but other browser tabs cannot.',
-  examples: ['kubectl proxy --port=8080 &', 'curl http://localhost:8080/api/'],
   arguments: 'none',
   flags: [
     int('port', 'The port on which to run the proxy. Set to 0 to pick a random port.', { short: 'p', default: '8001' }),
     text('address', 'The IP address on which to serve on.', { default: '127.0.0.1' }),
-    text('api-prefix', 'Prefix to serve the proxied API under; here it is always /.', { default: '/' }),
-    text('accept-hosts', noUse, { default: '^localhost$,^127\\.0\\.0\\.1$,^\\[::1\\]$' }),
-    text('accept-paths', noUse, { default: '^.*' }),
-    text('reject-methods', noUse, { default: '^$' }),
-    text('reject-paths', noUse, { default: '^/api/.*/pods/.*/exec,^/api/.*/pods/.*/attach' }),
-    text('unix-socket', noUse, { short: 'u' }),
-    text('www', 'Files to serve beside the API; there are none here.', { short: 'w' }),
+    text('api-prefix', 'Prefix to serve the proxied API under.', { default: '/' }),
+    text('accept-hosts', 'A regular expression for the hosts to accept.', {
+      default: '^localhost$,^127\\.0\\.0\\.1$,^\\[::1\\]$',
+    }),
+    text('accept-paths', 'A regular expression for the paths to accept.', { default: '^.*' }),
+    text('reject-methods', 'A regular expression for the methods to reject.', { default: '^$' }),
+    text('reject-paths', 'A regular expression for the paths to reject.', {
+      default: '^/api/.*/pods/.*/exec,^/api/.*/pods/.*/attach',
+    }),
+    text('unix-socket', 'A Unix socket to listen on.', { short: 'u' }),
+    text('www', 'Files to serve beside the API.', { short: 'w' }),
     text('www-prefix', 'Prefix to serve those files under.', { short: 'P', default: '/static/' }),
-    bool('append-server-path', noUse),
-    bool('disable-filter', noUse),
-    duration('keepalive', noUse),
+    bool('append-server-path', 'Add the path of the server URL to requests.'),
+    bool('disable-filter', 'Accept all requests.'),
+    duration('keepalive', 'The TCP keep-alive period.'),
   ],
+  ignoredFlags: {
+    address: noSocket,
+    'unix-socket': noSocket,
+    keepalive: noSocket,
+    'accept-hosts': noFilter,
+    'accept-paths': noFilter,
+    'reject-methods': noFilter,
+    'reject-paths': noFilter,
+    'disable-filter': noFilter,
+    'api-prefix': onlyApi,
+    'append-server-path': onlyApi,
+    www: onlyApi,
+    'www-prefix': onlyApi,
+  },
   async run({ kube, flags, args, usage }) {
     if (args.length > 0) throw usage(`Unexpected args: [${args.join(' ')}]`);
     const { ports } = kube.io;

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { memoryFiles } from '../../files/memory-files.ts';
 import { runKubectl } from '../index.ts';
 import { podsTerminal } from '../testing/pods-server.ts';
 
@@ -17,7 +18,7 @@ async function run(line: string) {
     if (method !== 'GET') changes.push(`${method} ${path}`);
     return Response.json(path.startsWith('/openapi') ? { paths: {} } : pod);
   });
-  const files = { read: async (name: string) => (name === 'a.yaml' ? manifest : undefined), list: async () => [] };
+  const files = memoryFiles({ 'a.yaml': manifest });
   const code = await runKubectl(line, { ...io, files });
   return { code, changes, ...seen };
 }

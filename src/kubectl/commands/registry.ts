@@ -142,7 +142,7 @@ export const registry: CommandEntry[] = [
     advanced,
     'kustomize',
     'Build a kustomization target from a directory or URL',
-    async () => (await import('./kustomize.ts')).command,
+    async () => (await import('./kustomize.ts')).withExtensionFlags,
   ),
   entry(advanced, 'patch', 'Update fields of a resource', async () => (await import('./patch.ts')).command),
   entry(

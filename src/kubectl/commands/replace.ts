@@ -1,12 +1,13 @@
 // kubectl replace: puts files in place of live objects; with --force deletes and creates anew.
 
+import { CliError } from '../../command/errors.ts';
+import { bool, text } from '../../command/flags.ts';
 import { timeoutSignal } from '../../env/clock.ts';
 import { messageOf } from '../../lib/errors.ts';
 import { modifiedConfiguration } from '../apply/client-side.ts';
 import { deletionOf } from '../apply/prune.ts';
 import type { Command } from '../cli/command.ts';
-import { CliError, isNotFound, sourced, throwAll } from '../cli/errors.ts';
-import { bool, text } from '../cli/flags.ts';
+import { isNotFound, sourced, throwAll } from '../cli/errors.ts';
 import type { KubeObject } from '../object.ts';
 import { dryRunFlag, dryRunOf, printFlags, resultPrinter } from '../print/printer.ts';
 import { fileFlags, filenamesOf, subresourceFlag, targetsOfFiles } from '../resource/builder.ts';
@@ -41,7 +42,6 @@ const overwrite: typeof replaceObject = async (kube, at, object, options) => {
 export const command: Command = {
   use: 'replace -f FILENAME',
   short: 'Replace a resource by file name or stdin',
-  examples: ['kubectl replace -f ./pod.json', 'kubectl replace --force -f ./pod.json'],
   arguments: 'file',
   records: true,
   flags: [
@@ -55,6 +55,7 @@ export const command: Command = {
     ...deletionFlags,
     text('raw', 'A raw API path to PUT the file to.'),
   ],
+  ignoredFlags: { wait: '--force always waits for the deletion' },
   async run({ kube, flags, args, usage }) {
     const filenames = filenamesOf(flags);
     if (args.length > 0) throw usage(`Unexpected args: [${args.join(' ')}]`);
@@ -100,7 +101,6 @@ export const command: Command = {
           } catch (error) {
             if (!isNotFound(error)) throw error;
           }
-          delete body.metadata.resourceVersion;
           print(await createObject(kube, resource, namespace, body, options), 'replaced');
           continue;
         }

@@ -1,14 +1,22 @@
 // kubectl rollout: history, pause, restart, resume, status and undo of deployments, daemon sets and stateful sets.
 
+import { CliError } from '../../command/errors.ts';
+import { bool, duration, type FlagSpec, int } from '../../command/flags.ts';
 import { rfc3339 } from '../../env/clock.ts';
 import type { Command, CommandContext } from '../cli/command.ts';
-import { CliError, throwAll } from '../cli/errors.ts';
-import { bool, duration, type FlagSpec, int } from '../cli/flags.ts';
-import { at, clone, type KubeObject, put } from '../object.ts';
+import { throwAll } from '../cli/errors.ts';
+import { at } from '../object.ts';
 import { dryRunFlag, dryRunOf, outputOf, printFlags, resultPrinter } from '../print/printer.ts';
 import { fetchInfos, fileFlags, filenamesOf, type Info, selectorFlag } from '../resource/builder.ts';
 import { fieldManagerFlag, patchObject, patchTypes } from '../resource/helper.ts';
-import { annotationsAfterUndo, historyText, revisionsOf, templateOf } from '../resource/revisions.ts';
+import {
+  annotationsAfterUndo,
+  describeTemplate,
+  historyText,
+  objectAtRevision,
+  revisionsOf,
+  templateOf,
+} from '../resource/revisions.ts';
 import { statusOf } from '../resource/rollout-status.ts';
 import { deadline, watchObject } from '../resource/watching.ts';
 
@@ -55,7 +63,6 @@ const label = (info: Info) =>
 const pauseLike = (verb: 'pause' | 'resume', short: string): Command => ({
   use: `${verb} RESOURCE`,
   short,
-  examples: [`kubectl rollout ${verb} deployment/web`],
   arguments: 'workload',
   flags: [...shared, ...printFlags, fieldManagerFlag('kubectl-rollout')],
   run: (context) =>
@@ -72,7 +79,6 @@ const pauseLike = (verb: 'pause' | 'resume', short: string): Command => ({
 const restart: Command = {
   use: 'restart RESOURCE',
   short: 'Restart a resource',
-  examples: ['kubectl rollout restart deployment/web'],
   arguments: 'workload',
   flags: [...shared, ...printFlags, fieldManagerFlag('kubectl-rollout')],
   run: (context) =>
@@ -89,7 +95,6 @@ const restart: Command = {
 const status: Command = {
   use: 'status (TYPE NAME | TYPE/NAME) [flags]',
   short: 'Show the status of the rollout',
-  examples: ['kubectl rollout status deployment/web'],
   arguments: 'workload',
   flags: [
     ...shared,
@@ -130,7 +135,6 @@ const status: Command = {
 const history: Command = {
   use: 'history (TYPE NAME | TYPE/NAME) [flags]',
   short: 'View rollout history',
-  examples: ['kubectl rollout history deployment/web', 'kubectl rollout history deployment/web --revision=3'],
   arguments: 'workload',
   flags: [
     ...shared,
@@ -147,7 +151,7 @@ const history: Command = {
         const print = await resultPrinter(kube, flags);
         const chosen = revision > 0 ? revisions.filter((each) => each.number === revision) : revisions;
         if (chosen.length === 0 && revision > 0) throw new CliError(`unable to find the specified revision`);
-        for (const each of chosen) print(each.object, '');
+        for (const each of chosen) print(objectAtRevision(info.object, each), '');
         continue;
       }
       const kind = `${info.resource.kind.toLowerCase()}.${info.resource.group}`;
@@ -161,7 +165,6 @@ const history: Command = {
 const undo: Command = {
   use: 'undo (TYPE NAME | TYPE/NAME) [flags]',
   short: 'Undo a previous rollout',
-  examples: ['kubectl rollout undo deployment/web', 'kubectl rollout undo deployment/web --to-revision=3'],
   arguments: 'workload',
   flags: [
     ...shared,
@@ -186,6 +189,11 @@ const undo: Command = {
           `no rollout history found for ${info.resource.kind.toLowerCase()} ${JSON.stringify(info.name)}`,
         );
       }
+      if (dryRun === 'client') {
+        const text = describeTemplate(at(objectAtRevision(info.object, target), 'spec', 'template'));
+        print(info.object, info.resource.kind === 'Deployment' ? text : `will roll back to ${text}`);
+        continue;
+      }
       if (at(info.object, 'spec', 'paused') === true)
         throw new CliError(
           `you cannot rollback a paused ${info.resource.kind.toLowerCase()}; resume it first with 'kubectl rollout resume' and try again`,
@@ -196,18 +204,15 @@ const undo: Command = {
         print(kind, `skipped rollback (current template already matches revision ${target.number})`);
         continue;
       }
-      let shown: KubeObject = clone(info.object);
-      put(shown, ['spec', 'template'], template);
-      if (dryRun !== 'client') {
-        const patch = [{ op: 'replace', path: '/spec/template', value: template }];
-        if (info.resource.kind === 'Deployment')
-          patch.push({
-            op: 'add',
-            path: '/metadata/annotations',
-            value: annotationsAfterUndo(info.object, target.object),
-          });
-        shown = await patchObject(kube, info, patchTypes.json, patch, { dryRun, fieldManager: 'kubectl-rollout' });
-      }
+
+      const patch = [{ op: 'replace', path: '/spec/template', value: template }];
+      if (info.resource.kind === 'Deployment')
+        patch.push({
+          op: 'add',
+          path: '/metadata/annotations',
+          value: annotationsAfterUndo(info.object, target.object),
+        });
+      const shown = await patchObject(kube, info, patchTypes.json, patch, { dryRun, fieldManager: 'kubectl' });
       print(shown, 'rolled back');
     }
     return 0;
@@ -219,11 +224,6 @@ export const command: Command = {
   helpCode: 1,
   short: 'Manage the rollout of a resource',
   long: 'Manage the rollout of one or many resources: deployments, daemonsets and statefulsets.',
-  examples: [
-    'kubectl rollout undo deployment/web',
-    'kubectl rollout status daemonset/agent',
-    'kubectl rollout restart deployment/web',
-  ],
   commands: [
     history,
     pauseLike('pause', 'Mark the provided resource as paused'),

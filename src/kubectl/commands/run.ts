@@ -1,20 +1,21 @@
 // kubectl run: one pod from an image; with -it joined to the terminal, with --rm deleted afterwards.
 
 import type { Pod } from '../../api/generated/types.ts';
+import { apiPath } from '../../api/paths.ts';
+import { CliError, PlainError } from '../../command/errors.ts';
+import { array, bool, duration, text } from '../../command/flags.ts';
 import { parseImageReference } from '../../cri/image-reference.ts';
 import { timeoutSignal } from '../../env/clock.ts';
 import { deletionOf } from '../apply/prune.ts';
 import type { Command, CommandContext } from '../cli/command.ts';
-import { CliError, PlainError } from '../cli/errors.ts';
-import { array, bool, duration, text } from '../cli/flags.ts';
 import type { KubeObject } from '../object.ts';
 import { dryRunFlag, dryRunOf, outputOf, printFlags } from '../print/printer.ts';
 import { fileFlags } from '../resource/builder.ts';
-import { createObject, deletionFlags, fieldManagerFlag } from '../resource/helper.ts';
+import { deletionFlags, fieldManagerFlag } from '../resource/helper.ts';
 import { join, printLog } from '../resource/join.ts';
 import { parseLabels } from '../resource/label-text.ts';
 import { watchObject } from '../resource/watching.ts';
-import { createGenerated, overridden } from './create.ts';
+import { createGenerated, overridden, overrideFlags, submitGenerated } from './create.ts';
 
 function podOf({ flags, args }: CommandContext): KubeObject {
   const name = args[0]!;
@@ -59,7 +60,7 @@ function podOf({ flags, args }: CommandContext): KubeObject {
     spec: { containers: [container], dnsPolicy: 'ClusterFirst', restartPolicy: flags.string('restart') },
     status: {},
   };
-  return overridden(pod, flags.string('overrides'));
+  return overridden(pod, flags);
 }
 
 const isRunning = ({ status }: Pod): boolean =>
@@ -117,15 +118,12 @@ async function attachTo(context: CommandContext, pod: Pod): Promise<number> {
   return await exitCode(context, name);
 }
 
+const noFiles = 'run generates its pod; use kubectl apply for manifests';
+
 export const command: Command = {
   use: 'run NAME --image=image [--env="key=value"] [--port=port] [--dry-run=server|client] [--overrides=inline-json] [--command] -- [COMMAND] [args...]',
   short: 'Run a particular image on the cluster',
   long: 'Create and run a particular image in a pod.',
-  examples: [
-    'kubectl run web --image=nginx --port=80',
-    'kubectl run -it --rm box --image=busybox --restart=Never -- sh',
-    'kubectl run web --image=nginx --dry-run=client -o yaml',
-  ],
   arguments: 'none',
   records: true,
   flags: [
@@ -137,10 +135,7 @@ export const command: Command = {
     text('restart', 'The restart policy for this Pod: Always, OnFailure, Never.', { default: 'Always' }),
     text('labels', 'Comma separated labels to apply to the pod.', { short: 'l' }),
     text('port', 'The port that this container exposes.'),
-    text('overrides', 'An inline JSON object merged into the generated one.'),
-    text('override-type', 'The method used to override the generated object; only merge is supported.', {
-      default: 'merge',
-    }),
+    ...overrideFlags,
     array('env', 'Environment variables to set in the container.'),
     array('annotations', 'Annotations to apply to the pod.'),
     bool('command', 'The words after -- are the command, not its arguments.'),
@@ -155,13 +150,24 @@ export const command: Command = {
     bool('save-config', 'Keep the configuration in an annotation, for a later apply.'),
     ...fileFlags('replace'),
     ...deletionFlags,
+    text('detach-keys', 'The key sequence that detaches from the container.', { default: 'ctrl-p,ctrl-q' }),
     duration('pod-running-timeout', 'How long to wait for the pod to run.', { default: '1m0s' }),
   ],
+  ignoredFlags: {
+    filename: noFiles,
+    kustomize: noFiles,
+    recursive: noFiles,
+    force: 'use --grace-period=0 with --rm',
+    timeout: '--rm does not wait for the deletion',
+    wait: '--rm does not wait for the deletion',
+    'detach-keys': 'detach sequences are not supported',
+  },
   async run(context) {
     const { kube, flags, args, usage } = context;
     if (args.length === 0) throw usage('NAME is required for run');
     const restart = flags.string('restart');
     if (!['Always', 'OnFailure', 'Never'].includes(restart)) throw usage(`invalid restart policy: ${restart}`);
+    if (!flags.string('image')) throw new CliError('--image is required');
     const image = parseImageReference(flags.string('image'));
     if ('error' in image)
       throw new CliError(`Invalid image name ${JSON.stringify(flags.string('image'))}: ${image.error}`);
@@ -178,39 +184,42 @@ export const command: Command = {
     if (flags.bool('rm') && !attach) throw usage('--rm should only be used for attached containers');
     const pod = podOf(context);
     const name = pod.metadata.name ?? '';
+    // The pod is created first, so that a rejected one leaves no Service behind.
+    const printPod = await submitGenerated(context, pod, true);
+    if (flags.bool('expose')) {
+      const port = Number(flags.string('port'));
+      const service = {
+        apiVersion: 'v1',
+        kind: 'Service',
+        metadata: { name },
+        spec: { ports: [{ port, protocol: 'TCP', targetPort: port }], selector: pod.metadata.labels ?? {} },
+        status: { loadBalancer: {} },
+      };
+      await createGenerated(context, service, true);
+      // upstream ends one document and begins the next
+      if (outputOf(flags).format === 'yaml') kube.out('---\n---\n');
+    }
     if (!attach) {
-      if (flags.bool('expose')) {
-        const port = Number(flags.string('port'));
-        const service = {
-          apiVersion: 'v1',
-          kind: 'Service',
-          metadata: { name },
-          spec: { ports: [{ port, protocol: 'TCP', targetPort: port }], selector: pod.metadata.labels ?? {} },
-          status: { loadBalancer: {} },
-        };
-        await createGenerated(context, service, true);
-        // upstream ends one document and begins the next
-        if (outputOf(flags).format === 'yaml') kube.out('---\n---\n');
-      }
-      await createGenerated(context, pod, true);
+      printPod();
       return 0;
     }
-    const resource = await kube.discovery.find('pods');
-    pod.metadata.namespace = kube.namespace;
-    await createObject(kube, resource, kube.namespace, pod, { fieldManager: flags.string('field-manager') });
     let code = 0;
     try {
       code = await attachTo(context, await waitForStart(context, name));
     } finally {
       if (flags.bool('rm')) {
-        const path = `/api/v1/namespaces/${kube.namespace}/pods/${name}`;
         const deletion = {
           method: 'DELETE',
           body: deletionOf(flags),
           signal: new AbortController().signal,
         };
-        await kube.client.json(path, deletion).catch(() => undefined);
-        if (!flags.bool('quiet')) kube.out(`pod ${JSON.stringify(name)} deleted from ${kube.namespace} namespace\n`);
+        for (const kind of flags.bool('expose') ? ['pod', 'service'] : ['pod']) {
+          await kube.client
+            .json(apiPath`/api/v1/namespaces/${kube.namespace}/${`${kind}s`}/${name}`, deletion)
+            .catch(() => undefined);
+          if (!flags.bool('quiet'))
+            kube.out(`${kind} ${JSON.stringify(name)} deleted from ${kube.namespace} namespace\n`);
+        }
       }
     }
     if (code !== 0) throw new PlainError('', code);

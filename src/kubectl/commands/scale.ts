@@ -1,11 +1,12 @@
 // kubectl scale: through the scale subresource, whatever the kind.
 
+import { CliError } from '../../command/errors.ts';
+import { bool, duration, int, text } from '../../command/flags.ts';
 import { messageOf } from '../../lib/errors.ts';
 import type { Command } from '../cli/command.ts';
-import { CliError, StatusError, throwAll } from '../cli/errors.ts';
-import { bool, duration, int, text } from '../cli/flags.ts';
+import { StatusError, throwAll } from '../cli/errors.ts';
 import type { Kube } from '../kube.ts';
-import { at, type KubeObject } from '../object.ts';
+import { at, type KubeObject, put } from '../object.ts';
 import { dryRunFlag, dryRunOf, printFlags, resultPrinter } from '../print/printer.ts';
 import { fetchInfos, fileFlags, filenamesOf, type Info, selectorFlag } from '../resource/builder.ts';
 import { patchObject, patchTypes } from '../resource/helper.ts';
@@ -31,10 +32,6 @@ const scaleOf = ({ resource, namespace, name }: Info): string => pathOf(resource
 export const command: Command = {
   use: 'scale [--resource-version=version] [--current-replicas=count] --replicas=COUNT (-f FILENAME | TYPE NAME)',
   short: 'Set a new size for a deployment, replica set, or replication controller',
-  examples: [
-    'kubectl scale --replicas=3 deployment/web',
-    'kubectl scale --current-replicas=2 --replicas=3 deployment/web',
-  ],
   arguments: 'workload',
   records: true,
   flags: [
@@ -61,6 +58,7 @@ export const command: Command = {
       selector: flags.string('selector'),
       all: flags.bool('all'),
       requireName: true,
+      fromFiles: dryRun === 'client',
     });
     if (infos.length === 0) {
       throw new CliError(`no objects passed to scale ${errors.map(messageOf).join(', ')}`.trimEnd());
@@ -91,11 +89,11 @@ export const command: Command = {
           info,
           patchTypes.merge,
           { spec: { replicas } },
-          { subresource: 'scale', dryRun, fieldManager: 'kubectl-scale' },
+          { subresource: 'scale', dryRun, fieldManager: 'kubectl' },
         );
         if (flags.changed('timeout') && dryRun === 'none') await untilScaled(kube, info, flags.duration('timeout'));
       }
-      // the object as it was before, as upstream prints it
+      if (['', 'apps'].includes(resource.group)) put(info.object, ['spec', 'replicas'], replicas);
       print(info.object, 'scaled');
     }
     throwAll(errors);

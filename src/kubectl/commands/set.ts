@@ -1,12 +1,16 @@
 // kubectl set image | env | resources | selector | serviceaccount | subject: single facts of pod templates and bindings.
 
 import type { Container, EnvVar } from '../../api/generated/types.ts';
+import { apiPath } from '../../api/paths.ts';
+import { CliError } from '../../command/errors.ts';
+import { array, bool, type FlagSpec, strings, text } from '../../command/flags.ts';
 import { textOfBase64 } from '../../lib/encoding/base64.ts';
+import { joinErrors } from '../../lib/errors.ts';
+import { matchesGlob } from '../../lib/glob.ts';
 import { patchSchemaOf } from '../apply/patch-schema.ts';
 import { twoWayMergePatch, twoWayStrategicPatch } from '../apply/strategic.ts';
 import type { Command, CommandContext } from '../cli/command.ts';
-import { CliError, throwAll } from '../cli/errors.ts';
-import { array, bool, type FlagSpec, strings, text } from '../cli/flags.ts';
+import { StatusError, throwAll } from '../cli/errors.ts';
 import type { Kube } from '../kube.ts';
 import { asJson, at, clone, groupVersion, type KubeObject, put } from '../object.ts';
 import { findPath } from '../print/jsonpath.ts';
@@ -21,6 +25,7 @@ import {
   recursively,
   selectorFlag,
 } from '../resource/builder.ts';
+import { readText } from '../resource/files.ts';
 import { fieldManagerFlag, patchObject, patchTypes } from '../resource/helper.ts';
 import { parseLabelSelector } from '../resource/label-text.ts';
 import { nameOf } from '../rest/discovery.ts';
@@ -60,6 +65,15 @@ function podSpec(object: KubeObject): {
   return spec as never;
 }
 
+/** How each subcommand introduces a rejected patch, with upstream's punctuation. */
+const patchSubjects: Record<string, string> = {
+  image: 'image update to pod template:',
+  env: 'env update to pod template:',
+  resources: 'resources update to pod template',
+  serviceaccount: 'ServiceAccountName',
+  subject: 'subjects to rolebinding:',
+};
+
 /** Changes every object with `change` and sends what is different. */
 async function update(
   context: CommandContext,
@@ -84,7 +98,7 @@ async function update(
     try {
       const after = clone(info.object);
       await change(after, info);
-      const schema = await patchSchemaOf(kube.io, kube.client, info.resource);
+      const schema = local ? undefined : await patchSchemaOf(kube.io, kube.client, info.resource);
       const before = asJson(info.object) as never;
       const patch = schema
         ? twoWayStrategicPatch(before, asJson(after) as never, schema)
@@ -96,6 +110,11 @@ async function update(
           : await patchObject(kube, info, schema ? patchTypes.strategic : patchTypes.merge, patch, {
               dryRun,
               fieldManager: flags.string('field-manager'),
+            }).catch((error: unknown) => {
+              const what = patchSubjects[context.path.split(' ').at(-1)!];
+              throw what && error instanceof StatusError
+                ? new CliError(`failed to patch ${what} ${error.message}`)
+                : error;
             });
       print(shown, operation);
     } catch (error) {
@@ -111,13 +130,15 @@ const isPair = (arg: string) => /^[^/=]*[^/=-][^=]*=/.test(arg) || /^\*?[\w.-]*=
 const image: Command = {
   use: 'image (-f FILENAME | TYPE NAME) CONTAINER_NAME_1=CONTAINER_IMAGE_1 ... CONTAINER_NAME_N=CONTAINER_IMAGE_N',
   short: 'Update the image of a pod template',
-  examples: ['kubectl set image deployment/web nginx=nginx:1.28', 'kubectl set image deployments --all app=busybox:2'],
   arguments: 'workload',
   flags: shared,
   records: true,
   async run(context) {
     const first = context.args.findIndex(isPair);
     const targets = first < 0 ? context.args : context.args.slice(0, first);
+    const misplaced = context.args.slice(targets.length).find((arg) => !arg.includes('='));
+    if (misplaced !== undefined)
+      throw new CliError(`all resources must be specified before image changes: ${misplaced}`);
     const pairs = (first < 0 ? [] : context.args.slice(first)).map(
       (each) => [each.slice(0, each.indexOf('=')), each.slice(each.indexOf('=') + 1)] as const,
     );
@@ -130,7 +151,7 @@ const image: Command = {
     if (targets.length === 0 && filenamesOf(context.flags).length === 0)
       errors.push('one or more resources must be specified as <resource> <name> or <resource>/<name>');
     if (pairs.length === 0) errors.push('at least one image update is required');
-    if (errors.length > 0) throw new CliError(errors.length === 1 ? errors[0]! : `[${errors.join(', ')}]`);
+    if (errors.length > 0) throw new CliError(joinErrors(errors));
     return await update(context, targets, 'image updated', (object) => {
       const spec = podSpec(object);
       for (const [name, value] of pairs) {
@@ -145,19 +166,12 @@ const image: Command = {
 };
 
 function chosen(spec: ReturnType<typeof podSpec>, pattern: string): Container[] {
-  const expression = new RegExp(`^${pattern.replace(/[.+^${}()|\\]/g, '\\$&').replaceAll('*', '.*')}$`);
-  return [...spec.containers, ...(spec.initContainers ?? [])].filter((each) => expression.test(each.name));
+  return [...spec.containers, ...(spec.initContainers ?? [])].filter((each) => matchesGlob(pattern, each.name));
 }
 
 const env: Command = {
   use: 'env RESOURCE/NAME KEY_1=VAL_1 ... KEY_N=VAL_N',
   short: 'Update environment variables on a pod template',
-  examples: [
-    'kubectl set env deployment/web MODE=fast',
-    'kubectl set env deployment/web MODE-',
-    'kubectl set env deployment/web --list',
-    'kubectl set env --from=configmap/app deployment/web',
-  ],
   arguments: 'workload',
   flags: [
     ...shared,
@@ -175,7 +189,7 @@ const env: Command = {
   ],
   async run(context) {
     const { kube, flags, args } = context;
-    const first = args.findIndex((arg) => /^[\w.-]+=/.test(arg) || /^[A-Za-z_]\w*-$/.test(arg));
+    const first = args.findIndex((arg) => arg === '-' || /^[\w.-]+=/.test(arg) || /^[A-Za-z_]\w*-$/.test(arg));
     const targets = first < 0 ? args : args.slice(0, first);
     const typed = first < 0 ? [] : args.slice(first);
     const isChange = (each: string) => each.includes('=') || each.endsWith('-');
@@ -183,13 +197,19 @@ const env: Command = {
       throw new CliError(`all resources must be specified before environment changes: ${args.join(' ')}`);
     const unknown = flags.list('env').find((each) => !isChange(each));
     if (unknown !== undefined) throw new CliError(`unknown environment variable: ${unknown}`);
-    const changes = [...typed, ...flags.list('env')];
+    const given = [...typed, ...flags.list('env')];
+    const lines = given.includes('-') ? (await readText(kube.io, '-')).split(/\r?\n/) : [];
+    const piped = lines.map((line) => line.replace(/#.*/, '')).filter((line) => line.includes('='));
+    const changes = given.flatMap((each) => (each === '-' ? piped : each));
     if (targets.length === 0 && filenamesOf(flags).length === 0)
       throw new CliError('one or more resources must be specified as <resource> <name> or <resource>/<name>');
     const from = flags.string('from');
     const additions: EnvVar[] = changes
       .filter((each) => each.includes('='))
-      .map((each) => ({ name: each.slice(0, each.indexOf('=')), value: each.slice(each.indexOf('=') + 1) }));
+      .map((each) => ({
+        name: flags.string('prefix') + each.slice(0, each.indexOf('=')),
+        value: each.slice(each.indexOf('=') + 1),
+      }));
     const removals = changes.filter((each) => !each.includes('=')).map((each) => each.slice(0, -1));
     if (from) {
       const { infos, errors } = await fetchInfos(kube, { args: [from] });
@@ -248,7 +268,7 @@ const env: Command = {
 /** The value behind a reference to a ConfigMap, a Secret or a field of the object. */
 async function resolved(kube: Kube, { namespace, object }: Info, { valueFrom }: EnvVar): Promise<string | undefined> {
   const read = async (kind: string, { name = '', key }: { name?: string; key: string }) =>
-    at(await kube.client.json(`/api/v1/namespaces/${namespace}/${kind}/${name}`), 'data', key);
+    at(await kube.client.json(apiPath`/api/v1/namespaces/${namespace || kube.namespace}/${kind}/${name}`), 'data', key);
   if (valueFrom?.configMapKeyRef) return String((await read('configmaps', valueFrom.configMapKeyRef)) ?? '');
   if (valueFrom?.secretKeyRef) return textOfBase64(String((await read('secrets', valueFrom.secretKeyRef)) ?? ''));
   if (valueFrom?.fieldRef) return findPath(valueFrom.fieldRef.fieldPath, asJson(object)).map(String).join(' ');
@@ -266,10 +286,6 @@ function describeSource({ valueFrom }: EnvVar): string {
 const resources: Command = {
   use: 'resources (-f FILENAME | TYPE NAME)  ([--limits=LIMITS & --requests=REQUESTS]',
   short: 'Update resource requests/limits on objects with pod templates',
-  examples: [
-    'kubectl set resources deployment web -c=nginx --limits=cpu=200m,memory=512Mi',
-    'kubectl set resources deployment web --limits=cpu=0,memory=0 --requests=cpu=0,memory=0',
-  ],
   arguments: 'workload',
   flags: [
     ...shared,
@@ -308,7 +324,6 @@ const resources: Command = {
 const selector: Command = {
   use: 'selector (-f FILENAME | TYPE NAME) EXPRESSIONS [--resource-version=version]',
   short: 'Set the selector on a resource',
-  examples: ['kubectl set selector service web app=web2'],
   arguments: 'resource',
   flags: [
     ...shared.filter((spec) => !['selector', 'kustomize'].includes(spec.name)).map(recursively),
@@ -341,7 +356,6 @@ const serviceAccount: Command = {
   use: 'serviceaccount (-f FILENAME | TYPE NAME) SERVICE_ACCOUNT',
   aliases: ['sa'],
   short: 'Update the service account of a resource',
-  examples: ['kubectl set serviceaccount deployment web serviceaccount1'],
   arguments: 'workload',
   flags: shared.filter((spec) => spec.name !== 'selector'),
   records: true,
@@ -359,7 +373,6 @@ const serviceAccount: Command = {
 const subject: Command = {
   use: 'subject (-f FILENAME | TYPE NAME) [--user=username] [--group=groupname] [--serviceaccount=namespace:serviceaccountname] [--dry-run=server|client|none]',
   short: 'Update the user, group, or service account in a role binding or cluster role binding',
-  examples: ['kubectl set subject clusterrolebinding admin --user=user1'],
   arguments: 'resource',
   flags: [
     ...shared,

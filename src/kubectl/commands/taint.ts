@@ -2,10 +2,11 @@
 
 import type { Taint } from '../../api/generated/types.ts';
 import { isQualifiedName, isValidLabelValue } from '../../api/names.ts';
+import { CliError } from '../../command/errors.ts';
+import { bool } from '../../command/flags.ts';
 import { messageOf } from '../../lib/errors.ts';
 import type { Command } from '../cli/command.ts';
-import { CliError, throwAll } from '../cli/errors.ts';
-import { bool } from '../cli/flags.ts';
+import { throwAll } from '../cli/errors.ts';
 import { asJson, at, clone, put } from '../object.ts';
 import { dryRunFlag, dryRunOf, printFlags, resultPrinter } from '../print/printer.ts';
 import { fetchInfos, selectorFlag } from '../resource/builder.ts';
@@ -36,7 +37,6 @@ function parse(spec: string): { taint: Taint; remove: boolean } {
 export const command: Command = {
   use: 'taint NODE NAME KEY_1=VAL_1:TAINT_EFFECT_1 ... KEY_N=VAL_N:TAINT_EFFECT_N',
   short: 'Update the taints on one or more nodes',
-  examples: ['kubectl taint nodes node-1 dedicated=special-user:NoSchedule', 'kubectl taint nodes node-1 dedicated-'],
   arguments: 'resource',
   flags: [
     ...printFlags,
@@ -55,6 +55,8 @@ export const command: Command = {
     if (specs.length === 0) throw new CliError('at least one taint update is required');
     if (!/^(nodes?|no)(\/.*)?$/.test(targets[0]!))
       throw new CliError(`invalid resource type ${targets[0]}, only node types are supported`);
+    if (targets[0]!.includes('/'))
+      kube.err(`Warning: real kubectl refuses ${targets[0]} here; write "${targets[0]!.replace('/', ' ')}"\n`);
     let changes: { taint: Taint; remove: boolean }[];
     try {
       changes = specs.map(parse);

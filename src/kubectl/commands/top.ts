@@ -1,11 +1,12 @@
 // kubectl top: what nodes and pods use, as the metrics API tells it.
 
 import type { Node, Pod } from '../../api/generated/types.ts';
+import { apiPath } from '../../api/paths.ts';
 import { addQuantity, quantityMilliValue, quantityValue } from '../../api/quantity.ts';
+import { CliError } from '../../command/errors.ts';
+import { bool, text } from '../../command/flags.ts';
+import { alignTabs, tableTabs } from '../../command/tabwriter.ts';
 import type { Command, CommandContext } from '../cli/command.ts';
-import { CliError } from '../cli/errors.ts';
-import { bool, text } from '../cli/flags.ts';
-import { alignTabs, tableTabs } from '../print/tabwriter.ts';
 import { allNamespacesFlag, fieldSelectorFlag, selectorFlag } from '../resource/builder.ts';
 
 interface Usage {
@@ -39,28 +40,33 @@ function order(flags: CommandContext['flags']): string {
   return by;
 }
 
-const protobufFlag = bool('use-protocol-buffers', 'Has no effect here: metrics are requested as JSON.', {
-  default: 'true',
-});
+const unsupportedFlags = [
+  bool('use-protocol-buffers', 'Request metrics as protocol buffers.', { default: 'true' }),
+  bool('show-swap', 'Print swap usage.'),
+];
+const ignoredFlags = {
+  'use-protocol-buffers': 'metrics are requested as JSON',
+  'show-swap': 'swap usage is not measured',
+};
 
 const node: Command = {
   use: 'node [NAME | -l label]',
   aliases: ['nodes', 'no'],
   short: 'Display resource (CPU/memory) usage of nodes',
-  examples: ['kubectl top node', 'kubectl top node node-1'],
   arguments: 'name:nodes',
   flags: [
     selectorFlag,
     bool('no-headers', "Don't print headers."),
     bool('show-capacity', 'Print node resources based on Capacity instead of Allocatable.'),
     text('sort-by', 'Sort by cpu or memory.'),
-    protobufFlag,
+    ...unsupportedFlags,
   ],
+  ignoredFlags,
   async run(context) {
     const { kube, flags, args } = context;
     const key = order(flags);
     const found = args[0]
-      ? [await metrics<NodeMetrics>(context, `/nodes/${args[0]}`)]
+      ? [await metrics<NodeMetrics>(context, apiPath`/nodes/${args[0]}`)]
       : (await metrics<{ items: NodeMetrics[] }>(context, '/nodes')).items;
     if (found.length === 0) throw new CliError('metrics not available yet');
     const nodes = (await kube.client.json<{ items: Node[] }>('/api/v1/nodes')).items;
@@ -109,7 +115,6 @@ const pod: Command = {
   use: 'pod [NAME | -l label]',
   aliases: ['pods', 'po'],
   short: 'Display resource (CPU/memory) usage of pods',
-  examples: ['kubectl top pod -A --sort-by=memory', 'kubectl top pod -l app=web --containers'],
   arguments: 'name:pods',
   flags: [
     selectorFlag,
@@ -119,15 +124,16 @@ const pod: Command = {
     bool('no-headers', "Don't print headers."),
     bool('sum', 'Print the sum of the resource usage.'),
     text('sort-by', 'Sort by cpu or memory.'),
-    protobufFlag,
+    ...unsupportedFlags,
   ],
+  ignoredFlags,
   async run(context) {
     const { kube, flags, args } = context;
     const key = order(flags);
     const everywhere = flags.bool('all-namespaces');
-    const base = everywhere ? '/pods' : `/namespaces/${kube.namespace}/pods`;
+    const base = everywhere ? '/pods' : apiPath`/namespaces/${kube.namespace}/pods`;
     const found = args[0]
-      ? [await metrics<PodMetrics>(context, `${base}/${args[0]}`)]
+      ? [await metrics<PodMetrics>(context, base + apiPath`/${args[0]}`)]
       : (await metrics<{ items: PodMetrics[] }>(context, base)).items;
     if (found.length === 0) {
       await checkPods(context, `/api/v1${base}`);

@@ -1,10 +1,10 @@
 // kubectl version: this client and the server it speaks to.
 
+import { CliError } from '../../command/errors.ts';
+import { bool, text } from '../../command/flags.ts';
 import type { Json } from '../../env/env.ts';
+import { toYaml } from '../../lib/encoding/yaml.ts';
 import type { Command } from '../cli/command.ts';
-import { CliError } from '../cli/errors.ts';
-import { bool, text } from '../cli/flags.ts';
-import { toYaml } from '../print/yaml.ts';
 
 export const clientVersion = {
   major: '1',
@@ -22,7 +22,6 @@ export const kustomizeVersion = 'v5.8.0';
 export const command: Command = {
   use: 'version [flags]',
   short: 'Print the client and server version information',
-  examples: ['kubectl version --client'],
   arguments: 'none',
   flags: [
     bool('client', 'Print only the client version, without contacting the server.'),

@@ -1,9 +1,10 @@
 // kubectl wait: until objects have a condition, a field, or are gone.
 
+import { CliError } from '../../command/errors.ts';
+import { array, bool, duration } from '../../command/flags.ts';
 import { timeoutSignal } from '../../env/clock.ts';
 import type { Command } from '../cli/command.ts';
-import { CliError, throwAll } from '../cli/errors.ts';
-import { array, bool, duration } from '../cli/flags.ts';
+import { throwAll } from '../cli/errors.ts';
 import type { Kube } from '../kube.ts';
 import { asJson, at, type KubeObject } from '../object.ts';
 import { findPath, relaxed } from '../print/jsonpath.ts';
@@ -79,11 +80,6 @@ function parseGoal(spec: string): Goal {
 export const command: Command = {
   use: "wait ([-f FILENAME] | resource.group/resource.name | resource.group [(-l label | --all)]) [--for=create|--for=delete|--for condition=available|--for=jsonpath='{}'[=value]]",
   short: 'Experimental: Wait for a specific condition on one or many resources',
-  examples: [
-    'kubectl wait --for=condition=Ready pod/web',
-    "kubectl wait --for=jsonpath='{.status.phase}'=Running pod/web",
-    'kubectl wait --for=delete pod/web --timeout=60s',
-  ],
   arguments: 'resource',
   flags: [
     ...fileFlags('wait for')
@@ -117,7 +113,7 @@ export const command: Command = {
       all: flags.bool('all'),
       allNamespaces: flags.bool('all-namespaces'),
       requireName: true,
-      local: flags.bool('local'),
+      fromFiles: flags.bool('local'),
       ignoreNotFound: goals.every((goal) => goal.deletion),
     };
     if (goals.some((goal) => goal.creation)) await untilThere(kube, options, limit);

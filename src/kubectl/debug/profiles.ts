@@ -2,8 +2,8 @@
 
 import type { Capabilities, Container, Pod, SecurityContext } from '../../api/generated/types.ts';
 import { applyStrategicMergePatch } from '../../api/patch/index.ts';
-import { CliError } from '../cli/errors.ts';
-import type { Flags } from '../cli/flags.ts';
+import { CliError } from '../../command/errors.ts';
+import type { Flags } from '../../command/flags.ts';
 
 export const profileNames = ['legacy', 'general', 'baseline', 'netadmin', 'restricted', 'sysadmin'];
 

@@ -1,8 +1,8 @@
 // Joins a debugging container as soon as it runs; one that ended before shows its log.
 
 import type { Pod } from '../../api/generated/types.ts';
+import { CliError } from '../../command/errors.ts';
 import type { CommandContext } from '../cli/command.ts';
-import { CliError } from '../cli/errors.ts';
 import { join, printLog } from '../resource/join.ts';
 import { watchObject } from '../resource/watching.ts';
 

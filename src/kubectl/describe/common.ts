@@ -1,7 +1,8 @@
 // Parts that many descriptions share: labels, annotations, selectors, conditions, events.
 
 import type { CoreV1Event, LabelSelector } from '../../api/generated/types.ts';
-import { formatLabelSelector } from '../../api/labels.ts';
+import { apiPath } from '../../api/paths.ts';
+import { formatLabelSelector } from '../../api/selection/labels.ts';
 import type { KubeObject, Metadata } from '../object.ts';
 import { type DescribeWriter, type Describing, since } from './writer.ts';
 
@@ -47,12 +48,6 @@ export function writeAnnotations(
 
 export const selectorText = (selector: LabelSelector | undefined): string => formatLabelSelector(selector);
 
-/** "a=1,b=2", or <none>. */
-export function mapText(map: { [key: string]: string } | undefined): string {
-  const keys = Object.keys(map ?? {}).sort();
-  return keys.length === 0 ? '<none>' : keys.map((key) => `${key}=${map![key]}`).join(',');
-}
-
 export function writeHead(w: DescribeWriter, metadata: Metadata, namespaced = true): void {
   w.write(0, `Name:\t${metadata.name ?? ''}\n`);
   if (namespaced) w.write(0, `Namespace:\t${metadata.namespace ?? ''}\n`);
@@ -81,7 +76,7 @@ export async function writeEvents(
   // The kubelet records the Events of a mirror pod under the UID of its static pod.
   const uid = object.metadata.annotations?.['kubernetes.io/config.mirror'] ?? object.metadata.uid;
   if (!anyUid && uid) terms.push(`involvedObject.uid=${uid}`);
-  const path = namespace ? `/api/v1/namespaces/${namespace}/events` : '/api/v1/events';
+  const path = namespace ? apiPath`/api/v1/namespaces/${namespace}/events` : '/api/v1/events';
   let events: CoreV1Event[] = [];
   try {
     events =
@@ -117,4 +112,9 @@ function writeEventList(w: DescribeWriter, events: CoreV1Event[], now: number): 
     const source = event.source?.component || event.reportingComponent || '';
     w.write(1, `${event.type ?? ''}\t${event.reason ?? ''}\t${age}\t${source}\t${(event.message ?? '').trim()}\n`);
   }
+}
+
+export function writeLabelsAndAnnotations(w: DescribeWriter, metadata: Pick<Metadata, 'labels' | 'annotations'>): void {
+  writeLabels(w, 'Labels', metadata.labels);
+  writeAnnotations(w, metadata.annotations);
 }

@@ -13,9 +13,10 @@ import type {
   ServiceAccount,
   StorageClass,
 } from '../../api/generated/types.ts';
+import { apiPath } from '../../api/paths.ts';
 import { canonicalQuantity } from '../../api/quantity.ts';
 import type { KubeObject } from '../object.ts';
-import { writeAnnotations, writeEvents, writeHead, writeLabels } from './common.ts';
+import { writeAnnotations, writeEvents, writeHead, writeLabels, writeLabelsAndAnnotations } from './common.ts';
 import { type Describing, longTime, since } from './writer.ts';
 
 const accessModes: Record<string, string> = {
@@ -68,7 +69,7 @@ export async function describeServiceAccount(on: Describing, object: KubeObject)
   const { w } = on;
   const account = object as unknown as ServiceAccount;
   head(on, object, true);
-  const path = `/api/v1/namespaces/${object.metadata.namespace}/secrets`;
+  const path = apiPath`/api/v1/namespaces/${object.metadata.namespace}/secrets`;
   const secrets =
     (await on.kube.client.json<{ items?: Secret[] }>(path).catch(() => ({ items: [] as Secret[] }))).items ?? [];
   const tokens = secrets.filter(
@@ -97,8 +98,7 @@ export async function describeNamespace(on: Describing, object: KubeObject): Pro
   const { w, kube } = on;
   const namespace = object as unknown as Namespace;
   w.write(0, `Name:\t${object.metadata.name}\n`);
-  writeLabels(w, 'Labels', object.metadata.labels);
-  writeAnnotations(w, object.metadata.annotations);
+  writeLabelsAndAnnotations(w, object.metadata);
   w.write(0, `Status:\t${namespace.status?.phase ?? ''}\n`);
   if (namespace.status?.conditions?.length) {
     w.write(0, 'Conditions:\n  Type\tStatus\tLastTransitionTime\tReason\tMessage\n');
@@ -113,7 +113,7 @@ export async function describeNamespace(on: Describing, object: KubeObject): Pro
   const list = async <T>(name: string): Promise<T[]> =>
     (
       await kube.client
-        .json<{ items?: T[] }>(`/api/v1/namespaces/${object.metadata.name}/${name}`)
+        .json<{ items?: T[] }>(apiPath`/api/v1/namespaces/${object.metadata.name}/${name}`)
         .catch(() => ({ items: [] as T[] }))
     ).items ?? [];
   const quotas = await list<ResourceQuota>('resourcequotas');
@@ -255,14 +255,13 @@ export async function describePersistentVolumeClaim(on: Describing, object: Kube
     `Status:\t${deletionTimestamp ? `Terminating (lasts ${since(deletionTimestamp, now)})` : (claim.status?.phase ?? '')}\n`,
   );
   w.write(0, `Volume:\t${claim.spec.volumeName ?? ''}\n`);
-  writeLabels(w, 'Labels', object.metadata.labels);
-  writeAnnotations(w, object.metadata.annotations);
+  writeLabelsAndAnnotations(w, object.metadata);
   w.write(0, `Finalizers:\t[${(object.metadata.finalizers ?? []).join(' ')}]\n`);
   const bound = claim.spec.volumeName;
   w.write(0, `Capacity:\t${bound ? (claim.status?.capacity?.['storage'] ?? '') : ''}\n`);
   w.write(0, `Access Modes:\t${bound ? modesText(claim.status?.accessModes) : ''}\n`);
   if (claim.spec.volumeMode) w.write(0, `VolumeMode:\t${claim.spec.volumeMode}\n`);
-  const pods = await kube.client.json<{ items: Pod[] }>(`/api/v1/namespaces/${object.metadata.namespace}/pods`);
+  const pods = await kube.client.json<{ items: Pod[] }>(apiPath`/api/v1/namespaces/${object.metadata.namespace}/pods`);
   const users = pods.items.filter((pod) =>
     pod.spec.volumes?.some((volume) => volume.persistentVolumeClaim?.claimName === object.metadata.name),
   );

@@ -1,8 +1,8 @@
 // `describe` of any kind without a page of its own: every field, names spelled out.
 
 import type { Json } from '../../env/env.ts';
+import { formatGoFloat } from '../../lib/encoding/go-float.ts';
 import { asJson, type KubeObject } from '../object.ts';
-import { formatGoFloat } from '../print/number.ts';
 import { writeAnnotations, writeEvents, writeHead, writeLabels } from './common.ts';
 import type { Describing } from './writer.ts';
 

@@ -8,9 +8,11 @@ import type {
   IngressClass,
   Service,
 } from '../../api/generated/types.ts';
+import { apiPath } from '../../api/paths.ts';
 import { messageOf } from '../../lib/errors.ts';
 import type { KubeObject } from '../object.ts';
-import { mapText, writeAnnotations, writeEvents, writeHead, writeLabels } from './common.ts';
+import { labelsText } from '../print/table.ts';
+import { writeAnnotations, writeEvents, writeHead, writeLabels, writeLabelsAndAnnotations } from './common.ts';
 import type { Describing } from './writer.ts';
 
 async function slicesOf(
@@ -18,7 +20,7 @@ async function slicesOf(
   namespace: string,
   service: string,
 ): Promise<EndpointSlice[]> {
-  const path = `/apis/discovery.k8s.io/v1/namespaces/${namespace}/endpointslices`;
+  const path = apiPath`/apis/discovery.k8s.io/v1/namespaces/${namespace}/endpointslices`;
   const list = await kube.client.json<{ items: EndpointSlice[] }>(path, {
     query: { labelSelector: `kubernetes.io/service-name=${service}` },
   });
@@ -51,9 +53,8 @@ export async function describeService(on: Describing, object: KubeObject): Promi
   const { metadata, spec } = service;
   w.write(0, `Name:\t${metadata.name}\n`);
   w.write(0, `Namespace:\t${metadata.namespace}\n`);
-  writeLabels(w, 'Labels', metadata.labels);
-  writeAnnotations(w, metadata.annotations);
-  w.write(0, `Selector:\t${spec.selector ? mapText(spec.selector) : '<none>'}\n`);
+  writeLabelsAndAnnotations(w, metadata);
+  w.write(0, `Selector:\t${spec.selector ? labelsText(spec.selector) : '<none>'}\n`);
   w.write(0, `Type:\t${spec.type ?? ''}\n`);
   if (spec.ipFamilyPolicy) w.write(0, `IP Family Policy:\t${spec.ipFamilyPolicy}\n`);
   w.write(0, `IP Families:\t${spec.ipFamilies?.length ? spec.ipFamilies.join(',') : '<none>'}\n`);
@@ -86,8 +87,7 @@ export async function describeEndpoints(on: Describing, object: KubeObject): Pro
   const { w } = on;
   const endpoints = object as unknown as Endpoints;
   writeHead(w, object.metadata);
-  writeLabels(w, 'Labels', object.metadata.labels);
-  writeAnnotations(w, object.metadata.annotations);
+  writeLabelsAndAnnotations(w, object.metadata);
   w.write(0, 'Subsets:\n');
   (endpoints.subsets ?? []).forEach((subset) => {
     const ready = (subset.addresses ?? []).map((address) => address.ip).join(',');
@@ -109,8 +109,7 @@ export async function describeEndpointSlice(on: Describing, object: KubeObject):
   const { w } = on;
   const slice = object as unknown as EndpointSlice;
   writeHead(w, object.metadata);
-  writeLabels(w, 'Labels', object.metadata.labels);
-  writeAnnotations(w, object.metadata.annotations);
+  writeLabelsAndAnnotations(w, object.metadata);
   w.write(0, `AddressType:\t${slice.addressType}\n`);
   if (!slice.ports?.length) w.write(0, 'Ports: <unset>\n');
   else {
@@ -153,7 +152,7 @@ export async function describeIngress(on: Describing, object: KubeObject): Promi
     if (!backend?.service) return '';
     try {
       const service = await on.kube.client.json<Service>(
-        `/api/v1/namespaces/${metadata.namespace}/services/${backend.service.name}`,
+        apiPath`/api/v1/namespaces/${metadata.namespace}/services/${backend.service.name}`,
       );
       const wanted = backend.service.port;
       const port = (service as unknown as Service).spec.ports?.find(
@@ -203,8 +202,7 @@ export async function describeIngressClass(on: Describing, object: KubeObject): 
   const { w } = on;
   const { controller, parameters } = (object as unknown as IngressClass).spec ?? {};
   writeHead(w, object.metadata, false);
-  writeLabels(w, 'Labels', object.metadata.labels);
-  writeAnnotations(w, object.metadata.annotations);
+  writeLabelsAndAnnotations(w, object.metadata);
   w.write(0, `Controller:\t${controller ?? ''}\n`);
   if (parameters) {
     w.write(0, 'Parameters:\n');

@@ -1,60 +1,12 @@
 // `describe node`: what it is, what it can hold, and what its pods have asked for.
 
-import type { Container, Lease, Node, Pod } from '../../api/generated/types.ts';
-import {
-  addQuantity,
-  compareQuantity,
-  formatQuantity,
-  parseQuantity,
-  type Quantity,
-  quantityMilliValue,
-  quantityValue,
-} from '../../api/quantity.ts';
+import type { Lease, Node, Pod } from '../../api/generated/types.ts';
+import { apiPath } from '../../api/paths.ts';
+import { formatQuantity, type Quantity, quantityMilliValue, quantityValue } from '../../api/quantity.ts';
+import { type Amounts, addAll, podAmounts } from '../../api/quota/pod-resources.ts';
 import type { KubeObject } from '../object.ts';
-import { writeAnnotations, writeEvents, writeLabels } from './common.ts';
+import { writeEvents, writeLabelsAndAnnotations } from './common.ts';
 import { type Describing, longTime, since } from './writer.ts';
-
-type Amounts = { [resource: string]: Quantity };
-
-const amountsOf = (container: Container, which: 'requests' | 'limits'): Amounts =>
-  Object.fromEntries(
-    Object.entries(container.resources?.[which] ?? {}).map(([name, value]) => [name, parseQuantity(String(value))]),
-  );
-
-function add(into: Amounts, other: Amounts): void {
-  for (const [name, amount] of Object.entries(other))
-    into[name] = into[name] ? addQuantity(into[name], amount) : amount;
-}
-function max(into: Amounts, other: Amounts): void {
-  for (const [name, amount] of Object.entries(other)) {
-    if (!into[name] || compareQuantity(into[name], amount) < 0) into[name] = amount;
-  }
-}
-
-/** What a pod counts for: its containers and restartable init containers together, or its largest init container. */
-function podAmounts(pod: Pod, which: 'requests' | 'limits'): Amounts {
-  const total: Amounts = {};
-  for (const container of pod.spec.containers) add(total, amountsOf(container, which));
-  const sidecars: Amounts = {};
-  const initial: Amounts = {};
-  for (const container of pod.spec.initContainers ?? []) {
-    const own = amountsOf(container, which);
-    if (container.restartPolicy === 'Always') {
-      add(total, own);
-      add(sidecars, own);
-      max(initial, sidecars);
-    } else {
-      const together = { ...sidecars };
-      add(together, own);
-      max(initial, together);
-    }
-  }
-  max(total, initial);
-  const overhead = (pod.spec.overhead ?? {}) as { [name: string]: string };
-  for (const [name, value] of Object.entries(overhead))
-    if (which === 'requests' || total[name]) add(total, { [name]: parseQuantity(value) });
-  return total;
-}
 
 function writeAmounts(on: Describing, title: string, amounts: { [name: string]: string } | undefined): void {
   if (!amounts) return;
@@ -76,19 +28,19 @@ async function writePods(on: Describing, node: Node, pods: Pod[]): Promise<void>
     return b === 0 ? 0 : Math.trunc((a / b) * 100);
   };
   const show = (name: string, amounts: Amounts) => {
-    const amount = amounts[name] ?? zero;
+    const amount = amounts.get(name) ?? zero;
     return `${formatQuantity(amount)} (${percent(name, amount)}%)`;
   };
   w.write(0, `Non-terminated Pods:\t(${pods.length} in total)\n`);
   w.write(1, 'Namespace\tName\t\tCPU Requests\tCPU Limits\tMemory Requests\tMemory Limits\tAge\n');
   w.write(1, '---------\t----\t\t------------\t----------\t---------------\t-------------\t---\n');
-  const requests: Amounts = {};
-  const limits: Amounts = {};
+  const requests: Amounts = new Map();
+  const limits: Amounts = new Map();
   for (const pod of pods) {
-    const request = podAmounts(pod, 'requests');
-    const limit = podAmounts(pod, 'limits');
-    add(requests, request);
-    add(limits, limit);
+    const request = podAmounts({ spec: pod.spec }, 'requests');
+    const limit = podAmounts({ spec: pod.spec }, 'limits');
+    addAll(requests, request);
+    addAll(limits, limit);
     const cells = [show('cpu', request), show('cpu', limit), show('memory', request), show('memory', limit)];
     w.write(
       1,
@@ -103,14 +55,14 @@ async function writePods(on: Describing, node: Node, pods: Pod[]): Promise<void>
   const standard = /^(cpu|memory|ephemeral-storage|pods|storage)$/;
   for (const name of Object.keys(allocatable).sort()) {
     if (standard.test(name)) continue;
-    w.write(1, `${name}\t${formatQuantity(requests[name] ?? zero)}\t${formatQuantity(limits[name] ?? zero)}\n`);
+    w.write(1, `${name}\t${formatQuantity(requests.get(name) ?? zero)}\t${formatQuantity(limits.get(name) ?? zero)}\n`);
   }
 }
 
 async function leaseOf({ kube }: Describing, name: string): Promise<Lease | undefined> {
   try {
     return (await kube.client.json(
-      `/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases/${name}`,
+      apiPath`/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases/${name}`,
     )) as unknown as Lease;
   } catch {
     return undefined;
@@ -132,8 +84,7 @@ export async function describeNode(on: Describing, object: KubeObject): Promise<
   );
   w.write(0, `Name:\t${metadata.name}\n`);
   w.write(0, `Roles:\t${roles.length > 0 ? [...new Set(roles)].sort().join(',') : '<none>'}\n`);
-  writeLabels(w, 'Labels', metadata.labels);
-  writeAnnotations(w, metadata.annotations);
+  writeLabelsAndAnnotations(w, metadata);
   w.write(0, `CreationTimestamp:\t${longTime(metadata.creationTimestamp)}\n`);
   const taints = [...(spec.taints ?? [])].sort((a, b) => (`${a.effect}${a.key}` < `${b.effect}${b.key}` ? -1 : 1));
   w.write(0, 'Taints:\t');

@@ -1,10 +1,10 @@
 // `describe pod`, and the pod template of the workloads.
 
 import type { Pod, PodTemplateSpec, Toleration, TopologySpreadConstraint } from '../../api/generated/types.ts';
-import { formatLabelSelector } from '../../api/labels.ts';
 import { compareQuantity } from '../../api/quantity.ts';
+import { formatLabelSelector } from '../../api/selection/labels.ts';
 import type { KubeObject } from '../object.ts';
-import { controllerOf, writeAnnotations, writeEvents, writeLabels } from './common.ts';
+import { controllerOf, writeAnnotations, writeEvents, writeLabels, writeLabelsAndAnnotations } from './common.ts';
 import { writeContainers, writeResources } from './container.ts';
 import { writeVolumes } from './volumes.ts';
 import { type DescribeWriter, type Describing, longTime, since } from './writer.ts';
@@ -22,8 +22,7 @@ export async function describePod(on: Describing, object: KubeObject): Promise<v
   if (spec.serviceAccountName) w.write(0, `Service Account:\t${spec.serviceAccountName}\n`);
   w.write(0, `Node:\t${spec.nodeName ? `${spec.nodeName}/${status.hostIP ?? ''}` : '<none>'}\n`);
   if (status.startTime) w.write(0, `Start Time:\t${longTime(status.startTime)}\n`);
-  writeLabels(w, 'Labels', metadata.labels);
-  writeAnnotations(w, metadata.annotations);
+  writeLabelsAndAnnotations(w, metadata);
   if (metadata.deletionTimestamp && status.phase !== 'Failed' && status.phase !== 'Succeeded') {
     w.write(0, `Status:\tTerminating (lasts ${since(metadata.deletionTimestamp, now)})\n`);
     w.write(0, `Termination Grace Period:\t${metadata.deletionGracePeriodSeconds ?? 0}s\n`);

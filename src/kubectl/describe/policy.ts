@@ -6,9 +6,9 @@ import type {
   NetworkPolicyPort,
   V2HorizontalPodAutoscaler,
 } from '../../api/generated/types.ts';
-import { formatLabelSelector } from '../../api/labels.ts';
+import { formatLabelSelector } from '../../api/selection/labels.ts';
 import type { KubeObject } from '../object.ts';
-import { writeAnnotations, writeEvents, writeHead, writeLabels } from './common.ts';
+import { writeEvents, writeHead, writeLabelsAndAnnotations } from './common.ts';
 import { type DescribeWriter, type Describing, longTime } from './writer.ts';
 
 type Metric = NonNullable<NonNullable<V2HorizontalPodAutoscaler['spec']>['metrics']>[number];
@@ -51,8 +51,7 @@ export async function describeAutoscaler(on: Describing, object: KubeObject): Pr
   const scaler = object as unknown as V2HorizontalPodAutoscaler;
   const { spec, status } = scaler;
   writeHead(w, object.metadata);
-  writeLabels(w, 'Labels', object.metadata.labels);
-  writeAnnotations(w, object.metadata.annotations);
+  writeLabelsAndAnnotations(w, object.metadata);
   w.write(0, `CreationTimestamp:\t${longTime(object.metadata.creationTimestamp)}\n`);
   w.write(0, `Reference:\t${spec?.scaleTargetRef.kind}/${spec?.scaleTargetRef.name}\n`);
   w.write(0, 'Metrics:\t( current / target )\n');
@@ -82,7 +81,8 @@ function writePeers(
   peers: NetworkPolicyPeer[],
 ): void {
   if (ports.length === 0) w.write(2, 'To Port: <any> (traffic allowed to all ports)\n');
-  for (const port of ports) w.write(2, `To Port: ${port.port ?? '<any>'}/${port.protocol ?? 'TCP'}\n`);
+  for (const { port = '<any>', endPort, protocol = 'TCP' } of ports)
+    w.write(2, endPort ? `To Port Range: ${port}-${endPort}/${protocol}\n` : `To Port: ${port}/${protocol}\n`);
   if (peers.length === 0) {
     w.write(2, `${word}: <any> (traffic not restricted by ${word === 'From' ? 'source' : 'destination'})\n`);
     return;
@@ -107,8 +107,7 @@ export async function describeNetworkPolicy({ w }: Describing, object: KubeObjec
   writeHead(w, object.metadata);
   const created = (object.metadata.creationTimestamp ?? '').replace('T', ' ').replace('Z', ' +0000 UTC');
   w.write(0, `Created on:\t${created}\n`);
-  writeLabels(w, 'Labels', object.metadata.labels);
-  writeAnnotations(w, object.metadata.annotations);
+  writeLabelsAndAnnotations(w, object.metadata);
   const types = spec?.policyTypes ?? [];
   w.write(0, 'Spec:\n');
   const selector = formatLabelSelector(spec?.podSelector);

@@ -2,7 +2,7 @@
 
 import type { PolicyRule, RoleBinding } from '../../api/generated/types.ts';
 import type { KubeObject } from '../object.ts';
-import { writeAnnotations, writeLabels } from './common.ts';
+import { writeLabelsAndAnnotations } from './common.ts';
 import type { Describing } from './writer.ts';
 
 const bracket = (values: string[] | undefined): string => `[${(values ?? []).join(' ')}]`;
@@ -39,8 +39,7 @@ function compact(rules: PolicyRule[]): Row[] {
 
 export async function describeRole({ w }: Describing, object: KubeObject): Promise<void> {
   w.write(0, `Name:\t${object.metadata.name}\n`);
-  writeLabels(w, 'Labels', object.metadata.labels);
-  writeAnnotations(w, object.metadata.annotations);
+  writeLabelsAndAnnotations(w, object.metadata);
   w.write(0, 'PolicyRule:\n');
   w.write(1, 'Resources\tNon-Resource URLs\tResource Names\tVerbs\n');
   w.write(1, '---------\t-----------------\t--------------\t-----\n');
@@ -55,8 +54,7 @@ export async function describeRole({ w }: Describing, object: KubeObject): Promi
 export async function describeRoleBinding({ w }: Describing, object: KubeObject): Promise<void> {
   const binding = object as unknown as RoleBinding;
   w.write(0, `Name:\t${object.metadata.name}\n`);
-  writeLabels(w, 'Labels', object.metadata.labels);
-  writeAnnotations(w, object.metadata.annotations);
+  writeLabelsAndAnnotations(w, object.metadata);
   w.write(0, 'Role:\n');
   w.write(1, `Kind:\t${binding.roleRef.kind}\n`);
   w.write(1, `Name:\t${binding.roleRef.name}\n`);

@@ -11,17 +11,18 @@ import type {
   ReplicationController,
   StatefulSet,
 } from '../../api/generated/types.ts';
-import { formatLabelSelector } from '../../api/labels.ts';
+import { apiPath } from '../../api/paths.ts';
+import { formatLabelSelector } from '../../api/selection/labels.ts';
 import { humanDuration } from '../../api/time.ts';
 import { messageOf } from '../../lib/errors.ts';
 import type { KubeObject } from '../object.ts';
-import { controllerOf, selectorText, writeAnnotations, writeEvents, writeLabels } from './common.ts';
+import { controllerOf, selectorText, writeEvents, writeLabels, writeLabelsAndAnnotations } from './common.ts';
 import { writePodTemplate } from './pod.ts';
 import { type Describing, longTime } from './writer.ts';
 
 /** Pods of a selector, counted by phase; undefined when they cannot be listed. */
 async function podCounts({ kube }: Describing, namespace: string, selector: string, uid: string) {
-  const list = await kube.client.json<{ items: Pod[] }>(`/api/v1/namespaces/${namespace}/pods`, {
+  const list = await kube.client.json<{ items: Pod[] }>(apiPath`/api/v1/namespaces/${namespace}/pods`, {
     query: { labelSelector: selector },
   });
   const counts = { running: 0, waiting: 0, succeeded: 0, failed: 0 };
@@ -60,7 +61,7 @@ export async function replicaSetsOf(
   on: Pick<Describing, 'kube'>,
   deployment: Deployment,
 ): Promise<{ old: ReplicaSet[]; fresh: ReplicaSet | undefined; all: ReplicaSet[] }> {
-  const path = `/apis/apps/v1/namespaces/${deployment.metadata.namespace}/replicasets`;
+  const path = apiPath`/apis/apps/v1/namespaces/${deployment.metadata.namespace}/replicasets`;
   const selector = formatLabelSelector(deployment.spec.selector);
   const list = await on.kube.client.json<{ items: ReplicaSet[] }>(path, { query: { labelSelector: selector } });
   const all = list.items.filter((set) =>
@@ -96,8 +97,7 @@ export async function describeDeployment(on: Describing, object: KubeObject): Pr
   w.write(0, `Name:\t${metadata.name}\n`);
   w.write(0, `Namespace:\t${metadata.namespace}\n`);
   w.write(0, `CreationTimestamp:\t${longTime(metadata.creationTimestamp)}\n`);
-  writeLabels(w, 'Labels', metadata.labels);
-  writeAnnotations(w, metadata.annotations);
+  writeLabelsAndAnnotations(w, metadata);
   w.write(0, `Selector:\t${selectorText(spec.selector)}\n`);
   w.write(
     0,
@@ -135,8 +135,7 @@ export async function describeReplicaSet(on: Describing, object: KubeObject): Pr
   w.write(0, `Name:\t${metadata.name}\n`);
   w.write(0, `Namespace:\t${metadata.namespace}\n`);
   w.write(0, `Selector:\t${selector}\n`);
-  writeLabels(w, 'Labels', metadata.labels);
-  writeAnnotations(w, metadata.annotations);
+  writeLabelsAndAnnotations(w, metadata);
   const owner = controllerOf(metadata);
   if (owner) w.write(0, `Controlled By:\t${owner}\n`);
   w.write(0, `Replicas:\t${set.status?.replicas ?? 0} current / ${spec.replicas ?? 0} desired\n`);
@@ -160,8 +159,7 @@ export async function describeDaemonSet(on: Describing, object: KubeObject): Pro
   w.write(0, `Namespace:\t${metadata.namespace}\n`);
   w.write(0, `Selector:\t${selectorText(spec.selector)}\n`);
   writeLabels(w, 'Node-Selector', spec.template.spec?.nodeSelector);
-  writeLabels(w, 'Labels', metadata.labels);
-  writeAnnotations(w, metadata.annotations);
+  writeLabelsAndAnnotations(w, metadata);
   w.write(0, `Desired Number of Nodes Scheduled: ${status?.desiredNumberScheduled ?? 0}\n`);
   w.write(0, `Current Number of Nodes Scheduled: ${status?.currentNumberScheduled ?? 0}\n`);
   w.write(0, `Number of Nodes Scheduled with Up-to-date Pods: ${status?.updatedNumberScheduled ?? 0}\n`);
@@ -180,8 +178,7 @@ export async function describeStatefulSet(on: Describing, object: KubeObject): P
   w.write(0, `Namespace:\t${metadata.namespace}\n`);
   w.write(0, `CreationTimestamp:\t${longTime(metadata.creationTimestamp)}\n`);
   w.write(0, `Selector:\t${selectorText(spec.selector)}\n`);
-  writeLabels(w, 'Labels', metadata.labels);
-  writeAnnotations(w, metadata.annotations);
+  writeLabelsAndAnnotations(w, metadata);
   w.write(0, `Replicas:\t${spec.replicas ?? 0} desired | ${set.status?.replicas ?? 0} total\n`);
   w.write(0, `Update Strategy:\t${spec.updateStrategy?.type ?? ''}\n`);
   const rolling = spec.updateStrategy?.rollingUpdate;
@@ -213,8 +210,7 @@ export async function describeJob(on: Describing, object: KubeObject): Promise<v
   w.write(0, `Name:\t${metadata.name}\n`);
   w.write(0, `Namespace:\t${metadata.namespace}\n`);
   w.write(0, `Selector:\t${spec.selector ? selectorText(spec.selector) : ''}\n`);
-  writeLabels(w, 'Labels', metadata.labels);
-  writeAnnotations(w, metadata.annotations);
+  writeLabelsAndAnnotations(w, metadata);
   const owner = controllerOf(metadata);
   if (owner) w.write(0, `Controlled By:\t${owner}\n`);
   if (spec.parallelism !== undefined) w.write(0, `Parallelism:\t${spec.parallelism}\n`);
@@ -246,8 +242,7 @@ export async function describeCronJob(on: Describing, object: KubeObject): Promi
   const or = (value: unknown, none: string) => (value === undefined || value === null ? none : String(value));
   w.write(0, `Name:\t${metadata.name}\n`);
   w.write(0, `Namespace:\t${metadata.namespace}\n`);
-  writeLabels(w, 'Labels', metadata.labels);
-  writeAnnotations(w, metadata.annotations);
+  writeLabelsAndAnnotations(w, metadata);
   w.write(0, `Schedule:\t${spec.schedule}\n`);
   w.write(0, `Concurrency Policy:\t${spec.concurrencyPolicy ?? ''}\n`);
   w.write(0, `Suspend:\t${spec.suspend === undefined ? '<unset>' : spec.suspend ? 'True' : 'False'}\n`);

@@ -1,8 +1,8 @@
 // The page of text a `describe` writes: indented lines with tabs between label and value, lined up in blocks.
 
 import { translateTimestampSince } from '../../api/time.ts';
+import { alignTabs, describeTabs } from '../../command/tabwriter.ts';
 import type { Kube } from '../kube.ts';
-import { alignTabs, describeTabs } from '../print/tabwriter.ts';
 
 export class DescribeWriter {
   #done = '';

@@ -3,15 +3,16 @@
 //
 // Invariant: text that was typed and not taken is kept as a file that is named, never thrown away.
 
+import { CliError } from '../../command/errors.ts';
+import { bool } from '../../command/flags.ts';
 import { systemRandom } from '../../env/system-random.ts';
+import { deepEqual } from '../../lib/deep-equal.ts';
+import { toYaml } from '../../lib/encoding/yaml.ts';
 import { messageOf } from '../../lib/errors.ts';
-import { equal } from '../apply/strategic.ts';
 import type { CommandContext } from '../cli/command.ts';
-import { CliError, isNotFound, StatusError } from '../cli/errors.ts';
-import { bool } from '../cli/flags.ts';
+import { isNotFound, StatusError } from '../cli/errors.ts';
 import { asJson, type KubeObject } from '../object.ts';
 import { toJson } from '../print/json.ts';
-import { toYaml } from '../print/yaml.ts';
 import { parseDocuments } from '../resource/documents.ts';
 import { groupResource, type Resource } from '../rest/discovery.ts';
 
@@ -138,7 +139,7 @@ export async function sit<S extends Subject>({ kube, flags }: CommandContext, si
         kube.err(`A copy of your changes has been stored to ${JSON.stringify(await keepCopy(text))}\n`);
         throw new CliError('At least one of apiVersion, kind and name was changed');
       }
-      if (equal(asJson(subject.object), asJson(object))) {
+      if (deepEqual(asJson(subject.object), asJson(object))) {
         sitting.skipped(subject);
         continue;
       }

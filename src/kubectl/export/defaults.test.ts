@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { setDefaults } from '../../api/defaulting/index.ts';
 import { cloneJson } from '../../api/patch/json-patch.ts';
 import { findKind } from '../../api/resources.ts';
-import { parseYaml } from '../../api/yaml-text.ts';
+import { parseYaml } from '../../api/serializer/yaml-text.ts';
 import type { KubeObject } from '../object.ts';
 import { leaveOutDefaults } from './defaults.ts';
 

@@ -3,8 +3,8 @@
 // Invariant: the API server makes the same object of what is left.
 
 import { setDefaults } from '../../api/defaulting/index.ts';
-import { equalJson } from '../../api/patch/json-patch.ts';
 import { findKind } from '../../api/resources.ts';
+import { deepEqual } from '../../lib/deep-equal.ts';
 import type { KubeObject } from '../object.ts';
 
 /** Fields that say as much when they are empty as when they are not there; others choose something by being empty: `emptyDir: {}`. */
@@ -61,7 +61,7 @@ export function leaveOutDefaults(object: KubeObject): void {
     for (const name of Object.keys(fields).sort()) {
       const kept = fields[name];
       delete fields[name];
-      if (equalJson(filledIn(), whole)) continue;
+      if (deepEqual(filledIn(), whole)) continue;
       fields[name] = kept;
       if (!ownWords.has(name)) thin(kept);
     }

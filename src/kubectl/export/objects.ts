@@ -3,13 +3,14 @@
 // Left out: what nobody but the cluster's own components has written (managedFields tell), what controllers made of other objects, and what only tells of the
 // cluster's own life (events, leases ...).
 
+import { addons } from '../../addons/registry.ts';
 import { addonLabel, addonStateKey } from '../../api/addon-state.ts';
+import { Flags } from '../../command/flags.ts';
 import type { Json } from '../../env/env.ts';
-import { Flags } from '../cli/flags.ts';
+import { toYaml } from '../../lib/encoding/yaml.ts';
 import type { KubectlIo } from '../io.ts';
 import { globalFlags, Kube } from '../kube.ts';
 import { asJson, type KubeObject } from '../object.ts';
-import { toYaml } from '../print/yaml.ts';
 import { listAll } from '../resource/builder.ts';
 import { leaveOutDefaults } from './defaults.ts';
 
@@ -42,12 +43,14 @@ const rank = ({ kind }: KubeObject): number =>
 
 /** The addon manager brings DNS and, with the first Ingress, its controller: other clusters have theirs. */
 const component =
-  /^(kube-(apiserver|controller-manager|scheduler|proxy)|kubelet|kubeadm|addon-manager|gateway-controller|istiod|clusterrole-aggregation-controller)$/;
+  /^(kube-(apiserver|controller-manager|scheduler|proxy)|kubelet|kubeadm|addon-manager|clusterrole-aggregation-controller)$/;
+const isComponent = (manager: string) =>
+  component.test(manager) || addons.some(({ fieldManagers }) => fieldManagers?.includes(manager));
 
 /** Whether the cluster made it and no person has touched it since. */
 function ofTheCluster({ metadata }: KubeObject): boolean {
   const managers = (metadata.managedFields ?? []) as { manager?: string }[];
-  return managers.length > 0 && managers.every(({ manager = '' }) => component.test(manager));
+  return managers.length > 0 && managers.every(({ manager = '' }) => isComponent(manager));
 }
 
 const ownNamespace = /^kube-(system|public|node-lease)$/;
@@ -58,7 +61,7 @@ function isUsersCopy({ managedFields = [] }: KubeObject['metadata']): boolean {
   const owners = (managedFields as { manager?: string; fieldsV1?: Record<string, Record<string, Loose>> }[]).filter(
     ({ fieldsV1 }) => fieldsV1?.['f:metadata']?.['f:labels']?.[`f:${addonLabel}`],
   );
-  return owners.length > 0 && owners.every(({ manager = '' }) => !component.test(manager));
+  return owners.length > 0 && owners.every(({ manager = '' }) => !isComponent(manager));
 }
 
 function fromTheStart({ kind, metadata, ...rest }: KubeObject): boolean {
@@ -88,8 +91,7 @@ const kept = ({ kind, metadata, ...rest }: KubeObject): boolean =>
 function touched(object: KubeObject): boolean {
   const managers = (object.metadata.managedFields ?? []) as { manager?: string; subresource?: string }[];
   return (
-    !kept(object) &&
-    managers.some(({ manager = '', subresource }) => subresource !== 'status' && !component.test(manager))
+    !kept(object) && managers.some(({ manager = '', subresource }) => subresource !== 'status' && !isComponent(manager))
   );
 }
 

@@ -1,98 +1,109 @@
-// Patches of a kustomization: strategic merge and JSON 6902, aimed by a target or by what the patch itself names.
+// Strategic merge and JSON 6902 patches, applied to a target or to the object that the patch names.
 
-import { applyJsonPatch, applyMergePatch, applyStrategicMergePatch } from '../../api/patch/index.ts';
-import { parseJsonPatch } from '../../api/patch/json-patch.ts';
-import { groupVersion as apiVersionOf, resources } from '../../api/resources.ts';
-import type { Json } from '../../env/env.ts';
+import { applyJsonPatch, parseJsonPatch } from '../../api/patch/json-patch.ts';
+import { groupVersion, resources } from '../../api/resources.ts';
 import { messageOf } from '../../lib/errors.ts';
-import { CliError } from '../cli/errors.ts';
-import { groupVersion, type KubeObject } from '../object.ts';
-import { parseDocuments } from '../resource/documents.ts';
-import type { Patch, Target } from './kustomization.ts';
-import type { Item } from './references.ts';
-import { selected } from './selectors.ts';
+import { isObject } from '../../lib/is-object.ts';
+import type { KubeObject } from '../object.ts';
+import { flattenList, readConfig, readValues, spellingIn } from './documents.ts';
+import { findItem, hasMetadata, type Item, idOf, idText, namespaceOf, saveId } from './item.ts';
+import type { Loader } from './loader.ts';
+import { dropEmptyFields, type MergeContext, merge } from './merge.ts';
+import type { Patch, Selector } from './schema.ts';
 
-const whole = (pattern: string | undefined, text: string): boolean =>
-  pattern === undefined || pattern === '' || new RegExp(`^(?:${pattern})$`).test(text);
+const matches = (pattern: string | undefined, ...texts: string[]) =>
+  !pattern || texts.some((text) => new RegExp(`^(?:${pattern})$`).test(text));
 
-function chosen(items: Item[], target: Target): Item[] {
-  return items.filter(({ object, names }) => {
-    const { group, version } = groupVersion(object.apiVersion);
-    return (
-      whole(target.group, group) &&
-      whole(target.version, version) &&
-      whole(target.kind, object.kind) &&
-      (!target.name || names.some((name) => whole(target.name, name))) &&
-      whole(target.namespace, object.metadata.namespace ?? '') &&
-      selected(target.labelSelector, object.metadata.labels) &&
-      selected(target.annotationSelector, object.metadata.annotations)
-    );
-  });
-}
-
-/** How kustomize names an object in its messages. */
-const idOf = ({ apiVersion, kind, metadata }: KubeObject): string => {
-  const { group, version } = groupVersion(apiVersion);
-  return `${kind}.${version}.${group || '[noGrp]'}/${metadata.name ?? ''}.${metadata.namespace ?? '[noNs]'}`;
-};
-
-function merged(object: KubeObject, patch: KubeObject): KubeObject {
-  const resource = resources.find((each) => apiVersionOf(each) === object.apiVersion && each.kind === object.kind);
+function isTarget(item: Item, target: Selector): boolean {
+  const id = idOf(item.object);
+  const [original = id] = item.previous;
   return (
-    resource ? applyStrategicMergePatch(resource.type, object, patch) : applyMergePatch(object, patch)
-  ) as KubeObject;
+    (['group', 'version', 'kind'] as const).every((key) => matches(target[key], id[key])) &&
+    matches(target.name, original.name, id.name) &&
+    matches(target.namespace, namespaceOf(original), namespaceOf(id)) &&
+    hasMetadata(item, target)
+  );
 }
 
-/** Applies one patch; objects that it deletes are taken out of the list. */
-export function applyPatch(items: Item[], text: string, { target, options }: Patch, source: string): Item[] {
-  const values = parseDocuments(text, source);
-  const [first] = values;
-  if (first === undefined) throw new CliError(`${source}: the patch is empty`);
-  if (Array.isArray(first)) {
-    if (!target) throw new CliError(`must specify a target for JSON patch ${source}`);
-    const operations = parseJsonPatch(first);
-    for (const item of chosen(items, target)) {
+function patchJson(item: Item, operations: unknown): void {
+  saveId(item);
+  // Upstream keeps its own state in annotations, so the map always exists.
+  item.object.metadata.annotations ??= {};
+  for (const operation of parseJsonPatch(operations)) {
+    // Its `replace` also adds a missing key to a mapping.
+    const adds = operation.op === 'replace' && !/(^|\/[-\d]+)$/.test(operation.path);
+    try {
+      item.object = applyJsonPatch(item.object, [adds ? { ...operation, op: 'add' } : operation]);
+    } catch {
+      item.object = applyJsonPatch(item.object, [operation]);
+    }
+  }
+  if (!item.object?.metadata?.name) throw new Error('missing metadata.name');
+}
+
+function patchStrategic(
+  items: Item[],
+  item: Item,
+  patch: unknown,
+  { options = {} }: Patch,
+  context: MergeContext,
+): void {
+  const { apiVersion, kind, metadata } = item.object;
+  const type = resources.find((each) => groupVersion(each) === apiVersion && each.kind === kind)?.type;
+  if (options.allowNameChange || options.allowKindChange) saveId(item);
+  const shape = type ? ({ kind: 'object', type } as const) : undefined;
+  dropEmptyFields(item.object, shape);
+  const after = merge(item.object, patch, context, shape) as KubeObject | undefined;
+  if (!after) items.splice(items.indexOf(item), 1);
+  else {
+    const { name } = options.allowNameChange ? after.metadata : metadata;
+    after.metadata = { ...after.metadata, name, namespace: metadata.namespace };
+    if (!metadata.namespace) delete after.metadata.namespace;
+    item.object = Object.assign(after, { apiVersion, kind: options.allowKindChange ? after.kind : kind });
+  }
+}
+
+/** An entry of `patchesStrategicMerge` is a file name or the patch itself. */
+export const fileOrInline = (entry: string): Patch => (/\n|^\s*\{/.test(entry) ? { patch: entry } : { path: entry });
+
+/** Objects that the patch deletes are removed from `items`. */
+export async function applyPatch(items: Item[], loader: Loader, patch: Patch): Promise<void> {
+  const { path, target } = patch;
+  if (!path === !patch.patch) throw new Error('must specify exactly one of patch and path');
+  const source = path || 'patch';
+  const text = path ? await loader.text(path) : patch.patch!.trim();
+  const values = readValues(text, source, { isPatch: true }).flatMap(flattenList);
+  if (values.length === 0) throw new Error(`${source}: the patch is empty`);
+  if (values.length > 1 && target) loader.warn(`${source}: real kustomize refuses several patches with one target.`);
+  const context = { warn: loader.warn, spelling: (value: unknown) => spellingIn(text, value) };
+  const targetsOf = (value: unknown) => {
+    if (target) return items.filter((item) => isTarget(item, target));
+    if (Array.isArray(value)) throw new Error(`must specify a target for JSON patch ${source}`);
+    const id = idOf(value as KubeObject);
+    const item = id.name && id.kind && findItem(items, id, loader.warn);
+    if (item) return [item];
+    throw new Error(
+      `no resource matches strategic merge patch "${idText(id)}": no matches for Id ${idText(id)}; failed to find unique target for patch ${idText(id)}`,
+    );
+  };
+  for (const value of values) {
+    if (typeof value !== 'object') throw new Error(`unable to parse SM or JSON patch from ${source}`);
+    const { kind, name } = idOf(value as KubeObject);
+    if (isObject(value) && target && !(kind && name))
+      loader.warn(`${source}: real kustomize refuses a patch without kind and metadata.name.`);
+    const { labels, annotations } = (value as Partial<KubeObject>).metadata ?? {};
+    if (target && [labels, annotations].some((pairs) => Object.values<unknown>(pairs ?? {}).includes(null)))
+      loader.warn(
+        `${source}: with a target, real kustomize writes a null label or annotation as text. To delete it, omit the target.`,
+      );
+    for (const item of targetsOf(value)) {
+      const id = idText(idOf(item.object));
       try {
-        item.object = applyJsonPatch(item.object, operations);
+        if (isObject(value)) patchStrategic(items, item, value, patch, context);
+        else patchJson(item, readConfig(text, source, loader.warn));
       } catch (error) {
-        throw new CliError(`${source}: ${idOf(item.object)}: ${messageOf(error)}`);
+        throw new Error(`${source}: ${id}: ${messageOf(error)}`);
       }
     }
-    return items;
   }
-  let left = items;
-  for (const value of values as unknown as (KubeObject & { $patch?: Json })[]) {
-    const aim = target ?? {
-      ...groupVersion(value.apiVersion ?? ''),
-      kind: value.kind,
-      name: value.metadata?.name ?? '',
-    };
-    const hits = target
-      ? chosen(left, aim)
-      : left.filter(
-          ({ object, names }) =>
-            object.kind === value.kind &&
-            object.apiVersion === value.apiVersion &&
-            names.includes(value.metadata?.name ?? '') &&
-            (!value.metadata?.namespace || value.metadata.namespace === object.metadata.namespace),
-        );
-    if (hits.length === 0 && !target)
-      throw new CliError(
-        `no resource matches strategic merge patch ${JSON.stringify(idOf(value))}: no matches for Id ${idOf(value)}; failed to find unique target for patch ${idOf(value)}`,
-      );
-    if (value.$patch === 'delete') {
-      left = left.filter((item) => !hits.includes(item));
-      continue;
-    }
-    for (const item of hits) {
-      const { name, namespace } = item.object.metadata;
-      const { kind, apiVersion } = item.object;
-      const after = merged(item.object, value);
-      if (!options?.allowNameChange)
-        after.metadata = { ...after.metadata, name: name!, ...(namespace ? { namespace } : {}) };
-      if (!options?.allowKindChange) Object.assign(after, { kind, apiVersion });
-      item.object = after;
-    }
-  }
-  return left;
 }

@@ -1,7 +1,8 @@
 // Paths to fields as `replacements` write them: `spec.containers.[name=web].image`, `spec.ports.0.port`, `spec.containers.*.image`, `metadata.annotations.[a.b/c]`.
 
+import { matches } from '../../api/cel/regexp.ts';
+import { CliError } from '../../command/errors.ts';
 import type { Json } from '../../env/env.ts';
-import { CliError } from '../cli/errors.ts';
 
 /** An object or a list, by its keys. */
 export type Container = { [key: string | number]: Json | undefined };
@@ -28,11 +29,18 @@ const meansList = (part: string | undefined): boolean => part !== undefined && /
 export function placesAt(value: Container, path: readonly string[], create = false, refused = ''): Place[] {
   const [part = '', ...rest] = path;
   const at = (key: string | number): Place[] => {
-    if (rest.length === 0) return value[key] === undefined && !create ? [] : [{ holder: value, key }];
-    if (value[key] === undefined && create) value[key] = meansList(rest[0]) ? [] : {};
+    if (!Object.hasOwn(value, key)) {
+      if (!create) return [];
+      // An assignment would follow "__proto__".
+      const empty = rest.length === 0 ? undefined : meansList(rest[0]) ? [] : {};
+      Object.defineProperty(value, key, { value: empty, writable: true, enumerable: true, configurable: true });
+    }
+    if (rest.length === 0) return [{ holder: value, key }];
     const next = value[key];
     return isContainer(next) ? placesAt(next as Container, rest, create, refused) : [];
   };
+  if (!Array.isArray(value) && create && /^\[.*=.*\]$/.test(part))
+    throw new CliError(`${refused}: wrong node kind: expected SequenceNode but got MappingNode`);
   if (!Array.isArray(value)) return part === '*' ? Object.keys(value).flatMap(at) : at(part);
   if (part === '*') return value.flatMap((_, i) => at(i));
   if (part === '-') return at(create ? value.length : value.length - 1);
@@ -45,11 +53,20 @@ export function placesAt(value: Container, path: readonly string[], create = fal
   const wanted = /^\[(.*?)=(.*)\]$/.exec(part);
   if (!wanted) throw new CliError(`${refused}: wrong node kind: expected MappingNode but got SequenceNode`);
   const [, field = '', pattern = ''] = wanted;
-  const holds = new RegExp(pattern);
   const found = value.flatMap((each: Json, i) => {
     const text = field === '' ? each : isContainer(each) ? (each as Container)[field] : undefined;
-    return text !== undefined && holds.test(String(text)) ? [i] : [];
+    return text !== undefined && matches(pattern, String(text)) ? [i] : [];
   });
   if (found.length === 0 && create) found.push(value.push(field === '' ? pattern : { [field]: pattern }) - 1);
   return found.flatMap(at);
+}
+
+/** The value at a source path, in which `[name=web]` is an exact match and not a pattern. */
+export function valueAt(object: object, path: string): Json | undefined {
+  const literal = (text: string) => `^${text.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&')}$`;
+  const parts = splitPath(path).map((part) => part.replace(/(?<=^\[[^=]*=).*(?=\]$)/, literal));
+  const refused = 'error looking up replacement source';
+  const [place, other] = placesAt(object as Container, parts, false, refused);
+  if (other && parts.includes('*')) throw new CliError(`${refused}: wildcard is not supported in PathGetter`);
+  return place?.holder[place.key];
 }

@@ -1,126 +1,73 @@
-// Names that other objects use: when kustomize renames a ConfigMap, the pods that mount it must ask for the new name.
+// Updates references to renamed objects, such as a pod's volume to a ConfigMap that gained a hash.
 
-import type { KubeObject } from '../object.ts';
+import { isObject } from '../../lib/is-object.ts';
+import { fieldsOf } from './field-specs.ts';
+import { hasKind, type Item, idOf, idText, namespaceOf } from './item.ts';
+import type { Container, Place } from './paths.ts';
+import type { Configuration } from './schema.ts';
 
-/** An object on its way through the layers. */
-export interface Item {
-  object: KubeObject;
-  /** The name it had in its file, and every name since: references may use any. */
-  names: string[];
-  /** The namespaces it had before the one it has. */
-  namespaces: string[];
-  /** Gets a suffix made of its content. */
-  hashed: boolean;
+const originalNamespace = (item: Item) => namespaceOf(item.previous[0] ?? idOf(item.object));
+const currentNamespace = (item: Item) => namespaceOf(idOf(item.object));
+
+function isVisible(target: Item, referrer: Item): boolean {
+  const [from, to] = [currentNamespace(referrer), currentNamespace(target)];
+  const { subjects } = referrer.object;
+  if (!from || !to || from === to) return true;
+  return (
+    target.object.kind === 'ServiceAccount' &&
+    Array.isArray(subjects) &&
+    subjects.some((each) => each?.namespace === to)
+  );
 }
 
-/** Whether an object has, or had, a name and namespace; what is not given is any. */
-export const isCalled = ({ object, names, namespaces }: Item, name?: string, namespace?: string): boolean =>
-  (!name || name === object.metadata.name || names.includes(name)) &&
-  (!namespace || namespace === (object.metadata.namespace ?? 'default') || namespaces.includes(namespace));
+/** Whether two objects went through the same overlays, as far as their prefixes and suffixes show. */
+const sameAffixes = (a: Item, b: Item, allowNone: boolean) =>
+  (['prefixes', 'suffixes'] as const).every((key) => {
+    const shared = Math.min(a[key].length, b[key].length);
+    return (allowNone && shared === 0) || a[key].slice(-shared).join() === b[key].slice(-shared).join();
+  });
 
-type Node = { [key: string]: unknown };
-const isNode = (value: unknown): value is Node => typeof value === 'object' && value !== null;
+function select(candidates: Item[], referrer: Item, name: unknown) {
+  let found = candidates.filter((item) => item.previous.some((id) => id.name === name) && isVisible(item, referrer));
+  for (const allowNone of [true, false])
+    if (found.length > 1) found = found.filter((item) => sameAffixes(item, referrer, allowNone));
+  const ids = found.map(({ object }) => idOf(object));
+  if (new Set(ids.map((id) => id.name)).size > 1)
+    throw new Error(
+      `updating name reference in '${idText(idOf(referrer.object))}': found multiple possible referrals: ${ids.map(idText).join(', ')}`,
+    );
+  return ids[0];
+}
 
-/** Where a pod spec may be, whatever the kind. */
-const podSpecs = [['spec'], ['spec', 'template', 'spec'], ['spec', 'jobTemplate', 'spec', 'template', 'spec']];
-
-function* nodesAt(value: unknown, path: readonly string[]): Generator<Node> {
+/** A reference is a name, a mapping with a name and optional namespace, or a list of either. */
+function update({ holder, key }: Place, referrer: Item, candidates: Item[], all: Item[]): void {
+  const value = holder[key];
   if (Array.isArray(value)) {
-    for (const each of value) yield* nodesAt(each, path);
-    return;
-  }
-  if (!isNode(value)) return;
-  const [first, ...rest] = path;
-  if (first === undefined) yield value;
-  else yield* nodesAt(value[first], rest);
-}
-
-interface Use {
-  kind: string;
-  holder: Node;
-  field: string;
-}
-
-function* usesInPod(spec: Node): Generator<Use> {
-  const containers = [
-    ...nodesAt(spec, ['containers']),
-    ...nodesAt(spec, ['initContainers']),
-    ...nodesAt(spec, ['ephemeralContainers']),
-  ];
-  for (const container of containers) {
-    for (const holder of nodesAt(container, ['env', 'valueFrom', 'configMapKeyRef']))
-      yield { kind: 'ConfigMap', holder, field: 'name' };
-    for (const holder of nodesAt(container, ['env', 'valueFrom', 'secretKeyRef']))
-      yield { kind: 'Secret', holder, field: 'name' };
-    for (const holder of nodesAt(container, ['envFrom', 'configMapRef']))
-      yield { kind: 'ConfigMap', holder, field: 'name' };
-    for (const holder of nodesAt(container, ['envFrom', 'secretRef'])) yield { kind: 'Secret', holder, field: 'name' };
-  }
-  for (const holder of [
-    ...nodesAt(spec, ['volumes', 'configMap']),
-    ...nodesAt(spec, ['volumes', 'projected', 'sources', 'configMap']),
-  ])
-    yield { kind: 'ConfigMap', holder, field: 'name' };
-  for (const holder of nodesAt(spec, ['volumes', 'secret'])) yield { kind: 'Secret', holder, field: 'secretName' };
-  for (const holder of [
-    ...nodesAt(spec, ['volumes', 'projected', 'sources', 'secret']),
-    ...nodesAt(spec, ['imagePullSecrets']),
-  ])
-    yield { kind: 'Secret', holder, field: 'name' };
-  for (const holder of nodesAt(spec, ['volumes', 'persistentVolumeClaim']))
-    yield { kind: 'PersistentVolumeClaim', holder, field: 'claimName' };
-  yield { kind: 'ServiceAccount', holder: spec, field: 'serviceAccountName' };
-  yield { kind: 'PriorityClass', holder: spec, field: 'priorityClassName' };
-}
-
-function* usesOf(object: KubeObject): Generator<Use> {
-  for (const path of podSpecs)
-    for (const spec of nodesAt(object, path)) if (Array.isArray(spec['containers'])) yield* usesInPod(spec);
-  const each = (path: string[], kind: string | undefined, field = 'name') =>
-    [...nodesAt(object, path)].map((holder) => ({ kind: kind ?? String(holder['kind'] ?? ''), holder, field }));
-  switch (object.kind) {
-    case 'Ingress':
-      yield* each(['spec', 'rules', 'http', 'paths', 'backend', 'service'], 'Service');
-      yield* each(['spec', 'defaultBackend', 'service'], 'Service');
-      yield* each(['spec', 'tls'], 'Secret', 'secretName');
-      break;
-    case 'StatefulSet':
-      yield* each(['spec'], 'Service', 'serviceName');
-      break;
-    case 'HorizontalPodAutoscaler':
-      yield* each(['spec', 'scaleTargetRef'], undefined);
-      break;
-    case 'RoleBinding':
-    case 'ClusterRoleBinding':
-      yield* each(['roleRef'], undefined);
-      yield* each(['subjects'], undefined);
-      break;
-    case 'ServiceAccount':
-      yield* each(['secrets'], 'Secret');
-      yield* each(['imagePullSecrets'], 'Secret');
-      break;
-    case 'PersistentVolumeClaim':
-      yield* each(['spec'], 'PersistentVolume', 'volumeName');
-      yield* each(['spec'], 'StorageClass', 'storageClassName');
-      break;
-    case 'PersistentVolume':
-      yield* each(['spec'], 'StorageClass', 'storageClassName');
-      break;
+    for (const index of value.keys())
+      update({ holder: value as unknown as Container, key: index }, referrer, candidates, all);
+  } else if (isObject(value)) {
+    const { name, namespace } = value;
+    // The namespace is an original one if any object started there, and otherwise a current one.
+    const isOriginal = all.some((item) => originalNamespace(item) === namespace && isVisible(item, referrer));
+    const namespaceOfItem = isOriginal ? originalNamespace : currentNamespace;
+    const id = select(
+      candidates.filter((item) => !namespace || namespaceOfItem(item) === namespace),
+      referrer,
+      name,
+    );
+    if (id) Object.assign(value, { name: id.name }, id.namespace && { namespace: id.namespace });
+  } else {
+    const isRoleRef = holder === referrer.object['roleRef'];
+    const ofKind = candidates.filter(({ object }) => !isRoleRef || object.kind === holder['kind']);
+    holder[key] = select(ofKind, referrer, value)?.name ?? value;
   }
 }
 
-/** Makes every reference name what its object is called now; subjects also follow it into its namespace. */
-export function followNames(items: readonly Item[]): void {
-  for (const { object } of items)
-    for (const { kind, holder, field } of usesOf(object)) {
-      const name = holder[field];
-      if (typeof name !== 'string') continue;
-      const candidates = items.filter((item) => item.object.kind === kind && item.names.includes(name));
-      const near = candidates.find((item) => item.object.metadata.namespace === object.metadata.namespace);
-      const meant = near ?? candidates[0];
-      if (!meant) continue;
-      holder[field] = meant.object.metadata.name;
-      if (kind === 'ServiceAccount' && 'namespace' in holder && meant.object.metadata.namespace)
-        holder['namespace'] = meant.object.metadata.namespace;
-    }
+export function followNames(items: Item[], { nameReference = [] }: Configuration): void {
+  for (const { fieldSpecs = [], ...gvk } of nameReference) {
+    const candidates = items.filter(({ previous }) => previous.some((id) => hasKind(id, gvk)));
+    if (candidates.length === 0) continue;
+    const specs = fieldSpecs.map((spec) => ({ ...spec, create: false }));
+    for (const item of items) for (const place of fieldsOf(item.object, specs)) update(place, item, candidates, items);
+  }
 }

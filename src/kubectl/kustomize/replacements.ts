@@ -2,56 +2,26 @@
 //
 // Invariants: a source is exactly one object; a field that is named and not there is an error, unless it may be created.
 
+import { CliError } from '../../command/errors.ts';
 import type { Json } from '../../env/env.ts';
-import { CliError } from '../cli/errors.ts';
-import { clone, groupVersion } from '../object.ts';
-import { parseDocuments } from '../resource/documents.ts';
-import { type Container, type Place, placesAt, splitPath } from './paths.ts';
-import { type Item, isCalled } from './references.ts';
-import { selected } from './selectors.ts';
+import { clone } from '../object.ts';
+import { readConfig, readValues } from './documents.ts';
+import { hasId, hasMetadata, type Item, idText } from './item.ts';
+import type { Loader } from './loader.ts';
+import { type Container, type Place, placesAt, splitPath, valueAt } from './paths.ts';
+import { decode, type FieldOptions, type Replacement, replacement, type Selector } from './schema.ts';
 
-interface Id {
-  group?: string;
-  version?: string;
-  kind?: string;
-  name?: string;
-  namespace?: string;
+const isSelected = (item: Item, selector: Selector) => hasId(item, selector) && hasMetadata(item, selector);
+
+function isRejected(item: Item, { labelSelector, annotationSelector, ...id }: Selector): boolean {
+  if ((labelSelector || annotationSelector) && hasMetadata(item, { labelSelector, annotationSelector })) return true;
+  return Object.values(id).some(Boolean) && hasId(item, id);
 }
-
-interface FieldOptions {
-  delimiter?: string;
-  index?: number;
-  create?: boolean;
-}
-
-export interface Replacement {
-  source?: Id & { fieldPath?: string; options?: FieldOptions };
-  sourceValue?: string;
-  targets?: {
-    select?: Id & { labelSelector?: string; annotationSelector?: string };
-    reject?: Id[];
-    fieldPaths?: string[];
-    options?: FieldOptions;
-  }[];
-}
-
-const isMeant = (item: Item, { group, version, kind, name, namespace }: Id): boolean => {
-  const own = groupVersion(item.object.apiVersion);
-  return (
-    (!group || group === own.group) &&
-    (!version || version === own.version) &&
-    (!kind || kind === item.object.kind) &&
-    isCalled(item, name, namespace)
-  );
-};
-
-const idText = ({ group, version, kind, name, namespace }: Id): string =>
-  `${kind || '[noKind]'}.${version || '[noVer]'}.${group || '[noGrp]'}/${name || '[noName]'}.${namespace || '[noNs]'}`;
 
 /** What a scalar is when it is written without quotes. */
 function plain(value: Json): Json {
   if (typeof value !== 'string' || !/^[-+.\w]+$/.test(value)) return value;
-  const [read] = parseDocuments(value, 'value');
+  const [read] = readValues(value, 'value') as Json[];
   return read ?? value;
 }
 
@@ -74,13 +44,12 @@ const scalar = (value: Json | undefined): string => {
 };
 
 function sourceValue(items: readonly Item[], source: NonNullable<Replacement['source']>): Json {
-  const found = items.filter((item) => isMeant(item, source));
+  const found = items.filter((item) => hasId(item, source));
   if (found.length > 1) throw new CliError(`multiple matches for selector ${idText(source)}`);
   const [item] = found;
   if (!item) throw new CliError(`nothing selected by ${idText(source)}`);
   const path = source.fieldPath || 'metadata.name';
-  const [place] = placesAt(item.object as unknown as Container, splitPath(path));
-  const value = place?.holder[place.key];
+  const value = valueAt(item.object, path);
   if (value === undefined || value === null || value === '')
     throw new CliError(`fieldPath \`${path}\` is missing for replacement source ${idText(source)}`);
   const { delimiter, index = 0 } = source.options ?? {};
@@ -103,16 +72,15 @@ function write({ holder, key }: Place, value: Json, isText: boolean, { delimiter
   holder[key] = likeBefore(parts.join(delimiter), before, isText);
 }
 
-export function replace(items: readonly Item[], { source, sourceValue: given, targets }: Replacement): void {
+function replace(items: readonly Item[], { source, sourceValue: given, targets }: Replacement): void {
   if ((!source && given === undefined) || !targets)
     throw new CliError('replacements must specify a source and at least one target');
+  if (source && given !== undefined) throw new CliError('value and resource selector are mutually exclusive');
   const value = source ? sourceValue(items, source) : (given ?? '');
   for (const { select, reject = [], fieldPaths = ['metadata.name'], options = {} } of targets) {
     if (!select) throw new CliError('target must specify resources to select');
     for (const item of items) {
-      const { labels, annotations } = item.object.metadata;
-      if (!selected(select.labelSelector, labels) || !selected(select.annotationSelector, annotations)) continue;
-      if (!isMeant(item, select) || reject.some((each) => isMeant(item, each))) continue;
+      if (!isSelected(item, select) || reject.some((each) => isRejected(item, each))) continue;
       for (const path of fieldPaths) {
         const refused = `unable to find ${options.create ? 'or create ' : ''}field ${JSON.stringify(path)} in replacement target`;
         const places = placesAt(item.object as unknown as Container, splitPath(path), options.create, refused);
@@ -121,5 +89,15 @@ export function replace(items: readonly Item[], { source, sourceValue: given, ta
         for (const place of places) write(place, value, isText, options);
       }
     }
+  }
+}
+
+/** An entry with a `path` stands for the replacement, or list of them, in that file. */
+export async function applyReplacements(items: Item[], loader: Loader, entries: Replacement[] = []): Promise<void> {
+  for (const { path, ...inline } of entries) {
+    if (path && (inline.source || inline.targets))
+      throw new CliError('cannot specify both path and inline replacement');
+    const values = path ? [readConfig(await loader.text(path), path, loader.warn)].flat() : [inline];
+    for (const value of values) replace(items, decode(replacement, value ?? {}));
   }
 }

@@ -1,11 +1,11 @@
 // -o custom-columns=NAME:.metadata.name,... : a header and one line per object, each cell a JSONPath.
 
+import { CliError } from '../../command/errors.ts';
+import { alignTabs, tableTabs } from '../../command/tabwriter.ts';
 import type { Json } from '../../env/env.ts';
-import { CliError } from '../cli/errors.ts';
+import { formatGoFloat } from '../../lib/encoding/go-float.ts';
 import { toCompactJson } from './json.ts';
 import { findPath, relaxed } from './jsonpath.ts';
-import { formatGoFloat } from './number.ts';
-import { alignTabs, tableTabs } from './tabwriter.ts';
 
 export interface Column {
   header: string;

@@ -1,5 +1,6 @@
 // `kubectl -o go-template`: Go templates with kubectl's two additional functions.
 
+import { CliError } from '../../command/errors.ts';
 import type { Json } from '../../env/env.ts';
 import { textOfBase64 } from '../../lib/encoding/base64.ts';
 import { messageOf } from '../../lib/errors.ts';
@@ -8,7 +9,6 @@ import { Executor, runSync } from '../../lib/go-template/execute.ts';
 import { type Functions, fn } from '../../lib/go-template/function.ts';
 import { parse } from '../../lib/go-template/parse.ts';
 import { fromJson, jsonOf } from '../../lib/go-template/value.ts';
-import { CliError } from '../cli/errors.ts';
 import { at } from '../object.ts';
 
 const kubectlFunctions: Functions = {

@@ -1,11 +1,11 @@
 // Kubernetes' JSONPath: templates of text and {expressions}, with ranges, filters, slices, unions, recursive descent and quoted literals.
 // Upstream behaviour: k8s.io/client-go/util/jsonpath.
 
+import { CliError } from '../../command/errors.ts';
 import type { Json } from '../../env/env.ts';
+import { formatGoFloat } from '../../lib/encoding/go-float.ts';
 import { messageOf } from '../../lib/errors.ts';
-import { CliError } from '../cli/errors.ts';
 import { toCompactJson } from './json.ts';
-import { formatGoFloat } from './number.ts';
 
 type Step =
   | { kind: 'field'; name: string }
@@ -25,6 +25,8 @@ type Node =
   | { kind: 'text'; value: string }
   | { kind: 'path'; path: Path }
   | { kind: 'range'; path: Path; body: Node[] }
+  /** A bare word, which upstream rejects only when it is evaluated. */
+  | { kind: 'identifier'; name: string }
   | { kind: 'end' };
 
 function unquote(text: string): string {
@@ -128,11 +130,7 @@ function parsePath(text: string): Path {
       }
       path.steps.push(name === '*' ? { kind: 'wild' } : { kind: 'field', name });
     } else if (/\s/.test(char)) at++;
-    else if (at === 0) {
-      throw new CliError(
-        `unrecognized character in action: U+${text.charCodeAt(0).toString(16).toUpperCase().padStart(4, '0')} '${text[0]}'`,
-      );
-    } else
+    else
       throw new CliError(
         `unrecognized character in action: U+${char.charCodeAt(0).toString(16).toUpperCase().padStart(4, '0')} '${char}'`,
       );
@@ -154,8 +152,10 @@ function parseTemplate(template: string): Node[] {
     const inner = template.slice(open + 1, end).trim();
     at = end + 1;
     if (inner === 'end') flat.push({ kind: 'end' });
-    else if (/^range(\s|$)/.test(inner)) flat.push({ kind: 'range', path: parsePath(inner.slice(5).trim()), body: [] });
+    else if (/^range([\s.[$@]|$)/.test(inner))
+      flat.push({ kind: 'range', path: parsePath(inner.slice(5).trim()), body: [] });
     else if (/^(".*"|'.*')$/s.test(inner)) flat.push({ kind: 'text', value: unquote(inner) });
+    else if (/^[a-z_]/i.test(inner)) flat.push({ kind: 'identifier', name: inner.replace(/[\s.,[\]$@].*/s, '') });
     else {
       for (const part of splitExpressions(inner)) {
         flat.push(
@@ -337,6 +337,7 @@ export function compileJsonPath(template: string, strict = false): (value: Json)
       body
         .map((node) => {
           if (node.kind === 'text') return node.value;
+          if (node.kind === 'identifier') throw new CliError(`unrecognized identifier ${node.name}`);
           if (node.kind === 'path') return evaluate(node.path, value, root, mode).map(show).join(' ');
           if (node.kind === 'range')
             return evaluate(node.path, value, root, mode)

@@ -1,9 +1,11 @@
 // -o for commands that print objects: json, yaml, name, templates, jsonpath; and the one-line form "deployment.apps/web created".
 
+import { klog } from '../../api/util/klog.ts';
+import { CliError } from '../../command/errors.ts';
+import { bool, type FlagSpec, type Flags, text } from '../../command/flags.ts';
 import type { Json } from '../../env/env.ts';
+import { toYaml } from '../../lib/encoding/yaml.ts';
 import { messageOf } from '../../lib/errors.ts';
-import { CliError } from '../cli/errors.ts';
-import { bool, type FlagSpec, type Flags, text } from '../cli/flags.ts';
 import type { Kube } from '../kube.ts';
 import { asJson, clone, groupVersion, type KubeObject } from '../object.ts';
 import { readText } from '../resource/files.ts';
@@ -11,8 +13,8 @@ import { nameOf } from '../rest/discovery.ts';
 import { compileTemplate } from './go-template.ts';
 import { sortKeys, toJson } from './json.ts';
 import { compileJsonPath } from './jsonpath.ts';
+import { toKyaml } from './kyaml.ts';
 import { toTypedJson } from './typed-order.ts';
-import { toYaml } from './yaml.ts';
 
 export const templateFormats = [
   'go-template',
@@ -30,6 +32,7 @@ const formats = [
   'jsonpath',
   'jsonpath-as-json',
   'jsonpath-file',
+  'kyaml',
   'name',
   'template',
   'templatefile',
@@ -37,7 +40,7 @@ const formats = [
 ];
 
 export const printFlags: FlagSpec[] = [
-  text('output', `Output format. One of: (json, yaml, name, ${templateFormats.join(', ')}).`, { short: 'o' }),
+  text('output', `Output format. One of: (json, yaml, kyaml, name, ${templateFormats.join(', ')}).`, { short: 'o' }),
   text('template', 'Template string or path to template file to use when -o=go-template, -o=go-template-file.'),
   bool('allow-missing-template-keys', 'Ignore errors in templates when a field or map key is missing.', {
     default: 'true',
@@ -51,15 +54,9 @@ export const dryRunFlag = text('dry-run', 'Must be "none", "server", or "client"
   bare: 'unchanged',
 });
 export type DryRun = 'none' | 'client' | 'server';
+export const dryRunSuffix = { none: '', client: ' (dry run)', server: ' (server dry run)' };
 
 const warned = new WeakSet<Flags>();
-
-/** A warning as kubectl's log has it, with the place in its source that says it. */
-export function warnInLog(kube: Kube, place: string, message: string): void {
-  const at = new Date(kube.io.clock.now()).toISOString();
-  const stamp = `${at.slice(5, 7)}${at.slice(8, 10)} ${at.slice(11, 23)}000`;
-  kube.err(`W${stamp}       1 ${place}] ${message}\n`);
-}
 
 export function dryRunOf(kube: Kube, flags: Flags): DryRun {
   const value = flags.string('dry-run');
@@ -67,7 +64,8 @@ export function dryRunOf(kube: Kube, flags: Flags): DryRun {
   if (value === 'unchanged') {
     if (!warned.has(flags)) {
       warned.add(flags);
-      warnInLog(kube, 'helpers.go:731', '--dry-run is deprecated and can be replaced with --dry-run=client.');
+      const warning = '--dry-run is deprecated and can be replaced with --dry-run=client.';
+      kube.err(`${klog(kube.io.clock, 'W', 'helpers.go:731', warning)}\n`);
     }
     return 'client';
   }
@@ -76,7 +74,7 @@ export function dryRunOf(kube: Kube, flags: Flags): DryRun {
 
 /** Splits "-o jsonpath={.a}" into the format and its argument. */
 export function outputOf(flags: Flags): { format: string; argument: string } {
-  const output = flags.string('output');
+  const output = flags.string('output').replace(/^(json|k?yaml|name)$/i, (format) => format.toLowerCase());
   const at = output.indexOf('=');
   if (at < 0)
     return {
@@ -88,7 +86,7 @@ export function outputOf(flags: Flags): { format: string; argument: string } {
 
 /** Leaves managedFields out of what is shown whole, unless they were asked for; templates and columns see everything. */
 export function withoutManagedFields<T>(object: T, flags: Flags): T {
-  if (!['', 'json', 'yaml'].includes(outputOf(flags).format)) return object;
+  if (!['', 'json', 'yaml', 'kyaml'].includes(outputOf(flags).format)) return object;
   if (flags.has('show-managed-fields') && flags.bool('show-managed-fields')) return object;
   const copy = clone(object) as T & { metadata?: { managedFields?: unknown }; items?: unknown[] };
   delete copy.metadata?.managedFields;
@@ -119,6 +117,8 @@ export async function machineFormat(
       return (object) => toJson(object);
     case 'yaml':
       return toYaml;
+    case 'kyaml':
+      return toKyaml;
     case 'name':
       return (object) => namesOf(object as unknown as KubeObject);
     case 'jsonpath':
@@ -159,7 +159,7 @@ function guarded(kind: string, template: string, render: (value: Json) => string
     } catch (error) {
       const detail = messageOf(error);
       throw new CliError(
-        `error executing ${kind} ${JSON.stringify(template)}: Error executing template: ${detail}. Printing more information for debugging the template:\n\ttemplate was:\n\t\t${template}\n\tobject given to ${kind} engine was:\n\t\t${toGoSyntax(sortKeys(value))}\n\n`,
+        `error executing ${kind} ${JSON.stringify(template)}: Error executing template: ${detail}. Printing more information for debugging the template:\n\ttemplate was:\n\t\t${template}\n\tobject given to ${kind} engine was:\n\t\t${toGoSyntax(sortKeys(value))}\n\n\n`,
       );
     }
   };
@@ -201,7 +201,7 @@ export async function resultPrinter(
 ): Promise<ResultPrinter> {
   const { format } = outputOf(flags);
   if (format === '') {
-    const suffix = dryRun === 'client' ? ' (dry run)' : dryRun === 'server' ? ' (server dry run)' : '';
+    const suffix = dryRunSuffix[dryRun];
     return (object, operation) => {
       const { group } = groupVersion(object.apiVersion);
       kube.out(`${nameOf({ kind: object.kind, group }, object.metadata.name ?? '')} ${operation}${suffix}\n`);

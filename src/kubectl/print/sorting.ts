@@ -1,8 +1,8 @@
 // --sort-by: order by what a JSONPath finds, numbers by value, quantities and times as what they are, missing fields first.
 
 import { compareQuantity, tryParseQuantity } from '../../api/quantity.ts';
+import { CliError } from '../../command/errors.ts';
 import type { Json } from '../../env/env.ts';
-import { CliError } from '../cli/errors.ts';
 import type { KubeObject } from '../object.ts';
 import { asJson } from '../object.ts';
 import { findPath } from './jsonpath.ts';
@@ -27,11 +27,17 @@ function compare(a: Json = null, b: Json = null): number {
 export const noField = (path: string): string =>
   `couldn't find any field with path ${JSON.stringify(`{.${path.replace(/^\{?\.?|\}$/g, '')}}`)} in the list of objects`;
 
-/** `items` in the order of the field at `path`. Throws when no object has it, unless `lenient`, as tables are. */
-export function sortByPath<T>(items: T[], path: string, objectOf: (item: T) => KubeObject, lenient = false): T[] {
+/** `items` in the order of the field at `path`. Throws when no object has it, unless `warn` is given. */
+export function sortByPath<T>(
+  items: T[],
+  path: string,
+  objectOf: (item: T) => KubeObject,
+  warn?: (message: string) => void,
+): T[] {
   const keyed = items.map((item) => ({ item, key: findPath(path, asJson(objectOf(item)))[0] }));
-  if (!lenient && items.length > 0 && keyed.every(({ key }) => key === undefined)) {
-    throw new CliError(noField(path));
+  if (items.length > 0 && keyed.every(({ key }) => key === undefined)) {
+    if (!warn) throw new CliError(noField(path));
+    warn(noField(path));
   }
   return keyed.sort((a, b) => compare(a.key, b.key)).map(({ item }) => item);
 }

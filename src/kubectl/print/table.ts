@@ -1,8 +1,8 @@
 // Server-side Tables as text: the columns `kubectl get` shows, label columns, kinds before names, rows that go on under a watch.
 
+import { alignTabs, tableTabs } from '../../command/tabwriter.ts';
+import { formatGoFloat } from '../../lib/encoding/go-float.ts';
 import type { KubeObject } from '../object.ts';
-import { formatGoFloat } from './number.ts';
-import { alignTabs, tableTabs } from './tabwriter.ts';
 
 export interface Table {
   kind: string;
@@ -32,7 +32,7 @@ function cellText(cell: unknown): string {
 }
 
 /** "a=1,b=2" sorted, or <none>. */
-function labelsText(labels: { [key: string]: string } | undefined): string {
+export function labelsText(labels: { [key: string]: string } | undefined): string {
   const keys = Object.keys(labels ?? {}).sort();
   return keys.length === 0 ? '<none>' : keys.map((key) => `${key}=${labels![key]}`).join(',');
 }

@@ -7,7 +7,7 @@ const order = [
   'immutable data binaryData stringData aggregationRule subjects rules roleRef apiGroup value globalDefault description preemptionPolicy',
   'spec scaleTargetRef minReplicas maxReplicas metrics ingressClassName defaultBackend tls hosts secretName host http paths path pathType backend service',
   'schedule timeZone startingDeadlineSeconds concurrencyPolicy suspend jobTemplate successfulJobsHistoryLimit failedJobsHistoryLimit replicas selector matchLabels template strategy minAvailable maxUnavailable hard scopes',
-  'containers image command args protocol port targetPort nodePort containerPort ports env resources imagePullPolicy securityContext stdin stdinOnce tty',
+  'containers image command args protocol port targetPort nodePort containerPort ports env resources limits requests imagePullPolicy securityContext stdin stdinOnce tty',
   'restartPolicy dnsPolicy clusterIP type externalIPs sessionAffinity loadBalancerIP externalName number',
   'verbs apiGroups resourceNames nonResourceURLs resource target averageUtilization averageValue status userInfo username groups extra',
 ]

@@ -1,8 +1,8 @@
 // cpu=1,memory=1Gi: amounts of resources as flags name them.
 
-import { parseQuantity } from '../../api/quantity.ts';
+import { canonicalQuantity } from '../../api/quantity.ts';
+import { CliError } from '../../command/errors.ts';
 import { messageOf } from '../../lib/errors.ts';
-import { CliError } from '../cli/errors.ts';
 
 export const amountsOf = (list: string): [string, string][] =>
   list
@@ -12,9 +12,8 @@ export const amountsOf = (list: string): [string, string][] =>
       const [name, value] = each.split('=');
       if (!name || !value) throw new CliError(`Invalid argument syntax ${each}, expected <resource>=<value>`);
       try {
-        parseQuantity(value);
+        return [name, canonicalQuantity(value)];
       } catch (error) {
         throw new CliError(messageOf(error));
       }
-      return [name, value];
     });

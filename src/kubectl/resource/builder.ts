@@ -1,11 +1,14 @@
 // What a command works on: arguments (TYPE, TYPE NAME, TYPE/NAME, TYPE,TYPE, all), files, selectors. The grammar and the messages are those of
 // cli-runtime's resource.Builder.
 
-import { CliError, isNotFound, isReason, StatusError } from '../cli/errors.ts';
-import { array, bool, type FlagSpec, type Flags, text } from '../cli/flags.ts';
+import { apiPath } from '../../api/paths.ts';
+import { parseSelector, selectorMatches } from '../../api/selection/labels.ts';
+import { CliError } from '../../command/errors.ts';
+import { array, bool, type FlagSpec, type Flags, text } from '../../command/flags.ts';
+import { isNotFound, isReason, StatusError } from '../cli/errors.ts';
 import type { Kube } from '../kube.ts';
 import { groupVersion, type KubeObject, type ListObject } from '../object.ts';
-import { apiVersionOf, pathOf, type Resource } from '../rest/discovery.ts';
+import { apiVersionOf, collectionPathOf, pathOf, type Resource } from '../rest/discovery.ts';
 import { kustomized, readObjects } from './files.ts';
 
 /** One object, or a whole collection when `name` is undefined. */
@@ -54,7 +57,7 @@ export function filenamesOf(flags: Flags): string[] {
     if (flags.list('filename').length > 0) throw new CliError('only one of -f or -k can be specified');
     return [`${kustomized}${folder}`];
   }
-  return flags.list('filename').flatMap((each) => each.split(','));
+  return flags.list('filename').flatMap((each) => (each ? each.split(',') : []));
 }
 export const localFlag = bool('local', 'Modify and print the objects locally, without contacting the server.');
 export const subresourceFlag = text('subresource', 'Operate on the subresource of the requested object.');
@@ -65,13 +68,16 @@ export interface BuildOptions {
   recursive?: boolean;
   selector?: string;
   fieldSelector?: string;
+  chunkSize?: number;
   all?: boolean;
   allNamespaces?: boolean;
   /** The type of a bare NAME (logs, exec: pods). */
   defaultType?: string;
   /** "resource(s) were provided, but no name was specified" when a type stands alone. */
   requireName?: boolean;
-  /** The objects as the files have them; the server is not asked. */
+  /** Use the objects of the manifests instead of the live ones. */
+  fromFiles?: boolean;
+  /** --local: like `fromFiles`, but also without discovery or a default namespace. */
   local?: boolean;
   /** What a command without anything to work on answers. */
   verb?: string;
@@ -97,6 +103,7 @@ async function typesOf(kube: Kube, argument: string): Promise<Resource[]> {
       }
     } else types.push(await kube.discovery.find(part));
   }
+  if (types.length === 0) throw new CliError(`the server doesn't have a resource type ""`);
   return types;
 }
 
@@ -111,17 +118,28 @@ export async function mappingFor(kube: Kube, object: KubeObject, source: string 
   );
 }
 
+/** Stands in for discovery under --local, where the plural appears only in messages. */
+function guessResource({ apiVersion, kind, metadata }: KubeObject): Resource {
+  const singular = kind.toLowerCase();
+  const names = { ...groupVersion(apiVersion), kind, singular, name: `${singular}s`, shortNames: [] };
+  return { ...names, namespaced: Boolean(metadata.namespace), verbs: [], categories: [], subresources: [] };
+}
+
 /** The objects of files, with their namespace settled. */
 export async function targetsOfFiles(
   kube: Kube,
   filenames: string[],
   recursive = false,
+  selector = '',
+  local = false,
 ): Promise<{ targets: (Target & { object: KubeObject; source: string })[]; errors: unknown[] }> {
   const { objects, errors } = await readObjects(kube.io, filenames, recursive);
   const targets: (Target & { object: KubeObject; source: string })[] = [];
+  const requirements = selector ? parseSelector(selector) : undefined;
   for (const { object, source } of objects) {
+    if (requirements && !selectorMatches(requirements, object.metadata.labels)) continue;
     try {
-      const resource = await mappingFor(kube, object, source);
+      const resource = local ? guessResource(object) : await mappingFor(kube, object, source);
       const { namespace, name } = object.metadata;
       if (resource.namespaced && kube.namespaceGiven && namespace && namespace !== kube.namespace) {
         throw new CliError(
@@ -131,8 +149,9 @@ export async function targetsOfFiles(
       if (resource.namespaced && !namespace) object.metadata.namespace = kube.namespace;
       targets.push({
         resource,
-        namespace: resource.namespaced ? (namespace ?? kube.namespace) : '',
-        name,
+        namespace: resource.namespaced ? namespace || kube.namespace : '',
+        // An undefined name would select the whole collection.
+        name: name ?? '',
         object,
         source,
       });
@@ -158,7 +177,7 @@ export async function resolveTargets(
           : 'when paths, URLs, or stdin is provided as input, you may not specify resource arguments as well',
       );
     }
-    return await targetsOfFiles(kube, filenames, options.recursive);
+    return await targetsOfFiles(kube, filenames, options.recursive, options.selector, options.local);
   }
   if (args.length === 0) throw new CliError(nothingGiven);
   const namespaceOf = (resource: Resource) => (resource.namespaced && !options.allNamespaces ? kube.namespace : '');
@@ -221,14 +240,19 @@ export async function listAll(
   kube: Kube,
   resource: Resource,
   namespace: string,
-  query: { selector?: string | undefined; fieldSelector?: string | undefined } = {},
+  query: { selector?: string | undefined; fieldSelector?: string | undefined; chunkSize?: number } = {},
 ): Promise<ListObject> {
   let result: ListObject | undefined;
   let next = '';
   do {
     const page: ListObject = await explained(resource, query, () =>
-      kube.client.json<ListObject>(pathOf(resource, namespace), {
-        query: { labelSelector: query.selector, fieldSelector: query.fieldSelector, limit: 500, continue: next },
+      kube.client.json<ListObject>(collectionPathOf(resource, namespace), {
+        query: {
+          labelSelector: query.selector,
+          fieldSelector: query.fieldSelector,
+          limit: (query.chunkSize ?? 500) || undefined,
+          continue: next,
+        },
       }),
     );
     page.items ??= [];
@@ -264,6 +288,13 @@ export async function explained<T>(
   }
 }
 
+/** The error to report for a failed read: if the object's namespace is missing too, that is the cause. */
+export async function readError(kube: Kube, { namespace, name }: Target, error: unknown): Promise<unknown> {
+  if (!isNotFound(error) || !name || !namespace || namespace === 'default') return error;
+  const cause = await kube.client.json(apiPath`/api/v1/namespaces/${namespace}`).catch((cause: unknown) => cause);
+  return isNotFound(cause) ? cause : error;
+}
+
 /** Reads every object a command works on. Objects that cannot be read become errors; the rest is still returned. */
 export async function fetchInfos(
   kube: Kube,
@@ -277,7 +308,7 @@ export async function fetchInfos(
   const infos: Info[] = [];
   for (const target of targets) {
     try {
-      if (options.local && target.object) infos.push(infoOf(target, target.object));
+      if ((options.local || options.fromFiles) && target.object) infos.push(infoOf(target, target.object));
       else if (target.name === undefined) {
         const list = await listAll(kube, target.resource, target.namespace, options);
         for (const object of list.items) infos.push(infoOf(target, object));
@@ -287,7 +318,7 @@ export async function fetchInfos(
         infos.push({ ...infoOf(target, object), name: target.name });
       }
     } catch (error) {
-      if (!(options.ignoreNotFound && isNotFound(error))) errors.push(error);
+      if (!(options.ignoreNotFound && isNotFound(error))) errors.push(await readError(kube, target, error));
     }
   }
   return { infos, errors };

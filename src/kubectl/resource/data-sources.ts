@@ -1,8 +1,9 @@
 // Keys and contents for ConfigMaps and Secrets, out of literals, files, folders and files of variables: for `kubectl create` and for kustomize's generators.
 
 import { isConfigMapKey } from '../../api/names.ts';
+import { CliError } from '../../command/errors.ts';
 import { toBytes } from '../../lib/encoding/bytes.ts';
-import { CliError } from '../cli/errors.ts';
+import { attempt } from '../../lib/errors.ts';
 import type { KubectlIo } from '../io.ts';
 
 export interface DataSources {
@@ -19,11 +20,7 @@ export const toBase64 = (bytes: Uint8Array): string => {
 
 /** The text that the bytes are; undefined when they are none. */
 export function textOf(bytes: Uint8Array): string | undefined {
-  try {
-    return new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(bytes);
-  } catch {
-    return undefined;
-  }
+  return attempt(() => new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(bytes));
 }
 
 const sorted = <T>(entries: [string, T][]): { [key: string]: T } =>
@@ -56,17 +53,17 @@ export async function readDataSources(
       add(at < 0 ? plain.slice(plain.lastIndexOf('/') + 1) : source.slice(0, at), toBytes(content));
       continue;
     }
-    const inside = (await io.files.list()).filter(
-      (each) => each.startsWith(`${plain}/`) && !each.slice(plain.length + 1).includes('/'),
-    );
-    if (inside.length === 0) throw new CliError(`error reading ${file}: no such file or directory`);
-    for (const each of inside.sort()) add(each.slice(plain.length + 1), toBytes((await io.files.read(each)) ?? ''));
+    const names = await io.files.list(file);
+    if (!names) throw new CliError(`error reading ${file}: no such file or directory`);
+    for (const name of names) {
+      const data = await io.files.read(`${file}/${name}`);
+      if (data !== undefined) add(name, toBytes(data));
+    }
   }
   for (const literal of sources.literals) {
     const at = literal.indexOf('=');
     if (at <= 0) throw new CliError(`invalid literal source ${literal}, expected key=value`);
-    const value = literal.slice(at + 1).replace(/^(['"])(.*)\1$/s, '$2');
-    add(literal.slice(0, at), toBytes(value));
+    add(literal.slice(0, at), toBytes(literal.slice(at + 1)));
   }
   for (const file of sources.envFiles) {
     const content = await io.files.read(file.replace(/^\.\//, ''));

@@ -1,15 +1,16 @@
 // Objects out of files, folders and stdin: YAML or JSON, several documents a file, Lists flattened.
 
+import { CliError } from '../../command/errors.ts';
 import type { Json } from '../../env/env.ts';
+import { loadModule } from '../../env/load-module.ts';
 import { readLimited } from '../../lib/buffer-limit.ts';
 import { decodeText } from '../../lib/encoding/text.ts';
-import { messageOf } from '../../lib/errors.ts';
-import { CliError } from '../cli/errors.ts';
+import { toYaml } from '../../lib/encoding/yaml.ts';
+import { joinErrors, messageOf } from '../../lib/errors.ts';
 import type { KubectlIo } from '../io.ts';
-import type { KubeObject, ListObject } from '../object.ts';
+import { asJson, type KubeObject, type ListObject } from '../object.ts';
 import { sortKeys } from '../print/json.ts';
 import { parseDocuments } from './documents.ts';
-import { suggestSampleSource } from './sample-hint.ts';
 
 /** Before the name of a folder: what its kustomization builds is meant. */
 export const kustomized = 'kustomize:';
@@ -27,6 +28,12 @@ async function readStdin(io: KubectlIo): Promise<string> {
   return new TextDecoder().decode(await readLimited(io.stdin));
 }
 
+/** Makes standard input readable as the file /dev/stdin. */
+export const withStdinFile = (io: KubectlIo): KubectlIo => ({
+  ...io,
+  files: { ...io.files, read: (name) => (name === '/dev/stdin' ? readLimited(io.stdin) : io.files.read(name)) },
+});
+
 /** The text of a file, or of stdin for "-". */
 export async function readText(io: KubectlIo, name: string): Promise<string> {
   if (name === '-') return await readStdin(io);
@@ -38,6 +45,8 @@ export async function readText(io: KubectlIo, name: string): Promise<string> {
 export interface SourceText {
   source: string;
   text: string;
+  /** The output of kustomize, whose lines are in no file. */
+  generated?: boolean;
 }
 
 const read = new WeakMap<KubectlIo, SourceText[]>();
@@ -61,28 +70,47 @@ async function readAddress(io: KubectlIo, address: string): Promise<string> {
   return decode(await readLimited(response.body ?? undefined));
 }
 
-async function expand(io: KubectlIo, name: string, recursive: boolean): Promise<SourceText[]> {
+async function expand(io: KubectlIo, name: string, recursive: boolean, globs = true): Promise<SourceText[]> {
   if (name === '-') return [{ source: 'STDIN', text: await readStdin(io) }];
   if (/^https?:\/\//.test(name)) return [{ source: name, text: await readAddress(io, name) }];
   const plain = name.replace(/^\.\//, '').replace(/\/+$/, '');
   const content = await io.files.read(plain);
   if (content !== undefined) return [{ source: name, text: decode(content) }];
-  const prefix = plain === '.' || plain === '' ? '' : `${plain}/`;
-  const inside = (await io.files.list()).filter((file) => {
-    if (!file.startsWith(prefix) || !/\.(json|yaml|yml)$/.test(file)) return false;
-    return recursive || !file.slice(prefix.length).includes('/');
-  });
-  const exists = prefix === '' || (await io.files.list()).some((file) => file.startsWith(prefix));
-  if (!exists) {
-    suggestSampleSource(io, name);
+  const names = await io.files.list(name, { recursive });
+  if (!names) {
+    const matches =
+      globs && /[*?[]/.test(name) ? await (await loadModule(() => import('./glob.ts'))).expandGlob(io.files, name) : [];
+    if (matches.length > 0)
+      return (await Promise.all(matches.map((path) => expand(io, path, recursive, false)))).flat();
     throw new CliError(`the path ${JSON.stringify(name)} does not exist`);
   }
+  const prefix = /^\.\/*$/.test(name) ? '' : `${plain}/`;
+  const inside = names.filter((file) => /\.(json|yaml|yml)$/.test(file)).map((file) => prefix + file);
   if (inside.length === 0) {
     throw new CliError(`error reading [${name}]: recognized file extensions are [.json .yaml .yml]`);
   }
   return await Promise.all(
     inside.sort().map(async (file) => ({ source: file, text: decode((await io.files.read(file)) ?? '') })),
   );
+}
+
+/** Splits concatenated JSON objects, as jq prints them. Any other text is returned whole. */
+function splitJsonStream(text: string): string[] {
+  if (!/^\s*\{\s*"/.test(text)) return [text];
+  const parts: string[] = [];
+  let [start, depth, inString] = [0, 0, false];
+  for (let i = 0; i < text.length; i++) {
+    const char = text[i]!;
+    if (depth === 0 && !/[\s{]/.test(char)) return [text];
+    if (char === '\\') i++;
+    else if (char === '"') inString = !inString;
+    else if (!inString && char === '{') depth++;
+    else if (!inString && char === '}' && --depth === 0) {
+      parts.push(text.slice(start, i + 1));
+      start = i + 1;
+    }
+  }
+  return depth === 0 ? parts : [text];
 }
 
 function checkHead(value: Json, source: string): KubeObject {
@@ -97,13 +125,18 @@ function checkHead(value: Json, source: string): KubeObject {
   );
   if (missing.length > 0) {
     const list = missing.map((key) => `${key} not set`);
-    const errors = list.length === 1 ? list[0]! : `[${list.join(', ')}]`;
+    const errors = joinErrors(list);
     throw new CliError(
       `error validating ${JSON.stringify(source)}: error validating data: ${errors}; if you choose to ignore these errors, turn validation off with --validate=false`,
     );
   }
   const object = value as unknown as KubeObject;
-  if (typeof object.metadata !== 'object' || object.metadata === null) object.metadata = {};
+  object.metadata ??= {};
+  const type = Array.isArray(object.metadata) ? 'array' : (typeof object.metadata).replace('boolean', 'bool');
+  if (type !== 'object')
+    throw new CliError(
+      `unable to decode ${JSON.stringify(source)}: json: cannot unmarshal ${type} into Go struct field metadataOnlyObject.metadata of type v1.ObjectMeta`,
+    );
   return object;
 }
 
@@ -119,14 +152,20 @@ export async function readObjects(
     if (name.startsWith(kustomized)) {
       const folder = name.slice(kustomized.length);
       const { buildKustomization } = await import('../kustomize/build.ts');
-      for (const object of await buildKustomization(io, folder)) objects.push({ object, source: folder });
+      const built = await buildKustomization(io, folder);
+      for (const object of built) objects.push({ object, source: folder });
+      // The CRDs may belong to an add-on, which gets a hint.
+      if (built.some(({ kind }) => kind === 'CustomResourceDefinition')) {
+        const text = built.map((object) => toYaml(asJson(object))).join('---\n');
+        read.set(io, [...manifestsRead(io), { source: folder, text, generated: true }]);
+      }
       continue;
     }
     const texts = await expand(io, name, recursive);
     read.set(io, [...manifestsRead(io), ...texts]);
     for (const { source, text } of texts) {
       try {
-        for (const value of parseDocuments(text, source)) {
+        for (const value of splitJsonStream(text).flatMap((part) => parseDocuments(part, source))) {
           const object = checkHead(value, source);
           const isList = object.kind.endsWith('List') && Array.isArray(object['items']);
           const items = isList ? (object as unknown as ListObject).items : [object];

@@ -1,14 +1,14 @@
 // The writes that many commands make: create, patch, replace; with dry run, field manager and field validation in the query.
 
-import { CliError } from '../cli/errors.ts';
-import { bool, duration, type FlagSpec, type Flags, int, text } from '../cli/flags.ts';
+import { CliError } from '../../command/errors.ts';
+import { bool, duration, type FlagSpec, type Flags, int, text } from '../../command/flags.ts';
 import { changeCause } from '../cli/record.ts';
 import type { Kube } from '../kube.ts';
 import type { KubeObject } from '../object.ts';
 import type { DryRun } from '../print/printer.ts';
 import { recordWrite } from '../recent-writes.ts';
 import type { Query, RequestOptions } from '../rest/client.ts';
-import { pathOf, type Resource } from '../rest/discovery.ts';
+import { collectionPathOf, pathOf, type Resource } from '../rest/discovery.ts';
 
 export const lastApplied = 'kubectl.kubernetes.io/last-applied-configuration';
 
@@ -21,6 +21,9 @@ export const patchTypes = {
 
 export const fieldManagerFlag = (manager: string): FlagSpec =>
   text('field-manager', 'Name of the manager used to track field ownership.', { default: manager });
+/** The default manager of apply and diff depends on --server-side. */
+export const applyManagerOf = (flags: Flags): string =>
+  flags.bool('server-side') && !flags.changed('field-manager') ? 'kubectl' : flags.string('field-manager');
 /** How the objects that a command takes away are deleted. */
 export const deletionFlags: FlagSpec[] = [
   text('cascade', 'How dependents are deleted: background, orphan, or foreground.', {
@@ -92,9 +95,12 @@ export async function createObject(
   object: unknown,
   options: WriteOptions,
 ): Promise<KubeObject> {
-  return await write(kube, resource, pathOf(resource, namespace), {
+  // As upstream's resource.Helper does, so that an exported object can be created again.
+  const { metadata, ...rest } = object as KubeObject;
+  const body = metadata?.resourceVersion ? { ...rest, metadata: { ...metadata, resourceVersion: undefined } } : object;
+  return await write(kube, resource, collectionPathOf(resource, namespace), {
     method: 'POST',
-    body: recorded(kube, object),
+    body: recorded(kube, body),
     query: writeQuery(options),
   });
 }

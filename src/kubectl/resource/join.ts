@@ -1,5 +1,6 @@
 // Joins a running container as `run -it` and `debug -it` do: nothing that it printed is missed, whether it spoke before we were there or ended meanwhile.
 
+import { apiPath } from '../../api/paths.ts';
 import { messageOf } from '../../lib/errors.ts';
 import type { CommandContext } from '../cli/command.ts';
 import type { Kube } from '../kube.ts';
@@ -13,7 +14,7 @@ export interface Place {
   container: string;
 }
 
-const pathOf = ({ namespace, pod }: Place): string => `/api/v1/namespaces/${namespace}/pods/${pod}`;
+const pathOf = ({ namespace, pod }: Place): string => apiPath`/api/v1/namespaces/${namespace}/pods/${pod}`;
 
 export async function printLog(kube: Kube, place: Place): Promise<void> {
   const { container } = place;

@@ -1,9 +1,9 @@
 // Labels and label selectors as flags and arguments have them: "app=web,tier=front", "app in (web, api)".
 
 import type { LabelSelector } from '../../api/generated/types.ts';
-import { parseSelector } from '../../api/labels.ts';
+import { parseSelector } from '../../api/selection/labels.ts';
+import { CliError } from '../../command/errors.ts';
 import { messageOf } from '../../lib/errors.ts';
-import { CliError } from '../cli/errors.ts';
 
 /** "a=b,c=d" as labels; nothing but pairs is taken. */
 export function parseLabels(text: string): { [key: string]: string } {

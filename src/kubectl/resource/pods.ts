@@ -1,8 +1,9 @@
 // From a workload to its pods, and which container of a pod is meant when none is named.
 
 import type { LabelSelector, Pod } from '../../api/generated/types.ts';
-import { formatLabelSelector } from '../../api/labels.ts';
-import { CliError } from '../cli/errors.ts';
+import { formatLabelSelector } from '../../api/selection/labels.ts';
+import { CliError } from '../../command/errors.ts';
+import { sleep } from '../../env/clock.ts';
 import type { Kube } from '../kube.ts';
 import { at } from '../object.ts';
 import { type Info, listAll } from './builder.ts';
@@ -20,16 +21,22 @@ function selectorOf(info: Info): string {
   throw new CliError(`cannot find pods of ${resource.kind.toLowerCase()}/${info.name}: it has no selector`);
 }
 
+const pollInterval = 500;
+
 const rank = (pod: Pod): string => {
   const ready = pod.status?.conditions?.some((each) => each.type === 'Ready' && each.status === 'True');
   const phase = { Running: '0', Pending: '1' }[pod.status?.phase ?? ''] ?? '2';
   return `${pod.metadata.deletionTimestamp ? '1' : '0'}${pod.spec.nodeName ? '0' : '1'}${phase}${ready ? '0' : '1'}`;
 };
 
-/** The pods of a workload, those most worth looking at first. */
-export async function podsOfWorkload(kube: Kube, info: Info): Promise<Pod[]> {
+/** The pods of a workload, those most worth looking at first. Waits up to `timeout` milliseconds for one to exist. */
+export async function podsOfWorkload(kube: Kube, info: Info, timeout = 0): Promise<Pod[]> {
   const resource = await kube.discovery.find('pods');
   const list = await listAll(kube, resource, info.namespace, { selector: selectorOf(info) });
+  if (list.items.length === 0 && timeout > 0) {
+    await sleep(kube.io.clock, Math.min(timeout, pollInterval), kube.signal);
+    return podsOfWorkload(kube, info, timeout - pollInterval);
+  }
   return (list.items as unknown as Pod[]).sort((a, b) => (rank(a) < rank(b) ? -1 : rank(a) > rank(b) ? 1 : 0));
 }
 

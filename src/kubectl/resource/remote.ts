@@ -1,7 +1,8 @@
 // A running command of a container: our channel streams (src/lib/http/channel-stream.ts) joined to the terminal.
 
+import { CliError } from '../../command/errors.ts';
 import { channelStreamType, channels, decodeFrames, encodeFrame } from '../../lib/http/channel-stream.ts';
-import { CliError, type Status, StatusError } from '../cli/errors.ts';
+import { type Status, StatusError } from '../cli/errors.ts';
 import type { Kube } from '../kube.ts';
 import { withQuery } from '../rest/client.ts';
 

@@ -1,15 +1,16 @@
 // The revisions of a workload: a deployment's replica sets, the ControllerRevisions of the others.
 
 import type { Deployment, PodTemplateSpec } from '../../api/generated/types.ts';
-import { formatLabelSelector } from '../../api/labels.ts';
+import { apiPath } from '../../api/paths.ts';
+import { formatLabelSelector } from '../../api/selection/labels.ts';
+import { CliError } from '../../command/errors.ts';
+import { alignTabs, tableTabs } from '../../command/tabwriter.ts';
 import type { Json } from '../../env/env.ts';
-import { CliError } from '../cli/errors.ts';
 import { writePodTemplate } from '../describe/pod.ts';
 import { replicaSetsOf } from '../describe/workloads.ts';
 import { DescribeWriter } from '../describe/writer.ts';
 import type { Kube } from '../kube.ts';
 import { at, clone, type KubeObject, type ListObject } from '../object.ts';
-import { alignTabs, tableTabs } from '../print/tabwriter.ts';
 import type { Info } from './builder.ts';
 
 export interface Revision {
@@ -27,16 +28,19 @@ export async function revisionsOf(kube: Kube, info: Info): Promise<Revision[]> {
     return all
       .map((set) => ({
         number: Number(set.metadata.annotations?.[revisionKey] ?? 0),
-        object: set as unknown as KubeObject,
+        object: { ...set, apiVersion: 'apps/v1', kind: 'ReplicaSet' } as unknown as KubeObject,
       }))
       .filter((each) => each.number > 0)
       .sort((a, b) => a.number - b.number);
   }
   if (info.object.kind === 'DaemonSet' || info.object.kind === 'StatefulSet') {
     const selector = formatLabelSelector(at(info.object, 'spec', 'selector') as never);
-    const list = await kube.client.json<ListObject>(`/apis/apps/v1/namespaces/${info.namespace}/controllerrevisions`, {
-      query: { labelSelector: selector },
-    });
+    const list = await kube.client.json<ListObject>(
+      apiPath`/apis/apps/v1/namespaces/${info.namespace}/controllerrevisions`,
+      {
+        query: { labelSelector: selector },
+      },
+    );
     return list.items
       .filter((each) => each.metadata.ownerReferences?.some((owner) => owner.uid === info.object.metadata.uid))
       .map((object) => ({ number: Number(object['revision'] ?? 0), object }))
@@ -74,13 +78,23 @@ export function annotationsAfterUndo(deployment: KubeObject, replicaSet: KubeObj
   ]);
 }
 
+export function describeTemplate(template: unknown): string {
+  const w = new DescribeWriter();
+  writePodTemplate(w, template as PodTemplateSpec);
+  return w.raw();
+}
+
+/** A Deployment's ReplicaSet, or any other workload with the template that it had at that revision. */
+export const objectAtRevision = (workload: KubeObject, { object }: Revision): KubeObject =>
+  workload.kind === 'Deployment' ? object : { ...workload, spec: { ...workload.spec, template: templateOf(object) } };
+
 /** What `rollout history` prints: the table of revisions, or one revision's template. */
 export function historyText(revisions: Revision[], wanted: number): string {
   if (revisions.length === 0) return 'No rollout history found.';
   if (wanted > 0) {
     const found = revisions.find((each) => each.number === wanted);
     if (!found) throw new CliError('unable to find the specified revision');
-    const w = new DescribeWriter();
+
     const template = clone(
       (at(found.object, 'data', 'spec', 'template') ??
         at(found.object, 'spec', 'template')) as unknown as PodTemplateSpec & {
@@ -93,8 +107,7 @@ export function historyText(revisions: Revision[], wanted: number): string {
         ...template.metadata,
         annotations: { ...template.metadata?.annotations, [changeCause]: cause },
       };
-    writePodTemplate(w, template);
-    return w.raw();
+    return describeTemplate(template);
   }
   const causes = revisions.map((each) => each.object.metadata.annotations?.[changeCause] || '<none>');
   const lines = ['REVISION\tCHANGE-CAUSE', ...revisions.map((each, i) => `${each.number}\t${causes[i]}`)];

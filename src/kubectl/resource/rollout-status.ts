@@ -1,6 +1,6 @@
 // How far a rollout is, in the sentences of `rollout status`.
 
-import { CliError } from '../cli/errors.ts';
+import { CliError } from '../../command/errors.ts';
 import { at, type KubeObject } from '../object.ts';
 
 const number = (object: KubeObject, ...path: string[]): number => Number(at(object, ...path) ?? 0);
@@ -64,11 +64,11 @@ export function statusOf(object: KubeObject, revision = 0): { message: string; c
     const wanted = number(object, 'spec', 'replicas');
     const ready = number(object, 'status', 'readyReplicas');
     if (ready < wanted) return waiting(`Waiting for ${wanted - ready} pods to be ready...\n`);
-    const partition = number(object, 'spec', 'updateStrategy', 'rollingUpdate', 'partition');
+    const partition = at(object, 'spec', 'updateStrategy', 'rollingUpdate', 'partition');
     const updated = number(object, 'status', 'updatedReplicas');
     const current = String(at(object, 'status', 'currentRevision') ?? '');
     const update = String(at(object, 'status', 'updateRevision') ?? '');
-    if (partition > 0) {
+    if (typeof partition === 'number') {
       if (updated < wanted - partition)
         return waiting(
           `Waiting for partitioned roll out to finish: ${updated} out of ${wanted - partition} new pods have been updated...\n`,

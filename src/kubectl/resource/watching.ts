@@ -4,7 +4,7 @@ import { sleep, timeoutSignal } from '../../env/clock.ts';
 import { StatusError } from '../cli/errors.ts';
 import type { Kube } from '../kube.ts';
 import type { KubeObject, ListObject } from '../object.ts';
-import { apiVersionOf, pathOf, type Resource } from '../rest/discovery.ts';
+import { apiVersionOf, collectionPathOf, type Resource } from '../rest/discovery.ts';
 
 export interface ObjectEvent {
   object: KubeObject | undefined;
@@ -16,7 +16,7 @@ export async function* watchObject(
   at: { resource: Resource; namespace: string; name: string },
   signal: AbortSignal,
 ): AsyncGenerator<ObjectEvent> {
-  const path = pathOf(at.resource, at.namespace);
+  const path = collectionPathOf(at.resource, at.namespace);
   const fieldSelector = `metadata.name=${at.name}`;
   const kinded = (object: KubeObject | undefined): KubeObject | undefined =>
     object && { ...object, apiVersion: apiVersionOf(at.resource), kind: at.resource.kind };

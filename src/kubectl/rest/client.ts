@@ -1,7 +1,9 @@
 // Requests to the API server: JSON in and out, Status answers as StatusError, Warning headers on stderr, watches as async iterables.
 
+import { CliError, PlainError } from '../../command/errors.ts';
 import { timeoutSignal } from '../../env/clock.ts';
-import { CliError, PlainError, type Status, StatusError } from '../cli/errors.ts';
+import { loadModule } from '../../env/load-module.ts';
+import { type Status, StatusError } from '../cli/errors.ts';
 import type { KubectlIo } from '../io.ts';
 import type { KubeObject } from '../object.ts';
 
@@ -42,17 +44,29 @@ export class ApiClient {
   readonly #io: KubectlIo;
   readonly #credentials: () => Promise<Record<string, string>>;
   readonly #server: string;
+  readonly #verbosity: number;
   /** Identifies the command. Upstream's is a UUID; a timestamp keeps simulations deterministic. */
   #session: string | undefined;
   readonly #warned = new Set<string>();
   /** Milliseconds within which an answer must have come as a whole, a watch included; 0 for no limit. */
   readonly timeout: number;
 
-  constructor(io: KubectlIo, credentials: () => Promise<Record<string, string>>, server: string, timeout = 0) {
+  constructor(
+    io: KubectlIo,
+    credentials: () => Promise<Record<string, string>>,
+    server: string,
+    timeout = 0,
+    verbosity = 0,
+  ) {
+    this.#verbosity = verbosity;
     this.#io = io;
     this.#credentials = credentials;
     this.#server = server;
     this.timeout = timeout;
+  }
+
+  get warningCount(): number {
+    return this.#warned.size;
   }
 
   /** The raw answer, whatever its status. Throws when no server answers. */
@@ -78,9 +92,17 @@ export class ApiClient {
     if (init.body !== undefined) {
       (init.headers as Record<string, string>)['Content-Type'] = options.contentType ?? 'application/json';
     }
+    const transport =
+      this.#verbosity < 6
+        ? this.#io
+        : (await loadModule(() => import('./request-log.ts'))).loggingTransport(
+            this.#io,
+            this.#server,
+            this.#verbosity,
+          );
     let response: Response;
     try {
-      response = await this.#io.fetch(withQuery(path, options.query), init);
+      response = await transport.fetch(withQuery(path, options.query), init);
     } catch (error) {
       if (signal?.aborted || error instanceof CliError) throw error;
       const host = this.#server.replace(/^https?:\/\//, '');

@@ -1,8 +1,9 @@
 // Which resources the server has: aggregated discovery first, the legacy documents where that is not served. Cached per fetch.
 // Add-ons come and go, so the cache resolves only the names of built-in types.
 
+import { collectionPath, objectPath } from '../../api/paths.ts';
 import { qualifiedKind } from '../../api/qualified-kind.ts';
-import { CliError } from '../cli/errors.ts';
+import { CliError } from '../../command/errors.ts';
 import type { KubectlIo } from '../io.ts';
 import type { ApiClient } from './client.ts';
 
@@ -165,7 +166,8 @@ export class Discovery {
     for (const again of [false, true]) {
       if (again) this.invalidate();
       const found = (await this.resources()).find(
-        (each) => each.group === group && each.version === version && each.kind === kind,
+        (each) =>
+          each.group === group && each.version === version && [each.kind, each.kind.toLowerCase()].includes(kind),
       );
       if (found) return found;
     }
@@ -246,9 +248,9 @@ export const groupResource = (resource: Resource): string =>
 export const nameOf = (resource: Pick<Resource, 'kind' | 'group'>, name: string): string =>
   `${resource.kind.toLowerCase()}${resource.group ? `.${resource.group}` : ''}/${name}`;
 
-/** Where a collection, or one object of it, lives. */
-export function pathOf(resource: Resource, namespace: string | undefined, name?: string, subresource?: string): string {
-  const base = resource.group ? `/apis/${resource.group}/${resource.version}` : `/api/${resource.version}`;
-  const scope = resource.namespaced && namespace ? `/namespaces/${encodeURIComponent(namespace)}` : '';
-  return `${base}${scope}/${resource.name}${name ? `/${encodeURIComponent(name)}` : ''}${subresource ? `/${subresource}` : ''}`;
-}
+export const collectionPathOf = (resource: Resource, namespace: string | undefined): string =>
+  collectionPath({ ...resource, plural: resource.name }, namespace);
+
+/** The path of one object. Throws for an empty or invalid name. */
+export const pathOf = (resource: Resource, namespace: string, name: string | undefined, subresource?: string): string =>
+  objectPath({ ...resource, plural: resource.name }, namespace, name, subresource);

@@ -3,6 +3,12 @@
 import type { KubectlIo } from '../io.ts';
 import type { ApiClient } from './client.ts';
 
+interface GroupVersionKind {
+  group: string;
+  version: string;
+  kind: string;
+}
+
 export interface Schema {
   type?: string;
   format?: string;
@@ -13,16 +19,18 @@ export interface Schema {
   allOf?: Schema[];
   required?: string[];
   enum?: unknown[];
+  default?: unknown;
   $ref?: string;
   oneOf?: Schema[];
-  'x-kubernetes-group-version-kind'?: { group: string; version: string; kind: string }[];
+  'x-kubernetes-group-version-kind'?: GroupVersionKind[];
   'x-kubernetes-patch-merge-key'?: string;
   'x-kubernetes-patch-strategy'?: string;
+  'x-kubernetes-embedded-resource'?: boolean;
   'x-kubernetes-int-or-string'?: boolean;
   'x-kubernetes-preserve-unknown-fields'?: boolean;
 }
 
-interface Document {
+export interface Document {
   components?: { schemas?: { [name: string]: Schema } };
 }
 
@@ -59,7 +67,8 @@ export class SchemaNode {
     this.typeDescription = described;
   }
   property(name: string): SchemaNode | undefined {
-    const property = this.schema.properties?.[name];
+    const { properties = {} } = this.schema;
+    const property = Object.hasOwn(properties, name) && properties[name];
     if (property) return new SchemaNode(this.#document, property);
     return this.values();
   }
@@ -88,7 +97,7 @@ export class SchemaNode {
 export async function schemaOf(
   io: KubectlIo,
   client: ApiClient,
-  gvk: { group: string; version: string; kind: string },
+  gvk: GroupVersionKind,
 ): Promise<SchemaNode | undefined> {
   const documents = cache.get(io.fetch) ?? new Map<string, { url: string; document: Document }>();
   cache.set(io.fetch, documents);
@@ -103,11 +112,15 @@ export async function schemaOf(
     known = { url, document: await client.json<Document>(url) };
     documents.set(key, known);
   }
-  for (const [name, schema] of Object.entries(known.document.components?.schemas ?? {})) {
+  return findKind(known.document, gvk);
+}
+
+export function findKind(document: Document, gvk: GroupVersionKind): SchemaNode | undefined {
+  for (const [name, schema] of Object.entries(document.components?.schemas ?? {})) {
     const is = schema['x-kubernetes-group-version-kind']?.some(
       (each) => each.group === gvk.group && each.version === gvk.version && each.kind === gvk.kind,
     );
-    if (is) return new SchemaNode(known.document, schema, name.slice(name.lastIndexOf('.') + 1));
+    if (is) return new SchemaNode(document, schema, name.slice(name.lastIndexOf('.') + 1));
   }
   return undefined;
 }

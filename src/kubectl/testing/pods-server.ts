@@ -1,5 +1,7 @@
 // A terminal in front of a server that knows pods only, for tests of commands that speak with containers.
 
+import { memoryFiles } from '../../files/memory-files.ts';
+import type { ShellFiles } from '../../files/shell-files.ts';
 import type { KubectlIo } from '../io.ts';
 import { createKubeconfig } from '../kubeconfig.ts';
 
@@ -15,9 +17,12 @@ export const textOf = (data: string | Uint8Array): string =>
   typeof data === 'string' ? data : new TextDecoder().decode(data);
 
 /** `answer` answers what is not discovery. `seen` holds what was printed. */
-export function podsTerminal(answer: KubectlIo['fetch']): { io: KubectlIo; seen: { out: string; err: string } } {
+export function podsTerminal(answer: KubectlIo['fetch']): {
+  io: KubectlIo & { files: ShellFiles };
+  seen: { out: string; err: string };
+} {
   const seen = { out: '', err: '' };
-  const io: KubectlIo = {
+  const io: KubectlIo & { files: ShellFiles } = {
     async fetch(path, init) {
       const items = path === '/api' ? [{ versions: [{ version: 'v1', resources: [pods] }] }] : [];
       if (path === '/api' || path === '/apis') return Response.json({ kind: 'APIGroupDiscoveryList', items });
@@ -29,7 +34,7 @@ export function podsTerminal(answer: KubectlIo['fetch']): { io: KubectlIo; seen:
     stderr: (data) => {
       seen.err += textOf(data);
     },
-    files: { read: async () => undefined, list: async () => [] },
+    files: memoryFiles(),
     clock: { now: () => 0, after: () => () => {} },
     config: createKubeconfig(),
   };

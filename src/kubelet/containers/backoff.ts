@@ -1,7 +1,8 @@
-// Waiting longer after each failure of one thing: container restarts and image pulls. Upstream: client-go util/flowcontrol Backoff.
-//
-// Invariants: the wait doubles from `initial` to `max`; after 2 x max without a failure it begins again at `initial`. Times are cluster ms.
+// Per-key exponential backoff for container restarts and image pulls. Upstream: client-go util/flowcontrol Backoff.
+// Invariant: the delay doubles from `initial` to `max`, and resets after 2 x max without a failure. Times are cluster
+// ms.
 
+import { formatDuration } from '../../api/time.ts';
 import type { Clock } from '../../env/clock.ts';
 
 interface Entry {
@@ -21,37 +22,37 @@ export class ItemBackoff {
     this.max = max;
   }
 
-  /** The current wait in ms; 0 if nothing failed yet. */
+  /** The current backoff in ms, or 0 before the first failure. */
   get(id: string): number {
     return this.entries.get(id)?.backoff ?? 0;
   }
 
-  /** Notes a failure (or a new attempt) at `eventTime` and lengthens the wait. */
+  /** Records a failure or new attempt at `eventTime` and increases the backoff. */
   next(id: string, eventTime: number): void {
     const entry = this.entries.get(id);
     const backoff = !entry || this.expired(eventTime, entry) ? this.initial : Math.min(entry.backoff * 2, this.max);
     this.entries.set(id, { backoff, lastUpdate: this.clock.now() });
   }
 
-  /** Milliseconds until something that ended at `eventTime` may be tried again; 0: now. */
+  /** The remaining backoff in ms, measured from `eventTime`. */
   remaining(id: string, eventTime: number): number {
     const entry = this.entries.get(id);
     if (!entry || this.expired(eventTime, entry)) return 0;
     return Math.max(0, eventTime + entry.backoff - this.clock.now());
   }
 
-  /** Milliseconds of wait left since the entry was last lengthened. */
+  /** The remaining backoff in ms, measured from the last call to `next`. */
   remainingSinceUpdate(id: string): number {
     const entry = this.entries.get(id);
     return entry ? this.remaining(id, entry.lastUpdate) : 0;
   }
 
-  /** Milliseconds since the wait was last lengthened. */
+  /** Milliseconds since the last call to `next`. */
   sinceUpdate(id: string): number {
     return this.clock.now() - (this.entries.get(id)?.lastUpdate ?? Number.NEGATIVE_INFINITY);
   }
 
-  /** Forgets entries whose id starts with `prefix` (a pod that is gone). */
+  /** Removes a deleted pod's entries, whose IDs start with `prefix`. */
   forget(prefix: string): void {
     for (const id of this.entries.keys()) if (id.startsWith(prefix)) this.entries.delete(id);
   }
@@ -61,12 +62,5 @@ export class ItemBackoff {
   }
 }
 
-/** Milliseconds as Go prints a time.Duration of whole seconds: "10s", "2m40s", "5m0s". */
-export function goDuration(milliseconds: number): string {
-  if (milliseconds < 1000) return milliseconds === 0 ? '0s' : `${Math.round(milliseconds)}ms`;
-  const seconds = Math.round(milliseconds) / 1000;
-  const h = Math.floor(seconds / 3600);
-  const m = Math.floor((seconds % 3600) / 60);
-  const s = Math.round((seconds % 60) * 1000) / 1000;
-  return `${h > 0 ? `${h}h` : ''}${h > 0 || m > 0 ? `${m}m` : ''}${s}s`;
-}
+/** A Go duration, rounded to milliseconds. */
+export const goDuration = (milliseconds: number): string => formatDuration(Math.round(milliseconds));

@@ -10,7 +10,7 @@ test.each([
   [{ subdomain: 'db' }, 'db-0', `${whole}\tdb-0`],
   [{ subdomain: 'db', setHostnameAsFQDN: true }, whole, `${whole}\tdb-0`],
   [{ subdomain: 'db', hostnameOverride: 'own.example' }, 'own.example', 'own.example'],
-])('hostname and line in /etc/hosts of a pod with %o', (spec, hostname, names) => {
+])('sets the hostname and /etc/hosts entry of a pod with %o', (spec, hostname, names) => {
   const pod = { metadata: { name: 'db-0', namespace: 'shop' }, spec: { containers: [], ...spec } } as unknown as Pod;
   const config = sandboxConfig(pod, 0, { servers: [], domain: 'cluster.local' });
   expect(config.hostname).toBe(hostname);

@@ -1,4 +1,4 @@
-// What the runtime is told about one container and about a pod's sandbox. Upstream: generateContainerConfig, generatePodSandboxConfig.
+// Builds the CRI container and sandbox configuration. Upstream: generateContainerConfig, generatePodSandboxConfig.
 
 import type { Container, Pod, SeccompProfile } from '../../api/generated/types.ts';
 import type { ContainerConfig, Image, Mount, PodSandboxConfig, PortMapping } from '../../cri/runtime.ts';
@@ -39,7 +39,7 @@ export function sandboxConfig(pod: Pod, attempt: number, dns: ClusterDns): PodSa
   };
 }
 
-/** Throws if the whole name is asked for and too long for a hostname. */
+/** Throws if setHostnameAsFQDN is set and the FQDN is too long for a hostname. */
 function podNames({ metadata, spec }: Pod, domain: string): Pick<PodSandboxConfig, 'hostname' | 'fqdn'> {
   if (spec?.hostnameOverride) return { hostname: spec.hostnameOverride };
   const own = spec?.hostname ?? metadata.name.slice(0, 63).replace(/[-.]+$/, '');
@@ -105,7 +105,7 @@ export interface ContainerConfigInputs {
   /** Path on the node of the termination message file. */
   terminationFile: string | undefined;
   nodeMemoryBytes: number;
-  /** Id of the container whose processes an ephemeral one looks at. */
+  /** The ID of the container whose PID namespace an ephemeral container joins. */
   targetId?: string | undefined;
 }
 
@@ -187,7 +187,7 @@ function seccompOf(profile: SeccompProfile | undefined): ContainerConfig['securi
   return undefined;
 }
 
-/** Checks runAsNonRoot. `image`: whom it runs as, as far as the runtime knows. Throws with the text of CreateContainerConfigError. */
+/** Checks runAsNonRoot, falling back to the image's user. Throws the CreateContainerConfigError message. */
 export function verifyRunAsNonRoot(
   pod: Pod,
   container: Container,

@@ -41,12 +41,12 @@ describe('resources', () => {
     expect(qosClass(example)).toBe(wanted);
   });
 
-  test('cgroups by class', () => {
+  test('the cgroup parent depends on the QoS class', () => {
     expect(cgroupParent(pod([{}]))).toBe('/kubepods/besteffort/podu');
     expect(cgroupParent(pod([of('1', '1Gi', true)]))).toBe('/kubepods/podu');
   });
 
-  test('what the pod asks for as a whole bounds its containers together', () => {
+  test('pod-level resources bound all containers together', () => {
     const example = pod([of('1', '1Gi'), {}]);
     expect(podBounds(example)).toEqual({ pids: 1024 });
     example.spec.resources = { requests: { cpu: '200m', memory: '60Mi' }, limits: { cpu: '500m', memory: '100Mi' } };
@@ -54,7 +54,7 @@ describe('resources', () => {
     expect(podRequests(example)).toMatchObject({ milliCpu: 200, memory: 60 * 2 ** 20 });
   });
 
-  test('runAsNonRoot takes users by number only', () => {
+  test('runAsNonRoot requires a numeric, non-root user', () => {
     const example = pod([{ securityContext: { runAsNonRoot: true } }]);
     const verify = (image: { uid?: number; username?: string }) => () =>
       verifyRunAsNonRoot(example, example.spec.containers[0] as Container, image);
@@ -65,7 +65,7 @@ describe('resources', () => {
     expect(verify({ username: 'nginx' })).toThrow('image has non-numeric user (nginx), cannot verify user is non-root');
   });
 
-  test('shares, quota, limits', () => {
+  test('converts requests and limits to CPU shares, CPU quota and a memory limit', () => {
     const container = { name: 'c', resources: { requests: { cpu: '250m' }, limits: { cpu: '500m', memory: '64Mi' } } };
     expect(linuxResources(pod([container]), container, 2 ** 30)).toEqual({
       cpuShares: 256,
@@ -85,7 +85,7 @@ describe('resources', () => {
     expect(oomScoreAdjust(pod([all]), all, 2 ** 30)).toBe(-997);
   });
 
-  test('a pod needs the most of its init phase and its running phase', () => {
+  test("a pod's request is the greater of its init and running phases", () => {
     const sidecar = { ...of('100m', undefined), restartPolicy: 'Always' };
     expect(podRequests(pod([of('1', '1Gi'), of('500m', undefined)])).milliCpu).toBe(1500);
     expect(podRequests(pod([of('1', undefined)], [of('3', undefined)])).milliCpu).toBe(3000);
@@ -122,7 +122,7 @@ describe('downward API', () => {
   ])('%s', (path, wanted) => {
     expect(fieldValue(context, path)).toBe(wanted);
   });
-  test('other fields are refused', () => {
+  test('rejects unsupported fields', () => {
     expect(() => fieldValue(context, 'spec.containers')).toThrow('unsupported fieldPath: spec.containers');
   });
   test('resources in units of the divisor, limits from the node if unset', () => {
@@ -156,10 +156,10 @@ describe('env files', () => {
     ["A='b'c", 'line 1: unexpected content after closing quote'],
     ["A='b\nc", 'line 1: unclosed single quote'],
     ['nothing', "line 1: it is not of the form VAR='value'"],
-  ])('%j is refused', (broken, why) => {
+  ])('rejects %j', (broken, why) => {
     expect(() => envFileValue(broken, 'AFTER')).toThrow(why);
   });
-  test('without the key', () => {
+  test('returns undefined for a missing key', () => {
     expect(envFileValue("A='b'\n", 'B')).toBeUndefined();
   });
 });
@@ -190,7 +190,7 @@ test('every key of a ConfigMap can be a variable', async () => {
   ]);
 });
 
-test('service variables', () => {
+test('generates environment variables for Services', () => {
   const service = (name: string, namespace: string, clusterIP: string): Service => ({
     apiVersion: 'v1',
     kind: 'Service',
@@ -223,7 +223,7 @@ test('service variables', () => {
   );
 });
 
-test('DNS by policy', () => {
+test('DNS configuration follows dnsPolicy', () => {
   const cluster = { servers: ['10.96.0.10'], domain: 'cluster.local' };
   const dns = (spec: object) => podDns({ ...pod([{}]), spec: { containers: [], ...spec } }, cluster);
   expect(dns({})).toEqual({
@@ -246,7 +246,7 @@ test('DNS by policy', () => {
   expect(dns({ dnsConfig }).options).toEqual(['ndots:2', 'edns0']);
 });
 
-test('backoff doubles to its maximum and begins again after a quiet time', async () => {
+test('backoff doubles up to its maximum and resets after a period without failures', async () => {
   const simulation = new Simulation();
   const { clock } = simulation.env('x');
   const backoff = new ItemBackoff(clock);
@@ -273,7 +273,7 @@ test.each([
   [160_000, '2m40s'],
   [300_000, '5m0s'],
   [3_600_000, '1h0m0s'],
-])('duration %i', (milliseconds, wanted) => {
+])('formats %i ms as a Go duration', (milliseconds, wanted) => {
   expect(goDuration(milliseconds)).toBe(wanted);
 });
 
@@ -284,13 +284,13 @@ test.each([
   ['localhost:5000/a/b:c', 'localhost:5000/a/b:c'],
   ['registry.example/x', 'registry.example/x:latest'],
   [`nginx@sha256:${'a'.repeat(64)}`, `docker.io/library/nginx@sha256:${'a'.repeat(64)}`],
-])('image %s', (text, wanted) => {
+])('normalizes the image reference %s', (text, wanted) => {
   const parsed = parseImageReference(text);
   expect('error' in parsed ? parsed.error : formatImageReference(parsed)).toBe(wanted);
 });
 
 test.each(['', 'UPPER', 'a//b', 'a:', 'a:b:c/d', 'nginx@sha256:xyz', '-a', 'a/../b', ' nginx', 'nginx:-x'])(
-  'no image: %j',
+  'rejects the image reference %j',
   (text) => {
     expect(parseImageReference(text)).toHaveProperty('error');
   },

@@ -1,8 +1,7 @@
-// Files of environment variables that a container leaves in an emptyDir volume for the next (fileKeyRef). Upstream: pkg/kubelet/util/env.
-//
-// The form is VAR='value': what stands between the quotes is taken as it is, over several lines too. Blank lines and lines that begin with # are passed over.
+// Parses env files that an earlier container wrote to an emptyDir (fileKeyRef). Upstream: pkg/kubelet/util/env.
+// The format is VAR='value'. Values are literal and may span lines. Blank lines and # comments are skipped.
 
-/** The value of a variable, undefined if the file has none of that name. Throws at a line before it that has another form. */
+/** The variable's value, or undefined if it is absent. Throws on a malformed line before it. */
 export function envFileValue(text: string, key: string): string | undefined {
   const lines = text.split(/\r?\n/);
   for (let at = 0; at < lines.length; at++) {

@@ -1,6 +1,7 @@
-// The environment of a container: services, envFrom, env with sources and $(VAR) references. Upstream: makeEnvironmentVariables, pkg/kubelet/envvars.
-//
-// Invariants: later definitions win; the order is services first, then as written; what is missing and not optional is a CreateContainerConfigError.
+// Builds a container's environment from Services, envFrom and env, expanding $(VAR) references. Upstream:
+// makeEnvironmentVariables, pkg/kubelet/envvars.
+// Invariants: Service variables come first, then the spec's in order, and later definitions win; a missing source that
+// is not optional causes a CreateContainerConfigError.
 
 import type { ConfigMap, Container, EnvVarSource, Pod, Secret, Service } from '../../api/generated/types.ts';
 import { textOfBase64 } from '../../lib/encoding/base64.ts';
@@ -117,7 +118,7 @@ async function allKeys(
   );
 }
 
-/** WEB_SERVICE_HOST, WEB_SERVICE_PORT and the variables of Docker links, for services with a cluster address. */
+/** WEB_SERVICE_HOST, WEB_SERVICE_PORT and Docker link variables, for Services with a cluster IP. */
 export function serviceVariables(services: Service[], namespace: string, links: boolean): Map<string, string> {
   const out = new Map<string, string>();
   const master = services.find(

@@ -1,6 +1,5 @@
-// $(VAR) in commands, arguments and values of variables. Upstream: third_party/forked/golang/expansion.
-//
-// Invariants: "$$" is a literal dollar; a reference that has no value stays as it is written; values are not expanded again.
+// Expands $(VAR) in commands, arguments and environment values. Upstream: third_party/forked/golang/expansion.
+// Invariants: "$$" is a literal dollar sign; undefined references are left unchanged; expansion is not recursive.
 
 export function expand(text: string, lookup: (name: string) => string | undefined): string {
   let out = '';

@@ -1,11 +1,11 @@
-// The downward API: fields and resources of a pod as text. Upstream: pkg/fieldpath, pkg/api/v1/resource (ExtractContainerResourceValue).
+// The downward API. Upstream: pkg/fieldpath, pkg/api/v1/resource (ExtractContainerResourceValue).
 
 import type { Container, Pod, PodStatus, ResourceFieldSelector } from '../../api/generated/types.ts';
 import { parseQuantity, quantityMilliValue, quantityValue } from '../../api/quantity.ts';
 
 export interface FieldContext {
   pod: Pod;
-  /** The kubelet's own, newer than the API's. */
+  /** The kubelet's local status, which may be newer than the API server's. */
   status: PodStatus;
   nodeName: string;
   nodeIp: string;
@@ -50,7 +50,7 @@ function formatMap(map: Record<string, string> | undefined): string {
     .join('\n');
 }
 
-/** "limits.cpu" and so on, in units of the divisor, rounded up. Limits that are not set are the node's. Throws on others. */
+/** Resolves e.g. "limits.cpu" in divisor units, rounded up. Unset limits use the node's. Throws if unsupported. */
 export function resourceValue(
   selector: ResourceFieldSelector,
   container: Container,

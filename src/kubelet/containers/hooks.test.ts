@@ -6,7 +6,7 @@ import { runHook } from './hooks.ts';
 test.each([
   ['HTTP probe failed with statuscode: 404', true],
   ['Get "http://10.244.1.2:80/": dial tcp 10.244.1.2:80: connect: connection refused', false],
-])('a request that ends with "%s": done is %s', async (message, done) => {
+])('an HTTP hook with the result "%s" succeeds: %s', async (message, done) => {
   const env = new Simulation().env('node-1');
   const { runtime, os } = createHollowNode(env);
   os.probeHttp = async () => ({ success: false, message });

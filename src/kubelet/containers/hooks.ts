@@ -1,6 +1,5 @@
-// postStart and preStop. Upstream: pkg/kubelet/lifecycle handlers.go.
-//
-// Time-outs are the machine's: exec hooks are run by the runtime with the container's remaining grace as their limit.
+// Runs postStart and preStop hooks. Upstream: pkg/kubelet/lifecycle handlers.go.
+// Timeouts use the node's clock: the runtime limits exec hooks to the container's remaining grace period.
 
 import type { Container, LifecycleHandler } from '../../api/generated/types.ts';
 import type { NodeOs } from '../../cri/node-os.ts';
@@ -18,7 +17,7 @@ export interface HookContext {
 
 const decoder = new TextDecoder();
 
-/** Runs a handler to its end; rejects with what events show if it failed. */
+/** Runs a handler to completion. On failure, rejects with the message for the Event. */
 export async function runHook(
   context: HookContext,
   container: Container,
@@ -45,7 +44,7 @@ export async function runHook(
       headers: httpHeaders,
       timeoutSeconds,
     });
-    // the request is what counts: unlike a probe's, its answer may have any status
+    // Unlike a probe, an HTTP hook succeeds with any response status.
     if (!outcome.success && !outcome.message.startsWith('HTTP probe failed with statuscode'))
       throw new Error(outcome.message);
     return;

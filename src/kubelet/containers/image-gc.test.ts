@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
-import type { EventRecorder } from '../../client/event-recorder.ts';
+import type { EventRecorder } from '../../client/record/event-recorder.ts';
 import type { ContainerStatus, Image } from '../../cri/runtime.ts';
 import type { Clock } from '../../env/clock.ts';
 import { ImageCollector } from './image-gc.ts';
 
-/** A node with room for 100 bytes of images, each as large as told; `busy` are those that containers were made from. */
+/** A node with a 100-byte image file system. `images` gives the sizes; `busy` lists those in use. */
 function node(images: Record<string, number>, busy: string[]) {
   const present = new Map(Object.entries(images));
   const told: string[] = [];
@@ -31,18 +31,18 @@ function node(images: Record<string, number>, busy: string[]) {
   return { collect, present, told, busy };
 }
 
-test('above 85 % of the room unused images go, the longest unused first, until 80 % are left', async () => {
+test('above 85 % disk usage, removes the least recently used images until usage is 80 %', async () => {
   const { collect, present, told, busy } = node({ a: 20, b: 20, c: 20, d: 20 }, ['a', 'b']);
   await collect(0);
   expect(await collect(300)).toEqual(['a', 'b', 'c', 'd']);
   busy.pop();
   present.set('e', 10);
-  // c and d were never used, b was until the last look
+  // c and d were never used; b was in use until the last collection.
   expect(await collect(300)).toEqual(['a', 'b', 'd', 'e']);
   expect(told).toEqual([]);
 });
 
-test('what is new or in use stays, and the node says that this was not enough', async () => {
+test('keeps new and in-use images, and reports FreeDiskSpaceFailed', async () => {
   const { collect, told } = node({ used: 60, unused: 5, other: 30 }, ['used', 'other']);
   expect(await collect(60)).toEqual(['used', 'unused', 'other']);
   expect(await collect(300)).toEqual(['used', 'other']);

@@ -1,9 +1,8 @@
-// Removes images that no container uses when the node's room for images gets short, those unused for longest first. Upstream: pkg/kubelet/images/image_gc_manager.go.
-//
-// Invariants: an image stays for two minutes after it was pulled or last used; containers that ended use theirs too, until they are removed.
+// Removes least recently used images when disk usage is high. Upstream: pkg/kubelet/images/image_gc_manager.go.
+// Invariants: an image is kept for two minutes after its pull or last use; exited containers count as users.
 
 import type { Node } from '../../api/generated/types.ts';
-import type { EventRecorder } from '../../client/event-recorder.ts';
+import type { EventRecorder } from '../../client/record/event-recorder.ts';
 import type { ContainerRuntime } from '../../cri/runtime.ts';
 import { type Clock, every } from '../../env/clock.ts';
 
@@ -17,7 +16,7 @@ export interface ImageCollectorOptions {
 
 const period = 300_000;
 const minAge = 120_000;
-/** Percent of the room in use above which images go (imageGCHighThresholdPercent), and down to which. */
+/** Disk usage that triggers collection (imageGCHighThresholdPercent), and the target usage. */
 const high = 85;
 const low = 80;
 
@@ -59,7 +58,7 @@ export class ImageCollector {
       );
   }
 
-  /** Ids of images that may go, in the order in which they should. */
+  /** IDs of removable images, least recently used first. */
   async #unused(now: number): Promise<string[]> {
     const { runtime } = this.#options;
     const [images, containers] = await Promise.all([runtime.listImages(), runtime.listContainers()]);

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import type { Pod } from '../../api/generated/types.ts';
 import { ImageManager } from './images.ts';
 
-test('a pull of an hour tells how far it is soon, and leaves the pod events for what comes after', async () => {
+test("an hour-long pull reports progress early without exhausting the pod's Event rate limit", async () => {
   let now = 0;
   const told: number[] = [];
   const calls = {

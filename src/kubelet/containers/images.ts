@@ -1,7 +1,6 @@
-// Makes sure that a container's image is there, as its pull policy says, with waits after failures. Upstream: pkg/kubelet/images image_manager.go.
-//
-// Invariants: pulls run one after another, in order (serialize-image-pulls, upstream's default); after a failed pull of an image for a pod the next one
-// waits 10 s, 20 s, ... 5 min.
+// Pulls images according to imagePullPolicy. Upstream: pkg/kubelet/images image_manager.go.
+// Invariants: pulls run one at a time, in order (serialize-image-pulls, upstream's default); failures back off per pod
+// and image: 10 s, 20 s, ... 5 min.
 
 import type { Container, Pod } from '../../api/generated/types.ts';
 import { parseImageReference } from '../../cri/image-reference.ts';
@@ -12,10 +11,10 @@ import { messageOf } from '../../lib/errors.ts';
 import { goDuration, ItemBackoff } from './backoff.ts';
 import { type ContainerEvents, StartError } from './start-error.ts';
 
-/** ms after a failed pull until the pod is looked at again, which then shows ImagePullBackOff. */
+/** Delay in ms from a failed pull to the next pod sync, which reports ImagePullBackOff. */
 const backOffShownAfter = 3000;
 
-/** ms until an event says how far a pull is, and by what the wait grows: after 25 events about one pod, the next are dropped. */
+/** Backoff (ms) between pull progress Events, because the spam filter drops a pod's Events after 25. */
 const progressWait = { first: 1500, factor: 1.5 };
 
 export interface ImageCalls {
@@ -25,7 +24,7 @@ export interface ImageCalls {
 
 type WantedImage = Pick<Container, 'image' | 'imagePullPolicy'>;
 
-/** What a container needs before it is made: the images that it mounts as volumes, then its own. */
+/** The images that a container needs: its image volumes, then its own image. */
 export function imagesOf({ spec }: Pod, container: Container): WantedImage[] {
   const mounted = (spec.volumes ?? []).flatMap(({ name, image }) =>
     image && container.volumeMounts?.some((mount) => mount.name === name)
@@ -46,7 +45,9 @@ export class ImageManager {
     this.backoff = new ItemBackoff(clock);
   }
 
-  /** Resolves when the image can be used. Rejects with StartError ErrImagePull, ImagePullBackOff, ErrImageNeverPull, InvalidImageName or ImageInspectError. */
+  /**
+   * Rejects with StartError: ErrImagePull, ImagePullBackOff, ErrImageNeverPull, InvalidImageName, ImageInspectError.
+   */
   async ensureImageExists(pod: Pod, wanted: WantedImage, calls: ImageCalls, events: ContainerEvents): Promise<void> {
     const image = wanted.image ?? '';
     const parsed = parseImageReference(image);
@@ -122,14 +123,13 @@ export class ImageManager {
     this.lastErrors.delete(backoffKey);
   }
 
-  /** The pod is gone. */
   forget(podUid: string): void {
     this.backoff.forget(`${podUid}_`);
     for (const key of this.lastErrors.keys()) if (key.startsWith(`${podUid}_`)) this.lastErrors.delete(key);
   }
 }
 
-/** Not of upstream: this cluster's images stand for every version that their originals have. */
+/** Drydock-specific: reports that a built-in image was substituted for the requested version. */
 function tellInstead(image: string, insteadOf: string | undefined, events: ContainerEvents): void {
   if (insteadOf)
     events(
@@ -139,7 +139,7 @@ function tellInstead(image: string, insteadOf: string | undefined, events: Conta
     );
 }
 
-/** A runtime's error as the kubelet shows it, which upstream hears over gRPC: "rpc error: code = NotFound desc = ...". */
+/** Formats a runtime error as upstream receives it over gRPC: "rpc error: code = NotFound desc = ...". */
 export function rpcMessage(error: unknown): string {
   if (error instanceof RuntimeError) return `rpc error: code = ${error.reason} desc = ${error.message}`;
   return messageOf(error);

@@ -1,8 +1,7 @@
-// Stopping containers: preStop, then SIGTERM, then SIGKILL, all within the grace period; regular containers together, then sidecars in reverse order.
-// Upstream: killContainer, killPodWithSyncResult, terminationOrdering in kuberuntime.
-//
-// Invariants: a pod has one grace period, and what a sidecar waits for its turn is taken from it; a container is given at least 2 seconds after its preStop hook
-// and its wait, unless the grace period is 0. With `waitForProxies`, that wait is taken from the grace period too.
+// Graceful termination: preStop, SIGTERM, then SIGKILL. Regular containers stop together, then sidecars in reverse
+// order. Upstream: killContainer, killPodWithSyncResult, terminationOrdering in kuberuntime.
+// Invariants: a pod has one grace period, which includes `waitForProxies` and the time that sidecars wait; a container
+// gets at least 2 seconds after its preStop hook and any wait, unless the grace period is 0.
 
 import type { Container, LifecycleHandler, Pod } from '../../api/generated/types.ts';
 import type { ContainerStatus } from '../../cri/runtime.ts';
@@ -23,12 +22,12 @@ export interface Killer {
 export interface KillOptions {
   /** Undefined for a pod that only the runtime knows. */
   pod: Pod | undefined;
-  /** Of the Killing event; left out: "Stopping container <name>". */
+  /** The Killing Event's message. Default: "Stopping container <name>". */
   message?: string;
   reason?: 'LivenessProbe' | 'StartupProbe' | 'Unknown' | '';
-  /** Overrides the pod's. */
+  /** Overrides the pod's grace period. */
   graceSeconds?: number;
-  /** Resolves when those are gone that the container has to outlive. */
+  /** Resolves when the containers that must stop first have exited. */
   turn?: Promise<unknown>;
 }
 
@@ -36,7 +35,6 @@ const minimumGrace = 2;
 /** Seconds. The proxies never sync while the EndpointSlice controller is down. */
 const proxySyncTimeout = 10;
 
-/** Stops one container and resolves when it is gone. */
 export async function killContainer(
   killer: Killer,
   context: CallContext,
@@ -82,7 +80,7 @@ export async function killContainer(
   await killer.service.stopContainer(context, status.id, name, grace);
 }
 
-/** Resolves with `event`, or when the time is over. */
+/** Waits for `event` or the timeout, whichever comes first. */
 async function within(clock: Clock, milliseconds: number, event: Promise<unknown>): Promise<void> {
   let cancel = () => {};
   const over = new Promise<void>((resolve) => {
@@ -121,7 +119,7 @@ function preStopOf(container: Container | undefined, status: ContainerStatus): L
   return text ? (JSON.parse(text) as LifecycleHandler) : undefined;
 }
 
-/** Stops every container of a pod that runs, sidecars last, then its sandboxes. */
+/** Stops a pod's running containers, sidecars last, and then its sandboxes. */
 export async function killPod(
   killer: Killer,
   context: CallContext,

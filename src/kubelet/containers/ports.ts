@@ -1,8 +1,8 @@
-// Ports by number or by the name a container gave them.
+// Resolves numeric and named container ports.
 
 import type { Container } from '../../api/generated/types.ts';
 
-/** The number, or undefined if no port of that name exists or the number is none. */
+/** Returns undefined for an unknown name or an invalid number. */
 export function resolvePort(container: Container, port: number | string | undefined): number | undefined {
   if (port === undefined) return undefined;
   const named =

@@ -12,7 +12,7 @@ const secret = (auths: object) => made('.dockerconfigjson', JSON.stringify({ aut
 const auth = (user: string) => ({ auth: btoa(`${user}:pass:word`) });
 const names = (auths: object, image: string) => pullCredentials([secret(auths)], image).map(({ username }) => username);
 
-test('keys match as upstream reads them, the most special first', () => {
+test("registry keys match as upstream's do, most specific first", () => {
   const auths = {
     'ghcr.io': auth('all'),
     'ghcr.io/acme': auth('acme'),
@@ -27,7 +27,7 @@ test('keys match as upstream reads them, the most special first', () => {
   expect(names(auths, 'localhost:5000/x')).toEqual([]);
 });
 
-test('a password may have colons; the old form and broken ones', () => {
+test('supports colons in passwords and legacy .dockercfg, and skips malformed Secrets', () => {
   expect(pullCredentials([secret({ 'ghcr.io': auth('me') })], 'ghcr.io/x/y')).toEqual([
     { username: 'me', password: 'pass:word' },
   ]);

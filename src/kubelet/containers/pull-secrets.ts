@@ -1,4 +1,4 @@
-// Credentials for an image's registry out of a pod's imagePullSecrets. Upstream: pkg/credentialprovider keyring.go.
+// Finds registry credentials in a pod's imagePullSecrets. Upstream: pkg/credentialprovider keyring.go.
 
 import type { Pod, Secret } from '../../api/generated/types.ts';
 import { parseImageReference } from '../../cri/image-reference.ts';
@@ -20,7 +20,7 @@ function entriesOf({ data = {} }: Secret): [string, AuthEntry][] {
       ? (Object.entries(JSON.parse(textOfBase64(data['.dockercfg']))) as [string, AuthEntry][])
       : [];
   } catch {
-    return []; // the API server has checked the form; what is wrong all the same opens no registry
+    return []; // Malformed data that passed API validation yields no credentials.
   }
 }
 
@@ -31,7 +31,7 @@ function credentialsOf({ username, password, auth }: AuthEntry): Credentials | u
   return colon < 0 ? undefined : { username: pair.slice(0, colon), password: pair.slice(colon + 1) };
 }
 
-/** Whether a key ("https://index.docker.io/v1/", "*.example.com", "ghcr.io/acme") is for an image ("ghcr.io/acme/shop"). */
+/** Whether a key ("https://index.docker.io/v1/", "*.example.com", "ghcr.io/acme") matches an image name. */
 function matches(key: string, image: string): boolean {
   const place = key
     .replace(/^https?:\/\//, '')
@@ -49,7 +49,7 @@ function matches(key: string, image: string): boolean {
   return hostFits && rest.join('/').startsWith(path.join('/'));
 }
 
-/** What to show the image's registry, the most special key first. */
+/** The credentials to try for an image, most specific key first. */
 export function pullCredentials(secrets: readonly Secret[], image: string): Credentials[] {
   const parsed = parseImageReference(image);
   if ('error' in parsed) return [];
@@ -61,7 +61,7 @@ export function pullCredentials(secrets: readonly Secret[], image: string): Cred
     .flatMap(([, entry]) => credentialsOf(entry) ?? []);
 }
 
-/** The Secrets that a pod names for its images. One that is missing is told, and the pull is tried without it. */
+/** Fetches a pod's imagePullSecrets. A missing one causes a warning, and the pull proceeds without it. */
 export async function pullSecretsOf(
   pod: Pod,
   secret: (name: string) => Promise<Secret | undefined>,

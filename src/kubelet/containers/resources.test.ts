@@ -11,6 +11,6 @@ test.each([
   [{ containers: [limited('10')], initContainers: [limited('5', { restartPolicy: 'Always' })] }, 15],
   [{ containers: [limited('10')], initContainers: [limited('5', { restartPolicy: 'Always' }), limited('50')] }, 55],
   [{ containers: [{}], ...limited('70') }, 70],
-])('the memory of a pod with %j is %d', (spec, bytes) => {
+])('the memory limit of a pod with %j is %d', (spec, bytes) => {
   expect(memoryLimitOf({ spec } as Pod)).toBe(bytes);
 });

@@ -1,15 +1,15 @@
-// From requests and limits to what the kernel is told: cgroup parents by QoS class, cpu shares and quota, memory limits, OOM scores.
+// Converts requests and limits to kernel settings: cgroup parent, CPU shares and quota, memory limit and OOM score.
 // Upstream: pkg/kubelet/cm helpers_linux.go, pkg/kubelet/qos, kubectl/pkg/util/qos, component-helpers/resource.
 
 import type { Container, Pod } from '../../api/generated/types.ts';
-import { qosClass as qosOf } from '../../api/qos.ts';
+import { qosClass as qosOf } from '../../api/helpers/qos.ts';
 import { quantityMilliValue, quantityValue, tryParseQuantity } from '../../api/quantity.ts';
 import type { LinuxContainerResources, PodBounds } from '../../cri/runtime.ts';
 import { isRestartableInit } from '../pods/pod.ts';
 
 type Amounts = Record<string, string> | undefined;
 
-/** Thousandths of a core, of requests or limits. 0 if absent or malformed. */
+/** The CPU request or limit in millicores. 0 if absent or malformed. */
 export function milliCpu(amounts: Amounts): number {
   return amounts?.['cpu'] !== undefined && tryParseQuantity(amounts['cpu']) ? quantityMilliValue(amounts['cpu']) : 0;
 }
@@ -29,10 +29,10 @@ export function cgroupParent(pod: Pod): string {
   return qos === 'Guaranteed' ? `/kubepods/${uid}` : `/kubepods/${qos.toLowerCase()}/${uid}`;
 }
 
-/** Processes and threads that a pod may have (podPidsLimit): one that multiplies without end keeps its node usable. */
+/** The process and thread limit per pod (podPidsLimit), which protects the node from fork bombs. */
 const podPids = 1024;
 
-/** What the spec allows all containers together (spec.resources). */
+/** Pod-level limits (spec.resources), shared by all containers. */
 export function podBounds({ spec }: Pod): PodBounds {
   const { limits } = spec.resources ?? {};
   const cpu = milliCpu(limits);
@@ -59,7 +59,7 @@ function milliCpuToShares(milli: number): number {
 export function linuxResources(pod: Pod, container: Container, nodeMemoryBytes: number): LinuxContainerResources {
   const { requests, limits } = container.resources ?? {};
   const cpuRequest = requests?.['cpu'] === undefined ? milliCpu(limits) : milliCpu(requests);
-  // who has no limit of its own has the pod's
+  // A container without its own limit inherits the pod's.
   const cpuLimit = milliCpu(limits) || milliCpu(pod.spec?.resources?.limits);
   const memoryLimit = amountOf(limits, 'memory') || amountOf(pod.spec?.resources?.limits, 'memory');
   return {
@@ -89,7 +89,7 @@ export interface PodRequests {
   ephemeralStorage: number;
 }
 
-/** What the pod needs at its peak: containers and sidecars together, or an init container beside the sidecars before it, whichever is more; plus overhead. */
+/** The greater of all containers with sidecars, and any init container with earlier sidecars; plus overhead. */
 export function podRequests(pod: Pod): PodRequests {
   const of = (container: Container): PodRequests => {
     const { requests, limits } = container.resources ?? {};
@@ -103,7 +103,7 @@ export function podRequests(pod: Pod): PodRequests {
   const { overhead, resources } = pod.spec ?? {};
   const whole = atOnce(pod, of);
   const asked = resources?.requests;
-  // what the pod asks for as a whole takes the place of the sum
+  // Pod-level requests override the containers' total.
   if (asked?.['cpu'] !== undefined) whole.milliCpu = milliCpu(asked);
   if (asked?.['memory'] !== undefined) whole.memory = amountOf(asked, 'memory');
   return add(whole, {
@@ -113,7 +113,7 @@ export function podRequests(pod: Pod): PodRequests {
   });
 }
 
-/** The memory that a pod may take in all; Infinity if one of its containers has no limit. */
+/** The pod-level memory limit, or else the containers' total, which is Infinity if any is unlimited. */
 export function memoryLimitOf(pod: Pod): number {
   const of = ({ resources }: Container) => ({ ...zero, memory: amountOf(resources?.limits, 'memory') || Infinity });
   return amountOf(pod.spec.resources?.limits, 'memory') || atOnce(pod, of).memory;
@@ -122,7 +122,7 @@ export function memoryLimitOf(pod: Pod): number {
 const zero: PodRequests = { milliCpu: 0, memory: 0, ephemeralStorage: 0 };
 const add = (a: PodRequests, b: PodRequests): PodRequests => combine(a, b, (x, y) => x + y);
 
-/** The most that those containers of a pod come to which run at the same time. */
+/** The peak total over containers that run concurrently. */
 function atOnce(pod: Pod, of: (container: Container) => PodRequests): PodRequests {
   let running = (pod.spec?.containers ?? []).map(of).reduce(add, zero);
   let sidecars = zero;

@@ -3,10 +3,10 @@
 export class StartError extends Error {
   /** "ErrImagePull", "CrashLoopBackOff", "CreateContainerConfigError". */
   readonly reason: string;
-  /** Cluster ms until another attempt makes sense; undefined: the usual wait. */
+  /** Retry delay in cluster ms, or undefined for the default. */
   readonly retryAfter: number | undefined;
 
-  /** The same failure as before, seen again: no Event about it. */
+  /** Marks a repeat of the previous failure, which records no Event. */
   readonly repeated: boolean;
 
   constructor(reason: string, message: string, retryAfter?: number, repeated = false) {

@@ -1,10 +1,11 @@
-// Starting one container: image, configuration, create, start, postStart. Upstream: startContainer in kuberuntime_container.go.
-//
-// Invariant: every step that fails becomes a StartError with upstream's reason and a Warning event "Failed"; nothing half-started is left running.
+// Starts a container: pull, configure, create, start, postStart. Upstream: startContainer in kuberuntime_container.go.
+// Invariants: a failed step yields a StartError with upstream's reason and a "Failed" Warning Event; no partially
+// started container is left running.
 
 import type { Container, EphemeralContainer, Pod, Secret } from '../../api/generated/types.ts';
 import { type ImageMap, mappedImage } from '../../cri/image-map.ts';
 import type { NodeInfo, NodeOs } from '../../cri/node-os.ts';
+import { abortable } from '../../lib/async/abortable.ts';
 import { messageOf } from '../../lib/errors.ts';
 import { podUidLabel } from '../pods/runtime-pod.ts';
 import type { CallContext, RuntimeService } from '../runtime-service.ts';
@@ -25,7 +26,7 @@ export interface Starter {
   killer: Killer;
   nodeInfo(): NodeInfo;
   environment(pod: Pod, container: Container, podIp: string): Promise<{ key: string; value: string }[]>;
-  /** Those of the pod's imagePullSecrets that are there. */
+  /** The pod's imagePullSecrets, skipping missing ones. */
   pullSecrets(pod: Pod): Promise<Secret[]>;
   events(pod: Pod, container: Container): ContainerEvents;
 }
@@ -37,21 +38,11 @@ export interface StartRequest {
   podIp: string;
   restartCount: number;
   hooks: HookContext;
-  /** Aborted when the pod is to end. */
+  /** Aborted when pod termination is requested. */
   ending: AbortSignal;
 }
 
-/** Settles as `work` does, but rejects at once when the signal aborts. */
-function unless<T>(ending: AbortSignal, work: Promise<T>): Promise<T> {
-  return new Promise((resolve, reject) => {
-    const abort = () => reject(ending.reason);
-    if (ending.aborted) abort();
-    ending.addEventListener('abort', abort, { once: true });
-    work.then(resolve, reject).finally(() => ending.removeEventListener('abort', abort));
-  });
-}
-
-/** Resolves with the id of the started container; rejects with StartError, or with anything once the pod is to end. */
+/** Resolves with the container ID. Rejects with StartError, or with any error once the pod is terminating. */
 export async function startContainer(starter: Starter, context: CallContext, request: StartRequest): Promise<string> {
   const { pod, container, restartCount, ending } = request;
   const { service, os } = starter;
@@ -75,9 +66,9 @@ export async function startContainer(starter: Starter, context: CallContext, req
       if (image && image !== wanted.image)
         events('Normal', 'ImageMapped', `The cluster's image map replaces "${wanted.image}" with "${image}"`);
       const present = starter.images.ensureImageExists(pod, { ...wanted, image }, calls, events);
-      // one that fails when its pod has gone leaves nothing behind
+      // A pull that fails after its pod is gone must not leak a backoff entry.
       void present.catch(() => ending.aborted && starter.images.forget(pod.metadata.uid ?? ''));
-      await unless(ending, present);
+      await abortable(present, ending);
     }
   } catch (error) {
     if (error instanceof StartError && !error.repeated) events('Warning', 'Failed', `Error: ${error.reason}`);
@@ -129,9 +120,9 @@ export async function startContainer(starter: Starter, context: CallContext, req
   const postStart = container.lifecycle?.postStart;
   if (postStart) {
     try {
-      await unless(ending, runHook(request.hooks, container, id, postStart, 3600));
+      await abortable(runHook(request.hooks, container, id, postStart, 3600), ending);
     } catch (error) {
-      ending.throwIfAborted(); // the pod's end stops the container
+      ending.throwIfAborted(); // Pod termination will stop the container.
       events('Warning', 'FailedPostStartHook', 'PostStartHook failed');
       const status = await service.runtime.containerStatus(id).catch(() => undefined);
       if (status)
@@ -152,7 +143,7 @@ function runsToCompletion({ spec }: Pod, { name, restartPolicy }: Container): bo
   return (restartPolicy ?? spec?.restartPolicy ?? 'Always') !== 'Always';
 }
 
-/** The container of the pod that an ephemeral one was aimed at. */
+/** Resolves an ephemeral container's targetContainerName to a container ID. */
 async function targetOf({ service }: Starter, pod: Pod, container: Container): Promise<string | undefined> {
   const { targetContainerName } = container as EphemeralContainer;
   if (!targetContainerName) return undefined;
@@ -169,7 +160,7 @@ function failed(events: ContainerEvents, reason: string, message: string): Start
   return new StartError(reason, message);
 }
 
-/** An empty file for the container to write its last words to, mounted at terminationMessagePath. */
+/** Creates the empty file that is mounted at terminationMessagePath. */
 async function makeTerminationFile(
   os: NodeOs,
   pod: Pod,

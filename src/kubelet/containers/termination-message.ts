@@ -1,6 +1,6 @@
-// The last words of containers: from the termination message file, or from the end of the log. Upstream: getTerminationMessage in kuberuntime_container.go.
-//
-// Invariants: read once per container and kept while the container is known; at most 4096 bytes of the file, or 2048 bytes and 80 lines of the log.
+// Reads termination messages from a file or the log. Upstream: getTerminationMessage in kuberuntime_container.go.
+// Invariants: each is read once and cached while its container exists; at most 4096 bytes of the file, or 2048 bytes
+// and 80 lines of the log.
 
 import type { NodeOs } from '../../cri/node-os.ts';
 import type { ContainerRuntime, ContainerStatus } from '../../cri/runtime.ts';
@@ -21,7 +21,7 @@ export class TerminationMessages {
     this.os = os;
   }
 
-  /** Reads the messages of those that ended, and forgets those that are not in `all`. */
+  /** Reads and caches the messages of exited containers. */
   async load(containers: ContainerStatus[]): Promise<void> {
     for (const container of containers)
       if (container.state === 'exited' && !this.known.has(container.id))

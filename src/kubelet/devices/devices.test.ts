@@ -14,7 +14,7 @@ async function allocate(world: NodeWorld, { metadata: { name, uid } }: Pod): Pro
   await world.call(world.client.updateStatus(resourceClaims, { ...claim, status }));
 }
 
-test('a hollow node has whatever device a claim was given, once it is reserved for the pod', async () => {
+test('a hollow node provides any allocated device once the claim is reserved for the pod', async () => {
   const world = await NodeWorld.start();
   await world.node('node-1');
   const pod = await world.create<Pod>(pods, boundPod('user', { command: ['sleep', '600'] }, uses));
@@ -27,7 +27,7 @@ test('a hollow node has whatever device a claim was given, once it is reserved f
   expect(running.status?.phase).toBe('Running');
 });
 
-test('a node without drivers says so, and the pod waits', async () => {
+test('a pod waits, with an Event, if the node has no driver for its device', async () => {
   const world = await NodeWorld.start();
   const { hollow } = await world.node('node-2');
   const os = new Proxy(hollow.os, {

@@ -1,6 +1,5 @@
-// The devices of a pod's claims, made ready before its containers start. Upstream: pkg/kubelet/cm/dra.
-//
-// Invariant: a pod starts only if its claims are reserved for it and each of their devices has a driver on this node.
+// Prepares the devices of a pod's ResourceClaims before its containers start. Upstream: pkg/kubelet/cm/dra.
+// Invariant: a pod starts only if its claims are reserved for it and each device has a driver on this node.
 
 import type { Pod } from '../../api/generated/types.ts';
 import {
@@ -10,11 +9,11 @@ import {
   usedClaim,
 } from '../../client/component-helpers/resource-claims.ts';
 import { resourceClaims } from '../../client/resources.ts';
-import type { RestClient } from '../../client/rest-client.ts';
+import type { RestClient } from '../../client/rest/rest-client.ts';
 import type { NodeOs } from '../../cri/node-os.ts';
-import { messageOf } from '../../lib/errors.ts';
+import { wrapError } from '../../lib/errors.ts';
 
-/** Rejects with upstream's words. */
+/** Rejects with upstream's error messages. */
 export async function prepareDevices(client: RestClient, os: NodeOs, pod: Pod): Promise<void> {
   const all = (pod.spec.resourceClaims ?? []).map((entry) => usedClaim(pod, entry));
   const { resourceClaimName } = pod.status?.extendedResourceClaimStatus ?? {};
@@ -24,9 +23,7 @@ export async function prepareDevices(client: RestClient, os: NodeOs, pod: Pod): 
     const { name, generated } = used;
     if (name === undefined) continue;
     const key = { namespace: pod.metadata.namespace, name };
-    const claim = await client.get(resourceClaims, key).catch((error) => {
-      throw new Error(`fetch ResourceClaim ${name}: ${messageOf(error)}`);
-    });
+    const claim = await client.get(resourceClaims, key).catch(wrapError(`fetch ResourceClaim ${name}`));
     const foreign = generated ? foreignResourceClaim(pod, claim) : undefined;
     if (foreign) throw new Error(foreign);
     if (!isReservedFor(claim, pod))

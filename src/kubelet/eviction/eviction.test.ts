@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { Pod } from '../../api/generated/types.ts';
-import type { EventRecorder } from '../../client/event-recorder.ts';
+import type { EventRecorder } from '../../client/record/event-recorder.ts';
 import { ScaledClock } from '../../env/scaled-clock.ts';
 import type { KillRequest, PodWorkers } from '../pods/pod-workers.ts';
 import { containerNameLabel, podUidLabel } from '../pods/runtime-pod.ts';
@@ -9,7 +9,7 @@ import { EvictionManager } from './manager.ts';
 
 const Mi = 2 ** 20;
 
-/** A node of 1000 MiB memory and disk where a pod's container and its volume "cache" hold as many MiB as told. */
+/** A node with 1000 MiB each of memory and disk. Usage of each pod's container and "cache" volume is in MiB. */
 function node(
   pods: {
     name: string;
@@ -98,13 +98,13 @@ function node(
   return { manager, killed, events, measured, finished };
 }
 
-test('while there is room nobody goes, and nothing is measured', async () => {
+test('without pressure, evicts nothing and does not measure disk usage', async () => {
   const { manager, killed, events, measured } = node([{ name: 'a', memory: 500, root: 300 }]);
   await manager.synchronize();
   expect([killed.size, events, measured, manager.pressures()]).toEqual([0, [], [], []]);
 });
 
-test('who stores more than its volume, its container or all of its containers may is evicted', async () => {
+test('evicts pods that exceed an emptyDir, container or pod storage limit', async () => {
   const limits = (size: string) => ({ resources: { limits: { 'ephemeral-storage': size } } });
   const sidecar = { name: 'other', ...limits('100Mi') };
   const { manager, killed, measured } = node([
@@ -123,7 +123,7 @@ test('who stores more than its volume, its container or all of its containers ma
   expect(measured.flat()).not.toContain('/root/free');
 });
 
-test('a full disk evicts who stores most beyond its request, and nobody else if what it leaves behind is enough', async () => {
+test('disk pressure evicts the pod furthest over its request, and stops if that reclaims enough', async () => {
   const asking = { containers: [{ name: 'main', resources: { requests: { 'ephemeral-storage': '700Mi' } } }] };
   const { manager, killed, events, finished } = node(
     [
@@ -150,7 +150,7 @@ test('a full disk evicts who stores most beyond its request, and nobody else if 
   expect([...killed.keys()]).toEqual(['more']);
 });
 
-test('short of memory, static pods and those that the cluster needs stay, whatever they use', async () => {
+test('memory pressure never evicts static or critical pods', async () => {
   const { manager, killed } = node([
     { name: 'static', memory: 500, annotations: { 'kubernetes.io/config.mirror': 'x' } },
     { name: 'dns', memory: 400, spec: { priority: 2_000_000_000 } },
@@ -160,7 +160,7 @@ test('short of memory, static pods and those that the cluster needs stay, whatev
   expect([...killed.keys()]).toEqual(['small']);
 });
 
-test('short of memory, who uses more than it asked for goes before who has low priority', async () => {
+test('memory pressure evicts pods that exceed their request before low-priority pods', async () => {
   const asking = { priority: -10, containers: [{ name: 'main', resources: { requests: { memory: '600Mi' } } }] };
   const { manager, killed } = node([
     { name: 'asked', memory: 590, spec: asking },
@@ -171,7 +171,7 @@ test('short of memory, who uses more than it asked for goes before who has low p
   expect(manager.pressures()).toEqual(['MemoryPressure']);
 });
 
-test('short of process numbers, who has the most among those of the lowest priority goes', async () => {
+test('PID pressure evicts the lowest-priority pod with the most processes', async () => {
   const { manager, killed } = node([
     { name: 'important', processes: 600, spec: { priority: 10 } },
     { name: 'few', processes: 20 },

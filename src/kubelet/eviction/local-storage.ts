@@ -1,6 +1,6 @@
-// What pods keep on the node's own disk, and which of them keep more than they may. Upstream: localStorageEviction in pkg/kubelet/eviction/eviction_manager.go.
-//
-// Invariant: directories are measured only for pods that have a limit, or all when the disk runs out: measuring costs the node a process.
+// Measures pods' ephemeral storage and checks it against their limits. Upstream: localStorageEviction in
+// pkg/kubelet/eviction/eviction_manager.go.
+// Invariant: measuring runs `du` on the node, so it is done only for pods with a limit, or under disk pressure.
 
 import type { Pod } from '../../api/generated/types.ts';
 import { formatQuantity, quantityOf } from '../../api/quantity.ts';
@@ -24,7 +24,7 @@ export interface PodStorage {
   containers: ReadonlyMap<string, number>;
 }
 
-/** `stats`: of the containers, with the names that their pods know them by. */
+/** `stats` carries each container's name from the pod spec. */
 export async function measureStorage(
   { os, volumePath }: StorageInputs,
   pods: readonly Pod[],
@@ -62,18 +62,18 @@ export async function measureStorage(
 
 async function directorySizes(os: Pick<NodeOs, 'run'>, paths: readonly string[]): Promise<Map<string, number>> {
   if (paths.length === 0) return new Map();
-  // one that went meanwhile is complained about, and the others are told all the same
+  // If a path has disappeared, du prints an error but still reports the others.
   const { stdout } = await os.run(['du', '-sk', ...paths]);
   const lines = decoder.decode(stdout).matchAll(/^(\d+)\s+(.*)$/gm);
   return new Map([...lines].map(([, kibibytes, path = '']) => [path, Number(kibibytes) * 1024]));
 }
 
-/** Whether it has a limit that storageExcess would hold against it. */
+/** Whether the pod has a limit that storageExcess checks. */
 export const hasStorageLimit = ({ spec }: Pod): boolean =>
   (spec.volumes ?? []).some(({ emptyDir }) => emptyDir?.sizeLimit !== undefined && emptyDir.medium !== 'Memory') ||
   spec.containers.some(({ resources }) => resources?.limits?.[resource] !== undefined);
 
-/** Why a pod has to go, in the kubelet's words; undefined: it stays. */
+/** The eviction message if the pod exceeds a storage limit. */
 export function storageExcess({ spec }: Pod, used: PodStorage): string | undefined {
   for (const { name, emptyDir } of spec.volumes ?? []) {
     const limit = amountOf({ size: emptyDir?.sizeLimit ?? '0' }, 'size');

@@ -1,11 +1,10 @@
-// Evicts pods when the node's memory, disk or process numbers run out, and those that store more than they may. Upstream: pkg/kubelet/eviction (signals memory.available,
-// nodefs.available and pid.available, hard thresholds).
-//
-// Invariants: one pod at a time goes for the node's sake, and only when the last one is gone and what ended pods left on the disk is not enough;
-// the node reports the pressure while it is below the threshold and for five minutes after.
+// Node-pressure eviction and enforcement of ephemeral storage limits. Upstream: pkg/kubelet/eviction (signals
+// memory.available, nodefs.available and pid.available, hard thresholds).
+// Invariants: pressure evicts one pod at a time, only after the previous one is gone and reclaiming finished pods' disk
+// space was not enough; the node reports pressure while below the threshold and for five minutes afterwards.
 
 import type { Node, Pod } from '../../api/generated/types.ts';
-import type { EventRecorder } from '../../client/event-recorder.ts';
+import type { EventRecorder } from '../../client/record/event-recorder.ts';
 import type { NodeOs } from '../../cri/node-os.ts';
 import type { ContainerRuntime } from '../../cri/runtime.ts';
 import { type Clock, every } from '../../env/clock.ts';
@@ -19,7 +18,7 @@ export interface EvictionOptions {
   meter: UsageMeter;
   runtime: Pick<ContainerRuntime, 'listContainers' | 'removeContainer'>;
   os: Pick<NodeOs, 'run' | 'disk' | 'pids'>;
-  /** The machine's: what is watched is real memory. */
+  /** The machine's clock, because real memory is being monitored. */
   clock: Clock;
   workers: PodWorkers;
   recorder: EventRecorder;
@@ -28,7 +27,7 @@ export interface EvictionOptions {
   memoryBytes(): number;
   /** Bytes; undefined: 5 % of the capacity, at most 100 MiB; 0: never evict. */
   threshold: number | undefined;
-  /** Containers of this runtime use nothing: do not look. */
+  /** Disables monitoring, for runtimes whose containers use no resources. */
   idle: boolean;
   onPressure(): void;
   signal: AbortSignal;
@@ -38,7 +37,7 @@ export type Pressure = 'MemoryPressure' | 'DiskPressure' | 'PIDPressure';
 
 const period = 10_000;
 const transitionPeriod = 300_000;
-/** Share of the disk and of the process numbers that must be free: nodefs.available<10%, pid.available<10%. */
+/** The fraction of disk space and PIDs that must be free: nodefs.available<10%, pid.available<10%. */
 const freeShare = 0.1;
 
 interface Shortage {
@@ -52,14 +51,14 @@ export class EvictionManager {
   private readonly options: EvictionOptions;
   private readonly lastSeen = new Map<Pressure, number>();
   private reported = '';
-  /** The pod that went last for the node's sake, by uid. */
+  /** The UID of the last pod evicted for node pressure. */
   private last = '';
 
   constructor(options: EvictionOptions) {
     this.options = options;
   }
 
-  /** Those that the node reports now. */
+  /** The pressure conditions that the node currently reports. */
   pressures(): Pressure[] {
     const now = this.options.clock.now();
     return [...this.lastSeen].filter(([, at]) => now - at < transitionPeriod).map(([pressure]) => pressure);
@@ -72,7 +71,6 @@ export class EvictionManager {
     signal.addEventListener('abort', cancel, { once: true });
   }
 
-  /** Looks once. */
   async synchronize(): Promise<void> {
     const { meter, workers, clock, recorder, node } = this.options;
     const stats = await meter.read();
@@ -135,7 +133,7 @@ export class EvictionManager {
     return all.filter(({ available, threshold }) => available < threshold);
   }
 
-  /** Removes the containers of pods that have ended, with what they wrote. Whether there were any. */
+  /** Removes finished pods' containers and their writable layers. Returns whether there were any. */
   private async removeEnded(): Promise<boolean> {
     const { runtime, workers } = this.options;
     const ended = (await runtime.listContainers()).filter(
@@ -149,14 +147,14 @@ export class EvictionManager {
     return pods.length === 0 ? new Map() : measureStorage(this.options, pods, await this.named(stats));
   }
 
-  /** With the names that their pods know the containers by. */
+  /** Adds each container's name from the pod spec. */
   private async named(stats: readonly ContainerUsage[]): Promise<(ContainerUsage & { name: string })[]> {
     const containers = await this.options.runtime.listContainers();
     const names = new Map(containers.map(({ id, labels }) => [id, labels[containerNameLabel] ?? '']));
     return stats.map((stat) => ({ ...stat, name: names.get(stat.containerId) ?? '' }));
   }
 
-  /** `forNode`: the node needs the room, and the pod did nothing that it may not. */
+  /** `forNode`: the cause is node pressure, rather than the pod exceeding a limit. */
   private evict(pod: Pod, message: string, forNode = false): void {
     this.options.recorder.event(pod, 'Warning', 'Evicted', message);
     const disruption = forNode ? { disruption: 'TerminationByKubelet' } : {};

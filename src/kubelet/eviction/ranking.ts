@@ -1,6 +1,6 @@
-// Which pod goes first when the node is short of something, and what it is told. Upstream: pkg/kubelet/eviction/helpers.go.
-//
-// Those that use more than they asked for go first, then by priority, then by how much they are over. Nobody asks for processes: there priority is first.
+// Eviction ranking and messages. Upstream: pkg/kubelet/eviction/helpers.go.
+// Pods are ranked by whether usage exceeds requests, then by priority, then by the excess. PIDs have no requests, so
+// for them priority comes first.
 
 import type { Pod } from '../../api/generated/types.ts';
 import { formatQuantity, quantityOf } from '../../api/quantity.ts';

@@ -1,6 +1,5 @@
-// Gives the machine its pod range, as node.spec.podCIDR says, and the routes to the other nodes' ranges (what kubenet or kindnet does on kind's nodes).
-//
-// Invariant: the machine is configured again only when something that it was told changed.
+// Configures the node's pod CIDR and routes to the other nodes' pod CIDRs, as kubenet or kindnet does.
+// Invariant: the machine is reconfigured only when the configuration changes.
 
 import type { Node } from '../../api/generated/types.ts';
 import type { NodeNetworkConfig, NodeOs } from '../../cri/node-os.ts';
@@ -25,14 +24,14 @@ export class NodeNetwork {
     this.onReady = onReady;
   }
 
-  /** Why pods cannot have a network yet; undefined: they can. */
+  /** Why the pod network is not ready, or undefined if it is. */
   problem(): string | undefined {
     if (this.configured) return undefined;
     const why = this.lastError || 'cni plugin not initialized';
     return `container runtime network not ready: NetworkReady=false reason:NetworkPluginNotReady message:Network plugin returns error: ${why}`;
   }
 
-  /** Resolves when what is known by now is configured, or has failed. */
+  /** Resolves when the pending configuration has been applied or has failed. */
   settled(): Promise<void> {
     return this.work;
   }

@@ -1,11 +1,11 @@
-// The Node object as the kubelet registers and reports it. Upstream: kubelet_node_status.go, nodestatus/setters.go.
-//
-// Invariant: pure functions of what the machine says and of the conditions handed in.
+// Pure functions that build the Node object and its status from machine info and conditions. Upstream:
+// kubelet_node_status.go, nodestatus/setters.go.
 
 import type { ContainerImage, Node, NodeCondition, NodeStatus } from '../../api/generated/types.ts';
 import { canonicalQuantity } from '../../api/quantity.ts';
 import type { NodeInfo } from '../../cri/node-os.ts';
 import { rfc3339 } from '../../env/clock.ts';
+import { joinErrors } from '../../lib/errors.ts';
 import { type KubeletOptions, kubeletVersion } from '../config.ts';
 import type { Pressure } from '../eviction/manager.ts';
 
@@ -14,7 +14,7 @@ export interface NodeFacts {
   /** "crun://1.8.1". */
   runtimeVersion: string;
   images: ContainerImage[];
-  /** Why the node is not ready; empty: it is. */
+  /** Reasons why the node is not ready. Empty if it is ready. */
   problems: string[];
   pressures: readonly Pressure[];
   volumesInUse: string[];
@@ -84,7 +84,7 @@ export function nodeStatus(options: KubeletOptions, facts: NodeFacts, before: No
       systemUUID: info.machineId,
     },
     images: facts.images,
-    // an empty list is written once, to clear what was there
+    // Write an empty list once, to clear the previous value.
     ...(facts.volumesInUse.length > 0 || before?.volumesInUse ? { volumesInUse: facts.volumesInUse } : {}),
   };
 }
@@ -115,16 +115,11 @@ function conditions(facts: NodeFacts, before: NodeCondition[]): NodeCondition[] 
       : make('PIDPressure', false, 'KubeletHasSufficientPID', 'kubelet has sufficient PID available'),
     facts.problems.length === 0
       ? make('Ready', true, 'KubeletReady', 'kubelet is posting ready status')
-      : make(
-          'Ready',
-          false,
-          'KubeletNotReady',
-          facts.problems.length === 1 ? (facts.problems[0] as string) : `[${facts.problems.join(', ')}]`,
-        ),
+      : make('Ready', false, 'KubeletNotReady', joinErrors(facts.problems)),
   ];
 }
 
-/** Reasons of the Events by which a kubelet tells that one of its conditions has become true, or false. */
+/** Event reasons for each node condition becoming True or False. */
 const turns: Readonly<Record<string, readonly [whenTrue: string, whenFalse: string]>> = {
   MemoryPressure: ['NodeHasInsufficientMemory', 'NodeHasSufficientMemory'],
   DiskPressure: ['NodeHasDiskPressure', 'NodeHasNoDiskPressure'],
@@ -132,7 +127,7 @@ const turns: Readonly<Record<string, readonly [whenTrue: string, whenFalse: stri
   Ready: ['NodeReady', 'NodeNotReady'],
 };
 
-/** What is news about a node's conditions, as reasons of Events. */
+/** Event reasons for the conditions that changed. */
 export function turnsOf(before: NodeStatus | undefined, now: NodeStatus): string[] {
   return (now.conditions ?? []).flatMap(({ type, status }) => {
     const old = before?.conditions?.find((condition) => condition.type === type);

@@ -1,12 +1,13 @@
-// Registers the node and keeps its status and its Lease. Upstream: kubelet_node_status.go, component-helpers/apimachinery/lease.
-//
-// Invariants: the Lease is renewed every quarter of its duration; the status is written when it changed, and otherwise every five minutes (the first time after a change
-// sooner or later by up to a half, so that nodes that changed together do not report together for ever); no failure stops it.
+// Registers the node and maintains its status and Lease. Upstream: kubelet_node_status.go,
+// component-helpers/apimachinery/lease.
+// Invariants: the Lease is renewed every quarter of its duration; the status is written on change and otherwise every
+// five minutes; the first interval after a change has up to 50% jitter, so that nodes do not report in lockstep; errors
+// never stop the loop.
 
 import type { Lease, Node } from '../../api/generated/types.ts';
-import { isAlreadyExists, isNotFound } from '../../client/errors.ts';
 import { leases, nodes } from '../../client/resources.ts';
-import type { RestClient } from '../../client/rest-client.ts';
+import { isAlreadyExists, isNotFound } from '../../client/rest/errors.ts';
+import type { RestClient } from '../../client/rest/rest-client.ts';
 import { rfc3339Micro, sleep } from '../../env/clock.ts';
 import type { Env } from '../../env/env.ts';
 import { messageOf } from '../../lib/errors.ts';
@@ -19,18 +20,18 @@ export interface NodeStatusOptions {
   client: RestClient;
   kubelet: KubeletOptions;
   facts(): Promise<NodeFacts>;
-  /** The Node is there: prepares what its status will tell of. */
+  /** Runs setup after registration and before the first status report. */
   prepare(node: Node): Promise<void>;
-  /** Something about the node has changed: the reason of an Event. */
+  /** Records a node Event with this reason. */
   tell(reason: string): void;
-  /** The machine is in another boot than its Node said. */
+  /** Called when the machine's boot ID differs from the Node's. */
   tellReboot(bootId: string): void;
   signal: AbortSignal;
 }
 
 const leaseNamespace = 'kube-node-lease';
 const maxRegisterWait = 7000;
-/** Cluster ms after which the status tells how things stand, ready or not. */
+/** How long (cluster ms) to wait for `prepare` before reporting status anyway. */
 const maxPrepareWait = 10_000;
 
 export class NodeStatusManager {
@@ -46,7 +47,7 @@ export class NodeStatusManager {
     this.options = options;
   }
 
-  /** Creates the Node, or takes over the one that is there; tries until it works. */
+  /** Creates the Node or adopts the existing one, retrying until it succeeds. */
   async register(): Promise<void> {
     const { env, client, kubelet, signal } = this.options;
     let wait = 100;
@@ -59,7 +60,7 @@ export class NodeStatusManager {
           if (!isAlreadyExists(error)) throw error;
           this.node = await this.adopt(wanted);
         }
-        // a node that comes back was ready, and says so as soon as it is again: not ready in between would only taint it
+        // Wait for setup before reporting: a brief NotReady would needlessly taint a restarted node.
         const late = sleep(env.clock, maxPrepareWait, signal).catch(() => {});
         await Promise.race([this.options.prepare(this.node), late]);
         this.reportDue = 0;
@@ -89,7 +90,7 @@ export class NodeStatusManager {
     }
   }
 
-  /** Writes the status if it changed or is due. Calls while one is under way make one more. */
+  /** Writes the status if it changed or is due. Calls during a write coalesce into one more write. */
   update(): Promise<void> {
     if (this.writing) {
       this.again = true;
@@ -110,7 +111,7 @@ export class NodeStatusManager {
     return this.writing;
   }
 
-  /** The node as another reader saw it: our next comparison starts from there. */
+  /** Takes the informer's Node as the baseline for the next comparison. */
   observe(node: Node): void {
     const cordoned = node.spec?.unschedulable === true;
     if (cordoned !== this.cordoned) this.options.tell(cordoned ? 'NodeNotSchedulable' : 'NodeSchedulable');
@@ -150,7 +151,7 @@ export class NodeStatusManager {
     for (const reason of turnsOf(before, wanted)) this.options.tell(reason);
   }
 
-  /** Labels that the kubelet owns are corrected on an existing node; the rest of it stays. */
+  /** Updates only the kubelet-owned labels of an existing Node. */
   private async adopt(wanted: Node): Promise<Node> {
     const { client, kubelet, signal } = this.options;
     const current = await client.get(nodes, { name: kubelet.nodeName }, { signal });

@@ -16,14 +16,14 @@ test.each([
   [{}, { hostIP: '10.0.0.1' }, 'NodePorts'],
   [{ hostIP: '10.0.0.1' }, { hostIP: '10.0.0.2' }, undefined],
   [{}, { protocol: 'UDP' }, undefined],
-])('the host port of %j beside that of %j: %s', (wanted, held, reason) => {
+])('admitting host port %j while %j is in use gives %s', (wanted, held, reason) => {
   expect(admitPod(holding(wanted), [holding(held)], node)?.reason).toBe(reason);
 });
 
 test.each([
   ['linux', undefined],
   ['windows', 'PodOSNotSupported'],
-])('a pod for %s: %s', (name, reason) => {
+])('admitting a pod with OS %s gives %s', (name, reason) => {
   const pod = holding({});
   expect(admitPod({ ...pod, spec: { ...pod.spec, os: { name } } }, [], node)?.reason).toBe(reason);
 });

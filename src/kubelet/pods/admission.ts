@@ -1,5 +1,5 @@
-// What the node itself checks before it runs a pod that was bound to it: its operating system, room, node selector and affinity, host ports, the pod count, sysctls.
-// Upstream: pkg/kubelet/lifecycle/predicate.go (the scheduler's filters once more, because somebody may have bound the pod by hand).
+// Kubelet admission: checks OS, resources, node selector and affinity, host ports, pod count and sysctls. It repeats
+// the scheduler's filters because a pod can be bound directly. Upstream: pkg/kubelet/lifecycle/predicate.go.
 
 import type { ContainerPort, Node, Pod } from '../../api/generated/types.ts';
 import { requiredNodeAffinityMatches, tolerates } from '../../client/index.ts';
@@ -14,7 +14,7 @@ export interface Rejection {
   message: string;
 }
 
-/** Undefined if the pod may run here. `others`: the pods that are admitted already; `pressures`: the node is short of memory, disk or process numbers. */
+/** Returns undefined if the pod is admitted. `others` are the pods that were already admitted. */
 export function admitPod(
   pod: Pod,
   others: Pod[],

@@ -69,13 +69,13 @@ function summary(of: Pod, running: RuntimePod | undefined, verdicts = silent): s
     .join(' ');
 }
 
-test('a new pod gets a sandbox and its containers; one that runs is left alone', () => {
+test('a new pod gets a sandbox and containers; a running pod needs no action', () => {
   expect(summary(pod(), undefined)).toBe('kill new0 start:main');
   expect(summary(pod(), runtimePod([container(main, 'running')]))).toBe('');
   expect(summary(pod(), runtimePod([]))).toBe('start:main');
 });
 
-test('a sandbox that died or has no address is replaced', () => {
+test('a sandbox that is not ready or has no IP address is replaced', () => {
   expect(summary(pod(), runtimePod([container(main, 'exited', 255)], 'notready'))).toBe('kill new1 start:main');
   expect(summary(pod(), runtimePod([container(main, 'running')], 'ready', ''))).toBe('kill new1 start:main');
   expect(summary(pod({ hostNetwork: true }), runtimePod([container(main, 'running')], 'ready', ''))).toBe('');
@@ -93,7 +93,7 @@ test.each([
   expect(summary(pod({ restartPolicy }), runtimePod([container(main, 'exited', exitCode)]))).toBe(wanted);
 });
 
-test('a container may have a policy and rules of its own', () => {
+test("a container's restartPolicy and restartPolicyRules override the pod's policy", () => {
   const own: Container = {
     ...main,
     restartPolicy: 'Never',
@@ -110,7 +110,7 @@ test('a container may have a policy and rules of its own', () => {
   expect(shouldRestart(pod(), others, 7)).toBe(true);
 });
 
-test('a changed image and failed probes stop the container, and start it again if the policy lets them', () => {
+test('an image change or failed probe stops the container, and restarts it if the policy allows', () => {
   const changed = pod({ containers: [{ ...main, image: 'nginx:2' }], restartPolicy: 'Never' });
   expect(summary(changed, runtimePod([container(main, 'running')]))).toBe(
     'start:main stop:Container main definition changed, will be restarted',
@@ -128,7 +128,7 @@ test('a changed image and failed probes stop the container, and start it again i
   );
 });
 
-test('init containers one after the other, then the rest', () => {
+test('init containers run sequentially before app containers', () => {
   const a: Container = { name: 'a' };
   const b: Container = { name: 'b' };
   const of = pod({ initContainers: [a, b] });
@@ -143,7 +143,7 @@ test('init containers one after the other, then the rest', () => {
   expect(summary(of, runtimePod([container(main, 'running')]))).toBe('');
 });
 
-test('sidecars start in their place, wait for their startup probe, and are restarted at any time', () => {
+test('sidecars start in init order, block on their startup probe, and always restart', () => {
   const side: Container = { name: 'side', restartPolicy: 'Always' };
   const setup: Container = { name: 'setup' };
   const of = pod({ initContainers: [side, setup] });
@@ -161,14 +161,14 @@ test('sidecars start in their place, wait for their startup probe, and are resta
   expect(at('success')).toBe('init:setup');
 });
 
-test('a debug container is started once', () => {
+test('an ephemeral container is never restarted', () => {
   const debug = { name: 'debug', image: 'busybox' };
   const of = pod({ ephemeralContainers: [debug] });
   expect(summary(of, runtimePod([container(main, 'running')]))).toBe('debug:debug');
   expect(summary(of, runtimePod([container(main, 'running'), container(debug, 'exited', 1)]))).toBe('');
 });
 
-test('a resource that a container takes only at its start restarts it, another does not', () => {
+test('a resize restarts a container only if that resource has the resizePolicy RestartContainer', () => {
   const before: Container = {
     ...main,
     resources: { limits: { cpu: '1', memory: '64Mi' } },

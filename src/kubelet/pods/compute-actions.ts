@@ -1,7 +1,7 @@
-// What has to be done so that a pod's containers are as its spec says: a pure function of spec and runtime state. Upstream: computePodActions in kuberuntime.
-//
-// Invariants: a pod whose sandbox is gone is rebuilt from its init containers on; init containers run one after the other, sidecars among them keep running;
-// a regular container is started only once all init containers are done.
+// A pure function from a pod's spec and runtime state to the actions that reconcile them. Upstream: computePodActions
+// in kuberuntime.
+// Invariants: a pod that loses its sandbox restarts from its first init container; init containers run sequentially,
+// while sidecars keep running; regular containers start only after initialization completes.
 
 import type { Container, Pod } from '../../api/generated/types.ts';
 import type { ContainerStatus, LinuxContainerResources } from '../../cri/runtime.ts';
@@ -11,7 +11,7 @@ import { containerHashAnnotation, findContainer, type RuntimePod, resourcesAnnot
 
 export type ProbeVerdict = 'success' | 'failure' | 'unknown';
 
-/** What the probes of a container last said, undefined if it has none of that kind. */
+/** A container's latest probe verdicts. Undefined if it has no probe of that kind. */
 export interface Verdicts {
   liveness(containerId: string): ProbeVerdict | undefined;
   startup(containerId: string): ProbeVerdict | undefined;
@@ -117,7 +117,7 @@ export function computePodActions(pod: Pod, runtimePod: RuntimePod | undefined, 
   return actions;
 }
 
-/** Whether a resource changed that the container takes only at its start (resizePolicy). */
+/** Whether a resource with the resizePolicy RestartContainer has changed. */
 function resizeRestarts(pod: Pod, container: Container, status: ContainerStatus): boolean {
   const policies = (container.resizePolicy ?? []).filter(({ restartPolicy }) => restartPolicy === 'RestartContainer');
   const text = status.annotations[resourcesAnnotation];
@@ -204,7 +204,7 @@ function initActions(pod: Pod, runtimePod: RuntimePod | undefined, verdicts: Ver
   return initialized || !blocked;
 }
 
-/** In plain words, for the trace. */
+/** A human-readable summary for the trace. */
 export function describeActions(actions: PodActions, found = true): string {
   const parts: string[] = [];
   if (actions.killPod && found) parts.push('stop what is left of the pod');

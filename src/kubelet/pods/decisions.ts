@@ -1,7 +1,7 @@
-// What the kubelet says of its work on a pod, in the causal log. Where the cluster is stepped through, each decision waits there until it may be carried out.
+// Records the kubelet's decisions in the trace. While the cluster is being stepped, each one waits at its gate.
 
 import type { Pod } from '../../api/generated/types.ts';
-import { referenceTo } from '../../client/keys.ts';
+import { referenceTo } from '../../client/cache/keys.ts';
 import type { Env } from '../../env/env.ts';
 import { messageOf } from '../../lib/errors.ts';
 import type { StartError } from '../containers/start-error.ts';
@@ -11,7 +11,7 @@ import { gracePeriodOf } from './pod.ts';
 import type { SyncRequest } from './pod-workers.ts';
 import type { RuntimePod } from './runtime-pod.ts';
 
-/** Resolves when the pod may be made as its spec says. Looks that found nothing to do are told only if something caused them. */
+/** Resolves when the sync may proceed. A sync with no actions is traced only if a change triggered it. */
 export async function decideToSync(
   env: Env,
   context: CallContext,
@@ -74,7 +74,7 @@ export function noteFailure(env: Env, { causes, pod, uid }: SyncRequest, error: 
   });
 }
 
-/** That a container could not be started. Images that cannot be fetched are told of where they are pulled, and a back-off is no attempt. */
+/** Traces a failed container start. Pull errors are traced by the pull itself, and a backoff is not an attempt. */
 export function noteNoStart(env: Env, context: CallContext, container: string, { reason, message }: StartError): void {
   if (/BackOff$|^ErrImagePull$/.test(reason)) return;
   env.trace.record({

@@ -1,11 +1,10 @@
-// What a pod's specs may refer to, found for its volumes and for its containers' environment: config maps, secrets, tokens, services, the node, the pod itself.
-//
-// Invariant: an object is watched while a pod here uses it, and no longer (release).
+// Supplies a pod's volumes and environment with ConfigMaps, Secrets, tokens, Services, and node and pod fields.
+// Invariant: an object is watched only while a pod on this node uses it (see `release`).
 
 import type { Pod, PodStatus, Service } from '../../api/generated/types.ts';
-import type { Lister } from '../../client/indexer.ts';
+import type { Lister } from '../../client/cache/indexer.ts';
 import type { KubernetesObject } from '../../client/resources.ts';
-import type { RestClient } from '../../client/rest-client.ts';
+import type { RestClient } from '../../client/rest/rest-client.ts';
 import type { NodeInfo } from '../../cri/node-os.ts';
 import type { Env } from '../../env/env.ts';
 import type { KubeletOptions } from '../config.ts';
@@ -71,7 +70,6 @@ export class PodInputs {
     };
   }
 
-  /** The pod is gone. */
   release(uid: string): void {
     this.objects.configMaps.release(uid);
     this.objects.secrets.release(uid);

@@ -1,7 +1,6 @@
-// Brings the containers of one pod to what its spec says, by the actions that computePodActions found. Upstream: kubeGenericRuntimeManager.SyncPod.
-//
-// Invariants: nothing is started before what has to die is dead, nor once the pod is to end; a container that keeps failing waits 10 s, 20 s, ... 5 min between starts;
-// the outcome of each start is remembered for Pod.status until the next attempt.
+// Carries out the actions from computePodActions for one pod. Upstream: kubeGenericRuntimeManager.SyncPod.
+// Invariants: kills complete before any start, and nothing starts once the pod is terminating; a crashing container
+// backs off 10 s, 20 s, ... 5 min; each start's outcome is stored for Pod.status until the next attempt.
 
 import type { Container, Pod, PodStatus } from '../../api/generated/types.ts';
 import type { Env } from '../../env/env.ts';
@@ -25,16 +24,16 @@ export interface PodRuntimeOptions {
   env: Env;
   starter: Starter;
   dns: ClusterDns;
-  /** Makes the devices of its claims usable; rejects with the reason why they are not. */
+  /** Prepares the devices of the pod's ResourceClaims, or rejects with the reason. */
   prepareDevices(pod: Pod): Promise<void>;
   /** An Event about the whole pod. */
   podEvent(pod: Pod, type: 'Normal' | 'Warning', reason: string, message: string): void;
 }
 
 export interface SyncResult {
-  /** Cluster ms until the pod is worth another look because of a wait; undefined: no wait. */
+  /** The delay (cluster ms) until a backoff expires and the pod should be synced again, if any. */
   retryAfter: number | undefined;
-  /** Something failed for which the usual wait is right. */
+  /** A step failed and should be retried after the default delay. */
   failed: boolean;
   /** Something was started or stopped: the runtime's state has changed. */
   acted: boolean;
@@ -47,7 +46,7 @@ export class PodRuntime {
   private readonly crashBackoff: ItemBackoff;
   /** By "uid container". */
   private readonly failures = new Map<string, StartFailure>();
-  /** By container id: the resources it was given since it was created, as JSON. */
+  /** Resources applied by in-place resize, as JSON, by container ID. */
   private readonly resources = new Map<string, string>();
 
   constructor(options: PodRuntimeOptions) {
@@ -150,14 +149,14 @@ export class PodRuntime {
         const wait = error.retryAfter ?? defaultRetry;
         result.failed = true;
         result.retryAfter = Math.min(result.retryAfter ?? wait, wait);
-        // an init container that cannot start keeps those after it waiting
+        // An init container that fails to start blocks those after it.
         if (actions.initContainersToStart.includes(container)) break;
       }
     }
     return result;
   }
 
-  /** Gives the pod and its running containers the resources that the spec has by now. */
+  /** Applies the spec's resources in place to the pod and its running containers. */
   private async resize(
     pod: Pod,
     runtimePod: RuntimePod | undefined,
@@ -181,7 +180,7 @@ export class PodRuntime {
     }
   }
 
-  /** Sandboxes of earlier attempts, once no container remembers them. */
+  /** Removes old sandboxes that no container references. */
   private async removeOldSandboxes(runtimePod: RuntimePod | undefined, context: CallContext): Promise<void> {
     for (const sandbox of runtimePod?.sandboxes.slice(1) ?? [])
       if (
@@ -191,7 +190,7 @@ export class PodRuntime {
         await this.options.starter.service.removePodSandbox(context, sandbox.id);
   }
 
-  /** Throws CrashLoopBackOff if the container ended too recently for its number of failures; otherwise counts this start. */
+  /** Throws CrashLoopBackOff while the container is in backoff; otherwise increases the backoff for next time. */
   private checkBackoff(pod: Pod, container: Container, runtimePod: RuntimePod | undefined): void {
     const last = runtimePod?.containers.find(
       (status) => status.metadata.name === container.name && status.state === 'exited',
@@ -215,7 +214,7 @@ export class PodRuntime {
     this.crashBackoff.next(key, last.finishedAt);
   }
 
-  /** Keeps the newest ended attempt (its log is `--previous`), removes older ones. */
+  /** Removes exited containers except the newest, which serves `kubectl logs --previous`. */
   private async removeOldAttempts(
     context: CallContext,
     container: Container,
@@ -234,7 +233,7 @@ export class PodRuntime {
 function nextRestartCount(pod: Pod, container: Container, runtimePod: RuntimePod | undefined): number {
   const last = findContainer(runtimePod, container.name);
   if (last) return restartCountOf(last) + 1;
-  // the runtime forgot (or the node was set up anew): go on from what the API remembers
+  // The runtime has no record, as after a node is recreated, so continue from the count in the pod's status.
   const statuses = [...(pod.status?.containerStatuses ?? []), ...(pod.status?.initContainerStatuses ?? [])];
   const known = statuses.find((status) => status.name === container.name);
   return known?.containerID ? known.restartCount + 1 : (known?.restartCount ?? 0);

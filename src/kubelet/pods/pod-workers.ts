@@ -1,56 +1,57 @@
-// One worker per pod: its syncs never overlap, and it goes through sync -> terminating -> terminated -> finished and never back. Upstream: pkg/kubelet/pod_workers.go.
-//
-// Invariants: once termination began no container of the pod is started again; a pod is finished only when nothing of it runs and its volumes are gone;
-// a failed step is tried again with backoff; what asked for a sync while one ran makes one more sync, with all its causes; causes that could not
-// be acted on are those of the next try as well.
+// One worker per pod serializes its syncs and moves it through sync -> terminating -> terminated -> finished, never
+// backwards. Upstream: pkg/kubelet/pod_workers.go.
+// Invariants: no container starts once termination begins; a pod is finished only when its containers have stopped and
+// its volumes are removed; failed steps are retried with backoff; requests during a sync coalesce into one more sync
+// with all their causes; causes that were not acted on carry over to the next attempt.
 
 import type { Pod } from '../../api/generated/types.ts';
-import { causeOf } from '../../client/keys.ts';
+import { causeOf } from '../../client/cache/keys.ts';
 import type { Cancel } from '../../env/clock.ts';
 import type { Env } from '../../env/env.ts';
 import type { Cause } from '../../env/trace.ts';
+import { getOrInsert } from '../../lib/maps.ts';
 import { gracePeriodOf, isStaticPod } from './pod.ts';
 
 export type WorkerPhase = 'sync' | 'terminating' | 'terminated' | 'finished';
 
 export interface KillRequest {
-  /** Overrides the pod's grace. */
+  /** Overrides the pod's grace period. */
   graceSeconds?: number;
-  /** Written into the pod's status when it is done: eviction, deadline. */
+  /** Recorded in the pod's final status, as for an eviction or exceeded deadline. */
   reason?: string;
   message?: string;
-  /** Why the pod is no failure of its own ("TerminationByKubelet"): its condition DisruptionTarget, which failure policies of Jobs look at. */
+  /** The DisruptionTarget reason ("TerminationByKubelet") if the pod is not at fault. Job failure policies use it. */
   disruption?: string;
 }
 
 export interface SyncRequest {
   uid: string;
-  /** Undefined: only the runtime knows the pod (the API's object went while nobody looked). */
+  /** Undefined for an orphan: a pod that is in the runtime but no longer in the API. */
   pod: Pod | undefined;
   causes: Cause[];
   kill: KillRequest | undefined;
-  /** Aborted when the pod's termination begins: what a sync still waits for then is in vain. */
+  /** Aborted when termination begins, which cancels whatever the sync is waiting for. */
   ending: AbortSignal;
 }
 
 export interface SyncOutcome {
-  /** All containers have ended for good. */
+  /** All containers have exited and will not restart. */
   terminal: boolean;
-  /** Cluster ms until the next look; undefined: the usual resync. */
+  /** Cluster ms until the next sync. Defaults to the resync period. */
   requeueAfterMs?: number;
-  /** What was asked for is still to be done. */
+  /** The requested work is still pending. */
   postponed?: boolean;
 }
 
-/** The steps, in Kubelet. */
+/** The lifecycle steps, implemented by Kubelet. */
 export interface PodSyncer {
   syncPod(request: SyncRequest): Promise<SyncOutcome>;
   syncTerminatingPod(request: SyncRequest): Promise<void>;
   syncTerminatedPod(request: SyncRequest): Promise<void>;
-  /** The worker has finished; `removed`: the API's object is gone too. */
+  /** Called when the worker finishes. `removed` means that the pod was also deleted from the API. */
   onFinished(uid: string, pod: Pod | undefined, removed: boolean): void;
   onError(request: SyncRequest, error: unknown): void;
-  /** Somebody deleted the pod again with less grace while it is being stopped. */
+  /** Called when a terminating pod is deleted again with a shorter grace period. */
   onGraceShortened(pod: Pod): void;
 }
 
@@ -79,7 +80,7 @@ function terminate(worker: Worker): void {
   worker.ending.abort();
 }
 
-/** Timers and the like are left out: they would pile up, and push out what it all began with. */
+/** Carries causes over to the next sync, except internal ones such as timers, which would crowd out the original. */
 function keepCauses(worker: Worker, { causes }: SyncRequest): void {
   worker.causes = [...causes.filter((cause) => !('reason' in cause)), ...worker.causes].slice(-maxCauses);
 }
@@ -97,7 +98,6 @@ export class PodWorkers {
     this.resyncMs = resyncMs;
   }
 
-  /** A new or changed pod. */
   update(pod: Pod): void {
     const worker = this.worker(pod.metadata.uid ?? '');
     const shortened =
@@ -112,19 +112,19 @@ export class PodWorkers {
     this.enqueue(worker, causeOfUpdate(pod));
   }
 
-  /** A newer revision of a pod, which asks for nothing new. */
+  /** Stores a newer version of a pod without triggering a sync. */
   note(pod: Pod): void {
     this.worker(pod.metadata.uid ?? '').pod = pod;
   }
 
-  /** Takes a pod that is not to run here at all (rejected, or ended long ago): there is nothing to do for it. */
+  /** Marks a rejected or already terminal pod as finished without running it. */
   finish(pod: Pod): void {
     const worker = this.worker(pod.metadata.uid ?? '');
     worker.pod = pod;
     worker.phase = 'finished';
   }
 
-  /** The API's object is gone. */
+  /** Handles the pod's removal from the API. */
   remove(pod: Pod): void {
     const worker = this.workers.get(pod.metadata.uid ?? '');
     if (!worker) return;
@@ -146,7 +146,7 @@ export class PodWorkers {
     this.enqueue(worker, { reason: 'orphan' });
   }
 
-  /** Ends a pod on the node's own account. */
+  /** Starts a kubelet-initiated termination, such as an eviction. */
   kill(uid: string, kill: KillRequest): void {
     const worker = this.workers.get(uid);
     if (worker?.phase !== 'sync') return;
@@ -155,7 +155,7 @@ export class PodWorkers {
     this.enqueue(worker, { reason: kill.reason ?? 'kill' });
   }
 
-  /** Asks for another look at a pod. */
+  /** Requests another sync of a pod. */
   poke(uid: string, cause: Cause): void {
     const worker = this.workers.get(uid);
     if (worker && worker.phase !== 'finished') this.enqueue(worker, cause);
@@ -169,14 +169,14 @@ export class PodWorkers {
     return this.workers.get(uid)?.phase;
   }
 
-  /** Pods that run or may run, newest version each. */
+  /** The latest version of every pod that is not finished. */
   active(): Pod[] {
     return [...this.workers.values()].flatMap((worker) =>
       worker.pod && worker.phase !== 'finished' ? [worker.pod] : [],
     );
   }
 
-  /** The API's object is gone, by force, and the pod may run on for a moment. */
+  /** Whether the pod was force-deleted and may still be running. */
   isLeftover(uid: string): boolean {
     const worker = this.workers.get(uid);
     return worker?.removed === true && worker.phase !== 'finished';
@@ -193,24 +193,19 @@ export class PodWorkers {
   }
 
   private worker(uid: string): Worker {
-    let worker = this.workers.get(uid);
-    if (!worker) {
-      worker = {
-        uid,
-        pod: undefined,
-        phase: 'sync',
-        kill: undefined,
-        removed: false,
-        ending: new AbortController(),
-        causes: [],
-        dirty: false,
-        running: false,
-        timer: undefined,
-        failures: 0,
-      };
-      this.workers.set(uid, worker);
-    }
-    return worker;
+    return getOrInsert(this.workers, uid, () => ({
+      uid,
+      pod: undefined,
+      phase: 'sync',
+      kill: undefined,
+      removed: false,
+      ending: new AbortController(),
+      causes: [],
+      dirty: false,
+      running: false,
+      timer: undefined,
+      failures: 0,
+    }));
   }
 
   private enqueue(worker: Worker, cause: Cause): void {

@@ -1,9 +1,9 @@
-// Small questions about a Pod's spec that many parts of the kubelet ask.
+// Pod helpers shared across the kubelet.
 
 import type { Container, EphemeralContainer, Pod } from '../../api/generated/types.ts';
 import { jsonEqual } from '../status/json-equal.ts';
 
-/** Marks the pods that stand for manifests on the node. */
+/** Marks a mirror pod, which represents a static pod in the API. */
 export const mirrorAnnotation = 'kubernetes.io/config.mirror';
 /** The hash of a static pod's manifest, which is also its UID. */
 export const hashAnnotation = 'kubernetes.io/config.hash';
@@ -58,7 +58,7 @@ export function containerFieldPath(pod: Pod, name: string): string {
   return `spec.${list}{${name}}`;
 }
 
-/** Whether a container that ended with this code is to run again, by its own policy and rules and else the pod's. */
+/** Whether to restart after this exit code: by the container's rules, then its restartPolicy, then the pod's. */
 export function shouldRestart(pod: Pod, container: Container, exitCode: number): boolean {
   for (const rule of container.restartPolicyRules ?? []) {
     const listed = rule.exitCodes?.values?.includes(exitCode) ?? false;
@@ -80,7 +80,7 @@ export function restartsOnFailure(pod: Pod, container?: Container): boolean {
   return (container?.restartPolicy ?? pod.spec?.restartPolicy ?? 'Always') !== 'Never';
 }
 
-/** A short hash of what a restart would change: the container is restarted when it differs (upstream: HashContainer, over name and image). */
+/** Hashes the name and image; a container restarts when its hash changes. Upstream: HashContainer. */
 export function hashContainer(container: Container): string {
   let hash = 0x811c9dc5;
   for (const c of JSON.stringify([container.name, container.image ?? '']))
@@ -88,24 +88,24 @@ export function hashContainer(container: Container): string {
   return (hash >>> 0).toString(16);
 }
 
-/** Whether the pod has ended for good as the API knows it. */
+/** Whether the pod's reported phase is terminal. */
 export function isTerminalPhase(pod: Pod): boolean {
   return pod.status?.phase === 'Succeeded' || pod.status?.phase === 'Failed';
 }
 
-/** What the node needs to work itself, or the cluster: it is never turned away or evicted for want of memory or disk. Upstream: IsCriticalPod. */
+/** Critical pods are never rejected or evicted because of node pressure. Upstream: IsCriticalPod. */
 export function isCritical(pod: Pod): boolean {
   const { metadata, spec } = pod;
   if (isStaticPod(pod)) return true;
   return metadata.annotations?.[mirrorAnnotation] !== undefined || (spec?.priority ?? 0) >= 2_000_000_000;
 }
 
-/** Seconds a stop may take: the deletion's, else the spec's, else 30. A deletion by force takes the object at once, not the containers' time. */
+/** In seconds: the deletion's, else the spec's, else 30. After a force deletion, containers still get the spec's. */
 export function gracePeriodOf(pod: Pod): number {
   return pod.metadata.deletionGracePeriodSeconds || (pod.spec?.terminationGracePeriodSeconds ?? 30);
 }
 
-/** Whether all that a sync acts on is the same in two revisions of a pod. Readiness gates are opened in the status, by others. */
+/** Whether an update needs no sync. Never true with readiness gates, which other components set in the status. */
 export function asksTheSame({ metadata: before }: Pod, pod: Pod): boolean {
   const { generation, deletionTimestamp, labels, annotations } = pod.metadata;
   return (

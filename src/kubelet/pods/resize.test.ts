@@ -16,7 +16,7 @@ const pod = (memory: string, more: object = {}, status: object = {}) =>
 
 const limitOf = (given: Pod) => given.spec.containers[0]?.resources?.limits?.['memory'];
 
-test('a memory limit goes below what is in use only with a restart', async () => {
+test('lowering a memory limit below current usage requires a restart', async () => {
   let used = 60 * 2 ** 20;
   const surroundings = { node, others: () => [], memory: async () => new Map([['main', used]]) };
   const allocations = new Allocations();
@@ -38,7 +38,7 @@ test('a memory limit goes below what is in use only with a restart', async () =>
   expect([allocations.problem('p'), limitOf(allocations.given(pod('30Mi')))]).toEqual([undefined, '30Mi']);
 });
 
-test('a kubelet that starts anew goes on with what a waiting pod had', () => {
+test('a restarted kubelet recovers the allocation of a pod with a pending resize', () => {
   const waiting = {
     conditions: [{ type: 'PodResizePending', status: 'True', reason: 'Infeasible' }],
     containerStatuses: [{ name: 'main', resources: { limits: { memory: '100Mi' } } }],
@@ -47,7 +47,7 @@ test('a kubelet that starts anew goes on with what a waiting pod had', () => {
   expect(limitOf(new Allocations().given(pod('200Mi')))).toBe('200Mi');
 });
 
-test('the bounds of a whole pod change if the node has room and its containers fit in them', async () => {
+test("a pod-level resize must fit the node and cover the containers' usage", async () => {
   const bounded = (memory: string) =>
     ({ ...pod('10Mi'), spec: { ...pod('10Mi').spec, resources: { requests: { memory }, limits: { memory } } } }) as Pod;
   const memory = async () =>

@@ -1,6 +1,6 @@
-// Lets running pods have the requests and limits that they are changed to, once the node has room. Upstream: pkg/kubelet/allocation.
-//
-// Invariant: a pod has all that it asks for or goes on with what it had; why it waits is in its status, from which a kubelet that starts anew goes on.
+// In-place pod resize: allocates changed requests and limits once they fit. Upstream: pkg/kubelet/allocation.
+// Invariant: a resize is all or nothing. A pending one is recorded in the pod's status, from which a restarted kubelet
+// recovers the allocation.
 
 import type { Container, Node, Pod, ResourceRequirements } from '../../api/generated/types.ts';
 import { amountOf, milliCpu, podRequests } from '../containers/resources.ts';
@@ -8,17 +8,17 @@ import { jsonEqual } from '../status/json-equal.ts';
 import { admitPod } from './admission.ts';
 import { isRestartableInit } from './pod.ts';
 
-/** Conditions that a pod has while it waits for what it asks for. */
+/** The conditions of an incomplete resize. */
 export const resizeConditions = ['PodResizePending', 'PodResizeInProgress'];
 
 export interface ResizeProblem {
   type: 'PodResizePending' | 'PodResizeInProgress';
-  /** Deferred: there is no room now. Error: its processes hold more memory than it would have. */
+  /** Deferred: the resize does not fit yet. Error: memory usage exceeds the new limit. */
   reason: 'Infeasible' | 'Deferred' | 'Error';
   message: string;
 }
 
-/** What an Event is to say of a change of resources. */
+/** A resize Event. */
 export interface ResizeNews {
   type: 'Normal' | 'Warning';
   reason: 'ResizeStarted' | 'ResizeCompleted' | 'ResizeDeferred' | 'ResizeInfeasible' | 'ResizeError';
@@ -27,13 +27,13 @@ export interface ResizeNews {
 
 export interface Surroundings {
   node: Node | undefined;
-  /** The other pods that have a place here. */
+  /** The other admitted pods. */
   others(): Pod[];
   /** Bytes that the pod's containers use, by name. */
   memory(): Promise<ReadonlyMap<string, number>>;
 }
 
-/** Stands for the pod as a whole among the names of its containers. */
+/** The key for pod-level resources in maps keyed by container name. */
 const whole = '';
 
 type Resources = ReadonlyMap<string, ResourceRequirements | undefined>;
@@ -42,21 +42,21 @@ export class Allocations {
   /** By pod uid, then by container. */
   readonly #given = new Map<string, Resources>();
   readonly #problems = new Map<string, ResizeProblem>();
-  /** Pods that were given what their containers do not have yet. */
+  /** Pods whose resize is allocated but not yet applied to their containers. */
   readonly #started = new Set<string>();
 
-  /** The pod with the resources that it has. */
+  /** The pod with its allocated resources in place of the desired ones. */
   given(pod: Pod): Pod {
     const resources = this.#given.get(pod.metadata.uid ?? '') ?? rememberedIn(pod);
     return resources && !hasAll(pod, resources) ? withResources(pod, resources) : pod;
   }
 
-  /** Why the pod does not have what it asks for; undefined: it does. */
+  /** The reason why the pod's resize is blocked, if any. */
   problem(uid: string): ResizeProblem | undefined {
     return this.#problems.get(uid);
   }
 
-  /** Gives a pod what it asks for, if that is possible now. Resolves with what is new about that. */
+  /** Allocates the desired resources if possible. Resolves with the Event to record, if any. */
   async allocate(pod: Pod, { node, others, memory }: Surroundings): Promise<ResizeNews | undefined> {
     const uid = pod.metadata.uid ?? '';
     const before = this.given(pod);
@@ -81,7 +81,7 @@ export class Allocations {
     return { type: 'Normal', reason: 'ResizeStarted', message: told(pod, 'started') };
   }
 
-  /** The containers of the pod have what it was given. */
+  /** Records that the allocation has been applied to the containers. */
   complete(pod: Pod): ResizeNews | undefined {
     if (!this.#started.delete(pod.metadata.uid ?? '')) return undefined;
     return { type: 'Normal', reason: 'ResizeCompleted', message: told(pod, 'completed') };
@@ -94,7 +94,7 @@ export class Allocations {
   }
 }
 
-/** Upstream's words for events: what happened, and the resources that the pod asks for. */
+/** Upstream's Event message: the resize state and the desired resources. */
 function told({ metadata, spec }: Pod, what: string, error?: string): string {
   const summary = ({ name, resources: { limits, requests } = {} }: Container) => ({
     name,
@@ -126,7 +126,7 @@ function obstacle(pod: Pod, others: Pod[], node: Node): ResizeProblem | undefine
   return rejection && { type: 'PodResizePending', reason: 'Deferred', message: rejection.message };
 }
 
-/** A limit below what is in use would have the kernel kill the container. */
+/** A memory limit below current usage would get the container OOM-killed. */
 async function tooFull(pod: Pod, before: Pod, memory: Surroundings['memory']): Promise<ResizeProblem | undefined> {
   const limitOf = (container: Pick<Container, 'resources'> | undefined) =>
     amountOf(container?.resources?.limits, 'memory') || Infinity;
@@ -160,7 +160,7 @@ const partsOf = (pod: Pod): Pick<Container, 'name' | 'resources' | 'resizePolicy
 
 const resourcesOf = (pod: Pod): Resources => new Map(partsOf(pod).map(({ name, resources }) => [name, resources]));
 
-/** What the status says that a pod has which waits for more. */
+/** Recovers the allocation from the status of a pod with an incomplete resize. */
 function rememberedIn(pod: Pod): Resources | undefined {
   const { status } = pod;
   if (!status?.conditions?.some(({ type }) => resizeConditions.includes(type))) return undefined;

@@ -1,7 +1,7 @@
-// What runs on this node, as last listed by the runtime, and the generator of pod lifecycle events: container events make it list again, and a slow relist
-// finds what events missed. Upstream: pkg/kubelet/pleg (generic and evented) with the pod cache.
-//
-// Invariants: at most one listing is under way; `fresh` resolves with a listing that began after it was called; each change of a container's state is told once.
+// The pod lifecycle event generator (PLEG) and its cache of runtime state. Container events trigger a relist, and a
+// periodic relist catches missed events. Upstream: pkg/kubelet/pleg (generic and evented) with the pod cache.
+// Invariants: at most one relist runs at a time; `fresh` uses a relist that started after the call; each container
+// state change is reported once.
 
 import type { ContainerRuntime, ContainerStatus } from '../../cri/runtime.ts';
 import { type Cancel, sleep } from '../../env/clock.ts';
@@ -16,7 +16,7 @@ export interface RuntimeCacheOptions {
   onChange(podUid: string, spanId: string): void;
   /** The span that last started or stopped a container, if this kubelet did. */
   causeOf?(containerId: string): LastCall | undefined;
-  /** A listing failed or worked again. */
+  /** Called when a relist fails or recovers. */
   onHealth(error: unknown): void;
   /** ms between relists while events flow. Default 300 s, as upstream's evented PLEG. */
   relistPeriodMs?: number;
@@ -46,13 +46,13 @@ export class RuntimeCache {
     return [...this.pods.values()];
   }
 
-  /** Lists again and resolves with the pod. Rejects if the runtime does not answer. */
+  /** Relists and resolves with the pod. Rejects if the runtime is unavailable. */
   async fresh(uid: string): Promise<RuntimePod | undefined> {
     await this.relist();
     return this.pods.get(uid);
   }
 
-  /** Lists; concurrent callers share a listing that begins after they called. */
+  /** Concurrent callers share one relist, which starts after their calls. */
   relist(): Promise<void> {
     if (!this.running) {
       this.running = this.list().finally(() => {
@@ -83,7 +83,7 @@ export class RuntimeCache {
           void this.relist().catch(() => {});
         }
       } catch {
-        // the stream broke: relist quickly until there is a new one
+        // The event stream failed: relist frequently until it reconnects.
       }
       this.eventsFlow = false;
       if (signal.aborted) return;

@@ -1,8 +1,9 @@
-// A pod as the container runtime knows it: its sandboxes and containers, found by the labels the kubelet put on them. Upstream: pkg/kubelet/container PodStatus.
-//
-// Invariant: sandboxes and containers are sorted newest first (by attempt, then creation), so the first of a name is the current one.
+// The runtime's view of a pod: its sandboxes and containers, grouped by the kubelet's labels. Upstream:
+// pkg/kubelet/container PodStatus.
+// Invariant: both are sorted newest first (by attempt, then creation time), so the first match is the current one.
 
 import type { ContainerStatus, PodSandboxStatus } from '../../cri/runtime.ts';
+import { getOrInsert } from '../../lib/maps.ts';
 import { hashAnnotation } from './pod.ts';
 
 export const podNameLabel = 'io.kubernetes.pod.name';
@@ -27,16 +28,10 @@ export interface RuntimePod {
   containers: ContainerStatus[];
 }
 
-/** Groups what the runtime lists by pod uid. */
 export function groupByPod(sandboxes: PodSandboxStatus[], containers: ContainerStatus[]): Map<string, RuntimePod> {
   const pods = new Map<string, RuntimePod>();
   const podOf = (uid: string, name: string, namespace: string) => {
-    let pod = pods.get(uid);
-    if (!pod) {
-      pod = { uid, name, namespace, sandboxes: [], containers: [] };
-      pods.set(uid, pod);
-    }
-    return pod;
+    return getOrInsert(pods, uid, () => ({ uid, name, namespace, sandboxes: [], containers: [] }));
   };
   for (const sandbox of sandboxes) {
     const { uid, name, namespace } = sandbox.metadata;

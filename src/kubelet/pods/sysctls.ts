@@ -1,4 +1,5 @@
-// Which kernel parameters a pod may set: those that are its own and harm nobody else on the node. Upstream: pkg/kubelet/sysctl (safe_sysctls.go, allowlist.go).
+// The allowlist of safe sysctls, which are namespaced and cannot affect other pods. Upstream: pkg/kubelet/sysctl
+// (safe_sysctls.go, allowlist.go).
 
 import type { Pod } from '../../api/generated/types.ts';
 import type { Rejection } from './admission.ts';
@@ -18,7 +19,7 @@ const safe = new Set([
   'net.ipv4.tcp_wmem',
 ]);
 
-/** Undefined if it may set all that it wants to. */
+/** Returns undefined if all of the pod's sysctls are allowed. */
 export function refuseSysctls({ spec }: Pod): Rejection | undefined {
   for (const sysctl of spec?.securityContext?.sysctls ?? []) {
     const name = sysctl.name.replaceAll('/', '.');

@@ -1,11 +1,11 @@
-// The probe workers of all pods on the node. Upstream: pkg/kubelet/prober prober_manager.go.
-//
-// Invariant: a container without a probe of a kind counts as live, ready and started as soon as it runs.
+// Manages the probe workers of all pods on the node. Upstream: pkg/kubelet/prober prober_manager.go.
+// Invariant: a probe that is not configured counts as successful as soon as the container runs.
 
 import type { Container, Pod, Probe } from '../../api/generated/types.ts';
 import type { NodeOs } from '../../cri/node-os.ts';
 import type { ContainerRuntime, ContainerStatus } from '../../cri/runtime.ts';
 import type { Env } from '../../env/env.ts';
+import { getOrInsert } from '../../lib/maps.ts';
 import type { ProbeVerdict, Verdicts } from '../pods/compute-actions.ts';
 import { allContainers, isRestartableInit } from '../pods/pod.ts';
 import type { Readiness } from '../status/generate.ts';
@@ -18,10 +18,10 @@ export interface ProbeManagerOptions {
   os: NodeOs;
   /** The newest container of a pod, as last listed. */
   containerStatus(podUid: string, container: string): ContainerStatus | undefined;
-  /** Probes wait for it: one that fails because it came too early costs a whole period. */
+  /** Probes wait for the start to complete, because a premature failure costs a whole period. */
   pendingStart(containerId: string): Promise<void> | undefined;
   podIp(podUid: string): string;
-  /** The pod has to be looked at: a verdict changed. `spanId`: of the trace record. */
+  /** Called when a verdict changes and the pod needs a sync. `spanId` identifies the trace record. */
   onVerdict(podUid: string, spanId: string): void;
   event(pod: Pod, container: Container, type: 'Normal' | 'Warning', reason: string, message: string): void;
 }
@@ -42,14 +42,10 @@ export class ProbeManager {
     this.options = options;
   }
 
-  /** Starts workers for the pod's probes; for those already there it takes over the pod's newer version. */
+  /** Starts any missing probe workers, and gives existing ones the latest version of the pod. */
   addPod(pod: Pod): void {
     const uid = pod.metadata.uid ?? '';
-    let entry = this.pods.get(uid);
-    if (!entry) {
-      entry = { pod, workers: new Map() };
-      this.pods.set(uid, entry);
-    }
+    const entry = getOrInsert(this.pods, uid, () => ({ pod, workers: new Map() }));
     entry.pod = pod;
     for (const { container, kind } of allContainers(pod)) {
       if (kind === 'ephemeral' || (kind === 'init' && !isRestartableInit(container))) continue;
@@ -66,12 +62,12 @@ export class ProbeManager {
     }
   }
 
-  /** Containers changed: workers look at once. */
+  /** Wakes the pod's probe workers after a container change. */
   trigger(podUid: string): void {
     for (const worker of this.pods.get(podUid)?.workers.values() ?? []) worker.trigger();
   }
 
-  /** Liveness and startup must not kill what is being stopped. */
+  /** Liveness and startup probes must not kill a container during graceful termination. */
   stopLivenessAndStartup(podUid: string): void {
     for (const [key, worker] of this.pods.get(podUid)?.workers ?? []) if (!key.endsWith(' readiness')) worker.stop();
   }
@@ -85,7 +81,7 @@ export class ProbeManager {
     for (const uid of [...this.pods.keys()]) this.removePod(uid);
   }
 
-  /** What the probes of one pod say. */
+  /** The probe verdicts of one pod. */
   of(podUid: string): Readiness & Verdicts {
     const workers = () => this.pods.get(podUid)?.workers;
     const passed = (containerId: string, container: string, kind: ProbeKind) => {

@@ -1,4 +1,4 @@
-// One probe, once. Upstream: pkg/kubelet/prober prober.go. Time-outs are counted by the machine (runtime and NodeOs), not by the cluster's clock.
+// Runs one probe. Timeouts use the machine's clock, not the cluster's. Upstream: pkg/kubelet/prober prober.go.
 
 import type { Container, Probe } from '../../api/generated/types.ts';
 import type { NodeOs } from '../../cri/node-os.ts';
@@ -21,7 +21,7 @@ export interface ProbeTarget {
   podIp: string;
 }
 
-/** Go's words for a name that no port of the container has. */
+/** Upstream's errors for an unknown port name or invalid number. */
 const noSuchPort = (port: number | string): ProbeResult => ({
   verdict: 'error',
   message:

@@ -4,7 +4,7 @@ import type { ContainerStatus } from '../../cri/runtime.ts';
 import { Simulation } from '../../env/simulated/simulation.ts';
 import { ProbeWorker } from './worker.ts';
 
-test('a container that was made and not begun yet has not failed its liveness probe', async () => {
+test('a container that is created but not started does not fail its liveness probe', async () => {
   const simulation = new Simulation();
   const { clock } = simulation.env('node-1');
   const status = { id: 'a', state: 'created', startedAt: 0 } as ContainerStatus;

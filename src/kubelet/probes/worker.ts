@@ -1,7 +1,7 @@
-// One probe of one container, again and again. Upstream: pkg/kubelet/prober worker.go.
-//
-// Invariants: a new container starts from the kind's initial verdict (liveness: success, readiness: failure, startup: unknown); a verdict changes only after
-// failureThreshold or successThreshold equal results in a row; after a failed liveness or startup verdict the worker waits for the next container.
+// Runs one probe of one container periodically. Upstream: pkg/kubelet/prober worker.go.
+// Invariants: a new container gets the initial verdict (liveness: success, readiness: failure, startup: unknown); a
+// verdict changes only after failureThreshold or successThreshold consecutive results; after a failed liveness or
+// startup verdict the worker pauses until the container is replaced.
 
 import type { Container, Pod, Probe } from '../../api/generated/types.ts';
 import type { ContainerStatus } from '../../cri/runtime.ts';
@@ -19,7 +19,7 @@ export interface ProbeWorkerOptions {
   probe: Probe;
   /** The machine's clock. */
   clock: Clock;
-  /** Cluster time, which container times are in. */
+  /** The clock that container timestamps use. */
   clusterClock: Clock;
   /** The newest container of that name. */
   status(): ContainerStatus | undefined;
@@ -69,7 +69,7 @@ export class ProbeWorker {
     if (kind === 'readiness' ? reported.ready : reported.started) this.verdict = 'success';
   }
 
-  /** The verdict about a container; undefined if it is about another one. */
+  /** Undefined if the worker is probing a different container. */
   verdictOf(containerId: string): ProbeVerdict | undefined {
     return this.containerId === containerId ? this.verdict : undefined;
   }
@@ -112,7 +112,7 @@ export class ProbeWorker {
     return (this.options.probe.periodSeconds ?? 10) * 1000;
   }
 
-  /** Resolves with the wait until the next probe, or undefined: woken by trigger only. */
+  /** Resolves with the delay until the next probe, or undefined to wait for `trigger`. */
   private async doProbe(): Promise<number | undefined> {
     const { kind, probe, container, clock, clusterClock } = this.options;
     const pod = this.options.pod();
@@ -127,7 +127,7 @@ export class ProbeWorker {
       this.verdict = initialVerdict[kind];
     }
     if (this.onHold) return undefined;
-    // made and not begun yet: there is nothing to judge, and its start triggers this worker
+    // Nothing to probe yet. Starting the container triggers this worker.
     if (status.state === 'created') return undefined;
     if (status.state === 'running') this.seenAt ||= clock.now();
     else {
@@ -161,7 +161,7 @@ export class ProbeWorker {
     if (this.resultRun < threshold) return this.period();
     this.set(result.verdict);
     if (kind !== 'readiness' && result.verdict === 'failure') {
-      // the container will be stopped: wait for its successor
+      // The container will be killed; wait for its replacement.
       this.onHold = true;
       this.resultRun = 0;
       return undefined;
@@ -169,7 +169,7 @@ export class ProbeWorker {
     return this.period();
   }
 
-  /** For what was found out. What is only assumed is not told: it would read as the result of a probe. */
+  /** Sets and reports an observed verdict. Assumed verdicts bypass this, so they are not traced as probe results. */
   private set(verdict: ProbeVerdict): void {
     if (this.verdict === verdict) return;
     this.verdict = verdict;

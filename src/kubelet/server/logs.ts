@@ -1,8 +1,9 @@
-// GET /containerLogs/<namespace>/<pod>/<container>. Upstream: getContainerLogs in server.go, GetKubeletContainerLogs and validateContainerLogStatus.
-//
-// Invariants: a followed log ends when the container ends or the client goes away; limitBytes cuts exactly.
+// GET /containerLogs/<namespace>/<pod>/<container>. Upstream: getContainerLogs in server.go, GetKubeletContainerLogs
+// and validateContainerLogStatus.
+// Invariants: a followed log ends when the container exits or the client disconnects; limitBytes is exact.
 
 import type { ContainerStatus } from '../../cri/runtime.ts';
+import { concat } from '../../lib/encoding/bytes.ts';
 import { findSpecContainer } from '../pods/pod.ts';
 import { findPod, HttpError, type ServerParts } from './parts.ts';
 
@@ -66,9 +67,7 @@ export function containerLogs(
         }
         if (only && only !== 'All' && only.toLowerCase() !== value.stream) continue;
         const prefix = timestamps ? encoder.encode(`${value.timestamp} `) : new Uint8Array();
-        const chunk = new Uint8Array(prefix.length + value.content.length);
-        chunk.set(prefix);
-        chunk.set(value.content, prefix.length);
+        const chunk = concat([prefix, value.content]);
         controller.enqueue(chunk.subarray(0, Math.min(chunk.length, left)));
         left -= chunk.length;
         return;
@@ -90,7 +89,7 @@ function chooseAttempt(
 ): ContainerStatus {
   const started = attempts.filter((status) => status.state === 'running' || status.state === 'exited');
   if (previous) {
-    // while the newest one has ended and waits to be started again, it is the previous one
+    // If the only instance has exited, it counts as the previous one.
     const found = attempts[0]?.state === 'running' ? started[1] : (started[1] ?? started[0]);
     if (!found)
       throw new HttpError(400, `previous terminated container "${containerName}" in pod "${podName}" not found`);

@@ -1,4 +1,4 @@
-// What the kubelet's HTTP handlers work with.
+// Dependencies of the kubelet's HTTP handlers.
 
 import type { Pod } from '../../api/generated/types.ts';
 import type { PodInspector } from '../../cri/inspection.ts';
@@ -11,7 +11,7 @@ import type { UsageMeter } from '../stats/usage.ts';
 export interface ServerParts {
   runtime: ContainerRuntime & Partial<PodInspector>;
   meter: UsageMeter;
-  /** Its containers run nothing: what they use is played. */
+  /** Whether this is a hollow node, whose containers and resource usage are simulated. */
   hollow: boolean;
   os: NodeOs;
   clock: Clock;
@@ -20,7 +20,7 @@ export interface ServerParts {
   pods(): Pod[];
   pod(namespace: string, name: string): Pod | undefined;
   runtimePod(uid: string): RuntimePod | undefined;
-  /** Undefined: healthy. */
+  /** The health check error, or undefined if healthy. */
   healthy(): string | undefined;
 }
 
@@ -33,7 +33,7 @@ export class HttpError extends Error {
   }
 }
 
-/** The pod of a /verb/namespace/pod[/uid]/container path and what runs of it. */
+/** Looks up a pod and its runtime state. Throws a 404 if it is unknown. */
 export function findPod(
   parts: ServerParts,
   namespace: string,

@@ -61,7 +61,7 @@ function post(...body: Uint8Array[]): RequestInit {
 describe('logs', () => {
   const logs = (query: string, pod = 'talk') => get(`/containerLogs/default/${pod}/main${query}`);
 
-  test('whole, by tail, by bytes, by stream, with timestamps', async () => {
+  test('support tailLines, limitBytes, stream, timestamps and sinceSeconds', async () => {
     expect((await logs('')).text).toBe('one\ntwo\nthree\nfour\n');
     expect((await logs('?tailLines=2')).text).toBe('three\nfour\n');
     expect((await logs('?tailLines=0')).text).toBe('');
@@ -72,7 +72,7 @@ describe('logs', () => {
     expect((await logs('?sinceSeconds=3600')).text).toBe('one\ntwo\nthree\nfour\n');
   });
 
-  test('of the attempt before', async () => {
+  test('come from the previous container with previous=true', async () => {
     expect((await logs('?previous=true', 'again')).text).toBe('a life\n');
     expect(await logs('?previous=true')).toMatchObject({
       code: 400,
@@ -80,7 +80,7 @@ describe('logs', () => {
     });
   });
 
-  test('that are not there', async () => {
+  test('fail for an unknown pod or container, or one that has not started', async () => {
     expect(await logs('', 'nobody')).toMatchObject({ code: 404, text: 'pod "nobody" not found' });
     expect((await get('/containerLogs/default/talk/other')).code).toBe(404);
     expect(await logs('', 'absent')).toMatchObject({
@@ -96,7 +96,7 @@ describe('logs', () => {
 });
 
 describe('exec', () => {
-  test('plays what it can and ends with a status', async () => {
+  test('simulates a known command and ends with a Status', async () => {
     const answer = await get(
       '/exec/default/talk/main?command=sh&command=-c&command=echo+hi%3B+exit+3&stdout=true&stderr=true',
       post(),
@@ -112,7 +112,7 @@ describe('exec', () => {
     });
   });
 
-  test('says that nothing runs on a hollow node', async () => {
+  test('explains that a hollow node cannot run other programs', async () => {
     const answer = await get(
       '/exec/default/talk/main?command=bash&stdin=true&tty=false',
       post(encodeFrame(channels.stdin, 'ls\n')),
@@ -129,7 +129,7 @@ describe('exec', () => {
   });
 });
 
-test('port-forward and dial end with the reason why they cannot connect', async () => {
+test('port-forward and dial report connection errors', async () => {
   for (const path of ['/portForward/default/talk?port=80', '/dial?host=10.96.0.1&port=443']) {
     const [error] = await frames((await get(path, post())).bytes);
     expect(error).toMatchObject({ channel: channels.error, text: expect.stringContaining('hollow node') });
@@ -138,7 +138,7 @@ test('port-forward and dial end with the reason why they cannot connect', async 
   expect((await get('/dial?host=10.96.0.1&port=99999', post())).code).toBe(400);
 });
 
-test('health, pods, statistics, unknown paths', async () => {
+test('serves /healthz, /pods and /stats/summary, and rejects unknown paths', async () => {
   expect(await get('/healthz')).toMatchObject({ code: 200, text: 'ok' });
   expect(JSON.parse((await get('/pods')).text).items).toHaveLength(4);
   const summary = JSON.parse((await get('/stats/summary')).text);

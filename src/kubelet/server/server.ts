@@ -1,11 +1,12 @@
-// The kubelet's own HTTP API, on port 10250, with upstream's paths: logs, exec, attach, port-forward, pods, stats, health; and /dial, a raw TCP connection from
-// the node, for the API server's proxy. Upstream: pkg/kubelet/server/server.go.
-//
-// Invariants: errors are plain text with upstream's status codes; it trusts its network, as only the API server and the sandbox can reach it.
+// The kubelet API on port 10250: upstream's logs, exec, attach, port-forward, pods, stats and health endpoints, plus
+// /dial, which opens a TCP connection from the node for the API server's proxy. Upstream: pkg/kubelet/server/server.go.
+// Invariants: errors are plain text with upstream's status codes; requests are not authenticated, because only the API
+// server and the sandbox can reach the port.
 
 import { RuntimeError } from '../../cri/runtime.ts';
 import { loadModule } from '../../env/load-module.ts';
 import type { Handler } from '../../env/network.ts';
+import { concat } from '../../lib/encoding/bytes.ts';
 import { messageOf } from '../../lib/errors.ts';
 import { findSpecContainer } from '../pods/pod.ts';
 import { findContainer, readySandbox } from '../pods/runtime-pod.ts';
@@ -24,7 +25,7 @@ export function kubeletHandler(parts: ServerParts): Handler {
   };
 }
 
-/** Serves the port while no kubelet runs. /dial stands for the node's network, which does not depend on the kubelet. */
+/** Serves the port while the kubelet is down. /dial represents the node's network, so it keeps working. */
 export function stoppedKubeletHandler(parts: Pick<ServerParts, 'os'>, nodeIp: string): Handler {
   return async (request) => {
     const { pathname, searchParams } = new URL(request.url);
@@ -168,9 +169,7 @@ async function run(parts: ServerParts, path: string[], query: URLSearchParams): 
   const { status } = runningContainer(parts, path);
   const command = (query.get('cmd') ?? '').split(' ').filter((word) => word !== '');
   const result = await parts.runtime.execSync(status.id, command, 0);
-  const output = new Uint8Array(result.stdout.length + result.stderr.length);
-  output.set(result.stdout);
-  output.set(result.stderr, result.stdout.length);
+  const output = concat([result.stdout, result.stderr]);
   if (result.exitCode !== 0)
     throw new HttpError(
       500,

@@ -1,6 +1,5 @@
-// GET /stats/summary: CPU and memory of the node and its containers, for metrics. Upstream: stats/v1alpha1 Summary.
-//
-// Invariant: usageNanoCores is absent where no rate is known yet, as upstream leaves it out.
+// GET /stats/summary: CPU and memory usage of the node and its containers. Upstream: stats/v1alpha1 Summary.
+// As upstream does, it omits usageNanoCores until a rate is available.
 
 import { rfc3339 } from '../../env/clock.ts';
 import { containerNameLabel, podNameLabel, podNamespaceLabel } from '../pods/runtime-pod.ts';

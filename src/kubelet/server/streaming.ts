@@ -1,10 +1,11 @@
-// Processes and connections over channel frames (lib/http/channel-stream.ts): frames of the request body go in, frames of the answer come out.
-//
-// Invariants: channel 3 carries exactly one metav1.Status, last; when the client goes away the process is killed and the connection closed.
+// Streams processes and connections as channel frames (lib/http/channel-stream.ts) in request and response bodies.
+// Invariants: channel 3 carries exactly one metav1.Status, last; a client disconnect kills the process and closes the
+// connection.
 
-import type { Duplex, Process } from '../../cri/runtime.ts';
+import type { Process } from '../../cri/runtime.ts';
 import { messageOf } from '../../lib/errors.ts';
 import { channelStreamType, channels, decodeFrames, encodeFrame } from '../../lib/http/channel-stream.ts';
+import type { Duplex } from '../../lib/socket.ts';
 
 export interface StreamOptions {
   stdin: boolean;
@@ -15,7 +16,7 @@ export interface StreamOptions {
 export function streamProcess(process: Process, request: Request, options: StreamOptions): Response {
   const { body, send, close } = frameBody(() => process.kill());
   request.signal.addEventListener('abort', () => process.kill(), { once: true });
-  // A terminal has one stream: what a runtime says beside the process goes there too.
+  // A TTY has one output stream, so the runtime's own messages also go to stdout.
   const outputs = [
     pump(process.stdout, channels.stdout, send),
     pump(process.stderr, options.tty ? channels.stdout : channels.stderr, send),
@@ -53,7 +54,7 @@ function resize(process: Process, payload: Uint8Array): void {
     const { Width, Height } = JSON.parse(new TextDecoder().decode(payload)) as { Width?: number; Height?: number };
     if (Width && Height) process.resize(Width, Height);
   } catch {
-    // a size that cannot be read changes nothing
+    // Ignore a malformed resize message.
   }
 }
 
@@ -71,7 +72,7 @@ function exitStatus(code: number, command: string[]): object {
   };
 }
 
-/** Joins a byte connection to the request: channel 0 in, 1 out, 3 the error that ended it. */
+/** Pipes a connection through the request: channel 0 is input, 1 is output, and 3 carries the final error. */
 export async function streamDuplex(
   connect: () => Promise<Duplex>,
   request: Request,

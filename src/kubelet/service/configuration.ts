@@ -3,10 +3,10 @@
 
 import { applyMergePatch } from '../../api/patch/merge-patch.ts';
 import { quantityMilliValue, quantityValue, tryParseQuantity } from '../../api/quantity.ts';
+import { parseYaml } from '../../api/serializer/yaml-text.ts';
 import { parseDuration } from '../../api/time.ts';
-import { parseYaml } from '../../api/yaml-text.ts';
 import { type NodeFiles, readTextFile } from '../../cri/node-files.ts';
-import { messageOf, wrapError } from '../../lib/errors.ts';
+import { withErrorContext, wrapError } from '../../lib/errors.ts';
 import { isObject } from '../../lib/is-object.ts';
 import type { KubeletOptions, Log } from '../config.ts';
 import { defaultConfiguration } from './files.ts';
@@ -92,11 +92,9 @@ async function loadFile(files: NodeFiles, path: string): Promise<object> {
     wrapError(`failed to load Kubelet config file ${path}, error failed to read kubelet config file "${path}", error`),
   );
   if (text === '') throw new Error(`kubelet config file "${path}" was empty`);
-  try {
-    return decodeConfiguration(text);
-  } catch (error) {
-    throw new Error(`failed to load Kubelet config file ${path}, error failed to decode: ${messageOf(error)}`);
-  }
+  return withErrorContext(`failed to load Kubelet config file ${path}, error failed to decode`, () =>
+    decodeConfiguration(text),
+  );
 }
 
 export async function loadConfiguration(

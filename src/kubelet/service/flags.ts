@@ -1,10 +1,13 @@
 // Parses the kubelet's command line. Upstream: cmd/kubelet/app/options.
 
+import { flagList } from '../../command/flags.ts';
+import { scan } from '../../command/scan.ts';
+
 const booleanFlags = `anonymous-auth authentication-token-webhook cgroups-per-qos contention-profiling cpu-cfs-quota
   enable-controller-attach-detach enable-debugging-handlers enable-server exit-on-lock-contention fail-cgroupv1
   fail-swap-on kernel-memcg-notification local-storage-capacity-isolation make-iptables-util-chains
   protect-kernel-defaults register-node rotate-certificates rotate-server-certificates runonce seccomp-default
-  serialize-image-pulls`.split(/\s+/);
+  serialize-image-pulls`;
 
 const valueFlags = `address allowed-unsafe-sysctls authentication-token-webhook-cache-ttl authorization-mode
   authorization-webhook-cache-authorized-ttl authorization-webhook-cache-unauthorized-ttl bootstrap-kubeconfig cert-dir
@@ -23,22 +26,16 @@ const valueFlags = `address allowed-unsafe-sysctls authentication-token-webhook-
   runtime-cgroups runtime-request-timeout streaming-connection-idle-timeout sync-frequency system-cgroups
   system-reserved system-reserved-cgroup tls-cert-file tls-cipher-suites tls-min-version tls-private-key-file
   topology-manager-policy topology-manager-policy-options topology-manager-scope v vmodule volume-plugin-dir
-  volume-stats-agg-period`.split(/\s+/);
+  volume-stats-agg-period`;
 
 const flagError = (problem: string) => new Error(`failed to parse kubelet flag: ${problem}`);
 
 export function parseFlags(args: readonly string[]): Map<string, string> {
   const flags = new Map<string, string>();
-  const rest = [...args];
-  for (let arg = rest.shift(); arg !== undefined; arg = rest.shift()) {
-    if (!arg.startsWith('-')) throw new Error(`unknown command ${arg}`);
-    const [, name, inline] = /^--([^=]+)(?:=(.*))?$/.exec(arg) ?? /^-(v)=?(.+)?$/.exec(arg) ?? [];
-    if (!name) throw flagError(`unknown shorthand flag: '${arg.charAt(1)}' in ${arg}`);
-    const isBoolean = booleanFlags.includes(name);
-    if (!isBoolean && !valueFlags.includes(name)) throw flagError(`unknown flag: --${name}`);
-    const value = inline ?? (isBoolean ? 'true' : rest.shift());
-    if (value === undefined) throw flagError(`flag needs an argument: ${arg}`);
-    flags.set(name, value);
+  for (const token of scan(args, flagList(`${booleanFlags} ${valueFlags.replace(/\S+/g, '$&=')}`))) {
+    if (token.type === 'operand') throw new Error(`unknown command ${token.value}`);
+    if (token.type === 'error') throw flagError(token.error.message);
+    if (token.type === 'flag') flags.set(token.spec.name, token.value);
   }
   return flags;
 }

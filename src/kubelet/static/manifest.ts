@@ -1,12 +1,13 @@
-// Decodes, defaults and validates a static pod's manifest without an API server. Upstream: pkg/kubelet/config/common.go.
+// Decodes, defaults and validates a static pod's manifest without an API server. Upstream:
+// pkg/kubelet/config/common.go.
 
-import { decodeTyped } from '../../api/decode.ts';
 import { defaultPod } from '../../api/defaulting/pods.ts';
 import { renderErrors } from '../../api/field-error.ts';
 import type { Pod } from '../../api/generated/types.ts';
+import { decodeTyped } from '../../api/serializer/decode.ts';
+import { parseYaml } from '../../api/serializer/yaml-text.ts';
 import { validateMeta } from '../../api/validation/common.ts';
 import { validatePod } from '../../api/validation/pods/pods.ts';
-import { parseYaml } from '../../api/yaml-text.ts';
 import { randomHex, seededRandom } from '../../env/random.ts';
 import { toBytes } from '../../lib/encoding/bytes.ts';
 import { crc32 } from '../../lib/encoding/checksum.ts';

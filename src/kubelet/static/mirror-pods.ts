@@ -3,10 +3,10 @@
 
 import type { Node, Pod } from '../../api/generated/types.ts';
 import { ApiError } from '../../api/status.ts';
-import { isAlreadyExists, isConflict, isNotFound } from '../../client/errors.ts';
-import type { Lister } from '../../client/indexer.ts';
+import type { Lister } from '../../client/cache/indexer.ts';
 import { pods } from '../../client/resources.ts';
-import type { RestClient } from '../../client/rest-client.ts';
+import { isAlreadyExists, isConflict, isNotFound } from '../../client/rest/errors.ts';
+import type { RestClient } from '../../client/rest/rest-client.ts';
 import type { Cancel } from '../../env/clock.ts';
 import type { Env } from '../../env/env.ts';
 import { messageOf } from '../../lib/errors.ts';

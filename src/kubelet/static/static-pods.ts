@@ -1,5 +1,5 @@
-// Runs the pods whose manifests are in staticPodPath, with or without an API server. Upstream: pkg/kubelet/config/file.go.
-//
+// Runs the pods whose manifests are in staticPodPath, with or without an API server. Upstream:
+// pkg/kubelet/config/file.go.
 // Invariant: a pod starts only after its predecessor of the same name has been removed from the runtime.
 
 import type { Pod } from '../../api/generated/types.ts';

@@ -1,9 +1,6 @@
-// What the pods of a hollow node "use": its containers run nothing, so an annotation of the pod says it, and whoever changes the annotation changes the load.
-//
-//   usage.drydock.dev/cpu: 250m
-//   usage.drydock.dev/memory: 64Mi
-//
-// Invariant: the amount is the pod's; its running containers share it equally. No annotation, or one that is no amount: nothing is used.
+// Simulated usage for pods on hollow nodes, which run no processes. Annotations set the load, for example
+// `usage.drydock.dev/cpu: 250m` and `usage.drydock.dev/memory: 64Mi`.
+// The amount is per pod, split equally among its running containers. A missing or invalid annotation means zero.
 
 import type { Pod } from '../../api/generated/types.ts';
 import { tryParseQuantity } from '../../api/quantity.ts';
@@ -13,7 +10,7 @@ export interface PlayedUsage {
   memoryBytes: number;
 }
 
-/** What one of `containers` running containers uses. */
+/** The usage per container, given the number of running containers. */
 export function playedUsage(pod: Pod | undefined, containers: number): PlayedUsage {
   const amount = (resource: 'cpu' | 'memory') => {
     const text = pod?.metadata.annotations?.[`usage.drydock.dev/${resource}`];

@@ -5,7 +5,7 @@ import type { Clock } from '../../env/clock.ts';
 import { playedUsage } from './played-usage.ts';
 import { UsageMeter } from './usage.ts';
 
-test('CPU use is how fast CPU time grew since a look some seconds ago', async () => {
+test('CPU usage is the rate of CPU time since an earlier sample', async () => {
   let now = 0;
   let cpuUsageNanos = 5e9;
   const runtime = {
@@ -26,7 +26,7 @@ test('CPU use is how fast CPU time grew since a look some seconds ago', async ()
   expect(meter.machine?.cpuNanoCores, 'who looks at containers looks at the machine').toBe(200_000_000);
 });
 
-test('hollow pods use what their annotations say', () => {
+test('hollow pods report usage from their annotations', () => {
   const pod = (annotations: Record<string, string>) => ({ metadata: { name: 'a', annotations } }) as unknown as Pod;
   const given = pod({ 'usage.drydock.dev/cpu': '250m', 'usage.drydock.dev/memory': '64Mi' });
   expect(playedUsage(given, 2)).toEqual({ cpuNanoCores: 125_000_000, memoryBytes: 32 * 2 ** 20 });

@@ -1,13 +1,12 @@
-// What containers use now, from the counters of the runtime: how fast CPU time grew since an earlier look. Upstream: cAdvisor's usageNanoCores.
-//
-// Invariants: a rate spans at least two seconds, so that one busy tick is no load; a container that was seen once has no rate yet, and none is made up.
+// Derives CPU usage rates from the runtime's cumulative counters. Upstream: cAdvisor's usageNanoCores.
+// Invariants: a rate spans at least two seconds, to smooth out spikes; a container with one sample has no rate.
 
 import type { NodeOs } from '../../cri/node-os.ts';
 import type { ContainerRuntime, ContainerStats } from '../../cri/runtime.ts';
 import type { Clock } from '../../env/clock.ts';
 
 const shortestSpanMs = 2000;
-/** The name under which the machine's own counter is kept beside those of containers. */
+/** The key for the whole machine's samples, stored alongside container IDs. */
 const machine = 'machine';
 
 interface Sample {
@@ -16,29 +15,29 @@ interface Sample {
 }
 
 interface Rate {
-  /** Billionths of a core; undefined until it was seen twice. */
+  /** Billionths of a core. Undefined until there are two samples. */
   cpuNanoCores?: number;
 }
 
 export type ContainerUsage = ContainerStats & Rate;
 
 export class UsageMeter {
-  /** The whole machine at the last look: it does more than its containers do. Undefined where it cannot tell. */
+  /** The latest usage of the whole machine, including non-container processes. Undefined if unavailable. */
   machine: (Pick<ContainerStats, 'cpuUsageNanos' | 'memoryWorkingSetBytes'> & Rate) | undefined;
   readonly #runtime: ContainerRuntime;
   readonly #os: Pick<NodeOs, 'usage'>;
   readonly #clock: Clock;
-  /** By container: the latest sample that the next one may be compared with, and the one before it. */
+  /** The two most recent baseline samples, by container ID. */
   readonly #samples = new Map<string, Sample[]>();
 
-  /** @param clock the machine's: CPU time is counted in it */
+  /** @param clock the machine's clock, against which CPU time is measured */
   constructor(runtime: ContainerRuntime, os: Pick<NodeOs, 'usage'>, clock: Clock) {
     this.#runtime = runtime;
     this.#os = os;
     this.#clock = clock;
   }
 
-  /** Asks the runtime and the machine. Who looks often, for whatever reason, makes the rates fresher for all. */
+  /** Samples the runtime and the machine. Samples are shared, so any caller refreshes the rates for all. */
   async read(): Promise<ContainerUsage[]> {
     const [stats, whole] = await Promise.all([this.#runtime.stats(), this.#os.usage?.()]);
     const at = this.#clock.now();
@@ -48,7 +47,7 @@ export class UsageMeter {
     return stats.map((stat) => ({ ...stat, ...this.#rate(stat.containerId, stat.cpuUsageNanos, at) }));
   }
 
-  /** Notes a counter of CPU time, and how fast it grew. */
+  /** Records a CPU time sample and returns the rate. */
   #rate(id: string, cpuUsageNanos: number, at: number): Rate {
     const samples = this.#samples.get(id) ?? [];
     const base = samples.findLast((sample) => at - sample.at >= shortestSpanMs);

@@ -1,7 +1,6 @@
-// ContainerStatus entries of a Pod from what the runtime reports. Upstream: convertToAPIContainerStatuses in kubelet_pods.go.
-//
-// Invariants: one entry per container of the spec, in the spec's order; a container that the runtime does not know keeps what the API said of it, unless that
-// was "running": then it ended unseen (ContainerStatusUnknown, 137).
+// Converts runtime state to ContainerStatuses. Upstream: convertToAPIContainerStatuses in kubelet_pods.go.
+// Invariants: one entry per container, in spec order; a container missing from the runtime keeps its reported status,
+// unless that was running, in which case it terminated unobserved (ContainerStatusUnknown, exit code 137).
 
 import type { Container, ContainerState, ContainerStatus, Pod } from '../../api/generated/types.ts';
 import type * as cri from '../../cri/runtime.ts';
@@ -9,7 +8,7 @@ import { rfc3339 } from '../../env/clock.ts';
 import { allContainers, type ContainerKind, shouldRestart } from '../pods/pod.ts';
 import { type RuntimePod, readySandbox, restartCountOf } from '../pods/runtime-pod.ts';
 
-/** Why a container could not be started the last time: what `waiting` shows. */
+/** A container's last start failure, shown in its `waiting` state. */
 export interface StartFailure {
   reason: string;
   message: string;
@@ -18,7 +17,7 @@ export interface StartFailure {
 export interface StatusInputs {
   pod: Pod;
   runtimePod: RuntimePod | undefined;
-  /** "hollow": prefix of container ids. */
+  /** The container ID prefix, such as "hollow". */
   runtimeName: string;
   /** The last status the kubelet reported (or the API's). */
   oldStatuses: (kind: ContainerKind) => ContainerStatus[];
@@ -26,7 +25,7 @@ export interface StatusInputs {
   terminationMessage(container: cri.ContainerStatus): string;
 }
 
-/** The end of a container that nobody saw. */
+/** The terminated state of a container whose exit was not observed. */
 export const lost = {
   reason: 'ContainerStatusUnknown',
   message: 'The container could not be located when the pod was terminated',
@@ -116,7 +115,7 @@ function oneStatus(
     const groups = [gid, ...supplementalGroups, ...(fsGroup === undefined ? [] : [fsGroup])];
     status.user = { linux: { uid: user, gid, supplementalGroups: [...new Set(groups)] } };
   }
-  // A container that ended and is to run again waits; what it was becomes its last state.
+  // An exited container that will restart is reported as waiting, and its termination moves to lastState.
   if (current.state === 'exited' && kind !== 'ephemeral' && failure && mayRunAgain(inputs, container, kind, current)) {
     status.lastState = status.state as ContainerState;
     status.state = { waiting: { ...failure } };

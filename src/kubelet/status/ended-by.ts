@@ -1,4 +1,4 @@
-// The last status of a pod that its node ended: evicted, or past its deadline.
+// The final status of a pod that the kubelet terminated, by eviction or for exceeding its deadline.
 
 import type { PodStatus } from '../../api/generated/types.ts';
 import { rfc3339 } from '../../env/clock.ts';

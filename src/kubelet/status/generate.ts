@@ -1,6 +1,6 @@
-// Pod.status from what runs: phase, conditions, addresses. Upstream: generateAPIPodStatus and getPhase in kubelet_pods.go, status/generate.go.
-//
-// Invariant: a pure function; the status manager decides what of it reaches the API.
+// Generates Pod.status (phase, conditions, IP addresses) from runtime state. Upstream: generateAPIPodStatus and
+// getPhase in kubelet_pods.go, status/generate.go.
+// This is a pure function; the status manager decides what is sent to the API server.
 
 import type { ContainerStatus, Pod, PodCondition, PodStatus } from '../../api/generated/types.ts';
 import { rfc3339 } from '../../env/clock.ts';
@@ -10,7 +10,7 @@ import type { ResizeProblem } from '../pods/resize.ts';
 import { readySandbox } from '../pods/runtime-pod.ts';
 import { containerStatuses, lost, type StatusInputs } from './container-statuses.ts';
 
-/** What probes say about a running container. */
+/** Startup and readiness probe results for running containers. */
 export interface Readiness {
   started(containerId: string, container: string): boolean;
   ready(containerId: string, container: string): boolean;
@@ -18,14 +18,14 @@ export interface Readiness {
 
 export interface PodStatusInputs extends StatusInputs {
   readiness: Readiness;
-  /** Why the pod does not have the resources that it asks for. */
+  /** The reason why a resize is blocked. */
   resizeProblem?: ResizeProblem | undefined;
   hostIp: string;
   /** Cluster ms. */
   now: number;
-  /** The last status the kubelet made or the API's. */
+  /** The last generated status, or else the API server's. */
   previous: PodStatus;
-  /** The pod is being torn down for good: what stopped stays stopped. */
+  /** The pod is being terminated, so no container will restart. */
   terminal: boolean;
 }
 
@@ -43,7 +43,7 @@ export function generatePodStatus(inputs: PodStatusInputs): PodStatus {
       ? previous.phase
       : podPhase(pod, init, regular, inputs.terminal);
   if (previous.phase === undefined && phase === '') phase = 'Pending';
-  // Whoever holds the pod by a finalizer waits for its end, also for that of one that never began (TerminatePod).
+  // Finalizer owners wait for a terminal phase, even if the pod never started. Upstream: TerminatePod.
   if (inputs.terminal && phase !== 'Succeeded') phase = 'Failed';
   const status: PodStatus = {
     observedGeneration: pod.metadata.generation,
@@ -88,7 +88,7 @@ function judge(inputs: PodStatusInputs, status: ContainerStatus, kind: 'init' | 
   return { ...status, started, ready: started && readiness.ready(id, status.name) };
 }
 
-/** What is not known to have ended when nothing of the pod is left has failed. */
+/** Once the pod has terminated, a container with no recorded exit counts as failed. */
 function endedUnseen(status: ContainerStatus): ContainerStatus {
   return status.state?.terminated ? status : { ...status, state: { terminated: lost } };
 }
@@ -132,7 +132,7 @@ export function podPhase(pod: Pod, init: ContainerStatus[], regular: ContainerSt
   }
   const containers = pod.spec?.containers ?? [];
   if (failedInit > 0 && !restartsOnFailure(pod)) return 'Failed';
-  // Once regular containers were made, a sidecar that starts again takes nothing back.
+  // Once regular containers have started, a restarting sidecar does not return the pod to Pending.
   const initialized = regular.some(hasBegun);
   if (!initialized && (pendingInit > 0 || failedInit > 0)) return 'Pending';
   if (waiting > 0) return 'Pending';

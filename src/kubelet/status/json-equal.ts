@@ -1,4 +1,5 @@
-// Equality of JSON values; absent, null and empty (lists, objects, strings) count as the same, as upstream's apiequality.Semantic does for lists.
+// JSON equality in which absent, null and empty lists, objects and strings are all equal, as nil and empty lists are in
+// upstream's apiequality.Semantic.
 
 export function jsonEqual(a: unknown, b: unknown): boolean {
   if (a === b) return true;

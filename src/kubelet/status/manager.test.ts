@@ -6,13 +6,13 @@ import { worldWithNode } from '../testing/shared-node.ts';
 
 const isReady = (pod: Pod) => pod.status?.conditions?.find(({ type }) => type === 'Ready')?.status === 'True';
 
-test('a pod that was marked not ready stays so while the runtime is down, and no longer', async () => {
+test('a pod marked not ready stays that way until the runtime recovers', async () => {
   const { world, node } = await worldWithNode();
   await world.create(pods, boundPod('web', { image: 'nginx' }));
   const { metadata } = await world.until('web', isReady);
   const down = vi.spyOn(node.hollow.runtime, 'listPodSandboxes').mockRejectedValue(new Error('no engine'));
   await world.simulation.run(310_000);
-  // as the node lifecycle controller does
+  // Mark the pod not ready, as the node lifecycle controller does.
   const status = { conditions: [{ type: 'Ready', status: 'False' }] };
   await world.call(
     world.client.patch(pods, metadata, 'application/strategic-merge-patch+json', { status }, { subresource: 'status' }),

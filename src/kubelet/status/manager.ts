@@ -1,17 +1,17 @@
-// Carries pod statuses to the API server: one write at a time per pod, only when something changed, and the final delete of a pod whose containers are gone.
-// Upstream: pkg/kubelet/status status_manager.go.
-//
-// Invariants: a pod's phase never leaves Succeeded or Failed; a pod with containers that may still run is not reported as ended; the final delete names the
-// pod's uid, so a successor of the same name is never harmed; conditions of others (readiness gates, the scheduler's) are left as they are; nothing is
-// written while the runtime is down.
+// Sends pod status changes to the API server, one write at a time per pod, and deletes the Pod object once termination
+// is complete. Upstream: pkg/kubelet/status status_manager.go.
+// Invariants: Succeeded and Failed are final, and are not reported while containers may still run; the final delete has
+// a UID precondition, so a new pod with the same name is safe; conditions owned by others (readiness gates, the
+// scheduler) are preserved; nothing is written while the runtime is down.
 
 import type { Pod, PodStatus } from '../../api/generated/types.ts';
-import { isConflict, isNotFound } from '../../client/errors.ts';
 import { pods } from '../../client/resources.ts';
-import type { RestClient } from '../../client/rest-client.ts';
+import { isConflict, isNotFound } from '../../client/rest/errors.ts';
+import type { RestClient } from '../../client/rest/rest-client.ts';
 import type { Cancel } from '../../env/clock.ts';
 import type { Env } from '../../env/env.ts';
 import type { TraceContext } from '../../env/trace.ts';
+import { getOrInsert } from '../../lib/maps.ts';
 import { isStaticPod } from '../pods/pod.ts';
 import { resizeConditions } from '../pods/resize.ts';
 import { jsonEqual } from './json-equal.ts';
@@ -21,7 +21,7 @@ export interface StatusManagerOptions {
   client: RestClient;
   /** Whether containers of the pod may still be running. */
   couldHaveRunningContainers(uid: string): boolean;
-  /** The pod has left the node: everything of it is cleaned up. */
+  /** Whether all of the pod's resources on the node have been cleaned up. */
   canBeDeleted(uid: string): boolean;
   signal: AbortSignal;
 }
@@ -29,9 +29,9 @@ export interface StatusManagerOptions {
 interface Entry {
   pod: Pod;
   status: PodStatus;
-  /** What the API server holds as far as is known. */
+  /** The last known status on the API server. */
   reported: PodStatus | undefined;
-  /** The revision that its last write made. */
+  /** The resourceVersion produced by the last write. */
   revision?: string | undefined;
   /** The span that made the status. */
   trace: TraceContext | undefined;
@@ -39,7 +39,7 @@ interface Entry {
   writing: boolean;
   retry: Cancel | undefined;
   failures: number;
-  /** The API has deleted the pod, and the informer has yet to say so. */
+  /** The pod was deleted from the API, but the informer has not observed that yet. */
   gone: boolean;
 }
 
@@ -62,24 +62,19 @@ export class StatusManager {
     return this.entries.get(uid)?.status;
   }
 
-  /** Takes a new status. */
   set(pod: Pod, wanted: PodStatus, trace?: TraceContext): void {
     const uid = pod.metadata.uid ?? '';
-    let entry = this.entries.get(uid);
-    if (!entry) {
-      entry = {
-        pod,
-        status: pod.status ?? {},
-        reported: (this.mirrors.get(uid) ?? pod).status,
-        trace,
-        dirty: false,
-        writing: false,
-        retry: undefined,
-        failures: 0,
-        gone: false,
-      };
-      this.entries.set(uid, entry);
-    }
+    const entry = getOrInsert(this.entries, uid, () => ({
+      pod,
+      status: pod.status ?? {},
+      reported: (this.mirrors.get(uid) ?? pod).status,
+      trace,
+      dirty: false,
+      writing: false,
+      retry: undefined,
+      failures: 0,
+      gone: false,
+    }));
     if (entry.gone) return;
     entry.pod = pod;
     const status = this.guardPhase(uid, entry.status, wanted);
@@ -91,7 +86,7 @@ export class StatusManager {
     void this.write(uid, entry);
   }
 
-  /** The pod as the API has it changed. If the status there is not ours (somebody reset it), it is written again. */
+  /** Handles a pod update from the API server. Rewrites the status if it differs from the kubelet's. */
   observe(pod: Pod): void {
     const uid = pod.metadata.uid ?? '';
     const entry = this.entries.get(uid);
@@ -115,12 +110,12 @@ export class StatusManager {
     this.poke(uid);
   }
 
-  /** Whether this revision of the pod is what the last write made of it. */
+  /** Whether this version of the pod resulted from the manager's own last write. */
   wrote({ metadata }: Pod): boolean {
     return this.entries.get(metadata.uid ?? '')?.revision === metadata.resourceVersion;
   }
 
-  /** Writes now what waits for something outside (the pod has been cleaned up). */
+  /** Retries a write that was waiting on an external condition, such as pod cleanup. */
   poke(uid: string): void {
     const entry = this.entries.get(uid);
     if (!entry || entry.gone) return;
@@ -128,7 +123,7 @@ export class StatusManager {
     void this.write(uid, entry);
   }
 
-  /** Without its runtime the kubelet knows nothing of pods: its old word must not undo that of the controller, which takes them out of their Services. */
+  /** Pauses writes while the runtime is down: stale status would put pods marked not ready back into Services. */
   setBlind(blind: boolean): void {
     this.blind = blind;
     for (const [uid, entry] of this.entries) if (!entry.gone) void this.write(uid, entry);
@@ -185,7 +180,7 @@ export class StatusManager {
             entry.reported = written.status;
             entry.revision = written.metadata.resourceVersion;
           }
-          // How it ended is said first: whoever holds the pod by a finalizer wants to know.
+          // Report the final status before deleting, because finalizer owners depend on it.
           if (!entry.dirty && this.finalDeleteDue(entry)) {
             await client.delete(pods, key, { gracePeriodSeconds: 0, preconditions: { uid } }, options);
             entry.gone = true;
@@ -194,7 +189,7 @@ export class StatusManager {
           entry.failures = 0;
         } catch (error) {
           if (signal.aborted) return;
-          // gone, or replaced by another pod of this name: nothing left to report
+          // The pod was deleted or replaced by one with the same name, so there is nothing to report.
           if (target === uid && (isNotFound(error) || isConflict(error))) {
             if (isNotFound(error)) this.forget(uid);
             return;
@@ -231,7 +226,7 @@ const ownedFields = [
   'ephemeralContainerStatuses',
 ] as const;
 
-/** The strategic merge patch of `status` that turns what is reported into what is wanted. */
+/** The strategic merge patch from the reported status to the desired one. */
 export function changes(reported: PodStatus | undefined, wanted: PodStatus): Record<string, unknown> {
   const patch: Record<string, unknown> = {};
   for (const field of ownedFields) {
@@ -239,7 +234,7 @@ export function changes(reported: PodStatus | undefined, wanted: PodStatus): Rec
     const after = wanted[field];
     if (jsonEqual(before, after)) continue;
     if (after === undefined) patch[field] = null;
-    // addresses merge by ip: the old one has to be taken out by name
+    // These lists merge by IP, so the old address remains unless the list is explicitly replaced.
     else if ((field === 'podIPs' || field === 'hostIPs') && Array.isArray(before) && before.length > 0)
       patch[field] = [{ $patch: 'replace' }, ...(after as { ip: string }[])];
     else patch[field] = after;
@@ -250,7 +245,7 @@ export function changes(reported: PodStatus | undefined, wanted: PodStatus): Rec
     (type) => held(type) && !conditions.some((condition) => condition.type === type),
   );
   const differs = over.length > 0 || conditions.some((condition) => !jsonEqual(condition, held(condition.type)));
-  // conditions merge by type: what is no longer said (the reason it was not ready) has to be taken out by name
+  // Conditions merge by type, so obsolete fields, such as an old reason, must be removed explicitly.
   if (differs)
     patch['conditions'] = [
       ...conditions.map((condition) => ({ ...nulls(held(condition.type), condition), ...condition })),

@@ -33,10 +33,10 @@ describe('phase', () => {
   test.each<[string, string, ContainerState, ContainerState, boolean, string]>([
     ['both run', 'Always', runs, runs, false, 'Running'],
     ['one waits for its first start', 'Always', runs, waits, false, 'Pending'],
-    ['one has ended', 'Never', runs, ended(0), false, 'Running'],
-    ['both have ended well', 'Never', ended(0), ended(0), false, 'Succeeded'],
+    ['one has exited', 'Never', runs, ended(0), false, 'Running'],
+    ['both succeeded', 'Never', ended(0), ended(0), false, 'Succeeded'],
     ['one failed', 'Never', ended(0), ended(1), false, 'Failed'],
-    ['ended well, will be restarted', 'Always', ended(0), ended(0), false, 'Running'],
+    ['both succeeded and will be restarted', 'Always', ended(0), ended(0), false, 'Running'],
     ['one failed and will be restarted', 'OnFailure', ended(0), ended(1), false, 'Running'],
     ['torn down after success', 'Always', ended(0), ended(0), true, 'Succeeded'],
     ['torn down with a failure', 'Always', ended(0), ended(137), true, 'Failed'],
@@ -44,11 +44,11 @@ describe('phase', () => {
     expect(podPhase(pod({ restartPolicy }), [], [status('a', a), status('b', b)], terminal)).toBe(wanted);
   });
 
-  test('a container between two lives counts as one that ended', () => {
+  test('a container waiting to restart counts as stopped, not pending', () => {
     expect(podPhase(pod({}), [], [status('a', runs), status('b', waits, ended(1))], false)).toBe('Running');
   });
 
-  test('init containers keep it pending or fail it', () => {
+  test('init containers keep the pod Pending or fail it', () => {
     const init = [{ name: 'i' }];
     const none = [status('a', waits), status('b', waits)];
     expect(podPhase(pod({ initContainers: init }), [status('i', runs)], none, false)).toBe('Pending');
@@ -61,7 +61,7 @@ describe('phase', () => {
   });
 });
 
-test('a sidecar that starts again, its startup probe not yet passed, leaves a running pod Running', () => {
+test('a pod stays Running while a restarted sidecar awaits its startup probe', () => {
   const initContainers = [{ name: 's', restartPolicy: 'Always', startupProbe: {} }];
   const again = { ...status('s', runs, ended(1)), started: false };
   const phase = (regular: ContainerState) =>
@@ -69,7 +69,7 @@ test('a sidecar that starts again, its startup probe not yet passed, leaves a ru
   expect([phase(runs), phase(waits)]).toEqual(['Running', 'Pending']);
 });
 
-describe('what is sent to the API', () => {
+describe('the status patch', () => {
   const reported = {
     phase: 'Running',
     podIP: '10.244.1.2',
@@ -77,29 +77,29 @@ describe('what is sent to the API', () => {
     conditions: [{ type: 'Ready', status: 'True' }],
   };
 
-  test('nothing if nothing changed; absent and empty are the same', () => {
+  test('is empty if nothing changed, treating absent and empty fields as equal', () => {
     expect(changes(reported, structuredClone(reported))).toEqual({});
     expect(changes(reported, { ...reported, containerStatuses: [], reason: '' })).toEqual({});
   });
-  test('changed fields only, removals as null', () => {
+  test('contains only changed fields, with null for removals', () => {
     expect(changes({ ...reported, reason: 'x' }, { ...reported, phase: 'Failed' })).toEqual({
       phase: 'Failed',
       reason: null,
     });
   });
-  test('another address replaces the old one', () => {
+  test('replaces the old pod IP', () => {
     expect(changes(reported, { ...reported, podIPs: [{ ip: '10.244.1.9' }] })).toEqual({
       podIPs: [{ $patch: 'replace' }, { ip: '10.244.1.9' }],
     });
   });
-  test('a condition loses the reason it had', () => {
+  test("clears a condition's old reason and message", () => {
     const why = { reason: 'ContainersNotReady', message: 'containers with unready status: [a]' };
     const unready = { ...reported, conditions: [{ type: 'Ready', status: 'False', ...why }] };
     expect(changes(unready, reported)).toEqual({
       conditions: [{ type: 'Ready', status: 'True', reason: null, message: null }],
     });
   });
-  test('conditions of others are not touched and do not count', () => {
+  test('ignores conditions owned by other components', () => {
     const others = { ...reported, conditions: [...reported.conditions, { type: 'example.org/gate', status: 'True' }] };
     expect(changes(others, reported)).toEqual({});
     const unready = { ...reported, conditions: [{ type: 'Ready', status: 'False' }] };
@@ -107,14 +107,14 @@ describe('what is sent to the API', () => {
   });
 });
 
-test('jsonEqual', () => {
+test('jsonEqual ignores null fields, but not zero, false or list order', () => {
   expect(jsonEqual({ a: [1, { b: null, c: 1 }] }, { a: [1, { c: 1 }] })).toBe(true);
   expect(jsonEqual({ a: 0 }, {})).toBe(false);
   expect(jsonEqual([1, 2], [2, 1])).toBe(false);
   expect(jsonEqual(undefined, false)).toBe(false);
 });
 
-test("a pod that went for its node's sake says so in a condition, and one that broke a limit does not", () => {
+test('node-pressure eviction sets DisruptionTarget; eviction for exceeding a limit does not', () => {
   const kill = { reason: 'Evicted', message: 'The node was low on resource: memory. ' };
   const before = { phase: 'Running', conditions: [{ type: 'Ready', status: 'False' }] };
   expect(endedBy(kill, before, 0)).toEqual({ ...before, ...kill, phase: 'Failed' });
@@ -147,7 +147,7 @@ describe('containers', () => {
     return found;
   };
 
-  test('one that was running and is gone will run again, and what became of it is not known', () => {
+  test('a running container that disappears waits to restart, with lastState ContainerStatusUnknown', () => {
     const sandboxes = [{ state: 'ready' }] as RuntimePod['sandboxes'];
     const found = one({ sandboxes, containers: [] }, [{ ...status('a', { running: {} }), restartCount: 2 }]);
     expect(found).toMatchObject({
@@ -163,7 +163,7 @@ describe('containers', () => {
     });
   });
 
-  test('who it runs as, with all of its groups', () => {
+  test('the status reports the user and all groups', () => {
     const container = { metadata: { name: 'a', attempt: 0 }, state: 'running', startedAt: 0, annotations: {} };
     const found = one({ sandboxes: [], containers: [container] as unknown as RuntimePod['containers'] });
     expect(found?.user).toEqual({ linux: { uid: 1000, gid: 3000, supplementalGroups: [3000, 4000, 2000] } });

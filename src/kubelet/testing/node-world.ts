@@ -1,10 +1,10 @@
-// A real API server over a store in memory and kubelets on hollow nodes, all in one simulation: for tests.
+// A test harness: the real API server, in-memory etcd and kubelets on hollow nodes, in one simulation.
 
 import type { Pod } from '../../api/generated/types.ts';
 import { startApiServer } from '../../apiserver/index.ts';
 import type { KubernetesObject, Resource } from '../../client/resources.ts';
 import { configMaps, events, pods, serviceAccounts } from '../../client/resources.ts';
-import { RestClient } from '../../client/rest-client.ts';
+import { RestClient } from '../../client/rest/rest-client.ts';
 import { createHollowNode, type HollowNode, type HollowNodeOptions } from '../../cri/hollow/index.ts';
 import type { Env, Running } from '../../env/env.ts';
 import type { StampedRecord } from '../../env/process-trace.ts';
@@ -53,7 +53,7 @@ export class NodeWorld {
       }),
     );
     const world = new NodeWorld(simulation, records, simulation.env('user'));
-    // what the service account and root CA controllers would have made
+    // Stand in for the ServiceAccount and root CA controllers.
     const metadata = { name: 'default', namespace: 'default' };
     await world.create(serviceAccounts, { metadata });
     await world.create(configMaps, {
@@ -139,7 +139,7 @@ export function boundPod(name: string, container: object, spec: object = {}): ob
   };
 }
 
-/** Lets virtual time go by until the promise settles, with real pauses: the API server's keys are made by WebCrypto, which takes real time. */
+/** Advances virtual time until the promise settles, with real pauses for WebCrypto key generation. */
 async function settle<T>(simulation: Simulation, promise: Promise<T>): Promise<T> {
   let settled = false;
   const mark = () => {

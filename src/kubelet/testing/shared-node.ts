@@ -1,4 +1,4 @@
-// One simulated node for all tests of a file that only need some node, and what they ask about pods.
+// A simulated node shared by the tests of a file, and pod status helpers.
 
 import type { Pod } from '../../api/generated/types.ts';
 import { NodeWorld, type StartedNode } from './node-world.ts';
@@ -20,13 +20,12 @@ export async function worldWithNode(options: Parameters<NodeWorld['node']>[1] = 
 
 let shared: ReturnType<typeof worldWithNode> | undefined;
 
-/** One world for all tests that only need some node: each uses pods of its own names. */
+/** Tests that share this world must use unique pod names. */
 export function sharedWorld() {
   shared ??= worldWithNode();
   return shared;
 }
 
-/** Containers of one pod. */
 export async function containersOf(node: StartedNode, pod: string) {
   return (await node.hollow.runtime.listContainers()).filter(
     (container) => container.labels['io.kubernetes.pod.name'] === pod,

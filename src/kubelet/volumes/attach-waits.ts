@@ -1,15 +1,15 @@
-// Pods whose volumes are on their way to this node: since when each waits, and when it is time to complain. Upstream: WaitForAttachAndMount of the volume manager.
+// Times how long pods wait for volumes to attach. Upstream: WaitForAttachAndMount of the volume manager.
 
 import type { Pod } from '../../api/generated/types.ts';
 
-/** Cluster ms after which a pod complains that its volumes do not come (podAttachAndMountTimeout). */
+/** Cluster ms until a waiting pod gets a FailedMount Event (podAttachAndMountTimeout). */
 const attachTimeout = 123_000;
 
 export class AttachWaits {
-  /** By uid. */
+  /** When each wait began, by pod UID. */
   private readonly since = new Map<string, number>();
 
-  /** The pod still waits. Returns what its FailedMount event is to say, if it is time for one. */
+  /** Records that the pod is still waiting. Returns the FailedMount message on timeout. */
   wait(pod: Pod, now: number): string | undefined {
     const uid = pod.metadata.uid ?? '';
     const since = this.since.get(uid) ?? now;
@@ -25,7 +25,6 @@ export class AttachWaits {
     this.since.delete(uid);
   }
 
-  /** Who waits. */
   uids(): Iterable<string> {
     return this.since.keys();
   }

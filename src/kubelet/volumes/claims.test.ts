@@ -1,4 +1,4 @@
-// Claims on a hollow node: what is waited for, what is said when a volume cannot be had, and what the node's status tells of it.
+// Tests PVC mounts on a hollow node: waiting for attachment, errors and node status.
 
 import { expect, test } from 'vitest';
 import type { PersistentVolume, PersistentVolumeClaim } from '../../api/generated/types.ts';
@@ -6,7 +6,7 @@ import { csiNodes, nodes, persistentVolumeClaims, persistentVolumes, pods } from
 import { boundPod, type NodeWorld } from '../testing/node-world.ts';
 import { containersOf, sharedWorld } from '../testing/shared-node.ts';
 
-/** A claim and its volume as the binder leaves them. */
+/** Creates a bound PVC and PV. */
 async function bind(world: NodeWorld, name: string, source: object, mode = 'ReadWriteOnce'): Promise<void> {
   const storage = { storage: '1Gi' };
   const claim = await world.create(persistentVolumeClaims, {
@@ -26,7 +26,7 @@ const user = (name: string, claimName: string) =>
   boundPod(name, { command: ['sleep', '1000'] }, { volumes: [{ name: 'v', persistentVolumeClaim: { claimName } }] });
 const disk = (volumeHandle: string, driver = 'disk.csi.drydock.dev') => ({ csi: { driver, volumeHandle } });
 
-test('a disk is used once it is attached, and the node says so before and after', async () => {
+test('a disk is mounted once attached, and is listed in volumesInUse until released', async () => {
   const { world } = await sharedWorld();
   expect((await world.call(world.client.get(csiNodes, { name: 'node-1' }))).spec.drivers).toEqual([
     { name: 'disk.csi.drydock.dev', nodeID: 'node-1', allocatable: { count: 16 } },
@@ -46,14 +46,14 @@ test('a disk is used once it is attached, and the node says so before and after'
   const options = { subresource: 'status' };
   await world.call(world.client.patch(nodes, { name: 'node-1' }, 'application/merge-patch+json', patch, options));
   await world.until('db', (pod) => pod.status?.phase === 'Running');
-  // who asks why it started comes to the pod's making, however long it has waited
+  // The start is traced back to the pod's creation, however long it waited.
   expect(world.startOf('db')?.causes?.[0]).toMatchObject({ resourceVersion });
   await world.call(world.client.delete(pods, { namespace: 'default', name: 'db' }, { gracePeriodSeconds: 1 }));
   await world.simulation.run(10_000);
   expect((await status())?.volumesInUse).toBeUndefined();
 });
 
-test('the successor of a pod that was deleted by force waits until that one writes no more', async () => {
+test('the replacement of a force-deleted pod waits for the volume until the old pod has stopped', async () => {
   const { world, node } = await sharedWorld();
   await bind(world, 'ledger', disk('l'));
   const status = { volumesAttached: [{ name: 'kubernetes.io/csi/disk.csi.drydock.dev^l', devicePath: '' }] };
@@ -81,7 +81,7 @@ test('the successor of a pod that was deleted by force waits until that one writ
   expect((await world.pod('second')).status?.phase).toBe('Running');
 });
 
-test('a volume that cannot be had says why', async () => {
+test('reports why a volume cannot be mounted', async () => {
   const { world } = await sharedWorld();
   await bind(world, 'elsewhere', disk('x', 'ebs.csi.aws.com'));
   await bind(world, 'gone', {

@@ -1,13 +1,10 @@
-// Volumes behind claims, on this node: waits until the volume is attached, makes its disk usable, and lets go of it when no pod here uses it any more. Upstream:
-// pkg/kubelet/volumemanager for attachable volumes, and the plugins csi, hostpath and local.
-//
-// Invariants: a disk is touched only while the API says that it is attached here, and that it is in use here was said before; what is done to one disk is done one thing
-// after another, so a pod that comes as another goes never finds it half taken away; who was deleted by force writes no more when the successor begins.
+// Mounts PVC volumes: waits for attachment, stages the disk, and unstages it when no pod on this node uses it.
+// Upstream: pkg/kubelet/volumemanager for attachable volumes, and the plugins csi, hostpath and local.
+// Invariants: a disk is used only once node.status lists it as both in use and attached; operations on a disk are
+// serialized, so a mount never races with an unmount; a force-deleted pod stops before its replacement gets the disk.
 
 import type { Node, PersistentVolume, PersistentVolumeClaim, Pod, Volume } from '../../api/generated/types.ts';
 import { quantityValue } from '../../api/quantity.ts';
-import { isNotFound } from '../../client/errors.ts';
-import type { EventRecorder } from '../../client/event-recorder.ts';
 import {
   attachableName,
   awaitsNodeExpansion,
@@ -18,10 +15,13 @@ import {
   persistentVolumes,
   resizePending,
 } from '../../client/index.ts';
-import type { RestClient } from '../../client/rest-client.ts';
+import type { EventRecorder } from '../../client/record/event-recorder.ts';
+import { isNotFound } from '../../client/rest/errors.ts';
+import type { RestClient } from '../../client/rest/rest-client.ts';
 import type { DeviceNumber, NodeOs } from '../../cri/node-os.ts';
 import type { Env } from '../../env/env.ts';
 import { Serial } from '../../lib/async/serial.ts';
+import { getOrInsert } from '../../lib/maps.ts';
 import { type MachineState, machineState } from '../machine-state.ts';
 
 export interface ClaimVolumeParts {
@@ -31,9 +31,9 @@ export interface ClaimVolumeParts {
   recorder: EventRecorder;
   nodeName: string;
   node(): Node | undefined;
-  /** What node.status.volumesInUse should say has changed. */
+  /** Called when node.status.volumesInUse needs an update. */
   onInUse(): void;
-  /** Whether a pod was deleted by force and has not ended yet. */
+  /** Whether a pod was force-deleted and may still be running. */
   isLeftover(podUid: string): boolean;
 }
 
@@ -43,7 +43,7 @@ export interface MountedClaim {
   device?: DeviceNumber;
 }
 
-/** The volume is not there yet; there is nothing to complain of. */
+/** The volume is not attached yet. This is an expected wait, not a failure. */
 export class VolumeWait extends Error {
   constructor(volume: string) {
     super(`volume "${volume}" is not attached yet`);
@@ -51,10 +51,10 @@ export class VolumeWait extends Error {
   }
 }
 
-/** An error in upstream's words, to be shown as it is. */
+/** An error with upstream's message, reported verbatim. */
 export class VolumeError extends Error {}
 
-/** Cluster ms for which a claim is taken to be as it was: it may have grown. */
+/** How long a PVC is cached (cluster ms) before it is read again to detect expansion. */
 const timeToLive = 30_000;
 
 export class ClaimVolumes {
@@ -73,12 +73,11 @@ export class ClaimVolumes {
     return [...this.disks.values()].flatMap(({ pods }) => [...pods]);
   }
 
-  /** What node.status.volumesInUse says. */
   inUse(): string[] {
     return [...this.disks.keys()].sort();
   }
 
-  /** Mounts what a pod's volume claims, or says where it is mounted. Rejects with VolumeWait while it is on its way here. */
+  /** Mounts a pod's PVC, or returns the existing mount. Rejects with VolumeWait until it is attached. */
   async mount(pod: Pod, volume: Volume): Promise<MountedClaim> {
     const uid = pod.metadata.uid ?? '';
     const now = this.parts.env.clock.now();
@@ -94,7 +93,7 @@ export class ClaimVolumes {
     return mounted;
   }
 
-  /** The pod is gone: disks that only it used are unmounted, and may then be detached. */
+  /** Unmounts the disks that only this pod used, which allows them to be detached. */
   async release(podUid: string): Promise<void> {
     for (const [unique, disk] of this.disks) {
       if (!disk.pods.has(podUid)) continue;
@@ -165,18 +164,18 @@ export class ClaimVolumes {
     const { os, node } = this.parts;
     const uid = pod.metadata.uid ?? '';
     const unique = attachableName(source) ?? '';
-    let disk = this.disks.get(unique);
-    if (!disk) {
-      disk = { name: source.spec.csi?.volumeHandle ?? '', pods: new Set(), work: new Serial() };
-      this.disks.set(unique, disk);
-    }
+    const disk = getOrInsert(this.disks, unique, () => ({
+      name: source.spec.csi?.volumeHandle ?? '',
+      pods: new Set<string>(),
+      work: new Serial(),
+    }));
     const others = [...disk.pods].some((other) => other !== uid);
     if (others && claim.spec.accessModes?.includes('ReadWriteOncePod'))
       throw new VolumeError(
         `MountVolume.SetUp failed for volume "${source.metadata.name}" : volume uses the ReadWriteOncePod access mode and is already in use by another pod`,
       );
     disk.pods.add(uid);
-    // its successor would write into the same files
+    // A force-deleted pod may still be writing to the same files.
     if ([...disk.pods].some((other) => other !== uid && this.parts.isLeftover(other)))
       throw new VolumeWait(source.metadata.name);
     const { volumesInUse, volumesAttached } = node()?.status ?? {};
@@ -195,7 +194,7 @@ export class ClaimVolumes {
     });
   }
 
-  /** The disk has grown: lets the file system follow, and says so. */
+  /** Resizes the file system after the disk was expanded, and reports the result. */
   private async expand(pod: Pod, source: PersistentVolume, claim: PersistentVolumeClaim): Promise<void> {
     const { client, os, recorder, nodeName } = this.parts;
     const storage = source.spec.capacity?.['storage'] ?? '0';

@@ -1,14 +1,15 @@
-// The volumes of pods: made before containers start, kept up to date while they run, removed afterwards. Upstream: pkg/kubelet/volumemanager and the plugins
-// emptyDir, configMap, secret, projected, downwardAPI, hostPath and image; claims have a file of their own (claims.ts).
-//
-// Invariant: a volume's files are rewritten only when their content changed, all at once.
+// Sets up pod volumes before containers start, updates them while they run, and tears them down afterwards. PVCs are in
+// claims.ts. Upstream: pkg/kubelet/volumemanager and the emptyDir, configMap, secret, projected, downwardAPI, hostPath
+// and image plugins.
+// Invariant: a volume's files are rewritten together, and only when their content changes.
 
 import type { Container, Pod, Volume } from '../../api/generated/types.ts';
 import { quantityValue, tryParseQuantity } from '../../api/quantity.ts';
 import type { DeviceNumber, NodeOs, VolumeFile } from '../../cri/node-os.ts';
 import type { Mount } from '../../cri/runtime.ts';
 import { sameBytes } from '../../lib/encoding/bytes.ts';
-import { messageOf } from '../../lib/errors.ts';
+import { messageOf, wrapError } from '../../lib/errors.ts';
+import { getOrInsert } from '../../lib/maps.ts';
 import { expand } from '../containers/expansion.ts';
 import { memoryLimitOf } from '../containers/resources.ts';
 import { type ClaimVolumes, VolumeError, VolumeWait } from './claims.ts';
@@ -16,13 +17,13 @@ import { type PayloadInputs, volumePayload } from './payload.ts';
 
 interface Mounted {
   path: string;
-  /** What was last written, to be compared. */
+  /** The last written files, for change detection. */
   files?: readonly VolumeFile[];
-  /** However the container mounts it. */
+  /** Forces read-only, regardless of the volumeMount. */
   readonly?: boolean;
-  /** It is no directory but a bare disk. */
+  /** Set for a raw block volume. */
   device?: DeviceNumber;
-  /** It has no path: the runtime mounts this image. */
+  /** Set for an image volume, which the runtime mounts and which has no host path. */
   image?: string;
 }
 
@@ -44,14 +45,10 @@ export class VolumeManager {
     this.claims = claims;
   }
 
-  /** Makes every volume the pod's containers use and writes what changed. Resolves with the cluster ms at which to come again, if any. Rejects with MountError, or VolumeWait. */
+  /** Sets up or updates volumes. Resolves with any refresh time (cluster ms); throws MountError or VolumeWait. */
   async ensure(pod: Pod, inputs: PayloadInputs): Promise<number | undefined> {
     const uid = pod.metadata.uid ?? '';
-    let mounted = this.pods.get(uid);
-    if (!mounted) {
-      mounted = new Map();
-      this.pods.set(uid, mounted);
-    }
+    const mounted = getOrInsert(this.pods, uid, () => new Map());
     let refreshAt: number | undefined;
     for (const volume of pod.spec?.volumes ?? []) {
       try {
@@ -65,7 +62,6 @@ export class VolumeManager {
     return refreshAt;
   }
 
-  /** Forgets the pod and removes its directories. */
   async remove(podUid: string): Promise<void> {
     await this.claims.release(podUid);
     await this.os.removeVolumes(podUid);
@@ -120,7 +116,7 @@ export class VolumeManager {
         await this.os.prepareSubPath(hostPath, path.slice(prefix.length));
   }
 
-  /** Where a volume of a pod is on the node, once it is there. */
+  /** The host path of a pod's volume, once it is set up. */
   pathOf(podUid: string, volume: string): string | undefined {
     return this.pods.get(podUid)?.get(volume)?.path || undefined;
   }
@@ -132,12 +128,10 @@ export class VolumeManager {
     return bytes && new TextDecoder().decode(bytes);
   }
 
-  /** `whose`: the mount and its container, for the error. */
+  /** `whose` names the mount and its container in error messages. */
   private async subPath({ path, files }: Mounted, subPath: string, whose: string): Promise<string> {
     if (!files?.some((file) => file.path === subPath))
-      await this.os.prepareSubPath(path, subPath).catch((error) => {
-        throw new Error(`failed to prepare subPath for ${whose}: ${messageOf(error)}`);
-      });
+      await this.os.prepareSubPath(path, subPath).catch(wrapError(`failed to prepare subPath for ${whose}`));
     return `${path}/${subPath}`;
   }
 
@@ -181,7 +175,7 @@ export class VolumeManager {
       throw new Error(
         'no volume plugin matched (this node has emptyDir, configMap, secret, projected, downwardAPI, hostPath, image and persistentVolumeClaim)',
       );
-    // the group may read what belongs to it
+    // With fsGroup, the files must be group-readable.
     const files =
       gid === undefined ? payload.files : payload.files.map((file) => ({ ...file, mode: file.mode | 0o440, gid }));
     if (!known?.files || !sameFiles(known.files, files)) {

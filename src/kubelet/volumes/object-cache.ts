@@ -1,13 +1,12 @@
-// ConfigMaps and Secrets that pods on this node use, kept fresh by a watch of each single object (upstream's Watch strategy of configmap/secret managers),
-// or read again when they are older than a minute (the Get strategy: for simulated clusters of thousands of nodes).
-//
-// Invariants: an object is watched exactly while some pod here is registered for it; the first read of a newly watched object waits for its list.
+// Caches the ConfigMaps and Secrets that this node's pods use. The Watch strategy watches each object, as upstream
+// does; the Get strategy refetches after a minute, for simulations with thousands of nodes.
+// Invariants: an object is watched exactly while a pod is registered for it; its first read waits for the initial list.
 
 import type { ConfigMap, Secret } from '../../api/generated/types.ts';
-import { isNotFound } from '../../client/errors.ts';
+import { SharedInformer } from '../../client/cache/shared-informer.ts';
 import { configMaps, type KubernetesObject, type Resource, secrets } from '../../client/resources.ts';
-import type { RestClient } from '../../client/rest-client.ts';
-import { SharedInformer } from '../../client/shared-informer.ts';
+import { ignoreNotFound } from '../../client/rest/errors.ts';
+import type { RestClient } from '../../client/rest/rest-client.ts';
 import type { Env } from '../../env/env.ts';
 
 interface Watched<T extends KubernetesObject> {
@@ -65,7 +64,6 @@ class ObjectCache<T extends KubernetesObject> {
     return entry.fetched.object;
   }
 
-  /** The pod is gone. */
   release(podUid: string): void {
     for (const [key, entry] of this.watched) {
       entry.users.delete(podUid);
@@ -93,18 +91,13 @@ class ObjectCache<T extends KubernetesObject> {
     const changed = (object: T) => {
       if (informer.hasSynced()) for (const user of entry.users) this.onChange(user, object);
     };
-    informer.addHandler({ onAdd: changed, onUpdate: (_, object) => changed(object), onDelete: changed });
+    informer.addHandler({ onAnyEvent: changed });
     void informer.run(entry.stop.signal);
     return informer;
   }
 
   private async fetch(namespace: string, name: string): Promise<T | undefined> {
-    try {
-      return await this.client.get(this.resource, { namespace, name });
-    } catch (error) {
-      if (isNotFound(error)) return undefined;
-      throw error;
-    }
+    return await this.client.get(this.resource, { namespace, name }).catch(ignoreNotFound);
   }
 }
 

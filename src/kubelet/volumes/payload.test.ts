@@ -32,12 +32,12 @@ test.each<[string, PodSpec, object]>([
   ['the same user twice', { containers: [as('a', 7), as('b', 7)] }, { mode: 0o600, uid: 7 }],
   ['different users', { securityContext: { runAsUser: 7 }, containers: [as('a'), as('b', 8)] }, { mode: 0o644 }],
   ['a group', { securityContext: { fsGroup: 5 }, containers: [as('a')] }, { mode: 0o640 }],
-])('the token of a pod that runs as %s can be read by it', async (_, spec, access) => {
+])('a pod that runs as %s can read its token', async (_, spec, access) => {
   const sources = [{ serviceAccountToken: { path: 'token' } }];
   expect(await filesOf({ projected: { sources } }, spec)).toEqual([{ path: 'token', text: 'secret', ...access }]);
 });
 
-test('the downward API tells of the resources of init containers too', async () => {
+test('the downward API exposes init container resources', async () => {
   const sidecar = { ...as('side'), resources: { limits: { cpu: '2' } } };
   const items = [{ path: 'cpu', resourceFieldRef: { containerName: 'side', resource: 'limits.cpu' } }];
   const files = await filesOf({ downwardAPI: { items } }, { containers: [as('a')], initContainers: [sidecar] });

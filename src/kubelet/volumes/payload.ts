@@ -1,7 +1,7 @@
-// The files of configMap, secret, downwardAPI and projected volumes. Upstream: pkg/volume/{configmap,secret,downwardapi,projected}.
-//
-// Invariants: pure but for the reads it is given; two sources never write one path silently in another order than the spec's (the later wins, as upstream);
-// a missing object or key that is not optional is an Error in upstream's words.
+// Builds the files of configMap, secret, downwardAPI and projected volumes. Upstream:
+// pkg/volume/{configmap,secret,downwardapi,projected}.
+// Invariants: no I/O except through its inputs; if two sources write the same path, the later one in the spec wins, as
+// upstream; a missing object or key that is not optional throws upstream's error.
 
 import type { ConfigMap, DownwardAPIVolumeFile, KeyToPath, Pod, Secret, Volume } from '../../api/generated/types.ts';
 import type { VolumeFile } from '../../cri/node-os.ts';
@@ -17,7 +17,7 @@ export interface PayloadInputs extends FieldContext {
 
 export interface Payload {
   files: VolumeFile[];
-  /** Cluster ms at which it has to be made again (a token grows old). */
+  /** When to rebuild the payload to rotate a token (cluster ms). */
   refreshAt?: number;
 }
 
@@ -58,7 +58,7 @@ export async function volumePayload(inputs: PayloadInputs, volume: Volume): Prom
   return { files: [...files.values()], ...(refreshAt === undefined ? {} : { refreshAt }) };
 }
 
-/** A token is for its pod only, as far as one owner or group can say who that is: the user that all containers run as, and fsGroup. */
+/** Restricts a token file to the user that all containers share, or to fsGroup, when either is set. */
 function tokenAccess({ spec }: Pod, mode: number): { mode: number; uid?: number } {
   const { fsGroup, runAsUser } = spec.securityContext ?? {};
   const containers = [...(spec.initContainers ?? []), ...spec.containers];

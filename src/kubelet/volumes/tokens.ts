@@ -1,10 +1,10 @@
-// Service account tokens for pods, by TokenRequest, renewed in time. Upstream: pkg/kubelet/token.
-//
-// Invariant: a token handed out is younger than 80 % of its life (and than 24 h), so a program that reads its file now and then never holds an expired one.
+// Obtains and rotates service account tokens with the TokenRequest API. Upstream: pkg/kubelet/token.
+// Invariant: a returned token is within 80 % of its lifetime and less than 24 h old, so a program that rereads the file
+// periodically never uses an expired one.
 
 import type { Pod } from '../../api/generated/types.ts';
 import { serviceAccounts } from '../../client/resources.ts';
-import type { RestClient } from '../../client/rest-client.ts';
+import type { RestClient } from '../../client/rest/rest-client.ts';
 import type { Env } from '../../env/env.ts';
 
 interface Cached {
@@ -28,7 +28,7 @@ export class TokenManager {
     this.client = client;
   }
 
-  /** A token bound to the pod, and when (cluster ms) it should be asked for again. */
+  /** A token bound to the pod, and its refresh time (cluster ms). */
   async get(pod: Pod, audience: string | undefined, expirationSeconds: number): Promise<Cached> {
     const { namespace = '', name, uid = '' } = pod.metadata;
     const account = pod.spec?.serviceAccountName || 'default';

@@ -3,7 +3,7 @@
 import { parseImageReference } from '../../cri/image-reference.ts';
 import { BundledRegistry } from '../../cri/v86/images/bundled-registry.ts';
 import { chooseImage } from '../../cri/v86/images/catalogue.ts';
-import { hasCommand } from '../../shell/shell.ts';
+import { hasCommand } from '../../shell/registry.ts';
 import nodePrograms from './node-programs.txt?raw';
 import type { Available } from './requirements.ts';
 

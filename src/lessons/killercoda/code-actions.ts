@@ -7,7 +7,7 @@ import { shellQuote } from '../../explain/explanation.ts';
 import { workerNode } from './scenario.ts';
 
 function keysOf(text: string, action: string, options: string[]): string {
-  if (action === 'open') return `vi ${shellQuote(text)}\r`;
+  if (action === 'open') return `code ${shellQuote(text)}\r`;
   if (options.includes('ctrl-seq'))
     return /^\^ESC$/i.test(text) ? '\x1b' : String.fromCharCode(text.charCodeAt(1) & 31);
   // Control characters could make the line editor run something other than what is displayed.

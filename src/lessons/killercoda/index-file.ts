@@ -1,8 +1,9 @@
 // Parses a scenario's index.json, and finds the files that it refers to.
 
 import { messageOf } from '../../lib/errors.ts';
+import { compileGlob } from '../../lib/glob.ts';
 import { isObject } from '../../lib/is-object.ts';
-import { LessonError } from '../lesson-error.ts';
+import { LessonError } from '../format/lesson-error.ts';
 
 const limits = { steps: 200, assets: 200, pattern: 200 };
 
@@ -125,32 +126,11 @@ export function resolvePath(root: string, name: string): string {
   return segments.join('/');
 }
 
-/** Matches *, ** and ? without backtracking, because the pattern is untrusted. */
-function matchesGlob(pattern: string, path: string): boolean {
-  let ends = new Set([0]);
-  for (const token of pattern.match(/\*\*\/?|./g) ?? []) {
-    const next = new Set<number>();
-    let open = false;
-    for (let at = 0; at <= path.length; at++) {
-      const afterSlash = path[at - 1] === '/';
-      open = ends.has(at) || (open && !(token === '*' && afterSlash));
-      if (token.startsWith('*')) {
-        if (open && (token !== '**/' || afterSlash || ends.has(at))) next.add(at);
-      } else if (ends.has(at) && (token === '?' ? path[at] !== '/' : token === path[at])) next.add(at + 1);
-    }
-    if (next.size === 0) return false;
-    ends = next;
-  }
-  return ends.has(path.length);
-}
-
 /** The files in assets/ that match a pattern or are in a folder that does, relative to assets/. */
 export function matchAssets(root: string, pattern: string, paths: readonly string[]): string[] {
   const folder = `${root}assets/`;
-  const glob = resolvePath('', pattern);
-  return paths
-    .flatMap((path) => (path.startsWith(folder) ? [path.slice(folder.length)] : []))
-    .filter((name) => matchesGlob(glob, name) || matchesGlob(`${glob}/**`, name));
+  const matches = compileGlob(resolvePath('', pattern).replace(/[[\\]/g, '\\$&'), 'docker', true);
+  return paths.flatMap((path) => (path.startsWith(folder) ? [path.slice(folder.length)] : [])).filter(matches);
 }
 
 export const indexFiles = (paths: readonly string[]): string[] =>

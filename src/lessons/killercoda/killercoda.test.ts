@@ -1,9 +1,10 @@
 import { describe, expect, test } from 'vitest';
+import { memoryFiles } from '../../files/memory-files.ts';
 import { createKubeconfig } from '../../kubectl/kubeconfig.ts';
 // Loaded ahead, so that the scripts start before their time limit.
 import '../../shell/shell.ts';
-import { parseLesson } from '../format.ts';
-import { readImported } from '../imported.ts';
+import { parseLesson } from '../format/format.ts';
+import { readImported } from '../format/imported.ts';
 import { matchAssets } from './index-file.ts';
 import { requirementsOf } from './requirements.ts';
 import { runLimited, type ScriptIo } from './scripts.ts';
@@ -73,7 +74,10 @@ test('lists missing commands and images', () => {
     'f() { sudo -E apt update; }\nf\nv="$(git log | cat)"\ncat https://example.com/a https://k8s.io/b <<E\nimage: acme/a:1\nimage: nginx\nE';
   const [lesson] = read({ intro: { background: 'a.sh' } }, { 'lab/a.sh': script }).lessons;
   expect(
-    requirementsOf(lesson!, { hasCommand: (name) => name === 'cat', hasImage: (name) => name === 'nginx' }),
+    requirementsOf(lesson!, {
+      hasCommand: (name) => ['cat', 'git'].includes(name),
+      hasImage: (name) => name === 'nginx',
+    }),
   ).toEqual({
     missingCommands: ['apt', 'git'],
     missingImages: ['acme/a:1'],
@@ -97,7 +101,7 @@ test.each([
   };
   const io: ScriptIo = {
     fetch: () => Promise.reject(new Error('no cluster')),
-    files: { read: async () => undefined, list: async () => [] },
+    files: memoryFiles(),
     config: createKubeconfig(),
     clock: { now: () => 1, after },
     loginNode: undefined,

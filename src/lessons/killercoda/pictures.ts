@@ -1,6 +1,7 @@
 // Finds the pictures that come with a scenario. Others are never loaded, because that would contact their servers.
 
-import { referencesOf } from '../references.ts';
+import { attempt } from '../../lib/errors.ts';
+import { referencesOf } from '../format/references.ts';
 import { resolvePath } from './index-file.ts';
 import { binaryMark } from './scenario.ts';
 
@@ -18,11 +19,7 @@ export function rasterUrl(text: string): string | undefined {
 /** The same for a URL in Markdown and for its percent-encoded form in HTML. */
 export function pictureName(href: string): string {
   const name = href.replace(/[?#].*/, '');
-  try {
-    return decodeURIComponent(name);
-  } catch {
-    return name;
-  }
+  return attempt(() => decodeURIComponent(name)) ?? name;
 }
 
 /** The pictures in the Markdown file at `file`. Those in the collection have a `path`. */

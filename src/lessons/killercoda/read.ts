@@ -2,9 +2,9 @@
 
 import type { ClusterConfig } from '../../cluster/config/config.ts';
 import { nodeMemory } from '../../cluster/config/node-resources.ts';
-import type { Lesson, Step } from '../format.ts';
-import { LessonError } from '../lesson-error.ts';
-import { lessonClusters } from '../own-cluster.ts';
+import type { Lesson, Step } from '../format/format.ts';
+import { LessonError } from '../format/lesson-error.ts';
+import { lessonClusters } from '../runner/own-cluster.ts';
 import { type IndexFile, matchAssets, type Page, parseIndex, resolvePath } from './index-file.ts';
 import { picturesIn } from './pictures.ts';
 import { type Asset, binaryMark, loginNode, type Script, verifyTask, workerNode } from './scenario.ts';

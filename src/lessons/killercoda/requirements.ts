@@ -3,7 +3,7 @@
 
 import { parse } from 'unbash';
 import { isAllowedHost } from '../../lib/http/restricted-egress.ts';
-import type { Lesson } from '../format.ts';
+import type { Lesson } from '../format/format.ts';
 import { scriptsOf } from './scenario.ts';
 import { codeOf, isShell, textOf } from './text.ts';
 
@@ -72,6 +72,8 @@ export function requirementsOf({ killercoda, steps }: Lesson, { hasCommand, hasI
   const names = commands
     .map(([name = '']) => name)
     .filter((name) => /^[a-z][\w.+-]*$/.test(name) && !defined.has(name));
+  // The shell's git can only clone.
+  const needsFullGit = commands.some(([name, ...args]) => name === 'git' && !args.includes('clone'));
 
   const texts = [...scripts, ...[...assets, ...code].map(({ text }) => text)];
   const built = new Set(['scratch', ...matches(texts, /(?: -t| --tag| AS)[ =]["']?([\w./:-]+)/g)]);
@@ -79,7 +81,7 @@ export function requirementsOf({ killercoda, steps }: Lesson, { hasCommand, hasI
   const active = scripts.map((text) => text.replace(/^[ \t]*(#|echo ).*/gm, ''));
   const hosts = sorted(matches(active, /https:\/\/([\w-]+\.[\w.-]*[a-z])/g));
   return {
-    missingCommands: sorted(names).filter((name) => !hasCommand(name)),
+    missingCommands: sorted(names).filter((name) => !hasCommand(name) || (name === 'git' && needsFullGit)),
     missingImages: hasImage && images.filter((image) => !hasImage(image)),
     hosts: hosts.filter(isAllowedHost),
     blockedHosts: hosts.filter((host) => !isAllowedHost(host)),

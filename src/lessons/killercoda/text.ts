@@ -3,8 +3,8 @@
 
 import { Lexer, marked } from 'marked';
 import { shellQuote } from '../../explain/explanation.ts';
-import { parseCondition } from '../condition.ts';
-import type { Step } from '../step-text.ts';
+import { parseCondition } from '../format/condition.ts';
+import type { Step } from '../format/step-text.ts';
 import { loginNode, workerNode } from './scenario.ts';
 
 const nodeOf = (host: string | undefined) => (host === '2' ? workerNode : loginNode);

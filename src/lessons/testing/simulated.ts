@@ -3,14 +3,15 @@
 import { type ClusterConfig, defaultClusterConfig } from '../../cluster/config/config.ts';
 import { type SimulatedCluster, startSimulatedCluster } from '../../cluster/in-process/in-process-cluster.ts';
 import { createMemoryDisks, type MemoryDisks } from '../../env/simulated/memory-disk.ts';
-import type { KubectlIo } from '../../kubectl/io.ts';
+import { memoryFiles } from '../../files/memory-files.ts';
 import { createKubeconfig } from '../../kubectl/kubeconfig.ts';
+import type { ShellIo } from '../../shell/command.ts';
 import { runKubectl, runShell } from '../../shell/index.ts';
 import { type Check, isReady, lookAt } from '../check.ts';
-import type { Lesson, LessonFile } from '../format.ts';
-import type { Commands } from '../play.ts';
-import type { Scenario } from '../scenarios.ts';
-import { runScenario } from '../verify.ts';
+import type { Lesson, LessonFile } from '../format/format.ts';
+import type { Commands } from '../runner/play.ts';
+import type { Scenario } from '../verify/scenarios.ts';
+import { runScenario } from '../verify/verify.ts';
 
 /** The timeout of a scenario, in virtual ms. */
 const longest = 60 * 60_000;
@@ -31,8 +32,8 @@ async function nodesReady(cluster: SimulatedCluster): Promise<void> {
 function commandsFor(cluster: SimulatedCluster): Commands {
   const decoder = new TextDecoder();
   const config = createKubeconfig();
-  const collect = async (run: (io: KubectlIo) => Promise<number>, given: readonly LessonFile[]) => {
-    const files = new Map(given.map(({ name, text }) => [name, text]));
+  const collect = async (run: (io: ShellIo) => Promise<number>, given: readonly LessonFile[]) => {
+    const files = memoryFiles(Object.fromEntries(given.map(({ name, text }) => [name, text])));
     let stdout = '';
     let stderr = '';
     const text = (data: string | Uint8Array) => (typeof data === 'string' ? data : decoder.decode(data));
@@ -44,13 +45,7 @@ function commandsFor(cluster: SimulatedCluster): Commands {
       stderr: (data) => {
         stderr += text(data);
       },
-      files: {
-        read: async (name) => files.get(name.replace(/^\.\//, '')),
-        list: async () => [...files.keys()],
-        write: async (name, content) => {
-          files.set(name, text(content));
-        },
-      },
+      files,
       clock: {
         now: () => cluster.simulation.now(),
         after: (milliseconds, callback) => cluster.simulation.after(milliseconds, callback),

@@ -62,6 +62,12 @@ export const isZstd = (bytes: Uint8Array): boolean => [0x28, 0xb5, 0x2f, 0xfd].e
 
 export const formatMegabytes = (bytes: number): string => `${(bytes / 1e6).toFixed(bytes < 1e7 ? 1 : 0)} MB`;
 
+export function formatSize(bytes: number): string {
+  if (bytes < 1000) return `${bytes} B`;
+  if (bytes < 999_500) return `${Math.round(bytes / 1000)} kB`;
+  return bytes < 999_500_000 ? formatMegabytes(bytes) : `${(bytes / 1e9).toFixed(1)} GB`;
+}
+
 /** Reads a body and reports the running byte count. If `onBytes` throws, the download is cancelled. */
 export async function bodyOf(
   response: Response,
@@ -80,4 +86,11 @@ export async function bodyOf(
     throw error;
   }
   return concat(parts);
+}
+
+/** The characters (each 0-255) as bytes. */
+export function bytesOfBinary(text: string): Uint8Array<ArrayBuffer> {
+  const out = new Uint8Array(text.length);
+  for (let i = 0; i < text.length; i++) out[i] = text.charCodeAt(i);
+  return out;
 }

@@ -1,6 +1,8 @@
 // Decodes legacy code pages. The bytes do not identify the code page, so it is inferred from the user's languages, as
 // browsers do.
 
+import { attempt } from '../errors.ts';
+
 const byLanguage: readonly (readonly [languages: RegExp, encoding: string])[] = [
   [/^ja/, 'shift_jis'],
   [/^ko/, 'euc-kr'],
@@ -18,11 +20,7 @@ const byLanguage: readonly (readonly [languages: RegExp, encoding: string])[] = 
 ];
 
 function decode(bytes: Uint8Array, encoding: string): string | undefined {
-  try {
-    return new TextDecoder(encoding, { fatal: true }).decode(bytes);
-  } catch {
-    return undefined;
-  }
+  return attempt(() => new TextDecoder(encoding, { fatal: true }).decode(bytes));
 }
 
 /** Kana say that a text is Japanese, whatever the reader's language: no other code page gives them by chance. */

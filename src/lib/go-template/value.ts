@@ -3,6 +3,7 @@
 
 import { base64OfBytes } from '../encoding/base64.ts';
 import { concat, toBytes } from '../encoding/bytes.ts';
+import { attempt } from '../errors.ts';
 import type { Functions } from './function.ts';
 
 export type Value = undefined | null | boolean | bigint | number | string | Uint8Array | Value[] | Dict | Struct;
@@ -57,11 +58,10 @@ const strictDecoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true })
 
 /** A Go string can hold any bytes. If they are not UTF-8, those above 127 become lone surrogates. */
 export function stringOf(bytes: Uint8Array): string {
-  try {
-    return strictDecoder.decode(bytes);
-  } catch {
-    return Array.from(bytes, (byte) => String.fromCharCode(byte < 128 ? byte : 0xdc00 + byte)).join('');
-  }
+  return (
+    attempt(() => strictDecoder.decode(bytes)) ??
+    Array.from(bytes, (byte) => String.fromCharCode(byte < 128 ? byte : 0xdc00 + byte)).join('')
+  );
 }
 
 export function bytesOf(text: string): Uint8Array {
@@ -107,12 +107,15 @@ export function fromJson(json: unknown, integers = false): Value {
   return new Map(entries.map(([key, item]) => [String(key), fromJson(item, integers)]));
 }
 
-export function jsonOf(value: Value, visit = traversal()): Json {
+/** With `exact`, an integer that a number cannot hold stays a bigint, which JSON.stringify refuses. */
+export function jsonOf(value: Value, { exact = false, visit = traversal() } = {}): Json {
   visit(value);
-  if (typeof value === 'bigint') return Number(value);
+  if (typeof value === 'bigint')
+    return exact && !Number.isSafeInteger(Number(value)) ? (value as unknown as Json) : Number(value);
   if (typeof value !== 'object' || value === null) return value ?? null;
   if (value instanceof Uint8Array) return base64OfBytes(value);
-  if (value instanceof Struct) return value.fields.size > 0 ? jsonOf(value.fields, visit) : (value.text ?? {});
-  if (Array.isArray(value)) return value.map((item) => jsonOf(item, visit));
-  return Object.fromEntries(sortedEntries(value).map(([key, item]) => [key, jsonOf(item, visit)]));
+  if (value instanceof Struct)
+    return value.fields.size > 0 ? jsonOf(value.fields, { exact, visit }) : (value.text ?? {});
+  if (Array.isArray(value)) return value.map((item) => jsonOf(item, { exact, visit }));
+  return Object.fromEntries(sortedEntries(value).map(([key, item]) => [key, jsonOf(item, { exact, visit })]));
 }

@@ -2,6 +2,7 @@
 // Invariants: they behave like Request and Response, except that a body can be read repeatedly; a BufferedResponse has
 // a Content-Length.
 
+import { streamOf } from '../encoding/bytes.ts';
 import { RequestHeaders } from './request-headers.ts';
 
 const encoder = new TextEncoder();
@@ -10,15 +11,6 @@ const decoder = new TextDecoder();
 type Bytes = Uint8Array<ArrayBuffer>;
 
 const textOf = (content: string | Bytes): string => (typeof content === 'string' ? content : decoder.decode(content));
-
-function streamOf(bytes: Bytes): ReadableStream<Bytes> {
-  return new ReadableStream({
-    start(controller) {
-      if (bytes.byteLength > 0) controller.enqueue(bytes);
-      controller.close();
-    },
-  });
-}
 
 function bufferOf(bytes: Bytes): ArrayBuffer {
   const { buffer, byteOffset, byteLength } = bytes;

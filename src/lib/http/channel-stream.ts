@@ -8,6 +8,8 @@
 // uses one request per port, with 0 in, 1 out and 3 error. Under Node.js, a gateway converts between frames and
 // v5.channel.k8s.io WebSocket messages.
 
+import { concat } from '../encoding/bytes.ts';
+
 export const channelStreamType = 'application/vnd.drydock.channel-stream';
 
 export const channels = { stdin: 0, stdout: 1, stderr: 2, error: 3, resize: 4, close: 255 } as const;
@@ -40,10 +42,7 @@ export async function* decodeFrames(body: ReadableStream<Uint8Array>): AsyncGene
       }
       const { done, value } = await reader.read();
       if (done) break;
-      const joined = new Uint8Array(buffer.length + value.length);
-      joined.set(buffer);
-      joined.set(value, buffer.length);
-      buffer = joined;
+      buffer = concat([buffer, value]);
     }
     if (buffer.length > 0) throw new TypeError('channel stream ended inside a frame');
   } finally {

@@ -5,7 +5,7 @@
 
 import { bytesOfBase64 } from '../../lib/encoding/base64.ts';
 import { gunzip } from '../../lib/encoding/bytes.ts';
-import { leb128, withInsertion } from '../wasm-insertion.ts';
+import { leb128, withInsertion } from '../emulator/wasm-insertion.ts';
 import { program } from './program.ts';
 
 /** In v86's table of functions: behind its own, before its translations. */

@@ -69,8 +69,7 @@ export function startNetworkPolicies(env: Env, { server, token, nodeName, os }: 
     runner.request();
   };
   const handler = {
-    onAdd: changed,
-    onUpdate: (_: KubernetesObject, object: KubernetesObject) => changed(object),
+    onAddOrUpdate: changed,
     onDelete: changed,
   };
 

@@ -12,7 +12,7 @@ import type {
   NetworkPolicyPort,
   Pod,
 } from '../../api/generated/types.ts';
-import { labelSelectorAsSelector, selectorMatches } from '../../api/labels.ts';
+import { labelSelectorAsSelector, selectorMatches } from '../../api/selection/labels.ts';
 import { type Chain, chainName, renderTable } from '../nft.ts';
 
 export interface PolicyObjects {

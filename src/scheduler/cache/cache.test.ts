@@ -15,7 +15,7 @@ const worker = pod('w', { requests: { cpu: '1' }, hostPort: 80 });
 const bound = (nodeName: string) => ({ ...worker, spec: { ...worker.spec, nodeName } });
 
 describe("the scheduler's cache", () => {
-  test('an assumed pod takes room at once; its confirmation changes nothing', () => {
+  test('an assumed pod reserves resources, and is not counted twice when confirmed', () => {
     const { cache, cpu } = setUp();
     cache.assume(worker, 'a');
     expect(cpu('a')).toBe(1000);
@@ -26,7 +26,7 @@ describe("the scheduler's cache", () => {
     expect(cache.node('a')?.usedPorts.size).toBe(1);
   });
 
-  test('a failed binding gives the room back', () => {
+  test('forgetting an assumed pod releases its resources', () => {
     const { cache, cpu } = setUp();
     cache.assume(worker, 'a');
     cache.forget('uid-w');
@@ -34,7 +34,7 @@ describe("the scheduler's cache", () => {
     expect(cache.node('a')?.usedPorts.size).toBe(0);
   });
 
-  test('a pod bound elsewhere than assumed moves: it is on one node only', () => {
+  test('an assumed pod moves if it is bound to a different node', () => {
     const { cache, cpu } = setUp();
     cache.assume(worker, 'a');
     cache.setPod(bound('b'));
@@ -48,7 +48,7 @@ describe("the scheduler's cache", () => {
     expect(cpu('a')).toBe(1000);
   });
 
-  test('a bound pod that the watch never confirms expires, counted from the end of its binding', async () => {
+  test('an unconfirmed pod expires, with a TTL that starts when binding finishes', async () => {
     const { simulation, cache, cpu } = setUp();
     cache.assume(worker, 'a');
     await simulation.run(60_000);
@@ -59,7 +59,7 @@ describe("the scheduler's cache", () => {
     expect(cpu('a')).toBe(0);
   });
 
-  test('a deleted node is no choice, yet remembers its pods if it returns', () => {
+  test('a deleted node is not listed, but keeps its pods if it is recreated', () => {
     const { cache, cpu } = setUp();
     cache.setPod(bound('a'));
     cache.removeNode('a');

@@ -1,12 +1,12 @@
-// The scheduler's picture of the cluster: nodes with the pods bound to them and the pods it has assumed to be there while their binding is under way.
-// Upstream: pkg/scheduler/backend/cache.
+// The scheduler cache: nodes with their bound pods, and assumed pods whose binding is in progress. Upstream:
+// pkg/scheduler/backend/cache.
 //
-// Invariants: a pod is on at most one node; an assumed pod stays until it is confirmed by a watch event, forgotten (binding failed), or expires after its binding
-// was long finished and never seen. A node that is deleted stays, without its Node object, as long as pods are on it. The journal tells of all that counts over pods
-// depend on.
+// Invariants: a pod is on at most one node. An assumed pod stays until a watch event confirms it, its binding fails or
+// it expires. A deleted node keeps its NodeInfo while it has pods. The journal records every change to pod counts.
 
 import type { Node, Pod } from '../../api/generated/types.ts';
 import type { Clock } from '../../env/clock.ts';
+import { getOrInsert } from '../../lib/maps.ts';
 import { Journal } from './journal.ts';
 import { NodeInfo } from './node-info.ts';
 
@@ -87,7 +87,7 @@ export class SchedulerCache {
     this.#awaited.add(known);
   }
 
-  /** The binding failed. */
+  /** Removes an assumed pod whose binding failed. */
   forget(uid: string): void {
     if (this.#pods.get(uid)?.assumed) this.#take(uid);
   }
@@ -96,7 +96,7 @@ export class SchedulerCache {
     return this.#pods.get(uid)?.assumed ?? false;
   }
 
-  /** A bound pod, as the API server has it. */
+  /** Adds or updates a bound pod from the informer. */
   setPod(pod: Pod): void {
     const nodeName = pod.spec.nodeName;
     if (nodeName) this.#put({ pod, nodeName, assumed: false });
@@ -151,19 +151,14 @@ export class SchedulerCache {
   }
 
   #info(name: string): NodeInfo {
-    let info = this.#nodes.get(name);
-    if (!info) {
-      info = new NodeInfo();
-      this.#nodes.set(name, info);
-    }
-    return info;
+    return getOrInsert(this.#nodes, name, () => new NodeInfo());
   }
 }
 
-/** What of a node decides whether and where the pods on it count. */
+/** The node fields that affect topology counts. */
 const placeOf = ({ metadata, spec }: Node) => JSON.stringify([metadata.labels, spec.taints]);
 
-/** Whether a pod on its node counts differently now. */
+/** Whether a pod update affects topology counts. */
 function isNews(old: Pod, pod: Pod): boolean {
   if (old === pod) return false;
   const [before, now] = [old.metadata, pod.metadata];

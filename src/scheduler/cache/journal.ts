@@ -1,6 +1,6 @@
-// What came to nodes and left them, in order: counts over all pods of the cluster are carried on with it instead of begun anew for each pod that is to be placed.
+// A log of pods added to and removed from nodes, for updating cluster-wide counts incrementally.
 //
-// Invariant: whoever was up to date at `next` is so again after applying what `since` gives, or must count anew (undefined).
+// Invariant: applying `since(n)` brings a count from position n up to date. If it returns undefined, recount.
 
 import type { Pod } from '../../api/generated/types.ts';
 import type { NodeInfo } from './node-info.ts';
@@ -18,12 +18,12 @@ export class Journal {
   #changes: Change[] = [];
   #first = 0;
 
-  /** `pods`: how many there are. Counting them anew is cheaper than going through more changes than that. */
+  /** `pods` returns the pod count, which bounds the journal: recounting is cheaper than replaying more changes. */
   constructor(pods: () => number) {
     this.#pods = pods;
   }
 
-  /** The number of the change to come. */
+  /** The sequence number of the next change. */
   get next(): number {
     return this.#first + this.#changes.length;
   }
@@ -35,7 +35,7 @@ export class Journal {
     this.#changes.push({ pod, node, by });
   }
 
-  /** What counts were made of changed in another way (nodes, their labels, namespaces): none of them holds any longer. */
+  /** Invalidates all counts, after a change to nodes, their labels or namespaces. */
   reset(): void {
     this.#first = this.next + 1;
     this.#changes = [];

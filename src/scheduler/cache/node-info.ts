@@ -1,9 +1,10 @@
-// One node with the pods on it, and the sums the plugins ask for, kept up to date pod by pod. Upstream: pkg/scheduler/framework NodeInfo.
+// A node with its pods and their aggregated requests. Upstream: pkg/scheduler/framework NodeInfo.
 //
-// Invariants: requested, nonZeroRequested and usedPorts are always those of `pods`; adding or removing a pod costs O(its size), never O(pods); whatever changes the node
-// or its pods changes `generation`.
+// Invariants: requested, nonZeroRequested and usedPorts always match `pods`. Adding or removing a pod costs O(its
+// size), never O(pods). Every change to the node or its pods increments `generation`.
 
 import type { Node, Pod } from '../../api/generated/types.ts';
+import { getOrInsert } from '../../lib/maps.ts';
 import { addResources, parseResources, podRequests, type Resources } from './resources.ts';
 
 export interface PodInfo {
@@ -12,29 +13,28 @@ export interface PodInfo {
   nonZeroRequests: Resources;
 }
 
-/** Reckoned once for each pod object: what-ifs put the same pods on and off again. */
+/** Cached per pod object, because preemption dry runs add and remove the same pods repeatedly. */
 const infos = new WeakMap<Pod, PodInfo>();
 
 function infoOf(pod: Pod): PodInfo {
-  let info = infos.get(pod);
-  if (!info) {
-    info = { pod, requests: podRequests(pod), nonZeroRequests: podRequests(pod, { nonZero: true }) };
-    infos.set(pod, info);
-  }
-  return info;
+  return getOrInsert(infos, pod, () => ({
+    pod,
+    requests: podRequests(pod),
+    nonZeroRequests: podRequests(pod, { nonZero: true }),
+  }));
 }
 
 export class NodeInfo {
   generation = 0;
-  /** Its place in the list of all nodes. */
+  /** The position in the cache's node list. */
   index = -1;
-  /** Of the node; read for every node and pod, so it is at hand. */
+  /** Copied from the Node, since it is read on the hot path. */
   name = '';
   node: Node | undefined;
   pods = new Map<string, PodInfo>();
-  /** Pods that state any affinity or anti-affinity to other pods. */
+  /** Pods with any inter-pod affinity or anti-affinity. */
   podsWithAffinity = new Set<PodInfo>();
-  /** Pods that state required anti-affinity: incoming pods must be checked against them. */
+  /** Pods with required anti-affinity, against which incoming pods must be checked. */
   podsWithAntiAffinity = new Set<PodInfo>();
   requested: Resources = new Map();
   nonZeroRequested: Resources = new Map();
@@ -71,7 +71,7 @@ export class NodeInfo {
     for (const port of hostPorts(pod)) this.usedPorts.set(port, (this.usedPorts.get(port) ?? 0) + 1);
   }
 
-  /** Removes a pod; says whether it was there. */
+  /** Returns whether the pod was on this node. */
   removePod(uid: string): boolean {
     const info = this.pods.get(uid);
     if (!info) return false;
@@ -89,7 +89,7 @@ export class NodeInfo {
     return true;
   }
 
-  /** A copy to try what-ifs on. */
+  /** A copy for dry runs. */
   clone(): NodeInfo {
     const copy = new NodeInfo();
     copy.node = this.node;

@@ -1,4 +1,4 @@
-// What pods ask for and nodes have, as plain numbers. Upstream: pkg/scheduler/framework types.go and component-helpers/resource.
+// Requests and allocatable resources as numbers. Upstream: framework/types.go and component-helpers/resource.
 
 import type { Container, Pod } from '../../api/generated/types.ts';
 import { quantityMilliValue, quantityValue } from '../../api/quantity.ts';
@@ -6,7 +6,7 @@ import { quantityMilliValue, quantityValue } from '../../api/quantity.ts';
 /** Millicores for cpu, bytes or units for everything else. */
 export type Resources = Map<string, number>;
 
-/** Requests that count in scores for containers that state none (so that they do not all land on one node). */
+/** Default requests for scoring, so that pods without requests do not all land on one node. */
 const nonZeroDefaults = new Map([
   ['cpu', 100],
   ['memory', 200 * 1024 * 1024],
@@ -35,8 +35,8 @@ function requestsOf(container: Container, nonZero: boolean): Resources {
 }
 
 /**
- * What a pod needs of a node: its containers and sidecars together, or more if an init container (with the sidecars started before it) needs more; plus overhead.
- * Pod-level requests take the place of the containers' where they are given.
+ * A pod's effective requests: the larger of all containers plus sidecars, and any init container plus the sidecars
+ * started before it. Pod-level requests override that, and pod overhead is added.
  */
 export function podRequests(pod: Pod, options: { nonZero?: boolean } = {}): Resources {
   const nonZero = options.nonZero ?? false;

@@ -1,4 +1,4 @@
-// What is wrong with a plugin's arguments. Upstream: apis/config/validation/validation_pluginargs.go.
+// Validates plugin arguments. Upstream: apis/config/validation/validation_pluginargs.go.
 
 import {
   duplicate,

@@ -1,4 +1,4 @@
-// What a scheduler is told: a KubeSchedulerConfiguration once it was read (read.ts), with nothing left to default.
+// A KubeSchedulerConfiguration after parsing and defaulting (read.ts).
 
 import type { PluginOrder } from '../framework/framework.ts';
 import type { PreemptionArgs } from '../plugins/defaultpreemption/index.ts';
@@ -11,7 +11,7 @@ import type { PodTopologySpreadArgs } from '../plugins/podtopologyspread/constra
 import type { VolumeBindingArgs } from '../plugins/volumebinding/index.ts';
 import { defaultOrder } from './default-plugins.ts';
 
-/** By plugin; what is left out has upstream's default. */
+/** Omitted arguments have upstream's defaults. */
 export interface PluginArgs {
   DefaultPreemption?: PreemptionArgs;
   DynamicResources?: DynamicResourcesArgs;
@@ -24,18 +24,18 @@ export interface PluginArgs {
 }
 
 export interface Profile {
-  /** It places the pods whose spec.schedulerName this is. */
+  /** The profile schedules pods with this spec.schedulerName. */
   schedulerName: string;
-  /** Nodes that can take a pod are looked for until there are so many. 0: a share that shrinks as the cluster grows. */
+  /** Filtering stops once this percentage of nodes is feasible. 0: adaptive, shrinking as the cluster grows. */
   percentageOfNodesToScore: number;
   plugins: PluginOrder;
   args: PluginArgs;
 }
 
-/** A program beside the scheduler that has a say (scheduling/extenders.ts). */
+/** An HTTP scheduler extender (scheduling/extenders.ts). */
 export interface Extender {
   urlPrefix: string;
-  /** What the URL means. */
+  /** Parsed from `urlPrefix`. */
   service: { namespace: string; name: string; port: string; path: string };
   filterVerb?: string | undefined;
   prioritizeVerb?: string | undefined;
@@ -44,18 +44,18 @@ export interface Extender {
   weight: number;
   /** ms */
   httpTimeout: number;
-  /** Is sent names of nodes, not nodes. */
+  /** Receives node names instead of Node objects. */
   nodeCacheCapable: boolean;
-  /** If any: only pods that ask for one of these concern it. */
+  /** If not empty, the extender is called only for pods that request one of these. */
   managedResources: readonly string[];
-  /** Pods are scheduled also while it fails. */
+  /** Scheduling continues if the extender fails. */
   ignorable: boolean;
 }
 
 export interface SchedulerConfiguration {
   /** At least one. */
   profiles: readonly Profile[];
-  /** ms a pod waits after its first failure, and at most. */
+  /** Both backoffs are in ms. */
   initialBackoff: number;
   maxBackoff: number;
   extenders: readonly Extender[];

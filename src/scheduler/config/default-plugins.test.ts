@@ -3,7 +3,7 @@ import { type ExtensionPoint, extensionPoints } from '../framework/types.ts';
 import { node, world } from '../testing/world.ts';
 import { defaultPlugins } from './default-plugins.ts';
 
-test('the list of plugins says what they do', () => {
+test('defaultPlugins lists the extension points that each plugin implements', () => {
   const { plugins } = world({ nodes: [node('a')] }).framework;
   const points = Object.entries(extensionPoints) as [ExtensionPoint, (typeof extensionPoints)[ExtensionPoint]][];
   expect(Object.entries(defaultPlugins).map(([name, known]) => [name, [...known.points].sort()])).toEqual(

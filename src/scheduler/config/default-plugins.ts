@@ -1,14 +1,13 @@
-// The plugins there are, in the order and with the score weights in which they run by default, and the extension points each is part of. Upstream: apis/config/v1
-// default_plugins.go.
+// The default plugin order, score weights and extension points. Upstream: apis/config/v1/default_plugins.go.
 //
-// Invariant: it says of each plugin what its code does (default-plugins.test.ts).
+// default-plugins.test.ts checks this table against the implementations.
 
 import type { PluginOrder } from '../framework/framework.ts';
 import { type ExtensionPoint, extensionPoints } from '../framework/types.ts';
 
 interface Known {
   points: readonly ExtensionPoint[];
-  /** Of its score. */
+  /** The score weight. */
   weight?: number;
 }
 
@@ -30,7 +29,7 @@ export const defaultPlugins: Readonly<Record<string, Known>> = {
   VolumeZone: named('preFilter', 'filter'),
   PodTopologySpread: scored(2, 'preFilter', 'filter', 'preScore'),
   InterPodAffinity: scored(2, 'preFilter', 'filter', 'preScore'),
-  // before preemption: it is better to take back unused devices than to evict a pod
+  // Before DefaultPreemption: deallocating unused devices is better than evicting a pod.
   DynamicResources: scored(2, 'preEnqueue', 'preFilter', 'filter', 'postFilter', 'preScore', 'reserve', 'preBind'),
   DefaultPreemption: named('postFilter'),
   NodeResourcesBalancedAllocation: scored(1, 'preScore'),

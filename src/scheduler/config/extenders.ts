@@ -74,7 +74,7 @@ export function extendersOf(documents: readonly ExtenderDocument[], errors: Fiel
   return read;
 }
 
-/** Resources that an extender sees to, and NodeResourcesFit does not. */
+/** Extender-managed resources that NodeResourcesFit must ignore. */
 export const ignoredResources = (documents: readonly ExtenderDocument[]): string[] =>
   documents
     .flatMap(({ managedResources = [] }) => managedResources)

@@ -1,5 +1,5 @@
-// The cluster's own configuration of its scheduler: a KubeSchedulerConfiguration under `config.yaml` in the ConfigMap kube-scheduler of kube-system, which is among
-// what upstream's roles let the scheduler read. Without it upstream's defaults hold.
+// Watches the KubeSchedulerConfiguration under `config.yaml` in the ConfigMap kube-system/kube-scheduler, which
+// upstream's RBAC roles let the scheduler read. Without it, the defaults apply.
 
 import type { ConfigMap } from '../../api/generated/types.ts';
 import { configMaps, isForbidden, isNotFound, type RestClient } from '../../client/index.ts';
@@ -7,12 +7,12 @@ import { type Clock, sleep, timeoutSignal } from '../../env/clock.ts';
 
 const namespace = 'kube-system';
 const name = 'kube-scheduler';
-/** Seconds after which a watch is begun anew: what it may have missed is seen then. */
+/** The watch restarts with a GET this often, which picks up any missed change. */
 const watchSeconds = 300;
 
 export const configurationText = (map: ConfigMap | undefined): string | undefined => map?.data?.['config.yaml'];
 
-/** Calls back with what there is (undefined: nothing) as soon as that is known, and whenever the text has changed. Resolves when the signal aborts. */
+/** Calls `onChange` with the initial ConfigMap (undefined if absent) and on each change, until aborted. */
 export async function followConfiguration(
   client: RestClient,
   clock: Clock,
@@ -35,7 +35,7 @@ export async function followConfiguration(
       for await (const { type, object } of client.watch(configMaps, namespace, options))
         tell(type === 'DELETED' ? undefined : object);
     } catch {
-      // the server is away: it is asked again
+      // The API server is unavailable; retry.
     }
     limit.cancel();
     await sleep(clock, 1000, signal).catch(() => {});

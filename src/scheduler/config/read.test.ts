@@ -5,16 +5,16 @@ import { readSchedulerConfiguration } from './read.ts';
 
 const head = 'apiVersion: kubescheduler.config.k8s.io/v1\nkind: KubeSchedulerConfiguration\n';
 const read = (text: string) => readSchedulerConfiguration(head + text);
-/** With one profile whose `field` is that. */
+/** Parses a configuration with a single profile. */
 const profile = (text: string) => read(`profiles:\n- ${text}`);
 const args = (plugin: string, text: string) => profile(`pluginConfig: [{name: ${plugin}, args: ${text}}]`);
 
 describe('a KubeSchedulerConfiguration', () => {
-  test('that says nothing is the default', () => {
+  test('has the defaults when empty', () => {
     expect(read('')).toEqual(defaultConfiguration);
   });
 
-  test('may have several profiles, one that scores nothing among them', () => {
+  test('supports several profiles, including one without scoring', () => {
     const { profiles, initialBackoff } = read(`
 podInitialBackoffSeconds: 3
 percentageOfNodesToScore: 30
@@ -35,7 +35,7 @@ profiles:
     expect(profiles[1]?.plugins.points.filter).toEqual(profiles[0]?.plugins.points.filter);
   });
 
-  test('takes plugins away, gives weights, and changes the order as upstream does', () => {
+  test('disables, weights and reorders plugins as upstream does', () => {
     const [{ plugins }] = profile(`plugins:
     multiPoint:
       enabled: [{name: ImageLocality, weight: 7}]
@@ -157,7 +157,7 @@ profiles:
     expect(() => args(plugin, text)).toThrow(new Error(message));
   });
 
-  test('is no other kind, and no other version', () => {
+  test('rejects a wrong or missing kind', () => {
     expect(() => readSchedulerConfiguration('kind: Pod\napiVersion: v1')).toThrow(
       'no kind "Pod" is registered for version "v1"',
     );
@@ -165,14 +165,14 @@ profiles:
   });
 });
 
-describe('arguments decide', () => {
+describe('plugin arguments', () => {
   const nodes = [node('empty'), node('half')];
   const there = { half: [pod('there', { requests: { cpu: '2', memory: '4Gi' } })] };
   const small = pod('new', { requests: { cpu: '1', memory: '2Gi' } });
   const scoresOf = (text: string) =>
     world({ nodes, pods: there, configuration: args('NodeResourcesFit', text) }).scores(small, 'NodeResourcesFit');
 
-  test('which nodes are best: the emptiest, the fullest, or those at some share of use', () => {
+  test('scoringStrategy selects LeastAllocated, MostAllocated or RequestedToCapacityRatio', () => {
     expect(scoresOf('{}')).toEqual({ empty: 75, half: 25 });
     expect(scoresOf('{scoringStrategy: {type: MostAllocated}}')).toEqual({ empty: 25, half: 75 });
     const shape = '[{utilization: 0, score: 0}, {utilization: 50, score: 10}, {utilization: 100, score: 0}]';
@@ -180,14 +180,14 @@ describe('arguments decide', () => {
     expect(scoresOf(`{scoringStrategy: ${ratio}}`)).toEqual({ empty: 50, half: 50 });
   });
 
-  test('which resources nodes need not have', () => {
+  test('ignoredResourceGroups exempts resources from filtering', () => {
     const wanting = pod('gpu', { requests: { 'example.com/gpu': '1' } });
     expect(world({ nodes }).place(wanting)).toContain('Insufficient example.com/gpu');
     const configuration = args('NodeResourcesFit', '{ignoredResourceGroups: [example.com]}');
     expect(nodes.map(({ metadata }) => metadata.name)).toContain(world({ nodes, configuration }).place(wanting));
   });
 
-  test('where all pods of the profile go', () => {
+  test('addedAffinity applies to every pod of the profile', () => {
     const configuration = args(
       'NodeAffinity',
       '{addedAffinity: {requiredDuringSchedulingIgnoredDuringExecution: {nodeSelectorTerms: [{matchExpressions: [{key: pool, operator: In, values: [a]}]}]}}}',
@@ -199,7 +199,7 @@ describe('arguments decide', () => {
     );
   });
 
-  test('how pods are spread that say nothing of it', () => {
+  test('defaultConstraints apply to pods without spread constraints', () => {
     const configuration = args(
       'PodTopologySpread',
       '{defaultingType: List, defaultConstraints: [{maxSkew: 1, topologyKey: kubernetes.io/hostname, whenUnsatisfiable: DoNotSchedule}]}',

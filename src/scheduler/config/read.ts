@@ -1,9 +1,7 @@
-// Reads a KubeSchedulerConfiguration. Upstream: cmd/kube-scheduler/app/options/configfile.go, apis/config/v1 defaults.go and apis/config/validation.
+// Parses a KubeSchedulerConfiguration. Upstream: app/options/configfile.go and apis/config/{v1,validation}.
 //
-// Invariant: what has no effect here is refused, but for what is about the process alone (connections, profiling, its Lease).
+// Invariant: fields without effect are rejected, except process settings (connection, profiling, leader election).
 
-import { DecodeError, decodeTyped, strictDecodingError } from '../../api/decode.ts';
-import { parseDocument } from '../../api/documents.ts';
 import {
   duplicate,
   type FieldErrorList,
@@ -14,6 +12,9 @@ import {
   required,
 } from '../../api/field-error.ts';
 import { findType } from '../../api/schema/schema.ts';
+import { DecodeError, decodeTyped, strictDecodingError } from '../../api/serializer/decode.ts';
+import { parseDocument } from '../../api/serializer/documents.ts';
+import { joinErrors } from '../../lib/errors.ts';
 import { isObject } from '../../lib/is-object.ts';
 import { validateArgs } from './args.ts';
 import type { PluginArgs, Profile, SchedulerConfiguration } from './configuration.ts';
@@ -40,7 +41,7 @@ interface ProfileDocument {
   pluginConfig?: { name?: string; args?: unknown }[];
 }
 
-/** Throws an Error that names every field that is wrong. */
+/** Throws an Error that lists every invalid field. */
 export function readSchedulerConfiguration(text: string): SchedulerConfiguration {
   const { value, strictErrors } = parseDocument(text, 'yaml');
   if (!isObject(value) || !value['kind']) throw new Error("Object 'Kind' is missing");
@@ -54,7 +55,7 @@ export function readSchedulerConfiguration(text: string): SchedulerConfiguration
   const extenders = extendersOf(listed, found);
   const configuration = { ...timesOf(document, errors), profiles: profilesOf(document, errors), extenders };
   errors.push(...found.map(renderError));
-  if (errors.length > 0) throw new Error(errors.length === 1 ? errors[0] : `[${errors.join(', ')}]`);
+  if (errors.length > 0) throw new Error(joinErrors(errors));
   return configuration;
 }
 

@@ -1,5 +1,5 @@
-// Which plugins run at which point, from what a profile enables and disables. Upstream: apis/config/v1 mergePluginSet and framework/runtime NewFramework, with their
-// words after the field they are about.
+// Resolves a profile's enabled and disabled plugins for each extension point. Errors are upstream's, prefixed with the
+// field path. Upstream: apis/config/v1 mergePluginSet and framework/runtime NewFramework.
 
 import type { PluginOrder } from '../framework/framework.ts';
 import { type ExtensionPoint, extensionPoints } from '../framework/types.ts';
@@ -22,7 +22,7 @@ const nameOf = ({ name = '' }: PluginChoice) => name;
 const interfaceOf = (point: ExtensionPoint) => `${point.charAt(0).toUpperCase()}${point.slice(1)}Plugin`;
 const isAt = (name: string, point: ExtensionPoint) => defaultPlugins[name]?.points.includes(point) === true;
 
-/** The default plugins, changed where they stand, and after them those that were added. */
+/** Merges multiPoint into the defaults. Overridden plugins keep their position, and others are appended. */
 function everywhere({ enabled = [], disabled = [] }: PluginSet): PluginChoice[] {
   const off = new Set(disabled.map(nameOf));
   const byDefault = off.has('*') ? [] : Object.keys(defaultPlugins).filter((name) => !off.has(name));
@@ -32,7 +32,7 @@ function everywhere({ enabled = [], disabled = [] }: PluginSet): PluginChoice[] 
   return [...changed, ...enabled.filter((each) => !changed.includes(each))];
 }
 
-/** `at` is the profile's field, `errors` are told what is wrong with it. */
+/** `at` is the profile's field path. Appends validation errors to `errors`. */
 export function resolvePlugins(sets: PluginSets, schedulerName: string, at: string, errors: string[]): PluginOrder {
   const check = (point: ExtensionPoint | 'multiPoint') => {
     const seen = new Set<string>();
@@ -63,7 +63,7 @@ export function resolvePlugins(sets: PluginSets, schedulerName: string, at: stri
       `${at}.plugins.queueSort: only one queue sort plugin required for profile ${of}, but got ${order.queueSort.length}`,
     );
   if (order.bind.length === 0) errors.push(`${at}.plugins.bind: at least one bind plugin is needed for profile ${of}`);
-  // what is said of scores alone comes first
+  // Weights under `score` override those under `multiPoint`.
   const weighted = [...multi, ...(sets.score?.enabled ?? [])].map((each) => [nameOf(each), each.weight || 1]);
   return { points: order, weights: Object.fromEntries(weighted) };
 }

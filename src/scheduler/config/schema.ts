@@ -1,11 +1,11 @@
-// The types of KubeSchedulerConfiguration, for strict decoding in upstream's words. Upstream: staging/src/k8s.io/kube-scheduler/config/v1 types.go, types_pluginargs.go.
+// The schema for strict decoding of KubeSchedulerConfiguration. Upstream: k8s.io/kube-scheduler/config/v1.
 
 import { addTypes } from '../../api/schema/schema.ts';
 import { extensionPoints } from '../framework/types.ts';
 
 const sets = ['multiPoint', ...Object.keys(extensionPoints)].map((point) => `${point} @PluginSet`).join(', ');
 
-/** Shapes as schema.ts reads them: s text, i and l whole numbers, f number, b truth, d duration, [] list, @ type. */
+/** Type codes: s string, i int32, l int64, f float, b boolean, d duration, [] list, @ named type. */
 addTypes('config/v1', {
   KubeSchedulerConfiguration:
     'apiVersion s, kind s, parallelism i, leaderElection @LeaderElectionConfiguration, clientConnection @ClientConnectionConfiguration, enableProfiling b, enableContentionProfiling b, percentageOfNodesToScore i, podInitialBackoffSeconds l, podMaxBackoffSeconds l, profiles []@KubeSchedulerProfile, extenders []@Extender, delayCacheUntilActive b',

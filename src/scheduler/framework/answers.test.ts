@@ -19,7 +19,7 @@ const budget = (resourceVersion: number, disruptionsAllowed: number) =>
   }) as unknown as PodDisruptionBudget;
 const taint = { key: 'k', effect: 'NoSchedule' };
 
-/** Why each node refuses a pod, and what the others are worth or who would have to go for it. */
+/** The rejection reasons, with the scores or the preemption victims. */
 async function outcome(w: World, each: Pod) {
   const decision = w.decide(each);
   if ('nodeName' in decision)
@@ -29,8 +29,8 @@ async function outcome(w: World, each: Pod) {
   return [w.place(each), result?.message, [...w.evicted].sort()];
 }
 
-describe('answers that are kept from pod to pod', () => {
-  test.each(Array.from({ length: 6 }, (_, i) => i + 1))('are as if found anew (seed %i)', async (seed) => {
+describe('cached per-node results', () => {
+  test.each(Array.from({ length: 6 }, (_, i) => i + 1))('match freshly computed ones (seed %i)', async (seed) => {
     const random = seededRandom(seed);
     const any = <T>(list: readonly T[]) => list[randomInt(random, list.length)] as T;
     const budgets: PodDisruptionBudget[] = [];

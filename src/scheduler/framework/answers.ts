@@ -1,12 +1,12 @@
-// What was found out about each node for one pod, kept for the next that is signed alike. Upstream: SignPlugin and the batches made with it.
+// Caches per-node results for pods with the same signature. Upstream: SignPlugin and opportunistic batching.
 //
-// Invariant: an answer is used only for the node as it was when it was found, with the same pods on it and nominated to it, so it is as if found now.
+// Invariant: a result is reused only while the node, its pods and its nominated pods are unchanged.
 
 import type { Pod } from '../../api/generated/types.ts';
 import type { NodeInfo } from '../cache/node-info.ts';
 import type { Handle } from './types.ts';
 
-/** Kinds of pods that are remembered. */
+/** Signatures in the LRU cache. */
 const most = 10;
 
 class Answers<T> {
@@ -24,11 +24,11 @@ class Answers<T> {
     this.#found = this.nodes.map(() => undefined);
   }
 
-  /** Of the node with that index. */
+  /** Returns the result for node `i`, calling `find` on a cache miss. */
   at(i: number, pod: Pod, find: (node: NodeInfo) => T): T {
     const node = this.nodes[i] as NodeInfo;
     const nominated = this.#handle.nominatedPods(node.name);
-    // its own nomination is nothing to the others
+    // A pod ignores its own nomination, so this result cannot be shared.
     for (const { metadata } of nominated) if (metadata.uid === pod.metadata.uid) return find(node);
     if (this.#generations[i] !== node.generation || this.#nominated[i] !== nominated) {
       this.#found[i] = find(node);
@@ -47,7 +47,6 @@ export class KnownAnswers<T> {
     this.#handle = handle;
   }
 
-  /** Those of the pods signed so. */
   of(signature: string): Answers<T> {
     let answers = this.#bySignature.get(signature);
     this.#bySignature.delete(signature);

@@ -1,23 +1,23 @@
-// What the plugin for devices sees of classes, claims and slices. Upstream: the framework's SharedDRAManager.
+// Access to DeviceClasses, ResourceClaims and ResourceSlices. Upstream: the framework's SharedDRAManager.
 
 import type { DeviceClass, ResourceSlice, ResourceV1ResourceClaim } from '../../api/generated/types.ts';
 import type { Assumable } from './volumes.ts';
 
 export interface DeviceView {
   readonly claims: Assumable<ResourceV1ResourceClaim>;
-  /** Claims as they will be, by uid: their devices are chosen, and that is not written yet. */
+  /** Claims whose allocation is not yet written to the API server, by UID. */
   readonly inFlight: Map<string, ResourceV1ResourceClaim>;
   deviceClass(name: string): DeviceClass | undefined;
-  /** The class whose devices stand for an extended resource: of several the newest. */
+  /** The DeviceClass that provides an extended resource (see classOffering). */
   classFor(resource: string): DeviceClass | undefined;
   slices(): readonly ResourceSlice[];
-  /** Calls back whenever a claim changed, until the returned function is called. */
+  /** Returns an unsubscribe function. */
   onClaimChange(callback: () => void): () => void;
 }
 
 const ofClass = 'deviceclass.resource.kubernetes.io/';
 
-/** Of several classes that offer a resource the newest, then the first by name. Each offers one that is named after it, too. */
+/** Prefers the newest class, then the first by name. Each class also provides an implicit resource with its name. */
 export function classOffering(classes: readonly DeviceClass[], resource: string): DeviceClass | undefined {
   if (resource.startsWith(ofClass))
     return classes.find(({ metadata }) => metadata.name === resource.slice(ofClass.length));

@@ -1,4 +1,4 @@
-// Why a pod fits nowhere, in the words users know from `kubectl describe`. Upstream: pkg/scheduler/framework FitError.
+// Formats the FailedScheduling message shown by `kubectl describe`. Upstream: pkg/scheduler/framework FitError.
 
 import type { Diagnosis, Status } from './types.ts';
 

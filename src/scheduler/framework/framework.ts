@@ -1,7 +1,7 @@
-// Runs the plugins of a profile, point by point. Upstream: pkg/scheduler/framework/runtime.
+// Runs a profile's plugins at each extension point. Upstream: pkg/scheduler/framework/runtime.
 //
-// Invariants: plugins of one point run in the profile's order; the first rejection ends a node's filtering; a plugin that answered Skip at preFilter or preScore is left
-// out of that cycle's filter or score; scores are normalised to 0..100 and multiplied by their plugin's weight.
+// Invariants: plugins run in the profile's order. A node's filtering stops at the first rejection. Skip at PreFilter or
+// PreScore skips that plugin's Filter or Score for the cycle. Scores are normalized to 0..100, then weighted.
 
 import type { Pod } from '../../api/generated/types.ts';
 import type { NodeInfo } from '../cache/node-info.ts';
@@ -19,15 +19,14 @@ import type {
   Status,
 } from './types.ts';
 
-/** What of a profile decides who runs where. */
 export interface PluginOrder {
-  /** The plugins of each point, in order. */
+  /** The plugins of each extension point, in order. */
   points: Readonly<Record<ExtensionPoint, readonly string[]>>;
-  /** Of scores. Default 1. */
+  /** Score weights. Default 1. */
   weights: Readonly<Record<string, number>>;
 }
 
-/** What the nodes that can take a pod came to, in their order. */
+/** The feasible nodes and their scores, as parallel arrays. */
 export interface Scored {
   nodes: readonly NodeInfo[];
   totals: NodeScores;
@@ -35,7 +34,7 @@ export interface Scored {
   parts: Map<string, NodeScores>;
 }
 
-/** Plugins that are certain to be part of a point. */
+/** A plugin known to implement an extension point. */
 export type At<Point extends ExtensionPoint> = Plugin & Required<Pick<Plugin, (typeof extensionPoints)[Point]>>;
 
 type Filter = At<'filter'>;
@@ -48,10 +47,10 @@ export class Framework {
   readonly plugins: readonly Plugin[];
   readonly #weights: PluginOrder['weights'];
   readonly #points = new Map<ExtensionPoint, readonly Plugin[]>();
-  /** Those that must know of a pod more or less. */
+  /** Plugins that implement addPod or removePod (PreFilterExtensions upstream). */
   readonly #counters: readonly Plugin[];
 
-  /** Of each plugin that signs pods. */
+  /** Cached scores of the plugins that implement signPod. */
   readonly #scores: KnownAnswers<readonly number[]>;
 
   constructor(plugins: readonly Plugin[], { points, weights }: PluginOrder, handle: Handle) {
@@ -67,7 +66,7 @@ export class Framework {
     this.#counters = this.at('preFilter').filter(({ addPod, removePod }) => addPod || removePod);
   }
 
-  /** The plugins of a point, in order. */
+  /** The plugins of an extension point, in order. */
   at<Point extends ExtensionPoint>(point: Point): readonly At<Point>[] {
     return (this.#points.get(point) ?? []) as readonly At<Point>[];
   }
@@ -81,7 +80,7 @@ export class Framework {
     return state.find<Set<string>>(skippedFilters) ?? [];
   }
 
-  /** Must have resolved before anything but preEnqueue is asked about the pod; undefined: nothing is missing. */
+  /** Loads lazy plugin code. Await it before any extension point except PreEnqueue. Undefined if all is loaded. */
   load(pod: Pod): Promise<unknown> | undefined {
     const loads = this.plugins.flatMap((plugin) => plugin.load?.(pod) ?? []);
     return loads.length > 0 ? Promise.all(loads) : undefined;
@@ -110,7 +109,7 @@ export class Framework {
     return { result: nodeNames ? { nodeNames } : {} };
   }
 
-  /** After preFilter: pods signed alike get the same on the same node from `first`, the filters that look at nothing else; the `others` do. */
+  /** After PreFilter, splits the filters into `first`, whose results can be cached by signature, and `others`. */
   sign(state: CycleState, pod: Pod): { signature: string; first: readonly Filter[]; others: readonly Filter[] } {
     const skipped = state.find<Set<string>>(skippedFilters);
     const filters = this.at('filter').filter(({ name }) => !skipped?.has(name));
@@ -132,7 +131,7 @@ export class Framework {
     return undefined;
   }
 
-  /** The same, but the node must take the pod both with and without those of `nominated` that matter as much as it or more. */
+  /** The pod must fit both with and without the nominated pods of equal or higher priority. */
   filterWithNominated(state: CycleState, pod: Pod, node: NodeInfo, nominated: readonly Pod[]): Status | undefined {
     const rivals = nominated.filter(
       (other) => other.metadata.uid !== pod.metadata.uid && podPriority(other) >= podPriority(pod),
@@ -147,7 +146,7 @@ export class Framework {
     return this.filter(state, pod, node);
   }
 
-  /** Tells the plugins of a what-if: a pod more or less on a node. */
+  /** Adds a pod to a node in a dry run, and updates the plugins' PreFilter state. */
   addPod(state: CycleState, pod: Pod, added: Pod, node: NodeInfo): void {
     node.addPod(added);
     const skipped = state.find<Set<string>>(skippedFilters);
@@ -160,7 +159,7 @@ export class Framework {
     for (const plugin of this.#counters) if (!skipped?.has(plugin.name)) plugin.removePod?.(state, pod, removed, node);
   }
 
-  /** Asks one plugin after the other to make room. What those say that cannot is left out if one can. */
+  /** Runs PostFilter plugins until one nominates a node. If none does, joins their messages. */
   async postFilter(state: CycleState, pod: Pod, rejected: ReadonlyMap<string, Status>): Promise<PostFilterResult> {
     const results: PostFilterResult[] = [];
     for (const plugin of this.at('postFilter')) {

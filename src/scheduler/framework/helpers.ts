@@ -1,4 +1,4 @@
-// What several plugins share. Upstream: pkg/scheduler/framework/plugins/helper.
+// Shared plugin helpers. Upstream: pkg/scheduler/framework/plugins/helper.
 
 import type { Pod } from '../../api/generated/types.ts';
 import type { NodeScores } from './types.ts';
@@ -8,7 +8,7 @@ export function podPriority(pod: Pod): number {
   return pod.spec.priority ?? 0;
 }
 
-/** Scales scores linearly so that the highest becomes 100; reversed, 100 becomes 0. All zero: all zero, or all 100 reversed. */
+/** Scales scores so that the highest is 100, unless all are 0. `reverse` then subtracts each from 100. */
 export function defaultNormalize(scores: NodeScores, reverse: boolean): void {
   const highest = highestOf(scores);
   for (let i = 0; i < scores.length; i++) {
@@ -17,7 +17,7 @@ export function defaultNormalize(scores: NodeScores, reverse: boolean): void {
   }
 }
 
-/** Of as many as there may be: more than a call takes arguments. */
+/** Math.max(...scores) could exceed the argument limit. */
 export const highestOf = (scores: Iterable<number>): number => {
   let highest = Number.NEGATIVE_INFINITY;
   for (const score of scores) if (score > highest) highest = score;

@@ -1,6 +1,6 @@
-// Pods that are to take the place of victims still on their way out, by node. Upstream: backend/queue nominator.go.
+// Tracks nominated pods, which wait for preemption victims to terminate. Upstream: backend/queue/nominator.go.
 //
-// Invariant: a pod is nominated to one node at most, and to none once it is bound or gone.
+// Invariant: a pod is nominated to at most one node, and to none once it is bound or deleted.
 
 import type { Pod } from '../../api/generated/types.ts';
 
@@ -12,7 +12,7 @@ export class Nominator {
 
   /** The pods nominated to a node. */
   on(nodeName: string): readonly Pod[] {
-    // asked about every node for every pod
+    // Hot path: called for every node and pod.
     return this.#byNode.size === 0 ? none : (this.#byNode.get(nodeName) ?? none);
   }
 
@@ -32,7 +32,7 @@ export class Nominator {
     else this.#byNode.delete(nodeName);
   }
 
-  /** What the API server says of a pod that is not bound: it counts where it is news, for it may be older than a nomination just made. */
+  /** Applies only changes of status.nominatedNodeName, since the informer may lag behind a local nomination. */
   follow(old: Pod | undefined, pod: Pod): void {
     const [before, now] = [old?.status?.nominatedNodeName, pod.status?.nominatedNodeName];
     if (now === before) return;

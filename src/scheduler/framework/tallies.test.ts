@@ -23,7 +23,7 @@ const incoming = shapes.flatMap((shape, i) =>
   apps.map((name) => pod(`new-${name}-${i}`, { ...shape, labels: { app: name } })),
 );
 
-/** All that was decided about a pod, but for the choice among equals. */
+/** The rejections and scores, without the random tie-break. */
 function verdict(w: World, each: Pod) {
   const decision = w.decide(each);
   const rejected = 'nodeName' in decision ? decision.rejected : decision.diagnosis.rejected;
@@ -33,8 +33,8 @@ function verdict(w: World, each: Pod) {
   };
 }
 
-describe('counts that are carried from pod to pod', () => {
-  test.each(Array.from({ length: 6 }, (_, i) => i + 1))('are as if counted anew (seed %i)', (seed) => {
+describe('incremental topology counts', () => {
+  test.each(Array.from({ length: 6 }, (_, i) => i + 1))('match a full recount (seed %i)', (seed) => {
     const random = seededRandom(seed);
     const any = <T>(list: readonly T[]) => list[randomInt(random, list.length)] as T;
     const names = ['a', 'b', 'c', 'd'];

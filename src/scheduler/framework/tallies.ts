@@ -1,17 +1,17 @@
-// Counts over all pods of the cluster, kept from one pod to the next that wants the same.
+// Caches cluster-wide pod counts between scheduling cycles, and updates them from the journal.
 //
-// Invariant: what is handed out is as if it were counted now; it is good for the turn in which it was asked for, and clones of it for longer.
+// Invariant: a returned tally equals a full recount. Clone it to use it beyond the current event loop turn.
 
 import type { Pod } from '../../api/generated/types.ts';
 import type { Journal } from '../cache/journal.ts';
 import type { NodeInfo } from '../cache/node-info.ts';
 
 export interface Tally {
-  /** Takes a pod on a node into account (1), or out of it (-1). */
+  /** Adds (1) or removes (-1) a pod on a node. */
   change(pod: Pod, node: NodeInfo, by: number): void;
 }
 
-/** Kinds of pods that are remembered. */
+/** Tallies in the LRU cache. */
 const most = 50;
 
 export class Tallies<T extends Tally> {
@@ -22,7 +22,7 @@ export class Tallies<T extends Tally> {
     this.#journal = journal;
   }
 
-  /** `key` names all that the count depends on, but for pods and nodes. */
+  /** `key` must cover all inputs of the count other than the cluster's pods and nodes. */
   get(key: string, count: () => T): T {
     const known = this.#known.get(key);
     this.#known.delete(key);

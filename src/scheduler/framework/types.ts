@@ -1,10 +1,10 @@
-// The scheduling framework's vocabulary: extension points, their verdicts, and what plugins are given. Upstream: k8s.io/kube-scheduler/framework.
+// The scheduling framework's extension points, statuses and plugin Handle. Upstream: k8s.io/kube-scheduler/framework.
 //
-// A plugin is one folder under plugins/ that implements some of the points. Invariants: every rejection carries a reason; Filter and Score change nothing;
-// a scheduling cycle runs in one turn of the event loop, so what plugins read does not change under them and no copy of the cluster is needed.
+// Each plugin is a folder in plugins/. Invariants: every rejection has a reason. Filter and Score do not modify the
+// cache. A scheduling cycle runs in one event loop turn, so plugins need no snapshot of the cluster.
 
 import type { Pod, PodDisruptionBudget } from '../../api/generated/types.ts';
-import type { Selector } from '../../api/labels.ts';
+import type { Selector } from '../../api/selection/labels.ts';
 import type { Clock } from '../../env/clock.ts';
 import type { Random } from '../../env/random.ts';
 import type { Journal } from '../cache/journal.ts';
@@ -15,7 +15,7 @@ import type { WaitingPods } from './waiting-pods.ts';
 
 type StatusCode = 'Unschedulable' | 'UnschedulableAndUnresolvable' | 'Error' | 'Skip' | 'Wait' | 'Pending';
 
-/** A verdict that is not plain success (which is `undefined`). */
+/** A plugin's result. Success is `undefined`. */
 export interface Status {
   code: StatusCode;
   reasons: string[];
@@ -23,24 +23,24 @@ export interface Status {
   plugin?: string;
 }
 
-/** The node cannot take the pod now; evicting other pods might help. */
+/** The pod does not fit on the node, but preemption might help. */
 export function unschedulable(...reasons: string[]): Status {
   return { code: 'Unschedulable', reasons };
 }
 
-/** The node cannot take the pod, and evicting others would not help. */
+/** The pod does not fit on the node, and preemption would not help. */
 export function unresolvable(...reasons: string[]): Status {
   return { code: 'UnschedulableAndUnresolvable', reasons };
 }
 
-/** Nothing to do for this pod: the plugin's later points of the same kind are not called. */
+/** From PreFilter or PreScore, skips the plugin's Filter or Score for this pod. */
 export const skip: Status = { code: 'Skip', reasons: [] };
 
-/** What plugins keep for one pod's cycle. Values are cloned for preemption's what-ifs by their `clone`, if they have one. */
+/** Plugin state for one scheduling cycle. Dry runs copy the values that have a `clone` method and share the rest. */
 export class CycleState {
   readonly #data = new Map<string, unknown>();
 
-  /** What a plugin wrote earlier in this cycle. Throws if it did not: a bug in the plugin. */
+  /** Throws if the key was not written in this cycle, which is a plugin bug. */
   read<T>(key: string): T {
     if (!this.#data.has(key)) throw new Error(`not found in the cycle's state: ${key}`);
     return this.#data.get(key) as T;
@@ -64,15 +64,15 @@ export class CycleState {
   }
 }
 
-/** What a plugin may look at besides its arguments. */
+/** The cluster state and services available to plugins. */
 export interface Handle {
   readonly clock: Clock;
   readonly random: Random;
-  /** All nodes with the pods on them, assumed ones included: the same list until there are others. */
+  /** All nodes, including their assumed pods. Returns the same array until a node is added or removed. */
   nodes(): readonly NodeInfo[];
   node(name: string): NodeInfo | undefined;
   namespaceLabels(name: string): Record<string, string> | undefined;
-  /** What selects a pod's siblings: the selectors of its Services and of its owner together. Empty: nothing does. */
+  /** The combined selectors of the pod's Services and controller. Empty if there are none. */
   defaultSelector(pod: Pod): Selector;
   /** PodDisruptionBudgets of a namespace, or of all, for preemption. */
   disruptionBudgets(namespace?: string): readonly PodDisruptionBudget[];
@@ -80,15 +80,15 @@ export interface Handle {
   readonly devices: DeviceView;
   /** How many nodes have an image. */
   nodesWithImage(name: string): number;
-  /** What came to nodes and left them. */
+  /** Recent pod additions and removals. */
   readonly journal: Journal;
-  /** Pods that are to take the place of victims still on their way out of a node: the same list until there are others. */
+  /** Pods waiting for preemption on a node. Returns the same array until they change. */
   nominatedPods(nodeName: string): readonly Pod[];
   /** Pods at Permit, for any plugin to allow or reject. */
   readonly waiting: WaitingPods;
 }
 
-/** Something that happened in the cluster, by which a rejected pod may have become schedulable. */
+/** A cluster change that may make a rejected pod schedulable. */
 export type ClusterEvent =
   | 'node add'
   | 'node allocatable'
@@ -102,67 +102,67 @@ export type ClusterEvent =
   | 'namespace'
   | 'storage'
   | 'gates'
-  /** A ResourceClaim came or changed, for the pods that use it. */
+  /** A ResourceClaim was created or updated. Affects only the pods that use it. */
   | 'claim'
-  /** There may be more devices, or others. */
+  /** Devices were added, changed or deallocated. */
   | 'device'
   | 'all';
 
 export interface PreFilterResult {
-  /** Only these nodes are worth looking at. Left out: all. */
+  /** Restricts filtering to these nodes. Default: all. */
   nodeNames?: ReadonlySet<string>;
 }
 
-/** One for each of the nodes that are scored, in their order. */
+/** One score per node, in node order. */
 export type NodeScores = number[];
 
 export const maxNodeScore = 100;
 
 export interface PostFilterResult {
-  /** Empty: the pod is nominated to no node any more. Left out: nothing changes. */
+  /** An empty string clears the nomination; undefined leaves it unchanged. */
   nominatedNodeName?: string;
-  /** What the attempt came to, for the pod's condition ("preemption: 0/2 nodes are available: ..."). */
+  /** Appended to the PodScheduled condition: "preemption: 0/2 nodes are available: ...". */
   message: string;
 }
 
 export interface Plugin {
   readonly name: string;
-  /** Events after which a pod this plugin rejected is worth another try. */
+  /** Events that requeue a pod rejected by this plugin (EventsToRegister upstream). */
   readonly events?: readonly ClusterEvent[];
 
-  /** Fetches what the plugin needs to look at this pod; undefined: it is all there. */
+  /** Lazily loads what the plugin needs for this pod. Returns undefined if it is loaded already. */
   load?(pod: Pod): Promise<void> | undefined;
   preEnqueue?(pod: Pod): Status | undefined;
-  /** Order of the queue; exactly one plugin has it. */
+  /** QueueSort. Exactly one plugin implements it. */
   less?(a: QueuedPod, b: QueuedPod): boolean;
   preFilter?(state: CycleState, pod: Pod): { status?: Status; result?: PreFilterResult } | undefined;
-  /** All that its filter and score depend on beside the node. Left out: that cannot be told, and each node must be looked at anew for each pod. */
+  /** All inputs of Filter and Score other than the node. Without it, the plugin's results are not cached. */
   signPod?(pod: Pod): unknown;
-  /** Keeps what preFilter computed true in a what-if. */
+  /** Updates the PreFilter state during a dry run. */
   addPod?(state: CycleState, pod: Pod, added: Pod, node: NodeInfo): void;
   removePod?(state: CycleState, pod: Pod, removed: Pod, node: NodeInfo): void;
   filter?(state: CycleState, pod: Pod, node: NodeInfo): Status | undefined;
-  /** Called when no node passed: may make room. Undefined: it has nothing to say. */
+  /** Called when no node is feasible, typically to preempt. Returns undefined if it does not apply. */
   postFilter?(
     state: CycleState,
     pod: Pod,
     rejected: ReadonlyMap<string, Status>,
   ): Promise<PostFilterResult | undefined>;
   preScore?(state: CycleState, pod: Pod, nodes: readonly NodeInfo[]): Status | undefined;
-  /** 0 to 100 after normalizeScores, more is better. */
+  /** 0 to 100 after normalizeScores; higher is better. */
   score?(state: CycleState, pod: Pod, node: NodeInfo): number;
   normalizeScores?(state: CycleState, pod: Pod, scores: NodeScores, nodes: readonly NodeInfo[]): void;
   reserve?(state: CycleState, pod: Pod, nodeName: string): Status | undefined;
   unreserve?(state: CycleState, pod: Pod, nodeName: string): void;
-  /** May answer Wait with a time-out in ms; the pod then waits in the Handle's `waiting` for `allow` or `reject`. */
+  /** May return Wait with a timeout in ms. The pod then stays in `Handle.waiting` until allowed or rejected. */
   permit?(state: CycleState, pod: Pod, nodeName: string): { status?: Status; timeout?: number } | undefined;
   preBind?(state: CycleState, pod: Pod, nodeName: string): Promise<Status | undefined>;
-  /** Binds the pod, or answers Skip to leave it to the next plugin. */
+  /** Binds the pod, or returns Skip to defer to the next plugin. */
   bind?(state: CycleState, pod: Pod, nodeName: string): Promise<Status | undefined>;
   postBind?(state: CycleState, pod: Pod, nodeName: string): void;
 }
 
-/** Upstream's names of the extension points, and by which method a plugin is part of each. */
+/** Maps each extension point to the Plugin method that implements it. */
 export const extensionPoints = {
   preEnqueue: 'preEnqueue',
   queueSort: 'less',
@@ -183,16 +183,16 @@ export type ExtensionPoint = keyof typeof extensionPoints;
 /** A pod in the queue with the history of its attempts. */
 export interface QueuedPod {
   pod: Pod;
-  /** When it entered the active queue this time, cluster ms. */
+  /** When it was queued or last rejected, in ms of cluster time. */
   timestamp: number;
   attempts: number;
   /** Plugins that rejected it last time. */
   rejectedBy: ReadonlySet<string>;
-  /** Preempted victims are on their way out of this node. */
+  /** The node on which its preemption victims are terminating. */
   nominatedNodeName?: string;
 }
 
-/** Why no node passed. */
+/** Why nodes were rejected. */
 export interface Diagnosis {
   /** Per node. */
   rejected: Map<string, Status>;

@@ -1,10 +1,10 @@
-// What the volume plugins see of claims and volumes, and what they may change. Upstream: the shared informers and assume caches of plugins/volumebinding.
+// The volume plugins' view of PVCs and PVs. Upstream: the informers and assume caches of plugins/volumebinding.
 
 import type { CSINode, PersistentVolume, PersistentVolumeClaim, Pod, StorageClass } from '../../api/generated/types.ts';
 import type { KubernetesObject } from '../../client/index.ts';
 import { claimNameOf, foreignClaim } from '../../client/index.ts';
 
-/** Objects as they are, or as a decision that is being carried out will make them. */
+/** An informer cache overlaid with assumed changes that the watch has not yet confirmed. */
 export interface Assumable<T extends KubernetesObject> {
   get(key: string): T | undefined;
   list(): T[];
@@ -17,14 +17,14 @@ export interface VolumeView {
   readonly volumes: Assumable<PersistentVolume>;
   storageClass(name: string): StorageClass | undefined;
   csiNode(name: string): CSINode | undefined;
-  /** Calls back whenever a claim changed, until the returned function is called. */
+  /** Returns an unsubscribe function. */
   onClaimChange(callback: () => void): () => void;
 }
 
-/** One of a pod's claims, or why it cannot be used. */
+/** A pod's PVC, or why it cannot be used. */
 export type PodClaim = { claim: PersistentVolumeClaim } | { problem: string };
 
-/** The claims of a pod's volumes, in order. */
+/** The PVCs of a pod's volumes, in order. */
 export function podClaims(view: VolumeView, pod: Pod): PodClaim[] {
   return (pod.spec.volumes ?? []).flatMap((volume): PodClaim[] => {
     const name = claimNameOf(pod, volume);
@@ -50,6 +50,6 @@ export function podClaims(view: VolumeView, pod: Pod): PodClaim[] {
   });
 }
 
-/** The claims without those that cannot be used: for plugins that leave the complaint to VolumeBinding. */
+/** Skips unusable PVCs, which VolumeBinding reports. */
 export const usableClaims = (view: VolumeView, pod: Pod): PersistentVolumeClaim[] =>
   podClaims(view, pod).flatMap((each) => ('claim' in each ? [each.claim] : []));

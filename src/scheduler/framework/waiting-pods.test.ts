@@ -15,7 +15,7 @@ function start() {
   return { simulation, waiting, ended, web: waiting.get('uid-web') };
 }
 
-test('a pod goes on when all that it waits for have allowed it', async () => {
+test('a waiting pod proceeds once all plugins allow it', async () => {
   const { waiting, ended, web } = start();
   web?.allow('Quota');
   expect(web?.pending()).toEqual(['Gang']);
@@ -25,7 +25,7 @@ test('a pod goes on when all that it waits for have allowed it', async () => {
   expect(waiting.all()).toEqual([]);
 });
 
-test('one rejection is enough', async () => {
+test("one plugin's rejection ends the wait", async () => {
   const { waiting, ended, web } = start();
   web?.allow('Gang');
   web?.reject('Quota', 'the team has nothing left');
@@ -33,7 +33,7 @@ test('one rejection is enough', async () => {
   expect(waiting.get('uid-web')).toBeUndefined();
 });
 
-test('a late word about an earlier wait does not end the next one', async () => {
+test('a late allow for an earlier wait does not end the current one', async () => {
   const { waiting, web } = start();
   web?.reject('Quota', 'not yet');
   void waiting.wait(pod('web'), both);
@@ -42,14 +42,14 @@ test('a late word about an earlier wait does not end the next one', async () => 
   expect(waiting.get('uid-web')?.pending()).toEqual(['Gang', 'Quota']);
 });
 
-test('a scheduler that is stopping lets nobody wait', async () => {
+test('rejects immediately if the scheduler is stopping', async () => {
   const { waiting } = start();
   expect(await waiting.wait(pod('db'), both, AbortSignal.abort())).toMatchObject({
     reasons: ['the scheduler is stopping'],
   });
 });
 
-test('who says nothing in time rejects', async () => {
+test('rejects the pod when a plugin times out', async () => {
   const { simulation, ended } = start();
   expect(await simulation.finish(ended)).toMatchObject({
     reasons: ['rejected due to timeout after waiting 10s at plugin Gang'],

@@ -1,6 +1,6 @@
-// Pods that have a node and wait at Permit for the word of plugins. Upstream: framework/runtime/waiting_pods_map.go.
+// Assumed pods waiting for approval from Permit plugins. Upstream: framework/runtime/waiting_pods_map.go.
 //
-// Invariant: a pod goes on when every plugin it waits for has allowed it; the first rejection, or the first time-out, sends it back to the queue.
+// Invariant: a pod proceeds once all its pending plugins allow it. The first rejection or timeout requeues it.
 
 import type { Pod } from '../../api/generated/types.ts';
 import { formatDuration } from '../../api/time.ts';
@@ -9,13 +9,13 @@ import { type Status, unschedulable } from './types.ts';
 
 export interface WaitingPod {
   readonly pod: Pod;
-  /** The plugins whose word is still missing. */
+  /** The plugins that have not allowed the pod yet. */
   pending(): string[];
   allow(plugin: string): void;
   reject(plugin: string, message: string): void;
 }
 
-/** No pod waits longer, whatever a plugin says. */
+/** The upper bound on a plugin's timeout. */
 const longest = 15 * 60_000;
 
 export class WaitingPods {
@@ -44,7 +44,7 @@ export class WaitingPods {
     return new Promise((resolve) => {
       const timers = new Map<string, Cancel>();
       const end = (status?: Status) => {
-        // once: whoever still holds it may speak later
+        // Ignore late calls from plugins that still hold this WaitingPod.
         if (this.#byUid.get(uid) !== waiting) return;
         signal?.removeEventListener('abort', stop);
         for (const cancel of timers.values()) cancel();

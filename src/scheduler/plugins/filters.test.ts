@@ -6,7 +6,7 @@ interface Case {
   nodes?: Record<string, NodeDraft>;
   there?: Record<string, PodDraft[]>;
   pod: PodDraft;
-  /** A node's name, or the whole message. */
+  /** The chosen node's name, or the FailedScheduling message. */
   expected: string;
 }
 
@@ -20,14 +20,14 @@ const noAffinity = "1 node(s) didn't match Pod's node affinity/selector";
 
 const cases: Case[] = [
   { name: 'no nodes', nodes: {}, pod: {}, expected: '0/0 nodes are available' },
-  { name: 'room for it', pod: { requests: { cpu: '4' } }, expected: 'a' },
+  { name: 'requests equal to allocatable fit', pod: { requests: { cpu: '4' } }, expected: 'a' },
   {
-    name: 'asks for more than a node has',
+    name: 'requests above allocatable do not fit',
     pod: { requests: { cpu: '5' } },
     expected: '0/1 nodes are available: 1 Insufficient cpu.',
   },
   {
-    name: 'others have taken it',
+    name: 'requests of existing pods count against allocatable',
     there: { a: [{ requests: { cpu: '3', memory: '8Gi' } }] },
     pod: { requests: { cpu: '1500m', memory: '1' } },
     expected: '0/1 nodes are available: 1 Insufficient cpu, 1 Insufficient memory.',
@@ -57,7 +57,7 @@ const cases: Case[] = [
     expected: 'a',
   },
   {
-    name: 'spec.nodeName-like name',
+    name: 'a node selector matches the hostname label',
     nodes: { a: {}, b: {} },
     pod: { nodeSelector: { 'kubernetes.io/hostname': 'b' } },
     expected: 'b',
@@ -111,13 +111,13 @@ const cases: Case[] = [
     expected: 'b',
   },
   {
-    name: 'a taint',
+    name: 'an untolerated taint rejects the node',
     nodes: { a: { taints: [{ key: 'dedicated', value: 'db', effect: 'NoSchedule' }] } },
     pod: {},
     expected: '0/1 nodes are available: 1 node(s) had untolerated taint(s).',
   },
   {
-    name: 'a taint of another value than tolerated',
+    name: 'a toleration must match the taint value',
     nodes: { a: { taints: [{ key: 'dedicated', value: 'db', effect: 'NoSchedule' }] } },
     pod: { tolerations: [{ key: 'dedicated', operator: 'Equal', value: 'web', effect: 'NoSchedule' }] },
     expected: '0/1 nodes are available: 1 node(s) had untolerated taint(s).',
@@ -129,7 +129,7 @@ const cases: Case[] = [
     expected: 'a',
   },
   {
-    name: 'PreferNoSchedule does not forbid',
+    name: 'PreferNoSchedule does not reject the node',
     nodes: { a: { taints: [{ key: 'k', effect: 'PreferNoSchedule' }] } },
     pod: {},
     expected: 'a',
@@ -149,26 +149,26 @@ const cases: Case[] = [
     expected: 'b',
   },
   {
-    name: 'affinity to nothing that exists',
+    name: 'required pod affinity fails without a matching pod',
     nodes: zones,
     pod: { affinity: { podAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [byZone] } } },
     expected: "0/2 nodes are available: 2 node(s) didn't match pod affinity rules.",
   },
   {
-    name: 'affinity to itself: the first of its kind may go anywhere',
+    name: 'the first pod with affinity to itself is schedulable',
     nodes: { a: zones.a },
     pod: { labels: web, affinity: { podAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [byZone] } } },
     expected: 'a',
   },
   {
-    name: 'affinity does not reach into other namespaces',
+    name: 'pod affinity ignores other namespaces by default',
     nodes: { a: zones.a },
     there: { a: [{ labels: web, namespace: 'other' }] },
     pod: { affinity: { podAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [byZone] } } },
     expected: "0/1 nodes are available: 1 node(s) didn't match pod affinity rules.",
   },
   {
-    name: 'affinity reaches into namespaces it names',
+    name: 'pod affinity matches pods in listed namespaces',
     nodes: { a: zones.a },
     there: { a: [{ labels: web, namespace: 'other' }] },
     pod: {
@@ -179,7 +179,7 @@ const cases: Case[] = [
     expected: 'a',
   },
   {
-    name: 'anti-affinity keeps away from its like',
+    name: 'anti-affinity avoids nodes with matching pods',
     nodes: { a: {}, b: {} },
     there: { a: [{ labels: web }] },
     pod: { labels: web, affinity: { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [byHost] } } },
@@ -192,7 +192,7 @@ const cases: Case[] = [
     expected: "0/1 nodes are available: 1 node(s) didn't match pod anti-affinity rules.",
   },
   {
-    name: 'the anti-affinity of pods that are there counts against newcomers',
+    name: 'the anti-affinity of existing pods applies to incoming pods',
     there: { a: [{ affinity: { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [byHost] } } }] },
     pod: { labels: web },
     expected: "0/1 nodes are available: 1 node(s) didn't satisfy existing pods anti-affinity rules.",
@@ -213,7 +213,7 @@ const cases: Case[] = [
       "0/2 nodes are available: 1 node(s) didn't match pod topology spread constraints, 1 node(s) were unschedulable.",
   },
   {
-    name: 'spread: nodes without the label cannot take it',
+    name: 'spread: nodes without the topology key are rejected',
     pod: { labels: web, topologySpreadConstraints: [spread] },
     expected:
       "0/1 nodes are available: 1 node(s) didn't match pod topology spread constraints (missing required label).",
@@ -245,7 +245,7 @@ describe('filters of the default profile', () => {
     expect(w.place(pod('new', draft))).toBe(expected);
   });
 
-  test('a namespaceSelector of an affinity term looks at the labels of namespaces', () => {
+  test("an affinity term's namespaceSelector matches namespace labels", () => {
     const term = { ...byHost, namespaceSelector: { matchLabels: { team: 'x' } } };
     const make = (team: string) =>
       world({
@@ -257,7 +257,7 @@ describe('filters of the default profile', () => {
     expect(make('y')).toContain("didn't match pod affinity rules");
   });
 
-  test('a sidecar counts with the containers, an init container only as the larger of the two', () => {
+  test('effective requests add sidecars and take the maximum with init containers', () => {
     const init = (cpu: string, restartPolicy?: string) => ({
       name: `i${cpu}`,
       image: 'x',
@@ -273,7 +273,7 @@ describe('filters of the default profile', () => {
     expect(place([init('2', 'Always'), init('3')])).toContain('Insufficient cpu');
   });
 
-  test('a pod steps aside for one of its rank that is nominated to the node', () => {
+  test('a nominated pod reserves resources against lower-priority pods', () => {
     const rival = pod('rival', { requests: { cpu: '4' }, priority: 10 });
     const w = world({ nodes: [node('a')], nominated: { a: [rival] } });
     expect(w.place(pod('lesser', { requests: { cpu: '1' }, priority: 5 }))).toContain('Insufficient cpu');

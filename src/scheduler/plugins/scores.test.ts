@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
-import { selectorFromSet } from '../../api/labels.ts';
+import { selectorFromSet } from '../../api/selection/labels.ts';
 import { node, pod, world } from '../testing/world.ts';
 
 describe('scores of the default profile', () => {
-  test('least allocated: the emptier node, in whole points of 100', () => {
+  test('LeastAllocated prefers the emptier node, with integer scores out of 100', () => {
     const w = world({
       nodes: [node('a'), node('b')],
       pods: { a: [pod('p', { requests: { cpu: '2', memory: '4Gi' } })] },
@@ -16,7 +16,7 @@ describe('scores of the default profile', () => {
     expect(w.place(pod('new', { requests: { cpu: '1', memory: '1Gi' } }))).toBe('b');
   });
 
-  test('pods that request nothing are counted as 100m and 200 MiB, so that they do not all land on one node', () => {
+  test('pods without requests still count towards utilization', () => {
     const w = world({ nodes: [node('a'), node('b')], pods: { a: [pod('idle')] } });
     expect(w.place(pod('new'))).toBe('b');
   });
@@ -33,7 +33,7 @@ describe('scores of the default profile', () => {
     expect(scores.even).toBeGreaterThan(scores.lopsided as number);
   });
 
-  test('preferred node affinity, weighted: the best node gets 100 times the weight of the plugin', () => {
+  test('preferred node affinity is normalized to 100 and multiplied by the plugin weight', () => {
     const prefer = (weight: number, disk: string) => ({
       weight,
       preference: { matchExpressions: [{ key: 'disk', operator: 'In', values: [disk] }] },
@@ -55,7 +55,7 @@ describe('scores of the default profile', () => {
     expect(w.scores(pod('new'), 'TaintToleration')).toEqual({ a: 0, b: 300 });
   });
 
-  test('preferred affinity and anti-affinity to pods pull and push', () => {
+  test('preferred pod affinity raises the score, and anti-affinity lowers it', () => {
     const term = { topologyKey: 'kubernetes.io/hostname', labelSelector: { matchLabels: { app: 'cache' } } };
     const w = world({ nodes: [node('a'), node('b')], pods: { a: [pod('cache', { labels: { app: 'cache' } })] } });
     const preferred = { preferredDuringSchedulingIgnoredDuringExecution: [{ weight: 100, podAffinityTerm: term }] };
@@ -69,7 +69,7 @@ describe('scores of the default profile', () => {
     });
   });
 
-  test('siblings of a Service or ReplicaSet are spread over hosts without being asked', () => {
+  test('pods of a Service or ReplicaSet are spread across hosts by default', () => {
     const web = { app: 'web' };
     const w = world({
       nodes: [node('a'), node('b')],
@@ -80,7 +80,7 @@ describe('scores of the default profile', () => {
     expect(scores.b).toBeGreaterThan(scores.a as number);
   });
 
-  test('ScheduleAnyway prefers the emptier zone and forbids none', () => {
+  test('ScheduleAnyway prefers the emptier zone without rejecting nodes', () => {
     const labelSelector = { matchLabels: { app: 'web' } };
     const w = world({
       nodes: [node('a', { labels: { zone: 'one' } }), node('b', { labels: { zone: 'two' } }), node('none')],

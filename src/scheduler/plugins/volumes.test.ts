@@ -1,4 +1,4 @@
-// VolumeBinding, VolumeZone, VolumeRestrictions and NodeVolumeLimits: where a pod's volumes let it go, and in which words they do not.
+// Placement and rejection messages of VolumeBinding, VolumeZone, VolumeRestrictions and NodeVolumeLimits.
 
 import { describe, expect, test } from 'vitest';
 import type { CSINode, PersistentVolume, PersistentVolumeClaim, StorageClass } from '../../api/generated/types.ts';
@@ -61,10 +61,10 @@ const uses = (...claims: string[]): PodDraft => ({
 });
 const zoned = (zone: string) => ({ labels: { 'topology.kubernetes.io/zone': zone } });
 
-describe('a pod with claims goes', () => {
+describe('a pod with PVCs', () => {
   const cases: { name: string; options: WorldOptions; pod: PodDraft; place: string }[] = [
     {
-      name: 'where its local volume is',
+      name: 'is scheduled to the node of its local PV',
       options: {
         nodes: [node('a'), node('b')],
         claims: [claim('data', { volume: 'v' })],
@@ -74,19 +74,19 @@ describe('a pod with claims goes', () => {
       place: 'b',
     },
     {
-      name: 'nowhere if that node is gone',
+      name: 'is unschedulable if no node matches its PV',
       options: { nodes: [node('a')], claims: [claim('data', { volume: 'v' })], volumes: [volume('v', { on: 'b' })] },
       pod: uses('data'),
       place: "0/1 nodes are available: 1 node(s) didn't match PersistentVolume's node affinity.",
     },
     {
-      name: 'where a free volume is, when the claim waits for it',
+      name: 'is scheduled to a node with an available PV under WaitForFirstConsumer',
       options: { nodes: [node('a'), node('b')], classes, claims: [claim('data')], volumes: [volume('v', { on: 'b' })] },
       pod: uses('data'),
       place: 'b',
     },
     {
-      name: 'nowhere if the free ones are too small, or too few',
+      name: 'is unschedulable if available PVs are too small or too few',
       options: {
         nodes: [node('a'), node('b')],
         classes,
@@ -97,7 +97,7 @@ describe('a pod with claims goes', () => {
       place: "0/2 nodes are available: 2 node(s) didn't find available persistent volumes to bind.",
     },
     {
-      name: 'where a volume can be made',
+      name: 'is scheduled where a PV can be provisioned',
       options: {
         nodes: [node('a', { labels: { zone: 'a' } }), node('b', { labels: { zone: 'b' } })],
         classes,
@@ -107,19 +107,19 @@ describe('a pod with claims goes', () => {
       place: 'b',
     },
     {
-      name: 'nowhere before an immediate claim is bound',
+      name: 'is unschedulable until an Immediate PVC is bound',
       options: { nodes: [node('a')], classes, claims: [claim('data', { class: 'now' })] },
       pod: uses('data'),
       place: '0/1 nodes are available: pod has unbound immediate PersistentVolumeClaims.',
     },
     {
-      name: 'nowhere without its claim',
+      name: 'is unschedulable if a PVC is missing',
       options: { nodes: [node('a')] },
       pod: uses('data'),
       place: '0/1 nodes are available: persistentvolumeclaim "data" not found.',
     },
     {
-      name: 'into its volume’s zone',
+      name: 'is scheduled to the zone of its PV',
       options: {
         nodes: [node('a', zoned('x')), node('b', zoned('y'))],
         claims: [claim('data', { volume: 'v' })],
@@ -129,7 +129,7 @@ describe('a pod with claims goes', () => {
       place: 'b',
     },
     {
-      name: 'nowhere if another pod has its exclusive claim',
+      name: 'is unschedulable while another pod uses its ReadWriteOncePod PVC',
       options: {
         nodes: [node('a'), node('b')],
         claims: [claim('data', { volume: 'v', modes: ['ReadWriteOncePod'] })],
@@ -141,7 +141,7 @@ describe('a pod with claims goes', () => {
         '0/2 nodes are available: 2 node has pod using PersistentVolumeClaim with the same name and ReadWriteOncePod access mode.',
     },
     {
-      name: 'not to a node that has as many disks as it can',
+      name: 'does not fit on a node at its attach limit',
       options: {
         nodes: [node('a')],
         claims: [claim('data', { volume: 'v' }), claim('other', { volume: 'w' })],
@@ -162,7 +162,7 @@ describe('a pod with claims goes', () => {
     expect(world(options).place(pod('p', draft))).toBe(place);
   });
 
-  test('and what is promised to one pod no other gets, unless the first lets go', () => {
+  test('holds its PV from Reserve until Unreserve', () => {
     const it = world({
       nodes: [node('a')],
       classes,

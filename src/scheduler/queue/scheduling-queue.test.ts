@@ -23,7 +23,7 @@ const sizes = { active: 0, backoff: 0, unschedulable: 0, gated: 0, inFlight: 0 }
 const fit = new Set(['Fit']);
 
 describe('the scheduling queue', () => {
-  test('gives the most important pod first, each once', async () => {
+  test('pops each pod once, highest priority first', async () => {
     const { queue, pop } = setUp();
     for (const priority of [1, 3, 2]) queue.set(pod(`p${priority}`, { priority }));
     expect([await pop(), await pop(), await pop()].map(({ pod: each }) => each.metadata.name)).toEqual([
@@ -34,7 +34,7 @@ describe('the scheduling queue', () => {
     expect(queue.sizes).toEqual({ ...sizes, inFlight: 3 });
   });
 
-  test('pop waits for a pod, and ends with its signal', async () => {
+  test('pop waits for a pod, and rejects on abort', async () => {
     const { queue, pop, stop } = setUp();
     const waiting = pop();
     queue.set(pod('late'));
@@ -44,7 +44,7 @@ describe('the scheduling queue', () => {
     await expect(never).rejects.toThrow('over');
   });
 
-  test('a rejected pod waits for an event that helps it, then for its backoff of 1, 2, 4 ... 10 s', async () => {
+  test('a rejected pod waits for a relevant event, then backs off exponentially up to 10 s', async () => {
     const { simulation, queue, pop } = setUp();
     queue.set(pod('a'));
     for (const seconds of [1, 2, 4, 8, 10, 10]) {
@@ -60,7 +60,7 @@ describe('the scheduling queue', () => {
     }
   });
 
-  test('an event during the attempt is not lost on the pod', async () => {
+  test('an event during an attempt requeues the pod', async () => {
     const { queue, pop } = setUp();
     queue.set(pod('a'));
     const attempt = await pop();
@@ -69,7 +69,7 @@ describe('the scheduling queue', () => {
     expect(queue.sizes).toEqual({ ...sizes, backoff: 1 });
   });
 
-  test('a change of the pod itself is worth a try; a change of its status is not', async () => {
+  test('a spec update requeues a pod, but a status update does not', async () => {
     const { queue, pop } = setUp();
     const first = pod('a');
     queue.set(first);
@@ -81,7 +81,7 @@ describe('the scheduling queue', () => {
     expect((await pop()).pod.spec.tolerations).toHaveLength(1);
   });
 
-  test('an error (no plugin to blame) is tried again after the backoff', async () => {
+  test('retries after backoff when an attempt fails with an error', async () => {
     const { simulation, queue, pop } = setUp();
     queue.set(pod('a'));
     queue.reject(await pop(), new Set());
@@ -90,7 +90,7 @@ describe('the scheduling queue', () => {
     expect(queue.sizes).toEqual({ ...sizes, active: 1 });
   });
 
-  test('a deleted pod is forgotten wherever it waits, also in flight', async () => {
+  test('removes a deleted pod whether it is active, in flight or backing off', async () => {
     const { simulation, queue, pop } = setUp();
     const each: Pod = pod('a');
     queue.set(each);
@@ -108,7 +108,7 @@ describe('the scheduling queue', () => {
     expect(queue.sizes).toEqual(sizes);
   });
 
-  test.each(['during', 'after'])('a pod whose help failed %s its attempt is tried again', async (when) => {
+  test.each(['during', 'after'])('retries a pod that is activated %s its attempt', async (when) => {
     const { simulation, queue, pop } = setUp();
     queue.set(pod('a'));
     const attempt = await pop();
@@ -120,7 +120,7 @@ describe('the scheduling queue', () => {
     expect(queue.sizes).toEqual({ ...sizes, active: 1 });
   });
 
-  test('gated pods stay out until their gates are gone', async () => {
+  test('gated pods become active when their gates are removed', async () => {
     const { queue } = setUp();
     queue.set(pod('a', { schedulingGates: [{ name: 'wait' }] }));
     queue.happened('node add');
@@ -129,7 +129,7 @@ describe('the scheduling queue', () => {
     expect(queue.sizes).toEqual({ ...sizes, active: 1 });
   });
 
-  test('nothing stays unschedulable for more than five minutes without a try', async () => {
+  test('retries unschedulable pods after five minutes', async () => {
     const { simulation, queue, pop } = setUp();
     queue.set(pod('a'));
     queue.reject(await pop(), fit);
@@ -141,7 +141,7 @@ describe('the scheduling queue', () => {
     expect(queue.sizes).toEqual({ ...sizes, active: 1 });
   });
 
-  test('a pod that was not let in is looked at again when something happens that concerns it', () => {
+  test('rechecks a gated pod only on a relevant event', () => {
     let gated = true;
     const { clock } = new Simulation({ seed: 1 }).env('scheduler');
     const own = new SchedulingQueue({

@@ -1,8 +1,8 @@
-// Pods waiting to be scheduled: active (next to be tried), backing off after a failure, and unschedulable until something changes that may help them.
+// The scheduling queue: active pods, pods in backoff, and unschedulable or gated pods that wait for a cluster event.
 // Upstream: pkg/scheduler/backend/queue.
 //
-// Invariants: a pod is in at most one of the three (or in flight, being tried); events that happen while it is in flight are not lost on it; a pod that
-// failed waits 1 s, 2 s, 4 s ... at most 10 s before its next try; nothing stays unschedulable for more than five minutes without a try.
+// Invariants: a pod is in at most one of these, or in flight. Events during an attempt are not lost. Backoff doubles
+// from 1 s to 10 s by default. Unschedulable pods are retried after five minutes at most.
 
 import type { Pod } from '../../api/generated/types.ts';
 import type { Clock } from '../../env/clock.ts';
@@ -13,11 +13,11 @@ const maxUnschedulable = 5 * 60_000;
 
 export interface QueueOptions {
   clock: Clock;
-  /** ms a pod waits after its first failure; twice that after the next, and so on, but no more than `maxBackoff`. */
+  /** In ms. Doubles with each failure, up to `maxBackoff`. */
   initialBackoff: number;
   maxBackoff: number;
   less: (a: QueuedPod, b: QueuedPod) => boolean;
-  /** The plugin that does not let the pod in at all (scheduling gates, claims that are not there), or undefined. */
+  /** The PreEnqueue plugin that blocks the pod, if any, such as for scheduling gates or missing ResourceClaims. */
   gatedBy: (pod: Pod) => string | undefined;
   /** Whether an event may help a pod that these plugins rejected. */
   helps: (event: ClusterEvent, rejectedBy: ReadonlySet<string>) => boolean;
@@ -25,9 +25,9 @@ export interface QueueOptions {
 
 interface InFlight {
   queued: QueuedPod;
-  /** What happened while it was being tried. */
+  /** Cluster events during the attempt. */
   events: Set<ClusterEvent>;
-  /** Its own spec changed meanwhile, or what was to help it came to nothing. */
+  /** The pod was updated or activated during the attempt. */
   changed: boolean;
   latest: Pod | undefined;
   deleted: boolean;
@@ -47,7 +47,7 @@ export class SchedulingQueue {
     this.#active = new Heap(options.less);
   }
 
-  /** Sizes, for the inspector and metrics: pods by where they wait. */
+  /** Queue sizes, for the inspector and metrics. */
   get sizes() {
     return {
       active: this.#active.size,
@@ -58,7 +58,7 @@ export class SchedulingQueue {
     };
   }
 
-  /** A pod that is not bound appeared or changed. */
+  /** Adds or updates an unscheduled pod. */
   set(pod: Pod): void {
     const uid = uidOf(pod);
     const inFlight = this.#inFlight.get(uid);
@@ -90,7 +90,7 @@ export class SchedulingQueue {
     );
   }
 
-  /** A pod was deleted or bound by somebody else. */
+  /** Removes a pod that was deleted or bound. */
   delete(uid: string): void {
     this.#active.delete(uid);
     this.#backingOff.get(uid)?.cancel();
@@ -101,7 +101,7 @@ export class SchedulingQueue {
     if (inFlight) inFlight.deleted = true;
   }
 
-  /** The next pod to try; waits for one. Rejects with the signal's reason. */
+  /** Waits for the next active pod. Rejects if the signal aborts. */
   async pop(signal: AbortSignal): Promise<QueuedPod> {
     for (;;) {
       signal.throwIfAborted();
@@ -128,12 +128,12 @@ export class SchedulingQueue {
     }
   }
 
-  /** The pod of an attempt is bound, or gone: nothing more to do. */
+  /** Ends an attempt without requeueing the pod. */
   done(uid: string): void {
     this.#inFlight.delete(uid);
   }
 
-  /** An attempt failed. The pod waits for help (rejected by plugins) or for its backoff (anything else). */
+  /** Requeues a failed pod: as unschedulable if plugins rejected it and nothing has changed, else with backoff. */
   reject(queued: QueuedPod, rejectedBy: ReadonlySet<string>): void {
     const uid = uidOf(queued.pod);
     const inFlight = this.#inFlight.get(uid);
@@ -150,7 +150,7 @@ export class SchedulingQueue {
     else this.#unschedulable.set(uid, { queued: again, since: this.#options.clock.now() });
   }
 
-  /** Something happened in the cluster. Left out, `concerns` means that it may help any pod. */
+  /** Requeues the pods that a cluster event may make schedulable, optionally filtered by `concerns`. */
   happened(event: ClusterEvent, concerns: (pod: Pod) => boolean = () => true): void {
     for (const [uid, { queued }] of this.#unschedulable) {
       if (!this.#options.helps(event, queued.rejectedBy) || !concerns(queued.pod)) continue;
@@ -165,7 +165,7 @@ export class SchedulingQueue {
     for (const inFlight of this.#inFlight.values()) if (concerns(inFlight.queued.pod)) inFlight.events.add(event);
   }
 
-  /** What was to help a pod came to nothing: it needs another try. */
+  /** Retries a pod without waiting for a cluster event, such as after a failed preemption. */
   activate(uid: string): void {
     const inFlight = this.#inFlight.get(uid);
     if (inFlight) inFlight.changed = true;
@@ -175,7 +175,7 @@ export class SchedulingQueue {
     this.#backOff(rejected.queued);
   }
 
-  /** Gives pods that were rejected long ago another try. */
+  /** Retries pods that have been unschedulable for five minutes. */
   flushStale(): void {
     const now = this.#options.clock.now();
     for (const [uid, { queued, since }] of this.#unschedulable) {
@@ -218,7 +218,7 @@ export class SchedulingQueue {
 
 const uidOf = (pod: Pod) => pod.metadata.uid ?? '';
 
-/** What of a pod matters to scheduling: a change of status alone is no reason to try again. */
+/** The fields whose change triggers a retry. Status is excluded. */
 function specOf(pod: Pod): string {
   return JSON.stringify([pod.spec, pod.metadata.labels, pod.metadata.annotations]);
 }

@@ -1,4 +1,4 @@
-// One scheduling decision: which nodes can take a pod, and which of them is best. Runs in one turn, reads the cache, changes nothing. Upstream: schedulePod.
+// Filters and scores nodes for one pod, synchronously and without modifying the cache. Upstream: schedulePod.
 
 import type { Pod } from '../../api/generated/types.ts';
 import { pick, type Random, randomInt } from '../../env/random.ts';
@@ -11,14 +11,14 @@ export type Decision =
   | { nodeName: string; evaluated: number; scored: Scored; rejected: Diagnosis['rejected'] }
   | { diagnosis: Diagnosis };
 
-/** The nodes that can take a pod, and why the others cannot. */
+/** The feasible nodes, and why the others were rejected. */
 export interface Found {
   feasible: NodeInfo[];
   evaluated: number;
   diagnosis: Diagnosis;
 }
 
-/** Enough feasible nodes to choose among: all of up to 100, then at least 100 and that share, or for 0 one that shrinks to 5 %. */
+/** How many feasible nodes to score: `percentage` (0: adaptive, from 50% to 5%), but at least 100 if available. */
 function numFeasibleNodesToFind(nodes: number, percentage: number): number {
   if (nodes < 100) return nodes;
   const share = percentage || Math.max(5, 50 - Math.floor(nodes / 125));
@@ -67,7 +67,7 @@ export class Algorithm {
     return { ...this.#findFeasible(state, pod, result.nodeNames, diagnosis), diagnosis };
   }
 
-  /** The best of them; `others` are scores by node of who is no plugin, by their names. */
+  /** Scores the feasible nodes and picks the best. `others` holds extender scores, by extender and node. */
   choose(
     state: CycleState,
     pod: Pod,
@@ -99,14 +99,14 @@ export class Algorithm {
     const firstFilters = (node: NodeInfo) => this.#framework.filter(state, pod, node, first);
     const verdict = (node: NodeInfo) => {
       if (others.length === 0) return known.at(node.index, pod, filter);
-      // a what-if may count for the others
+      // Nominated pods may affect the uncached filters too.
       if (this.#handle.nominatedPods(node.name).length > 0) return filter(node);
       return known.at(node.index, pod, firstFilters) ?? this.#framework.filter(state, pod, node, others);
     };
     const wanted = numFeasibleNodesToFind(all.length, this.#percentage);
     const feasible: NodeInfo[] = [];
     let evaluated = 0;
-    // each pod goes on where the last one stopped, so that every node gets its turn
+    // Resume where the last cycle stopped, so that all nodes are considered equally often.
     for (; evaluated < all.length && feasible.length < wanted; evaluated++) {
       const node = all[(this.#start + evaluated) % all.length] as NodeInfo;
       const status = only && !only.has(node.name) ? excludedByPreFilter : verdict(node);
@@ -121,11 +121,11 @@ export class Algorithm {
     return { feasible, evaluated };
   }
 
-  /** The highest total; among equals, any. */
+  /** The node with the highest total score. Ties are broken at random. */
   #best({ metadata }: Pod, { nodes, totals }: Scored): string {
     const seeded = this.#random.about?.(`node ${metadata.namespace} ${metadata.name}`);
     if (seeded) {
-      // by name: the order in which nodes joined and are looked at differs from run to run
+      // Sort by name, since node order differs between runs.
       const highest = Math.max(...totals);
       return pick(seeded, nodes.flatMap(({ name }, i) => (totals[i] === highest ? name : [])).sort());
     }

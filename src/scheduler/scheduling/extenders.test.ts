@@ -11,7 +11,7 @@ const { clock } = new Simulation({ seed: 1 }).env('scheduler');
 const nodes = [node('a'), node('b'), node('c')];
 
 let asked: { url: string; body: Record<string, unknown> }[];
-/** What extenders answer, or how, by the last part of the URL. */
+/** Extender responses, or functions that produce them, by verb. */
 let answers: Record<string, unknown>;
 beforeEach(() => {
   asked = [];
@@ -47,7 +47,7 @@ extenders: [{urlPrefix: 'http://mine.tools.svc:8888/v1/', ${extender}}]`);
   };
 }
 
-test('what it takes out is out, and its reasons are told', async () => {
+test('an extender filters nodes and reports its reasons', async () => {
   answers['filter'] = { nodenames: ['b'], failedNodes: { a: 'no licence', c: 'no licence' }, error: '' };
   const { decide } = extended('filterVerb: filter, nodeCacheCapable: true');
   expect(await decide()).toMatchObject({ nodeName: 'b' });
@@ -68,7 +68,7 @@ test('what it takes out is out, and its reasons are told', async () => {
   ]);
 });
 
-test('the trace has it as the last filter, with its weight, and as skipped if its failure was ignored', async () => {
+test('the trace lists an extender last, with its weight, and as skipped after an ignored failure', async () => {
   const url = 'http://mine.tools.svc:8888/v1/';
   const { record } = extended(
     'filterVerb: filter, prioritizeVerb: rank, weight: 5, ignorable: true, nodeCacheCapable: true',
@@ -80,7 +80,7 @@ test('the trace has it as the last filter, with its weight, and as skipped if it
   expect(rejected).toEqual([{ node: 'c', plugin: url, reasons: [] }]);
 });
 
-test('a pod whose nominated node it refuses goes to another', async () => {
+test('other nodes are tried if an extender rejects the nominated node', async () => {
   answers['filter'] = ({ NodeNames }: { NodeNames: string[] }) => ({
     NodeNames: NodeNames.filter((name) => name === 'b'),
     FailedNodes: { a: 'no licence' },
@@ -89,7 +89,7 @@ test('a pod whose nominated node it refuses goes to another', async () => {
   expect(await decide({ ...pod('web'), status: { nominatedNodeName: 'a' } })).toMatchObject({ nodeName: 'b' });
 });
 
-test('one that keeps no nodes is sent them whole, and answers with them', async () => {
+test('an extender without nodeCacheCapable exchanges full Node objects', async () => {
   answers['filter'] = { Nodes: { items: [nodes[2]] } };
   expect(await extended('filterVerb: filter').decide()).toMatchObject({ nodeName: 'c' });
   expect(asked[0]?.body).toMatchObject({ Nodes: JSON.parse(JSON.stringify({ items: nodes })), NodeNames: null });
@@ -99,7 +99,7 @@ test('one that keeps no nodes is sent them whole, and answers with them', async 
   );
 });
 
-test('its scores count by their weight; without them the plugins decide alone', async () => {
+test('extender scores are weighted, and scoring failures are ignored', async () => {
   answers['rank'] = [{ Host: 'b', Score: 10 }];
   const decision = await extended('prioritizeVerb: rank, weight: 5').decide();
   expect(decision).toMatchObject({ nodeName: 'b' });
@@ -109,14 +109,14 @@ test('its scores count by their weight; without them the plugins decide alone', 
   expect(await extended('prioritizeVerb: rank, weight: 5').decide()).toHaveProperty('nodeName');
 });
 
-test('while it fails pods wait, unless it may be ignored', async () => {
+test('a filter failure fails the attempt unless the extender is ignorable', async () => {
   await expect(extended('filterVerb: filter').decide()).rejects.toThrow('failed at "filter"');
   expect(await extended('filterVerb: filter, ignorable: true').decide()).toHaveProperty('nodeName');
   answers['filter'] = { Error: 'I am confused' };
   await expect(extended('filterVerb: filter').decide()).rejects.toThrow('I am confused');
 });
 
-test('it has a say in who makes room', async () => {
+test('an extender filters preemption candidates', async () => {
   const full = { requests: { cpu: '4' } };
   const high = pod('high', { ...full, priority: 10 });
   const preempt = (extender: string) => {
@@ -159,14 +159,14 @@ extenders: [{urlPrefix: 'http://mine.tools.svc:8888/v1/', preemptVerb: preempt, 
   expect(await preempt('ignorable: true').result).toHaveProperty('nominatedNodeName');
 });
 
-test('it binds in place of the plugins', async () => {
+test('an extender with bindVerb replaces the Bind plugins', async () => {
   answers['bind'] = {};
   expect(await extended('bindVerb: bind').bind()).toBeUndefined();
   expect(asked[0]?.body).toEqual({ PodName: 'web', PodNamespace: 'default', PodUID: 'uid-web', Node: 'a' });
   expect(await extended('filterVerb: filter').bind()).toMatchObject({ reasons: ['the plugins were asked'] });
 });
 
-test('only pods that ask for its resources concern it, and it alone counts these', async () => {
+test('managedResources limits which pods are sent, and ignoredByScheduler skips the fit check', async () => {
   answers['filter'] = { NodeNames: ['c'] };
   const { decide } = extended(
     'filterVerb: filter, nodeCacheCapable: true, managedResources: [{name: shop.example/seat, ignoredByScheduler: true}]',

@@ -1,7 +1,7 @@
-// HTTP extenders: programs of the user's that filter, rank and bind beside the plugins. Upstream: pkg/scheduler/extender.go, kube-scheduler/extender/v1.
+// HTTP extenders: user services that filter, score, preempt and bind. Upstream: pkg/scheduler/extender.go.
 //
-// They are Services of the cluster, called through the API server: a scheduler speaks to nobody else.
-// Invariant: an extender that fails keeps a pod waiting, unless it may be ignored; its word on how good a node is may always be missing.
+// They are called through the API server's Service proxy, because the scheduler connects to nothing else.
+// Invariant: an extender failure fails the attempt unless it is ignorable. Scoring failures are always ignored.
 
 import type { Pod } from '../../api/generated/types.ts';
 import type { RestClient } from '../../client/index.ts';
@@ -14,10 +14,10 @@ import type { Way } from '../plugins/defaultpreemption/index.ts';
 import type { Algorithm, Decision, Found } from './algorithm.ts';
 import { type ExtenderUse, extenderUseKey } from './record.ts';
 
-/** Their scores go from 0 to 10, plugins' to 100. */
+/** Scales extender scores (0 to 10) to plugin scores (0 to 100). */
 const scoreFactor = 10;
 
-/** Go reads keys in any case, and extenders write them so. */
+/** Go matches JSON keys case-insensitively, and extenders rely on that. */
 function field(answer: unknown, name: string): unknown {
   if (!isObject(answer)) return undefined;
   const key = Object.keys(answer).find((each) => each.toLowerCase() === name.toLowerCase());
@@ -27,7 +27,7 @@ function field(answer: unknown, name: string): unknown {
 const texts = (value: unknown): [string, string][] =>
   isObject(value) ? Object.entries(value).map(([key, text]) => [key, String(text)]) : [];
 
-/** Whether the extender has a say about this pod. */
+/** Whether to call the extender for this pod (IsInterested upstream). */
 function concerns({ managedResources }: Extender, { spec }: Pod): boolean {
   if (managedResources.length === 0) return true;
   const wanted = [...(spec.initContainers ?? []), ...spec.containers].flatMap(({ resources }) =>
@@ -47,7 +47,7 @@ export class Extenders {
     this.#clock = clock;
   }
 
-  /** As Algorithm.decide, with their say. Rejects when one fails that may not be ignored. */
+  /** Algorithm.decide with extenders. Rejects if a non-ignorable extender fails. */
   async decide(algorithm: Algorithm, state: CycleState, pod: Pod): Promise<Decision> {
     const asked = this.#all.filter((each) => concerns(each, pod));
     const use: ExtenderUse = {
@@ -63,7 +63,7 @@ export class Extenders {
     const isPromised = found.feasible.length === 1 && found.feasible[0]?.name === nominatedNodeName;
     use.skipped = await this.#filterAll(asked, pod, found);
     if (isPromised && found.feasible.length === 0) {
-      // No other node was looked at.
+      // Only the nominated node was evaluated, so try the others.
       found = algorithm.find(state, { ...pod, status });
       use.skipped = await this.#filterAll(asked, pod, found);
     }
@@ -72,7 +72,7 @@ export class Extenders {
     return algorithm.choose(state, pod, found, new Map(ranks));
   }
 
-  /** Has the extender that binds such pods do it; where there is none, or it fails and may be ignored, `otherwise` does. */
+  /** Binds through an extender. Falls back to `otherwise` if none applies or an ignorable one fails. */
   async bind(pod: Pod, node: string, otherwise: () => Promise<Status | undefined>): Promise<Status | undefined> {
     const { name, namespace, uid } = pod.metadata;
     for (const extender of this.#all) {
@@ -88,7 +88,7 @@ export class Extenders {
     return otherwise();
   }
 
-  /** What they leave of the ways to make room for a pod, by node. `podsOn`: those that a node has. Rejects when one fails that may not be ignored. */
+  /** Lets each extender filter the preemption candidates. Rejects if a non-ignorable extender fails. */
   async preempt(
     pod: Pod,
     ways: ReadonlyMap<string, Way>,
@@ -183,7 +183,7 @@ export class Extenders {
       rejected.set(name, { code: 'Unschedulable', reasons: [reason], plugin });
     for (const [name, reason] of texts(field(answer, 'FailedAndUnresolvableNodes')))
       rejected.set(name, { code: 'UnschedulableAndUnresolvable', reasons: [reason], plugin });
-    // whatever happens in the cluster, it may change its mind
+    // An extender registers no events, so any cluster event requeues the pod.
     if (found.feasible.length < before.size) rejectedBy.add(plugin);
   }
 

@@ -1,7 +1,7 @@
-// The loop: take a pod, decide, assume, bind. Upstream: pkg/scheduler schedule_one.go.
+// The scheduling and binding cycles: pop a pod, select a node, assume, bind. Upstream: pkg/scheduler/schedule_one.go.
 //
-// Invariants: deciding and assuming happen in one turn, so no two pods are promised the same room; bindings run side by side and never hold up the next decision;
-// a pod whose attempt failed is back in the queue with the plugins that rejected it.
+// Invariants: a pod is assumed in the same event loop turn as its node is chosen, so capacity is never promised twice.
+// Bindings run concurrently and never block scheduling. A failed pod is requeued with the plugins that rejected it.
 
 import type { Pod } from '../../api/generated/types.ts';
 import { causeOf, referenceTo } from '../../client/index.ts';
@@ -22,16 +22,15 @@ import type { Algorithm } from './algorithm.ts';
 import type { Extenders } from './extenders.ts';
 import { cycleRecord } from './record.ts';
 
-/** What the loop does to the world outside. */
+/** The scheduling loop's access to the API. */
 export interface SchedulerActions {
-  /** The pod as the API server has it now, from the cache; undefined if it is gone. */
+  /** The latest pod in the informer cache, or undefined if it was deleted. */
   current(pod: Pod): Pod | undefined;
   event(pod: Pod, type: 'Normal' | 'Warning', reason: string, action: string, note: string, trace: TraceContext): void;
   patchStatus(pod: Pod, status: object, trace: TraceContext): Promise<void>;
   onError(pod: Pod, error: unknown): void;
 }
 
-/** What decides about the pods of one profile. */
 interface ProfileParts {
   framework: Framework;
   algorithm: Algorithm;
@@ -41,17 +40,17 @@ export interface SchedulerParts {
   env: Env;
   cache: SchedulerCache;
   queue: SchedulingQueue;
-  /** Of a pod that was queued: there is one for each. */
+  /** Every queued pod has a profile. */
   profileOf(pod: Pod): ProfileParts;
   actions: SchedulerActions;
-  /** By pod, while its decision is carried out: writes of the binder and of preemption carry the span. */
+  /** The spans of attempts in progress, by pod UID, for tracing binding and preemption writes. */
   spans: Map<string, TraceContext>;
   nominator: Nominator;
   extenders: Extenders | undefined;
   waiting: WaitingPods;
 }
 
-/** ms of deciding after which others get a turn: answers, news from the API server, the Lease. Where theirs are long, the next one is as long, up to a point. */
+/** Time slice bounds in ms. The loop yields to watches and Lease renewal, then runs for as long as they took. */
 const shortestTurn = 10;
 const longestTurn = 200;
 
@@ -77,7 +76,7 @@ export async function runScheduler(parts: SchedulerParts, signal: AbortSignal): 
   }
 }
 
-/** A plugin threw, which one does that is left without another's work. The pod waits for its backoff. */
+/** Requeues with backoff after an exception, such as from a Filter whose PreFilter is disabled. */
 async function broken(
   { env, cache, queue, actions }: SchedulerParts,
   queued: QueuedPod,
@@ -144,9 +143,9 @@ async function scheduleOne(parts: SchedulerParts, queued: QueuedPod, signal: Abo
     causes: [causeOf(pod)],
   });
   if (held) await held;
-  parts.spans.set(uid, context); // evictions are its doing
+  parts.spans.set(uid, context); // Attribute evictions to this attempt.
   await failed(parts, queued, pod, state, decision.diagnosis, context).catch((error) => {
-    queue.reject(queued, new Set()); // unless that was done, nothing would ever wake the pod
+    queue.reject(queued, new Set()); // Otherwise the pod could stay in flight forever.
     actions.onError(pod, error);
   });
   parts.spans.delete(uid);
@@ -241,7 +240,7 @@ async function failed(
       ...(preemption && { preemption }),
     });
   }
-  // it may have gone while it was looked at
+  // The pod may have been deleted during PostFilter.
   if (nominatedNodeName && actions.current(pod)) parts.nominator.set(pod, nominatedNodeName);
   else if (nominatedNodeName === '') parts.nominator.delete(pod.metadata.uid ?? '');
   queue.reject(queued, diagnosis.rejectedBy.size > 0 ? diagnosis.rejectedBy : new Set(['*']));
@@ -264,7 +263,7 @@ async function failed(
   await actions.patchStatus(pod, status, context);
 }
 
-/** Asks the plugins to make room. Upstream's plugin for devices ends that with "not found" for a pod that was refused before the plugin had looked at it. */
+/** Runs PostFilter. Upstream's DynamicResources fails with "not found" if an earlier PreFilter rejected the pod. */
 async function makeRoom(
   { cache, profileOf }: SchedulerParts,
   pod: Pod,

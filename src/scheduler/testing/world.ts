@@ -1,4 +1,4 @@
-// A scheduler's world for plugin tests: nodes and pods as short as they can be written, a profile over a real cache, one decision at a time.
+// Fixtures for plugin tests: node and pod builders, and a profile that runs single cycles against a real cache.
 
 import type {
   CSINode,
@@ -14,7 +14,7 @@ import type {
   ResourceV1ResourceClaim,
   StorageClass,
 } from '../../api/generated/types.ts';
-import { type Selector, selectorFromSet } from '../../api/labels.ts';
+import { type Selector, selectorFromSet } from '../../api/selection/labels.ts';
 import { asConsumer, type KubernetesObject, keyOf } from '../../client/index.ts';
 import { Simulation } from '../../env/simulated/simulation.ts';
 import { SchedulerCache } from '../cache/cache.ts';
@@ -68,16 +68,16 @@ export interface World {
   framework: Framework;
   algorithm: Algorithm;
   evicted: string[];
-  /** Claims whose devices were taken back. */
+  /** Names of deallocated ResourceClaims. */
   deallocated: string[];
-  /** Claims whose devices are chosen and not written yet. */
+  /** ResourceClaims with an in-flight allocation. */
   inFlight(): ResourceV1ResourceClaim[];
   decide(pod: Pod, state?: CycleState): Decision;
-  /** The node chosen, or why there is none, as the pod's condition would say it. */
+  /** Returns the chosen node, or the FailedScheduling message. */
   place(pod: Pod): string;
   /** Scores by node, of one plugin or in total. */
   scores(pod: Pod, plugin?: string): Record<string, number>;
-  /** What preemption comes to for a pod that fits nowhere. */
+  /** Runs PostFilter for an unschedulable pod. */
   preempt(pod: Pod): Promise<PostFilterResult>;
 }
 
@@ -94,11 +94,11 @@ export interface WorldOptions {
   resourceClaims?: ResourceV1ResourceClaim[];
   deviceClasses?: DeviceClass[];
   slices?: ResourceSlice[];
-  /** Stands for the selectors of a pod's Services and owner. */
+  /** Stubs the selectors of a pod's Services and controller. */
   defaultSelector?: (pod: Pod) => Selector;
   nominated?: Record<string, Pod[]>;
   askExtenders?: ProfileActions['askExtenders'];
-  /** Its first profile decides. */
+  /** Only the first profile is used. */
   configuration?: SchedulerConfiguration;
 }
 

@@ -1,131 +1,121 @@
 // Builtins that manage variables: export, declare, local, readonly, unset, let and getopts.
 
-import { type CommandContext, err, out, type ShellCommand } from '../command.ts';
+import { BuiltinError, type CommandContext, err, out, type ShellCommand } from '../command.ts';
+import { assignArray, assignText } from '../interpreter/assign.ts';
 import { expander } from '../interpreter/execute.ts';
-import { evaluateArithmetic, expandSubscript, expandToString, wordFrom } from '../interpreter/expand.ts';
-import { Reference, type State } from '../interpreter/state.ts';
+import { arithmetic, expandToString, wordFrom } from '../interpreter/expand.ts';
+import { declarationOf, doubleQuoted } from '../interpreter/quoting.ts';
+import { Reference, splitSubscript } from '../interpreter/state.ts';
+import { checkName, parseOptions, report } from './arguments.ts';
 
-const isName = (text: string): boolean => /^[A-Za-z_]\w*$/.test(text);
-
-/** NAME=VALUE and NAME of export, declare, local and readonly. Returns the names. */
-async function declare(args: readonly string[], run: CommandContext, command: string): Promise<string[] | undefined> {
-  const { state } = run;
-  const names: string[] = [];
-  const flags = args.filter((arg) => /^-\w+$/.test(arg)).join('');
-  for (const arg of args) {
-    if (/^[-+]/.test(arg)) continue;
-    const at = arg.indexOf('=');
-    const append = at > 0 && arg[at - 1] === '+';
-    const name = at < 0 ? arg : arg.slice(0, append ? at - 1 : at);
-    if (!isName(name)) {
-      err(run, `bash: ${command}: \`${arg}': not a valid identifier\n`);
-      return undefined;
-    }
-    const own = state.locals && !/^(export|readonly)$/.test(command) && !flags.includes('g');
-    if (own && !state.locals?.has(name)) {
-      state.locals?.set(name, state.variables.get(name));
-      state.variables.delete(name);
-    }
-    if (flags.includes('n') && command !== 'export') {
-      if (at >= 0) state.variables.set(name, new Reference(arg.slice(at + 1)));
-      names.push(name);
-      continue;
-    }
-    if (flags.includes('i')) state.integers.add(name);
-    if (flags.includes('A') && !(state.value(name) instanceof Map)) state.set(name, new Map());
-    else if (flags.includes('a') && !Array.isArray(state.value(name))) state.set(name, []);
-    if (at >= 0) {
-      const value = (append ? (state.get(name) ?? '') : '') + arg.slice(at + 1);
-      state.set(name, state.integers.has(name) ? String(await evaluateArithmetic(value, expander(run))) : value);
-    }
-    if (command === 'readonly' || flags.includes('r')) state.constants.add(name);
-    if (command === 'export' || flags.includes('x')) state.exported.add(name);
-    names.push(name);
+/** `added` and `removed` are option letters. */
+function declare(arg: string, added: string, removed: string, { state, arrays }: CommandContext): void {
+  const [, target = arg, append, value] = /^(\w+(?:\[.*?\])?)(\+)?=(.*)$/s.exec(arg) ?? [];
+  checkName(target, arg);
+  const [name, index] = splitSubscript(target);
+  const { attributes, variables, locals } = state;
+  if (locals && !added.includes('g') && !locals.has(name)) {
+    // A readonly local may be shadowed, as in a recursive function.
+    if (attributes.r.has(name) && state.calls.length === 1) throw new BuiltinError(`${name}: readonly variable`);
+    locals.set(name, state.save(name));
+    variables.delete(name);
+    for (const letter of ['i', 'l', 'r', 'u'] as const) attributes[letter].delete(name);
   }
-  return names;
+  if (attributes.r.has(name) && (removed.includes('r') || added.includes('n')))
+    throw new BuiltinError(`${name}: readonly variable`);
+  if (!variables.has(name)) variables.set(name, undefined);
+  if (added.includes('n')) {
+    const to = value ?? state.get(name);
+    if (!to) throw new BuiltinError(`${name}: a reference without a target is not supported`);
+    variables.set(name, new Reference(to));
+    return;
+  }
+  for (const letter of ['i', 'l', 'u', 'x'] as const) {
+    if (added.includes(letter)) attributes[letter].add(name);
+    if (removed.includes(letter)) attributes[letter].delete(name);
+  }
+  if (added.includes('A') && !(state.value(name) instanceof Map)) state.set(name, new Map());
+  else if (added.includes('a') && !Array.isArray(state.value(name))) state.set(name, state.all(name));
+  const entries = arrays?.get(name);
+  if (/a/i.test(added) && /^\(.*\)$/s.test(value ?? ''))
+    throw new BuiltinError(`${name}: a quoted array is not supported; use eval`);
+  if (entries) assignArray(name, entries, Boolean(append), state);
+  else if (value !== undefined) assignText(name, index, value, Boolean(append), state);
+  if (added.includes('r')) attributes.r.add(name);
 }
 
-const quoted = (text: string): string => `"${text.replace(/["\\$`]/g, '\\$&')}"`;
-
-/** A variable as the command that makes it: `declare -p`. */
-function told(name: string, state: State): string | undefined {
-  const value = state.variables.get(name);
-  if (value === undefined) return undefined;
-  const list = Array.isArray(value) || value instanceof Map;
-  const flags = [
-    Array.isArray(value) && 'a',
-    value instanceof Map && 'A',
-    state.integers.has(name) && 'i',
-    value instanceof Reference && 'n',
-    state.constants.has(name) && 'r',
-    state.exported.has(name) && 'x',
-  ].filter((flag) => flag !== false);
-  const start = `declare -${flags.join('') || '-'} ${name}=`;
-  if (value instanceof Reference) return start + quoted(value.to);
-  if (!list) return start + quoted(value);
-  const entries = state.keys(name).map((key) => {
-    const each = value instanceof Map ? value.get(key) : value[Number(key)];
-    return `[${key}]=${quoted(each ?? '')}`;
-  });
-  return `${start}(${entries.join(' ')}${value instanceof Map && entries.length > 0 ? ' ' : ''})`;
+function printFunctions(names: string[], withBodies: boolean, run: CommandContext): number {
+  const { functions } = run.state;
+  for (const name of names.length > 0 ? names : [...functions.keys()].sort()) {
+    const { body, source } = functions.get(name) ?? {};
+    if (body && withBodies) out(run, `${name} () \n${source?.slice(body.pos, body.end)}\n`);
+    else if (body) out(run, `${names.length > 0 ? '' : 'declare -f '}${name}\n`);
+  }
+  return Number(names.some((name) => !functions.has(name)));
 }
 
 const declaration =
-  (command: string): ShellCommand =>
+  (command: string, implied = ''): ShellCommand =>
   async (args, run) => {
     const { state } = run;
-    if (command === 'local' && !state.locals) {
-      err(run, 'bash: local: can only be used in a function\n');
-      return 1;
-    }
-    if (/^(declare|typeset)$/.test(command) && /^-[fF]$/.test(args[0] ?? '')) {
-      const wanted = args.length > 1 ? args.slice(1) : [...state.functions.keys()].sort();
-      const found = wanted.filter((name) => state.functions.has(name));
-      for (const name of found) out(run, `${args.length > 1 ? '' : 'declare -f '}${name}\n`);
-      return Number(found.length < wanted.length);
-    }
-    if (/^(declare|typeset)$/.test(command) && args[0] === '-p') {
-      let code = 0;
-      for (const name of args.length > 1 ? args.slice(1) : [...state.variables.keys()].sort()) {
-        const line = told(name, state);
-        if (line !== undefined) out(run, `${line}\n`);
-        else {
-          err(run, `bash: declare: ${name}: not found\n`);
-          code = 1;
+    if (command === 'local' && !state.locals) throw new BuiltinError('can only be used in a function');
+    const { flags, operands } = parseOptions(
+      args.filter((arg) => !arg.startsWith('+')),
+      'aAfFgilnprux',
+      'tI',
+    );
+    const removed =
+      command === 'export' && flags.delete('n') ? 'x' : args.filter((arg) => arg.startsWith('+')).join('');
+    const added = [...flags.keys(), implied].join('');
+    if (/f/i.test(added) && (operands.length === 0 || !/[xr]/.test(added)))
+      return printFunctions(operands, !flags.has('F'), run);
+    let code = 0;
+    if (operands.length === 0 && command === 'export')
+      for (const [name, value] of Object.entries(state.environment()).sort())
+        out(run, `declare -x ${name}=${doubleQuoted(value)}\n`);
+    else if (operands.length === 0)
+      for (const name of [...((command === 'local' && state.locals) || state.variables).keys()].sort())
+        if (state.variables.has(name) && [...added].every((letter) => `gp${state.attributesOf(name)}`.includes(letter)))
+          out(run, `${declarationOf(name, state)}\n`);
+    for (const operand of operands) {
+      if (flags.has('f')) {
+        if (!state.functions.has(operand)) code = report(run, `${command}: ${operand}: not a function`);
+        else if (added.includes('x')) state.exported[removed ? 'delete' : 'add'](operand);
+        else err(run, 'warning: readonly functions are not supported, so it can still be redefined.\n');
+      } else if (flags.has('p')) {
+        const line = declarationOf(operand, state);
+        if (line) out(run, `${line}\n`);
+        else code = report(run, `${command}: ${operand}: not found`);
+      } else {
+        try {
+          declare(operand, added, removed, run);
+        } catch (error) {
+          if (!(error instanceof BuiltinError)) throw error;
+          code = report(run, `${command}: ${error.message}`);
         }
       }
-      return code;
     }
-    const names = await declare(args, run, command);
-    if (!names) return 1;
-    if (command === 'export' && args.includes('-n')) for (const name of names) state.exported.delete(name);
-    if (command === 'export' && names.length === 0)
-      for (const [name, value] of Object.entries(state.environment()))
-        out(run, `declare -x ${name}=${JSON.stringify(value)}\n`);
-    return 0;
+    return code;
   };
 
 const unset: ShellCommand = async (args, run) => {
   const { state } = run;
-  for (const arg of args.filter((each) => !/^-[fvn]$/.test(each))) {
-    const [, name = arg, place] = /^(\w+)\[(.+)\]$/.exec(arg) ?? [];
-    if (args[0] === '-n') state.variables.delete(name);
-    else if (place === undefined || place === '@' || place === '*') {
-      state.unset(name);
-      state.exported.delete(name);
-      if (!args.includes('-v')) state.functions.delete(name);
-    } else {
-      const by = expander(run);
-      state.unset(name, await expandSubscript(name, await expandToString(wordFrom(place), by), by));
-    }
+  const { flags, operands } = parseOptions(args, 'fvn');
+  for (const operand of operands) {
+    const [name, index] = splitSubscript(operand);
+    if (flags.has('n')) state.variables.delete(name);
+    else if (flags.has('f') || (!flags.has('v') && !state.variables.has(name))) state.functions.delete(name);
+    else if (index === undefined || index === '@' || index === '*') state.unset(name);
+    else state.unset(name, state.keyOf(name, await expandToString(wordFrom(index), expander(run))));
   }
   return 0;
 };
 
 const calculate: ShellCommand = async (args, run) => {
-  let value = 0;
-  for (const arg of args) value = await evaluateArithmetic(arg, expander(run));
-  return Number(value === 0);
+  if (args.length === 0) throw new BuiltinError('expression expected');
+  let value = 0n;
+  for (const arg of args) value = await arithmetic(arg, expander(run));
+  return Number(value === 0n);
 };
 
 /** Takes one option of a script's arguments after the other; OPTIND counts them. */
@@ -162,7 +152,7 @@ const getopts: ShellCommand = async (args, run) => {
       state.set(name, letter);
       state.set('OPTARG', value);
     }
-    return end(0, at + (last ? 2 : 1));
+    return end(0, at + (last && value !== undefined ? 2 : 1));
   }
   if (place < 0) wrong('illegal option', '?');
   else state.set(name, letter);
@@ -173,11 +163,11 @@ const getopts: ShellCommand = async (args, run) => {
 };
 
 export const declarations: Record<string, ShellCommand> = {
-  export: declaration('export'),
+  export: declaration('export', 'gx'),
   declare: declaration('declare'),
   typeset: declaration('typeset'),
   local: declaration('local'),
-  readonly: declaration('readonly'),
+  readonly: declaration('readonly', 'gr'),
   unset,
   let: calculate,
   getopts,

@@ -4,8 +4,10 @@
 
 import { sleep } from '../../env/clock.ts';
 import type { KubectlIo } from '../../kubectl/io.ts';
-import { type CommandContext, err, out, type ShellCommand } from '../command.ts';
+import { BuiltinError, type CommandContext, ControlFlow, err, out, type ShellCommand } from '../command.ts';
+import { runTrap } from '../interpreter/exit.ts';
 import { abortLine } from '../interpreter/limits.ts';
+import { shellPid } from '../interpreter/special-variables.ts';
 import type { Job, State } from '../interpreter/state.ts';
 
 /** Where process IDs begin; $$ is one less. */
@@ -112,7 +114,19 @@ function unlessStopped(run: CommandContext, promise: Promise<number>): Promise<n
   });
 }
 
-const signals = 'HUP INT QUIT ILL TRAP ABRT BUS FPE KILL USR1 SEGV USR2 PIPE ALRM TERM'.split(' ');
+const signals =
+  'HUP INT QUIT ILL TRAP ABRT BUS FPE KILL USR1 SEGV USR2 PIPE ALRM TERM STKFLT CHLD CONT STOP TSTP TTIN TTOU URG XCPU XFSZ VTALRM PROF WINCH IO PWR SYS'.split(
+    ' ',
+  );
+
+/** "15", "term" and "SIGTERM" are TERM, and "0" is EXIT. */
+export function signalName(word: string): string {
+  const name = /^\d+$/.test(word) ? ['EXIT', ...signals][Number(word)] : word.toUpperCase().replace(/^SIG/, '');
+  if (name === 'DEBUG') throw new BuiltinError('DEBUG: not supported');
+  if (!name || ![...signals, 'EXIT', 'ERR', 'RETURN'].includes(name))
+    throw new BuiltinError(`${word}: invalid signal specification`);
+  return name;
+}
 
 export const jobBuiltins: Record<string, ShellCommand> = {
   jobs: async (args, run) => {
@@ -186,13 +200,22 @@ export const jobBuiltins: Record<string, ShellCommand> = {
       return 2;
     }
     let code = 0;
+    const signal = signalName(/^-[sn]$/.test(first) ? args[1]! : /^-\w/.test(first) ? first.slice(1) : 'TERM');
     for (const word of wanted) {
+      if (word === shellPid) {
+        if (signal === 'EXIT') continue;
+        if (run.state.subshellDepth > 0) throw new BuiltinError('signalling the parent shell is not supported');
+        if (run.state.traps.has(signal)) await runTrap(signal, 0, run);
+        else if (!run.state.interactive) throw new ControlFlow('exit', 129 + signals.indexOf(signal));
+        continue;
+      }
+      if (/^(STOP|TSTP|CONT)$/.test(signal)) throw new BuiltinError(`${signal}: suspending jobs is not supported`);
       const job = word.startsWith('%')
         ? jobOf(word, run.state)
         : run.state.machine.jobs.find((each) => each.pid === Number(word));
       if (job && job.code === undefined) {
         // signal 0 only asks whether it is there
-        if (first !== '-0') job.stop();
+        if (signal !== 'EXIT') job.stop();
         continue;
       }
       err(run, `bash: kill: ${word.startsWith('%') ? `${word}: no such job` : `(${word}) - No such process`}\n`);

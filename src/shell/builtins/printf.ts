@@ -1,120 +1,124 @@
-// Formatting for `echo -e` and `printf`.
+// The `printf` and `echo` builtins.
 
+import { bytesOfBinary } from '../../lib/encoding/bytes.ts';
+import { capture, err, out, type ShellCommand } from '../command.ts';
 import { checkLength } from '../interpreter/limits.ts';
+import { backslashQuoted } from '../interpreter/quoting.ts';
+import { encodeValue, wellFormed } from '../interpreter/raw-bytes.ts';
+import { checkName, report } from './arguments.ts';
+import { decodeEscapes, fromBinary, toBinary } from './escapes.ts';
 
-const letters: Record<string, string> = {
-  n: '\n',
-  t: '\t',
-  r: '\r',
-  a: '\x07',
-  b: '\b',
-  f: '\f',
-  v: '\v',
-  e: '\x1b',
-  E: '\x1b',
-  '\\': '\\',
+export const echo: ShellCommand = async (args, run) => {
+  let flags = run.state.options.xpg_echo ? 'e' : '';
+  while (/^-[neE]+$/.test(args[0] ?? '')) flags += args.shift();
+  const text = args.join(' ') + (flags.includes('n') ? '' : '\n');
+  out(
+    run,
+    flags.lastIndexOf('e') > flags.lastIndexOf('E')
+      ? bytesOfBinary(decodeEscapes(text, 'echo').binary)
+      : text === wellFormed(text)
+        ? text
+        : encodeValue(text),
+  );
+  return 0;
 };
 
-/** Backslash escapes as echo -e knows them. `stop`: a \c ended the text and the line stays open. */
-export function expandEscapes(text: string): { text: string; stop: boolean } {
-  const end = /(?:^|[^\\])(?:\\\\)*\\c/.exec(text);
-  const kept = end ? text.slice(0, end.index + end[0].length - 2) : text;
-  const shown = kept.replace(
-    /\\(?:0([0-7]{0,3})|([1-7][0-7]{0,2})|x([\da-fA-F]{1,2})|u([\da-fA-F]{1,4})|U([\da-fA-F]{1,8})|([\s\S]))/g,
-    (all, zero?: string, octal?: string, hex?: string, short?: string, long?: string, letter?: string) => {
-      if (letter !== undefined) return letters[letter] ?? all;
-      const digits = hex ?? short ?? long;
-      return String.fromCodePoint(digits ? Number.parseInt(digits, 16) : Number.parseInt((zero ?? octal) || '0', 8));
-    },
-  );
-  return { text: shown, stop: end !== null };
-}
+const directives = /[^%]+|%([-+ 0#']*)(\*|\d*)(?:\.(\*|\d*))?[hlLjzt]*(?:\(([^)]*)\))?(.?)/gs;
+const integerPrefix = /^\s*[-+]?(0x[\da-f]+|0[0-7]*|\d{1,30})/i;
+const floatPrefix = /^\s*[-+]?(\d+\.?\d*|\.\d+)(e[-+]?\d+)?/i;
 
-/** printf: the format is used again as long as there are arguments. */
-export function printf(format: string, args: readonly string[]): string {
-  const left = [...args];
-  let out = '';
-  let length = 0;
+export const printf: ShellCommand = async (args, run) => {
+  const variable = args[0] === '-v' ? args.splice(0, 2)[1] : undefined;
+  if (variable !== undefined) checkName(variable);
+  const [format, ...values] = args.slice(args[0] === '--' ? 1 : 0);
+  if (format === undefined) {
+    err(run, 'printf: usage: printf [-v var] format [arguments]\n');
+    return 2;
+  }
+  if (args[0] !== '--' && /^-./s.test(format))
+    err(run, 'warning: bash takes a format that starts with "-" for an option. Use printf -- FORMAT.\n');
+  let code = 0;
+  let used = 0;
+  let stopped = false;
+  const next = () => values[used++] ?? '';
+
+  function numeric(prefix: RegExp): string {
+    const text = next();
+    if (/^['"]/.test(text)) return String(text.codePointAt(1) ?? 0);
+    const valid = prefix.exec(text)?.[0] ?? '';
+    if (valid !== text) code = report(run, `printf: ${text}: invalid ${/^0\d/.test(text) ? 'octal ' : ''}number`);
+    return valid.trim();
+  }
+
+  function convert([all, flags, wide, digits, date, kind = '']: RegExpMatchArray): string | Promise<string> {
+    if (flags === undefined) return decodeEscapes(all, 'format').binary;
+    if (kind === '%') return '%';
+    const width = Number(wide === '*' ? numeric(integerPrefix) : wide);
+    const given = Number(digits === '*' ? numeric(integerPrefix) : digits);
+    const precision = given >= 0 ? given : undefined;
+    checkLength(Math.max(Math.abs(width), precision ?? 0), 'output');
+    const isLeft = width < 0 || flags.includes('-');
+    const pad = (text: string) => (isLeft ? text.padEnd(Math.abs(width)) : text.padStart(width));
+    if (/[diouxXeEfFgG]/.test(kind)) {
+      const isFloat = /[efg]/i.test(kind);
+      const text = isFloat
+        ? formatFloat(Number(numeric(floatPrefix)), kind.toLowerCase(), precision)
+        : formatInteger(numeric(integerPrefix), kind.toLowerCase(), flags.includes('#'), precision);
+      const plus = /[ouxX]/.test(kind) ? '' : (['+', ' '].find((each) => flags.includes(each)) ?? '');
+      const [, sign = plus, rest = ''] = /^(-|0x)?(.*)/.exec(text) ?? [];
+      const hasZeros = flags.includes('0') && !isLeft && (isFloat || precision === undefined);
+      const padded = pad(sign + rest.padStart(hasZeros ? width - sign.length : 0, '0'));
+      return /[A-Z]/.test(kind) ? padded.toUpperCase() : padded;
+    }
+    if (kind === 's' || kind === 'c') return pad(toBinary(next()).slice(0, kind === 'c' ? 1 : precision));
+    if (kind === 'q') return pad(toBinary(backslashQuoted(next())));
+    if (kind === 'b') {
+      const { binary, stop } = decodeEscapes(next(), 'argument');
+      stopped = stop;
+      return pad(binary.slice(0, precision));
+    }
+    if (kind === 'T' && date !== undefined) {
+      const seconds = Number(numeric(integerPrefix) || -1);
+      const words = ['date', '-d', seconds === -1 ? 'now' : `@${seconds}`, `+${date || '%T'}`];
+      return capture(words, { ...run, lookup: 'command' }).then((text = '') => pad(toBinary(text.slice(0, -1))));
+    }
+    code = report(run, `printf: \`${kind || all}': ${kind ? 'invalid' : 'missing'} format character`);
+    stopped = true;
+    return '';
+  }
+
+  let output = '';
   do {
-    const before = left.length;
-    length += format.length;
-    out += expandEscapes(format).text.replace(
-      /%([-+ 0#]*)(\*|\d+)?(?:\.(\d+))?([a-zA-Z%])/g,
-      (_all, flags: string, wide: string | undefined, precision: string | undefined, kind: string) => {
-        if (kind === '%') return '%';
-        const width = Number(wide === '*' ? left.shift() : (wide ?? 0));
-        const value = left.shift() ?? '';
-        length += Math.max(width || 0, value.length);
-        checkLength(length, 'output');
-        let text = value;
-        if (kind === 'b') text = expandEscapes(value).text;
-        else if (kind === 'q') text = /^[\w@%+=:,./-]+$/.test(value) ? value : `'${value.replaceAll("'", "'\\''")}'`;
-        else if (kind === 'c') text = value.slice(0, 1);
-        else if (/[diu]/.test(kind)) text = String(Math.trunc(Number(value) || 0));
-        else if (kind === 'x') text = Math.trunc(Number(value) || 0).toString(16);
-        else if (kind === 'X')
-          text = Math.trunc(Number(value) || 0)
-            .toString(16)
-            .toUpperCase();
-        else if (kind === 'o') text = Math.trunc(Number(value) || 0).toString(8);
-        else if (kind === 'e') text = exponential(Number(value) || 0, Number(precision ?? 6));
-        else if (kind === 'g') text = String(Number((Number(value) || 0).toPrecision(Number(precision ?? 6) || 1)));
-        else if (kind === 'f') text = (Number(value) || 0).toFixed(Number(precision ?? 6));
-        if (kind === 's' && precision !== undefined) text = text.slice(0, Number(precision));
-        if (flags.includes('+') && /[dif]/.test(kind) && !text.startsWith('-')) text = `+${text}`;
-        if (flags.includes('-')) return text.padEnd(width);
-        return text.padStart(width, flags.includes('0') && /[dixXfu]/.test(kind) ? '0' : ' ');
-      },
-    );
-    if (left.length === before) break;
-  } while (left.length > 0);
-  return out;
+    for (const directive of format.matchAll(directives)) {
+      output += await convert(directive);
+      checkLength(output.length, 'output');
+      if (stopped) break;
+    }
+  } while (!stopped && used > 0 && used < values.length);
+  if (variable) run.state.set(variable, fromBinary(output));
+  else out(run, bytesOfBinary(output));
+  return code;
+};
+
+function formatInteger(text: string, kind: string, showsBase: boolean, precision = 1): string {
+  const signed = BigInt(text.replace(/^[-+]/, '').replace(/^0(?=\d)/, '0o')) * (text.startsWith('-') ? -1n : 1n);
+  const value = 'di'.includes(kind) ? signed : BigInt.asUintN(64, signed);
+  const prefix = value < 0n ? '-' : (showsBase && value && { x: '0x', o: '0' }[kind]) || '';
+  return prefix + (value < 0n ? -value : value).toString({ x: 16, o: 8 }[kind]).padStart(precision, '0');
 }
 
-/** 1.5e+03: two digits behind the sign at least. */
-const exponential = (value: number, digits: number): string =>
-  value.toExponential(digits).replace(/e([-+])(\d)$/, 'e$10$2');
-
-const two = (value: number): string => String(value).padStart(2, '0');
-
-/** date's +FORMAT, in UTC, of milliseconds since the epoch. */
-export function formatDate(format: string, time: number): string {
-  const at = new Date(time);
-  const days = ['Sunday', 'Monday', 'Tuesday', 'Wednesday', 'Thursday', 'Friday', 'Saturday'];
-  const months = 'January February March April May June July August September October November December'.split(' ');
-  const day = days[at.getUTCDay()] ?? '';
-  const month = months[at.getUTCMonth()] ?? '';
-  const iso = at.toISOString();
-  const parts: Record<string, string> = {
-    Y: iso.slice(0, 4),
-    y: iso.slice(2, 4),
-    m: iso.slice(5, 7),
-    d: iso.slice(8, 10),
-    e: String(at.getUTCDate()).padStart(2),
-    H: iso.slice(11, 13),
-    I: two(((at.getUTCHours() + 11) % 12) + 1),
-    p: at.getUTCHours() < 12 ? 'AM' : 'PM',
-    M: iso.slice(14, 16),
-    S: iso.slice(17, 19),
-    N: `${iso.slice(20, 23)}000000`,
-    F: iso.slice(0, 10),
-    T: iso.slice(11, 19),
-    R: iso.slice(11, 16),
-    D: `${iso.slice(5, 7)}/${iso.slice(8, 10)}/${iso.slice(2, 4)}`,
-    s: String(Math.floor(time / 1000)),
-    a: day.slice(0, 3),
-    A: day,
-    b: month.slice(0, 3),
-    B: month,
-    h: month.slice(0, 3),
-    j: String(Math.floor((time - Date.UTC(at.getUTCFullYear(), 0, 1)) / 86_400_000) + 1).padStart(3, '0'),
-    u: String(at.getUTCDay() || 7),
-    w: String(at.getUTCDay()),
-    Z: 'UTC',
-    z: '+0000',
-    n: '\n',
-    t: '\t',
-    '%': '%',
-  };
-  return format.replace(/%[-_]?(:?[a-zA-Z%])/g, (all, letter: string) => parts[letter] ?? all);
+function formatFloat(value: number, kind: string, precision = 6): string {
+  if (kind === 'e') return value.toExponential(precision).replace(/(?<=e[-+])\d$/, '0$&');
+  if (kind === 'f') {
+    // C rounds an exact tie to even, and toFixed away from zero.
+    const isTie = Math.abs((value * 2 ** (precision + 1)) % 2) === 1;
+    return (isTie && /^(.*[02468])\.?5$/.exec(value.toFixed(precision + 1))?.[1]) || value.toFixed(precision);
+  }
+  const decimals = Math.max(precision, 1) - 1;
+  const exponent = Number(value.toExponential(decimals).split('e')[1]);
+  const text =
+    exponent < -4 || exponent > decimals
+      ? formatFloat(value, 'e', decimals)
+      : formatFloat(value, 'f', decimals - exponent);
+  return text.includes('.') ? text.replace(/\.?0*(?=e|$)/, '') : text;
 }

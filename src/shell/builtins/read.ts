@@ -2,32 +2,36 @@
 
 import { sleep } from '../../env/clock.ts';
 import { BufferLimit } from '../../lib/buffer-limit.ts';
-import { err, type ShellCommand } from '../command.ts';
+import { BuiltinError, type CommandContext, err, type ShellCommand } from '../command.ts';
+import { assignArray } from '../interpreter/assign.ts';
 import { wordsOf } from '../interpreter/field-splitting.ts';
+import { checkName, parseOptions } from './arguments.ts';
+
+const delimiterOf = (option = '\n') => option[0] ?? '\0';
+
+function inputOf(descriptor: string | undefined, run: CommandContext) {
+  const input = !descriptor || descriptor === '0' ? run.input : run.inputs.get(Number(descriptor));
+  if (!input) throw new BuiltinError(`${descriptor}: invalid file descriptor: Bad file descriptor`);
+  return input;
+}
+
+function checkNumbers(flags: Map<string, string>, letters: string): void {
+  for (const [letter, value] of flags)
+    if (letters.includes(letter) && !(Number(value) >= 0)) throw new BuiltinError(`${value}: invalid number`);
+}
 
 const read: ShellCommand = async (args, run) => {
   const { state } = run;
-  const names: string[] = [];
-  const given: Record<string, string> = {};
-  let raw = false;
-  for (let i = 0; i < args.length; i++) {
-    const arg = args[i]!;
-    const [, flags = '', letter = '', value = ''] = /^-([rse]*)(?:([pandNtui])([\s\S]*))?$/.exec(arg) ?? [];
-    if (!/^-./.test(arg)) names.push(arg);
-    else {
-      raw ||= flags.includes('r');
-      if (letter) given[letter] = value || (args[++i] ?? '');
-    }
-  }
-  const input = given['u'] ? run.inputs.get(Number(given['u'])) : run.input;
-  if (!input) {
-    err(run, `bash: read: ${given['u']}: invalid file descriptor: Bad file descriptor\n`);
-    return 1;
-  }
+  const { flags, operands: names } = parseOptions(args, 'ersa:d:i:n:N:p:t:u:');
+  const given = Object.fromEntries(flags);
+  const raw = flags.has('r');
+  for (const name of names) checkName(name);
+  checkNumbers(flags, 'nNt');
+  const input = inputOf(given['u'], run);
   if (given['p'] && input.terminal) err(run, given['p']);
   const most = Number(given['n'] ?? given['N'] ?? Number.POSITIVE_INFINITY);
   let late = false;
-  const asked = input.line({ end: given['d'] === undefined ? '\n' : given['d'][0] || '\0', most, wanted: () => !late });
+  const asked = input.line({ end: given['N'] ? '' : delimiterOf(given['d']), most, wanted: () => !late });
   const line = given['t']
     ? await Promise.race([
         asked,
@@ -47,10 +51,22 @@ const read: ShellCommand = async (args, run) => {
       text = text.slice(0, -1) + (next?.text ?? '');
       if (!next) break;
     }
-  const ifs = state.get('IFS');
-  // an escaped character neither ends a word nor keeps its backslash
-  const bare = (word: string) => (raw ? word : word.replace(/\\([\s\S])/g, '$1'));
-  if (given['a']) state.set(given['a'], text === '' ? [] : wordsOf(text, ifs).map(bare));
+  const ifs = given['N'] ? '' : state.get('IFS');
+  // Variables cannot hold NUL, so it stands in for escaped characters while the line is split.
+  const escaped: string[] = [];
+  text = text.replaceAll('\0', '');
+  if (!raw)
+    text = text.replace(/\\(.)/gs, (_, char) => {
+      escaped.push(char);
+      return '\0';
+    });
+  let restored = 0;
+  const bare = (word: string) => word.replaceAll('\0', () => escaped[restored++] ?? '');
+  if (given['a'])
+    state.set(
+      given['a'],
+      [...text].every((char) => /\s/.test(char) && ifs?.includes(char)) ? [] : wordsOf(text, ifs).map(bare),
+    );
   else if (names.length === 0) state.set('REPLY', bare(text));
   else {
     const words = wordsOf(text, ifs, names.length);
@@ -63,28 +79,28 @@ const read: ShellCommand = async (args, run) => {
 };
 
 const mapfile: ShellCommand = async (args, run) => {
-  const given: Record<string, string> = {};
-  let name = 'MAPFILE';
-  let bare = false;
-  for (let i = 0; i < args.length; i++) {
-    const arg = args[i]!;
-    const [, flags = '', letter = '', value = ''] = /^-(t*)(?:([dnOsuCc])([\s\S]*))?$/.exec(arg) ?? [];
-    if (!arg.startsWith('-')) name = arg;
-    bare ||= flags !== '';
-    if (letter) given[letter] = value || (args[++i] ?? '');
-  }
-  const end = given['d'] === undefined ? '\n' : given['d'][0] || '\0';
+  const { flags, operands } = parseOptions(args, 'td:n:O:s:u:', 'Cc');
+  const given = Object.fromEntries(flags);
+  const [name = 'MAPFILE'] = operands;
+  checkName(name);
+  checkNumbers(flags, 'nOs');
+  const end = delimiterOf(given['d']);
   const skip = Number(given['s'] ?? 0);
   const most = Number(given['n'] ?? 0) || Number.POSITIVE_INFINITY;
   const lines: string[] = [];
   const limit = new BufferLimit();
-  const input = (given['u'] && run.inputs.get(Number(given['u']))) || run.input;
+  const input = inputOf(given['u'], run);
   for (let i = 0; lines.length < most; i++) {
     const line = await input.line({ end });
     if (!line) break;
-    if (i >= skip) lines.push(limit.check(line.text) + (line.ended && !bare ? end : ''));
+    if (i >= skip) lines.push(limit.check(line.text) + (line.ended && !flags.has('t') && end !== '\0' ? end : ''));
   }
-  run.state.set(name, lines);
+  assignArray(
+    name,
+    lines.map((line, i) => [i === 0 ? given['O'] : undefined, line]),
+    flags.has('O'),
+    run.state,
+  );
   return 0;
 };
 

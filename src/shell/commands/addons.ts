@@ -10,9 +10,9 @@ import {
   waitForAddons,
 } from '../../addons/manager/operations.ts';
 import { parseDuration } from '../../api/time.ts';
+import { Flags, flagList } from '../../command/flags.ts';
+import { alignTabs, tableTabs } from '../../command/tabwriter.ts';
 import { sleep } from '../../env/clock.ts';
-import { bool, Flags, text } from '../../kubectl/cli/flags.ts';
-import { alignTabs, tableTabs } from '../../kubectl/print/tabwriter.ts';
 import { messageOf } from '../../lib/errors.ts';
 import { type CommandContext, err, out, type ShellCommand } from '../command.ts';
 
@@ -74,13 +74,10 @@ async function change(enable: boolean, names: string[], flags: Flags, run: Comma
   }
 }
 
+const specs = flagList('o|output= timeout= delete-resources h|help');
+
 export const addons: ShellCommand = async (words, run) => {
-  const flags = new Flags([
-    text('output', '', { short: 'o' }),
-    text('timeout', ''),
-    bool('delete-resources', ''),
-    bool('help', '', { short: 'h' }),
-  ]);
+  const flags = new Flags(specs);
   const [verb = 'help', ...names] = flags.parse(words).args;
   if (flags.bool('help') || verb === 'help') {
     out(run, usage);
@@ -101,3 +98,4 @@ export const addons: ShellCommand = async (words, run) => {
     return 1;
   }
 };
+addons.tree = { use: 'addons list|enable|disable ADDON...', flags: specs };

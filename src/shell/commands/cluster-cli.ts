@@ -1,36 +1,61 @@
-// What kn, istioctl and helm share: the connection to the cluster, and the output of --help.
+// What API clients such as kubectl, helm and kn share: their streams, files and connection to the cluster.
 
-import { type Command, nameOfCommand } from '../../kubectl/cli/command.ts';
-import type { FlagSpec, Flags } from '../../kubectl/cli/flags.ts';
+import type { Flags } from '../../command/flags.ts';
+import type { CommandNode } from '../../command/tree.ts';
+import { loadModule } from '../../env/load-module.ts';
 import type { KubectlIo } from '../../kubectl/io.ts';
 import { Kube } from '../../kubectl/kube.ts';
-import { openKubeconfig } from '../../kubectl/kubeconfig-file.ts';
-import { alignTabs, tableTabs } from '../../kubectl/print/tabwriter.ts';
+import { type CommandContext, err, out, type ShellCommand, type ShellIo, stdoutIsTty } from '../command.ts';
+import { filesIn } from '../filesystem.ts';
+import { externalEditor } from './external-editor.ts';
+import { kubeconfigOf } from './ssh/kubeconfig.ts';
 
 export async function connect(io: KubectlIo, flags: Flags): Promise<Kube> {
   const files = flags.string('kubeconfig') || io.kubeconfig;
-  return new Kube(io, flags, files ? (await openKubeconfig(files, io.files, io.config)).store : io.config);
+  if (!files) return new Kube(io, flags);
+  const { openKubeconfig } = await loadModule(() => import('../../kubectl/kubeconfig-file.ts'));
+  return new Kube(io, flags, (await openKubeconfig(files, io.files, io.config)).store);
 }
 
-function flagLine({ name, short, kind, usage, default: value = '' }: FlagSpec): string {
-  const type = kind === 'bool' ? '' : ` ${kind === 'array' ? 'stringArray' : kind}`;
-  const suffix = ['', '0', 'false'].includes(value) ? '' : ` (default ${value})`;
-  return `${short ? `-${short},` : '   '} --${name}${type}\t${usage}${suffix}`;
-}
-
-export function helpText(command: Command, path: string[], commonFlags: FlagSpec[]): string {
-  const { use, short, aliases, examples, commands, flags } = command;
-  const sections = {
-    Usage: [[...path.slice(0, -1), use, commands ? 'COMMAND' : '[options]'].join(' ')],
-    Aliases: aliases && [[nameOfCommand(command), ...aliases].join(', ')],
-    Examples: examples,
-    'Available Commands': commands?.map((each) => `${nameOfCommand(each)}\t${each.short}`),
-    Options: flags?.toSorted((a, b) => (a.name < b.name ? -1 : 1)).map(flagLine),
-    'Global Options': !commands && commonFlags.map(flagLine),
+/** Runs an API client with the shell's streams, working directory and KUBECONFIG. */
+export async function runClient(run: CommandContext, client: (io: ShellIo) => Promise<number>): Promise<number> {
+  const { io, state } = run;
+  const lent = run.input.lend();
+  const keys = run.input.terminal ? io.tty : undefined;
+  const tty = keys && {
+    get columns() {
+      return keys.columns;
+    },
+    get rows() {
+      return keys.rows;
+    },
+    onResize: keys.onResize.bind(keys),
+    ...(keys.setRaw ? { setRaw: keys.setRaw.bind(keys) } : {}),
+    prints: stdoutIsTty(run),
   };
-  const parts = Object.entries(sections).flatMap(([title, lines]) =>
-    lines ? [`${title}:`, ...lines].join('\n  ') : [],
-  );
-  if (commands) parts.push(`Use "${path.join(' ')} <command> --help" for more information about a given command.`);
-  return alignTabs(`${[short, ...parts].join('\n\n')}\n`, tableTabs);
+  const edit = externalEditor(run);
+  const own: ShellIo = {
+    ...io,
+    ...(edit ? { edit } : {}),
+    files: filesIn(state, io.files),
+    ...kubeconfigOf(run),
+    stdout: (data) => out(run, data),
+    stderr: (data) => err(run, data),
+    stdin: run.input.given ? lent.stream : undefined,
+    tty,
+    signal: run.signal,
+  };
+  try {
+    const code = await client(own);
+    return run.signal?.aborted && code === 0 ? 130 : code;
+  } finally {
+    lent.end();
+    state.machine.commands++;
+  }
 }
+
+export const clientCommand = (
+  tree: CommandNode,
+  client: (words: string[], io: ShellIo, shell: CommandContext) => Promise<number>,
+): ShellCommand =>
+  Object.assign((words: string[], run: CommandContext) => runClient(run, (io) => client(words, io, run)), { tree });

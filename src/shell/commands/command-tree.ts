@@ -1,56 +1,47 @@
 // Runs a subcommand of kubeadm or kustomize, as cobra does.
 
-import { type Command, descend, firstWord } from '../../kubectl/cli/command.ts';
-import { UsageError } from '../../kubectl/cli/errors.ts';
-import { bool, Flags } from '../../kubectl/cli/flags.ts';
+import { findCall } from '../../command/call.ts';
+import { UsageError } from '../../command/errors.ts';
+import type { Command } from '../../kubectl/cli/command.ts';
 import type { KubectlIo } from '../../kubectl/io.ts';
 import { messageOf } from '../../lib/errors.ts';
-import { connect, helpText } from './cluster-cli.ts';
+import { type ManualSection, manualUrl } from '../../lib/manual.ts';
+import { clientCommand, connect } from './cluster-cli.ts';
 
 export interface CommandTree {
-  /** Its flags apply to every subcommand. */
   root: Command;
   errorPrefix: string;
+  manual: ManualSection;
   /** Upstream's flags and commands (without the program's name) that are missing, each with a reason or alternative. */
   unsupported: [names: RegExp, reason: string][];
 }
 
-async function dispatch({ root, unsupported }: CommandTree, words: string[], io: KubectlIo) {
-  const common = [...(root.flags ?? []), bool('help', 'Help for this command', { short: 'h' })];
-  const flagsOf = ({ flags = [] }: Command) => [...flags, ...common];
+async function dispatch({ root, unsupported, manual }: CommandTree, words: string[], io: KubectlIo) {
   const rejectUnsupported = (name: string) => {
     const [, reason] = unsupported.find(([names]) => names.test(name)) ?? [];
-    if (reason) throw new Error(`'${name}' is not supported by Drydock's ${root.use}. ${reason}.`);
+    if (reason)
+      throw new Error(`'${name}' is not supported by Drydock's ${root.use}. ${reason}. See ${manualUrl(manual)}`);
   };
-  const { command, args, ...found } = descend(root, words, flagsOf);
-  const path = found.path.join(' ');
+  const { command, flags, path, subcommands, operand, parse, help } = findCall(root, words);
   // A command may be supported only through its subcommands.
-  if (!command.run && !args.includes('--help')) rejectUnsupported(found.path.slice(1).join(' '));
-  const operand = args[firstWord(args, flagsOf(command))];
+  if (!command.run && words[0] !== 'help' && !words.includes('--help')) rejectUnsupported(subcommands.join(' '));
   if (operand && !command.use.includes(' ')) {
-    rejectUnsupported([...found.path.slice(1), operand].join(' '));
+    rejectUnsupported([...subcommands, operand].join(' '));
     throw new Error(`unknown command "${operand}" for "${path}"`);
   }
-
-  const flags = new Flags(flagsOf(command));
-  let parsed: ReturnType<Flags['parse']>;
-  try {
-    parsed = flags.parse(args);
-  } catch (error) {
-    rejectUnsupported(messageOf(error).replace('unknown flag: ', ''));
-    throw error;
-  }
-  if (flags.bool('help') || !command.run) return void io.stdout(helpText(command, found.path, common));
+  const parsed = parse(rejectUnsupported);
+  if (flags.bool('help') || !command.run) return void io.stdout(help());
   const usage = (message: string) => new UsageError(path, message);
   return command.run({ kube: await connect(io, flags), flags, path, usage, ...parsed });
 }
 
-export async function runCommandTree(tree: CommandTree, words: string[], io: KubectlIo): Promise<number> {
-  try {
-    return (await dispatch(tree, words[0] === 'help' ? [...words.slice(1), '--help'] : words, io)) ?? 0;
-  } catch (error) {
-    if (io.signal?.aborted) return 130;
-    io.stderr(`${tree.errorPrefix}: ${messageOf(error)}\n`);
-    return 1;
-  }
-}
+export const treeCommand = (tree: CommandTree) =>
+  clientCommand(tree.root, async (words, io) => {
+    try {
+      return (await dispatch(tree, words, io)) ?? 0;
+    } catch (error) {
+      if (io.signal?.aborted) return 130;
+      io.stderr(`${tree.errorPrefix}: ${messageOf(error)}\n`);
+      return 1;
+    }
+  });

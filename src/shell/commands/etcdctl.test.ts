@@ -65,7 +65,7 @@ test('a damaged snapshot is refused, and nothing is written', async () => {
     );
     expect([code, stderr.match(/integrity check failed/g)?.length]).toEqual([1, 2]);
   }
-  expect([...terminal.files.keys()]).toEqual(['good.db', 'bad.db']);
+  expect(terminal.files.keys()).toEqual(['bad.db', 'good.db']);
   terminal.files.set('good.db', good.replaceAll('\n', '\r\n'));
   await output('etcdutl snapshot restore good.db --data-dir d --bump-revision 100 --mark-compacted');
   expect(await output('etcdutl snapshot status d/member/snap/db')).toContain(', 102, 1, ');
@@ -81,4 +81,17 @@ test.each([
   ['etcdctl get a --user root', 'has no effect'],
 ])('%s: %s', async (script, message) => {
   expect((await terminal.sh(script)).stderr).toContain(message);
+});
+
+test('an empty key deletes nothing, unless it is a prefix', async () => {
+  await output('etcdctl put a 1; etcdctl put /b 2');
+  expect((await terminal.sh('etcdctl del --prefix')).stderr).toContain('needs one argument');
+  for (const range of ['""', '"" ""'])
+    expect((await terminal.sh(`etcdctl del ${range}`)).stderr).toContain('etcdserver: key is not provided');
+  for (const key of ['.', '..', '/', '%', '?', '#']) {
+    expect(await output(`etcdctl del '${key}'`)).toBe('0\n');
+  }
+  for (const command of ['member remove', 'lease revoke', 'compaction'])
+    for (const id of ['', '""', '.', '..']) expect((await terminal.sh(`etcdctl ${command} ${id}`)).code).not.toBe(0);
+  expect(await output('etcdctl del "" --prefix')).toBe('2\n');
 });

@@ -4,11 +4,12 @@ import type { Cluster } from '../../cluster/cluster.ts';
 import { etcdListener, isLocalhost, memberAt, withNodeAddresses } from '../../cluster/kubeadm/etcd-listener.ts';
 import { componentImages } from '../../cluster/kubeadm/files/layout.ts';
 import { connectNode } from '../../cluster/node-client.ts';
+import { CliError } from '../../command/errors.ts';
 import type { EtcdctlIo } from '../../etcdctl/io.ts';
-import { type Program, runEtcdctl } from '../../etcdctl/run.ts';
-import { CliError } from '../../kubectl/cli/errors.ts';
+import { commandTree, type Program, runEtcdctl } from '../../etcdctl/run.ts';
+import { manualUrl } from '../../lib/manual.ts';
 import { type CommandContext, err } from '../command.ts';
-import { absolute, filesIn, isDirectory, pathOf } from '../filesystem.ts';
+import { filesIn } from '../filesystem.ts';
 import { Input } from '../interpreter/streams.ts';
 
 /** The terminal reaches members by name and without TLS, as the views do. kubeadm-style nodes must use their IP addresses. */
@@ -46,21 +47,12 @@ function fileAccess({ io, state }: CommandContext): EtcdctlIo['files'] {
       const content = await files.read(path);
       return typeof content === 'object' ? new TextDecoder().decode(content) : content;
     },
-    async write(path, content) {
-      if (io.node) return io.node.files.write(absolute(path, state.folder), content, 0o600);
-      if (!files.write) throw new Error('read-only file system');
-      await files.write(path, content);
-    },
-    async list(name) {
-      const path = absolute(name, state.folder);
-      if (!(await isDirectory(path, state, io.files))) return undefined;
-      if (io.node) return (await io.node.files.list(path)).map((entry) => entry.path);
-      return (await io.files.list()).map(pathOf).filter((each) => each.startsWith(`${path}/`));
-    },
+    write: (path, content) => files.write(path, content, { mode: 0o600 }),
+    list: files.list,
   };
 }
 
-export async function etcdctl(program: Program, args: string[], run: CommandContext): Promise<number> {
+async function runTool(program: Program, args: string[], run: CommandContext): Promise<number> {
   const { io, state } = run;
   const stdin = run.input.lend();
   const code = await runEtcdctl(program, args, {
@@ -84,8 +76,14 @@ export async function etcdctl(program: Program, args: string[], run: CommandCont
   const isRestore =
     code === 0 && /\bsnapshot\b.* restore\b/.test(args.join(' ')) && !args.some((arg) => /^(-h|--help)$/.test(arg));
   if (isRestore && io.cluster && !memberAt(io.cluster.config, 'localhost', io.node?.name))
-    io.hint?.('etcd can use a restored data directory only on a control plane node: ssh controlplane');
+    io.hint?.(
+      `etcd can use a restored data directory only on a control plane node: ssh controlplane. See ${manualUrl('etcd.md#backup-and-restore')}`,
+    );
   else if (isRestore && program === 'etcdctl')
     io.hint?.('Since etcd 3.6, only etcdutl has `snapshot restore` and `snapshot status`.');
   return code;
 }
+
+const tool = (program: Program) => Object.assign(runTool.bind(undefined, program), { tree: commandTree(program) });
+export const etcdctl = tool('etcdctl');
+export const etcdutl = tool('etcdutl');

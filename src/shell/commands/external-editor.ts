@@ -1,29 +1,32 @@
 // Runs the command in KUBE_EDITOR or EDITOR on a file for kubectl, and waits for it to exit.
 
-import { CliError } from '../../kubectl/cli/errors.ts';
+import { CliError } from '../../command/errors.ts';
+import { ignoreMissing } from '../../files/shell-files.ts';
 import type { KubectlIo } from '../../kubectl/io.ts';
 import type { CommandContext } from '../command.ts';
 import { filesIn } from '../filesystem.ts';
-import { pageEditors } from './utilities.ts';
+import { editOptions, pageEditors } from './editors.ts';
 
-/** `edit` for a kubectl started here; undefined where the page's own editor is meant. */
+/** `edit` for a kubectl started here. Undefined if it needs the page's editor and there is none. */
 export function externalEditor(run: CommandContext): KubectlIo['edit'] {
   const { KUBE_EDITOR, EDITOR } = run.state.environment();
   const editor = KUBE_EDITOR || EDITOR || '';
   const files = filesIn(run.state, run.io.files);
-  if (pageEditors.includes(editor.trim().split(/\s/)[0] ?? '') || editor.trim() === '' || !files.write)
-    return undefined;
+  const program = editor.trim().split(/\s/)[0] || 'vi';
+  const { edit } = run.io;
+  if (pageEditors.includes(program))
+    return edit && (async (text, name) => edit(text, name, await editOptions(program, run)));
   return async (text, name) => {
     // without an ending: the page would open a new manifest for people to see
     const path = `/tmp/${name.replace(/\.\w+$/, '')}`;
-    await files.write?.(path, text);
+    await files.write(path, text);
     try {
       const code = await run.script(`${editor} ${path}`, { ...run, state: run.state.fork(), source: undefined });
       if (code !== 0) throw new CliError(`there was a problem with the editor ${JSON.stringify(editor)}`);
       const saved = await files.read(path);
-      return saved instanceof Uint8Array ? new TextDecoder().decode(saved) : saved;
+      return saved && new TextDecoder().decode(saved);
     } finally {
-      await files.remove?.(path);
+      await files.remove(path).catch(ignoreMissing);
     }
   };
 }

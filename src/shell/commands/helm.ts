@@ -1,7 +1,11 @@
 // `helm`: finds the subcommand in src/helm, gives it the shell's files and environment, and reports errors.
 
-import type { NodeFiles } from '../../cri/node-files.ts';
+import { findCall } from '../../command/call.ts';
+import { UsageError } from '../../command/errors.ts';
+import { Flags } from '../../command/flags.ts';
 import { timeSlices } from '../../env/time-slice.ts';
+import { filesUnder } from '../../files/files-under.ts';
+import { absolute } from '../../files/path.ts';
 import {
   commonFlags,
   connectionFlags,
@@ -11,15 +15,11 @@ import {
 } from '../../helm/commands/flags.ts';
 import { root } from '../../helm/commands/root.ts';
 import type { HelmCommand, HelmIo } from '../../helm/context.ts';
-import { descend, firstWord } from '../../kubectl/cli/command.ts';
-import { UsageError } from '../../kubectl/cli/errors.ts';
-import { Flags } from '../../kubectl/cli/flags.ts';
 import type { KubectlIo } from '../../kubectl/io.ts';
 import { globalFlags } from '../../kubectl/kube.ts';
 import { messageOf } from '../../lib/errors.ts';
 import type { CommandContext } from '../command.ts';
-import { absolute } from '../filesystem.ts';
-import { connect, helpText } from './cluster-cli.ts';
+import { clientCommand, connect } from './cluster-cli.ts';
 
 const flagVariables = {
   HELM_NAMESPACE: 'namespace',
@@ -27,14 +27,7 @@ const flagVariables = {
   HELM_REPOSITORY_CONFIG: 'repository-config',
 };
 
-const maxDepth = 16;
-
-async function pathsOnNode(files: NodeFiles, directory: string): Promise<string[]> {
-  if ((await files.stat(directory))?.type !== 'directory') return [];
-  return (await files.list(directory, maxDepth)).filter(({ type }) => type === 'file').map(({ path }) => path);
-}
-
-function helmIo(io: KubectlIo, { state, io: { node } }: CommandContext, flags: Flags): HelmIo {
+function helmIo(io: KubectlIo, { state, io: { files } }: CommandContext, flags: Flags): HelmIo {
   const resolve = (path: string) => absolute(path, state.folder);
   return {
     ...io,
@@ -42,11 +35,7 @@ function helmIo(io: KubectlIo, { state, io: { node } }: CommandContext, flags: F
       flags.string('repository-config') || `${state.environment()['HOME']}/.config/helm/repositories.yaml`,
     absolute: resolve,
     pause: timeSlices(io.signal),
-    async filesUnder(directory) {
-      const prefix = resolve(directory).replace(/\/?$/, '/');
-      const paths = node ? await pathsOnNode(node.files, resolve(directory)) : (await io.files.list()).map(resolve);
-      return paths.filter((path) => path.startsWith(prefix)).map((path) => path.slice(prefix.length));
-    },
+    filesUnder: (directory) => filesUnder(files, resolve(directory)),
   };
 }
 
@@ -67,32 +56,24 @@ function checkArity({ arity: [min, max] = [0, 0], use }: HelmCommand, path: stri
   throw new Error(`"${path.join(' ')}" ${problem}\n\nUsage:  ${path.slice(0, -1).join(' ')} ${use} [flags]`);
 }
 
+const tree: HelmCommand = { ...root, globalFlags: [...commonFlags, ...ignoredFlags] };
+
 async function dispatch(words: string[], io: KubectlIo, shell: CommandContext): Promise<void> {
-  const sharedFlags = [...commonFlags, ...ignoredFlags];
-  const found = descend(root, words, () => sharedFlags);
-  const command = found.command as HelmCommand;
-  const path = found.path.join(' ');
-  const unknown = command.commands && found.args[firstWord(found.args, sharedFlags)];
+  const { command, flags, path, operand, parse, help } = findCall(tree, words);
+  const unknown = command.commands && operand;
   if (unknown) {
     rejectUnsupported(`${path} ${unknown}`);
     throw new Error(`unknown command "${unknown}" for "${path}"\nRun '${path} --help' for usage.`);
   }
-  const flags = new Flags([...(command.flags ?? []), ...sharedFlags]);
   const environment = shell.state.environment();
   if (!/^(secrets?)?$/.test(environment['HELM_DRIVER'] ?? ''))
     throw new Error('HELM_DRIVER: only the secret driver is supported');
   for (const [variable, name] of Object.entries(flagVariables))
     if (environment[variable]) flags.set(flags.spec(name)!, environment[variable]);
-  let parsed: ReturnType<Flags['parse']>;
-  try {
-    parsed = flags.parse(found.args);
-  } catch (error) {
-    rejectUnsupported(messageOf(error).replace('unknown flag: ', ''));
-    throw error;
-  }
-  if (flags.bool('help') || !command.run) return io.stdout(helpText(command, found.path, commonFlags));
+  const parsed = parse(rejectUnsupported);
+  if (flags.bool('help') || !command.run) return io.stdout(help());
   normalizeFlags(flags, io.stderr);
-  checkArity(command, found.path, parsed.args.length);
+  checkArity(command, path.split(' '), parsed.args.length);
   const kube = await connect(io, kubectlFlags(flags));
   await command.run({
     ...parsed,
@@ -104,9 +85,9 @@ async function dispatch(words: string[], io: KubectlIo, shell: CommandContext): 
   });
 }
 
-export async function runHelm(words: string[], io: KubectlIo, shell: CommandContext): Promise<number> {
+export const helm = clientCommand(tree, async (words, io, shell) => {
   try {
-    await dispatch(words[0] === 'help' ? [...words.slice(1), '--help'] : words, io, shell);
+    await dispatch(words, io, shell);
     return 0;
   } catch (error) {
     if (io.signal?.aborted) return 130;
@@ -115,4 +96,4 @@ export async function runHelm(words: string[], io: KubectlIo, shell: CommandCont
       io.hint?.('Another tool, such as kubectl, changed this field. To overwrite it, add --force-conflicts.');
     return 1;
   }
-}
+});

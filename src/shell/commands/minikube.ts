@@ -95,3 +95,4 @@ export const minikube: ShellCommand = async ([word = '', ...args], run) => {
   err(run, `minikube: ${own[word] ?? unsupportedReason('minikube')}\n`);
   return 1;
 };
+minikube.tree = { use: 'minikube addons|ip|kubectl|service|ssh|status' };

@@ -2,11 +2,11 @@
 
 import { workerNodes } from '../../cluster/config/config.ts';
 import type { NodeClient } from '../../cluster/node-client.ts';
-import { type Command, descend, firstWord } from '../../kubectl/cli/command.ts';
-import { bool, type FlagSpec, Flags } from '../../kubectl/cli/flags.ts';
+import { findCall } from '../../command/call.ts';
+import type { FlagSpec, Flags } from '../../command/flags.ts';
+import type { CommandNode } from '../../command/tree.ts';
 import { messageOf } from '../../lib/errors.ts';
 import { type CommandContext, err, out, type ShellCommand } from '../command.ts';
-import { helpText } from './cluster-cli.ts';
 
 export interface NodeContext {
   node: NodeClient;
@@ -17,10 +17,8 @@ export interface NodeContext {
   now: number;
 }
 
-export interface NodeCommand extends Command {
+export interface NodeCommand extends CommandNode {
   commands?: NodeCommand[];
-  /** Flags end at the first argument. */
-  passesArguments?: true;
   /** A number is the exit code. */
   action?(context: NodeContext): Promise<unknown>;
 }
@@ -32,34 +30,25 @@ interface Options {
 }
 
 export function nodeCli(root: NodeCommand, { globalFlags = [], errorPrefix = '', before }: Options = {}): ShellCommand {
-  const common = [...globalFlags, bool('help', 'Show this help', { short: 'h' })];
-  const flagsOf = ({ flags = [] }: Command) => [...flags, ...common];
+  const tree: NodeCommand = { ...root, globalFlags };
 
   async function dispatch(words: string[], run: CommandContext): Promise<unknown> {
-    const found = descend(root, words, flagsOf);
-    const command: NodeCommand = found.command;
-    const seeHelp = `"${found.path.join(' ')} --help" lists what Drydock supports.`;
-    const first = firstWord(found.args, flagsOf(command));
-    if (command.commands && first >= 0) throw new Error(`Unknown command '${found.args[first]}'. ${seeHelp}`);
-    const flags = new Flags(flagsOf(command));
-    let args = command.passesArguments && first >= 0 ? found.args.toSpliced(first, 0, '--') : found.args;
-    try {
-      args = flags.parse(args).args;
-    } catch (error) {
-      throw new Error(`${messageOf(error)}. ${seeHelp}`);
-    }
-    if (flags.bool('help') || !command.action) return out(run, helpText(command, found.path, common));
+    const { command, flags, path, operand, parse, help } = findCall(tree, words);
+    const usage = (message: string) => new Error(`${message}. "${path} --help" lists what Drydock supports.`);
+    if (command.commands && operand !== undefined) throw usage(`Unknown command '${operand}'`);
+    const { args } = parse(undefined, usage);
+    if (flags.bool('help') || !command.action) return out(run, help());
     const { node, cluster, clock } = run.io;
     if (!node) {
       const example = (cluster && workerNodes(cluster.config)[0]?.name) ?? 'NODE';
-      throw new Error(`${found.path[0]} runs on a node. Log in to one first: ssh ${example}`);
+      throw new Error(`${root.use} runs on a node. Log in to one first: ssh ${example}`);
     }
     const context = { node, flags, args, run, now: clock.now() };
     await before?.(context);
     return command.action(context);
   }
 
-  return async (words, run) => {
+  const program: ShellCommand = async (words, run) => {
     try {
       const code = await dispatch(words, run);
       return run.signal?.aborted ? 130 : typeof code === 'number' ? code : 0;
@@ -69,6 +58,7 @@ export function nodeCli(root: NodeCommand, { globalFlags = [], errorPrefix = '',
       return 1;
     }
   };
+  return Object.assign(program, { tree });
 }
 
 /** Calls the node's service manager (src/cluster/systemd/manager.ts). */

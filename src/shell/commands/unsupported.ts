@@ -1,5 +1,7 @@
 // Reasons and alternatives for common tools that cannot run in a browser.
 
+import { shellAddons } from '../addons/registry.ts';
+
 const container = 'Use docker or podman to build images and run containers.';
 const cluster = 'The cluster is already running in this page. kubectl get nodes lists its nodes.';
 
@@ -15,19 +17,16 @@ const reasons: Record<string, string> = {
   ctr: 'Use crictl on a node: ssh NODE crictl ps',
   'ssh-keyscan': 'ssh NODE needs no key here.',
   'ssh-copy-id': 'ssh NODE needs no key here.',
-  tar: 'Linux nodes have it: use scp and ssh NODE. To unpack a chart: helm pull CHART --untar',
   rsync: 'Use scp -r or cp -r.',
   'apt-get': 'Nothing can be installed in this terminal; "help" lists the available commands.',
   apt: 'Nothing can be installed in this terminal; "help" lists the available commands.',
   yum: 'Nothing can be installed in this terminal; "help" lists the available commands.',
   brew: 'Nothing can be installed in this terminal; "help" lists the available commands.',
   htpasswd: "For Ingress basic authentication, a plain-text entry works: echo 'ann:{PLAIN}secret' > auth",
-  git: 'Repositories cannot be cloned here. Drop the files or the folder on the editor, or apply them by URL: kubectl apply -f https://...',
-  func: 'Knative Functions need buildpacks. Use docker build, then: kn service create NAME --image IMAGE',
-  bc: "Integers: echo $((7 / 2)). Decimals: awk 'BEGIN {print 7 / 2}'",
   python: 'There is no Python in this terminal.',
   python3: 'There is no Python in this terminal.',
 };
 
 /** Why a program is not there, in one sentence. */
-export const unsupportedReason = (name: string): string | undefined => reasons[name];
+export const unsupportedReason = (name: string): string | undefined =>
+  reasons[name] ?? shellAddons.map(({ unsupported }) => unsupported?.[name]).find(Boolean);

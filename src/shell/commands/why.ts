@@ -1,7 +1,7 @@
 // The `why` command: prints the inspector's diagnosis of an object. Its JSON output is documented in docs/diagnoses.md.
 
 import { qualifiedKind } from '../../api/qualified-kind.ts';
-import { bool, Flags, text } from '../../kubectl/cli/flags.ts';
+import { Flags, flagList } from '../../command/flags.ts';
 import type { Diagnosis } from '../../kubectl/diagnosis.ts';
 import type { KubeObject } from '../../kubectl/object.ts';
 import { capture, err, out, type ShellCommand } from '../command.ts';
@@ -40,12 +40,10 @@ function format({ object, state, summary, details, next }: ReturnType<typeof toR
   return lines.map((line) => (line ? `${line.replace(/\p{Cc}/gu, ' ')}\n` : '')).join('');
 }
 
+const specs = flagList('n|namespace= o|output= h|help');
+
 export const why: ShellCommand = async (words, run) => {
-  const flags = new Flags([
-    text('namespace', '', { short: 'n' }),
-    text('output', '', { short: 'o' }),
-    bool('help', '', { short: 'h' }),
-  ]);
+  const flags = new Flags(specs);
   const target = flags.parse(words).args.join('/');
   if (flags.bool('help')) {
     out(run, usage);
@@ -70,3 +68,4 @@ export const why: ShellCommand = async (words, run) => {
   out(run, output ? `${JSON.stringify(report, null, 2)}\n` : format(report));
   return 0;
 };
+why.tree = { use: 'why RESOURCE...', flags: specs };

@@ -33,11 +33,14 @@ function sequence(inside: string): string[] | undefined {
   const code = (text: string) => (numbers ? Number(text) : text.charCodeAt(0));
   const [from, to] = [code(first), code(last)];
   const step = Math.max(1, Math.abs(Number(by ?? 1))) * (to < from ? -1 : 1);
-  const width = numbers && /^-?0\d|^-?0\d/.test(`${first}`) ? Math.max(first.length, last.length) : 0;
+  const width = numbers && [first, last].some((end) => /^-?0\d/.test(end)) ? Math.max(first.length, last.length) : 0;
   const values: string[] = [];
   for (let value = from; step > 0 ? value <= to : value >= to; value += step) {
     checkWordCount(values.length + 1);
-    values.push(numbers ? String(value).padStart(width, '0') : String.fromCharCode(value));
+    const sign = value < 0 ? '-' : '';
+    values.push(
+      numbers ? sign + String(Math.abs(value)).padStart(width - sign.length, '0') : String.fromCharCode(value),
+    );
   }
   return values;
 }

@@ -1,11 +1,12 @@
 // Compound commands: if, loops, case, select and groups.
 // Invariant: `break N` and `continue N` apply to the Nth enclosing loop.
 
-import type { CompoundCommand, CompoundList, Statement } from 'unbash';
-import { type CommandContext, ControlFlow, err } from '../command.ts';
+import type { ArithmeticExpression, CompoundCommand, CompoundList, Statement } from 'unbash';
+import { type CommandContext, ControlFlow, ExpansionError, err } from '../command.ts';
 import { condition } from './condition.ts';
 import { arithmetic, type Expander, expandToString, expandWords, patternOf } from './expand.ts';
 import { matches } from './pattern.ts';
+import { trace } from './simple-command.ts';
 
 /** What runs the commands within (execute.ts). */
 export interface Execution {
@@ -26,12 +27,41 @@ async function once(body: CompoundList, run: CommandContext, { runStatements }: 
   return true;
 }
 
+/** An error in ((...)) fails only that command. */
+const calculate = (text: string, by: Expander) =>
+  arithmetic(text, by).catch((error) => {
+    throw error instanceof ExpansionError ? new Error(`((: ${error.message}`) : error;
+  });
+
+/** The parser keeps no text for the clauses of an arithmetic for loop. */
+function sourceOf(node: ArithmeticExpression | undefined): string {
+  switch (node?.type) {
+    case undefined:
+      return '';
+    case 'ArithmeticWord':
+      return node.value;
+    case 'ArithmeticCommandExpansion':
+      return node.text;
+    case 'ArithmeticGroup':
+      return `(${sourceOf(node.expression)})`;
+    case 'ArithmeticUnary':
+      return node.prefix ? `${node.operator} ${sourceOf(node.operand)}` : sourceOf(node.operand) + node.operator;
+    case 'ArithmeticBinary':
+      return `${sourceOf(node.left)} ${node.operator} ${sourceOf(node.right)}`;
+    case 'ArithmeticTernary':
+      return `${sourceOf(node.test)} ? ${sourceOf(node.consequent)} : ${sourceOf(node.alternate)}`;
+  }
+}
+
 export async function runCompound(
   node: CompoundCommand | CompoundList,
-  run: CommandContext,
+  outer: CommandContext,
   by: Expander,
   shell: Execution,
 ): Promise<number> {
+  const run = /^(While|For|ArithmeticFor|Select)$/.test(node.type)
+    ? { ...outer, loops: (outer.loops ?? 0) + 1 }
+    : outer;
   const { runStatements, inSubshell } = shell;
   const inCondition = { ...run, inCondition: true };
   switch (node.type) {
@@ -40,12 +70,7 @@ export async function runCompound(
     case 'BraceGroup':
       return await runStatements(node.body.commands, run);
     case 'Subshell':
-      return await inSubshell(node.body.commands, {
-        ...run,
-        state: run.state.fork(),
-        outputs: new Map(run.outputs),
-        inputs: new Map(run.inputs),
-      });
+      return await inSubshell(node.body.commands, { ...run, state: run.state.fork() });
     case 'If': {
       if ((await runStatements(node.clause.commands, inCondition)) === 0)
         return await runStatements(node.then.commands, run);
@@ -65,8 +90,10 @@ export async function runCompound(
     }
     case 'For': {
       const values = node.wordlist ? await expandWords(node.wordlist, by) : run.state.positional;
-      run.state.lastExit = 0;
+      if (values.length === 0) return 0;
+      const heading = `for ${node.name.value} in ${node.wordlist?.map(({ text }) => text).join(' ') ?? '"$@"'}`;
       for (const value of values) {
+        await trace(heading, run, by);
         run.state.set(node.name.value, value);
         if (!(await once(node.body, run, shell))) break;
       }
@@ -74,30 +101,40 @@ export async function runCompound(
     }
     case 'ArithmeticFor': {
       run.state.lastExit = 0;
-      await arithmetic(node.initialize, by);
-      while (!node.test || (await arithmetic(node.test, by)) !== 0) {
+      await calculate(sourceOf(node.initialize), by);
+      while (!node.test || (await calculate(sourceOf(node.test), by)) !== 0n) {
         if (!(await once(node.body, run, shell))) break;
-        await arithmetic(node.update, by);
+        await calculate(sourceOf(node.update), by);
       }
       return run.state.lastExit;
     }
     case 'Case': {
+      await trace(`case ${node.word.text} in`, run, by);
       const word = await expandToString(node.word, by);
       let falls = false;
+      let code = 0;
       for (const item of node.items) {
         let fits = falls;
-        for (const pattern of item.pattern) fits ||= matches(word, await patternOf(pattern, by));
+        for (const pattern of item.pattern)
+          fits ||= matches(word, await patternOf(pattern, by), run.state.options.nocasematch);
         if (!fits) continue;
-        const code = await runStatements(item.body.commands, run);
+        code = await runStatements(item.body.commands, run);
         if (item.terminator !== ';&' && item.terminator !== ';;&') return code;
         falls = item.terminator === ';&';
       }
-      return 0;
+      return code;
     }
     case 'TestCommand':
-      return Number(!(await condition(node.expression, run, by)));
+      return await condition(node.expression, run, by).then(
+        (holds) => Number(!holds),
+        (error) => {
+          // An invalid regular expression.
+          if (error instanceof SyntaxError) return 2;
+          throw error;
+        },
+      );
     case 'ArithmeticCommand':
-      return Number((await arithmetic(node.expression, by)) === 0);
+      return Number((await calculate(node.body, by)) === 0n);
     case 'Select':
       return await select(node, run, by, shell);
   }

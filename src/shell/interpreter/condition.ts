@@ -1,39 +1,74 @@
 // Conditional expressions on files, strings and numbers: [[ ... ]], [ ... ] and test.
 
 import type { TestExpression } from 'unbash';
-import type { CommandContext } from '../command.ts';
-import { absolute, filesIn, isDirectory, mtimeOf } from '../filesystem.ts';
+import type { Stats } from '../../files/file-system.ts';
+import { type CommandContext, ExpansionError, err } from '../command.ts';
+import { isDevice } from '../commands/devices.ts';
+import { filesIn } from '../filesystem.ts';
+import { evaluate } from './arithmetic.ts';
 import { type Expander, expandToString, patternOf, regexOf } from './expand.ts';
+import type { Option } from './options.ts';
 import { matches } from './pattern.ts';
-import { compileRegex, fromExtended } from './regex.ts';
-import { Reference } from './state.ts';
+import { search } from './regex.ts';
+import { Reference, splitSubscript } from './state.ts';
 import { Input } from './streams.ts';
+
+const hasBits = (bits: number) => (stats: Stats) => (stats.mode & bits) !== 0;
+
+/** As for root, every file is readable and writable. */
+const fileTests: Record<string, (stats: Stats) => boolean> = {
+  '-a': () => true,
+  '-O': () => true,
+  '-G': () => true,
+  '-e': () => true,
+  '-r': () => true,
+  '-w': () => true,
+  '-f': ({ type }) => type === 'file',
+  '-d': ({ type }) => type === 'directory',
+  '-s': ({ type, size }) => size > 0 || type === 'directory',
+  '-x': hasBits(0o111),
+  '-k': hasBits(0o1000),
+  '-g': hasBits(0o2000),
+  '-u': hasBits(0o4000),
+};
+
+/** The operator that holds for a device or a standard stream, which the file system does not list. */
+function specialFileType(path: string, { input, outputs, io }: CommandContext): string | undefined {
+  if (path === '/dev/null' || path === '/dev/tty' || isDevice(path)) return '-c';
+  if (path === '/dev/stdin') return input.file ? '-f' : input.terminal || input.isDevice || !input.given ? '-c' : '-p';
+  if (path !== '/dev/stdout' && path !== '/dev/stderr') return undefined;
+  const output = outputs.get(path === '/dev/stdout' ? 1 : 2);
+  return output?.stats ? '-f' : io.tty && (output === io.stdout || output === io.stderr) ? '-c' : '-p';
+}
 
 async function unary(operator: string, value: string, run: CommandContext): Promise<boolean> {
   if (operator === '-z') return value === '';
   if (operator === '-n') return value !== '';
   if (operator === '-v') {
-    const [, name = value, place] = /^(\w+)\[(.+)\]$/.exec(value) ?? [];
+    const [name, index] = splitSubscript(value);
     const { state } = run;
-    return place === undefined ? state.get(name) !== undefined : state.keys(name).includes(state.get(place) ?? place);
+    if (index === '@' || index === '*') return state.all(name).length > 0;
+    return state.getAt(name, index && state.keyOf(name, index)) !== undefined;
   }
+  if (operator === '-o') return run.state.options[value as Option] === true;
   if (operator === '-R') return run.state.variables.get(value) instanceof Reference;
-  if (operator === '-t') return run.io.tty !== undefined;
-  const { node } = run.io;
-  if (node?.kind === 'linux' && /^-[hLpSbcgku]$/.test(operator))
+  if (operator === '-t')
+    return value === '0'
+      ? run.input.terminal
+      : run.io.tty !== undefined &&
+          [run.io.stdout, run.io.stderr].some((each) => each === run.outputs.get(Number(value)));
+  if (operator === '-s' && value === '/dev/stdin') return Boolean(run.input.file?.size);
+  const special = specialFileType(value, run);
+  if (special) return operator === special || /^-[aerw]$/.test(operator);
+  if (run.io.node?.kind === 'linux' && /^-[pSbc]$/.test(operator))
     return (await run.words(['busybox', 'test', operator, value], { ...run, input: Input.empty() })) === 0;
-  if (node && /^-[ex]$/.test(operator)) {
-    const found = value === '' ? undefined : await node.files.stat(absolute(value, run.state.folder));
-    return found !== undefined && (operator === '-e' || (found.mode & 0o111) !== 0);
-  }
-  const folder = await isDirectory(absolute(value, run.state.folder), run.state, run.io.files);
-  if (operator === '-d') return folder;
-  const content = await filesIn(run.state, run.io.files).read(value);
-  if (operator === '-s') return content !== undefined && content.length > 0;
-  if (operator === '-f') return content !== undefined;
-  if (/^-[erwx]$/.test(operator)) return folder || content !== undefined;
-  if (/^-[hLpSbcgku]$/.test(operator)) return false;
-  throw new Error(`${operator}: unary operator expected`);
+  if (/^-[pSbc]$/.test(operator)) return false;
+  const files = filesIn(run.state, run.io.files);
+  if (/^-[hL]$/.test(operator)) return (await files.lstat(value))?.type === 'symlink';
+  const holds = fileTests[operator];
+  if (!holds) throw new Error(`${operator}: not supported`);
+  const stats = await files.stat(value);
+  return stats !== undefined && holds(stats);
 }
 
 /** -nt, -ot and -ef; undefined for other operators. */
@@ -44,15 +79,16 @@ async function compared(
   run: CommandContext,
 ): Promise<boolean | undefined> {
   if (!/^-(nt|ot|ef)$/.test(operator)) return undefined;
-  const { state, io } = run;
-  if (operator === '-ef') return absolute(left, state.folder) === absolute(right, state.folder);
-  const [a, b] = await Promise.all([left, right].map((name) => mtimeOf(name, state, io.files)));
-  if (a === undefined || b === undefined) return (operator === '-nt' ? a : b) !== undefined;
-  return operator === '-nt' ? a > b : a < b;
+  const files = filesIn(run.state, run.io.files);
+  const [a, b] = await Promise.all([files.stat(left), files.stat(right)]);
+  if (!a || !b) return operator !== '-ef' && (operator === '-nt' ? a : b) !== undefined;
+  if (operator === '-ef')
+    return a.ino ? a.ino === b.ino : (await files.realpath(left)) === (await files.realpath(right));
+  return operator === '-nt' ? a.mtime > b.mtime : a.mtime < b.mtime;
 }
 
 function binary(left: string, operator: string, right: string): boolean | undefined {
-  const numbers: Record<string, (a: number, b: number) => boolean> = {
+  const numbers: Record<string, (a: bigint, b: bigint) => boolean> = {
     '-eq': (a, b) => a === b,
     '-ne': (a, b) => a !== b,
     '-lt': (a, b) => a < b,
@@ -60,11 +96,11 @@ function binary(left: string, operator: string, right: string): boolean | undefi
     '-gt': (a, b) => a > b,
     '-ge': (a, b) => a >= b,
   };
-  const compare = numbers[operator];
+  const compare = operator.startsWith('-') && numbers[operator];
   if (compare) {
     for (const each of [left, right])
-      if (!/^\s*[-+]?\d+\s*$/.test(each)) throw new Error(`${each}: integer expression expected`);
-    return compare(Number(left), Number(right));
+      if (!/^\s*[-+]?\d{1,30}\s*$/.test(each)) throw new Error(`${each}: integer expression expected`);
+    return compare(BigInt(left), BigInt(right));
   }
   if (operator === '=' || operator === '==') return left === right;
   if (operator === '!=') return left !== right;
@@ -91,24 +127,51 @@ export async function condition(node: TestExpression, run: CommandContext, by: E
     case 'TestBinary': {
       const left = await expandToString(node.left, by);
       if (/^(==?|!=)$/.test(node.operator))
-        return matches(left, await patternOf(node.right, by)) === (node.operator !== '!=');
+        return (
+          matches(left, await patternOf(node.right, by), run.state.options.nocasematch) === (node.operator !== '!=')
+        );
       if (node.operator === '=~') {
-        const [found] = (await compileRegex(fromExtended(await regexOf(node.right, by)))).matchAll(left);
+        const source = await regexOf(node.right, by);
+        if (/(?<!\\)\\d/.test(source)) err(run, 'warning: \\d does not match digits in real bash. Use [0-9].\n');
+        const found = await search(left, source, run.state.options.nocasematch);
         run.state.set('BASH_REMATCH', found?.map((each) => each ?? '') ?? []);
         return found !== undefined;
       }
       const right = await expandToString(node.right, by);
       if (/^-(lt|gt|le|ge|eq|ne)$/.test(node.operator)) {
-        const value = (text: string) => (/^[A-Za-z_]\w*$/.test(text) ? (run.state.get(text) ?? '0') : text || '0');
-        return binary(value(left), node.operator, value(right)) === true;
+        try {
+          return binary(String(evaluate(left, run.state)), node.operator, String(evaluate(right, run.state))) === true;
+        } catch (error) {
+          if (!(error instanceof ExpansionError)) throw error;
+          err(run, `bash: [[: ${error.message}\n`);
+          return false;
+        }
       }
       return (await compared(left, node.operator, right, run)) ?? binary(left, node.operator, right) === true;
     }
   }
 }
 
-/** `test` with its words, as POSIX reads them. */
+const isUnary = (word: string) => /^-[a-hknopr-xzGLNORS]$/.test(word);
+const isBinary = (word: string) => /^([!=]?=|[<>]|-(eq|ne|[lg][te]|[no]t|ef))$/.test(word);
+
+/** As POSIX specifies, the meaning of up to four arguments depends on their number. */
 export async function test(words: string[], run: CommandContext): Promise<boolean> {
+  const [first = '', second = '', third = ''] = words;
+  const { length } = words;
+  if (length < 2) return first !== '';
+  if (length > 4 || (length === 3 && isBinary(second))) return testExpression(words, run);
+  if (length === 3 && second === '-a') return Boolean(first && third);
+  if (length === 3 && second === '-o') return Boolean(first || third);
+  if (first === '!') return !(await test(words.slice(1), run));
+  if (length === 2 && isUnary(first)) return unary(first, second, run);
+  if (length === 2 && !/^-[ao]$/.test(second)) throw new Error(`${first}: unary operator expected`);
+  if (first === '(' && words.at(-1) === ')') return test(words.slice(1, -1), run);
+  if (length === 3) throw new Error(`${second}: binary operator expected`);
+  return testExpression(words, run);
+}
+
+async function testExpression(words: string[], run: CommandContext): Promise<boolean> {
   let at = 0;
   const either = async (): Promise<boolean> => {
     let value = await both();
@@ -128,7 +191,10 @@ export async function test(words: string[], run: CommandContext): Promise<boolea
   };
   const one = async (): Promise<boolean> => {
     const word = words[at++];
-    if (word === undefined) return false;
+    if (word === undefined) {
+      err(run, 'warning: test: argument expected. In bash, this is an error.\n');
+      return false;
+    }
     const operator = words[at];
     const right = words[at + 1];
     if (operator !== undefined && right !== undefined) {
@@ -138,21 +204,21 @@ export async function test(words: string[], run: CommandContext): Promise<boolea
         return result;
       }
     }
+    if (operator === undefined) return word !== '';
     if (word === '!') return !(await one());
     if (word === '(') {
       const value = await either();
       if (words[at++] !== ')') throw new Error("`)' expected");
       return value;
     }
-    if (/^-[a-zA-Z]$/.test(word) && operator !== undefined) {
+    if (isUnary(word)) {
       at++;
       return await unary(word, operator, run);
     }
     return word !== '';
   };
-  if (words.length === 0) return false;
   const value = await either();
   if (at < words.length)
-    throw new Error(words.length > 3 ? 'too many arguments' : `${words[at - 1]}: binary operator expected`);
+    throw new Error(words[at]!.startsWith('-') ? `syntax error: \`${words[at]}' unexpected` : 'too many arguments');
   return value;
 }

@@ -2,62 +2,62 @@
 // Invariants: pipeline stages, subshells and $(...) use a copy of the state; an abort ends every loop; long loops yield
 // to the event loop.
 
-import type {
-  Assignment,
-  Command,
-  CommandNode,
-  Function as FunctionNode,
-  ParsedScript,
-  PipelineNode,
-  Statement,
-} from 'unbash';
+import type { Command, CommandNode, Function as FunctionNode, ParsedScript, PipelineNode, Statement } from 'unbash';
 import { tooLarge } from '../../lib/buffer-limit.ts';
 import { messageOf } from '../../lib/errors.ts';
 import { portOpened, startJob } from '../builtins/jobs.ts';
-import { type CommandContext, ControlFlow, err, FatalError } from '../command.ts';
-import { assign } from './assign.ts';
+import { type CommandContext, ControlFlow, DiscardLine, ExpansionError, err, FatalError } from '../command.ts';
 import { runCompound } from './compound.ts';
 import { startCoprocess } from './coprocess.ts';
 import { runTrap, runUntilExit } from './exit.ts';
-import { type Expander, expandToString, expandWords } from './expand.ts';
-import { abortLine, checkWordCount, stoppable, throttle } from './limits.ts';
-import { redirect } from './redirect.ts';
+import type { Expander } from './expand.ts';
+import { abortLine, stoppable, throttle } from './limits.ts';
+import { decodeInput } from './raw-bytes.ts';
+import { RedirectionError, redirect } from './redirect.ts';
+import { runSimple } from './simple-command.ts';
+import type { ShellFunction } from './state.ts';
 import { collector, Input, Pipe } from './streams.ts';
 
 const maxSubshells = 2000;
 const maxNesting = 1000;
 
 export function expander(run: CommandContext): Expander {
-  const output = async (script: ParsedScript): Promise<string> => {
+  const output = async (script: ParsedScript) => {
     const only = script.commands.length === 1 ? script.commands[0]?.command : undefined;
     const { signal, stop } = stoppable(run);
     const seen = collector(stop);
     const state = run.state.fork();
-    state.errexit = false;
+    if (!state.options.inherit_errexit) state.options.errexit = false;
     const inner: CommandContext = {
       ...run,
       state,
       signal,
       outputs: new Map(run.outputs).set(1, seen.write),
-      source: undefined,
+      source: script.source ?? run.source,
     };
     // $(< file)
-    if (only?.type === 'Command' && !only.name && only.prefix.length === 0 && only.redirects.length > 0) {
-      const { run: reading } = await redirect(only.redirects, inner, expander(inner));
-      return await reading.input.text();
+    if (only?.type === 'Command' && !only.name && only.prefix.length === 1 && only.redirects[0]?.operator === '<') {
+      try {
+        return await (await redirect(only.redirects, inner, expander(inner))).run.input.bytes();
+      } catch (error) {
+        run.state.substituted = failed(error, run);
+        return new Uint8Array();
+      }
     }
     run.state.lastExit = await inSubshell(script.commands, inner);
     run.state.substituted = run.state.lastExit;
     if (seen.limit.exceeded) throw new FatalError(tooLarge('command substitution: output'));
-    return seen.text();
+    return seen.bytes();
   };
   return {
     state: run.state,
     files: run.io.files,
-    output,
+    output: async (script) => decodeInput(await output(script)).replaceAll('\0', ''),
     outputFile: async (script) => {
       const name = passingName(run);
-      run.state.machine.passing.set(name, await output(script));
+      const { lastExit } = run.state;
+      run.state.machine.passing.set(name, new Uint8Array(await output(script)));
+      run.state.lastExit = lastExit;
       return name;
     },
     inputFile: (script) => {
@@ -67,7 +67,6 @@ export function expander(run: CommandContext): Expander {
         ...run,
         state: run.state.fork(),
         input: pipe.input,
-        outputs: new Map(run.outputs),
       });
       run.state.machine.sinks.set(name, {
         write: pipe.write.bind(pipe),
@@ -83,7 +82,8 @@ export function expander(run: CommandContext): Expander {
 
 const passingName = (run: CommandContext): string => `/dev/fd/${63 + run.state.machine.passed++}`;
 
-async function inSubshell(statements: readonly Statement[], run: CommandContext): Promise<number> {
+async function inSubshell(statements: readonly Statement[], outer: CommandContext): Promise<number> {
+  const run = { ...outer, inputs: new Map(outer.inputs), outputs: new Map(outer.outputs) };
   run.line.subshells++;
   try {
     return await runUntilExit(run, () => runStatements(statements, run));
@@ -92,7 +92,7 @@ async function inSubshell(statements: readonly Statement[], run: CommandContext)
   }
 }
 
-export async function runStatements(statements: readonly Statement[], run: CommandContext): Promise<number> {
+async function runStatements(statements: readonly Statement[], run: CommandContext): Promise<number> {
   let code = statements.length === 0 ? 0 : run.state.lastExit;
   for (const statement of statements) {
     const { command, background } = statement;
@@ -106,8 +106,8 @@ export async function runStatements(statements: readonly Statement[], run: Comma
     }
     run.state.lastExit = code;
     if (code === 0 || run.inCondition || run.state.errexitSuppressed) continue;
-    if (run.state.errtrace || !run.state.locals) await runTrap('ERR', code, run);
-    if (run.state.errexit) throw new ControlFlow('exit', code);
+    if (run.state.options.errtrace || !run.state.locals) await runTrap('ERR', code, run);
+    if (run.state.options.errexit) throw new ControlFlow('exit', code);
   }
   if (run.signal?.aborted) throw new ControlFlow('exit', 130);
   return code;
@@ -159,7 +159,7 @@ async function runPipeline(node: Extract<PipelineNode, { type: 'Pipeline' }>, ru
   const codes = await runStages(node, negated ? { ...run, inCondition: true } : run);
   run.state.codes = codes;
   let code = codes.at(-1) ?? 0;
-  if (run.state.pipefail) code = codes.findLast((each) => each !== 0) ?? 0;
+  if (run.state.options.pipefail) code = codes.findLast((each) => each !== 0) ?? 0;
   if (timed) {
     const seconds = (run.io.clock.now() - started) / 1000;
     err(run, `\nreal\t${Math.floor(seconds / 60)}m${(seconds % 60).toFixed(3)}s\nuser\t0m0.000s\nsys\t0m0.000s\n`);
@@ -187,6 +187,8 @@ async function runStages(
     }
     const own = input;
     const before = previous;
+    if (last && run.state.options.lastpipe)
+      return runCommand(command, { ...run, input }).finally(() => before?.leave());
     const stage: CommandContext = { ...run, state: run.state.fork(), input: own, outputs, signal };
     if (pipe) {
       input = pipe.input;
@@ -214,7 +216,7 @@ async function runCommand(node: CommandNode, given: CommandContext): Promise<num
   if (run.line.aborted || run.line.subshells > maxSubshells) abortLine(run, 'fork: Resource temporarily unavailable');
   if (run.signal?.aborted) throw new ControlFlow('exit', 130);
   if (node.type === 'Command') {
-    const code = await runSimple(node, run).catch((error: unknown) => failed(error, run));
+    const code = await runSimple(node, run, expander(run)).catch((error: unknown) => failed(error, run));
     run.state.errexitSuppressed = false;
     return code;
   }
@@ -233,7 +235,7 @@ async function runCommand(node: CommandNode, given: CommandContext): Promise<num
 
 async function runLarger(node: Exclude<CommandNode, Command>, run: CommandContext): Promise<number> {
   if (node.type === 'Function') {
-    run.state.functions.set(node.name.value, node.body);
+    run.state.functions.set(node.name.value, { body: node.body, source: run.source });
     return 0;
   }
   if (node.type === 'Coproc') return startCoprocess(node, run, inSubshell);
@@ -249,80 +251,29 @@ async function runLarger(node: Exclude<CommandNode, Command>, run: CommandContex
 /** A command that could not be run fails, and the next one has its turn. */
 function failed(error: unknown, run: CommandContext): number {
   if (error instanceof ControlFlow) throw error;
-  err(run, `bash: ${messageOf(error)}\n`);
+  if (!(error instanceof RedirectionError)) err(run, `bash: ${messageOf(error)}\n`);
+  if (error instanceof ExpansionError) throw new DiscardLine();
   if (error instanceof FatalError) throw new ControlFlow('exit', 1, true);
   return 1;
 }
 
-async function runSimple(node: Command, run: CommandContext): Promise<number> {
-  const by = expander(run);
-  const { state } = run;
-  const assignments = node.prefix.filter((each) => each.type === 'Assignment');
-  if (!node.name) {
-    state.substituted = 0;
-    for (const each of assignments) await assign(each, run, by);
-    if (node.redirects.length > 0) await (await redirect(node.redirects, run, by)).finish();
-    return state.substituted;
-  }
-  for (const save of state.machine.unsaved) await save();
-  const lists: Assignment[] = [];
-  const words = await expandWords([node.name], by);
-  for (const argument of node.args) {
-    if (argument.type === 'Word') words.push(...(await expandWords([argument], by)));
-    // declare -A a=(...): first it is declared, then filled
-    else if (argument.value.type === 'ArrayValue') {
-      words.push(argument.name);
-      lists.push(argument);
-    }
-    // export A=b: the value is not split
-    else words.push(`${argument.name}${argument.append ? '+' : ''}=${await expandToString(argument.value, by)}`);
-  }
-  checkWordCount(words.length - 1);
-  if (state.trace) err(run, `+ ${words.join(' ')}\n`);
-  const before = assignments.map(({ name }) => ({
-    name,
-    value: state.variables.get(name),
-    exported: state.exported.has(name),
-  }));
-  for (const each of assignments) {
-    await assign(each, run, by);
-    state.exported.add(each.name);
-  }
-  const { run: inner, save, finish } = await redirect(node.redirects, run, by);
-  // what is opened here stays open for the commands that follow
-  const opens = words.length === 1 && words[0] === 'exec' && node.redirects.length > 0;
+/** Runs the first of `pending` and removes it, along with the rest of its line if an expansion fails. */
+export async function runNext(pending: Statement[], run: CommandContext): Promise<number> {
+  let statement = pending.shift()!;
   try {
-    const code = words.length === 0 ? state.lastExit : await run.words(words, inner);
-    for (const each of lists) await assign(each, run, by);
-    return code;
-  } finally {
-    if (opens) {
-      if (inner.input !== run.input) {
-        if (state.interactive && run.io.tty)
-          err(
-            run,
-            "bash: exec: redirecting the shell's stdin is not supported; redirect the command that reads the file\n",
-          );
-        else state.reads = { from: state.reads?.to === run.input ? state.reads.from : run.input, to: inner.input };
-      }
-      for (const [number, output] of inner.outputs) run.outputs.set(number, output);
-      for (const [number, input] of inner.inputs) run.inputs.set(number, input);
-      state.machine.unsaved.add(save);
-      state.opened.push(finish);
-    }
-    for (const { name, value, exported } of before) {
-      if (value === undefined) state.variables.delete(name);
-      else state.variables.set(name, value);
-      if (!exported) state.exported.delete(name);
-    }
-    if (!opens) await finish();
+    return await runStatements([statement], run);
+  } catch (error) {
+    if (!(error instanceof DiscardLine) || run.state.options.errexit) throw error;
+    while (pending[0] && !run.source?.slice(statement.end, pending[0].pos).includes('\n')) statement = pending.shift()!;
+    run.state.lastExit = 1;
+    return 1;
   }
 }
 
 /** Calls a function of the shell. */
 export async function callFunction(
   name: string,
-  body: FunctionNode['body'],
+  { body, source }: ShellFunction,
   args: string[],
   run: CommandContext,
 ): Promise<number> {
@@ -331,25 +282,23 @@ export async function callFunction(
   if (state.calls.length >= maxNesting)
     abortLine(run, `${name}: maximum function nesting level exceeded (${maxNesting})`);
   // a trap for the return of the caller waits for that
-  const returning = state.traps.get('RETURN');
+  const restoreTrap = state.traps.save('RETURN');
   state.traps.delete('RETURN');
-  state.positional = args;
+  const releaseArguments = state.account.suspend('arguments');
   state.locals = new Map();
   state.calls = [name, ...state.calls];
   try {
-    const code = await runCommandOrList(body, { ...run, source: undefined });
+    state.setArguments(args);
+    const code = await runCommandOrList(body, { ...run, source, loops: 0 });
     return await runTrap('RETURN', code, run);
   } catch (error) {
     if (error instanceof ControlFlow && error.kind === 'return') return await runTrap('RETURN', error.count, run);
     throw error;
   } finally {
-    if (returning === undefined) state.traps.delete('RETURN');
-    else state.traps.set('RETURN', returning);
+    restoreTrap();
+    releaseArguments();
     state.calls = state.calls.slice(1);
-    for (const [name, value] of state.locals) {
-      if (value === undefined) state.variables.delete(name);
-      else state.variables.set(name, value);
-    }
+    for (const restore of state.locals.values()) restore();
     state.positional = positional;
     state.locals = locals;
   }

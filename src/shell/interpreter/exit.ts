@@ -2,13 +2,14 @@
 // Invariants: traps do not recurse; the exit code is preserved unless a trap sets another.
 
 import { type CommandContext, ControlFlow } from '../command.ts';
+import { runAll } from './output-file.ts';
 import type { State } from './state.ts';
 
 /** Runs what a shell of its own runs, to its end: however it leaves, it does what it left to do (`trap ... EXIT`). Resolves with its exit code. */
 export async function runUntilExit(run: CommandContext, work: () => Promise<number>): Promise<number> {
   let code: number;
   try {
-    code = await work();
+    code = await run.state.account.whileRunning(work);
   } catch (error) {
     if (!(error instanceof ControlFlow)) throw error;
     code = error.kind === 'exit' || error.kind === 'return' ? error.count : 0;
@@ -21,7 +22,7 @@ export async function runUntilExit(run: CommandContext, work: () => Promise<numb
 
 /** Ends what `exec` opened. */
 export async function close(state: State): Promise<void> {
-  for (const end of state.opened.splice(0)) await end();
+  await runAll(state.opened.splice(0));
 }
 
 /** Runs what `trap` set for a signal; resolves with the exit code that the shell ends with. */
@@ -32,20 +33,25 @@ export async function runTrap(signal: string, code: number, run: CommandContext)
   // it does not call itself
   const meanwhile = `: ${signal}`;
   if (signal === 'EXIT') state.traps.delete(signal);
-  else state.traps.set(signal, meanwhile);
+  else state.traps.inherit([[signal, meanwhile]]);
   state.lastExit = code;
   try {
     // A trap still runs after Ctrl-C.
-    await run.script(command, { ...run, signal: run.signal?.aborted ? run.io.hangup : run.signal, inCondition: true });
+    await run.script(command, {
+      ...run,
+      signal: run.signal?.aborted ? run.io.hangup : run.signal,
+      inCondition: true,
+      inTrap: true,
+    });
   } catch (error) {
     if (!(error instanceof ControlFlow)) throw error;
     if (error.kind === 'exit') {
-      if (signal === 'ERR' || signal === 'RETURN') throw error;
+      if (signal !== 'EXIT' && !run.signal?.aborted) throw error;
       return error.count;
     }
   } finally {
     // it may have set another, or none
-    if (state.traps.get(signal) === meanwhile) state.traps.set(signal, command);
+    if (state.traps.get(signal) === meanwhile) state.traps.inherit([[signal, command]]);
   }
   state.lastExit = code;
   return code;

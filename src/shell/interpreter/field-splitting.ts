@@ -2,6 +2,19 @@
 
 import { checkWordCount } from './limits.ts';
 
+/** A piece of a word: quoted ones are neither split nor taken as patterns. `next`: a new word begins after it. */
+export interface Piece {
+  text: string;
+  quoted: boolean;
+  /** Whether * ? [ in it are meant as patterns. */
+  pattern?: boolean;
+  /** Whether it is split at blanks. */
+  split?: boolean;
+  next?: boolean;
+  /** From $* or ${a[*]}, which an assignment joins with IFS. */
+  isJoined?: boolean;
+}
+
 export interface Field {
   text: string;
   /** An empty word that stands between two characters which end words. */

@@ -1,7 +1,7 @@
 // Parses shell input and detects incomplete commands. Pasted prompts, CRLF line endings and typographic quotes are
 // normalized.
 
-import { type ParsedScript, parse } from 'unbash';
+import { parse, type Statement } from 'unbash';
 
 /** A prompt copied along with a command: "$ ", "user@host:~$ ", "controlplane $ ", "root@node:~# ", "PS C:\\> ". */
 const prompt =
@@ -56,12 +56,15 @@ export function isIncomplete(text: string): boolean {
   return atEnd && errors.every((error) => early.test(error.message));
 }
 
-/** Parses a script. Throws a message as bash words it. */
-export function parseScript(text: string): ParsedScript {
-  const script = parse(text);
-  const error = script.errors?.[0];
-  if (error) throw new SyntaxError(inBashsWords(error.message, text, error.pos));
-  return script;
+/** With a syntax error, `commands` are those of the complete lines before it, which bash runs before it reports `error`. */
+export function parseScript(text: string): { commands: Statement[]; error?: string } {
+  const { commands, errors: [first] = [] } = parse(text);
+  if (!first) return { commands: [...commands] };
+  const last = commands.findLastIndex(({ end }, i) => {
+    const next = Math.min(commands[i + 1]?.pos ?? text.length, first.pos);
+    return /(?<!\\)\n|#/.test(text.slice(end, next)) && !parse(text.slice(0, next)).errors?.length;
+  });
+  return { commands: commands.slice(0, last + 1), error: inBashsWords(first.message, text, first.pos) };
 }
 
 function inBashsWords(message: string, text: string, position: number): string {

@@ -1,64 +1,207 @@
-// Shell patterns (* ? [a-z] and the extended ones) as regular expressions.
+// Shell patterns: * ? [a-z] and extglob groups. The matcher tracks every reachable position instead of backtracking.
 
-import { classes, escapeRegex } from './regex.ts';
+import { FatalError } from '../command.ts';
+import { checkLength } from './limits.ts';
+import { classes } from './regex.ts';
 
-/** Text that stands for itself in a pattern. */
-export const literal = (text: string): string => text.replace(/[\\*?[\]!@+()|]/g, '\\$&');
+type Group = { operator: string; alternatives: Element[][] };
+const star = Symbol('*');
+/** A string is literal text, and a RegExp matches one character. */
+type Element = string | RegExp | Group | typeof star;
 
-/** The source of a regular expression for a pattern; a backslash takes the next character as it is. */
-export function patternSource(pattern: string, path = false): string {
-  const any = path ? '[^/]' : '[\\s\\S]';
-  let out = '';
-  const closers: string[] = [];
-  for (let i = 0; i < pattern.length; i++) {
-    const char = pattern[i]!;
-    if (char === '\\' && i + 1 < pattern.length) out += escapeRegex(pattern[++i]!);
-    else if (/[?*+@!]/.test(char) && pattern[i + 1] === '(') {
-      out += char === '!' ? '(?:(?!(?:' : '(?:';
-      closers.push(char === '!' ? `)$)${any}*)` : `)${char === '@' ? '' : char}`);
-      i++;
-    } else if (char === '|' && closers.length > 0) out += '|';
-    else if (char === ')' && closers.length > 0) out += closers.pop();
-    else if (char === '*') out += `${any}*`;
-    else if (char === '?') out += any;
-    else if (char === '[') {
-      const close = closing(pattern, i);
-      if (close < 0) out += '\\[';
+/** Positions in ascending order. After a star (`open`), every position from the first onwards is reachable. */
+interface Reach {
+  positions: number[];
+  open: boolean;
+}
+
+const maxSteps = 5_000_000;
+const charactersPerStep = 64;
+/** [:class:], [=c=] or [.c.] inside a bracket expression. */
+const namedMember = String.raw`\[(?::\w+:|=.=|\..\.)\]`;
+const tokenPattern = new RegExp(
+  String.raw`\[([!^]?)(\]?(?:${namedMember}|\\.|(?!${namedMember})[^\]\\])*)\]|[^\\*?[+@!|()]+|\\?.`,
+  'gs',
+);
+
+/** Escapes text for use in a pattern. */
+export const literal = (text: string): string => text.replace(/[\\*?[\]!@+()|^-]/g, '\\$&');
+
+/** Lowercases without changing any position. */
+const foldCase = (text: string) => text.replace(/[^İ]+/g, (part) => part.toLowerCase());
+
+function bracketExpression(members: string, isNegated: boolean, ignoreCase: boolean): RegExp {
+  const source = members
+    .replace(/\[([=.])(.)\1\]/gsu, '\\$2')
+    .replace(/\[:(\w+):\]|\\?(.)(?:-\\?(.))?/gsu, (_, name, first, last = first) => {
+      if (name) return classes.get(name) ?? '';
+      const [from, to] = [first.codePointAt(0), last.codePointAt(0)];
+      return from > to ? '' : `\\u{${from.toString(16)}}-\\u{${to.toString(16)}}`;
+    });
+  return new RegExp(`[${isNegated ? '^' : ''}${source}]`, ignoreCase ? 'iuy' : 'uy');
+}
+
+/** Maps the index of each "(" to that of its ")". One that is never closed is an ordinary character. */
+function closingParentheses(tokens: RegExpExecArray[]): Map<number, number> {
+  const closing = new Map<number, number>();
+  const open: number[] = [];
+  for (const [i, [token]] of tokens.entries()) {
+    if (token === '(') open.push(i);
+    else if (token === ')' && open.length > 0) closing.set(open.pop()!, i);
+  }
+  return closing;
+}
+
+/** All uses of one instance share a budget of steps. */
+export class Pattern {
+  readonly #elements: Element[] = [];
+  readonly #fold: (text: string) => string;
+  #steps = 0;
+
+  constructor(source: string, ignoreCase = false) {
+    this.#fold = ignoreCase ? foldCase : (text) => text;
+    const tokens = this.#tokenize(source);
+    const closing = closingParentheses(tokens);
+    const groups: (Group & { end: number })[] = [];
+    let plainUntil = 0;
+    for (let i = 0; i < tokens.length; i++) {
+      const [token, negation, members] = tokens[i]!;
+      const group = groups.at(-1);
+      const elements = group?.alternatives.at(-1) ?? this.#elements;
+      if (group && token === '(') plainUntil = Math.max(plainUntil, closing.get(i) ?? 0);
+      if (/^[?*+@!]$/.test(token) && closing.has(i + 1)) {
+        groups.push({ operator: token, alternatives: [[]], end: closing.get(++i)! });
+        elements.push(groups.at(-1)!);
+      } else if (group && token === '|' && (i > plainUntil || group.end < plainUntil)) group.alternatives.push([]);
+      else if (i === group?.end) groups.pop();
+      else if (token === '*') elements.push(star);
+      else if (token === '?') elements.push(/./suy);
+      else if (members) elements.push(bracketExpression(members, negation !== '', ignoreCase));
       else {
-        const inside = pattern
-          .slice(i + 1, close)
-          .replace(/^[!^]/, '^')
-          .replace(/\[:(\w+):\]|\\(?![\\\]^-])|\[/g, (all, name?: string) =>
-            name ? (classes[name] ?? '') : `\\${all}`,
-          );
-        out += `[${inside}]`;
-        i = close;
+        const before = typeof elements.at(-1) === 'string' ? String(elements.pop()) : '';
+        elements.push(before + this.#fold(token.replace(/^\\(?=.)/s, '')));
       }
-    } else out += escapeRegex(char);
+    }
   }
-  return out + closers.reverse().join('');
+
+  matches(text: string): boolean {
+    return this.#longest(this.#fold(text), 0) === text.length;
+  }
+
+  /** Implements ${x#p}, ${x##p}, ${x%p} and ${x%%p}. */
+  remove(text: string, operator: string): string {
+    if (operator === '#') return text.slice(this.#reach(this.#elements, text, [0]).positions[0]);
+    if (operator === '##') return text.slice(this.#longest(text, 0));
+    for (let i = 0; i <= text.length; i++) {
+      const start = operator === '%%' ? i : text.length - i;
+      if (this.#longest(text, start) === text.length) return text.slice(0, start);
+    }
+    return text;
+  }
+
+  /** Implements ${x/p/r}, ${x//p/r}, ${x/#p/r} and ${x/%p/r}. */
+  replace(text: string, operator: string, replacement: (match: string) => string): string {
+    const [first] = this.#elements;
+    const isAnchored = operator === '/#' || operator === '/%';
+    if (first === undefined && !isAnchored) return text;
+    const folded = this.#fold(text);
+    let result = '';
+    let copied = 0;
+    for (let start = 0; start <= text.length; start = Math.max(start + 1, copied)) {
+      if (typeof first === 'string') start = folded.indexOf(first, start);
+      if (start < 0 || (start > 0 && operator === '/#')) break;
+      const end = this.#longest(folded, start);
+      if (end === undefined && first === star) break;
+      if (end === undefined || (operator === '/%' && end < text.length)) continue;
+      result += text.slice(copied, start) + replacement(text.slice(start, end));
+      checkLength(result.length);
+      copied = end;
+      if (operator !== '//' || Math.max(end, start + 1) >= text.length) break;
+    }
+    return result + text.slice(copied);
+  }
+
+  #tokenize(source: string): RegExpExecArray[] {
+    return Array.from(source.matchAll(tokenPattern), (match) => {
+      this.#spend(match[0] === '[' ? source.length : match[2] ? 100 : 5);
+      return match;
+    });
+  }
+
+  #spend(steps: number): void {
+    this.#steps += steps;
+    if (this.#steps > maxSteps) throw new FatalError(`pattern matching exceeds the limit of ${maxSteps} steps`);
+  }
+
+  #longest(text: string, start: number): number | undefined {
+    // Not inside a surrogate pair.
+    if ((text.codePointAt(start - 1) ?? 0) > 0xffff) return undefined;
+    const { positions, open } = this.#reach(this.#elements, text, [start]);
+    return open ? text.length : positions.at(-1);
+  }
+
+  #list({ positions, open }: Reach, text: string): number[] {
+    if (!open) return positions;
+    this.#spend(text.length - positions[0]!);
+    const all: number[] = [];
+    for (let at = positions[0]!; at <= text.length; at += (text.codePointAt(at) ?? 0) > 0xffff ? 2 : 1) all.push(at);
+    return all;
+  }
+
+  #reach(elements: Element[], text: string, starts: number[]): Reach {
+    let reach = { positions: starts, open: false };
+    for (const element of elements) {
+      if (reach.positions.length === 0) break;
+      this.#spend(reach.positions.length);
+      if (element === star) reach.open = true;
+      else reach = { positions: this.#advance(element, text, reach), open: false };
+    }
+    return reach;
+  }
+
+  #advance(element: string | RegExp | Group, text: string, reach: Reach): number[] {
+    const ends: number[] = [];
+    if (element instanceof RegExp) {
+      for (const at of this.#list(reach, text)) {
+        element.lastIndex = at;
+        if (element.test(text)) ends.push(element.lastIndex);
+      }
+    } else if (typeof element !== 'string') return this.#group(element, text, this.#list(reach, text));
+    else if (reach.open) {
+      this.#spend((text.length * (1 + element.length / 256)) / charactersPerStep);
+      for (let at = text.indexOf(element, reach.positions[0]); at >= 0; at = text.indexOf(element, at + 1)) {
+        this.#spend(1 + element.length / charactersPerStep);
+        ends.push(at + element.length);
+      }
+    } else {
+      this.#spend((reach.positions.length * element.length) / charactersPerStep);
+      for (const at of reach.positions) if (text.startsWith(element, at)) ends.push(at + element.length);
+    }
+    return ends;
+  }
+
+  #group({ operator, alternatives }: Group, text: string, starts: number[]): number[] {
+    const once = (from: number[]) =>
+      alternatives.flatMap((each) => {
+        const found = this.#list(this.#reach(each, text, from), text);
+        this.#spend(10 + 4 * found.length);
+        return found;
+      });
+    const sorted = (positions: Iterable<number>) => [...positions].sort((a, b) => a - b);
+    const ends = new Set('?*'.includes(operator) ? starts : []);
+    if (operator === '!')
+      for (const start of starts) {
+        const excluded = new Set(once([start]));
+        for (const end of this.#list({ positions: [start], open: true }, text)) if (!excluded.has(end)) ends.add(end);
+      }
+    else
+      for (let from = starts; from.length > 0; ) {
+        const added = once(from).filter((end) => !ends.has(end) && ends.add(end));
+        from = '+*'.includes(operator) ? sorted(added) : [];
+      }
+    return sorted(ends);
+  }
 }
 
-/** Where a set that begins at `open` ends; -1 if it does not. The "]" of [:space:] and one that stands first are within it. */
-function closing(pattern: string, open: number): number {
-  const begin = open + (/[!^]/.test(pattern[open + 1] ?? '') ? 2 : 1);
-  for (let i = begin; i < pattern.length; i++) {
-    const named = pattern.startsWith('[:', i) ? pattern.indexOf(':]', i) : -1;
-    if (named >= 0) i = named + 1;
-    else if (pattern[i] === ']' && i > begin) return i;
-  }
-  return -1;
-}
-
-export const matches = (text: string, pattern: string): boolean => new RegExp(`^${patternSource(pattern)}$`).test(text);
-
-/** `text` without the part at its beginning (or end) that fits; the shortest such part, or the longest. */
-export function trimmed(text: string, pattern: string, end: boolean, longest: boolean): string {
-  const expression = new RegExp(`^${patternSource(pattern)}$`);
-  const lengths = Array.from({ length: text.length + 1 }, (_, i) => (longest ? text.length - i : i));
-  for (const length of lengths) {
-    const part = end ? text.slice(text.length - length) : text.slice(0, length);
-    if (expression.test(part)) return end ? text.slice(0, text.length - length) : text.slice(length);
-  }
-  return text;
-}
+export const matches = (text: string, pattern: string, ignoreCase = false): boolean =>
+  new Pattern(pattern, ignoreCase).matches(text);

@@ -1,15 +1,15 @@
-// Redirections (> >> < 2>&1 &> << <<< and /dev/null) for simple and compound commands. Files are flushed twice per
-// second and when the command exits or is interrupted.
+// Redirections (> >> < 2>&1 &> << <<< and /dev/null) for simple and compound commands.
 
 import type { Redirection } from 'unbash';
-import { BufferLimit, tooLarge } from '../../lib/buffer-limit.ts';
-import { concat, toBytes } from '../../lib/encoding/bytes.ts';
+import { messageOf } from '../../lib/errors.ts';
 import type { CommandContext } from '../command.ts';
 import { isDevice, readDevice } from '../commands/devices.ts';
-import { absolute, filesIn, isDirectory } from '../filesystem.ts';
+import { filesIn } from '../filesystem.ts';
 import { type Expander, expandToString, expandWords, hereDocument } from './expand.ts';
 import { stoppable } from './limits.ts';
-import { Input, type Output } from './streams.ts';
+import { type OutputFile, openOutput, runAll } from './output-file.ts';
+import { wellFormed } from './raw-bytes.ts';
+import { Input } from './streams.ts';
 
 export interface Redirected {
   run: CommandContext;
@@ -19,61 +19,14 @@ export interface Redirected {
   finish(): Promise<void>;
 }
 
-async function openForWriting(
-  name: string,
-  append: boolean,
-  run: CommandContext,
-  stopWriter: () => void,
-): Promise<{ write: Output; finish(): Promise<void> }> {
-  const files = filesIn(run.state, run.io.files);
-  if (!files.write) throw new Error(`${name}: Read-only file system`);
-  if (name.endsWith('/') || (await isDirectory(absolute(name, run.state.folder), run.state, run.io.files)))
-    throw new Error(`${name}: Is a directory`);
-  const { clock } = run.io;
-  const parts: Uint8Array[] = [];
-  const limit = new BufferLimit();
-  let reported = false;
-  let begun = append;
-  let written = false;
-  let saved = Promise.resolve();
-  let cancel: (() => void) | undefined;
-  const save = async () => {
-    const news = parts.splice(0);
-    const before = begun ? await files.read(name) : undefined;
-    if (!written && before !== undefined) limit.add(toBytes(before));
-    begun = true;
-    written = true;
-    if (limit.exceeded) return stopWriter();
-    await files.write?.(name, concat(before === undefined ? news : [toBytes(before), ...news]));
-  };
-  const later = () => {
-    cancel = undefined;
-    // what cannot be written is said when the command ends
-    saved = saved.then(save).catch(() => {});
-  };
-  return {
-    write: (data) => {
-      const bytes = toBytes(data);
-      if (!limit.add(bytes)) return stopWriter();
-      parts.push(bytes);
-      cancel ??= clock.after(500, later);
-    },
-    finish: async () => {
-      cancel?.();
-      cancel = undefined;
-      await saved;
-      if (parts.length > 0 || !written) await save();
-      if (!limit.exceeded || reported) return;
-      // After `exec > FILE`, this runs before every command.
-      reported = true;
-      throw new Error(tooLarge(`${name}: File too large: it`));
-    },
-  };
+/** Printed by `redirect`, through the redirections that preceded the failure, as in `2>/dev/null < missing`. */
+export class RedirectionError extends Error {
+  readonly outputs: CommandContext['outputs'];
+  constructor(message: string, outputs: CommandContext['outputs']) {
+    super(message);
+    this.outputs = outputs;
+  }
 }
-
-const each = async (steps: (() => Promise<void>)[]): Promise<void> => {
-  for (const step of steps) await step();
-};
 
 export async function redirect(
   redirects: readonly Redirection[],
@@ -81,11 +34,27 @@ export async function redirect(
   by: Expander,
 ): Promise<Redirected> {
   if (redirects.length === 0) return { run, save: async () => {}, finish: async () => {} };
+  const files = new Map<string, OutputFile>();
+  const steps = (step: 'save' | 'end') => [...files.values()].map((file) => file[step]);
+  const finish = () => runAll([...steps('save'), ...steps('end')]);
+  try {
+    return { run: await openAll(redirects, files, run, by), save: () => runAll(steps('save')), finish };
+  } catch (error) {
+    if (error instanceof RedirectionError) await error.outputs.get(2)?.(`bash: ${error.message}\n`);
+    await finish();
+    throw error;
+  }
+}
+
+/** Applies the redirections from left to right, and adds the files that it opens for writing to `files`. */
+async function openAll(
+  redirects: readonly Redirection[],
+  files: Map<string, OutputFile>,
+  run: CommandContext,
+  by: Expander,
+): Promise<CommandContext> {
   const outputs = new Map(run.outputs);
   const inputs = new Map(run.inputs);
-  const { sinks } = run.state.machine;
-  const saves: (() => Promise<void>)[] = [];
-  const ends: (() => Promise<void>)[] = [];
   const { signal, stop } = stoppable(run);
   let input = run.input;
   for (const each of redirects) {
@@ -96,7 +65,7 @@ export async function redirect(
       else inputs.set(given, text);
       continue;
     }
-    if (!each.target) throw new Error("syntax error near unexpected token `newline'");
+    if (!each.target) throw new RedirectionError("syntax error near unexpected token `newline'", outputs);
     if (each.type === 'HereString') {
       const text = Input.of(`${await expandToString(each.target, by)}\n`);
       if (given === 0) input = text;
@@ -105,8 +74,9 @@ export async function redirect(
     }
     const { operator, descriptor } = each;
     const names = await expandWords([each.target], by);
-    const name = names[0];
-    if (names.length !== 1 || !name) throw new Error(`${each.target.text}: ambiguous redirect`);
+    const name = names[0] && wellFormed(names[0]);
+    if (names.length !== 1 || name === undefined)
+      throw new RedirectionError(`${each.target.text}: ambiguous redirect`, outputs);
     let from = descriptor?.type === 'FileDescriptor' ? descriptor.value : operator.startsWith('<') ? 0 : 1;
     // {fd}> FILE takes a free number and says which; {fd}>&- ends that
     if (descriptor?.type === 'FileDescriptorVariable') {
@@ -116,56 +86,63 @@ export async function redirect(
         run.state.set(descriptor.name, String(from));
       }
     }
+    if (/^\/dev\/(tcp|udp)\//.test(name))
+      throw new RedirectionError(`${name}: network redirections are not supported; use curl`, outputs);
+    if (operator === '<>' && (from === 1 || from === 2))
+      throw new RedirectionError(`${name}: writing through <> is not supported`, outputs);
     if (operator === '<' || operator === '<>') {
       let opened = run.input;
-      if (name === '/dev/null') opened = Input.empty();
+      if (name === '/dev/null') opened = Object.assign(Input.empty(), { isDevice: true });
       else if (isDevice(name)) opened = readDevice(name, { ...run, signal });
       else if (name !== '/dev/stdin' && name !== '/dev/tty') {
+        if (operator === '<>') await filesIn(run.state, run.io.files).appendFile(name, '');
         const content = await filesIn(run.state, run.io.files).read(name);
-        if (content === undefined) throw new Error(`${name}: No such file or directory`);
-        opened = Input.of(content);
+        if (content === undefined) {
+          const exists = await filesIn(run.state, run.io.files).stat(name);
+          throw new RedirectionError(
+            `${name}: ${name && exists ? 'Is a directory' : 'No such file or directory'}`,
+            outputs,
+          );
+        }
+        opened = Input.ofFile(content, await filesIn(run.state, run.io.files).stat(name));
       }
       if (from === 0) input = opened;
       else inputs.set(from, opened);
       continue;
     }
-    if (operator === '<&') {
-      const opened = name === '0' ? input : inputs.get(Number(name));
-      if (name === '-') inputs.delete(from);
-      else if (!opened) throw new Error(`${name}: Bad file descriptor`);
-      else if (from === 0) input = opened;
-      else inputs.set(from, opened);
-      continue;
-    }
-    if (operator === '>&' && /^(\d+|-)$/.test(name)) {
-      const to = outputs.get(Number(name));
-      if (name !== '-' && !to) throw new Error(`${name}: Bad file descriptor`);
+    if (operator === '<&' || (operator === '>&' && /^(\d+-?|-)$/.test(name))) {
+      const source = name === '-' ? from : Number.parseInt(name, 10);
       if (name === '-') run.state.machine.closers.get(from)?.();
-      if (to) outputs.set(from, to);
-      else outputs.set(from, () => {});
+      else {
+        const [reader, writer] = [source === 0 ? input : inputs.get(source), outputs.get(source)];
+        if (writer && from !== 0) outputs.set(from, writer);
+        else if (reader && from === 0) input = reader;
+        else if (reader && from > 2) inputs.set(from, reader);
+        else throw new RedirectionError(`${name}: Bad file descriptor`, outputs);
+      }
+      if (!name.endsWith('-')) continue;
+      inputs.delete(source);
+      if (source === 0) input = Input.empty();
+      else if (source <= 2) outputs.set(source, () => {});
+      else outputs.delete(source);
       continue;
     }
+    const append = operator.endsWith('>>');
+    const isProtected = run.state.options.noclobber && !append && operator !== '>|' && !name.startsWith('/dev/');
+    if (isProtected && (await filesIn(run.state, run.io.files).stat(name))?.type === 'file')
+      throw new RedirectionError(`${name}: cannot overwrite existing file`, outputs);
     const both = operator.startsWith('&') || operator === '>&';
-    let write: Output;
-    if (name === '/dev/null') write = () => {};
-    else if (name === '/dev/stdout') write = outputs.get(1) ?? (() => {});
-    else if (name === '/dev/stderr') write = outputs.get(2) ?? (() => {});
-    else if (name === '/dev/tty') write = run.io.stdout;
-    else if (sinks.has(name)) {
-      const sink = sinks.get(name)!;
-      write = sink.write;
-      ends.push(sink.end);
-    } else {
-      const file = await openForWriting(name, operator.endsWith('>>'), run, stop);
-      write = file.write;
-      saves.push(file.finish);
-    }
-    outputs.set(from, write);
-    if (both) outputs.set(2, write);
+    const file =
+      files.get(name) ??
+      (await openOutput(name, append, { ...run, outputs: new Map(outputs) }, stop).catch((error) => {
+        throw new RedirectionError(messageOf(error), outputs);
+      }));
+    files.set(name, file);
+    // An input is a snapshot, which `< f > f` must empty too.
+    const { stats } = file.write;
+    if (stats?.size === 0 && input.file?.stats?.ino === stats.ino) input = Input.ofFile(new Uint8Array(), stats);
+    outputs.set(from, file.write);
+    if (both) outputs.set(2, file.write);
   }
-  return {
-    run: { ...run, input, inputs, outputs, signal },
-    save: () => each(saves),
-    finish: () => each([...saves, ...ends]),
-  };
+  return { ...run, input, inputs, outputs, signal };
 }

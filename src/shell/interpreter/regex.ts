@@ -1,66 +1,96 @@
-// POSIX regular expressions, for grep and [[ =~ ]].
+// POSIX regular expressions, for [[ =~ ]].
 
 import { loadModule } from '../../env/load-module.ts';
+import { FatalError } from '../command.ts';
 
 /** POSIX character classes, which globs have too. */
-export const classes: Record<string, string> = {
-  alnum: 'A-Za-z0-9',
-  alpha: 'A-Za-z',
-  blank: ' \\t',
-  cntrl: '\\x00-\\x1f\\x7f',
-  digit: '0-9',
-  graph: '!-~',
-  lower: 'a-z',
-  print: ' -~',
-  punct: '!-\\/:-@\\[-`{-~',
-  space: '\\s',
-  upper: 'A-Z',
-  xdigit: '0-9A-Fa-f',
-};
+export const classes = new Map(
+  Object.entries({
+    alnum: '\\p{L}0-9',
+    alpha: '\\p{L}',
+    ascii: '\\x00-\\x7f',
+    blank: ' \\t',
+    cntrl: '\\p{Cc}',
+    digit: '0-9',
+    graph: '\\p{L}\\p{M}\\p{N}\\p{P}\\p{S}',
+    lower: '\\p{Ll}',
+    print: '\\p{L}\\p{M}\\p{N}\\p{P}\\p{S}\\p{Zs}',
+    punct: '\\p{P}\\p{S}',
+    space: '\\s\\v',
+    upper: '\\p{Lu}',
+    word: '\\p{L}\\w',
+    xdigit: '0-9A-Fa-f',
+  }),
+);
 
 /** A bracket expression, an escape sequence or a character. */
-const tokenize = (pattern: string): string[] => pattern.match(/\[\^?\]?(?:\[:\w+:\]|[^\]])*\]|\\?./gs) ?? [];
+const tokenize = (pattern: string): string[] => pattern.match(/\[\^?\]?(?:\[:\w+:\]|[^\]])*\]|\\?./gsu) ?? [];
+
+/** Inside a bracket expression, a backslash is an ordinary character. */
+export const endsInBracket = (pattern: string): boolean =>
+  pattern.length <= maxSource && tokenize(pattern).includes('[');
+
+function classOf(name: string): string {
+  if (!classes.has(name)) throw new SyntaxError(`invalid character class: ${name}`);
+  return classes.get(name)!;
+}
 
 /** Translates an extended expression to the syntax that RE2 and JavaScript share. */
-export const fromExtended = (pattern: string): string =>
+const fromExtended = (pattern: string): string =>
   tokenize(pattern)
     .map((token, i, tokens) => {
       if (token === '\\<' || token === '\\>') return '\\b';
       if (token === '{' && tokens[i + 1] === ',') return '{0';
+      if (/^\\w$/i.test(token)) return `[${token === '\\W' ? '^' : ''}${classOf('word')}]`;
+      // JavaScript's Unicode mode rejects needless escapes, and closing brackets without one.
+      if (/^\\[^\dbBdDsSfnrtvxAz]/.test(token)) return escapeRegex(token.slice(1));
+      if (token === ']' || (token === '}' && !/(?<!\\)\{[\d,]+$/.test(tokens.slice(Math.max(0, i - 12), i).join(''))))
+        return `\\${token}`;
       if (!/^\[./s.test(token)) return token;
-      return `[${token.slice(1, -1).replace(/\[:(\w+):\]|[\\[\]]/g, (all, name: string) => classes[name] ?? `\\${all}`)}]`;
+      return `[${token.slice(1, -1).replace(/\[:(\w+):\]|[\\[\]]/g, (all, name: string) => (name ? classOf(name) : `\\${all}`))}]`;
     })
     .join('');
 
-/** In a basic expression, + ? | ( ) { } are literal unless escaped, and so are ^ $ * where they cannot be operators. */
-export function fromBasic(pattern: string): string {
-  const extended = tokenize(pattern).map((token, i, tokens) => {
-    if (/^\\[+?|(){}]$/.test(token)) return token.slice(1);
-    const isFirst = [undefined, '\\(', '\\|'].includes(tokens[i - 1]);
-    const isLast = [undefined, '\\)', '\\|'].includes(tokens[i + 1]);
-    const isLiteral = { '^': !isFirst, $: !isLast, '*': isFirst || tokens[i - 1] === '^' }[token];
-    return (isLiteral ?? /^[+?|(){}]$/.test(token)) ? `\\${token}` : token;
-  });
-  return fromExtended(extended.join(''));
-}
-
 export const escapeRegex = (text: string): string => text.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&');
 
-interface Regex {
-  test(text: string): boolean;
-  matchAll(text: string): Iterable<RegExpMatchArray>;
-}
+const maxSteps = 10_000_000;
+const maxSource = 10_000;
 
-/** A pattern that could backtrack runs on RE2, which takes linear time and finds the longest match, as POSIX requires. */
-export async function compileRegex(source: string, ignoreCase = false): Promise<Regex> {
-  if (/[*+?{|]/.test(source)) {
+/**
+ * Finds the leftmost longest match of an extended expression, or throws SyntaxError. A match cannot be interrupted, so
+ * one whose worst case is too long is refused.
+ */
+export async function search(text: string, pattern: string, ignoreCase = false): Promise<RegExpMatchArray | undefined> {
+  const check = (steps: number) => {
+    if (steps > maxSteps) throw new FatalError(`regular expression exceeds the limit of ${maxSteps} steps; use grep`);
+  };
+  if (pattern.length > maxSource)
+    throw new FatalError(`regular expression exceeds the limit of ${maxSource} characters`);
+  const source = fromExtended(pattern);
+  const operators = tokenize(pattern)
+    .map((token) => (token.length === 1 ? token : '.'))
+    .join('');
+  const count = (operator: RegExp) => operators.split(operator).length - 1;
+  if (/[*+?{|]/.test(operators)) {
     const { RE2JS } = await loadModule(() => import('re2js'));
+    // Compilation unrolls counted repetitions, up to 1,000 times.
+    const copies = [...operators.matchAll(/(\d+),?\}/g)].reduce((product, [, n]) => product * (Number(n) || 1), 1);
+    check(operators.length * Math.min(copies, 1000) * 10);
     try {
-      return RE2JS.compile(source, RE2JS.LONGEST_MATCH | RE2JS.DOTALL | (ignoreCase ? RE2JS.CASE_INSENSITIVE : 0));
-    } catch {
-      // RE2 has no backreferences.
+      const regex = RE2JS.compile(
+        source,
+        RE2JS.LONGEST_MATCH | RE2JS.DOTALL | (ignoreCase ? RE2JS.CASE_INSENSITIVE : 0),
+      );
+      check(regex.programSize() * text.length);
+      const [found] = regex.matchAll(text);
+      return found;
+    } catch (error) {
+      // RE2 has no backreferences, so those need JavaScript's backtracking matcher.
+      if (error instanceof FatalError) throw error;
     }
   }
-  const native = new RegExp(source, ignoreCase ? 'gis' : 'gs');
-  return { test: (text) => text.search(native) >= 0, matchAll: (text) => text.matchAll(native) };
+  const native = new RegExp(source, ignoreCase ? 'isu' : 'su');
+  const choices = (text.length + 1) ** count(/[*+{]/) * 2 ** count(/[?|]/);
+  check(text.length * operators.length * (/\)[*+{]/.test(operators) ? choices ** text.length : choices));
+  return native.exec(text) ?? undefined;
 }

@@ -1,10 +1,14 @@
 // Shell state: variables, functions, aliases and the working directory.
 
 import type { Function as FunctionNode } from 'unbash';
+import { home } from '../../files/path.ts';
+import { ExpansionError } from '../command.ts';
+import { evaluate } from './arithmetic.ts';
+import { inHashOrder } from './hash-order.ts';
+import { Account, entryBytes, MeteredMap, sizeOf } from './memory.ts';
+import { defaultOptions } from './options.ts';
+import { specialVariables } from './special-variables.ts';
 import type { Input, Output } from './streams.ts';
-
-/** Where `~` is. The editor's files lie here: "~/web.yaml" is the file web.yaml. */
-export const home = '/home/you';
 
 /** A command that runs in the background (jobs.ts). */
 export interface Job {
@@ -32,17 +36,45 @@ export class Reference {
   }
 }
 
+export type ArrayEntries = [key: string | undefined, value: string][];
+
+export interface ShellFunction {
+  body: FunctionNode['body'];
+  /** The script that defined it. */
+  source: string | undefined;
+}
+
+/** Splits "a[1]" into name and subscript. */
+export function splitSubscript(text: string): [name: string, index: string | undefined] {
+  const [, name = text, index] = /^(\w+)\[(.+)\]$/s.exec(text) ?? [];
+  return [name, index];
+}
+
+/** A negative subscript counts from the end. */
+export function indexIn(list: string[], name: string, key: string): number {
+  const index = Number(key) + (Number(key) < 0 ? list.length : 0);
+  if (index < 0 || index >= 2 ** 32 - 1) throw new ExpansionError(`${name}[${key}]: bad array subscript`);
+  return index;
+}
+
 export class State {
-  variables = new Map<string, Value | Reference>();
-  exported = new Set<string>();
-  /** Names that `readonly` closed, and those whose values are calculated (`declare -i`). */
-  constants = new Set<string>();
-  integers = new Set<string>();
-  /** Commands by the signal they wait for: EXIT, INT, ERR, RETURN. A subshell starts without. */
-  traps = new Map<string, string>();
-  functions = new Map<string, FunctionNode['body']>();
-  aliases = new Map<string, string>();
-  /** $1, $2 ...; `name` is $0. */
+  readonly account: Account;
+  /** A variable that is declared but not set is undefined. */
+  readonly variables: MeteredMap<Value | Reference | undefined>;
+  readonly exported = new Set<string>();
+  /** The names that have each attribute of `declare`. */
+  readonly attributes = {
+    i: new Set<string>(),
+    r: new Set<string>(),
+    x: this.exported,
+    l: new Set<string>(),
+    u: new Set<string>(),
+  };
+  /** Commands by signal. A subshell starts without any. */
+  readonly traps: MeteredMap<string>;
+  readonly functions: MeteredMap<ShellFunction>;
+  readonly aliases: MeteredMap<string>;
+  /** $1, $2 and so on; `name` is $0. */
   positional: string[] = [];
   name = 'bash';
   /** The file whose commands run: BASH_SOURCE. */
@@ -51,25 +83,22 @@ export class State {
   /** The node that this shell runs on, as root. */
   host: string | undefined;
   lastExit = 0;
-  pipefail = false;
-  errexit = false;
+  lastArgument = '';
+  /** The location of the current simple command. */
+  command = { source: '', pos: 0, end: 0 };
+  options = { ...defaultOptions };
+  umask = 0o022;
+  subshellDepth = 0;
   /** Whether the last failure only answered a question, as the first half of `a && b` does: `set -e` lets it pass. */
   errexitSuppressed = false;
   /** The exit code of the last $(...): that of a command which only assigns. */
   substituted = 0;
-  /** Whether functions heed the trap for ERR: `set -E`. */
-  errtrace = false;
-  /** Whether every variable that is set is exported: `set -a`. */
-  allexport = false;
-  nounset = false;
   /** Whether somebody types here; a script is not. */
   interactive = true;
-  nullglob = false;
-  /** Whether +(a) and its kin are patterns in ${x##...}, too: `shopt -s extglob`. */
-  extglob = false;
+  /** Runs the COMMAND of an `ssh NODE COMMAND` that was typed at a prompt. */
+  typedRemotely = false;
   /** Where the input comes from since `exec < FILE`, for commands that would read `from`. */
   reads: { from: Input; to: Input } | undefined;
-  trace = false;
   /** Where getopts is: in which argument, at which letter. */
   option = { index: 1, letter: 1 };
   /** The functions being called, the innermost first. */
@@ -80,19 +109,19 @@ export class State {
   directoryStack: string[] = [];
   /** The exit codes of the last pipe: PIPESTATUS. */
   codes: number[] = [];
-  /** What the local variables of the function being called were before; undefined outside of functions. */
-  locals: Map<string, Value | Reference | undefined> | undefined;
+  /** Restores what each local variable shadows. Undefined outside functions. */
+  locals: Map<string, () => void> | undefined;
   /** Shared by subshells, as they are of the machine and not of the shell; `passing`: files of <(...). */
   readonly machine: {
-    folders: Set<string>;
     jobs: Job[];
+    accounts: Set<Account>;
     /** The exit of every job there was, by its process ID. */
     exits: Promise<number>[];
     commands: number;
     /** Set while commands yield to the event loop. */
     pause?: Promise<void> | undefined;
     seed: number;
-    passing: Map<string, string>;
+    passing: Map<string, Uint8Array<ArrayBuffer>>;
     /** How many files of <(...) and >(...) there were. */
     passed: number;
     /** ms, of the terminal's clock. */
@@ -103,15 +132,13 @@ export class State {
     sinks: Map<string, { write: Output; end(): Promise<void> }>;
     /** Ends the input of a coprocess, by the number it is written to. */
     closers: Map<number, () => void>;
-    /** In which order files were written, and what was in them then. */
-    written: Map<string, { order: number; content: string | Uint8Array }>;
   };
-  #since: number;
+  started: number;
 
   constructor(
     machine: State['machine'] = {
-      folders: new Set(),
       jobs: [],
+      accounts: new Set(),
       exits: [],
       commands: 0,
       seed: 1,
@@ -121,50 +148,60 @@ export class State {
       unsaved: new Set(),
       sinks: new Map(),
       closers: new Map(),
-      written: new Map(),
     },
   ) {
     this.machine = machine;
-    this.#since = machine.now();
+    this.account = new Account(machine.accounts);
+    this.variables = new MeteredMap(this.account, 'variable');
+    this.traps = new MeteredMap(this.account, 'trap');
+    this.aliases = new MeteredMap(this.account, 'alias');
+    this.functions = new MeteredMap(this.account, 'function', ({ body }) => (body.end - body.pos) * entryBytes);
+    this.started = machine.now();
   }
 
   /** What a subshell starts with: its changes stay with it. */
   fork(): State {
     const copy = new State(this.machine);
-    copy.variables = new Map(this.variables);
-    copy.exported = new Set(this.exported);
-    copy.functions = new Map(this.functions);
-    copy.aliases = new Map(this.aliases);
-    copy.constants = new Set(this.constants);
-    copy.integers = new Set(this.integers);
-    copy.positional = [...this.positional];
+    const entries = this.variables.size + this.functions.size + this.aliases.size;
+    // Small tables are free, so that pipelines still work at the memory limit.
+    if (entries > 1000) copy.account.charge('tables', entries * entryBytes);
+    copy.variables.inherit(this.variables);
+    copy.functions.inherit(this.functions);
+    copy.aliases.inherit(this.aliases);
+    for (const [letter, names] of Object.entries(copy.attributes))
+      for (const name of this.attributes[letter as keyof State['attributes']]) names.add(name);
+    copy.positional = this.positional;
     copy.name = this.name;
     copy.file = this.file;
     copy.folder = this.folder;
     copy.host = this.host;
     copy.lastExit = this.lastExit;
-    copy.pipefail = this.pipefail;
-    copy.errexit = this.errexit;
-    copy.nounset = this.nounset;
+    copy.lastArgument = this.lastArgument;
+    copy.options = { ...this.options };
+    copy.umask = this.umask;
+    copy.subshellDepth = this.subshellDepth + 1;
     copy.interactive = this.interactive;
-    copy.nullglob = this.nullglob;
-    copy.extglob = this.extglob;
+    copy.typedRemotely = this.typedRemotely;
     copy.reads = this.reads;
     copy.locals = this.locals && new Map(this.locals);
     copy.calls = this.calls;
     copy.directoryStack = [...this.directoryStack];
     copy.codes = this.codes;
-    copy.#since = this.#since;
+    copy.started = this.started;
     return copy;
   }
 
   /** What another program starts with: what was exported. */
   ofScript(): State {
     const copy = new State(this.machine);
-    copy.exported = new Set(this.exported);
-    copy.variables = new Map([...this.variables].filter(([name]) => this.exported.has(name)));
-    copy.functions = new Map([...this.functions].filter(([name]) => this.exported.has(name)));
-    copy.aliases = new Map(this.aliases);
+    for (const name of this.exported) copy.exported.add(name);
+    copy.variables.inherit(
+      [...this.variables].filter(([name]) => this.exported.has(name) || /^(HOME|PATH)$/.test(name)),
+    );
+    copy.functions.inherit([...this.functions].filter(([name]) => this.exported.has(name)));
+    // Unlike in bash, scripts can use aliases, except those that add options to a command.
+    copy.aliases.inherit([...this.aliases].filter(([name, value]) => !value.startsWith(`${name} `)));
+    copy.umask = this.umask;
     copy.folder = this.folder;
     copy.host = this.host;
     copy.interactive = false;
@@ -190,7 +227,7 @@ export class State {
 
   /** Options and traps as a shell begins with them. */
   renew(): void {
-    this.errexit = this.errtrace = this.allexport = this.nounset = this.pipefail = this.trace = false;
+    this.options = { ...defaultOptions };
     this.traps.clear();
     this.variables.delete('IFS');
   }
@@ -206,69 +243,54 @@ export class State {
     return found;
   }
 
-  /** What a variable holds, as a whole. */
-  value(name: string): Value | undefined {
-    const found = this.resolveName(name);
-    const [, list, place] = /^(\w+)\[(.+)\]$/.exec(found) ?? [];
-    if (list === undefined || place === undefined) {
-      const value = this.variables.get(found);
-      return value instanceof Reference ? undefined : value;
-    }
-    const value = this.value(list);
-    if (value instanceof Map) return value.get(place);
-    return Array.isArray(value) ? value.at(Number(place)) : undefined;
+  value(given: string): Value | undefined {
+    const [name, index] = splitSubscript(this.resolveName(given));
+    if (index !== undefined) return this.getAt(name, this.keyOf(name, index));
+    const value = this.variables.get(name) ?? specialVariables.get(name)?.(this);
+    return value instanceof Reference ? undefined : value;
   }
 
   /** The value of a variable or parameter ("x", "1", "?", "HOME"); undefined if it is not set. */
   get(name: string): string | undefined {
-    if (name === '?') return String(this.lastExit);
-    if (name === '#') return String(this.positional.length);
     if (name === '@' || name === '*') return this.positional.join(this.separator);
     if (name === '0') return this.name;
-    if (name === '$') return '4242';
-    if (name === '!') return this.machine.exits.length > 0 ? String(4242 + this.machine.exits.length) : '';
-    if (name === '-') return 'himBHs';
-    if (/^\d+$/.test(name)) return this.positional[Number(name) - 1];
-    const value = this.value(name);
-    if (typeof value === 'string') return value;
-    if (value) return Array.isArray(value) ? value[0] : value.get('0');
-    if (name === 'HOME') return this.home;
-    if (name === 'PWD') return this.folder;
-    if (name === 'USER') return this.host ? 'root' : 'you';
-    if (name === 'UID' || name === 'EUID') return this.host ? '0' : '1000';
-    if (name === 'HOSTNAME') return this.host ?? 'drydock';
-    if (name === 'OSTYPE') return 'linux-gnu';
-    if (name === 'BASH_VERSION') return '5.2.37(1)-release';
-    if (name === 'FUNCNAME') return this.calls[0];
-    if (name === 'SECONDS') return String(Math.floor((this.machine.now() - this.#since) / 1000));
-    if (name === 'BASH_SOURCE') return this.file;
-    if (name === 'PIPESTATUS') return String(this.codes[0] ?? 0);
-    if (name === 'SHELL') return '/bin/bash';
-    if (name === 'PATH') return '/usr/local/bin:/usr/bin:/bin';
-    if (name === 'RANDOM') {
-      this.machine.seed = (this.machine.seed * 1103515245 + 12345) % 0x80000000;
-      return String((this.machine.seed >> 8) % 32768);
-    }
-    return undefined;
+    return /^\d+$/.test(name) ? this.positional[Number(name) - 1] : this.getAt(name, '0');
   }
 
-  /** All values of a name: an array's elements, the arguments for @ and *. */
+  getAt(name: string, key: string | undefined): string | undefined {
+    if (key === undefined) return this.get(name);
+    const value = this.value(name);
+    return value instanceof Map ? value.get(key) : (Array.isArray(value) ? value : [value]).at(Number(key));
+  }
+
+  /** Evaluates a subscript, unless the array is associative. */
+  keyOf(name: string, index: string): string {
+    return this.value(name) instanceof Map ? index : String(evaluate(index, this));
+  }
+
+  /** An array's elements, or the arguments for @ and *. */
   all(name: string): string[] {
     if (name === '@' || name === '*') return this.positional;
-    if (name === 'PIPESTATUS') return this.codes.map(String);
-    if (name === 'FUNCNAME') return this.calls;
-    const value = this.value(name);
-    if (Array.isArray(value)) return Object.values(value);
-    if (value instanceof Map) return [...value.values()];
-    const single = this.get(name);
-    return single === undefined ? [] : [single];
+    const value = this.value(name) ?? [];
+    return typeof value === 'string'
+      ? [value]
+      : value instanceof Map
+        ? this.keys(name).map((key) => value.get(key)!)
+        : Object.values(value);
   }
 
-  /** The places of a list that have a value, or the keys: ${!name[@]}. */
   keys(name: string): string[] {
-    const value = this.value(name);
-    if (value instanceof Map) return [...value.keys()];
-    return Array.isArray(value) ? Object.keys(value) : value === undefined ? [] : ['0'];
+    const value = this.value(name) ?? [];
+    return typeof value === 'string' ? ['0'] : value instanceof Map ? inHashOrder(value.keys()) : Object.keys(value);
+  }
+
+  attributesOf(name: string): string {
+    const value = this.variables.get(name);
+    const kind = Array.isArray(value) ? 'a' : value instanceof Map ? 'A' : value instanceof Reference ? 'n' : '';
+    return Object.entries(this.attributes).reduce(
+      (all, [letter, names]) => (names.has(name) ? all + letter : all),
+      kind,
+    );
   }
 
   /** What stands between words that become one, as in "$*". */
@@ -276,50 +298,69 @@ export class State {
     return (this.get('IFS') ?? ' ').slice(0, 1);
   }
 
-  /** Throws for a name that is readonly. */
-  set(given: string, value: Value): void {
-    const name = this.resolveName(given);
-    const [, list, place] = /^(\w+)\[(.+)\]$/.exec(name) ?? [];
-    if (list !== undefined && place !== undefined) {
-      this.setAt(list, place, String(value));
-      return;
-    }
-    if (this.constants.has(name)) throw new Error(`${name}: readonly variable`);
-    if (name === 'SECONDS') this.#since = this.machine.now() - (Number(value) || 0) * 1000;
-    else this.variables.set(name, value);
-    if (this.allexport) this.exported.add(name);
+  /** Applies the attributes -i, -l and -u to a new value. */
+  convert(name: string, text: string): string {
+    const { i, l, u } = this.attributes;
+    if (i.has(name)) return String(evaluate(text, this));
+    return l.has(name) ? text.toLowerCase() : u.has(name) ? text.toUpperCase() : text;
   }
 
-  /** One place of a list, or of what `declare -A` made. */
-  setAt(name: string, index: string, text: string): void {
+  set(given: string, value: Value): void {
+    const [name, index] = splitSubscript(this.resolveName(given));
+    if (this.attributes.r.has(name)) throw new ExpansionError(`${name}: readonly variable`);
+    if (index !== undefined) this.setAt(name, this.keyOf(name, index), String(value));
+    else if (name === 'SECONDS') this.started = this.machine.now() - (Number(value) || 0) * 1000;
+    else if (name === 'RANDOM') this.machine.seed = Math.abs(Number(value)) || 0;
+    else if (name !== '_') this.variables.set(name, typeof value === 'string' ? this.convert(name, value) : value);
+    if (this.options.allexport) this.exported.add(name);
+  }
+
+  /** Sets an element. Without a key, sets a scalar or element 0. */
+  setAt(name: string, key: string | undefined, text: string): void {
     const before = this.value(name);
-    if (before instanceof Map) this.set(name, new Map(before).set(index, text));
+    if (key === undefined && typeof before !== 'object') this.set(name, text);
+    else if (before instanceof Map) this.set(name, new Map(before).set(key ?? '0', this.convert(name, text)));
     else {
       const list = Array.isArray(before) ? before.slice() : before === undefined ? [] : [before];
-      const at = Number(index);
-      list[at < 0 ? list.length + at : at] = text;
+      list[indexIn(list, name, key ?? '0')] = this.convert(name, text);
       this.set(name, list);
     }
   }
 
-  unset(given: string, index?: string): void {
+  setArguments(args: string[]): void {
+    this.account.charge('arguments', sizeOf(args));
+    this.positional = args;
+  }
+
+  /** Returns a function that restores the variable's current value and attributes. */
+  save(name: string): () => void {
+    const restoreValue = this.variables.save(name);
+    const held = Object.values(this.attributes).filter((names) => names.has(name));
+    return () => {
+      restoreValue();
+      for (const names of Object.values(this.attributes)) names.delete(name);
+      for (const names of held) names.add(name);
+    };
+  }
+
+  unset(given: string, key?: string): void {
     const name = this.resolveName(given);
-    if (this.constants.has(name)) throw new Error(`unset: ${name}: cannot unset: readonly variable`);
+    if (this.attributes.r.has(name)) throw new ExpansionError(`unset: ${name}: cannot unset: readonly variable`);
     const value = this.variables.get(name);
-    if (index === undefined) this.variables.delete(name);
-    else if (value instanceof Map) {
-      const rest = new Map(value);
-      rest.delete(index);
-      this.variables.set(name, rest);
-    } else if (Array.isArray(value)) {
+    if (key === undefined) {
+      this.variables.delete(name);
+      for (const names of Object.values(this.attributes)) names.delete(name);
+    } else if (value instanceof Map) this.variables.set(name, new Map([...value].filter(([each]) => each !== key)));
+    else if (Array.isArray(value)) {
       const rest = value.slice();
-      delete rest[Number(index) < 0 ? rest.length + Number(index) : Number(index)];
+      delete rest[indexIn(rest, name, key)];
+      if (rest.at(-1) === undefined) rest.length = Number(Object.keys(rest).at(-1) ?? -1) + 1;
       this.variables.set(name, rest);
     }
   }
 
   environment(): Record<string, string> {
-    const fixed = { HOME: this.home, PWD: this.folder, USER: this.host ? 'root' : 'you' };
+    const fixed = { HOME: this.get('HOME') ?? this.home, PWD: this.folder, USER: this.host ? 'root' : 'you' };
     return {
       ...fixed,
       ...Object.fromEntries(

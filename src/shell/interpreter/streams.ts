@@ -2,11 +2,17 @@
 // Invariants: a chunk requested by a command that has since exited goes to the next reader; a pipe notifies its writer
 // once when the reader closes.
 
+import type { Stats } from '../../files/file-system.ts';
 import { BufferLimit, tooLarge } from '../../lib/buffer-limit.ts';
 import { concat, toBytes } from '../../lib/encoding/bytes.ts';
+import { decodeInput, encodeValue } from './raw-bytes.ts';
 
 /** Whoever writes without end waits for what it returns, if anything: the reader is behind. */
-export type Output = (data: string | Uint8Array) => void | Promise<void>;
+export interface Output {
+  (data: string | Uint8Array): void | Promise<void>;
+  /** Set for a regular file, as it was when opened. */
+  stats?: Stats | undefined;
+}
 
 /** A source of bytes that is read by one command after the other. */
 export class Input {
@@ -17,6 +23,9 @@ export class Input {
   readonly terminal: boolean;
   /** False where there is no input at all, not even an empty one. */
   readonly given: boolean;
+  isDevice = false;
+  /** Set for a regular file, in which a program can seek. */
+  file: { stats: Stats | undefined; size: number; position(): number; seek(position: number): void } | undefined;
 
   constructor(pull: () => Promise<Uint8Array | undefined>, terminal = false, given = true) {
     this.#pull = pull;
@@ -29,12 +38,27 @@ export class Input {
   }
 
   static of(content: string | Uint8Array): Input {
-    let bytes: Uint8Array | undefined = toBytes(content);
+    let bytes: Uint8Array | undefined = encodeValue(content);
     return new Input(async () => {
       const all = bytes;
       bytes = undefined;
       return all?.length ? all : undefined;
     });
+  }
+
+  static ofFile(content: Uint8Array, stats?: Stats): Input {
+    const input = Input.empty();
+    input.unread(content);
+    input.file = {
+      stats,
+      size: content.length,
+      position: () => content.length - (input.#rest?.length ?? 0),
+      seek(position) {
+        input.#rest = undefined;
+        input.unread(content.subarray(position));
+      },
+    };
+    return input;
   }
 
   static from(stream: ReadableStream<Uint8Array> | undefined, terminal: boolean): Input {
@@ -63,6 +87,11 @@ export class Input {
     return chunk;
   }
 
+  /** Puts back the end of the chunk that was just read. */
+  unread(bytes: Uint8Array): void {
+    if (bytes.length > 0) this.#rest = this.#rest ? concat([bytes, this.#rest]) : bytes;
+  }
+
   /** One line without its end, or its first `most` characters; undefined at the end of the input. What follows stays. `ended`: its end was there. */
   async line({
     end = '\n',
@@ -78,16 +107,16 @@ export class Input {
     let length = 0;
     while (length < most) {
       const chunk = await this.read(wanted);
-      if (!chunk) return parts.length > 0 ? { text: new TextDecoder().decode(concat(parts)), ended: false } : undefined;
+      if (!chunk) return parts.length > 0 ? { text: decodeInput(concat(parts)), ended: false } : undefined;
       const at = chunk.indexOf(end.charCodeAt(0));
       const size = Math.min(at < 0 ? chunk.length : at, most - length);
       parts.push(limit.check(chunk.subarray(0, size)));
       length += size;
       const ended = size === at;
       if (size + Number(ended) < chunk.length) this.#rest = chunk.subarray(size + Number(ended));
-      if (ended) return { text: new TextDecoder().decode(concat(parts)), ended };
+      if (ended) return { text: decodeInput(concat(parts)), ended };
     }
-    return { text: new TextDecoder().decode(concat(parts)), ended: false };
+    return { text: decodeInput(concat(parts)), ended: false };
   }
 
   async bytes(): Promise<Uint8Array> {

@@ -2,13 +2,13 @@
 <script lang="ts">
   import { ResourcesInUse } from '../../addons/manager/custom-resources.ts';
   import { type AddonReport, disableAddons, enableAddons } from '../../addons/manager/operations.ts';
-  import type { RestClient } from '../../client/rest-client.ts';
+  import type { RestClient } from '../../client/rest/rest-client.ts';
   import { formatList } from '../../explain/explanation.ts';
   import { messageOf } from '../../lib/errors.ts';
-  import { useWorkspace } from '../state/workspace.svelte.ts';
+  import { useFeatures } from '../state/features.ts';
 
   let { report, client, onchange }: { report: AddonReport; client: RestClient; onchange: () => Promise<void> } = $props();
-  const page = useWorkspace();
+  const { connection, dialogs, selection } = useFeatures();
   const { addon, enabled, status, message, blocker } = $derived(report);
   const labels: Partial<Record<AddonReport['status'], string>> = { OnDemand: 'On demand', NotReady: 'Not ready' };
   const action = $derived(enabled ? 'Disable' : 'Enable');
@@ -30,14 +30,14 @@
   }
 
   function inspect() {
-    if (blocker) page.selectObject(blocker.kind, blocker.metadata.namespace, blocker.metadata.name);
-    page.addonsOpen = false;
+    if (blocker) selection.selectObject(blocker.kind, blocker.metadata.namespace, blocker.metadata.name);
+    dialogs.addonsOpen = false;
   }
 </script>
 
 <li>
   <div>
-    <div class="title">
+    <div class="title wrap-row">
       <h3>{addon.name}</h3>
       <span class="version">{addon.version}</span>
       <span class="status" data-status={status} role="status">{labels[status] ?? status}</span>
@@ -46,12 +46,12 @@
     {#if message}
       <p class="message" class:error={status === 'Failed'}>
         {message}
-        {#if blocker}<button type="button" class="link" onclick={inspect}>Inspect</button>{/if}
+        {#if blocker}<button type="button" class="link text-link" onclick={inspect}>Inspect</button>{/if}
       </p>
     {/if}
     {#if error}<p class="message error" role="alert">{error}</p>{/if}
   </div>
-  <button type="button" class="btn" aria-label="{action} {addon.name}" disabled={page.readOnly} onclick={toggle}>{action}</button>
+  <button type="button" class="btn" aria-label="{action} {addon.name}" disabled={connection.readOnly} onclick={toggle}>{action}</button>
 </li>
 
 <style>
@@ -65,13 +65,7 @@
     overflow-wrap: anywhere;
   }
 
-  .btn {
-    justify-content: center;
-  }
-
   .title {
-    display: flex;
-    flex-wrap: wrap;
     align-items: baseline;
     gap: 2px 8px;
     margin-bottom: 2px;
@@ -118,10 +112,5 @@
 
   .error {
     color: var(--failed);
-  }
-
-  .link {
-    color: var(--accent);
-    text-decoration: underline;
   }
 </style>

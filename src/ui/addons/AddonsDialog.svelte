@@ -5,12 +5,12 @@
   import { type AddonReport, addonClient, listAddons } from '../../addons/manager/operations.ts';
   import { messageOf } from '../../lib/errors.ts';
   import Dialog from '../common/Dialog.svelte';
+  import { useFeatures } from '../state/features.ts';
   import { repeat } from '../state/page-time.ts';
-  import { useWorkspace } from '../state/workspace.svelte.ts';
   import AddonRow from './AddonRow.svelte';
 
-  const page = useWorkspace();
-  const client = addonClient((path, init) => page.read(path, init));
+  const { connection, dialogs, stepping } = useFeatures();
+  const client = addonClient((path, init) => connection.read(path, init));
   let reports = $state.raw<AddonReport[]>([]);
   let error = $state('');
   let loading = false;
@@ -33,14 +33,14 @@
   });
 </script>
 
-<Dialog title="Add-ons" width={600} onclose={() => (page.addonsOpen = false)}>
+<Dialog title="Add-ons" width={600} onclose={() => (dialogs.addonsOpen = false)}>
   <p>Add-ons extend the cluster with new kinds and with controllers that run as pods. These are Drydock's own implementations, compatible with the upstream versions shown.</p>
   {#await mixedNodesWarning(client) then warning}{#if warning}<p class="error" role="status">{warning}</p>{/if}{/await}
   {#if error}<p class="error" role="alert">{error}</p>{/if}
   <ul>
     {#each reports as report (report.addon.name)}<AddonRow {report} {client} onchange={refresh} />{/each}
   </ul>
-  {#if page.conductor.paused}<p role="status">The cluster is paused. Changes take effect when you resume it.</p>{/if}
+  {#if stepping.conductor.paused}<p role="status">The cluster is paused. Changes take effect when you resume it.</p>{/if}
   <p>In the terminal: <code>addons enable NAME</code></p>
 </Dialog>
 
@@ -51,9 +51,7 @@
 
   ul {
     margin: 14px 0;
-    padding: 0;
     border-bottom: 1px solid var(--line);
-    list-style: none;
   }
 
   .error {

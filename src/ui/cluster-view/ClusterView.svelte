@@ -1,8 +1,8 @@
 <!-- The live diagram of the cluster. -->
 <script lang="ts">
-  import { addonNamespaces } from '../../api/system-namespaces.ts';
+  import { addonNamespaces } from '../../addons/system-namespaces.ts';
   import { isolatedPairs } from '../../explain/diagnose/network/isolation.ts';
-  import { useWorkspace } from '../state/workspace.svelte.ts';
+  import { useFeatures } from '../state/features.ts';
   import type { AddonObjects } from './addon-objects.svelte.ts';
   import { createPodAnimation } from './animation.ts';
   import ControlPlane from './ControlPlane.svelte';
@@ -19,40 +19,39 @@
   import { searchFor } from './search.ts';
 
   let { asText, controls }: { asText: boolean; controls: DiagramControls } = $props();
-  const page = useWorkspace();
-  const layout = page.layout;
+  const { connection, faults, layout, lists, namespaceFilter, selection } = useFeatures();
   const geometry = new Geometry();
   const animation = createPodAnimation();
 
-  const allPods = $derived([...page.pods.items.values()]);
-  const pods = $derived(allPods.filter((pod) => page.inNamespace(pod.metadata.namespace)));
+  const allPods = $derived([...lists.pods.items.values()]);
+  const pods = $derived(allPods.filter((pod) => namespaceFilter.includes(pod.metadata.namespace)));
   const places = $derived(new Places(pods));
   const waiting = $derived(places.at(''));
   const asked = $derived(requestsByNode(allPods));
   const nodeNames = $derived(
     [
       ...new Set([
-        ...page.processes.filter((process) => process.role === 'node').map((process) => process.name),
-        ...page.nodes.all.map((node) => node.metadata.name),
+        ...connection.processes.filter((process) => process.role === 'node').map((process) => process.name),
+        ...lists.nodes.all.map((node) => node.metadata.name),
       ]),
     ].sort(),
   );
   const objects = $derived({
-    ...Object.fromEntries(Object.entries(page.secondaryLists).map(([kind, list]) => [kind, list.all])),
+    ...Object.fromEntries(Object.entries(lists.secondary).map(([kind, list]) => [kind, list.all])),
     Pod: pods,
-    Service: page.services.all,
-    EndpointSlice: page.endpointSlices.all,
-    Deployment: page.deployments.all,
-    ReplicaSet: page.replicaSets.all,
-    Namespace: page.namespaces.all,
+    Service: lists.services.all,
+    EndpointSlice: lists.endpointSlices.all,
+    Deployment: lists.deployments.all,
+    ReplicaSet: lists.replicaSets.all,
+    Namespace: lists.namespaces.all,
   } as ViewObjects);
-  const { services, resourceGroups: builtInGroups } = $derived(groupResources(objects, (namespace) => page.inNamespace(namespace)));
+  const { services, resourceGroups: builtInGroups } = $derived(groupResources(objects, (namespace) => namespaceFilter.includes(namespace)));
 
-  const hasAddons = $derived(addonNamespaces.some((name) => page.namespaces.now.has(name)));
+  const hasAddons = $derived(addonNamespaces.some((name) => lists.namespaces.now.has(name)));
   let addonObjects = $state.raw<AddonObjects | undefined>();
   $effect(() => {
     if (!hasAddons) return;
-    const watching = import('./addon-objects.svelte.ts').then(({ watchAddonObjects }) => (addonObjects = watchAddonObjects(page)));
+    const watching = import('./addon-objects.svelte.ts').then(async ({ watchAddonObjects }) => (addonObjects = await watchAddonObjects({ connection, lists, namespaceFilter })));
     return () =>
       void watching.then(({ stop }) => {
         addonObjects = undefined;
@@ -67,16 +66,16 @@
 
   let pointed = $state.raw<Chip | undefined>();
   const chosen = $derived.by(() => {
-    const at = page.selection;
+    const at = selection.current;
     if (pointed || at?.type !== 'object') return pointed;
-    return resourceGroups.flatMap(({ chips }) => chips).find((chip) => page.isSelected(chip.kind, chip.namespace, chip.name));
+    return resourceGroups.flatMap(({ chips }) => chips).find((chip) => selection.isSelected(chip.kind, chip.namespace, chip.name));
   });
   const focus = $derived(
     foundPods
       ? new Set(foundPods.map(({ metadata }) => `${metadata.namespace}/${metadata.name}`))
       : pointed && pointed.pods.length > 0
         ? new Set(pointed.pods)
-        : undefined,
+        : selection.highlightedPods,
   );
 
   /** With few Services, all their endpoint links are drawn; with many, only those of the selected one. */
@@ -103,17 +102,17 @@
   function selectFirst() {
     const pod = foundPods?.[0];
     const chip = foundChips?.[0];
-    if (pod) page.selectObject('Pod', pod.metadata.namespace, pod.metadata.name);
-    else if (chip) page.selectObject(chip.kind, chip.namespace, chip.name);
+    if (pod) selection.selectObject('Pod', pod.metadata.namespace, pod.metadata.name);
+    else if (chip) selection.selectObject(chip.kind, chip.namespace, chip.name);
   }
 
   $effect(() => {
     controls.matches = search && { count: (foundPods?.length ?? 0) + (foundChips?.length ?? 0), selectFirst };
   });
 
-  const leader = $derived(page.etcdLeader);
+  const leader = $derived(connection.etcdLeader);
   $effect(() => {
-    void [places, resourceGroups, page.selection, page.faults.faulty, leader, controls.zoom, asText];
+    void [places, resourceGroups, selection.current, faults.faulty, leader, controls.zoom, asText];
     geometry.settle();
   });
 
@@ -125,28 +124,28 @@
   {#await import('./TextView.svelte') then { default: TextView }}<TextView {places} {resourceGroups} />{/await}
 {/if}
 <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
-<div class="canvas scroll" hidden={asText} tabindex="-1" onwheel={wheel}>
-  <div class="drawing" style:--zoom={controls.zoom} {@attach geometry.root}>
+<div class="canvas scroll fill-height" hidden={asText} tabindex="-1" onwheel={wheel}>
+  <div class="drawing vstack" style:--zoom={controls.zoom} {@attach geometry.root}>
     <Links {geometry} services={threaded} {apart} {focus} />
-    {#if page.processes.length === 0 && !(layout.window && page.serving)}
+    {#if connection.processes.length === 0 && !(layout.window && lists.serving)}
       <div class="loading">
-        <p>{page.failure || (layout.window && page.nodes.error) ? 'There is no cluster to show.' : layout.window ? 'Loading the cluster…' : 'Starting the control plane…'}</p>
+        <p>{connection.failure || (layout.window && lists.nodes.error) ? 'There is no cluster to show.' : layout.window ? 'Loading the cluster…' : 'Starting the control plane…'}</p>
       </div>
     {:else}
       {#if !layout.window}<ControlPlane {geometry} />{/if}
       <div class="docks" style:--nodes={Math.ceil(nodeNames.length / rows)} style:--rows={rows}>
-        <div class="queue" class:busy={waiting.blocks.length > 0}>
-          <h3>Unscheduled</h3>
-          <div class="berths" class:dense={places.detail !== 'blocks'}>
+        <div class="queue vstack" class:busy={waiting.blocks.length > 0}>
+          <h3 class="text-caption">Unscheduled</h3>
+          <div class="berths wrap-row" class:dense={places.detail !== 'blocks'}>
             <PodField place={waiting} most={6} detail={places.detail} namespaces={places.manyNamespaces} {geometry} {animation} {focus} />
-            {#if waiting.blocks.length === 0}<p>Pods wait here until the scheduler assigns them to a node.</p>{/if}
+            {#if waiting.blocks.length === 0}<p class="text-muted">Pods wait here until the scheduler assigns them to a node.</p>{/if}
           </div>
         </div>
         {#each nodeNames as name (name)}
           <NodeCard
             {name}
-            node={page.nodes.get(undefined, name)}
-            process={page.processes.find((process) => process.name === name)}
+            node={lists.nodes.get(undefined, name)}
+            process={connection.processes.find((process) => process.name === name)}
             {places}
             asked={asked.get(name)}
             {geometry}
@@ -162,17 +161,12 @@
 
 <style>
   .canvas {
-    flex: 1;
-    min-height: 0;
     outline: none;
   }
 
   .drawing {
     container-type: inline-size;
-    --slack: 26px;
     position: relative;
-    display: flex;
-    flex-direction: column;
     gap: 26px;
     min-height: 100%;
     padding: 4px 18px 14px;
@@ -180,9 +174,7 @@
   }
 
   h3 {
-    font-size: var(--t-xs);
     font-weight: 600;
-    color: var(--ink-2);
     white-space: nowrap;
   }
 
@@ -196,8 +188,6 @@
 
   .queue {
     grid-row: span var(--rows);
-    display: flex;
-    flex-direction: column;
     min-width: 0;
   }
 
@@ -207,8 +197,6 @@
 
   .berths {
     flex: 1;
-    display: flex;
-    flex-wrap: wrap;
     align-content: flex-end;
     gap: 6px;
     padding: 9px;
@@ -231,8 +219,6 @@
 
   .berths p {
     align-self: center;
-    font-size: var(--t-s);
-    color: var(--ink-3);
   }
 
   .loading {

@@ -2,55 +2,55 @@
 <script lang="ts">
   import type { ProcessRole } from '../../cluster/config/config.ts';
   import GlossaryText from '../glossary/GlossaryText.svelte';
-  import { useWorkspace } from '../state/workspace.svelte.ts';
+  import { useFeatures } from '../state/features.ts';
   import type { Geometry } from './geometry.svelte.ts';
   import ProcessCard from './ProcessCard.svelte';
 
   let { geometry }: { geometry: Geometry } = $props();
-  const page = useWorkspace();
-  const of = (role: ProcessRole) => page.processes.filter((process) => process.role === role);
-  const etcdLeader = $derived(page.etcdLeader);
+  const { connection, lists } = useFeatures();
+  const of = (role: ProcessRole) => connection.processes.filter((process) => process.role === role);
+  const etcdLeader = $derived(connection.etcdLeader);
 
   function etcdNote(name: string): string {
-    const view = page.etcd[name];
-    if (!view?.role) return page.usesExternalEtcd ? 'unreachable' : 'joining';
+    const view = connection.etcd[name];
+    if (!view?.role) return connection.usesExternalEtcd ? 'unreachable' : 'joining';
     const word = view.role === 'leader' ? 'leader' : view.role;
     return `${word}${view.term === undefined ? '' : ` · term ${view.term}`}`;
   }
 
   function loopNote(component: string, name: string): string {
-    const holder = page.holderOf(component);
+    const holder = lists.holderOf(component);
     return holder === undefined ? '' : holder === name ? 'leader' : 'standby';
   }
 
-  const revision = $derived(Math.max(0, ...Object.values(page.etcd).map((view) => view.revision ?? 0)));
+  const revision = $derived(Math.max(0, ...Object.values(connection.etcd).map((view) => view.revision ?? 0)));
 </script>
 
 <div class="plane">
-  <div class="group etcd">
-    <h3><GlossaryText text="etcd" all /> <small><GlossaryText text={revision ? `revision ${revision}` : 'key-value store'} />{page.usesExternalEtcd ? ', external' : ''}</small></h3>
+  <div class="group etcd vstack">
+    <h3 class="text-caption"><GlossaryText text="etcd" all /> <small><GlossaryText text={revision ? `revision ${revision}` : 'key-value store'} />{connection.usesExternalEtcd ? ', external' : ''}</small></h3>
     <div class="row">
       {#each of('etcd') as process (process.name)}
         <ProcessCard {process} {geometry} leads={etcdLeader === process.name} note={etcdNote(process.name)} />
       {/each}
     </div>
   </div>
-  <div class="group server">
-    <h3><GlossaryText text="API server" all /></h3>
+  <div class="group server vstack">
+    <h3 class="text-caption"><GlossaryText text="API server" all /></h3>
     {#each of('kube-apiserver') as process (process.name)}
       {@const thin = of('kube-apiserver').length > 1}
       <ProcessCard {process} {geometry} {thin} note={thin ? '' : 'all reads and writes'} />
     {/each}
   </div>
-  <div class="group loops">
-    <h3><GlossaryText text="Controller managers" all /></h3>
+  <div class="group loops vstack">
+    <h3 class="text-caption"><GlossaryText text="Controller managers" all /></h3>
     {#each of('kube-controller-manager') as process, i (process.name)}
       {@const note = loopNote('kube-controller-manager', process.name)}
       <ProcessCard {process} {geometry} thin label="manager-{i + 1}" leads={note === 'leader'} {note} />
     {/each}
   </div>
-  <div class="group loops">
-    <h3><GlossaryText text="Schedulers" all /></h3>
+  <div class="group loops vstack">
+    <h3 class="text-caption"><GlossaryText text="Schedulers" all /></h3>
     {#each of('kube-scheduler') as process, i (process.name)}
       {@const note = loopNote('kube-scheduler', process.name)}
       <ProcessCard {process} {geometry} thin label="scheduler-{i + 1}" leads={note === 'leader'} {note} />
@@ -67,16 +67,12 @@
   }
 
   .group {
-    display: flex;
-    flex-direction: column;
     gap: 6px;
     min-width: 0;
   }
 
   h3 {
-    font-size: var(--t-xs);
     font-weight: 600;
-    color: var(--ink-2);
     margin-bottom: 8px;
     white-space: nowrap;
   }

@@ -2,7 +2,7 @@
 <script lang="ts">
   import type { Pod } from '../../api/generated/types.ts';
   import { counted } from '../common/counted.ts';
-  import { useWorkspace } from '../state/workspace.svelte.ts';
+  import { useFeatures } from '../state/features.ts';
   import type { PodBlock } from './model.ts';
   import { toneCounts } from './text-view.ts';
 
@@ -13,7 +13,7 @@
     onpick: (pod: Pod) => void;
   }
   let { blocks, focus, selected, onpick }: Props = $props();
-  const { layout } = useWorkspace();
+  const { layout } = useFeatures();
   let canvas: HTMLCanvasElement | undefined = $state();
   let width = $state(0);
   /** Target height, exceeded when cells would become too small to click. */
@@ -51,7 +51,7 @@
   }
 </script>
 
-<div bind:clientWidth={width}>
+<div class="fill-width" bind:clientWidth={width}>
   <!-- svelte-ignore a11y_click_events_have_key_events -->
   <!-- svelte-ignore a11y_no_noninteractive_element_interactions -->
   <canvas
@@ -72,10 +72,8 @@
 
 <style>
   div {
-    flex: 1;
     align-self: stretch;
     min-height: 120px;
-    min-width: 0;
   }
 
   canvas {

@@ -1,7 +1,7 @@
 <!-- The links between components and the traffic on them. A heartbeat highlights its link. -->
 <script lang="ts">
   import type { IsolatedPair } from '../../explain/diagnose/network/isolation.ts';
-  import { useWorkspace } from '../state/workspace.svelte.ts';
+  import { useFeatures } from '../state/features.ts';
   import { arcPath, type Box, type Geometry, serverTrack, sideTrack, trackPath } from './geometry.svelte.ts';
   import { routeUpward } from './link-routing.ts';
   import type { ServiceView } from './model.ts';
@@ -19,28 +19,28 @@
     focus: ReadonlySet<string> | undefined;
   }
   let { geometry, services, apart, focus }: Props = $props();
-  const page = useWorkspace();
+  const { connection, faults, traffic } = useFeatures();
 
-  const role = $derived(new Map(page.processes.map((process) => [process.name, process])));
-  const members = $derived(page.processes.filter((process) => process.role === 'etcd'));
-  const servers = $derived(page.processes.filter((process) => process.role === 'kube-apiserver'));
+  const role = $derived(new Map(connection.processes.map((process) => [process.name, process])));
+  const members = $derived(connection.processes.filter((process) => process.role === 'etcd'));
+  const servers = $derived(connection.processes.filter((process) => process.role === 'kube-apiserver'));
 
   // The horizontal track runs below the last API server's row.
   const track = $derived.by(() => {
     const server = geometry.boxes.get(servers.at(-1)?.name ?? '');
     if (!server) return 0;
-    const row = page.processes
+    const row = connection.processes
       .filter((process) => process.role !== 'node')
       .flatMap((process) => geometry.boxes.get(process.name) ?? [])
       .filter((box) => box.y < server.y + server.height);
     return Math.max(...row.map((box) => box.y + box.height)) + 12;
   });
 
-  const firstRow = $derived(Math.min(...page.processes.flatMap((each) => (each.role === 'node' ? (geometry.boxes.get(each.name)?.y ?? []) : []))));
+  const firstRow = $derived(Math.min(...connection.processes.flatMap((each) => (each.role === 'node' ? (geometry.boxes.get(each.name)?.y ?? []) : []))));
 
   /** The API servers of a kubeadm-style cluster are load-balanced, so their links start from the stack as a whole. */
   function boxOf(name: string): Box | undefined {
-    if (!page.cluster?.config.kubeadm || role.get(name)?.role !== 'kube-apiserver') return geometry.boxes.get(name);
+    if (!connection.cluster?.config.kubeadm || role.get(name)?.role !== 'kube-apiserver') return geometry.boxes.get(name);
     const [first, last] = [servers[0], servers.at(-1)].map((server) => geometry.boxes.get(server?.name ?? ''));
     return first && last && { ...first, height: last.y + last.height - first.y };
   }
@@ -73,14 +73,14 @@
     const add = (a: string, b: string, strong = false) => {
       const d = path(a, b);
       const down = [a, b].some((name) => role.get(name)?.state !== 'running');
-      const cut = !page.past && page.faults.isCut(a, b);
+      const cut = !connection.past && faults.isCut(a, b);
       if (d) found.push({ key: linkKey(a, b), ends: [a, b], d, down, cut, strong });
     };
     for (const [i, a] of members.entries()) for (const b of members.slice(i + 1)) add(a.name, b.name);
     for (const server of servers) {
-      const leader = page.etcdLeader;
+      const leader = connection.etcdLeader;
       if (leader) add(server.name, leader, true);
-      for (const process of page.processes)
+      for (const process of connection.processes)
         if (process.role !== 'etcd' && process.role !== 'kube-apiserver') add(server.name, process.name);
     }
     return found;
@@ -131,12 +131,12 @@
 
 <svg width={geometry.width} height={geometry.height} aria-hidden="true">
   {#each wires as wire (wire.key)}
-    <path class="wire" class:down={wire.down} class:strong={wire.strong} class:cut={wire.cut} class:beat={page.traffic.beats.has(wire.key)} d={wire.d} />
+    <path class="wire" class:down={wire.down} class:strong={wire.strong} class:cut={wire.cut} class:beat={traffic.beats.has(wire.key)} d={wire.d} />
     {#if wire.cut}<path class="cross" d="M-4 -4l8 8m0-8l-8 8" style:offset-path="path('{wire.d}')" />{/if}
-    {#if !page.past && !page.readOnly}
+    {#if !connection.past && !connection.readOnly}
       <!-- svelte-ignore a11y_click_events_have_key_events, a11y_no_static_element_interactions -->
       <!-- biome-ignore lint/a11y/noStaticElementInteractions: keyboard users have the same action in the inspector -->
-      <path class="handle" d={wire.d} onclick={() => page.faults.setWire(...wire.ends, !wire.cut)}>
+      <path class="handle" d={wire.d} onclick={() => faults.setWire(...wire.ends, !wire.cut)}>
         <title>{wire.cut ? 'Restore' : 'Cut'} the link between {wire.ends[0]} and {wire.ends[1]}. {describeLinkFaults(wire.ends.map((end) => role.get(end)?.role))}</title>
       </path>
     {/if}
@@ -149,7 +149,7 @@
     <path class="cross" d={cut.cross} />
   {/each}
 </svg>
-<Signals signals={page.traffic.signals} {way} />
+<Signals signals={traffic.signals} {way} />
 
 <style>
   svg {

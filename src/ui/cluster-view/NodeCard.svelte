@@ -3,8 +3,8 @@
   import type { Node as KubeNode } from '../../api/generated/types.ts';
   import type { ProcessStatus } from '../../cluster/cluster.ts';
   import Icon from '../common/Icon.svelte';
+  import { useFeatures } from '../state/features.ts';
   import { viewNode } from '../state/kube.ts';
-  import { useWorkspace } from '../state/workspace.svelte.ts';
   import type { PodAnimation } from './animation.ts';
   import type { Geometry } from './geometry.svelte.ts';
   import { type ResourceRequests, shareOf } from './model.ts';
@@ -23,47 +23,47 @@
     focus: ReadonlySet<string> | undefined;
   }
   let { process, name, node, places, asked, geometry, animation, focus }: Props = $props();
-  const page = useWorkspace();
+  const { connection, faults, lists, namespaceFilter, selection, stepping, traffic } = useFeatures();
   const kinds = { linux: 'Linux', hollow: 'hollow', docker: 'Docker' };
   const place = $derived(places.at(name));
 
   const down = $derived(process?.state === 'killed' || process?.state === 'failed');
   const view = $derived(node ? viewNode(node) : undefined);
   const word = $derived(
-    down ? 'down' : process?.state === 'starting' && view?.word !== 'Ready' ? 'starting' : (view?.word ?? (page.nodes.loaded ? 'not registered' : 'unknown')),
+    down ? 'down' : process?.state === 'starting' && view?.word !== 'Ready' ? 'starting' : (view?.word ?? (lists.nodes.loaded ? 'not registered' : 'unknown')),
   );
   const tone = $derived(down ? 'bad' : view?.word === 'Ready' ? 'ok' : 'wait');
   const cpu = $derived(shareOf(asked?.cpu, node?.status?.allocatable?.['cpu']));
   const memory = $derived(shareOf(asked?.memory, node?.status?.allocatable?.['memory']));
   const selected = $derived(
-    page.isSelected('Node', undefined, name) || (page.selection?.type === 'process' && page.selection.name === name),
+    selection.isSelected('Node', undefined, name) || (selection.current?.type === 'process' && selection.current.name === name),
   );
-  const held = $derived(page.steps.filter((gate) => gate.event.component === name).length);
-  const next = $derived(page.steps[0]?.event.component === name);
+  const held = $derived(stepping.steps.filter((gate) => gate.event.component === name).length);
+  const next = $derived(stepping.steps[0]?.event.component === name);
   const unschedulable = $derived(node?.spec?.unschedulable === true);
   /** With kube-system in view, the mirror pods are shown instead. */
-  const showsStaticPods = $derived(!down && !page.inNamespace('kube-system') && page.processes.some((each) => page.nodeOf(each.name) === name));
+  const showsStaticPods = $derived(!down && !namespaceFilter.includes('kube-system') && connection.processes.some((each) => connection.nodeOf(each.name) === name));
 </script>
 
-<div class="dock {tone}" class:busy={page.traffic.active.has(name)} class:selected class:next>
+<div class="dock {tone}" class:busy={traffic.active.has(name)} class:selected class:next>
   <button type="button"
     class="head"
-    onclick={() => (node ? page.selectObject('Node', undefined, name) : page.select({ type: 'process', name }))}
+    onclick={() => (node ? selection.selectObject('Node', undefined, name) : selection.select({ type: 'process', name }))}
     title={view?.message ?? process?.message ?? name}
     {@attach geometry.anchor(name)}
   >
     <i></i>
     <strong>{name}</strong>
     <span class="word">{word}{unschedulable ? ', cordoned' : ''}</span>
-    {#if page.cutOff.has(name)}<span class="cut"><Icon name="cut" size={12} />partitioned</span>{/if}
+    {#if faults.cutOff.has(name)}<span class="cut"><Icon name="cut" size={12} />partitioned</span>{/if}
     {#if held > 0}<span class="held">{held}<span class="visually-hidden"> {held === 1 ? 'pending step' : 'pending steps'}</span></span>{/if}
     <span class="extras">
       {#if process?.runtime}
         <span class="kind" class:linux={process.runtime !== 'hollow'}>{kinds[process.runtime]}</span>
       {/if}
       <span class="meters" title="Pod requests: {Math.round(cpu * 100)}% of allocatable CPU, {Math.round(memory * 100)}% of allocatable memory">
-        <span>cpu<b style:--share={cpu}></b></span>
-        <span>mem<b style:--share={memory}></b></span>
+        <span class="hstack">cpu<b style:--share={cpu}></b></span>
+        <span class="hstack">mem<b style:--share={memory}></b></span>
       </span>
     </span>
   </button>
@@ -74,10 +74,10 @@
     {:else if place.blocks.length === 0}
       <p class="empty">
         {#if down}
-          <button type="button" class="btn" disabled={page.readOnly} onclick={() => page.cluster?.faults.start(name)}><Icon name="power" size={14} />Start</button>
+          <button type="button" class="btn" disabled={connection.readOnly} onclick={() => connection.cluster?.faults.start(name)}><Icon name="power" size={14} />Start</button>
         {:else if process?.state === 'starting'}
           {process.message ?? 'Starting'}
-        {:else if page.pods.loaded}
+        {:else if lists.pods.loaded}
           No pods
         {/if}
       </p>
@@ -191,8 +191,6 @@
   }
 
   .meters span {
-    display: flex;
-    align-items: center;
     gap: 4px;
   }
 

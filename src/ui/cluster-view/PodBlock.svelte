@@ -2,7 +2,7 @@
 <script lang="ts">
   import type { Pull } from '../../explain/fields/image-pulls.ts';
   import { counted } from '../common/counted.ts';
-  import { useWorkspace } from '../state/workspace.svelte.ts';
+  import { useFeatures } from '../state/features.ts';
   import type { Geometry } from './geometry.svelte.ts';
   import type { PodBlock } from './model.ts';
 
@@ -16,10 +16,10 @@
     pull?: Pull | undefined;
   }
   let { block, geometry, dim = false, lit = false, unreachable = false, pull }: Props = $props();
-  const page = useWorkspace();
+  const { selection } = useFeatures();
   const name = $derived(block.pod.metadata.name);
   const namespace = $derived(block.pod.metadata.namespace);
-  const selected = $derived(page.isSelected('Pod', namespace, name));
+  const selected = $derived(selection.isSelected('Pod', namespace, name));
   const ready = $derived(`${block.view.readyContainers}/${block.view.containers}`);
   const message = $derived(pull ? `Pulling image ${pull.image}: ${pull.text}` : block.view.message);
   const word = $derived(block.view.word === 'Running' ? `Running ${ready}` : block.view.word);
@@ -36,7 +36,7 @@
   title="{name}
 {block.view.word}, {ready} ready{block.view.restarts ? `, ${counted(block.view.restarts, 'restart')}` : ''}{message ? `
 ${message}` : ''}"
-  onclick={() => page.selectObject('Pod', namespace, name)}
+  onclick={() => selection.selectObject('Pod', namespace, name)}
   {@attach geometry.anchor(`pod ${block.key}`)}
 >
   <span class="visually-hidden">Pod</span>

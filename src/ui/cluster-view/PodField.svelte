@@ -2,7 +2,7 @@
 <script lang="ts">
   import { flip } from 'svelte/animate';
   import { pullsOf } from '../../explain/fields/image-pulls.ts';
-  import { useWorkspace } from '../state/workspace.svelte.ts';
+  import { useFeatures } from '../state/features.ts';
   import type { PodAnimation } from './animation.ts';
   import type { Geometry } from './geometry.svelte.ts';
   import HeatMap from './HeatMap.svelte';
@@ -23,12 +23,12 @@
     unreachable?: boolean;
   }
   let { place, detail, most = 24, namespaces, geometry, animation, focus, unreachable = false }: Props = $props();
-  const page = useWorkspace();
+  const { lists, selection } = useFeatures();
   const { send, receive, duration } = $derived(animation);
   const selected = $derived(
-    page.selection?.type === 'object' && page.selection.kind === 'Pod' ? `${page.selection.namespace}/${page.selection.name}` : '',
+    selection.current?.type === 'object' && selection.current.kind === 'Pod' ? `${selection.current.namespace}/${selection.current.name}` : '',
   );
-  const pulls = $derived(pullsOf(page.events.items.values()));
+  const pulls = $derived(pullsOf(lists.events.items.values()));
   const dense = $derived(detail === 'blocks' && place.blocks.length > most ? 'squares' : detail);
 </script>
 
@@ -36,7 +36,7 @@
   {#each place.blocks as block, i (block.uid)}
     {@const namespace = block.pod.metadata.namespace ?? ''}
     <div
-      class="slot"
+      class="slot vstack"
       animate:flip={{ duration }}
       in:receive={{ key: block.uid }}
       out:send={{ key: block.uid }}
@@ -55,11 +55,11 @@
     </div>
   {/each}
 {:else if dense === 'heat'}
-  <HeatMap blocks={place.blocks} {focus} {selected} onpick={(pod) => page.selectObject('Pod', pod.metadata.namespace, pod.metadata.name)} />
+  <HeatMap blocks={place.blocks} {focus} {selected} onpick={(pod) => selection.selectObject('Pod', pod.metadata.namespace, pod.metadata.name)} />
 {:else}
   {#each place.groups as group (group.key)}
     <div class="group">
-      <p><strong>{namespaces ? `${group.namespace}/` : ''}{group.owner}</strong> {group.ready}/{group.blocks.length}</p>
+      <p class="truncate text-caption"><strong>{namespaces ? `${group.namespace}/` : ''}{group.owner}</strong> {group.ready}/{group.blocks.length}</p>
       <div class="squares" class:unreachable>
         {#each group.blocks as block (block.uid)}
           {@const { name, namespace } = block.pod.metadata}
@@ -70,7 +70,7 @@
             aria-label="Pod {name} {block.view.word}"
             title="{name}
 {block.view.word}"
-            onclick={() => page.selectObject('Pod', namespace, name)}
+            onclick={() => selection.selectObject('Pod', namespace, name)}
           ></button>
         {/each}
       </div>
@@ -80,8 +80,6 @@
 
 <style>
   .slot {
-    display: flex;
-    flex-direction: column;
     justify-content: flex-end;
     max-width: 100%;
   }
@@ -98,12 +96,7 @@
   }
 
   p {
-    font-size: var(--t-xs);
-    color: var(--ink-2);
     font-variant-numeric: tabular-nums;
-    overflow: hidden;
-    text-overflow: ellipsis;
-    white-space: nowrap;
   }
 
   .squares {

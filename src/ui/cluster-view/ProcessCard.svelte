@@ -2,7 +2,7 @@
 <script lang="ts">
   import type { ProcessStatus } from '../../cluster/cluster.ts';
   import Icon from '../common/Icon.svelte';
-  import { useWorkspace } from '../state/workspace.svelte.ts';
+  import { useFeatures } from '../state/features.ts';
   import type { Geometry } from './geometry.svelte.ts';
 
   interface Props {
@@ -15,19 +15,19 @@
     thin?: boolean;
   }
   let { process, geometry, leads = false, note = '', label = process.name, thin = false }: Props = $props();
-  const page = useWorkspace();
+  const { faults, selection, stepping, traffic } = useFeatures();
   const up = $derived(process.state === 'running');
-  const selected = $derived(page.selection?.type === 'process' && page.selection.name === process.name);
-  const doing = $derived(page.traffic.active.get(process.name));
-  const held = $derived(page.steps.filter((gate) => gate.event.component === process.name).length);
-  const next = $derived(page.steps[0]?.event.component === process.name);
-  const state = $derived(up ? (page.cutOff.has(process.name) ? 'partitioned' : '') : process.state === 'killed' ? 'down' : process.state);
+  const selected = $derived(selection.current?.type === 'process' && selection.current.name === process.name);
+  const doing = $derived(traffic.active.get(process.name));
+  const held = $derived(stepping.steps.filter((gate) => gate.event.component === process.name).length);
+  const next = $derived(stepping.steps[0]?.event.component === process.name);
+  const state = $derived(up ? (faults.cutOff.has(process.name) ? 'partitioned' : '') : process.state === 'killed' ? 'down' : process.state);
 </script>
 
 <button type="button"
   class="card"
   class:thin
-  class:cut={up && page.cutOff.has(process.name)}
+  class:cut={up && faults.cutOff.has(process.name)}
   class:down={process.state === 'killed' || process.state === 'failed'}
   class:starting={process.state === 'starting'}
   class:leads={leads && up}
@@ -35,7 +35,7 @@
   class:selected
   class:next
   title={doing ?? process.message ?? process.name}
-  onclick={() => page.select({ type: 'process', name: process.name })}
+  onclick={() => selection.select({ type: 'process', name: process.name })}
   {@attach geometry.anchor(process.name)}
 >
   <span class="name">{label}</span>

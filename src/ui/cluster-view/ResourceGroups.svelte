@@ -1,6 +1,6 @@
 <!-- Objects other than pods, grouped below the nodes. -->
 <script lang="ts">
-  import { useWorkspace } from '../state/workspace.svelte.ts';
+  import { useFeatures } from '../state/features.ts';
   import type { Geometry } from './geometry.svelte.ts';
   import type { Chip, ResourceGroup } from './resource-groups.ts';
 
@@ -12,7 +12,7 @@
     onpoint: (chip: Chip | undefined) => void;
   }
   let { resourceGroups, geometry, found, onpoint }: Props = $props();
-  const page = useWorkspace();
+  const { lists, selection } = useFeatures();
   const most = 14;
   let whole = $state.raw<ReadonlySet<string>>(new Set());
 
@@ -26,14 +26,14 @@
   {#each resourceGroups as resourceGroup (resourceGroup.title)}
     {#if resourceGroup.chips.length > 0 || resourceGroup.empty}
       {@const chips = shown(resourceGroup)}
-      <section aria-label={resourceGroup.title}>
-        <h3 {@attach geometry.anchor(`label ${resourceGroup.title}`)}>{resourceGroup.title}</h3>
+      <section class="hstack" aria-label={resourceGroup.title}>
+        <h3 class="text-caption" {@attach geometry.anchor(`label ${resourceGroup.title}`)}>{resourceGroup.title}</h3>
         {#each chips as chip (chip.key)}
           <button type="button"
             class="chip {chip.tone}"
-            class:selected={page.isSelected(chip.kind, chip.namespace, chip.name)}
+            class:selected={selection.isSelected(chip.kind, chip.namespace, chip.name)}
             title="{chip.kind} {chip.name}"
-            onclick={() => page.selectObject(chip.kind, chip.namespace, chip.name)}
+            onclick={() => selection.selectObject(chip.kind, chip.namespace, chip.name)}
             onpointerenter={() => onpoint(chip)}
             onpointerleave={() => onpoint(undefined)}
             onfocus={() => onpoint(chip)}
@@ -45,7 +45,7 @@
             <span class="note">{chip.note}</span>
           </button>
         {:else}
-          <p>{found && resourceGroup.chips.length > 0 ? 'No matches.' : page.serving && page.nodes.state === 'loading' ? 'Unknown without an API server.' : resourceGroup.empty}</p>
+          <p class="text-muted">{found && resourceGroup.chips.length > 0 ? 'No matches.' : lists.serving && lists.nodes.state === 'loading' ? 'Unknown without an API server.' : resourceGroup.empty}</p>
         {/each}
         {#if !found && resourceGroup.chips.length > most}
           <button type="button"
@@ -73,9 +73,7 @@
   }
 
   section {
-    display: flex;
     flex-wrap: wrap;
-    align-items: center;
     align-content: flex-start;
     gap: 8px;
     min-width: 0;
@@ -83,15 +81,8 @@
 
   h3 {
     margin-right: 2px;
-    font-size: var(--t-xs);
     font-weight: 600;
-    color: var(--ink-2);
     white-space: nowrap;
-  }
-
-  p {
-    font-size: var(--t-s);
-    color: var(--ink-3);
   }
 
   .chip {

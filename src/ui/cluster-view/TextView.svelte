@@ -1,32 +1,32 @@
 <!-- The cluster view as text, with a live region that announces changes to screen readers. -->
 <script lang="ts">
   import { onMount } from 'svelte';
+  import { useFeatures } from '../state/features.ts';
   import { viewNode } from '../state/kube.ts';
   import { repeat } from '../state/page-time.ts';
-  import { useWorkspace } from '../state/workspace.svelte.ts';
   import type { Places } from './pod-groups.ts';
   import type { ResourceGroup } from './resource-groups.ts';
   import { changesBetween, type Line, toneCounts } from './text-view.ts';
 
   let { places, resourceGroups }: { places: Places; resourceGroups: readonly ResourceGroup[] } = $props();
-  const page = useWorkspace();
+  const { connection, faults, lists, selection } = useFeatures();
   let news = $state.raw<{ text: string }[]>([]);
 
   const object = (kind: string, namespace: string | undefined, name: string, state: string): Line => ({
     name: `${kind} ${name}${namespace && namespace !== 'default' ? ` in ${namespace}` : ''}`,
     state,
-    open: () => page.selectObject(kind, namespace, name),
+    open: () => selection.selectObject(kind, namespace, name),
   });
 
   function faultKindOf(name: string): string | undefined {
-    const state = page.processes.find((each) => each.name === name)?.state ?? 'running';
-    return state !== 'running' ? state : page.cutOff.has(name) ? 'partitioned' : undefined;
+    const state = connection.processes.find((each) => each.name === name)?.state ?? 'running';
+    return state !== 'running' ? state : faults.cutOff.has(name) ? 'partitioned' : undefined;
   }
 
   function partOf(name: string, role: string): string {
     if (role === 'kube-apiserver') return 'serving';
-    if (role === 'etcd') return page.etcdLeader === name ? 'leader' : 'not the leader';
-    return page.holderOf(role) === name ? 'leader' : 'standby';
+    if (role === 'etcd') return connection.etcdLeader === name ? 'leader' : 'not the leader';
+    return lists.holderOf(role) === name ? 'leader' : 'standby';
   }
 
   /** Large numbers of pods are summarized by owner. */
@@ -40,13 +40,13 @@
   const parts = $derived<[string, Line[]][]>([
     [
       'Control plane',
-      page.processes
+      connection.processes
         .filter(({ role }) => role !== 'node')
-        .map(({ name, role }) => ({ name, state: [faultKindOf(name) ?? partOf(name, role), page.nodeOf(name)].filter(Boolean).join(', static pod on '), open: () => page.select({ type: 'process', name }) })),
+        .map(({ name, role }) => ({ name, state: [faultKindOf(name) ?? partOf(name, role), connection.nodeOf(name)].filter(Boolean).join(', static pod on '), open: () => selection.select({ type: 'process', name }) })),
     ],
     [
       'Nodes',
-      page.nodes.all.map((node) => {
+      lists.nodes.all.map((node) => {
         const facts = [faultKindOf(node.metadata.name), `status ${viewNode(node).word}`, node.spec?.unschedulable && 'cordoned'];
         return object('Node', undefined, node.metadata.name, facts.filter(Boolean).join(', '));
       }),
@@ -68,7 +68,7 @@
   });
 </script>
 
-<section class="scroll sized" aria-label="Cluster view as text">
+<section class="scroll sized fill-height" aria-label="Cluster view as text">
   {#each parts.filter(([, lines]) => lines.length > 0) as [title, lines] (title)}
     <div>
       <h3>{title}</h3>
@@ -89,8 +89,6 @@
 
 <style>
   section {
-    flex: 1;
-    min-height: 0;
     display: grid;
     grid-template-columns: repeat(auto-fill, minmax(min(300px, 100%), 1fr));
     align-content: start;

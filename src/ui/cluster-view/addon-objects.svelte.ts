@@ -1,10 +1,13 @@
 // Watches the custom resources that the cluster view shows. Loaded once an add-on that has any is installed.
 
+import { uiAddons } from '../addons/registry.ts';
+import type { Features } from '../state/features.ts';
 import type { KubeObject } from '../state/kube.ts';
 import { LiveList } from '../state/live-list.svelte.ts';
-import type { Workspace } from '../state/workspace.svelte.ts';
-import { type AddonKind, addonChip, addonKinds } from './addon-chips.ts';
+import { type AddonKind, addonChip } from './addon-chips.ts';
 import type { Chip } from './resource-groups.ts';
+
+type Dependencies = Pick<Features, 'connection' | 'lists' | 'namespaceFilter'>;
 
 export interface AddonObjects {
   /** The chips that belong in the resource group with this title. */
@@ -12,19 +15,19 @@ export interface AddonObjects {
   stop(): void;
 }
 
-function watchKind(page: Workspace, { apiGroup, resource, kind, systemNamespace }: AddonKind): () => KubeObject[] {
+function watchKind(page: Dependencies, { apiGroup, resource, kind, systemNamespace }: AddonKind): () => KubeObject[] {
   const list = new LiveList(`/apis/${apiGroup}/v1/${resource}`, `${apiGroup}/v1`, kind);
-  const installed = $derived(page.namespaces.now.has(systemNamespace));
+  const installed = $derived(page.lists.namespaces.now.has(systemNamespace));
   $effect(() => {
-    const { cluster } = page;
+    const { cluster } = page.connection;
     if (!cluster || !installed) return;
     list.open((path, init) => cluster.fetch(path, init));
     return () => list.close();
   });
   $effect(() => {
-    const { past } = page;
+    const { past } = page.connection;
     const show = (items: typeof list.past) => {
-      if (page.past === past) list.past = items;
+      if (page.connection.past === past) list.past = items;
     };
     if (past && installed)
       list.read(past.fetch).then(
@@ -33,13 +36,14 @@ function watchKind(page: Workspace, { apiGroup, resource, kind, systemNamespace 
       );
     else show(undefined);
   });
-  return () => (installed ? list.all.filter(({ metadata }) => page.inNamespace(metadata.namespace)) : []);
+  return () => (installed ? list.all.filter(({ metadata }) => page.namespaceFilter.includes(metadata.namespace)) : []);
 }
 
-export function watchAddonObjects(page: Workspace): AddonObjects {
+export async function watchAddonObjects(page: Dependencies): Promise<AddonObjects> {
+  const kinds = await Promise.all(uiAddons.map(async ({ chips }) => (await chips?.())?.kinds ?? []));
   let watched: { kind: AddonKind; objects: () => KubeObject[] }[] = [];
   const stop = $effect.root(() => {
-    watched = addonKinds.map((kind) => ({ kind, objects: watchKind(page, kind) }));
+    watched = kinds.flat().map((kind) => ({ kind, objects: watchKind(page, kind) }));
   });
   return {
     stop,

@@ -1,7 +1,7 @@
 // Summarizes each object other than a pod as a chip with a short status and its related pods.
 
+import { rootCertificateConfigMaps } from '../../addons/system-namespaces.ts';
 import type { Pod, Service, V2HorizontalPodAutoscaler } from '../../api/generated/types.ts';
-import { rootCertificateConfigMaps } from '../../api/system-namespaces.ts';
 import { selects } from '../../explain/diagnose/network/isolation.ts';
 import { counted } from '../common/counted.ts';
 import { type KubeObject, keyOf } from '../state/kube.ts';

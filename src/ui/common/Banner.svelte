@@ -15,7 +15,7 @@
   let { icon, warns = false, label, children, actions }: Props = $props();
 </script>
 
-<section class="line sized" aria-label={label} class:warns role={warns ? 'status' : undefined}>
+<section class="banner line sized" aria-label={label} class:warns role={warns ? 'status' : undefined}>
   <Icon name={icon} size={14} />
   <p>{@render children()}</p>
   {@render actions()}
@@ -23,15 +23,9 @@
 
 <style>
   .line {
-    flex: none;
-    display: flex;
-    align-items: center;
     gap: 8px;
     min-height: 38px;
     padding: 4px 8px 4px 14px;
-    border-bottom: 1px solid var(--line);
-    background: var(--accent-soft);
-    font-size: var(--t-s);
     color: var(--ink);
   }
 
@@ -40,14 +34,11 @@
   }
 
   p {
-    flex: 1;
-    min-width: 0;
     display: -webkit-box;
     -webkit-box-orient: vertical;
     -webkit-line-clamp: 2;
     line-clamp: 2;
     overflow: hidden;
-    overflow-wrap: anywhere;
     font-variant-numeric: tabular-nums;
   }
 

@@ -2,6 +2,7 @@
 <script lang="ts">
   import type { Snippet } from 'svelte';
   import Icon from './Icon.svelte';
+  import LoadFailureBanner from './LoadFailureBanner.svelte';
 
   interface Props {
     title: string;
@@ -28,6 +29,7 @@
     {#if variant !== 'page'}<h2>{title}</h2>{/if}
     {#if variant !== 'prompt'}<button type="button" class="icon-btn" aria-label="Close" onclick={close}><Icon name="close" /></button>{/if}
   </header>
+  <LoadFailureBanner />
   {@render children()}
 </dialog>
 

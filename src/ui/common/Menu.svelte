@@ -3,6 +3,7 @@
   export interface MenuItem {
     label: string;
     note?: string;
+    shortcut?: string;
     checked?: boolean;
     /** `checked` is an independent switch, not one choice of several. */
     toggle?: boolean;
@@ -32,14 +33,24 @@
   /** Pixels between the button and the edge of the window. */
   let room = $state(0);
   let root: HTMLElement;
+  /** Where a context menu was requested, and the element that had the focus. */
+  let context = $state.raw<{ x: number; y: number; opener: HTMLElement }>();
 
   function buttons(): HTMLElement[] {
     return [...root.querySelectorAll<HTMLElement>('[role^="menuitem"]:not(:disabled)')];
   }
 
+  /** Opens it as a context menu. */
+  export function openAt(event: MouseEvent): void {
+    event.preventDefault();
+    context = { x: Math.min(event.clientX, innerWidth - 220), y: event.clientY, opener: document.activeElement as HTMLElement };
+    open = false;
+    void toggle();
+  }
+
   async function toggle() {
     open = !open;
-    const { top, bottom } = root.getBoundingClientRect();
+    const { top, bottom } = context ? { top: context.y, bottom: context.y } : root.getBoundingClientRect();
     up = bottom > innerHeight * 0.6;
     room = (up ? top : innerHeight - bottom) - 16;
     if (open) {
@@ -50,7 +61,8 @@
 
   function close(refocus: boolean) {
     open = false;
-    if (refocus) root.querySelector<HTMLElement>('button')?.focus();
+    if (refocus) (context?.opener ?? root.querySelector<HTMLElement>('button'))?.focus();
+    context = undefined;
   }
 
   function key(event: KeyboardEvent) {
@@ -74,11 +86,11 @@
 <!-- svelte-ignore a11y_no_static_element_interactions -->
 <!-- biome-ignore lint/a11y/noStaticElementInteractions: only handles events that bubble from its buttons -->
 <div class="menu" bind:this={root} onkeydown={key}>
-  <button type="button" class={className} aria-haspopup="menu" aria-expanded={open} aria-label={value ? `${label}: ${value}` : label} title={label} onclick={toggle}>
+  <button type="button" class={className} aria-haspopup="menu" aria-expanded={open} aria-label={value ? `${label}: ${value}` : label} title={label} onclick={() => (open ? close(false) : toggle())}>
     {@render children()}
   </button>
   {#if open}
-    <div class="list {align}" class:up style:--room="{room}px" role="menu" aria-label={label}>
+    <div class="list {align}" class:up class:context style:--x="{context?.x ?? 0}px" style:--y="{context?.y ?? 0}px" style:--room="{room}px" role="menu" aria-label={label}>
       {#each items as item (item.label + item.note)}
         {#if item.separated}<hr />{/if}
         <!-- biome-ignore lint/a11y/useAriaPropsSupportedByRole: it is set only for the roles that support it -->
@@ -92,6 +104,7 @@
             item.action();
           }}
         >
+          {#if item.shortcut}<small class="shortcut" aria-hidden="true">{item.shortcut}</small>{/if}
           <span>{item.label}</span>
           {#if item.note}<small>{item.note}</small>{/if}
         </button>
@@ -140,6 +153,15 @@
     left: 0;
   }
 
+  .context {
+    position: fixed;
+    inset: calc(var(--y) / var(--size)) auto auto calc(var(--x) / var(--size));
+  }
+
+  .context.up {
+    translate: 0 -100%;
+  }
+
   .list button {
     display: block;
     width: 100%;
@@ -173,6 +195,15 @@
     font-size: var(--t-xs);
     white-space: normal;
     max-width: 280px;
+  }
+
+  .shortcut {
+    float: right;
+    margin: 2px 0 0 16px;
+  }
+
+  .list:has(.shortcut) {
+    width: 220px;
   }
 
   @media (max-width: 820px) {

@@ -53,7 +53,7 @@ test('in a narrow window the focus goes along from pane to pane', async () => {
   await page.viewport(390, 844);
   const { screen, cluster } = await openReady();
   await enter(screen.getByRole('button', { name: 'Open editor' }));
-  await expect.element(screen.getByRole('tab', { name: 'web.yaml' })).toHaveFocus();
+  await expect.element(screen.getByRole('button', { name: 'File tree' })).toHaveFocus();
   await enter(screen.getByRole('button', { name: 'Cluster', exact: true }));
   const server = screen.getByRole('button', { name: /^kube-apiserver-1/ });
   await enter(server);

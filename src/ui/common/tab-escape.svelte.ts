@@ -9,8 +9,8 @@ export class TabEscape {
     const inside = (event.target as Element).closest('.monaco-editor, .xterm');
     if (event.key === 'Tab' && this.from && inside) event.stopImmediatePropagation();
     if (event.key === 'Shift') return;
-    // Escape closes an open editor widget instead.
-    const open = document.querySelector('.suggest-widget.visible, .find-widget.visible');
+    // Escape closes an open editor widget, or leaves a Vim mode, instead.
+    const open = document.querySelector('.suggest-widget.visible, .find-widget.visible, .vim-uses-escape:focus-within');
     const leaves = event.key === 'Escape' && inside && !open;
     this.from = leaves ? (inside.matches('.xterm') ? 'terminal' : 'editor') : undefined;
   };

@@ -6,6 +6,8 @@
 
   interface Props {
     outcome: Outcome;
+    /** False once the file has been edited. */
+    canFix: boolean;
     onreveal: (problem: Mistake) => void;
     /** Replaces the file with the fixed text. */
     onfix: (text: string) => void;
@@ -14,36 +16,37 @@
     /** Shows the effects in the timeline. Absent if nothing changed. */
     onfollow?: (() => void) | undefined;
   }
-  let { outcome, onreveal, onfix, onfixall, onclose, onfollow }: Props = $props();
+  let { outcome, canFix, onreveal, onfix, onfixall, onclose, onfollow }: Props = $props();
   const fixes = $derived(outcome.problems.filter((problem) => problem.fix).length);
   const shown = $derived(outcome.done.length + outcome.failed.length + outcome.problems.length > 0);
 </script>
 
 {#if shown}
-  <div class="answer sized" class:bad={!outcome.ok} role="status">
-    <div class="lines scroll">
+  <div class="answer sized" class:bad={!outcome.ok} class:stale={outcome.ok && !canFix} role="status">
+    <div class="lines scroll fill-width">
       {#each outcome.done as line, i (i)}<p class="mono done"><Icon name="check" size={13} />{line}</p>{/each}
+      {#if outcome.ok && outcome.isPartial}<p>Only this document was applied. The Apply button below applies the whole file.</p>{/if}
       {#if outcome.problems.length === 0}
-        {#each outcome.failed as line, i (i)}<p class="mono failed">{line}</p>{/each}
+        {#each outcome.failed as line, i (i)}<p class="mono failed text-error">{line}</p>{/each}
       {:else}
-        {#if fixes > 1}<button type="button" class="btn fix all" onclick={onfixall}>Fix all {fixes}</button>{/if}
+        {#if canFix && fixes > 1}<button type="button" class="btn fix all" onclick={onfixall}>Fix all {fixes}</button>{/if}
         <ul>
           {#each outcome.problems as problem, i (i)}
-            <li>
+            <li class="wrap-row">
               <button type="button" class="place" onclick={() => onreveal(problem)}>Line {problem.line}</button>
               <span>{#each problem.message.split('`') as part, at (at)}{#if at % 2}<code>{part}</code>{:else}{part}{/if}{/each}</span>
-              {#if problem.fix}<button type="button" class="btn fix" onclick={() => onfix(problem.fix!.text)}>{problem.fix.label}</button>{/if}
+              {#if canFix && problem.fix}<button type="button" class="btn fix" onclick={() => onfix(problem.fix!.text)}>{problem.fix.label}</button>{/if}
             </li>
           {/each}
         </ul>
         {#if outcome.failed.length > 0}
           <details>
             <summary>kubectl output</summary>
-            {#each outcome.failed as line, i (i)}<p class="mono failed">{line}</p>{/each}
+            {#each outcome.failed as line, i (i)}<p class="mono failed text-error">{line}</p>{/each}
           </details>
         {/if}
       {/if}
-      {#if onfollow}<button type="button" class="follow" onclick={onfollow}>Show what happened</button>{/if}
+      {#if onfollow}<button type="button" class="follow text-link" onclick={onfollow}>Show what happened</button>{/if}
     </div>
     <button type="button" class="icon-btn" aria-label="Dismiss the result" onclick={onclose}><Icon name="close" size={14} /></button>
   </div>
@@ -64,8 +67,6 @@
   }
 
   .lines {
-    flex: 1;
-    min-width: 0;
     max-height: 100%;
     align-self: stretch;
     padding: 7px 4px 7px 12px;
@@ -84,12 +85,14 @@
     color: var(--ready);
   }
 
-  .done :global(svg) {
-    align-self: center;
+  .stale,
+  .stale .done {
+    background: none;
+    color: var(--ink-2);
   }
 
-  .failed {
-    color: var(--failed);
+  .done :global(svg) {
+    align-self: center;
   }
 
   ul {
@@ -98,8 +101,6 @@
   }
 
   li {
-    display: flex;
-    flex-wrap: wrap;
     align-items: baseline;
     gap: 2px 8px;
   }
@@ -114,7 +115,6 @@
     padding: 0 3px;
     border-radius: 3px;
     background: color-mix(in srgb, var(--ink-3) 16%, transparent);
-    font-family: var(--mono);
     font-size: 0.95em;
   }
 
@@ -150,8 +150,6 @@
 
   .follow {
     margin-top: 2px;
-    color: var(--accent);
-    text-decoration: underline;
     text-underline-offset: 3px;
   }
 

@@ -1,55 +1,75 @@
 <!-- The editor: file tabs, Monaco (a textarea until it loads), Apply, Delete and their result. -->
 <script lang="ts">
   import { onMount, tick, untrack } from 'svelte';
-  import type { Problem } from '../../kubectl/advice/locate.ts';
-  import { messageOf } from '../../lib/errors.ts';
+  import type { Place } from '../../kubectl/advice/locate.ts';
+  import { formatSize } from '../../lib/encoding/bytes.ts';
+  import { plainLines } from '../../lib/encoding/text.ts';
   import { isYours } from '../../trace/event.ts';
+  import { download } from '../common/download.ts';
   import Icon from '../common/Icon.svelte';
-  import { useWorkspace } from '../state/workspace.svelte.ts';
-  import ApplyResult from './ApplyResult.svelte';
-  import { applyOrDelete, type Outcome } from './apply.ts';
-  import FileTabs from './FileTabs.svelte';
+  import { useFeatures } from '../state/features.ts';
   import type { TextEditor } from './monaco.ts';
   import { scheduleMonacoPreload } from './monaco-preload.ts';
-  import ProgramPanel from './ProgramPanel.svelte';
+  import type ProgramPanel from './ProgramPanel.svelte';
+  import type { ProblemState } from './problems/problem-state.svelte.ts';
+  import Project from './project/Project.svelte';
   import { isCode } from './user-code.ts';
 
   // Lazy, because the YAML parser is larger than the rest of the initial bundle.
   const locating = () => import('../../kubectl/advice/locate.ts');
-  const page = useWorkspace();
-  const files = page.files;
+  const programPanel = () => import('./ProgramPanel.svelte');
+  const features = useFeatures();
+  const { connection, editorState, files, layout, lists, namespaceFilter, timeline, traffic } = features;
   const mac = /Mac|iP(hone|ad)/.test(navigator.platform);
   let box: HTMLElement;
   let editor = $state.raw<TextEditor | undefined>();
-  let working = $state<'apply' | 'delete' | ''>('');
-  let outcomes = $state.raw<Readonly<Record<string, Outcome>>>({});
+  let extensions = $state.raw<{ problems: ProblemState; stop(): void } | undefined>();
+  const { working, outcomes } = $derived(editorState);
   const file = $derived(files.open);
+  const openName = $derived(files.openName);
+  /** Undefined for a file that cannot be edited. */
+  const shownText = $derived(file?.kind === 'text' ? plainLines(file.text) : undefined);
   const outcome = $derived(file ? outcomes[file.name] : undefined);
   /** Highlights Apply until something is deployed. */
-  const invite = $derived(page.serving && page.hasStarted && !page.readOnly && !page.deployments.allNow.some(({ metadata }) => page.inNamespace(metadata.namespace)) && outcome === undefined);
-  const code = $derived(file !== undefined && isCode(file.name) ? file : undefined);
+  const invite = $derived(lists.serving && connection.hasStarted && !connection.readOnly && !lists.deployments.allNow.some(({ metadata }) => namespaceFilter.includes(metadata.namespace)) && outcome === undefined);
+  const code = $derived(shownText !== undefined && isCode(openName) ? file : undefined);
+  const canApply = $derived(shownText !== undefined || /\.(ya?ml|json)$/.test(openName));
+  const mayRender = $derived(editorState.assistance && !editorState.awaitsLesson && /Chart\.|values|templates\/|ustomization/.test(openName));
   let ownCode: ProgramPanel | undefined = $state();
-  const isEdit = $derived(file !== undefined && page.editing.name === file.name);
+  const session = $derived(editorState.session);
 
-  /** The YAML language worker starts only once the user interacts with the editor. */
+  /** Extensions start only once the user interacts with the editor. */
   let touch = $state(() => {});
   const touched = new Promise<void>((resolve) => {
     touch = resolve;
   });
 
+  // Stepping highlights fields in the manifest.
+  $effect(() => {
+    if (features.stepping.conductor.paused) touch();
+  });
+
+  // Each buffer starts with a fresh undo history.
+  $effect(() => {
+    const current = session;
+    if (!current) return;
+    touch();
+    return () => current.ended && editor?.forget(current.name);
+  });
+
   onMount(() => {
     let gone = false;
-    if (!page.layout.narrow && !page.plainEditor) void load();
+    if (!layout.narrow && !editorState.plain) void load();
     async function load() {
-      await Promise.race([touched, scheduleMonacoPreload(() => page.hasStarted && page.traffic.isCalm)]);
-      const { openEditor, useSchema } = await import('./monaco.ts');
+      await Promise.race([touched, scheduleMonacoPreload(() => connection.hasStarted && traffic.isCalm)]);
+      const { openEditor } = await import('./monaco.ts');
       if (gone) return;
       const opened = openEditor(box, {
-        dark: page.layout.dark,
+        dark: layout.dark,
         typed: (name, text) => {
           files.typed(name, text);
         },
-        apply: () => void run('apply'),
+        apply: () => void run(),
       });
       // Text typed before Monaco loaded is already in `files`.
       const at = plain && document.activeElement === plain ? plain.selectionStart : undefined;
@@ -59,88 +79,74 @@
         if (!gone) opened.goOn(at);
       }
       await touched;
-      const [{ editorSchema }, { loadDescriptions }] = await Promise.all([
-        import('../../api/editor-schema.ts'),
-        import('../../api/openapi-v3.ts'),
-      ]);
-      const descriptions = await loadDescriptions();
-      if (!gone) useSchema(editorSchema(descriptions));
+      const { startExtensions } = await import('./extensions/host.svelte.ts');
+      if (!gone) extensions = startExtensions(opened, features);
     }
-    const ends = files.onReplaced((name, text) => editor?.replace(name, text));
     return () => {
       gone = true;
-      ends();
+      extensions?.stop();
       editor?.close();
     };
   });
 
   $effect(() => {
-    const name = files.openName;
-    const open = editor;
-    untrack(() => {
-      const text = files.open?.text;
-      if (open && text !== undefined) open.show(name, text);
-    });
+    if (shownText !== undefined) editor?.show(openName, shownText);
   });
 
   $effect(() => {
-    if (file && editor) editor.mark(file.name, outcomes[file.name]?.problems ?? []);
+    for (const name of Object.keys(outcomes)) if (!files.get(name)) editorState.setOutcome(name, undefined);
   });
 
   $effect(() => {
-    editor?.setDark(page.layout.dark);
+    editor?.setDark(layout.dark);
   });
 
   $effect(() => {
-    const at = page.highlightedField;
+    const at = editorState.highlightedField;
     const open = editor;
     if (!open) return;
-    const text = at && files.openName === at.file ? untrack(() => files.open?.text) : undefined;
+    const text = at && openName === at.file ? untrack(() => shownText) : undefined;
     if (!at || text === undefined) {
       open.point(undefined);
       return;
     }
     void locating().then(({ locateAnywhere }) => {
-      if (page.highlightedField === at) open.point(locateAnywhere(text, at.path));
+      if (editorState.highlightedField === at) open.point(locateAnywhere(text, at.path));
     });
   });
 
   $effect(() => {
-    editor?.setScale(page.layout.scale);
+    editor?.setScale(layout.scale);
   });
 
   let plain: HTMLTextAreaElement | undefined = $state();
   $effect(() => {
-    if (page.layout.editorFocus > 0) untrack(() => (editor ? editor.focus() : plain?.focus()));
+    if (layout.editorFocus > 0) untrack(() => (editor ? editor.focus() : plain?.focus()));
   });
 
-  async function run(verb: 'apply' | 'delete') {
-    const at = files.open;
-    const cluster = page.cluster;
-    if (!at || working) return;
-    if (isEdit) {
-      page.editing.save();
-      return;
+  $effect(() => {
+    const place = editorState.revealed;
+    if (!place) return;
+    editorState.revealed = undefined;
+    void tick().then(() => reveal(place));
+  });
+
+  async function run() {
+    if (!file || working) return;
+    if (session) return session.save();
+    if (code) {
+      await programPanel();
+      await tick();
+      return ownCode?.run();
     }
-    if (ownCode) return ownCode.run();
-    if (!cluster) return;
-    working = verb;
-    try {
-      const result = await applyOrDelete(verb, at, (args, fetch) => page.kubectl(args, fetch), (path, init) => cluster.fetch(path, init), page.kubectlIo().realCluster);
-      outcomes = { ...outcomes, [at.name]: result };
-      if (verb === 'apply' && result.ok) files.markApplied(at);
-    } catch (error) {
-      const failed = [messageOf(error)];
-      outcomes = { ...outcomes, [at.name]: { ok: false, done: [], failed, problems: [] } };
-    } finally {
-      working = '';
-    }
+    touch();
+    await editorState.apply(file.name);
   }
 
   /** The user's latest write to the first object in the open file that has one. */
   async function lastChange() {
     const { objectsIn } = await locating();
-    const ours = page.cluster?.trace.events({ gates: ['committed'] }).filter(isYours) ?? [];
+    const ours = connection.cluster?.trace.events({ gates: ['committed'] }).filter(isYours) ?? [];
     const changes = objectsIn(file?.text ?? '').map((object) =>
       ours.findLast(({ subject }) => subject?.kind === object.kind && subject.name === object.name),
     );
@@ -150,24 +156,24 @@
   async function follow() {
     const event = await lastChange();
     if (!event) return;
-    page.timeline.ask(event, 'outcome');
-    page.layout.showBottomPanel('timeline');
+    timeline.ask(event, 'outcome');
+    layout.showBottomPanel('timeline');
   }
 
   function key(event: KeyboardEvent) {
     if (event.key === 'Enter' && (event.ctrlKey || event.metaKey)) {
       event.preventDefault();
-      void run('apply');
+      void run();
     }
   }
 
-  function reveal(problem: Problem) {
+  function reveal(place: Place) {
     if (editor) {
-      editor.reveal(problem);
+      editor.reveal(place);
       return;
     }
-    const text = file?.text ?? '';
-    const start = text.split('\n').slice(0, problem.line - 1).join('\n').length + (problem.line > 1 ? 1 : 0);
+    const text = shownText ?? '';
+    const start = text.split('\n').slice(0, place.line - 1).join('\n').length + (place.line > 1 ? 1 : 0);
     plain?.focus();
     plain?.setSelectionRange(start, start + (text.slice(start).indexOf('\n') + 1 || text.length - start));
   }
@@ -176,35 +182,35 @@
   async function fixed(text: string) {
     if (!file) return;
     const { name } = file;
-    files.put(name, text);
+    files.typed(name, text);
+    const saved = files.get(name)?.text;
     const { findMistakes } = await import('../../kubectl/advice/index.ts');
     const problems = findMistakes(text);
     const done = problems.length === 0 ? ['Fixed. Apply the file again.'] : [];
-    outcomes = { ...outcomes, [name]: { ok: problems.length === 0, done, failed: [], problems } };
+    editorState.setOutcome(name, { ok: problems.length === 0, done, failed: [], problems, text: saved });
   }
 
   async function fixAll() {
     const { fixAll } = await import('../../kubectl/advice/index.ts');
     if (file) await fixed(fixAll(file.text));
   }
-
-  function forget(name: string) {
-    files.remove(name);
-    editor?.forget(name);
-    const { [name]: _, ...rest } = outcomes;
-    outcomes = rest;
-  }
 </script>
 
-<FileTabs onremove={forget} />
+<Project>
 <!-- svelte-ignore a11y_no_static_element_interactions -->
 <!-- biome-ignore lint/a11y/noStaticElementInteractions: only handles events that bubble from the editor -->
-<div class="text" onkeydown={editor ? undefined : key} onpointerenter={touch} onfocusin={touch}>
+<div class="text fill-height" inert={session?.loading} onkeydown={editor ? undefined : key} onpointerenter={touch} onfocusin={touch}>
   {#if !file}
     <div class="empty">
       <Icon name="file" size={28} />
-      <p>No file is open. A manifest defines one or more Kubernetes objects in YAML, separated by <code>---</code>.</p>
+      <p>No file is open. Choose one in the file tree, or create one.</p>
       <button type="button" class="btn" onclick={() => files.create()}><Icon name="plus" size={14} />New file</button>
+    </div>
+  {:else if shownText === undefined}
+    <div class="empty">
+      <Icon name="file" size={28} />
+      <p>This file ({formatSize(file.bytes.length)}) is {file.kind === 'large' ? 'too large to edit' : 'not UTF-8 text, so it cannot be edited'} here. Commands in the terminal can use it.</p>
+      <button type="button" class="btn" onclick={() => download(file.name, file.bytes, 'application/octet-stream')}>Download</button>
     </div>
   {:else if !editor}
     <textarea
@@ -214,54 +220,63 @@
       autocapitalize="off"
       autocomplete="off"
       aria-label="YAML editor"
-      value={file.text}
+      value={shownText}
       oninput={(event) => files.typed(file.name, event.currentTarget.value)}
     ></textarea>
   {/if}
-  <div class="monaco" class:hidden={!editor || !file} bind:this={box}></div>
+  <div class="monaco" class:hidden={!editor || shownText === undefined} bind:this={box}></div>
 </div>
-{#if code}
-  <ProgramPanel bind:this={ownCode} name={code.name} text={code.text} {editor} />
-{:else}
-{#if outcome && !isEdit}
-  <ApplyResult
-    {outcome}
-    onreveal={reveal}
-    onfix={(text) => void fixed(text)}
-    onfixall={() => void fixAll()}
-    onfollow={outcome.done.some((line) => / (created|configured|deleted)/.test(line)) ? follow : undefined}
-    onclose={() => {
-      if (file) outcomes = { ...outcomes, [file.name]: { ...outcome, done: [], failed: [], problems: [] } };
-    }}
-  />
+{#if mayRender}
+  {#await import('./live/preview/Preview.svelte') then { default: Preview }}<Preview />{/await}
 {/if}
-<footer class="sized">
-  {#if isEdit}
-    <button type="button" class="btn primary" onclick={() => page.editing.save()}>Save to the cluster</button>
-    <button type="button" class="btn" onclick={() => page.editing.cancel()}>Cancel</button>
-    <p>The terminal is waiting for this file</p>
-  {:else}
-    <button type="button"
-      class="btn primary apply"
-      class:invite
-      disabled={!file || !page.serving || working !== '' || page.readOnly}
-      onclick={() => run('apply')}
-    >
-      {working === 'apply' ? 'Applying…' : page.serving ? 'Apply' : 'Starting…'}
-      <kbd>{mac ? '⌘' : 'Ctrl'} ↵</kbd>
-    </button>
-    <button type="button" class="btn" disabled={!file || !page.serving || working !== '' || page.readOnly} title="Delete this file's objects from the cluster" onclick={() => run('delete')}>
-      {working === 'delete' ? 'Deleting…' : 'Delete'}
-    </button>
+</Project>
+{#snippet problems()}
+  {#if extensions && shownText !== undefined}
+    {#await import('./problems/ProblemBar.svelte') then { default: ProblemBar }}<ProblemBar problems={extensions.problems} />{/await}
   {/if}
+{/snippet}
+{#if session}
+  {#await import('./vim/SessionBar.svelte') then { default: SessionBar }}<SessionBar {session} {problems} editor={editor?.instance} />{/await}
+{:else if code}
+  {#await programPanel() then { default: Panel }}<Panel bind:this={ownCode} name={code.name} text={code.text} {editor} />{/await}
+{:else}
+{#if outcome}
+  {#await import('./ApplyResult.svelte') then { default: ApplyResult }}
+    <ApplyResult
+      {outcome}
+      canFix={editorState.currentOutcome !== undefined}
+      onreveal={reveal}
+      onfix={(text) => void fixed(text)}
+      onfixall={() => void fixAll()}
+      onfollow={outcome.done.some((line) => / (created|configured|deleted)/.test(line)) ? follow : undefined}
+      onclose={() => {
+        editorState.setOutcome(openName, { ...outcome, done: [], failed: [], problems: [] });
+      }}
+    />
+  {:catch}
+    <p role="alert">{[...outcome.done, ...outcome.failed].join('; ')}</p>
+  {/await}
+{/if}
+<footer class="sized hstack">
+  <button type="button"
+    class="btn primary apply"
+    class:invite={invite && canApply}
+    disabled={!canApply || !lists.serving || working !== '' || connection.readOnly}
+    onclick={() => run()}
+  >
+    {working === 'apply' ? 'Applying…' : lists.serving ? 'Apply' : 'Starting…'}
+    <kbd>{mac ? '⌘' : 'Ctrl'} ↵</kbd>
+  </button>
+  <button type="button" class="btn" disabled={!canApply || !lists.serving || working !== '' || connection.readOnly} title="Delete this file's objects from the cluster" onclick={() => editorState.delete(openName)}>
+    {working === 'delete' ? 'Deleting…' : 'Delete'}
+  </button>
+  {@render problems()}
 </footer>
 {/if}
 
 <style>
   .text {
     position: relative;
-    flex: 1;
-    min-height: 0;
   }
 
   textarea,
@@ -273,7 +288,7 @@
   textarea {
     width: 100%;
     height: 100%;
-    padding: 10px 14px 10px 42px;
+    padding: calc(24px * var(--size)) 14px 10px 42px;
     border: 0;
     resize: none;
     background: var(--surface);
@@ -318,17 +333,14 @@
 
   footer {
     flex: none;
-    display: flex;
-    align-items: center;
     gap: 8px;
     padding: 8px 12px;
     border-top: 1px solid var(--line);
     background: var(--raised);
   }
 
-  footer p {
-    color: var(--ink-3);
-    font-size: var(--t-s);
+  footer:has(:global(.footer-row)) {
+    flex-wrap: wrap;
   }
 
   .apply {
@@ -375,7 +387,7 @@
 
   @media (max-width: 820px) {
     textarea {
-      padding-left: 14px;
+      padding: 10px 14px;
       font-size: 16px;
       line-height: 23px;
     }

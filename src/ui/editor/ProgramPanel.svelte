@@ -2,7 +2,7 @@
 <script lang="ts">
   import type { UserProgram } from '../../cluster/cluster.ts';
   import { messageOf } from '../../lib/errors.ts';
-  import { useWorkspace } from '../state/workspace.svelte.ts';
+  import { useFeatures } from '../state/features.ts';
   import type { TextEditor } from './monaco.ts';
 
   interface Props {
@@ -11,8 +11,8 @@
     editor: TextEditor | undefined;
   }
   let { name, text, editor }: Props = $props();
-  const page = useWorkspace();
-  const programs = $derived(page.readOnly ? undefined : page.cluster?.programs);
+  const { connection, lists } = useFeatures();
+  const programs = $derived(connection.readOnly ? undefined : connection.cluster?.programs);
   let all = $state.raw<readonly UserProgram[]>([]);
   /** Each file's text when it was last run. */
   let ran = $state.raw<Readonly<Record<string, string>>>({});
@@ -64,10 +64,10 @@
 {#if program && program.lines.length > 0}
   <pre class="mono scroll" bind:this={output} role="log" aria-label="Output of {name}">{program.lines.join('\n')}</pre>
 {/if}
-<footer>
-  <button type="button" class="btn primary" disabled={!editor || !page.serving || !programs} onclick={run}>{alive ? 'Run again' : 'Run'}</button>
+<footer class="hstack">
+  <button type="button" class="btn primary" disabled={!editor || !lists.serving || !programs} onclick={run}>{alive ? 'Run again' : 'Run'}</button>
   <button type="button" class="btn" disabled={!alive} onclick={() => programs?.stop(name)}>Stop</button>
-  <p class:bad role="status">{account}</p>
+  <p class="text-muted" class:bad role="status">{account}</p>
 </footer>
 
 <style>
@@ -84,8 +84,6 @@
 
   footer {
     flex: none;
-    display: flex;
-    align-items: center;
     gap: 8px;
     padding: 8px 12px;
     border-top: 1px solid var(--line);
@@ -93,8 +91,6 @@
   }
 
   p {
-    color: var(--ink-3);
-    font-size: var(--t-s);
     line-height: 1.3;
   }
 

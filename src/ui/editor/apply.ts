@@ -11,6 +11,10 @@ export interface Outcome {
   failed: string[];
   /** Problems by line, with a fix where it is unambiguous. */
   problems: Mistake[];
+  /** The text that the problems refer to. */
+  text?: string;
+  /** Only one of the file's objects was applied. */
+  isPartial?: boolean;
 }
 
 /** Typographic quotes, which YAML treats as part of the value. */
@@ -52,10 +56,13 @@ export async function applyOrDelete(
   const ok = result.exitCode === 0;
   const hint = !ok && !result.stdout && (await import('./tool-hint.ts')).toolHint(file);
   if (hint) return { ok, done: [], failed: [hint], problems: [] };
-  const hints =
-    ok || realCluster
-      ? []
-      : await (await import('../../kubectl/advice/addon-hints.ts')).addonHints(fetch, args, result.stderr);
+  const hints = ok
+    ? []
+    : await (await import('../../kubectl/advice/addon-hints.ts')).addonHints(
+        { fetch, realCluster },
+        args,
+        result.stderr,
+      );
   return {
     ok,
     done: linesOf(result.stdout),

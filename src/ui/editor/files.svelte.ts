@@ -1,243 +1,284 @@
-// The editor's files. Each is autosaved under its own localStorage key, so browser tabs stay in sync without
-// overwriting each other's files.
-//
-// Invariants: names are unique; a slash in one makes folders for the terminal; there is always an open file unless there is none at all.
+// The editor's reactive view of the sandbox's file tree. It adds the order of the files, the tabs and what was last
+// applied, which are small settings in localStorage.
 
-import type { KubectlFiles } from '../../kubectl/io.ts';
-import { base64OfBytes, bytesOfBase64 } from '../../lib/encoding/base64.ts';
-import { onOtherTab, readStored, removeStored, storedKeys, writeStored } from '../state/local-storage.ts';
-import { debounced } from '../state/page-time.ts';
+import { FileTree } from '../../files/file-tree.ts';
+import { absolute, basename, dirname, divertPath, home, isWithin, nameOf, pathOf } from '../../files/path.ts';
+import type { ShellFiles } from '../../files/shell-files.ts';
+import { toBytes } from '../../lib/encoding/bytes.ts';
+import { checksum } from '../../lib/encoding/checksum.ts';
+import { messageOf } from '../../lib/errors.ts';
+import { readStored, writeStored } from '../state/local-storage.ts';
+import { debounced, repeat } from '../state/page-time.ts';
+import { commandFiles } from './command-files.ts';
+import { EditorFile, numberedName, withFormatOf } from './editor-file.ts';
+import { PendingWrites } from './pending-writes.ts';
+import { Tabs } from './project/tabs.svelte.ts';
 import { samples } from './samples.ts';
 
-export interface EditorFile {
-  name: string;
-  text: string;
-  /** The content of a file that is not UTF-8, in base64; `text` is then only what the editor shows. */
-  binary?: string | undefined;
-  /** A lesson file or temporary edit, which is not stored. */
-  passing?: boolean;
-}
+/** Holds the files of lessons that are not open. The editor does not list them. */
+export const lessonStash = '/var/lib/drydock/lessons';
 
-export const contentOf = ({ text, binary }: EditorFile) => (binary ? bytesOfBase64(binary) : text);
+/** Further files are sorted by name after a reload. */
+const maxOrdered = 500;
 
-/** A stored file. Its bytes count only while they match the text, which an older release may have changed. */
-function stored(name: string, text: string): EditorFile {
-  const binary = readStored(`file-binary/${name}`, '');
-  try {
-    if (binary && new TextDecoder().decode(bytesOfBase64(binary)) === text) return { name, text, binary };
-  } catch {
-    // Not base64: the setting may come from somebody's sandbox file.
-  }
-  return { name, text };
-}
-
-function store({ name, text, binary }: EditorFile): boolean {
-  if (!binary) removeStored(`file-binary/${name}`);
-  return (!binary || writeStored(`file-binary/${name}`, binary)) && writeStored(`file/${name}`, text);
-}
-
-function unstore(name: string): void {
-  removeStored(`file/${name}`);
-  removeStored(`file-binary/${name}`);
+interface FileSource {
+  tree: FileTree;
+  /** The sandbox has never had files, so it gets the samples. */
+  isNew: boolean;
+  /** Why IndexedDB is not in use. The tree is then a substitute, which may lack the stored files. */
+  error?: unknown;
 }
 
 export class EditorFiles {
-  list = $state.raw<readonly EditorFile[]>([]);
-  openName = $state('');
-  /** Browser storage is full or blocked. */
-  storageFailed = $state(false);
-  /** Each file's text when it was last applied. */
-  applied = $state.raw<Readonly<Record<string, string>>>(readStored('applied', {}));
-  readonly #unsaved = new Set<string>();
-  readonly #save = debounced(300, () => this.#saveNow());
-  #listeners = new Set<(name: string, text: string) => void>();
+  readonly tree: FileTree;
+  readonly openError: string | undefined;
+  /** The files on the user's computer that Ctrl-S overwrites. A new file must not inherit one with its name. */
+  readonly handles = new Map<string, FileSystemFileHandle | undefined>();
+  readonly #pending: PendingWrites;
+  readonly #names = new Set<string>();
+  /** The files of `kubectl edit`. Commands find them in the tree, and a hold keeps them out of storage. */
+  readonly #passing = new Map<string, { abort(): void }>();
+  /** The checksum of each file when it was last applied. */
+  readonly #applied = new Map<string, number>();
+  readonly #saveSettings = debounced(300, () => this.#writeSettings());
+  readonly tabs = new Tabs(this.#saveSettings, (name) => this.#passing.has(name));
+  /** Replaced by every change, including each keystroke. */
+  #revision = $state.raw({});
+  #namesRevision = $state.raw({});
 
-  constructor() {
-    const names = readStored<string[] | undefined>('files', undefined);
-    const known = storedKeys('file/').map((key) => key.slice('file/'.length));
-    if (names === undefined && known.length === 0) {
-      this.list = samples.map((sample) => ({ ...sample }));
-      for (const file of this.list) this.#unsaved.add(file.name);
-      this.#saveNow();
-    } else {
-      const order = [...(names ?? []).filter((name) => known.includes(name))];
-      for (const name of known) if (!order.includes(name)) order.push(name);
-      this.list = order.map((name) => stored(name, readStored(`file/${name}`, '')));
-    }
-    const open = readStored('file-open', '');
-    this.openName = this.list.some((file) => file.name === open) ? open : (this.list[0]?.name ?? '');
+  constructor({ tree, isNew, error }: FileSource = { tree: new FileTree(), isNew: true }) {
+    this.tree = tree;
+    this.openError = error ? messageOf(error) : undefined;
+    this.#pending = new PendingWrites(tree, (name) => this.#refresh(name));
+    if (!tree.lstat(home) && tree.stat(dirname(home))?.type !== 'file') tree.mkdir(home, { recursive: true });
+    if (this.stored) this.#pending.replayJournal();
+    const found = new Set([...this.#namesInTree(), ...this.#names]);
+    this.#names.clear();
+    for (const name of [readStored<string[]>('files', [])].flat()) if (found.has(name)) this.#names.add(name);
+    for (const name of [...found].sort()) this.#names.add(name);
+    // Earlier releases stored the applied text itself.
+    for (const [name, value] of Object.entries(readStored<Record<string, string | number>>('applied', {}) ?? {}))
+      this.#applied.set(name, typeof value === 'string' ? checksum(toBytes(value)) : value);
+    if (this.#applied.size > 0) this.#saveSettings();
+    tree.subscribe((paths) => {
+      for (const path of paths) this.#refresh(nameOf(path));
+    });
+    if (isNew) for (const { name, text } of samples) if (!found.has(name)) this.#pending.write(name, text);
+    this.tabs.restore(this.names, this.stored ? readStored('file-tabs', null) : null, readStored('file-open', ''));
   }
 
-  /** Syncs with other tabs and saves on page hide, until the returned function is called. */
+  /** Retries failed writes and saves on page hide, until the returned function is called. */
   connect(): () => void {
-    const flush = () => this.#save.flush();
-    addEventListener('pagehide', flush);
-    document.addEventListener('visibilitychange', flush);
-    const ends = onOtherTab((key) => this.#takeIn(key));
+    const save = () => {
+      this.#saveSettings.flush();
+      if (this.stored) this.#pending.writeJournal();
+    };
+    addEventListener('pagehide', save);
+    document.addEventListener('visibilitychange', save);
+    const stopRetrying = repeat(3000, () => this.unsaved.length > 0 && void this.flush());
     return () => {
-      removeEventListener('pagehide', flush);
-      document.removeEventListener('visibilitychange', flush);
-      ends();
-      flush();
+      removeEventListener('pagehide', save);
+      document.removeEventListener('visibilitychange', save);
+      stopRetrying();
+      this.#saveSettings.flush();
     };
   }
 
-  /** Saves pending changes immediately. */
-  flush(): void {
-    this.#save.flush();
+  /** Stores pending changes. Never rejects: check `storageFailed`. */
+  flush(): Promise<void> {
+    this.#saveSettings.flush();
+    return this.#pending.flush();
+  }
+
+  /** Whether these are the sandbox's stored files. If not, no setting about them may be written. */
+  get stored(): boolean {
+    return this.openError === undefined;
+  }
+
+  /** The files whose latest text is in the editor only. */
+  get unsaved(): { name: string; error: string }[] {
+    void this.#revision;
+    return this.#pending.failures.map(([name, { error = '' }]) => ({ name, error }));
+  }
+
+  get storageFailed(): boolean {
+    return !this.stored || this.unsaved.length > 0;
+  }
+
+  /** The regular files, oldest first. */
+  get names(): string[] {
+    void this.#namesRevision;
+    return [...this.#names];
+  }
+
+  /** The temporary files that commands are waiting for. They cannot be closed, moved or deleted in the editor. */
+  get passing(): string[] {
+    void this.#namesRevision;
+    return [...this.#passing.keys()];
+  }
+
+  get list(): EditorFile[] {
+    return this.names.flatMap((name) => this.get(name) ?? []);
+  }
+
+  /** Empty if no tab is open. */
+  get openName(): string {
+    return this.tabs.active;
   }
 
   get open(): EditorFile | undefined {
-    return this.list.find((file) => file.name === this.openName);
+    return this.get(this.openName);
+  }
+
+  get(given: string): EditorFile | undefined {
+    void this.#revision;
+    const name = this.#resolve(given);
+    const [text, path, passing] = [this.#pending.textOf(name), pathOf(name), this.#passing.has(name)];
+    if (text !== undefined) return new EditorFile(name, text, passing);
+    return this.tree.stat(path)?.type === 'file' ? new EditorFile(name, this.tree.readFile(path), passing) : undefined;
   }
 
   /** Records a successful apply. */
-  markApplied({ name, text }: EditorFile): void {
-    this.applied = { ...this.applied, [name]: text };
-    writeStored('applied', this.applied);
+  markApplied({ name, bytes }: EditorFile): void {
+    this.#applied.set(name, checksum(bytes));
+    this.#settingsChanged();
   }
 
-  /** Whether a file has changed since it was last applied. */
-  changedSinceApplied({ name, text }: EditorFile): boolean {
-    return this.applied[name] !== undefined && this.applied[name] !== text;
+  changedSinceApplied(name: string): boolean {
+    void this.#revision;
+    const file = this.#applied.has(name) ? this.get(name) : undefined;
+    return file !== undefined && checksum(file.bytes) !== this.#applied.get(name);
   }
 
-  /** Calls back when a file's text was changed by something else than typing. */
-  onReplaced(listener: (name: string, text: string) => void): () => void {
-    this.#listeners.add(listener);
-    return () => this.#listeners.delete(listener);
+  show(given: string, { preview = false } = {}): void {
+    const name = this.#resolve(given);
+    if (this.#names.has(name)) this.tabs.open(name, preview);
   }
 
-  show(name: string): void {
-    if (!this.list.some((file) => file.name === name)) return;
-    this.openName = name;
-    writeStored('file-open', name);
+  /** Records an edit by the user, keeping the file's byte order mark and line endings. */
+  typed(name: string, edited: string): void {
+    const before = this.get(name);
+    if (before?.kind !== 'text') return;
+    const text = withFormatOf(before.text, edited);
+    if (text === before.text) return;
+    this.tabs.keep(name);
+    this.#pending.write(name, text, true);
   }
 
-  /** Records an edit by the user. */
-  typed(name: string, text: string): void {
-    const before = this.list.find((file) => file.name === name);
-    if (!before || before.text === text) return;
-    this.list = this.list.map((file) => (file.name === name ? { ...file, text, binary: undefined } : file));
-    this.#unsaved.add(name);
-    this.#save();
-  }
-
-  /** Creates or replaces a file and shows it. Returns its name. */
-  put(name: string, text: string, passing = false, shown = true, binary?: string): string {
-    const exists = this.list.some((file) => file.name === name);
-    const keepsPassing = passing || this.list.some((each) => each.name === name && each.passing);
-    const file: EditorFile = { name, text, ...(binary && { binary }), ...(keepsPassing && { passing: true }) };
-    this.list = exists ? this.list.map((each) => (each.name === name ? file : each)) : [...this.list, file];
-    if (exists) for (const listener of this.#listeners) listener(name, text);
-    if (!keepsPassing) this.#unsaved.add(name);
-    this.#save();
-    if (shown || !this.openName) this.show(name);
+  /** Creates or replaces a file and shows it. Returns its name: a passing file gets one that is free. */
+  put(given: string, text: string, passing = false): string {
+    const name = passing ? this.freeName(given) : this.#resolve(given);
+    if (passing) {
+      this.tree.mkdir(home, { recursive: true });
+      this.#passing.set(name, this.tree.hold(pathOf(name)));
+    }
+    this.#pending.write(name, text);
+    this.show(name);
     return name;
   }
 
-  /** An empty file with a free name. */
+  /** Creates an empty file with a free name. */
   create(): string {
     return this.put(this.freeName('untitled.yaml'), '');
   }
 
-  /** The name, with a number if there is a file of this name: "web-2.yaml". */
   freeName(name: string): string {
-    for (let i = 1; ; i++) {
-      const free = i === 1 ? name : name.replace(/(\.[^./]*)?$/, `-${i}$1`);
-      if (!this.list.some((file) => file.name === free)) return free;
-    }
+    return numberedName(name, (each) => this.exists(each));
   }
 
-  /** Returns a validation error, or undefined for a valid name. */
-  nameProblem(name: string, current: string): string | undefined {
-    if (!/^[\p{L}\p{M}\p{N}_./-]*[\p{L}\p{M}\p{N}_-]$/u.test(name) || /\/\/|(^|\/)\.\.?\//.test(name))
-      return 'Use only letters, digits, - _ . and / for folders';
-    if (name !== current && this.list.some((file) => file.name === name)) return 'A file with this name already exists';
-    return undefined;
+  /** Earlier releases allowed both `a` and `a/b`. As in their migration, the second goes to `a.recovered/b`. */
+  storableName(name: string): string {
+    const path = absolute(name, home);
+    const isTaken = (each: string, isLast: boolean) => this.tree.stat(each)?.type === (isLast ? 'directory' : 'file');
+    const diverted = divertPath(path, 'recovered', isTaken);
+    return diverted === path ? name : diverted;
   }
 
-  rename(from: string, to: string): boolean {
-    const file = this.list.find((each) => each.name === from);
-    if (!file || this.nameProblem(to, from)) return false;
-    if (from === to) return true;
-    this.list = this.list.map((each) => (each.name === from ? { ...each, name: to } : each));
-    if (this.openName === from) this.show(to);
-    const { [from]: applied, ...others } = this.applied;
-    this.applied = applied === undefined ? others : { ...others, [to]: applied };
-    writeStored('applied', this.applied);
-    unstore(from);
-    this.#unsaved.delete(from);
-    this.#unsaved.add(to);
-    this.#saveNow();
-    return true;
+  /** Whether a file, folder or symbolic link has this name. */
+  exists(name: string): boolean {
+    return this.#names.has(name) || this.tree.lstat(pathOf(name)) !== undefined;
   }
 
-  remove(name: string): void {
-    const at = this.list.findIndex((file) => file.name === name);
-    if (at < 0) return;
-    this.list = this.list.filter((file) => file.name !== name);
-    const { [name]: _, ...others } = this.applied;
-    this.applied = others;
-    writeStored('applied', others);
-    this.#unsaved.delete(name);
-    unstore(name);
-    this.#saveNow();
-    if (this.openName === name) {
-      const next = this.list[Math.min(at, this.list.length - 1)];
-      this.openName = next?.name ?? '';
-      writeStored('file-open', this.openName);
-    }
+  /** Moves a file or folder, creating missing parents. Throws a FileError. */
+  move(from: string, target: string): void {
+    const folder = dirname(pathOf(target));
+    this.tree.mkdir(folder, { recursive: true });
+    const to = nameOf(absolute(basename(target), this.tree.realpath(folder)));
+    this.trackMove(from, to, () => {
+      if (this.tree.lstat(pathOf(from))) this.tree.rename(pathOf(from), pathOf(to));
+    });
+    void this.flush();
   }
 
-  /** As kubectl and the shell see them: `-f web.yaml`. */
-  forKubectl(): KubectlFiles {
-    const plain = (name: string) => name.replace(/^\.\//, '');
-    return {
-      read: async (name) => {
-        const file = this.list.find((each) => each.name === plain(name));
-        return file && contentOf(file);
-      },
-      list: async () => this.list.map((file) => file.name),
-      write: async (name, content) => {
-        const text = typeof content === 'string' ? content : new TextDecoder().decode(content);
-        const binary = typeof content !== 'string' && text.includes('\ufffd') ? base64OfBytes(content) : undefined;
-        // Only a new manifest switches the open tab.
-        const isNew = !this.list.some((file) => file.name === plain(name));
-        this.put(plain(name), text, false, isNew && /\.(ya?ml|json)$/.test(name), binary);
-      },
-      remove: async (name) => this.remove(plain(name)),
-      show: (name) => this.show(plain(name)),
-    };
+  /** Runs `rename`, and lets the order, tabs, handles, unsaved text and applied checksums follow the files. */
+  trackMove(from: string, to: string, rename: () => void): void {
+    const source = pathOf(from);
+    const moved = (name: string) =>
+      isWithin(pathOf(name), source) ? nameOf(pathOf(to) + pathOf(name).slice(source.length)) : name;
+    const { saved, active } = this.tabs;
+    const handles = [...this.handles].filter(([name]) => moved(name) !== name);
+    const order = [...this.#names].map(moved);
+    rename();
+    this.#pending.move(from, to);
+    for (const name of order) if (this.#names.delete(name)) this.#names.add(name);
+    this.#namesRevision = {};
+    for (const [name, handle] of handles) this.handles.set(moved(name), handle);
+    for (const [name, applied] of [...this.#applied])
+      if (moved(name) !== name && this.#applied.delete(name)) this.#applied.set(moved(name), applied);
+    if (saved.names.some((name) => moved(name) !== name))
+      this.tabs.restore(this.names, { names: saved.names.map(moved), preview: moved(saved.preview) }, moved(active));
+    this.#settingsChanged();
   }
 
-  #saveNow(): void {
-    for (const name of [...this.#unsaved]) {
-      const file = this.list.find((each) => each.name === name);
-      // Failed writes are retried on the next change.
-      if (!file || file.passing || store(file)) this.#unsaved.delete(name);
-    }
-    this.storageFailed = this.#unsaved.size > 0;
-    writeStored(
-      'files',
-      this.list.filter((file) => !file.passing).map((file) => file.name),
-    );
+  remove(given: string): void {
+    if (!this.get(given) && !this.#passing.has(given)) return;
+    const name = nameOf(absolute(given, home));
+    this.#applied.delete(name);
+    this.#passing.get(name)?.abort();
+    this.#passing.delete(name);
+    if (this.tree.stat(pathOf(name))?.type === 'file') this.tree.remove(pathOf(name));
+    this.#pending.discard(name);
   }
 
-  #takeIn(key: string): void {
-    if (key.startsWith('file/')) {
-      const name = key.slice('file/'.length);
-      if (this.#unsaved.has(name)) return;
-      const text = readStored<string | undefined>(key, undefined);
-      if (text === undefined) {
-        if (this.openName !== name) this.list = this.list.filter((file) => file.name !== name);
-      } else if (!this.list.some((file) => file.name === name)) this.list = [...this.list, stored(name, text)];
-      else {
-        this.list = this.list.map((file) =>
-          file.name === name ? { ...file, binary: undefined, ...stored(name, text) } : file,
-        );
-        for (const listener of this.#listeners) listener(name, text);
-      }
-    }
+  /** The files for kubectl and the shell. They read unsaved text too, and a manifest that they create is shown. */
+  forKubectl(): ShellFiles {
+    return commandFiles(this, this.#pending);
+  }
+
+  /** The name under which a file is listed: without "./" or symbolic links. */
+  #resolve(name: string): string {
+    const path = pathOf(name);
+    return nameOf(this.tree.stat(path) ? this.tree.realpath(path) : absolute(name, home));
+  }
+
+  *#namesInTree(): Iterable<string> {
+    for (const [path, { type }] of this.tree.walk('/'))
+      if (type === 'file' && !path.startsWith(`${lessonStash}/`)) yield nameOf(path);
+  }
+
+  #refresh(name: string): void {
+    const isFile = this.#pending.textOf(name) !== undefined || this.tree.lstat(pathOf(name))?.type === 'file';
+    const count = this.#names.size;
+    if (isFile && !name.startsWith(`${lessonStash}/`)) this.#names.add(name);
+    else this.#names.delete(name);
+    if (!isFile) this.handles.delete(name);
+    this.#revision = {};
+    if (this.#names.size === count) return;
+    if (!isFile) this.tabs.close(name);
+    this.#namesRevision = {};
+    this.#saveSettings();
+  }
+
+  #settingsChanged(): void {
+    this.#revision = {};
+    this.#saveSettings();
+  }
+
+  #writeSettings(): void {
+    if (!this.stored) return;
+    writeStored('applied', Object.fromEntries([...this.#applied].filter(([name]) => this.#names.has(name))));
+    writeStored('files', this.names.filter((name) => !this.#passing.has(name)).slice(0, maxOrdered));
+    writeStored('file-tabs', this.tabs.saved);
+    writeStored('file-open', this.openName);
   }
 }

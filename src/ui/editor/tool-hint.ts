@@ -1,14 +1,17 @@
 // Recognizes files that are meant for Helm or Docker, so that a failed Apply names the right command.
 
-export const isDockerfile = (name: string): boolean => /(^|[/.])(Docker|Container)file(\.(?!ya?ml$)\w+)?$/.test(name);
+import { originalName } from './buffer-names.ts';
+import { isTemplate } from './manifests/limits.ts';
+
+export const isDockerfile = (name: string): boolean =>
+  /(^|[/.])(Docker|Container)file(\.(?!ya?ml$)\w+)?$/.test(originalName(name));
 
 export const isHelmSettings = (name: string): boolean =>
-  /(^|\/)(Chart|repositories|[^/]*values[^/]*)\.(ya?ml|json)$/.test(name);
+  /(^|\/)(Chart|repositories|[^/]*values[^/]*)\.(ya?ml|json)$/.test(originalName(name));
 
 export function toolHint({ name, text }: { name: string; text: string }): string | undefined {
   if (isDockerfile(name)) return 'This is a Dockerfile, not a manifest. Use docker build in the terminal.';
-  const isTemplate = /(^|\/)templates\//.test(name) && text.includes('{{');
-  if (isTemplate || (isHelmSettings(name) && !/^\s*"?metadata"?:/m.test(text)))
+  if (isTemplate(name, text) || (isHelmSettings(name) && !/^\s*"?metadata"?:/m.test(text)))
     return 'This file is for Helm, and is not a manifest. Use helm install or helm upgrade in the terminal.';
   return undefined;
 }

@@ -29,7 +29,10 @@ const textOf = (message: string | { messageText: string }): string =>
 /** Compiles a file to JavaScript. Rejects with the first syntax error. */
 export async function compile(uri: Uri): Promise<string> {
   const name = uri.toString();
-  const worker = await (await getTypeScriptWorker())(uri);
+  // Monaco's set-up and this call import the same module, and pending imports resolve in any order.
+  // If this one wins, it fails with "TypeScript not registered!"; a second call comes after the set-up.
+  const workerFor = await getTypeScriptWorker().catch(getTypeScriptWorker);
+  const worker = await workerFor(uri);
   const [problem] = await worker.getSyntacticDiagnostics(name);
   if (problem) {
     const before = ((await worker.getScriptText(name)) ?? '').slice(0, problem.start).split('\n');

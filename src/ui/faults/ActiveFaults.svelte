@@ -5,14 +5,14 @@
   import { formatDuration } from '../../explain/explanation.ts';
   import Icon from '../common/Icon.svelte';
   import GlossaryProse from '../glossary/GlossaryProse.svelte';
-  import { useWorkspace } from '../state/workspace.svelte.ts';
+  import { useFeatures } from '../state/features.ts';
   import { withDisplayNames } from '../timeline/components.ts';
 
-  const page = useWorkspace();
+  const { clock, connection, faults, layout, lists, namespaceFilter } = useFeatures();
   let whole = $state(false);
   /** The latest first. */
-  const all = $derived([...page.faults.faulty].sort((a, b) => b.since - a.since));
-  const most = $derived(page.layout.narrow ? 1 : 2);
+  const all = $derived([...faults.faulty].sort((a, b) => b.since - a.since));
+  const most = $derived(layout.narrow ? 1 : 2);
   const shown = $derived(whole ? all : all.slice(0, most));
 
   const words: Readonly<Record<FaultKind, string>> = {
@@ -35,14 +35,14 @@
   };
 
   const processes = $derived(
-    page.processesNow.map((process) => {
-      const hit = all.find(({ name, how }) => (name === process.name || name === page.nodeOf(process.name)) && ['off', 'cut', 'frozen'].includes(how));
+    connection.processesNow.map((process) => {
+      const hit = all.find(({ name, how }) => (name === process.name || name === connection.nodeOf(process.name)) && ['off', 'cut', 'frozen'].includes(how));
       return hit ? { ...process, state: hit.how } : process;
     }),
   );
 
   function leaseOf(role: string) {
-    const spec = (page.leases.now.get(`kube-system/${role}`) as Lease | undefined)?.spec;
+    const spec = (lists.leases.now.get(`kube-system/${role}`) as Lease | undefined)?.spec;
     if (!spec?.holderIdentity) return undefined;
     const until = Date.parse(spec.renewTime ?? '') + (spec.leaseDurationSeconds ?? 15) * 1000;
     return { holder: spec.holderIdentity.split('_')[0] ?? '', until };
@@ -51,29 +51,29 @@
   const outlook = (faulty: FaultyProcess) =>
     faultImpact(faulty, {
       processes,
-      storeLeader: page.etcdLeader,
+      storeLeader: connection.etcdLeader,
       lease: leaseOf(faulty.role),
-      node: page.nodes.now.get(faulty.name),
-      isControlPlane: processes.some(({ name }) => page.nodeOf(name) === faulty.name),
+      node: lists.nodes.now.get(faulty.name),
+      isControlPlane: processes.some(({ name }) => connection.nodeOf(name) === faulty.name),
       // Only pods in the selected namespaces.
-      pods: page.pods.allNow.filter(({ metadata, spec, status }) => spec.nodeName === faulty.name && status?.phase === 'Running' && page.inNamespace(metadata.namespace)).length,
+      pods: lists.pods.allNow.filter(({ metadata, spec, status }) => spec.nodeName === faulty.name && status?.phase === 'Running' && namespaceFilter.includes(metadata.namespace)).length,
     });
 </script>
 
 <ul class="sized" aria-label="Active faults">
   {#each shown as faulty, i (faulty.name)}
     {@const { sentence, next } = outlook(faulty)}
-    {@const left = next ? next.at - page.timeNow : 0}
-    <li>
+    {@const left = next ? next.at - clock.timeNow : 0}
+    <li class="hstack">
       <Icon name="warning" size={14} />
       <p><strong>{withDisplayNames(faulty.name)} {words[faulty.how]}.</strong> <GlossaryProse text={withDisplayNames(sentence)} /></p>
       {#if next}
         <span class="next">{withDisplayNames(next.text)} {left > 0 ? `in ${formatDuration(left)}` : 'shortly'}</span>
         {#if left > 5000}
-          <button type="button" class="btn" disabled={page.readOnly || page.forwarding} title="Advance the cluster clock to that time" onclick={() => page.fastForward(left + 3000)}>Fast-forward</button>
+          <button type="button" class="btn" disabled={connection.readOnly || clock.forwarding} title="Advance the cluster clock to that time" onclick={() => clock.fastForward(left + 3000)}>Fast-forward</button>
         {/if}
       {/if}
-      <button type="button" class="btn" disabled={page.readOnly} onclick={() => page.faults.fix(faulty)}>{fixes[faulty.how]} {withDisplayNames(faulty.name)}</button>
+      <button type="button" class="btn" disabled={connection.readOnly} onclick={() => faults.fix(faulty)}>{fixes[faulty.how]} {withDisplayNames(faulty.name)}</button>
       {#if i === shown.length - 1 && all.length > most}
         <button type="button" class="btn quiet" aria-expanded={whole} onclick={() => (whole = !whole)}>{whole ? 'Show less' : `${all.length - most} more`}</button>
       {/if}
@@ -91,9 +91,7 @@
   }
 
   li {
-    display: flex;
     flex-wrap: wrap;
-    align-items: center;
     gap: 4px 8px;
     min-height: 38px;
     padding: 4px 10px 4px 14px;

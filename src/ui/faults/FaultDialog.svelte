@@ -2,18 +2,19 @@
 <script lang="ts">
   import Dialog from '../common/Dialog.svelte';
   import Icon from '../common/Icon.svelte';
-  import { useWorkspace } from '../state/workspace.svelte.ts';
+  import { useFeatures } from '../state/features.ts';
   import { withDisplayNames } from '../timeline/components.ts';
   import { type FaultScenario, scenariosFor } from './scenarios.ts';
 
   let { onclose }: { onclose: () => void } = $props();
-  const page = useWorkspace();
-  const cards = $derived(scenariosFor(page));
+  const features = useFeatures();
+  const { connection } = features;
+  const cards = $derived(scenariosFor(features));
 
   let dialog: Dialog;
 
   function play(card: FaultScenario, target: string) {
-    void card.play(page, target);
+    void card.play(features, target);
     dialog.close();
   }
 
@@ -27,17 +28,17 @@
   <p class="lead">Every fault can be undone. To target a specific process, select it in the cluster view.</p>
   <ul>
     {#each cards as card (card.title)}
-      {@const target = card.target(page)}
-      {@const back = card.undo(page)}
-      <li class:played={back}>
-        <h3><Icon name={card.icon} size={15} />{card.title}</h3>
-        <p>{card.watch}</p>
+      {@const target = card.target(features)}
+      {@const back = card.undo(features)}
+      <li class="vstack" class:played={back}>
+        <h3 class="hstack"><Icon name={card.icon} size={15} />{card.title}</h3>
+        <p class="text-secondary">{card.watch}</p>
         {#if back}
           <button type="button" class="btn primary" onclick={() => undo(back)}>Undo<span class="visually-hidden">: {card.title}</span></button>
         {:else if target}
-          <button type="button" class="btn danger" disabled={page.readOnly} onclick={() => play(card, target)}>{card.verb} {withDisplayNames(target)}</button>
+          <button type="button" class="btn danger" disabled={connection.readOnly} onclick={() => play(card, target)}>{card.verb} {withDisplayNames(target)}</button>
         {:else}
-          <span class="none">No target available.</span>
+          <span class="text-muted">No target available.</span>
         {/if}
       </li>
     {/each}
@@ -57,8 +58,6 @@
   }
 
   li {
-    display: flex;
-    flex-direction: column;
     align-items: flex-start;
     gap: 6px;
     padding: 12px;
@@ -72,8 +71,6 @@
   }
 
   h3 {
-    display: flex;
-    align-items: center;
     gap: 7px;
     font-size: var(--t-m);
     font-weight: 600;
@@ -81,12 +78,5 @@
 
   li p {
     flex: 1;
-    font-size: var(--t-s);
-    color: var(--ink-2);
-  }
-
-  .none {
-    font-size: var(--t-s);
-    color: var(--ink-3);
   }
 </style>

@@ -7,7 +7,7 @@ import { processesOn } from '../../cluster/config/config.ts';
 import type { ProcessFaults } from '../../env/process-faults.ts';
 import type { FaultKind, FaultyProcess } from '../../explain/diagnose/fault-impact.ts';
 import { messageOf } from '../../lib/errors.ts';
-import type { Workspace } from '../state/workspace.svelte.ts';
+import type { Connection } from '../state/connection.svelte.ts';
 
 export class FaultControls {
   troubles = $state.raw<ReadonlyMap<string, ProcessFaults>>(new Map());
@@ -17,15 +17,20 @@ export class FaultControls {
   faulty = $state.raw<readonly FaultyProcess[]>([]);
   /** The last restore of a kubeadm-style control plane, until it is dismissed. */
   restore = $state.raw<{ state: 'running' | 'done' | 'failed'; error?: string } | undefined>();
-  readonly #page: Workspace;
+  readonly #connection: Connection;
 
-  constructor(page: Workspace) {
-    this.#page = page;
+  constructor(connection: Connection) {
+    this.#connection = connection;
+  }
+
+  /** `away` at the displayed time. */
+  get cutOff(): ReadonlySet<string> {
+    return this.#connection.past?.cutOff ?? this.away;
   }
 
   /** Refreshes the active faults from the cluster. */
   read(): void {
-    const { cluster, processesNow } = this.#page;
+    const { cluster, processesNow } = this.#connection;
     this.troubles = new Map(cluster?.faults.troubles);
     this.cuts = [...(cluster?.faults.cuts ?? [])];
     const away = cutOff(
@@ -39,7 +44,7 @@ export class FaultControls {
       const how = faultKindOf(process.state, away.has(process.name), this.troubles.get(process.name));
       if (!how) return [];
       // ControlPlaneBanner reports stopped static pods, and a node's fault covers the processes on it.
-      const node = this.#page.nodeOf(process.name);
+      const node = this.#connection.nodeOf(process.name);
       if (node && (how === 'off' || this.troubles.has(node))) return [];
       const known = this.faulty.find((each) => each.name === process.name && each.how === how);
       return [known ?? { name: process.name, role: process.role, state: process.state, how, since: now }];
@@ -48,13 +53,13 @@ export class FaultControls {
 
   /** Whether the cluster's host can do more than kill and cut. */
   get supportsProcessFaults(): boolean {
-    return this.#page.cluster?.faults.setTrouble !== undefined;
+    return this.#connection.cluster?.faults.setTrouble !== undefined;
   }
 
   /** Merges a change into the faults of a process. */
   update(name: string, change: ProcessFaults): void {
     const trouble = Object.entries({ ...this.troubles.get(name), ...change }).filter(([, value]) => value);
-    this.#page.cluster?.faults.setTrouble?.(name, Object.fromEntries(trouble));
+    this.#connection.cluster?.faults.setTrouble?.(name, Object.fromEntries(trouble));
     this.read();
   }
 
@@ -62,7 +67,7 @@ export class FaultControls {
     if (this.restore?.state === 'running') return;
     this.restore = { state: 'running' };
     try {
-      await this.#page.cluster?.restoreControlPlane?.();
+      await this.#connection.cluster?.restoreControlPlane?.();
       this.restore = { state: 'done' };
     } catch (error) {
       this.restore = { state: 'failed', error: messageOf(error) };
@@ -70,24 +75,30 @@ export class FaultControls {
   }
 
   restart(name: string): void {
-    this.#page.cluster?.faults.kill(name);
-    this.#page.cluster?.faults.start(name);
+    this.#connection.cluster?.faults.kill(name);
+    this.#connection.cluster?.faults.start(name);
     this.read();
   }
 
   cut(a: string, b: string): void {
-    this.#page.cluster?.faults.cut(a, b);
+    this.#connection.cluster?.faults.cut(a, b);
     this.read();
   }
 
   heal(cuts: readonly Cut[]): void {
-    for (const { a, b } of [...cuts]) this.#page.cluster?.faults.heal(a, b);
+    for (const { a, b } of [...cuts]) this.#connection.cluster?.faults.heal(a, b);
     this.read();
   }
 
   /** Restores every link of a process. */
   reconnect(name: string): void {
     this.heal(this.cuts.filter(({ a, b }) => a === name || b === name));
+  }
+
+  /** Cuts a process off from all others, or connects it again. */
+  setCut(process: string, cut: boolean): void {
+    if (cut) this.cut(process, '*');
+    else this.reconnect(process);
   }
 
   /** Cuts or restores the link between two processes. */
@@ -103,14 +114,14 @@ export class FaultControls {
 
   /** Clears a fault. */
   fix({ name, how }: FaultyProcess): void {
-    if (how === 'off') this.#page.cluster?.faults.start(name);
+    if (how === 'off') this.#connection.cluster?.faults.start(name);
     else if (how === 'cut') this.reconnect(name);
     else if (how === 'frozen') this.update(name, { frozen: false });
     else if (how === 'slow') this.update(name, { delay: 0 });
     else if (how === 'lossy') this.update(name, { loss: 0 });
     else if (how === 'full') {
       this.update(name, { diskFull: false });
-      this.#page.cluster?.faults.start(name);
+      this.#connection.cluster?.faults.start(name);
     }
     // Clocks are monotonic, so only a restart clears skew.
     else this.restart(name);

@@ -2,7 +2,9 @@
 
 import type { Deployment } from '../../api/generated/types.ts';
 import type { FaultKind } from '../../explain/diagnose/fault-impact.ts';
-import type { Workspace } from '../state/workspace.svelte.ts';
+import type { Features } from '../state/features.ts';
+
+type Dependencies = Pick<Features, 'commands' | 'connection' | 'faults' | 'lists' | 'namespaceFilter'>;
 
 export interface FaultScenario {
   title: string;
@@ -12,45 +14,46 @@ export interface FaultScenario {
   /** The expected effect. */
   watch: string;
   /** Returns undefined if no target is available. */
-  target: (page: Workspace) => string | undefined;
-  play: (page: Workspace, target: string) => unknown;
+  target: (page: Dependencies) => string | undefined;
+  play: (page: Dependencies, target: string) => unknown;
   /** Returns the undo action, or undefined if the fault is not active. */
-  undo: (page: Workspace) => (() => unknown) | undefined;
+  undo: (page: Dependencies) => (() => unknown) | undefined;
 }
 
 /** Faults cannot be injected into external etcd members. */
-const storeLeader = (page: Workspace) => (page.usesExternalEtcd ? undefined : page.etcdLeader);
+const storeLeader = (page: Dependencies) => (page.connection.usesExternalEtcd ? undefined : page.connection.etcdLeader);
 
-const follower = (page: Workspace) =>
+const follower = (page: Dependencies) =>
   storeLeader(page) &&
-  page.processesNow.find(({ name, role, state }) => role === 'etcd' && state === 'running' && name !== page.etcdLeader)
-    ?.name;
+  page.connection.processesNow.find(
+    ({ name, role, state }) => role === 'etcd' && state === 'running' && name !== page.connection.etcdLeader,
+  )?.name;
 
-function busiestNode(page: Workspace): string | undefined {
-  const pods = (name: string) => page.pods.allNow.filter(({ spec }) => spec.nodeName === name).length;
-  return page.processesNow
+function busiestNode(page: Dependencies): string | undefined {
+  const pods = (name: string) => page.lists.pods.allNow.filter(({ spec }) => spec.nodeName === name).length;
+  return page.connection.processesNow
     .filter(({ role, state }) => role === 'node' && state === 'running')
     .map(({ name }) => ({ name, pods: pods(name) }))
     .sort((a, b) => b.pods - a.pods)[0]?.name;
 }
 
 /** Clears one kind of fault from all processes of a role. */
-const fixes = (role: string, how: FaultKind) => (page: Workspace) => {
+const fixes = (role: string, how: FaultKind) => (page: Dependencies) => {
   const hit = page.faults.faulty.filter((each) => each.role === role && each.how === how);
   return hit.length > 0 ? () => hit.map((each) => page.faults.fix(each)) : undefined;
 };
 
 /** Partitions the etcd leader, the active controller manager and one node from the API server and the quorum. */
-function split(page: Workspace, leader: string): void {
-  const names = page.processesNow.map(({ name }) => name);
-  const nodes = page.processesNow.filter(({ role }) => role === 'node');
+function split(page: Dependencies, leader: string): void {
+  const names = page.connection.processesNow.map(({ name }) => name);
+  const nodes = page.connection.processesNow.filter(({ role }) => role === 'node');
   const few = new Set([
     leader,
-    page.holderOf('kube-controller-manager'),
+    page.lists.holderOf('kube-controller-manager'),
     nodes.length > 1 ? nodes.at(-1)?.name : undefined,
   ]);
   for (const a of names.filter((name) => few.has(name)))
-    for (const b of names.filter((name) => !few.has(name))) page.cluster?.faults.cut(a, b);
+    for (const b of names.filter((name) => !few.has(name))) page.connection.cluster?.faults.cut(a, b);
   page.faults.read();
 }
 
@@ -58,11 +61,11 @@ const typo = 'does-not-exist';
 
 const imagesOf = ({ spec }: Deployment) => (spec?.template.spec?.containers ?? []).map(({ image }) => image ?? '');
 
-const deployments = (page: Workspace) =>
-  page.deployments.allNow.filter(({ metadata }) => page.inNamespace(metadata.namespace));
+const deployments = (page: Dependencies) =>
+  page.lists.deployments.allNow.filter(({ metadata }) => page.namespaceFilter.includes(metadata.namespace));
 
-const kubectl = (page: Workspace, verb: string[], { metadata }: Deployment, ...rest: string[]) =>
-  page.kubectl([...verb, `deployment/${metadata.name}`, '-n', metadata.namespace ?? 'default', ...rest]);
+const kubectl = (page: Dependencies, verb: string[], { metadata }: Deployment, ...rest: string[]) =>
+  page.commands.kubectl([...verb, `deployment/${metadata.name}`, '-n', metadata.namespace ?? 'default', ...rest]);
 
 const plain: readonly FaultScenario[] = [
   {
@@ -71,7 +74,7 @@ const plain: readonly FaultScenario[] = [
     icon: 'skull',
     watch: 'The remaining members elect a new leader. No committed write is lost.',
     target: storeLeader,
-    play: (page, name) => page.cluster?.faults.kill(name),
+    play: (page, name) => page.connection.cluster?.faults.kill(name),
     undo: fixes('etcd', 'off'),
   },
   {
@@ -80,7 +83,7 @@ const plain: readonly FaultScenario[] = [
     icon: 'power',
     watch: 'The node becomes NotReady after 50 seconds. Five minutes later its pods are evicted.',
     target: busiestNode,
-    play: (page, name) => page.cluster?.faults.kill(name),
+    play: (page, name) => page.connection.cluster?.faults.kill(name),
     undo: fixes('node', 'off'),
   },
   {
@@ -143,7 +146,7 @@ const fine: readonly FaultScenario[] = [
     verb: 'Slow down',
     icon: 'timeline',
     watch: 'Round trips to the etcd leader take 500 ms longer. Writes slow down, but the leader stays the same.',
-    target: (page) => page.etcdLeader,
+    target: (page) => page.connection.etcdLeader,
     play: (page, name) => page.faults.update(name, { delay: 250 }),
     undo: fixes('etcd', 'slow'),
   },
@@ -161,11 +164,11 @@ const fine: readonly FaultScenario[] = [
     verb: 'Skew',
     icon: 'forward',
     watch: 'The active controller manager’s clock is ten minutes ahead. It starts CronJobs early and keeps its Lease.',
-    target: (page) => page.holderOf('kube-controller-manager'),
+    target: (page) => page.lists.holderOf('kube-controller-manager'),
     play: (page, name) => page.faults.update(name, { skew: 600_000 }),
     undo: fixes('kube-controller-manager', 'skewed'),
   },
 ];
 
-export const scenariosFor = (page: Workspace): readonly FaultScenario[] =>
+export const scenariosFor = (page: Dependencies): readonly FaultScenario[] =>
   page.faults.supportsProcessFaults ? [...plain, ...fine] : plain;

@@ -40,7 +40,7 @@
   onblur={() => (open = false)}
   onclick={() => (open = true)}
   onkeydown={key}>{word}</button
->{#if open}<span {id} role="tooltip" popover="manual" {@attach place}><Prose text={explanationOf(word) ?? ''} /></span>{/if}
+>{#if open}<span class="outlined" {id} role="tooltip" popover="manual" {@attach place}><Prose text={explanationOf(word) ?? ''} /></span>{/if}
 
 <style>
   button {
@@ -61,9 +61,6 @@
     max-width: 300px;
     margin: 0;
     padding: 8px 11px;
-    border: 1px solid var(--line-2);
-    border-radius: var(--r-m);
-    background: var(--surface);
     color: var(--ink);
     box-shadow: var(--shadow-2);
     font-size: var(--t-s);

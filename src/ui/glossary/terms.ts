@@ -1,6 +1,8 @@
 // The glossary, and a matcher that finds its terms in text. Capitalized terms match only as written; the others
 // also match with an initial capital.
 
+import { uiAddons } from '../addons/registry.ts';
+
 /** Basic terms, which get a tooltip in titles and labels but not in sentences. */
 const everyday: Readonly<Record<string, string>> = {
   'API server':
@@ -24,15 +26,12 @@ const everyday: Readonly<Record<string, string>> = {
 };
 
 const special: Readonly<Record<string, string>> = {
-  activator: "Knative's shared proxy, which holds requests until a pod has capacity for them.",
   'add-on': 'Software that extends a cluster, typically with CRDs and controllers that run as pods.',
   'admission control':
     'The stage after authentication and authorization in which the API server may modify or reject a write.',
   affinity:
     'A required or preferred scheduling rule that places a pod on nodes with certain labels, or near or away from other pods.',
   appliedIndex: 'The index of the last Raft log entry that this member has applied to its key-value store.',
-  AuthorizationPolicy:
-    "Istio's rules for which callers may send which requests to a workload. The server's proxy enforces them.",
   backoff: 'A delay before a retry that grows after each failure, usually exponentially.',
   canary: 'A new version that is tried on a small share of the traffic or replicas before it replaces the old one.',
   capacity:
@@ -65,7 +64,6 @@ const special: Readonly<Record<string, string>> = {
   declarative: 'Describing the desired state instead of the steps to reach it, as with `kubectl apply`.',
   'desired state':
     'What you declare should exist, in the spec of an object. Controllers work continuously to make the current state match it.',
-  DestinationRule: "Defines a host's subsets in Istio, and the load balancing, limits and TLS that its clients use.",
   'distributed tracing': 'Following a request through several services as a tree of timed operations, called spans.',
   DNAT: "Destination network address translation: rewriting a packet's destination, such as a ClusterIP to a pod's IP address.",
   drain: 'To cordon a node and evict its pods, respecting PodDisruptionBudgets, usually before maintenance.',
@@ -77,9 +75,6 @@ const special: Readonly<Record<string, string>> = {
     "A key in an object's metadata that blocks its deletion until a controller has cleaned up and removed the key.",
   follower: "A Raft member that replicates the leader's log. If the leader's heartbeats stop, it starts an election.",
   'garbage collector': 'The controller that deletes objects whose owners no longer exist.',
-  Gateway: 'Requests a proxy or load balancer. Its listeners define ports, protocols and certificates.',
-  'Gateway API': 'The successor of Ingress: an add-on API with separate resources for entry points and routes.',
-  GatewayClass: 'A type of Gateway, with the controller that implements it.',
   generation:
     'A counter of changes to the spec. A controller reports the last one that it processed as `observedGeneration`.',
   'grace period': 'The time that a pod gets to shut down before its containers are killed: 30 seconds by default.',
@@ -88,14 +83,11 @@ const special: Readonly<Record<string, string>> = {
   hollow: 'A hollow node runs a kubelet but no Linux. It simulates most containers.',
   HorizontalPodAutoscaler:
     "Adjusts a workload's replicas to keep a metric, such as CPU utilization, near a target. Abbreviated HPA.",
-  HTTPRoute: 'Rules that attach to a Gateway and route HTTP requests to Services.',
   informer: "A component's local cache of API objects, kept up to date by a watch.",
   Ingress:
     'Rules that route external HTTP and HTTPS requests to Services by host and path. An ingress controller implements them.',
   'init container': "A container that must run to completion before the pod's main containers start.",
-  istiod: "Istio's control plane. It injects sidecars, configures them and issues their certificates.",
   Job: 'Runs pods until a specified number of them complete successfully.',
-  'Knative Service': 'Runs an HTTP application that scales with its requests, down to zero pods. Abbreviated ksvc.',
   'kube-proxy':
     'The component on each node that implements Services, with rules that forward their traffic to ready pods.',
   label: 'A key-value pair on an object, such as `app=web`. Selectors find objects by them.',
@@ -120,9 +112,6 @@ const special: Readonly<Record<string, string>> = {
   'outlier detection': "A proxy's temporary ejection of an endpoint from load balancing after repeated errors.",
   owner:
     "An object listed in another's `ownerReferences`. By default, deleting it makes the garbage collector delete its dependents.",
-  'panic mode': "The response of Knative's autoscaler to a burst: it follows a short average and does not scale down.",
-  PeerAuthentication:
-    "Sets whether Istio's sidecars require mutual TLS from clients (STRICT) or also accept plain text (PERMISSIVE).",
   PersistentVolume: 'A piece of storage whose lifecycle is independent of any pod. Abbreviated PV.',
   PersistentVolumeClaim:
     'A request for storage of a given size, access mode and class. It is bound to one matching PersistentVolume.',
@@ -133,7 +122,6 @@ const special: Readonly<Record<string, string>> = {
   priority:
     "A pod's importance, set by its PriorityClass. Higher-priority pods are scheduled first and may preempt lower-priority ones.",
   PVC: 'Short for PersistentVolumeClaim: a request for storage that is bound to a PersistentVolume.',
-  'queue-proxy': "Knative's sidecar, which measures the requests to a pod and limits their concurrency.",
   quorum:
     'The majority of etcd members needed to elect a leader or commit a write: 2 of 3, or 3 of 5. Any two quorums overlap, which prevents conflicting decisions.',
   Raft: 'The consensus algorithm of etcd. An elected leader replicates a log, and commits entries once a quorum has stored them.',
@@ -143,7 +131,6 @@ const special: Readonly<Record<string, string>> = {
   'liveness probe':
     "The kubelet's periodic check of whether a container is healthy. After repeated failures it is killed, and restarted if its restart policy allows.",
   reconcile: 'To compare the current state with the desired state and act to bring them closer.',
-  ReferenceGrant: 'Permits Gateways or routes in other namespaces to refer to objects in its namespace.',
   replica: 'One of several pods created from the same template.',
   ReplicaSet:
     'Maintains a specified number of identical pods. A Deployment has one for each revision of its pod template.',
@@ -176,9 +163,9 @@ const special: Readonly<Record<string, string>> = {
   'token bucket': 'A rate limit in which each request takes a token from a bucket that is refilled at a fixed rate.',
   toleration: 'Allows a pod to be scheduled, or to stay, on a node with a matching taint.',
   'veth pair': "Two linked virtual Ethernet interfaces that connect a pod's network namespace to its node.",
-  VirtualService: "Istio's ordered routing rules for a host. The client's sidecar or a gateway applies them.",
   watch: 'A request that stays open: the API server sends each change as it happens.',
   'work queue': 'The deduplicated keys of the objects that a controller still has to reconcile.',
+  ...Object.fromEntries(uiAddons.flatMap(({ terms = {} }) => Object.entries(terms))),
 };
 
 export const glossary: Readonly<Record<string, string>> = { ...everyday, ...special };

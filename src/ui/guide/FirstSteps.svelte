@@ -2,18 +2,17 @@
 <script lang="ts">
   import { counted } from '../common/counted.ts';
   import Icon from '../common/Icon.svelte';
+  import { useFeatures } from '../state/features.ts';
   import { viewPod } from '../state/kube.ts';
   import { readStored, writeStored } from '../state/local-storage.ts';
-  import { useWorkspace } from '../state/workspace.svelte.ts';
 
-  const page = useWorkspace();
-  const layout = page.layout;
+  const { connection, files, layout, lists } = useFeatures();
   let away = $state(readStored('guide-away', false));
   let looked = $state(false);
 
-  const web = $derived(page.deployments.now.get('default/web'));
+  const web = $derived(lists.deployments.now.get('default/web'));
   const pods = $derived(
-    page.pods.allNow.filter((pod) => pod.metadata.namespace === 'default' && pod.metadata.labels?.['app'] === 'web' && !pod.metadata.deletionTimestamp),
+    lists.pods.allNow.filter((pod) => pod.metadata.namespace === 'default' && pod.metadata.labels?.['app'] === 'web' && !pod.metadata.deletionTimestamp),
   );
   const wanted = $derived(web?.spec?.replicas ?? 2);
   const ready = $derived(pods.filter((pod) => viewPod(pod).tone === 'ready').length);
@@ -24,7 +23,7 @@
   const done = $derived(step === 3);
 
   const progress = $derived.by(() => {
-    if (!page.serving) return 'The control plane is starting…';
+    if (!lists.serving) return 'The control plane is starting…';
     if (pods.length === 0) return 'The Deployment controller is creating a ReplicaSet, which will create the pods.';
     const waiting = pods.filter((pod) => !pod.spec.nodeName).length;
     if (waiting > 0) return `${waiting} of ${counted(wanted, 'pod')} ${waiting === 1 ? 'is' : 'are'} waiting to be scheduled.`;
@@ -49,15 +48,15 @@
 
   function toEditor() {
     layout.pane = 'editor';
-    page.files.show('web.yaml');
+    files.show('web.yaml');
   }
 </script>
 
 {#if !away}
-  <section class="guide sized" aria-label="First steps">
+  <section class="guide sized hstack" aria-label="First steps">
     <ol>
       {#each ['Apply', 'Watch it start', 'Preview'] as name, i (name)}
-        <li class:done={step > i} class:now={step === i} aria-current={step === i ? 'step' : undefined}>
+        <li class="hstack" class:done={step > i} class:now={step === i} aria-current={step === i ? 'step' : undefined}>
           <i>{#if step > i}<Icon name="check" size={12} />{:else}{i + 1}{/if}</i>
           <span>{name}</span>
         </li>
@@ -65,11 +64,11 @@
     </ol>
     <p aria-live="polite">
       {#if step === 0}
-        {#if !page.serving}A whole Kubernetes cluster is starting in this tab.{:else if layout.narrow}The editor has a web server Deployment and a Service.{:else}The manifest on the left defines a web server Deployment and a Service. Press <strong>Apply</strong> below it.{/if}
+        {#if !lists.serving}A whole Kubernetes cluster is starting in this tab.{:else if layout.narrow}The editor has a web server Deployment and a Service.{:else}The manifest on the left defines a web server Deployment and a Service. Press <strong>Apply</strong> below it.{/if}
       {:else if step === 1}
         {progress}
       {:else if step === 2}
-        {readiness} {page.past?.frame ? 'The replay shows how they got there.' : 'Open the page they serve.'}
+        {readiness} {connection.past?.frame ? 'The replay shows how they got there.' : 'Open the page they serve.'}
       {:else}
         It works. Next: click a pod and open <strong>Why?</strong>, kill the etcd leader, or start a lesson.
       {/if}
@@ -88,8 +87,6 @@
 <style>
   .guide {
     flex: none;
-    display: flex;
-    align-items: center;
     gap: 18px;
     min-height: 44px;
     padding: 6px 10px 6px 16px;
@@ -104,8 +101,6 @@
   }
 
   li {
-    display: flex;
-    align-items: center;
     gap: 6px;
     color: var(--ink-3);
     white-space: nowrap;

@@ -1,17 +1,18 @@
 <!-- The help dialog. -->
 <script lang="ts">
+  import { manualUrl } from '../../lib/manual.ts';
   import Dialog from '../common/Dialog.svelte';
   import Glossary from '../glossary/Glossary.svelte';
-  import { useWorkspace } from '../state/workspace.svelte.ts';
+  import { useFeatures } from '../state/features.ts';
   import { clearClusterState } from './reset.ts';
   import SupportedKinds from './SupportedKinds.svelte';
 
   let { open = $bindable() }: { open: boolean } = $props();
-  const page = useWorkspace();
+  const { connection, dialogs, layout, lists } = useFeatures();
 
   async function startOver() {
-    if (!confirm('Delete the cluster and everything in it? Your files in the editor are kept.')) return;
-    await page.cluster?.destroy();
+    if (!confirm('Delete this cluster and everything in it? Your files in the editor and your other sandboxes are kept.')) return;
+    await connection.cluster?.destroy();
     clearClusterState();
     location.reload();
   }
@@ -27,8 +28,8 @@
   ];
 </script>
 
-<Dialog title={page.layout.window ? 'Viewing a real cluster' : 'A whole Kubernetes cluster, in this tab'} onclose={() => (open = false)}>
-  {#if page.layout.window}
+<Dialog title={layout.window ? 'Viewing a real cluster' : 'A whole Kubernetes cluster, in this tab'} onclose={() => (open = false)}>
+  {#if layout.window}
     <p>This page shows a real cluster, with the same access as kubectl has with your kubeconfig. The credentials stay in the drydock process that you started.</p>
   {:else}
     <p>
@@ -36,42 +37,49 @@
       this browser. You can pause the cluster, step through its decisions, kill any component and trace the cause of any change.
     </p>
   {/if}
+  <h3>Manual</h3>
+  <p>
+    The <a href={manualUrl('README.md')} target="_blank" rel="noopener">manual</a> has a
+    <a href={manualUrl('user-guide.md')} target="_blank" rel="noopener">user guide</a>, advice on
+    <a href={manualUrl('teaching.md')} target="_blank" rel="noopener">teaching</a> and the
+    <a href={manualUrl('differences.md')} target="_blank" rel="noopener">differences from real Kubernetes</a>.
+  </p>
   <h3>Keyboard shortcuts</h3>
   <dl>
-    {#each keys.filter(([key]) => !page.layout.window || (key !== 'p' && key !== 'n')) as [key, what] (key)}
+    {#each keys.filter(([key]) => !layout.window || (key !== 'p' && key !== 'n')) as [key, what] (key)}
       <dt>{#each key.split(' ') as each (each)}<kbd>{each}</kbd>{' '}{/each}</dt>
       <dd>{what}</dd>
     {/each}
   </dl>
   <h3>Browser console</h3>
-  <p><code>await drydock.kubectl('get pods -o wide')</code> returns what the terminal would print; <code>drydock.fetch('/api/v1/pods')</code> sends a request to the API server.</p>
+  <p><code>await drydock.kubectl('get pods -o wide')</code> returns what the terminal would print; <code>drydock.fetch('/api/v1/pods')</code> sends a request to the API server. See the <a href={manualUrl('console.md')} target="_blank" rel="noopener">scripting reference</a>.</p>
   <SupportedKinds />
   <Glossary />
-  {#if !page.layout.window}
-  <footer>
+  {#if !layout.window}
+  <footer class="wrap-row">
     <button
       type="button"
       class="btn"
       onclick={() => {
         open = false;
-        page.sandboxOpen = true;
-      }}>Save or open a sandbox</button>
+        dialogs.sandboxOpen = true;
+      }}>Sandboxes</button>
     <button
       type="button"
       class="btn"
-      disabled={!page.serving}
+      disabled={!lists.serving}
       onclick={() => {
         open = false;
-        page.shareOpen = true;
+        dialogs.shareOpen = true;
       }}>Share this cluster</button>
     <button
       type="button"
       class="btn"
       onclick={() => {
         open = false;
-        page.addonsOpen = true;
+        dialogs.addonsOpen = true;
       }}>Add-ons</button>
-    <button type="button" class="btn danger" disabled={!page.cluster || page.readOnly} onclick={startOver}>Start over with an empty cluster</button>
+    <button type="button" class="btn danger" disabled={!connection.cluster || connection.readOnly} onclick={startOver}>Start over with an empty cluster</button>
   </footer>
   {/if}
 </Dialog>
@@ -94,8 +102,6 @@
   }
 
   footer {
-    display: flex;
-    flex-wrap: wrap;
     gap: 8px;
     margin-top: 20px;
     padding-top: 14px;

@@ -28,7 +28,7 @@
   {#if areas.length > 0}
     <input type="search" bind:value={sought} placeholder="StatefulSet, volumes, …" aria-label="Search kinds and fields" />
     {#each shownAreas as { area, rows } (area)}
-      <h4>{area}</h4>
+      <h4 class="text-muted">{area}</h4>
       <ul>
         {#each rows as { kind, group, actedOn, text } (kind + group)}
           <li class:missing={!actedOn}><b>{kind}</b> <span>{text}</span></li>
@@ -36,7 +36,7 @@
       </ul>
     {/each}
     {#if shownFields.length > 0}
-      <h4>Fields that are stored but have no effect</h4>
+      <h4 class="text-muted">Fields that are stored but have no effect</h4>
       <ul>
         {#each shownFields as { kind, field, missing } (kind + field)}
           <li class="missing"><b>{kind}</b> <code>{field}</code> <span>{missing}</span></li>
@@ -65,20 +65,11 @@
     border-radius: var(--r-m);
     background: var(--surface);
     color: var(--ink);
-    font: inherit;
   }
 
   h4 {
     margin: 14px 0 4px;
-    color: var(--ink-3);
-    font-size: var(--t-s);
     font-weight: 600;
-  }
-
-  ul {
-    margin: 0;
-    padding: 0;
-    list-style: none;
   }
 
   li {

@@ -1,10 +1,10 @@
 import { afterEach, expect, test, vi } from 'vitest';
-import { readStored, writeStored } from '../state/local-storage.ts';
+import { readStored, storedKeys, writeStored } from '../state/local-storage.ts';
 import { clearClusterState } from './reset.ts';
 
 afterEach(() => vi.unstubAllGlobals());
 
-test('in an emptied cluster a lesson in which nothing was done yet begins anew; what was achieved stays', () => {
+test('an emptied cluster has no lesson set up, and progress stays', () => {
   const items = new Map<string, string>();
   vi.stubGlobal('localStorage', {
     getItem: (key: string) => items.get(key) ?? null,
@@ -20,7 +20,7 @@ test('in an emptied cluster a lesson in which nothing was done yet begins anew; 
   writeStored('lesson/passed', passed);
   writeStored('rewind', 1);
   clearClusterState();
-  expect(readStored('lesson/open', undefined)).toEqual({ ...open, started: false });
-  expect(readStored('lesson/passed', undefined)).toEqual(passed);
+  expect(storedKeys('lesson-state/')).toEqual([]);
+  expect(readStored('lesson/passed', undefined)).toMatchObject({ ...passed, format: 3 });
   expect(readStored('rewind', undefined)).toBeUndefined();
 });

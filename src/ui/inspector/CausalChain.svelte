@@ -2,16 +2,16 @@
 <script lang="ts">
   import { causalChain } from '../../explain/narrate/causal-chain.ts';
   import { isYours, type TraceEvent } from '../../trace/event.ts';
-  import { useWorkspace } from '../state/workspace.svelte.ts';
+  import { useFeatures } from '../state/features.ts';
   import { sinceOf } from '../timeline/describe.ts';
 
   let { event }: { event: TraceEvent } = $props();
-  const page = useWorkspace();
-  const story = $derived(page.cluster ? causalChain(page.cluster.trace, event) : []);
+  const { connection, layout, timeline } = useFeatures();
+  const story = $derived(connection.cluster ? causalChain(connection.cluster.trace, event) : []);
 
   function open(asked: TraceEvent) {
-    page.timeline.ask(asked);
-    page.layout.showBottomPanel('timeline');
+    timeline.ask(asked);
+    layout.showBottomPanel('timeline');
   }
 </script>
 

@@ -1,7 +1,7 @@
 <!-- The output of `kubectl describe`, refreshed when the object changes. -->
 <script lang="ts">
   import { messageOf } from '../../lib/errors.ts';
-  import { useWorkspace } from '../state/workspace.svelte.ts';
+  import { useFeatures } from '../state/features.ts';
 
   interface Props {
     kind: string;
@@ -10,15 +10,15 @@
     resourceVersion: string | undefined;
   }
   let { kind, namespace, name, resourceVersion }: Props = $props();
-  const page = useWorkspace();
+  const { commands, connection } = useFeatures();
   let said = $state.raw<{ text: string; ok: boolean } | undefined>();
 
   $effect(() => {
     void resourceVersion;
-    if (!page.cluster) return;
+    if (!connection.cluster) return;
     let current = true;
     const where = namespace ? ['-n', namespace] : [];
-    page.kubectl(['describe', kind.toLowerCase(), name, ...where], page.past?.fetch).then(
+    commands.kubectl(['describe', kind.toLowerCase(), name, ...where], connection.past?.fetch).then(
       ({ stdout, stderr, exitCode }) => {
         if (current) said = { text: stdout || stderr, ok: exitCode === 0 };
       },
@@ -32,7 +32,7 @@
   });
 </script>
 
-{#if said}<pre class="mono" class:bad={!said.ok}>{said.text}</pre>{:else}<p>Loading…</p>{/if}
+{#if said}<pre class="mono" class:bad={!said.ok}>{said.text}</pre>{:else}<p class="text-muted">Loading…</p>{/if}
 
 <style>
   pre {
@@ -45,10 +45,5 @@
   .bad {
     color: var(--failed);
     white-space: pre-wrap;
-  }
-
-  p {
-    font-size: var(--t-s);
-    color: var(--ink-3);
   }
 </style>

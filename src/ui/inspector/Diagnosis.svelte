@@ -3,7 +3,7 @@
   import { splitKind } from '../../api/qualified-kind.ts';
   import type { Explanation } from '../../explain/diagnose/diagnose.ts';
   import GlossaryProse from '../glossary/GlossaryProse.svelte';
-  import { useWorkspace } from '../state/workspace.svelte.ts';
+  import { useFeatures } from '../state/features.ts';
   import SuggestedFix from './SuggestedFix.svelte';
 
   interface Props {
@@ -15,18 +15,18 @@
     quiet?: boolean;
   }
   let { kind, namespace, name, resourceVersion, quiet = false }: Props = $props();
-  const page = useWorkspace();
+  const { clock, connection, diagnostics, selection } = useFeatures();
   let latest = $state.raw<{ asked: string; answer: Explanation | undefined }>();
   // A diagnosis may wait for a node; that of the previous selection must not show meanwhile.
   const why = $derived(latest?.asked === `${kind} ${namespace} ${name}` ? latest.answer : undefined);
 
   // Refreshes the durations in the text.
-  const beat = $derived(Math.floor(page.time / 3000));
+  const beat = $derived(Math.floor(clock.time / 3000));
 
   $effect(() => {
     void [resourceVersion, beat];
     const asked = `${kind} ${namespace} ${name}`;
-    void page.diagnostics.explain({ kind, namespace, name }).then((answer) => {
+    void diagnostics.explain({ kind, namespace, name }).then((answer) => {
       if (asked === `${kind} ${namespace} ${name}`) latest = { asked, answer };
     });
   });
@@ -35,13 +35,13 @@
 {#if why && !(quiet && why.state === 'ok' && !why.warning)}
   <section class="answer {why.warning ? 'waiting' : why.state}" aria-label="Why">
     <p><GlossaryProse text={why.sentence} /></p>
-    {#if why.fix && !page.past}<SuggestedFix fix={why.fix} />{/if}
+    {#if why.fix && !connection.past}<SuggestedFix fix={why.fix} />{/if}
     {#if why.about && (why.about.name !== name || why.about.kind !== kind)}
       {@const about = why.about}
-      <button type="button" class="link" onclick={() => page.selectObject(about.kind, about.namespace, about.name)}>Show {splitKind(about.kind).kind} {about.name}</button>
+      <button type="button" class="link-btn" onclick={() => selection.selectObject(about.kind, about.namespace, about.name)}>Show {splitKind(about.kind).kind} {about.name}</button>
     {/if}
     {#if !quiet}
-      {#each why.facts ?? [] as fact (fact)}<p class="fact"><GlossaryProse text={fact} /></p>{/each}
+      {#each why.facts ?? [] as fact (fact)}<p class="fact text-secondary"><GlossaryProse text={fact} /></p>{/each}
     {/if}
   </section>
 {/if}
@@ -66,26 +66,12 @@
 
   .fact {
     margin-top: 6px;
-    font-size: var(--t-s);
-    color: var(--ink-2);
     overflow-wrap: anywhere;
   }
 
-  .link {
+  .link-btn {
     margin-top: 6px;
-    color: var(--accent);
-    font-size: var(--t-s);
     text-align: left;
     overflow-wrap: anywhere;
-  }
-
-  .link:hover {
-    text-decoration: underline;
-  }
-
-  @media (max-width: 820px) {
-    .link {
-      min-height: 40px;
-    }
   }
 </style>

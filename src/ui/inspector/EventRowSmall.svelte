@@ -2,20 +2,20 @@
 <script lang="ts">
   import { narrate } from '../../explain/narrate/narrate.ts';
   import type { TraceEvent } from '../../trace/event.ts';
-  import { useWorkspace } from '../state/workspace.svelte.ts';
+  import { useFeatures } from '../state/features.ts';
   import { familyOf, withDisplayNames } from '../timeline/components.ts';
 
   let { event, onopen }: { event: TraceEvent; onopen: () => void } = $props();
-  const page = useWorkspace();
+  const { timeline } = useFeatures();
   const text = $derived.by(() => {
     // what came of a decision may be reported after it
-    void page.timeline.total;
-    return withDisplayNames(narrate(event, page.timeline.log));
+    void timeline.total;
+    return withDisplayNames(narrate(event, timeline.log));
   });
 </script>
 
 <li class="family {familyOf(event)}">
-  <button type="button" onclick={onopen} title="Open in the timeline">{text}</button>
+  <button class="text-secondary" type="button" onclick={onopen} title="Open in the timeline">{text}</button>
 </li>
 
 <style>
@@ -59,10 +59,8 @@
     width: 100%;
     padding: 4px 6px;
     border-radius: var(--r-s);
-    color: var(--ink-2);
     text-align: left;
     overflow-wrap: anywhere;
-    font-size: var(--t-s);
   }
 
   button:hover {

@@ -5,20 +5,20 @@
   import { countOf, sourceOf } from '../../explain/narrate/event-group.ts';
   import { type EventSummary, summarizeEvents } from '../../explain/narrate/event-summaries.ts';
   import GlossaryProse from '../glossary/GlossaryProse.svelte';
+  import { useFeatures } from '../state/features.ts';
   import { ageOf, type KubeObject } from '../state/kube.ts';
-  import { useWorkspace } from '../state/workspace.svelte.ts';
   import CausalChain from './CausalChain.svelte';
   import WhyButton from './WhyButton.svelte';
 
   let { kind, object }: { kind: string; object: KubeObject } = $props();
-  const page = useWorkspace();
+  const { clock, connection, lists } = useFeatures();
   let opened = $state<string | undefined>();
 
   const reports = $derived.by(() => {
     const { namespace = '', name, uid } = object.metadata;
     // The kubelet omits its Node's UID. For other kinds, the UID excludes earlier objects of the same name.
     return summarizeEvents(
-      page.events.all.filter(
+      lists.events.all.filter(
         ({ involvedObject: at }) => qualifiedKind(at) === kind && at.name === name && (kind === 'Node' || ((at.namespace ?? '') === namespace && (at.uid ?? uid) === uid)),
       ),
     );
@@ -26,7 +26,7 @@
 
   /** The cause of a summary's latest Event: its own write if that has a parent span, else the involved object's. */
   function causeOf({ events }: EventSummary) {
-    const log = page.cluster?.trace;
+    const log = connection.cluster?.trace;
     const { metadata, involvedObject } = events.at(-1)!;
     const own = log?.commitOf(metadata.resourceVersion ?? '');
     return own?.parentSpanId && log?.span(own.parentSpanId).length ? own : log?.commitOf(involvedObject.resourceVersion ?? '');
@@ -41,7 +41,7 @@
         <WhyButton about={report.text} {open} ontoggle={() => (opened = open ? undefined : report.key)} />
         <GlossaryProse text={report.text} />
       </p>
-      <p class="small">{ageOf(timeOfEvent(report.events.at(-1)!), page.time)} ago · {[...new Set(report.events.map(({ reason }) => reason))].join(', ')}</p>
+      <p class="small">{ageOf(timeOfEvent(report.events.at(-1)!), clock.time)} ago · {[...new Set(report.events.map(({ reason }) => reason))].join(', ')}</p>
       {#if open}
         {@const cause = causeOf(report)}
         <section aria-label="Why this event">

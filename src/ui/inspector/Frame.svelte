@@ -4,7 +4,7 @@
   import Icon from '../common/Icon.svelte';
   import { takeFocus } from '../common/take-focus.ts';
   import GlossaryText from '../glossary/GlossaryText.svelte';
-  import { useWorkspace } from '../state/workspace.svelte.ts';
+  import { useFeatures } from '../state/features.ts';
 
   interface Props {
     kind: string;
@@ -16,7 +16,7 @@
     children: Snippet;
   }
   let { kind, name, namespace, tabs, tab = $bindable(), actions, children }: Props = $props();
-  const page = useWorkspace();
+  const { connection, selection } = useFeatures();
 
   onMount(() => takeFocus(() => document.getElementById(`inspector-${tab}`)));
 
@@ -29,32 +29,30 @@
   }
 </script>
 
-<div class="frame sized">
+<div class="frame sized vstack">
   <header>
-    <div class="title">
+    <div class="title wrap-row fill-width">
       <!-- The glossary would explain a Knative Service as a core one. -->
       <p class="label">{#if kind.includes('.')}{kind}{:else}<GlossaryText text={kind} all />{/if}{namespace ? ` in ${namespace}` : ''}</p>
       <h2>{name}</h2>
     </div>
-    <button type="button" class="icon-btn" aria-label="Close the inspector" title="Close (Esc)" onclick={() => page.select(undefined)}><Icon name="close" /></button>
+    <button type="button" class="icon-btn" aria-label="Close the inspector" title="Close (Esc)" onclick={() => selection.select(undefined)}><Icon name="close" /></button>
   </header>
-  {#if actions && !page.past}<div class="actions">{@render actions()}</div>{/if}
-  <div class="tabs" role="tablist" aria-label="Inspector" tabindex="-1" onkeydown={key}>
+  {#if actions && !connection.past}<div class="actions hstack">{@render actions()}</div>{/if}
+  <div class="tabs wrap-row" role="tablist" aria-label="Inspector" tabindex="-1" onkeydown={key}>
     {#each tabs as each (each.id)}
-      <button type="button" id="inspector-{each.id}" role="tab" aria-selected={tab === each.id} tabindex={tab === each.id ? 0 : -1} onclick={() => (tab = each.id)}>
+      <button class="text-muted" type="button" id="inspector-{each.id}" role="tab" aria-selected={tab === each.id} tabindex={tab === each.id ? 0 : -1} onclick={() => (tab = each.id)}>
         {each.label}
       </button>
     {/each}
   </div>
   <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
   <!-- biome-ignore lint/a11y/noNoninteractiveTabindex: a region that scrolls must be within reach of the keyboard -->
-  <div class="body scroll" role="tabpanel" aria-label={tabs.find((each) => each.id === tab)?.label} tabindex="0">{@render children()}</div>
+  <div class="body scroll fill-height" role="tabpanel" aria-label={tabs.find((each) => each.id === tab)?.label} tabindex="0">{@render children()}</div>
 </div>
 
 <style>
   .frame {
-    display: flex;
-    flex-direction: column;
     height: 100%;
     min-height: 0;
   }
@@ -68,10 +66,6 @@
   }
 
   .title {
-    flex: 1;
-    min-width: 0;
-    display: flex;
-    flex-wrap: wrap;
     align-items: baseline;
     gap: 0 8px;
   }
@@ -85,17 +79,13 @@
 
   .actions {
     flex: none;
-    display: flex;
     flex-wrap: wrap;
-    align-items: center;
     gap: 6px;
     padding: 0 16px 6px;
   }
 
   .tabs {
-    flex-wrap: wrap;
     flex: none;
-    display: flex;
     padding: 0 10px;
     border-bottom: 1px solid var(--line);
     overflow-x: auto;
@@ -105,9 +95,7 @@
   .tabs button {
     height: 32px;
     padding: 0 8px;
-    font-size: var(--t-s);
     font-weight: 500;
-    color: var(--ink-3);
     white-space: nowrap;
     outline-offset: -2px;
   }
@@ -118,8 +106,6 @@
   }
 
   .body {
-    flex: 1;
-    min-height: 0;
     padding: 10px 16px 16px;
   }
 

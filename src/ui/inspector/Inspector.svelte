@@ -1,15 +1,15 @@
 <!-- Inspects the selected process or object. -->
 <script lang="ts">
-  import { useWorkspace } from '../state/workspace.svelte.ts';
+  import { useFeatures } from '../state/features.ts';
   import ObjectInspector from './ObjectInspector.svelte';
   import ProcessInspector from './ProcessInspector.svelte';
 
-  const page = useWorkspace();
+  const { selection } = useFeatures();
 </script>
 
-{#if page.selection?.type === 'process'}
-  {#key page.selection.name}<ProcessInspector name={page.selection.name} />{/key}
-{:else if page.selection?.type === 'object'}
-  {@const at = page.selection}
+{#if selection.current?.type === 'process'}
+  {#key selection.current.name}<ProcessInspector name={selection.current.name} />{/key}
+{:else if selection.current?.type === 'object'}
+  {@const at = selection.current}
   {#key `${at.kind} ${at.namespace} ${at.name}`}<ObjectInspector kind={at.kind} namespace={at.namespace} name={at.name} />{/key}
 {/if}

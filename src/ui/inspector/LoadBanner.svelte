@@ -2,17 +2,17 @@
 <script lang="ts">
   import Banner from '../common/Banner.svelte';
   import { counted } from '../common/counted.ts';
-  import { useWorkspace } from '../state/workspace.svelte.ts';
+  import { useFeatures } from '../state/features.ts';
   import type { ServiceLoad } from './load.svelte.ts';
 
   let { load }: { load: ServiceLoad } = $props();
-  const page = useWorkspace();
+  const { selection } = useFeatures();
 </script>
 
 <Banner icon="globe">
-  <button type="button" class="link" onclick={() => page.selectObject('Service', load.namespace, load.name)}>Service {load.name}</button>
+  <button type="button" class="link" onclick={() => selection.selectObject('Service', load.namespace, load.name)}>Service {load.name}</button>
   is under a load of {counted(load.rate, 'request')} per second. Responses: {load.answered}/s{load.answered > 0 ? `, average latency ${load.took} ms` : ''}.
-  {#if load.errorMessage}<span class="trouble">Last error: {load.errorMessage}.</span>{/if}
+  {#if load.errorMessage}<span class="text-error">Last error: {load.errorMessage}.</span>{/if}
   {#snippet actions()}<button type="button" class="btn" onclick={() => load.set(0)}>Stop load</button>{/snippet}
 </Banner>
 
@@ -23,9 +23,5 @@
 
   .link:hover {
     text-decoration: underline;
-  }
-
-  .trouble {
-    color: var(--failed);
   }
 </style>

@@ -2,24 +2,25 @@
 <script lang="ts">
   import type { Service } from '../../api/generated/types.ts';
   import { counted } from '../common/counted.ts';
-  import { useWorkspace } from '../state/workspace.svelte.ts';
+  import { useFeatures } from '../state/features.ts';
   import { rates, ServiceLoad } from './load.svelte.ts';
 
   let { service }: { service: Service } = $props();
-  const page = useWorkspace();
+  const features = useFeatures();
+  const { connection, serviceLoad } = features;
   const namespace = $derived(service.metadata.namespace ?? 'default');
   const name = $derived(service.metadata.name ?? '');
-  const load = $derived(page.load?.namespace === namespace && page.load.name === name ? page.load : undefined);
+  const load = $derived(serviceLoad.current?.namespace === namespace && serviceLoad.current.name === name ? serviceLoad.current : undefined);
   const port = $derived(service.spec?.ports?.[0]);
 
   function change(at: number) {
     if (!port) return;
-    (load ?? new ServiceLoad(page, namespace, name, port.name ?? String(port.port))).set(rates[at] ?? 0);
+    (load ?? new ServiceLoad(features, namespace, name, port.name ?? String(port.port))).set(rates[at] ?? 0);
   }
 </script>
 
 {#if port}
-  <label>
+  <label class="hstack text-secondary">
     Load
     <input
       type="range"
@@ -27,7 +28,7 @@
       max={rates.length - 1}
       value={rates.indexOf(load?.rate ?? 0)}
       aria-valuetext={load ? `${counted(load.rate, 'request')} per second` : 'none'}
-      disabled={!page.cluster}
+      disabled={!connection.cluster}
       oninput={(event) => change(event.currentTarget.valueAsNumber)}
     />
     <output>{load ? `${load.rate}/s` : 'none'}</output>
@@ -36,12 +37,8 @@
 
 <style>
   label {
-    display: flex;
-    align-items: center;
     gap: 10px;
     margin: 10px 0;
-    font-size: var(--t-s);
-    color: var(--ink-2);
   }
 
   input {

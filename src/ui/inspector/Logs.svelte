@@ -2,10 +2,10 @@
 <script lang="ts">
   import type { Pod } from '../../api/generated/types.ts';
   import { messageOf } from '../../lib/errors.ts';
-  import { useWorkspace } from '../state/workspace.svelte.ts';
+  import { useFeatures } from '../state/features.ts';
 
   let { pod }: { pod: Pod } = $props();
-  const page = useWorkspace();
+  const { connection } = useFeatures();
   const containers = $derived([...(pod.spec.initContainers ?? []), ...pod.spec.containers].map((container) => container.name));
   // svelte-ignore state_referenced_locally
   let container = $state(pod.spec.containers[0]?.name ?? '');
@@ -21,7 +21,7 @@
 
   $effect(() => {
     void life;
-    const cluster = page.cluster;
+    const cluster = connection.cluster;
     const at = path;
     if (!cluster) return;
     const abort = new AbortController();
@@ -29,7 +29,7 @@
     problem = '';
     void (async () => {
       try {
-        const response = await page.read(at, { signal: abort.signal });
+        const response = await connection.read(at, { signal: abort.signal });
         if (!response.ok) {
           const status = (await response.json().catch(() => ({}))) as { message?: string };
           problem = status.message ?? `the server responded with ${response.status}`;
@@ -54,7 +54,7 @@
   });
 </script>
 
-<div class="bar">
+<div class="bar hstack text-secondary">
   {#if containers.length > 1}
     <select class="field" aria-label="Container" bind:value={container}>
       {#each containers as name (name)}<option>{name}</option>{/each}
@@ -69,12 +69,8 @@
 
 <style>
   .bar {
-    display: flex;
-    align-items: center;
     gap: 12px;
     margin-bottom: 8px;
-    font-size: var(--t-s);
-    color: var(--ink-2);
   }
 
   label {

@@ -2,19 +2,19 @@
 <script lang="ts">
   import { describeAction } from '../../explain/narrate/actions.ts';
   import type { TraceEvent } from '../../trace/event.ts';
-  import { useWorkspace } from '../state/workspace.svelte.ts';
+  import { useFeatures } from '../state/features.ts';
   import { familyOf, withDisplayNames } from '../timeline/components.ts';
   import { weightOf } from '../timeline/describe.ts';
   import { Rows } from '../timeline/rows.ts';
   import EventRowSmall from './EventRowSmall.svelte';
 
   let { name }: { name: string } = $props();
-  const page = useWorkspace();
+  const { connection, layout, timeline } = useFeatures();
   const maxActions = 8;
 
   const steps = $derived.by(() => {
-    void page.timeline.total;
-    return page.cluster?.trace.events({ component: name }, 400) ?? [];
+    void timeline.total;
+    return connection.cluster?.trace.events({ component: name }, 400) ?? [];
   });
   const actions = $derived.by(() => {
     const rows = new Rows({ folds: true, keeps: (event) => /^(main|own)$/.test(weightOf(event)) });
@@ -28,25 +28,25 @@
   const last = $derived(steps.slice(-40).reverse());
 
   function open(event: TraceEvent) {
-    page.timeline.ask(event);
-    page.layout.showBottomPanel('timeline');
+    timeline.ask(event);
+    layout.showBottomPanel('timeline');
   }
 </script>
 
 {#if actions.length > 0}
-  <p>Recent actions, newest first. Click one to see its causes.</p>
+  <p class="text-muted">Recent actions, newest first. Click one to see its causes.</p>
   <ol>
     {#each actions as action (action.seq)}
       {@const event = action.events.at(-1) as TraceEvent}
-      <li class="family {familyOf(event)}"><button type="button" title="Open in the timeline" onclick={() => open(event)}>{withDisplayNames(describeAction(action, page.timeline.log))}</button></li>
+      <li class="family {familyOf(event)}"><button type="button" title="Open in the timeline" onclick={() => open(event)}>{withDisplayNames(describeAction(action, timeline.log))}</button></li>
     {/each}
   </ol>
 {:else}
-  <p>{steps.length > 0 ? 'Only routine background activity was recorded recently.' : 'No activity has been recorded.'}</p>
+  <p class="text-muted">{steps.length > 0 ? 'Only routine background activity was recorded recently.' : 'No activity has been recorded.'}</p>
 {/if}
 {#if last.length > 0}
   <details>
-    <summary>{last.length === 1 ? 'Last trace event' : `Last ${last.length} trace events`}</summary>
+    <summary class="text-muted">{last.length === 1 ? 'Last trace event' : `Last ${last.length} trace events`}</summary>
     <ol>
       {#each last as event (event.seq)}<EventRowSmall {event} onopen={() => open(event)} />{/each}
     </ol>
@@ -56,8 +56,6 @@
 <style>
   p {
     margin-bottom: 8px;
-    color: var(--ink-3);
-    font-size: var(--t-s);
   }
 
   button {
@@ -79,8 +77,6 @@
 
   summary {
     padding: 4px 0;
-    color: var(--ink-3);
-    font-size: var(--t-s);
     cursor: pointer;
   }
 

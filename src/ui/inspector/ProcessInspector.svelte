@@ -4,8 +4,8 @@
   import type { Json } from '../../env/env.ts';
   import { describeProcess } from '../../explain/narrate/process.ts';
   import GlossaryProse from '../glossary/GlossaryProse.svelte';
+  import { useFeatures } from '../state/features.ts';
   import { repeat } from '../state/page-time.ts';
-  import { useWorkspace } from '../state/workspace.svelte.ts';
   import { withDisplayNames } from '../timeline/components.ts';
   import JsonValue from '../timeline/JsonValue.svelte';
   import { isAvailable } from '../views/registry.ts';
@@ -15,11 +15,12 @@
   import PropertyList from './PropertyList.svelte';
 
   let { name }: { name: string } = $props();
-  const page = useWorkspace();
+  const features = useFeatures();
+  const { clock, connection, faults, layout, lists, timeline } = features;
   let tab = $state('summary');
   let account = $state.raw<Json | undefined>();
-  const process = $derived(page.processes.find((each) => each.name === name));
-  const host = $derived(page.nodeOf(name));
+  const process = $derived(connection.processes.find((each) => each.name === name));
+  const host = $derived(connection.nodeOf(name));
 
   const purpose: Record<ProcessRole, string> = {
     etcd: 'A member of etcd, the key-value store that holds the cluster state. Members replicate each write with Raft and commit it once a quorum has stored it. If the leader fails, the others elect a new one.',
@@ -31,21 +32,21 @@
   const lineToStore =
     'The connection to the external etcd that stores the objects. Cutting it or adding latency affects only this cluster, not etcd itself.';
   const component = $derived(process?.role === 'kube-controller-manager' || process?.role === 'kube-scheduler' ? process.role : undefined);
-  const holder = $derived(component ? page.holderOf(component) : undefined);
+  const holder = $derived(component ? lists.holderOf(component) : undefined);
 
   const sentence = $derived.by(() => {
     if (!process) return '';
-    void page.timeline.total;
-    const since = page.timeNow - 60_000;
-    const recentEvents = page.cluster?.trace.events({ component: name }, 2000).filter(({ time }) => time > since) ?? [];
-    const pods = page.pods.allNow.filter(({ spec, status }) => spec.nodeName === name && status?.phase === 'Running').length;
-    const ready = page.nodes.now.get(name)?.status?.conditions?.some(({ type, status }) => type === 'Ready' && status === 'True');
-    const frozen = page.faults.troubles.get(name)?.frozen;
+    void timeline.total;
+    const since = clock.timeNow - 60_000;
+    const recentEvents = connection.cluster?.trace.events({ component: name }, 2000).filter(({ time }) => time > since) ?? [];
+    const pods = lists.pods.allNow.filter(({ spec, status }) => spec.nodeName === name && status?.phase === 'Running').length;
+    const ready = lists.nodes.now.get(name)?.status?.conditions?.some(({ type, status }) => type === 'Ready' && status === 'True');
+    const frozen = faults.troubles.get(name)?.frozen;
     return withDisplayNames(describeProcess({ process, frozen, said: account, recentEvents, leader: holder, ready, pods }));
   });
 
   $effect(() => {
-    const cluster = page.cluster;
+    const cluster = connection.cluster;
     if (!cluster) return;
     const ask = () => void cluster.inspect(name).then((said) => (account = said), () => (account = undefined));
     ask();
@@ -64,15 +65,15 @@
 >
   {#snippet actions()}
     <NodeActions {name} />
-    {#if process?.role === 'etcd' && isAvailable('raft', page)}<button type="button" class="btn" onclick={() => page.layout.showView('raft')}>Show Raft log</button>{/if}
+    {#if process?.role === 'etcd' && isAvailable('raft', features)}<button type="button" class="btn" onclick={() => layout.showView('raft')}>Show Raft log</button>{/if}
   {/snippet}
   {#if !process}
     <p>This process does not exist.</p>
   {:else if tab === 'summary'}
-    <p class="purpose"><GlossaryProse text={process.role === 'etcd' && page.usesExternalEtcd ? lineToStore : purpose[process.role]} /></p>
-    {#if host && !page.past && process.state !== 'running'}
+    <p class="purpose text-secondary"><GlossaryProse text={process.role === 'etcd' && connection.usesExternalEtcd ? lineToStore : purpose[process.role]} /></p>
+    {#if host && !connection.past && process.state !== 'running'}
       {#await import('../kubeadm/StoppedReason.svelte') then { default: StoppedReason }}<div class="sentence"><StoppedReason {name} withFix /></div>{/await}
-    {:else if !page.past && (process.role !== 'etcd' || account)}<p class="sentence"><GlossaryProse text={sentence} /></p>{/if}
+    {:else if !connection.past && (process.role !== 'etcd' || account)}<p class="sentence"><GlossaryProse text={sentence} /></p>{/if}
     <PropertyList
       rows={[
         ['State', process.state],
@@ -82,7 +83,7 @@
         ['Leader', component ? (holder ?? 'none (the Lease has no holder)') : undefined],
       ]}
     />
-    {#if account !== undefined && !page.past}<details><summary>Internal state</summary><JsonValue value={account} /></details>{/if}
+    {#if account !== undefined && !connection.past}<details><summary class="text-muted">Internal state</summary><JsonValue value={account} /></details>{/if}
   {:else}
     <ProcessActivity {name} />
   {/if}
@@ -91,8 +92,6 @@
 <style>
   .purpose {
     margin-bottom: 12px;
-    color: var(--ink-2);
-    font-size: var(--t-s);
   }
 
   .sentence {
@@ -105,8 +104,6 @@
 
   summary {
     padding: 4px 0;
-    color: var(--ink-3);
-    font-size: var(--t-s);
     cursor: pointer;
   }
 

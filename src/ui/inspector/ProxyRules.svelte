@@ -7,28 +7,28 @@
   import { counted } from '../common/counted.ts';
   import Icon from '../common/Icon.svelte';
   import GlossaryProse from '../glossary/GlossaryProse.svelte';
-  import { useWorkspace } from '../state/workspace.svelte.ts';
+  import { useFeatures } from '../state/features.ts';
 
   let { service }: { service: Service } = $props();
-  const page = useWorkspace();
+  const { commands, connection, lists, terminalRequests } = useFeatures();
   let chosen = $state('');
   let said = $state('');
 
-  const object = $derived(page.nodes.get(undefined, chosen) ?? page.nodes.all[0]);
+  const object = $derived(lists.nodes.get(undefined, chosen) ?? lists.nodes.all[0]);
   const node = $derived({
     nodeName: object?.metadata.name ?? '',
     nodeIp: object?.status?.addresses?.find(({ type }) => type === 'InternalIP')?.address ?? '',
     zone: object?.metadata.labels?.['topology.kubernetes.io/zone'] ?? '',
-    clusterCidr: page.cluster?.config.networking.podSubnet ?? '',
+    clusterCidr: connection.cluster?.config.networking.podSubnet ?? '',
   });
-  const isLinux = $derived(page.processes.some(({ name, runtime }) => name === node.nodeName && runtime === 'linux'));
-  const configuration = $derived((page.secondaryLists['ConfigMap']?.get('kube-system', 'kube-proxy') as ConfigMap | undefined)?.data?.['config.conf']);
+  const isLinux = $derived(connection.processes.some(({ name, runtime }) => name === node.nodeName && runtime === 'linux'));
+  const configuration = $derived((lists.secondary['ConfigMap']?.get('kube-system', 'kube-proxy') as ConfigMap | undefined)?.data?.['config.conf']);
   const mode = $derived(proxyModes.find((each) => isLinux && each === modeIn(configuration)) ?? 'nftables');
-  const routes = $derived(routesOf([service], page.endpointSlices.all, node));
+  const routes = $derived(routesOf([service], lists.endpointSlices.all, node));
 
   async function change(to: string) {
     const data = { 'config.conf': `${configuration?.replace(/^mode:.*\n?/m, '').trimEnd()}\nmode: ${to}\n` };
-    said = (await page.kubectl(['patch', 'configmap', 'kube-proxy', '-n', 'kube-system', '-p', JSON.stringify({ data })])).stderr;
+    said = (await commands.kubectl(['patch', 'configmap', 'kube-proxy', '-n', 'kube-system', '-p', JSON.stringify({ data })])).stderr;
   }
 </script>
 
@@ -39,13 +39,13 @@
     <label>
       Node
       <select class="field" value={node.nodeName} onchange={(event) => (chosen = event.currentTarget.value)}>
-        {#each page.nodes.all as { metadata } (metadata.name)}<option>{metadata.name}</option>{/each}
+        {#each lists.nodes.all as { metadata } (metadata.name)}<option>{metadata.name}</option>{/each}
       </select>
     </label>
     {#if isLinux && configuration !== undefined}
       <label>
         Proxy mode (cluster-wide)
-        <select class="field" value={mode} disabled={page.readOnly} onchange={(event) => change(event.currentTarget.value)}>
+        <select class="field" value={mode} disabled={connection.readOnly} onchange={(event) => change(event.currentTarget.value)}>
           {#each proxyModes as each (each)}<option>{each}</option>{/each}
         </select>
       </label>
@@ -60,7 +60,7 @@
           <GlossaryProse text={sentence} />
           {#if rules.length > 0}
             <details>
-              <summary>{counted(rules.length, 'rule')}</summary>
+              <summary class="text-secondary">{counted(rules.length, 'rule')}</summary>
               {#each rules as rule, j (j)}<code>{rule}</code>{/each}
             </details>
           {/if}
@@ -68,8 +68,8 @@
       {/each}
     </ol>
   {/each}
-  {#if isLinux && !page.readOnly}
-    <button type="button" class="btn" onclick={() => page.openTerminal({ kind: 'node', node: node.nodeName, keys: `${listing[mode]}\r` })}>
+  {#if isLinux && !connection.readOnly}
+    <button type="button" class="btn" onclick={() => terminalRequests.open({ kind: 'node', node: node.nodeName, keys: `${listing[mode]}\r` })}>
       <Icon name="terminal" size={14} />Show live kernel rules
     </button>
   {/if}
@@ -101,8 +101,6 @@
   }
 
   summary {
-    font-size: var(--t-s);
-    color: var(--ink-2);
     cursor: pointer;
   }
 

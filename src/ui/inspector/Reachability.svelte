@@ -2,18 +2,18 @@
 <script lang="ts">
   import type { Explanation } from '../../explain/diagnose/diagnose.ts';
   import GlossaryProse from '../glossary/GlossaryProse.svelte';
-  import { useWorkspace } from '../state/workspace.svelte.ts';
+  import { useFeatures } from '../state/features.ts';
   import SuggestedFix from './SuggestedFix.svelte';
 
   let { namespace, name }: { namespace: string | undefined; name: string } = $props();
-  const page = useWorkspace();
+  const { clock, connection, diagnostics, lists, namespaceFilter } = useFeatures();
   let wanted = $state('');
   let why = $state.raw<Explanation | undefined>();
 
   const nameOf = (kind: string, metadata: { namespace?: string; name: string }) => `${kind} ${metadata.namespace} ${metadata.name}`;
   const others = $derived([
-    ...page.services.all.map(({ metadata }) => nameOf('Service', metadata)),
-    ...page.pods.all.filter(({ metadata }) => metadata.name !== name && page.inNamespace(metadata.namespace)).map(({ metadata }) => nameOf('Pod', metadata)),
+    ...lists.services.all.map(({ metadata }) => nameOf('Service', metadata)),
+    ...lists.pods.all.filter(({ metadata }) => metadata.name !== name && namespaceFilter.includes(metadata.namespace)).map(({ metadata }) => nameOf('Pod', metadata)),
   ]);
   const inWords = (option: string) => {
     const [kind, where, who] = option.split(' ');
@@ -21,22 +21,22 @@
   };
 
   // policies and Services change, too
-  const beat = $derived(Math.floor(page.time / 3000));
+  const beat = $derived(Math.floor(clock.time / 3000));
 
   $effect(() => {
     const [kind = '', where, who = ''] = wanted.split(' ');
     void beat;
     if (!wanted) return;
     const asked = wanted;
-    void page.diagnostics.reach({ kind: 'Pod', namespace, name }, { kind, namespace: where, name: who }).then((answer) => {
+    void diagnostics.reach({ kind: 'Pod', namespace, name }, { kind, namespace: where, name: who }).then((answer) => {
       if (asked === wanted) why = answer;
     });
   });
 </script>
 
-<label>
+<label class="hstack">
   Check connectivity to
-  <select class="field" bind:value={wanted}>
+  <select class="field fill-width" bind:value={wanted}>
     <option value="">…</option>
     {#each others as other (other)}<option value={other}>{inWords(other)}</option>{/each}
   </select>
@@ -44,23 +44,16 @@
 {#if wanted && why}
   <div class={why.state} role="status">
     <p><GlossaryProse text={why.sentence} /></p>
-    {#if why.fix && !page.past}<SuggestedFix fix={why.fix} />{/if}
+    {#if why.fix && !connection.past}<SuggestedFix fix={why.fix} />{/if}
   </div>
 {/if}
 
 <style>
   label {
-    display: flex;
-    align-items: center;
     gap: 8px;
     margin: 14px 0 8px;
     font-size: var(--t-s);
     font-weight: 650;
-  }
-
-  select {
-    flex: 1;
-    min-width: 0;
   }
 
   div {

@@ -3,16 +3,16 @@
   import type { Fix } from '../../explain/diagnose/diagnose.ts';
   import Icon from '../common/Icon.svelte';
   import GlossaryProse from '../glossary/GlossaryProse.svelte';
-  import { useWorkspace } from '../state/workspace.svelte.ts';
+  import { useFeatures } from '../state/features.ts';
 
   let { fix }: { fix: Fix } = $props();
-  const page = useWorkspace();
+  const { commands, connection } = useFeatures();
   let said = $state.raw<{ command: string; text: string; failed: boolean } | undefined>();
 
   async function run(command: string) {
     said = { command, text: '…', failed: false };
     const args = command.replace(/^kubectl /, '');
-    const { stdout, stderr, exitCode } = await (args === command ? page.script(command) : page.kubectl(args));
+    const { stdout, stderr, exitCode } = await (args === command ? commands.script(command) : commands.kubectl(args));
     said = { command, text: (stdout + stderr).trim() || 'Done.', failed: exitCode !== 0 };
   }
 </script>
@@ -20,13 +20,13 @@
 <p class="fix"><GlossaryProse text={fix.text} /></p>
 {#if fix.start}
   {@const process = fix.start}
-  <button type="button" class="btn" disabled={page.readOnly} onclick={() => page.cluster?.faults.start(process)}><Icon name="play" size={14} />Start {process}</button>
+  <button type="button" class="btn" disabled={connection.readOnly} onclick={() => connection.cluster?.faults.start(process)}><Icon name="play" size={14} />Start {process}</button>
 {/if}
 {#if fix.command}
   {@const command = fix.command}
-  <div class="command">
-    <code>{command}</code>
-    <button type="button" class="btn" disabled={page.readOnly} onclick={() => run(command)}>Run</button>
+  <div class="command hstack">
+    <code class="fill-width">{command}</code>
+    <button type="button" class="btn" disabled={connection.readOnly} onclick={() => run(command)}>Run</button>
   </div>
   {#if said?.command === command}<pre class:failed={said.failed} role="status">{said.text}</pre>{/if}
 {/if}
@@ -38,14 +38,10 @@
   }
 
   .command {
-    display: flex;
-    align-items: center;
     gap: 8px;
   }
 
   code {
-    flex: 1;
-    min-width: 0;
     font-size: var(--t-s);
     overflow-wrap: anywhere;
   }

@@ -1,7 +1,7 @@
 <!-- The Why? tab: an object's diagnosis, its chain of causes and the full trace. -->
 <script lang="ts">
   import type { TraceEvent } from '../../trace/event.ts';
-  import { useWorkspace } from '../state/workspace.svelte.ts';
+  import { useFeatures } from '../state/features.ts';
   import CausalChain from './CausalChain.svelte';
   import Diagnosis from './Diagnosis.svelte';
   import EventRowSmall from './EventRowSmall.svelte';
@@ -13,11 +13,11 @@
     resourceVersion?: string | undefined;
   }
   let { kind, namespace, name, resourceVersion }: Props = $props();
-  const page = useWorkspace();
+  const { connection, layout, timeline } = useFeatures();
 
   const last = $derived.by((): TraceEvent | undefined => {
-    void [page.timeline.total, resourceVersion];
-    const log = page.cluster?.trace;
+    void [timeline.total, resourceVersion];
+    const log = connection.cluster?.trace;
     if (!log) return undefined;
     return (
       (resourceVersion ? log.commitOf(resourceVersion) : undefined) ??
@@ -25,33 +25,33 @@
     );
   });
   const chain = $derived.by((): readonly TraceEvent[] => {
-    void page.timeline.total;
-    return last ? (page.cluster?.trace.why(last).slice(-60) ?? []) : [];
+    void timeline.total;
+    return last ? (connection.cluster?.trace.why(last).slice(-60) ?? []) : [];
   });
 
   function open(event: TraceEvent) {
-    page.timeline.ask(event);
-    page.layout.showBottomPanel('timeline');
+    timeline.ask(event);
+    layout.showBottomPanel('timeline');
   }
 
   function showSequence(event: TraceEvent) {
-    page.timeline.select([event]);
-    page.layout.showView('sequence');
+    timeline.select([event]);
+    layout.showView('sequence');
   }
 </script>
 
 <Diagnosis {kind} {namespace} {name} {resourceVersion} />
 {#if kind === 'Pod' && resourceVersion}{#await import('./Reachability.svelte') then { default: Reachability }}<Reachability {namespace} {name} />{/await}{/if}
-{#if page.layout.window}
-  <p class="none">A real cluster does not record causes. See the Events tab for this object's history.</p>
+{#if layout.window}
+  <p class="none text-muted">A real cluster does not record causes. See the Events tab for this object's history.</p>
 {:else if !last}
-  <p class="none">The last change to this object is older than the trace, which starts when the page loads.</p>
+  <p class="none text-muted">The last change to this object is older than the trace, which starts when the page loads.</p>
 {:else}
   <h3>Chain of causes</h3>
   <CausalChain event={last} />
   <button type="button" class="btn" onclick={() => showSequence(last)}>Show as a sequence diagram</button>
   <details>
-    <summary>{chain.length === 1 ? '1 trace event' : `All ${chain.length} trace events`}</summary>
+    <summary class="text-muted">{chain.length === 1 ? '1 trace event' : `All ${chain.length} trace events`}</summary>
     <ol>
       {#each chain as event (event.seq)}<EventRowSmall {event} onopen={() => open(event)} />{/each}
     </ol>
@@ -60,8 +60,6 @@
 
 <style>
   .none {
-    font-size: var(--t-s);
-    color: var(--ink-3);
     margin-bottom: 8px;
   }
 
@@ -78,8 +76,6 @@
 
   summary {
     padding: 4px 0;
-    font-size: var(--t-s);
-    color: var(--ink-3);
     cursor: pointer;
   }
 

@@ -1,10 +1,10 @@
 <!-- Explains one value of an object: its meaning, its last change and the cause. -->
 <script lang="ts">
-  import { fetchAt } from '../../client/at-revision.ts';
+  import { fetchAt } from '../../client/rest/at-revision.ts';
   import { type LastChange, lastChange } from '../../explain/fields/last-change.ts';
   import GlossaryProse from '../glossary/GlossaryProse.svelte';
+  import { useFeatures } from '../state/features.ts';
   import type { KubeObject } from '../state/kube.ts';
-  import { useWorkspace } from '../state/workspace.svelte.ts';
   import CausalChain from './CausalChain.svelte';
   import { objectPath } from './object-path.ts';
 
@@ -17,15 +17,15 @@
     read?: ((object: KubeObject) => string) | undefined;
   }
   let { kind, object, figure, read }: Props = $props();
-  const page = useWorkspace();
+  const { clock, connection, diagnostics, layout } = useFeatures();
   let answer = $state.raw<{ meaning?: string | undefined; change?: LastChange | undefined }>({});
   // Refreshes the durations in the text.
-  const beat = $derived(Math.floor(page.time / 5000));
+  const beat = $derived(Math.floor(clock.time / 5000));
 
   $effect(() => {
     void beat;
     let current = true;
-    const meaning = figure ? page.diagnostics.figure({ ...object, kind }, figure) : undefined;
+    const meaning = figure ? diagnostics.figure({ ...object, kind }, figure) : undefined;
     void Promise.all([meaning, changeOf(object)]).then(([said, change]) => {
       if (current) answer = { meaning: said, change };
     });
@@ -35,11 +35,11 @@
   });
 
   async function changeOf(now: KubeObject): Promise<LastChange | undefined> {
-    const { cluster } = page;
+    const { cluster } = connection;
     const { namespace, name, resourceVersion } = now.metadata;
-    const path = await objectPath(page, { kind, namespace, name });
-    if (!cluster || !read || !path || page.layout.window) return undefined;
-    const time = page.past?.time ?? cluster.clock.now();
+    const path = await objectPath(connection, { kind, namespace, name });
+    if (!cluster || !read || !path || layout.window) return undefined;
+    const time = connection.past?.time ?? cluster.clock.now();
     const valueAt = async (revision: number) => {
       const response = await fetchAt((at, init) => cluster.fetch(at, init), { revision, time })(path);
       if (!response.ok) throw new Error(await response.text());

@@ -2,7 +2,7 @@
 <script lang="ts">
   import { stringify } from 'yaml';
   import { splitAtField } from './field-lines.ts';
-  import { highlightYaml } from './highlight-yaml.ts';
+  import HighlightedYaml from './HighlightedYaml.svelte';
 
   let { value, fieldPath }: { value: unknown; fieldPath?: string } = $props();
   let managed = $state(false);
@@ -16,14 +16,12 @@
   const [before, marked, after] = $derived(splitAtField(text, fieldPath));
 </script>
 
-{#snippet coloured(yaml: string)}{#each highlightYaml(yaml) as token, i (i)}<span class={token.kind}>{token.text}</span>{/each}{/snippet}
-
 <div class="bar">
   {#if hasManaged}<label><input type="checkbox" bind:checked={managed} />managedFields</label>{/if}
   <button type="button" class="btn quiet" onclick={() => navigator.clipboard?.writeText(text)}>Copy</button>
 </div>
 {#if fieldPath && !marked}<p>The object does not have <code>{fieldPath}</code> now.</p>{/if}
-<pre class="mono">{@render coloured(before)}{#if marked}{#key fieldPath}<mark {@attach (mark) => mark.scrollIntoView({ block: 'nearest' })}>{@render coloured(marked)}</mark>{/key}{/if}{@render coloured(after)}</pre>
+<pre class="mono"><HighlightedYaml text={before} />{#if marked}{#key fieldPath}<mark {@attach (mark) => mark.scrollIntoView({ block: 'nearest' })}><HighlightedYaml text={marked} /></mark>{/key}{/if}<HighlightedYaml text={after} /></pre>
 
 <style>
   .bar {
@@ -56,21 +54,5 @@
     box-shadow: -3px 0 var(--accent);
     color: inherit;
     scroll-margin-block: 2em;
-  }
-
-  .key {
-    color: var(--yaml-key);
-  }
-
-  .string {
-    color: var(--yaml-string);
-  }
-
-  .number {
-    color: var(--yaml-number);
-  }
-
-  .comment {
-    color: var(--yaml-comment);
   }
 </style>

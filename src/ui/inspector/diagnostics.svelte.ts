@@ -3,10 +3,12 @@
 import type { ClusterReader, Explanation, ObjectKey } from '../../explain/diagnose/diagnose.ts';
 import type { FailedConnection } from '../../explain/diagnose/network/connection.ts';
 import type { Stuck } from '../../explain/diagnose/stuck.ts';
+import type { Features } from '../state/features.ts';
 import type { KubeObject } from '../state/kube.ts';
 import { pause, repeat } from '../state/page-time.ts';
-import type { Workspace } from '../state/workspace.svelte.ts';
 import { NodeReader } from './node-reader.ts';
+
+type Dependencies = Pick<Features, 'connection' | 'lists' | 'namespaceFilter' | 'stepping'>;
 
 /** Interval between checks for stuck objects, in ms. */
 const interval = 3000;
@@ -16,17 +18,19 @@ export class Diagnostics {
   stuck = $state.raw<Stuck | undefined>();
   /** Suppresses unsolicited diagnoses, so that users can troubleshoot on their own. */
   onlyAsked = $state(false);
-  readonly #page: Workspace;
-  readonly #nodes = new NodeReader(async (path, init) => this.#page.cluster?.fetch(path, init) ?? Response.error());
+  readonly #page: Dependencies;
+  readonly #nodes = new NodeReader(
+    async (path, init) => this.#page.connection.cluster?.fetch(path, init) ?? Response.error(),
+  );
 
-  constructor(page: Workspace) {
+  constructor(page: Dependencies) {
     this.#page = page;
   }
 
   /** The node that runs a process as a static pod. A node has no past state. */
   readonly hostOf = async (process: string) => {
-    const { cluster, past } = this.#page;
-    const node = this.#page.nodeOf(process);
+    const { cluster, past } = this.#page.connection;
+    const node = this.#page.connection.nodeOf(process);
     if (!cluster || !node || past) return undefined;
     return (await import('../../cluster/node-client.ts')).connectNode(cluster, node);
   };
@@ -40,7 +44,7 @@ export class Diagnostics {
   /** For `why`: reads the live cluster, as kubectl does, because the page's lists may lag behind a script or be rewound. */
   async diagnose(key: ObjectKey): Promise<Explanation | undefined> {
     const { createClusterReader, explain } = await import('../../explain/diagnose/diagnose.ts');
-    const { cluster, processes } = this.#page;
+    const { cluster, processes } = this.#page.connection;
     if (!cluster) return undefined;
     const world = createClusterReader({
       fetch: (path) => cluster.fetch(path),
@@ -74,7 +78,7 @@ export class Diagnostics {
 
   /** Explains a pod's failed connection, unless unsolicited diagnoses are off. */
   async call(call: FailedConnection): Promise<string | undefined> {
-    if (this.onlyAsked || this.#page.past) return undefined;
+    if (this.onlyAsked || this.#page.connection.past) return undefined;
     const [{ createClusterReader }, { explainConnection }] = await Promise.all([
       import('../../explain/diagnose/diagnose.ts'),
       import('../../explain/diagnose/network/connection.ts'),
@@ -85,7 +89,7 @@ export class Diagnostics {
 
   /** Checks for stuck objects periodically, and on changes while one is stuck. Returns a stop function. */
   follow(): () => void {
-    const { pods, deployments } = this.#page;
+    const { pods, deployments } = this.#page.lists;
     let busy = false;
     let changed = false;
     const look = async () => {
@@ -114,13 +118,14 @@ export class Diagnostics {
 
   async #look(): Promise<void> {
     const page = this.#page;
-    if (!page.cluster || !page.serving || page.conductor.paused || page.past) return;
+    if (!page.connection.cluster || !page.lists.serving || page.stepping.conductor.paused || page.connection.past)
+      return;
     const [{ createClusterReader }, { findStuck }] = await Promise.all([
       import('../../explain/diagnose/diagnose.ts'),
       import('../../explain/diagnose/stuck.ts'),
     ]);
     const world = this.#world(createClusterReader);
-    const found = world && (await findStuck(world, (namespace) => page.inNamespace(namespace)));
+    const found = world && (await findStuck(world, (namespace) => page.namespaceFilter.includes(namespace)));
     // Avoid rerendering an unchanged diagnosis.
     if (JSON.stringify(found) !== JSON.stringify(this.stuck)) this.stuck = found;
   }
@@ -130,21 +135,21 @@ export class Diagnostics {
     fresh?: 'fresh',
   ): ClusterReader | undefined {
     const page = this.#page;
-    const cluster = page.cluster;
+    const cluster = page.connection.cluster;
     if (!cluster) return undefined;
     return createClusterReader({
-      fetch: (path, init) => page.read(path, init),
-      now: page.past?.time ?? cluster.clock.now(),
-      processes: page.processes,
+      fetch: (path, init) => page.connection.read(path, init),
+      now: page.connection.past?.time ?? cluster.clock.now(),
+      processes: page.connection.processes,
       hostOf: this.hostOf,
       readNode: async (path, pod) => {
-        if (page.past) return undefined;
+        if (page.connection.past) return undefined;
         return fresh
           ? this.#nodes.read(path)
-          : this.#nodes.cached(path, pod, cluster.clock.now(), page.conductor.paused);
+          : this.#nodes.cached(path, pod, cluster.clock.now(), page.stepping.conductor.paused);
       },
       known: (kind) => {
-        const list = page.listOf(kind);
+        const list = page.lists.ofKind(kind);
         return list?.state === 'live' || list?.state === 'broken' ? (list.all as KubeObject[]) : undefined;
       },
     });

@@ -1,10 +1,11 @@
-import { isMap, isNode, isScalar, parseDocument } from 'yaml';
+import { Document, isMap, isNode, isScalar } from 'yaml';
+import { parseAllDocuments } from '../../api/serializer/yaml-parser.ts';
 import { pathSteps } from '../../kubectl/advice/locate.ts';
 
 /** Splits YAML into the lines before a field, those of its key and value, and the rest. Without it, all are before. */
 export function splitAtField(text: string, path: string | undefined): [string, string, string] {
   if (!path) return [text, '', ''];
-  const document = parseDocument(text);
+  const [document = new Document()] = parseAllDocuments(text);
   const steps = pathSteps(path).map(String);
   const [parent, value] = [document.getIn(steps.slice(0, -1), true), document.getIn(steps, true)];
   if (!isNode(value) || !value.range) return [text, '', ''];

@@ -7,8 +7,8 @@ beforeEach(() => page.viewport(1440, 900));
 test('a Service is put under load from its inspector, and the page says so until that ends', async () => {
   const { screen, cluster, workspace } = await openReady();
   cluster.put('services', { metadata: { name: 'shop', namespace: 'default' }, spec: { ports: [{ port: 80 }] } });
-  await expect.poll(() => workspace.services.now.size).toBeGreaterThan(0);
-  workspace.selectObject('Service', 'default', 'shop');
+  await expect.poll(() => workspace.lists.services.now.size).toBeGreaterThan(0);
+  workspace.selection.selectObject('Service', 'default', 'shop');
   const slider = screen.getByRole('slider', { name: 'Load' });
   await expect.element(slider).toHaveAttribute('aria-valuetext', 'none');
   (slider.element() as HTMLElement).focus();
@@ -17,5 +17,5 @@ test('a Service is put under load from its inspector, and the page says so until
   await expect.element(screen.getByText(/load of 5 requests per second\. Responses: [1-9]/)).toBeVisible();
   await screen.getByRole('button', { name: 'Stop load' }).click();
   await expect.element(slider).toHaveAttribute('aria-valuetext', 'none');
-  expect(workspace.load).toBe(undefined);
+  expect(workspace.serviceLoad.current).toBe(undefined);
 });

@@ -4,8 +4,10 @@
 // or deleting the Service aborts them.
 
 import { messageOf } from '../../lib/errors.ts';
+import type { Features } from '../state/features.ts';
 import { pageNow, repeat } from '../state/page-time.ts';
-import type { Workspace } from '../state/workspace.svelte.ts';
+
+type Dependencies = Pick<Features, 'clock' | 'connection' | 'lists' | 'serviceLoad'>;
 
 /** Requests a second, as the slider offers them. */
 export const rates = [0, 1, 2, 5, 10, 20, 50];
@@ -20,14 +22,14 @@ export class ServiceLoad {
   errorMessage = $state('');
   readonly namespace: string;
   readonly name: string;
-  readonly #page: Workspace;
+  readonly #page: Dependencies;
   readonly #path: string;
   #underWay = 0;
   #times: number[] = [];
   #ends: (() => void)[] = [];
   #ending = new AbortController();
 
-  constructor(page: Workspace, namespace: string, name: string, port: string) {
+  constructor(page: Dependencies, namespace: string, name: string, port: string) {
     this.#page = page;
     this.namespace = namespace;
     this.name = name;
@@ -36,19 +38,20 @@ export class ServiceLoad {
 
   /** 0 ends it. */
   set(rate: number): void {
-    const { load } = this.#page;
+    const load = this.#page.serviceLoad.current;
     if (load !== this) load?.set(0);
     for (const end of this.#ends) end();
     this.#ends = rate > 0 ? [repeat(1000 / rate, () => void this.#ask()), repeat(1000, () => this.#count())] : [];
     this.rate = rate;
-    this.#page.load = rate > 0 ? this : undefined;
+    this.#page.serviceLoad.current = rate > 0 ? this : undefined;
     if (rate > 0) return;
     this.#ending.abort();
     this.#ending = new AbortController();
   }
 
   async #ask(): Promise<void> {
-    const { cluster, stopped } = this.#page;
+    const { cluster } = this.#page.connection;
+    const { stopped } = this.#page.clock;
     if (!cluster || stopped || this.#underWay >= most) return;
     this.#underWay++;
     const began = pageNow();
@@ -66,7 +69,7 @@ export class ServiceLoad {
   }
 
   #count(): void {
-    const { services } = this.#page;
+    const { services } = this.#page.lists;
     if (services.state === 'live' && !services.now.has(`${this.namespace}/${this.name}`)) this.set(0);
     const times = this.#times;
     this.#times = [];

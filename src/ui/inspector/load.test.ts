@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import type { Workspace } from '../state/workspace.svelte.ts';
+import type { Features } from '../state/features.ts';
 import { ServiceLoad } from './load.svelte.ts';
 
 beforeEach(() => void vi.useFakeTimers());
@@ -8,16 +8,19 @@ afterEach(() => void vi.useRealTimers());
 function pageWith(answer: () => Promise<Response>) {
   const signals: AbortSignal[] = [];
   const page = {
-    cluster: {
-      fetch(_: string, { signal }: { signal: AbortSignal }) {
-        signals.push(signal);
-        return answer();
+    connection: {
+      cluster: {
+        fetch(_: string, { signal }: { signal: AbortSignal }) {
+          signals.push(signal);
+          return answer();
+        },
       },
     },
-    services: { state: 'live', now: new Map([['default/shop', {}]]) },
-    load: undefined as ServiceLoad | undefined,
+    clock: { stopped: false },
+    lists: { services: { state: 'live', now: new Map([['default/shop', {}]]) } },
+    serviceLoad: { current: undefined },
   };
-  return { page, signals, load: new ServiceLoad(page as unknown as Workspace, 'default', 'shop', '80') };
+  return { page, signals, load: new ServiceLoad(page as unknown as Features, 'default', 'shop', '80') };
 }
 
 test('requests that nobody answers end with the load, and the load with its Service', async () => {
@@ -25,9 +28,9 @@ test('requests that nobody answers end with the load, and the load with its Serv
   load.set(5);
   await vi.advanceTimersByTimeAsync(900);
   expect(signals.map(({ aborted }) => aborted)).toEqual([false, false, false, false]);
-  page.services.now = new Map();
+  page.lists.services.now = new Map();
   await vi.advanceTimersByTimeAsync(3000);
-  expect(page.load).toBe(undefined);
+  expect(page.serviceLoad.current).toBe(undefined);
   expect(signals.length).toBeLessThanOrEqual(5);
   expect(signals.every(({ aborted }) => aborted)).toBe(true);
 });

@@ -1,7 +1,6 @@
-import { afterAll, beforeAll, expect, test } from 'vitest';
-import { fetchAt } from '../../client/at-revision.ts';
-import { type SimulatedCluster, startSimulatedCluster } from '../../cluster/in-process/in-process-cluster.ts';
-import { createMemoryDisks } from '../../env/simulated/memory-disk.ts';
+import { beforeAll, expect, test } from 'vitest';
+import { fetchAt } from '../../client/rest/at-revision.ts';
+import { useSimulatedCluster } from '../../cluster/testing/simulated-cluster.ts';
 import { createClusterReader, find } from '../../explain/cluster-reader.ts';
 import { lastChange } from '../../explain/fields/last-change.ts';
 import { explainSummaryValue } from '../../explain/fields/summary-values.ts';
@@ -21,7 +20,7 @@ const others = `
 ---
 {apiVersion: v1, kind: PersistentVolumeClaim, metadata: {name: a}, spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}}
 `;
-let cluster: SimulatedCluster;
+const { cluster } = useSimulatedCluster();
 
 async function type(...lines: string[]): Promise<void> {
   const { simulation } = cluster;
@@ -54,12 +53,8 @@ async function why(kind: string, name: string, figure: string) {
 const ask = (...what: Parameters<typeof why>) => cluster.simulation.finish(why(...what));
 
 beforeAll(async () => {
-  const disks = createMemoryDisks();
-  cluster = startSimulatedCluster({ openDisk: (process) => disks.open(process), simulation: { seed: 1 } });
-  await cluster.simulation.run(20_000);
   await type('create deployment web --image=nginx --replicas=2', 'run crash --image=busybox -- sh -c "exit 3"');
 });
-afterAll(() => cluster.stop());
 
 test('a number is traced to the write that last changed it, past later writes and though it was the same before', async () => {
   expect(await ask('Deployment', 'web', 'Desired')).toMatchObject({

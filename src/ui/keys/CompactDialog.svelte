@@ -6,14 +6,15 @@
   import { counted } from '../common/counted.ts';
   import Dialog from '../common/Dialog.svelte';
   import { rewindOf } from '../rewind/rewind.svelte.ts';
-  import { useWorkspace } from '../state/workspace.svelte.ts';
+  import { useFeatures } from '../state/features.ts';
   import type { KeyspaceSnapshot } from './keyspace.ts';
   import RevisionAxis from './RevisionAxis.svelte';
   import { write } from './requests.ts';
 
   let { api, snapshot, onclose }: { api: EtcdApi; snapshot: KeyspaceSnapshot; onclose: () => void } = $props();
-  const page = useWorkspace();
-  const rewind = rewindOf(page);
+  const features = useFeatures();
+  const { clock, connection } = features;
+  const rewind = rewindOf(features);
   let dialog = $state<Dialog>();
   let input = $state(untrack(() => snapshot.revision));
   let isBusy = $state(false);
@@ -29,8 +30,8 @@
     error = await write((signal) => api.compact(request, signal)).then(() => '', messageOf);
     isBusy = false;
     if (error) return;
-    rewind.history.forget(page.timeNow, request.revision);
-    if (page.past && page.past.revision < request.revision) rewind.now();
+    rewind.history.forget(clock.timeNow, request.revision);
+    if (connection.past && connection.past.revision < request.revision) rewind.now();
     dialog?.close();
   }
 </script>
@@ -44,7 +45,7 @@
       <li>Versions that were overwritten or deleted up to revision {revision} are lost.</li>
       <li>You can no longer rewind to, replay or fork an earlier state{#if bookmarks.length > 0}, including {counted(bookmarks.length, 'bookmark')}{/if}.</li>
       <li>etcd rejects reads and watches from earlier revisions. API clients then get <b>410 Gone</b> and must list again, unless the API server's watch cache can serve them.</li>
-      {#if page.usesExternalEtcd}<li><b>This is your external etcd. The keys of other programs lose their history too.</b></li>{/if}
+      {#if connection.usesExternalEtcd}<li><b>This is your external etcd. The keys of other programs lose their history too.</b></li>{/if}
     </ul>
     <p>A real API server compacts every five minutes by default. Drydock retains up to an hour.</p>
     {#if error}<p role="alert">{error}</p>{/if}

@@ -2,14 +2,14 @@
 <script lang="ts">
   import { tick } from 'svelte';
   import Icon from '../common/Icon.svelte';
-  import { useWorkspace } from '../state/workspace.svelte.ts';
+  import { useFeatures } from '../state/features.ts';
   import KeyValue from './KeyValue.svelte';
   import type { KeyBrowser } from './key-browser.svelte.ts';
   import type { KeyspaceSnapshot } from './keyspace.ts';
   import { formatLeaseId, objectKeyOf, printable } from './values.ts';
 
   let { browser, key, snapshot }: { browser: KeyBrowser; key: string; snapshot: KeyspaceSnapshot } = $props();
-  const page = useWorkspace();
+  const { selection } = useFeatures();
   const id = $props.id();
   const { history, version } = $derived(browser);
   const previous = $derived(version && (history?.versions.find(({ modRevision }) => modRevision < version.modRevision) ?? history?.older));
@@ -36,20 +36,20 @@
   });
 </script>
 
-<header bind:this={header}>
+<header class="hstack" bind:this={header}>
   <button type="button" class="icon-btn" aria-label="Back to the keys" onclick={close}><Icon name="back" size={14} /></button>
   <b class="key mono">{printable(key)}</b>
-  {#if object}<button type="button" class="btn quiet" onclick={() => page.select({ type: 'object', ...object })}>Inspect</button>{/if}
+  {#if object}<button type="button" class="btn quiet" onclick={() => selection.select({ type: 'object', ...object })}>Inspect</button>{/if}
 </header>
 {#if history && version}
-  <div class="columns">
+  <div class="columns fill-height">
     <div class="versions scroll">
       {#if browser.historyFrom}<button type="button" class="btn quiet" onclick={() => turnTo(undefined)}>Newest versions</button>{/if}
       <div role="radiogroup" aria-label="Versions">
         {#each history.versions as each, index (each.modRevision)}
-          <label>
+          <label class="hstack">
             <input type="radio" name={id} checked={each === version} onchange={() => (browser.pinnedRevision = index > 0 ? each.modRevision : undefined)} />
-            {each.version ? `version ${each.version}` : 'deleted'} <small>rev {each.modRevision}</small>
+            {each.version ? `version ${each.version}` : 'deleted'} <small class="text-caption">rev {each.modRevision}</small>
           </label>
         {/each}
       </div>
@@ -63,11 +63,11 @@
     <!-- biome-ignore lint/a11y/noNoninteractiveTabindex: a scrolling region must be focusable -->
     <section class="scroll" aria-label="Value" tabindex="0">
       {#if version.version}
-        <dl>
-          <div title="The revision at which the key was created"><dt>create revision</dt> <dd>{version.createRevision}</dd></div>
-          <div title="The revision of this write"><dt>mod revision{object ? ' (resourceVersion)' : ''}</dt> <dd>{version.modRevision}</dd></div>
-          <div title="The number of writes since the key was created"><dt>version</dt> <dd>{version.version}</dd></div>
-          {#if version.lease && version.lease !== '0'}<div><dt>lease</dt> <dd>{formatLeaseId(version.lease)}</dd></div>{/if}
+        <dl class="wrap-row">
+          <div title="The revision at which the key was created"><dt class="text-caption">create revision</dt> <dd>{version.createRevision}</dd></div>
+          <div title="The revision of this write"><dt class="text-caption">mod revision{object ? ' (resourceVersion)' : ''}</dt> <dd>{version.modRevision}</dd></div>
+          <div title="The number of writes since the key was created"><dt class="text-caption">version</dt> <dd>{version.version}</dd></div>
+          {#if version.lease && version.lease !== '0'}<div><dt class="text-caption">lease</dt> <dd>{formatLeaseId(version.lease)}</dd></div>{/if}
         </dl>
         <KeyValue {version} {previous} />
       {:else}
@@ -81,8 +81,6 @@
 
 <style>
   header {
-    display: flex;
-    align-items: center;
     min-height: 29px;
     border-bottom: 1px solid var(--line);
   }
@@ -94,8 +92,6 @@
   }
 
   .columns {
-    flex: 1;
-    min-height: 0;
     display: flex;
   }
 
@@ -106,8 +102,6 @@
   }
 
   label {
-    display: flex;
-    align-items: center;
     gap: 6px;
     min-height: 24px;
     padding: 0 8px;
@@ -126,8 +120,6 @@
 
   small {
     margin-left: auto;
-    font-size: var(--t-xs);
-    color: var(--ink-2);
   }
 
   p {
@@ -142,15 +134,11 @@
   }
 
   dl {
-    display: flex;
-    flex-wrap: wrap;
     gap: 0 12px;
   }
 
   dt {
     display: inline;
-    font-size: var(--t-xs);
-    color: var(--ink-2);
   }
 
   dd {

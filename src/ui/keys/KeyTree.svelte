@@ -2,12 +2,12 @@
 <script lang="ts">
   import { counted } from '../common/counted.ts';
   import Icon from '../common/Icon.svelte';
-  import { useWorkspace } from '../state/workspace.svelte.ts';
+  import { useFeatures } from '../state/features.ts';
   import type { KeyBrowser } from './key-browser.svelte.ts';
   import { flatRows, type Row, treeRows } from './tree.ts';
 
   let { browser }: { browser: KeyBrowser } = $props();
-  const page = useWorkspace();
+  const { namespaceFilter } = useFeatures();
   const id = $props.id();
   const { entries, allEntries, expansion, isSearching } = $derived(browser);
   let results = $state({ search: '', page: 0 });
@@ -52,7 +52,7 @@
   {#if isSearching}{counted(entries.length, 'key')} found{:else}{counted(entries.length, 'key')}{#if entries.length < allEntries.length}, and {(allEntries.length - entries.length).toLocaleString('en')} in other namespaces{/if}{/if}
 </p>
 {#if rows.length === 0}
-  {#if page.namespace !== '*'}<p><button type="button" class="btn" onclick={() => page.choose('*')}>Search all namespaces</button></p>{/if}
+  {#if namespaceFilter.value !== '*'}<p><button type="button" class="btn" onclick={() => namespaceFilter.choose('*')}>Search all namespaces</button></p>{/if}
 {:else}
   <div class="tree scroll" role="tree" tabindex="0" aria-label="Keys" aria-activedescendant="{id}-{active}" {onkeydown}>
     {#each rows as row, index (row.id)}
@@ -62,7 +62,7 @@
       <div id="{id}-{index}" class="row {row.type}" class:active={index === active} role="treeitem" aria-level={row.level} aria-selected={row.type === 'key' && row.path === browser.key} aria-expanded={row.type === 'prefix' ? row.expanded : undefined} style:padding-left="{row.level * 12 - 4}px" onclick={() => activate(row)} {@attach isTarget && reveal}>
         {#if row.type === 'prefix'}<Icon name={row.expanded ? 'down' : 'chevron'} size={11} />{/if}
         <span class="name mono">{row.label}</span>
-        {#if row.type === 'prefix'}<small>{counted(row.count, 'key')}</small>{:else if row.type === 'key'}<small>{row.entry.deleted ? 'deleted at' : 'rev'} {row.entry.modRevision}</small>{/if}
+        {#if row.type === 'prefix'}<small class="text-caption">{counted(row.count, 'key')}</small>{:else if row.type === 'key'}<small class="text-caption">{row.entry.deleted ? 'deleted at' : 'rev'} {row.entry.modRevision}</small>{/if}
       </div>
     {/each}
   </div>
@@ -116,8 +116,6 @@
   }
 
   small {
-    font-size: var(--t-xs);
-    color: var(--ink-2);
     white-space: nowrap;
   }
 

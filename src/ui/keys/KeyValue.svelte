@@ -1,6 +1,6 @@
 <!-- A version's differences from the previous one, and its value. A Secret stays hidden until it is revealed. -->
 <script lang="ts">
-  import { toUint8Array } from '../../cluster/etcd-api.ts';
+  import { bytesOfBinary } from '../../lib/encoding/bytes.ts';
   import { counted } from '../common/counted.ts';
   import { download } from '../common/download.ts';
   import YamlView from '../inspector/YamlView.svelte';
@@ -47,7 +47,7 @@
   <div class="tools">
     <span class="label">Value: {counted(value.length, 'byte')}{#if object && !raw}&nbsp;of JSON, shown as YAML{:else if value.length > maxShownBytes}, first {maxShownBytes / 1024} KiB shown{/if}</span>
     {#if object}<label><input type="checkbox" bind:checked={raw} />Raw</label>{/if}
-    <button type="button" class="btn quiet" onclick={() => download(printable(key), toUint8Array(value), 'application/octet-stream')}>Download</button>
+    <button type="button" class="btn quiet" onclick={() => download(printable(key), bytesOfBinary(value), 'application/octet-stream')}>Download</button>
   </div>
   {#if object && !raw}<div class="yaml"><YamlView value={object} /></div>{:else}<pre class="mono">{rawText(value)}</pre>{/if}
 {/if}

@@ -1,6 +1,6 @@
 <!-- The etcd key browser: one member's keys and leases, below the revision axis. -->
 <script lang="ts">
-  import { useWorkspace } from '../state/workspace.svelte.ts';
+  import { useFeatures } from '../state/features.ts';
   import CompactDialog from './CompactDialog.svelte';
   import KeyDetail from './KeyDetail.svelte';
   import KeyTree from './KeyTree.svelte';
@@ -10,27 +10,28 @@
   import RevisionAxis from './RevisionAxis.svelte';
 
   let { asText }: { asText: boolean } = $props();
-  const page = useWorkspace();
-  const browser = new KeyBrowser(page);
+  const features = useFeatures();
+  const { connection, faults } = features;
+  const browser = new KeyBrowser(features);
   const { snapshot, member } = $derived(browser);
   let compacting = $state(false);
 
   const warning = $derived.by(() => {
     const outdated = snapshot ? ' This is its last response.' : '';
     if (browser.members.some(({ name, state }) => name === member && state !== 'running')) return `${member} is not running.${outdated}`;
-    if (page.faults.troubles.get(member)?.frozen) return `${member} is frozen.${outdated}`;
+    if (faults.troubles.get(member)?.frozen) return `${member} is frozen.${outdated}`;
     if (browser.error) return `Cannot read from ${member}: ${browser.error}.${outdated}`;
     if (!snapshot) return '';
     const stale = 'Serializable reads need no quorum, but may be stale.';
     if (!snapshot.hasLeader) return `${member} has no leader. ${stale}`;
-    if (page.cutOffNow.has(member)) return `${member} is partitioned. ${stale}`;
-    if (page.past && page.past.revision < snapshot.compactRevision) return `Revision ${page.past.revision} has been compacted. This is the oldest one left.`;
+    if (faults.away.has(member)) return `${member} is partitioned. ${stale}`;
+    if (connection.past && connection.past.revision < snapshot.compactRevision) return `Revision ${connection.past.revision} has been compacted. This is the oldest one left.`;
     return '';
   });
 </script>
 
-<section class="keys sized" aria-label="etcd keys">
-  <div class="controls">
+<section class="keys sized vstack fill-height" aria-label="etcd keys">
+  <div class="controls hstack">
     <fieldset aria-label="Content">
       <button type="button" class="btn" aria-pressed={browser.tab === 'keys'} onclick={() => (browser.tab = 'keys')}>Keys</button>
       <button type="button" class="btn" aria-pressed={browser.tab === 'leases'} onclick={() => (browser.tab = 'leases')}>Leases</button>
@@ -65,11 +66,7 @@
 
 <style>
   .keys {
-    flex: 1;
-    min-height: 0;
     container: keys / inline-size;
-    display: flex;
-    flex-direction: column;
     gap: 4px;
     padding: 2px 16px 6px;
     overflow-y: auto;
@@ -77,9 +74,7 @@
   }
 
   .controls {
-    display: flex;
     flex-wrap: wrap;
-    align-items: center;
     gap: 4px 8px;
   }
 

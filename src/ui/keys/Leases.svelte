@@ -1,19 +1,19 @@
 <!-- etcd's leases, with their remaining TTL and attached keys. -->
 <script lang="ts">
   import { messageOf } from '../../lib/errors.ts';
-  import { useWorkspace } from '../state/workspace.svelte.ts';
+  import { useFeatures } from '../state/features.ts';
   import type { KeyBrowser } from './key-browser.svelte.ts';
   import { poll, withTimeout, write } from './requests.ts';
   import { formatLeaseId, printable } from './values.ts';
 
   let { browser, asText }: { browser: KeyBrowser; asText: boolean } = $props();
-  const page = useWorkspace();
+  const { connection } = useFeatures();
   const maxLeases = 50;
   const maxKeys = 5;
   const demoSeconds = 30;
   const api = $derived(browser.keyspace.api);
   const leased = $derived(browser.allEntries.filter(({ lease }) => lease));
-  const isRewound = $derived(page.past !== undefined);
+  const isRewound = $derived(connection.past !== undefined);
   let leases = $state.raw<{ ID: string; TTL?: number | undefined; grantedTTL?: number | undefined }[]>([]);
   let total = $state<number>();
   let error = $state('');

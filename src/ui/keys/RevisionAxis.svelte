@@ -25,9 +25,9 @@
 {#if asText}
   <p>{description}</p>
 {:else}
-  <div class="axis" role="img" aria-label={description}>
-    {#if boundary}<div class="range compacted" style:flex="0 0 {boundary}%">Compacted: 1–{oldest - 1}</div>{/if}
-    <div class="range">
+  <div class="axis text-caption" role="img" aria-label={description}>
+    {#if boundary}<div class="range compacted wrap-row fill-width" style:flex="0 0 {boundary}%">Compacted: 1–{oldest - 1}</div>{/if}
+    <div class="range wrap-row fill-width">
       <span><span class:wide={isRewound}>Readable from</span> <span class="wide">revision</span> <b>{oldest}</b></span>
       {#if versions.length > 0}<span class="wide">○ version of this key{#if versions.some(({ version }) => !version)}&ensp;◇ deletion{/if}</span>{/if}
       <span>{#if isRewound}▼ <span class="wide">rewound to</span> <b>{revision}</b> of{:else}now{/if} <b>{currentRevision}</b></span>
@@ -46,17 +46,11 @@
     isolation: isolate;
     display: flex;
     margin-top: 4px;
-    font-size: var(--t-xs);
-    color: var(--ink-2);
     font-variant-numeric: tabular-nums;
     white-space: nowrap;
   }
 
   .range {
-    flex-wrap: wrap;
-    flex: 1;
-    min-width: 0;
-    display: flex;
     justify-content: space-between;
     gap: 0 8px;
     padding: 11px 4px 0;

@@ -6,14 +6,16 @@ import { qualifiedKind } from '../../api/qualified-kind.ts';
 import { etcdApi, utf8ToBytes } from '../../cluster/etcd-api.ts';
 import { messageOf } from '../../lib/errors.ts';
 import { objectPath } from '../inspector/object-path.ts';
+import type { Features } from '../state/features.ts';
 import type { ObjectKey } from '../state/kube.ts';
-import type { Workspace } from '../state/workspace.svelte.ts';
 import { currentStep } from '../views/current-step.ts';
 import { type KeyHistory, readHistory } from './history.ts';
 import { byKey, findEntry, type KeyEntry, Keyspace, type KeyspaceSnapshot } from './keyspace.ts';
 import { keyOfObject } from './registry-keys.ts';
 import { poll, withTimeout } from './requests.ts';
 import { expansionFor } from './tree.ts';
+
+type Dependencies = Pick<Features, 'connection' | 'faults' | 'namespaceFilter' | 'selection' | 'stepping' | 'timeline'>;
 
 /** Create it while a component initializes: it polls until that component is destroyed. */
 export class KeyBrowser {
@@ -29,18 +31,18 @@ export class KeyBrowser {
   history = $state.raw<KeyHistory>();
   error = $state('');
   readonly expansion = new SvelteMap([['/registry/', 0]]);
-  readonly #page: Workspace;
+  readonly #page: Dependencies;
   #historyInputs = '';
   #needsExpanding = false;
 
-  readonly members = $derived.by(() => this.#page.processesNow.filter(({ role }) => role === 'etcd'));
+  readonly members = $derived.by(() => this.#page.connection.processesNow.filter(({ role }) => role === 'etcd'));
   readonly member = $derived.by(() => {
-    const { cutOffNow, faults } = this.#page;
+    const { faults } = this.#page;
     const running = this.members.filter(({ state }) => state === 'running');
-    const healthy = running.find(({ name }) => !cutOffNow.has(name) && !faults.troubles.has(name));
+    const healthy = running.find(({ name }) => !faults.away.has(name) && !faults.troubles.has(name));
     return this.chosenMember ?? (healthy ?? running[0])?.name ?? 'etcd-1';
   });
-  readonly keyspace = $derived.by(() => new Keyspace(etcdApi(this.#page.cluster ?? {}, this.member)));
+  readonly keyspace = $derived.by(() => new Keyspace(etcdApi(this.#page.connection.cluster ?? {}, this.member)));
   readonly allEntries = $derived(this.snapshot?.entries ?? []);
   readonly isSearching = $derived(this.search.trim() !== '');
   /** The keys that pass the namespace filter and the search. A search includes deleted keys. */
@@ -49,7 +51,7 @@ export class KeyBrowser {
     const selected = this.key;
     const shown = new Map<string | undefined, boolean>([[undefined, true]]);
     const inNamespace = ({ key, namespace }: KeyEntry) => {
-      if (!shown.has(namespace)) shown.set(namespace, this.#page.inNamespace(namespace));
+      if (!shown.has(namespace)) shown.set(namespace, this.#page.namespaceFilter.includes(namespace));
       return shown.get(namespace) || key === selected;
     };
     if (!this.isSearching || !this.snapshot) return this.allEntries.filter(inNamespace);
@@ -61,7 +63,7 @@ export class KeyBrowser {
     this.history?.versions.find(({ modRevision }) => modRevision === this.pinnedRevision) ?? this.history?.versions[0],
   );
 
-  constructor(page: Workspace) {
+  constructor(page: Dependencies) {
     this.#page = page;
     $effect(() => {
       const { keyspace } = this;
@@ -70,7 +72,7 @@ export class KeyBrowser {
       this.snapshot = undefined;
       this.#historyInputs = '';
       $effect(() => {
-        void [this.key, this.historyFrom, page.past, page.conductor.steps];
+        void [this.key, this.historyFrom, page.connection.past, page.stepping.conductor.steps];
         void untrack(poller.now);
       });
       return () => {
@@ -91,7 +93,7 @@ export class KeyBrowser {
       return this.#selectObject({ kind: qualifiedKind(event.subject), namespace, name }, revision);
     });
     $effect(() => {
-      const { selection } = page;
+      const selection = page.selection.current;
       if (selection?.type === 'object') return this.#selectObject(selection);
       if (selection?.name.startsWith('etcd-')) this.chosenMember = selection.name;
     });
@@ -109,7 +111,7 @@ export class KeyBrowser {
   /** Returns a function that cancels the lookup. */
   #selectObject(object: ObjectKey, revision?: number): () => void {
     let isCurrent = true;
-    untrack(() => keyOfObject(object, (each) => objectPath(this.#page, each))).then(
+    untrack(() => keyOfObject(object, (each) => objectPath(this.#page.connection, each))).then(
       (key) => isCurrent && key && this.select(key, revision),
       () => {}, // Without discovery, the key of a custom resource is unknown.
     );
@@ -121,7 +123,7 @@ export class KeyBrowser {
   async #refresh(keyspace: Keyspace, isActive: () => boolean): Promise<void> {
     try {
       await withTimeout(20_000, 'it does not respond', async (signal) => {
-        const snapshot = await keyspace.read(this.#page.past?.revision, signal);
+        const snapshot = await keyspace.read(this.#page.connection.past?.revision, signal);
         if (!isActive()) return;
         const { key } = this;
         const revision = Math.max(snapshot.compactRevision, Math.min(this.historyFrom ?? Infinity, snapshot.revision));

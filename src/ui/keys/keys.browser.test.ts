@@ -21,7 +21,7 @@ test('follows a key through steps, rewind and compaction', async () => {
   const { cluster, workspace } = real;
   const created = await revisionOf('create configmap release --from-literal=stage=test');
   await click('Pause the cluster');
-  workspace.setEveryStep(true);
+  workspace.stepping.setEveryStep(true);
   const patching = revisionOf(`patch configmap release -p '{"data":{"stage":"canary"}}'`);
   for (let isWrite = false; !isWrite; ) {
     const { id, event } = await real.pendingStep();
@@ -46,7 +46,7 @@ test('follows a key through steps, rewind and compaction', async () => {
   await click('Compact');
   await text().toContain(`Compacted: 1–${patched - 1}`);
   await text().toContain('Earlier versions were compacted.');
-  expect(workspace.past).toBeUndefined();
+  expect(workspace.connection.past).toBeUndefined();
   expect(rewind.history.oldest?.revision).toBe(patched);
 }, 120_000);
 
@@ -63,7 +63,7 @@ test('finds a Secret by keyboard, and shows its data only on request', async () 
 }, 120_000);
 
 test('revoking a lease deletes its key, also while paused', async () => {
-  real.workspace.setEveryStep(false);
+  real.workspace.stepping.setEveryStep(false);
   await click('Pause the cluster');
   await click('Leases');
   await click('Put a key with a 30 s lease');

@@ -1,8 +1,8 @@
 // Maps between Kubernetes objects and their keys: /registry/[GROUP/]RESOURCE/[NAMESPACE/]NAME.
 
+import { storagePrefixOf } from '../../api/endpoints/storage-prefix.ts';
 import { splitKind } from '../../api/qualified-kind.ts';
 import { resources } from '../../api/resources.ts';
-import { storagePrefixOf } from '../../api/storage-prefix.ts';
 import { utf8ToBytes } from '../../cluster/etcd-api.ts';
 import type { ObjectKey } from '../state/kube.ts';
 

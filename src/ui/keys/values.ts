@@ -1,8 +1,8 @@
 // Formats and compares etcd's keys and values, which are arbitrary bytes.
 
 import { qualifiedKind } from '../../api/qualified-kind.ts';
-import { bytesToUtf8, toUint8Array } from '../../cluster/etcd-api.ts';
-import { hexOf } from '../../lib/encoding/bytes.ts';
+import { bytesToUtf8 } from '../../cluster/etcd-api.ts';
+import { bytesOfBinary, hexOf } from '../../lib/encoding/bytes.ts';
 import { isObject } from '../../lib/is-object.ts';
 import { type FieldChange, fieldChanges } from '../rewind/field-changes.ts';
 import type { ObjectKey } from '../state/kube.ts';
@@ -11,7 +11,7 @@ import type { ObjectKey } from '../state/kube.ts';
 export const maxShownBytes = 32 * 1024;
 
 const unprintable = /[^ -~]/g;
-const hex = (bytes: string) => hexOf(toUint8Array(bytes));
+const hex = (bytes: string) => hexOf(bytesOfBinary(bytes));
 const isBinary = (text: string) => /[^\P{Cc}\t\n\r]|\ufffd/u.test(text);
 
 /** UTF-8 text as it is, and anything else with \xNN escapes. */

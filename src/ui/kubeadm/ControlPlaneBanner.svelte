@@ -4,25 +4,25 @@
   import Banner from '../common/Banner.svelte';
   import Icon from '../common/Icon.svelte';
   import GlossaryProse from '../glossary/GlossaryProse.svelte';
-  import { useWorkspace } from '../state/workspace.svelte.ts';
+  import { useFeatures } from '../state/features.ts';
   import StoppedReason from './StoppedReason.svelte';
 
-  const page = useWorkspace();
-  const restore = $derived(page.faults.restore);
-  const isUp = (node: string | undefined) => page.processesNow.some(({ name, state }) => name === node && state === 'running');
+  const { connection, diagnostics, faults, layout, lists, selection } = useFeatures();
+  const restore = $derived(faults.restore);
+  const isUp = (node: string | undefined) => connection.processesNow.some(({ name, state }) => name === node && state === 'running');
   /** ActiveFaults reports nodes that are off. */
-  const down = $derived(page.processesNow.find(({ name, state }) => (state === 'killed' || state === 'failed') && isUp(page.nodeOf(name))));
-  const node = $derived(down && page.nodeOf(down.name));
-  const hasNodeFault = $derived(page.processesNow.some((each) => page.faults.faulty.some(({ name }) => name === page.nodeOf(each.name))));
-  const impact = $derived(explainControlPlane(page.processesNow));
-  const isStale = $derived(page.serving && page.nodes.state !== 'live');
+  const down = $derived(connection.processesNow.find(({ name, state }) => (state === 'killed' || state === 'failed') && isUp(connection.nodeOf(name))));
+  const node = $derived(down && connection.nodeOf(down.name));
+  const hasNodeFault = $derived(connection.processesNow.some((each) => faults.faulty.some(({ name }) => name === connection.nodeOf(each.name))));
+  const impact = $derived(explainControlPlane(connection.processesNow));
+  const isStale = $derived(lists.serving && lists.nodes.state !== 'live');
   /** DamageNotice reports this, and a restore would not repair it. */
-  const isDamaged = $derived(page.processesNow.some(({ damage }) => damage?.state === 'no quorum'));
+  const isDamaged = $derived(connection.processesNow.some(({ damage }) => damage?.state === 'no quorum'));
   /** The cause would give away a lesson's exercise. */
-  const showsCause = $derived(!page.layout.lessonOpen && !page.diagnostics.onlyAsked);
+  const showsCause = $derived(!layout.lessonOpen && !diagnostics.onlyAsked);
 
   $effect(() => {
-    if ((down || hasNodeFault) && restore?.state === 'done') page.faults.restore = undefined;
+    if ((down || hasNodeFault) && restore?.state === 'done') faults.restore = undefined;
   });
 </script>
 
@@ -39,12 +39,12 @@
     </span>
     {#snippet actions()}
       {#if restore.state !== 'running'}
-        <button type="button" class="icon-btn" aria-label="Dismiss this message" title="Dismiss" onclick={() => (page.faults.restore = undefined)}><Icon name="close" size={14} /></button>
+        <button type="button" class="icon-btn" aria-label="Dismiss this message" title="Dismiss" onclick={() => (faults.restore = undefined)}><Icon name="close" size={14} /></button>
       {/if}
     {/snippet}
   </Banner>
 {/if}
-{#if restore?.state !== 'running' && !page.past && !isDamaged && (down || (!hasNodeFault && (impact || isStale)))}
+{#if restore?.state !== 'running' && !connection.past && !isDamaged && (down || (!hasNodeFault && (impact || isStale)))}
   <Banner icon="warning" warns>
     {#if down}
       <strong>{down.role} is not running{showsCause ? '' : ` on ${node}`}.</strong>
@@ -53,13 +53,13 @@
     {:else}
       <strong>The API server is not responding.</strong>
     {/if}
-    {#if isStale}{page.nodes.loaded ? 'Showing the last known state.' : 'Objects cannot be shown.'}{/if}
+    {#if isStale}{lists.nodes.loaded ? 'Showing the last known state.' : 'Objects cannot be shown.'}{/if}
     {#if down && showsCause}<StoppedReason name={down.name} />{/if}
     {#snippet actions()}
       <span class="actions">
-        {#if down}<button type="button" class="btn" onclick={() => page.select({ type: 'process', name: down.name })}>Show</button>{/if}
-        <button type="button" class="btn" disabled={page.readOnly} title="Reset the control plane's configuration. Your objects are kept." onclick={() => page.faults.restoreControlPlane()}>
-          Restore{page.layout.narrow ? '' : ' control plane'}
+        {#if down}<button type="button" class="btn" onclick={() => selection.select({ type: 'process', name: down.name })}>Show</button>{/if}
+        <button type="button" class="btn" disabled={connection.readOnly} title="Reset the control plane's configuration. Your objects are kept." onclick={() => faults.restoreControlPlane()}>
+          Restore{layout.narrow ? '' : ' control plane'}
         </button>
       </span>
     {/snippet}

@@ -1,59 +1,57 @@
-<!-- Opens a kubeadm-style cluster beside the sandbox. -->
+<!-- Opens a kubeadm-style cluster in a sandbox of its own, or returns to it. -->
 <script lang="ts">
-  import { createSeparateCluster, separateCluster, storedCluster, switchCluster } from '../../cluster/browser/separate-cluster.ts';
   import { kubeadmConfig } from '../../cluster/config/config.ts';
-  import { messageOf } from '../../lib/errors.ts';
+  import { createSandbox } from '../../cluster/sandboxes/index.ts';
+  import { currentSandbox } from '../../cluster/sandboxes/list.ts';
   import Dialog from '../common/Dialog.svelte';
-  import { useWorkspace } from '../state/workspace.svelte.ts';
+  import { Operation } from '../sandboxes/operation.svelte.ts';
+  import SandboxError from '../sandboxes/SandboxError.svelte';
+  import { leaveFor, sandboxes } from '../sandboxes/sandboxes.svelte.ts';
+  import { useFeatures } from '../state/features.ts';
 
-  let { onleave }: { onleave: () => void } = $props();
-  const page = useWorkspace();
+  const { dialogs, files } = useFeatures();
+  const operation = new Operation();
 
   const presets = [
     { slot: 'kubeadm', controlPlanes: 1, label: 'One control-plane node', note: 'controlplane, node01 and node02, as in most courses and exams.' },
     { slot: 'kubeadm-ha', controlPlanes: 3, label: 'Three control-plane nodes', note: 'Highly available: power one off and the leaders move. Five nodes need more memory.' },
-  ].map((preset) => {
-    const stored = storedCluster(preset.slot);
-    return { ...preset, stored, isCurrent: stored !== undefined && stored.name === separateCluster?.name };
-  });
+  ];
+  const sandboxIn = (slot: string) => sandboxes.all.find((each) => each.slot === slot);
 
-  let chosen = $state(presets.findIndex(({ isCurrent }) => isCurrent) === 1 ? 1 : 0);
-  let replace = $state(false);
-  let failure = $state('');
+  let chosen = $state(Math.max(0, presets.findIndex(({ slot }) => slot === currentSandbox.slot)));
+  let startOver = $state(false);
   const preset = $derived(presets[chosen]!);
+  const stored = $derived(sandboxIn(preset.slot));
 
   function open(event: SubmitEvent) {
     event.preventDefault();
-    const { slot, stored, label, controlPlanes } = preset;
-    try {
-      if (!stored || replace) createSeparateCluster(slot, { title: `kubeadm, ${label.toLowerCase()}`, config: kubeadmConfig({ controlPlanes }) });
-      onleave();
-      switchCluster(slot);
-    } catch (error) {
-      failure = `The cluster could not be saved in this browser: ${messageOf(error)}`;
-    }
+    const { slot, label, controlPlanes } = preset;
+    void operation.run('Opening…', async () => {
+      const { id } = stored && !startOver ? stored : await createSandbox({ slot, title: `kubeadm, ${label.toLowerCase()}`, config: kubeadmConfig({ controlPlanes }) });
+      return leaveFor({ files }, id);
+    });
   }
 </script>
 
-<Dialog title="Open a kubeadm cluster" onclose={() => (page.kubeadmOpen = false)}>
+<Dialog title="Open a kubeadm cluster" onclose={() => (dialogs.kubeadmOpen = false)}>
   <form onsubmit={open}>
     <p>
       kubeadm runs etcd, the API server, the controller manager and the scheduler as static pods on control-plane nodes. Log in
       with <code>ssh controlplane</code> to configure, break and repair them.
     </p>
     <fieldset aria-label="Control plane">
-      {#each presets as { slot, label, note, stored, isCurrent }, i (slot)}
+      {#each presets as { slot, label, note }, i (slot)}
         <label class="preset">
-          <input type="radio" name="preset" value={i} bind:group={chosen} onchange={() => (replace = false)} />
-          <span><strong>{label}</strong>{isCurrent ? ' (open now)' : stored ? ' (saved)' : ''}<small>{note}</small></span>
+          <input type="radio" name="preset" value={i} bind:group={chosen} onchange={() => (startOver = false)} />
+          <span><strong>{label}</strong>{slot === currentSandbox.slot ? ' (open now)' : sandboxIn(slot) ? ' (saved)' : ''}<small class="text-secondary">{note}</small></span>
         </label>
       {/each}
     </fieldset>
-    {#if preset.stored}<label><input type="checkbox" bind:checked={replace} />Start over: delete this kubeadm cluster and its files</label>{/if}
-    {#if failure}<p class="failure" role="alert">{failure}</p>{/if}
+    {#if stored}<label><input type="checkbox" bind:checked={startOver} />Start over in a new sandbox, and keep “{stored.title}”</label>{/if}
+    {#if operation.error}<div><SandboxError error={operation.error} /></div>{/if}
     <footer>
-      <small>The page reloads. Your sandbox and its files are kept, and you can go back at any time.</small>
-      <button type="submit" class={['btn', replace ? 'danger' : 'primary']} disabled={preset.isCurrent && !replace}>{replace ? 'Start over' : 'Open cluster'}</button>
+      <small class="text-secondary">It runs in a sandbox of its own. The current one is kept, and you can go back at any time.</small>
+      <button type="submit" class="btn primary" disabled={operation.busy || (stored?.id === currentSandbox.id && !startOver)}>{operation.status || 'Open cluster'}</button>
     </footer>
   </form>
 </Dialog>
@@ -94,11 +92,5 @@
   small {
     display: block;
     flex: 1;
-    font-size: var(--t-s);
-    color: var(--ink-2);
-  }
-
-  .failure {
-    color: var(--failed);
   }
 </style>

@@ -1,16 +1,16 @@
 <!-- The components on a control-plane node, with the live state of their processes. -->
 <script lang="ts">
-  import { useWorkspace } from '../state/workspace.svelte.ts';
+  import { useFeatures } from '../state/features.ts';
 
   let { node }: { node: string } = $props();
-  const page = useWorkspace();
-  const hosted = $derived(page.processes.filter(({ name }) => page.nodeOf(name) === node));
+  const { connection, selection } = useFeatures();
+  const hosted = $derived(connection.processes.filter(({ name }) => connection.nodeOf(name) === node));
 </script>
 
-<div>
+<div class="hstack text-caption">
   <span>Static pods</span>
   {#each hosted as { name, role, state } (name)}
-    <button type="button" class={state} title="{role}-{node} runs {name}" onclick={() => page.select({ type: 'process', name })}>
+    <button type="button" class={state} title="{role}-{node} runs {name}" onclick={() => selection.select({ type: 'process', name })}>
       {role.replace('kube-', '')}{state === 'running' ? '' : state === 'starting' ? ': starting' : ': down'}
     </button>
   {/each}
@@ -20,13 +20,9 @@
   div {
     position: relative;
     z-index: 2;
-    display: flex;
     flex-wrap: wrap;
-    align-items: center;
     gap: 4px;
     width: 100%;
-    font-size: var(--t-xs);
-    color: var(--ink-2);
   }
 
   button {

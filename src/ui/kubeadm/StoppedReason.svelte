@@ -3,20 +3,20 @@
   import { explainStaticPod } from '../../explain/diagnose/static-pod.ts';
   import GlossaryProse from '../glossary/GlossaryProse.svelte';
   import SuggestedFix from '../inspector/SuggestedFix.svelte';
+  import { useFeatures } from '../state/features.ts';
   import { repeat } from '../state/page-time.ts';
-  import { useWorkspace } from '../state/workspace.svelte.ts';
 
   let { name, withFix = false }: { name: string; withFix?: boolean } = $props();
-  const page = useWorkspace();
+  const { connection, diagnostics } = useFeatures();
   let latest = $state.raw<{ name: string } & Awaited<ReturnType<typeof explainStaticPod>>>();
   let busy = false;
 
   async function refresh(asked: string) {
-    const host = await page.diagnostics.hostOf(asked);
-    const process = page.processesNow.find((each) => each.name === asked);
+    const host = await diagnostics.hostOf(asked);
+    const process = connection.processesNow.find((each) => each.name === asked);
     if (busy || !host || !process) return;
     busy = true;
-    latest = { name: asked, ...(await explainStaticPod(host, process, page.processesNow)) };
+    latest = { name: asked, ...(await explainStaticPod(host, process, connection.processesNow)) };
     busy = false;
   }
 

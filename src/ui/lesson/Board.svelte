@@ -1,7 +1,7 @@
 <!-- The teacher's board: live progress of each student. A separate page without a cluster. -->
 <script lang="ts">
   import { onMount } from 'svelte';
-  import { toCsv } from '../../lessons/progress-file.ts';
+  import { toCsv } from '../../lessons/progress/progress-file.ts';
   import { download } from '../common/download.ts';
   import Icon from '../common/Icon.svelte';
   import ClassTable from './ClassTable.svelte';
@@ -15,14 +15,14 @@
 </script>
 
 <main class="scroll">
-  <header>
+  <header class="wrap-row">
     <h1>Class progress</h1>
     {#if students.length > 0}
       <p>{students.length} student{students.length === 1 ? '' : 's'}</p>
       <button type="button" class="btn" onclick={() => download('progress.csv', toCsv(students, started), 'text/csv;charset=utf-8')}>Download CSV</button>
     {/if}
   </header>
-  {#if board.errorMessage}<p class="error" role="alert"><Icon name="warning" size={14} />{board.errorMessage}</p>{/if}
+  {#if board.errorMessage}<p class="error hstack" role="alert"><Icon name="warning" size={14} />{board.errorMessage}</p>{/if}
   {#if board.links.length > 0}
     <p>Students join at:</p>
     {#each board.links as link (link)}<p class="link">{link}</p>{/each}
@@ -46,8 +46,6 @@
   }
 
   header {
-    display: flex;
-    flex-wrap: wrap;
     align-items: baseline;
     gap: 8px 16px;
   }
@@ -68,8 +66,6 @@
   }
 
   .error {
-    display: flex;
-    align-items: center;
     gap: 8px;
     color: var(--failed);
   }

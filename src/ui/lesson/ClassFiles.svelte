@@ -1,7 +1,6 @@
 <!-- Class progress without a server: students save a file, and the teacher opens them all as a table. Nothing is uploaded. -->
 <script lang="ts">
-  import { newestOf, readStudent, type Student, toCsv, writeProgress } from '../../lessons/progress-file.ts';
-  import { progressKey, readProgress } from '../../lessons/view.ts';
+  import { newestOf, readStudent, type Student, toCsv, withDistinctNames, writeProgress } from '../../lessons/progress/progress-file.ts';
   import { messageOf } from '../../lib/errors.ts';
   import { download } from '../common/download.ts';
   import { chosenFiles, droppedFiles, type LocalFile } from '../editor/local-files.ts';
@@ -9,11 +8,14 @@
   import { pageNow } from '../state/page-time.ts';
   import ClassTable from './ClassTable.svelte';
   import type { LessonSummary } from './catalog.ts';
+  import { progressOf } from './progress.ts';
   import type { LessonSession } from './session.svelte.ts';
+  import { studentId } from './student-id.ts';
 
   let { session, lessons }: { session: LessonSession; lessons: readonly LessonSummary[] } = $props();
   let name = $state(readStored('student-name', ''));
-  let students = $state.raw<readonly Student[]>([]);
+  let files = $state.raw<readonly Student[]>([]);
+  const students = $derived(withDistinctNames(newestOf(files)));
   let problems = $state.raw<readonly string[]>([]);
 
   const allLessons = async () => [...lessons, ...(await session.imports.list()).lessons];
@@ -23,9 +25,8 @@
   async function save(event: SubmitEvent) {
     event.preventDefault();
     writeStored('student-name', name);
-    const progressOf = (id: string) => readProgress(readStored(progressKey(id), undefined));
-    const text = writeProgress(name.trim(), new Date(pageNow()), await allLessons(), progressOf);
-    download(`progress-${name.trim().replace(/[^\p{L}\p{N}]+/gu, '-')}.json`, text, 'application/json');
+    const text = writeProgress(name.trim(), new Date(pageNow()), await allLessons(), progressOf, studentId());
+    download(`progress-${name.trim().replace(/[^\p{L}\p{N}]+/gu, '-')}-${studentId()}.json`, text, 'application/json');
   }
 
   async function load(found: readonly LocalFile[]) {
@@ -36,11 +37,11 @@
     for (const { name: file, file: content } of found)
       try {
         if (content.size > 200_000) throw new Error('is not a progress file');
-        read.push(readStudent(await content.text(), known));
+        read.push(readStudent(new Uint8Array(await content.arrayBuffer()), known));
       } catch (error) {
         errors.push(`${file} ${messageOf(error)}.`);
       }
-    students = newestOf([...students, ...read]);
+    files = [...files, ...read];
     problems = errors;
   }
 
@@ -54,26 +55,26 @@
 
 <section class="class" aria-label="Progress files" data-drops ondragover={(event) => event.preventDefault()} ondrop={drop}>
   <h3>Progress files</h3>
-  <div class="roles">
+  <div class="roles wrap-row">
     <form onsubmit={save}>
       <p>Students: save your progress as a file to hand in.</p>
-      <span>
+      <span class="wrap-row">
         <input required maxlength="80" pattern=".*\S.*" bind:value={name} placeholder="Your name" aria-label="Your name" autocomplete="name" />
         <button type="submit" class="btn">Save my progress</button>
       </span>
     </form>
     <div>
       <p>Teachers: open or drop your students' progress files here.</p>
-      <span>
+      <span class="wrap-row">
         <button type="button" class="btn" onclick={async () => load(await chosenFiles(false))}>Open progress files</button>
         {#if students.length > 0}
           <button type="button" class="btn" onclick={() => download('progress.csv', toCsv(students, started), 'text/csv;charset=utf-8')}>Download CSV</button>
-          <button type="button" class="btn" onclick={() => (students = [])}>Clear</button>
+          <button type="button" class="btn" onclick={() => (files = [])}>Clear</button>
         {/if}
       </span>
     </div>
   </div>
-  {#each problems as problem (problem)}<p class="problem" role="alert">{problem}</p>{/each}
+  {#each problems as problem, i (i)}<p class="problem" role="alert">{problem}</p>{/each}
   {#if students.length > 0}<ClassTable {students} lessons={started} />{/if}
 </section>
 
@@ -94,8 +95,6 @@
   }
 
   .roles {
-    display: flex;
-    flex-wrap: wrap;
     gap: 16px 48px;
   }
 
@@ -104,8 +103,6 @@
   }
 
   span {
-    display: flex;
-    flex-wrap: wrap;
     gap: 8px;
   }
 

@@ -1,6 +1,6 @@
 <!-- Class progress: one row per student, one column per lesson. -->
 <script lang="ts">
-  import type { Student } from '../../lessons/progress-file.ts';
+  import type { Student } from '../../lessons/progress/progress-file.ts';
   import Icon from '../common/Icon.svelte';
   import type { LessonSummary } from './catalog.ts';
 
@@ -24,7 +24,7 @@
       </tr>
     </thead>
     <tbody>
-      {#each students as student (student.id ?? student.name)}
+      {#each students as student, i (student.id ?? i)}
         <tr>
           <th scope="row" class:quiet={student.quiet} title={student.quiet ? 'No update from this student for several minutes' : undefined}>
             {student.name}

@@ -1,36 +1,37 @@
 <!-- Asks before a lesson gets its own cluster. For a scenario, shows its scripts and what it needs that is missing. -->
 <script lang="ts">
-  import { storedCluster } from '../../cluster/browser/separate-cluster.ts';
-  import type { ClusterPlan } from '../../lessons/cluster-plan.ts';
   import { timeLimits } from '../../lessons/killercoda/scenario.ts';
+  import type { ClusterPlan } from '../../lessons/runner/cluster-plan.ts';
   import { allowedDomains } from '../../lib/http/restricted-egress.ts';
-  import { useWorkspace } from '../state/workspace.svelte.ts';
+  import SandboxError from '../sandboxes/SandboxError.svelte';
+  import { useFeatures } from '../state/features.ts';
+  import { progressOf } from './progress.ts';
   import ScriptText from './ScriptText.svelte';
-  import { type LessonSession, lessonSlot } from './session.svelte.ts';
+  import type { LessonSession } from './session.svelte.ts';
 
   let { session, plan }: { session: LessonSession; plan: ClusterPlan } = $props();
-  const page = useWorkspace();
-  const previous = storedCluster(lessonSlot);
+  const { layout } = useFeatures();
   const scenario = $derived(plan.scenario);
-  const resumes = $derived(previous?.owner === plan.owner);
 </script>
 
 {#snippet names(list: readonly string[])}
   {#each list as name, i (name)}{i > 0 ? ', ' : ''}<code>{name}</code>{:else}None found{/each}
 {/snippet}
 
-<section class="sized" aria-label="Before you start">
+<section class="sized vstack" aria-label="Before you start">
   <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
   <!-- biome-ignore lint/a11y/noNoninteractiveTabindex: a scrollable region must be focusable -->
-  <div class="body scroll" tabindex="0">
+  <div class="body scroll fill-height" tabindex="0">
     <h2>{plan.title}</h2>
+    {#if session.sandboxError}<SandboxError error={session.sandboxError} />{/if}
     {#if plan.summary}<p>{plan.summary}</p>{/if}
     <p>
-      This {scenario ? 'scenario' : 'lesson'} runs in a separate cluster with {@render names(plan.nodes)}. Your sandbox and its files are kept, and you can
-      return to them at any time.
-      {#if previous && !resumes}The cluster of “{previous.title}” is deleted.{/if}
-      {#if session.hasProgress}A new cluster also resets your progress in this lesson.{/if}
+      This {scenario ? 'scenario' : 'lesson'} gets its own sandbox: a cluster with {@render names(plan.nodes)}. Your other sandboxes and their files
+      are kept, and you can return to them at any time.
     </p>
+    {#if progressOf(session.id).passed.length > 0}
+      <p>The tasks that you have passed still count{scenario ? ', but you may have to repeat them for later steps to work' : ''}.</p>
+    {/if}
     {#if plan.config.imageMap}
       <p>Image substitutions: {@render names(Object.entries(plan.config.imageMap).map((pair) => pair.join(' → ')))}</p>
     {/if}
@@ -45,7 +46,7 @@
         <dd>{@render names(scenario.blockedHosts)}</dd>
       </dl>
       {#each scenario.notes as note (note)}<p>{note}</p>{/each}
-      {#if page.layout.narrow}<p>On a small screen the nodes are hollow, so most containers are only simulated.</p>{/if}
+      {#if layout.narrow}<p>On a small screen the nodes are hollow, so most containers are only simulated.</p>{/if}
       {#if scenario.files.length > 0}
         <h3>Scripts and files</h3>
         <p>
@@ -63,9 +64,8 @@
       <p>These sites see your IP address and the URL. A script can put anything from its cluster in a URL, so do not enter real secrets there.</p>
     {/if}
   </div>
-  <footer>
-    {#if resumes}<button type="button" class="btn primary" onclick={() => session.enterCluster(false)}>Continue</button>{/if}
-    <button type="button" class="btn" class:primary={!resumes} onclick={() => session.enterCluster(true)}>
+  <footer class="wrap-row">
+    <button type="button" class="btn primary" disabled={session.isBusy} onclick={() => session.createSandbox()}>
       {scenario?.files.length ? 'Run scripts in a new cluster' : 'Start in a new cluster'}
     </button>
     <button type="button" class="btn" onclick={() => session.close()}>Cancel</button>
@@ -75,19 +75,15 @@
 <style>
   section {
     --margin: max(18px, 50% - 340px);
-    display: flex;
-    flex-direction: column;
     height: 100%;
     background: var(--surface);
   }
 
   .body {
-    flex: 1;
     display: grid;
     grid-template-columns: minmax(0, 1fr);
     align-content: start;
     gap: 8px;
-    min-height: 0;
     padding: 14px var(--margin);
     overflow-wrap: anywhere;
     outline-offset: -2px;
@@ -119,8 +115,6 @@
   }
 
   footer {
-    display: flex;
-    flex-wrap: wrap;
     gap: 8px;
     padding: 8px var(--margin);
     border-top: 1px solid var(--line);

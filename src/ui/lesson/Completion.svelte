@@ -33,7 +33,7 @@
 </script>
 
 <div class="completion">
-  <p class="title"><Icon name="check" />Lesson completed{duration(view.took)}.</p>
+  <p class="title hstack"><Icon name="check" />Lesson completed{duration(view.took)}.</p>
   {#if view.goals.length > 0}
     <p>You can now:</p>
     <ul>{#each view.goals as goal, i (i)}<li>{@html goal}</li>{/each}</ul>
@@ -62,8 +62,6 @@
   }
 
   .title {
-    display: flex;
-    align-items: center;
     gap: 8px;
     font-weight: 600;
     color: var(--ready);

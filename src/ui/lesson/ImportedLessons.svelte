@@ -59,10 +59,17 @@
       </ul>
     {/await}
   {/if}
+  {#each imports.others as name (name)}
+    <p class="from">
+      {name === collection?.name ? 'Another version of' : 'Also stored:'} <strong>{name}</strong>
+      <button type="button" class="btn" aria-label="Open {name}" disabled={imports.busy} onclick={() => imports.openStored(name).then(() => session.showOverview())}>Open</button>
+      <button type="button" class="btn" aria-label="Remove {name}" onclick={() => confirm(`Remove the stored lessons from ${name}?`) && imports.removeStored(name)}>Remove</button>
+    </p>
+  {/each}
   <p>
     Import lessons from a folder or zip archive that contains a <code>lesson.md</code>, or from a public GitHub repository. Imported lessons
     cannot run scripts in this page, but their manifests and commands are applied to your cluster. Killercoda and Katacoda scenarios
-    (<code>index.json</code>) open the same way, and run in a separate cluster after you have reviewed their scripts.
+    (<code>index.json</code>) open the same way, and run in their own sandbox after you have reviewed their scripts.
   </p>
   <form class="sources" onsubmit={submit}>
     <button type="button" class="btn" disabled={imports.busy} onclick={() => choose(true)}>Open a folder</button>

@@ -28,8 +28,8 @@
 <button type="button" class="card" class:done onclick={onopen}>
   <strong>{number ? `${number}. ` : ''}{lesson.title}</strong>
   <span>{lesson.summary}</span>
-  {#if terms.length > 0}<small class="terms">Key terms: {#each terms as term (term)}<mark>{term}</mark>{/each}</small>{/if}
-  <small>
+  {#if terms.length > 0}<small class="terms text-muted wrap-row">Key terms: {#each terms as term (term)}<mark>{term}</mark>{/each}</small>{/if}
+  <small class="text-muted">
     {lesson.minutes ? counted(lesson.minutes, 'minute') : counted(lesson.tasks.length, 'step')}{#if done}<b>&nbsp;· completed</b>{:else if passed > 0}<b>&nbsp;· {passed} of {tasks} tasks</b>{/if}
     {#if prerequisites.length > 0 && !done}· builds on {prerequisites.length > 1 ? 'lessons' : 'lesson'} {prerequisites.join(', ')}{/if}
   </small>
@@ -62,14 +62,7 @@
     font-size: 14px;
   }
 
-  small {
-    color: var(--ink-3);
-    font-size: var(--t-s);
-  }
-
   .terms {
-    display: flex;
-    flex-wrap: wrap;
     gap: 4px;
   }
 

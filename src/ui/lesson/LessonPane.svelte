@@ -3,13 +3,15 @@
   import { flushSync, onDestroy } from 'svelte';
   import { on } from 'svelte/events';
   import Icon from '../common/Icon.svelte';
+  import SandboxError from '../sandboxes/SandboxError.svelte';
+  import { useFeatures } from '../state/features.ts';
   import { later } from '../state/page-time.ts';
-  import { useWorkspace } from '../state/workspace.svelte.ts';
   import ClusterOffer from './ClusterOffer.svelte';
   import Completion from './Completion.svelte';
   import PresenterNotes from './PresenterNotes.svelte';
   import PrintableLesson from './PrintableLesson.svelte';
   import { Presenter } from './presenter.svelte.ts';
+  import ResumeOffer from './ResumeOffer.svelte';
   import ScriptText from './ScriptText.svelte';
   import StepText from './StepText.svelte';
   import type { LessonSession } from './session.svelte.ts';
@@ -17,7 +19,7 @@
   import Tasks from './Tasks.svelte';
 
   let { session }: { session: LessonSession } = $props();
-  const page = useWorkspace();
+  const { connection, layout, stepping } = useFeatures();
   let body: HTMLElement | undefined = $state();
   let tasks: HTMLElement | undefined = $state();
   let printing = $state(false);
@@ -25,11 +27,11 @@
   onDestroy(() => presenter.stop());
 
   $effect(() => {
-    page.layout.presenting = presenter.on;
-    return () => (page.layout.presenting = false);
+    layout.presenting = presenter.on;
+    return () => (layout.presenting = false);
   });
 
-  const nodes = $derived(page.processesNow.filter(({ role }) => role === 'node').length);
+  const nodes = $derived(connection.processesNow.filter(({ role }) => role === 'node').length);
   const view = $derived(session.view);
   const step = $derived(view?.steps[view.step]);
   const complete = $derived(step ? tasksPassed(step) : false);
@@ -37,7 +39,7 @@
   const position = $derived(`${view?.id}/${view?.step}`);
 
   $effect(() => {
-    void position;
+    void [position, session.sandboxError];
     if (body) body.scrollTop = 0;
   });
 
@@ -57,9 +59,9 @@
   function onClick(event: MouseEvent) {
     const button = (event.target as HTMLElement).closest<HTMLElement>('[data-run], [data-go], [data-keys], [data-copy]');
     const { run, on: target, go, keys, copy } = button?.dataset ?? {};
-    if (run !== undefined) session.runCommand(run, target === 'node');
-    else if (go !== undefined) session.go(go);
-    else if (keys !== undefined) session.type(JSON.parse(keys), target !== 'idle');
+    if (run !== undefined) session.panes.runCommand(run, target === 'node');
+    else if (go !== undefined) session.panes.go(go);
+    else if (keys !== undefined) session.panes.type(JSON.parse(keys), target !== 'idle');
     else if (button && copy !== undefined) void copyCode(button, copy);
   }
 
@@ -75,15 +77,17 @@
   }
 
   function reset() {
-    const effect = session.plan ? 'replaces its cluster' : 'deletes its objects from the cluster';
-    if (confirm(`Reset this lesson? This ${effect}, restores its files and clears your progress.`)) void session.reset();
+    const effect = session.plan ? 'starts it in a new sandbox, keeps this one' : 'deletes its objects from the cluster, restores its files';
+    if (confirm(`Reset this lesson? This ${effect} and clears your progress.`)) void session.reset();
   }
 </script>
 
 <!-- the browser lays out the printed page as soon as beforeprint returns -->
 <svelte:window onbeforeprint={() => flushSync(() => (printing = true))} onafterprint={() => (printing = false)} />
 
-{#if !view && session.plan && !session.waiting && !session.problem}
+{#if session.resumption}
+  <ResumeOffer {session} resumption={session.resumption} />
+{:else if !view && session.plan && !session.waiting && !session.problem}
   <ClusterOffer {session} plan={session.plan} />
 {:else if !view}
   <div class="placeholder">
@@ -99,7 +103,7 @@
 {:else}
   <div class="lesson sized" class:large={presenter.on}>
     <header>
-      <h2>{view.title}</h2>
+      <h2 class="fill-width">{view.title}</h2>
       <button
         type="button"
         class="icon-btn"
@@ -123,11 +127,12 @@
     </nav>
     <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
     <!-- biome-ignore lint/a11y/noNoninteractiveTabindex: a scrollable region must be focusable -->
-    <section class="body scroll" bind:this={body} tabindex="0" aria-label="Lesson text" {@attach (element) => on(element, 'click', onClick)}>
+    <section class="body scroll fill-height" bind:this={body} tabindex="0" aria-label="Lesson text" {@attach (element) => on(element, 'click', onClick)}>
+      {#if session.sandboxError}<SandboxError error={session.sandboxError} />{/if}
       {#if view.error}
         <p class="problem" role="alert">{view.error}</p>
         {#if view.hasConflict}<button type="button" class="btn again" onclick={replace}>Replace my objects</button>{/if}
-        <button type="button" class="btn again" onclick={() => session.open(view.id)}>Try again</button>
+        <button type="button" class="btn again" onclick={() => session.open(view.id, undefined, 'continue')}>Try again</button>
       {/if}
       {#each view.scripts?.failures ?? [] as { problem, output }, i (i)}
         <div class="problem">
@@ -135,11 +140,11 @@
           {#if output}<ScriptText label="Set-up output" text={output} />{/if}
         </div>
       {/each}
-      {#if nodes !== 2 && !session.plan && page.cluster?.nodePool}
+      {#if nodes !== 2 && !session.plan && connection.cluster?.nodePool}
         <p class="notice">The lessons assume two nodes, but this cluster has {nodes}. Use <em>Nodes</em> in the cluster view to add or remove nodes.</p>
       {/if}
       {#if view.cleared}
-        <p class="notice">You have completed this lesson, and its objects have been deleted. Press <em>Reset</em> to take it again.</p>
+        <p class="notice">You have completed this lesson, and its objects are not in this cluster. Press <em>Reset</em> to take it again.</p>
       {/if}
       {#if step}
         <h3>{view.step + 1}. {step.title}</h3>
@@ -160,30 +165,30 @@
           {#if view.state === 'done'}
             <Completion {session} {view} />
           {:else if unfinished >= 0 && unfinished < view.step}
-            <p class="onward">Some tasks are still open. <button type="button" class="link" onclick={() => session.goTo(unfinished)}>Go to step {unfinished + 1}</button></p>
+            <p class="onward">Some tasks are still open. <button type="button" class="link-btn" onclick={() => session.goTo(unfinished)}>Go to step {unfinished + 1}</button></p>
           {/if}
         {:else if view.state === 'done' && view.step === view.steps.findLastIndex((each) => each.tasks.length > 0)}
-          <p class="onward">All tasks are complete. <button type="button" class="link" onclick={() => session.goTo(view.step + 1)}>Continue: {view.steps[view.step + 1]?.title}</button></p>
+          <p class="onward">All tasks are complete. <button type="button" class="link-btn" onclick={() => session.goTo(view.step + 1)}>Continue: {view.steps[view.step + 1]?.title}</button></p>
         {/if}
       {/if}
     </section>
     {#if presenter.notesHere}<section class="pinned scroll" aria-label="Notes"><PresenterNotes {session} /></section>{/if}
     {#if view.state === 'loading'}
-      <p class="preparing" role="status">{page.conductor.paused ? 'The cluster is paused. Resume it to set up this lesson.' : 'The cluster is being prepared for this lesson.'}</p>
+      <p class="preparing text-secondary" role="status">{stepping.conductor.paused ? 'The cluster is paused. Resume it to set up this lesson.' : 'The cluster is being prepared for this lesson.'}</p>
     {:else if view.scripts?.running}
-      <p class="preparing" role="status">Setting up: {view.scripts.running}. <button type="button" class="link" onclick={() => session.stopScript()}>Stop set-up</button></p>
+      <p class="preparing text-secondary" role="status">Setting up: {view.scripts.running}. <button type="button" class="link-btn" onclick={() => session.stopScript()}>Stop set-up</button></p>
     {/if}
-    <footer>
+    <footer class="hstack">
       <button type="button" class="btn" disabled={view.step === 0} onclick={() => session.goTo(view.step - 1)}>Back</button>
       <button type="button" class="btn" class:primary={complete} disabled={view.step === view.steps.length - 1} onclick={() => session.goTo(view.step + 1)}>Next</button>
       {#if step && step.tasks.length > 0}
-        <button type="button" class="link count" class:complete title="Scroll to the tasks" aria-live="polite" onclick={goToTasks}>
+        <button type="button" class="link-btn count hstack" class:complete title="Scroll to the tasks" aria-live="polite" onclick={goToTasks}>
           <Icon name={complete ? 'check' : 'down'} size={12} />Tasks {step.tasks.filter(({ state }) => state === 'passed').length}/{step.tasks.length}
         </button>
       {/if}
       <span class="more">
-        {#if view.solvable && step?.tasks.length}<button type="button" class="link" disabled={session.isBusy || complete} title="Solve this step and list the commands used" onclick={showMe}>{session.busy === 'show' ? 'Working…' : 'Show me'}</button>{/if}
-        <button type="button" class="link" disabled={session.isBusy && !session.plan} onclick={reset}>{session.busy === 'reset' ? 'Resetting…' : 'Reset'}</button>
+        {#if view.solvable && step?.tasks.length}<button type="button" class="link-btn" disabled={session.isBusy || complete} title="Solve this step and list the commands used" onclick={showMe}>{session.busy === 'show' ? 'Working…' : 'Show me'}</button>{/if}
+        <button type="button" class="link-btn" disabled={session.isBusy && !session.plan} onclick={reset}>{session.busy === 'reset' ? 'Resetting…' : 'Reset'}</button>
       </span>
     </footer>
   </div>
@@ -233,9 +238,7 @@
   }
 
   h2 {
-    flex: 1;
     align-self: center;
-    min-width: 0;
     font-size: var(--t-m);
     font-weight: 650;
     line-height: 1.3;
@@ -272,8 +275,6 @@
   }
 
   .body {
-    flex: 1;
-    min-height: 0;
     position: relative;
     padding: 14px var(--margin) 18px;
     scroll-padding: 14px;
@@ -307,25 +308,13 @@
     background: var(--raised);
   }
 
-  .link {
-    color: var(--accent);
-    font-size: var(--t-s);
+  .link-btn {
     font-weight: 500;
-  }
-
-  .link:hover:not(:disabled) {
-    text-decoration: underline;
-  }
-
-  .link:disabled {
-    color: var(--ink-3);
   }
 
   .preparing {
     padding: 6px var(--margin);
     background: var(--waiting-soft);
-    color: var(--ink-2);
-    font-size: var(--t-s);
   }
 
   .problem {
@@ -342,8 +331,6 @@
   }
 
   .count {
-    display: flex;
-    align-items: center;
     gap: 3px;
   }
 
@@ -358,8 +345,6 @@
 
   footer {
     flex: none;
-    display: flex;
-    align-items: center;
     gap: 8px;
     flex-wrap: wrap;
     padding: 8px var(--margin);
@@ -385,9 +370,8 @@
       min-height: 40px;
     }
 
-    .link {
+    .link-btn {
       min-width: 40px;
-      min-height: 40px;
     }
   }
 </style>

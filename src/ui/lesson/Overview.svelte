@@ -2,7 +2,7 @@
 <script lang="ts">
   import { untrack } from 'svelte';
   import { arrange, matches, nextLesson, paths } from '../../lessons/course.ts';
-  import type { PathName } from '../../lessons/format.ts';
+  import type { PathName } from '../../lessons/format/format.ts';
   import Icon from '../common/Icon.svelte';
   import { readStored, writeStored } from '../state/local-storage.ts';
   import ClassFiles from './ClassFiles.svelte';
@@ -11,6 +11,7 @@
   import LessonCard from './LessonCard.svelte';
   import { isDone, passedOf } from './progress.ts';
   import type { LessonSession } from './session.svelte.ts';
+  import { studentId } from './student-id.ts';
 
   let { session }: { session: LessonSession } = $props();
   // svelte-ignore state_referenced_locally
@@ -46,22 +47,22 @@
       </p>
       {#if inClass.member}
         <p>
-          You are in a class as <strong>{inClass.member.name}</strong>. Your teacher can see which tasks you have passed.
+          You are in a class as <strong>{inClass.member.name}</strong> (ID {studentId()}). Your teacher can see which tasks you have passed.
           {#if inClass.errorMessage}<span role="status">{inClass.errorMessage}</span>{/if}
           <button type="button" class="btn" onclick={() => inClass.leave()}>Leave the class</button>
         </p>
       {:else if inClass.errorMessage}
         <p role="status">You are no longer in a class. {inClass.errorMessage}</p>
       {/if}
-      <fieldset class="choice" aria-label="Learning path">
+      <fieldset class="choice wrap-row" aria-label="Learning path">
         <button type="button" aria-pressed={path === ''} onclick={() => choose('')}>All topics</button>
         {#each names as name (name)}
           <button type="button" aria-pressed={path === name} title={paths[name].note} onclick={() => choose(name)}>{paths[name].label}</button>
         {/each}
       </fieldset>
       {#if path}<p>{paths[path].note}</p>{/if}
-      <div class="find">
-        <label>
+      <div class="find hstack">
+        <label class="hstack">
           <Icon name="search" size={14} />
           <input type="search" bind:value={search} placeholder="Search: quorum, probe, PVC…" aria-label="Search the lessons" />
         </label>
@@ -115,8 +116,6 @@
     margin: 0;
     padding: 0;
     border: 0;
-    display: flex;
-    flex-wrap: wrap;
     gap: 6px;
   }
 
@@ -135,15 +134,11 @@
   }
 
   .find {
-    display: flex;
     flex-wrap: wrap;
     gap: 10px;
-    align-items: center;
   }
 
   label {
-    display: flex;
-    align-items: center;
     gap: 6px;
     height: 30px;
     padding: 0 10px;

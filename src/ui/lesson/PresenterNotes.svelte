@@ -12,7 +12,7 @@
   {#if view && step}
     <small>{view.title}, step {view.step + 1} of {view.steps.length}</small>
     <h3>{step.title}</h3>
-    <!-- sanitised by src/lessons/markdown.ts -->
+    <!-- sanitised by src/lessons/render/markdown.ts -->
     {#if step.notes}<div class="words">{@html step.notes}</div>{:else}<p>This step has no notes.</p>{/if}
     {#if step.tasks.length > 0}
       <ul>
@@ -27,7 +27,7 @@
         {/each}
       </ul>
     {/if}
-    <div class="buttons">
+    <div class="buttons wrap-row">
       <button type="button" class="btn" disabled={view.step === 0} onclick={() => session.goTo(view.step - 1)}>Back</button>
       <button type="button" class="btn primary" disabled={!next} onclick={() => session.goTo(view.step + 1)}>Next</button>
       <button type="button" class="btn" aria-pressed={session.revealed} onclick={() => (session.revealed = !session.revealed)}>{session.revealed ? 'Hide the answers' : 'Reveal the answers'}</button>
@@ -74,8 +74,6 @@
   }
 
   .buttons {
-    display: flex;
-    flex-wrap: wrap;
     gap: 8px;
   }
 </style>

@@ -39,13 +39,13 @@
   {/each}
   <div role="status">
     {#if settled && chosen?.right}
-      <p class="verdict yes"><Icon name="check" size={13} />{question.kind === 'predict' ? 'Your prediction was correct.' : 'Correct.'}</p>
+      <p class="verdict yes hstack"><Icon name="check" size={13} />{question.kind === 'predict' ? 'Your prediction was correct.' : 'Correct.'}</p>
     {:else if settled && question.kind === 'predict'}
-      <p class="verdict">The result differs from your prediction.</p>
+      <p class="verdict hstack">The result differs from your prediction.</p>
     {:else if settled}
-      <p class="verdict">Incorrect. Try again.</p>
+      <p class="verdict hstack">Incorrect. Try again.</p>
     {:else if chosen}
-      <p class="verdict">Complete the tasks to test your prediction.</p>
+      <p class="verdict hstack">Complete the tasks to test your prediction.</p>
     {/if}
     {#if explained}<div class="answer">{@html question.answer}</div>{/if}
   </div>
@@ -109,8 +109,6 @@
   }
 
   .verdict {
-    display: flex;
-    align-items: center;
     gap: 6px;
     margin-top: 8px;
     color: var(--ink-2);

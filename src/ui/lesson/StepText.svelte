@@ -1,6 +1,6 @@
 <!-- A step's text and questions. Text after a prediction stays hidden until the learner has chosen. -->
 <script lang="ts">
-  import type { BlockView } from '../../lessons/view.ts';
+  import type { BlockView } from '../../lessons/render/view.ts';
   import type { StepView } from './catalog.ts';
   import Question from './Question.svelte';
   import type { LessonSession } from './session.svelte.ts';
@@ -46,7 +46,7 @@
 <div class="text">
   {#each shown as block, i (i)}
     {#if 'html' in block}
-      <!-- sanitised by src/lessons/markdown.ts -->
+      <!-- sanitised by src/lessons/render/markdown.ts -->
       {#key block.html}<div use:layOutCommands>{@html block.html}</div>{/key}
     {:else}
       <Question question={block.question} {happened} revealed={session.revealed} onanswer={(choice) => session.answer(block.question.id, choice)} />

@@ -1,6 +1,6 @@
 <!-- The tasks of a step. Hints are shown one at a time on request; the first also appears after two failed attempts. -->
 <script lang="ts">
-  import type { TaskView } from '../../lessons/view.ts';
+  import type { TaskView } from '../../lessons/render/view.ts';
   import Icon from '../common/Icon.svelte';
   import AnswerField from './AnswerField.svelte';
   import type { LessonView, StepView } from './catalog.ts';
@@ -29,9 +29,9 @@
   {#each step.tasks as task (task.id)}
     {@const hints = hintsOf(task)}
     {@const shown = Math.min(shownOf(task), hints.length)}
-    <li class:passed={task.state === 'passed'} {@attach keepInView}>
+    <li class="outlined" class:passed={task.state === 'passed'} {@attach keepInView}>
       <i>{#if task.state === 'passed'}<Icon name="check" size={12} />{/if}</i>
-      <div>
+      <div class="fill-width">
         <p>{@html task.title}<span class="visually-hidden">{task.state === 'passed' ? ' (passed)' : ' (open)'}</span></p>
         {#if task.field && (task.state === 'open' || task.field.value)}
           <AnswerField {...task.field} passed={task.state === 'passed'} verdict={task.hint} onsubmit={(answer) => session.submit(task.id, answer)} />
@@ -45,7 +45,7 @@
             {/each}
           </div>
           {#if shown < hints.length}
-            <button type="button" class="link" onclick={() => (opened[task.id] = shown + 1)}>{shown === 0 ? 'Hint' : 'Another hint'}</button>
+            <button type="button" class="link-btn" onclick={() => (opened[task.id] = shown + 1)}>{shown === 0 ? 'Hint' : 'Another hint'}</button>
           {/if}
         {/if}
       </div>
@@ -54,7 +54,7 @@
 </ul>
 
 {#if view.shown.length > 0 || view.showError}
-  <div class="shown" role="status">
+  <div class="shown text-secondary" role="status">
     <p>{session.busy === 'show' ? 'Running the solution:' : 'Solution:'}</p>
     <ol>
       {#each view.shown as { why, what }, i (i)}
@@ -76,9 +76,6 @@
     display: flex;
     gap: 10px;
     padding: 8px 12px;
-    border: 1px solid var(--line-2);
-    border-radius: var(--r-m);
-    background: var(--surface);
     transition:
       background 0.3s,
       border-color 0.3s;
@@ -90,8 +87,6 @@
   }
 
   .tasks li > div {
-    flex: 1;
-    min-width: 0;
     overflow-wrap: anywhere;
   }
 
@@ -122,24 +117,12 @@
     color: var(--waiting);
   }
 
-  .link {
-    color: var(--accent);
-    font-size: var(--t-s);
+  .link-btn {
     font-weight: 500;
-  }
-
-  .link:hover:not(:disabled) {
-    text-decoration: underline;
-  }
-
-  .link:disabled {
-    color: var(--ink-3);
   }
 
   .shown {
     margin-top: 8px;
-    color: var(--ink-2);
-    font-size: var(--t-s);
   }
 
   .shown li {
@@ -160,9 +143,8 @@
   }
 
   @media (max-width: 820px) {
-    .link {
+    .link-btn {
       min-width: 40px;
-      min-height: 40px;
     }
   }
 </style>

@@ -1,20 +1,20 @@
 <!-- The Check button of a scenario's step, and the result of its verify script. -->
 <script lang="ts">
-  import { useWorkspace } from '../state/workspace.svelte.ts';
+  import { useFeatures } from '../state/features.ts';
   import ScriptText from './ScriptText.svelte';
   import type { LessonSession } from './session.svelte.ts';
 
   let { session, task, passed }: { session: LessonSession; task: string; passed: boolean } = $props();
-  const page = useWorkspace();
+  const { connection } = useFeatures();
   const verdict = $derived(session.view?.scripts?.verdicts[task]);
   const running = $derived(verdict === 'running');
   const waits = $derived(!running && Boolean(session.view?.scripts?.running));
   const result = $derived(verdict === 'running' || waits ? undefined : verdict);
 </script>
 
-<div>
+<div class="hstack">
   {#if !passed}
-    <button type="button" class="btn" disabled={session.isBusy || waits || page.readOnly} onclick={() => (running ? session.stopScript(task) : session.verify())}>{running ? 'Stop' : 'Check'}</button>
+    <button type="button" class="btn" disabled={session.isBusy || waits || connection.readOnly} onclick={() => (running ? session.stopScript(task) : session.verify())}>{running ? 'Stop' : 'Check'}</button>
   {/if}
   <p role="status" class:failed={result?.problem}>{passed ? 'Passed.' : running ? 'Checking…' : waits ? 'Available when set-up has ended.' : result && `Not yet: ${result.problem}`}</p>
 </div>
@@ -22,8 +22,6 @@
 
 <style>
   div {
-    display: flex;
-    align-items: center;
     gap: 10px;
     margin-top: 6px;
   }

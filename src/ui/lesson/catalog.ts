@@ -1,11 +1,11 @@
 // The UI's interface to src/lessons, which page.ts loads on demand.
 
-import type { ClusterPlan } from '../../lessons/cluster-plan.ts';
-import type { Texts } from '../../lessons/imported.ts';
-import type { RunHost } from '../../lessons/run.ts';
-import type { LessonSummary, LessonView } from '../../lessons/view.ts';
+import type { Texts } from '../../lessons/format/imported.ts';
+import type { LessonSummary, LessonView } from '../../lessons/render/view.ts';
+import type { ClusterPlan } from '../../lessons/runner/cluster-plan.ts';
+import type { RunHost } from '../../lessons/runner/run.ts';
 
-export type { LessonSummary, LessonView, QuestionView, StepView } from '../../lessons/view.ts';
+export type { LessonSummary, LessonView, QuestionView, StepView } from '../../lessons/render/view.ts';
 export type { RunHost, Texts };
 
 /** A lesson being taken. */

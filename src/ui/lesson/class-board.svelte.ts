@@ -1,6 +1,6 @@
 // Streams class progress from `drydock class` (src/bridge/classroom/). progress-file.ts validates what students send.
 
-import { readStudent, type Student } from '../../lessons/progress-file.ts';
+import { readStudent, type Student, withDistinctNames } from '../../lessons/progress/progress-file.ts';
 import { linesOf } from '../../lib/async/lines.ts';
 import { readStored, writeStored } from '../state/local-storage.ts';
 import { pageNow, pause, repeat } from '../state/page-time.ts';
@@ -22,15 +22,17 @@ export class ClassBoard {
   #rows = $state.raw<ReadonlyMap<string, { text: string; lastSeen: number }>>(new Map());
   #now = $state(pageNow());
   readonly students: readonly (Student & { id: string; quiet: boolean })[] = $derived(
-    [...this.#rows]
-      .flatMap(([id, { text, lastSeen }]) => {
-        try {
-          return [{ ...readStudent(text, this.lessons), id, quiet: this.#now - lastSeen > inactiveAfterMs }];
-        } catch {
-          return [];
-        }
-      })
-      .sort((a, b) => a.name.localeCompare(b.name)),
+    withDistinctNames(
+      [...this.#rows]
+        .sort(([a], [b]) => a.localeCompare(b))
+        .flatMap(([id, { text, lastSeen }]) => {
+          try {
+            return [{ ...readStudent(text, this.lessons), id, quiet: this.#now - lastSeen > inactiveAfterMs }];
+          } catch {
+            return [];
+          }
+        }),
+    ),
   );
   readonly #catalog: LessonCatalog;
   #secret = '';

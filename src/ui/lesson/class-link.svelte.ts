@@ -3,12 +3,14 @@
 //
 // Nothing is sent until the student joins. Only that file is sent, and only to the page's own origin.
 
-import { writeProgress } from '../../lessons/progress-file.ts';
-import { progressKey, readProgress } from '../../lessons/view.ts';
+import { writeProgress } from '../../lessons/progress/progress-file.ts';
+import { progressKey } from '../../lessons/render/view.ts';
 import { onOtherTab, readStored, removeStored, storedKeys, writeStored } from '../state/local-storage.ts';
 import { pageNow, repeat } from '../state/page-time.ts';
 import type { LessonSummary } from './catalog.ts';
+import { progressOf } from './progress.ts';
 import type { LessonSession } from './session.svelte.ts';
+import { studentId } from './student-id.ts';
 
 interface Membership {
   code: string;
@@ -18,6 +20,8 @@ interface Membership {
 }
 
 const storageKey = 'class';
+/** The membership that ended last, so that joining again does not add a second row. */
+const formerKey = 'class/former';
 /** How often to check for changes. */
 const pollIntervalMs = 2000;
 /** How often to report when nothing has changed. */
@@ -48,7 +52,8 @@ export class ClassLink {
   }
 
   join(code: string, name: string): void {
-    this.member = { code, name, key: newKey() };
+    const former = readStored<Membership | undefined>(formerKey, undefined);
+    this.member = former?.code === code && former.name === name ? former : { code, name, key: newKey() };
     writeStored(storageKey, this.member);
     this.#retryAt = 0;
     this.start();
@@ -56,6 +61,7 @@ export class ClassLink {
 
   leave(): void {
     this.#stop();
+    if (this.member) writeStored(formerKey, this.member);
     this.member = undefined;
     this.errorMessage = '';
     removeStored(storageKey);
@@ -84,8 +90,7 @@ export class ClassLink {
     const now = pageNow();
     const state = JSON.stringify([member, ...storedKeys(progressKey('')).map((key) => readStored(key, null))]);
     if (state === this.#sent.state && now - this.#sent.at < heartbeatMs) return;
-    const progressOf = (id: string) => readProgress(readStored(progressKey(id), undefined));
-    const progress = writeProgress(member.name, new Date(now), await this.#lessons(), progressOf);
+    const progress = writeProgress(member.name, new Date(now), await this.#lessons(), progressOf, studentId());
     const { code, key } = member;
     const response = await fetch('./class', {
       method: 'POST',
@@ -98,6 +103,8 @@ export class ClassLink {
         ? ''
         : `The class server returned an error: ${(await response.text()).trim().slice(0, 200)}.`;
     if (finalStatuses.has(response.status)) this.leave();
+    // the key of a removed row is blocked
+    if (response.status === 410) removeStored(formerKey);
     this.errorMessage = errorMessage;
   }
 }

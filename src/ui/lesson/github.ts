@@ -4,6 +4,7 @@
 // towards that limit, so the API is used only to list a folder that has no index file.
 
 import { decodeText } from '../../lib/encoding/text.ts';
+import { type GitHubTree, gitHubRateLimit, rawContentUrl, treeUrl } from '../../lib/http/github.ts';
 
 /** Resolves to undefined if the URL does not exist. */
 type Download = (url: string) => Promise<Uint8Array | undefined>;
@@ -17,33 +18,17 @@ interface Listing {
   folder: string;
 }
 
-interface Tree {
-  tree: { path: string; type: string; size?: number }[];
-  truncated?: boolean;
-}
-
 const indexFile = 'lessons.txt';
 const zipAdvice = 'choose Code > Download ZIP on GitHub, then "Open a zip" here';
 
-/** Explains a 403 or 429 response from GitHub. */
-export function gitHubRefusal(url: string, { status, headers }: Response): string | undefined {
-  const { host } = new URL(url);
-  if (![403, 429].includes(status) || !['api.github.com', 'raw.githubusercontent.com'].includes(host)) return undefined;
-  const reset = headers.get('x-ratelimit-remaining') === '0' && Number(headers.get('x-ratelimit-reset'));
-  const seconds = Number(headers.get('retry-after'));
-  const cause =
-    reset || seconds || status === 429
-      ? "GitHub's rate limit for your network's IP address has been reached."
-      : "GitHub refused the request (403), probably because of its rate limit for your network's IP address.";
-  let when = 'later';
-  if (seconds) when = `in ${Math.ceil(seconds / 60)} min`;
-  else if (reset)
-    when = `after ${new Date(reset * 1000).toLocaleTimeString([], { timeStyle: 'short' })}, when it resets`;
+/** Explains a 403 or 429 response from GitHub, with other ways to open the lessons. */
+export function gitHubRefusal(url: string, response: Response): string | undefined {
+  const cause = gitHubRateLimit(url, response);
   const prevention =
-    host === 'api.github.com'
+    new URL(url).host === 'api.github.com'
       ? ` The author can avoid this limit by running "git ls-files > ${indexFile}" in the lessons' folder and committing that file.`
       : '';
-  return `${cause} Try again ${when}, or ${zipAdvice}.${prevention}`;
+  return cause && `${cause}, or ${zipAdvice}.${prevention}`;
 }
 
 /** git ls-files quotes a non-ASCII path and writes its bytes in octal. */
@@ -69,8 +54,8 @@ const asFolder = (segments: readonly string[]) => segments.map((each) => `${deco
 /** A URL does not show where the branch name ends and the folder starts, so this tries the shortest name first. */
 async function readTree(repository: string, segments: string[], download: Download): Promise<Listing['files']> {
   const get = async (ref: string) => {
-    const bytes = await download(`https://api.github.com/repos/${repository}/git/trees/${ref}?recursive=1`);
-    return bytes && (JSON.parse(decodeText(bytes).text) as Tree);
+    const bytes = await download(treeUrl(repository, ref));
+    return bytes && (JSON.parse(decodeText(bytes).text) as GitHubTree);
   };
   for (let length = 1; length <= segments.length; length++) {
     const branch = segments.slice(0, length).join('%2F');
@@ -93,12 +78,12 @@ async function readTree(repository: string, segments: string[], download: Downlo
 /** Accepts /OWNER/NAME, optionally followed by /tree/BRANCH/FOLDER or /blob/BRANCH/FOLDER/FILE. */
 export async function listGitHub({ pathname }: URL, download: Download): Promise<Listing> {
   const [owner, name, kind, ...rest] = pathname.split('/').filter(Boolean);
-  if (!name) throw new Error('Expected the URL of a repository: https://github.com/OWNER/NAME');
+  if (!owner || !name) throw new Error('Expected the URL of a repository: https://github.com/OWNER/NAME');
   const repository = `${owner}/${name.replace(/\.git$/, '')}`;
   const [first = 'HEAD', ...others] = rest;
   if (kind === 'blob' || kind === 'raw') others.pop();
   const segments = [first, ...others];
-  const base = `https://raw.githubusercontent.com/${repository}/${segments.join('/')}/`;
+  const base = rawContentUrl(owner, name, segments);
   const files = (await readIndex(base + indexFile, download)) ?? (await readTree(repository, segments, download));
   return { files, base, folder: asFolder(others) };
 }

@@ -1,11 +1,13 @@
 // The imported collection of lessons, stored in this browser. Only one is open at a time; progress in the others is
 // archived until they are imported again. A URL from a link is only filled in, and is not fetched until the user submits it.
 
-import { progressKey } from '../../lessons/view.ts';
+import { listSandboxes, scopedKey } from '../../cluster/sandboxes/list.ts';
+import { lessonStateKey } from '../../cluster/sandboxes/progress-record.ts';
+import { progressKey } from '../../lessons/render/view.ts';
 import { messageOf } from '../../lib/errors.ts';
 import type { LocalFile } from '../editor/local-files.ts';
 import { fetchExternal } from '../state/fetch-external.ts';
-import { readStored, removeStored, writeStored } from '../state/local-storage.ts';
+import { readStored, removeStored, storedKeys, writeStored } from '../state/local-storage.ts';
 import type { LessonCatalog, LessonSummary, Texts } from './catalog.ts';
 
 interface Collection {
@@ -19,10 +21,18 @@ interface Collection {
 const key = 'lessons-brought';
 /** Progress is archived per collection, because lesson IDs are unique only within one. */
 const archiveKey = (collection: string) => `lessons-aside/${collection}`;
+/** Collections that came with a sandbox file while another was open, or that made way for such a collection. */
+const storedPrefix = 'lessons-stored/';
+const storedNames = () =>
+  storedKeys(storedPrefix)
+    .map((each) => each.slice(storedPrefix.length))
+    .sort();
 const sources = () => import('./sources.ts');
 
 export class LessonImports {
   collection = $state.raw(readStored<Collection | undefined>(key, undefined));
+  /** The names of the other stored collections. */
+  others = $state.raw(storedNames());
   /** The value of the URL field. */
   address = $state('');
   busy = $state(false);
@@ -60,10 +70,43 @@ export class LessonImports {
     }));
   }
 
+  /** Follows a change that another tab made. */
+  refresh(): void {
+    const stored = readStored<Collection | undefined>(key, undefined);
+    if (stored?.name !== this.collection?.name) this.#beforeChange();
+    this.collection = stored;
+    this.others = storedNames();
+  }
+
+  /** Opens one of the `others`, and stores the open collection in its place. */
+  async openStored(name: string): Promise<void> {
+    const next = readStored<Collection | undefined>(storedPrefix + name, undefined);
+    const open = this.collection;
+    if (!next) return;
+    await this.#import(async () => {
+      if (open && !writeStored(storedPrefix + open.name, open))
+        throw new Error(`Browser storage is full, so ${open.name} could not be kept.`);
+      return next;
+    });
+    // Two versions of a collection share the key, which now holds the one that was open.
+    if (this.problem) writeStored(storedPrefix + name, next);
+    else if (open?.name !== name) this.removeStored(name);
+  }
+
+  /** Removes one of the `others`. Its progress stays archived. */
+  removeStored(name: string): void {
+    removeStored(storedPrefix + name);
+    this.others = storedNames();
+  }
+
   /** Removes the lessons and their progress. */
   async remove(): Promise<void> {
     this.#beforeChange();
-    for (const { id } of (await this.list()).lessons) removeStored(progressKey(id));
+    for (const { id } of (await this.list()).lessons) {
+      removeStored(progressKey(id));
+      const state = `drydock/${lessonStateKey(id, this.collection?.name)}`;
+      for (const sandbox of listSandboxes()) localStorage.removeItem(scopedKey(state, sandbox.id));
+    }
     removeStored(key);
     this.collection = undefined;
   }
@@ -76,7 +119,8 @@ export class LessonImports {
         const own = readStored<unknown>(progressKey(id), undefined);
         return own === undefined ? [] : [[id, own] as const];
       });
-      if (progress.length > 0 && !writeStored(archiveKey(this.collection.name), Object.fromEntries(progress)))
+      const archive = archiveKey(this.collection.name);
+      if (progress.length > 0 && !writeStored(archive, { ...readStored(archive, {}), ...Object.fromEntries(progress) }))
         throw new Error(`Browser storage is full, so your progress in ${this.collection.name} could not be saved.`);
       for (const id of ids) removeStored(progressKey(id));
     }

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { progressKey } from '../../lessons/view.ts';
+import { progressKey } from '../../lessons/render/view.ts';
 import { readStored, writeStored } from '../state/local-storage.ts';
 import type { LessonCatalog } from './catalog.ts';
 import { LessonImports } from './lesson-imports.svelte.ts';
@@ -67,4 +67,27 @@ test('the current collection stays open if its progress cannot be archived', asy
   expect(imports.problem).toContain('your progress in workshop could not be saved');
   expect(imports.collection?.name).toBe('workshop');
   expect(progress()).toEqual({ passed: ['ready'] });
+});
+
+test('opening a stored collection keeps the open one and its progress', async () => {
+  const imports = new LessonImports(catalog);
+  await imports.openFiles(folder('mine'));
+  writeStored(progressKey('~01-pods'), { passed: ['ready'] });
+  writeStored('lessons-stored/theirs', { ...imports.collection, name: 'theirs' });
+  await imports.openStored('theirs');
+  expect([imports.collection?.name, progress()]).toEqual(['theirs', undefined]);
+  await imports.openStored('mine');
+  expect([imports.collection?.name, progress()]).toEqual(['mine', { passed: ['ready'] }]);
+});
+
+test('two versions of a collection swap places', async () => {
+  const imports = new LessonImports(catalog);
+  await imports.openFiles(folder('course'));
+  const mine = imports.collection;
+  const theirs = { ...mine, texts: { 'course/02-jobs/lesson.md': '' } };
+  writeStored('lessons-stored/course', theirs);
+  for (const version of [theirs, mine, theirs]) {
+    await imports.openStored('course');
+    expect(imports.collection).toEqual(version);
+  }
 });

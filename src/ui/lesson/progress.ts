@@ -1,11 +1,13 @@
 // Reads a lesson's stored progress.
 
-import { progressKey, readProgress } from '../../lessons/view.ts';
+import { progressKey, readProgress } from '../../lessons/render/view.ts';
 import { readStored } from '../state/local-storage.ts';
 import type { LessonSummary } from './catalog.ts';
 
+export const progressOf = (id: string) => readProgress(readStored(progressKey(id), undefined));
+
 export function passedOf({ id, tasks }: LessonSummary): number {
-  const { passed } = readProgress(readStored(progressKey(id), undefined));
+  const { passed } = progressOf(id);
   return tasks.flat().filter((task) => passed.includes(task)).length;
 }
 

@@ -1,7 +1,10 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { EditorFiles } from '../editor/files.svelte.ts';
-import type { Workspace } from '../state/workspace.svelte.ts';
+import type { Features } from '../state/features.ts';
 import type { LessonCatalog, LessonRun, LessonView, RunHost } from './catalog.ts';
+// preloaded, because fake timers do not wait for a dynamic import
+import './placement.ts';
+import './run-host.ts';
 import { LessonSession } from './session.svelte.ts';
 
 const kept = new Map<string, string>();
@@ -27,15 +30,15 @@ afterEach(() => {
   vi.unstubAllGlobals();
 });
 
-function open(editor?: EditorFiles) {
-  const files = new Map<string, string>();
+function open(files = new EditorFiles()) {
   const page = {
-    serving: true,
-    cluster: {},
+    lists: { serving: true },
+    connection: { cluster: {} },
+    editorState: {},
     layout: { lessonOpen: false, narrow: false, save() {}, show() {}, arrange() {}, closed() {} },
     diagnostics: { onlyAsked: false },
     faults: { seen: 0, read: () => void page.faults.seen++ },
-    files: editor ?? { list: [], put: (name: string, text: string) => void files.set(name, text), show() {} },
+    files,
   };
   const runs: { id: string; host: RunHost; closed: boolean; ready: () => void; reset: () => void }[] = [];
   const catalog: LessonCatalog = {
@@ -49,6 +52,7 @@ function open(editor?: EditorFiles) {
           steps: [],
           startFiles: [{ name: `${id}.yaml`, text: id }],
           isPractice: id === 'exam',
+          editorAssistance: id !== 'exam',
         };
         const run = { id, host, closed: false, ready: () => resolve(lesson), reset: () => {} };
         const lesson: LessonRun = {
@@ -74,7 +78,7 @@ function open(editor?: EditorFiles) {
         runs.push(run);
       }),
   };
-  return { session: new LessonSession(catalog, page as unknown as Workspace), page, runs, files };
+  return { session: new LessonSession(catalog, page as unknown as Features), page, runs, files };
 }
 
 test('a lesson that was left while it was being opened does not come back', async () => {
@@ -102,11 +106,26 @@ test('a reset that ends after its lesson was left leaves the files of the next o
     if (i === 0) void session.reset();
   }
   expect(session.busy).toBe('');
-  files.clear();
+  for (const name of files.names) files.remove(name);
   runs[0]?.reset();
   await vi.advanceTimersByTimeAsync(0);
-  expect([...files]).toEqual([]);
+  expect(files.names).toEqual([]);
   session.close();
+});
+
+test.each([
+  ['exam', false],
+  ['one', true],
+])('editor assistance waits for lesson %s, follows its setting and returns when it closes', async (id, assistance) => {
+  const { session, page, runs } = open();
+  session.open(id);
+  await vi.advanceTimersByTimeAsync(100);
+  expect(page.editorState).toMatchObject({ awaitsLesson: true });
+  runs[0]?.ready();
+  await vi.advanceTimersByTimeAsync(0);
+  expect(page.editorState).toMatchObject({ assistance, awaitsLesson: false });
+  session.close();
+  expect(page.editorState).toMatchObject({ assistance: true, awaitsLesson: false });
 });
 
 test('faults are reread when a lesson opens, and after Show me and Reset', async () => {
@@ -128,7 +147,7 @@ test('faults are reread when a lesson opens, and after Show me and Reset', async
 
 test('a lesson moves to a replaced cluster, and a read-only tab stores no progress', async () => {
   const { session, page, runs } = open();
-  page.cluster = { readOnly: true };
+  page.connection.cluster = { readOnly: true };
   session.open('one');
   await vi.advanceTimersByTimeAsync(100);
   runs[0]?.ready();
@@ -137,7 +156,7 @@ test('a lesson moves to a replaced cluster, and a read-only tab stores no progre
   expect(kept.has('drydock/lesson/one')).toBe(false);
 
   const own = {};
-  page.cluster = own;
+  page.connection.cluster = own;
   await vi.advanceTimersByTimeAsync(1200);
   expect(runs[0]?.closed).toBe(true);
   expect(runs[1]?.host.cluster).toBe(own);
@@ -185,7 +204,7 @@ test('a conflicting file is renamed, and a lesson’s files are stashed and rest
   await take('three');
   expect(textOf('one.yaml')).toBe('my own');
 
-  page.cluster = { readOnly: true };
+  page.connection.cluster = { readOnly: true };
   await take('four');
   expect(textOf('three.yaml')).toBe('three');
   session.close();
@@ -225,4 +244,17 @@ test('opening a sandbox without a lesson closes the lesson pane', () => {
   page.layout.lessonOpen = true;
   session.connect();
   expect(page.layout.lessonOpen).toBe(false);
+});
+
+test.each([
+  ['was last open but is not set up', () => kept.set('drydock/lesson-open', '"one"')],
+  ['another sandbox left in the URL', () => Object.assign(location, { hash: '#lesson/one/2' })],
+])('loading a sandbox does not start a lesson that %s', async (_, arrange) => {
+  const { session, page, runs } = open();
+  page.layout.lessonOpen = true;
+  Object.assign(history, { state: { sandbox: 'other' } });
+  arrange();
+  session.connect();
+  await vi.advanceTimersByTimeAsync(100);
+  expect([runs, page.layout.lessonOpen, location.hash]).toEqual([[], false, '']);
 });

@@ -1,6 +1,6 @@
 // Reads lessons from local files, a zip archive or a URL. Only files that belong to a lesson are read.
 
-import { diagramFiles, lessonFiles } from '../../lessons/imported.ts';
+import { diagramFiles, lessonFiles } from '../../lessons/format/imported.ts';
 import { indexFiles, rootOf, scenarioFiles } from '../../lessons/killercoda/index-file.ts';
 import { isRaster, picturesIn } from '../../lessons/killercoda/pictures.ts';
 import { binaryMark } from '../../lessons/killercoda/scenario.ts';

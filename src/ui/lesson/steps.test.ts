@@ -18,6 +18,6 @@ test.each([
 
 test('links to views are distinguished from links to objects and processes', () => {
   expect(viewOf('show:raft')?.id).toBe('raft');
-  expect(viewOf('show:mesh/traces')).toEqual({ id: 'mesh', mesh: 'traces' });
+  expect(viewOf('show:mesh/traces')).toEqual({ id: 'mesh', detail: 'traces' });
   for (const to of ['show:etcd-1', 'show:Pod/raft', 'timeline:raft', undefined]) expect(viewOf(to)).toBeUndefined();
 });

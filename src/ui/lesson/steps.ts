@@ -1,6 +1,5 @@
 // What the page derives from a lesson's steps: which are done, and which panes each one needs.
 
-import { type MeshView, meshViews } from '../state/layout.svelte.ts';
 import { isViewId, type ViewId } from '../views/ids.ts';
 import type { LessonView, StepView } from './catalog.ts';
 
@@ -26,9 +25,9 @@ function paneFor(link: string | undefined): NeededPane {
 }
 
 /** The view that a link opens: `show:objects`, `show:mesh/traces`. */
-export function viewOf(link = ''): { id: ViewId; mesh: MeshView } | undefined {
-  const [, id = '', tab] = /^show:(\w+)(?:\/(\w+))?$/.exec(link) ?? [];
-  return isViewId(id) ? { id, mesh: meshViews.find((view) => view === tab) ?? 'graph' } : undefined;
+export function viewOf(link = ''): { id: ViewId; detail: string | undefined } | undefined {
+  const [, id = '', detail] = /^show:(\w+)(?:\/(\w+))?$/.exec(link) ?? [];
+  return isViewId(id) ? { id, detail } : undefined;
 }
 
 const htmlOf = ({ blocks, tasks }: StepView): string =>

@@ -4,7 +4,7 @@
   import type { ObjectReference } from '../../env/trace.ts';
   import { isYours } from '../../trace/event.ts';
   import PanZoom from '../common/graph/PanZoom.svelte';
-  import { useWorkspace } from '../state/workspace.svelte.ts';
+  import { useFeatures } from '../state/features.ts';
   import { describeWrites } from './activity.ts';
   import { arrowKeys } from './arrow-keys.ts';
   import GroupBox from './GroupBox.svelte';
@@ -23,7 +23,7 @@
     height: number;
   }
   let { graph, summaries, highlights, selected, width, height }: Props = $props();
-  const page = useWorkspace();
+  const { connection, selection } = useFeatures();
   const scrollbar = 12;
   let canvas = $state<HTMLElement>();
   const { layout, scale } = $derived(fitLayout(graph, width - scrollbar, height));
@@ -33,7 +33,7 @@
   // The object that the user changed last may be far down, below other applications.
   let lastWrite = $state.raw<ObjectReference>();
   $effect(() =>
-    page.cluster?.trace.subscribe((events) => {
+    connection.cluster?.trace.subscribe((events) => {
       lastWrite = events.findLast(isYours)?.subject ?? lastWrite;
     }),
   );
@@ -55,8 +55,8 @@
       target = graph.nodes.find(({ id }) => id === referrer) ?? node;
     }
     const { kind, namespace, name, objects, owner } = target;
-    const next = objects[(objects.findIndex(({ metadata }) => page.isSelected(kind, namespace, metadata.name)) + 1) % objects.length];
-    page.selectObject(next ? kind : (owner?.kind ?? kind), kind === 'Node' ? undefined : namespace, next?.metadata.name ?? name);
+    const next = objects[(objects.findIndex(({ metadata }) => selection.isSelected(kind, namespace, metadata.name)) + 1) % objects.length];
+    selection.selectObject(next ? kind : (owner?.kind ?? kind), kind === 'Node' ? undefined : namespace, next?.metadata.name ?? name);
   }
 </script>
 

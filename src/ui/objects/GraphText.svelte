@@ -1,6 +1,6 @@
 <!-- The graph as nested lists. -->
 <script lang="ts">
-  import { useWorkspace } from '../state/workspace.svelte.ts';
+  import { useFeatures } from '../state/features.ts';
   import { describeWrites } from './activity.ts';
   import { arrowKeys } from './arrow-keys.ts';
   import { topologicalOrder } from './grid.ts';
@@ -16,14 +16,14 @@
     highlights: ReadonlyMap<string, Highlight>;
   }
   let { graph, summaries, highlights }: Props = $props();
-  const page = useWorkspace();
+  const { selection } = useFeatures();
   const maxNames = 10;
   const nodes = $derived(new Map(graph.nodes.map((node) => [node.id, node])));
   const edges = $derived(indexEdges(graph.edges.filter(({ state }) => state !== 'reserved')));
 </script>
 
 {#snippet link({ kind, namespace }: GraphNode, name: string, text: string)}
-  <button type="button" tabindex="-1" aria-current={page.isSelected(kind, namespace, name)} onclick={() => page.selectObject(kind, namespace, name)}>{text}</button>
+  <button type="button" tabindex="-1" aria-current={selection.isSelected(kind, namespace, name)} onclick={() => selection.selectObject(kind, namespace, name)}>{text}</button>
 {/snippet}
 
 <ul class="scroll" {@attach arrowKeys}>

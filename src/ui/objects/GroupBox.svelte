@@ -1,7 +1,7 @@
 <!-- Pods or other similar objects in a box of constant size: as rows, then as smaller tiles, then as counts by status. -->
 <script lang="ts">
   import type { Pod } from '../../api/generated/types.ts';
-  import { useWorkspace } from '../state/workspace.svelte.ts';
+  import { useFeatures } from '../state/features.ts';
   import type { Highlight } from './highlights.ts';
   import { assignSlots, byStatus, glyphs, type Member, membersOf } from './members.ts';
   import Name from './Name.svelte';
@@ -9,7 +9,7 @@
   import type { GraphNode } from './types.ts';
 
   let { node, highlight, width }: { node: GraphNode; highlight: Highlight | undefined; width: number } = $props();
-  const page = useWorkspace();
+  const { selection } = useFeatures();
   const members = $derived(membersOf(node));
   const lacking = $derived(Math.max(0, (desiredPods(node.owner) ?? 0) - (node.objects as Pod[]).filter(isActive).length));
   const size = $derived(members.length + lacking);
@@ -29,8 +29,9 @@
     return all.filter((each) => shown.includes(each));
   });
 
-  const isSelected = ({ name }: Member) => page.isSelected(node.kind, node.namespace, name);
-  const select = ({ name }: Member) => page.selectObject(node.kind, node.namespace, name);
+  const isSelected = ({ name }: Member) => selection.isSelected(node.kind, node.namespace, name);
+  const isMatched = ({ name }: Member) => node.kind === 'Pod' && selection.highlightedPods?.has(`${node.namespace}/${name}`);
+  const select = ({ name }: Member) => selection.selectObject(node.kind, node.namespace, name);
   const shortName = (name: string) => (node.owner && node.objects[0]?.metadata.generateName && /-\w{5}$/.test(name) ? name.slice(-5) : name);
 </script>
 
@@ -40,11 +41,11 @@
     {#if node.type === 'group'}<span>{members.length.toLocaleString('en')}</span>{:else if !node.objects[0]?.metadata.ownerReferences?.length}<span>no owner</span>{/if}
   </p>
   {#if node.type === 'object'}<strong><Name name={node.name} /></strong>{/if}
-  <div class="slots">
+  <div class="slots wrap-row">
     {#if density === 'counts'}
       {#each statuses as group (group[0]!.status)}
         {@const { tone, status } = group[0]!}
-        <button type="button" tabindex="-1" class="slot {tone}" title="Select the next of these" aria-current={group.some(isSelected)} style:--share="{(100 * group.length) / size}%" onclick={() => select(group[(group.findIndex(isSelected) + 1) % group.length]!)}>
+        <button type="button" tabindex="-1" class="slot {tone}" class:named={group.some(isMatched)} title="Select the next of these" aria-current={group.some(isSelected)} style:--share="{(100 * group.length) / size}%" onclick={() => select(group[(group.findIndex(isSelected) + 1) % group.length]!)}>
           <i aria-hidden="true">{glyphs[tone]}</i><span class="status">{status}</span> <b>{group.length.toLocaleString('en')}</b>
         </button>
       {/each}
@@ -53,7 +54,7 @@
       {#if member}
         {@const { name, status, tone, nodeName } = member}
         {@const label = [`${kindLabel(node.kind)} ${name}`, status, nodeName].filter(Boolean).join(', ')}
-        <button type="button" tabindex="-1" class="slot {tone}" class:named={highlight?.names.has(name)} data-member={name} title={label} aria-label={label} aria-current={isSelected(member)} onclick={() => select(member)}>
+        <button type="button" tabindex="-1" class="slot {tone}" class:named={highlight?.names.has(name) || isMatched(member)} data-member={name} title={label} aria-label={label} aria-current={isSelected(member)} onclick={() => select(member)}>
           <i aria-hidden="true">{glyphs[tone]}</i>
           {#if density !== 'tiles' && node.type === 'group'}<span class="id" class:short={shortName(name).length < 8}><Name name={shortName(name)} /></span>{/if}
           {#if density === 'rows'}
@@ -105,8 +106,6 @@
   }
 
   .slots {
-    display: flex;
-    flex-wrap: wrap;
     gap: 1.5px 2px;
   }
 

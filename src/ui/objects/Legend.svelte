@@ -1,7 +1,7 @@
 <ul aria-label="Legend">
   <li><i class="edge"></i>owns</li>
   <li><i class="edge reference"></i>refers to</li>
-  <li><b aria-hidden="true">✕</b>broken</li>
+  <li><b class="text-error" aria-hidden="true">✕</b>broken</li>
   <li><i class="block"></i>ready</li>
   <li><i class="block unready"></i>not ready</li>
 </ul>
@@ -26,10 +26,6 @@
 
   .reference {
     border-top-style: dashed;
-  }
-
-  b {
-    color: var(--failed);
   }
 
   .block {

@@ -17,7 +17,7 @@
   const lines = $derived(summary.lines.slice(0, (gauge ? 1 : 3) - (problem ? 1 : 0)));
 </script>
 
-<button type="button" tabindex="-1" class:absent class:broken={problem} aria-current={selected} title="{kind} {name}: {describeSummary(summary)}" {onclick}>
+<button class="vstack text-caption" type="button" tabindex="-1" class:absent class:broken={problem} aria-current={selected} title="{kind} {name}: {describeSummary(summary)}" {onclick}>
   <span class="head"><span class="line kind">{kind}</span> {#if badge}<span>{badge}</span>{/if}</span>
   <strong><Name {name} /></strong>
   {#if problem}<span class="problem" class:line={!absent}>✕ {problem}</span>{/if}
@@ -27,8 +27,6 @@
 
 <style>
   button {
-    display: flex;
-    flex-direction: column;
     align-items: stretch;
     width: 100%;
     height: 100%;
@@ -37,8 +35,6 @@
     border-radius: var(--r-m);
     background: var(--surface);
     box-shadow: var(--shadow-1);
-    color: var(--ink-2);
-    font-size: var(--t-xs);
     line-height: 14px;
     text-align: left;
     contain: strict;

@@ -2,7 +2,8 @@
 <script lang="ts">
   import { untrack } from 'svelte';
   import { counted } from '../common/counted.ts';
-  import { useWorkspace } from '../state/workspace.svelte.ts';
+  import { useFeatures } from '../state/features.ts';
+  import { keyOf } from '../state/kube.ts';
   import Canvas from './Canvas.svelte';
   import GraphText from './GraphText.svelte';
   import { buildGraph } from './graph.ts';
@@ -18,9 +19,9 @@
   import { visibleObjects } from './visibility.ts';
 
   let { asText }: { asText: boolean } = $props();
-  const page = useWorkspace();
-  const sources = watchObjects(page);
-  const activity = $derived.by(followActivity(page));
+  const { connection, lists, namespaceFilter, selection, stepping, timeline } = useFeatures();
+  const sources = watchObjects({ connection, lists });
+  const activity = $derived.by(followActivity({ connection, stepping, timeline }));
   /** With more applications than this, the view opens on an overview. */
   const maxApplications = 6;
   const footerHeight = 26;
@@ -30,9 +31,9 @@
   let chosen = $state('');
   let picker = $state<HTMLElement>();
 
-  const visible = $derived(visibleObjects(sources.objects, (namespace) => page.inNamespace(namespace), (kind, { metadata }) => page.isSelected(kind, metadata.namespace, metadata.name)));
+  const visible = $derived(visibleObjects(sources.objects, (namespace) => namespaceFilter.includes(namespace), (kind, { metadata }) => selection.isSelected(kind, metadata.namespace, metadata.name)));
   const history = $derived(
-    visible.history.filter(({ metadata: { namespace, name } }) => showHistory || page.isSelected('ReplicaSet', namespace, name) || activity?.writes.some((write) => write.name === name)),
+    visible.history.filter(({ metadata: { namespace, name } }) => showHistory || selection.isSelected('ReplicaSet', namespace, name) || activity?.writes.some((write) => write.name === name)),
   );
   const graph = $derived(withPlanned(buildGraph(sources.objects, [...visible.current, ...history]), activity));
   const summaries = $derived(summarize(graph));
@@ -40,7 +41,8 @@
   const applications = $derived(applicationsOf(graph));
   const application = $derived(applications.find(({ id }) => id === chosen) ?? applications.find(({ nodes }) => nodes.some(({ id }) => id === chosen)));
   const isOverview = $derived(!application && applications.length > maxApplications);
-  const selected = $derived(page.selection?.type === 'object' ? findNode(graph, page.selection)?.id : undefined);
+  const selected = $derived(selection.current?.type === 'object' ? findNode(graph, selection.current)?.id : undefined);
+  const matched = $derived(selection.highlightedPods && graph.nodes.find(({ kind, objects }) => kind === 'Pod' && objects.some((pod) => selection.highlightedPods?.has(keyOf(pod))))?.id);
   const acting = $derived([...highlights.keys()][0]);
 
   /** Opens the application of a node that is not being shown. */
@@ -51,6 +53,7 @@
     });
   }
   $effect(() => reveal(selected));
+  $effect(() => reveal(matched));
   $effect(() => reveal(acting));
 
   function open(id: string) {
@@ -59,12 +62,12 @@
   }
 </script>
 
-<section class="sized" aria-label="Object graph" bind:clientWidth={width} bind:clientHeight={height}>
+<section class="sized vstack fill-width" aria-label="Object graph" bind:clientWidth={width} bind:clientHeight={height}>
   {#if graph.nodes.length === 0}
     <p class="empty">
       {#if !sources.objects.has('Pod')}Waiting for the API server.
-      {:else if page.past}There were no objects to show at this time.
-      {:else}No objects {page.namespace && page.namespace !== '*' ? `in namespace ${page.namespace}` : 'yet'}. Apply a Deployment to see its ReplicaSet and pods appear.{/if}
+      {:else if connection.past}There were no objects to show at this time.
+      {:else}No objects {namespaceFilter.value && namespaceFilter.value !== '*' ? `in namespace ${namespaceFilter.value}` : 'yet'}. Apply a Deployment to see its ReplicaSet and pods appear.{/if}
     </p>
   {:else if isOverview}
     <Overview {applications} {summaries} onopen={open} />
@@ -73,15 +76,15 @@
   {:else if width > 0}
     <Canvas graph={application ?? graph} {summaries} {highlights} {selected} {width} height={height - footerHeight} />
   {/if}
-  <div class="footer">
+  <div class="footer hstack text-caption">
     <div class="caption">
       <!-- A replay has its own caption. -->
-      {#if activity && (asText || !page.past?.frame)}<StepLine {activity} />{:else if isOverview}Select an application to see its objects.{:else if !asText && graph.nodes.length > 0}<Legend />{/if}
+      {#if activity && (asText || !connection.past?.frame)}<StepLine {activity} />{:else if isOverview}Select an application to see its objects.{:else if !asText && graph.nodes.length > 0}<Legend />{/if}
     </div>
-    {#if page.serving && sources.failures.length > 0}
+    {#if lists.serving && sources.failures.length > 0}
       <details><summary>{counted(sources.failures.length, 'kind')} not loaded</summary><ul>{#each sources.failures.slice(0, 5) as failure}<li>{failure}</li>{/each}</ul></details>
     {/if}
-    {#if visible.history.length > 0}<label><input type="checkbox" bind:checked={showHistory} />{counted(visible.history.length, 'older ReplicaSet')}</label>{/if}
+    {#if visible.history.length > 0}<label class="hstack"><input type="checkbox" bind:checked={showHistory} />{counted(visible.history.length, 'older ReplicaSet')}</label>{/if}
     {#if applications.length > 2 || application}
       <select class="field" aria-label="Application" bind:this={picker} value={application?.id ?? ''} onchange={(event) => (chosen = event.currentTarget.value)}>
         <option value="">All applications</option>
@@ -94,10 +97,6 @@
 <style>
   section {
     --step: color-mix(in srgb, #9a5cf5 68%, var(--ink));
-    flex: 1;
-    display: flex;
-    flex-direction: column;
-    min-width: 0;
     min-height: 0;
   }
 
@@ -109,14 +108,10 @@
   }
 
   .footer {
-    display: flex;
     flex-wrap: wrap;
-    align-items: center;
     gap: 2px 12px;
     min-height: 26px;
     padding: 2px 12px;
-    color: var(--ink-2);
-    font-size: var(--t-xs);
   }
 
   .caption {
@@ -125,8 +120,6 @@
   }
 
   label {
-    display: flex;
-    align-items: center;
     gap: 2px;
   }
 

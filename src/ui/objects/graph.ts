@@ -2,48 +2,26 @@
 //
 // Invariant: a workload's pods are one node, which exists even when empty, so pods do not change the graph's shape.
 
-import type {
-  CronJob,
-  EndpointSlice,
-  LabelSelector,
-  Pod,
-  PodTemplateSpec,
-  ReplicaSet,
-  Service,
-} from '../../api/generated/types.ts';
-import {
-  formatSelector,
-  labelSelectorAsSelector,
-  type Selector,
-  selectorFromSet,
-  selectorMatches,
-} from '../../api/labels.ts';
+import type { EndpointSlice, Pod, PodTemplateSpec } from '../../api/generated/types.ts';
 import { qualifiedKind } from '../../api/qualified-kind.ts';
+import { formatSelector, selectorMatches } from '../../api/selection/labels.ts';
 import { groupBy } from '../../lib/group-by.ts';
 import type { KubeObject } from '../state/kube.ts';
 import { groupSimilar } from './grouping.ts';
-import { podReferences, type Reference, referencesOf, unmetRequirement, valuesAt } from './references.ts';
+import { Field } from './references/field.ts';
+import { lacksPart, type NameReference, type SelectorReference } from './references/reference.ts';
+import { objectReferences, podDataReferences, podOf } from './references/rules.ts';
 import { hasEnded, podOwnerKinds } from './summary.ts';
 import { type GraphEdge, type GraphNode, idOf, type ObjectGraph, type Objects, objectKey } from './types.ts';
+import { valuesAt } from './values-at.ts';
 
 /** Of several edges between two nodes, the one whose state comes last is kept. */
 const precedence: readonly GraphEdge['state'][] = ['reserved', 'idle', 'ok', 'broken'];
 
 function templateOf({ owner, objects }: GraphNode): PodTemplateSpec | undefined {
   const workload = owner ?? objects[0];
-  const kind = workload ? qualifiedKind(workload) : '';
-  if (kind === 'CronJob') return (workload as CronJob).spec?.jobTemplate.spec?.template;
-  return kind === 'Deployment' || podOwnerKinds.includes(kind) ? (workload as ReplicaSet).spec?.template : undefined;
-}
-
-function selectorOf(kind: string, object: KubeObject): Selector | undefined {
-  if (kind === 'Service') {
-    const { selector = {}, type } = (object as Service).spec ?? {};
-    return type === 'ExternalName' || Object.keys(selector).length === 0 ? undefined : selectorFromSet(selector);
-  }
-  if (kind !== 'NetworkPolicy' && kind !== 'PodDisruptionBudget') return undefined;
-  const [selector] = valuesAt(object, kind === 'NetworkPolicy' ? 'spec.podSelector' : 'spec.selector');
-  return selector ? labelSelectorAsSelector(selector as LabelSelector) : undefined;
+  if (!workload || !['CronJob', 'Deployment', ...podOwnerKinds].includes(qualifiedKind(workload))) return undefined;
+  return podOf(workload)?.value as PodTemplateSpec | undefined;
 }
 
 const podsOf = ({ kind, objects }: GraphNode) => (kind === 'Pod' ? (objects as Pod[]) : []);
@@ -78,10 +56,11 @@ class Builder {
     for (const node of nodes) {
       const [object] = node.objects;
       if (!object || node.kind === 'Pod') continue;
-      for (const reference of referencesOf(node.kind, object)) this.#linkReference(node, reference, true);
+      for (const reference of objectReferences(object)) {
+        if (reference.by === 'name') this.#linkReference(node, reference, true);
+        if (reference.by === 'selector') this.#linkSelector(node, reference, byNamespace.get(node.namespace) ?? []);
+      }
       if (node.kind === 'EndpointSlice') this.#linkEndpoints(node);
-      const selector = selectorOf(node.kind, object);
-      if (selector) this.#linkSelector(node, selector, byNamespace.get(node.namespace) ?? []);
     }
     return { nodes: [...this.#nodes.values()], edges: [...this.#edges.values()] };
   }
@@ -141,23 +120,19 @@ class Builder {
   #linkPodReferences(node: GraphNode): void {
     const pods = podsOf(node);
     for (const pod of pods)
-      for (const reference of podReferences(pod.spec, node.namespace))
-        this.#linkReference(node, reference, !hasEnded(pod));
-    const spec = pods.length === 0 && templateOf(node)?.spec;
-    if (!spec) return;
+      for (const reference of podDataReferences(pod)) this.#linkReference(node, reference, !hasEnded(pod));
     const workload = node.owner ?? node.objects[0];
-    // A StatefulSet's claim templates replace volumes of the same name.
-    const replaced = valuesAt(workload, 'spec.volumeClaimTemplates.metadata.name');
-    const volumes = spec.volumes?.filter(({ name }) => !replaced.includes(name));
+    if (!workload || pods.length > 0) return;
     const needed = valuesAt(workload, 'spec.replicas')[0] !== 0;
-    for (const reference of podReferences({ ...spec, volumes }, node.namespace))
-      this.#linkReference(node, reference, needed);
+    for (const reference of podDataReferences(workload)) this.#linkReference(node, reference, needed);
   }
 
   /** A reference that no current or future pod needs cannot be broken. */
-  #linkReference(node: GraphNode, reference: Reference, needed: boolean): void {
-    const { kind, namespace, name, type, optional, reversed } = reference;
-    const id = idOf(reference);
+  #linkReference(node: GraphNode, reference: NameReference, needed: boolean): void {
+    const { kind, name, edge: type, optional, reversed, parts } = reference;
+    if (!type || !name) return;
+    const namespace = (reference.namespace ?? node.namespace) || undefined;
+    const id = idOf({ kind, namespace, name });
     const object = this.#byId.get(id);
     if (!needed) {
       if (object) this.#link(node, this.#add(object), type, node.objects.length > 0 ? 'idle' : 'reserved');
@@ -165,7 +140,10 @@ class Builder {
     }
     const absent = this.#objects.has(kind) ? 'missing' : 'unloaded';
     const target = object ? this.#add(object) : this.#ensure({ id, kind, namespace, name, type: absent });
-    const problem = object ? unmetRequirement(reference, object) : absent === 'missing' && !optional && 'not found';
+    const lacking = object && parts?.find((part) => lacksPart(new Field(object), part));
+    const problem =
+      !optional &&
+      (lacking ? `no ${lacking.noun} ${lacking.field.text}` : !object && absent === 'missing' && 'not found');
     if (problem) target.problem = problem;
     const state = problem ? 'broken' : target.type === 'missing' ? 'idle' : 'ok';
     this.#link(reversed ? target : node, reversed ? node : target, type, state);
@@ -182,8 +160,8 @@ class Builder {
       }
   }
 
-  #linkSelector(node: GraphNode, selector: Selector, candidates: readonly GraphNode[]): void {
-    const type = node.kind === 'Service' ? 'selects' : 'applies to';
+  #linkSelector(node: GraphNode, { selector, edge: type }: SelectorReference, candidates: readonly GraphNode[]): void {
+    if (!selector || !type) return;
     const slices = this.#nodes.get(`EndpointSlices of ${node.id}`);
     let matched = selector.length === 0 || !this.#objects.has('Pod');
     for (const candidate of candidates) {

@@ -13,7 +13,7 @@ export interface Cell {
 }
 
 const isNetwork = ({ kind }: GraphNode) =>
-  /^(Service|EndpointSlice|Ingress|NetworkPolicy|PodDisruptionBudget)$|\.networking\.(k8s|istio)\.io$/.test(kind);
+  /^(Service|EndpointSlice|Ingress|NetworkPolicy|PodDisruptionBudget)$|\.networking\.\w+\.io$/.test(kind);
 
 /** Sources come before their targets, except along an edge that closes a cycle. */
 export function topologicalOrder({ nodes, edges }: ObjectGraph): string[] {

@@ -1,12 +1,12 @@
 // The members of a group, and their positions in its box.
 
 import type { Pod } from '../../api/generated/types.ts';
-import { isReady } from '../../api/readiness.ts';
+import { isReady } from '../../api/helpers/readiness.ts';
 import { groupBy } from '../../lib/group-by.ts';
 import { type KubeObject, type PodTone, viewPod } from '../state/kube.ts';
 import { compareText } from './grouping.ts';
-import { valuesAt } from './references.ts';
 import type { GraphNode } from './types.ts';
+import { valuesAt } from './values-at.ts';
 
 export interface Member {
   name: string;

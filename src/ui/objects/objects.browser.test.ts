@@ -12,7 +12,7 @@ const all = (id: string, selector = '') => [
   ...document.querySelectorAll<HTMLElement>(`[data-node="${id}"] ${selector}`),
 ];
 const text = (id: string, selector = '') => all(id, selector)[0]?.textContent;
-const list = async <T>(path: string): Promise<T[]> => (await (await real.workspace.read(path)).json()).items;
+const list = async <T>(path: string): Promise<T[]> => (await (await real.workspace.connection.read(path)).json()).items;
 
 beforeAll(async () => {
   await page.viewport(1366, 680);
@@ -68,11 +68,11 @@ test('each step of a rollout matches the API and the trace, and no card moves', 
   const verbs: string[] = [];
   const isOld = ({ spec, metadata }: Pod) => spec.containers[0]?.image === 'nginx:1.22' && !metadata.deletionTimestamp;
   while ((await list<Pod>('/api/v1/namespaces/default/pods')).some(isOld)) {
-    const pending = await vi.waitUntil(() => real.workspace.steps[0], 1500).catch(() => undefined);
+    const pending = await vi.waitUntil(() => real.workspace.stepping.steps[0], 1500).catch(() => undefined);
     if (!pending) {
       // Timers stand still during a pause, so this does what "Run to next step" does.
       if (verbs.length > 0 && conductor.state.paused && conductor.state.waiting.length === 0)
-        real.workspace.stepper.runTo({}, 'the next step');
+        real.workspace.breakpoints.runTo({}, 'the next step');
       continue;
     }
     const { id, event } = pending;
@@ -131,6 +131,6 @@ test('a custom resource is rewound, with the field that was written', async () =
 test('the graph is one tab stop, and arrow keys move between cards', async () => {
   all('Deployment default/web', 'button')[0]?.focus();
   await userEvent.keyboard('{ArrowRight}{Enter}');
-  expect(real.workspace.selection).toMatchObject({ kind: 'ReplicaSet' });
+  expect(real.workspace.selection.current).toMatchObject({ kind: 'ReplicaSet' });
   expect(document.querySelectorAll('[data-node] [tabindex="0"]')).toHaveLength(1);
 });

@@ -3,9 +3,10 @@
 import { untrack } from 'svelte';
 import type { CustomResourceDefinition } from '../../api/generated/types.ts';
 import { qualifiedKind } from '../../api/qualified-kind.ts';
+import type { Past } from '../state/connection.svelte.ts';
+import type { Features } from '../state/features.ts';
 import type { KubeObject } from '../state/kube.ts';
 import { LiveList } from '../state/live-list.svelte.ts';
-import type { Past, Workspace } from '../state/workspace.svelte.ts';
 import type { Objects } from './types.ts';
 
 const maxCustomKinds = 100;
@@ -19,25 +20,25 @@ export interface Sources {
 }
 
 /** Call while a component initializes. */
-export function watchObjects(page: Workspace): Sources {
+export function watchObjects(page: Pick<Features, 'connection' | 'lists'>): Sources {
   const definitions = new LiveList<CustomResourceDefinition>(
     '/apis/apiextensions.k8s.io/v1/customresourcedefinitions',
     'apiextensions.k8s.io/v1',
     'CustomResourceDefinition',
   );
   const builtIn = Object.entries({
-    Deployment: page.deployments,
-    ReplicaSet: page.replicaSets,
-    Pod: page.pods,
-    Service: page.services,
-    EndpointSlice: page.endpointSlices,
-    ...page.secondaryLists,
+    Deployment: page.lists.deployments,
+    ReplicaSet: page.lists.replicaSets,
+    Pod: page.lists.pods,
+    Service: page.lists.services,
+    EndpointSlice: page.lists.endpointSlices,
+    ...page.lists.secondary,
   });
   let custom = $state.raw<Lists>(new Map());
   let rewound = $state.raw<Objects>(new Map());
 
   $effect(() => {
-    const { cluster } = page;
+    const { cluster } = page.connection;
     if (!cluster) return;
     const fetch: Past['fetch'] = (path, init) => cluster.fetch(path, init);
     let byPath: Lists = new Map();
@@ -67,9 +68,9 @@ export function watchObjects(page: Workspace): Sources {
     };
   });
 
-  const revision = $derived(page.past?.revision);
+  const revision = $derived(page.connection.past?.revision);
   $effect(() => {
-    const past = revision === undefined ? undefined : untrack(() => page.past);
+    const past = revision === undefined ? undefined : untrack(() => page.connection.past);
     if (!past) {
       rewound = new Map();
       return;

@@ -1,19 +1,21 @@
 // The activity of the current step, with the fields of its committed updates read from etcd's history.
 
 import { untrack } from 'svelte';
-import { fetchAt } from '../../client/at-revision.ts';
+import { fetchAt } from '../../client/rest/at-revision.ts';
 import { objectPath } from '../inspector/object-path.ts';
-import type { Workspace } from '../state/workspace.svelte.ts';
+import type { Features } from '../state/features.ts';
 import { currentStep } from '../views/current-step.ts';
 import { type Activity, activityOf, type Write } from './activity.ts';
 import { writtenFields } from './written-fields.ts';
 
+type Dependencies = Pick<Features, 'connection' | 'stepping' | 'timeline'>;
+
 const maxComparisons = 6;
 
-async function withFields(page: Workspace, write: Write): Promise<Write> {
+async function withFields(page: Dependencies, write: Write): Promise<Write> {
   const { kind, namespace, name = '', revision } = write;
-  const path = await objectPath(page, { kind, namespace, name });
-  const { cluster } = page;
+  const path = await objectPath(page.connection, { kind, namespace, name });
+  const { cluster } = page.connection;
   if (!path || !cluster || !revision) return write;
   const read = (at: number) => fetchAt((url, init) => cluster.fetch(url, init), { revision: at, time: 0 })(path);
   const [before, after] = await Promise.all([read(revision - 1), read(revision)]);
@@ -22,7 +24,7 @@ async function withFields(page: Workspace, write: Write): Promise<Write> {
 }
 
 /** Call while a component initializes. */
-export function followActivity(page: Workspace): () => Activity | undefined {
+export function followActivity(page: Dependencies): () => Activity | undefined {
   const recorded = $derived(page.timeline.log && activityOf(currentStep(page), page.timeline.log));
   let activity = $derived(recorded);
   $effect(() => {

@@ -1,15 +1,19 @@
 // What a node's card says, including desired beside actual state. Pods are counted, because a status can be stale.
 
 import type * as api from '../../api/generated/types.ts';
-import { formatLabels } from '../../api/labels.ts';
+import { isReady } from '../../api/helpers/readiness.ts';
 import { splitKind } from '../../api/qualified-kind.ts';
-import { isReady } from '../../api/readiness.ts';
+import { formatLabels } from '../../api/selection/labels.ts';
+import { addonDisplayNames } from '../../explain/addons/registry.ts';
 import { groupBy } from '../../lib/group-by.ts';
 import { isObject } from '../../lib/is-object.ts';
+import { uiAddons } from '../addons/registry.ts';
 import { counted } from '../common/counted.ts';
 import type { KubeObject } from '../state/kube.ts';
-import { dataKeys, valuesAt } from './references.ts';
+import { Field } from './references/field.ts';
+import { dataKeys } from './references/reference.ts';
 import { type GraphNode, type ObjectGraph, reachable } from './types.ts';
+import { valuesAt } from './values-at.ts';
 
 export interface Gauge {
   labels: readonly [desired: string, actual: string];
@@ -30,6 +34,8 @@ export interface Summary {
   problem?: string | undefined;
 }
 
+type ObjectNode = Pick<GraphNode, 'kind' | 'objects' | 'problem'>;
+
 export const podOwnerKinds = ['ReplicaSet', 'ReplicationController', 'StatefulSet', 'DaemonSet', 'Job'];
 export const indirectPodOwnerKinds = ['Deployment', 'CronJob'];
 
@@ -39,17 +45,15 @@ export const isActive = (pod: api.Pod): boolean => !pod.metadata.deletionTimesta
 export const revisionOf = (object: KubeObject | undefined): number =>
   Number(object?.metadata.annotations?.['deployment.kubernetes.io/revision']) || 0;
 
-const shortKinds = new Map([
+const shortKinds = new Map<string, string>([
   ['HorizontalPodAutoscaler', 'HPA'],
   ['PersistentVolumeClaim', 'PVC'],
-  ['Gateway.networking.istio.io', 'Istio Gateway'],
+  ...uiAddons.flatMap(({ kindLabels = {} }) => Object.entries(kindLabels)),
 ]);
 
 /** The kind, abbreviated if it is long, and with its project where a better-known kind has the same name. */
 export function kindLabel(qualified: string): string {
-  const { kind, group } = splitKind(qualified);
-  if (group.endsWith('.knative.dev') && ['Service', 'Ingress'].includes(kind)) return `Knative ${kind}`;
-  return shortKinds.get(qualified) ?? kind;
+  return shortKinds.get(qualified) ?? addonDisplayNames.get(qualified) ?? splitKind(qualified).kind;
 }
 
 function numberAt(object: unknown, path: string): number | undefined {
@@ -80,12 +84,12 @@ const failing =
 
 function failureOf(object: KubeObject): string | undefined {
   const condition = conditionsOf(object).find(({ type, status }) => failing.test(`${type}=${status}`));
-  // Knative reports a scale to zero as not ready.
-  if (!condition || condition['reason'] === 'NoTraffic') return undefined;
+  if (!condition || uiAddons.some(({ idleReason }) => idleReason && idleReason === condition['reason']))
+    return undefined;
   return String(condition['reason'] || `${condition['type']}: ${condition['status']}`);
 }
 
-function summarizeObject({ kind, objects }: GraphNode, object: KubeObject, ownedPods: () => api.Pod[]): Summary {
+function summarizeKind({ kind, objects }: ObjectNode, object: KubeObject, ownedPods: () => api.Pod[]): Summary {
   const text = (path: string) => textAt(object, path);
   const count = (path: string) => numberAt(object, path) ?? 0;
   const images = text('spec.template.spec.containers.image').replace(/[^ ]*\/|@sha256:\w+/g, '');
@@ -162,8 +166,10 @@ function summarizeObject({ kind, objects }: GraphNode, object: KubeObject, owned
     case 'NetworkPolicy':
       return { lines: [text('spec.policyTypes')] };
     case 'ConfigMap':
-    case 'Secret':
-      return { lines: [counted(dataKeys(object).length, 'key'), dataKeys(object).slice(0, 8).join(', ')] };
+    case 'Secret': {
+      const keys = dataKeys(new Field(object)).map(({ text }) => text);
+      return { lines: [counted(keys.length, 'key'), keys.slice(0, 8).join(', ')] };
+    }
     case 'PersistentVolumeClaim':
       return {
         lines: [
@@ -201,6 +207,17 @@ function summarizeObject({ kind, objects }: GraphNode, object: KubeObject, owned
   }
 }
 
+export function summarizeObject(node: ObjectNode, ownedPods: () => api.Pod[]): Summary {
+  const object = node.objects[0]!;
+  const { badge, lines, gauge } = summarizeKind(node, object, ownedPods);
+  return {
+    badge: object.metadata.deletionTimestamp ? 'deleting' : badge,
+    lines: lines.filter(Boolean),
+    gauge,
+    problem: node.problem ?? failureOf(object),
+  };
+}
+
 const absences = { missing: 'optional, not found', unloaded: 'not loaded', planned: 'not created yet' };
 
 /** Summaries by node ID. */
@@ -221,14 +238,7 @@ export function summarize({ nodes, edges }: ObjectGraph): Map<string, Summary> {
     if (type === 'group') return { lines: [] };
     if (type !== 'object') return { lines: problem ? [] : [absences[type]], problem };
     if (kind === 'Pod') return { lines: [] };
-    const object = node.objects[0]!;
-    const { badge, lines, gauge } = summarizeObject(node, object, () => podsUnder(id));
-    return {
-      badge: object.metadata.deletionTimestamp ? 'deleting' : badge,
-      lines: lines.filter(Boolean),
-      gauge,
-      problem: problem ?? failureOf(object),
-    };
+    return summarizeObject(node, () => podsUnder(id));
   }
 
   const summaries = new Map(nodes.map((node) => [node.id, summarizeNode(node)]));

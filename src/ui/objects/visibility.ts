@@ -1,7 +1,7 @@
 // Chooses the objects that the graph shows.
 
+import { rootCertificateConfigMaps } from '../../addons/system-namespaces.ts';
 import type { ReplicaSet } from '../../api/generated/types.ts';
-import { rootCertificateConfigMaps } from '../../api/system-namespaces.ts';
 import { groupBy } from '../../lib/group-by.ts';
 import type { KubeObject } from '../state/kube.ts';
 import { revisionOf } from './summary.ts';

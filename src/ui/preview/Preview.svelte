@@ -5,8 +5,8 @@
   import { messageOf } from '../../lib/errors.ts';
   import type { PublishedHost } from '../../shell/commands/curl/published-hosts.ts';
   import Icon from '../common/Icon.svelte';
+  import { useFeatures } from '../state/features.ts';
   import { later } from '../state/page-time.ts';
-  import { useWorkspace } from '../state/workspace.svelte.ts';
   import { assemble, hasScripts } from './assemble.ts';
   import type { Browser, PageRequest } from './browser.ts';
   import { interceptNavigation } from './navigation.ts';
@@ -20,8 +20,7 @@
     scripted?: string | undefined;
   }
 
-  const page = useWorkspace();
-  const layout = page.layout;
+  const { commands, connection, layout, lists, namespaceFilter } = useFeatures();
   /** The current path or absolute URL. */
   let address = '/';
   let before = $state.raw<string[]>([]);
@@ -39,17 +38,17 @@
   let browser = $state.raw<Browser | undefined>();
   let published = $state.raw<PublishedHost[]>([]);
 
-  const hasProxies = $derived(page.services.allNow.some(isProxyService));
-  const hosts = $derived(hasProxies ? published.filter(({ source }) => page.inNamespace(source.namespace)) : []);
-  const isListed = ({ metadata }: { metadata: { namespace?: string; name: string } }) => page.inNamespace(metadata.namespace) && metadata.name !== 'kubernetes';
-  const sites = $derived(sitesOf(page.services.allNow.filter(isListed), (page.secondaryLists['Ingress']?.allNow ?? []).filter(isListed) as Ingress[], hosts));
+  const hasProxies = $derived(lists.services.allNow.some(isProxyService));
+  const hosts = $derived(hasProxies ? published.filter(({ source }) => namespaceFilter.includes(source.namespace)) : []);
+  const isListed = ({ metadata }: { metadata: { namespace?: string; name: string } }) => namespaceFilter.includes(metadata.namespace) && metadata.name !== 'kubernetes';
+  const sites = $derived(sitesOf(lists.services.allNow.filter(isListed), (lists.secondary['Ingress']?.allNow ?? []).filter(isListed) as Ingress[], hosts));
   const target = $derived(layout.previewTarget ?? sites[0]?.target);
-  const site = $derived(target && siteOf(target, target.kind === 'services' ? page.services.now.get(`${target.namespace}/${target.name}`) : undefined));
+  const site = $derived(target && siteOf(target, target.kind === 'services' ? lists.services.now.get(`${target.namespace}/${target.name}`) : undefined));
   const key = $derived(site?.key);
   // Reload when the Service's endpoints change.
   const endpoints = $derived(
     target?.kind === 'services'
-      ? page.endpointSlices.allNow
+      ? lists.endpointSlices.allNow
           .filter((slice) => slice.metadata.labels?.['kubernetes.io/service-name'] === target.name && slice.metadata.namespace === target.namespace)
           .flatMap((slice) => slice.endpoints ?? [])
           .filter((endpoint) => endpoint.conditions?.ready !== false).length
@@ -67,7 +66,7 @@
 
   $effect(() => {
     void endpoints;
-    if (visible && key && page.cluster) untrack(() => void load({ gently: true }));
+    if (visible && key && connection.cluster) untrack(() => void load({ gently: true }));
   });
 
   $effect(() => {
@@ -92,7 +91,7 @@
     let isOver = false;
     const refresh = async () => {
       const latest = await import('../../shell/commands/curl/published-hosts.ts')
-        .then(({ publishedHosts }) => publishedHosts(page.terminalIo(), page.services.allNow))
+        .then(({ listerOf, publishedHosts }) => publishedHosts(listerOf(commands.terminalIo()), lists.services.allNow))
         .catch(() => published);
       if (isOver) return;
       if (JSON.stringify(latest) !== JSON.stringify(published)) published = latest;
@@ -117,7 +116,7 @@
       const wanted = new URL(asked, at.origin);
       const isTyped = asked === '/' || own.has(asked);
       const { Browser, indented, messageIn } = await import('./browser.ts');
-      const visitor = browser ?? new Browser(() => page.terminalIo());
+      const visitor = browser ?? new Browser(() => commands.terminalIo());
       browser = visitor;
       const { response, url } = await visitor.open({ url: wanted, posted, isTyped }, at);
       const type = response.headers.get('content-type') ?? '';
@@ -142,7 +141,7 @@
       } else if (target && /\bhollow node\b/.test(text) && !response.ok) {
         const { placeholderFor } = await import('./placeholder.ts');
         if (mine !== turn) return;
-        [body, errorMessage] = [{ html: placeholderFor(page, target, mine) }, ''];
+        [body, errorMessage] = [{ html: placeholderFor({ lists }, target, mine) }, ''];
         status = 'Placeholder';
         ok = true;
       } else body = { text: at.target.kind === 'api' ? indented(text) : messageIn(text) };
@@ -197,7 +196,7 @@
   </div>
 {:else}
   <form
-    class="bar"
+    class="bar hstack"
     onsubmit={(event) => {
       event.preventDefault();
       const to = meant(typed.trim());
@@ -218,7 +217,7 @@
     <span class="status" class:bad={!ok} role="status">{loading ? 'Loading…' : status}</span>
     <label class="check"><input type="checkbox" bind:checked={auto} />Reload every 2 s</label>
   </form>
-  <div class="view" class:loading>
+  <div class="view fill-height" class:loading>
     {#if body && 'html' in body}
       {@const { html, url, scripted } = body}
       {@const title = `Preview of ${site.target.name}`}
@@ -235,7 +234,7 @@
       <pre class="mono scroll" class:bad={!ok}>{body.text}</pre>
     {/if}
   </div>
-  {#if body && 'html' in body && errorMessage}<p class="note" role="status">{errorMessage}</p>{/if}
+  {#if body && 'html' in body && errorMessage}<p class="note text-secondary" role="status">{errorMessage}</p>{/if}
 {/if}
 
 <style>
@@ -243,15 +242,11 @@
     flex: none;
     padding: 3px 10px;
     border-top: 1px solid var(--line);
-    font-size: var(--t-s);
-    color: var(--ink-2);
     overflow-wrap: anywhere;
   }
 
   .bar {
     flex: none;
-    display: flex;
-    align-items: center;
     gap: 8px;
     padding: 6px 10px;
     border-bottom: 1px solid var(--line);
@@ -283,8 +278,6 @@
   }
 
   .view {
-    flex: 1;
-    min-height: 0;
     display: flex;
     background: #fff;
   }

@@ -13,9 +13,11 @@ async function open(address: string, pageRequest: Partial<PageRequest> = {}): Pr
   const ports = new Map<number, LocalPort>([[8001, { kind: 'api' }]]);
   const fetch = async (path: string) =>
     path.endsWith('/away') ? new Response('', { status: 302, headers: { location: secrets } }) : new Response(path);
-  const browser = new Browser(() => ({ fetch, ports, config: createKubeconfig() }));
+  const browser = new Browser(() => ({ fetch, ports, config: createKubeconfig(), clock }));
   return (await browser.open({ url: new URL(address, site.origin), ...pageRequest }, site)).response.text();
 }
+
+const clock = { now: () => 0, after: () => () => {} };
 
 test('the reader opens the API at the port of kubectl proxy, and nowhere else', async () => {
   expect(await open(secrets, { isTyped: true })).toBe(secrets);
@@ -40,7 +42,7 @@ test.each<[string, string, Partial<PageRequest>]>([
 test('requests through kubectl proxy carry the credentials of the user who started it', async () => {
   const ports = new Map<number, LocalPort>([[8001, { kind: 'api', credentials: { Authorization: 'Bearer noa' } }]]);
   const fetch = async (_: string, init?: RequestInit) => new Response(new Headers(init?.headers).get('authorization'));
-  const browser = new Browser(() => ({ fetch, ports, config: createKubeconfig() }));
+  const browser = new Browser(() => ({ fetch, ports, config: createKubeconfig(), clock }));
   const { response } = await browser.open({ url: new URL(secrets, site.origin), isTyped: true }, site);
   expect(await response.text()).toBe('Bearer noa');
 });

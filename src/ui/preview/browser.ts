@@ -5,8 +5,15 @@
 
 import { openChannelSession } from '../../cluster/channel-session.ts';
 import { messageOf } from '../../lib/errors.ts';
-import { type BufferedRequest, connectSecurely, sendOver } from '../../shell/commands/curl/connection.ts';
+import {
+  type BufferedRequest,
+  type Connect,
+  connectSecurely,
+  connectTo,
+  sendOver,
+} from '../../shell/commands/curl/connection.ts';
 import { Cookies } from '../../shell/commands/curl/cookies.ts';
+import { nodesOf } from '../../shell/commands/curl/node-network.ts';
 import { multipart, redirectOf, sendRequest } from '../../shell/commands/curl/request.ts';
 import { addProxyCredentials, type RoutingContext, routeTo } from '../../shell/commands/curl/routing.ts';
 import type { Site } from './sites.ts';
@@ -57,16 +64,16 @@ export class Browser {
   /** Opens a raw connection and returns the request headers to use. Rejects with a user-facing message. */
   async connect(url: URL, site: Site): Promise<{ connection: Connection; headers: Record<string, string> }> {
     const io = this.#io();
-    const { path, fetch, isTls } = await targetOf(url, site, io);
-    if (isTls) {
+    const target = await targetOf(url, site, io);
+    if ('connect' in target) {
       const abort = new AbortController();
-      const { readable, writable } = await connectUnverified(fetch, path, url, abort.signal);
+      const { readable, writable } = await target.connect(abort.signal);
       return {
         connection: { stdin: writable, stdout: readable, close: () => abort.abort() },
         headers: this.#headers(url),
       };
     }
-    const connection = await openChannelSession(fetch, path).catch((error) => {
+    const connection = await openChannelSession(target.fetch, target.path).catch((error) => {
       throw new Error(messageIn(messageOf(error)));
     });
     return { connection, headers: this.#headers(url) };
@@ -92,7 +99,7 @@ export class Browser {
 
   async #ask({ url, posted, request, isTyped }: PageRequest, site: Site): Promise<Response> {
     const io = this.#io();
-    const { path, fetch, isTls } = await targetOf(url, site, io, isTyped && !posted && !request);
+    const target = await targetOf(url, site, io, isTyped && !posted && !request);
     const headers = new Headers(request ? request.headers : { accept: 'text/html,*/*;q=0.8' });
     for (const [name, value] of Object.entries(this.#headers(url))) headers.set(name, value);
     const sent =
@@ -109,19 +116,27 @@ export class Browser {
         ...(request.body.length > 0 && { body: request.body }),
       }),
     };
-    const response = isTls
-      ? await sendOver(await connectUnverified(fetch, path, url, request?.signal), url, init)
-      : await sendRequest(fetch, path, url, init);
+    const response =
+      'connect' in target
+        ? await sendOver(await target.connect(request?.signal), url, init)
+        : await sendRequest(target.fetch, target.path, url, init);
     this.#cookies.keep(response, url);
     return response;
   }
 }
 
 /** The preview has no trust store, so it accepts any certificate. */
-const connectUnverified = (fetch: RoutingContext['fetch'], path: string, url: URL, signal?: AbortSignal) =>
-  connectSecurely(fetch, path, { now: 0, verify: 'none', serverName: url.hostname, signal }).catch((error) => {
-    throw new Error(`Cannot open a TLS connection to ${url.host}: ${messageOf(error)}`);
-  });
+const secured =
+  (connect: Connect, url: URL, io: RoutingContext): Connect =>
+  async (signal) =>
+    connectSecurely(io.fetch, await connect(signal), {
+      now: 0,
+      verify: 'none',
+      serverName: url.hostname,
+      signal,
+    }).catch((error) => {
+      throw new Error(`Cannot open a TLS connection to ${url.host}: ${messageOf(error)}`);
+    });
 
 /** JSON as the API server prints it for browsers; any other text as it is. */
 export function indented(text: string): string {
@@ -147,14 +162,23 @@ async function targetOf(
   site: Site,
   io: RoutingContext,
   mayReadApi = false,
-): Promise<{ path: string; fetch: RoutingContext['fetch']; isTls?: boolean }> {
-  if (site.proxy && url.origin === site.origin)
+): Promise<{ path: string; fetch: RoutingContext['fetch'] } | { connect: Connect }> {
+  const isRoutable = url.hostname !== 'localhost' && nodesOf(io).some(({ kind }) => kind === 'linux');
+  if (site.proxy && url.origin === site.origin && !isRoutable)
     return { path: site.proxy + url.pathname + url.search, fetch: io.fetch };
   const route = /^https?:$/.test(url.protocol) ? await routeTo(url, url.host, io) : { outside: true };
   if ('problem' in route) throw new Error(route.problem.replace(/^\(\d+\) /, ''));
   if ('outside' in route)
     throw new Error(`${url.href} is outside the cluster. The preview shows only what pods serve.`);
-  if (!route.direct) return { path: route.path, fetch: io.fetch, isTls: route.path === route.tlsPath };
+  if ('connect' in route) {
+    const failure = `Cannot connect to ${route.name}. Check that the Service has ready endpoints, and that they listen on its target port.`;
+    const connect: Connect = (signal) =>
+      (route.connectPlain ?? route.connect)(signal).catch(() => Promise.reject(new Error(failure)));
+    return { connect: url.protocol === 'https:' && !route.connectPlain ? secured(connect, url, io) : connect };
+  }
+  if (route.path === route.tlsPath)
+    return { connect: secured((signal) => connectTo(io.fetch, route.path, signal), url, io) };
+  if (!route.direct) return { path: route.path, fetch: io.fetch };
   if (!route.proxied)
     throw new Error(`${url.host} is the API server. Run kubectl proxy and open its port here, or use the terminal.`);
   const fetch: RoutingContext['fetch'] = (path, init) => {

@@ -1,14 +1,18 @@
 // The placeholder page for pods on hollow nodes. It shows how the request would be routed.
 
 import type { Pod } from '../../api/generated/types.ts';
+import type { Features } from '../state/features.ts';
 import type { PreviewTarget } from '../state/layout.svelte.ts';
-import type { Workspace } from '../state/workspace.svelte.ts';
 
 const escaped = (text: string) => text.replace(/[&<>"]/g, (sign) => `&#${sign.charCodeAt(0)};`);
 
 /** HTML. `turn`: each request may go to another pod. */
-export function placeholderFor(page: Workspace, { kind, namespace, name }: PreviewTarget, turn: number): string {
-  const ready = page.endpointSlices.allNow
+export function placeholderFor(
+  page: Pick<Features, 'lists'>,
+  { kind, namespace, name }: PreviewTarget,
+  turn: number,
+): string {
+  const ready = page.lists.endpointSlices.allNow
     .filter(
       ({ metadata }) => metadata.namespace === namespace && metadata.labels?.['kubernetes.io/service-name'] === name,
     )
@@ -16,8 +20,8 @@ export function placeholderFor(page: Workspace, { kind, namespace, name }: Previ
     .flatMap(({ conditions, targetRef }) => (conditions?.ready !== false && targetRef?.name ? targetRef.name : []));
   const pods = kind === 'pods' ? [name] : ready.sort();
   const chosen = pods[turn % pods.length] ?? '';
-  const pod: Pod | undefined = page.pods.now.get(`${namespace}/${chosen}`);
-  const service = page.services.now.get(`${namespace}/${name}`);
+  const pod: Pod | undefined = page.lists.pods.now.get(`${namespace}/${chosen}`);
+  const service = page.lists.services.now.get(`${namespace}/${name}`);
   const address = service?.spec?.clusterIP;
   const steps = [
     'You request this page.',

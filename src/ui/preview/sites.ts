@@ -1,7 +1,8 @@
-// The sites that the preview lists: Service ports, hosts of Ingresses, Gateways and Knative, forwarded pod ports and
+// The sites that the preview lists: Service ports, hosts of Ingresses and add-ons, forwarded pod ports and
 // `kubectl proxy`.
 
 import type { Ingress, Service } from '../../api/generated/types.ts';
+import { hostPublishers } from '../../shell/addons/registry.ts';
 import type { PublishedHost } from '../../shell/commands/curl/published-hosts.ts';
 import type { PreviewTarget } from '../state/layout.svelte.ts';
 
@@ -11,21 +12,15 @@ export interface Site {
   label: string;
   /** The origin that the server sees: "http://10.96.0.9:8080". */
   origin: string;
-  /** The API server's proxy path. If omitted, requests are routed by URL. */
+  /** The API server's proxy path. If omitted, or if a Linux node can reach `origin`, requests are routed by URL. */
   proxy?: string;
 }
 
 export function siteOf(target: PreviewTarget, service?: Service): Site {
-  const { kind, namespace, name, port } = target;
-  const key = `${kind}/${namespace}/${name}:${port}`;
+  const { kind, namespace, name, port, via } = target;
+  const key = `${via ?? kind}/${namespace}/${name}:${port}`;
   if (kind === 'ingresses') return { target, key, label: `${name} (Ingress)`, origin: `http://${name}` };
-  if (kind === 'gateways' || kind === 'knative')
-    return {
-      target,
-      key,
-      label: `${name.replace('http://', '')} (${kind === 'knative' ? 'Knative' : 'Gateway'})`,
-      origin: name,
-    };
+  if (kind === 'published') return { target, key, label: `${name.replace('http://', '')} (${via})`, origin: name };
   if (kind === 'api') return { target, key, label: `localhost:${port} (${name})`, origin: `http://localhost:${port}` };
   const number = service?.spec?.ports?.find((each) => each.name === port)?.port ?? (Number(port) || 80);
   const address = service?.status?.loadBalancer?.ingress?.[0]?.ip ?? service?.spec?.clusterIP ?? '';
@@ -39,22 +34,14 @@ export function siteOf(target: PreviewTarget, service?: Service): Site {
   };
 }
 
-/** Whether a Service belongs to a Gateway, to Istio or to Knative's ingress. Without one, no host is published. */
-export const isProxyService = ({ metadata }: Service): boolean =>
-  metadata.namespace === 'kourier-system' ||
-  metadata.name === 'istiod' ||
-  'gateway.networking.k8s.io/gateway-name' in (metadata.labels ?? {});
-
-/** Knative's own Services work only with headers that its ingress adds. */
-const isKnativeInternal = ({ metadata }: Service) =>
-  Object.keys(metadata.labels ?? {}).some((key) => key.startsWith('serving.knative.dev/'));
+/** Without such a Service, no host is served. */
+export const isProxyService = (service: Service): boolean => hostPublishers.some(({ isProxy }) => isProxy(service));
 
 function publishedSites(hosts: readonly PublishedHost[]): Site[] {
   const sites = hosts.flatMap(({ hostname, source, listener }) => {
     const url = listener && `${listener.scheme}://${hostname.replace('*', 'www')}:${listener.port}`;
     if (!url || !URL.canParse(url)) return [];
-    const kind = source.kind === 'Route' || source.kind === 'DomainMapping' ? 'knative' : 'gateways';
-    return siteOf({ kind, namespace: '', name: new URL(url).origin, port: '' });
+    return siteOf({ kind: 'published', via: source.via, namespace: '', name: new URL(url).origin, port: '' });
   });
   return [...new Map(sites.map((site) => [site.key, site])).values()];
 }
@@ -65,7 +52,7 @@ export function sitesOf(
   published: readonly PublishedHost[] = [],
 ): Site[] {
   const ports = services.flatMap((service) => {
-    if (isKnativeInternal(service)) return [];
+    if (hostPublishers.some(({ isInternal }) => isInternal?.(service))) return [];
     const { namespace = 'default', name } = service.metadata;
     const tcp = (service.spec?.ports ?? []).filter(({ protocol = 'TCP' }) => protocol === 'TCP');
     return tcp.map((each) => siteOf({ kind: 'services', namespace, name, port: each.name ?? `${each.port}` }, service));

@@ -8,7 +8,8 @@ import { systemRandom } from '../../env/system-random.ts';
 import { base64OfBytes } from '../../lib/encoding/base64.ts';
 import { concat, toBytes } from '../../lib/encoding/bytes.ts';
 import { messageOf } from '../../lib/errors.ts';
-import { ByteReader, readHeaders } from '../../lib/http/http1-reader.ts';
+import { readLenientHeaders, readStatusLine, requestLine, serializeHead } from '../../lib/http/head.ts';
+import { ByteReader } from '../../lib/http/reader.ts';
 import type { SocketMessage } from './messages.ts';
 
 export type Connection = Pick<TerminalSession, 'stdin' | 'stdout' | 'close'>;
@@ -68,12 +69,11 @@ export function openWebSocket(
       'sec-websocket-version': '13',
       'sec-websocket-key': key,
     };
-    const lines = [...new Headers(all), ['host', url.host]].map(([name, value]) => `${name}: ${value}`);
-    void write(toBytes([`GET ${url.pathname}${url.search} HTTP/1.1`, ...lines, '', ''].join('\r\n')));
-    const line = await reader.line().catch(() => '');
-    if (!/^HTTP\/1\.1 101\b/.test(line))
-      throw new Error(line ? `the server responded with ${line.replace(/^\S+ /, '')}` : 'the server did not respond');
-    const answered = await readHeaders(reader);
+    void write(serializeHead(requestLine('GET', url.pathname + url.search), [...new Headers(all), ['host', url.host]]));
+    if (!(await reader.hasMore().catch(() => false))) throw new Error('the server did not respond');
+    const { status, reason } = await readStatusLine(reader);
+    if (status !== 101) throw new Error(`the server responded with ${status} ${reason}`);
+    const answered = await readLenientHeaders(reader);
     const proof = await crypto.subtle.digest(
       'SHA-1',
       new TextEncoder().encode(`${key}258EAFA5-E914-47DA-95CA-C5AB0DC85B11`),

@@ -5,7 +5,7 @@
   <li><i class="uncommitted"></i>uncommitted</li>
   <li><i class="commit"></i>commit</li>
   <li>▲ match</li>
-  <li><del>replaced</del></li>
+  <li><del class="text-error">replaced</del></li>
 </ul>
 
 <style>
@@ -26,10 +26,6 @@
   i {
     width: 12px;
     height: 12px;
-  }
-
-  del {
-    color: var(--failed);
   }
 
   .timer {

@@ -3,7 +3,7 @@
   import type { Snippet } from 'svelte';
   import { qualifiedKind } from '../../api/qualified-kind.ts';
   import type { EntrySummary } from '../../cluster/cluster.ts';
-  import { useWorkspace } from '../state/workspace.svelte.ts';
+  import { useFeatures } from '../state/features.ts';
   import { type Column, type ColumnOptions, gapWidth } from './columns.ts';
   import { entryLabel, entryText, indexesText, roleOf } from './describe.ts';
   import { carries, type Frame, hueOf, isLeader, type Member, type Message, progressOf, termAt } from './frame.ts';
@@ -20,14 +20,14 @@
     onroom: (entries: number) => void;
   }
   let { dense, frame, columns, next, summaryOf, isSelected, actions, showRange, onroom }: Props = $props();
-  const page = useWorkspace();
+  const { selection } = useFeatures();
   const entryWidth = 80;
   let width = $state(480);
   $effect(() => onroom(width / entryWidth));
   const template = $derived(columns.map(({ from }) => (from ? `${gapWidth * entryWidth - 4}px` : 'minmax(0, 120px)')).join(' '));
 
   function select(entry: EntrySummary | undefined) {
-    if (entry?.object) page.selectObject(qualifiedKind(entry.object), entry.object.namespace, entry.object.name);
+    if (entry?.object) selection.selectObject(qualifiedKind(entry.object), entry.object.namespace, entry.object.name);
   }
 </script>
 
@@ -49,7 +49,7 @@
       <header>
         <p>
           <b>{member.name}</b> <span class:leader={isLeader(member)}>{roleOf(member)}</span>
-          <small>{member.term > 0 ? indexesText(frame, member) : 'log not recorded'}</small>
+          <small class="text-caption">{member.term > 0 ? indexesText(frame, member) : 'log not recorded'}</small>
         </p>
         {@render actions(member)}
       </header>
@@ -112,8 +112,6 @@
   small {
     display: block;
     margin-bottom: 1px;
-    font-size: var(--t-xs);
-    color: var(--ink-2);
   }
 
   .leader {

@@ -25,14 +25,14 @@
   }
 </script>
 
-<div class="scroll">
+<div class="scroll fill-height">
   <ul aria-label="Members">
-    {#each frame.members as member (member.name)}<li>{memberText(frame, member)}{@render actions(member)}</li>{/each}
+    {#each frame.members as member (member.name)}<li class="hstack">{memberText(frame, member)}{@render actions(member)}</li>{/each}
   </ul>
   <ol aria-label="Messages in flight">
     {#each frame.messages as message (message.serial)}
       {@const text = messageText(message)}
-      <li>
+      <li class="hstack">
         {text}
         <button type="button" class="btn" aria-label="Deliver {text}" {disabled} onclick={() => session.deliver(message.serial)}>Deliver</button>
         <button type="button" class="btn" aria-label="Drop {text}" {disabled} onclick={() => session.drop(message.serial)}>Drop</button>
@@ -60,15 +60,11 @@
 
 <style>
   div {
-    flex: 1;
-    min-height: 0;
     padding: 4px 12px;
   }
 
   li {
-    display: flex;
     flex-wrap: wrap;
-    align-items: center;
     gap: 2px 8px;
     margin-bottom: 4px;
   }

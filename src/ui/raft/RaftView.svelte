@@ -4,8 +4,8 @@
   import { qualifiedKind } from '../../api/qualified-kind.ts';
   import type { Cluster, EntrySummary } from '../../cluster/cluster.ts';
   import Icon from '../common/Icon.svelte';
+  import { useFeatures } from '../state/features.ts';
   import { repeat } from '../state/page-time.ts';
-  import { useWorkspace } from '../state/workspace.svelte.ts';
   import { currentStep } from '../views/current-step.ts';
   import { chooseColumns } from './columns.ts';
   import { messageText } from './describe.ts';
@@ -20,9 +20,9 @@
   import { RaftSession } from './session.svelte.ts';
 
   let { asText }: { asText: boolean } = $props();
-  const page = useWorkspace();
-  const cluster = page.cluster as Cluster;
-  const session = new RaftSession(cluster, page.faults);
+  const { connection, faults, namespaceFilter, selection, stepping, timeline } = useFeatures();
+  const cluster = connection.cluster as Cluster;
+  const session = new RaftSession(cluster, faults);
   const { history } = session;
   onMount(() => session.open());
 
@@ -36,25 +36,25 @@
   let width = $state(0);
   let height = $state(0);
 
-  const paused = $derived(page.conductor.paused);
-  const raftEvents = $derived(page.past ? cluster.trace.events({ gates: ['raft'] }) : []);
+  const paused = $derived(stepping.conductor.paused);
+  const raftEvents = $derived(connection.past ? cluster.trace.events({ gates: ['raft'] }) : []);
   // Copied on each sample, so that summaries which arrive later are drawn.
   const frame = $derived({
     ...session.frame,
-    ...(page.past ? (history.at(page.past.time) ?? frameFromTrace(raftEvents, page.past, session.frame)) : earlier),
+    ...(connection.past ? (history.at(connection.past.time) ?? frameFromTrace(raftEvents, connection.past, session.frame)) : earlier),
   });
-  const disabled = $derived(page.readOnly || page.past !== undefined || earlier !== undefined);
+  const disabled = $derived(connection.readOnly || connection.past !== undefined || earlier !== undefined);
   const next = $derived(frame.messages.find(({ serial }) => serial === chosen) ?? frame.messages[0]);
-  const subject = $derived(currentStep(page).event?.subject);
+  const subject = $derived(currentStep({ connection, stepping, timeline }).event?.subject);
   const columns = $derived(
-    chooseColumns(frame, { room: asText ? 14 : room, until, summaryOf: history.summaryOf, isSelected, inNamespace: (name) => page.inNamespace(name) }),
+    chooseColumns(frame, { room: asText ? 14 : room, until, summaryOf: history.summaryOf, isSelected, inNamespace: (name) => namespaceFilter.includes(name) }),
   );
   const zoom = $derived(Math.max(1, Math.min(width / 1050, height / (90 + 70 * frame.members.length), 1.4)));
   const prompt = $derived.by(() => {
-    if (page.past) return 'Rewound. Return to the present to step.';
+    if (connection.past) return 'Rewound. Return to the present to step.';
     if (earlier) return 'An earlier step, as recorded.';
     if (next) return messageText(next);
-    if (page.readOnly) return 'Step Raft in the tab that runs the cluster.';
+    if (connection.readOnly) return 'Step Raft in the tab that runs the cluster.';
     return paused ? 'No messages in flight. Step advances to the next timer.' : 'Running in real time. Step pauses the cluster and shows each message.';
   });
 
@@ -72,7 +72,7 @@
     if (!object) return false;
     const { kind, namespace = '', name } = object;
     const isSubject = subject?.kind === kind && subject.name === name && (subject.namespace ?? '') === namespace;
-    return isSubject || page.isSelected(qualifiedKind(object), namespace, name);
+    return isSubject || selection.isSelected(qualifiedKind(object), namespace, name);
   }
 
   function browse(by: -1 | 1) {
@@ -94,14 +94,14 @@
 
 {#snippet actions(member: Member)}<MemberActions {member} {session} {disabled} />{/snippet}
 
-<section aria-label="Raft" aria-busy={session.pending > 0} bind:clientWidth={width} bind:clientHeight={height}>
+<section class="vstack fill-height" aria-label="Raft" aria-busy={session.pending > 0} bind:clientWidth={width} bind:clientHeight={height}>
   <div class="controls">
-    <button type="button" class="btn" aria-label="Previous Raft step" title="Show the previous step" disabled={!paused || !!page.past} onclick={() => browse(-1)}><Icon name="back" size={14} /></button>
+    <button type="button" class="btn" aria-label="Previous Raft step" title="Show the previous step" disabled={!paused || !!connection.past} onclick={() => browse(-1)}><Icon name="back" size={14} /></button>
     <button type="button" class="btn primary" aria-label="Step Raft" disabled={disabled && !earlier} onclick={() => (earlier ? browse(1) : session.step(chosen))}><Icon name="step" size={14} />Step</button>
     <button type="button" class="btn" disabled={disabled || !next} onclick={() => next && session.drop(next.serial)}>Drop</button>
     <button type="button" class="btn" disabled={disabled || !next} onclick={() => session.deliverAll()}>Deliver all</button>
     <button type="button" class="btn" title="Step in slow motion" {disabled} onclick={togglePlay}><Icon name={playing ? 'pause' : 'play'} size={14} />{playing ? 'Stop' : 'Play'}</button>
-    <label title="Also step the messages that confirm linearizable reads"><input type="checkbox" {disabled} bind:checked={session.holdReads} onchange={() => session.refresh()} />Hold reads</label>
+    <label class="hstack" title="Also step the messages that confirm linearizable reads"><input type="checkbox" {disabled} bind:checked={session.holdReads} onchange={() => session.refresh()} />Hold reads</label>
     <p class="prompt" title={prompt}>{#if next && !disabled}<b>Next</b>{/if} {prompt}</p>
     {#if until || earlier}<button type="button" class="btn" onclick={() => (until = earlier = undefined)}>Latest</button>{/if}
   </div>
@@ -111,7 +111,7 @@
     {#if asText}
       <RaftText {frame} {columns} {session} {disabled} {actions} {showRange} />
     {:else}
-      <div class="figure scroll" style:zoom {@attach rovingFocus}>
+      <div class="figure scroll fill-height" style:zoom {@attach rovingFocus}>
         <Ring {frame} {next} choose={(serial) => (chosen = serial)} />
         <Logs dense={height < 80 + 62 * frame.members.length} {frame} {columns} {next} summaryOf={history.summaryOf} {isSelected} {actions} {showRange} onroom={(entries) => (room = entries)} />
       </div>
@@ -125,10 +125,6 @@
 
 <style>
   section {
-    flex: 1;
-    min-height: 0;
-    display: flex;
-    flex-direction: column;
     container-type: inline-size;
     font-size: var(--t-s);
   }
@@ -147,8 +143,6 @@
   }
 
   label {
-    display: flex;
-    align-items: center;
     min-height: 24px;
     white-space: nowrap;
   }
@@ -171,8 +165,6 @@
   }
 
   .figure {
-    flex: 1;
-    min-height: 0;
     display: grid;
     grid-template-columns: clamp(230px, 28%, 380px) minmax(0, 1fr);
     grid-template-rows: minmax(min-content, 1fr);

@@ -1,13 +1,13 @@
 <!-- The members in a ring, with their timers and votes, and the messages in flight between them. -->
 <script lang="ts">
   import Icon from '../common/Icon.svelte';
-  import { useWorkspace } from '../state/workspace.svelte.ts';
+  import { useFeatures } from '../state/features.ts';
   import { describeMessage, memberText, messageText } from './describe.ts';
   import { type Frame, hueOf, isLeader, type Message, obstacle } from './frame.ts';
   import { along, placeMembers, radius } from './geometry.ts';
 
   let { frame, next, choose }: { frame: Frame; next: Message | undefined; choose: (serial: number) => void } = $props();
-  const page = useWorkspace();
+  const { selection } = useFeatures();
   let width = $state(240);
   let height = $state(200);
   const nodes = $derived(placeMembers(frame.members, width, height));
@@ -59,8 +59,8 @@
   {#each nodes as node (node.name)}
     {@const text = memberText(frame, node)}
     <button type="button" class="member {node.state}" class:leader={isLeader(node)} style:left="{node.x}px" style:top="{node.y}px" style:--hue={hueOf(node.term)}
-      title={text} aria-pressed={page.selection?.type === 'process' && page.selection.name === node.name}
-      onclick={() => page.select({ type: 'process', name: node.name })}
+      title={text} aria-pressed={selection.current?.type === 'process' && selection.current.name === node.name}
+      onclick={() => selection.select({ type: 'process', name: node.name })}
     >
       <span class="visually-hidden">{text}</span>
       <span aria-hidden="true">{node.name}<b>{node.term ? `T${node.term}` : ''}</b></span>

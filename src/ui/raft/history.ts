@@ -2,7 +2,7 @@
 
 import type { EntrySummary } from '../../cluster/cluster.ts';
 import type { TraceEvent } from '../../trace/event.ts';
-import type { Past } from '../state/workspace.svelte.ts';
+import type { Past } from '../state/connection.svelte.ts';
 import { type Frame, type Member, unknownMember } from './frame.ts';
 
 const maxFrames = 2000;

@@ -103,15 +103,15 @@ test('a write is replicated by the page’s own steps, and its entry selects the
   await created;
   expect(stepped).toContain('raft send');
   await press('Deliver all');
-  real.workspace.selectObject('ConfigMap', 'default', 'settings');
+  real.workspace.selection.selectObject('ConfigMap', 'default', 'settings');
   await eventually(() =>
     expect(logOf(leader, '[aria-current="true"]').join()).toContain('/configmaps/default/settings'),
   );
   const [entry] = all('[aria-current="true"]');
-  real.workspace.select(undefined);
+  real.workspace.selection.select(undefined);
   entry?.click();
-  expect(real.workspace.selection).toMatchObject({ kind: 'ConfigMap', name: 'settings' });
-  real.workspace.select(undefined);
+  expect(real.workspace.selection.current).toMatchObject({ kind: 'ConfigMap', name: 'settings' });
+  real.workspace.selection.select(undefined);
 });
 
 test('linearizable reads wait only if they are held, and leaving the view releases them', async () => {

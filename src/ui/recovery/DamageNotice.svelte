@@ -3,18 +3,18 @@
   import type { EtcdRecovery } from '../../cluster/cluster.ts';
   import { messageOf } from '../../lib/errors.ts';
   import Icon from '../common/Icon.svelte';
+  import { useFeatures } from '../state/features.ts';
   import { removeStored } from '../state/local-storage.ts';
-  import { useWorkspace } from '../state/workspace.svelte.ts';
 
   /** `blocking`: etcd is down for the reason given here, so other diagnoses would mislead. */
   let { blocking = $bindable() }: { blocking: boolean } = $props();
-  const page = useWorkspace();
+  const { connection, files } = useFeatures();
   let recovery = $state.raw<EtcdRecovery>();
   let busy = $state('');
   let failure = $state('');
   let dismissed = $state('');
 
-  const members = $derived(page.processesNow.flatMap(({ name, damage }) => (damage ? [{ name, ...damage }] : [])));
+  const members = $derived(connection.processesNow.flatMap(({ name, damage }) => (damage ? [{ name, ...damage }] : [])));
   const signature = $derived(JSON.stringify(members));
   const waiting = $derived(members.some(({ state }) => state === 'waiting'));
   $effect(() => {
@@ -28,12 +28,12 @@
     try {
       if (recovery) {
         await recovery.apply();
-        page.files.flush();
+        await files.flush();
         // the bookmarks may name revisions that were lost
         removeStored('rewind');
         return location.reload();
       }
-      recovery = await page.cluster?.planRecovery?.();
+      recovery = await connection.cluster?.planRecovery?.();
     } catch (error) {
       failure = messageOf(error);
       recovery = undefined;
@@ -48,7 +48,7 @@
 </script>
 
 {#if blocking || (members.length > 0 && dismissed !== signature)}
-  <div class="notice sized" class:blocking role="alert" aria-label="Damaged etcd data">
+  <div class="notice sized wrap-row" class:blocking role="alert" aria-label="Damaged etcd data">
     <Icon name="warning" />
     <div class="text">
       {#if recovery}
@@ -80,7 +80,7 @@
     <div class="actions">
       {#if !blocking}
         <button type="button" class="btn" onclick={() => (dismissed = signature)}>Dismiss</button>
-      {:else if page.cluster?.planRecovery}
+      {:else if connection.cluster?.planRecovery}
         <button type="button" class="btn" aria-disabled={busy !== ''} onclick={proceed}>{busy || (recovery ? 'Recover and reload' : 'Review recovery…')}</button>
         {#if recovery}<button type="button" class="btn" disabled={busy !== ''} onclick={cancel}>Cancel</button>{/if}
       {/if}
@@ -91,8 +91,6 @@
 <style>
   .notice {
     flex: none;
-    display: flex;
-    flex-wrap: wrap;
     align-items: flex-start;
     gap: 8px 10px;
     padding: 8px 14px;
@@ -117,9 +115,6 @@
   }
 
   ul {
-    margin: 0;
-    padding: 0;
-    list-style: none;
     font-family: var(--mono);
     font-size: var(--t-xs);
   }

@@ -2,13 +2,14 @@
 <script lang="ts">
   import type { Mark } from '../../trace/history.ts';
   import Icon from '../common/Icon.svelte';
-  import { useWorkspace } from '../state/workspace.svelte.ts';
+  import { useFeatures } from '../state/features.ts';
   import { markLabel } from './marks.ts';
   import { rewindOf } from './rewind.svelte.ts';
   import { clockTime } from './times.ts';
 
-  const page = useWorkspace();
-  const rewind = rewindOf(page);
+  const features = useFeatures();
+  const { clock, connection } = features;
+  const rewind = rewindOf(features);
   let open = $state(false);
   let name = $state('');
   let root: HTMLElement;
@@ -49,15 +50,15 @@
     <!-- biome-ignore lint/a11y/noNoninteractiveTabindex: a region that scrolls must be within reach of the keyboard -->
     <section class="panel scroll" aria-label="Bookmarks and history" tabindex="0">
       <form onsubmit={put}>
-        <input class="field" aria-label="Bookmark name" placeholder="Before I broke it" maxlength="80" bind:value={name} />
-        <button type="submit" class="btn" disabled={!page.timeNow}>Bookmark {page.past ? 'this time' : 'now'}</button>
+        <input class="field fill-width" aria-label="Bookmark name" placeholder="Before I broke it" maxlength="80" bind:value={name} />
+        <button type="submit" class="btn" disabled={!clock.timeNow}>Bookmark {connection.past ? 'this time' : 'now'}</button>
       </form>
       {#if newest.length === 0}
         <p>Nothing yet. Your bookmarks and changes, faults and warnings are listed here.</p>
       {:else}
         <ul>
           {#each newest as mark (mark)}
-            <li>
+            <li class="hstack">
               <button type="button" onclick={() => rewind.visit(mark)}>
                 <time>{clockTime(mark.time)}</time>
                 <i class={mark.kind}>{names[mark.kind]}</i>
@@ -98,16 +99,6 @@
     display: flex;
     gap: 8px;
     padding: 2px 2px 8px;
-  }
-
-  input {
-    flex: 1;
-    min-width: 0;
-  }
-
-  li {
-    display: flex;
-    align-items: center;
   }
 
   li button:first-child {

@@ -7,8 +7,8 @@
   import { counted } from '../common/counted.ts';
   import Icon from '../common/Icon.svelte';
   import { takeFocus } from '../common/take-focus.ts';
+  import { useFeatures } from '../state/features.ts';
   import { Expired } from '../state/live-list.svelte.ts';
-  import { useWorkspace } from '../state/workspace.svelte.ts';
   import type { ObjectChange } from './compare.ts';
   import { describeChanges } from './describe-changes.ts';
   import { formatValue } from './field-changes.ts';
@@ -17,8 +17,9 @@
   import { clockTime } from './times.ts';
 
   let { close }: { close: () => void } = $props();
-  const page = useWorkspace();
-  const rewind = rewindOf(page);
+  const features = useFeatures();
+  const { clock, connection, namespaceFilter, selection } = features;
+  const rewind = rewindOf(features);
   const most = 8;
 
   /** Just before a mark, so that what it stands for is among the changes. */
@@ -32,13 +33,13 @@
   let stale = false;
 
   function initial(): number {
-    const last = page.past ? undefined : rewind.marks.findLast(({ kind }) => kind === 'you');
+    const last = connection.past ? undefined : rewind.marks.findLast(({ kind }) => kind === 'you');
     return last ? beside(last) : 0;
   }
 
   // from the past back to now there would be nothing between the two
   $effect(() => {
-    if (!page.past && untrack(() => other) === 0) other = initial();
+    if (!connection.past && untrack(() => other) === 0) other = initial();
   });
 
   let chooser: HTMLElement;
@@ -50,9 +51,9 @@
     close();
   }
 
-  const here = $derived(page.past?.time ?? page.timeNow);
-  const revision = $derived(page.past?.revision);
-  const visible = $derived((found ?? []).filter(({ key }) => !key.namespace || page.inNamespace(key.namespace)));
+  const here = $derived(connection.past?.time ?? clock.timeNow);
+  const revision = $derived(connection.past?.revision);
+  const visible = $derived((found ?? []).filter(({ key }) => !key.namespace || namespaceFilter.includes(key.namespace)));
   const groups = $derived(
     [
       { how: 'made', title: 'Created' },
@@ -62,7 +63,7 @@
   );
 
   /** The latest visible revision, which the comparison follows in the live view. */
-  const newest = $derived(page.timeNow ? rewind.history.step(Number.POSITIVE_INFINITY, -1)?.revision : undefined);
+  const newest = $derived(clock.timeNow ? rewind.history.step(Number.POSITIVE_INFINITY, -1)?.revision : undefined);
 
   $effect(() => {
     void [revision, other, newest];
@@ -82,7 +83,7 @@
   }
 
   async function compareNow() {
-    const { cluster, past } = page;
+    const { cluster, past } = connection;
     const { history } = rewind;
     const then = other ? (history.at(other) ?? history.oldest) : history.newest;
     const [before, after] = [past ?? history.newest, then].sort((a, b) => (a?.revision ?? 0) - (b?.revision ?? 0));
@@ -98,10 +99,10 @@
 </script>
 
 <!-- svelte-ignore a11y_no_noninteractive_element_interactions -->
-<section aria-label="What changed" onkeydown={key}>
-  <header>
+<section class="vstack" aria-label="What changed" onkeydown={key}>
+  <header class="hstack">
     <h3>Between <span>{clockTime(here)}</span> and</h3>
-    <select class="field" aria-label="Compare with" bind:value={other} bind:this={chooser}>
+    <select class="field fill-width" aria-label="Compare with" bind:value={other} bind:this={chooser}>
       <option value={0}>now</option>
       {#each rewind.marks.toReversed() as mark (mark)}<option value={beside(mark)}>{clockTime(mark.time)}{mark.kind === 'bookmark' ? '' : ', before:'} {markLabel(mark)}</option>{/each}
     </select>
@@ -121,7 +122,7 @@
         <ul>
           {#each changes as { key, fields } (`${key.kind} ${key.namespace} ${key.name}`)}
             <li>
-              <button type="button" class="link" onclick={() => page.selectObject(key.kind, key.namespace, key.name)}>{splitKind(key.kind).kind} {key.name}</button>
+              <button type="button" class="link" onclick={() => selection.selectObject(key.kind, key.namespace, key.name)}>{splitKind(key.kind).kind} {key.name}</button>
               {#if fields.length > 0}
                 {@const words = describeChanges(key.kind, fields)}
                 {#each words.slice(0, most) as sentence (sentence)}<p>{sentence}</p>{/each}
@@ -147,8 +148,6 @@
     left: 14px;
     top: calc(100% + 46px);
     z-index: 30;
-    display: flex;
-    flex-direction: column;
     width: min(520px, calc(100% - 28px));
     max-height: min(420px, 36vh);
     border: 1px solid var(--line-2);
@@ -158,8 +157,6 @@
   }
 
   header {
-    display: flex;
-    align-items: center;
     gap: 8px;
     padding: 10px 12px;
     border-bottom: 1px solid var(--line);
@@ -173,11 +170,6 @@
 
   h3 span {
     font-variant-numeric: tabular-nums;
-  }
-
-  select {
-    flex: 1;
-    min-width: 0;
   }
 
   .list {

@@ -41,7 +41,7 @@
 <svelte:window onclickcapture={touched} onkeydowncapture={touched} />
 
 <!-- svelte-ignore a11y_no_noninteractive_element_interactions -->
-<section class="sized" aria-label="Replay" onkeydown={key} bind:this={card}>
+<section class="sized hstack" aria-label="Replay" onkeydown={key} bind:this={card}>
   <i class="progress" style:width="{((replay.at + 1) / replay.scenes.length) * 100}%"></i>
   <p class="text" role="status">
     {#if error}{error}{:else if scene}{scene.text} <span>{scene.meanwhile}</span>{/if}
@@ -66,9 +66,7 @@
 <style>
   section {
     position: relative;
-    display: flex;
     flex-wrap: wrap;
-    align-items: center;
     justify-content: center;
     gap: 4px 20px;
     padding: 6px 14px 4px;

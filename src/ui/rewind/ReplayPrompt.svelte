@@ -2,21 +2,22 @@
      Otherwise, in a lesson or with reduced motion, it is offered in place of `children`. -->
 <script lang="ts">
   import type { Snippet } from 'svelte';
-  import { isSystemNamespace } from '../../api/system-namespaces.ts';
+  import { isSystemNamespace } from '../../addons/system-namespaces.ts';
+  import { useFeatures } from '../state/features.ts';
   import { viewPod } from '../state/kube.ts';
   import { later } from '../state/page-time.ts';
-  import { useWorkspace } from '../state/workspace.svelte.ts';
   import type { Replay } from './replay.svelte.ts';
   import { rewindOf } from './rewind.svelte.ts';
 
   let { replay, children }: { replay: Replay; children: Snippet } = $props();
-  const page = useWorkspace();
-  const rewind = rewindOf(page);
+  const features = useFeatures();
+  const { clock, connection, layout, lists, stepping } = features;
+  const rewind = rewindOf(features);
 
   const first = $derived(rewind.marks.find(({ kind, text, time }) => kind === 'you' && text.startsWith('You created ') && time >= rewind.told));
   // Wait until its pods are running.
-  const tones = $derived(page.pods.allNow.filter((pod) => !isSystemNamespace(pod.metadata.namespace)).map((pod) => viewPod(pod).tone));
-  const due = $derived(first !== undefined && page.timeNow - first.time < 5 * 60_000 && tones.includes('ready') && !replay.offered && !page.past);
+  const tones = $derived(lists.pods.allNow.filter((pod) => !isSystemNamespace(pod.metadata.namespace)).map((pod) => viewPod(pod).tone));
+  const due = $derived(first !== undefined && clock.timeNow - first.time < 5 * 60_000 && tones.includes('ready') && !replay.offered && !connection.past);
   const settled = $derived(due && tones.every((tone) => tone === 'ready'));
   /** Cluster ms of the user's last key or click, if that was in the editor, as Apply is. */
   let touched = 0;
@@ -27,22 +28,22 @@
     if (!settled) return;
     return later(glance, () => {
       const watches = first && touched < first.time && first.time - touched < applying;
-      const isFree = !page.layout.lessonOpen && !page.conductor.paused && !matchMedia('(prefers-reduced-motion: reduce)').matches;
-      const isSeen = !page.layout.narrow || page.layout.pane === 'picture';
-      if (watches && page.layout.maximised !== 'editor' && isFree && isSeen) replay.introduce(first.time - 1, true);
+      const isFree = !layout.lessonOpen && !stepping.conductor.paused && !matchMedia('(prefers-reduced-motion: reduce)').matches;
+      const isSeen = !layout.narrow || layout.pane === 'picture';
+      if (watches && layout.maximised !== 'editor' && isFree && isSeen) replay.introduce(first.time - 1, true);
     });
   });
 
   function touch({ target }: Event) {
     const isInEditor = target instanceof Element && target.closest('[aria-label="Editor"]');
-    touched = isInEditor ? (page.cluster?.clock.now() ?? 0) : 0;
+    touched = isInEditor ? (connection.cluster?.clock.now() ?? 0) : 0;
   }
 </script>
 
 <svelte:window onpointerdowncapture={touch} onkeydowncapture={touch} />
 
 {#if first && due}
-  <section aria-label="Offer">
+  <section class="hstack" aria-label="Offer">
     <p>That was quick.</p>
     <button type="button" class="btn primary" onclick={() => replay.introduce(first.time - 1)}>Replay step by step</button>
     <button type="button" class="btn quiet" onclick={() => replay.decline()}>No, thanks</button>
@@ -53,8 +54,6 @@
 
 <style>
   section {
-    display: flex;
-    align-items: center;
     gap: 8px;
     white-space: nowrap;
   }

@@ -2,7 +2,7 @@
 <script lang="ts">
   import Icon from '../common/Icon.svelte';
   import { latch } from '../common/latch.svelte.ts';
-  import { useWorkspace } from '../state/workspace.svelte.ts';
+  import { useFeatures } from '../state/features.ts';
   import Bookmarks from './Bookmarks.svelte';
   import Changes from './Changes.svelte';
   import ReplayCard from './ReplayCard.svelte';
@@ -12,11 +12,12 @@
   import Track from './Track.svelte';
   import { agoOf, clockTime } from './times.ts';
 
-  const page = useWorkspace();
-  const rewind = rewindOf(page);
-  const replay = new Replay(page);
+  const features = useFeatures();
+  const { clock, connection, layout, lists, namespaceFilter } = features;
+  const rewind = rewindOf(features);
+  const replay = new Replay(features);
   let comparing = $state(false);
-  const past = $derived(page.past);
+  const past = $derived(connection.past);
   const replaying = $derived(replay.scenes.length > 0);
 
   let again: HTMLElement | undefined = $state();
@@ -32,18 +33,18 @@
   const hasHistory = latch(
     () =>
       past !== undefined ||
-      page.layout.lessonOpen ||
+      layout.lessonOpen ||
       rewind.marks.some(({ kind }) => kind !== 'warning') ||
-      [...page.pods.now.values()].some(({ metadata }) => page.inNamespace(metadata.namespace)),
+      [...lists.pods.now.values()].some(({ metadata }) => namespaceFilter.includes(metadata.namespace)),
   );
 </script>
 
 {#if replaying}<ReplayCard {replay} error={rewind.errorMessage} />{/if}
-<section class="scrubber sized" hidden={replaying || !(page.layout.allControls || hasHistory())} class:past={past !== undefined} aria-label="Rewind">
+<section class="scrubber sized" hidden={replaying || !(layout.allControls || hasHistory())} class:past={past !== undefined} aria-label="Rewind">
   {#if comparing && !replaying}<Changes close={() => (comparing = false)} />{/if}
   <div class="way">
     <button type="button" class="icon-btn" aria-label="Previous change" title="Previous change (←)" onclick={() => rewind.step(-1)}><Icon name="back" /></button>
-    <span class="end">{agoOf(page.timeNow - rewind.from)} ago</span>
+    <span class="end">{agoOf(clock.timeNow - rewind.from)} ago</span>
     <div class="line"><Track /></div>
     <button type="button" class="icon-btn" disabled={!past} aria-label="Next change" title="Next change (→)" onclick={() => rewind.step(1)}><Icon name="chevron" /></button>
   </div>
@@ -59,8 +60,8 @@
     </p>
   </ReplayPrompt>
   <div class="tools">
-    {#if past && !replaying && page.cluster?.storage}
-      <button type="button" class="btn" disabled={rewind.opening} title="Start a new cluster from the objects at this time. The current cluster is saved unchanged" onclick={() => rewind.open()}><Icon name="anchor" size={14} />Fork from here</button>
+    {#if past && !replaying && connection.cluster?.storage}
+      <button type="button" class="btn" disabled={rewind.opening} title="Create a sandbox from the objects at this time. The current one is kept" onclick={() => rewind.open()}><Icon name="anchor" size={14} />Fork from here</button>
     {:else}
       <button type="button" class="btn" title="Replay the last minute of activity at reading speed" bind:this={again} onclick={() => replay.start()}><Icon name="reload" size={14} />Replay</button>
     {/if}

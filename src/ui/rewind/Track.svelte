@@ -1,13 +1,14 @@
 <!-- The last hour as a line to drag along: the newest end is now. Marks on it say where something happened. -->
 <script lang="ts">
   import type { Mark } from '../../trace/history.ts';
-  import { useWorkspace } from '../state/workspace.svelte.ts';
+  import { useFeatures } from '../state/features.ts';
   import { markLabel } from './marks.ts';
   import { rewindOf } from './rewind.svelte.ts';
   import { agoOf, clockTime } from './times.ts';
 
-  const page = useWorkspace();
-  const rewind = rewindOf(page);
+  const features = useFeatures();
+  const { clock, connection } = features;
+  const rewind = rewindOf(features);
   const minute = 60_000;
   /** Marks nearer than this to each other are drawn as one, in pixels. */
   const near = 7;
@@ -17,8 +18,8 @@
   let dragged = $state<number | undefined>();
 
   const from = $derived(rewind.from);
-  const to = $derived(page.timeNow);
-  const at = $derived(dragged ?? page.past?.time ?? to);
+  const to = $derived(clock.timeNow);
+  const at = $derived(dragged ?? connection.past?.time ?? to);
   const place = (time: number) => (to > from ? Math.min(1, Math.max(0, (time - from) / (to - from))) : 1);
 
   interface Group {
@@ -91,7 +92,7 @@
   aria-valuemin={0}
   aria-valuemax={Math.round((to - from) / 1000)}
   aria-valuenow={Math.round((at - from) / 1000)}
-  aria-valuetext={page.past ? `${clockTime(at)}, ${agoOf(to - at)} ago` : 'now'}
+  aria-valuetext={connection.past ? `${clockTime(at)}, ${agoOf(to - at)} ago` : 'now'}
   title="Drag to rewind. Keys: ← → change by change, Page ↑ ↓ by the minute, Home, End"
   bind:clientWidth={width}
   onpointerdown={press}
@@ -104,7 +105,7 @@
   {#each groups as group (group.time)}
     <i class={group.kind} style:left="{place(group.time) * 100}%" title={group.text}></i>
   {/each}
-  <div class="thumb" class:past={page.past !== undefined} style:left="{place(at) * 100}%"></div>
+  <div class="thumb" class:past={connection.past !== undefined} style:left="{place(at) * 100}%"></div>
 </div>
 
 <style>

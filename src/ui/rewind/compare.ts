@@ -1,7 +1,7 @@
 // Compares all objects at two etcd revisions.
 
 import { resources } from '../../api/resources.ts';
-import { fetchAt, type PastMoment } from '../../client/at-revision.ts';
+import { fetchAt, type PastMoment } from '../../client/rest/at-revision.ts';
 import { type KubeObject, keyOf, type ObjectKey } from '../state/kube.ts';
 import { Expired } from '../state/live-list.svelte.ts';
 import { type FieldChange, fieldChanges } from './field-changes.ts';

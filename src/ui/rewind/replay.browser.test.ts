@@ -3,7 +3,7 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { page } from 'vitest/browser';
 import type { Pod } from '../../api/generated/types.ts';
-import { isReady } from '../../api/readiness.ts';
+import { isReady } from '../../api/helpers/readiness.ts';
 import { openRealPage, type RealPage, startTimeoutMs } from '../testing/real-cluster.ts';
 
 let real: RealPage;
@@ -105,5 +105,5 @@ test('each frame draws its revision, and its caption names everything that chang
 
   await button('End').click();
   await expect.element(button('Cluster')).toHaveAttribute('aria-pressed', 'true');
-  expect(real.workspace.past).toBeUndefined();
+  expect(real.workspace.connection.past).toBeUndefined();
 });

@@ -4,11 +4,16 @@
 
 import { type Scene, scenesOf } from '../../explain/narrate/scenes.ts';
 import { isYours } from '../../trace/event.ts';
+import type { Features } from '../state/features.ts';
 import { readStored, writeStored } from '../state/local-storage.ts';
 import { later } from '../state/page-time.ts';
-import type { Workspace } from '../state/workspace.svelte.ts';
 import type { ViewId } from '../views/ids.ts';
 import { type Rewind, rewindOf } from './rewind.svelte.ts';
+
+type Dependencies = Pick<
+  Features,
+  'clock' | 'connection' | 'dialogs' | 'faults' | 'files' | 'layout' | 'lists' | 'traffic'
+>;
 
 const minute = 60_000;
 /** The number of scenes above which a replay is shortened. */
@@ -30,21 +35,21 @@ export class Replay {
   offered = $state(readStored('replay-known', false));
   /** It began by itself: it takes no focus, and ends by itself or as soon as the user turns to something else. */
   automatic = $state(false);
-  readonly #page: Workspace;
+  readonly #page: Dependencies;
   readonly #rewind: Rewind;
   #cancel = () => {};
   /** Counts requests for a frame, to ignore the superseded ones. */
   #requests = 0;
   #viewBefore: ViewId | undefined;
 
-  constructor(page: Workspace) {
+  constructor(page: Dependencies) {
     this.#page = page;
     this.#rewind = rewindOf(page);
   }
 
   /** The scene whose revision the page shows. It lags `at` while the next revision is being read. */
   get scene(): Scene | undefined {
-    return this.scenes.find(({ events }) => events === this.#page.past?.frame);
+    return this.scenes.find(({ events }) => events === this.#page.connection.past?.frame);
   }
 
   /** Plays the user's first action on the object graph, and returns to the current view afterwards. */
@@ -58,11 +63,11 @@ export class Replay {
 
   /** Plays the minute that ends at the viewed time, or at the last thing that happened; with `from`, everything since then. */
   start(from?: number, automatic = false): void {
-    const log = this.#page.cluster?.trace;
+    const log = this.#page.connection.cluster?.trace;
     if (!log) return;
     this.decline();
     this.automatic = automatic;
-    const until = this.#page.past?.time ?? Number.POSITIVE_INFINITY;
+    const until = this.#page.connection.past?.time ?? Number.POSITIVE_INFINITY;
     const all = scenesOf(
       log.events().filter(({ time }) => time <= until && time >= (from ?? 0)),
       log,
@@ -112,7 +117,8 @@ export class Replay {
 
   /** Draws the traffic between processes during a scene. */
   #draw(scene: Scene): void {
-    const { cluster, traffic, etcdLeader, etcdNow } = this.#page;
+    const { cluster, etcdLeader, etcdNow } = this.#page.connection;
+    const { traffic } = this.#page;
     if (!cluster) return;
     const before = this.scenes[this.at - 1]?.time ?? scene.from - 100;
     const events = cluster.trace

@@ -3,19 +3,22 @@
 // the latest position is loaded.
 
 import { untrack } from 'svelte';
-import { isSystemNamespace } from '../../api/system-namespaces.ts';
-import { fetchAt } from '../../client/at-revision.ts';
+import { isSystemNamespace } from '../../addons/system-namespaces.ts';
+import { fetchAt } from '../../client/rest/at-revision.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { messageOf } from '../../lib/errors.ts';
 import { isYours, type TraceEvent } from '../../trace/event.ts';
 import { History, type KeptHistory, type Mark, span } from '../../trace/history.ts';
+import type { Past } from '../state/connection.svelte.ts';
+import type { Features } from '../state/features.ts';
 import type { KubeObject } from '../state/kube.ts';
 import { Expired, type LiveList } from '../state/live-list.svelte.ts';
 import { readStored, writeStored } from '../state/local-storage.ts';
 import { repeat } from '../state/page-time.ts';
-import type { Past, Workspace } from '../state/workspace.svelte.ts';
 import { withDisplayNames } from '../timeline/components.ts';
 import { markOf } from './marks.ts';
+
+type Dependencies = Pick<Features, 'clock' | 'connection' | 'dialogs' | 'faults' | 'files' | 'lists' | 'traffic'>;
 
 /** The shortest time that the scrubber spans, ms. */
 const shortest = 60_000;
@@ -32,7 +35,7 @@ export class Rewind {
   /** The viewed revision is being forked into a sandbox. */
   opening = $state(false);
   history = new History();
-  readonly #page: Workspace;
+  readonly #page: Dependencies;
   /** Of the oldest moment that can be shown: cluster ms. */
   #oldest = $state<number | undefined>();
   #wanted: Position | undefined;
@@ -42,12 +45,12 @@ export class Rewind {
   /** Killed, and not yet seen to run again. */
   #fallen = new Set<string>();
 
-  constructor(page: Workspace) {
+  constructor(page: Dependencies) {
     this.#page = page;
     // follows whatever cluster the page holds, for as long as the page is there
     $effect.root(() => {
       $effect(() => {
-        const { cluster } = page;
+        const { cluster } = page.connection;
         if (cluster) return untrack(() => this.#follow(cluster));
       });
       // Record faults immediately: replaying a session depends on their order relative to writes.
@@ -60,7 +63,7 @@ export class Rewind {
 
   /** What the scrubber reaches: cluster ms. */
   get from(): number {
-    const now = this.#page.timeNow;
+    const now = this.#page.clock.timeNow;
     return now && Math.min(Math.max(this.#oldest ?? now, now - span), now - shortest);
   }
 
@@ -72,7 +75,7 @@ export class Rewind {
     this.#take(cluster.trace.events());
     const ends = [
       cluster.trace.subscribe((events) => this.#take(events)),
-      page.events.subscribe(() => this.#readWarnings()),
+      page.lists.events.subscribe(() => this.#readWarnings()),
       repeat(pace, () => this.#pulse()),
       repeat(10_000, () => this.#keep()),
     ];
@@ -83,7 +86,7 @@ export class Rewind {
   }
 
   #keep(): void {
-    if (!this.#page.readOnly) writeStored('rewind', this.history.keep());
+    if (!this.#page.connection.readOnly) writeStored('rewind', this.history.keep());
   }
 
   #take(events: readonly TraceEvent[]): void {
@@ -110,7 +113,7 @@ export class Rewind {
   #readWarnings(): void {
     const before = this.#warned;
     this.#warned = new Set();
-    for (const event of this.#page.events.now.values()) {
+    for (const event of this.#page.lists.events.now.values()) {
       if (event.type !== 'Warning') continue;
       const { uid = '', namespace = '' } = event.metadata;
       const about = event.involvedObject;
@@ -127,18 +130,20 @@ export class Rewind {
   /** Lets the scrubber know what there is to go back to. */
   #pulse(): void {
     const page = this.#page;
-    const now = page.timeNow;
+    const now = page.clock.timeNow;
     if (!now) return;
-    const members = Object.values(page.etcdNow);
+    const members = Object.values(page.connection.etcdNow);
     const { history } = this;
     history.forget(now, Math.max(0, ...members.map(({ compactRevision = 0 }) => compactRevision)));
-    const leader = Object.entries(page.etcdNow)
+    const leader = Object.entries(page.connection.etcdNow)
       .filter(([, { role }]) => role === 'leader')
       .sort(([, a], [, b]) => (b.term ?? 0) - (a.term ?? 0))[0];
     history.surround({
-      time: page.cluster?.clock.now() ?? now,
-      down: page.processesNow.filter(({ state }) => state === 'killed' || state === 'failed').map(({ name }) => name),
-      cut: [...page.cutOffNow],
+      time: page.connection.cluster?.clock.now() ?? now,
+      down: page.connection.processesNow
+        .filter(({ state }) => state === 'killed' || state === 'failed')
+        .map(({ name }) => name),
+      cut: [...page.faults.away],
       cuts: page.faults.cuts.map(({ a, b }) => ({ a, b })),
       troubles: Object.fromEntries(page.faults.troubles),
       leader: leader?.[0],
@@ -155,7 +160,8 @@ export class Rewind {
 
   /** Puts a bookmark at the viewed time. */
   bookmark(text: string): void {
-    const { past, cluster, timeNow } = this.#page;
+    const { past, cluster } = this.#page.connection;
+    const { timeNow } = this.#page.clock;
     this.history.mark({ time: past?.time ?? cluster?.clock.now() ?? timeNow, kind: 'bookmark', text });
     this.marks = [...this.history.marks];
     this.#keep();
@@ -169,7 +175,7 @@ export class Rewind {
 
   /** Shows the page as it was at a time; at the newest or later: as it is now. */
   look(time: number): void {
-    if (time >= this.#page.timeNow) this.now();
+    if (time >= this.#page.clock.timeNow) this.now();
     else this.visit({ time });
   }
 
@@ -181,7 +187,7 @@ export class Rewind {
 
   /** Goes to the nearest change before or after what is displayed. */
   step(direction: -1 | 1): void {
-    const { past } = this.#page;
+    const { past } = this.#page.connection;
     if (!past && direction === 1) return;
     const next = this.history.step(past?.revision ?? Number.POSITIVE_INFINITY, direction);
     if (next) void this.show(next);
@@ -191,19 +197,19 @@ export class Rewind {
   now(): void {
     this.#wanted = undefined;
     this.errorMessage = '';
-    for (const list of this.#page.lists) list.past = undefined;
-    this.#page.past = undefined;
+    for (const list of this.#page.lists.all) list.past = undefined;
+    this.#page.connection.past = undefined;
     this.#page.traffic.still = false;
   }
 
   /** Offers the viewed revision as a new sandbox. */
   async open(): Promise<void> {
     const page = this.#page;
-    if (!page.past) return;
+    if (!page.connection.past) return;
     this.opening = true;
-    page.files.flush();
+    await page.files.flush();
     try {
-      page.offeredFile = await page.cluster?.storage?.saveAt(page.past);
+      page.dialogs.offeredFile = await page.connection.cluster?.storage?.saveAt(page.connection.past);
     } catch (error) {
       this.errorMessage = `The cluster cannot be forked from this revision: ${messageOf(error)}.`;
     } finally {
@@ -230,20 +236,20 @@ export class Rewind {
 
   async #put(wanted: Position): Promise<void> {
     const page = this.#page;
-    const { cluster, past } = page;
+    const { cluster, past } = page.connection;
     if (!cluster) return;
     if (past?.revision === wanted.revision) {
-      page.past = this.#pastAt(wanted, cluster);
+      page.connection.past = this.#pastAt(wanted, cluster);
       return;
     }
     const fetch = fetchAt((path, init) => cluster.fetch(path, init), wanted);
     try {
-      const lists: readonly LiveList<KubeObject>[] = page.lists as never;
+      const lists: readonly LiveList<KubeObject>[] = page.lists.all as never;
       const read = await Promise.all(lists.map((list) => list.read(fetch)));
       // the user may have gone back to now meanwhile
-      if (!this.#wanted || page.cluster !== cluster) return;
+      if (!this.#wanted || page.connection.cluster !== cluster) return;
       for (const [i, list] of lists.entries()) list.past = read[i]?.items;
-      page.past = this.#pastAt(wanted, cluster);
+      page.connection.past = this.#pastAt(wanted, cluster);
       page.traffic.still = true;
       this.errorMessage = '';
     } catch (error) {
@@ -262,12 +268,12 @@ export class Rewind {
       time,
       revision,
       frame,
-      processes: page.processesNow.map(({ message: _, ...process }) => ({
+      processes: page.connection.processesNow.map(({ message: _, ...process }) => ({
         ...process,
         state: down.has(process.name) ? ('killed' as const) : ('running' as const),
       })),
       etcd: Object.fromEntries(
-        page.processesNow
+        page.connection.processesNow
           .filter(({ name, role }) => role === 'etcd' && !down.has(name))
           .map(({ name }) => [
             name,
@@ -280,14 +286,14 @@ export class Rewind {
   }
 }
 
-const made = new WeakMap<Workspace, Rewind>();
+const made = new WeakMap<Features['connection'], Rewind>();
 
 /** The workspace's single Rewind instance. */
-export function rewindOf(page: Workspace): Rewind {
-  let rewind = made.get(page);
+export function rewindOf(page: Dependencies): Rewind {
+  let rewind = made.get(page.connection);
   if (!rewind) {
     rewind = new Rewind(page);
-    made.set(page, rewind);
+    made.set(page.connection, rewind);
   }
   return rewind;
 }

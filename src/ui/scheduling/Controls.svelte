@@ -1,6 +1,6 @@
 <!-- Chooses the pod and the attempt. -->
 <script lang="ts">
-  import { useWorkspace } from '../state/workspace.svelte.ts';
+  import { useFeatures } from '../state/features.ts';
   import { type Attempt, attemptLabel } from './attempts.ts';
   import { type PodEntry, podState, searchPods } from './pods.ts';
 
@@ -15,7 +15,7 @@
     chooseAttempt: (index: number) => void;
   }
   let { offered, entry, following, attempts, attempt, choosePod, chooseAttempt }: Props = $props();
-  const page = useWorkspace();
+  const { namespaceFilter } = useFeatures();
   const maxOptions = 30;
   const maxButtons = 4;
 
@@ -25,7 +25,7 @@
     const first = matches.slice(0, maxOptions);
     return entry && !following && !first.includes(entry) ? [entry, ...first] : first;
   });
-  const label = (each: PodEntry) => `${each.namespace === 'default' || each.namespace === page.namespace ? '' : `${each.namespace}/`}${each.name} (${podState(each)})`;
+  const label = (each: PodEntry) => `${each.namespace === 'default' || each.namespace === namespaceFilter.value ? '' : `${each.namespace}/`}${each.name} (${podState(each)})`;
 </script>
 
 <div class="controls">

@@ -1,18 +1,18 @@
 <!-- Nodes by filter plugins, with each node's score or the reason for its rejection. -->
 <script lang="ts">
-  import { useWorkspace } from '../state/workspace.svelte.ts';
+  import { useFeatures } from '../state/features.ts';
   import ScoreBar from './ScoreBar.svelte';
   import { nodeNames, nodesLabel, type Row, type Table, type Verdict } from './table.ts';
 
   let { table, feasible }: { table: Table; feasible: string } = $props();
-  const page = useWorkspace();
+  const { selection } = useFeatures();
   const symbols: Record<Verdict, string> = { passed: '✓', rejected: '✕', 'not run': '○', skipped: '–' };
 
   let width = $state(900);
   let showAll = $state(false);
   const buttons: HTMLElement[] = $state([]);
   /** The row whose sum is shown. */
-  let active = $derived(Math.max(0, table.rows.findIndex(({ nodes }) => nodes.some((name) => page.isSelected('Node', undefined, name)))));
+  let active = $derived(Math.max(0, table.rows.findIndex(({ nodes }) => nodes.some((name) => selection.isSelected('Node', undefined, name)))));
   const activeRow = $derived(table.rows[active]);
   const summed = $derived(activeRow?.score ? activeRow : table.rows[0]);
 
@@ -34,7 +34,7 @@
 
   function select({ nodes, count }: Row, index: number) {
     active = index;
-    if (count === 1 && nodes[0]) page.selectObject('Node', undefined, nodes[0]);
+    if (count === 1 && nodes[0]) selection.selectObject('Node', undefined, nodes[0]);
   }
 </script>
 
@@ -77,7 +77,7 @@
   </div>
   {#if summed?.score}<p class="sum"><b>{nodesLabel(summed)}</b>, score × weight: <ScoreBar {...summed.score} /></p>{/if}
   {#if activeRow && activeRow.nodes.length > 1}<p>{nodesLabel(activeRow)}: {nodeNames(activeRow, 50)}</p>{/if}
-  <p class="legend">
+  <p class="legend wrap-row">
     {#each Object.entries(symbols) as [verdict, symbol]}
       {#if showAll || verdict !== 'skipped'}<span><span data-verdict={verdict} aria-hidden="true">{symbol}</span> {verdict}{verdict === 'skipped' ? ' for this pod' : ''}</span>{/if}
     {/each}
@@ -214,8 +214,6 @@
   }
 
   .legend {
-    display: flex;
-    flex-wrap: wrap;
     gap: 0 14px;
   }
 

@@ -21,7 +21,7 @@
         <tr class:nominated={rank === 0}>
           <th scope="row">{candidate.node}</th>
           <td>
-            <div>
+            <div class="hstack">
               {rank === 0 ? 'Victims:' : 'Would preempt:'}
               {#each candidate.victims as { namespace, name, priority }}
                 <span class="victim" title="{namespace}/{name}">{name} <b>priority {priority}</b></span>
@@ -78,9 +78,7 @@
   }
 
   td div {
-    display: flex;
     flex-wrap: wrap;
-    align-items: center;
     gap: 2px 6px;
   }
 

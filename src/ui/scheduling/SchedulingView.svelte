@@ -4,9 +4,9 @@
   import type { Pod } from '../../api/generated/types.ts';
   import Diagnosis from '../inspector/Diagnosis.svelte';
   import { clockTime } from '../rewind/times.ts';
+  import { useFeatures } from '../state/features.ts';
   import type { ObjectKey } from '../state/kube.ts';
   import { batchUpdate } from '../state/page-time.ts';
-  import { useWorkspace } from '../state/workspace.svelte.ts';
   import { currentStep } from '../views/current-step.ts';
   import { attemptsOf, binderOf, isSchedulingEvent } from './attempts.ts';
   import Controls from './Controls.svelte';
@@ -17,17 +17,17 @@
   import { buildTable } from './table.ts';
 
   let { asText }: { asText: boolean } = $props();
-  const page = useWorkspace();
-  const log = page.cluster!.trace;
+  const { connection, layout, lists, namespaceFilter, selection, stepping, timeline } = useFeatures();
+  const log = connection.cluster!.trace;
 
   const readEvents = () => log.events({ gates: ['schedule', 'schedule failed', 'reconcile'] }).filter(isSchedulingEvent);
   let events = $state.raw(readEvents());
   const refresh = () => (events = readEvents());
   onDestroy(log.subscribe((batch) => batch.some(isSchedulingEvent) && batchUpdate(refresh)));
 
-  const step = $derived(currentStep(page));
-  const entries = $derived(listPods(page.pods.items.values(), events.filter(step.includes)));
-  const offered = $derived(entries.filter(({ namespace }) => page.inNamespace(namespace)));
+  const step = $derived(currentStep({ connection, stepping, timeline }));
+  const entries = $derived(listPods(lists.pods.items.values(), events.filter(step.includes)));
+  const offered = $derived(entries.filter(({ namespace }) => namespaceFilter.includes(namespace)));
 
   /** A pod or a workload. Without `uid`, the view follows a pod that is recreated. It outlasts the inspector. */
   let target = $state.raw<ObjectKey & { uid?: string }>();
@@ -35,7 +35,7 @@
   function isOwnedBy({ metadata }: Pick<Pod, 'metadata'>, key: ObjectKey, direct = false): boolean {
     return (metadata.ownerReferences ?? []).some(({ kind, name }) => {
       if (kind === key.kind && name === key.name) return true;
-      const replicaSet = !direct && kind === 'ReplicaSet' && page.replicaSets.get(metadata.namespace, name);
+      const replicaSet = !direct && kind === 'ReplicaSet' && lists.replicaSets.get(metadata.namespace, name);
       return replicaSet && isOwnedBy(replicaSet, key, true);
     });
   }
@@ -56,7 +56,7 @@
   const entry = $derived(entries.find(({ uid }) => uid === stepUid) ?? (target ? resolve(target) : (offered.find(({ pod }) => pod) ?? offered[0])));
 
   $effect.pre(() => {
-    void page.namespace;
+    void namespaceFilter.value;
     target = undefined;
   });
   // The view stays with a pod after its scheduling step has run.
@@ -65,11 +65,11 @@
     if (subject && untrack(() => target)) target = { kind: 'Pod', namespace: subject.namespace, name: subject.name };
   });
   $effect.pre(() => {
-    const { selection } = page;
+    const selected = selection.current;
     untrack(() => {
-      if (selection?.type !== 'object' || (selection.kind !== 'Pod' && !resolve(selection))) return;
-      if (resolve(selection) !== entry) stepUid = undefined;
-      target = selection;
+      if (selected?.type !== 'object' || (selected.kind !== 'Pod' && !resolve(selected))) return;
+      if (resolve(selected) !== entry) stepUid = undefined;
+      target = selected;
     });
   });
 
@@ -81,7 +81,7 @@
   const table = $derived(attempt?.cycle && buildTable(attempt.cycle));
 
   const boundBy = $derived.by(() => {
-    void page.timeline.total;
+    void timeline.total;
     return pod?.spec.nodeName && binderOf(pod, log);
   });
 
@@ -91,7 +91,7 @@
     stepUid = undefined;
     spanId = undefined;
     target = chosen && keyOf(chosen);
-    if (chosen?.pod && page.selection && !page.layout.narrow) page.selectObject('Pod', chosen.namespace, chosen.name);
+    if (chosen?.pod && selection.current && !layout.narrow) selection.selectObject('Pod', chosen.namespace, chosen.name);
   }
 
   function chooseAttempt(index: number) {
@@ -100,24 +100,24 @@
   }
 </script>
 
-<section aria-label="Scheduling">
+<section class="vstack fill-height" aria-label="Scheduling">
   {#if entry || target}
     <Controls {offered} {entry} following={!target && !stepUid} {attempts} {attempt} {choosePod} {chooseAttempt} />
   {/if}
-  <div class="body scroll">
+  <div class="body scroll vstack">
     {#snippet podName({ namespace, name }: PodEntry)}
-      <button type="button" class="pod" title="Open in the inspector" onclick={() => page.selectObject('Pod', namespace, name)}>{name}</button>
+      <button type="button" class="pod" title="Open in the inspector" onclick={() => selection.selectObject('Pod', namespace, name)}>{name}</button>
     {/snippet}
     {#if entry && attempt}
       {@const postFilter = describePostFilter(attempt)}
-      <header>
+      <header class="wrap-row">
         <p class="outcome">
           {@render podName(entry)}:
           {describeOutcome(attempt)}
           {#if attempt.cycle?.chosen && !attempt.failure && pod && !pod.spec.nodeName}<em>Not bound yet.</em>{/if}
           {#if pod?.spec.nodeName && pod.spec.nodeName !== attempt.cycle?.chosen}<em>Later bound to {pod.spec.nodeName}.</em>{/if}
         </p>
-        <span class="note">{attempt.cycle?.profile ?? attempt.event.component} · {clockTime(attempt.event.time)}</span>
+        <span class="note text-caption">{attempt.cycle?.profile ?? attempt.event.component} · {clockTime(attempt.event.time)}</span>
       </header>
       {#if table && asText}
         {@const skipped = table.filters.filter((filter) => filter.skipped).map(({ name }) => name)}
@@ -130,14 +130,14 @@
       {/if}
       {#if attempt.failure?.preemption}<Preemption record={attempt.failure.preemption} />{/if}
       {#if postFilter}<p>{postFilter}</p>{/if}
-      {#if attempts[0]?.first !== 1}<p class="note">Earlier attempts are no longer in the trace.</p>{/if}
+      {#if attempts[0]?.first !== 1}<p class="note text-caption">Earlier attempts are no longer in the trace.</p>{/if}
     {:else if entry && pod}
       {@const { title, text } = describeNoAttempt(pod, boundBy)}
       <div class="empty">
         {@render podName(entry)}
         <h3>{title}</h3>
         <p>{text}</p>
-        {#if !pod.spec.nodeName && !pod.spec.schedulingGates?.length && !page.conductor.paused}
+        {#if !pod.spec.nodeName && !pod.spec.schedulingGates?.length && !stepping.conductor.paused}
           <Diagnosis kind="Pod" namespace={entry.namespace} name={entry.name} resourceVersion={pod.metadata.resourceVersion} />
         {/if}
       </div>
@@ -157,19 +157,13 @@
 
 <style>
   section {
-    display: flex;
-    flex: 1;
-    flex-direction: column;
-    min-height: 0;
     container-type: size;
     font-size: var(--t-s);
   }
 
   .body {
     position: relative;
-    display: flex;
     flex: 1;
-    flex-direction: column;
     gap: 5px;
     padding: 2px 14px 8px;
   }
@@ -184,8 +178,6 @@
   }
 
   header {
-    display: flex;
-    flex-wrap: wrap;
     align-items: baseline;
     justify-content: space-between;
     gap: 0 12px;
@@ -214,11 +206,6 @@
 
   .pod:hover {
     text-decoration: underline;
-  }
-
-  .note {
-    color: var(--ink-2);
-    font-size: var(--t-xs);
   }
 
   .empty {

@@ -19,7 +19,7 @@ const run = (name: string, spec = {}) =>
   real.shell(`kubectl run ${name} --image=nginx --overrides='${JSON.stringify({ spec })}'`);
 const ready = (name: string) => real.shell(`kubectl wait --for=condition=Ready pod/${name} --timeout=100s`);
 const field = (name: string, path: string) => real.shell(`kubectl get pod ${name} -o jsonpath='{${path}}'`);
-const select = (name: string) => real.workspace.selectObject('Pod', 'default', name);
+const select = (name: string) => real.workspace.selection.selectObject('Pod', 'default', name);
 const violations = async () => (await axe.run(view.element())).violations.map(({ id }) => id);
 
 beforeAll(async () => {

@@ -5,7 +5,7 @@
   import type { Row } from '../../explain/sequence/rows.ts';
   import type { Sequence } from '../../explain/sequence/sequence.ts';
   import { describeRow } from '../../explain/sequence/text.ts';
-  import { useWorkspace } from '../state/workspace.svelte.ts';
+  import { useFeatures } from '../state/features.ts';
   import { Figure, headHeight, type Style } from './figure.ts';
   import { textMeasurer } from './measure-text.ts';
   import Shapes from './Shapes.svelte';
@@ -16,7 +16,7 @@
     onselect: (row: Row | undefined) => void;
   }
   let { sequence, current, onselect }: Props = $props();
-  const page = useWorkspace();
+  const { selection, timeline } = useFeatures();
   const style: Style = { color: (name) => `var(--${name})`, measure: textMeasurer(getComputedStyle(document.body).fontFamily) };
   const overscan = 8;
 
@@ -41,20 +41,20 @@
   });
 
   function isRelated({ object, event }: Row): boolean {
-    if (page.selection?.type === 'process') return page.selection.name === event.component;
-    return object !== undefined && page.isSelected(qualifiedKind(object), object.namespace, object.name);
+    if (selection.current?.type === 'process') return selection.current.name === event.component;
+    return object !== undefined && selection.isSelected(qualifiedKind(object), object.namespace, object.name);
   }
 
   function inspect({ object, event }: Row) {
-    if (object?.name) page.selectObject(qualifiedKind(object), object.namespace, object.name);
-    else page.select({ type: 'process', name: event.component });
+    if (object?.name) selection.selectObject(qualifiedKind(object), object.namespace, object.name);
+    else selection.select({ type: 'process', name: event.component });
   }
 
   function onkeydown(event: KeyboardEvent) {
     const move = { ArrowDown: 1, ArrowUp: -1, PageDown: pageSize, PageUp: -pageSize, End: rows.length, Home: -rows.length }[event.key];
     if (move) onselect(rows[Math.max(0, Math.min(rows.length - 1, position + move))]);
     else if (event.key === 'Enter' && current) inspect(current);
-    else if (event.key === 'Escape' && page.timeline.selected.length > 0) onselect(undefined);
+    else if (event.key === 'Escape' && timeline.selected.length > 0) onselect(undefined);
     else return;
     event.preventDefault();
     event.stopPropagation();
@@ -62,7 +62,7 @@
 </script>
 
 <div
-  class="diagram scroll"
+  class="sequence scroll fill-height"
   role="listbox"
   tabindex="0"
   aria-label="Sequence diagram: {sequence.title}"
@@ -100,9 +100,7 @@
 </div>
 
 <style>
-  .diagram {
-    flex: 1;
-    min-height: 0;
+  .sequence {
     background: var(--surface);
     isolation: isolate;
     overflow-anchor: none;

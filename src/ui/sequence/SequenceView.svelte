@@ -6,15 +6,16 @@
   import { download } from '../common/download.ts';
   import Menu from '../common/Menu.svelte';
   import { clockTime } from '../rewind/times.ts';
-  import { useWorkspace } from '../state/workspace.svelte.ts';
+  import { useFeatures } from '../state/features.ts';
   import Diagram from './Diagram.svelte';
   import { textMeasurer } from './measure-text.ts';
   import { followSequence } from './state.svelte.ts';
   import { exportFont, toSvg } from './svg.ts';
 
   let { asText }: { asText: boolean } = $props();
-  const page = useWorkspace();
-  const view = followSequence(page, page.cluster!.trace);
+  const features = useFeatures();
+  const { connection } = features;
+  const view = followSequence(features, connection.cluster!.trace);
   const { options } = view;
   const sequence = $derived(view.sequence);
   const maxListed = 100;
@@ -37,7 +38,7 @@
 </script>
 
 {#if sequence}
-  <div class="controls">
+  <div class="controls hstack">
     <select class="field action" aria-label="Action" bind:value={view.choice}>
       <option value={0}>Latest: {listed[0]?.title}</option>
       {#each listed as { id, time, title } (id)}<option value={id}>{time} {title}</option>{/each}
@@ -48,11 +49,11 @@
       <option value="conflicts">Conflicts ({sequence.conflicts})</option>
       <option value="all">All messages</option>
     </select>
-    <label><input type="checkbox" bind:checked={options.folds} /> Fold repeats</label>
+    <label class="hstack"><input type="checkbox" bind:checked={options.folds} /> Fold repeats</label>
     <span class="key">rv = resourceVersion</span>
     <Menu label="Export the diagram" class="btn quiet" items={exports}>Export</Menu>
   </div>
-  {#if view.isUnattributed}<p class="notice">The selected event does not follow from an action in the trace.</p>{/if}
+  {#if view.isUnattributed}<p class="notice text-secondary">The selected event does not follow from an action in the trace.</p>{/if}
   {#if sequence.rows.length === 0}
     <p class="empty">
       This action has no conflict to show. A write fails with 409 Conflict when another client has changed the object since it was read.
@@ -60,7 +61,7 @@
   {:else if asText}
     <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
     <!-- biome-ignore lint/a11y/noNoninteractiveTabindex: it scrolls by keyboard -->
-    <section class="text scroll" tabindex="0" aria-label="Sequence: {sequence.title}">
+    <section class="text scroll fill-height" tabindex="0" aria-label="Sequence: {sequence.title}">
       <ol>
         {#each sequence.rows.slice(0, textLimit) as row (row.id)}
           <li aria-current={row === view.current ? 'step' : undefined}>{describeRow(row)}</li>
@@ -71,10 +72,10 @@
   {:else}
     {#key `${view.action?.id} ${options.detail}`}<Diagram {sequence} current={view.current} onselect={view.select} />{/key}
   {/if}
-  {#if sequence.filtered > 0}<p class="notice">The namespace filter hides {pluralize(sequence.filtered, 'step')}.</p>{/if}
+  {#if sequence.filtered > 0}<p class="notice text-secondary">The namespace filter hides {pluralize(sequence.filtered, 'step')}.</p>{/if}
 {:else}
   <div class="empty">
-    <h3>{page.past ? 'No action before this time' : 'No action to show yet'}</h3>
+    <h3>{connection.past ? 'No action before this time' : 'No action to show yet'}</h3>
     <p>
       Apply a manifest, inject a fault or run <code>kubectl create deployment hello --image=nginx</code>. This view draws the requests, commits and watch events that follow.
     </p>
@@ -84,8 +85,6 @@
 
 <style>
   .controls {
-    display: flex;
-    align-items: center;
     gap: 0 8px;
     padding: 0 8px 2px;
     border-bottom: 1px solid var(--line);
@@ -100,8 +99,6 @@
   }
 
   label {
-    display: flex;
-    align-items: center;
     gap: 2px;
   }
 
@@ -115,8 +112,6 @@
 
   .notice {
     padding: 1px 12px;
-    font-size: var(--t-s);
-    color: var(--ink-2);
   }
 
   .empty {
@@ -129,8 +124,6 @@
   }
 
   .text {
-    flex: 1;
-    min-height: 0;
     padding: 8px 12px 8px 48px;
     background: var(--surface);
     overflow-wrap: anywhere;

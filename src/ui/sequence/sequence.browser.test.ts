@@ -49,10 +49,10 @@ it('draws an action from before it was opened, and works by keyboard', { timeout
     expect(current()).toMatch(/^PATCH Pod web-/);
   });
   await userEvent.keyboard('{Enter}');
-  expect(real.workspace.selection).toMatchObject({ kind: 'Pod' });
+  expect(real.workspace.selection.current).toMatchObject({ kind: 'Pod' });
   expect(real.workspace.timeline.selected).toMatchObject([{ gate: 'write' }]);
   expect((await axe.run(diagram().parentElement!)).violations).toEqual([]);
-  real.workspace.select(undefined);
+  real.workspace.selection.select(undefined);
   real.workspace.timeline.select();
 });
 
@@ -62,7 +62,7 @@ it('draws each step of a conflict with the versions that the API reports, also w
     `rv ${(await (await cluster.fetch('/api/v1/namespaces/default/configmaps/settings')).json()).metadata.resourceVersion}`;
   const read = (who: string, workers: number) =>
     shell(`kubectl get cm settings -o json | jq '.data.workers="${workers}"' > ${who}.json`);
-  const write = (who: string) => workspace.script(`kubectl replace -f ${who}.json --field-manager=${who}`);
+  const write = (who: string) => workspace.commands.script(`kubectl replace -f ${who}.json --field-manager=${who}`);
   await endAction();
   const first = await version();
   await read('alice', 3);
@@ -90,7 +90,7 @@ it('draws each step of a conflict with the versions that the API reports, also w
 
   await read('bob', 4);
   cluster.conductor.pause();
-  await eventually(() => expect(workspace.conductor.paused).toBe(true));
+  await eventually(() => expect(workspace.stepping.conductor.paused).toBe(true));
   const retried = write('bob');
   const retry = `PUT ConfigMap settings (${second}, workers=4) | put if ${second}`;
   expected.push('GET ConfigMap settings | read again', `200 OK (${second})`);

@@ -8,9 +8,11 @@ import { buildSequence, locate, rowOf } from '../../explain/sequence/sequence.ts
 import { TraceIndex } from '../../explain/sequence/trace-index.ts';
 import type { TraceEvent } from '../../trace/event.ts';
 import type { TraceLog } from '../../trace/log.ts';
+import type { Features } from '../state/features.ts';
 import { later, pageNow } from '../state/page-time.ts';
-import type { Workspace } from '../state/workspace.svelte.ts';
 import { currentStep } from '../views/current-step.ts';
+
+type Dependencies = Pick<Features, 'connection' | 'namespaceFilter' | 'stepping' | 'timeline'>;
 
 /** Beyond this many events, the index starts again from what the log still has. */
 const maxIndexed = 150_000;
@@ -18,7 +20,7 @@ const maxIndexed = 150_000;
 const restFactor = 50;
 
 /** Call it while a component initializes. */
-export function followSequence(page: Workspace, log: TraceLog) {
+export function followSequence(page: Dependencies, log: TraceLog) {
   const options = $state({ detail: 'main' as Detail, folds: true });
   /** The ID of the action picked from the list. */
   let chosen = $state<number>();
@@ -47,7 +49,7 @@ export function followSequence(page: Workspace, log: TraceLog) {
       if (index.size > size) live = index.size > maxIndexed ? read(log.events()) : { ...live };
     };
     const schedule = () => {
-      cancel ??= later(page.conductor.paused ? 40 : Math.min(4000, 200 + buildTime * restFactor), update);
+      cancel ??= later(page.stepping.conductor.paused ? 40 : Math.min(4000, 200 + buildTime * restFactor), update);
     };
     untrack(schedule);
     const unsubscribe = log.subscribe(schedule);
@@ -58,13 +60,13 @@ export function followSequence(page: Workspace, log: TraceLog) {
   });
 
   const step = $derived(currentStep(page));
-  const isPaused = $derived(page.conductor.paused);
+  const isPaused = $derived(page.stepping.conductor.paused);
   /** Steps taken one by one are never folded away. */
   const pausedAt = $derived(isPaused ? lastSeq() : Number.POSITIVE_INFINITY);
   const source = $derived.by(() => {
-    if (page.past) return read(log.events().filter(untrack(() => step.includes)));
-    if (!page.predicting || !isPaused) return live;
-    const concealed = new Set(page.conductor.waiting.map(({ event }) => event.spanId));
+    if (page.connection.past) return read(log.events().filter(untrack(() => step.includes)));
+    if (!page.stepping.predicting || !isPaused) return live;
+    const concealed = new Set(page.stepping.conductor.waiting.map(({ event }) => event.spanId));
     return { ...live, index: new TraceIndex(log.events().filter(({ spanId }) => !concealed.has(spanId))) };
   });
   const isOwnSelection = $derived(step.source === 'selected' && step.event === clicked?.event);
@@ -82,14 +84,14 @@ export function followSequence(page: Workspace, log: TraceLog) {
   const sequence = $derived.by(() => {
     if (!action) return undefined;
     const began = pageNow();
-    const waiting = page.steps.map(({ event }) => event);
-    const next = page.past || picked ? [] : step.source === 'pending' ? step.events : waiting.slice(0, 1);
+    const waiting = page.stepping.steps.map(({ event }) => event);
+    const next = page.connection.past || picked ? [] : step.source === 'pending' ? step.events : waiting.slice(0, 1);
     const built = buildSequence(source.index, action, {
       detail: options.detail,
       foldBefore: options.folds ? pausedAt : 0,
       waiting,
       required: externalEvent && externalAction === action.id ? [externalEvent, ...next] : next,
-      inNamespace: (namespace) => page.inNamespace(namespace),
+      inNamespace: (namespace) => page.namespaceFilter.includes(namespace),
     });
     buildTime = pageNow() - began;
     return built;
@@ -98,7 +100,7 @@ export function followSequence(page: Workspace, log: TraceLog) {
     const rows = sequence?.rows ?? [];
     if (isOwnSelection) return rows.find(({ id }) => id === clicked?.id);
     const [event] = step.event ? locate(source.index, step.event) : [];
-    return (event && rowOf(rows, event)) ?? (page.past ? rows.at(-1) : undefined);
+    return (event && rowOf(rows, event)) ?? (page.connection.past ? rows.at(-1) : undefined);
   });
 
   return {

@@ -2,17 +2,17 @@
 <script lang="ts">
   import { onMount } from 'svelte';
   import type { LessonSession } from '../lesson/session.svelte.ts';
+  import { useFeatures } from '../state/features.ts';
   import { readStored } from '../state/local-storage.ts';
-  import { useWorkspace } from '../state/workspace.svelte.ts';
 
   let { session }: { session: LessonSession } = $props();
-  const page = useWorkspace();
+  const { dialogs } = useFeatures();
   let inClass = $state(readStored('class', undefined) !== undefined);
   let come = $state(readStored('arriving', undefined) !== undefined || readStored('shared-note', '') !== '');
 
   // Latched, because the dialog clears `offeredFile` before showing it.
   $effect(() => {
-    if (page.offeredFile) come = true;
+    if (dialogs.offeredFile) come = true;
   });
 
   onMount(() => {
@@ -30,5 +30,5 @@
   {#await import('../lesson/JoinClass.svelte') then { default: JoinClass }}<JoinClass {session} />{/await}
 {/if}
 {#if come}
-  {#await import('./OpenSandboxDialog.svelte') then { default: OpenSandboxDialog }}<OpenSandboxDialog />{/await}
+  {#await import('./IncomingSandbox.svelte') then { default: IncomingSandbox }}<IncomingSandbox />{/await}
 {/if}

@@ -1,117 +1,94 @@
-<!-- Describes a sandbox for confirmation before it runs, then shows its author's note. -->
+<!-- Describes a link, file or fork. After confirmation, stores it as a new sandbox and switches to that. -->
 <script lang="ts">
-  import { onMount } from 'svelte';
-  import { separateCluster } from '../../cluster/browser/separate-cluster.ts';
-  import { messageOf } from '../../lib/errors.ts';
+  import { importSandbox, NoSpaceError } from '../../cluster/sandboxes/index.ts';
+  import { currentSandbox } from '../../cluster/sandboxes/list.ts';
+  import { mergeProgress, needsProgressConsent } from '../../cluster/sandboxes/progress.ts';
   import Dialog from '../common/Dialog.svelte';
-  import Icon from '../common/Icon.svelte';
-  import { useWorkspace } from '../state/workspace.svelte.ts';
-  import { sharingOf } from './sharing.svelte.ts';
-  import TransferProgress from './TransferProgress.svelte';
+  import { maxTitleLength } from '../sandboxes/format.ts';
+  import OperationStatus from '../sandboxes/OperationStatus.svelte';
+  import { Operation } from '../sandboxes/operation.svelte.ts';
+  import SandboxError from '../sandboxes/SandboxError.svelte';
+  import { leaveFor, sandboxes } from '../sandboxes/sandboxes.svelte.ts';
+  import { useFeatures } from '../state/features.ts';
+  import { removeLinkFromUrl } from './link.ts';
+  import type { Offer } from './offer.ts';
 
-  const page = useWorkspace();
-  const sharing = sharingOf(page);
-  let busy = $state(false);
-  let errorMessage = $state('');
-  let progress = $state<{ done: number; total: number }>();
+  let { offer, onclose }: { offer: Offer; onclose: () => void } = $props();
+  const { files, layout } = useFeatures();
+  const operation = new Operation();
+  // svelte-ignore state_referenced_locally
+  const { file, origin, source, settings, note, sentences, warnings, manifests, omissions, title: suggested } = offer;
+  const needsConsent = needsProgressConsent(settings);
+  let title = $state(suggested);
+  let withProgress = $state(!needsConsent);
+  /** Set once the sandbox is stored, so that a retry does not create another. */
+  let createdId: string | undefined;
 
-  const offered = $derived(sharing.offered);
-  const content = $derived(offered?.content);
-  const note = $derived(content && 'note' in content ? content.note : '');
-  const manifests = $derived(offered?.manifests);
-  const canOpen = $derived(page.cluster?.storage !== undefined && !page.readOnly);
-  const needsSandbox = $derived(separateCluster !== undefined && !offered?.isFork);
-  const etcdIsDown = $derived(page.hasStarted && !page.usesExternalEtcd && !page.processesNow.some(({ role, state }) => role === 'etcd' && state === 'running'));
-  /** Resolves with the sandbox that was set aside earlier, if opening this one deletes it. */
-  const dropped = $derived.by(() => {
-    const storage = page.cluster?.storage;
-    return offered && !storage?.wasHere(offered.file) ? storage?.setAside() : undefined;
-  });
+  const existing = $derived(source ? sandboxes.all.find((each) => each.source === source) : undefined);
+  const isFull = $derived(operation.error instanceof NoSpaceError);
 
-  onMount(() => {
-    const look = () => void sharing.readAddress();
-    look();
-    addEventListener('hashchange', look);
-    return () => removeEventListener('hashchange', look);
-  });
-
-  $effect(() => {
-    const file = page.offeredFile;
-    if (!file) return;
-    page.offeredFile = undefined;
-    void sharing.offer(file);
-  });
-
-  $effect(() => {
-    if (page.cluster) void sharing.arrive();
-  });
-
-  async function open() {
-    busy = true;
-    errorMessage = '';
-    try {
-      await sharing.accept({ onProgress: (done, total) => (progress = { done, total }) });
-    } catch (error) {
-      errorMessage = `The sandbox was not opened: ${messageOf(error)}.`;
-      progress = undefined;
-      busy = false;
-    }
+  /** Until here the link stays in the URL, so that a reload offers it again. */
+  function enter(id: string) {
+    removeLinkFromUrl();
+    return leaveFor({ files }, id);
   }
+
+  const resume = (id: string) => (id === currentSandbox.id ? onclose() : operation.run('Opening…', () => enter(id)));
+
+  const create = () =>
+    operation.run('Opening…', async () => {
+      const details = { title: title.trim() || suggested, ...(source && { source }), ...(origin === 'fork' && { forkOf: currentSandbox }) };
+      const { id } = sandboxes.all.find((each) => each.id === createdId) ?? (await operation.transfer((options) => importSandbox(file, { ...options, ...details })));
+      createdId = id;
+      try {
+        if (withProgress) mergeProgress(settings, id);
+      } catch {
+        withProgress = false;
+        throw new Error('the sandbox is stored, but its lesson progress does not fit in this browser. You can open it without');
+      }
+      return enter(id);
+    });
 </script>
 
-{#if offered || sharing.refused}
-  <Dialog title={offered ? 'Open this cluster?' : 'This cluster cannot be opened'} variant="prompt" oncancel={(event) => busy && event.preventDefault()} onclose={() => sharing.decline()}>
-    {#if sharing.refused}
-      <p role="alert">{sharing.refused}</p>
-      <footer><button type="button" class="btn primary" onclick={() => sharing.decline()}>Keep my cluster</button></footer>
-    {:else if offered}
-      {#if note}<blockquote>{note}</blockquote>{/if}
-      <ul>
-        {#each offered.sentences as sentence, i (i)}<li>{sentence}</li>{/each}
-      </ul>
-      {#if manifests}
-        <details>
-          <summary>Review the manifests</summary>
-          <pre class="mono scroll">{manifests}</pre>
-        </details>
-      {/if}
-      <h3 id="omissions-title">Not included</h3>
-      <ul class="omissions" aria-labelledby="omissions-title">
-        {#each offered.omissions as omission (omission)}<li>{omission}</li>{/each}
-      </ul>
-      {#if needsSandbox}
-        <p class="trouble">Files and links open only in your sandbox. Choose <strong>Back to my sandbox</strong> first.</p>
-      {:else if separateCluster}
-        <p class="own">
-          The fork opens as another separate cluster, without the images that you built or imported. Your browser's Back button returns to the original.
-          <strong>Any previous fork is deleted, even if it is open now.</strong>
-        </p>
-      {:else if etcdIsDown}
-        <p class="trouble">No etcd member is running, so your own cluster, files and progress cannot be backed up and will be deleted. To keep them, start etcd first.</p>
-      {:else}
-        <p class="own">
-          Your own cluster, files and progress are backed up in this browser. To restore them, use <strong>Save or open a sandbox</strong> in the top bar's menu.
-          {#await dropped then previous}{#if previous}<strong>Your previous backup will be deleted.</strong>{/if}{/await}
-        </p>
-      {/if}
-      {#if progress}<TransferProgress {...progress} />{/if}
-      {#if !canOpen}<p class="own">{page.readOnly ? 'The cluster is running in another tab of this browser. Open the link there, or move the cluster to this tab first.' : 'Your cluster is still starting.'}</p>{/if}
-      {#if errorMessage}<p class="trouble" role="alert">{errorMessage}</p>{/if}
-      <footer>
-        <button type="button" class="btn primary" disabled={busy || !canOpen || needsSandbox} onclick={open}>{busy ? 'Opening…' : 'Open cluster'}</button>
-        <button type="button" class="btn" disabled={busy} onclick={() => sharing.decline()}>Keep my cluster</button>
-      </footer>
+<Dialog title={isFull ? 'Not enough space' : 'Open this cluster?'} variant="prompt" oncancel={operation.onEscape} {onclose}>
+  {#if !isFull}
+    {#if note}<blockquote>{note}</blockquote>{/if}
+    <ul>
+      {#each sentences as sentence, i (i)}<li>{sentence}</li>{/each}
+      {#each warnings as warning (warning)}<li class="warn">{warning}</li>{/each}
+    </ul>
+    {#if manifests}
+      <details>
+        <summary>Review the manifests</summary>
+        <pre class="mono scroll">{manifests}</pre>
+      </details>
     {/if}
-  </Dialog>
-{/if}
-
-{#if sharing.note || sharing.progress}
-  <aside aria-label="Shared cluster">
-    <Icon name="info" />
-    <p>{#if sharing.note}<q>{sharing.note}</q>{/if} <span role="status">{sharing.progress}</span></p>
-    <button type="button" class="icon-btn" aria-label="Dismiss" onclick={() => sharing.dismiss()}><Icon name="close" /></button>
-  </aside>
-{/if}
+    <h3 id="omissions-title">Not included</h3>
+    <ul class="omissions" aria-labelledby="omissions-title">
+      {#each omissions as omission (omission)}<li>{omission}</li>{/each}
+    </ul>
+    {#if existing}
+      <p>You already opened this link as <strong>{existing.title}</strong>. Continue there, or start again in a new copy.</p>
+    {:else}
+      <p>It opens as a new sandbox. <strong>{sandboxes.currentTitle}</strong> is kept{layout.shows('bar') ? ': to return, click the name in the top bar' : ''}.</p>
+      <label class="hstack">Name <input class="field fill-width" maxlength={maxTitleLength} placeholder={suggested} bind:value={title} onkeydown={({ key, isComposing }) => key === 'Enter' && !isComposing && create()} /></label>
+    {/if}
+    {#if needsConsent}
+      <label class="hstack"><input type="checkbox" bind:checked={withProgress} />Add its lesson progress to mine. My own progress is kept either way.</label>
+    {/if}
+  {/if}
+  <OperationStatus {operation} showError={false} />
+  {#if operation.error}<SandboxError error={operation.error} />{/if}
+  <footer class="wrap-row">
+    {#if existing && !isFull}
+      <button type="button" class="btn primary" disabled={operation.busy} onclick={() => resume(existing.id)}>Continue</button>
+      <button type="button" class="btn" disabled={operation.busy} onclick={create}>Open a new copy</button>
+    {:else}
+      <button type="button" class="btn primary" disabled={operation.busy} onclick={create}>{isFull ? 'Try again' : 'Open cluster'}</button>
+    {/if}
+    <button type="button" class="btn" disabled={operation.busy} onclick={onclose}>Cancel</button>
+  </footer>
+</Dialog>
 
 <style>
   blockquote {
@@ -127,6 +104,10 @@
   li {
     padding: 3px 0;
     overflow-wrap: anywhere;
+  }
+
+  .warn {
+    color: var(--waiting);
   }
 
   h3 {
@@ -155,40 +136,20 @@
     white-space: pre-wrap;
   }
 
-  .own {
-    margin-top: 10px;
-    color: var(--ink-2);
-  }
-
-  .trouble {
-    margin-top: 10px;
-    color: var(--failed);
-  }
-
-  footer {
-    display: flex;
-    gap: 8px;
-    margin-top: 18px;
-  }
-
-  aside {
-    flex: none;
-    display: flex;
-    align-items: center;
-    gap: 10px;
-    padding: 7px 14px;
-    border-bottom: 1px solid var(--line);
-    background: var(--accent-soft);
-    font-size: var(--t-s);
-  }
-
-  aside p {
-    flex: 1;
-    min-width: 0;
+  p {
+    margin-top: 12px;
+    padding-top: 12px;
+    border-top: 1px solid var(--line);
     overflow-wrap: anywhere;
   }
 
-  q {
-    font-weight: 600;
+  label {
+    gap: 8px;
+    margin-top: 10px;
+  }
+
+  footer {
+    gap: 8px;
+    margin-top: 18px;
   }
 </style>

@@ -1,13 +1,17 @@
 <!-- Shares the cluster as a link, or as a file if the link would be too long. -->
 <script lang="ts">
   import { packSandbox } from '../../cluster/persistence/sandbox-file.ts';
+  import { withEntries } from '../../cluster/persistence/sandbox-files.ts';
+  import { exportEntries } from '../../files/archive.ts';
+  import { formatSize } from '../../lib/encoding/bytes.ts';
   import { messageOf } from '../../lib/errors.ts';
   import { counted } from '../common/counted.ts';
   import Dialog from '../common/Dialog.svelte';
   import { download } from '../common/download.ts';
   import Icon from '../common/Icon.svelte';
+  import { lessonStash } from '../editor/files.svelte.ts';
+  import { useFeatures } from '../state/features.ts';
   import { addressOf, type Part, parts, viewIn } from '../state/parts.ts';
-  import { useWorkspace } from '../state/workspace.svelte.ts';
   import { viewIds } from '../views/ids.ts';
   import { isAvailable, views } from '../views/registry.ts';
   import { countObjects } from './contents.ts';
@@ -15,34 +19,41 @@
   import { longestLink, safeLink } from './link.ts';
   import { sharingOf } from './sharing.svelte.ts';
 
-  const page = useWorkspace();
-  const sharing = sharingOf(page);
+  const features = useFeatures();
+  const { commands, connection, dialogs, faults, files, layout } = features;
+  const sharing = sharingOf(features);
   let note = $state('');
   let faulty = $state(true);
   let stepwise = $state(true);
+  let withFiles = $state(true);
+  /** Without the work on other lessons, which the editor hides, and the folders above it. */
+  const entries = exportEntries(files.tree).filter(({ path }) => !path.startsWith(`${lessonStash}/`) && !`${lessonStash}/`.startsWith(`${path}/`));
+  const fileCount = entries.filter(({ type }) => type !== 'directory').length;
   let made = $state.raw<{ file: Blob; link: string; secrets: number; objects: number; steps: number } | undefined>();
   let errorMessage = $state('');
   let copied = $state(false);
   let field: HTMLInputElement | undefined = $state();
   let turn = 0;
+  /** Large files take seconds to compress, so keystrokes in the note must not pack in parallel. */
+  let packing: Promise<unknown> = Promise.resolve();
   /** Cached, because editing the note does not change the recipe. */
   const read = new Map<boolean, ReturnType<typeof sharing.recipe>>();
   /** The panes to show when embedded. */
   let shown = $state<Part[]>(['bar', 'picture', 'terminal']);
   const names = Object.entries(parts) as [Part, string][];
-  let view = $state(isAvailable(page.layout.view, page) ? page.layout.view : 'cluster');
-  const link = $derived(made && view !== viewIn(location.search) ? addressOf(made.link, page.layout.parts, view) : (made?.link ?? ''));
+  let view = $state(isAvailable(layout.view, features) ? layout.view : 'cluster');
+  const link = $derived(made?.link && view !== viewIn(location.search) ? addressOf(made.link, layout.parts, view) : (made?.link ?? ''));
 
-  const then = $derived(page.past);
-  const broken = $derived(page.processes.filter(({ state }) => state === 'killed').length + page.faults.cuts.length + page.cutOff.size + page.faults.troubles.size);
-  const fits = $derived(made !== undefined && link.length <= longestLink);
+  const then = $derived(connection.past);
+  const broken = $derived(connection.processes.filter(({ state }) => state === 'killed').length + faults.cuts.length + faults.cutOff.size + faults.troubles.size);
+  const fits = $derived(link !== '' && link.length <= longestLink);
   const length = $derived(link.length.toLocaleString('en'));
 
   $effect(() => {
-    void make(note, faulty, stepwise);
+    void make(note, faulty, stepwise, withFiles ? entries : []);
   });
 
-  async function make(words: string, withFaults: boolean, bySteps: boolean) {
+  async function make(words: string, withFaults: boolean, bySteps: boolean, included: typeof entries) {
     const mine = ++turn;
     copied = false;
     try {
@@ -51,8 +62,12 @@
       const whole = await reading;
       const sound = { faults: { killed: [], cuts: [] }, ...(whole.actions && { actions: whole.actions.filter(({ faults }) => !faults) }) };
       const recipe = { ...whole, note: words.trim(), ...(withFaults ? {} : sound) };
-      const file = await packSandbox(recipe);
-      const url = await sharing.linkTo(file);
+      await packing;
+      if (mine !== turn) return;
+      const packed = packSandbox(withEntries(recipe, included));
+      packing = packed.catch(() => {});
+      const file = await packed;
+      const url = file.size > longestLink ? '' : await sharing.linkTo(file);
       if (mine !== turn) return;
       const { actions = [] } = recipe;
       made = { file, link: url, ...countObjects(recipe), steps: actions.filter(({ apply, remove, faults }) => apply || remove || faults).length };
@@ -67,14 +82,14 @@
 
   async function take() {
     try {
-      taken = (await exportManifests(page)) ?? null;
+      taken = (await exportManifests({ commands, connection })) ?? null;
     } catch (error) {
       errorMessage = messageOf(error);
     }
   }
 
   const frame = $derived(
-    made && `<iframe src="${addressOf(made.link, names.map(([part]) => part).filter((part) => shown.includes(part)), view)}" title="Drydock" width="100%" height="640"></iframe>`,
+    made?.link && `<iframe src="${addressOf(made.link, names.map(([part]) => part).filter((part) => shown.includes(part)), view)}" title="Drydock" width="100%" height="640"></iframe>`,
   );
 
   async function copy() {
@@ -89,39 +104,40 @@
   }
 </script>
 
-<Dialog title="Share this cluster{then ? ' at the selected time' : ''}" width={540} onclose={() => (page.shareOpen = false)}>
-  <p>Anyone who opens the link gets their own cluster with the same objects and files. The link contains all the data, and nothing is uploaded. Volume contents, files on nodes (such as static pod manifests) and imported images are not included: for those, save the sandbox to a file.</p>
+<Dialog title="Share this cluster{then ? ' at the selected time' : ''}" width={540} onclose={() => (dialogs.shareOpen = false)}>
+  <p>Anyone who opens the link gets a new sandbox with the same objects and files. The link contains all the data, and nothing is uploaded. Volume contents, files on nodes (such as static pod manifests) and imported images are not included: for those, save the sandbox to a file.</p>
   <label class="note">
     <span>Message (optional)</span>
     <textarea class="field" rows="2" maxlength="500" placeholder="It is broken. Can you fix it?" bind:value={note}></textarea>
   </label>
   <label class="check"><input type="checkbox" bind:checked={stepwise} />Replay my actions when the link is opened (needed to reproduce a stalled rollout)</label>
+  {#if fileCount > 0}<label class="check"><input type="checkbox" bind:checked={withFiles} />Include my {counted(fileCount, 'file')}</label>{/if}
   {#if broken > 0}<label class="check"><input type="checkbox" bind:checked={faulty} />Include active faults, such as killed processes and network partitions</label>{/if}
   {#if made}
     {#if fits}
       <label class="check">
         Initial view
         <select class="field" bind:value={view} onchange={() => (copied = false)}>
-          {#each viewIds.filter((id) => isAvailable(id, page)) as id (id)}<option value={id}>{views[id].title}</option>{/each}
+          {#each viewIds.filter((id) => isAvailable(id, features)) as id (id)}<option value={id}>{views[id].title}</option>{/each}
         </select>
       </label>
       <div class="link">
-        <input class="field mono" aria-label="Link" readonly value={link} bind:this={field} onfocus={() => field?.select()} />
+        <input class="field mono fill-width" aria-label="Link" readonly value={link} bind:this={field} onfocus={() => field?.select()} />
         <button type="button" class="btn primary" onclick={copy}><Icon name={copied ? 'check' : 'copy'} size={14} />{copied ? 'Copied' : 'Copy'}</button>
       </div>
       <p class="small">{made.objects} object{made.objects === 1 ? '' : 's'}{made.steps > 1 ? ` and ${made.steps} steps` : ''} in {length} characters.{link.length > safeLink ? ' Some chat apps truncate links this long. If so, share a file instead.' : ''}</p>
       <details>
         <summary>Embed in a web page</summary>
-        <fieldset>
+        <fieldset class="wrap-row">
           <legend class="visually-hidden">Panes to show</legend>
-          {#each names as [part, name] (part)}<label><input type="checkbox" value={part} bind:group={shown} />{name}</label>{/each}
+          {#each names as [part, name] (part)}<label class="hstack"><input type="checkbox" value={part} bind:group={shown} />{name}</label>{/each}
         </fieldset>
         <textarea class="field mono" rows="4" aria-label="Embed code" readonly value={frame} onfocus={(event) => event.currentTarget.select()}></textarea>
       </details>
     {:else}
-      <p class="small">The link would be {length} characters long, and the limit is {longestLink.toLocaleString('en')}. Share a file instead.</p>
+      <p class="small">This is too much for a link, which holds {longestLink.toLocaleString('en')} characters. Share it as a file ({formatSize(made.file.size)}){withFiles && fileCount > 0 ? ', or leave out your files' : ''}.</p>
     {/if}
-    {#if made.secrets > 0}<p class="warn"><Icon name="warning" size={14} />This shares {counted(made.secrets, 'Secret')}, including {made.steps > 1 ? 'current and earlier values' : 'the values'}.</p>{/if}
+    {#if made.secrets > 0}<p class="warn hstack"><Icon name="warning" size={14} />This shares {counted(made.secrets, 'Secret')}, including {made.steps > 1 ? 'current and earlier values' : 'the values'}.</p>{/if}
     <details>
       <summary>Export to another cluster</summary>
       <p class="small">One manifest with your objects, for kind or any other cluster.</p>
@@ -138,7 +154,7 @@
   {:else if !errorMessage}
     <p class="small">Reading the cluster…</p>
   {/if}
-  {#if errorMessage}<p class="warn" role="alert">{errorMessage}</p>{/if}
+  {#if errorMessage}<p class="warn hstack" role="alert">{errorMessage}</p>{/if}
   <footer>
     <button type="button" class="btn" class:primary={made && !fits} disabled={!made} onclick={() => made && download('drydock-shared.sandbox', made.file)}>Save as a file</button>
   </footer>
@@ -179,11 +195,6 @@
     gap: 8px;
   }
 
-  .link input {
-    flex: 1;
-    min-width: 0;
-  }
-
   details {
     margin-top: 10px;
   }
@@ -193,8 +204,6 @@
   }
 
   fieldset {
-    display: flex;
-    flex-wrap: wrap;
     gap: 4px 14px;
     margin: 8px 0;
     border: 0;
@@ -202,8 +211,6 @@
   }
 
   fieldset label {
-    display: flex;
-    align-items: center;
     gap: 6px;
   }
 
@@ -228,8 +235,6 @@
   }
 
   .warn {
-    display: flex;
-    align-items: center;
     gap: 8px;
     margin-top: 8px;
     color: var(--waiting);

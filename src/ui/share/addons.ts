@@ -7,8 +7,11 @@ import { addonSpecOf } from '../../api/addon-state.ts';
 import type { ClusterConfig } from '../../cluster/config/config.ts';
 import type { RecipeSteps } from '../../cluster/persistence/sandbox-recipe.ts';
 import { sleep } from '../../env/clock.ts';
+import { loadModule } from '../../env/load-module.ts';
 import type { KubectlIo } from '../../kubectl/io.ts';
+import type { KubeObject } from '../../kubectl/object.ts';
 import { messageOf } from '../../lib/errors.ts';
+import { addonLinkSteps } from '../addons/registry.ts';
 
 /** Replaces the add-ons that the cluster started with by those that it has now. */
 export async function withCurrentAddons(config: ClusterConfig, fetch: KubectlIo['fetch']): Promise<ClusterConfig> {
@@ -48,4 +51,25 @@ export function addonsReady(
 ): Promise<string> {
   const options = { now: () => clock.now(), sleep: () => sleep(clock, 500) };
   return waitForAddons(addonClient(fetch), withDependencies(addons), ['Ready'], options).then(() => '', messageOf);
+}
+
+/** How a link recreates custom resources whose effect depends on their history. */
+export interface LinkSteps {
+  /** The earlier versions of objects in `state`, oldest first, and what they create that must be deleted afterwards. */
+  history(
+    state: KubeObject[],
+    fetch: KubectlIo['fetch'],
+  ): Promise<{ versions: [KubeObject, KubeObject[]][]; placeholders: KubeObject[] }>;
+  /** Whether the next version may be applied. */
+  isSettled(fetch: KubectlIo['fetch']): Promise<boolean>;
+}
+
+/** The states to apply in order, of which the last is `state`, and the objects to delete afterwards. */
+export async function addonHistory(state: KubeObject[], fetch: KubectlIo['fetch']) {
+  const used = addonLinkSteps.filter(({ apiVersion }) => state.some((object) => object.apiVersion === apiVersion));
+  const histories = await Promise.all(used.map(async ({ load }) => (await loadModule(load)).history(state, fetch)));
+  const versions = new Map(histories.flatMap((each) => each.versions));
+  const length = 1 + Math.max(0, ...[...versions.values()].map((each) => each.length));
+  const states = Array.from({ length }, (_, i) => state.map((object) => versions.get(object)?.[i] ?? object));
+  return { states, placeholders: histories.flatMap((each) => each.placeholders) };
 }

@@ -1,10 +1,12 @@
 // Describes what opening a sandbox will do, without running any of it.
 
-import { exceededLimit, parseAllDocuments } from '../../api/yaml-parser.ts';
+import { exceededLimit, parseAllDocuments } from '../../api/serializer/yaml-parser.ts';
 import { type DataIndex, type SandboxContent, sizeOfData } from '../../cluster/persistence/sandbox-file.ts';
+import { entriesOf } from '../../cluster/persistence/sandbox-files.ts';
 import type { FaultState, SandboxRecipe } from '../../cluster/persistence/sandbox-recipe.ts';
 import type { ProcessFaults } from '../../env/process-faults.ts';
 import { formatDuration, formatList } from '../../explain/explanation.ts';
+import { nameOf as editorNameOf } from '../../files/path.ts';
 import { formatMegabytes } from '../../lib/encoding/bytes.ts';
 import { isObject } from '../../lib/is-object.ts';
 import { counted } from '../common/counted.ts';
@@ -16,23 +18,34 @@ export function contentsOf(sandbox: SandboxContent | SandboxRecipe): string[] {
   return 'store' in sandbox ? contentsOfWhole(sandbox) : contentsOfRecipe(sandbox);
 }
 
-/** Where a sandbox comes from. One that was set aside still has its volumes in this browser. */
-export type Origin = 'elsewhere' | 'fork' | 'set aside';
+export type Origin = 'link' | 'file' | 'fork';
 
 /** What the original cluster may have had and the opened one will not. */
 export function omissionsOf(sandbox: SandboxContent | SandboxRecipe, origin: Origin): string[] {
   const data = 'store' in sandbox ? sandbox.data : undefined;
-  const hasDisks = origin === 'set aside' || data?.disks !== undefined;
+  const hasDisks = data?.disks !== undefined;
   return [
     !hasDisks && 'The contents of PersistentVolumes and volume snapshots. Volumes start empty.',
     hasDisks
-      ? 'Node files under system directories such as /tmp and /var, even if mounted as a hostPath.'
+      ? 'Node files that do not survive a restart, such as those in /tmp, even if mounted as a hostPath.'
       : 'Files on nodes, including hostPath volumes and static pod manifests.',
-    origin === 'elsewhere' && !data && 'Images imported from files or built here. Import or build them again.',
+    origin !== 'fork' && !data && 'Images imported from files or built here. Import or build them again.',
     'Container file systems, emptyDir volumes and logs. All containers restart.',
-    origin === 'elsewhere' &&
+    origin !== 'fork' &&
       'store' in sandbox &&
-      'The cluster CA. Client certificates issued in another browser must be issued again.',
+      'Trust in the original cluster CA. Client certificates issued in another browser must be issued again.',
+  ].filter((sentence) => sentence !== false);
+}
+
+/** Names the startup scripts that a shell would run. Any folder counts, because the home directory may be a link. */
+export function warningsOf(sandbox: SandboxContent | SandboxRecipe, origin: Origin): string[] {
+  if (origin === 'fork') return [];
+  return [
+    entriesOf(sandbox).some(({ path }) => path.endsWith('/.bashrc')) &&
+      'It has a .bashrc, a script that runs before your first terminal command. Open it only if you trust its author.',
+    'store' in sandbox &&
+      Boolean(sandbox.data?.disks?.length) &&
+      'Its node files may include a .bashrc, which runs when you log in with ssh.',
   ].filter((sentence) => sentence !== false);
 }
 
@@ -41,24 +54,26 @@ function contentsOfData({ disks = [], blobs, images }: DataIndex): string[] {
   return [
     disks.length > 0 && `It includes ${formatMegabytes(sizeOfData({ disks }))} of volumes, snapshots and node files.`,
     images.length > 0 &&
-      `It imports ${counted(images.length, 'image')} (${formatMegabytes(sizeOfData({ blobs }))}) into this browser: ${names}.`,
+      `It imports ${counted(images.length, 'image')} (${formatMegabytes(sizeOfData({ blobs }))}): ${names}.`,
   ].filter((sentence) => sentence !== false);
 }
 
-function contentsOfWhole({ now, kept, store, data }: SandboxContent): string[] {
-  const files = Object.keys(kept).filter((key) => key.startsWith('drydock/file/'));
+function contentsOfFiles(sandbox: SandboxContent | SandboxRecipe): string[] {
+  const names = entriesOf(sandbox).flatMap(({ type, path }) => (type === 'directory' ? [] : editorNameOf(path)));
+  return names.length > 0 ? [`It has ${counted(names.length, 'file')}: ${listed(names)}.`] : [];
+}
+
+function contentsOfWhole(content: SandboxContent): string[] {
+  const { now, store, data } = content;
   return [
     `It is a snapshot of a cluster taken on ${new Date(now).toISOString().slice(0, 16).replace('T', ' at ')} UTC, with ${Math.max(1, Math.round(store.length / 1000))} kB of objects. The cluster resumes from that state.`,
     ...(data ? contentsOfData(data) : []),
-    ...(files.length > 0
-      ? [
-          `It adds ${counted(files.length, 'file')} to the editor: ${listed(files.map((key) => key.slice('drydock/file/'.length)))}.`,
-        ]
-      : []),
+    ...contentsOfFiles(content),
   ];
 }
 
-function contentsOfRecipe({ config, files, manifests, faults, actions = [] }: SandboxRecipe): string[] {
+function contentsOfRecipe(recipe: SandboxRecipe): string[] {
+  const { config, manifests, faults, actions = [] } = recipe;
   const workers = config.nodes.filter(({ role }) => role === 'worker').length;
   const sentences = [
     config.kubeadm
@@ -73,8 +88,7 @@ function contentsOfRecipe({ config, files, manifests, faults, actions = [] }: Sa
     if (addons.length > 0) sentences.push(`It ${verb} ${counted(addons.length, 'add-on')}: ${listed(addons)}.`);
   const mapped = Object.entries(config.imageMap ?? {}).map(([from, to]) => `${from} with ${to}`);
   if (mapped.length > 0) sentences.push(`It replaces ${counted(mapped.length, 'image')}: ${listed(mapped)}.`);
-  const names = Object.keys(files);
-  if (names.length > 0) sentences.push(`It adds ${counted(names.length, 'file')} to the editor: ${listed(names)}.`);
+  sentences.push(...contentsOfFiles(recipe));
   const objects = objectsIn(manifests);
   if (objects.length > 0)
     sentences.push(`It creates ${counted(objects.length, 'object')}: ${listed(objects.map(nameOf))}.`);
@@ -120,9 +134,19 @@ export const manifestsOf = ({ manifests, actions = [] }: SandboxRecipe): string 
     .filter(Boolean)
     .join('---\n');
 
+const appliedObjects = ({ manifests, actions = [] }: SandboxRecipe): Loose[] =>
+  [manifests, ...actions.map(({ apply = '' }) => apply)].flatMap(objectsIn);
+
+/** The kind and name of a recipe's first workload, or else of its first object. */
+export function mainObjectOf(recipe: SandboxRecipe): string | undefined {
+  const all = appliedObjects(recipe);
+  const main = all.find((object) => imagesIn(object).length > 0) ?? all[0];
+  return main && nameOf(main);
+}
+
 /** How many objects a recipe makes or changes, and how many of them are Secrets. */
-export function countObjects({ manifests, actions = [] }: SandboxRecipe): { objects: number; secrets: number } {
-  const all = [manifests, ...actions.map(({ apply = '' }) => apply)].flatMap(objectsIn);
+export function countObjects(recipe: SandboxRecipe): { objects: number; secrets: number } {
+  const all = appliedObjects(recipe);
   const namespaceOf = ({ metadata }: Loose) => (isObject(metadata) ? metadata['namespace'] : '');
   const distinct = [...new Map(all.map((object) => [`${nameOf(object)} ${namespaceOf(object)}`, object])).values()];
   return { objects: distinct.length, secrets: distinct.filter(({ kind }) => kind === 'Secret').length };

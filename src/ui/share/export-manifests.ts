@@ -2,18 +2,18 @@
 
 import type { ExportedManifests } from '../../kubectl/export/take-along.ts';
 import { download } from '../common/download.ts';
-import type { Workspace } from '../state/workspace.svelte.ts';
+import type { Features } from '../state/features.ts';
 
 /** Resolves with the export, or undefined if it is empty. `fetch` may read a past revision. */
 export async function exportManifests(
-  page: Workspace,
-  fetch = page.past?.fetch,
+  page: Pick<Features, 'commands' | 'connection'>,
+  fetch = page.connection.past?.fetch,
 ): Promise<ExportedManifests | undefined> {
   const [kubectlModule, { loadedImages }] = await Promise.all([
-    page.loadKubectl(),
+    page.commands.loadKubectl(),
     import('../../cluster/persistence/load-image.ts'),
   ]);
-  const io = { ...page.kubectlIo(fetch), stdout: () => {}, stderr: () => {} };
+  const io = { ...page.commands.kubectlIo(fetch), stdout: () => {}, stderr: () => {} };
   const taken = await kubectlModule.exportManifests(io, await loadedImages());
   if (!taken.text) return undefined;
   download('cluster.yaml', taken.text);

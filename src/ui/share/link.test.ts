@@ -4,6 +4,7 @@ import { packSandbox, unpackSandbox } from '../../cluster/persistence/sandbox-fi
 import type { SandboxRecipe } from '../../cluster/persistence/sandbox-recipe.ts';
 import { contentsOf, omissionsOf } from './contents.ts';
 import { linkTo, sandboxIn } from './link.ts';
+import { readOffer } from './offer.ts';
 
 const manifests = `apiVersion: v1
 kind: List
@@ -36,11 +37,25 @@ test('a link carries a sandbox in its fragment', async () => {
 test('what a sandbox will do is said in sentences, down to what hides in lists and templates', () => {
   expect(contentsOf(recipe)).toEqual([
     'It starts an empty cluster with 3 etcd members and 2 nodes.',
-    'It adds 1 file to the editor: web.yaml.',
+    'It has 1 file: web.yaml.',
     'It creates 3 objects: Secret key, CronJob tick and Pod web.',
     'Then it kills etcd-1 and disconnects node-2 from the network.',
     'It runs containers in this page from the images alpine, busybox:1.36 and nginx.',
   ]);
+});
+
+test('a sandbox is named after its note, its file or its first workload', async () => {
+  const [noted, plain] = [await packSandbox(recipe), await packSandbox({ ...recipe, note: ' ' })];
+  expect((await readOffer(noted, 'link')).title).toBe('größe 🌊');
+  expect((await readOffer(new File([plain], 'week 3.sandbox'), 'file')).title).toBe('week 3');
+  expect((await readOffer(plain, 'link')).title).toBe('Shared CronJob tick');
+});
+
+test('a .bashrc from somebody else gets a warning', async () => {
+  const file = await packSandbox({ ...recipe, files: { '.bashrc': 'alias k=kubectl' } });
+  expect((await readOffer(file, 'link')).warnings).toEqual([expect.stringContaining('.bashrc')]);
+  expect((await readOffer(file, 'fork')).warnings).toEqual([]);
+  expect((await readOffer(await packSandbox(recipe), 'file')).warnings).toEqual([]);
 });
 
 test('a link with deeply nested YAML is refused', () => {
@@ -53,9 +68,8 @@ test('links, older files and forks list the data that they lack', () => {
     omissionsOf(...args)
       .join()
       .match(/PersistentVolumes|Files on nodes|Images/g);
-  expect(lacks(recipe, 'elsewhere')).toEqual(['PersistentVolumes', 'Files on nodes', 'Images']);
-  expect(lacks(old, 'elsewhere')).toEqual(['PersistentVolumes', 'Files on nodes', 'Images']);
+  expect(lacks(recipe, 'link')).toEqual(['PersistentVolumes', 'Files on nodes', 'Images']);
+  expect(lacks(old, 'file')).toEqual(['PersistentVolumes', 'Files on nodes', 'Images']);
   expect(lacks(old, 'fork')).toEqual(['PersistentVolumes', 'Files on nodes']);
-  expect(lacks(old, 'set aside')).toBeNull();
-  expect(lacks({ ...old, data: { disks: [], blobs: [], images: [] } }, 'elsewhere')).toBeNull();
+  expect(lacks({ ...old, data: { disks: [], blobs: [], images: [] } }, 'file')).toBeNull();
 });

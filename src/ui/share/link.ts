@@ -26,3 +26,7 @@ export function sandboxIn(fragment: string): Blob | undefined {
     throw new Error('The link is damaged: it contains invalid characters.');
   }
 }
+
+export function removeLinkFromUrl(): void {
+  if (location.hash.startsWith(`#${name}`)) history.replaceState(null, '', location.pathname + location.search);
+}

@@ -5,6 +5,7 @@ import { defaultClusterConfig } from '../../cluster/config/config.ts';
 import { startSimulatedCluster } from '../../cluster/in-process/in-process-cluster.ts';
 import type { RecipeSteps } from '../../cluster/persistence/sandbox-recipe.ts';
 import { createMemoryDisks } from '../../env/simulated/memory-disk.ts';
+import { memoryFiles } from '../../files/memory-files.ts';
 import * as kubectlModule from '../../kubectl/index.ts';
 import { createKubeconfig } from '../../kubectl/kubeconfig.ts';
 import { isYours } from '../../trace/event.ts';
@@ -34,7 +35,7 @@ async function open(seed: number) {
   });
   const io = {
     fetch: cluster.fetch,
-    files: { read: async () => undefined, list: async () => [] },
+    files: memoryFiles(),
     clock: { now: () => simulation.now(), after: (ms: number, then: () => void) => simulation.after(ms, then) },
     config: createKubeconfig(),
   };

@@ -4,7 +4,7 @@
 // history is incomplete.
 
 import type { Pod } from '../../api/generated/types.ts';
-import { fetchAt } from '../../client/at-revision.ts';
+import { fetchAt } from '../../client/rest/at-revision.ts';
 import {
   type Action,
   type FaultState,
@@ -15,8 +15,8 @@ import { type Changes, Changing, stateOf } from '../../kubectl/export/changes.ts
 import { textOf } from '../../kubectl/export/objects.ts';
 import type { KubectlIo } from '../../kubectl/io.ts';
 import type { History, Mark } from '../../trace/history.ts';
+import { addonHistory } from './addons.ts';
 import { describeFaults } from './contents.ts';
-import { revisionHistory } from './revisions.ts';
 import { headStart, readyPods } from './run-recipe.ts';
 
 export interface HistorySource {
@@ -48,7 +48,7 @@ async function initialSteps(
   changing: Changing,
 ): Promise<RecipeSteps> {
   const state = await stateOf({ ...traces.io, fetch }, (node) => traces.processes.has(node));
-  const { states, placeholders } = await revisionHistory(state, fetch);
+  const { states, placeholders } = await addonHistory(state, fetch);
   const [manifests = '', ...updates] = states.map((each) => textOf(changing.to(each).apply));
   const faults = brokenAt(traces, time);
   if (updates.length === 0) return { manifests, faults };

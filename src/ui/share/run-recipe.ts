@@ -3,17 +3,18 @@
 // Machines differ in speed, so each action waits for the recorded number of ready pods, not the recorded delay. During
 // a fault the delay matters for Lease expiry and eviction, so the clock is fast-forwarded.
 
+import { isSystemNamespace } from '../../addons/system-namespaces.ts';
 import type { Node, Pod } from '../../api/generated/types.ts';
-import { isReady } from '../../api/readiness.ts';
-import { isSystemNamespace } from '../../api/system-namespaces.ts';
+import { isReady } from '../../api/helpers/readiness.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { nodeOfProcess } from '../../cluster/config/config.ts';
 import type { Action, FaultState, RecipeSteps } from '../../cluster/persistence/sandbox-recipe.ts';
+import { loadModule } from '../../env/load-module.ts';
 import type { KubectlIo } from '../../kubectl/io.ts';
 import { messageOf } from '../../lib/errors.ts';
+import { addonLinkSteps } from '../addons/registry.ts';
 import { collect, type KubectlModule } from '../state/kubectl.ts';
 import { describeFaults } from './contents.ts';
-import { servingVersion, templatesObserved } from './revisions.ts';
 
 export interface RecipeContext {
   cluster: Pick<Cluster, 'config' | 'clock' | 'faults' | 'fetch' | 'processes'>;
@@ -28,7 +29,8 @@ const [starting, needed, hearing, evicting] = [120_000, 45_000, 2000, 420_000];
 export const headStart = 10_000;
 
 /** Requests are not replayed, so the pods that they caused would never appear. */
-const scalesWithRequests = ({ metadata }: Pod) => metadata.labels?.['serving.knative.dev/revision'] !== undefined;
+const scalesWithRequests = ({ metadata }: Pod) =>
+  addonLinkSteps.some(({ transientPodLabel }) => metadata.labels?.[transientPodLabel] !== undefined);
 
 export const readyPods = (pods: readonly Pod[]): number =>
   pods.filter(
@@ -72,9 +74,18 @@ export async function runAction(context: RecipeContext, action: Action): Promise
     apply && (await insist(context, ['apply', '--force', '--timeout=45s'], apply)),
     remove && (await insist(context, ['delete', '--wait=false', '--ignore-not-found'], remove)),
   ];
-  if (apply?.includes(`apiVersion: ${servingVersion}`))
-    await until(context, needed, () => templatesObserved(context.io.fetch).catch(() => false));
+  for (const { apiVersion, load } of addonLinkSteps) {
+    if (!apply?.includes(`apiVersion: ${apiVersion}`)) continue;
+    const { isSettled } = await loadModule(load);
+    await until(context, needed, () => isSettled(context.io.fetch).catch(() => false));
+  }
   return said.filter(Boolean).join('\n');
+}
+
+/** Injects the faults that were active after the `completed` actions, since a reload clears them. */
+export function restoreFaults({ cluster }: RecipeContext, completed: readonly Action[]): void {
+  const faults = completed.findLast((action) => action.faults)?.faults;
+  if (faults) breakAs(cluster, faults);
 }
 
 function brokenIn(cluster: RecipeContext['cluster']): FaultState {

@@ -1,18 +1,23 @@
 // State for sharing and opening sandboxes, including the setup that continues after the page reloads.
-//
-// Invariant: nothing of an offered sandbox runs before `accept`.
 
-import { clusterUrl, separateCluster } from '../../cluster/browser/separate-cluster.ts';
-import type { TransferOptions } from '../../cluster/cluster.ts';
+import type { Cluster } from '../../cluster/cluster.ts';
 import { processes, withoutExternalHosts } from '../../cluster/config/config.ts';
-import type { SandboxContent } from '../../cluster/persistence/sandbox-file.ts';
 import type { RecipeSteps, SandboxRecipe } from '../../cluster/persistence/sandbox-recipe.ts';
 import type { StoredSeed } from '../../cluster/persistence/stored-config.ts';
+import { sandboxUrl } from '../../cluster/sandboxes/list.ts';
 import { messageOf } from '../../lib/errors.ts';
 import { rewindOf } from '../rewind/rewind.svelte.ts';
+import { sentenceOf } from '../sandboxes/format.ts';
+import type { Features } from '../state/features.ts';
 import { readStored, removeStored, writeStored } from '../state/local-storage.ts';
-import type { Workspace } from '../state/workspace.svelte.ts';
-import { linkTo, sandboxIn } from './link.ts';
+import type { Origin } from './contents.ts';
+import { linkTo, removeLinkFromUrl, sandboxIn } from './link.ts';
+import type { Offer } from './offer.ts';
+
+type Dependencies = Pick<
+  Features,
+  'clock' | 'commands' | 'connection' | 'dialogs' | 'faults' | 'files' | 'lists' | 'traffic'
+>;
 
 interface Arriving extends RecipeSteps {
   note: string;
@@ -20,28 +25,19 @@ interface Arriving extends RecipeSteps {
   done?: number;
 }
 
-interface Offered {
-  file: Blob;
-  content: SandboxContent | SandboxRecipe;
-  isFork: boolean;
-  sentences: string[];
-  omissions: string[];
-  /** All its YAML, for review. */
-  manifests: string;
-}
-
 export class Sharing {
   /** The sandbox awaiting confirmation. */
-  offered = $state.raw<Offered | undefined>();
+  offered = $state.raw<Offer | undefined>();
   /** Why the link or file cannot be opened. */
   refused = $state('');
   /** Setup progress of an opened sandbox. */
   progress = $state('');
   /** The author's note, until dismissed. */
   note = $state(readStored('shared-note', ''));
-  readonly #page: Workspace;
+  readonly #page: Dependencies;
+  #replayingOn: Cluster | undefined;
 
-  constructor(page: Workspace) {
+  constructor(page: Dependencies) {
     this.#page = page;
   }
 
@@ -49,78 +45,50 @@ export class Sharing {
   async readAddress(): Promise<void> {
     try {
       const file = sandboxIn(location.hash);
-      if (file) await this.offer(file, true);
+      if (file) await this.offer(file, 'link');
     } catch (error) {
       this.refused = messageOf(error);
     }
   }
 
-  async offer(file: Blob, fromLink = false): Promise<void> {
+  async offer(file: Blob, origin: Origin): Promise<void> {
     this.refused = '';
     this.offered = undefined;
     try {
-      const [{ unpackSandbox }, { contentsOf, manifestsOf, omissionsOf }] = await Promise.all([
-        import('../../cluster/persistence/sandbox-file.ts'),
-        import('./contents.ts'),
-      ]);
-      const content = await unpackSandbox(file);
-      const storage = this.#page.cluster?.storage;
-      const origin = storage?.wasHere(file) ? 'set aside' : fromLink || file instanceof File ? 'elsewhere' : 'fork';
-      this.offered = {
-        file,
-        content,
-        isFork: origin === 'fork',
-        sentences: contentsOf(content),
-        omissions: omissionsOf(content, origin),
-        manifests: 'store' in content ? '' : manifestsOf(content),
-      };
+      const { readOffer } = await import('./offer.ts');
+      this.offered = await readOffer(file, origin);
     } catch (error) {
-      const why = messageOf(error);
       this.refused =
-        fromLink && why.includes('damaged')
+        origin === 'link' && messageOf(error).includes('damaged')
           ? 'The link is truncated or corrupted. Ask the sender for a new link or a sandbox file.'
-          : `${why.charAt(0).toUpperCase()}${why.slice(1)}.`;
+          : sentenceOf(error);
     }
   }
 
   decline(): void {
     this.offered = undefined;
     this.refused = '';
-    // Remove the sandbox from the URL.
-    if (location.hash) history.replaceState(null, '', location.pathname + location.search);
+    removeLinkFromUrl();
   }
 
-  /** Replaces this sandbox with the offered one and reloads. On failure, rejects and changes nothing. */
-  async accept(options?: TransferOptions): Promise<void> {
-    const storage = this.#page.cluster?.storage;
-    if (!storage) throw new Error('the cluster is running in another tab, or has not started yet');
-    if (!this.offered) return;
-    this.#page.files.flush();
-    const { content, isFork } = this.offered;
-    if (separateCluster && isFork && 'store' in content) {
-      const { openFork } = await import('../../cluster/persistence/separate-fork.ts');
-      return openFork(separateCluster, content);
-    }
-    await storage.open(this.offered.file, options);
-    this.decline();
-    location.reload();
-  }
-
-  /** A recipe that recreates the displayed state and its faults. `stepwise` includes the user's actions. */
+  /** A recipe that recreates the displayed state and its faults, without files. `stepwise` includes the user's actions. */
   async recipe(stepwise: boolean): Promise<SandboxRecipe> {
     const page = this.#page;
-    const { cluster, past } = page;
+    const { cluster, past } = page.connection;
     if (!cluster) throw new Error('the cluster is still starting');
     const { reconstructSteps, stateAt } = await import('./reconstruct.ts');
     const { canReplay, withCurrentAddons } = await import('./addons.ts');
-    const config = await withCurrentAddons(withoutExternalHosts(cluster.config), page.kubectlIo(past?.fetch).fetch);
+    const config = await withCurrentAddons(
+      withoutExternalHosts(cluster.config),
+      page.commands.kubectlIo(past?.fetch).fetch,
+    );
     const traces = {
-      io: { ...page.kubectlIo(past?.fetch), stdout: () => {}, stderr: () => {} },
-      fetch: page.kubectlIo().fetch,
+      io: { ...page.commands.kubectlIo(past?.fetch), stdout: () => {}, stderr: () => {} },
+      fetch: page.commands.kubectlIo().fetch,
       history: rewindOf(page).history,
       until: past?.time ?? cluster.clock.now(),
       processes: new Set(processes(config).map(({ name }) => name)),
-      isStaticPod: (name: string) => page.nodeOf(name) !== undefined,
+      isStaticPod: (name: string) => page.connection.nodeOf(name) !== undefined,
     };
     // etcd may compact a revision at any time.
     const steps = stepwise ? await reconstructSteps(traces).catch(() => undefined) : undefined;
@@ -129,37 +97,39 @@ export class Sharing {
     return {
       note: '',
       config,
-      files: Object.fromEntries(
-        page.files.list.filter(({ passing }) => !passing).map(({ name, text }) => [name, text]),
-      ),
+      files: {},
       ...way,
       ...(seed !== undefined && { seed }),
     };
   }
 
   async linkTo(file: Blob): Promise<string> {
-    return linkTo(file, clusterUrl(undefined));
+    return linkTo(file, sandboxUrl(undefined));
   }
 
-  /** Runs the opened sandbox's recipe after the reload. */
+  /** Runs the opened sandbox's recipe, or the rest of it after a reload or a move to this tab. */
   async arrive(): Promise<void> {
     const arriving = readStored<Arriving | undefined>('arriving', undefined);
-    const { cluster } = this.#page;
-    if (!arriving || !cluster || this.#page.readOnly || this.progress) return;
+    const { cluster } = this.#page.connection;
+    if (!arriving || !cluster || cluster === this.#replayingOn) return;
+    this.#replayingOn = cluster;
     this.note = arriving.note;
     writeStored('shared-note', arriving.note);
     this.progress = 'Setting up the shared cluster…';
-    const [{ actionsOf, runAction, nodesJoined }, kubectlModule] = await Promise.all([
+    const [{ actionsOf, restoreFaults, runAction, nodesJoined }, kubectlModule] = await Promise.all([
       import('./run-recipe.ts'),
-      this.#page.loadKubectl(),
+      this.#page.commands.loadKubectl(),
     ]);
-    const context = { cluster, kubectlModule, io: this.#page.kubectlIo() };
+    const context = { cluster, kubectlModule, io: this.#page.commands.kubectlIo() };
     const actions = actionsOf(arriving);
     if (actions.length > 0) await nodesJoined(context);
     let errorMessage = arriving.done ? '' : await (await import('./addons.ts')).addonsReady(cluster.config, context.io);
+    restoreFaults(context, actions.slice(0, arriving.done ?? 0));
     for (const [i, action] of [...actions.entries()].slice(arriving.done)) {
       if (actions.length > 1) this.progress = `Setting up the shared cluster: step ${i + 1} of ${actions.length}.`;
       errorMessage = (await runAction(context, action)) || errorMessage;
+      // Another tab has taken over, and continues from the stored step.
+      if (this.#page.connection.cluster !== cluster) return;
       writeStored('arriving', { ...arriving, done: i + 1 });
     }
     removeStored('arriving');
@@ -173,14 +143,14 @@ export class Sharing {
   }
 }
 
-const made = new WeakMap<Workspace, Sharing>();
+const made = new WeakMap<Features['connection'], Sharing>();
 
 /** One instance per workspace. */
-export function sharingOf(page: Workspace): Sharing {
-  let sharing = made.get(page);
+export function sharingOf(page: Dependencies): Sharing {
+  let sharing = made.get(page.connection);
   if (!sharing) {
     sharing = new Sharing(page);
-    made.set(page, sharing);
+    made.set(page.connection, sharing);
   }
   return sharing;
 }

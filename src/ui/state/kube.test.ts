@@ -44,6 +44,29 @@ test.each([
   expect(summarizePod(pod).status).toBe(word);
 });
 
+test.each([
+  [true, 2, 'ready'],
+  [false, 1, 'working'],
+])('counts a native sidecar (ready: %s) as kubectl does', (ready, readyContainers, tone) => {
+  const pod = {
+    metadata: { name: 'web' },
+    spec: {
+      initContainers: [{ name: 'init' }, { name: 'proxy', restartPolicy: 'Always' }],
+      containers: [{ name: 'web' }],
+    },
+    status: {
+      phase: 'Running',
+      initContainerStatuses: [
+        { ...status('init', ended(0)), ready: true, restartCount: 1 },
+        { ...status('proxy', { running: {} }, true), ready, restartCount: 3 },
+      ],
+      containerStatuses: [{ ...status('web', { running: {} }, true), ready: true }],
+    },
+  } as Pod;
+  expect(viewPod(pod)).toMatchObject({ readyContainers, containers: 2, restarts: 3, tone });
+  expect(summarizePod(pod)).toMatchObject({ ready: readyContainers, total: 2, restarts: 3 });
+});
+
 test('ages are those that kubectl prints', () => {
   const hour = 3_600_000;
   expect([192_000, 5.25 * hour, 52 * hour, 400 * 24 * hour].map((age) => ageOf(1, 1 + age))).toEqual([

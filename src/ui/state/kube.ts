@@ -1,6 +1,7 @@
 // API paths by kind, and pod and node status as kubectl prints it.
 
 import type { ContainerStatus, Node, ObjectMeta, Pod } from '../../api/generated/types.ts';
+import { apiPath, pathSegment } from '../../api/paths.ts';
 import { humanDuration } from '../../api/time.ts';
 
 export interface KubeObject {
@@ -50,12 +51,12 @@ export const kinds: Readonly<Record<string, KindInfo>> = {
   PodDisruptionBudget: { prefix: '/apis/policy/v1', resource: 'poddisruptionbudgets', namespaced: true },
 };
 
-/** The path of an object, or undefined for kinds the page does not know. */
+/** The path of an object, or undefined for kinds the page does not know. Throws for an invalid name. */
 export function pathOf(key: ObjectKey): string | undefined {
   const info = kinds[key.kind];
   if (!info) return undefined;
-  const scope = info.namespaced ? `/namespaces/${encodeURIComponent(key.namespace ?? 'default')}` : '';
-  return `${info.prefix}${scope}/${info.resource}/${encodeURIComponent(key.name)}`;
+  const scope = info.namespaced ? apiPath`/namespaces/${key.namespace || 'default'}` : '';
+  return `${info.prefix}${scope}/${info.resource}/${pathSegment(key.name)}`;
 }
 
 /** "namespace/name", or the name alone. */
@@ -84,9 +85,11 @@ export interface PodView {
 /** What a pod is doing, as `kubectl get pods` would put it. */
 export function viewPod(pod: Pod): PodView {
   const statuses = pod.status?.containerStatuses ?? [];
-  const readyContainers = statuses.filter((status) => status.ready).length;
-  const containers = pod.spec.containers.length;
-  const restarts = statuses.reduce((sum, status) => sum + (status.restartCount ?? 0), 0);
+  const sidecars = pod.spec.initContainers?.filter((each) => each.restartPolicy === 'Always').map(({ name }) => name);
+  const counted = statuses.concat(pod.status?.initContainerStatuses?.filter((s) => sidecars?.includes(s.name)) ?? []);
+  const readyContainers = counted.filter((status) => status.ready).length;
+  const containers = pod.spec.containers.length + (sidecars?.length ?? 0);
+  const restarts = counted.reduce((sum, status) => sum + (status.restartCount ?? 0), 0);
   const counts = { readyContainers, containers, restarts };
   const phase = pod.status?.phase ?? 'Pending';
   if (pod.metadata.deletionTimestamp) return { tone: 'leaving', word: 'Terminating', ...counts };

@@ -17,11 +17,6 @@ export interface KubectlModule {
   exportManifests(io: KubectlIo, loaded: readonly string[]): Promise<ExportedManifests>;
   /** Opens a stateful shell. `words` are extra commands that print text. */
   openShell(words?: Record<string, () => string>): Promise<ShellModule>;
-  complete(
-    line: string,
-    cursor: number,
-    io: KubectlIo,
-  ): Promise<{ start: number; candidates: string[]; space: boolean }>;
 }
 
 /** What src/shell offers. */
@@ -34,9 +29,9 @@ export interface ShellModule {
 }
 
 /** Runs a non-interactive command and collects its output. */
-export async function collect(
-  run: (io: KubectlIo) => Promise<number>,
-  io: Omit<KubectlIo, 'stdout' | 'stderr'>,
+export async function collect<Io extends Omit<KubectlIo, 'stdout' | 'stderr'>>(
+  run: (io: Io & Pick<KubectlIo, 'stdout' | 'stderr'>) => Promise<number>,
+  io: Io,
 ): Promise<KubectlResult> {
   const out = new TextDecoder();
   const err = new TextDecoder();

@@ -10,19 +10,19 @@ export type PaneId = 'lesson' | 'editor' | 'picture' | 'panel' | 'inspector';
 /** What can be brought forward. 'picture' is the cluster view, as in `?show=`. */
 export type View = Exclude<PaneId, 'panel'> | BottomPanelTab;
 type NarrowPane = 'picture' | 'timeline' | 'editor' | 'terminal' | 'lesson';
-export const meshViews = ['graph', 'requests', 'traces'] as const;
-export type MeshView = (typeof meshViews)[number];
 export type Theme = 'system' | 'light' | 'dark';
 /** 'screen' scales with the window; 'projector' is large enough for a lecture hall. */
 export type TextSize = 'screen' | 'projector';
 
 /** A port of a Service or Pod, reached through the API server's proxy, or the API itself at the port of `kubectl proxy`. */
 export interface PreviewTarget {
-  kind: 'services' | 'pods' | 'ingresses' | 'gateways' | 'knative' | 'api';
+  kind: 'services' | 'pods' | 'ingresses' | 'published' | 'api';
   namespace: string;
-  /** For an Ingress, the host. For a Gateway or Knative, the origin. */
+  /** For an Ingress, the host. For a host that an add-on publishes, the origin. */
   name: string;
   port: string;
+  /** What serves a published host. */
+  via?: string;
 }
 
 interface Stored {
@@ -93,9 +93,8 @@ export class Layout {
   previewTarget = $state.raw<PreviewTarget | undefined>();
   /** The view in the cluster pane. */
   view = $state<ViewId>('cluster');
-  /** "namespace/name", or '' for the busiest Revision. */
-  chartRevision = $state('');
-  meshView = $state<MeshView>('graph');
+  /** The tab or item that a view shows, if not its default. */
+  viewDetails = $state<Partial<Record<ViewId, string>>>({});
   /** Incremented to focus the terminal. */
   terminalFocus = $state(0);
   /** Incremented to focus the editor. */
@@ -181,20 +180,11 @@ export class Layout {
     if (view !== 'lesson') this.#raise(view);
   }
 
-  showView(view: ViewId): void {
+  showView(view: ViewId, detail?: string): void {
+    if (detail) this.viewDetails[view] = detail;
     this.view = view;
     this.inspectorCovers = false;
     this.show('picture');
-  }
-
-  showMesh(view: MeshView): void {
-    this.meshView = view;
-    this.showView('mesh');
-  }
-
-  showChart(revision: string): void {
-    this.chartRevision = revision;
-    this.showView('autoscaling');
   }
 
   showBottomPanel(tab: BottomPanelTab): void {

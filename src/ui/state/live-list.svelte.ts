@@ -24,7 +24,7 @@ export class LiveList<T extends KubeObject> {
   error = $state('');
   /** Whether `now` holds a response, so that an absent object is known not to exist. */
   loaded = $state(false);
-  readonly #path: string;
+  readonly path: string;
   readonly #kind: { apiVersion: string; kind: string };
   readonly #subscribers = new Set<() => void>();
   #next = new Map<string, T>();
@@ -36,7 +36,7 @@ export class LiveList<T extends KubeObject> {
   /** `isRoutine`: whether a change may wait for the next `catchUp`. */
   constructor(path: string, apiVersion: string, kind: string, isRoutine?: IsRoutine) {
     this.#isRoutine = isRoutine;
-    this.#path = path;
+    this.path = path;
     this.#kind = { apiVersion, kind };
   }
 
@@ -123,7 +123,7 @@ export class LiveList<T extends KubeObject> {
 
   /** Sends one list request. */
   async read(fetch: Fetch, signal?: AbortSignal): Promise<{ items: Map<string, T>; resourceVersion: string }> {
-    const response = await fetch(this.#path, signal ? { signal } : {});
+    const response = await fetch(this.path, signal ? { signal } : {});
     const list = (await response.json()) as { items?: T[]; metadata?: { resourceVersion?: string }; message?: string };
     if (response.status === 410) throw new Expired(list.message);
     if (!response.ok) throw new Error(list.message ?? `the server responded with ${response.status}`);
@@ -133,7 +133,7 @@ export class LiveList<T extends KubeObject> {
 
   async #watch(fetch: Fetch, resourceVersion: string, signal: AbortSignal): Promise<string> {
     const query = `watch=1&allowWatchBookmarks=true&resourceVersion=${encodeURIComponent(resourceVersion)}`;
-    const response = await fetch(`${this.#path}${this.#path.includes('?') ? '&' : '?'}${query}`, { signal });
+    const response = await fetch(`${this.path}${this.path.includes('?') ? '&' : '?'}${query}`, { signal });
     if (response.status === 410) throw new Expired();
     if (!response.ok || !response.body) throw new Error(`the watch request failed with status ${response.status}`);
     let latest = resourceVersion;

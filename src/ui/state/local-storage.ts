@@ -1,13 +1,14 @@
 // Stores JSON values in localStorage under "drydock/". Never throws if storage is blocked or full.
 
-import { scopedKey, unscopedKey } from '../../cluster/browser/separate-cluster.ts';
+import { keysUnder, scopedKey, unscopedKey } from '../../cluster/sandboxes/list.ts';
+import { readSetting, writeSetting } from '../../cluster/sandboxes/settings.ts';
 
 const prefix = 'drydock/';
 
 /** The stored value, or `otherwise` if it is missing or unreadable. */
 export function readStored<T>(key: string, otherwise: T): T {
   try {
-    const text = localStorage.getItem(scopedKey(prefix + key));
+    const text = readSetting(prefix + key);
     return text === null ? otherwise : (JSON.parse(text) as T);
   } catch {
     return otherwise;
@@ -16,12 +17,7 @@ export function readStored<T>(key: string, otherwise: T): T {
 
 /** Stores a value and returns whether that succeeded. */
 export function writeStored(key: string, value: unknown): boolean {
-  try {
-    localStorage.setItem(scopedKey(prefix + key), JSON.stringify(value));
-    return true;
-  } catch {
-    return false;
-  }
+  return writeSetting(prefix + key, JSON.stringify(value));
 }
 
 export function removeStored(key: string): void {
@@ -34,13 +30,10 @@ export function removeStored(key: string): void {
 
 /** Stored keys with a prefix, such as "file/". */
 export function storedKeys(under: string): string[] {
-  try {
-    return Array.from({ length: localStorage.length }, (_, i) => unscopedKey(localStorage.key(i) ?? '') ?? '')
-      .filter((key) => key.startsWith(prefix + under))
-      .map((key) => key.slice(prefix.length));
-  } catch {
-    return [];
-  }
+  return keysUnder('')
+    .map((key) => unscopedKey(key) ?? '')
+    .filter((key) => key.startsWith(prefix + under))
+    .map((key) => key.slice(prefix.length));
 }
 
 /** Calls back when another tab writes or removes a key. */

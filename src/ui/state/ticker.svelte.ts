@@ -4,9 +4,12 @@
 // Invariant: ticks slow down only while no visible element counts seconds, and any input restores them.
 
 import type { Cluster } from '../../cluster/cluster.ts';
+import { addonViews } from '../addons/registry.ts';
 import { MemberViews } from '../cluster-view/etcd-view.ts';
+import type { Features } from './features.ts';
 import { repeat } from './page-time.ts';
-import type { Workspace } from './workspace.svelte.ts';
+
+type Dependencies = Pick<Features, 'clock' | 'connection' | 'faults' | 'layout' | 'lists' | 'selection' | 'traffic'>;
 
 /** Tick interval in ms. */
 const period = 500;
@@ -15,11 +18,11 @@ const dozing = { after: 60, oneIn: 10 };
 
 export class Ticker {
   isIdle = $state(false);
-  readonly #page: Workspace;
+  readonly #page: Dependencies;
   #quietBeats = 0;
   #beat = () => {};
 
-  constructor(page: Workspace) {
+  constructor(page: Dependencies) {
     this.#page = page;
   }
 
@@ -36,21 +39,22 @@ export class Ticker {
     const members = new MemberViews(cluster);
     const askMembers = (all: boolean) => document.visibilityState !== 'hidden' && void members.ask(all);
     this.#beat = () => {
-      const isAtRest = page.rate === 1 && !page.stopped && page.traffic.isCalm;
+      const isAtRest = page.clock.rate === 1 && !page.clock.stopped && page.traffic.isCalm;
       this.#quietBeats = isAtRest && !this.#isWatched ? this.#quietBeats + 1 : 0;
       this.isIdle = this.#quietBeats >= dozing.after;
       if (this.isIdle && this.#quietBeats % dozing.oneIn !== 0) return;
-      const before = page.timeNow;
-      this.#readClock(cluster);
-      if (page.timeNow === before && isAtRest) return;
+      const before = page.clock.timeNow;
+      page.clock.read(cluster);
+      if (page.clock.timeNow === before && isAtRest) return;
       page.traffic.pulse();
-      page.leases.catchUp();
-      if (JSON.stringify(members.told) !== JSON.stringify(page.etcdNow)) page.etcdNow = members.told;
+      page.lists.leases.catchUp();
+      if (JSON.stringify(members.told) !== JSON.stringify(page.connection.etcdNow))
+        page.connection.etcdNow = members.told;
       askMembers(!isAtRest);
     };
-    this.#readClock(cluster);
+    page.clock.read(cluster);
     askMembers(true);
-    const ends = [cluster.clock.subscribe(() => this.#readClock(cluster)), repeat(period, this.#beat)];
+    const ends = [cluster.clock.subscribe(() => page.clock.read(cluster)), repeat(period, this.#beat)];
     return () => {
       for (const end of ends) end();
       this.isIdle = false;
@@ -60,22 +64,14 @@ export class Ticker {
 
   /** Whether the user may be watching something without giving input. */
   get #isWatched(): boolean {
-    const { selection, past, layout, faults } = this.#page;
+    const { connection, faults, layout, selection } = this.#page;
     const faultCount = faults.faulty.length + faults.cuts.length + faults.troubles.size;
     return (
-      selection !== undefined ||
-      past !== undefined ||
+      selection.current !== undefined ||
+      connection.past !== undefined ||
       layout.lessonOpen ||
-      layout.view === 'autoscaling' ||
+      addonViews.some(({ id, followsClock }) => followsClock && id === layout.view) ||
       faultCount > 0
     );
-  }
-
-  #readClock({ clock }: Cluster): void {
-    const page = this.#page;
-    page.rate = clock.rate;
-    page.stopped = clock.paused;
-    page.behind = Math.floor(clock.behind / 1000) * 1000;
-    page.timeNow = Math.floor(clock.now() / 1000) * 1000;
   }
 }

@@ -2,7 +2,7 @@ import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { Conductor } from '../../trace/conductor.ts';
 import { TraceLog } from '../../trace/log.ts';
-import { Workspace } from './workspace.svelte.ts';
+import { Workspace } from './workspace.ts';
 
 const kept = new Map<string, string>();
 
@@ -50,25 +50,25 @@ test('breakpoints of the last visit stop the cluster of this one', () => {
     subject: { kind: 'Pod', name },
   });
   conductor.arrived('kube-scheduler-1', 1, about('other') as never);
-  expect(page.conductor.paused).toBe(false);
+  expect(page.stepping.conductor.paused).toBe(false);
   conductor.arrived('kube-scheduler-1', 2, about('web') as never);
-  expect(page.conductor.paused).toBe(true);
+  expect(page.stepping.conductor.paused).toBe(true);
   page.release();
 });
 
 test('a tab that only follows the cluster does not say that it paused it', () => {
   const { page } = adopt(true);
-  page.togglePause();
-  expect(page.conductor.paused).toBe(false);
+  page.stepping.togglePause();
+  expect(page.stepping.conductor.paused).toBe(false);
   page.release();
 });
 
 /** How many different times the page shows in the next seconds. */
 function timesShown(page: Workspace, seconds: number): number {
-  const shown = new Set([page.timeNow]);
+  const shown = new Set([page.clock.timeNow]);
   for (let second = 0; second < seconds; second++) {
     vi.advanceTimersByTime(1000);
-    shown.add(page.timeNow);
+    shown.add(page.clock.timeNow);
   }
   return shown.size - 1;
 }
@@ -77,14 +77,14 @@ test('a page that is left alone for half a minute dozes, and is up to date as so
   const { page } = adopt(false);
   expect([timesShown(page, 30), timesShown(page, 23), page.ticker.isIdle]).toEqual([30, 4, true]);
   page.ticker.wake();
-  expect(Date.now() - page.timeNow).toBeLessThan(1000);
+  expect(Date.now() - page.clock.timeNow).toBeLessThan(1000);
   expect([page.ticker.isIdle, timesShown(page, 20)]).toEqual([false, 20]);
 });
 
 test.each<[string, (page: Workspace) => unknown]>([
   ['the cluster works', ({ traffic }) => Object.assign(traffic, { active: new Map([['node-1', 'start a pod']]) })],
   ['a wire is cut', ({ faults }) => Object.assign(faults, { cuts: [{ a: 'etcd-1', b: 'etcd-2' }] })],
-  ['something is selected', (page) => page.select({ type: 'process', name: 'etcd-1' })],
+  ['something is selected', (page) => page.selection.select({ type: 'process', name: 'etcd-1' })],
 ])('it does not doze while %s', (_, begin) => {
   const { page } = adopt(false);
   vi.advanceTimersByTime(40_000);

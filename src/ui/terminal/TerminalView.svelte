@@ -67,15 +67,13 @@
   });
 </script>
 
-<section class="terminal" class:hidden={!active} aria-label={label}>
+<section class="terminal fill-height" class:hidden={!active} aria-label={label}>
   {#if problem}<p>The terminal could not be loaded: {problem}</p>{:else if !ready}<p>Loading the terminal…</p>{/if}
   <div class="box" bind:this={box}></div>
 </section>
 
 <style>
   .terminal {
-    flex: 1;
-    min-height: 0;
     position: relative;
     padding: 8px 0 4px 12px;
     background: var(--term-bg);

@@ -3,9 +3,10 @@
   import { untrack } from 'svelte';
   import Icon from '../common/Icon.svelte';
   import Menu from '../common/Menu.svelte';
-  import { type TerminalRequest, useWorkspace } from '../state/workspace.svelte.ts';
+  import { useFeatures } from '../state/features.ts';
   import type { Screen } from './command.ts';
   import { kubectlSession } from './prompt.ts';
+  import type { TerminalRequest } from './requests.svelte.ts';
   import { execSession, type Session, type TerminalScript } from './sessions.ts';
   import TerminalView from './TerminalView.svelte';
 
@@ -15,7 +16,8 @@
     open: (screen: Screen) => Session;
   }
 
-  const page = useWorkspace();
+  const features = useFeatures();
+  const { commands, connection, diagnostics, layout, lists, namespaceFilter, terminalRequests } = features;
   let nextId = 1;
   /** Sessions of kubectl tabs, and the input queued until each is ready. */
   const prompts = new Map<number, Session>();
@@ -32,7 +34,7 @@
   function kubectlTab(keys = ''): Tab {
     const id = nextId++;
     const open = (screen: Screen) => {
-      const session = kubectlSession(page, screen);
+      const session = kubectlSession(features, screen);
       prompts.set(id, session);
       for (const script of scripts.splice(0)) runScript(script);
       session.input(keys + (early.get(id) ?? ''));
@@ -68,14 +70,14 @@
   function tabOf(request: Exclude<TerminalRequest, { kind: 'keys' | 'script' }>): Tab {
     const id = nextId++;
     const onNode = (screen: Screen, node: string, keys?: string) => {
-      const session = kubectlSession(page, screen, node);
+      const session = kubectlSession(features, screen, node);
       if (keys) session.input(keys);
       shells.set(id, session);
       return session;
     };
     return request.kind === 'node'
       ? { id, title: request.node, open: (screen) => onNode(screen, request.node, request.keys) }
-      : { id, title: request.pod, open: (screen) => execSession(page, screen, request.namespace, request.pod) };
+      : { id, title: request.pod, open: (screen) => execSession({ commands, diagnostics }, screen, request.namespace, request.pod) };
   }
 
   /** Types in the newest shell on a node, if there is one. */
@@ -104,11 +106,11 @@
   }
 
   $effect(() => {
-    if (page.terminalRequests.length === 0) return;
-    const terminalRequests = page.terminalRequests;
+    if (terminalRequests.pending.length === 0) return;
+    const requests = terminalRequests.pending;
     untrack(() => {
-      page.terminalRequests = [];
-      for (const request of terminalRequests)
+      terminalRequests.pending = [];
+      for (const request of requests)
         if (request.kind === 'keys') type(request.keys, request.visible);
         else if (request.kind === 'script') runScript(request);
         else if (!(request.kind === 'node' && request.keys && typeOnNode(request.keys))) add(tabOf(request));
@@ -116,7 +118,7 @@
   });
 
   $effect(() => {
-    if (page.layout.terminalFocus > 0) untrack(() => focus++);
+    if (layout.terminalFocus > 0) untrack(() => focus++);
   });
 
   function key(event: KeyboardEvent) {
@@ -128,7 +130,7 @@
   }
 </script>
 
-<div class="bar sized">
+<div class="bar sized hstack">
   <div class="tabs" role="tablist" aria-label="Terminals" tabindex="-1" onkeydown={key}>
     {#each tabs as tab (tab.id)}
       <div class="tab" class:shown={shown === tab.id} role="presentation">
@@ -148,20 +150,20 @@
     {/each}
   </div>
   {#if tabs.length > 1}
-    <button type="button" class="icon" aria-label="Close this terminal" title="Close this terminal" onclick={() => close(shown)}><Icon name="close" size={14} /></button>
+    <button type="button" class="icon-btn" aria-label="Close this terminal" title="Close this terminal" onclick={() => close(shown)}><Icon name="close" size={14} /></button>
   {/if}
   <Menu
     label="New terminal"
-    class="icon"
+    class="icon-btn"
     align="left"
     items={[
       { label: 'kubectl', note: 'A new shell session', action: () => add(kubectlTab()) },
-      ...page.processesNow
-        .filter((process) => process.role === 'node' && process.runtime !== 'docker' && page.cluster?.fetchNode)
+      ...connection.processesNow
+        .filter((process) => process.role === 'node' && process.runtime !== 'docker' && connection.cluster?.fetchNode)
         .slice(0, 12)
         .map(({ name }) => ({ label: `Shell on ${name}`, note: 'As root on the node', action: () => add(tabOf({ kind: 'node', node: name })) })),
-      ...page.pods.allNow
-        .filter((pod) => pod.status?.phase === 'Running' && page.inNamespace(pod.metadata.namespace))
+      ...lists.pods.allNow
+        .filter((pod) => pod.status?.phase === 'Running' && namespaceFilter.includes(pod.metadata.namespace))
         .slice(0, 8)
         .map((pod) => ({
           label: `Shell in ${pod.metadata.name}`,
@@ -173,14 +175,12 @@
   </Menu>
 </div>
 {#each tabs as tab (tab.id)}
-  <TerminalView label="Terminal {tab.title}" active={shown === tab.id} scale={page.layout.scale} summon={shown === tab.id ? focus : 0} open={tab.open} />
+  <TerminalView label="Terminal {tab.title}" active={shown === tab.id} scale={layout.scale} summon={shown === tab.id ? focus : 0} open={tab.open} />
 {/each}
 
 <style>
   .bar {
     flex: none;
-    display: flex;
-    align-items: center;
     gap: 4px;
     padding: 4px 8px 0;
     background: var(--term-bg);
@@ -212,16 +212,11 @@
     color: #eaf1f7;
   }
 
-  .bar :global(.icon) {
-    display: inline-grid;
-    place-items: center;
-    width: 26px;
-    height: 26px;
-    border-radius: var(--r-s);
+  .bar :global(.icon-btn) {
     color: #a3b7c9;
   }
 
-  .bar :global(.icon:hover) {
+  .bar :global(.icon-btn:hover) {
     background: #1b3148;
     color: #eaf1f7;
   }
@@ -232,7 +227,7 @@
 
   @media (max-width: 820px) {
     .tab button,
-    .bar :global(.icon) {
+    .bar :global(.icon-btn) {
       height: 40px;
       min-width: 40px;
     }

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import type { KubectlIo } from '../../kubectl/io.ts';
+import type { ShellIo } from '../../shell/command.ts';
 import { Command } from './command.ts';
 
 function start(program: (io: KubectlIo) => Promise<number>) {
@@ -14,7 +15,7 @@ function start(program: (io: KubectlIo) => Promise<number>) {
     },
     async () => undefined,
   );
-  const code = command.run((_line: string, io) => program(io), '', {} as KubectlIo);
+  const code = command.run((_line: string, io) => program(io), '', {} as ShellIo);
   return { command, code, shown: () => shown };
 }
 

@@ -2,7 +2,8 @@
 //
 // Invariant: what was typed and never read by the command stays with the terminal (`unread`), as it stays in a tty's buffer; Ctrl-C empties that buffer.
 
-import type { KubectlIo, KubectlTty } from '../../kubectl/io.ts';
+import type { KubectlTty } from '../../kubectl/io.ts';
+import type { ShellIo } from '../../shell/command.ts';
 import { ConnectionHints, type ExplainCall, formatHint } from './connection-hints.ts';
 
 export interface Screen {
@@ -24,6 +25,7 @@ export class Command {
   #closed = false;
   #raw = false;
   #line = '';
+  #diverted: ((keys: string) => void) | undefined;
 
   constructor(screen: Screen, explain: ExplainCall) {
     this.#screen = screen;
@@ -32,9 +34,9 @@ export class Command {
 
   /** Runs to the end; resolves with the exit code. */
   run<Line>(
-    execute: (line: Line, io: KubectlIo) => Promise<number>,
+    execute: (line: Line, io: ShellIo) => Promise<number>,
     line: Line,
-    io: Omit<KubectlIo, 'stdout' | 'stderr'>,
+    io: Omit<ShellIo, 'stdout' | 'stderr'>,
   ): Promise<number> {
     const screen = this.#screen;
     const remarks = this.#remarks;
@@ -81,6 +83,10 @@ export class Command {
 
   /** Keys typed while it runs. */
   input(data: string): void {
+    if (this.#diverted && !data.includes('\x03')) {
+      this.#diverted(data);
+      return;
+    }
     if (this.#raw) {
       this.#send(data);
       return;
@@ -106,23 +112,25 @@ export class Command {
         this.#screen.write('\b \b');
       } else {
         this.#line += key;
-        this.#screen.write(key);
+        this.#screen.write(key === '\x1b' ? '^[' : key);
       }
     }
   }
 
-  /** What `promise` resolves to, or undefined as soon as the command is stopped (`onStop` is then called). */
-  orStopped<T>(promise: Promise<T>, onStop: () => void): Promise<T | undefined> {
-    const { signal } = this.#abort;
-    return new Promise((resolve, reject) => {
-      const stopped = () => {
-        onStop();
-        resolve(undefined);
-      };
-      if (signal.aborted) stopped();
-      signal.addEventListener('abort', stopped, { once: true });
-      promise.then(resolve, reject).finally(() => signal.removeEventListener('abort', stopped));
-    });
+  get signal(): AbortSignal {
+    return this.#abort.signal;
+  }
+
+  /** Sends unread and future keys, except Ctrl-C, to `receive`. The result ends that, and takes back unused keys. */
+  divert(receive: (keys: string) => void): (unused: string) => void {
+    receive(this.unread());
+    this.#typed = '';
+    this.#line = '';
+    this.#diverted = receive;
+    return (unused) => {
+      this.#diverted = undefined;
+      this.#send(unused.replaceAll('\r', '\n'));
+    };
   }
 
   resize(columns: number, rows: number): void {

@@ -76,6 +76,13 @@ export class LineEditor {
     if (ahead) this.input(ahead);
   }
 
+  /** Removes and returns the input that is waiting for the next prompt. */
+  takeTypeahead(): string {
+    const ahead = this.#ahead;
+    this.#ahead = '';
+    return ahead;
+  }
+
   /** What the terminal sends: keys, escape sequences, pasted text. */
   input(data: string): void {
     let rest = data;

@@ -2,16 +2,17 @@
 //
 // Invariants: a prompt begins on a line of its own, whatever was printed last; what a background job prints goes above it.
 
-import { separateCluster } from '../../cluster/browser/separate-cluster.ts';
+import { currentSandbox } from '../../cluster/sandboxes/list.ts';
 import type { KubectlIo } from '../../kubectl/io.ts';
 import { onAbort } from '../../lib/async/on-abort.ts';
+import type { Features } from '../state/features.ts';
 import type { ShellModule } from '../state/kubectl.ts';
 import { readStored, writeStored } from '../state/local-storage.ts';
-import type { Workspace } from '../state/workspace.svelte.ts';
 import { Command, type Screen } from './command.ts';
-import { help } from './help.ts';
 import { LineEditor } from './line-editor.ts';
 import { grey, type Session, type TerminalScript } from './sessions.ts';
+
+type Dependencies = Pick<Features, 'commands' | 'connection' | 'diagnostics' | 'editorState' | 'files' | 'layout'>;
 
 const blue = (text: string) => `\x1b[38;5;75m${text}\x1b[0m`;
 
@@ -31,8 +32,8 @@ function endsWithinLine(data: string | Uint8Array): boolean | undefined {
 }
 
 /** With `node`, the whole terminal is a session on that node. */
-export function kubectlSession(page: Workspace, screen: Screen, node?: string): Session {
-  const terminalIo = () => ({ ...page.terminalIo(), ...(node && { loginNode: node }) });
+export function kubectlSession(page: Dependencies, screen: Screen, node?: string): Session {
+  const terminalIo = () => ({ ...page.commands.terminalIo(), ...(node && { loginNode: node }) });
   const history = readStored<string[]>('history', []);
   let running: Command | undefined;
   /** Typed, but not started yet. */
@@ -40,7 +41,7 @@ export function kubectlSession(page: Workspace, screen: Screen, node?: string): 
   let within = false;
   let loadingShell: Promise<ShellModule> | undefined;
   let folder = '~';
-  let host = node ?? separateCluster?.loginNode;
+  let host = node ?? currentSandbox.loginNode;
   /** The lines of an incomplete command. */
   let open = '';
   /** The paste whose first command had a prompt in front: its other lines are output that was copied along. */
@@ -66,9 +67,8 @@ export function kubectlSession(page: Workspace, screen: Screen, node?: string): 
   };
 
   const shell = () => {
-    loadingShell ??= page.loadKubectl().then((kubectl) =>
+    loadingShell ??= page.commands.loadKubectl().then((kubectl) =>
       kubectl.openShell({
-        help: () => help,
         history: () => history.map((each, i) => `${String(i + 1).padStart(5)}  ${each}\n`).join(''),
       }),
     );
@@ -91,7 +91,7 @@ export function kubectlSession(page: Workspace, screen: Screen, node?: string): 
       return 'more';
     }
     open = '';
-    if (!page.cluster) {
+    if (!page.connection.cluster) {
       screen.write('The cluster is still starting.\r\n');
       return undefined;
     }
@@ -99,11 +99,14 @@ export function kubectlSession(page: Workspace, screen: Screen, node?: string): 
     running = current;
     within = false;
     screen.write(pastes.plain);
-    const edit: KubectlIo['edit'] = (content, name) => {
-      const saved = page.edit(content, name);
-      const file = name.replace(/^kubectl-edit-/, '');
-      shown.write(`${grey(`${file} is open in the editor. Save it there, or press Ctrl-C to cancel.`)}\r\n`);
-      return current.orStopped(saved, () => page.editing.cancel());
+    const edit: KubectlIo['edit'] = async (...request) => {
+      const terminal = {
+        command: current,
+        note: (note: string) => shown.write(`\r\x1b[K${grey(note)}\r\n`),
+        // The other lines of a paste are commands.
+        takeTypeahead: () => (paste > 0 ? '' : editor.takeTypeahead()),
+      };
+      return (await import('./edit.ts')).editFromTerminal(page, terminal, ...request);
     };
     const script = queued?.line === text ? queued : undefined;
     if (script) {
@@ -111,10 +114,14 @@ export function kubectlSession(page: Workspace, screen: Screen, node?: string): 
       onAbort(script.hangup, () => current.stop());
     }
     try {
-      await current.run((source: string, io) => bash.run(source, { ...io, hangup: script?.hangup }), text, {
-        ...terminalIo(),
-        edit,
-      });
+      await current.run(
+        (source: string, io) => bash.run(source, { ...io, hangup: script?.hangup, readsBashrc: true }),
+        text,
+        {
+          ...terminalIo(),
+          ...(!script && page.layout.shows('editor') && { edit }),
+        },
+      );
       folder = bash.folder;
       host = bash.host ?? node;
       // "exit" alone was meant for a shell in a container
@@ -140,11 +147,8 @@ export function kubectlSession(page: Workspace, screen: Screen, node?: string): 
       },
       clear: () => screen.write(clearScreen),
       complete: async (line) => {
-        if (!page.cluster) return { start: line.length, candidates: [], space: true };
-        const kubectl = await page.loadKubectl();
-        const io = { ...terminalIo(), stdout: () => {}, stderr: () => {} };
-        const list = async () => (await shell()).shell.operands(line, io);
-        return kubectl.complete(line, line.length, { ...io, files: { ...io.files, list } });
+        if (!page.connection.cluster) return { start: line.length, candidates: [], space: true };
+        return (await shell()).shell.complete(line, terminalIo());
       },
       endOfInput: () => host && editor.input('exit\r'),
     },
@@ -176,7 +180,7 @@ export function kubectlSession(page: Workspace, screen: Screen, node?: string): 
     close: () => running?.stop(),
     busy: () => running !== undefined || open !== '',
     runScript(script) {
-      if (running || queued || open || host !== separateCluster?.loginNode) return false;
+      if (running || queued || open || host !== currentSandbox.loginNode) return false;
       queued = script;
       // Ctrl-E and Ctrl-U clear a half-typed line, which is restored at the next prompt.
       editor.input(`\x05\x15${script.line}\r${editor.busy ? '' : editor.line}`);

@@ -1,7 +1,7 @@
 // Terminal sessions for shells in containers. The prompt for kubectl and nodes is in prompt.ts.
 
 import { messageOf } from '../../lib/errors.ts';
-import type { Workspace } from '../state/workspace.svelte.ts';
+import type { Features } from '../state/features.ts';
 import { Command, type Screen } from './command.ts';
 
 /** A command line that the page runs at the user's prompt. */
@@ -25,7 +25,12 @@ export interface Session {
 export const grey = (text: string) => `\x1b[38;5;246m${text}\x1b[0m`;
 
 /** A shell in a container, by `kubectl exec -it`. */
-export function execSession(page: Workspace, screen: Screen, namespace: string, pod: string): Session {
+export function execSession(
+  page: Pick<Features, 'commands' | 'diagnostics'>,
+  screen: Screen,
+  namespace: string,
+  pod: string,
+): Session {
   let running: Command | undefined;
   async function open(): Promise<void> {
     running = new Command(screen, (call) => page.diagnostics.call(call));
@@ -33,9 +38,9 @@ export function execSession(page: Workspace, screen: Screen, namespace: string, 
     try {
       screen.write(`${grey(`kubectl exec -it -n ${namespace} ${pod} -- sh`)}\r\n`);
       const code = await current.run(
-        (await page.loadKubectl()).runKubectl,
+        (await page.commands.loadKubectl()).runKubectl,
         ['exec', '-it', '-n', namespace, pod, '--', 'sh'],
-        page.kubectlIo(),
+        page.commands.kubectlIo(),
       );
       screen.write(`\r\n${grey(`[exited with code ${code}; press Enter to reconnect]`)}\r\n`);
     } catch (error) {

@@ -5,10 +5,10 @@ import { readSnippets, snippetFiles, unseen } from '../../../test/corpus/snippet
 import { defaultClusterConfig } from '../../cluster/config/config.ts';
 import { type InProcessCluster, startInProcessCluster } from '../../cluster/in-process/in-process-cluster.ts';
 import { createMemoryDisks } from '../../env/simulated/memory-disk.ts';
+import { memoryFiles } from '../../files/memory-files.ts';
 import { madeObjects, textOf } from '../../kubectl/export/objects.ts';
 import * as kubectl from '../../kubectl/index.ts';
-import type { KubectlFiles } from '../../kubectl/io.ts';
-import type { Workspace } from '../state/workspace.svelte.ts';
+import type { Features } from '../state/features.ts';
 import { kubectlSession } from './prompt.ts';
 
 let cluster: InProcessCluster;
@@ -51,7 +51,7 @@ afterAll(async () => {
 test('a cluster in which nobody made anything has nothing to export', async () => {
   const io = {
     fetch: cluster.fetch,
-    files: files(),
+    files: memoryFiles(),
     config: kubectl.createKubeconfig(),
     clock,
     stdout() {},
@@ -71,7 +71,7 @@ test('what people changed of what came with the cluster is exported, whole', asy
   });
   const io = {
     fetch: cluster.fetch,
-    files: files(),
+    files: memoryFiles(),
     config: kubectl.createKubeconfig(),
     clock,
     stdout() {},
@@ -89,16 +89,6 @@ test('what people changed of what came with the cluster is exported, whole', asy
   expect((await kubectl.exportManifests(io, [])).text).not.toContain('coredns');
 });
 
-function files(): KubectlFiles {
-  const all = new Map<string, string | Uint8Array>();
-  return {
-    read: async (name) => all.get(name),
-    list: async () => [...all.keys()],
-    write: async (name, content) => void all.set(name, content),
-    remove: async (name) => void all.delete(name),
-  };
-}
-
 /** A prompt in a namespace of its own; `paste` resolves with what commands printed. */
 async function sitting(namespace: string) {
   await cluster.fetch('/api/v1/namespaces', {
@@ -108,18 +98,21 @@ async function sitting(namespace: string) {
   });
   const io = {
     fetch: cluster.fetch,
-    files: files(),
+    files: memoryFiles(),
     config: kubectl.createKubeconfig({ namespace }),
     ports: new Map(),
     clock,
   };
   const page = {
-    layout: { window: false },
-    cluster,
-    loadKubectl: () => import('../../shell/index.ts'),
-    kubectlIo: () => io,
-    terminalIo: () => io,
-  } as unknown as Workspace;
+    layout: { window: false, shows: () => false },
+    connection: { cluster },
+    editorState: {},
+    commands: {
+      loadKubectl: () => import('../../shell/index.ts'),
+      kubectlIo: () => io,
+      terminalIo: () => io,
+    },
+  } as unknown as Features;
   let seen = '';
   let idle = true;
   let look = () => {};

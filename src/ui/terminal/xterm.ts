@@ -1,7 +1,9 @@
 // xterm in the page's colours: copying with Ctrl-C when something is selected, pasting with Ctrl-V, and Shift-Tab to leave by keyboard.
 
 import { FitAddon } from '@xterm/addon-fit';
+import { WebLinksAddon } from '@xterm/addon-web-links';
 import { Terminal } from '@xterm/xterm';
+import { manualUrl } from '../../lib/manual.ts';
 import '@xterm/xterm/css/xterm.css';
 
 const theme = {
@@ -45,6 +47,9 @@ export function openXterm(element: HTMLElement): { terminal: Terminal; fit: () =
   });
   const addon = new FitAddon();
   terminal.loadAddon(addon);
+  // Only the manual is linked: most other URLs are inside the cluster, where a browser tab cannot reach them.
+  const manual = manualUrl('README.md').replace(/\W/g, '\\$&');
+  terminal.loadAddon(new WebLinksAddon(undefined, { urlRegex: new RegExp(`${manual}[\\w?=-]*`) }));
   terminal.open(element);
   terminal.attachCustomKeyEventHandler((event) => {
     if (event.type !== 'keydown') return true;

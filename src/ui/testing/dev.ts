@@ -3,6 +3,7 @@
 
 import { parseAllDocuments } from 'yaml';
 import { lessonCatalog } from '../../lessons/index.ts';
+import { toBytes } from '../../lib/encoding/bytes.ts';
 import { openShell } from '../../shell/index.ts';
 import { startPage } from '../main.ts';
 import type { KubectlModule } from '../state/kubectl.ts';
@@ -17,13 +18,12 @@ if (wanted.has('rolling')) rollPods(cluster, Number(wanted.get('rolling')));
 
 const kubectlModule: KubectlModule = {
   runShell: (line, io) => kubectlModule.runKubectl(line, io),
-  complete: async (line) => ({ start: line.length, candidates: [], space: true }),
   openShell,
   exportManifests: async () => ({ text: '', command: '', needs: [] }),
   async runKubectl(args, io) {
     const words = typeof args === 'string' ? args.split(/\s+/) : args;
     if (words[0] === 'apply') {
-      const text = String((await io.files.read(words[2] ?? '')) ?? '');
+      const text = new TextDecoder().decode(toBytes((await io.files.read(words[2] ?? '')) ?? ''));
       for (const doc of parseAllDocuments(text)) {
         const object = doc.toJS() as { kind: string; metadata: { name: string } };
         if (!object) continue;

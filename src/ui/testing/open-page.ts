@@ -8,7 +8,7 @@ import '../design/base.css';
 import { openShell } from '../../shell/index.ts';
 import type { LessonCatalog } from '../lesson/catalog.ts';
 import type { KubectlModule } from '../state/kubectl.ts';
-import { Workspace } from '../state/workspace.svelte.ts';
+import { Workspace } from '../state/workspace.ts';
 import { FakeCluster } from './fake-cluster.ts';
 
 export const noLessons: LessonCatalog = {
@@ -25,7 +25,6 @@ export async function openPage(options: { delay?: number; kubectl?: KubectlModul
   const kubectlModule: KubectlModule = {
     runKubectl,
     runShell: (line, io) => runKubectl(line.replace(/^kubectl\s+/, ''), io),
-    complete: async (line) => ({ start: line.length, candidates: [], space: true }),
     openShell,
     exportManifests: async () => ({ text: '', command: '', needs: [] }),
   };

@@ -7,7 +7,7 @@ import { startWorkerCluster } from '../../cluster/browser/worker-cluster.ts';
 import { defaultClusterConfig, type NodeConfig } from '../../cluster/config/config.ts';
 import App from '../App.svelte';
 import '../design/base.css';
-import { Workspace } from '../state/workspace.svelte.ts';
+import { Workspace } from '../state/workspace.ts';
 import { noLessons } from './open-page.ts';
 
 export type RealPage = Awaited<ReturnType<typeof openRealPage>>;
@@ -33,7 +33,7 @@ export async function openRealPage({ nodes = 2, etcd = 1 } = {}) {
 
   /** Runs a shell script that must succeed, and returns its output. */
   async function shell(script: string): Promise<string> {
-    const { stdout, stderr, exitCode } = await workspace.script(script);
+    const { stdout, stderr, exitCode } = await workspace.commands.script(script);
     expect(exitCode, `${script}\n${stderr}`).toBe(0);
     return stdout;
   }

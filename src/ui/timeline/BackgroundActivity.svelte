@@ -1,19 +1,19 @@
 <!-- A one-line summary of background activity, which expands to its latest events. -->
 <script lang="ts">
   import { narrate } from '../../explain/narrate/narrate.ts';
-  import { useWorkspace } from '../state/workspace.svelte.ts';
+  import { useFeatures } from '../state/features.ts';
   import { withDisplayNames } from './components.ts';
   import { type BackgroundRow, describeBackground } from './rows.ts';
 
   let { quiet }: { quiet: BackgroundRow } = $props();
-  const page = useWorkspace();
+  const { timeline } = useFeatures();
   const newest = $derived(quiet.events.slice(-12));
 </script>
 
 <details>
   <summary>{describeBackground(quiet)}</summary>
   <ol>
-    {#each newest as event (event.seq)}<li>{withDisplayNames(narrate(event, page.timeline.log))}</li>{/each}
+    {#each newest as event (event.seq)}<li>{withDisplayNames(narrate(event, timeline.log))}</li>{/each}
   </ol>
 </details>
 

@@ -1,23 +1,22 @@
 <!-- Lets the cluster run to the next thing of a kind or to a condition, and keeps the breakpoints. -->
 <script lang="ts">
   import Icon from '../common/Icon.svelte';
+  import { useFeatures } from '../state/features.ts';
   import { kinds } from '../state/kube.ts';
-  import { useWorkspace } from '../state/workspace.svelte.ts';
   import { describeBreakpoint } from './breakpoints.svelte.ts';
   import { shortName } from './components.ts';
 
-  const page = useWorkspace();
-  const stepper = page.stepper;
-  const form = stepper.form;
-  const object = $derived(page.selection?.type === 'object' ? page.selection : undefined);
+  const { breakpoints, connection, selection } = useFeatures();
+  const form = breakpoints.form;
+  const object = $derived(selection.current?.type === 'object' ? selection.current : undefined);
   const to = $derived(form.to === 'object' && !object ? 'write' : form.to);
-  const processes = $derived([...new Set(page.processes.flatMap(({ name, role }) => (role === 'etcd' ? [] : role === 'node' ? [name] : [role])))]);
+  const processes = $derived([...new Set(connection.processes.flatMap(({ name, role }) => (role === 'etcd' ? [] : role === 'node' ? [name] : [role])))]);
 
   function run(event: SubmitEvent) {
     event.preventDefault();
-    if (to === 'condition') void stepper.runToCondition(form.condition);
-    else if (to === 'object' && object) stepper.runTo({ kind: object.kind, name: object.name }, `something happens to ${object.kind} ${object.name}`);
-    else stepper.runTo({ writes: true }, 'something is written');
+    if (to === 'condition') void breakpoints.runToCondition(form.condition);
+    else if (to === 'object' && object) breakpoints.runTo({ kind: object.kind, name: object.name }, `something happens to ${object.kind} ${object.name}`);
+    else breakpoints.runTo({ writes: true }, 'something is written');
   }
 
   async function add(event: SubmitEvent) {
@@ -25,15 +24,15 @@
     const [kind, name] = form.what.trim().split(/[\s/]+/);
     const when = form.when.trim();
     const stop = { ...(form.who ? { component: form.who } : {}), ...(kind ? { kind } : {}), ...(name ? { name } : {}), ...(when ? { when } : {}) };
-    if (!(await stepper.add(stop))) return;
+    if (!(await breakpoints.add(stop))) return;
     form.what = '';
     form.when = '';
   }
 </script>
 
 <details bind:open={form.open}>
-  <summary>Run until, breakpoints{stepper.breakpoints.length > 0 ? `: ${stepper.breakpoints.length}` : ''}</summary>
-  <form onsubmit={run}>
+  <summary>Run until, breakpoints{breakpoints.all.length > 0 ? `: ${breakpoints.all.length}` : ''}</summary>
+  <form class="hstack" onsubmit={run}>
     <label>Run until
       <select class="field" value={to} onchange={(event) => (form.to = event.currentTarget.value)}>
         <option value="write">something is written</option>
@@ -41,13 +40,13 @@
         <option value="condition">a condition is met</option>
       </select>
     </label>
-    <button type="submit" class="btn" disabled={page.readOnly}><Icon name="play" size={14} />Run</button>
+    <button type="submit" class="btn" disabled={connection.readOnly}><Icon name="play" size={14} />Run</button>
     {#if to === 'condition'}
       <label class="whole">kubectl wait <input class="field mono" bind:value={form.condition} spellcheck="false" /></label>
     {/if}
-    {#if stepper.errorMessage}<p class="whole trouble" role="alert">{stepper.errorMessage}</p>{/if}
+    {#if breakpoints.errorMessage}<p class="whole trouble" role="alert">{breakpoints.errorMessage}</p>{/if}
   </form>
-  <form onsubmit={add}>
+  <form class="hstack" onsubmit={add}>
     <label>Stop
       <select class="field" aria-label="Breakpoint component" bind:value={form.who}>
         <option value="">any component</option>
@@ -62,20 +61,18 @@
     <label class="whole">when
       <input class="field mono" aria-label="Breakpoint condition" placeholder="saw.wanted > 3" title="A CEL expression over the trace record's fields: component, gate, object, saw and will" spellcheck="false" bind:value={form.when} />
     </label>
-    {#if stepper.expressionError}<p class="whole trouble" role="alert">{stepper.expressionError}</p>{/if}
+    {#if breakpoints.expressionError}<p class="whole trouble" role="alert">{breakpoints.expressionError}</p>{/if}
   </form>
-  <ul>
-    {#each stepper.breakpoints as stop (describeBreakpoint(stop))}
-      <li>{describeBreakpoint(stop)}<button type="button" class="icon-btn" aria-label="Remove the breakpoint {describeBreakpoint(stop)}" onclick={() => stepper.remove(stop)}><Icon name="close" size={12} /></button></li>
+  <ul class="wrap-row">
+    {#each breakpoints.all as stop (describeBreakpoint(stop))}
+      <li>{describeBreakpoint(stop)}<button type="button" class="icon-btn" aria-label="Remove the breakpoint {describeBreakpoint(stop)}" onclick={() => breakpoints.remove(stop)}><Icon name="close" size={12} /></button></li>
     {/each}
   </ul>
 </details>
 
 <style>
   form {
-    display: flex;
     flex-wrap: wrap;
-    align-items: center;
     gap: 6px 8px;
     padding: 0 12px 6px;
   }
@@ -117,8 +114,6 @@
   }
 
   ul {
-    display: flex;
-    flex-wrap: wrap;
     gap: 6px;
     padding: 0 12px 6px;
   }

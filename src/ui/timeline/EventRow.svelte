@@ -5,7 +5,7 @@
   import { describeObserved, describeReason } from '../../explain/narrate/observations.ts';
   import { isYours, type TraceEvent } from '../../trace/event.ts';
   import Icon from '../common/Icon.svelte';
-  import { useWorkspace } from '../state/workspace.svelte.ts';
+  import { useFeatures } from '../state/features.ts';
   import { familyOf, gateMeaning, withDisplayNames } from './components.ts';
   import { sinceOf, subjectOf } from './describe.ts';
   import EventDetails from './EventDetails.svelte';
@@ -29,7 +29,7 @@
     onoutcome: () => void;
   }
   let { events, text, times, began, open, last = false, ontoggle, onwhy, onoutcome }: Props = $props();
-  const page = useWorkspace();
+  const { connection, selection, timeline } = useFeatures();
   const event = $derived(events.at(-1) as TraceEvent);
   const steps = $derived(open && events.length > 1 ? events.slice(-mostSteps) : []);
 
@@ -37,9 +37,9 @@
   const chain = $derived(began !== undefined);
   const yours = $derived(isYours(event));
   const subject = $derived(subjectOf(event));
-  const causes = $derived(open ? (page.cluster?.trace.causesOf(event) ?? []) : []);
+  const causes = $derived(open ? (connection.cluster?.trace.causesOf(event) ?? []) : []);
   /** What is the same to a user is described once. */
-  const because = $derived(new Map(causes.map((cause) => [withDisplayNames(narrate(cause, page.timeline.log)), cause])));
+  const because = $derived(new Map(causes.map((cause) => [withDisplayNames(narrate(cause, timeline.log)), cause])));
   const sight = $derived(open ? describeObserved(event) : '');
   const outside = $derived((event.causes ?? []).flatMap((cause) => ('reason' in cause ? [cause.reason] : [])));
 </script>
@@ -60,10 +60,10 @@
     <div class="more">
       {#if steps.length > 0}
         <div>
-          <h4>{steps.length < events.length ? `The last ${steps.length} of ${events.length} steps` : 'Step by step'}</h4>
+          <h4 class="text-caption">{steps.length < events.length ? `The last ${steps.length} of ${events.length} steps` : 'Step by step'}</h4>
           <ol>
             {#each steps as step (step.seq)}
-              <li><button type="button" title="Why did this happen?" onclick={() => onwhy(step)}>{withDisplayNames(narrate(step, page.timeline.log))}</button></li>
+              <li><button type="button" title="Why did this happen?" onclick={() => onwhy(step)}>{withDisplayNames(narrate(step, timeline.log))}</button></li>
             {/each}
           </ol>
         </div>
@@ -71,13 +71,13 @@
       <div>
         <p class="meaning">{gateMeaning[event.gate]}.</p>
         {#if sight}
-          <h4>Observed state{steps.length > 0 ? ' in the last step' : ''}</h4>
+          <h4 class="text-caption">Observed state{steps.length > 0 ? ' in the last step' : ''}</h4>
           <p>{withDisplayNames(sight)}</p>
         {/if}
       </div>
       {#if causes.length > 0 || outside.length > 0}
         <div class="causes">
-          <h4>Because</h4>
+          <h4 class="text-caption">Because</h4>
           <ul>
             {#each because as [text, cause] (text)}
               <li class="family {familyOf(cause)}"><i></i>{text}</li>
@@ -92,7 +92,7 @@
         <button type="button" class="btn" onclick={onoutcome}>Show effects</button>
         {#if event.subject}
           {@const at = event.subject}
-          <button type="button" class="btn" onclick={() => page.selectObject(qualifiedKind(at), at.namespace, at.name)}>Inspect {subject}</button>
+          <button type="button" class="btn" onclick={() => selection.selectObject(qualifiedKind(at), at.namespace, at.name)}>Inspect {subject}</button>
         {/if}
       </div>
     </div>
@@ -227,9 +227,7 @@
   }
 
   h4 {
-    font-size: var(--t-xs);
     font-weight: 600;
-    color: var(--ink-2);
     margin-bottom: 2px;
   }
 

@@ -15,7 +15,7 @@
 
 {#if rows.length > 0}
   <div>
-    {#if title}<h4>{title}</h4>{/if}
+    {#if title}<h4 class="text-caption">{title}</h4>{/if}
     <dl>
       {#each rows as [name, text] (name)}
         {#if name}<dt><GlossaryText text={name} all /></dt>{/if}
@@ -27,9 +27,7 @@
 
 <style>
   h4 {
-    font-size: var(--t-xs);
     font-weight: 600;
-    color: var(--ink-2);
     margin-bottom: 2px;
   }
 

@@ -9,7 +9,7 @@
   import { download } from '../common/download.ts';
   import Icon from '../common/Icon.svelte';
   import Menu from '../common/Menu.svelte';
-  import { useWorkspace } from '../state/workspace.svelte.ts';
+  import { useFeatures } from '../state/features.ts';
   import BackgroundActivity from './BackgroundActivity.svelte';
   import { withDisplayNames } from './components.ts';
   import { sinceOf } from './describe.ts';
@@ -17,8 +17,7 @@
   import { TimelineView } from './view.svelte.ts';
   import WaitingGates from './WaitingGates.svelte';
 
-  const page = useWorkspace();
-  const timeline = page.timeline;
+  const { breakpoints, connection, stepping, timeline } = useFeatures();
   const view = new TimelineView(timeline);
   const gates: Gate[] = [
     'request',
@@ -124,19 +123,19 @@
   />
 {/snippet}
 
-<div class="timeline sized" class:paused={page.conductor.paused && !timeline.asked} class:asked={timeline.asked}>
-  {#if page.conductor.paused}<WaitingGates />{/if}
-  <div class="log">
-    {#if page.stepper.until}
-      <div class="bar" role="status">
-        <p>The cluster runs until {page.stepper.until}.</p>
-        <button type="button" class="btn" onclick={() => page.cluster?.conductor.pause()}>Stop here</button>
+<div class="timeline sized fill-height" class:paused={stepping.conductor.paused && !timeline.asked} class:asked={timeline.asked}>
+  {#if stepping.conductor.paused}<WaitingGates />{/if}
+  <div class="log vstack fill-width">
+    {#if breakpoints.until}
+      <div class="bar hstack" role="status">
+        <p>The cluster runs until {breakpoints.until}.</p>
+        <button type="button" class="btn" onclick={() => connection.cluster?.conductor.pause()}>Stop here</button>
       </div>
     {/if}
     {#if timeline.asked}
       {@const { event, direction } = timeline.asked}
-      <div class="bar why">
-        <p>
+      <div class="bar why hstack">
+        <p class="hstack">
           <Icon name="branch" size={14} />
           <span>
             {#if direction === 'why'}
@@ -153,7 +152,7 @@
         <button type="button" class="btn" onclick={() => timeline.answered()}>Back to all events</button>
       </div>
     {:else}
-      <div class="bar">
+      <div class="bar hstack">
         <label class="search">
           <Icon name="search" size={14} />
           <span class="visually-hidden">Filter the timeline</span>
@@ -179,7 +178,7 @@
         {@render saving()}
       </div>
     {/if}
-    <div class="list scroll" bind:this={list} onscroll={scrolled} role="log" aria-label="Cluster events" aria-live="off">
+    <div class="list scroll fill-height" bind:this={list} onscroll={scrolled} role="log" aria-label="Cluster events" aria-live="off">
       {#if timeline.asked}
         {#each view.chain as event (event.seq)}
           {@render row(event.seq, [event], 1, told(event))}
@@ -210,8 +209,6 @@
 <style>
   .timeline {
     container-type: inline-size;
-    flex: 1;
-    min-height: 0;
     display: flex;
   }
 
@@ -230,18 +227,12 @@
   }
 
   .log {
-    flex: 1;
-    min-width: 0;
     min-height: 0;
-    display: flex;
-    flex-direction: column;
   }
 
   .bar {
     flex: none;
-    display: flex;
     flex-wrap: wrap;
-    align-items: center;
     gap: 6px 10px;
     padding: 6px 12px;
     border-bottom: 1px solid var(--line);
@@ -295,14 +286,10 @@
   .why p {
     min-width: 0;
     flex: 1;
-    display: flex;
-    align-items: center;
     gap: 8px;
   }
 
   .list {
-    flex: 1;
-    min-height: 0;
     padding: 4px 0 8px;
   }
 

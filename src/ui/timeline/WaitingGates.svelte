@@ -5,67 +5,67 @@
   import { describeCache, describeQueue } from '../../explain/narrate/queue-and-cache.ts';
   import type { WaitingGate } from '../../trace/conductor.ts';
   import Icon from '../common/Icon.svelte';
+  import { useFeatures } from '../state/features.ts';
   import { readStored, writeStored } from '../state/local-storage.ts';
-  import { useWorkspace } from '../state/workspace.svelte.ts';
   import BreakpointControls from './BreakpointControls.svelte';
   import { familyOf, gateMeaning, sourceName, withDisplayNames } from './components.ts';
   import { dueFor } from './due.ts';
   import EventDetails from './EventDetails.svelte';
   import Predict from './Predict.svelte';
 
-  const page = useWorkspace();
-  const waiting = $derived(page.conductor.waiting);
+  const { breakpoints, connection, lists, namespaceFilter, stepping, timeline } = useFeatures();
+  const waiting = $derived(stepping.conductor.waiting);
   let predicting = $state(readStored('predict', false));
   /** The next step is hidden until the user has made a prediction. */
   let asking = $state(false);
   const hidden = $derived(predicting && asking);
   $effect(() => {
-    page.predicting = hidden;
+    stepping.predicting = hidden;
     return () => {
-      page.predicting = false;
+      stepping.predicting = false;
     };
   });
-  const opened = $derived(page.timeline.openedGate);
+  const opened = $derived(timeline.openedGate);
   const current = $derived(waiting.some((gate) => gate.id === opened) ? opened : waiting[0]?.id);
 
   function workbench({ event }: WaitingGate): string {
-    const cache = page.cluster ? describeCache(event, page.cluster.trace, waiting.map((each) => each.event)) : '';
+    const cache = connection.cluster ? describeCache(event, connection.cluster.trace, waiting.map((each) => each.event)) : '';
     return `${describeQueue(event)} ${cache}`.trim();
   }
 
   function because({ event }: WaitingGate): { key: string; family: string; what: string }[] {
     if ((event.detail as { user?: string } | undefined)?.user === 'kubernetes-admin') return [{ key: 'you', family: 'server', what: 'You sent the request.' }];
-    const causes = page.cluster?.trace.causesOf(event) ?? [];
+    const causes = connection.cluster?.trace.causesOf(event) ?? [];
     const outside = (event.causes ?? []).flatMap((cause) => ('reason' in cause ? [cause.reason] : []));
     return [
-      ...causes.map((cause) => ({ key: String(cause.seq), family: familyOf(cause), what: withDisplayNames(narrate(cause, page.cluster?.trace)) })),
+      ...causes.map((cause) => ({ key: String(cause.seq), family: familyOf(cause), what: withDisplayNames(narrate(cause, connection.cluster?.trace)) })),
       ...outside.map((reason) => ({ key: reason, family: 'other', what: describeReason(reason) })),
     ];
   }
 </script>
 
 <section class="scroll" aria-label="Pending steps">
-  <header>
-    <div>
+  <header class="hstack">
+    <div class="fill-width">
       <h3>Paused</h3>
-      <p>
+      <p class="text-caption">
         {#if waiting.length === 0}
           No steps are pending.
         {:else}
-          {waiting.length === 1 ? '1 step pending' : `${waiting.length} steps pending`}{page.conductor.steps ? `, ${page.conductor.steps} completed` : ''}
+          {waiting.length === 1 ? '1 step pending' : `${waiting.length} steps pending`}{stepping.conductor.steps ? `, ${stepping.conductor.steps} completed` : ''}
         {/if}
       </p>
     </div>
-    <button type="button" class="btn primary" disabled={waiting.length === 0 || hidden || page.readOnly} onclick={() => page.cluster?.conductor.step()}>
+    <button type="button" class="btn primary" disabled={waiting.length === 0 || hidden || connection.readOnly} onclick={() => connection.cluster?.conductor.step()}>
       <Icon name="step" size={14} />Next <kbd>n</kbd>
     </button>
-    <button type="button" class="btn" disabled={page.readOnly} onclick={() => page.cluster?.conductor.resume()}><Icon name="play" size={14} />Resume</button>
-    <div class="ways">
+    <button type="button" class="btn" disabled={connection.readOnly} onclick={() => connection.cluster?.conductor.resume()}><Icon name="play" size={14} />Resume</button>
+    <div class="ways fill-width">
       <label class="every" title="Predict which component acts next before it is shown">
         <input type="checkbox" bind:checked={predicting} onchange={() => writeStored('predict', predicting)} />Predict first
       </label>
       <label class="every" title="Stop at intermediate steps as well as decisions">
-        <input type="checkbox" checked={page.everyStep} onchange={(change) => page.setEveryStep(change.currentTarget.checked)} />Every step
+        <input type="checkbox" checked={stepping.everyStep} onchange={(change) => stepping.setEveryStep(change.currentTarget.checked)} />Every step
       </label>
     </div>
   </header>
@@ -73,19 +73,19 @@
   {#if predicting}<Predict next={waiting[0]?.event.gate === 'raft send' ? undefined : waiting[0]} bind:open={asking} />{/if}
   {#if waiting.length === 0}
     <div class="due">
-      <p>{dueFor(page.pods.allNow.filter(({ metadata }) => page.inNamespace(metadata.namespace))) ?? 'Change something, and see which component acts first.'} The cluster's clock is paused too.</p>
-      <button type="button" class="btn" disabled={page.readOnly} onclick={() => page.stepper.runTo({}, 'a component is about to act')}><Icon name="forward" size={14} />Run to next step</button>
+      <p>{dueFor(lists.pods.allNow.filter(({ metadata }) => namespaceFilter.includes(metadata.namespace))) ?? 'Change something, and see which component acts first.'} The cluster's clock is paused too.</p>
+      <button type="button" class="btn" disabled={connection.readOnly} onclick={() => breakpoints.runTo({}, 'a component is about to act')}><Icon name="forward" size={14} />Run to next step</button>
     </div>
   {/if}
   <ol>
     {#each hidden ? [] : waiting as gate, i (gate.id)}
       <li class="family {familyOf(gate.event)}" class:next={i === 0}>
-        <button type="button" class="what" aria-expanded={current === gate.id} onclick={() => (page.timeline.openedGate = gate.id)}>
+        <button type="button" class="what" aria-expanded={current === gate.id} onclick={() => (timeline.openedGate = gate.id)}>
           <span class="who"><i></i>{sourceName(gate.event)}</span>
           <span class="gate">{gate.event.gate}</span>
           <span class="will">{withDisplayNames(narrate(gate.event))}</span>
         </button>
-        <button type="button" class="btn" aria-label="Step: {sourceName(gate.event)} {gate.event.gate}" onclick={() => page.cluster?.conductor.step(gate.id)}>
+        <button type="button" class="btn" aria-label="Step: {sourceName(gate.event)} {gate.event.gate}" onclick={() => connection.cluster?.conductor.step(gate.id)}>
           Step
         </button>
         {#if current === gate.id}
@@ -94,15 +94,15 @@
           <div class="more">
             <p>{gateMeaning[gate.event.gate]}.</p>
             {#if sight}
-              <h4>Observed state</h4>
+              <h4 class="text-caption">Observed state</h4>
               <p>{withDisplayNames(sight)}</p>
             {/if}
             {#each because(gate) as cause, i (cause.key)}
-              {#if i === 0}<h4>Because</h4>{/if}
+              {#if i === 0}<h4 class="text-caption">Because</h4>{/if}
               <p class="cause family {cause.family}"><i></i>{cause.what}</p>
             {/each}
             {#if tools}
-              <h4>Work queue and cache</h4>
+              <h4 class="text-caption">Work queue and cache</h4>
               <p>{tools}</p>
             {/if}
             <EventDetails event={gate.event} />
@@ -125,9 +125,7 @@
   }
 
   header {
-    display: flex;
     flex-wrap: wrap;
-    align-items: center;
     gap: 6px 8px;
     padding: 8px 12px;
     border-bottom: 1px solid var(--line);
@@ -135,11 +133,6 @@
     position: sticky;
     top: 0;
     z-index: 1;
-  }
-
-  header div {
-    flex: 1;
-    min-width: 0;
   }
 
   header .ways {
@@ -150,11 +143,6 @@
 
   h3 {
     font-size: var(--t-m);
-  }
-
-  header p {
-    font-size: var(--t-xs);
-    color: var(--ink-2);
   }
 
   .every {
@@ -196,9 +184,7 @@
   }
 
   h4 {
-    font-size: var(--t-xs);
     font-weight: 600;
-    color: var(--ink-2);
     margin-bottom: -4px;
   }
 

@@ -4,11 +4,13 @@
 import { messageOf } from '../../lib/errors.ts';
 import type { UnplacedEvent } from '../../trace/event.ts';
 import { type Stop, stopsAt } from '../../trace/stops.ts';
+import type { Features } from '../state/features.ts';
 import { readStored, writeStored } from '../state/local-storage.ts';
-import type { Workspace } from '../state/workspace.svelte.ts';
 
-export class Stepper {
-  breakpoints = $state.raw<readonly Stop[]>(readStored('breakpoints', []));
+type Dependencies = Pick<Features, 'commands' | 'connection'>;
+
+export class Breakpoints {
+  all = $state.raw<readonly Stop[]>(readStored('breakpoints', []));
   /** What the user last filled in. */
   readonly form = $state({
     open: false,
@@ -27,18 +29,18 @@ export class Stepper {
   #conditions = new Map<string, (event: UnplacedEvent) => boolean>();
   #once: Stop | undefined;
   #waiting: AbortController | undefined;
-  readonly #page: Workspace;
+  readonly #page: Dependencies;
 
-  constructor(page: Workspace) {
+  constructor(page: Dependencies) {
     this.#page = page;
   }
 
   /** Tells the cluster where to stop. */
   apply(): void {
-    const stops = [...this.breakpoints, ...(this.#once ? [this.#once] : [])];
+    const stops = [...this.all, ...(this.#once ? [this.#once] : [])];
     const fits = (stop: Stop, event: UnplacedEvent) =>
       stopsAt(stop, event) && (stop.when === undefined || this.#conditions.get(stop.when)?.(event) === true);
-    this.#page.cluster?.conductor.stopAt(
+    this.#page.connection.cluster?.conductor.stopAt(
       stops.length > 0 ? (event) => stops.some((stop) => fits(stop, event)) : undefined,
     );
     // those of the last visit
@@ -48,7 +50,7 @@ export class Stepper {
   /** Resolves with whether it was added: an expression may be wrong. */
   async add(stop: Stop): Promise<boolean> {
     if (stop.when !== undefined && !(await this.#understand(stop.when))) return false;
-    this.#keep([...this.breakpoints.filter((each) => describeBreakpoint(each) !== describeBreakpoint(stop)), stop]);
+    this.#keep([...this.all.filter((each) => describeBreakpoint(each) !== describeBreakpoint(stop)), stop]);
     return true;
   }
 
@@ -65,7 +67,7 @@ export class Stepper {
   }
 
   remove(stop: Stop): void {
-    this.#keep(this.breakpoints.filter((each) => each !== stop));
+    this.#keep(this.all.filter((each) => each !== stop));
   }
 
   /** Lets the cluster run until a component is about to do something that matches. */
@@ -73,15 +75,19 @@ export class Stepper {
     this.#begin(words);
     this.#once = stop;
     this.apply();
-    this.#page.cluster?.conductor.resume();
+    this.#page.connection.cluster?.conductor.resume();
   }
 
   /** Lets the cluster run until `kubectl wait` with these arguments succeeds: "--for=condition=Ready pod/web". */
   async runToCondition(args: string): Promise<void> {
     const stepper = this.#begin(args);
-    const { cluster } = this.#page;
+    const { cluster } = this.#page.connection;
     cluster?.conductor.resume();
-    const { exitCode, stderr } = await this.#page.kubectl(`wait --timeout=24h ${args}`, undefined, stepper.signal);
+    const { exitCode, stderr } = await this.#page.commands.kubectl(
+      `wait --timeout=24h ${args}`,
+      undefined,
+      stepper.signal,
+    );
     if (stepper.signal.aborted) return;
     if (exitCode !== 0) this.errorMessage = stderr.trim();
     cluster?.conductor.pause();
@@ -107,7 +113,7 @@ export class Stepper {
   }
 
   #keep(breakpoints: readonly Stop[]): void {
-    this.breakpoints = breakpoints;
+    this.all = breakpoints;
     writeStored('breakpoints', breakpoints);
     this.apply();
   }

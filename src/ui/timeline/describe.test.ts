@@ -1,16 +1,9 @@
 import { describe, expect, test } from 'vitest';
 import { isYours, type UnplacedEvent } from '../../trace/event.ts';
 import { TraceLog } from '../../trace/log.ts';
+import { event } from '../../trace/testing/event.ts';
 import { describeEvent, detailsOf, keyEventsOf, sinceOf, weightOf } from './describe.ts';
 
-const event = (change: Partial<UnplacedEvent>): UnplacedEvent => ({
-  gate: 'reconcile',
-  component: 'kube-controller-manager-1',
-  time: 0,
-  traceId: 't',
-  spanId: 's',
-  ...change,
-});
 const pod = { kind: 'Pod', namespace: 'default', name: 'web-1', resourceVersion: '7' };
 
 test.each([

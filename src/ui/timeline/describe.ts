@@ -1,6 +1,6 @@
 // Short descriptions of trace events, and their importance in the timeline.
 
-import { addonNamespaces, isSystemNamespace } from '../../api/system-namespaces.ts';
+import { addonNamespaces, isSystemNamespace } from '../../addons/system-namespaces.ts';
 import type { Json } from '../../env/env.ts';
 import { isPreemption } from '../../explain/narrate/narrate.ts';
 import { isDecision } from '../../trace/decisions.ts';

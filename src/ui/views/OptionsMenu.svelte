@@ -4,11 +4,10 @@
   import { messageOf } from '../../lib/errors.ts';
   import Icon from '../common/Icon.svelte';
   import Menu from '../common/Menu.svelte';
-  import { useWorkspace } from '../state/workspace.svelte.ts';
+  import { useFeatures } from '../state/features.ts';
 
   let { asText = $bindable() }: { asText: boolean } = $props();
-  const page = useWorkspace();
-  const layout = page.layout;
+  const { connection, layout } = useFeatures();
   const small = { memory: '256Mi' };
   let tries = $state(0);
 
@@ -20,7 +19,7 @@
 
   function nodeItems(pool: NodePool) {
     void tries;
-    const last = page.processesNow.findLast(({ role }) => role === 'node')?.name ?? 'a node';
+    const last = connection.processesNow.findLast(({ role }) => role === 'node')?.name ?? 'a node';
     const [noMore, noFewer] = [pool.whyNot('add'), pool.whyNot('remove')];
     return [
       { label: 'Add a node', separated: true, note: noMore ?? 'Joins the cluster automatically', disabled: noMore !== undefined, action: () => void pool.add() },
@@ -37,7 +36,7 @@
   const items = $derived([
     { label: 'Show as text', toggle: true, checked: asText, action: () => (asText = !asText) },
     { label: 'Show all controls', note: 'Search, zoom, namespace filter and more', toggle: true, checked: layout.allControls, action: toggleControls },
-    ...(page.cluster?.nodePool && !page.past ? nodeItems(page.cluster.nodePool) : []),
+    ...(connection.cluster?.nodePool && !connection.past ? nodeItems(connection.cluster.nodePool) : []),
   ]);
 </script>
 

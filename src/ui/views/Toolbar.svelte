@@ -1,10 +1,10 @@
 <!-- The cluster pane's toolbar. Search, zoom and the namespace filter appear once they are useful. -->
 <script lang="ts">
-  import { isSystemNamespace } from '../../api/system-namespaces.ts';
+  import { isSystemNamespace } from '../../addons/system-namespaces.ts';
   import type { DiagramControls } from '../cluster-view/diagram-controls.svelte.ts';
   import Icon from '../common/Icon.svelte';
   import { latch } from '../common/latch.svelte.ts';
-  import { useWorkspace } from '../state/workspace.svelte.ts';
+  import { useFeatures } from '../state/features.ts';
   import OptionsMenu from './OptionsMenu.svelte';
   import { isAvailable } from './registry.ts';
   import ViewSwitcher from './ViewSwitcher.svelte';
@@ -12,17 +12,17 @@
   let { asText = $bindable(), controls }: { asText: boolean; controls: DiagramControls } = $props();
   const zoom = $derived(controls.zoom);
   const found = $derived(controls.matches?.count);
-  const page = useWorkspace();
+  const features = useFeatures();
+  const { connection, layout, lists, namespaceFilter } = features;
   let faultDialogOpen = $state(false);
   let width = $state(innerWidth);
 
-  const layout = page.layout;
   const manyPods = 12;
-  const isCrowded = latch(() => zoom !== 1 || [...page.pods.now.values()].filter(({ metadata }) => page.inNamespace(metadata.namespace)).length > manyPods);
+  const isCrowded = latch(() => zoom !== 1 || [...lists.pods.now.values()].filter(({ metadata }) => namespaceFilter.includes(metadata.namespace)).length > manyPods);
   const hasNamespaces = latch(
-    () => layout.window || layout.lessonOpen || page.namespace !== '' || [...page.namespaces.now.keys()].some((name) => name !== 'default' && !isSystemNamespace(name)),
+    () => layout.window || layout.lessonOpen || namespaceFilter.value !== '' || [...lists.namespaces.now.keys()].some((name) => name !== 'default' && !isSystemNamespace(name)),
   );
-  const isDiagram = $derived(layout.view === 'cluster' || !isAvailable(layout.view, page));
+  const isDiagram = $derived(layout.view === 'cluster' || !isAvailable(layout.view, features));
   const showsSearch = $derived(isDiagram && (layout.allControls || isCrowded() || controls.text !== ''));
 
   function key(event: KeyboardEvent) {
@@ -38,7 +38,7 @@
   <h2 class="visually-hidden">Cluster</h2>
   <ViewSwitcher compact={layout.narrow || width < 760} />
   {#if isDiagram}
-    <ul class="legend" class:crowded={showsSearch} aria-label="Pod status colours">
+    <ul class="legend text-caption" class:crowded={showsSearch} aria-label="Pod status colours">
       <li class="waiting">pending</li>
       <li class="working">starting</li>
       <li class="ready">ready</li>
@@ -46,30 +46,30 @@
     </ul>
   {/if}
   {#if showsSearch}
-  <label class="search">
+  <label class="search hstack">
     <Icon name="search" size={14} />
     <span class="visually-hidden">Search the cluster view</span>
     <input class="field" type="search" placeholder={!layout.narrow && width < 1080 ? 'Search' : 'Search: web, app=db'} title="Search by name, kind or label: web, app=db" bind:value={controls.text} onkeydown={key} />
     {#if found !== undefined}<span class="found" role="status">{found}<span class="visually-hidden"> found</span></span>{/if}
   </label>
-  <fieldset class="zoom" aria-label="Zoom">
+  <fieldset class="zoom hstack" aria-label="Zoom">
     <button type="button" class="icon-btn" aria-label="Zoom out" disabled={zoom <= 0.5} onclick={() => controls.setZoom(zoom - 0.1)}>−</button>
-    <button type="button" class="share" title="Reset zoom" onclick={() => controls.setZoom(1)}>{Math.round(zoom * 100)}%</button>
+    <button type="button" class="share text-caption" title="Reset zoom" onclick={() => controls.setZoom(1)}>{Math.round(zoom * 100)}%</button>
     <button type="button" class="icon-btn" aria-label="Zoom in" disabled={zoom >= 2.5} onclick={() => controls.setZoom(zoom + 0.1)}>+</button>
   </fieldset>
   {/if}
   {#if layout.allControls || hasNamespaces()}
-    <select class="field" aria-label="Namespace" value={page.namespace} onchange={(event) => page.choose(event.currentTarget.value)}>
+    <select class="field" aria-label="Namespace" value={namespaceFilter.value} onchange={(event) => namespaceFilter.choose(event.currentTarget.value)}>
       <option value="">{layout.narrow ? 'Non-system' : 'Non-system namespaces'}</option>
       <option value="*">{layout.narrow ? 'All' : 'All namespaces'}</option>
-      {#if page.namespace !== '' && page.namespace !== '*' && !page.namespaces.items.has(page.namespace)}<option value={page.namespace}>{page.namespace}</option>{/if}
-      {#each page.namespaces.all as namespace (namespace.metadata.name)}
+      {#if namespaceFilter.value !== '' && namespaceFilter.value !== '*' && !lists.namespaces.items.has(namespaceFilter.value)}<option value={namespaceFilter.value}>{namespaceFilter.value}</option>{/if}
+      {#each lists.namespaces.all as namespace (namespace.metadata.name)}
         <option value={namespace.metadata.name}>{namespace.metadata.name}</option>
       {/each}
     </select>
   {/if}
   {#if !layout.window}
-  <button type="button" class="btn break" aria-label="Faults" disabled={!page.cluster || page.past !== undefined} title="Inject a fault" onclick={() => (faultDialogOpen = true)}>
+  <button type="button" class="btn break" aria-label="Faults" disabled={!connection.cluster || connection.past !== undefined} title="Inject a fault" onclick={() => (faultDialogOpen = true)}>
     <Icon name="skull" size={14} /><span>Faults</span>
   </button>
   {/if}
@@ -98,8 +98,6 @@
     display: flex;
     gap: 12px;
     white-space: nowrap;
-    font-size: var(--t-xs);
-    color: var(--ink-2);
   }
 
   .legend li::before {
@@ -129,8 +127,6 @@
   }
 
   label {
-    display: flex;
-    align-items: center;
     gap: 8px;
   }
 
@@ -163,8 +159,6 @@
   }
 
   .zoom {
-    display: flex;
-    align-items: center;
     margin: 0;
     padding: 0;
     border: 0;
@@ -172,8 +166,6 @@
 
   .share {
     min-width: 40px;
-    font-size: var(--t-xs);
-    color: var(--ink-2);
     font-variant-numeric: tabular-nums;
   }
 

@@ -2,17 +2,17 @@
 <script lang="ts">
   import Icon from '../common/Icon.svelte';
   import Menu from '../common/Menu.svelte';
-  import { useWorkspace } from '../state/workspace.svelte.ts';
+  import { useFeatures } from '../state/features.ts';
   import { type ViewId, viewIds } from './ids.ts';
   import { isAvailable, views } from './registry.ts';
 
   /** `compact` leaves only the menu. */
   let { compact }: { compact: boolean } = $props();
-  const page = useWorkspace();
-  const layout = page.layout;
+  const features = useFeatures();
+  const { layout } = features;
   const menuOnly: readonly ViewId[] = ['scheduling', 'raft', 'keys'];
 
-  const available = $derived(viewIds.filter((id) => isAvailable(id, page)));
+  const available = $derived(viewIds.filter((id) => isAvailable(id, features)));
   const current = $derived(available.includes(layout.view) ? layout.view : 'cluster');
   const buttons = $derived(compact ? [] : available.filter((id) => !menuOnly.includes(id)));
   const inMenu = $derived(buttons.includes(current) ? '' : views[current].title);

@@ -1,7 +1,10 @@
 // The step that all views highlight, and the point in history up to which they draw.
 
 import type { UnplacedEvent } from '../../trace/event.ts';
-import type { Past, Workspace } from '../state/workspace.svelte.ts';
+import type { Past } from '../state/connection.svelte.ts';
+import type { Features } from '../state/features.ts';
+
+type Dependencies = Pick<Features, 'connection' | 'stepping' | 'timeline'>;
 
 /** A pending event has no `seq` yet. */
 type StepEvent = UnplacedEvent & { seq?: number };
@@ -28,8 +31,9 @@ function happenedBy({ revision, time }: Past, event: UnplacedEvent): boolean {
 }
 
 /** Reactive: use it in `$derived`. It does not change while the cluster merely runs. */
-export function currentStep(page: Pick<Workspace, 'past' | 'timeline' | 'steps'>): CurrentStep {
-  const { past, timeline } = page;
+export function currentStep(page: Dependencies): CurrentStep {
+  const { past } = page.connection;
+  const { timeline } = page;
   const includes = past ? (event: UnplacedEvent) => happenedBy(past, event) : always;
   const step = (source: CurrentStep['source'], events: readonly StepEvent[]): CurrentStep => ({
     source,
@@ -45,6 +49,6 @@ export function currentStep(page: Pick<Workspace, 'past' | 'timeline' | 'steps'>
     const commit = timeline.log?.commitOf(String(past.revision));
     return step('rewound', commit ? [commit] : []);
   }
-  const pending = page.steps.find(({ id }) => id === timeline.openedGate) ?? page.steps[0];
+  const pending = page.stepping.steps.find(({ id }) => id === timeline.openedGate) ?? page.stepping.steps[0];
   return pending ? step('pending', [pending.event]) : step('live', []);
 }

@@ -1,6 +1,16 @@
 // The IDs of the cluster pane's views, as `?show=` and a lesson's `show:` links name them.
 
-export const viewIds = ['cluster', 'objects', 'sequence', 'scheduling', 'raft', 'keys', 'autoscaling', 'mesh'] as const;
+import { addonViews } from '../addons/registry.ts';
+
+export const viewIds = [
+  'cluster',
+  'objects',
+  'sequence',
+  'scheduling',
+  'raft',
+  'keys',
+  ...addonViews.map(({ id }) => id),
+] as const;
 
 export type ViewId = (typeof viewIds)[number];
 

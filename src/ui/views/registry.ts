@@ -1,20 +1,29 @@
 // The views of the cluster pane. Only the current one is loaded and mounted.
 
 import type { Component } from 'svelte';
-import type { Workspace } from '../state/workspace.svelte.ts';
+import { type AddonViewId, addonViews } from '../addons/registry.ts';
+import type { Features } from '../state/features.ts';
 import type { ViewId } from './ids.ts';
+
+type Dependencies = Pick<Features, 'connection' | 'layout' | 'lists'>;
 
 interface ViewDefinition {
   title: string;
   description: string;
   /** Why this cluster cannot have the view, if so. */
-  unavailable?: (page: Workspace) => string | undefined;
+  unavailable?: (page: Dependencies) => string | undefined;
   /** The cluster diagram has no loader: it is part of the first paint. */
   load?: () => Promise<{ default: Component<{ asText: boolean }> }>;
 }
 
-const needsTrace = ({ layout }: Workspace) =>
+const needsTrace = ({ layout }: Dependencies) =>
   layout.window ? 'A remote cluster does not expose the internals of its components.' : undefined;
+
+const ofAddon = ({ needs, ...view }: (typeof addonViews)[number]): ViewDefinition => ({
+  ...view,
+  unavailable: (page) =>
+    needsTrace(page) ?? (page.lists[needs.list].now.has(needs.key) ? undefined : `It needs the ${needs.addon} add-on.`),
+});
 
 export const views: Record<ViewId, ViewDefinition> = {
   cluster: {
@@ -42,7 +51,7 @@ export const views: Record<ViewId, ViewDefinition> = {
     title: 'Raft',
     description: 'Log replication and leader election in etcd',
     unavailable: (page) =>
-      page.usesExternalEtcd ? 'An external etcd does not expose its Raft log.' : needsTrace(page),
+      page.connection.usesExternalEtcd ? 'An external etcd does not expose its Raft log.' : needsTrace(page),
     load: () => import('../raft/RaftView.svelte'),
   },
   keys: {
@@ -50,21 +59,12 @@ export const views: Record<ViewId, ViewDefinition> = {
     description: 'Keys, revisions, leases and compaction',
     unavailable: (page) =>
       needsTrace(page) ??
-      (page.cluster && !page.cluster.fetchEtcd ? 'Only the tab that runs the cluster can reach etcd.' : undefined),
+      (page.connection.cluster && !page.connection.cluster.fetchEtcd
+        ? 'Only the tab that runs the cluster can reach etcd.'
+        : undefined),
     load: () => import('../keys/KeysView.svelte'),
   },
-  autoscaling: {
-    title: 'Autoscaling',
-    description: 'The requests and pods of Knative Services over time',
-    unavailable: (page) => needsTrace(page) ?? (page.hasChart ? undefined : 'It needs the Knative Serving add-on.'),
-    load: () => import('../autoscaling/AutoscalingChart.svelte'),
-  },
-  mesh: {
-    title: 'Mesh',
-    description: 'The service graph, requests and traces',
-    unavailable: (page) => needsTrace(page) ?? (page.hasMesh ? undefined : 'It needs the Istio add-on.'),
-    load: () => import('../mesh/MeshView.svelte'),
-  },
+  ...(Object.fromEntries(addonViews.map((view) => [view.id, ofAddon(view)])) as Record<AddonViewId, ViewDefinition>),
 };
 
-export const isAvailable = (id: ViewId, page: Workspace): boolean => views[id].unavailable?.(page) === undefined;
+export const isAvailable = (id: ViewId, page: Dependencies): boolean => views[id].unavailable?.(page) === undefined;

@@ -46,6 +46,6 @@ test('the current step is the pending one, unless an event is selected or the us
   expect(currentStep(workspace)).toMatchObject({ source: 'selected', events });
   cluster.conductor.step();
   await expect.poll(() => currentStep(workspace).source).toBe('pending');
-  workspace.predicting = true;
+  workspace.stepping.predicting = true;
   expect(currentStep(workspace).event).toBeUndefined();
 });

@@ -6,7 +6,7 @@ import type { GatewayClass } from '../../../src/addons/gateway-api/api.ts';
 import { controllerName } from '../../../src/addons/gateway-api/names.ts';
 import { adminPort } from '../../../src/addons/routing/proxy-container.ts';
 import type { Pod } from '../../../src/api/generated/types.ts';
-import { exchangeHttp } from '../../../src/lib/http/http1-client.ts';
+import { exchangeHttp } from '../../../src/lib/http/fetch-client.ts';
 import { skipIf } from '../../../src/lib/testing/skip.ts';
 import { connectTls } from '../../../src/lib/tls/index.ts';
 import { issueCertificate } from '../../../src/lib/tls/testing/certificates.ts';

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
-import { textResponse } from '../../../src/addons/http/message.ts';
-import { serveHttp } from '../../../src/addons/http/server.ts';
+import { textResponse } from '../../../src/lib/http/message.ts';
+import { serveHttp } from '../../../src/lib/http/server.ts';
 import { acceptTls } from '../../../src/lib/tls/index.ts';
 import { issueCertificate } from '../../../src/lib/tls/testing/certificates.ts';
 import { type AddonCluster, startAddonCluster } from '../support/index.ts';

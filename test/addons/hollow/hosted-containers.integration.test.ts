@@ -1,9 +1,8 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { Pod, Service } from '../../../src/api/generated/types.ts';
-import type { ConnectionInfo } from '../../../src/cri/hosted-container.ts';
-import type { Duplex } from '../../../src/cri/runtime.ts';
 import { sleep } from '../../../src/env/clock.ts';
 import { openChannelConnection } from '../../../src/lib/http/channel-connection.ts';
+import type { ConnectionInfo, Duplex } from '../../../src/lib/socket.ts';
 import { type AddonCluster, startAddonCluster } from '../support/index.ts';
 import { image, serverPod, testServers } from './programs.ts';
 

@@ -1,11 +1,11 @@
 // A small web server as a hosted program, whose ContainerHost the tests can use.
 
 import type { Addon, Program } from '../../../src/addons/addon.ts';
-import { readText } from '../../../src/addons/http/body.ts';
-import { pathOf, queryOf, textResponse } from '../../../src/addons/http/message.ts';
-import { serveHttp } from '../../../src/addons/http/server.ts';
 import type { ContainerHost } from '../../../src/cri/hosted-container.ts';
 import { sleep } from '../../../src/env/clock.ts';
+import { readText } from '../../../src/lib/http/body.ts';
+import { pathOf, queryOf, textResponse } from '../../../src/lib/http/message.ts';
+import { serveHttp } from '../../../src/lib/http/server.ts';
 
 export const image = 'example.test/server';
 

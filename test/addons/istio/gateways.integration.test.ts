@@ -3,7 +3,7 @@
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import type { Service } from '../../../src/api/generated/types.ts';
 import { issueCertificate } from '../../../src/lib/tls/testing/certificates.ts';
-import { publishedHosts } from '../../../src/shell/commands/curl/published-hosts.ts';
+import { listerOf, publishedHosts } from '../../../src/shell/commands/curl/published-hosts.ts';
 import { sitesOf } from '../../../src/ui/preview/sites.ts';
 import {
   accepted,
@@ -102,7 +102,7 @@ describe("Istio's Gateway", () => {
   it('publishes its hosts to curl and the preview', async () => {
     await c.apply(bound('other', '*', { http: [toHost('b')] }));
     await reaches('curl -s shop.test', 'a');
-    const hosts = await c.run(publishedHosts(c.cluster, (await c.get<{ items: Service[] }>('svc -A')).items));
+    const hosts = await c.run(publishedHosts(listerOf(c.cluster), (await c.get<{ items: Service[] }>('svc -A')).items));
     expect(sitesOf([], [], hosts).map(({ label }) => label)).toEqual([`${ingress} (Gateway)`, 'shop.test (Gateway)']);
   });
 

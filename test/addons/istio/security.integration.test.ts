@@ -1,8 +1,8 @@
 // Mutual TLS, authentication and authorization through real proxies on hollow nodes.
 
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
+import { readRecords } from '../../../src/addons/istio/api/records.ts';
 import { createRoot } from '../../../src/addons/istio/security/pki.ts';
-import { readRecords } from '../../../src/client/istio/records.ts';
 import { toBytes } from '../../../src/lib/encoding/bytes.ts';
 import { type AddonCluster, startAddonCluster } from '../support/index.ts';
 import {
@@ -98,8 +98,17 @@ describe('mesh security', { timeout: 300_000 }, () => {
     const status = async (path: string) => (await c.request(ip, 8080, { path })).status;
     for (const path of ['/status/200?a', '/x/../status/200', '/%73tatus/200', '//status//200', '/x%2f..%2Fstatus/200'])
       expect(await status(path), path).toBe(403);
-    expect(await status('/status/200#a')).toBe(400);
+    for (const path of ['/status/200#a', '/status/200%00', '/status/200%00.png', '/%00/../get', '/status/200%%300'])
+      expect(await status(path), path).toBe(400);
+    expect(await status('/status/201?a=%00')).toBe(201);
     expect(await status('/status//201')).toBe(201);
+  });
+
+  test('rejects a method that is not in upper case', async () => {
+    await apply(authorizationPolicy({ action: 'DENY', rules: [{ to: [{ operation: { methods: ['DELETE'] } }] }] }));
+    const ip = await podField('httpbin', 'status.podIP');
+    for (const [method, status] of Object.entries({ DELETE: 403, delete: 400, Delete: 400, 'DELETE.': 400, PUT: 200 }))
+      expect((await c.request(ip, 8080, { method, path: '/anything' })).status, method).toBe(status);
   });
 
   test('a gateway verifies tokens with keys from a Service', async () => {

@@ -1,15 +1,20 @@
 // Records, traces, explanations, metrics and access logs of real requests, on hollow nodes.
 
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
+import { type ApiFetch, proxyAdmin } from '../../../src/addons/istio/api/admin.ts';
+import { proxyTypeOf } from '../../../src/addons/istio/api/index.ts';
+import { readRecords, watchRecords } from '../../../src/addons/istio/api/records.ts';
 import type { Pod } from '../../../src/api/generated/types.ts';
-import { type ApiFetch, proxyAdmin } from '../../../src/client/istio/admin.ts';
-import { proxyTypeOf } from '../../../src/client/istio/index.ts';
-import { readRecords, watchRecords } from '../../../src/client/istio/records.ts';
-import { listCalls, matchesQuery } from '../../../src/explain/mesh/calls.ts';
-import { nodeLabel, nodeResolver } from '../../../src/explain/mesh/labels.ts';
-import { explainRequest } from '../../../src/explain/mesh/request.ts';
-import { serviceGraph } from '../../../src/explain/mesh/service-graph.ts';
-import { describeSlowest, listTraces, traceNotes, waterfall } from '../../../src/explain/mesh/traces.ts';
+import { listCalls, matchesQuery } from '../../../src/explain/addons/istio/traffic/calls.ts';
+import { nodeLabel, nodeResolver } from '../../../src/explain/addons/istio/traffic/labels.ts';
+import { explainRequest } from '../../../src/explain/addons/istio/traffic/request.ts';
+import { serviceGraph } from '../../../src/explain/addons/istio/traffic/service-graph.ts';
+import {
+  describeSlowest,
+  listTraces,
+  traceNotes,
+  waterfall,
+} from '../../../src/explain/addons/istio/traffic/traces.ts';
 import { type AddonCluster, startAddonCluster } from '../support/index.ts';
 import { curlClient, curlFrom, deploy, fortio, httpbin, shop, tcpEcho } from './support.ts';
 

@@ -2,8 +2,8 @@
 // Linux nodes.
 
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import type { HttpRoute } from '../../../src/addons/istio/api/index.ts';
 import { destinationRule, subsets, to, virtualService } from '../../../src/addons/istio/model/testing/objects.ts';
-import type { HttpRoute } from '../../../src/client/istio/index.ts';
 import { skipIf } from '../../../src/lib/testing/skip.ts';
 import { noImage } from '../../../src/machine/testing/image.ts';
 import { type AddonCluster, startAddonCluster } from '../support/index.ts';

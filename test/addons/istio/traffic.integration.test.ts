@@ -1,8 +1,7 @@
 // Traffic rules from the API server through istiod to a pair of sidecars, on hollow nodes in virtual time.
 
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
-import { readText } from '../../../src/addons/http/body.ts';
-import { HttpClient } from '../../../src/addons/http/client.ts';
+import { type HttpRoute, type SyncStatus, syncStatusPath } from '../../../src/addons/istio/api/index.ts';
 import {
   destinationRule,
   pod,
@@ -12,8 +11,9 @@ import {
   to,
   virtualService,
 } from '../../../src/addons/istio/model/testing/objects.ts';
-import { type HttpRoute, type SyncStatus, syncStatusPath } from '../../../src/client/istio/index.ts';
 import { narrate } from '../../../src/explain/narrate/narrate.ts';
+import { readText } from '../../../src/lib/http/body.ts';
+import { HttpClient } from '../../../src/lib/http/client.ts';
 import { serverPod, testServers } from '../hollow/programs.ts';
 import { type AddonCluster, startAddonCluster } from '../support/index.ts';
 

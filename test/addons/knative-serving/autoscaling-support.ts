@@ -1,9 +1,12 @@
 // Deploys autoscale-go as a Knative Service, puts load on it through the gateway and observes its scale.
 
 import { expect } from 'vitest';
+import {
+  type AutoscalerReport,
+  autoscalerReportPath,
+} from '../../../src/addons/knative-serving/api/autoscaler-report.ts';
 import { conditionOf } from '../../../src/addons/knative-serving/api/conditions.ts';
 import type { KnativeService, PodAutoscaler } from '../../../src/addons/knative-serving/api/types.ts';
-import { type AutoscalerReport, autoscalerReportPath } from '../../../src/api/autoscaler-report.ts';
 import type { Deployment, Pod, Service } from '../../../src/api/generated/types.ts';
 import { messageOf } from '../../../src/lib/errors.ts';
 import type { AddonCluster } from '../support/index.ts';

@@ -7,7 +7,9 @@ import { defaultClusterConfig } from '../../../src/cluster/config/config.ts';
 import { createClusterReader } from '../../../src/explain/cluster-reader.ts';
 import { findStuck } from '../../../src/explain/diagnose/stuck.ts';
 import { madeObjects } from '../../../src/kubectl/export/objects.ts';
-import { enableLessonAddons } from '../../../src/lessons/lifecycle.ts';
+import { podsTerminal } from '../../../src/kubectl/testing/pods-server.ts';
+import { enableLessonAddons } from '../../../src/lessons/runner/lifecycle.ts';
+import { openShell } from '../../../src/shell/index.ts';
 import { withCurrentAddons } from '../../../src/ui/share/addons.ts';
 import { type AddonCluster, startAddonCluster } from '../support/index.ts';
 
@@ -65,6 +67,29 @@ test("upstream's installation gets a hint, and the add-on does not mix with it",
   expect((await c.sh('addons enable gateway-api')).stderr).toContain('belongs to another installation');
   expect(await c.ok(`kubectl get crd ${own} -o name`)).toBe('');
   await c.ok('addons disable gateway-api && kubectl delete -f - && kubectl delete ns gateway-system', release);
+});
+
+test.each([
+  'kubectl kustomize "$base" | kubectl apply -f -',
+  'kustomize build "$base" | kubectl apply -f -',
+  'kubectl apply -k "$base"',
+  'kubectl apply -k overlay; kubectl apply -k overlay',
+])("upstream's CRDs from a remote base get a hint: %s", async (line) => {
+  // The overlay gives this cluster-scoped object a namespace, as upstream does.
+  const binding =
+    '{apiVersion: admissionregistration.k8s.io/v1, kind: ValidatingAdmissionPolicyBinding, metadata: {name: a}, spec: {policyName: a, validationActions: [Deny]}}';
+  const web = async (url: string) =>
+    new Response(url.endsWith('/crds.yaml') ? `${usersCrd('HTTPRoute')}\n---\n${binding}` : 'resources: [crds.yaml]');
+  const { io, seen } = podsTerminal(fetch);
+  const hint = vi.fn();
+  const script = `base='github.com/kubernetes-sigs/gateway-api/config/crd?ref=v1.6.1'
+    mkdir overlay; echo "{namespace: shop, resources: ['$base']}" > overlay/kustomization.yaml
+    ${line}`;
+  const { shell } = await openShell({});
+  await c.run(shell.run(script, { ...io, fetch, web, hint }));
+  expect(seen.err).toBe('');
+  await c.ok(`kubectl delete crd/httproutes.${group} validatingadmissionpolicybinding/a`);
+  expect(hint).toHaveBeenLastCalledWith(expect.stringContaining('addons enable gateway-api'));
 });
 
 test('an installation error is shown by enable, list and the banner', async () => {

@@ -12,7 +12,7 @@ import { sleep } from '../../../src/env/clock.ts';
 import { seededRandom } from '../../../src/env/random.ts';
 import { createMemoryDisks } from '../../../src/env/simulated/memory-disk.ts';
 import { openChannelConnection } from '../../../src/lib/http/channel-connection.ts';
-import { exchangeHttp } from '../../../src/lib/http/http1-client.ts';
+import { exchangeHttp } from '../../../src/lib/http/fetch-client.ts';
 import { openTerminal } from './terminal.ts';
 import { realTime, type Time, virtualTime } from './time.ts';
 
@@ -140,6 +140,7 @@ function harness(cluster: InProcessCluster, config: ClusterConfig, nodes: 'hollo
     io: terminal.io,
     /** Runs a line in the terminal's shell. `signal` is Ctrl-C. */
     sh,
+    complete: (line: string) => run(terminal.complete(line), true),
     /** Like `sh`, but returns the output and throws on failure. */
     ok,
     apply(manifests: string | object): Promise<string> {

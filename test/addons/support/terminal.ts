@@ -2,6 +2,7 @@
 
 import type { Cluster } from '../../../src/cluster/cluster.ts';
 import type { Clock } from '../../../src/env/clock.ts';
+import { TextFiles } from '../../../src/files/testing/text-files.ts';
 import { createKubeconfig } from '../../../src/kubectl/kubeconfig.ts';
 import type { ShellIo } from '../../../src/shell/command.ts';
 import { Shell } from '../../../src/shell/shell.ts';
@@ -10,16 +11,11 @@ const text = (data: string | Uint8Array) => (typeof data === 'string' ? data : n
 
 export function openTerminal(cluster: Cluster, clock: Clock) {
   const shell = new Shell();
-  const files = new Map<string, string>();
+  const files = new TextFiles();
   const io: Omit<ShellIo, 'stdout' | 'stderr'> = {
     cluster,
     fetch: (path, init) => cluster.fetch(path, init),
-    files: {
-      read: async (name) => files.get(name.replace(/^\.\//, '')),
-      list: async () => [...files.keys()],
-      write: async (name, content) => void files.set(name, text(content)),
-      remove: async (name) => void files.delete(name),
-    },
+    files: files.io,
     ports: new Map(),
     clock,
     config: createKubeconfig(),
@@ -27,6 +23,7 @@ export function openTerminal(cluster: Cluster, clock: Clock) {
   return {
     files,
     io,
+    complete: async (line: string) => (await shell.complete(line, io)).candidates,
     async run(line: string, stdin?: string, signal?: AbortSignal) {
       const stdout: string[] = [];
       const stderr: string[] = [];

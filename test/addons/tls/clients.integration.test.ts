@@ -2,11 +2,11 @@
 
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { Program } from '../../../src/addons/addon.ts';
-import { readJson, readText } from '../../../src/addons/http/body.ts';
-import { type HttpRequest, jsonResponse, textResponse } from '../../../src/addons/http/message.ts';
-import { serveHttp } from '../../../src/addons/http/server.ts';
 import { createKubeconfig } from '../../../src/kubectl/kubeconfig.ts';
 import { streamOf, toBytes } from '../../../src/lib/encoding/bytes.ts';
+import { readJson, readText } from '../../../src/lib/http/body.ts';
+import { type HttpRequest, jsonResponse, textResponse } from '../../../src/lib/http/message.ts';
+import { serveHttp } from '../../../src/lib/http/server.ts';
 import { acceptTls } from '../../../src/lib/tls/index.ts';
 import { Browser } from '../../../src/ui/preview/browser.ts';
 import { siteOf } from '../../../src/ui/preview/sites.ts';
@@ -110,8 +110,9 @@ test('the preview follows redirects and keeps cookies over HTTPS', async () => {
   const browser = new Browser(() => ({
     fetch: (path, init) => c.cluster.fetch(path, init),
     config: createKubeconfig(),
+    clock: { now: () => 0, after: () => () => {} },
   }));
-  const site = siteOf({ kind: 'gateways', namespace: '', name: `https://web.${ip}.nip.io`, port: '' });
+  const site = siteOf({ kind: 'published', via: 'Gateway', namespace: '', name: `https://web.${ip}.nip.io`, port: '' });
   const { response } = await c.run(browser.open({ url: new URL('/login', site.origin) }, site));
   expect(await c.run(response.text())).toBe(`web.${ip}.nip.io/home user=ann`);
 });

@@ -7,7 +7,8 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { startHeadless } from '../../../src/bridge/headless/headless.ts';
-import { freePort, startRealEtcd } from '../../support/real-etcd.ts';
+import { freePort } from '../../../src/lib/testing/free-port.ts';
+import { startRealEtcd } from '../../support/real-etcd.ts';
 import { httpsFetch } from '../support/https-fetch.ts';
 import { plainCluster } from '../support/plain-cluster.ts';
 

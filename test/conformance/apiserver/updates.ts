@@ -1,7 +1,8 @@
 // Creates a built-in object on our API server and on the real one, then sends both the same seeded updates and patches.
 
 import { patchTypes } from '../../../src/api/patch/index.ts';
-import { collectionPath, type Resource, resources } from '../../../src/api/resources.ts';
+import { collectionPath } from '../../../src/api/paths.ts';
+import { type Resource, resources } from '../../../src/api/resources.ts';
 import type { KubeObject } from '../../../src/apiserver/object.ts';
 import { cluster } from '../../../src/apiserver/testing/tables/cluster.ts';
 import { network } from '../../../src/apiserver/testing/tables/network.ts';

@@ -2,11 +2,11 @@
 
 import { type ChildProcess, execFile, spawn, spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { findKubectl } from '../../../src/api/testing/real-kubectl.ts';
+import { freePort } from '../../../src/lib/testing/free-port.ts';
 import { skipIf } from '../../../src/lib/testing/skip.ts';
 
 const found = findKubectl();
@@ -69,14 +69,6 @@ async function eventually(args: string[], expected: RegExp): Promise<void> {
     await new Promise((resolve) => setTimeout(resolve, 250));
   }
   throw new Error(`kubectl ${args.join(' ')}: ${last}`);
-}
-
-async function freePort(): Promise<number> {
-  const server = createServer();
-  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
-  const address = server.address();
-  server.close();
-  return typeof address === 'object' && address ? address.port : 0;
 }
 
 skipIf(found.missing).describe('npm run serve', { timeout: 120_000 }, () => {

@@ -189,7 +189,7 @@ describe('stateful sets', () => {
       await when(wanted);
     }
     await until(one, (answer) => answer.body.status.currentRevision === body.status.updateRevision);
-    expect(await kubectl(ns, 'rollout status sts/phased')).toContain('statefulset rolling update complete 3 pods');
+    expect(await kubectl(ns, 'rollout status sts/phased')).toContain('partitioned roll out complete: 3 new pods');
     expect(await kubectl(ns, 'rollout history sts/phased')).toMatch(/^1 +<none>\n2 +<none>$/m);
     await kubectl(ns, 'rollout undo sts/phased');
     await when('1.26 1.26 1.26');

@@ -115,7 +115,9 @@ skipIf(missing).describe('serve --docker', { timeout: 240_000 }, () => {
       /^web-\w+-\w+$/m,
     );
   const own = async ({ engine } = host) =>
-    (await engine.json<{ Names: string[] }[]>('GET', '/containers/json?all=1')).flatMap(({ Names }) => Names);
+    (await engine.json<{ Names: string[] }[]>('GET', '/containers/json', { query: { all: true } })).flatMap(
+      ({ Names }) => Names,
+    );
 
   test('a dry run says what would be done, and does nothing', async () => {
     const flags = ['scripts/serve.mjs', '--dry-run', `--docker=${host.socketPath}`];

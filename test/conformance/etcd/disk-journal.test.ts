@@ -4,7 +4,7 @@ import 'fake-indexeddb/auto';
 import { afterEach, expect, test, vi } from 'vitest';
 import { CorruptLogError, FullDiskError, type Log } from '../../../src/env/disk.ts';
 import type { SegmentFile, SegmentFolder } from '../../../src/env/disk-segments.ts';
-import { openIndexedDbDisk } from '../../../src/env/worker/indexeddb-disk.ts';
+import { openIndexedDbDisk, readIndexedDbDisk } from '../../../src/env/worker/indexeddb-disk.ts';
 import { concat } from '../../../src/lib/encoding/bytes.ts';
 import { deletedSuite, diskSuite } from './disk-suite.ts';
 
@@ -50,7 +50,7 @@ function site() {
   const open = () => disk().openLog('wal');
   /** What the next process finds. */
   const found = async () => (await (await open()).read()).map(({ data }) => data[0]);
-  return { folder, disk, open, found };
+  return { name, folder, disk, open, found };
 }
 
 const upTo = (count: number) => Array.from({ length: count }, (_, at) => at + 1);
@@ -95,6 +95,20 @@ test.each(['append', 'truncate'] as const)('a file that cannot %s loses and repe
     await write(log, later);
     expect(await found()).toEqual([...upTo(140), ...later]);
   }
+});
+
+test('a read-only view includes the journal, reports its loss and writes nothing', async () => {
+  const { name, folder, open } = site();
+  const read = async () => (await (await readIndexedDbDisk(name, folder)).openLog('wal')).read();
+  expect(await read()).toEqual([]);
+  await write(await open(), upTo(140));
+  const { bytes } = folder.only;
+  const put = vi.spyOn(IDBObjectStore.prototype, 'put');
+  expect((await read()).map(({ index, data }) => [index, data[0]])).toEqual(upTo(140).map((n) => [n, n]));
+  expect(put).not.toHaveBeenCalled();
+  expect(folder.only.bytes).toBe(bytes);
+  folder.files.clear();
+  await expect(read()).rejects.toBeInstanceOf(CorruptLogError);
 });
 
 test('a full database refuses the newest record alone', async () => {

@@ -12,6 +12,15 @@ import { plainCluster } from '../support/plain-cluster.ts';
 vi.setConfig({ testTimeout: 300_000 });
 
 const charts = {
+  'hook/Chart.yaml': 'apiVersion: v2\nname: hook\nversion: 1.0.0',
+  'hook/templates/hook.yaml': `apiVersion: v1
+kind: ConfigMap
+metadata: {name: "{{ .Release.Name }}", annotations: {helm.sh/hook: pre-install}}
+data:
+  text: |
+    line
+---
+`,
   'app/Chart.yaml': 'apiVersion: v2\nname: app\nversion: 1.0.0\nappVersion: 2',
   'app/crds/widget.yaml': `apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
@@ -55,7 +64,7 @@ const replicas = (name: string) => ok(`kubectl get deployment ${name}-web -o jso
 beforeAll(async () => {
   cluster = await startHeadless({ ...plainCluster, hollowNodes: 1, kubeconfigOut: join(directory, 'kubeconfig') });
   await ok('helm create web && helm package web');
-  writeFileSync(join(directory, 'web-0.1.0.tgz'), files.get('web-0.1.0.tgz')!);
+  writeFileSync(join(directory, 'web-0.1.0.tgz'), files.bytes('web-0.1.0.tgz'));
 }, 120_000);
 
 afterAll(async () => {
@@ -64,6 +73,31 @@ afterAll(async () => {
 });
 
 skipIf(helm.missing).describe('with real Helm', () => {
+  test('a block scalar at the end of a hook keeps its newline', async () => {
+    await ours('package hook');
+    writeFileSync(join(directory, 'hook-1.0.0.tgz'), files.bytes('hook-1.0.0.tgz'));
+    for (const [name, helm] of Object.entries({ 'real-hook': real, 'our-hook': ours })) {
+      await helm(`install ${name} hook-1.0.0.tgz`);
+      expect(JSON.parse(await ok(`kubectl get cm ${name} -o json`)).data).toEqual({ text: 'line\n' });
+      await ours(`uninstall ${name}`);
+    }
+  });
+
+  test('reused values and a reinstallation leave the same records', async () => {
+    const records = async (name: string, helm: typeof ours) => {
+      const upgrade = (flags: string) => helm(`upgrade -i ${name} web-0.1.0.tgz --set replicaCount=0 ${flags}`);
+      await upgrade('--set a=1,b=1,c.d=1,c.e=1,f=null,h=null');
+      await upgrade('--reuse-values --set b=null,c.d=null,g=null,h=null');
+      const values = await ours(`get values ${name} -o json`);
+      await helm(`uninstall ${name} --keep-history`);
+      await upgrade('--set a=2');
+      const history = await ours(`history ${name} -o json`);
+      await ours(`uninstall ${name}`);
+      return [values, history.match(/"(status|description)":"[^"]*"/g)];
+    };
+    expect(await records('records-ours', ours)).toEqual(await records('records-real', real));
+  });
+
   test.each([
     ['ours', true, ours, real],
     ['real', true, real, ours],

@@ -16,9 +16,9 @@ async function both(given: Record<string, string>, line: string, prepare = 'true
   onTestFinished(() => rmSync(directory, { recursive: true }));
   const terminal = openTerminal({ 'Chart.yaml': metadata('app'), ...given });
   await terminal.ok(prepare);
-  for (const [name, content] of terminal.files) {
+  for (const name of terminal.files.keys()) {
     mkdirSync(dirname(join(directory, name)), { recursive: true });
-    writeFileSync(join(directory, name), content);
+    writeFileSync(join(directory, name), terminal.files.bytes(name));
   }
   return Promise.all([terminal.run(`helm ${line}`), runRealHelm(helm.path!, shellSplit(line), directory)]);
 }

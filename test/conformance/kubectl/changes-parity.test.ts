@@ -8,6 +8,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { findKubectl134 } from '../../../src/api/testing/real-kubectl.ts';
 import { skipIf } from '../../../src/lib/testing/skip.ts';
 import { runReal, startWorld, type World } from './our-kubectl.ts';
+import { type Step, workflowFiles, workflows } from './workflows.ts';
 
 const found = findKubectl134();
 const binary = found.path ?? '';
@@ -15,6 +16,7 @@ const binary = found.path ?? '';
 const configMap = (name: string, labels: string, value: string) =>
   `apiVersion: v1\nkind: ConfigMap\nmetadata: {name: ${name}, labels: {${labels}}}\ndata: {k: "${value}"}\n`;
 const files: Record<string, string> = {
+  ...workflowFiles,
   'both/a.yaml': configMap('a', 'app: web', '1'),
   'both/b.yaml': configMap('b', 'app: web', '1'),
   'both/other.yaml': configMap('c', 'app: other', '1'),
@@ -29,6 +31,8 @@ spec:
   selector: {matchLabels: {app: shop}}
   template: {metadata: {labels: {app: shop}}, spec: {containers: [{name: c, image: nginx}]}}
 `,
+  'nameless.yaml': 'apiVersion: v1\nkind: ConfigMap\nmetadata: {generateName: x-}\n',
+  'exported.yaml': 'apiVersion: v1\nkind: ConfigMap\nmetadata: {name: x, namespace: "", resourceVersion: "7"}\n',
   'login.json': '{"auths":{"registry.example":{"auth":"YW5uOnB3"}}}',
   'tolerant.yaml': `apiVersion: v1
 kind: Pod
@@ -37,10 +41,8 @@ spec: {containers: [{name: c, image: nginx}], tolerations: [{key: a, operator: E
 `,
 };
 
-/** A command; with `edits`, what is replaced in the editor each time it opens (nothing: closed as it was). */
-type Step = string | { line: string; edits: [string, string][] };
-
 const stories: Record<string, Step[]> = {
+  ...workflows,
   'create secret docker-registry --from-file': [
     'create secret docker-registry login --from-file=login.json',
     'create secret docker-registry keyed --from-file=.dockerconfigjson=login.json -o yaml --dry-run=client',
@@ -48,6 +50,19 @@ const stories: Record<string, Step[]> = {
     "get secret login -o jsonpath='{.type} {.data}'",
   ],
   'delete -f, when it is gone': ['apply -f shop.yaml', 'delete -f shop.yaml', 'delete -f shop.yaml'],
+  'empty and invalid names': [
+    'apply -f both',
+    ...["''", '.', '..', 'a%', "'a?'", "'a#'", 'a -n ..', 'a -n x/y', "c ''"].map((name) => `delete cm ${name}`),
+    "delete '' a",
+    "get cm ''",
+    "describe cm ''",
+    "drain ''",
+    'delete -f nameless.yaml',
+    'label -f nameless.yaml x=y',
+    'diff -f nameless.yaml',
+    'get cm a b -o name',
+  ],
+  'an exported object': ['create -f exported.yaml', 'delete -f exported.yaml', 'apply -f exported.yaml'],
   'diff after create': ['apply -f account.yaml', 'create -f tolerant.yaml', 'diff -f tolerant.yaml'],
   'apply --prune': [
     'apply -f account.yaml',
@@ -143,9 +158,10 @@ const mask = (text: string): string =>
     .replace(/\d{4}-\d\d-\d\d[T ][\d:.]+( \+0000|Z)?/g, 'TIME')
     .replace(/(resourceVersion: )"\d+"|("resourceVersion": )"\d+"/g, '$1$2N')
     .replace(/[\w/.-]*kubectl-edit-\d+/g, 'EDITED')
+    .replace(/ \d+s$/gm, ' AGE')
     .replace(/(LIVE|MERGED)-\d+/g, '$1')
     .replace(/^W\d+ TIME +\d+ /gm, 'W ')
-    .replace(/(uid"?: "?)[0-9a-f-]{36}/g, '$1U');
+    .replace(/(^|uid"?: "?)[0-9a-f-]{36}/g, '$1U');
 
 skipIf(found.missing).describe('step by step the same as the real kubectl', () => {
   const folder = mkdtempSync(join(tmpdir(), 'kubectl-changes-'));
@@ -178,19 +194,32 @@ writeFileSync('edits.json', JSON.stringify(steps));
       for (const [name, text] of Object.entries(files)) ours!.files.set(name, text);
       const seen: [string, unknown][] = [];
       const wanted: [string, unknown][] = [];
+      let previous = { ours: '', real: '' };
       for (const step of steps) {
-        const { line, edits } = typeof step === 'string' ? { line: step, edits: [] } : step;
+        const { line, edits = [], stdin = '', warning, error } = typeof step === 'string' ? { line: step } : step;
+        const input = (side: keyof typeof previous) => stdin.replaceAll('$OUTPUT', () => previous[side]);
         writeFileSync(join(folder, 'edits.json'), JSON.stringify(edits));
-        const real = await runReal(binary, server.url, line, folder);
+        const real = await runReal(binary, server.url, line, folder, input('real'));
         const left = [...edits];
         let opened = '';
         const ran = await ours!.ours(line, {
+          stdin: new Blob([input('ours')]).stream(),
           edit: async (text) => {
             opened += `[[${text}]]`;
             const [from, to] = left.shift() ?? ['', ''];
             return text.replace(from, to);
           },
         });
+        previous = { ours: ran.out, real: real.out };
+        if (warning) {
+          expect([ran.code, ran.err], line).toEqual([0, expect.stringContaining(warning)]);
+          continue;
+        }
+        if (error)
+          for (const result of [ran, real]) {
+            expect(result.err, line).toContain(error);
+            result.err = error;
+          }
         wanted.push([line, { code: real.code, out: mask(real.out), err: mask(real.err) }]);
         seen.push([line, { code: ran.code, out: mask(opened + ran.out), err: mask(ran.err) }]);
       }

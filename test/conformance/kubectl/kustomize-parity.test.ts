@@ -6,9 +6,11 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { findKubectl134 } from '../../../src/api/testing/real-kubectl.ts';
+import { memoryFiles } from '../../../src/files/memory-files.ts';
 import { createKubeconfig, type KubectlIo, runKubectl } from '../../../src/kubectl/index.ts';
 import { skipIf } from '../../../src/lib/testing/skip.ts';
 import { sound } from '../apiserver/manifests/sound.ts';
+import { caseFiles } from './kustomize-cases.ts';
 
 const host = '{kind: ConfigMap, name: conf, fieldPath: data.host}';
 const replacing: Record<string, string> = Object.fromEntries(
@@ -109,7 +111,7 @@ secretGenerator:
   'production/kustomization.yaml': `resources: [../base]
 namespace: production
 namePrefix: big-
-nameSuffix: -1
+nameSuffix: "-1"
 labels:
 - {pairs: {stage: production}}
 - {pairs: {team: blue}, includeSelectors: true}
@@ -162,6 +164,7 @@ secretGenerator:
     'resources: [../base]\npatches:\n- patch: |-\n    apiVersion: v1\n    kind: Service\n    metadata: {name: nope}\n',
   'uncounted/kustomization.yaml': 'resources: [../base]\nreplicas: [{name: nope, count: 1}]\n',
   ...replacing,
+  ...caseFiles,
   'untrue/kustomization.yaml': 'resources: [../base]\nnamespace: on\n',
 };
 
@@ -179,7 +182,9 @@ skipIf(found.missing).describe('kubectl kustomize', () => {
   });
   afterAll(() => rmSync(folder, { recursive: true }));
 
-  const names = [...new Set(Object.keys(files).map((name) => dirname(name)))].filter((name) => name !== 'component');
+  const names = [...new Set(Object.keys(files).map((name) => dirname(name)))].filter(
+    (name) => name !== 'component' && !name.includes('/'),
+  );
   test.each(names)('%s', async (name) => {
     const real = spawnSync(binary, ['kustomize', name], { cwd: folder, encoding: 'utf8' });
     const ours = { status: 0, stdout: '', stderr: '' };
@@ -190,10 +195,16 @@ skipIf(found.missing).describe('kubectl kustomize', () => {
       stderr: (data: string) => {
         ours.stderr += data;
       },
-      files: { read: async (file: string) => files[file], list: async () => Object.keys(files) },
+      files: memoryFiles(files),
       config: createKubeconfig(),
     } as unknown as KubectlIo;
     ours.status = await runKubectl(['kustomize', name], io);
+    const cause = files[`${name}/error`];
+    if (cause) {
+      for (const result of [real, ours])
+        expect(result).toMatchObject({ status: 1, stderr: expect.stringContaining(cause) });
+      return;
+    }
     const bare = (text: string) => text.replace(/^I\d+ .*?\] /gm, '');
     expect(ours).toEqual({
       status: real.status,

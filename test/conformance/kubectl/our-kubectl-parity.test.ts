@@ -3,6 +3,7 @@
 
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { findKubectl134 } from '../../../src/api/testing/real-kubectl.ts';
+import { allCommands } from '../../../src/kubectl/testing/all-commands.ts';
 import { skipIf } from '../../../src/lib/testing/skip.ts';
 import { runReal, startWorld, type World } from './our-kubectl.ts';
 
@@ -319,6 +320,8 @@ const commands = [
   ...['config set-credentials', 'config set-context', 'config view', 'version'],
 ];
 
+const flagsIn = (help: string) => [...help.matchAll(/^ {4}((-\w, )?--.*):$/gm)].map(([, flag]) => flag!);
+
 const mask = (text: string): string =>
   text
     .replace(/^( +(creationTimestamp|uid|resourceVersion): ).*$/gm, '$1X')
@@ -341,13 +344,32 @@ skipIf(found.missing).describe('the same as the real kubectl', () => {
   });
 
   test.each(commands)('kubectl %s --help has the same usage, flags and defaults', async (line) => {
+    // Leaves out what was added between 1.34 and 1.36.
     const facts = (help: string) => ({
       usage: /^Usage:\n(.*)$/m.exec(help)?.[1],
-      flags: [...help.matchAll(/^ {4}((-\w, )?--.*):$/gm)].map(([, flag]) => flag),
+      flags: flagsIn(help)
+        .filter((flag) => !/--(detach-keys|show-secrets)=/.test(flag))
+        .map((flag) => (line === 'explain' ? flag.replace('-R, ', '') : flag)),
     });
     const real = await runReal(binary, server.url, `${line} --help`);
     const ours = await world.ours(`${line} --help`);
     expect(facts(ours.out)).toEqual(facts(real.out));
+  });
+
+  const helpLines = allCommands.filter(([path]) => path !== 'convert').map(([path]) => `${path} --help`);
+  test.each([...helpLines, 'options'])('kubectl %s lists every real flag', async (line) => {
+    const names = (help: string) => flagsIn(help).flatMap((flag) => flag.split('=')[0]!.split(', '));
+    const real = await runReal(binary, server.url, line);
+    const ours = names((await world.ours(line)).out);
+    expect(real.code).toBe(0);
+    expect(names(real.out).filter((name) => !ours.includes(name))).toEqual([]);
+  });
+
+  test.each([5, 6, 7, 8, 9])('-v=%i logs the same fields of a request', async (level) => {
+    const line = `get --raw /version -v=${level}`;
+    const fields = (log: string) =>
+      log.match(/"(Request|Response)" \w+|(verb|status)="[^"]*"|(url|headers| milliseconds)=|curl -v -X\w+/g);
+    expect(fields((await world.ours(line)).err)).toEqual(fields((await runReal(binary, server.url, line)).err));
   });
 
   test.each(reads)('kubectl %s', async (line) => {

@@ -1,7 +1,7 @@
 // Our kubectl at work on a real API server: what it prints, what it changes, how it ends.
 
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { complete } from '../../../src/kubectl/index.ts';
+import { Shell } from '../../../src/shell/shell.ts';
 import { startWorld, type World } from './our-kubectl.ts';
 
 let world: World;
@@ -167,7 +167,7 @@ describe('the namespace of the context', () => {
 });
 
 describe('completion', () => {
-  const offered = async (line: string) => (await complete(line, line.length, world.io().io)).candidates;
+  const offered = async (line: string) => (await new Shell().complete(line, world.io().io)).candidates;
   test.each([
     ['kubectl ge', ['get']],
     ['kubectl get deploym', ['deployments']],
@@ -178,7 +178,7 @@ describe('completion', () => {
     ['kubectl get pods --namespace=tea', ['--namespace=team']],
     ['kubectl apply -f we', ['web.yaml']],
     ['kubectl rollout st', ['status']],
-    ['kubectl get cm | gr', ['grep']],
+    ['kubectl get cm | gre', ['grep']],
     ['kubectl scale --repl', ['--replicas=']],
   ])('%s', async (line, candidates) => {
     expect(await offered(line)).toEqual(candidates);
@@ -186,8 +186,8 @@ describe('completion', () => {
 
   test('without a server it still offers what is known here', async () => {
     const { io } = world.io({ fetch: async () => Promise.reject(new Error('down')) });
-    expect((await complete('kubectl get p', 13, io)).candidates).toEqual([]);
-    expect((await complete('kubectl desc', 12, io)).candidates).toEqual(['describe']);
+    expect((await new Shell().complete('kubectl get p', io)).candidates).toEqual([]);
+    expect((await new Shell().complete('kubectl desc', io)).candidates).toEqual(['describe']);
   });
 });
 

@@ -10,7 +10,9 @@ import type { Env } from '../../../src/env/env.ts';
 import { ScaledClock } from '../../../src/env/scaled-clock.ts';
 import { Simulation } from '../../../src/env/simulated/simulation.ts';
 import { startStandaloneEtcd } from '../../../src/etcd/testing/standalone.ts';
-import { createKubeconfig, type KubectlIo, runKubectl, shellSplit } from '../../../src/kubectl/index.ts';
+import { TextFiles } from '../../../src/files/testing/text-files.ts';
+import { createKubeconfig, runKubectl, shellSplit } from '../../../src/kubectl/index.ts';
+import type { ShellIo } from '../../../src/shell/command.ts';
 
 export interface Ran {
   code: number;
@@ -21,10 +23,10 @@ export interface Ran {
 const token = 'our-kubectl';
 
 export interface World {
-  files: Map<string, string>;
+  files: TextFiles;
   /** Our kubectl; the line is split as a shell would. */
-  ours(line: string, over?: Partial<KubectlIo>): Promise<Ran>;
-  io(over?: Partial<KubectlIo>): { io: KubectlIo; ran: Ran };
+  ours(line: string, over?: Partial<ShellIo>): Promise<Ran>;
+  io(over?: Partial<ShellIo>): { io: ShellIo; ran: Ran };
   fetch(path: string, init?: RequestInit): Promise<Response>;
   /** Where the real kubectl reaches the same server. */
   serve(): Promise<{ url: string; close(): void }>;
@@ -59,7 +61,7 @@ export async function startWorld(): Promise<World> {
         headers: { ...(init.headers as Record<string, string>), authorization: `Bearer ${token}` },
       }),
     );
-  const files = new Map<string, string>();
+  const files = new TextFiles();
   const config = createKubeconfig();
   const text = (data: string | Uint8Array) => (typeof data === 'string' ? data : new TextDecoder().decode(data));
   const io: World['io'] = (over = {}) => {
@@ -74,13 +76,7 @@ export async function startWorld(): Promise<World> {
         stderr: (data) => {
           ran.err += text(data);
         },
-        files: {
-          read: async (name) => files.get(name),
-          list: async () => [...files.keys()],
-          write: async (name, content) => {
-            files.set(name, text(content));
-          },
-        },
+        files: files.io,
         clock,
         config,
         ...over,
@@ -138,11 +134,15 @@ async function serveHttp(fetch: World['fetch']): Promise<{ url: string; close():
 }
 
 /** Runs the real kubectl against `url`; with a folder, in that folder, its editor.mjs the editor and the server in a kubeconfig. */
-export function runReal(binary: string, url: string, line: string, cwd?: string): Promise<Ran> {
+export function runReal(binary: string, url: string, line: string, cwd?: string, stdin = ''): Promise<Ran> {
   const home = join(tmpdir(), 'drydock-kubectl-home');
   const env: NodeJS.ProcessEnv = {
     PATH: process.env['PATH'] ?? '',
+    // On by default since 1.35.
+    KUBECTL_KYAML: 'true',
     HOME: home,
+    // garbage collection is a quarter of kubectl's startup time
+    GOGC: '800',
     KUBECONFIG: '/dev/null',
     TZ: 'UTC',
     KUBE_EDITOR: 'node editor.mjs',
@@ -158,8 +158,10 @@ export function runReal(binary: string, url: string, line: string, cwd?: string)
     writeFileSync(env.KUBECONFIG, JSON.stringify({ apiVersion: 'v1', kind: 'Config', ...config }));
   }
   return new Promise((resolve) => {
-    execFile(binary, args, { env, cwd, timeout: 20_000 }, (error, out, err) => {
+    // Node's own stdin pipe is a socket, which cannot be opened as /dev/stdin.
+    const [program, ...prefix] = stdin ? ['sh', '-c', 'cat | "$0" "$@"', binary] : [binary];
+    execFile(program!, [...prefix, ...args], { env, cwd, timeout: 20_000 }, (error, out, err) => {
       resolve({ code: error ? (typeof error.code === 'number' ? error.code : 130) : 0, out, err });
-    });
+    }).stdin?.end(stdin);
   });
 }

@@ -60,6 +60,8 @@ export function useKubectl(binary: string): Kubectl {
     ...process.env,
     KUBECONFIG: join(home, 'config'),
     HOME: home,
+    // garbage collection is a quarter of kubectl's startup time
+    GOGC: '800',
     KUBECTL_EXTERNAL_DIFF: 'diff -u -N',
     ...more,
   });

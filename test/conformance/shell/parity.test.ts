@@ -5,6 +5,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { memoryFiles } from '../../../src/files/memory-files.ts';
 import { createKubeconfig } from '../../../src/kubectl/index.ts';
 import { openShell } from '../../../src/shell/index.ts';
 
@@ -41,7 +42,6 @@ function real(script: string): Said {
 }
 
 async function ours(script: string): Promise<Said> {
-  const files = new Map<string, string | Uint8Array>([['.script', script]]);
   const { shell } = await openShell();
   const said = { out: '', err: '' };
   const into = (stream: 'out' | 'err') => (data: string | Uint8Array) => {
@@ -49,12 +49,7 @@ async function ours(script: string): Promise<Said> {
   };
   const code = await shell.run('bash ~/.script < /dev/null', {
     fetch: () => Promise.reject(new Error('no cluster')),
-    files: {
-      read: async (name) => files.get(name),
-      list: async () => [...files.keys()],
-      write: async (name, content) => void files.set(name, content),
-      remove: async (name) => void files.delete(name),
-    },
+    files: memoryFiles({ '.script': script }),
     config: createKubeconfig(),
     clock: {
       now: Date.now,

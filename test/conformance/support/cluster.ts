@@ -1,17 +1,13 @@
 // One cluster for a file of conformance tests, spoken to over HTTPS: control plane, controllers, one hollow node.
 
 import { afterAll, beforeAll, expect } from 'vitest';
+import { type Answer, type Call, callOver } from '../../../src/api/testing/call.ts';
 import { type Headless, startHeadless } from '../../../src/bridge/headless/headless.ts';
 import type { ServeOptions } from '../../../src/bridge/headless/options.ts';
 import { httpsFetch, type Send } from './https-fetch.ts';
 import { plainCluster } from './plain-cluster.ts';
 
-export interface Answer {
-  code: number;
-  headers: Headers;
-  // biome-ignore lint/suspicious/noExplicitAny: tests read answers of every shape
-  body: any;
-}
+export type { Answer };
 
 export interface WatchEvent {
   type: string;
@@ -28,7 +24,7 @@ export interface Watching {
 export interface Cluster {
   fastForward(milliseconds: number): Promise<void>;
   fetch(path: string, init?: RequestInit): Promise<Response>;
-  call(method: string, path: string, body?: object | string, headers?: Record<string, string>): Promise<Answer>;
+  call: Call;
   /** Like call, and expects this code. */
   must(code: number, method: string, path: string, body?: object | string, type?: string): Promise<Answer['body']>;
   watch(path: string): Promise<Watching>;
@@ -65,21 +61,7 @@ export function useCluster(options: ServeOptions = plainCluster): Cluster {
   const cluster: Cluster = {
     fastForward: (milliseconds) => headless.clock.fastForward(milliseconds),
     fetch: (path, init = {}) => raw(init.method ?? 'GET', path, init),
-    async call(method, path, body, headers = {}) {
-      const sent = body === undefined ? {} : { body: typeof body === 'string' ? body : JSON.stringify(body) };
-      const response = await raw(method, path, {
-        ...sent,
-        headers: { ...(body !== undefined && { 'content-type': 'application/json' }), ...headers },
-      });
-      const text = await response.text();
-      let parsed: unknown = text;
-      try {
-        parsed = JSON.parse(text);
-      } catch {
-        // not JSON: the text itself
-      }
-      return { code: response.status, headers: response.headers, body: parsed };
-    },
+    call: callOver(raw),
     async must(code, method, path, body, type) {
       const answer = await cluster.call(method, path, body, type === undefined ? {} : { 'content-type': type });
       expect(answer.code, `${method} ${path}: ${JSON.stringify(answer.body).slice(0, 600)}`).toBe(code);

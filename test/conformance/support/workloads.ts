@@ -2,6 +2,7 @@
 
 import { expect } from 'vitest';
 import { ScaledClock } from '../../../src/env/scaled-clock.ts';
+import { memoryFiles } from '../../../src/files/memory-files.ts';
 import { createKubeconfig, runKubectl, shellSplit } from '../../../src/kubectl/index.ts';
 import type { Cluster } from './cluster.ts';
 
@@ -53,7 +54,7 @@ export function kitOf(cluster: Cluster): Kit {
         fetch: cluster.fetch,
         stdout: say,
         stderr: say,
-        files: { read: async (path) => files[path], list: async () => [], write: async () => {} },
+        files: memoryFiles(files),
         clock: new ScaledClock(),
         config: createKubeconfig(),
       });

@@ -3,8 +3,8 @@
 import type { Service } from '../../../api/generated/types.ts';
 import {
   deployments,
+  ignoreNotFound,
   isControlledBy,
-  isNotFound,
   type KubernetesObject,
   type ReconcileContext,
   type Resource,
@@ -64,9 +64,7 @@ export function newProvisioner(
   async function remove(context: ReconcileContext, gateway: Gateway, objects = objectsOf(gateway)): Promise<void> {
     for (const [resource, { metadata }] of objects) {
       await context.plan({ subject: referenceTo(gateway), will: `delete ${resource.kind} ${metadata.name}` });
-      await client.delete(resource, metadata, { preconditions: { uid: metadata.uid } }, context).catch((error) => {
-        if (!isNotFound(error)) throw error;
-      });
+      await client.delete(resource, metadata, { preconditions: { uid: metadata.uid } }, context).catch(ignoreNotFound);
     }
   }
 

@@ -2,7 +2,7 @@
 // and a listener admits routes with `allowedRoutes` and its hostname.
 
 import type { Namespace, ServicePort } from '../../../api/generated/types.ts';
-import { formatLabelSelector, labelSelectorAsSelector, selectorMatches } from '../../../api/labels.ts';
+import { formatLabelSelector, labelSelectorAsSelector, selectorMatches } from '../../../api/selection/labels.ts';
 import { type Gateway, group, type HTTPRoute, type Listener, type ParentReference, type RouteKind } from '../api.ts';
 import { intersect } from './hostnames.ts';
 import { findTarget } from './references.ts';

@@ -1,23 +1,19 @@
 // The program of istio-init: redirects the pod's TCP traffic to its proxy, and exits.
 
-import { proxyPorts } from '../../../client/istio/names.ts';
+import { Flags, flagList } from '../../../command/flags.ts';
 import type { ContainerHost } from '../../../cri/hosted-container.ts';
 import { nftablesScript, type RedirectRules } from '../../../cri/redirect-rules.ts';
+import { proxyPorts } from '../api/names.ts';
 import { type CaptureOption, captureFlags, parsePort, parsePorts, parseRanges } from './options.ts';
 
 export const proxyUser = 1337;
 
 function parseFlags(args: readonly string[]): Map<string, string> {
   const known = ['-p', '-z', '-u', '-m', ...Object.values(captureFlags)];
-  const flags = new Map<string, string>();
-  const rest = args.filter((arg) => !/^--(log_|native-nftables)/.test(arg));
-  while (rest.length > 0) {
-    const [flag = '', value] = rest.splice(0, 2);
-    if (!known.includes(flag)) throw new Error(`unknown flag: ${flag}`);
-    if (value === undefined) throw new Error(`flag needs an argument: ${flag}`);
-    flags.set(flag, value);
-  }
-  return flags;
+  const flags = new Flags(known.flatMap((flag) => flagList(`${flag.slice(1)}=`)));
+  const [operand] = flags.parse(args.filter((arg) => !/^--(log_|native-nftables)/.test(arg))).args;
+  if (operand !== undefined) throw new Error(`unknown flag: ${operand}`);
+  return new Map(flags.given.map(([name, value]) => [`-${name}`, value]));
 }
 
 /** The rules for the arguments of `istio-iptables`. Throws if one is invalid. */

@@ -3,11 +3,11 @@
 import type { ResourceRequirements, Volume, VolumeMount } from '../../../api/generated/types.ts';
 import { applyMergePatch } from '../../../api/patch/merge-patch.ts';
 import { tryParseQuantity } from '../../../api/quantity.ts';
+import { parseYamlValue } from '../../../api/serializer/yaml-parser.ts';
 import { notActedOn } from '../../../api/support/warnings.ts';
-import { parseYamlValue } from '../../../api/yaml-parser.ts';
-import { istioLabels, type MeshConfig } from '../../../client/istio/index.ts';
-import { messageOf } from '../../../lib/errors.ts';
+import { withErrorContext } from '../../../lib/errors.ts';
 import { isObject } from '../../../lib/is-object.ts';
+import { istioLabels, type MeshConfig } from '../api/index.ts';
 import { proxyImage } from '../images.ts';
 import { type CaptureOption, captureOptions, checkCaptureOption } from '../init/options.ts';
 import type { InjectorValues } from './values.ts';
@@ -67,11 +67,9 @@ export function proxySettings(annotations: Readonly<Record<string, string>>, mes
   function read<T>(name: string, parse: (text: string) => T): T | undefined {
     used.add(name);
     const text = annotations[name];
-    try {
-      return text === undefined ? undefined : parse(text);
-    } catch (error) {
-      throw new Error(`invalid value '${text}' for annotation '${name}': ${messageOf(error)}`);
-    }
+    return withErrorContext(`invalid value '${text}' for annotation '${name}'`, () =>
+      text === undefined ? undefined : parse(text),
+    );
   }
   const sidecar = <T>(name: string, parse: (text: string) => T) => read(`sidecar.istio.io/${name}`, parse);
 

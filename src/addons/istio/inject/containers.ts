@@ -1,6 +1,7 @@
 // The containers and volumes of sidecars and gateways.
 
 import type { Container, PodSpec, Volume } from '../../../api/generated/types.ts';
+import { hostedNodeSelector } from '../../shared/manifests.ts';
 import {
   defaultMeshConfig,
   istiodPorts,
@@ -8,8 +9,7 @@ import {
   type MeshConfig,
   proxyContainerName,
   proxyPorts,
-} from '../../../client/istio/index.ts';
-import { hostedNodeSelector } from '../../shared/manifests.ts';
+} from '../api/index.ts';
 import { proxyUser } from '../init/main.ts';
 import { captureFlags, captureOptions } from '../init/options.ts';
 import { type ProxySettings, proxySettings } from './annotations.ts';

@@ -2,13 +2,7 @@
 
 import type { Container, ObjectMeta, PodSpec } from '../../../api/generated/types.ts';
 import { applyStrategicMergePatch } from '../../../api/patch/strategic-merge.ts';
-import {
-  defaultMeshConfig,
-  istioLabels,
-  type MeshConfig,
-  proxyContainerName,
-  proxyPorts,
-} from '../../../client/istio/index.ts';
+import { defaultMeshConfig, istioLabels, type MeshConfig, proxyContainerName, proxyPorts } from '../api/index.ts';
 import { type ProxySettings, proxySettings, statusAnnotation } from './annotations.ts';
 import { initContainer, jsonVariable, proxyContainer, proxyVolumes } from './containers.ts';
 import { rewriteProbes } from './probes.ts';

@@ -2,7 +2,7 @@
 // they would be captured: HTTP probes would fail under strict mutual TLS, and TCP probes would always succeed.
 
 import type { Container, Probe } from '../../../api/generated/types.ts';
-import { proxyPorts } from '../../../client/istio/index.ts';
+import { proxyPorts } from '../api/index.ts';
 
 /** The action with a numeric port. Undefined if it does not connect to a port of this container. */
 function resolve({ httpGet, tcpSocket, grpc }: Probe, { ports }: Container): Probe | undefined {

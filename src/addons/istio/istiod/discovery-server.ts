@@ -2,14 +2,14 @@
 // Invariant: a proxy gets only the configuration of the pod that its token is bound to.
 
 import type { Pod } from '../../../api/generated/types.ts';
-import { proxyTypeOf, type SyncStatus, workloadOf } from '../../../client/istio/index.ts';
 import type { Clock } from '../../../env/clock.ts';
-import { readJson } from '../../http/body.ts';
-import { HttpError, type HttpResponse } from '../../http/message.ts';
-import type { ServerRequest } from '../../http/server.ts';
+import { readJson } from '../../../lib/http/body.ts';
+import { HttpError, type HttpResponse } from '../../../lib/http/message.ts';
+import type { ServerRequest } from '../../../lib/http/server.ts';
 import type { ConfigRequest } from '../../routing/config-protocol.ts';
 import { ProxyConfigServer } from '../../routing/config-server.ts';
 import type { AddonContext } from '../../shared/run-controllers.ts';
+import { proxyTypeOf, type SyncStatus, workloadOf } from '../api/index.ts';
 import type { MeshProxyConfig } from '../proxy/config.ts';
 
 const proxyId = ({ metadata }: Pod) => `${metadata.name}.${metadata.namespace}`;

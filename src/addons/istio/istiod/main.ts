@@ -1,10 +1,10 @@
 // The program of the istiod pod. Every replica computes all configurations and serves the proxies connected to it.
 
-import { istiodPorts, syncStatusPath } from '../../../client/istio/index.ts';
+import { jsonResponse, pathOf, textResponse } from '../../../lib/http/message.ts';
+import { type HttpHandler, serveHttp } from '../../../lib/http/server.ts';
 import type { Program } from '../../addon.ts';
-import { jsonResponse, pathOf, textResponse } from '../../http/message.ts';
-import { type HttpHandler, serveHttp } from '../../http/server.ts';
 import { runControllers } from '../../shared/run-controllers.ts';
+import { istiodPorts, syncStatusPath } from '../api/index.ts';
 import { certificatePath, startIstiodSecurity } from '../security/istiod.ts';
 import { serveIstioWebhooks } from '../webhooks.ts';
 import { DiscoveryServer } from './discovery-server.ts';

@@ -2,9 +2,9 @@
 
 import type { ConfigMap } from '../../../api/generated/types.ts';
 import { configMaps, type SharedInformer } from '../../../client/index.ts';
-import { defaultMeshConfig, type MeshConfig, meshConfigMap, parseMeshConfig } from '../../../client/istio/index.ts';
 import { messageOf } from '../../../lib/errors.ts';
 import type { AddonContext } from '../../shared/run-controllers.ts';
+import { defaultMeshConfig, type MeshConfig, meshConfigMap, parseMeshConfig } from '../api/index.ts';
 
 export interface MeshWatcher {
   informer: SharedInformer<ConfigMap>;

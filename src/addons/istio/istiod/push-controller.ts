@@ -1,7 +1,7 @@
 // Recomputes the configuration of every proxy when an input changes, and pushes those that differ.
 
 import type { Pod } from '../../../api/generated/types.ts';
-import { isReady } from '../../../api/readiness.ts';
+import { isReady } from '../../../api/helpers/readiness.ts';
 import { semanticEqual } from '../../../client/equality.ts';
 import {
   causeOf,
@@ -12,10 +12,10 @@ import {
   type ReconcileResult,
   type Resource,
 } from '../../../client/index.ts';
-import { type ObjectLists, oldestFirst, proxyTypeOf, type Workload, workloadOf } from '../../../client/istio/index.ts';
-import { unenforceableChecks } from '../../../client/istio/security/extensions.ts';
 import { messageOf } from '../../../lib/errors.ts';
 import type { AddonContext } from '../../shared/run-controllers.ts';
+import { type ObjectLists, oldestFirst, proxyTypeOf, type Workload, workloadOf } from '../api/index.ts';
+import { unenforceableChecks } from '../api/security/extensions.ts';
 import { trafficConfigFor } from '../model/proxy-config.ts';
 import { buildRegistry } from '../model/registry.ts';
 import { type Snapshot, watchedResources } from '../model/snapshot.ts';

@@ -2,10 +2,10 @@
 
 import type { ObjectMeta } from '../../../api/generated/types.ts';
 import { applyMergePatch } from '../../../api/patch/merge-patch.ts';
-import { istioLabels, istioNamespace, type MeshConfig, proxyPorts } from '../../../client/istio/index.ts';
 import { deployments, serviceAccounts, services } from '../../../client/resources.ts';
 import type { Manifest } from '../../addon.ts';
 import { manifest } from '../../shared/manifests.ts';
+import { istioLabels, istioNamespace, type MeshConfig, proxyPorts } from '../api/index.ts';
 import { gatewayPodSpec } from '../inject/containers.ts';
 import type { GatewayValues, InstallValues } from './values.ts';
 

@@ -1,13 +1,13 @@
 // What the add-on installs.
 
 import { applyMergePatch } from '../../../api/patch/merge-patch.ts';
-import { toYaml } from '../../../api/yaml-text.ts';
-import { ignoreNotFound } from '../../../client/errors.ts';
-import { defaultMeshConfig, istioNamespace, meshConfigMap, parseMeshConfig } from '../../../client/istio/index.ts';
 import { configMaps } from '../../../client/resources.ts';
-import type { RestClient } from '../../../client/rest-client.ts';
+import { ignoreNotFound } from '../../../client/rest/errors.ts';
+import type { RestClient } from '../../../client/rest/rest-client.ts';
+import { toYaml } from '../../../lib/encoding/yaml.ts';
 import type { Manifest } from '../../addon.ts';
 import { manifest, namespaceManifest } from '../../shared/manifests.ts';
+import { defaultMeshConfig, istioNamespace, meshConfigMap, parseMeshConfig } from '../api/index.ts';
 import { crdManifests } from '../crds/index.ts';
 import { injectorConfigMap, injectorValues } from '../inject/values.ts';
 import { gatewayManifests } from './gateways.ts';

@@ -1,10 +1,10 @@
 // The Deployment, Service and permissions of istiod.
 
-import { istiodPorts, istioLabels, istioNamespace } from '../../../client/istio/index.ts';
 import type { Manifest } from '../../addon.ts';
 import { group as gatewayGroup } from '../../gateway-api/api.ts';
 import { componentManifests, controllerRules, readVerbs, rule, writeVerbs } from '../../shared/manifests.ts';
 import { webhookServicePort } from '../../shared/webhook.ts';
+import { istiodPorts, istioLabels, istioNamespace } from '../api/index.ts';
 import { pilotImage } from '../images.ts';
 import { kinds } from '../kinds.ts';
 

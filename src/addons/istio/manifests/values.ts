@@ -3,9 +3,9 @@
 import type { ResourceRequirements, ServiceSpec } from '../../../api/generated/types.ts';
 import { applyMergePatch } from '../../../api/patch/merge-patch.ts';
 import { tryParseQuantity } from '../../../api/quantity.ts';
-import { defaultMeshConfig, parseMeshConfig } from '../../../client/istio/index.ts';
 import { messageOf } from '../../../lib/errors.ts';
 import { isObject } from '../../../lib/is-object.ts';
+import { defaultMeshConfig, parseMeshConfig } from '../api/index.ts';
 import { captureOptions, checkCaptureOption } from '../init/options.ts';
 import { isProxySetting } from '../inject/annotations.ts';
 import { defaultInjectorValues } from '../inject/values.ts';

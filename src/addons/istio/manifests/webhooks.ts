@@ -1,9 +1,9 @@
 // The registrations of istiod's webhooks, with upstream's names and selectors.
 
 import type { LabelSelectorRequirement } from '../../../api/generated/types.ts';
-import { istioLabels, istioNamespace } from '../../../client/istio/index.ts';
 import type { Manifest } from '../../addon.ts';
 import { webhookConfiguration } from '../../shared/webhook.ts';
+import { istioLabels, istioNamespace } from '../api/index.ts';
 import { ignoredNamespaces } from '../inject/inject.ts';
 import type { InjectorValues } from '../inject/values.ts';
 import { kinds } from '../kinds.ts';

@@ -1,5 +1,6 @@
 // Translates a service and its DestinationRules to upstream clusters: one for the service and one per subset.
 
+import type { HashPolicy, OutlierDetection, RouteSource, UpstreamCluster, UpstreamTls } from '../../routing/model.ts';
 import {
   type DestinationRule,
   destinationRulesFor,
@@ -7,8 +8,7 @@ import {
   outboundClusterName,
   type TrafficPolicy,
   type TrafficSettings,
-} from '../../../client/istio/index.ts';
-import type { HashPolicy, OutlierDetection, RouteSource, UpstreamCluster, UpstreamTls } from '../../routing/model.ts';
+} from '../api/index.ts';
 import { readCredential } from './credentials.ts';
 import type { MeshService } from './registry.ts';
 import type { ProxyScope } from './scope.ts';

@@ -1,6 +1,7 @@
 // Flattens a VirtualService to one rule per match, and replaces each `delegate` with the rules that it names.
 
 import { keyOf } from '../../../client/index.ts';
+import type { RouteSource } from '../../routing/model.ts';
 import {
   type HttpMatchRequest,
   type HttpRoute,
@@ -8,8 +9,7 @@ import {
   resolveGateway,
   type StringMatch,
   type VirtualService,
-} from '../../../client/istio/index.ts';
-import type { RouteSource } from '../../routing/model.ts';
+} from '../api/index.ts';
 import { childOf, type Snapshot, sourceOf } from './snapshot.ts';
 
 export interface HttpRule {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { EnvoyConfigPatch } from '../../../client/istio/index.ts';
+import type { EnvoyConfigPatch } from '../api/index.ts';
 import { validate } from '../validation/index.ts';
 import { envoyFilter } from './testing/objects.ts';
 import { translate } from './testing/translate.ts';

@@ -1,10 +1,10 @@
 // Applies the EnvoyFilter patches that configure a local rate limit. Those that insert a security filter fail closed
-// (src/client/istio/security/extensions.ts), and all others have no effect.
+// (src/addons/istio/api/security/extensions.ts), and all others have no effect.
 
 import { keyOf } from '../../../client/index.ts';
-import { type EnvoyConfigPatch, type EnvoyFilter, proxyPorts } from '../../../client/istio/index.ts';
-import { envoyFilterApplies } from '../../../client/istio/security/select.ts';
 import type { RateLimit, Route, VirtualHost } from '../../routing/model.ts';
+import { type EnvoyConfigPatch, type EnvoyFilter, proxyPorts } from '../api/index.ts';
+import { envoyFilterApplies } from '../api/security/select.ts';
 import type { MeshListener } from '../proxy/config.ts';
 import { localRateLimitsOf, parseLocalRateLimit } from './local-rate-limit.ts';
 import type { TrafficConfig } from './proxy-config.ts';

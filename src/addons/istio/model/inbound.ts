@@ -1,8 +1,8 @@
 // A sidecar's inbound listeners: one for each port that a service targets, and one for all other ports.
 
 import type { Pod } from '../../../api/generated/types.ts';
-import { hasLabels, type PortProtocol } from '../../../client/istio/index.ts';
 import type { UpstreamCluster } from '../../routing/model.ts';
+import { hasLabels, type PortProtocol } from '../api/index.ts';
 import type { FilterChain } from '../proxy/config.ts';
 import { inboundCluster } from './clusters.ts';
 import type { TrafficConfig } from './proxy-config.ts';

@@ -1,10 +1,10 @@
 // Reads Envoy's LocalRateLimit message from an EnvoyFilter patch. No schema covers a patch, so every field is checked.
 
-import type { EnvoyConfigPatch } from '../../../client/istio/index.ts';
+import { isValidField } from '../../../lib/http/head.ts';
 import { statusText } from '../../../lib/http/status-text.ts';
 import { isObject } from '../../../lib/is-object.ts';
-import { isValidField } from '../../http/head.ts';
 import type { HeaderChanges, RateLimit, RouteSource } from '../../routing/model.ts';
+import type { EnvoyConfigPatch } from '../api/index.ts';
 import { milliseconds } from './snapshot.ts';
 
 const camelCase = (name: string) => name.replace(/_(.)/g, (_, letter) => letter.toUpperCase());

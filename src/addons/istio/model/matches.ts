@@ -1,5 +1,6 @@
 // Translates the match conditions of a VirtualService.
 
+import type { NamedMatch, RouteMatch, StringMatch } from '../../routing/model.ts';
 import {
   type HttpMatchRequest,
   hasLabels,
@@ -8,8 +9,7 @@ import {
   resolveGateway,
   type VirtualService,
   type Workload,
-} from '../../../client/istio/index.ts';
-import type { NamedMatch, RouteMatch, StringMatch } from '../../routing/model.ts';
+} from '../api/index.ts';
 
 /** The listener that routes are translated for. */
 export interface Binding {

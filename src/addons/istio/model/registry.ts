@@ -1,9 +1,11 @@
 // The service registry: the ports and endpoints of all Services and ServiceEntries.
 
 import type { Pod, Service, ServicePort } from '../../../api/generated/types.ts';
-import type { Labels } from '../../../api/labels.ts';
-import { isReady } from '../../../api/readiness.ts';
+import { isReady } from '../../../api/helpers/readiness.ts';
+import type { Labels } from '../../../api/selection/labels.ts';
 import { keyOf } from '../../../client/index.ts';
+import { serviceEndpoints } from '../../routing/endpoints.ts';
+import type { Endpoint, RouteSource } from '../../routing/model.ts';
 import {
   hasLabels,
   istioLabels,
@@ -15,11 +17,9 @@ import {
   type Workload,
   type WorkloadEntrySpec,
   workloadOf,
-} from '../../../client/istio/index.ts';
-import { peerWorkloadOf } from '../../../client/istio/records.ts';
-import { mtlsFor } from '../../../client/istio/security/select.ts';
-import { serviceEndpoints } from '../../routing/endpoints.ts';
-import type { Endpoint, RouteSource } from '../../routing/model.ts';
+} from '../api/index.ts';
+import { peerWorkloadOf } from '../api/records.ts';
+import { mtlsFor } from '../api/security/select.ts';
 import { type Snapshot, sourceOf } from './snapshot.ts';
 
 interface Instance {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { HttpRoute } from '../../../client/istio/index.ts';
+import type { HttpRoute } from '../api/index.ts';
 import { validate } from '../validation/index.ts';
 import { to, virtualService } from './testing/objects.ts';
 import { api, translate } from './testing/translate.ts';

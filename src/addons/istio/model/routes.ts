@@ -1,13 +1,6 @@
 // Translates the HTTP, TLS and TCP routes of a VirtualService, for sidecars and gateways alike.
 
 import { parseDuration } from '../../../api/time.ts';
-import type {
-  HeaderOperations,
-  HttpRetry,
-  HttpRoute,
-  RouteDestination,
-  VirtualService,
-} from '../../../client/istio/index.ts';
 import { textOfBase64 } from '../../../lib/encoding/base64.ts';
 import type {
   Backend,
@@ -19,6 +12,7 @@ import type {
   RetryPolicy,
   Route,
 } from '../../routing/model.ts';
+import type { HeaderOperations, HttpRetry, HttpRoute, RouteDestination, VirtualService } from '../api/index.ts';
 import type { TcpProxy } from '../proxy/config.ts';
 import { type HttpRule, httpRules } from './delegates.ts';
 import { type Binding, routeMatch, selectsProxy, stringMatch } from './matches.ts';

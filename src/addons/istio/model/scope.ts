@@ -2,6 +2,8 @@
 
 import type { Pod } from '../../../api/generated/types.ts';
 import type { KubernetesObject } from '../../../client/index.ts';
+import { messageOf } from '../../../lib/errors.ts';
+import type { RouteSource } from '../../routing/model.ts';
 import {
   type Destination,
   hostsOverlap,
@@ -17,10 +19,8 @@ import {
   type VirtualService,
   type Workload,
   workloadOf,
-} from '../../../client/istio/index.ts';
-import { selectSidecar } from '../../../client/istio/security/select.ts';
-import { messageOf } from '../../../lib/errors.ts';
-import type { RouteSource } from '../../routing/model.ts';
+} from '../api/index.ts';
+import { selectSidecar } from '../api/security/select.ts';
 import type { MeshService, Registry } from './registry.ts';
 import { type Snapshot, sourceOf } from './snapshot.ts';
 

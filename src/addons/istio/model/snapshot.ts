@@ -2,9 +2,9 @@
 
 import { parseDuration } from '../../../api/time.ts';
 import { endpointSlices, type KubernetesObject, pods, secrets, services } from '../../../client/index.ts';
-import { istioResources, type MeshConfig, type ObjectLists } from '../../../client/istio/index.ts';
 import type { ProxySnapshot } from '../../gateway-api/model/snapshot.ts';
 import type { RouteSource } from '../../routing/model.ts';
+import { istioResources, type MeshConfig, type ObjectLists } from '../api/index.ts';
 
 export const watchedResources = { ...istioResources, services, endpointSlices, pods, secrets };
 

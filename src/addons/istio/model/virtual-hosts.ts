@@ -1,13 +1,7 @@
 // A sidecar's outbound virtual hosts: the names under which each service is reached, and its routes.
 
-import {
-  hostCovers,
-  meshGateway,
-  mostSpecific,
-  outboundClusterName,
-  type VirtualService,
-} from '../../../client/istio/index.ts';
 import type { Backend, Route, VirtualHost } from '../../routing/model.ts';
+import { hostCovers, meshGateway, mostSpecific, outboundClusterName, type VirtualService } from '../api/index.ts';
 import { attachedRoutes } from './gateway/http-routes.ts';
 import type { MeshService } from './registry.ts';
 import { httpRoutes, retriesAndTimeouts } from './routes.ts';

@@ -1,8 +1,8 @@
 // Envoy's admin interface, on localhost:15000.
 
-import { formatAddress } from '../../http/client.ts';
-import { type HttpRequest, type HttpResponse, pathOf, queryOf, textResponse } from '../../http/message.ts';
-import type { HttpHandler } from '../../http/server.ts';
+import { formatAddress } from '../../../lib/http/client.ts';
+import { type HttpRequest, type HttpResponse, pathOf, queryOf, textResponse } from '../../../lib/http/message.ts';
+import type { HttpHandler } from '../../../lib/http/server.ts';
 import { adminJson } from '../../routing/admin-json.ts';
 import { matchesRegex, regexError } from '../../routing/regex.ts';
 import type { Upstream } from '../../routing/upstream.ts';

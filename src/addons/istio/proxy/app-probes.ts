@@ -4,11 +4,11 @@
 import type { ContainerHost } from '../../../cri/hosted-container.ts';
 import { timeoutSignal } from '../../../env/clock.ts';
 import { messageOf } from '../../../lib/errors.ts';
+import { readBytes } from '../../../lib/http/body.ts';
+import { HttpClient } from '../../../lib/http/client.ts';
+import { HttpHeaders, pathOf, textResponse } from '../../../lib/http/message.ts';
+import type { HttpHandler, ServerRequest } from '../../../lib/http/server.ts';
 import { connectTls } from '../../../lib/tls/index.ts';
-import { readBytes } from '../../http/body.ts';
-import { HttpClient } from '../../http/client.ts';
-import { HttpHeaders, pathOf, textResponse } from '../../http/message.ts';
-import type { HttpHandler, ServerRequest } from '../../http/server.ts';
 import type { ProxyContext } from './hooks.ts';
 import { Socket } from './socket.ts';
 import { inboundSource } from './transport.ts';

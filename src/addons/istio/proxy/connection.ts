@@ -2,14 +2,14 @@
 // As in Istio, the proxy waits for the client's first bytes only if the configuration leaves it a choice, so
 // server-first protocols work on TCP ports and inside mutual TLS.
 
-import type { Decision, RequestRecord } from '../../../api/request-record.ts';
-import { proxyPorts } from '../../../client/istio/names.ts';
-import type { Duplex } from '../../../cri/runtime.ts';
 import { messageOf } from '../../../lib/errors.ts';
-import { resetDuplex } from '../../http/connection.ts';
-import type { HttpResponse } from '../../http/message.ts';
-import { type HttpHandler, HttpServer } from '../../http/server.ts';
+import { resetDuplex } from '../../../lib/http/connection.ts';
+import type { HttpResponse } from '../../../lib/http/message.ts';
+import { type HttpHandler, HttpServer } from '../../../lib/http/server.ts';
+import type { Duplex } from '../../../lib/socket.ts';
 import type { ProxyFilter } from '../../routing/exchange.ts';
+import type { Decision, RequestRecord } from '../../routing/request-record.ts';
+import { proxyPorts } from '../api/names.ts';
 import type { FilterChain, HttpProxy, ServerTls, TcpProxy } from './config.ts';
 import type { Downstream } from './hooks.ts';
 import { type ClientHello, inspectHttp, inspectTls } from './inspectors.ts';

@@ -1,14 +1,14 @@
 // The interfaces between istio-proxy and its security and telemetry extensions.
 
-import type { RequestRecord } from '../../../api/request-record.ts';
-import type { ConnectionInfo, ContainerHost } from '../../../cri/hosted-container.ts';
-import type { Duplex } from '../../../cri/runtime.ts';
+import type { ContainerHost } from '../../../cri/hosted-container.ts';
 import type { Env } from '../../../env/env.ts';
+import type { HttpResponse } from '../../../lib/http/message.ts';
+import type { ServerRequest } from '../../../lib/http/server.ts';
+import type { ConnectionInfo, Duplex } from '../../../lib/socket.ts';
 import type { TlsConnection } from '../../../lib/tls/index.ts';
-import type { HttpResponse } from '../../http/message.ts';
-import type { ServerRequest } from '../../http/server.ts';
 import type { Exchange } from '../../routing/exchange.ts';
 import type { RouteSource } from '../../routing/model.ts';
+import type { RequestRecord } from '../../routing/request-record.ts';
 import type { Direction } from './config.ts';
 
 export interface ProxyContext {

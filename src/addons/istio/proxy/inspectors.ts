@@ -1,7 +1,7 @@
 // Protocol detection from a client's first bytes, like Envoy's TLS and HTTP inspectors.
 
 import { concat } from '../../../lib/encoding/bytes.ts';
-import { byteString } from '../../../lib/http/http1-reader.ts';
+import { byteString } from '../../../lib/http/reader.ts';
 import { type Inspector, needMore } from './socket.ts';
 
 const maxRequestLine = 8192;

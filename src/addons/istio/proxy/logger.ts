@@ -1,8 +1,8 @@
 // Envoy's component loggers. At the level debug, each prints the decisions of its component.
 
-import type { Decision, RequestRecord } from '../../../api/request-record.ts';
 import type { ContainerHost } from '../../../cri/hosted-container.ts';
-import { HttpError } from '../../http/message.ts';
+import { HttpError } from '../../../lib/http/message.ts';
+import type { Decision, RequestRecord } from '../../routing/request-record.ts';
 
 const levels = ['trace', 'debug', 'info', 'warning', 'warn', 'error', 'critical', 'off'];
 const loggerOf: Record<Decision['type'], string> = {

@@ -1,10 +1,10 @@
 // The ports on which a proxy accepts traffic: a sidecar's two capture ports, or a gateway's listeners.
 
-import { proxyPorts } from '../../../client/istio/names.ts';
-import type { Duplex } from '../../../cri/runtime.ts';
 import { onAbort } from '../../../lib/async/on-abort.ts';
 import { messageOf } from '../../../lib/errors.ts';
-import { resetDuplex } from '../../http/connection.ts';
+import { resetDuplex } from '../../../lib/http/connection.ts';
+import type { Duplex } from '../../../lib/socket.ts';
+import { proxyPorts } from '../api/names.ts';
 import type { Direction, MeshListener } from './config.ts';
 import { DownstreamConnection } from './connection.ts';
 import type { Downstream } from './hooks.ts';

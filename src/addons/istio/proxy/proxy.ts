@@ -1,16 +1,16 @@
 // Assembles an istio-proxy from the routing engine, the filters and its ports.
 
-import type { RequestRecord } from '../../../api/request-record.ts';
 import { parseDuration } from '../../../api/time.ts';
-import { proxyPorts } from '../../../client/istio/names.ts';
 import { sleep } from '../../../env/clock.ts';
-import { pathOf, textResponse } from '../../http/message.ts';
-import { type HttpHandler, serveHttp } from '../../http/server.ts';
+import { pathOf, textResponse } from '../../../lib/http/message.ts';
+import { type HttpHandler, serveHttp } from '../../../lib/http/server.ts';
 import type { ConfigResponse } from '../../routing/config-protocol.ts';
 import { corsFilter } from '../../routing/cors.ts';
 import type { Counters } from '../../routing/counters.ts';
 import { pickBackend } from '../../routing/destination.ts';
 import { ProxyEngine } from '../../routing/engine.ts';
+import type { RequestRecord } from '../../routing/request-record.ts';
+import { proxyPorts } from '../api/names.ts';
 import { adminHandler, readinessResponse } from './admin.ts';
 import { appProbeHandler } from './app-probes.ts';
 import type { MeshProxyConfig } from './config.ts';

@@ -1,7 +1,7 @@
 // A proxy's statistics, under Envoy's names.
 
-import type { RequestRecord } from '../../../api/request-record.ts';
 import type { Resource } from '../../routing/circuit-breaker.ts';
+import type { RequestRecord } from '../../routing/request-record.ts';
 import type { Upstream } from '../../routing/upstream.ts';
 import type { ProxyRuntime } from './runtime.ts';
 

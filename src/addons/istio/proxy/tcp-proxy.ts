@@ -1,14 +1,15 @@
 // Envoy's TCP proxy: picks an endpoint and copies bytes in both directions, with backpressure and half-close.
 
-import type { Attempt, RequestRecord, ResponseFlag } from '../../../api/request-record.ts';
 import { type Clock, timeoutSignal } from '../../../env/clock.ts';
+import { abortable } from '../../../lib/async/abortable.ts';
 import { onAbort } from '../../../lib/async/on-abort.ts';
 import { messageOf } from '../../../lib/errors.ts';
-import { forEachChunk } from '../../http/body.ts';
-import { formatAddress } from '../../http/client.ts';
-import { abortable, resetDuplex } from '../../http/connection.ts';
+import { forEachChunk } from '../../../lib/http/body.ts';
+import { formatAddress } from '../../../lib/http/client.ts';
+import { resetDuplex } from '../../../lib/http/connection.ts';
 import { pickBackend, recordCluster } from '../../routing/destination.ts';
 import type { Endpoint } from '../../routing/model.ts';
+import type { Attempt, RequestRecord, ResponseFlag } from '../../routing/request-record.ts';
 import { tlsModeOf, type Upstream } from '../../routing/upstream.ts';
 import type { TcpProxy } from './config.ts';
 import type { Downstream } from './hooks.ts';

@@ -1,12 +1,12 @@
 import { Duplex as NodeDuplex } from 'node:stream';
 import { connect } from 'node:tls';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import type { Duplex } from '../../../cri/runtime.ts';
 import { streamOf, toBytes } from '../../../lib/encoding/bytes.ts';
+import { readText } from '../../../lib/http/body.ts';
+import { resetDuplex } from '../../../lib/http/connection.ts';
+import type { Duplex } from '../../../lib/socket.ts';
 import { acceptTls, type ConnectOptions, connectTls } from '../../../lib/tls/index.ts';
 import { issueCertificate } from '../../../lib/tls/testing/certificates.ts';
-import { readText } from '../../http/body.ts';
-import { resetDuplex } from '../../http/connection.ts';
 import type { UpstreamTls } from '../../routing/model.ts';
 import { inspectHttp, inspectTls } from './inspectors.ts';
 import { needMore } from './socket.ts';

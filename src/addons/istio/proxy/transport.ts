@@ -2,11 +2,11 @@
 
 import { isIp } from '../../../api/names.ts';
 import type { ContainerHost } from '../../../cri/hosted-container.ts';
-import type { Duplex } from '../../../cri/runtime.ts';
 import type { Env } from '../../../env/env.ts';
 import { messageOf } from '../../../lib/errors.ts';
+import { resetDuplex } from '../../../lib/http/connection.ts';
+import type { Duplex } from '../../../lib/socket.ts';
 import { acceptTls, connectTls, type TlsConnection } from '../../../lib/tls/index.ts';
-import { resetDuplex } from '../../http/connection.ts';
 import { type ControllerClient, controllerClient } from '../../routing/controller-client.ts';
 import type { UpstreamTls } from '../../routing/model.ts';
 import { type Connector, tlsModeOf } from '../../routing/upstream.ts';

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import type { KubernetesObject } from '../../../client/index.ts';
-import { defaultMeshConfig, istioResources } from '../../../client/istio/index.ts';
-import { authorize } from '../../../client/istio/security/authorize.ts';
-import { securityConfigFor } from '../../../client/istio/security/select.ts';
+import { defaultMeshConfig, istioResources } from '../api/index.ts';
+import { authorize } from '../api/security/authorize.ts';
+import { securityConfigFor } from '../api/security/select.ts';
 import { builder, envoyFilter, sidecar } from '../model/testing/objects.ts';
 import { validate } from '../validation/index.ts';
 

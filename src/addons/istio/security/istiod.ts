@@ -1,15 +1,14 @@
 // The security services of istiod: the CA, its own TLS certificate, and each proxy's security configuration.
 
-import { istioResources, type MeshConfig, type Workload } from '../../../client/istio/index.ts';
-import { compileRequestAuthentication, keysUrlOf } from '../../../client/istio/security/compile.ts';
-import type { SecurityConfig } from '../../../client/istio/security/config.ts';
-import { type SecuritySnapshot, securityConfigFor } from '../../../client/istio/security/select.ts';
-import type { ConnectionInfo } from '../../../cri/hosted-container.ts';
-import type { Duplex } from '../../../cri/runtime.ts';
+import { readJson } from '../../../lib/http/body.ts';
+import { type HttpRequest, type HttpResponse, jsonResponse } from '../../../lib/http/message.ts';
+import type { ConnectionInfo, Duplex } from '../../../lib/socket.ts';
 import { acceptTls, type KeyPair } from '../../../lib/tls/index.ts';
-import { readJson } from '../../http/body.ts';
-import { type HttpRequest, type HttpResponse, jsonResponse } from '../../http/message.ts';
 import type { AddonContext } from '../../shared/run-controllers.ts';
+import { istioResources, type MeshConfig, type Workload } from '../api/index.ts';
+import { compileRequestAuthentication, keysUrlOf } from '../api/security/compile.ts';
+import type { SecurityConfig } from '../api/security/config.ts';
+import { type SecuritySnapshot, securityConfigFor } from '../api/security/select.ts';
 import { type Authority, issueWorkloadCertificate, loadAuthority } from './ca.ts';
 import type { CertificateRequest } from './ca-protocol.ts';
 import { JwksResolver } from './jwks-resolver.ts';

@@ -1,8 +1,8 @@
 import { expect, test, vi } from 'vitest';
-import { policySource } from '../../../client/istio/security/config.ts';
 import { sleep } from '../../../env/clock.ts';
-import { jsonResponse } from '../../http/message.ts';
-import { TestNetwork } from '../../http/testing/test-network.ts';
+import { jsonResponse } from '../../../lib/http/message.ts';
+import { TestNetwork } from '../../../lib/http/testing/test-network.ts';
+import { policySource } from '../api/security/config.ts';
 import { JwksResolver } from './jwks-resolver.ts';
 
 test('discovers keys, retries, refreshes, keeps the last good set and stops when unused', async () => {

@@ -1,16 +1,16 @@
 // Fetches the key sets that RequestAuthentications refer to, so that proxies receive them inline. A failed refresh
 // keeps the previous keys.
 
-import { parseIp } from '../../../api/ip.ts';
 import { parseDuration } from '../../../api/time.ts';
-import { jwksAdvice, keysUrlOf } from '../../../client/istio/security/compile.ts';
-import type { JwtProvider } from '../../../client/istio/security/config.ts';
+import { parseIp } from '../../../api/util/ip.ts';
 import { sleep, timeoutSignal } from '../../../env/clock.ts';
 import { messageOf } from '../../../lib/errors.ts';
+import { discard, readJson } from '../../../lib/http/body.ts';
+import { HttpClient } from '../../../lib/http/client.ts';
 import { isObject } from '../../../lib/is-object.ts';
-import { discard, readJson } from '../../http/body.ts';
-import { HttpClient } from '../../http/client.ts';
 import type { AddonContext } from '../../shared/run-controllers.ts';
+import { jwksAdvice, keysUrlOf } from '../api/security/compile.ts';
+import type { JwtProvider } from '../api/security/config.ts';
 
 const refreshInterval = 20 * 60_000;
 const maxRetryDelay = 30_000;

@@ -1,8 +1,8 @@
 import { exportJWK, generateKeyPair, generateSecret, SignJWT, UnsecuredJWT } from 'jose';
 import { expect, test } from 'vitest';
-import type { JwtRule } from '../../../client/istio/index.ts';
-import { compileRequestAuthentication } from '../../../client/istio/security/compile.ts';
-import { type HeadersInit, HttpHeaders } from '../../http/message.ts';
+import { type HeadersInit, HttpHeaders } from '../../../lib/http/message.ts';
+import type { JwtRule } from '../api/index.ts';
+import { compileRequestAuthentication } from '../api/security/compile.ts';
 import { authenticateRequest } from './jwt-filter.ts';
 
 const now = 1_800_000_000;

@@ -1,11 +1,9 @@
 // RequestAuthentication: finds a request's tokens, rejects invalid ones and passes claims on. A request without a token
 // is accepted; only an AuthorizationPolicy can require one.
 
-import { type Claims, claimAt } from '../../../client/istio/security/attributes.ts';
-import type { JwtProvider } from '../../../client/istio/security/config.ts';
 import { base64OfBytes } from '../../../lib/encoding/base64.ts';
 import { toBytes } from '../../../lib/encoding/bytes.ts';
-import { fieldValue, isTransportField, isValidField } from '../../http/head.ts';
+import { fieldValue, isTransportField, isValidField } from '../../../lib/http/head.ts';
 import {
   type HttpHeaders,
   type HttpRequest,
@@ -13,8 +11,10 @@ import {
   pathOf,
   queryOf,
   textResponse,
-} from '../../http/message.ts';
+} from '../../../lib/http/message.ts';
 import type { Exchange } from '../../routing/exchange.ts';
+import { type Claims, claimAt } from '../api/security/attributes.ts';
+import type { JwtProvider } from '../api/security/config.ts';
 import { type JwtFailure, verifyJwt } from './jwt.ts';
 
 type JwtExchange = Pick<Exchange, 'claims'> & {

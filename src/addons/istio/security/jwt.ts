@@ -1,10 +1,10 @@
 // Verifies a JWT. jose checks the signature; claims are checked in Envoy's order and reported with its messages.
 
 import { compactVerify, decodeJwt, decodeProtectedHeader, type JWK, type JWTPayload } from 'jose';
-import type { JwtProvider } from '../../../client/istio/security/config.ts';
 import { withCrypto } from '../../../env/crypto.ts';
-import { messageOf } from '../../../lib/errors.ts';
+import { attempt, messageOf } from '../../../lib/errors.ts';
 import { isObject } from '../../../lib/is-object.ts';
+import type { JwtProvider } from '../api/security/config.ts';
 
 const clockSkewSeconds = 60;
 const keyTypes: [algorithms: RegExp, kty: string][] = [
@@ -31,14 +31,6 @@ interface Jwt {
   kty: string;
   kid?: string;
   claims: JWTPayload;
-}
-
-function attempt<T>(parse: () => T): T | undefined {
-  try {
-    return parse();
-  } catch {
-    return undefined;
-  }
 }
 
 const quote = (value: unknown) => JSON.stringify(value)?.slice(0, 200) ?? 'not set';

@@ -1,14 +1,14 @@
 // The security extension of istio-proxy: mutual TLS, then JWT authentication, then authorization.
 // Invariant: a peer's identity comes only from its verified certificate.
 
-import type { SecurityConfig } from '../../../client/istio/security/config.ts';
+import { resetDuplex } from '../../../lib/http/connection.ts';
+import { pathOf } from '../../../lib/http/message.ts';
 import { TlsError } from '../../../lib/tls/errors.ts';
 import { acceptTls, connectTls, type TlsConnection } from '../../../lib/tls/index.ts';
-import { resetDuplex } from '../../http/connection.ts';
-import { pathOf } from '../../http/message.ts';
 import type { Exchange } from '../../routing/exchange.ts';
 import { LocalReply } from '../../routing/local-reply.ts';
 import { normalizeTarget } from '../../routing/transform.ts';
+import type { SecurityConfig } from '../api/security/config.ts';
 import type { MeshFilter, ProxyContext, ProxySecurity } from '../proxy/hooks.ts';
 import { forwardClientCertificate, type GatewayTopology, originalClientIp } from './forwarded.ts';
 import { authenticateRequest } from './jwt-filter.ts';
@@ -19,7 +19,9 @@ import { WorkloadCertificate } from './workload-certificate.ts';
 function normalizePath(exchange: Exchange, { normalization }: SecurityConfig['pathNormalization'] = {}): void {
   const { request } = exchange;
   const original = request.target;
-  if (original.includes('#')) throw new LocalReply(400, '', 'path_normalization_failed');
+  // The record has the path as it was sent, before ".." could remove a segment.
+  if ([original, exchange.record.path].some((target) => /#|^[^?]*%00/.test(target)))
+    throw new LocalReply(400, '', 'path_normalization_failed');
   if (!normalization?.endsWith('MERGE_SLASHES')) return;
   const replaceWithSlash = (pattern: RegExp) => {
     request.target = pathOf(request).replace(pattern, '/') + request.target.slice(pathOf(request).length);
@@ -58,7 +60,9 @@ export function createProxySecurity(context: ProxyContext): ProxySecurity<Securi
   }
 
   const filter: MeshFilter = async (exchange, next, downstream) => {
-    const { headers } = exchange.request;
+    const { method, headers } = exchange.request;
+    // An application might take "delete" for DELETE, which a policy would not.
+    if (/[^A-Z-]/.test(method)) throw new LocalReply(400, 'Bad Request', 'http1.codec_error');
     normalizePath(exchange, config.pathNormalization);
     await forwardClientCertificate(headers, downstream, certificate.current?.identity, topology);
     const isOutbound = downstream.direction === 'outbound';

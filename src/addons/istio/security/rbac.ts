@@ -1,12 +1,12 @@
 // Applies AuthorizationPolicies to requests and TCP connections, and records the decisions.
 
-import type { RequestRecord } from '../../../api/request-record.ts';
-import type { Attributes } from '../../../client/istio/security/attributes.ts';
-import { authorize } from '../../../client/istio/security/authorize.ts';
-import type { SecurityConfig } from '../../../client/istio/security/config.ts';
-import { type HttpRequest, pathOf } from '../../http/message.ts';
+import { type HttpRequest, pathOf } from '../../../lib/http/message.ts';
 import type { Exchange } from '../../routing/exchange.ts';
 import { LocalReply } from '../../routing/local-reply.ts';
+import type { RequestRecord } from '../../routing/request-record.ts';
+import type { Attributes } from '../api/security/attributes.ts';
+import { authorize } from '../api/security/authorize.ts';
+import type { SecurityConfig } from '../api/security/config.ts';
 import type { Downstream, ProxyContext } from '../proxy/hooks.ts';
 
 const connectionAttributes = ({ tls, source, destination, serverName }: Downstream): Attributes => ({

@@ -2,11 +2,11 @@
 // istiod is unreachable the old one stays in use, until peers reject it as expired.
 
 import { parseDuration } from '../../../api/time.ts';
-import type { SecurityConfig } from '../../../client/istio/security/config.ts';
 import { rfc3339, sleep } from '../../../env/clock.ts';
 import { onAbort } from '../../../lib/async/on-abort.ts';
 import { messageOf } from '../../../lib/errors.ts';
 import type { KeyPair } from '../../../lib/tls/index.ts';
+import type { SecurityConfig } from '../api/security/config.ts';
 import type { ProxyContext } from '../proxy/hooks.ts';
 import { type CertificateRequest, type CertificateResponse, certificatePath } from './ca-protocol.ts';
 import { createCsr, inspectCertificate } from './pki.ts';

@@ -1,11 +1,11 @@
 // Computes a proxy's telemetry settings from the mesh configuration and the Telemetry objects that apply to its pod.
 
 import type { Pod } from '../../../api/generated/types.ts';
-import { type MeshConfig, type Telemetry, workloadOf } from '../../../client/istio/index.ts';
-import { type PeerWorkload, peerWorkloadOf } from '../../../client/istio/records.ts';
-import { policyApplies } from '../../../client/istio/security/select.ts';
 import { isObject } from '../../../lib/is-object.ts';
 import { defaultJsonFormat, type LogFormat } from '../../routing/access-log.ts';
+import { type MeshConfig, type Telemetry, workloadOf } from '../api/index.ts';
+import { type PeerWorkload, peerWorkloadOf } from '../api/records.ts';
+import { policyApplies } from '../api/security/select.ts';
 
 export interface AccessLogConfig {
   /** Absent: Istio's default text format. */

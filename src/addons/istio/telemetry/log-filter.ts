@@ -3,8 +3,9 @@
 import { compile, environmentOf } from '../../../api/cel/index.ts';
 import { dynType } from '../../../api/cel/types.ts';
 import { fromJson } from '../../../api/cel/values.ts';
-import { isTcp } from '../../../client/istio/records.ts';
+import { attempt } from '../../../lib/errors.ts';
 import type { LogEntry } from '../../routing/access-log.ts';
+import { isTcp } from '../api/records.ts';
 
 const costLimit = 10_000;
 const socket = (address: string) => ({ address, port: Number(address.split(':')[1]) });
@@ -43,10 +44,6 @@ const attributes: Record<string, (entry: LogEntry) => object> = {
 export function compileLogFilter(expression: string): (entry: LogEntry) => boolean {
   const program = compile(expression, environmentOf(Object.keys(attributes).map((name) => [name, dynType] as const)));
   return (entry) => {
-    try {
-      return program.run((name) => fromJson(attributes[name]?.(entry)), costLimit).value === true;
-    } catch {
-      return false;
-    }
+    return attempt(() => program.run((name) => fromJson(attributes[name]?.(entry)), costLimit).value === true) ?? false;
   };
 }

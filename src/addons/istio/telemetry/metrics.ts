@@ -1,6 +1,6 @@
 // Istio's standard metrics, in the Prometheus text format.
 
-import { endsOf, isTcp, type MeshRecord, sideOf, type TrafficEnd } from '../../../client/istio/records.ts';
+import { endsOf, isTcp, type MeshRecord, sideOf, type TrafficEnd } from '../api/records.ts';
 
 /** For each metric. Further label sets share one series, so that sums stay correct. */
 const maxSeries = 200;

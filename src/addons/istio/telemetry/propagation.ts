@@ -1,8 +1,8 @@
 // The headers that carry telemetry between proxies: B3 and W3C trace context, and the client's metadata.
 
-import type { MeshRecord, SpanContext } from '../../../client/istio/records.ts';
 import { type Random, randomHex } from '../../../env/random.ts';
-import type { HttpHeaders } from '../../http/message.ts';
+import type { HttpHeaders } from '../../../lib/http/message.ts';
+import type { MeshRecord, SpanContext } from '../api/records.ts';
 
 const traceIdPattern = /^(?!0+$)(?:[\da-f]{16}){1,2}$/;
 const spanIdPattern = /^(?!0+$)[\da-f]{16}$/;

@@ -1,9 +1,9 @@
 // istio-proxy's telemetry extension: turns each request record into a span, metrics, log lines and a stored record.
 
-import type { RequestRecord } from '../../../api/request-record.ts';
-import { type MeshRecord, type Peer, sideOf } from '../../../client/istio/records.ts';
 import { randomHex } from '../../../env/random.ts';
-import { HttpHeaders, jsonResponse, queryOf } from '../../http/message.ts';
+import { HttpHeaders, jsonResponse, queryOf } from '../../../lib/http/message.ts';
+import type { RequestRecord } from '../../routing/request-record.ts';
+import { type MeshRecord, type Peer, sideOf } from '../api/records.ts';
 import type { ProxyContext, ProxyTelemetry } from '../proxy/hooks.ts';
 import { AccessLogger } from './access-logger.ts';
 import type { TelemetryConfig } from './config.ts';

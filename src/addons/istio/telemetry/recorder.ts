@@ -1,6 +1,11 @@
 // A proxy's recent records and traffic counts. The counts are separate, so they stay exact when records are evicted.
 // Watchers have a cursor but no queue: a slow one skips records, and without any nothing is sent.
 
+import { type Clock, sleep } from '../../../env/clock.ts';
+import type { Env } from '../../../env/env.ts';
+import { randomHex } from '../../../env/random.ts';
+import { toBytes } from '../../../lib/encoding/bytes.ts';
+import { setNewest } from '../../../lib/set-newest.ts';
 import {
   bucketDuration,
   endsOf,
@@ -11,12 +16,7 @@ import {
   type ProxyReport,
   type TrafficSeries,
   usesMtls,
-} from '../../../client/istio/records.ts';
-import { type Clock, sleep } from '../../../env/clock.ts';
-import type { Env } from '../../../env/env.ts';
-import { randomHex } from '../../../env/random.ts';
-import { toBytes } from '../../../lib/encoding/bytes.ts';
-import { setNewest } from '../../../lib/set-newest.ts';
+} from '../api/records.ts';
 
 const maxRecords = 200;
 const maxSeries = 100;

@@ -1,10 +1,10 @@
 import { describe, expect, test } from 'vitest';
 import type { Pod } from '../../../api/generated/types.ts';
-import { defaultMeshConfig, type MeshConfig, type Telemetry } from '../../../client/istio/index.ts';
-import type { MeshRecord } from '../../../client/istio/records.ts';
 import { seededRandom } from '../../../env/random.ts';
-import { HttpHeaders } from '../../http/message.ts';
+import { HttpHeaders } from '../../../lib/http/message.ts';
 import { accessLogLine, defaultJsonFormat } from '../../routing/access-log.ts';
+import { defaultMeshConfig, type MeshConfig, type Telemetry } from '../api/index.ts';
+import type { MeshRecord } from '../api/records.ts';
 import { telemetryConfigFor } from './config.ts';
 import { compileLogFilter } from './log-filter.ts';
 import { StandardMetrics } from './metrics.ts';

@@ -1,9 +1,9 @@
 // Validates the local rate limits of an EnvoyFilter, and warns about everything else in it.
 
 import { notActedOn } from '../../../api/support/warnings.ts';
-import type { EnvoyFilter } from '../../../client/istio/index.ts';
-import { unenforceableChecks } from '../../../client/istio/security/extensions.ts';
 import { messageOf } from '../../../lib/errors.ts';
+import type { EnvoyFilter } from '../api/index.ts';
+import { unenforceableChecks } from '../api/security/extensions.ts';
 import { ignoredFields, localRateLimitsOf, parseLocalRateLimit, protoField } from '../model/local-rate-limit.ts';
 import { sourceOf } from '../model/snapshot.ts';
 import type { Findings } from './common.ts';

@@ -1,6 +1,7 @@
 // Validates one HTTP rule of a VirtualService.
 
 import { quote } from '../../../api/status.ts';
+import { regexError } from '../../routing/regex.ts';
 import type {
   Destination,
   HttpMatchRequest,
@@ -8,8 +9,7 @@ import type {
   HttpRoute,
   RouteDestination,
   StringMatch,
-} from '../../../client/istio/index.ts';
-import { regexError } from '../../routing/regex.ts';
+} from '../api/index.ts';
 import { checkHost, checkPercent, checkPort, checkSubsetName, type Findings, isEmpty } from './common.ts';
 
 const retryPolicies =

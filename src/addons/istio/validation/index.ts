@@ -1,7 +1,7 @@
 // Validates Istio's kinds beyond their schemas, for the webhook and istioctl.
 
-import type { IstioObject } from '../../../client/istio/index.ts';
-import { securityWarnings } from '../../../client/istio/security/compile.ts';
+import type { IstioObject } from '../api/index.ts';
+import { securityWarnings } from '../api/security/compile.ts';
 import type { Kind } from '../kinds.ts';
 import type { Findings } from './common.ts';
 import { checkEnvoyFilter } from './envoy-filter.ts';

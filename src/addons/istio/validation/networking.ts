@@ -11,7 +11,7 @@ import {
   type Sidecar,
   type TrafficPolicy,
   type TrafficSettings,
-} from '../../../client/istio/index.ts';
+} from '../api/index.ts';
 import {
   checkExportTo,
   checkHost,

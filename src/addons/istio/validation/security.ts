@@ -1,13 +1,13 @@
 // Validates the kinds of security.istio.io.
 
 import { isIp, parseCidr } from '../../../api/names.ts';
+import { messageOf } from '../../../lib/errors.ts';
 import type {
   AuthorizationPolicy,
   AuthorizationRule,
   PeerAuthentication,
   RequestAuthentication,
-} from '../../../client/istio/index.ts';
-import { messageOf } from '../../../lib/errors.ts';
+} from '../api/index.ts';
 import { checkSelector, type Findings, isEmpty } from './common.ts';
 
 const isPort = (text: string) => /^\d+$/.test(text) && Number(text) <= 65535;

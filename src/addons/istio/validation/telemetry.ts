@@ -1,6 +1,6 @@
 // Warnings about Telemetry objects.
 
-import type { Telemetry } from '../../../client/istio/index.ts';
+import type { Telemetry } from '../api/index.ts';
 import type { Findings } from './common.ts';
 
 export function* checkTelemetry({ spec }: Telemetry): Findings {

@@ -1,9 +1,9 @@
 // Warnings about kinds and fields that are accepted and have no effect. docs/differences.md lists them too.
 
 import { notActedOn } from '../../../api/support/warnings.ts';
-import type { IstioObject } from '../../../client/istio/index.ts';
-import { unenforceableChecks } from '../../../client/istio/security/extensions.ts';
 import { isObject } from '../../../lib/is-object.ts';
+import type { IstioObject } from '../api/index.ts';
+import { unenforceableChecks } from '../api/security/extensions.ts';
 import type { Kind } from '../kinds.ts';
 
 const noExtensions = 'the proxy runs no extensions, so requests pass without their checks';

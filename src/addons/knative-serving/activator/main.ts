@@ -4,11 +4,11 @@
 import { type KubernetesObject, keyOf } from '../../../client/index.ts';
 import { sleep, timeoutSignal } from '../../../env/clock.ts';
 import { messageOf } from '../../../lib/errors.ts';
+import { discard } from '../../../lib/http/body.ts';
+import { HttpClient } from '../../../lib/http/client.ts';
+import { hostnameOf, textResponse } from '../../../lib/http/message.ts';
+import { type ServerRequest, serveHttp } from '../../../lib/http/server.ts';
 import type { Program } from '../../addon.ts';
-import { discard } from '../../http/body.ts';
-import { HttpClient } from '../../http/client.ts';
-import { hostnameOf, textResponse } from '../../http/message.ts';
-import { type ServerRequest, serveHttp } from '../../http/server.ts';
 import { type AddonContext, runControllers } from '../../shared/run-controllers.ts';
 import { namespaceHeader, revisionHeader } from '../api/names.ts';
 import { revisions } from '../api/resources.ts';
@@ -73,8 +73,8 @@ function watchRevisions({ env, host, informers }: AddonContext, client: HttpClie
     update(keyOf(revision));
   };
   const changed = (object: KubernetesObject) => revisionKeys(object).forEach(update);
-  informers.of(revisions).addHandler({ onAdd: add, onUpdate: (_, revision) => add(revision), onDelete: remove });
-  endpoints.addHandler({ onAdd: changed, onUpdate: (_, object) => changed(object), onDelete: changed });
+  informers.of(revisions).addHandler({ onAddOrUpdate: add, onDelete: remove });
+  endpoints.addHandler({ onAnyEvent: changed });
   return all;
 }
 

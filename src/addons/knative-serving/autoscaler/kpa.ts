@@ -4,8 +4,8 @@
 import { keyOf, type ReconcileContext } from '../../../client/index.ts';
 import { timeoutSignal } from '../../../env/clock.ts';
 import { onAbort } from '../../../lib/async/on-abort.ts';
-import { readJson } from '../../http/body.ts';
-import { HttpClient } from '../../http/client.ts';
+import { readJson } from '../../../lib/http/body.ts';
+import { HttpClient } from '../../../lib/http/client.ts';
 import { ensureOwned, ensureStatus } from '../../shared/owned.ts';
 import type { AddonContext } from '../../shared/run-controllers.ts';
 import { failed, nextConditions, satisfied } from '../api/conditions.ts';

@@ -1,8 +1,8 @@
 // The autoscaling loop of one Revision: samples the load every second, decides every two, and requests a reconcile only
 // when the plan changes. It stops while the Revision is idle at zero pods. Upstream: pkg/autoscaler/scaling/multiscaler.go.
 
-import type { AutoscalerReport, AutoscalerSample } from '../../../api/autoscaler-report.ts';
 import { type Cancel, every } from '../../../env/clock.ts';
+import type { AutoscalerReport, AutoscalerSample } from '../api/autoscaler-report.ts';
 import { conditionOf } from '../api/conditions.ts';
 import { labelKeys } from '../api/names.ts';
 import type { Stat } from '../queue/protocol.ts';

@@ -2,8 +2,8 @@
 // stages: the PodAutoscaler becomes inactive, the activator takes over, and the grace period passes.
 // Upstream: pkg/reconciler/autoscaling/kpa.
 
-import type { ScaleDownBlocker } from '../../../api/autoscaler-report.ts';
 import { formatDuration, parseDuration } from '../../../api/time.ts';
+import type { ScaleDownBlocker } from '../api/autoscaler-report.ts';
 import { conditionOf, failed, pending, type State, satisfied } from '../api/conditions.ts';
 import { annotationKeys } from '../api/names.ts';
 import type { Condition, PodAutoscaler, ServerlessService } from '../api/types.ts';

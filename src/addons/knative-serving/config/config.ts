@@ -1,10 +1,10 @@
 // Parses the ConfigMaps config-* of the knative-serving namespace, and keeps their last valid contents.
 
-import { parse as parseYaml } from 'yaml';
 import type { ConfigMap, ResourceRequirements } from '../../../api/generated/types.ts';
 import { isDns1123Subdomain } from '../../../api/names.ts';
+import { parseYamlValue } from '../../../api/serializer/yaml-parser.ts';
 import type { SharedInformer } from '../../../client/index.ts';
-import { messageOf } from '../../../lib/errors.ts';
+import { messageOf, withErrorContext } from '../../../lib/errors.ts';
 import { isObject } from '../../../lib/is-object.ts';
 import { defaultDomain } from '../api/names.ts';
 import { parseAutoscalerConfig } from '../autoscaler/config.ts';
@@ -14,11 +14,7 @@ type Data = Record<string, string>;
 
 function parseSettings<S extends Record<string, Setting>>(section: S, data: Data) {
   const entries = Object.entries(section).map(([key, { fallback, parse }]) => {
-    try {
-      return [key, parse((data[key] ?? fallback).trim())];
-    } catch (error) {
-      throw new Error(`failed to parse "${key}": ${messageOf(error)}`);
-    }
+    return withErrorContext(`failed to parse "${key}"`, () => [key, parse((data[key] ?? fallback).trim())]);
   });
   return Object.fromEntries(entries) as { [K in keyof S]: ReturnType<S[K]['parse']> };
 }
@@ -36,7 +32,7 @@ function parseDomains({ _example, ...data }: Data) {
     .map(([name, text]) => {
       const [problem] = isDns1123Subdomain(name);
       if (problem) throw new Error(`invalid domain "${name}": ${problem}`);
-      const value: unknown = parseYaml(text, { schema: 'failsafe' }) || {};
+      const value: unknown = parseYamlValue(text, { schema: 'failsafe' }) || {};
       const selector = isObject(value) && (value['selector'] || {});
       if (!isObject(selector)) throw new Error(`the value of "${name}" must be empty, or YAML with a selector`);
       return { name, selector: Object.entries(selector) };
@@ -92,7 +88,7 @@ export function watchConfig(informer: SharedInformer<ConfigMap>, log: (line: str
       log(`Ignoring invalid ConfigMap ${configMap.metadata.name}: ${messageOf(error)}`);
     }
   };
-  informer.addHandler({ onAdd: load, onUpdate: (_, configMap) => load(configMap) });
+  informer.addHandler({ onAddOrUpdate: load });
   return config;
 }
 

@@ -4,8 +4,8 @@
 import type { Clock } from '../../../env/clock.ts';
 import { onAbort } from '../../../lib/async/on-abort.ts';
 import { messageOf } from '../../../lib/errors.ts';
-import { onResponseEnd } from '../../http/body.ts';
-import { HttpError, type HttpResponse, textResponse } from '../../http/message.ts';
+import { onResponseEnd } from '../../../lib/http/body.ts';
+import { HttpError, type HttpResponse, textResponse } from '../../../lib/http/message.ts';
 import type { RevisionSpec } from '../api/types.ts';
 
 interface ForwardOptions {

@@ -4,9 +4,9 @@
 import type { ContainerHost } from '../../../cri/hosted-container.ts';
 import { sleep } from '../../../env/clock.ts';
 import type { Env } from '../../../env/env.ts';
-import { HttpClient } from '../../http/client.ts';
-import { jsonResponse, pathOf, textResponse } from '../../http/message.ts';
-import { type ServerRequest, serveHttp } from '../../http/server.ts';
+import { HttpClient } from '../../../lib/http/client.ts';
+import { jsonResponse, pathOf, textResponse } from '../../../lib/http/message.ts';
+import { type ServerRequest, serveHttp } from '../../../lib/http/server.ts';
 import { namespaceHeader, revisionHeader } from '../api/names.ts';
 import { Breaker } from './breaker.ts';
 import { Drainer } from './drainer.ts';

@@ -6,9 +6,9 @@ import type { ContainerHost } from '../../../cri/hosted-container.ts';
 import { sleep, timeoutSignal } from '../../../env/clock.ts';
 import { loadModule } from '../../../env/load-module.ts';
 import { messageOf } from '../../../lib/errors.ts';
-import { discard } from '../../http/body.ts';
-import { HttpClient } from '../../http/client.ts';
-import { HttpHeaders } from '../../http/message.ts';
+import { discard } from '../../../lib/http/body.ts';
+import { HttpClient } from '../../../lib/http/client.ts';
+import { HttpHeaders } from '../../../lib/http/message.ts';
 
 const pollTimeoutMs = 10_000;
 const retryIntervalMs = 50;

@@ -1,7 +1,7 @@
 // Builds the Deployment of a Revision: the user's containers, followed by the queue-proxy sidecar.
 
-import { decodeTyped } from '../../../api/decode.ts';
 import type { Container, Deployment, ObjectMeta, PodSpec } from '../../../api/generated/types.ts';
+import { decodeTyped } from '../../../api/serializer/decode.ts';
 import { parseDuration } from '../../../api/time.ts';
 import type { Draft } from '../../../client/index.ts';
 import { hostedNodeSelector } from '../../shared/manifests.ts';

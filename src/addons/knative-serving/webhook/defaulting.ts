@@ -1,11 +1,11 @@
 // Defaults the kinds of serving.knative.dev, and records who created and last changed them.
 // Mutating webhooks run before schema validation, so the input is first decoded to check its types.
 
-import { decodeTyped } from '../../../api/decode.ts';
 import type { Pod } from '../../../api/generated/types.ts';
-import { equalJson } from '../../../api/patch/index.ts';
 import { addTypes } from '../../../api/schema/schema.ts';
+import { decodeTyped } from '../../../api/serializer/decode.ts';
 import { getControllerOf } from '../../../client/index.ts';
+import { deepEqual } from '../../../lib/deep-equal.ts';
 import { setRevisionDefaults, setTrafficDefaults } from '../api/defaults.ts';
 import { annotationKeys } from '../api/names.ts';
 import type { DomainMapping, KnativeObject, KnativeService, RevisionSpec } from '../api/types.ts';
@@ -42,7 +42,7 @@ export function setDefaults(object: KnativeObject, old: KnativeObject | undefine
   if (spec.ref) spec.ref.namespace ||= metadata.namespace;
   // A Service's children are copies of it. Applying newer defaults to them would create an unrequested Revision.
   if (kind !== 'Service' && getControllerOf(metadata)?.kind === 'Service') return;
-  const unchanged = old && equalJson(spec.template, (old.spec as AnySpec).template);
+  const unchanged = old && deepEqual(spec.template, (old.spec as AnySpec).template);
   if ((kind === 'Service' || kind === 'Configuration') && !unchanged)
     spec.template = { ...spec.template, spec: defaultedRevisionSpec(spec.template?.spec, object, config) };
 
@@ -51,6 +51,6 @@ export function setDefaults(object: KnativeObject, old: KnativeObject | undefine
   metadata.annotations = {
     ...metadata.annotations,
     [creator]: (old && (metadata.annotations?.[creator] ?? previous?.[creator])) || user,
-    [lastModifier]: (equalJson(spec, old?.spec) && previous?.[lastModifier]) || user,
+    [lastModifier]: (deepEqual(spec, old?.spec) && previous?.[lastModifier]) || user,
   };
 }

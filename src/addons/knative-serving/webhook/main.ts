@@ -1,9 +1,9 @@
 // The program of the webhook pod.
 
-import { DecodeError } from '../../../api/decode.ts';
 import type { ConfigMap } from '../../../api/generated/types.ts';
+import { DecodeError } from '../../../api/serializer/decode.ts';
 import { configMaps } from '../../../client/index.ts';
-import { messageOf } from '../../../lib/errors.ts';
+import { messageOf, withErrorContext } from '../../../lib/errors.ts';
 import type { Program } from '../../addon.ts';
 import { runControllers } from '../../shared/run-controllers.ts';
 import { serveWebhooks } from '../../shared/webhook.ts';
@@ -48,11 +48,9 @@ export const runWebhook: Program = (env, host, apiServer) =>
           return { warnings };
         },
         '/config-validation'({ object, oldObject }) {
-          try {
-            return { warnings: validateConfigMap(object as ConfigMap, oldObject as ConfigMap | undefined) };
-          } catch (error) {
-            throw new Error(`validation failed: ${messageOf(error)}`);
-          }
+          return withErrorContext('validation failed', () => ({
+            warnings: validateConfigMap(object as ConfigMap, oldObject as ConfigMap | undefined),
+          }));
         },
       }),
     );

@@ -3,8 +3,9 @@
 
 import type { ObjectMeta } from '../../../api/generated/types.ts';
 import { isDns1035Label, isDns1123Subdomain, isQualifiedName } from '../../../api/names.ts';
-import { createMergePatch, equalJson } from '../../../api/patch/index.ts';
+import { createMergePatch } from '../../../api/patch/index.ts';
 import { parseDuration } from '../../../api/time.ts';
+import { deepEqual } from '../../../lib/deep-equal.ts';
 import { annotationKeys, ingressClass, labelKeys } from '../api/names.ts';
 import type { Configuration, DomainMapping, KnativeObject, Revision, Route } from '../api/types.ts';
 import { validateAutoscalingAnnotations } from '../autoscaler/annotations.ts';
@@ -77,7 +78,7 @@ const describeChange = (from: unknown, to: unknown) =>
 
 function* validateTemplate(object: Configuration, old: Configuration | undefined, config: Config): Findings {
   const { template } = object.spec;
-  if (equalJson(template, old?.spec.template)) return;
+  if (deepEqual(template, old?.spec.template)) return;
   const { metadata = {} } = template;
   yield* validateRevisionSpec(template.spec, 'spec.template.spec', config);
   yield* validateRevisionAnnotations(metadata, 'spec.template.metadata.annotations', config);
@@ -130,10 +131,10 @@ function* validateRevision({ metadata, spec }: Revision, old: KnativeObject | un
       ([key]) => key.startsWith('autoscaling.') || key === annotationKeys.progressDeadline,
     );
   yield* validateName(metadata.name, 'metadata.name');
-  if (!old || !equalJson(scaling(old.metadata), scaling(metadata)))
+  if (!old || !deepEqual(scaling(old.metadata), scaling(metadata)))
     yield* validateRevisionAnnotations(metadata, 'metadata.annotations', config);
   if (!old) yield* validateRevisionSpec(spec, 'spec', config);
-  else if (!equalJson(spec, old.spec))
+  else if (!deepEqual(spec, old.spec))
     yield fieldError('Immutable fields changed (-old +new)', 'spec', describeChange(old.spec, spec));
 }
 

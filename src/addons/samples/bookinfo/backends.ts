@@ -3,10 +3,10 @@
 import type { ContainerHost } from '../../../cri/hosted-container.ts';
 import { sleep } from '../../../env/clock.ts';
 import { randomInt } from '../../../env/random.ts';
+import { readJson } from '../../../lib/http/body.ts';
+import { type HttpResponse, jsonResponse, pathOf } from '../../../lib/http/message.ts';
+import { type ServerRequest, serveHttp } from '../../../lib/http/server.ts';
 import type { Program } from '../../addon.ts';
-import { readJson } from '../../http/body.ts';
-import { type HttpResponse, jsonResponse, pathOf } from '../../http/message.ts';
-import { type ServerRequest, serveHttp } from '../../http/server.ts';
 import { type Messages, port, type Review, serviceCaller } from './services.ts';
 
 const maxRatedProducts = 1000;

@@ -1,7 +1,6 @@
 // A stand-in for Bookinfo's productpage. Signing in adds the header end-user to its calls.
 
-import type { Program } from '../../addon.ts';
-import { readText } from '../../http/body.ts';
+import { readText } from '../../../lib/http/body.ts';
 import {
   type HttpHeaders,
   type HttpResponse,
@@ -9,8 +8,9 @@ import {
   pathOf,
   queryOf,
   textResponse,
-} from '../../http/message.ts';
-import { type ServerRequest, serveHttp } from '../../http/server.ts';
+} from '../../../lib/http/message.ts';
+import { type ServerRequest, serveHttp } from '../../../lib/http/server.ts';
+import type { Program } from '../../addon.ts';
 import { indexPage, product, productPage, unavailable } from './pages.ts';
 import { type Messages, port, serviceCaller } from './services.ts';
 

@@ -1,14 +1,15 @@
 // A stand-in for the load testing tool fortio: its subcommands and its echo server.
 
 import { parseDuration } from '../../../api/time.ts';
+import { flagList } from '../../../command/flags.ts';
+import { parseGoFlags, UsageError } from '../../../command/go-flags.ts';
 import type { ContainerHost } from '../../../cri/hosted-container.ts';
 import { sleep } from '../../../env/clock.ts';
 import type { Random } from '../../../env/random.ts';
-import { parseGoFlags, UsageError } from '../../../lib/go-flags.ts';
+import { readBytes } from '../../../lib/http/body.ts';
+import { pathOf, queryOf, textResponse } from '../../../lib/http/message.ts';
+import { serveHttp } from '../../../lib/http/server.ts';
 import type { Program } from '../../addon.ts';
-import { readBytes } from '../../http/body.ts';
-import { pathOf, queryOf, textResponse } from '../../http/message.ts';
-import { serveHttp } from '../../http/server.ts';
 import { exitAfter } from '../shared/command.ts';
 import { pickWeighted } from '../shared/weighted.ts';
 import { fetchOnce, generateLoad } from './load.ts';
@@ -40,7 +41,7 @@ export const runFortio: Program = async ({ random }, host) => {
 };
 
 async function serveEcho(host: ContainerHost, random: Random, args: string[]): Promise<void> {
-  const port = parseGoFlags(args, [], ['http-port']).number('http-port', '8080');
+  const port = parseGoFlags(args, flagList('http-port=')).number('http-port', '8080');
   await serveHttp(host, port, async (request) => {
     if (pathOf(request).startsWith('/fortio'))
       return textResponse(501, "Drydock's fortio has no web interface. Run: kubectl exec POD -- fortio load URL\n");

@@ -1,8 +1,9 @@
 // The command line of `fortio load` and `fortio curl`.
 
 import { parseDuration } from '../../../api/time.ts';
-import { parseGoFlags, parseNumber, UsageError } from '../../../lib/go-flags.ts';
-import { HttpHeaders } from '../../http/message.ts';
+import { flagList } from '../../../command/flags.ts';
+import { parseGoFlags, parseNumber, UsageError } from '../../../command/go-flags.ts';
+import { HttpHeaders } from '../../../lib/http/message.ts';
 import { parseHttpUrl } from '../shared/client.ts';
 
 const maxConnections = 256;
@@ -22,13 +23,14 @@ export const usage = `Drydock's implementation of fortio, for plain HTTP/1.1.
   -H         Header, such as "end-user: ada". Repeatable
   -X, -payload, -content-type, -keepalive=false, -allow-initial-errors, -quiet, -loglevel`;
 
-const switches = ['quiet', 'curl', 'keepalive', 'allow-initial-errors'];
-const valued = ['c', 'qps', 't', 'n', 'timeout', 'p', 'H', 'X', 'payload', 'content-type', 'loglevel'];
+const specs = flagList(
+  'quiet curl keepalive allow-initial-errors c= qps= t= n= timeout= p= H= X= payload= content-type= loglevel=',
+);
 
 export type Options = ReturnType<typeof parseOptions>;
 
 export function parseOptions(args: readonly string[]) {
-  const { rest, text, all, isOn, number } = parseGoFlags(args, switches, valued);
+  const { rest, text, all, isOn, number } = parseGoFlags(args, specs);
   if (rest.length !== 1) throw new UsageError('Error: expected one URL, after the flags');
   const connections = number('c', '4');
   if (connections < 1 || connections > maxConnections) throw new UsageError(`-c must be from 1 to ${maxConnections}`);

@@ -2,10 +2,10 @@
 
 import type { ContainerHost } from '../../../cri/hosted-container.ts';
 import { toBytes } from '../../../lib/encoding/bytes.ts';
+import { isStream } from '../../../lib/http/body.ts';
+import { textResponse } from '../../../lib/http/message.ts';
+import { type ServerRequest, serveHttp } from '../../../lib/http/server.ts';
 import type { Program } from '../../addon.ts';
-import { isStream } from '../../http/body.ts';
-import { textResponse } from '../../http/message.ts';
-import { type ServerRequest, serveHttp } from '../../http/server.ts';
 import { type Httpbin, respond } from './endpoints.ts';
 
 type LogFormat = (request: ServerRequest, response: { status: number; size: number; duration: number }) => string;

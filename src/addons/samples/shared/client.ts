@@ -1,12 +1,12 @@
 // Sends requests to URLs from a pod, like an application's HTTP library.
 
 import type { ContainerHost } from '../../../cri/hosted-container.ts';
-import type { Duplex } from '../../../cri/runtime.ts';
 import { timeoutSignal } from '../../../env/clock.ts';
-import { messageOf } from '../../../lib/errors.ts';
-import { readText } from '../../http/body.ts';
-import { type ClientRequest, HttpClient } from '../../http/client.ts';
-import { HttpHeaders, type HttpResponse } from '../../http/message.ts';
+import { attempt, messageOf } from '../../../lib/errors.ts';
+import { readText } from '../../../lib/http/body.ts';
+import { type ClientRequest, HttpClient } from '../../../lib/http/client.ts';
+import { HttpHeaders, type HttpResponse } from '../../../lib/http/message.ts';
+import type { Duplex } from '../../../lib/socket.ts';
 
 /** A lookup takes several trips into an emulated node. */
 const dnsCacheTime = 5000;
@@ -76,11 +76,7 @@ export class UrlClient {
 
 /** Undefined if the text is not JSON. */
 export function parseJson<T>(text: string): T | undefined {
-  try {
-    return JSON.parse(text) ?? undefined;
-  } catch {
-    return undefined;
-  }
+  return attempt(() => JSON.parse(text) ?? undefined);
 }
 
 /** One line, such as "403 RBAC: access denied". */

@@ -1,7 +1,7 @@
 // Header handling that the sample applications share.
 
+import type { HttpHeaders, HttpResponse } from '../../../lib/http/message.ts';
 import { statusText } from '../../../lib/http/status-text.ts';
-import type { HttpHeaders, HttpResponse } from '../../http/message.ts';
 
 /** An application must copy these to its outgoing requests, or the mesh cannot join their spans into one trace. */
 export const isTraceHeader = (name: string): boolean =>

@@ -1,6 +1,7 @@
 // URLs, IP addresses and CIDR blocks (apiserver/pkg/cel/library: urls, ip, cidr).
 
-import { isIpv6, parseCidr, parseIpv4 } from '../../names.ts';
+import { parseCidr } from '../../names.ts';
+import { formatIp, mappedPrefix, parseIp } from '../../util/ip.ts';
 import type { Declaration } from '../environment.ts';
 import { CelError, EntryMap, OpaqueValue, type Value } from '../values.ts';
 
@@ -66,76 +67,49 @@ function query({ query: text }: UrlValue): Value {
   return new EntryMap(out);
 }
 
-/** 4 or 16 bytes, or undefined. */
-function addressBytes(text: string): Uint8Array | undefined {
-  const four = parseIpv4(text);
-  if (four !== undefined)
-    return Uint8Array.from(
-      [four >>> 24, (four >>> 16) & 255, (four >>> 8) & 255, four & 255].map((byte) => byte & 255),
-    );
-  if (!isIpv6(text)) return undefined;
-  let body = text;
-  const tail = body.slice(body.lastIndexOf(':') + 1);
-  const embedded = parseIpv4(tail);
-  if (embedded !== undefined)
-    body = `${body.slice(0, -tail.length)}${Math.floor(embedded / 65536).toString(16)}:${(embedded % 65536).toString(16)}`;
-  const [head = '', rest] = body.split('::');
-  const groups = (part: string) => (part === '' ? [] : part.split(':').map((group) => Number.parseInt(group, 16)));
-  const front = groups(head);
-  const back = rest === undefined ? [] : groups(rest);
-  const all = [...front, ...new Array(8 - front.length - back.length).fill(0), ...back] as number[];
-  return Uint8Array.from(all.flatMap((group) => [group >> 8, group & 255]));
+type Bytes = readonly number[];
+
+/** 4 or 16 bytes, or undefined. As in Go's netip, an IPv4-mapped address has 16. */
+function addressBytes(text: string): Bytes | undefined {
+  const parsed = parseIp(text);
+  if (!parsed || parsed.leadingZeros) return undefined;
+  return parsed.mapped ? [...mappedPrefix, ...parsed.bytes] : parsed.bytes;
 }
 
-function addressText(bytes: Uint8Array): string {
-  if (bytes.length === 4) return bytes.join('.');
-  const groups = Array.from({ length: 8 }, (_, i) => ((bytes[2 * i] as number) << 8) | (bytes[2 * i + 1] as number));
-  let best = { start: -1, length: 1 };
-  for (let i = 0; i < 8; i++) {
-    let length = 0;
-    while (i + length < 8 && groups[i + length] === 0) length++;
-    if (length > best.length) best = { start: i, length };
-  }
-  const text = (part: number[]) => part.map((group) => group.toString(16)).join(':');
-  if (best.start < 0) return text(groups);
-  return `${text(groups.slice(0, best.start))}::${text(groups.slice(best.start + best.length))}`;
-}
-
-const mapped = (bytes: Uint8Array) =>
-  bytes.length === 16 && bytes.slice(0, 10).every((byte) => byte === 0) && bytes[10] === 255 && bytes[11] === 255;
+const mapped = (bytes: Bytes) => mappedPrefix.every((byte, i) => bytes[i] === byte);
 
 class Ip extends OpaqueValue {
   readonly typeName = 'net.IP';
-  readonly bytes: Uint8Array;
-  constructor(bytes: Uint8Array) {
+  readonly bytes: Bytes;
+  constructor(bytes: Bytes) {
     super();
     this.bytes = bytes;
   }
   equals(other: Value): boolean {
-    return other instanceof Ip && addressText(other.bytes) === addressText(this.bytes);
+    return other instanceof Ip && formatIp(other) === formatIp(this);
   }
 }
 
 class Cidr extends OpaqueValue {
   readonly typeName = 'net.CIDR';
-  readonly bytes: Uint8Array;
+  readonly bytes: Bytes;
   readonly bits: number;
-  constructor(bytes: Uint8Array, bits: number) {
+  constructor(bytes: Bytes, bits: number) {
     super();
     this.bytes = bytes;
     this.bits = bits;
   }
-  masked(): Uint8Array {
+  masked(): Bytes {
     return this.bytes.map((byte, i) => byte & (255 << Math.max(0, Math.min(8, 8 * (i + 1) - this.bits))) & 255);
   }
-  contains(bytes: Uint8Array): boolean {
+  contains(bytes: Bytes): boolean {
     return (
       bytes.length === this.bytes.length &&
       new Cidr(bytes, this.bits).masked().every((byte, i) => byte === this.masked()[i])
     );
   }
   equals(other: Value): boolean {
-    return other instanceof Cidr && addressText(other.bytes) === addressText(this.bytes) && other.bits === this.bits;
+    return other instanceof Cidr && formatIp(other) === formatIp(this) && other.bits === this.bits;
   }
 }
 
@@ -155,7 +129,7 @@ function cidr(text: string): Cidr {
     throw new CelError(
       `network address parse error during conversion from string: netip.ParsePrefix(${JSON.stringify(text)}): no '/'`,
     );
-  return new Cidr(addressBytes(found.address) as Uint8Array, found.bits);
+  return new Cidr(addressBytes(found.address) as Bytes, found.bits);
 }
 
 const isCidr = (text: string) => parseCidr(text) !== undefined;
@@ -163,7 +137,7 @@ const isAddress = (text: string) => {
   const bytes = addressBytes(text);
   return bytes !== undefined && !mapped(bytes);
 };
-const loopback = ({ bytes }: Ip) => (bytes.length === 4 ? bytes[0] === 127 : addressText(bytes) === '::1');
+const loopback = ({ bytes }: Ip) => (bytes.length === 4 ? bytes[0] === 127 : formatIp({ bytes }) === '::1');
 const multicast = ({ bytes }: Ip) => (bytes.length === 4 ? ((bytes[0] as number) & 0xf0) === 224 : bytes[0] === 255);
 const linkMulticast = ({ bytes }: Ip) =>
   bytes.length === 4
@@ -194,14 +168,14 @@ export const networkFunctions: Declaration[] = [
   ['getQuery', 'kubernetes.URL.()map(string,list(string))', query],
   ['ip', '(string)net.IP', ip],
   ['isIP', '(string)bool', isAddress],
-  ['ip.isCanonical', '(string)bool', (text: string) => addressText(ip(text).bytes) === text],
+  ['ip.isCanonical', '(string)bool', (text: string) => formatIp(ip(text)) === text],
   ['family', 'net.IP.()int', ({ bytes }: Ip) => (bytes.length === 4 ? 4n : 6n)],
   ['isUnspecified', 'net.IP.()bool', unspecified],
   ['isLoopback', 'net.IP.()bool', loopback],
   ['isLinkLocalMulticast', 'net.IP.()bool', linkMulticast],
   ['isLinkLocalUnicast', 'net.IP.()bool', linkUnicast],
   ['isGlobalUnicast', 'net.IP.()bool', globalUnicast],
-  ['string', '(net.IP)string', ({ bytes }: Ip) => addressText(bytes)],
+  ['string', '(net.IP)string', ({ bytes }: Ip) => formatIp({ bytes })],
   ['cidr', '(string)net.CIDR', cidr],
   ['isCIDR', '(string)bool', isCidr],
   ['containsIP', 'net.CIDR.(string)bool', (block: Cidr, text: string) => block.contains(ip(text).bytes)],
@@ -211,7 +185,7 @@ export const networkFunctions: Declaration[] = [
   ['ip', 'net.CIDR.()net.IP', ({ bytes }: Cidr) => new Ip(bytes)],
   ['prefixLength', 'net.CIDR.()int', ({ bits }: Cidr) => BigInt(bits)],
   ['masked', 'net.CIDR.()net.CIDR', (block: Cidr) => new Cidr(block.masked(), block.bits)],
-  ['string', '(net.CIDR)string', ({ bytes, bits }: Cidr) => `${addressText(bytes)}/${bits}`],
+  ['string', '(net.CIDR)string', ({ bytes, bits }: Cidr) => `${formatIp({ bytes })}/${bits}`],
 ];
 
 function covers(block: Cidr, other: Cidr): boolean {

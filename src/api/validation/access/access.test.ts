@@ -1,24 +1,10 @@
 import { expect, test } from 'vitest';
-import { decodeTyped } from '../../decode.ts';
-import { setDefaults } from '../../defaulting/index.ts';
 import { renderErrors } from '../../field-error.ts';
 import { validateCreate, validateStatusUpdate, validateUpdate } from '../index.ts';
+import { load } from '../testing/cluster-errors.ts';
 
-type Loaded = { metadata: { name: string } };
 const namespacedKinds = ['Role', 'RoleBinding', 'LimitRange', 'Lease'];
 const namespaced = (type: string) => namespacedKinds.includes(type);
-
-function load(type: string, value: object): Loaded {
-  const metadata = {
-    name: 'x',
-    uid: 'u',
-    creationTimestamp: '2026-01-01T00:00:00Z',
-    ...(namespaced(type) && { namespace: 'n' }),
-  };
-  const { object } = decodeTyped<Loaded>(type, { metadata, ...value });
-  setDefaults(type, object);
-  return object;
-}
 
 const group = 'rbac.authorization.k8s.io';
 const roleRef = { apiGroup: group, kind: 'Role', name: 'r' };

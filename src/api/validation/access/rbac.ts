@@ -2,7 +2,8 @@
 
 import { type FieldErrorList, type FieldPath, invalid, notSupported, path, required } from '../../field-error.ts';
 import type { ClusterRole, PolicyRule, RbacV1Subject, Role, RoleBinding } from '../../generated/types.ts';
-import { isDns1123Subdomain, isValidPathSegmentName } from '../../names.ts';
+import { isDns1123Subdomain } from '../../names.ts';
+import { isValidPathSegmentName } from '../../paths.ts';
 import { check, semanticEqual, validateLabelSelector } from '../common.ts';
 
 const group = 'rbac.authorization.k8s.io';

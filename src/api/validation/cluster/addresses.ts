@@ -2,8 +2,9 @@
 
 import { type FieldErrorList, invalid, required } from '../../field-error.ts';
 import type { IPAddress, ServiceCIDR } from '../../generated/types.ts';
-import { isIpv6Address, parseCidrBlock } from '../../ip.ts';
-import { isDns1123Subdomain, isValidPathSegmentName } from '../../names.ts';
+import { isDns1123Subdomain } from '../../names.ts';
+import { isValidPathSegmentName } from '../../paths.ts';
+import { isIpv6Address, parseCidrBlock } from '../../util/ip.ts';
 import { check, immutable, immutableMessage, specPath } from '../common.ts';
 import { checkCanonicalCidr } from '../ip.ts';
 

@@ -1,5 +1,6 @@
 // Validation of the classes that name a controller or a driver (pkg/apis/{networking,storage}/validation).
 
+import { deepEqual } from '../../../lib/deep-equal.ts';
 import {
   duplicate,
   type FieldErrorList,
@@ -12,7 +13,6 @@ import {
 } from '../../field-error.ts';
 import type { IngressClass, StorageClass, TopologySelectorTerm, VolumeAttributesClass } from '../../generated/types.ts';
 import { isDns1123Label, isQualifiedName } from '../../names.ts';
-import { equalJson } from '../../patch/json-patch.ts';
 import { check, domainPrefixedPath, immutable, oneOf, requiredOneOf, specPath, unique } from '../common.ts';
 import { checkReference } from './ingresses.ts';
 
@@ -110,7 +110,7 @@ function checkTopologies(errors: FieldErrorList, topologies: readonly TopologySe
 export function validateStorageClassUpdate(object: StorageClass, old: StorageClass): FieldErrorList {
   const errors: FieldErrorList = [];
   for (const name of ['parameters', 'provisioner', 'reclaimPolicy'] as const)
-    if (!equalJson(object[name] ?? null, old[name] ?? null))
+    if (!deepEqual(object[name] ?? null, old[name] ?? null))
       errors.push(forbidden(path(name), `updates to ${name} are forbidden.`));
   immutable(errors, path('volumeBindingMode'), object.volumeBindingMode, old.volumeBindingMode);
   return errors;
@@ -126,7 +126,7 @@ export function validateAttributesClass({ driverName, parameters }: VolumeAttrib
 export function validateAttributesClassUpdate(now: VolumeAttributesClass, old: VolumeAttributesClass): FieldErrorList {
   const errors: FieldErrorList = [];
   for (const field of ['driverName', 'parameters'] as const)
-    if (!equalJson(now[field] ?? null, old[field] ?? null))
+    if (!deepEqual(now[field] ?? null, old[field] ?? null))
       errors.push(forbidden(path(field), `updates to ${field} are forbidden.`));
   errors.push(...validateAttributesClass(now));
   return errors;

@@ -1,10 +1,10 @@
 // Validation of ConfigMaps and Secrets (pkg/apis/core/validation: ValidateConfigMap, ValidateSecret and their updates).
 
+import { deepEqual } from '../../../lib/deep-equal.ts';
 import { type FieldErrorList, FieldPath, forbidden, invalid, path, required, tooLong } from '../../field-error.ts';
 import type { ConfigMap, Secret } from '../../generated/types.ts';
-import { JsonSyntaxError, parseJson } from '../../json-text.ts';
 import { isConfigMapKey } from '../../names.ts';
-import { equalJson } from '../../patch/json-patch.ts';
+import { JsonSyntaxError, parseJson } from '../../serializer/json-text.ts';
 import { check, immutable, metadataPath } from '../common.ts';
 
 const maxSize = 1024 * 1024;
@@ -45,7 +45,7 @@ export function validateConfigMapUpdate(map: ConfigMap, old: ConfigMap): FieldEr
   if (old.immutable) {
     if (!map.immutable) errors.push(forbidden(path('immutable'), frozen));
     for (const name of ['data', 'binaryData'] as const)
-      if (!equalJson(map[name] ?? {}, old[name] ?? {})) errors.push(forbidden(path(name), frozen));
+      if (!deepEqual(map[name] ?? {}, old[name] ?? {})) errors.push(forbidden(path(name), frozen));
   }
   errors.push(...validateConfigMap(map));
   return errors;
@@ -100,7 +100,7 @@ export function validateSecretUpdate(secret: Secret, old: Secret): FieldErrorLis
   immutable(errors, path('type'), secret.type, old.type);
   if (old.immutable) {
     if (!secret.immutable) errors.push(forbidden(path('immutable'), frozen));
-    if (!equalJson(secret.data ?? {}, old.data ?? {})) errors.push(forbidden(dataPath, frozen));
+    if (!deepEqual(secret.data ?? {}, old.data ?? {})) errors.push(forbidden(dataPath, frozen));
   }
   errors.push(...validateSecret(secret));
   return errors;

@@ -2,6 +2,7 @@
 //
 // What an update leaves as it was is not judged again: older servers accepted more.
 
+import { deepEqual } from '../../../lib/deep-equal.ts';
 import {
   duplicate,
   type FieldErrorList,
@@ -21,9 +22,8 @@ import type {
   EndpointSlice,
   Endpoints,
 } from '../../generated/types.ts';
-import { isIpv6Address } from '../../ip.ts';
 import { isDns1123Label, isDns1123Subdomain, isQualifiedName, isValidLabelValue, isValidPortNum } from '../../names.ts';
-import { equalJson } from '../../patch/json-patch.ts';
+import { isIpv6Address } from '../../util/ip.ts';
 import { check, immutable, requiredOneOf, unique, validateLabels } from '../common.ts';
 import { checkEndpointIp, checkIp } from '../ip.ts';
 
@@ -46,7 +46,7 @@ export function validateEndpoints({ subsets = [] }: Endpoints): FieldErrorList {
 
 export function validateEndpointsUpdate(endpoints: Endpoints, old: Endpoints): FieldErrorList {
   const errors = validateEndpoints(endpoints);
-  return errors.length > 0 && equalJson(endpoints.subsets ?? [], old.subsets ?? []) ? [] : errors;
+  return errors.length > 0 && deepEqual(endpoints.subsets ?? [], old.subsets ?? []) ? [] : errors;
 }
 
 function checkAddress(errors: FieldErrorList, at: FieldPath, { ip = '', hostname, nodeName }: EndpointAddress): void {
@@ -80,7 +80,7 @@ function validateSlice(slice: EndpointSlice, old: EndpointSlice | undefined): Fi
   requiredOneOf(errors, path('addressType'), slice.addressType, ['FQDN', 'IPv4', 'IPv6']);
   const ofEndpoints: FieldErrorList = [];
   checkEndpoints(ofEndpoints, slice);
-  if (ofEndpoints.length > 0 && !(old && equalJson(slice.endpoints ?? [], old.endpoints ?? [])))
+  if (ofEndpoints.length > 0 && !(old && deepEqual(slice.endpoints ?? [], old.endpoints ?? [])))
     errors.push(...ofEndpoints);
   checkSlicePorts(errors, slice.ports ?? []);
   return errors;

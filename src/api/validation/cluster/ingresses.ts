@@ -8,15 +8,15 @@ import type {
   IngressRule,
   TypedLocalObjectReference,
 } from '../../generated/types.ts';
-import { parseIp } from '../../ip.ts';
 import {
   isDns1123Label,
   isDns1123Subdomain,
-  isValidPathSegmentName,
   isValidPortName,
   isValidPortNum,
   isWildcardDns1123Subdomain,
 } from '../../names.ts';
+import { isValidPathSegmentName } from '../../paths.ts';
+import { parseIp } from '../../util/ip.ts';
 import { check, specPath } from '../common.ts';
 import { checkIp } from '../ip.ts';
 

@@ -2,8 +2,8 @@
 
 import { type FieldErrorList, type FieldPath, forbidden, invalid, notSupported, required } from '../../field-error.ts';
 import type { IPBlock, NetworkPolicy, NetworkPolicyPeer, NetworkPolicyPort } from '../../generated/types.ts';
-import { cidrContains, parseCidrBlock } from '../../ip.ts';
 import { isValidPortName, isValidPortNum } from '../../names.ts';
+import { cidrContains, parseCidrBlock } from '../../util/ip.ts';
 import { check, oneOf, specPath } from '../common.ts';
 import { checkCidr } from '../ip.ts';
 import { checkSelector } from './selectors.ts';

@@ -2,8 +2,8 @@
 
 import { duplicate, type FieldErrorList, type FieldPath, forbidden, invalid, path } from '../../field-error.ts';
 import type { Node, Taint } from '../../generated/types.ts';
-import { isIpv6Address, parseCidrBlock } from '../../ip.ts';
 import { isQualifiedName, isValidLabelValue } from '../../names.ts';
+import { isIpv6Address, parseCidrBlock } from '../../util/ip.ts';
 import { check, metadataPath, requiredOneOf, specPath } from '../common.ts';
 import { checkCidr } from '../ip.ts';
 import { checkQuantityOf } from './resource-names.ts';

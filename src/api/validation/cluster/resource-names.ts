@@ -23,7 +23,7 @@ const billion = 1_000_000_000n;
 export const isNativeResource = (name: string): boolean => !name.includes('/') || name.includes('kubernetes.io/');
 
 /** A device of somebody else's: "example.com/gpu". */
-const isExtendedResource = (name: string): boolean =>
+export const isExtendedResource = (name: string): boolean =>
   !isNativeResource(name) && !name.startsWith('requests.') && isQualifiedName(`requests.${name}`).length === 0;
 
 export function checkQuantityOf(errors: FieldErrorList, at: FieldPath, resource: string, quantity: string): void {

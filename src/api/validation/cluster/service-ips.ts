@@ -3,7 +3,7 @@
 
 import { duplicate, type FieldErrorList, forbidden, invalid, notSupported, required } from '../../field-error.ts';
 import type { Service } from '../../generated/types.ts';
-import { isIpv6Address, parseIp } from '../../ip.ts';
+import { isIpv6Address, parseIp } from '../../util/ip.ts';
 import { oneOf, specPath } from '../common.ts';
 import { checkIp } from '../ip.ts';
 

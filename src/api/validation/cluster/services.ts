@@ -2,8 +2,8 @@
 
 import { duplicate, type FieldErrorList, forbidden, invalid, notSupported, path, required } from '../../field-error.ts';
 import type { Service, ServicePort } from '../../generated/types.ts';
-import { parseIp } from '../../ip.ts';
 import { isDns1123Label, isDns1123Subdomain, isQualifiedName, isValidPortName, isValidPortNum } from '../../names.ts';
+import { parseIp } from '../../util/ip.ts';
 import { check, metadataPath, requiredOneOf, specPath, unique, validateLabels } from '../common.ts';
 import { checkCidr, checkEndpointIp, checkIp } from '../ip.ts';
 import {

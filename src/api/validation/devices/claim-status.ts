@@ -18,7 +18,7 @@ import type {
   ResourceV1ResourceClaim as ResourceClaim,
   ResourceClaimConsumerReference,
 } from '../../generated/types.ts';
-import { formatIp, parseCidrBlock } from '../../ip.ts';
+import { formatIp, parseCidrBlock } from '../../util/ip.ts';
 import { immutable, semanticEqual, statusPath } from '../common.ts';
 import { validateConditions } from '../conditions.ts';
 import { checkNodeSelector } from '../node-selector.ts';

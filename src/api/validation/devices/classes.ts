@@ -2,8 +2,8 @@
 
 import { type FieldErrorList, invalid } from '../../field-error.ts';
 import type { DeviceClass } from '../../generated/types.ts';
+import { isExtendedResource } from '../cluster/resource-names.ts';
 import { semanticEqual, specPath } from '../common.ts';
-import { isExtendedResource } from '../pods/resource-names.ts';
 import * as common from './common.ts';
 
 export const validateDeviceClass = (object: DeviceClass): FieldErrorList => validate(object);

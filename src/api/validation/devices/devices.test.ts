@@ -1,24 +1,10 @@
 import { expect, test } from 'vitest';
-import { decodeTyped } from '../../decode.ts';
-import { setDefaults } from '../../defaulting/index.ts';
 import { renderErrors } from '../../field-error.ts';
 import type { ResourceV1ResourceClaim as ResourceClaim } from '../../generated/types.ts';
 import { validateCreate, validateStatusUpdate, validateUpdate } from '../index.ts';
+import { load } from '../testing/cluster-errors.ts';
 
-type Loaded = { metadata: { name: string } };
 const namespaced = (type: string) => type !== 'DeviceClass' && type !== 'ResourceSlice';
-
-function load<T extends Loaded>(type: string, value: object): T {
-  const metadata = {
-    name: 'x',
-    uid: 'u',
-    creationTimestamp: '2026-01-01T00:00:00Z',
-    ...(namespaced(type) && { namespace: 'n' }),
-  };
-  const { object } = decodeTyped<T>(type, { metadata, ...value });
-  setDefaults(type, object);
-  return object;
-}
 
 const errorsOf = (type: string, value: object) =>
   renderErrors(validateCreate(type, load(type, value), namespaced(type)));
@@ -131,7 +117,9 @@ test.each<[object, string]>([
   ],
 ])('status %j', (status, errors) => {
   const old = load(Claim, claim({ name: 'r', exactly }));
-  expect(renderErrors(validateStatusUpdate(Claim, { ...old, status } as Loaded, old, true))).toBe(errors);
+  expect(
+    renderErrors(validateStatusUpdate(Claim, { ...old, status } as { metadata: { name: string } }, old, true)),
+  ).toBe(errors);
 });
 
 test('an allocation stays, and nobody comes to a claim that is going', () => {

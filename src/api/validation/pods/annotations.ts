@@ -1,6 +1,7 @@
 // Annotations that mean something to pods (pkg/apis/core/validation: ValidatePodSpecificAnnotations and its update, seccomp and AppArmor annotations
 // beside their fields).
 
+import { attempt } from '../../../lib/errors.ts';
 import { type FieldErrorList, type FieldPath, forbidden, invalid } from '../../field-error.ts';
 import type { AppArmorProfile, PodSpec, SeccompProfile, Toleration } from '../../generated/types.ts';
 import type { PodOptions } from './options.ts';
@@ -31,12 +32,7 @@ function validateSeccomp(errors: FieldErrorList, profile: string, at: FieldPath)
 }
 
 function validateTolerationsText(errors: FieldErrorList, text: string, at: FieldPath): void {
-  let tolerations: unknown;
-  try {
-    tolerations = JSON.parse(text);
-  } catch {
-    tolerations = undefined;
-  }
+  const tolerations: unknown = attempt(() => JSON.parse(text));
   if (Array.isArray(tolerations))
     validateTolerations(errors, tolerations as Toleration[], at.child(tolerationsAnnotation));
   else errors.push(invalid(at, tolerationsAnnotation, 'cannot be parsed as a list of tolerations'));

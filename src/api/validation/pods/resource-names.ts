@@ -3,6 +3,7 @@
 import { type FieldErrorList, type FieldPath, invalid, notSupported } from '../../field-error.ts';
 import { isQualifiedName } from '../../names.ts';
 import { type Quantity, tryParseQuantity } from '../../quantity.ts';
+import { countedResources, isExtendedResource, isNativeResource } from '../cluster/resource-names.ts';
 
 const one = 1_000_000_000n;
 const containerResources = ['cpu', 'memory', 'ephemeral-storage'];
@@ -14,25 +15,14 @@ const quotaResources = [
   'limits.cpu',
   'limits.memory',
   'limits.ephemeral-storage',
-  'pods',
-  'resourcequotas',
-  'services',
-  'replicationcontrollers',
-  'secrets',
-  'configmaps',
-  'persistentvolumeclaims',
   'storage',
   'requests.storage',
-  'services.nodeports',
-  'services.loadbalancers',
+  ...countedResources,
 ];
 
 export const isHugePages = (name: string): boolean => name.startsWith('hugepages-');
-const isNative = (name: string): boolean => !name.includes('/') || name.includes('kubernetes.io/');
-export const isExtendedResource = (name: string): boolean =>
-  !isNative(name) && !name.startsWith('requests.') && isQualifiedName(`requests.${name}`).length === 0;
 /** Whether a container may ask for less than its limit. */
-export const isOvercommitAllowed = (name: string): boolean => isNative(name) && !isHugePages(name);
+export const isOvercommitAllowed = (name: string): boolean => isNativeResource(name) && !isHugePages(name);
 
 /** Whole pages of the size that the name says. */
 export function isWholePages(name: string, quantity: Quantity): boolean {
@@ -58,7 +48,7 @@ export function checkContainerResource(errors: FieldErrorList, at: FieldPath, na
   checkStandard(errors, at, name);
   if (!name.includes('/')) {
     if (!isHugePages(name)) errors.push(invalid(at, name, 'must be a standard resource for containers'));
-  } else if (!isNative(name) && !isExtendedResource(name))
+  } else if (!isNativeResource(name) && !isExtendedResource(name))
     errors.push(invalid(at, name, "doesn't follow extended resource name standard"));
 }
 

@@ -21,12 +21,12 @@ import type {
 import { isDns1123Label } from '../../names.ts';
 import { compareQuantity, formatQuantity, parseQuantity, type Quantity, tryParseQuantity } from '../../quantity.ts';
 import { podAmounts } from '../../quota/pod-resources.ts';
+import { isExtendedResource } from '../cluster/resource-names.ts';
 import { check, nonNegativeMessage } from '../common.ts';
 import { hadFlaw, type PodOptions } from './options.ts';
 import {
   checkContainerResource,
   checkPodResource,
-  isExtendedResource,
   isHugePages,
   isOvercommitAllowed,
   isWholePages,

@@ -1,5 +1,6 @@
 // What a PUT or PATCH of a pod may change (pkg/apis/core/validation: ValidatePodUpdate).
 
+import { deepEqual } from '../../../lib/deep-equal.ts';
 import { type FieldErrorList, type FieldPath, forbidden, invalid, required } from '../../field-error.ts';
 import type {
   Container,
@@ -10,7 +11,6 @@ import type {
   Toleration,
 } from '../../generated/types.ts';
 import { isInRange } from '../../names.ts';
-import { equalJson } from '../../patch/json-patch.ts';
 import { metadataPath, specPath } from '../common.ts';
 import { validateAnnotationChanges } from './annotations.ts';
 import { goValue } from './go-values.ts';
@@ -19,7 +19,7 @@ import { validateWholePod } from './pods.ts';
 const mutableFields =
   '`spec.containers[*].image`,`spec.initContainers[*].image`,`spec.activeDeadlineSeconds`,`spec.tolerations` (only additions to existing tolerations),`spec.terminationGracePeriodSeconds` (allow it to be set to 1 if it was previously negative)';
 
-const same = (a: unknown, b: unknown): boolean => equalJson(a ?? null, b ?? null);
+const same = (a: unknown, b: unknown): boolean => deepEqual(a ?? null, b ?? null);
 
 /** What changed, a line for each leaf: the reader's help after "may not change fields other than". */
 export function describeChange(old: unknown, now: unknown, at = ''): string[] {

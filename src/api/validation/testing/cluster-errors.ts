@@ -1,9 +1,9 @@
 // For table tests of everything that is no workload: errors of objects as the server judges them, decoded and with their defaults.
 
-import { decodeTyped } from '../../decode.ts';
 import { setDefaults } from '../../defaulting/index.ts';
 import { type FieldErrorList, renderErrors } from '../../field-error.ts';
 import { resources } from '../../resources.ts';
+import { decodeTyped } from '../../serializer/decode.ts';
 import { validateCreate, validateStatusUpdate, validateUpdate } from '../index.ts';
 
 type Loaded = { metadata: { name: string } };
@@ -17,9 +17,9 @@ const metadata = (type: string) => ({
   ...(isNamespaced(type) && { namespace: 'default' }),
 });
 
-export function load(type: string, given: object): Loaded {
+export function load<T extends Loaded>(type: string, given: object): T {
   const { metadata: more, ...value } = given as { metadata?: object };
-  const { object } = decodeTyped<Loaded>(type, { metadata: { ...metadata(type), ...more }, ...value });
+  const { object } = decodeTyped<T>(type, { metadata: { ...metadata(type), ...more }, ...value });
   setDefaults(type, object);
   return object;
 }

@@ -1,10 +1,10 @@
 // For table tests of pods: errors of a pod that is fine but for what a row says.
 
-import { decodeTyped } from '../../decode.ts';
 import { setDefaults } from '../../defaulting/index.ts';
 import { type FieldErrorList, renderError } from '../../field-error.ts';
 import type { Pod } from '../../generated/types.ts';
 import { isDns1123Label, isDns1123Subdomain, isQualifiedName, isValidLabelValue } from '../../names.ts';
+import { decodeTyped } from '../../serializer/decode.ts';
 import { validateCreate, validateStatusUpdate, validateUpdate } from '../index.ts';
 
 export const container = { name: 'c', image: 'nginx' };

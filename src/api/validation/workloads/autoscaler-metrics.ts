@@ -7,7 +7,8 @@ import type {
   V2MetricSpec,
   V2MetricTarget,
 } from '../../generated/types.ts';
-import { isDns1123Label, isValidPathSegmentName } from '../../names.ts';
+import { isDns1123Label } from '../../names.ts';
+import { isValidPathSegmentName } from '../../paths.ts';
 import { compareQuantity, tryParseQuantity } from '../../quantity.ts';
 import { check } from '../common.ts';
 import { checkContainerResource } from '../pods/resource-names.ts';

@@ -1,7 +1,8 @@
 import { expect, test } from 'vitest';
 import { renderErrors } from '../../field-error.ts';
 import { validateStatusUpdate } from '../index.ts';
-import { created, load, updated } from './testing/load.ts';
+import { load } from '../testing/cluster-errors.ts';
+import { created, updated } from './testing/load.ts';
 
 const type = 'V2HorizontalPodAutoscaler';
 const target = { apiVersion: 'apps/v1', kind: 'Deployment', name: 'd' };

@@ -8,7 +8,7 @@ import type {
   ReplicaSet,
   ReplicationController,
 } from '../../generated/types.ts';
-import { selectorFromSet } from '../../labels.ts';
+import { selectorFromSet } from '../../selection/labels.ts';
 import { nonNegative, specPath } from '../common.ts';
 import { atMostAll, intOrPercent, numberOf, shownRollingUpdate } from './int-or-percent.ts';
 import { replicatedTemplate, requiredSelector, templatePath } from './pod-template.ts';

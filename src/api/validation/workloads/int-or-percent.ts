@@ -1,8 +1,8 @@
 // Whole numbers or percentages, as rollouts and budgets have them (pkg/apis/apps/validation).
 
 import { type FieldErrorList, type FieldPath, invalid } from '../../field-error.ts';
-import { type IntOrString, parsePercent } from '../../int-or-string.ts';
 import { isValidPercent } from '../../names.ts';
+import { type IntOrString, parsePercent } from '../../util/int-or-string.ts';
 import { nonNegative } from '../common.ts';
 
 /** Not negative, or a percentage (ValidatePositiveIntOrPercent). */

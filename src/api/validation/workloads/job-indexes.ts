@@ -1,5 +1,7 @@
 // The text form of sets of indexes, "1,3-5,7" (pkg/apis/batch/validation).
 
+import { attempt } from '../../../lib/errors.ts';
+
 interface Interval {
   first: number;
   last: number;
@@ -58,11 +60,7 @@ export function indexesProblem(text: string, completions: number): string | unde
 /** Intervals that can be read; the others are reported where their form is. */
 const readable = (text: string, completions: number): Interval[] =>
   text.split(',').flatMap((part) => {
-    try {
-      return [parseInterval(part, completions)];
-    } catch {
-      return [];
-    }
+    return attempt(() => [parseInterval(part, completions)]) ?? [];
   });
 
 /** The first index that is in both sets, or undefined. */

@@ -2,8 +2,8 @@
 
 import { type FieldErrorList, type FieldPath, invalid, notSupported, required, tooLong } from '../../field-error.ts';
 import type { Affinity, Job, JobSpec, PodTemplateSpec } from '../../generated/types.ts';
-import { selectorMatches } from '../../labels.ts';
 import { isDns1123Label } from '../../names.ts';
+import { selectorMatches } from '../../selection/labels.ts';
 import { domainPrefixedPath, immutable, metadataPath, nonNegative, semanticEqual, specPath } from '../common.ts';
 import { validatePodTemplate } from '../pods/pods.ts';
 import { validateFailurePolicy, validateReplacementPolicy, validateSuccessPolicy } from './job-policies.ts';

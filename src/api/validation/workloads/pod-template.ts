@@ -2,7 +2,7 @@
 
 import { type FieldErrorList, forbidden, invalid, notSupported, required } from '../../field-error.ts';
 import type { LabelSelector, PodTemplateSpec } from '../../generated/types.ts';
-import { labelSelectorAsSelector, type Selector, selectorMatches } from '../../labels.ts';
+import { labelSelectorAsSelector, type Selector, selectorMatches } from '../../selection/labels.ts';
 import { immutable, specPath, validateLabelSelector } from '../common.ts';
 import { validatePodTemplate } from '../pods/pods.ts';
 

@@ -1,12 +1,12 @@
-// CertificateApproval and CertificateSigning: who decides on a certificate request, or signs it, needs the verb "approve" or "sign" on its signer.
-// CertificateSubjectRestriction: nobody becomes a system:masters by a certificate that he asked the cluster for (plugin/pkg/admission/certificates).
+// CertificateApproval and CertificateSigning require the verb "approve" or "sign" on a CSR's signer.
+// CertificateSubjectRestriction rejects client certificates for system:masters (plugin/pkg/admission/certificates).
 
-import { DerError, derChildren, derElement, pemBytes } from '../../../api/der.ts';
 import type { CertificateSigningRequest } from '../../../api/generated/types.ts';
 import { newForbidden } from '../../../api/status.ts';
+import { DerError, derChildren, derElement, pemBytes } from '../../../api/util/der.ts';
+import { deepEqual } from '../../../lib/deep-equal.ts';
 import { hexOf } from '../../../lib/encoding/bytes.ts';
 import type { Authorizer } from '../../auth/authorizer.ts';
-import { deepEqual } from '../../object.ts';
 import type { AdmissionAttributes, AdmissionPlugin } from '../admission.ts';
 
 const group = 'certificates.k8s.io';
@@ -16,7 +16,7 @@ function isUpdate({ operation, resource, subresource }: AdmissionAttributes, of:
   return operation === 'UPDATE' && its === group && plural === 'certificatesigningrequests' && subresource === of;
 }
 
-/** Asks for the signer itself, then for all signers of its domain. Throws Forbidden. */
+/** Authorizes the verb for the signer, then for its domain's wildcard. Throws Forbidden. */
 function demand(authorizer: Authorizer, attributes: AdmissionAttributes, verb: 'approve' | 'sign'): void {
   const { user, resource, name, old } = attributes;
   const { signerName } = (old as unknown as CertificateSigningRequest).spec;

@@ -1,12 +1,12 @@
-// Nobody gives away what he has not got: writes of roles need the rules in them or the verb "escalate", writes of bindings the role's rules or "bind"
-// (pkg/registry/rbac/role/policybased, .../rolebinding/policybased). Runs with admission, where upstream does it in the registry.
+// RBAC escalation prevention: writing a role or binding requires holding its permissions, or the verb "escalate" or
+// "bind". Runs in admission here; upstream does it in the registry (pkg/registry/rbac/{role,rolebinding}/policybased).
 
 import type { ClusterRole, ClusterRoleBinding, PolicyRule } from '../../../api/generated/types.ts';
 import { newForbidden, newNotFound } from '../../../api/status.ts';
+import { deepEqual } from '../../../lib/deep-equal.ts';
 import type { Authorizer } from '../../auth/authorizer.ts';
 import { aggregate, type RbacAuthorizer } from '../../auth/rbac.ts';
 import { compacted, compactRule, uncovered } from '../../auth/rules.ts';
-import { deepEqual } from '../../object.ts';
 import type { AdmissionAttributes, AdmissionPlugin } from '../admission.ts';
 
 const group = 'rbac.authorization.k8s.io';

@@ -1,4 +1,4 @@
-// LimitRanger: defaults and bounds that a namespace's LimitRanges put on containers, pods and claims (plugin/pkg/admission/limitranger).
+// LimitRanger applies LimitRange defaults and bounds to containers, pods and PVCs (plugin/pkg/admission/limitranger).
 
 import type {
   Container,
@@ -11,20 +11,20 @@ import type {
 import { compareQuantity, formatQuantity, parseQuantity, quantityMilliValue } from '../../../api/quantity.ts';
 import { podAmounts } from '../../../api/quota/pod-resources.ts';
 import { newForbidden } from '../../../api/status.ts';
+import { joinErrors } from '../../../lib/errors.ts';
 import type { Catalog } from '../../registry/catalog.ts';
 import type { AdmissionAttributes, AdmissionPlugin } from '../admission.ts';
 
 type Quantities = Record<string, string>;
 
 export function limitRanger(catalog: Catalog): AdmissionPlugin {
-  const items = async (namespace: string): Promise<LimitRangeItem[]> => {
+  const items = async ({ namespace, context }: AdmissionAttributes): Promise<LimitRangeItem[]> => {
     const registry = catalog.registry('', 'limitranges');
-    const all = await registry.store.recent(registry.resource.storagePrefix);
-    return (all?.list(registry.prefixOf(namespace)) ?? []).flatMap(
+    return (await registry.lookUpAll(namespace, context)).flatMap(
       ({ object }) => (object as unknown as LimitRange).spec.limits,
     );
   };
-  // A pod's resources are set when it is made, and changed by resize alone.
+  // A pod's resources are set at creation and change only through the resize subresource.
   const concerns = ({ operation, resource: { group, resource }, subresource }: AdmissionAttributes) => {
     if (group !== '') return false;
     if (resource === 'pods')
@@ -35,11 +35,11 @@ export function limitRanger(catalog: Catalog): AdmissionPlugin {
     name: 'LimitRanger',
     resources: ['pods', 'persistentvolumeclaims'],
     async mutate(attributes) {
-      const { object, namespace, resource } = attributes;
+      const { object, resource } = attributes;
       if (!concerns(attributes) || !object || resource.resource !== 'pods') return undefined;
       const pod = object as unknown as Pod;
       const notes: string[] = [];
-      for (const item of await items(namespace)) {
+      for (const item of await items(attributes)) {
         if (item.type !== 'Container') continue;
         for (const container of pod.spec?.containers ?? []) notes.push(...fill(container, item, 'container'));
         for (const container of pod.spec?.initContainers ?? []) notes.push(...fill(container, item, 'init container'));
@@ -52,10 +52,10 @@ export function limitRanger(catalog: Catalog): AdmissionPlugin {
       return object;
     },
     async validate(attributes) {
-      const { object, namespace, resource } = attributes;
+      const { object, resource } = attributes;
       if (!concerns(attributes) || !object) return;
       const errors: string[] = [];
-      for (const item of await items(namespace)) {
+      for (const item of await items(attributes)) {
         if (resource.resource === 'persistentvolumeclaims') {
           if (item.type !== 'PersistentVolumeClaim') continue;
           const requests = ((object as unknown as PersistentVolumeClaim).spec?.resources?.requests ?? {}) as Quantities;
@@ -68,21 +68,16 @@ export function limitRanger(catalog: Catalog): AdmissionPlugin {
             errors.push(...bounds(item, container.resources ?? {}));
         if (item.type === 'Pod') errors.push(...bounds(item, podTotals(pod)));
       }
-      if (errors.length > 0)
-        throw newForbidden(
-          resource.groupResource,
-          object.metadata.name,
-          errors.length === 1 ? (errors[0] as string) : `[${errors.join(', ')}]`,
-        );
+      if (errors.length > 0) throw newForbidden(resource.groupResource, object.metadata.name, joinErrors(errors));
     },
   };
 }
 
-/** Fills in what the container does not say. Returns what was set, as the pod's annotation tells it. */
+/** Applies default requests and limits. Returns descriptions of them for the pod's annotation. */
 function fill(container: Container, { default: limits, defaultRequest }: LimitRangeItem, what: string): string[] {
   const own: ResourceRequirements = { ...container.resources };
   const notes: string[] = [];
-  // A limit that the container sets itself is its request too, where it states none: that was decided when defaults were filled in.
+  // API defaulting has already copied the container's own limits to its missing requests.
   const merge = (field: 'requests' | 'limits', wanted: Quantities | undefined, word: string) => {
     const added = Object.keys(wanted ?? {}).filter((name) => own[field]?.[name] === undefined);
     if (added.length === 0) return;
@@ -97,7 +92,7 @@ function fill(container: Container, { default: limits, defaultRequest }: LimitRa
 
 const text = (quantity: string): string => formatQuantity(parseQuantity(quantity));
 
-/** One complaint at most for each resource: of the request first. */
+/** Reports at most one violation per resource, checking the request first. */
 function minimum(item: LimitRangeItem, requests: Quantities, limits: Quantities): string[] {
   return Object.entries(item.min ?? {}).flatMap(([name, min]) => {
     const start = `minimum ${name} usage per ${item.type} is ${text(min)}`;
@@ -108,7 +103,7 @@ function minimum(item: LimitRangeItem, requests: Quantities, limits: Quantities)
   });
 }
 
-/** The same, of the limit first. */
+/** Reports at most one violation per resource, checking the limit first. */
 function maximum(item: LimitRangeItem, requests: Quantities, limits: Quantities): string[] {
   return Object.entries(item.max ?? {}).flatMap(([name, max]) => {
     const start = `maximum ${name} usage per ${item.type} is ${text(max)}`;
@@ -121,7 +116,7 @@ function maximum(item: LimitRangeItem, requests: Quantities, limits: Quantities)
   });
 }
 
-/** A claim has requests alone. */
+/** For a PVC, only requests are checked. */
 function claimBounds(item: LimitRangeItem, requests: Quantities): string[] {
   const most = Object.entries(item.max ?? {}).flatMap(([name, max]) => {
     const start = `maximum ${name} usage per ${item.type} is ${text(max)}`;
@@ -153,7 +148,7 @@ function bounds(item: LimitRangeItem, { requests = {}, limits = {} }: ResourceRe
   return out;
 }
 
-/** What the pod asks for in all: its containers beside its sidecars, or an init container if that asks for more; what it runs with beside them does not count. */
+/** The sum of containers and sidecars, or an init container's needs if greater. Pod overhead is excluded. */
 function podTotals({ metadata, spec: { overhead: _, ...spec } }: Pod): ResourceRequirements {
   const list = (field: 'requests' | 'limits'): Quantities =>
     Object.fromEntries(

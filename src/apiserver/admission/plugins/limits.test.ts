@@ -31,7 +31,7 @@ beforeAll(async () => {
 });
 
 describe('LimitRanger', () => {
-  test('fills in what containers do not say, and notes it', async () => {
+  test('applies default requests and limits, and records them in an annotation', async () => {
     await namespace('limited');
     await put('limited', 'limitranges', 'LimitRange', {
       limits: [
@@ -51,7 +51,7 @@ describe('LimitRanger', () => {
     });
   });
 
-  test('refuses what is out of bounds', async () => {
+  test('rejects requests and limits that are out of bounds', async () => {
     const { code, body } = await api.call(
       'POST',
       pods('limited'),
@@ -64,7 +64,7 @@ describe('LimitRanger', () => {
   });
 });
 
-test('LimitRanger says one thing of each bound, and of a claim only what it requests', async () => {
+test('LimitRanger reports one violation per bound, and checks only the requests of a PVC', async () => {
   await namespace('bounds');
   await put('bounds', 'limitranges', 'LimitRange', {
     limits: [
@@ -90,9 +90,9 @@ test('LimitRanger says one thing of each bound, and of a claim only what it requ
   );
 });
 
-describe('LimitRanger of whole pods', () => {
+describe('LimitRanger with limits of type Pod', () => {
   const cpu = (amount: string) => ({ requests: { cpu: amount }, limits: { cpu: amount } });
-  test('counts init containers and sidecars, and looks at resizes too', async () => {
+  test('counts init containers and sidecars, and checks resizes', async () => {
     await namespace('whole');
     await put('whole', 'limitranges', 'LimitRange', { limits: [{ type: 'Pod', max: { cpu: '1' } }] });
     const init = { initContainers: [{ name: 'i', image: 'x', resources: cpu('1100m') }] };
@@ -136,7 +136,7 @@ describe('ResourceQuota', () => {
     });
   const used = async (name: string) => (await api.call('GET', path(name))).body.status?.used;
 
-  test('wants compute resources to be said where they are limited', async () => {
+  test('requires containers to specify the compute resources that it limits', async () => {
     await namespace('counted');
     await quota('counted', {
       hard: { 'requests.cpu': '1', 'limits.memory': '1Gi', pods: '2' },
@@ -154,7 +154,7 @@ describe('ResourceQuota', () => {
     );
   });
 
-  test('is not overrun by writers at the same time', async () => {
+  test('is not exceeded by concurrent writers', async () => {
     await namespace('crowded');
     await quota('crowded', { hard: { 'count/configmaps': '3' } });
     const answers = await Promise.all(
@@ -178,7 +178,7 @@ describe('ResourceQuota', () => {
     expect((await api.call('POST', pods('scoped'), pod('b', { requests: { cpu: '1m' } }))).code).toBe(201);
   });
 
-  test('limits nothing before its status says what it limits, and everything while its usage is not known', async () => {
+  test('is not enforced until status.hard is set, and rejects requests while usage is unknown', async () => {
     await namespace('fresh');
     await put('fresh', 'resourcequotas', 'ResourceQuota', { hard: { configmaps: '0' } });
     expect((await configMap('fresh', 'a')).code).toBe(201);
@@ -191,7 +191,7 @@ describe('ResourceQuota', () => {
     ]);
   });
 
-  test('charges no quota when another refuses, and nothing for a dry run', async () => {
+  test('charges nothing if another quota rejects the request, or in a dry run', async () => {
     await namespace('two');
     await quota('two', { hard: { configmaps: '5' } });
     await api.call('POST', '/api/v1/namespaces/two/resourcequotas', {
@@ -215,7 +215,7 @@ describe('ResourceQuota', () => {
     expect(await used('two')).toEqual({ configmaps: '0' });
   });
 
-  test('charges a resize for what it adds', async () => {
+  test('charges a resize for the increase', async () => {
     await namespace('resized');
     await quota('resized', { hard: { 'requests.cpu': '1' } });
     await api.call('POST', pods('resized'), pod('p', { requests: { cpu: '500m' } }));
@@ -233,7 +233,7 @@ describe('ResourceQuota', () => {
     expect(await used('resized')).toEqual({ 'requests.cpu': '900m' });
   });
 
-  test('charges a Service that changes its type for what that adds', async () => {
+  test('charges a Service type change for the additional usage', async () => {
     await namespace('served');
     await quota('served', { hard: { 'services.nodeports': '1', services: '2' } });
     const services = '/api/v1/namespaces/served/services';

@@ -1,4 +1,4 @@
-// NamespaceLifecycle: nothing is made in a namespace that is not there or is going away; the system's namespaces stay
+// NamespaceLifecycle rejects new objects in missing or terminating namespaces, and the deletion of system namespaces
 // (apiserver/pkg/admission/plugin/namespace/lifecycle).
 
 import type { Namespace } from '../../../api/generated/types.ts';
@@ -7,13 +7,13 @@ import type { Catalog } from '../../registry/catalog.ts';
 import type { AdmissionPlugin } from '../admission.ts';
 
 const immortal = new Set(['default', 'kube-system', 'kube-public']);
-// Questions, not objects: they may be asked about any namespace.
+// Access reviews are not stored, so they are allowed in any namespace.
 const reviews = new Set(['localsubjectaccessreviews']);
 
 export function namespaceLifecycle(catalog: Catalog): AdmissionPlugin {
   return {
     name: 'NamespaceLifecycle',
-    async mutate({ operation, resource, namespace, name }) {
+    async mutate({ operation, resource, namespace, name, context }) {
       if (resource.group === '' && resource.resource === 'namespaces') {
         if (operation === 'DELETE' && immortal.has(name))
           throw newForbidden(resource.groupResource, name, 'this namespace may not be deleted');
@@ -21,7 +21,7 @@ export function namespaceLifecycle(catalog: Catalog): AdmissionPlugin {
       }
       if (operation !== 'CREATE' || !resource.namespaced || namespace === '' || reviews.has(resource.resource))
         return undefined;
-      const found = await catalog.registry('', 'namespaces').lookUp('', namespace);
+      const found = await catalog.registry('', 'namespaces').lookUp('', namespace, context);
       if (!found) throw newNotFound({ group: '', resource: 'namespaces' }, namespace);
       const { status } = found.object as unknown as Namespace;
       if (status?.phase !== 'Terminating') return undefined;

@@ -1,9 +1,10 @@
-// NodeRestriction: a kubelet may write its own Node and the pods bound to it, and nothing of others (plugin/pkg/admission/noderestriction).
+// NodeRestriction limits a kubelet's writes to its own Node and pods (plugin/pkg/admission/noderestriction).
 
 import type { AuthenticationV1TokenRequest, Node, Pod, ResourceSlice } from '../../../api/generated/types.ts';
 import { newForbidden } from '../../../api/status.ts';
+import { deepEqual } from '../../../lib/deep-equal.ts';
 import { nodeOf } from '../../auth/node.ts';
-import { deepEqual, type KubeObject } from '../../object.ts';
+import type { KubeObject } from '../../object.ts';
 import type { Catalog } from '../../registry/catalog.ts';
 import type { AdmissionAttributes, AdmissionPlugin } from '../admission.ts';
 
@@ -76,14 +77,14 @@ function admitNode({ operation, subresource, object, old, name }: AdmissionAttri
     throw refuse(`${who} is not allowed to modify ownerReferences`);
 }
 
-/** Keys of labels that come, go or change. */
+/** Keys of added, removed and changed labels. */
 function changedLabels(object: KubeObject, old: KubeObject | undefined): string[] {
   const now = object.metadata.labels ?? {};
   const before = old?.metadata.labels ?? {};
   return [...new Set([...Object.keys(now), ...Object.keys(before)])].filter((key) => now[key] !== before[key]).sort();
 }
 
-// What kubelets may say of themselves (pkg/kubelet/apis/well_known_labels.go).
+// Labels that a kubelet may set on its own Node (pkg/kubelet/apis/well_known_labels.go).
 const kubeletLabels = new Set([
   'kubernetes.io/hostname',
   'kubernetes.io/arch',
@@ -102,7 +103,7 @@ const kubeletLabels = new Set([
 ]);
 const within = (domain: string, parent: string) => domain === parent || domain.endsWith(`.${parent}`);
 
-/** Whether only others may say this of a node: who trusts the label to keep pods apart trusts that no node gives it to itself. */
+/** Whether kubelets may not set this label. Workload isolation relies on nodes being unable to assign it. */
 function isReserved(label: string): boolean {
   const domain = label.includes('/') ? (label.split('/')[0] as string) : '';
   if (within(domain, 'node-restriction.kubernetes.io')) return true;
@@ -126,7 +127,7 @@ function admitPod({ operation, subresource, object, old }: AdmissionAttributes, 
     throw refuse(`${who} cannot update labels through pod status`);
 }
 
-/** A mirror pod stands for one that the kubelet runs by itself: it may use nothing of the API. */
+/** A mirror pod represents a static pod, so it may not reference other API objects. */
 function admitMirrorPod({ metadata, spec }: Pod, who: string, node: string, refuse: Refuse) {
   if (metadata.annotations?.['kubernetes.io/config.mirror'] === undefined)
     throw refuse(`pod does not have "kubernetes.io/config.mirror" annotation, ${who} can only create mirror pods`);
@@ -154,7 +155,7 @@ function admitMirrorPod({ metadata, spec }: Pod, who: string, node: string, refu
   if (sources.some(({ persistentVolumeClaim }) => persistentVolumeClaim)) throw no('persistentvolumeclaims');
 }
 
-/** Nodes ask for tokens on behalf of their pods only. */
+/** A node may only request tokens bound to its own pods. */
 async function admitToken(
   { object, namespace }: AdmissionAttributes,
   node: string,

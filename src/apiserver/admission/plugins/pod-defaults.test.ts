@@ -1,5 +1,3 @@
-// The small plugins: what they fill in, and what they refuse.
-
 import { beforeAll, describe, expect, test } from 'vitest';
 import { type Harness, startHarness } from '../../testing/harness.ts';
 
@@ -36,7 +34,7 @@ describe('DefaultTolerationSeconds', () => {
       effect: 'NoExecute',
       tolerationSeconds: 300,
     }));
-  test('five minutes for what the pod does not speak of', async () => {
+  test('adds five-minute tolerations for the taints that the pod does not already tolerate', async () => {
     expect((await run()).tolerations).toEqual(tolerations(['not-ready', 'unreachable']));
     const own = {
       key: 'node.kubernetes.io/unreachable',
@@ -52,7 +50,7 @@ describe('DefaultTolerationSeconds', () => {
 
 describe('Priority', () => {
   const classes = '/apis/scheduling.k8s.io/v1/priorityclasses';
-  test('a class gives a number and a policy, and nobody else does', async () => {
+  test('priority and preemptionPolicy come only from the PriorityClass', async () => {
     await made(classes, { metadata: { name: 'calm' }, value: 50, preemptionPolicy: 'Never' });
     expect(await run({ priorityClassName: 'calm' })).toMatchObject({ priority: 50, preemptionPolicy: 'Never' });
     expect(await run({ priorityClassName: 'system-node-critical' })).toMatchObject({ priority: 2000001000 });
@@ -68,7 +66,7 @@ describe('Priority', () => {
     );
   });
 
-  test('there is one default at most', async () => {
+  test('allows at most one default PriorityClass', async () => {
     await made(classes, { metadata: { name: 'usual' }, value: 7, globalDefault: true });
     expect(await run()).toMatchObject({ priorityClassName: 'usual', priority: 7 });
     expect(await refusal(classes, { metadata: { name: 'usual-too' }, value: 8, globalDefault: true })).toBe(
@@ -80,7 +78,7 @@ describe('Priority', () => {
   });
 });
 
-test('TaintNodesByCondition: a node is not ready before it says so', async () => {
+test('TaintNodesByCondition adds the not-ready taint to a new node', async () => {
   const node = async (name: string, spec: object) =>
     (await made('/api/v1/nodes', { metadata: { name }, spec })).spec.taints;
   const taint = { key: 'node.kubernetes.io/not-ready', effect: 'NoSchedule' };
@@ -88,9 +86,9 @@ test('TaintNodesByCondition: a node is not ready before it says so', async () =>
   expect(await node('tainted', { taints: [taint] })).toEqual([taint]);
 });
 
-describe('defaults of classes', () => {
+describe('default classes', () => {
   const isDefault = (kind: string) => ({ annotations: { [`${kind}.kubernetes.io/is-default-class`]: 'true' } });
-  test('a claim that names none has the newest default one', async () => {
+  test('a PVC without a class gets the newest default StorageClass', async () => {
     const classes = '/apis/storage.k8s.io/v1/storageclasses';
     const claims = '/api/v1/namespaces/default/persistentvolumeclaims';
     const claim = async (spec: object) =>
@@ -106,7 +104,7 @@ describe('defaults of classes', () => {
     await api.simulation.run(2000);
     await made(classes, { metadata: { name: 'new', ...isDefault('storageclass') }, provisioner: 'p' });
     expect(await claim({})).toBe('new');
-    // Of those of one second the first by name.
+    // Ties in creationTimestamp are broken by name.
     for (const name of ['b', 'a', 'c'])
       await made(classes, { metadata: { name, ...isDefault('storageclass') }, provisioner: 'p' });
     await api.simulation.run(2000);
@@ -117,7 +115,7 @@ describe('defaults of classes', () => {
     expect(await claim({ storageClassName: 'other' })).toBe('other');
   });
 
-  test('an ingress too', async () => {
+  test('an Ingress without a class gets the default IngressClass', async () => {
     const ingresses = '/apis/networking.k8s.io/v1/namespaces/default/ingresses';
     const ingress = async (more: object = {}, annotations: object = {}) =>
       (
@@ -137,7 +135,7 @@ describe('defaults of classes', () => {
   });
 });
 
-test('PersistentVolumeClaimResize: a bound claim grows where its class lets it', async () => {
+test('PersistentVolumeClaimResize lets a bound PVC expand only if its StorageClass allows it', async () => {
   await made('/apis/storage.k8s.io/v1/storageclasses', {
     metadata: { name: 'elastic' },
     provisioner: 'p',
@@ -168,7 +166,7 @@ test('PersistentVolumeClaimResize: a bound claim grows where its class lets it',
   for (const name of ['rigid', 'none', '']) expect([name, await grow(name)]).toEqual([name, [403, why]]);
 });
 
-test('RuntimeClass: overhead, where it runs, and that it is there', async () => {
+test('RuntimeClass applies overhead and scheduling constraints, and requires the class to exist', async () => {
   await made('/apis/node.k8s.io/v1/runtimeclasses', {
     metadata: { name: 'vm' },
     handler: 'kata',
@@ -191,7 +189,7 @@ test('RuntimeClass: overhead, where it runs, and that it is there', async () => 
   );
 });
 
-test('ServiceAccount: a pod has one, its token and its secrets for images', async () => {
+test('ServiceAccount gives a pod its account, token volume and imagePullSecrets', async () => {
   const accounts = '/api/v1/namespaces/default/serviceaccounts';
   const usual = await run();
   expect(usual).toMatchObject({ serviceAccountName: 'default', serviceAccount: 'default' });
@@ -215,7 +213,7 @@ test('ServiceAccount: a pod has one, its token and its secrets for images', asyn
   expect((await api.call('POST', pods, unnamed)).body.message).toMatch(/^pods "web-" is forbidden: /);
 });
 
-test('NamespaceLifecycle: nothing new where all is going, and some namespaces stay', async () => {
+test('NamespaceLifecycle rejects creation in missing or terminating namespaces, and protects system namespaces', async () => {
   const none = await api.call('POST', '/api/v1/namespaces/none/configmaps', { metadata: { name: 'x' } });
   expect([none.code, none.body.message]).toEqual([404, 'namespaces "none" not found']);
   await made('/api/v1/namespaces', { metadata: { name: 'going' } });
@@ -232,7 +230,7 @@ test('NamespaceLifecycle: nothing new where all is going, and some namespaces st
   }
 });
 
-test('PodTopologyLabels: a pod knows the zone and region of its node', async () => {
+test("PodTopologyLabels copies the node's zone and region to the pod", async () => {
   const place = { 'topology.kubernetes.io/zone': 'z1', 'topology.kubernetes.io/region': 'r1' };
   await made('/api/v1/nodes', {
     metadata: { name: 'placed', labels: { ...place, disk: 'ssd', 'topology.kubernetes.io/rack': '7' } },

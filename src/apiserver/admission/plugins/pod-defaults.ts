@@ -1,5 +1,5 @@
-// The small plugins that fill in or refuse parts of pods and nodes: DefaultTolerationSeconds, Priority, TaintNodesByCondition, RuntimeClass's overhead,
-// DefaultStorageClass, DefaultIngressClass (plugin/pkg/admission).
+// Small defaulting plugins: DefaultTolerationSeconds, Priority, TaintNodesByCondition, DefaultStorageClass and
+// DefaultIngressClass (plugin/pkg/admission).
 
 import type {
   Node,
@@ -21,7 +21,7 @@ const isPodCreate = (attributes: AdmissionAttributes) => attributes.operation ==
 const notReady = 'node.kubernetes.io/not-ready';
 const unreachable = 'node.kubernetes.io/unreachable';
 
-/** Pods tolerate an unreachable or unready node for five minutes unless they say otherwise. */
+/** By default, pods tolerate an unreachable or not-ready node for five minutes. */
 export const defaultTolerationSeconds: AdmissionPlugin = {
   name: 'DefaultTolerationSeconds',
   mutate(attributes) {
@@ -40,7 +40,7 @@ export const defaultTolerationSeconds: AdmissionPlugin = {
   },
 };
 
-/** Turns priorityClassName into a number; refuses a number that the class does not give, and a second default class. */
+/** Resolves priorityClassName. Rejects a priority that differs from the class's, and a second default class. */
 export function priority(catalog: Catalog): AdmissionPlugin {
   /** The default class, the lowest if there are several. */
   const defaultClassOf = async (): Promise<PriorityClass | undefined> => {
@@ -83,7 +83,7 @@ export function priority(catalog: Catalog): AdmissionPlugin {
       let value = 0;
       let policy = 'PreemptLowerPriority';
       if (spec.priorityClassName) {
-        const found = await classes.lookUp('', spec.priorityClassName);
+        const found = await classes.lookUp('', spec.priorityClassName, attributes.context);
         if (!found) throw refuse(`no PriorityClass with name ${spec.priorityClassName} was found`);
         const it = found.object as unknown as PriorityClass;
         value = it.value ?? 0;
@@ -111,7 +111,7 @@ export function priority(catalog: Catalog): AdmissionPlugin {
   };
 }
 
-/** A new node is tainted until its first status says that it is ready. */
+/** A new node is tainted until it reports Ready. */
 export const taintNodesByCondition: AdmissionPlugin = {
   name: 'TaintNodesByCondition',
   mutate({ operation, resource, subresource, object }) {
@@ -134,7 +134,7 @@ export const taintNodesByCondition: AdmissionPlugin = {
 
 const defaultClass = 'storageclass.kubernetes.io/is-default-class';
 
-/** A claim that names no class gets the newest default one. */
+/** A PVC without a storageClassName gets the newest default StorageClass. */
 export function defaultStorageClass(catalog: Catalog): AdmissionPlugin {
   return {
     name: 'DefaultStorageClass',
@@ -192,7 +192,7 @@ async function newestDefault<T extends { metadata: KubeObject['metadata'] }>(
     .sort((a, b) => byAge(b.metadata, a.metadata) || (a.metadata.name < b.metadata.name ? -1 : 1))[0];
 }
 
-/** Negative when the first is the older, 0 when they came in the same second. */
+/** Orders by creationTimestamp, oldest first. Timestamps have a resolution of one second. */
 function byAge({ creationTimestamp: a = '' }: KubeObject['metadata'], b: KubeObject['metadata']): number {
   const other = b.creationTimestamp ?? '';
   return a === other ? 0 : a < other ? -1 : 1;

@@ -1,10 +1,10 @@
-// The checks of the Pod Security Standards, by level and by the Kubernetes version that they came with (pod-security-admission/policy).
+// The Pod Security Standards checks, by level and Kubernetes version (pod-security-admission/policy).
 
 import type { Container, ObjectMeta, PodSpec } from '../../../api/generated/types.ts';
 
 export type Level = 'privileged' | 'baseline' | 'restricted';
 
-/** What a pod does that is not allowed: in a word, and in full. */
+/** A failed check, with a short reason and the full message. */
 export interface Violation {
   reason: string;
   detail: string;
@@ -20,9 +20,9 @@ interface Pod {
 
 interface Check {
   id: string;
-  /** The first minor version in which it is made. */
+  /** The minor version that introduced the check. */
   since: number;
-  /** The check of the lower level that it takes the place of. */
+  /** The ID of the baseline check that this one replaces. */
   overrides?: string;
   check(pod: Pod): [reason: string, detail: string] | undefined;
 }
@@ -76,7 +76,7 @@ interface Profile {
   type?: string;
 }
 
-/** Who sets a profile that is neither RuntimeDefault nor Localhost, and which. */
+/** Finds profile types other than RuntimeDefault and Localhost, and the pod or containers that set them. */
 function badProfiles({ spec, containers }: Pod, field: 'seccompProfile' | 'appArmorProfile') {
   const typeOf = (context: object | undefined) =>
     (context as Record<string, Profile | undefined> | undefined)?.[field]?.type;
@@ -96,7 +96,7 @@ const hosts = (container: Container): string[] => {
   );
 };
 
-// In the order of their names, as upstream makes them.
+// Sorted by ID, the order in which upstream runs them.
 const baseline: Check[] = [
   {
     id: 'appArmorProfile',
@@ -343,7 +343,7 @@ const restricted: Check[] = [
   },
 ];
 
-/** What a pod does that its level does not allow, in upstream's words and order. `version` is "latest" or "v1.25". */
+/** A pod's violations of `level`, with upstream's messages and order. `version` is "latest" or like "v1.25". */
 export function violations(level: Level, version: string, metadata: Partial<ObjectMeta>, spec: PodSpec): Violation[] {
   if (level === 'privileged') return [];
   const minor = version === 'latest' ? 36 : Number(/^v1\.(\d+)$/.exec(version)?.[1] ?? 36);

@@ -56,7 +56,7 @@ const pod = (name: string, spec: object = {}) => ({
 });
 const pods = (namespace: string) => `/api/v1/namespaces/${namespace}/pods`;
 
-test('what labels do not say the defaults of the server do', async () => {
+test('the server defaults apply where a namespace has no labels', async () => {
   const { code, message, notes } = await call('POST', pods('plain'), pod('p'));
   expect([code, message]).toEqual([
     403,
@@ -80,7 +80,7 @@ test.each<[string, string, object, string]>([
   ['namespace', 'free', {}, 'bob'],
   ['user', 'plain', {}, 'ann'],
   ['runtimeClass', 'plain', { runtimeClassName: 'sandboxed' }, 'bob'],
-])('a pod of an exempt %s is made as it is, without a warning', async (reason, namespace, spec, user) => {
+])('a pod with an exempt %s is admitted without a warning', async (reason, namespace, spec, user) => {
   const answer = await call('POST', pods(namespace), pod(`exempt-${reason.toLowerCase()}`, spec), user);
   expect(answer).toMatchObject({ code: 201, warning: null, notes: { [`${label}exempt`]: reason } });
   const made = await call(
@@ -98,7 +98,7 @@ test.each<[string, string, object, string]>([
   expect([made.code, made.warning]).toEqual([201, null]);
 });
 
-test('who labels an exempt namespace is told that it does nothing', async () => {
+test('labelling an exempt namespace warns that the policy is ignored', async () => {
   const ignored = (policy: string) =>
     `299 - "namespace \\"free\\" is exempt from Pod Security, and the policy (${policy}) will be ignored"`;
   const patch = (labels: Record<string, string>) => call('PATCH', '/api/v1/namespaces/free', { metadata: { labels } });
@@ -112,7 +112,7 @@ test('who labels an exempt namespace is told that it does nothing', async () => 
   expect(again.warning).toBe(ignored('enforce=restricted:latest, audit=baseline:v1.30'));
 });
 
-test('raising the level tells of pods that are there, but not of those of exempt classes', async () => {
+test('raising the level warns about existing pods, except those with an exempt RuntimeClass', async () => {
   const raised = await call('PATCH', '/api/v1/namespaces/plain', {
     metadata: { labels: { [`${label}enforce`]: 'restricted' } },
   });

@@ -1,4 +1,4 @@
-// What Pod Security asks of the pods of a namespace: its labels over the defaults of the server; and the configuration of the server, defaults and exemptions
+// Resolves a namespace's Pod Security policy from its labels and the server's defaults and exemptions
 // (pod-security-admission/api, .../admission/api).
 
 import { duplicate, type FieldErrorList, type FieldPath, invalid, path } from '../../../api/field-error.ts';
@@ -16,7 +16,7 @@ export interface Standard {
 }
 export type Policy = Record<Mode, Standard>;
 
-/** PodSecurityConfiguration, checked. */
+/** A validated PodSecurityConfiguration. */
 export interface PodSecurityConfiguration {
   defaults: Policy;
   exemptions: { usernames: readonly string[]; namespaces: readonly string[]; runtimeClasses: readonly string[] };
@@ -38,7 +38,7 @@ const isVersion = (text: string): boolean => text === 'latest' || /^v1\.([0-9]|[
 const levelProblem = `must be one of ${levels.join(', ')}`;
 const versionProblem = 'must be "latest" or "v1.x"';
 
-/** What labels ask for over the defaults. An enforced level that is none counts as restricted, a version that is none as the latest (PolicyToEvaluate). */
+/** Upstream's PolicyToEvaluate. An invalid enforce level counts as restricted, an invalid version as latest. */
 export function policyOf(
   labels: Readonly<Record<string, string>>,
   defaults: Policy,
@@ -55,7 +55,7 @@ export function policyOf(
     return { level: known ? (level as Level) : otherwise, version: isVersion(version) ? version : 'latest' };
   };
   const policy = { enforce: standard('enforce'), audit: standard('audit'), warn: standard('warn') };
-  // Whoever enforces more than is warned of, and does not say otherwise, is warned by the same measure.
+  // Without a warn label, the warn level is raised to an explicit, stricter enforce level.
   const explicit = levels.includes(labels[`${labelPrefix}enforce`] ?? '');
   if (labels[`${labelPrefix}warn`] === undefined && explicit && stricter(policy.enforce, policy.warn)) {
     const own = labels[`${labelPrefix}warn-version`] !== undefined;
@@ -64,7 +64,7 @@ export function policyOf(
   return { policy, errors };
 }
 
-/** What the labels of a namespace say that is exempt, to be told that it is ignored; undefined when they say nothing (exemptNamespaceWarning). */
+/** The warning that an exempt namespace's policy labels are ignored, if it has any (exemptNamespaceWarning). */
 export function exemptionWarning(
   name: string,
   labels: Readonly<Record<string, string>>,
@@ -84,13 +84,13 @@ export function exemptionWarning(
   return `namespace ${JSON.stringify(name)} is exempt from Pod Security, and the policy (${text}) will be ignored`;
 }
 
-/** The PodSecurityConfiguration of a file as it was written: every field that there may be. */
+/** A PodSecurityConfiguration as written in the file, before defaulting. */
 export interface PodSecurityDocument {
   defaults?: Partial<Record<string, string>>;
   exemptions?: { usernames?: string[]; namespaces?: string[]; runtimeClasses?: string[] };
 }
 
-/** Fills in defaults and checks (ValidatePodSecurityConfiguration). */
+/** Applies defaults and validates (ValidatePodSecurityConfiguration). */
 export function configurationOf({ defaults = {}, exemptions = {} }: PodSecurityDocument): {
   configuration: PodSecurityConfiguration;
   errors: FieldErrorList;

@@ -31,7 +31,7 @@ const pod = (name: string, spec: object = {}, container: object = {}) => ({
 });
 const create = (ns: string, object: object) => api.call('POST', `/api/v1/namespaces/${ns}/pods`, object);
 
-test('a restricted namespace refuses a plain pod in upstream words', async () => {
+test("a restricted namespace rejects a plain pod with upstream's message", async () => {
   await namespace('strict', { enforce: 'restricted' });
   const { code, body } = await create('strict', pod('p'));
   expect([code, body.message]).toEqual([
@@ -46,7 +46,7 @@ test('a restricted namespace refuses a plain pod in upstream words', async () =>
   expect((await create('strict', good)).code).toBe(201);
 });
 
-test('templates are warned of, pods of a warning namespace too', async () => {
+test('warns about pod templates, and about pods in warn mode', async () => {
   await namespace('mild', { warn: 'baseline', 'warn-version': 'v1.24' });
   const { code, headers } = await create('mild', pod('p', { hostNetwork: true }));
   expect([code, headers.get('warning')]).toEqual([
@@ -66,7 +66,7 @@ test('templates are warned of, pods of a warning namespace too', async () => {
   expect(deployment.headers.get('warning')).toContain('would violate PodSecurity \\"restricted:latest\\"');
 });
 
-test('labels are checked, and raising the level tells of the pods that are there', async () => {
+test('validates namespace labels, and warns about existing pods when the level is raised', async () => {
   const bad = await namespace('wrong', { enforce: 'tight', 'enforce-version': '1.2' });
   expect([bad.code, bad.body.message]).toEqual([
     422,
@@ -155,7 +155,7 @@ describe('each check', () => {
     expect(one(spec, container, annotations)).toBe(expected);
   });
 
-  test('is of its version', () => {
+  test('applies only from the version that introduced it', () => {
     const spec = { containers: [{ name: 'c', securityContext: { runAsUser: 0 } }] } as unknown as PodSpec;
     const reasons = (version: string) => violations('restricted', version, {}, spec).map(({ reason }) => reason);
     expect(reasons('v1.22')).not.toContain('runAsUser=0');
@@ -163,7 +163,7 @@ describe('each check', () => {
     expect(reasons('latest')).toContain('runAsUser=0');
   });
 
-  test('volumes of a restricted pod', () => {
+  test('the restricted level limits volume types', () => {
     const spec = {
       containers: [],
       volumes: [

@@ -1,10 +1,11 @@
-// PodSecurity: the Pod Security Standards, by labels on the namespace: enforce refuses pods, audit notes, warn warns, also of templates
-// (pod-security-admission/admission).
+// PodSecurity applies the Pod Security Standards selected by namespace labels. The enforce mode rejects pods; audit and
+// warn also cover pod templates (pod-security-admission/admission).
 
 import type { Namespace, ObjectMeta, Pod, PodSpec } from '../../../api/generated/types.ts';
 import { newForbidden, newInvalid } from '../../../api/status.ts';
-import { deepEqual } from '../../object.ts';
+import { deepEqual } from '../../../lib/deep-equal.ts';
 import type { Catalog } from '../../registry/catalog.ts';
+import { templatePath, workloadResources } from '../../strategies/pod-warnings.ts';
 import type { AdmissionAttributes, AdmissionPlugin } from '../admission.ts';
 import { namespaceOf } from '../matching.ts';
 import { violations } from './pod-security-checks.ts';
@@ -24,18 +25,6 @@ import {
 const ignored = ['exec', 'attach', 'binding', 'eviction', 'log', 'portforward', 'proxy', 'status'];
 const mostPods = 3000;
 
-// Where the pod template of each workload is.
-const templates: Record<string, string[]> = {
-  replicationcontrollers: ['spec', 'template'],
-  podtemplates: ['template'],
-  'deployments.apps': ['spec', 'template'],
-  'replicasets.apps': ['spec', 'template'],
-  'statefulsets.apps': ['spec', 'template'],
-  'daemonsets.apps': ['spec', 'template'],
-  'jobs.batch': ['spec', 'template'],
-  'cronjobs.batch': ['spec', 'jobTemplate', 'spec', 'template'],
-};
-
 interface Environment {
   catalog: Catalog;
   configuration: PodSecurityConfiguration;
@@ -44,7 +33,7 @@ interface Environment {
 export function podSecurity(catalog: Catalog, configured: () => PodSecurityConfiguration | undefined): AdmissionPlugin {
   return {
     name: 'PodSecurity',
-    resources: ['namespaces', 'pods', ...Object.keys(templates)],
+    resources: ['namespaces', 'pods', ...workloadResources],
     async validate(attributes) {
       const { operation, resource, subresource, object } = attributes;
       if (!object || operation === 'DELETE' || operation === 'CONNECT') return;
@@ -52,8 +41,8 @@ export function podSecurity(catalog: Catalog, configured: () => PodSecurityConfi
       const environment = { catalog, configuration: configured() ?? defaultConfiguration };
       if (key === 'namespaces' && subresource === '') await validateNamespace(environment, attributes);
       else if (key === 'pods' && !ignored.includes(subresource)) await validatePod(environment, attributes);
-      else if (Object.hasOwn(templates, key) && subresource === '')
-        await validateTemplate(environment, attributes, templates[key] as string[]);
+      else if (templatePath(key) && subresource === '')
+        await validateTemplate(environment, attributes, templatePath(key) as string[]);
     },
   };
 }
@@ -76,7 +65,7 @@ async function validateNamespace(environment: Environment, attributes: Admission
   } else if (was) for (const warning of existing(environment, metadata.name, now)) context.warnings.add(warning);
 }
 
-/** Warnings of the pods that are there already and break the new standard. */
+/** Warnings about existing pods that violate the new standard. */
 function existing({ catalog, configuration }: Environment, namespace: string, standard: Standard): string[] {
   const registry = catalog.registry('', 'pods');
   const entries = registry.store.cache.collection(registry.resource.storagePrefix).list(registry.prefixOf(namespace));
@@ -102,7 +91,7 @@ function existing({ catalog, configuration }: Environment, namespace: string, st
   return [...out, ...lines.sort()];
 }
 
-/** One pod of each controller before the others that it has made (prioritizePods). */
+/** Moves one pod per controller ahead of the other replicas (prioritizePods). */
 function oneOfEachFirst(pods: readonly Pod[]): Pod[] {
   const seen = new Set<string>();
   const others: Pod[] = [];
@@ -119,7 +108,7 @@ function oneOfEachFirst(pods: readonly Pod[]): Pod[] {
 const isExemptClass = ({ exemptions }: PodSecurityConfiguration, { runtimeClassName }: PodSpec): boolean =>
   runtimeClassName !== undefined && exemptions.runtimeClasses.includes(runtimeClassName);
 
-/** The policy of the namespace; undefined where namespace or user are exempt, which is noted. */
+/** The namespace's policy. For an exempt namespace or user, adds an audit annotation and returns undefined. */
 async function policyFor(
   { catalog, configuration }: Environment,
   { namespace, user, context }: AdmissionAttributes,
@@ -131,19 +120,19 @@ async function policyFor(
       ? 'user'
       : undefined;
   if (exempt === undefined)
-    return policyOf((await namespaceOf(catalog, namespace))?.metadata.labels ?? {}, defaults).policy;
+    return policyOf((await namespaceOf(catalog, namespace, context))?.metadata.labels ?? {}, defaults).policy;
   context.annotations?.set(`${labelPrefix}exempt`, exempt);
   return undefined;
 }
 
-/** Whether the runtime class of a pod is exempt, which is noted. */
+/** Whether the pod's RuntimeClass is exempt. If so, adds an audit annotation. */
 function passes({ configuration }: Environment, { context }: AdmissionAttributes, spec: PodSpec): boolean {
   if (!isExemptClass(configuration, spec)) return false;
   context.annotations?.set(`${labelPrefix}exempt`, 'runtimeClass');
   return true;
 }
 
-/** Whether an update changes what the standards look at: containers and their images. */
+/** An update is re-evaluated only if it adds or removes containers or changes their images. */
 function significant(now: PodSpec, before: PodSpec): boolean {
   const images = ({ containers, initContainers, ephemeralContainers }: PodSpec) =>
     [containers, initContainers, ephemeralContainers].map((list) => (list ?? []).map(({ image }) => image));
@@ -185,7 +174,7 @@ async function validateTemplate(
   if (spec && !passes(environment, attributes, spec)) note(attributes, policy, metadata, spec, true);
 }
 
-/** The audit annotation and, unless the pod is refused anyway, the warning. */
+/** Adds the audit annotation and, unless the pod is being rejected, the warning. */
 function note(
   { context }: AdmissionAttributes,
   { audit, warn }: Policy,

@@ -1,26 +1,27 @@
-// PodTopologyLabels: a pod that is bound to a node has the node's zone and region as labels (plugin/pkg/admission/podtopologylabels).
+// PodTopologyLabels copies a node's zone and region labels to its pods (plugin/pkg/admission/podtopologylabels).
 
 import type { Pod } from '../../../api/generated/types.ts';
 import type { KubeObject } from '../../object.ts';
 import type { Catalog } from '../../registry/catalog.ts';
+import type { RequestContext } from '../../request/context.ts';
 import type { AdmissionPlugin } from '../admission.ts';
 
 const copied = ['topology.kubernetes.io/zone', 'topology.kubernetes.io/region'];
 
 export function podTopologyLabels(catalog: Catalog): AdmissionPlugin {
-  /** A node that is not there has nothing to give, and is others' worry. */
-  const labelsOf = async (node: string): Promise<Record<string, string>> => {
-    const labels = (await catalog.registry('', 'nodes').lookUp('', node))?.object.metadata.labels ?? {};
+  /** A missing node yields no labels and is not an error here. */
+  const labelsOf = async (node: string, context: RequestContext): Promise<Record<string, string>> => {
+    const labels = (await catalog.registry('', 'nodes').lookUp('', node, context))?.object.metadata.labels ?? {};
     return Object.fromEntries(Object.entries(labels).filter(([key]) => copied.includes(key)));
   };
   return {
     name: 'PodTopologyLabels',
     resources: ['pods', 'bindings'],
-    async mutate({ operation, subresource, object }) {
+    async mutate({ operation, subresource, object, context }) {
       if (operation !== 'CREATE' || !object) return undefined;
       const node = nodeOf(object, subresource);
       if (!node) return undefined;
-      const labels = await labelsOf(node);
+      const labels = await labelsOf(node, context);
       if (Object.keys(labels).length > 0) object.metadata.labels = { ...object.metadata.labels, ...labels };
       return object;
     },

@@ -1,8 +1,8 @@
-// ResourceQuota: what a namespace may hold in all (apiserver/pkg/admission/plugin/resourcequota).
+// ResourceQuota limits a namespace's total usage (apiserver/pkg/admission/plugin/resourcequota).
 //
-// Invariants: usage is charged by a compare-and-swap on the quota's status before the object is written, so two writers cannot both have the last share; a quota
-// whose status has no hard limits yet limits nothing (the quota controller fills them in), one whose usage is not known yet refuses. A write that fails after
-// being charged is set right by the controller's next recount.
+// Invariants: usage is charged by a compare-and-swap on the quota's status before the object is written, so concurrent
+// writers cannot exceed it. A quota is not enforced until the controller sets status.hard, and rejects requests while
+// its usage is unknown. If a charged write then fails, the controller's next recalculation corrects the usage.
 
 import type { Pod, ResourceQuota } from '../../../api/generated/types.ts';
 import { addQuantity, compareQuantity, formatQuantity, parseQuantity } from '../../../api/quantity.ts';
@@ -16,7 +16,7 @@ import { ownStatusWrite } from '../../request/context.ts';
 import { trackWrite } from '../../request/managed-fields.ts';
 import { type AdmissionAttributes, type AdmissionPlugin, calledIn } from '../admission.ts';
 
-/** Whether a request can use more than before: creations, and the updates of kinds whose size may change. */
+/** Whether a request can increase usage: a create, or an update of a kind whose usage can change. */
 function isCharged({ operation, subresource, resource: { group, resource } }: AdmissionAttributes): boolean {
   if (group === '' && resource === 'events') return false;
   if (operation === 'CREATE') return subresource === '';
@@ -30,18 +30,19 @@ export function resourceQuota(catalog: Catalog): AdmissionPlugin {
   return {
     name: 'ResourceQuota',
     async validate(attributes) {
-      const { resource, namespace, object } = attributes;
+      const { resource, namespace, object, context } = attributes;
       if (!resource.namespaced || namespace === '' || !object || !isCharged(attributes)) return;
       const quotas = catalog.registry('', 'resourcequotas');
-      const all = await quotas.store.recent(quotas.resource.storagePrefix);
       const concerned: [ResourceQuota, Usage][] = [];
-      for (const entry of all?.list(quotas.prefixOf(namespace)) ?? []) {
+      for (const entry of await quotas.lookUpAll(namespace, context)) {
         const quota = entry.object as unknown as ResourceQuota;
         const delta = request(attributes, object, quota);
         if (delta && delta.size > 0) concerned.push([quota, delta]);
       }
-      // None is charged when another would refuse.
-      if (concerned.length > 1) for (const [quota, delta] of concerned) charged(attributes, quota, delta);
+      // Check all quotas first, so that none is charged if another rejects the request.
+      if (concerned.length > 1 || context.background)
+        for (const [quota, delta] of concerned) charged(attributes, quota, delta);
+      if (context.background) return;
       for (const [quota, delta] of concerned) await charge(catalog, attributes, quota, delta);
     },
   };
@@ -50,7 +51,7 @@ export function resourceQuota(catalog: Catalog): AdmissionPlugin {
 const refusal = (attributes: AdmissionAttributes, why: string): ApiError =>
   newForbidden(attributes.resource.groupResource, calledIn(attributes), why);
 
-/** What a request adds to what a quota counts; undefined if the quota is not about it. Throws Forbidden when that cannot be told. */
+/** The usage a request adds, or undefined if the quota does not apply. Throws Forbidden if usage is unknown. */
 function request(attributes: AdmissionAttributes, object: KubeObject, quota: ResourceQuota): Usage | undefined {
   const { resource, operation, old, context } = attributes;
   const names = namesOf(resource, Object.keys(quota.status?.hard ?? {}));
@@ -64,13 +65,13 @@ function request(attributes: AdmissionAttributes, object: KubeObject, quota: Res
   const negative = [...usage].filter(([, { nanos }]) => nanos < 0n).map(([name]) => name);
   if (negative.length > 0)
     throw refusal(attributes, `quota usage is negative for resource(s): ${negative.sort().join(',')}`);
-  // What was in the quota's scope already has been charged for.
+  // An object that was already in the quota's scope has already been charged.
   const before =
     operation === 'UPDATE' && old && inScope(quota, resource, old) ? usageOf(resource, old, now) : new Map();
   return new Map([...increase(usage, before)].filter(([name]) => names.includes(name)));
 }
 
-/** The quota's usage with the request's added. Throws Forbidden when that is too much. */
+/** The quota's usage including the request. Throws Forbidden if that exceeds a hard limit. */
 function charged(attributes: AdmissionAttributes, { metadata, status }: ResourceQuota, delta: Usage) {
   const hard = status?.hard ?? {};
   const used = { ...status?.used };
@@ -82,7 +83,7 @@ function charged(attributes: AdmissionAttributes, { metadata, status }: Resource
     if (compareQuantity(total, limit) > 0) over.push(name);
     used[name] = formatQuantity(total);
   }
-  // The status of a claim tells what is: it is counted, and never refused.
+  // A PVC's status reports actual state, so it is counted but never rejected.
   if (over.length === 0 || attributes.subresource === 'status') return used;
   const list = (amount: (name: string) => string) =>
     over
@@ -98,7 +99,7 @@ function charged(attributes: AdmissionAttributes, { metadata, status }: Resource
   );
 }
 
-/** Takes the request's share. A quota that has gone meanwhile limits nothing. */
+/** Adds the request's usage to the quota's status. A quota deleted in the meantime is ignored. */
 async function charge(
   catalog: Catalog,
   attributes: AdmissionAttributes,

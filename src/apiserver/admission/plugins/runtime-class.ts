@@ -1,8 +1,8 @@
-// RuntimeClass: a pod that names one must find it, carries its overhead, and goes where it says (plugin/pkg/admission/runtimeclass).
+// RuntimeClass applies a class's overhead and scheduling constraints to its pods (plugin/pkg/admission/runtimeclass).
 
 import type { Pod, RuntimeClass } from '../../../api/generated/types.ts';
 import { newForbidden } from '../../../api/status.ts';
-import { deepEqual } from '../../object.ts';
+import { deepEqual } from '../../../lib/deep-equal.ts';
 import type { Catalog } from '../../registry/catalog.ts';
 import { type AdmissionAttributes, type AdmissionPlugin, calledIn } from '../admission.ts';
 
@@ -10,7 +10,7 @@ const unknownOverhead = 'pod rejected: Pod Overhead set without corresponding Ru
 const otherOverhead = "pod rejected: Pod's Overhead doesn't match RuntimeClass's defined Overhead";
 
 export function runtimeClass(catalog: Catalog): AdmissionPlugin {
-  /** The pod that is made and the class that it names. Throws Forbidden when there is no such class. */
+  /** The pod being created and its RuntimeClass. Throws Forbidden if the class does not exist. */
   async function prepare(attributes: AdmissionAttributes) {
     const { operation, resource, subresource, object } = attributes;
     if (operation !== 'CREATE' || subresource !== '' || resource.group !== '' || resource.resource !== 'pods')
@@ -19,7 +19,7 @@ export function runtimeClass(catalog: Catalog): AdmissionPlugin {
     const refuse = (why: string) => newForbidden(resource.groupResource, calledIn(attributes), why);
     const name = pod.spec?.runtimeClassName;
     if (!name) return { pod, refuse, found: undefined };
-    const found = await catalog.registry('node.k8s.io', 'runtimeclasses').lookUp('', name);
+    const found = await catalog.registry('node.k8s.io', 'runtimeclasses').lookUp('', name, attributes.context);
     if (!found) throw refuse(`pod rejected: RuntimeClass ${JSON.stringify(name)} not found`);
     return { pod, refuse, found: found.object as unknown as RuntimeClass };
   }

@@ -1,4 +1,4 @@
-// ServiceAccount: every pod runs as a service account of its namespace and is given a token for the API (plugin/pkg/admission/serviceaccount).
+// ServiceAccount assigns each pod a service account and mounts its API token (plugin/pkg/admission/serviceaccount).
 
 import type { Pod, ServiceAccount, Volume } from '../../../api/generated/types.ts';
 import { newForbidden } from '../../../api/status.ts';
@@ -11,7 +11,7 @@ const mountPath = '/var/run/secrets/kubernetes.io/serviceaccount';
 const volumePrefix = 'kube-api-access-';
 
 export function serviceAccount(catalog: Catalog): AdmissionPlugin {
-  /** The pod that is made, and how it is refused. */
+  /** For a pod creation, returns the pod and a factory for Forbidden errors. */
   function made(attributes: AdmissionAttributes) {
     const { operation, resource, subresource, object } = attributes;
     const pod = object as unknown as Pod | undefined;
@@ -23,14 +23,16 @@ export function serviceAccount(catalog: Catalog): AdmissionPlugin {
   type Made = NonNullable<ReturnType<typeof made>>;
   async function accountOf(
     { pod, refuse }: Made,
-    { namespace, context: { env } }: AdmissionAttributes,
+    { namespace, context }: AdmissionAttributes,
   ): Promise<ServiceAccount> {
     const name = pod.spec.serviceAccountName as string;
+    const { env, background } = context;
     // The controller creates the default account shortly after the namespace, so it is worth waiting for.
     for (let attempt = 0; attempt < (name === 'default' ? 10 : 1); attempt++) {
       if (attempt > 0) await sleep(env.clock, 100 + randomInt(env.random, 100));
-      const found = await catalog.registry('', 'serviceaccounts').lookUp(namespace, name);
+      const found = await catalog.registry('', 'serviceaccounts').lookUp(namespace, name, context);
       if (found) return found.object as unknown as ServiceAccount;
+      if (background && name === 'default') return { metadata: { name, namespace } } as ServiceAccount;
     }
     throw refuse(
       `error looking up service account ${namespace}/${name}: serviceaccount ${JSON.stringify(name)} not found`,
@@ -66,10 +68,10 @@ export function serviceAccount(catalog: Catalog): AdmissionPlugin {
   };
 }
 
-/** A mirror of a static pod has no identity. */
+/** Mirror pods have no service account. */
 const isMirror = ({ metadata }: Pod): boolean => metadata.annotations?.['kubernetes.io/config.mirror'] !== undefined;
 
-/** Throws the refusal of a mirror pod that needs one. */
+/** Rejects a mirror pod that references a service account, a token or a Secret. */
 function checkMirror({ pod, refuse }: { pod: Pod; refuse(why: string): Error }): undefined {
   const { spec } = pod;
   if (spec.serviceAccountName) throw refuse('a mirror pod may not reference service accounts');
@@ -99,7 +101,7 @@ function namesSecret(spec: Pod['spec']): boolean {
   );
 }
 
-/** `fresh`: the name of the volume, unless there is one: containers that came after the first round share it. */
+/** `fresh` names a new token volume. An existing one is reused for containers added before reinvocation. */
 function mountToken({ spec }: Pod, fresh: string): void {
   const known = spec.volumes?.find((volume) => volume.name.startsWith(volumePrefix));
   const name = known?.name ?? fresh;

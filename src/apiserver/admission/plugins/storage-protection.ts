@@ -1,5 +1,5 @@
-// StorageObjectInUseProtection: volumes and claims are made with a finalizer, so that they do not go away in use. Controllers take it off
-// (plugin/pkg/admission/storage/storageobjectinuseprotection).
+// StorageObjectInUseProtection adds a finalizer to new PVs and PVCs. Controllers remove it once a deleted object is no
+// longer in use (plugin/pkg/admission/storage/storageobjectinuseprotection).
 
 import type { AdmissionPlugin } from '../admission.ts';
 

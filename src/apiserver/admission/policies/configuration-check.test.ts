@@ -29,17 +29,17 @@ const problem = (spec: object, metadata: object = {}) =>
 const undeclared = 'error applying patch: failed to convert patch object to typed object: ';
 const atomic = 'error applying patch: invalid ApplyConfiguration: may not mutate atomic arrays, maps or structs: ';
 
-describe('a configuration of a custom resource', () => {
+describe('an ApplyConfiguration for a custom resource', () => {
   test('may set fields, sets, maps and items by key', () => {
     const spec = { set: ['a'], open: { b: [1] }, map: { any: { a: 'x' } }, ports: [{ name: 'http' }] };
     expect(problem(spec, { labels: { a: 'b' }, finalizers: ['f'] })).toBeUndefined();
   });
 
-  test('may not set what can only be set as a whole', () => {
+  test('may not set atomic fields', () => {
     expect(problem({ whole: { a: 'x' }, plain: ['y'] })).toBe(`${atomic}.spec.whole, .spec.plain`);
   });
 
-  test('may not set what is not declared, at any depth', () => {
+  test('may not set undeclared fields at any depth', () => {
     expect(problem({ hat: 1 })).toBe(`${undeclared}.spec.hat: field not declared in schema`);
     expect(problem({ map: { any: { b: 'x' } }, ports: [{ name: 'http', size: 1 }] }, { label: {} })).toBe(
       `${undeclared}errors:
@@ -49,7 +49,7 @@ describe('a configuration of a custom resource', () => {
     );
   });
 
-  test('is not checked where there is no schema', () => {
+  test('is not checked without a schema', () => {
     expect(configurationProblem({ type: '' }, { spec: { a: [1] } })).toBeUndefined();
   });
 });

@@ -1,11 +1,11 @@
-// What an ApplyConfiguration of a MutatingAdmissionPolicy may set: fields that the object's schema declares, and no list, map or struct that can only be set as a
-// whole, since laying such over an object would drop what others have put there (policy/mutating/patch: ApplyStructuredMergeDiff).
+// A MutatingAdmissionPolicy's ApplyConfiguration may set only declared fields, and no atomic list, map or struct:
+// replacing one would drop other writers' values (policy/mutating/patch: ApplyStructuredMergeDiff).
 
 import type { JSONSchemaProps } from '../../../api/generated/types.ts';
 import { findType, type Shape } from '../../../api/schema/schema.ts';
 import type { ResourceInfo } from '../../registry/resource.ts';
 
-/** What is known of a value. */
+/** The schema of a value. */
 type Node =
   | { kind: 'struct'; atomic: boolean; field(name: string): Node | undefined }
   | { kind: 'map'; atomic: boolean; values: Node }
@@ -74,7 +74,7 @@ interface Found {
   atomic: string[];
 }
 
-/** `at` is the path by index, `named` that by the keys of lists. */
+/** `at` identifies list items by index, `named` by their list keys. */
 function walk(node: Node, value: unknown, at: string, named: string, found: Found): void {
   if (Array.isArray(value)) {
     if (node.kind !== 'list') return;
@@ -94,7 +94,7 @@ function walk(node: Node, value: unknown, at: string, named: string, found: Foun
   }
 }
 
-/** What is wrong with a configuration for an object of the resource (or of the schema type that is sent to one of its subresources), or undefined. */
+/** Checks a configuration against the schema of a resource or subresource body. Returns the error, if any. */
 export function configurationProblem(
   resource: Pick<ResourceInfo, 'type' | 'schema'>,
   configuration: unknown,

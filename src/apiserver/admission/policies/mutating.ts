@@ -1,4 +1,4 @@
-// MutatingAdmissionPolicy: changes objects by CEL expressions that give a configuration to apply or a JSON patch
+// MutatingAdmissionPolicy mutates objects with CEL expressions that return an ApplyConfiguration or a JSON Patch
 // (apiserver/pkg/admission/plugin/policy/mutating).
 
 import { matchConditionsBudget, runtimeBudget } from '../../../api/cel/index.ts';
@@ -11,8 +11,9 @@ import type {
 import { applyJsonPatch, PatchError, patchTypes } from '../../../api/patch/index.ts';
 import { parseJsonPatch } from '../../../api/patch/json-patch.ts';
 import { ApiError } from '../../../api/status.ts';
+import { deepEqual } from '../../../lib/deep-equal.ts';
 import type { Authorizer } from '../../auth/authorizer.ts';
-import { deepEqual, type KubeObject } from '../../object.ts';
+import type { KubeObject } from '../../object.ts';
 import type { Catalog } from '../../registry/catalog.ts';
 import { applyFields } from '../../request/apply.ts';
 import { patchObject } from '../../request/patch.ts';
@@ -79,7 +80,7 @@ async function applyAll(
   for (const policy of policies)
     for (const binding of bindings.filter(({ spec }) => spec?.policyName === policy.metadata.name))
       object = await apply(catalog, authorizer, { ...attributes, object }, policy, binding, calls);
-  // Unlike with webhooks, a policy that was applied makes itself due, too.
+  // Unlike a webhook, a policy also triggers its own reinvocation.
   if (object !== attributes.object) calls?.changed();
   calls?.end(object);
   return object;
@@ -103,7 +104,7 @@ async function apply(
     if (binding.spec?.matchResources && !(await match(catalog, criteriaOf(binding.spec.matchResources), attributes)))
       return before;
     const params = await paramsOf(catalog, policy.spec?.paramKind, binding.spec?.paramRef, name);
-    const namespace = resource.namespaced && name ? await namespaceOf(catalog, name) : undefined;
+    const namespace = resource.namespaced && name ? await namespaceOf(catalog, name, attributes.context) : undefined;
     const { variables, conditions, mutations } = compilePolicy(policy);
     for (const param of params) {
       const key = `${policy.metadata.name} ${binding.metadata.name} ${param?.metadata.namespace ?? ''}/${param?.metadata.name ?? ''}`;
@@ -140,14 +141,14 @@ function mutated({ resource, object }: Matched, patchType: string, value: Value)
     return patchObject(resource, patchTypes.json, object as KubeObject, patch, 'Ignore', new Set());
   }
   const fields = toJson(value) as KubeObject;
-  // What is sent to a subresource has a schema of its own.
+  // A subresource body has its own schema.
   const own = object?.kind === resource.kind;
   const problem = configurationProblem(own ? resource : { type: object?.kind ?? '' }, fields);
   if (problem) throw new CelError(problem);
   return applyFields(resource, object as KubeObject, fields);
 }
 
-/** Whether the tests of a patch hold; if not, nothing of it is applied. Throws a CelError when it does not fit the object. */
+/** False if a test operation fails, which skips the whole patch. Throws a CelError for other patch errors. */
 function passes(object: KubeObject, operations: unknown): boolean {
   try {
     applyJsonPatch(object, parseJsonPatch(operations));

@@ -74,7 +74,7 @@ beforeAll(async () => {
 });
 
 describe('a validating policy', () => {
-  test('refuses as the documentation shows', async () => {
+  test('denies a request as in the Kubernetes documentation', async () => {
     await validating('demo-policy.example.com', {
       matchConstraints: forDeployments,
       validations: [{ expression: 'object.spec.replicas <= 5' }],
@@ -99,7 +99,7 @@ describe('a validating policy', () => {
     await dropValidating('demo-policy.example.com');
   });
 
-  test('has variables, conditions, messages and a reason', async () => {
+  test('supports variables, matchConditions, messages and a reason', async () => {
     await validating('labels', {
       matchConstraints: forConfigMaps,
       matchConditions: [
@@ -161,7 +161,7 @@ describe('a validating policy', () => {
     await dropValidating('sized');
   });
 
-  test('warns and notes instead of refusing', async () => {
+  test('admits the request with a warning under the Warn and Audit actions', async () => {
     await validating(
       'gentle',
       { matchConstraints: forConfigMaps, validations: [{ expression: 'false', message: 'not nice' }] },
@@ -232,7 +232,7 @@ describe('a validating policy', () => {
     await dropValidating('scalers');
   });
 
-  test('is itself checked', async () => {
+  test('is validated on creation', async () => {
     const { body } = await api.call(
       'POST',
       `${group}/validatingadmissionpolicies`,
@@ -296,7 +296,7 @@ describe('a mutating policy', () => {
     await dropMutating('sidecar');
   });
 
-  test('applies a JSON patch, and is called again after others', async () => {
+  test('applies a JSON Patch, and is reinvoked after later mutations', async () => {
     await mutating('a-count', {
       matchConstraints: forConfigMaps,
       reinvocationPolicy: 'IfNeeded',
@@ -339,7 +339,7 @@ describe('a mutating policy', () => {
       "Object{ spec: Object.spec{ template: Object.spec.template{ spec: Object.spec.template.spec{ containers: [ Object.spec.template.spec.containers{ name: 'c', command: ['x'] } ] } } } }",
       'invalid ApplyConfiguration: may not mutate atomic arrays, maps or structs: .spec.template.spec.containers[0].command',
     ],
-  ])('refuses to apply what its schema does not let it: %s', async (expression, why) => {
+  ])('rejects a configuration that the schema does not allow: %s', async (expression, why) => {
     await mutating('reaching', {
       matchConstraints: { resourceRules: [rule(['apps'], ['deployments'], ['CREATE'])] },
       reinvocationPolicy: 'Never',
@@ -363,7 +363,7 @@ describe('a mutating policy', () => {
     ["op: 'remove', path: '/nope'", 'remove operation does not apply: doc is missing key: /nope'],
     ["op: 'bad', path: '/data/a'", 'Unexpected kind: bad'],
     ["op: 'test', path: '/data/a', value: '2'", undefined],
-  ])('says why a JSON patch does not apply; one whose test fails is left out: %s', async (operation, why) => {
+  ])('reports why a JSON Patch fails, and skips one whose test operation fails: %s', async (operation, why) => {
     const expression = `[JSONPatch{op: 'add', path: '/data/b', value: 'x'}, JSONPatch{${operation}}]`;
     await mutating('patchy', {
       matchConstraints: forConfigMaps,
@@ -379,7 +379,7 @@ describe('a mutating policy', () => {
     await dropMutating('patchy');
   });
 
-  test('refuses when it fails', async () => {
+  test('denies the request when its expression fails', async () => {
     await mutating('broken', {
       matchConstraints: forConfigMaps,
       reinvocationPolicy: 'Never',

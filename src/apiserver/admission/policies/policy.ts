@@ -1,10 +1,10 @@
-// What validating and mutating admission policies share: their compiled form, their bindings and the parameters of those
+// Compilation, bindings and parameters, shared by validating and mutating admission policies
 // (apiserver/pkg/admission/plugin/policy/generic).
 
 import type { Scope } from '../../../api/cel/admission.ts';
 import type { MatchResources, ParamKind, ParamRef } from '../../../api/generated/types.ts';
-import { labelSelectorAsSelector, selectorMatches } from '../../../api/labels.ts';
 import { parseGroupVersion } from '../../../api/resources.ts';
+import { labelSelectorAsSelector, selectorMatches } from '../../../api/selection/labels.ts';
 import { ApiError, newForbidden } from '../../../api/status.ts';
 import type { KubeObject } from '../../object.ts';
 import type { Catalog } from '../../registry/catalog.ts';
@@ -15,7 +15,7 @@ import type { Criteria } from '../matching.ts';
 
 const group = 'admissionregistration.k8s.io';
 
-/** All objects of an admission registration resource, as the watch cache has them. */
+/** Lists an admissionregistration resource from the watch cache. */
 export function listCached<T>(catalog: Catalog, resource: string): T[] {
   const registry = catalog.registry(group, resource);
   const prefix = registry.resource.storagePrefix;
@@ -33,7 +33,7 @@ export const criteriaOf = (match: MatchResources | undefined): Criteria => ({
   objectSelector: match?.objectSelector,
 });
 
-/** The scope of a policy's expressions and its variables, compiled in their order. */
+/** Compiles a policy's variables in order, and returns the scope for its other expressions. */
 export function preparedVariables(
   spec: { paramKind?: ParamKind; variables?: { name: string; expression: string }[] },
   mutation = false,
@@ -49,10 +49,10 @@ export function preparedVariables(
   return { scope, variables };
 }
 
-/** Something about a policy or binding is wrong; treated by failurePolicy. */
+/** A misconfigured policy or binding, handled according to failurePolicy. */
 class ConfigurationError extends Error {}
 
-/** The objects that a binding hands to its policy: one undefined where there are none to hand. Throws a ConfigurationError. */
+/** A binding's parameter objects, or [undefined] if it uses no parameters. Throws a ConfigurationError. */
 export async function paramsOf(
   catalog: Catalog,
   paramKind: ParamKind | undefined,
@@ -96,7 +96,7 @@ const codes: Record<string, number> = {
   Invalid: 422,
 };
 
-/** A refusal by a policy: Forbidden in its words, with the reason and code that the policy gives. */
+/** A policy denial: worded like Forbidden, but with the policy's reason and the matching status code. */
 export function refusal(attributes: AdmissionAttributes, message: string, reason: string): ApiError {
   const { status } = newForbidden(attributes.resource.groupResource, calledIn(attributes), message);
   return new ApiError({

@@ -1,4 +1,4 @@
-// ValidatingAdmissionPolicy: refuses, warns or notes by CEL expressions that bindings put to use
+// ValidatingAdmissionPolicy evaluates CEL expressions, and denies, warns or audits as each binding specifies
 // (apiserver/pkg/admission/plugin/policy/validating).
 
 import { matchConditionsBudget, runtimeBudget } from '../../../api/cel/index.ts';
@@ -56,7 +56,7 @@ interface Decision {
   index: number;
 }
 
-/** The line of text that a message expression gives, if it is one. */
+/** The result of a messageExpression, if it is a non-empty single line within the length limit. */
 function usable(value: Value | undefined): string | undefined {
   const text = typeof value === 'string' ? value.trim() : '';
   return text === '' || text.includes('\n') || text.length > 5 * 1024 ? undefined : text;
@@ -151,7 +151,7 @@ async function apply(
     if (binding.spec.matchResources && !(await match(catalog, criteriaOf(binding.spec.matchResources), attributes)))
       return [];
     const params = await paramsOf(catalog, policy.spec.paramKind, binding.spec.paramRef, name);
-    const namespace = resource.namespaced && name ? await namespaceOf(catalog, name) : undefined;
+    const namespace = resource.namespaced && name ? await namespaceOf(catalog, name, attributes.context) : undefined;
     return params.flatMap((each) =>
       evaluate(policy, { attributes, matched, params: each, namespace, authorizer }, annotations),
     );
@@ -161,7 +161,7 @@ async function apply(
   }
 }
 
-/** Does what the binding says with the decisions; returns the first that denies. */
+/** Applies the binding's validationActions, and returns the first decision that denies the request. */
 function act(
   { context }: AdmissionAttributes,
   policy: ValidatingAdmissionPolicy,
@@ -173,7 +173,7 @@ function act(
   let denied: Decision | undefined;
   for (const decision of decisions) {
     const { message, index } = decision;
-    // What is wrong with the binding itself denies whatever its actions are.
+    // A configuration error denies the request regardless of validationActions.
     if (decision.reason === 'configuration') {
       denied ??= { ...decision, reason: '' };
       continue;

@@ -1,12 +1,12 @@
-// One call of an admission webhook: the AdmissionReview that is sent, where it goes, and what an answer may be
-// (apiserver/pkg/admission/plugin/webhook/request, pkg/util/webhook).
+// Sends an AdmissionReview to a webhook and validates the response (apiserver/pkg/admission/plugin/webhook/request,
+// pkg/util/webhook).
 //
-// Invariants: a call ends by the webhook's timeout on the server's clock; an answer that is not of the version asked is an error of the call, not a decision.
+// Invariants: the timeout runs on the server's clock. A response in the wrong version is a call error, not a decision.
 
 import type { Status } from '../../../api/generated/types.ts';
 import { randomUuid } from '../../../env/random.ts';
 import { textOfBase64 } from '../../../lib/encoding/base64.ts';
-import { exchangeHttp } from '../../../lib/http/http1-client.ts';
+import { exchangeHttp } from '../../../lib/http/fetch-client.ts';
 import type { Core } from '../../server/core.ts';
 import { dialFrom, secured } from '../../streams/dial.ts';
 import { pickEndpoint } from '../../subresources/proxy.ts';
@@ -17,7 +17,7 @@ import type { WebhookClient } from '../webhook-client-validation.ts';
 
 type Dependencies = Pick<Core, 'env' | 'config' | 'store' | 'catalog'>;
 
-/** The webhook could not be asked, or gave no usable answer. */
+/** The webhook was unreachable or returned an invalid response. */
 export class CallError extends Error {}
 
 export interface Answer {
@@ -109,7 +109,7 @@ export async function postJson(
   }
 }
 
-/** What went wrong with a connection, as Go words it; fetch itself says little. */
+/** Words a connection error as Go does, because fetch's own message omits the cause. */
 function reasonOf(error: Error): string {
   const { code, address, port, hostname } = (error.cause ?? {}) as Record<string, string | undefined>;
   const at = `dial tcp ${address?.includes(':') ? `[${address}]` : address}:${port}`;
@@ -140,7 +140,7 @@ interface Response1 {
   auditAnnotations?: Record<string, string>;
 }
 
-/** Asks a webhook. Rejects with a CallError. */
+/** Rejects with a CallError. */
 export async function callWebhook(
   core: Dependencies,
   { clientConfig, admissionReviewVersions, timeoutSeconds = 10 }: Callee,

@@ -1,9 +1,10 @@
 // MutatingAdmissionWebhook and ValidatingAdmissionWebhook (apiserver/pkg/admission/plugin/webhook).
 //
-// Invariants: mutating webhooks are called one after another in the order of their configurations' names, each seeing what those before it made;
-// validating ones all at once; a webhook with side effects is not called in a dry run.
+// Invariants: mutating webhooks run serially, ordered by configuration name, and each sees earlier mutations.
+// Validating webhooks run in parallel. A webhook with side effects is never called in a dry run.
 
 import { matchConditionsBudget } from '../../../api/cel/index.ts';
+import { webhookSkipped } from '../../../api/endpoints/background.ts';
 import type {
   MutatingWebhook,
   MutatingWebhookConfiguration,
@@ -12,7 +13,8 @@ import type {
   ValidatingWebhookConfiguration,
 } from '../../../api/generated/types.ts';
 import { ApiError, newBadRequest, newForbidden, newInternalError } from '../../../api/status.ts';
-import { deepEqual, type KubeObject } from '../../object.ts';
+import { deepEqual } from '../../../lib/deep-equal.ts';
+import type { KubeObject } from '../../object.ts';
 import { patchObject } from '../../request/patch.ts';
 import type { Core } from '../../server/core.ts';
 import { type AdmissionAttributes, type AdmissionPlugin, type Calls, calledIn } from '../admission.ts';
@@ -35,19 +37,19 @@ const criteriaOf = (webhook: Webhook): Criteria => ({
 
 const plainScope = { params: false, authorizer: true, variables: new Map() };
 
-/** What the webhook is to be asked about, or undefined if it is not concerned. Throws Forbidden when its conditions cannot be told. */
+/** The matched request, if the webhook applies. Throws Forbidden if its matchConditions fail to evaluate. */
 async function concerned(
   core: Pick<Core, 'catalog' | 'authorizer'>,
   webhook: Webhook,
   attributes: AdmissionAttributes,
 ): Promise<Matched | undefined> {
   const { catalog, authorizer } = core;
-  // A webhook that names nothing is for nothing; a policy's rules may be left out.
+  // A webhook without rules matches nothing, whereas a policy binding may omit them.
   if (!webhook.rules?.length) return undefined;
   const matched = await match(catalog, criteriaOf(webhook), attributes);
   if (!matched || !webhook.matchConditions?.length) return matched;
   const { resource, namespace: name } = attributes;
-  const namespace = resource.namespaced && name ? await namespaceOf(catalog, name) : undefined;
+  const namespace = resource.namespaced && name ? await namespaceOf(catalog, name, attributes.context) : undefined;
   const inputs = { attributes, matched, params: undefined, namespace, authorizer };
   const conditions = webhook.matchConditions.map(({ expression }) => prepare(expression, plainScope, ['bool']));
   try {
@@ -58,7 +60,7 @@ async function concerned(
   }
 }
 
-/** Calls the webhook and takes its warnings and notes. Undefined: it could not be asked, and that does not matter. Throws its refusal. */
+/** Calls a webhook and records its warnings and annotations. Throws on denial; undefined for an ignored failure. */
 async function ask(
   core: Pick<Core, 'env' | 'config' | 'store' | 'catalog'>,
   webhook: Webhook,
@@ -67,6 +69,11 @@ async function ask(
   mutating: boolean,
 ): Promise<Answer | undefined> {
   const { context, dryRun } = attributes;
+  if (context.background) {
+    const type = mutating ? 'Mutating' : 'Validating';
+    context.warnings.add(`${type} admission webhook ${JSON.stringify(webhook.name)} ${webhookSkipped}`);
+    return undefined;
+  }
   if (dryRun && webhook.sideEffects !== 'None' && webhook.sideEffects !== 'NoneOnDryRun')
     throw newBadRequest(`admission webhook ${JSON.stringify(webhook.name)} does not support dry run`);
   try {
@@ -182,7 +189,7 @@ async function validateAll(
   attributes: AdmissionAttributes,
   configurations: readonly ValidatingWebhookConfiguration[],
 ): Promise<void> {
-  // Who is concerned is known before anybody is asked: a condition that cannot be told refuses the request without a call.
+  // Match all webhooks first, so that a matchCondition error rejects the request before any call.
   const asked: [Webhook, Matched][] = [];
   for (const webhook of configurations.flatMap(({ webhooks }) => webhooks ?? [])) {
     const matched = await concerned(core, webhook, attributes);

@@ -73,7 +73,7 @@ test.each([
   [{ code: 'ECONNREFUSED', address: '::1', port: 1 }, 'dial tcp [::1]:1: connect: connection refused'],
   [{ code: 'ENOTFOUND', hostname: 'mute' }, 'dial tcp: lookup mute: no such host'],
   [{ code: 'UND_ERR_SOCKET' }, 'EOF'],
-])('why a webhook could not be called: %j', async (cause, why) => {
+])('reports why a webhook call failed: %j', async (cause, why) => {
   answers['mute'] = () => {
     throw new TypeError('fetch failed', { cause });
   };
@@ -97,7 +97,7 @@ test('a webhook without rules is never called', async () => {
 });
 
 describe('validating webhooks', () => {
-  test('allow, warn and refuse', async () => {
+  test('allow, warn and deny', async () => {
     const drop = await configure('Validating', webhook('judge'));
     answers['judge'] = ({ request }) =>
       request.object.metadata.name === 'bad'
@@ -161,7 +161,7 @@ describe('validating webhooks', () => {
     await drop();
   });
 
-  test('are not called when the condition of another cannot be told', async () => {
+  test("are not called when another webhook's matchCondition fails to evaluate", async () => {
     const matchConditions = [{ name: 'odd', expression: "object.data.none == 'x'" }];
     const drop = await configure('Validating', webhook('judge'), webhook('unsure', { matchConditions }));
     answers['judge'] = () => ({ allowed: false });
@@ -170,7 +170,7 @@ describe('validating webhooks', () => {
     await drop();
   });
 
-  test('must answer what they were asked', async () => {
+  test('must return the UID of the request', async () => {
     const drop = await configure('Validating', webhook('odd'));
     answers['odd'] = () => ({ uid: 'other', allowed: true });
     expect((await api.call('POST', configmaps, configmap('o'))).body.message).toContain(
@@ -179,7 +179,7 @@ describe('validating webhooks', () => {
     await drop();
   });
 
-  test('are asked only when their conditions hold, and not in a dry run with side effects', async () => {
+  test('are called only when their matchConditions are true, and receive the dryRun flag', async () => {
     const drop = await configure(
       'Validating',
       webhook('picky', { matchConditions: [{ name: 'marked', expression: "object.metadata.name.startsWith('m')" }] }),
@@ -195,7 +195,7 @@ describe('validating webhooks', () => {
 });
 
 describe('mutating webhooks', () => {
-  test('change the object by JSON patches, and are called again if they ask for it', async () => {
+  test('apply JSON Patches, and are reinvoked under IfNeeded', async () => {
     const drop = await configure('Mutating', webhook('first', { reinvocationPolicy: 'IfNeeded' }), webhook('second'));
     let calls = 0;
     answers['first'] = ({ request }) => {
@@ -210,7 +210,7 @@ describe('mutating webhooks', () => {
     await drop();
   });
 
-  test('may not send nonsense', async () => {
+  test('must return a valid patch and patchType', async () => {
     const drop = await configure('Mutating', webhook('mad'));
     answers['mad'] = () => ({ allowed: true, patch: btoa('nope'), patchType: 'JSONPatch' });
     expect((await api.call('POST', configmaps, configmap('n'))).body.message).toContain(
@@ -224,7 +224,7 @@ describe('mutating webhooks', () => {
   });
 });
 
-test('a service that has no endpoints is an error of the call', async () => {
+test('a missing Service fails the webhook call', async () => {
   const drop = await configure(
     'Validating',
     webhook('svc', { clientConfig: { service: { name: 'hook', namespace: 'default', path: '/x' } } }),
@@ -235,7 +235,7 @@ test('a service that has no endpoints is an error of the call', async () => {
   await drop();
 });
 
-test('configurations are checked', async () => {
+test('webhook configurations are validated', async () => {
   const { body } = await api.call('POST', `${group}/validatingwebhookconfigurations`, {
     apiVersion: 'admissionregistration.k8s.io/v1',
     kind: 'ValidatingWebhookConfiguration',
@@ -281,7 +281,7 @@ describe('a Service with a caBundle', () => {
     return (await api.simulation.finish(api.call('POST', configmaps, configmap('a')))).body.message;
   }
 
-  test('is spoken to over TLS: its own name, its own CA', async () => {
+  test('is called over TLS, verified against its DNS name and CA', async () => {
     const trusts: object[] = [];
     const message = await refusal({
       secure: async (_connection, trust) => {
@@ -295,7 +295,7 @@ describe('a Service with a caBundle', () => {
     );
   });
 
-  test('that does not answer in time is no longer connected to', async () => {
+  test('has its connection aborted on timeout', async () => {
     api = await startHarness({ secure: async (connection) => connection });
     let dialled: AbortSignal | undefined;
     api.simulation.env('node-1').network.serve('node-1:10250', async ({ signal }) => {

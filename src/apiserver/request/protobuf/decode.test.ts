@@ -19,7 +19,7 @@ const samples: Record<string, unknown> = {
   intOrString: '25%',
 };
 
-/** A value for every field that has a number. */
+/** Builds a sample with every protobuf field set. */
 function sample(shape: Shape, depth: number): unknown {
   switch (shape.kind) {
     case 'any':
@@ -50,7 +50,7 @@ function object(type: string, depth: number): Record<string, unknown> {
   const out: Record<string, unknown> = {};
   for (const field of typeSchema(type).fields) {
     if (field.number === undefined) continue;
-    // A schema within a schema within ...: once is enough.
+    // Limits the recursion of nested schemas.
     if (type === 'JSONSchemaProps' && depth > 5 && field.shape.kind !== 'scalar') continue;
     const value =
       type === 'JSONSchemaProps' && field.name in schemaUnions ? schemaUnions[field.name] : sample(field.shape, depth);
@@ -59,7 +59,7 @@ function object(type: string, depth: number): Record<string, unknown> {
   return out;
 }
 
-describe('what is encoded decodes to the same', () => {
+describe('protobuf round trip', () => {
   const kinds = resources.filter(({ type }) => findType(type));
   test.each(kinds.map((row) => [`${row.group}/${row.version} ${row.kind}`, row] as const))('%s', (_name, row) => {
     const apiVersion = row.group === '' ? row.version : `${row.group}/${row.version}`;
@@ -91,7 +91,7 @@ describe('over HTTP', () => {
     expect(object).toEqual(body);
   });
 
-  test('lists, metadata and deletions too', async () => {
+  test('lists, metadata and deletions support protobuf', async () => {
     const list = await api.raw('GET', configmaps, { headers: { accept: protobuf } });
     const bytes = new Uint8Array(await list.arrayBuffer());
     expect(new TextDecoder().decode(bytes.subarray(0, 4))).toBe('k8s\0');
@@ -107,7 +107,7 @@ describe('over HTTP', () => {
     expect(table.headers.get('content-type')).toBe('application/json');
   });
 
-  test('a watch sends frames with their length', async () => {
+  test('a watch sends length-prefixed frames', async () => {
     const response = await api.raw('GET', `${configmaps}?watch=true&fieldSelector=metadata.name%3Dpb`, {
       headers: { accept: protobuf },
     });
@@ -125,7 +125,7 @@ describe('over HTTP', () => {
     await reader.cancel();
   });
 
-  test('what has no protobuf form is refused', async () => {
+  test('protobuf is rejected for custom resources', async () => {
     await api.call('POST', '/apis/apiextensions.k8s.io/v1/customresourcedefinitions', {
       apiVersion: 'apiextensions.k8s.io/v1',
       kind: 'CustomResourceDefinition',

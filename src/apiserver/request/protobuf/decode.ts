@@ -1,7 +1,7 @@
-// Kubernetes' protobuf encoding of request bodies, by the field numbers of the schema: "k8s\0", then a runtime.Unknown whose raw bytes are the object
-// (apimachinery/pkg/runtime/serializer/protobuf). Decoded into the plain data that the JSON form would have given.
+// Decodes protobuf request bodies into the same plain data as their JSON form. The format is "k8s\0", then a
+// runtime.Unknown whose raw bytes are the object (apimachinery/pkg/runtime/serializer/protobuf).
 //
-// Invariants: unknown fields are skipped; malformed input is BadRequest; nothing is read past the end; nesting is bounded.
+// Invariants: unknown fields are skipped, malformed input is a BadRequest, and reads and nesting are bounded.
 
 import { findType, type Shape, typeSchema } from '../../../api/schema/schema.ts';
 import { newBadRequest } from '../../../api/status.ts';
@@ -62,7 +62,7 @@ class Reader {
   }
 }
 
-/** Calls `take` for each field of a message; what it does not read (returns false) is skipped. */
+/** Calls `take` for each field of a message, and skips the field if it returns false. */
 function eachField(bytes: Uint8Array, take: (number: number, wire: number, reader: Reader) => boolean): void {
   const reader = new Reader(bytes);
   while (!reader.done) {
@@ -72,7 +72,7 @@ function eachField(bytes: Uint8Array, take: (number: number, wire: number, reade
   }
 }
 
-/** The numbered parts of a message that hold bytes or integers, last one wins. */
+/** A message's bytes and varint fields by number. The last occurrence wins. */
 function parts(bytes: Uint8Array): Map<number, Uint8Array | bigint> {
   const out = new Map<number, Uint8Array | bigint>();
   eachField(bytes, (number, wire, reader) => {
@@ -105,7 +105,7 @@ function message(bytes: Uint8Array, layout: Layout, out: Fields, depth: number):
   });
 }
 
-/** A field that is a schema or a list, a boolean or names. */
+/** Decodes JSONSchemaPropsOrArray, OrBool and OrStringArray. */
 function setUnion(out: Fields, name: string, union: string, bytes: Uint8Array, depth: number): void {
   if (union === 'map') {
     out[name] ??= {};
@@ -171,7 +171,7 @@ function set(out: Fields, name: string, shape: Shape, wire: number, reader: Read
   out[name] = value(shape, wire, reader, depth);
 }
 
-/** A list as the value of a map is a message of its own, with the items as field 1. */
+/** A list used as a map value is wrapped in a message, with the items as field 1. */
 function mapValue(shape: Shape, wire: number, reader: Reader, depth: number): unknown {
   if (shape.kind !== 'list') return value(shape, wire, reader, depth);
   const holder: Fields = { items: [] };
@@ -233,7 +233,6 @@ function value(shape: Shape, wire: number, reader: Reader, depth: number): unkno
   }
 }
 
-/** Whether the body begins as Kubernetes' protobuf does. */
 const isProtobuf = (bytes: Uint8Array): boolean => magic.every((byte, i) => bytes[i] === byte);
 
 /** Decodes a body into plain data. `typeOf` names the schema type for an apiVersion and kind. Throws BadRequest. */

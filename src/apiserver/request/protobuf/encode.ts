@@ -1,7 +1,6 @@
-// Kubernetes' protobuf encoding of answers, by the field numbers of the schema: "k8s\0", then a runtime.Unknown whose raw bytes are the object
-// (apimachinery/pkg/runtime/serializer/protobuf). The counterpart of decode.ts: what is encoded here decodes there to the same data.
+// Encodes responses as protobuf; the inverse of decode.ts (apimachinery/pkg/runtime/serializer/protobuf).
 //
-// Invariants: fields are written in the order of their numbers; fields without a number in the schema are not sent.
+// Invariants: fields are written in field number order. Fields without a number in the schema are omitted.
 
 import { findKind } from '../../../api/resources.ts';
 import { type FieldSchema, findType, type Shape, typeSchema } from '../../../api/schema/schema.ts';
@@ -104,7 +103,7 @@ function scalar(writer: ProtobufWriter, number: number, kind: string, value: unk
     });
 }
 
-/** Seconds and nanoseconds; nothing for no time. */
+/** Writes seconds and nanoseconds, or nothing for an unset time. */
 function time(writer: ProtobufWriter, value: unknown): void {
   const at = typeof value === 'string' ? parseTime(value) : undefined;
   if (at === undefined) return;
@@ -113,7 +112,7 @@ function time(writer: ProtobufWriter, value: unknown): void {
   writer.integer(2, Number(digits.slice(0, 9).padEnd(9, '0')));
 }
 
-// Kinds that are no resources.
+// Kinds that are not in the resource table.
 const otherTypes: Record<string, string> = {
   Status: 'Status',
   Scale: 'Scale',
@@ -165,7 +164,7 @@ export function encodeProtobuf(source: Fields): Uint8Array<ArrayBuffer> | undefi
   return out.finish();
 }
 
-/** One event of a watch as a frame: its length in four bytes, then a metav1.WatchEvent (serializer/protobuf, LengthDelimitedFramer). */
+/** A watch frame: a four-byte length, then a metav1.WatchEvent (serializer/protobuf, LengthDelimitedFramer). */
 function encodeFrame(event: { type: string; object: Fields }): Uint8Array<ArrayBuffer> {
   const body = new ProtobufWriter();
   body.string(1, event.type);

@@ -35,6 +35,6 @@ const unions: Record<string, 'schemaOrArray' | 'schemaOrBool' | 'map'> = {
   dependencies: 'map',
 };
 
-/** JSON Schema's fields that are a schema or something else. */
+/** The union type of a JSONSchemaProps field that accepts either a schema or another value. */
 export const unionOf = (owner: string | undefined, field: string) =>
   owner === 'JSONSchemaProps' && Object.hasOwn(unions, field) ? unions[field] : undefined;

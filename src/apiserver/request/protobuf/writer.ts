@@ -63,14 +63,14 @@ export class ProtobufWriter {
     this.bytes(field, encoder.encode(value));
   }
 
-  /** A message as a field: what `write` writes, with its length before it. */
+  /** Writes a length-delimited nested message. */
   message(field: number, write: (inner: ProtobufWriter) => void): void {
     const inner = new ProtobufWriter();
     write(inner);
     this.bytes(field, inner.finish());
   }
 
-  /** Bytes as they are. */
+  /** Appends bytes without a tag or length. */
   raw(value: Uint8Array): void {
     this.#room(value.length);
     this.#bytes.set(value, this.#length);

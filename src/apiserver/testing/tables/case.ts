@@ -1,4 +1,4 @@
-// What a table of one kind must look like: an object that tells, and upstream's columns and cells for it.
+// A Table test case: a representative object, with upstream's columns and cells for it.
 
 export interface TableCase {
   /** Path of the collection. */
@@ -8,13 +8,13 @@ export interface TableCase {
   status?: object;
   /** "Name string(name)|Ready string|IP string*": names, types, formats in brackets, * for priority 1. */
   columns: string;
-  /** When the object is five minutes old. AGO stands for that in cells. */
+  /** The cells when the object is five minutes old. AGO is that age. */
   cells: (string | number | boolean | null)[];
   conditions?: object[];
 }
 
 export const AGO = '5m';
-/** Before the objects are made, in the simulation's time. */
+/** A timestamp relative to the start of the simulation. */
 export const at = (secondsAfterStart: number): string =>
   new Date(Date.UTC(2026, 0, 1) + secondsAfterStart * 1000).toISOString().replace('.000', '');
 

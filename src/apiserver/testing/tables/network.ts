@@ -132,7 +132,7 @@ export const network: TableCase[] = [
   },
   {
     path: `${networking}/servicecidrs`,
-    // as the server's keeper of ranges makes it, so that it changes nothing
+    // Already has the finalizer and condition, so the ServiceCIDR controller does not update it.
     object: {
       metadata: { name: 'more', finalizers: ['networking.k8s.io/service-cidr-finalizer'] },
       spec: { cidrs: ['10.120.0.0/16', 'fd00::/112'] },

@@ -1,4 +1,4 @@
-// Tables of volumes and what makes them.
+// Tables of storage kinds.
 
 import { AGO, meta, namespaced, type TableCase } from './case.ts';
 

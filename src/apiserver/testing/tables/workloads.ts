@@ -160,7 +160,7 @@ export const workloads: TableCase[] = [
   {
     path: batch('jobs'),
     object: { ...meta('work-queue'), spec: { template: jobTemplate, parallelism: 3 } },
-    // Upstream stops the clock of a job that completes, not of one that fails.
+    // Upstream's Duration stops growing when a Job completes, but not when it fails.
     status: {
       startTime: at(60),
       conditions: [

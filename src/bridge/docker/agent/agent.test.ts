@@ -1,5 +1,5 @@
 import { EventEmitter } from 'node:events';
-import { mkdtempSync, rmSync, statSync } from 'node:fs';
+import { mkdtempSync, rmSync } from 'node:fs';
 import { createServer, request } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
@@ -11,6 +11,7 @@ import type { Handler } from '../../../env/network.ts';
 import { ScaledClock } from '../../../env/scaled-clock.ts';
 import { HttpClientLink } from '../../../lib/http/http-link.ts';
 import { type Socket, SocketLink } from '../../../lib/http/socket-link.ts';
+import { expectPrivateFile } from '../../../lib/testing/posix.ts';
 import type { RunningAgent } from './agent.ts';
 
 /** What answers pods' requests to the API server, for each node that was opened. */
@@ -74,8 +75,8 @@ it('lets in who typed its code, once, and knows them by their certificate', asyn
   await expect(pair('mine', 'aaaa-bbbb-cccc-dddd')).rejects.toThrow('the code is invalid or already used');
   await pair('mine', ` ${agent.code.toUpperCase().replaceAll('-', ' ')} `);
   expect([pairedAgents(file('mine')), pairedAgents(file('another'))]).toEqual([[address], []]);
-  expect(statSync(file('mine')).mode & 0o777).toBe(0o600);
-  expect(statSync(file('agent')).mode & 0o777).toBe(0o600);
+  expectPrivateFile(file('mine'));
+  expectPrivateFile(file('agent'));
   await expect(pair('another', agent.code)).rejects.toThrow('the code is invalid or already used');
 
   const { link, close } = await line('mine');

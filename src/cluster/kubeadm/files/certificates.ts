@@ -1,5 +1,6 @@
 // The certificates and kubeconfigs that kubeadm manages. Upstream: cmd/kubeadm/app/phases/{certs,kubeconfig}.
 
+import { toYaml } from '../../../lib/encoding/yaml.ts';
 import '../../../lib/reflect-metadata.ts';
 import {
   ExtendedKeyUsage,
@@ -7,7 +8,6 @@ import {
   SubjectAlternativeNameExtension,
   X509Certificate,
 } from '@peculiar/x509';
-import { toYaml } from '../../../api/yaml-text.ts';
 import {
   type Authority,
   type CertificateProfile,
@@ -17,6 +17,7 @@ import {
 import { withCrypto } from '../../../env/crypto.ts';
 import { base64OfBytes } from '../../../lib/encoding/base64.ts';
 import { toBytes } from '../../../lib/encoding/bytes.ts';
+import { attempt } from '../../../lib/errors.ts';
 import { advertiseAddress, apiServerNames, type ClusterPki } from '../../config/pki.ts';
 import { type ControlPlaneNode, kubernetesDir, pkiDir } from './layout.ts';
 
@@ -124,11 +125,7 @@ export async function certificateFiles(layout: ControlPlaneNode, pki: ClusterPki
 
 /** Undefined unless the text has a valid PEM certificate. */
 export function parseCertificate(pem: string): X509Certificate | undefined {
-  try {
-    return pem.includes('-----BEGIN CERTIFICATE-----') ? new X509Certificate(pem) : undefined;
-  } catch {
-    return undefined;
-  }
+  return attempt(() => (pem.includes('-----BEGIN CERTIFICATE-----') ? new X509Certificate(pem) : undefined));
 }
 
 export function profileOf(certificate: X509Certificate): CertificateProfile {

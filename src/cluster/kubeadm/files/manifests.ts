@@ -1,6 +1,6 @@
 // The static pods of a control-plane node. Upstream: cmd/kubeadm/app/phases/{controlplane,etcd}.
 
-import { toYaml } from '../../../api/yaml-text.ts';
+import { toYaml } from '../../../lib/encoding/yaml.ts';
 import type { Component } from '../../config/config.ts';
 import { type ControlPlaneNode, componentImages, kubernetesDir, manifestsDir, pkiDir } from './layout.ts';
 

@@ -2,9 +2,9 @@
 
 import type { Manifest } from '../../../addons/addon.ts';
 import { manifest, rule } from '../../../addons/shared/manifests.ts';
-import { toYaml } from '../../../api/yaml-text.ts';
 import { clusterRoleBindings, clusterRoles, configMaps, roleBindings, roles } from '../../../client/resources.ts';
 import { decodeDefaults } from '../../../kubelet/service/configuration.ts';
+import { toYaml } from '../../../lib/encoding/yaml.ts';
 import type { ClusterConfig } from '../../config/config.ts';
 import { advertiseAddress } from '../../config/pki.ts';
 import { kubernetesVersion, pkiDir } from './layout.ts';

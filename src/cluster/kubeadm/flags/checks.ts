@@ -1,18 +1,10 @@
 // The checks that several components make at startup, with the errors of Go's libraries.
 
-import { parseCidrBlock, parseIp } from '../../../api/ip.ts';
-import { formatMicroTime } from '../../../api/time.ts';
+import { parseCidrBlock, parseIp } from '../../../api/util/ip.ts';
 import { proofOf } from '../../../controllers/certificates/client-proof.ts';
-import type { Clock } from '../../../env/clock.ts';
 import { parseCertificate } from '../files/certificates.ts';
 import { invalidArgument, quote } from './command-line.ts';
 import type { Startup } from './settings.ts';
-
-/** A log line in klog's format. */
-export function klog(clock: Clock, severity: 'I' | 'W' | 'E' | 'F', source: string, message: string): string {
-  const time = formatMicroTime(clock.now()).slice(5, -1).replace('-', '').replace('T', ' ');
-  return `${severity}${time}       1 ${source}] ${message}`;
-}
 
 export async function readFile({ host }: Startup, path: string, errorPrefix = ''): Promise<string> {
   const text = await host.read(path);

@@ -1,9 +1,11 @@
 // Parses a component's command line with the errors of pflag, or of Go's flag package for etcd.
 
 import { parseDuration } from '../../../api/time.ts';
-import { parseGoFlags } from '../../../lib/go-flags.ts';
+import { bool, type FlagSpec, valueProblem } from '../../../command/flags.ts';
+import { parseGoFlags } from '../../../command/go-flags.ts';
+import { scan } from '../../../command/scan.ts';
 import type { Component } from '../../config/config.ts';
-import { type FlagType, knownFlags } from './known-flags.ts';
+import { knownFlags } from './known-flags.ts';
 
 /** An error whose message is the complete log line. */
 export class FatalError extends Error {}
@@ -13,34 +15,25 @@ export const quote = (text: string) => JSON.stringify(text);
 export const invalidArgument = (name: string, value: string, problem: string) =>
   new FatalError(`Error: invalid argument ${quote(value)} for "--${name}" flag: ${problem}`);
 
-function problemWith(value: string, type: FlagType): string | undefined {
-  if (type === 'bool' && !/^([01tfTF]|[tT]rue|TRUE|[fF]alse|FALSE)$/.test(value))
-    return `strconv.ParseBool: parsing ${quote(value)}: invalid syntax`;
-  if (type === 'int' && !/^[+-]?\d+$/.test(value)) return `strconv.ParseInt: parsing ${quote(value)}: invalid syntax`;
-  if (type === 'duration' && parseDuration(value) === undefined)
-    return `time: ${/^\d+$/.test(value) ? 'missing unit in' : 'invalid'} duration ${quote(value)}`;
-  return undefined;
-}
+const specsOf = (component: Component): FlagSpec[] =>
+  [...knownFlags[component]].map(([name, kind]) =>
+    kind === 'bool' ? bool(name, '') : { name, kind, usage: '', ...(name === 'v' && { short: 'v' }) },
+  );
 
 function parseKubernetesFlags(component: Component, args: readonly string[]): [string, string][] {
-  const rest = args.filter(Boolean);
+  // Underscores in a known flag's name stand for hyphens.
+  const normalize = (name: string) =>
+    knownFlags[component].has(name.replaceAll('_', '-')) ? name.replaceAll('_', '-') : name;
+  const words = args.filter(Boolean).map((word) => word.replace(/(?<=^--)[^=]+/, normalize));
   const given: [string, string][] = [];
   const operands: string[] = [];
-  for (let arg = rest.shift(); arg; arg = rest.shift()) {
-    const [, written, inline] = /^--([^-=][^=]*)(?:=(.*))?$/s.exec(arg) ?? /^-(v)=?(.+)?$/.exec(arg) ?? [];
-    if (written) {
-      const name = written.replaceAll('_', '-');
-      const type = knownFlags[component].get(name);
-      if (!type) throw new FatalError(`Error: unknown flag: --${written}`);
-      const value = inline ?? (type === 'bool' ? 'true' : rest.shift());
-      if (value === undefined) throw new FatalError(`Error: flag needs an argument: ${arg}`);
-      const problem = problemWith(value, type);
-      if (problem) throw invalidArgument(name, value, problem);
-      given.push([name, value]);
-    } else if (arg === '--') operands.push(...rest.splice(0));
-    else if (arg.startsWith('--')) throw new FatalError(`Error: bad flag syntax: ${arg}`);
-    else if (/^-./.test(arg)) throw new FatalError(`Error: unknown shorthand flag: '${arg[1]}' in ${arg}`);
-    else operands.push(arg);
+  for (const token of scan(words, specsOf(component))) {
+    if (token.type === 'error') throw new FatalError(`Error: ${token.error.message}`);
+    if (token.type === 'operand') operands.push(token.value);
+    if (token.type !== 'flag') continue;
+    const problem = valueProblem(token.spec.kind, token.value);
+    if (problem) throw invalidArgument(token.spec.name, token.value, problem);
+    given.push([token.spec.name, token.value]);
   }
   if (operands.length > 0)
     throw new FatalError(`Error: "${component}" does not take any arguments, got [${operands.map(quote).join(' ')}]`);
@@ -48,17 +41,12 @@ function parseKubernetesFlags(component: Component, args: readonly string[]): [s
 }
 
 function parseEtcdFlags(args: readonly string[]): [string, string][] {
-  const names = [...knownFlags.etcd.keys()];
-  const flags = parseGoFlags(
-    args,
-    names.filter((name) => knownFlags.etcd.get(name) === 'bool'),
-    names,
-  );
+  const flags = parseGoFlags(args, specsOf('etcd'));
   if (flags.rest[0] !== undefined) throw new FatalError(`${quote(flags.rest[0])} is not a valid flag`);
   return [...knownFlags.etcd].flatMap(([name, type]): [string, string][] => {
     const value = flags.text(name);
     if (value === undefined) return [];
-    if (problemWith(value, type)) throw new FatalError(`invalid value ${quote(value)} for flag -${name}: parse error`);
+    if (valueProblem(type, value)) throw new FatalError(`invalid value ${quote(value)} for flag -${name}: parse error`);
     return [[name, value]];
   });
 }

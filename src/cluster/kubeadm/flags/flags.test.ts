@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { Pod } from '../../../api/generated/types.ts';
-import { parseYaml } from '../../../api/yaml-text.ts';
+import { parseYaml } from '../../../api/serializer/yaml-text.ts';
 import type { Clock } from '../../../env/clock.ts';
 import { messageOf } from '../../../lib/errors.ts';
 import { type Component, components, controlPlaneNodes, kubeadmConfig } from '../../config/config.ts';

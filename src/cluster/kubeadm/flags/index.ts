@@ -1,10 +1,10 @@
 // Validates a control-plane component's command line and files, as the real program does when it starts.
 
 import { formatMicroTime } from '../../../api/time.ts';
+import { klog } from '../../../api/util/klog.ts';
+import { UsageError } from '../../../command/go-flags.ts';
 import { messageOf } from '../../../lib/errors.ts';
-import { UsageError } from '../../../lib/go-flags.ts';
 import type { Component } from '../../config/config.ts';
-import { klog } from './checks.ts';
 import { CommandLine, FatalError, quote } from './command-line.ts';
 import { etcdSettings } from './etcd.ts';
 import { apiServerSettings } from './kube-apiserver.ts';

@@ -1,6 +1,6 @@
 // The names and types of the components' flags. Those of Kubernetes are from --help of v1.34.
 
-export type FlagType = 'bool' | 'int' | 'duration' | 'string';
+type FlagType = 'bool' | 'int' | 'duration' | 'string';
 
 /** Names, separated by white space. */
 type FlagGroup = Partial<Record<FlagType, string>>;

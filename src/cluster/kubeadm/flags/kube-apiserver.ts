@@ -1,13 +1,13 @@
 // The flags of kube-apiserver. Upstream: cmd/kube-apiserver/app/options.
 
-import { parseYaml } from '../../../api/yaml-text.ts';
+import { parseYaml } from '../../../api/serializer/yaml-text.ts';
+import { klog } from '../../../api/util/klog.ts';
 import { userOfProof } from '../../../controllers/certificates/client-proof.ts';
 import { sleep } from '../../../env/clock.ts';
 import { loadModule } from '../../../env/load-module.ts';
 import { includesCertificate } from '../files/certificates.ts';
 import {
   dialError,
-  klog,
   nodeAt,
   parseUrl,
   readCa,

@@ -1,6 +1,6 @@
 // The flags of kube-scheduler. Upstream: cmd/kube-scheduler/app/options.
 
-import { parseYaml } from '../../../api/yaml-text.ts';
+import { parseYaml } from '../../../api/serializer/yaml-text.ts';
 import { loadModule } from '../../../env/load-module.ts';
 import { readFlagFile, readServing } from './checks.ts';
 import { readCredentials } from './kubeconfig.ts';

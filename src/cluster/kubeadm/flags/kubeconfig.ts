@@ -1,13 +1,14 @@
 // The --kubeconfig of the scheduler and the controller manager. Upstream: client-go/tools/clientcmd.
 
-import { parseYaml } from '../../../api/yaml-text.ts';
+import { parseYaml } from '../../../api/serializer/yaml-text.ts';
+import { klog } from '../../../api/util/klog.ts';
 import { proofOf, userOfProof } from '../../../controllers/certificates/client-proof.ts';
 import { sleep } from '../../../env/clock.ts';
 import { textOfBase64 } from '../../../lib/encoding/base64.ts';
 import { messageOf } from '../../../lib/errors.ts';
 import { advertiseAddress } from '../../config/pki.ts';
 import { includesCertificate } from '../files/certificates.ts';
-import { dialError, klog, nodeAt, parseUrl, readFile, unknownAuthority } from './checks.ts';
+import { dialError, nodeAt, parseUrl, readFile, unknownAuthority } from './checks.ts';
 import { quote } from './command-line.ts';
 import type { Startup } from './settings.ts';
 

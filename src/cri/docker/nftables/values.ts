@@ -1,6 +1,6 @@
 // Encodes nftables literals: addresses, protocols, ports, verdicts, comments and set elements.
 
-import { networkOf, parseCidrBlock, parseIp } from '../../../api/ip.ts';
+import { networkOf, parseCidrBlock, parseIp } from '../../../api/util/ip.ts';
 import { type Attributes, aligned, bigEndian, encode } from './netlink.ts';
 import { unsupported } from './script.ts';
 

@@ -6,18 +6,20 @@ import { existsSync, mkdtempSync, openSync, readFileSync, rmSync, writeFileSync 
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { packTar } from 'modern-tar';
-import { Engine } from '../engine.ts';
-import { followProgress } from '../progress.ts';
+import { Engine } from '../engine/engine.ts';
+import { followProgress } from '../engine/progress.ts';
 
 /** Why there is no engine to test with; undefined: one can be started. */
 export const noEngine: string | undefined =
-  process.platform !== 'linux' || process.getuid?.() !== 0
-    ? 'test:docker: needs root on Linux'
-    : !existsSync('/usr/sbin/dockerd')
-      ? 'test:docker: docker.io is not installed'
-      : !existsSync('/bin/busybox')
-        ? 'test:docker: busybox-static is not installed'
-        : undefined;
+  process.env['DRYDOCK_TEST_DOCKER'] === '0'
+    ? 'test:docker: not part of this tier'
+    : process.platform !== 'linux' || process.getuid?.() !== 0
+      ? 'test:docker: needs root on Linux'
+      : !existsSync('/usr/sbin/dockerd')
+        ? 'test:docker: docker.io is not installed'
+        : !existsSync('/bin/busybox')
+          ? 'test:docker: busybox-static is not installed'
+          : undefined;
 
 // A machine without an init system may have mounted no cgroups; the second version is taken if the memory controller is free for it.
 const prepare = `

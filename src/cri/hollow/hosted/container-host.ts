@@ -3,9 +3,10 @@
 import { parseIpv4 } from '../../../api/names.ts';
 import type { Env } from '../../../env/env.ts';
 import { onAbort } from '../../../lib/async/on-abort.ts';
-import { messageOf } from '../../../lib/errors.ts';
+import { wrapError } from '../../../lib/errors.ts';
+import type { ConnectionInfo } from '../../../lib/socket.ts';
 import { requireNetAdmin } from '../../capabilities.ts';
-import type { ConnectionInfo, ContainerHost } from '../../hosted-container.ts';
+import type { ContainerHost } from '../../hosted-container.ts';
 import { hostsFile, resolvConf } from '../../pod-files.ts';
 import type { ContainerConfig } from '../../runtime.ts';
 import { type HollowFiles, resolveMount } from '../files.ts';
@@ -97,9 +98,9 @@ export function containerHost(
     },
     isSimulated: (port) => network.isSimulated({ ip: netns.ip, port }),
     resolve(hostname) {
-      return resolve(hostname.toLowerCase(), hosts, sandbox.config.dns.searches, network).catch((error) => {
-        throw new Error(`lookup ${hostname}: ${messageOf(error)}`);
-      });
+      return resolve(hostname.toLowerCase(), hosts, sandbox.config.dns.searches, network).catch(
+        wrapError(`lookup ${hostname}`),
+      );
     },
     nodePath: (path) => resolveMount(config.mounts, path)?.hostPath,
     async read(path) {

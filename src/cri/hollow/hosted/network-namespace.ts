@@ -1,7 +1,8 @@
 // The ports of one pod, or of the node itself. All inbound traffic passes through `connect` and `deliver`.
 
 import { onAbort } from '../../../lib/async/on-abort.ts';
-import type { ConnectionInfo, Datagram, SocketAddress } from '../../hosted-container.ts';
+import type { ConnectionInfo, SocketAddress } from '../../../lib/socket.ts';
+import type { Datagram } from '../../hosted-container.ts';
 import type { RedirectRules } from '../../redirect-rules.ts';
 import { type Socket, socketPair } from './socket.ts';
 

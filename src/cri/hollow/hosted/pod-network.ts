@@ -5,7 +5,7 @@ import { timeoutSignal } from '../../../env/clock.ts';
 import type { Env } from '../../../env/env.ts';
 import { onAbort } from '../../../lib/async/on-abort.ts';
 import { messageOf } from '../../../lib/errors.ts';
-import type { ConnectionInfo, SocketAddress } from '../../hosted-container.ts';
+import type { ConnectionInfo, SocketAddress } from '../../../lib/socket.ts';
 import { redirectedPort, type SocketOwner } from '../../redirect-rules.ts';
 import { RuntimeError } from '../../runtime.ts';
 import type { ClusterRoutes, HostingOptions, Sandbox, Sandboxes } from '../hosting.ts';

@@ -2,8 +2,7 @@
 
 import { type Clock, timeoutSignal } from '../../../env/clock.ts';
 import { messageOf } from '../../../lib/errors.ts';
-import { ByteReader, readHeaders } from '../../../lib/http/http1-reader.ts';
-import { followProbe, type ProbeResponse, probeRequestText, probeTimedOut } from '../../http-probe.ts';
+import { encodeProbe, followProbe, type ProbeResponse, probeTimedOut, readProbeResponse } from '../../http-probe.ts';
 import type { HttpProbe, ProbeOutcome } from '../../node-os.ts';
 import type { PodNetwork } from './pod-network.ts';
 import { closeOnAbort, type Socket } from './socket.ts';
@@ -25,11 +24,8 @@ export function probeHttp(network: PodNetwork, clock: Clock, probe: HttpProbe): 
     try {
       socket = closeOnAbort(await network.dial(network.node, request.host, request.port, { signal }), signal);
       if (request.scheme === 'https') return { code: 200 };
-      await socket.writable.getWriter().write(new TextEncoder().encode(probeRequestText(request)));
-      const reader = new ByteReader(socket.readable, 'response');
-      const status = /^HTTP\/1\.[01] (\d{3})/.exec(await reader.line());
-      if (!status) return 'malformed HTTP response';
-      return { code: Number(status[1]), location: (await readHeaders(reader)).get('location') ?? undefined };
+      await socket.writable.getWriter().write(encodeProbe(request));
+      return await readProbeResponse(socket.readable);
     } catch (error) {
       return signal.aborted ? probeTimedOut : messageOf(error);
     } finally {

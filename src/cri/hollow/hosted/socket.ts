@@ -2,7 +2,7 @@
 // Invariant: bytes written before a close or reset are delivered first.
 
 import { onAbort } from '../../../lib/async/on-abort.ts';
-import type { Duplex } from '../../runtime.ts';
+import type { Duplex } from '../../../lib/socket.ts';
 
 const bufferBytes = 256 * 1024;
 

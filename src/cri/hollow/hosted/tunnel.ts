@@ -6,7 +6,7 @@ import { ByteQueue } from '../../../lib/async/byte-queue.ts';
 import { onAbort } from '../../../lib/async/on-abort.ts';
 import { messageOf } from '../../../lib/errors.ts';
 import { channels, decodeFrames, encodeFrame } from '../../../lib/http/channel-stream.ts';
-import type { ConnectionInfo } from '../../hosted-container.ts';
+import type { ConnectionInfo } from '../../../lib/socket.ts';
 import { tunnelHost } from '../tunnel-host.ts';
 import { type Socket, socketPair } from './socket.ts';
 

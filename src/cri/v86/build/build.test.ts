@@ -9,7 +9,7 @@ import { type BuildOptions, fullName } from '../engine/api.ts';
 import { verifyImage } from '../engine/archive.ts';
 import { EngineImages } from '../engine/images.ts';
 import { BlobCache } from '../images/blob-cache.ts';
-import { storeImageArchive } from '../images/image-archive.ts';
+import { readImageArchive } from '../images/image-archive.ts';
 import { OciLayout, tarOf } from '../testing/oci-layout.ts';
 import { Build } from './build.ts';
 import { expand } from './expand.ts';
@@ -153,7 +153,7 @@ test('a replaced image stays untagged, and removal frees only unshared blobs', a
   expect([...(await images.blobs.digests())].filter((key) => key.startsWith('sha256:'))).toEqual([]);
 });
 
-test('hostile archives are refused before anything is stored', async () => {
+test('hostile archives are refused', async () => {
   const withLayer = (layer: Uint8Array, files = {}) => {
     const layout = new OciLayout();
     return layout.archive([layout.image([layer])], files);
@@ -169,6 +169,5 @@ test('hostile archives are refused before anything is stored', async () => {
     truncated: (await withLayer(layer)).slice(0, 1000),
     cycle: await tarOf({ 'index.json': cycle, 'blobs/sha256/a': cycle }),
   }))
-    await expect(storeImageArchive(archive, 'x', images.blobs, verifyImage)).rejects.toThrow(message);
-  expect(await images.blobs.digests()).toEqual(new Set());
+    await expect(readImageArchive(archive, 'x', verifyImage)).rejects.toThrow(message);
 });

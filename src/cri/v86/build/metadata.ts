@@ -1,5 +1,6 @@
 // The instructions that change only an image's configuration.
 
+import { parseDuration } from '../../../api/time.ts';
 import type { DockerConfig } from '../engine/api.ts';
 import { type Instruction, jsonArray, parseInstruction, splitWords } from './dockerfile.ts';
 
@@ -46,20 +47,14 @@ function portsOf(text: string): string[] {
   return Array.from({ length: Number(to) - Number(from) + 1 }, (_, i) => `${Number(from) + i}/${protocol}`);
 }
 
-const nanoseconds: Record<string, number> = { ms: 1e6, s: 1e9, m: 60e9, h: 3600e9 };
-
 function healthcheckOf({ rest, flags }: Instruction): object {
   if (/^none$/i.test(rest)) return { Test: ['NONE'] };
   const [, command] = /^cmd\s+(.+)/i.exec(rest) ?? [];
   if (!command) throw new Error(`Unknown type "${rest.split(/\s/)[0]}" in HEALTHCHECK (try CMD)`);
   const options = flags.map(([name, value]) => {
-    if (!(name === 'retries' ? /^\d+$/ : /^(0|(\d+(\.\d+)?(ms|s|m|h))+)$/).test(value))
-      throw new Error(`invalid value "${value}" for --${name}`);
-    const parts = [...value.matchAll(/([\d.]+)(\D*)/g)];
-    return [
-      name.replace(/(?:^|-)(\w)/g, (_, letter) => letter.toUpperCase()),
-      parts.reduce((sum, [, count, unit = '']) => sum + Number(count) * (nanoseconds[unit] ?? 1), 0),
-    ];
+    const number = name === 'retries' ? Number(/^\d+$/.test(value) ? value : -1) : (parseDuration(value) ?? -1) * 1e6;
+    if (number < 0) throw new Error(`invalid value "${value}" for --${name}`);
+    return [name.replace(/(?:^|-)(\w)/g, (_, letter) => letter.toUpperCase()), Math.round(number)];
   });
   const words = jsonArray(command);
   return { Test: words ? ['CMD', ...words] : ['CMD-SHELL', command], ...Object.fromEntries(options) };

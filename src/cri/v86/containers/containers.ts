@@ -93,13 +93,15 @@ export class Containers {
   private readonly agent: Agent;
   private readonly images: ImageStore;
   private readonly events: EventStream;
+  private readonly agentSeccomp: boolean;
   private readonly all = new Map<string, Container>();
 
-  constructor(env: Env, agent: Agent, images: ImageStore, events: EventStream) {
+  constructor(env: Env, agent: Agent, images: ImageStore, events: EventStream, agentSeccomp: boolean) {
     this.env = env;
     this.agent = agent;
     this.images = images;
     this.events = events;
+    this.agentSeccomp = agentSeccomp;
   }
 
   list(): Container[] {
@@ -230,7 +232,7 @@ export class Containers {
         seccomp,
         pausePid,
       });
-      container.launch = launchKeys(spec);
+      container.launch = seccomp && !this.agentSeccomp ? [] : launchKeys(spec);
       const log = [
         'mkdir',
         logs,

@@ -4,11 +4,12 @@ import { decode, encode } from '@dnsquery/dns-packet';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import { sleep } from '../../../env/clock.ts';
 import { collect, toBytes } from '../../../lib/encoding/bytes.ts';
+import type { ConnectionInfo, Duplex } from '../../../lib/socket.ts';
 import { skipIf } from '../../../lib/testing/skip.ts';
 import { noImage } from '../../../machine/testing/image.ts';
-import type { ConnectionInfo, ContainerHost } from '../../hosted-container.ts';
+import type { ContainerHost } from '../../hosted-container.ts';
 import { plainContainer } from '../../plain-config.ts';
-import type { ContainerConfig, Duplex } from '../../runtime.ts';
+import type { ContainerConfig } from '../../runtime.ts';
 import { startTestNodes } from '../testing/node.ts';
 import { sandboxConfig } from '../testing/pods.ts';
 

@@ -1,7 +1,7 @@
 // Reads a pod's sockets, resolver configuration and executables from the guest kernel. It runs nothing in the pod, so
 // it works with any image.
 
-import { formatIp } from '../../../api/ip.ts';
+import { formatIp } from '../../../api/util/ip.ts';
 import type { Agent } from '../../../machine/agent.ts';
 import type { ContainerInspection, Executable, PodInspection, SocketAddress } from '../../inspection.ts';
 import type { Container } from './containers.ts';
@@ -52,8 +52,6 @@ function parseListeners(protocol: string, table: string): SocketAddress[] {
     );
     const address = formatIp({
       bytes: pairs.map((pair) => Number.parseInt(pair, 16)),
-      mapped: false,
-      leadingZeros: false,
     });
     return { protocol, address, port: Number.parseInt(port, 16) };
   });

@@ -1,8 +1,8 @@
-// Compares containers started by the agent with those started by crun. A seccomp profile forces the use of crun.
+// Compares containers started by the agent with those started by crun. A Localhost seccomp profile forces the use of crun.
 
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { skipIf } from '../../../lib/testing/skip.ts';
-import { noImage } from '../../../machine/testing/image.ts';
+import { fetchPublic, noImage } from '../../../machine/testing/image.ts';
 import { plainContainer } from '../../plain-config.ts';
 import type { ContainerConfig } from '../../runtime.ts';
 import { startTestNodes } from '../testing/node.ts';
@@ -20,23 +20,24 @@ for path in /x /var/run/secrets/x /var/run/secrets/inner/x /proc/sys/kernel/host
 skipIf(noImage).describe('launch', { timeout: 120_000 }, () => {
   let node: Awaited<ReturnType<typeof startTestNodes>>[number];
   const decoder = new TextDecoder();
-  const onNode = async (script: string) =>
-    decoder.decode((await node.machine.agent.run({ command: ['/bin/sh', '-c', script] })).stdout);
+  const onNode = async (script: string, { machine } = node) =>
+    decoder.decode((await machine.agent.run({ command: ['/bin/sh', '-c', script] })).stdout);
 
   beforeAll(async () => {
     [node] = (await startTestNodes(1)) as [typeof node];
     await onNode('mkdir -pm 777 /tmp/outer /tmp/inner; echo mounted > /tmp/inner/file');
+    await onNode(`echo '{"defaultAction": "SCMP_ACT_ALLOW"}' > /tmp/allow.json`);
   }, 180_000);
   afterAll(() => node?.machine.stop());
 
-  async function run(config: ContainerConfig, hostNetwork = false) {
-    const { runtime } = node;
+  async function run(config: ContainerConfig, hostNetwork = false, target = node) {
+    const { runtime } = target;
     const podSandbox = await runtime.runPodSandbox(sandboxConfig('pod', { hostNetwork }));
     const id = await runtime.createContainer(podSandbox, config);
     await runtime.startContainer(id);
     let said = '';
     for await (const { content } of runtime.logs(id, { follow: true })) said += decoder.decode(content);
-    const byCrun = (await onNode('ls /run/crun')).includes(id);
+    const byCrun = (await onNode('ls /run/crun', target)).includes(id);
     await runtime.removePodSandbox(podSandbox);
     return { said: said.replace(/10\.244\.\d+\.\d+/g, 'address'), byCrun };
   }
@@ -61,12 +62,42 @@ skipIf(noImage).describe('launch', { timeout: 120_000 }, () => {
   ])('%s sees what it sees under crun', async (_, change, security, hostNetwork) => {
     const config = plainContainer('busybox:1.37', ['sh', '-c', lookAround], { mounts, ...change });
     const securityContext = { ...config.securityContext, ...security };
-    const seccomp = { type: 'RuntimeDefault' } as const;
+    const seccomp = { type: 'Localhost', path: '/tmp/allow.json' } as const;
     const ours = await run({ ...config, securityContext }, hostNetwork);
     const theirs = await run({ ...config, securityContext: { ...securityContext, seccomp } }, hostNetwork);
     expect([ours.byCrun, theirs.byCrun]).toEqual([false, true]);
     expect(ours.said).toContain('\nmounted\n');
     expect(ours.said).toBe(theirs.said);
+  });
+
+  test.each([
+    ['root', {}, /unshare.*not permitted/],
+    ['an unprivileged user', guarded, /unshare.*not permitted/],
+    ['CAP_SYS_ADMIN', { addCapabilities: ['SYS_ADMIN'] }, /^unshared$/m],
+  ])('enforces RuntimeDefault for %s without crun', async (_, security, expected) => {
+    // Without flags, unshare(2) needs no capability, so only the filter can deny it.
+    const script = 'exec 2>&1; grep Seccomp: /proc/1/status; unshare echo unshared; true';
+    const config = plainContainer('busybox:1.37', ['sh', '-c', script]);
+    config.securityContext = { ...config.securityContext, ...security };
+    expect((await run(config)).said).toBe('Seccomp:\t0\nunshared\n');
+    config.securityContext.seccomp = { type: 'RuntimeDefault' };
+    const { said, byCrun } = await run(config);
+    expect(byCrun).toBe(false);
+    expect(said).toContain('Seccomp:\t2');
+    expect(said).toMatch(expected);
+  });
+
+  test('leaves RuntimeDefault to crun on an older node image', async ({ onTestFinished }) => {
+    const assets = async (path: string) => {
+      const response = await fetchPublic(path);
+      if (path !== 'node/manifest.json') return response;
+      return Response.json({ ...(await response.json()), agentSeccomp: undefined });
+    };
+    const [older] = await startTestNodes(1, undefined, { assets });
+    onTestFinished(() => older?.machine.stop());
+    const config = plainContainer('busybox:1.37', ['grep', 'Seccomp:', '/proc/1/status']);
+    config.securityContext = { ...config.securityContext, seccomp: { type: 'RuntimeDefault' } };
+    expect(await run(config, false, older)).toEqual({ said: 'Seccomp:\t2\n', byCrun: true });
   });
 
   test('what it cannot start, crun refuses in its words', async () => {

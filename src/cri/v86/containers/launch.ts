@@ -4,6 +4,7 @@
 
 import { capabilityMask } from '../../capabilities.ts';
 import type { LinuxContainerResources } from '../../runtime.ts';
+import { denyRules } from './seccomp.ts';
 import type { ContainerSpec, SpecMount } from './spec.ts';
 
 /** Of mount(2). */
@@ -29,10 +30,10 @@ export function cgroupFiles(resources: LinuxContainerResources): [name: string, 
   return files;
 }
 
-/** No terminal, device, privilege, filter of system calls, propagation of mounts, or processes shared with others; nothing mounted over /dev. */
+/** No terminal, device, privilege, propagation of mounts, or processes shared with others; nothing mounted over /dev. */
 function isOrdinary({ process, linux, mounts }: ContainerSpec): boolean {
   const hasOwnProcesses = linux.namespaces.some(({ type, path }) => type === 'pid' && !path);
-  const isSpecial = process.terminal || linux.seccomp || linux.rootfsPropagation || linux.devices.length > 0;
+  const isSpecial = process.terminal || linux.rootfsPropagation || linux.devices.length > 0;
   const coversDev = mounts.some(({ type, destination }) => type === 'bind' && /^\/+dev\/*$/.test(destination));
   return hasOwnProcesses && !isSpecial && !coversDev && !linux.resources.devices.some(({ allow }) => allow);
 }
@@ -48,6 +49,8 @@ function mountKeys({ source, type, options, destination }: SpecMount): string[] 
 export function launchKeys(spec: ContainerSpec): string[] {
   if (!isOrdinary(spec) || spec.process.args.length === 0) return [];
   const { process, linux, root, mounts } = spec;
+  const denied = linux.seccomp ? denyRules(linux.seccomp, process.capabilities.bounding) : [];
+  if (!denied) return [];
   const { cpu, memory, unified } = linux.resources;
   const limits = cgroupFiles({
     ...(memory && { memoryLimitInBytes: memory.limit }),
@@ -77,6 +80,7 @@ export function launchKeys(spec: ContainerSpec): string[] {
       'join',
       linux.namespaces.flatMap(({ path }) => path ?? []),
     ),
+    ...each('deny', denied),
     ...each('mask', linux.maskedPaths ?? []),
     ...each('lock', linux.readonlyPaths ?? []),
     ...mounts.flatMap(mountKeys),

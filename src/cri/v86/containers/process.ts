@@ -1,10 +1,12 @@
 // Adapts agent streams to CRI processes, connections and log lines.
 
+import { concat } from '../../../lib/encoding/bytes.ts';
 import { messageOf } from '../../../lib/errors.ts';
+import type { Duplex } from '../../../lib/socket.ts';
 import { type Agent, exitCodeOf } from '../../../machine/agent.ts';
 import { AgentError, type AgentStream, errno } from '../../../machine/agent-stream.ts';
 import type { ProbeOutcome } from '../../node-os.ts';
-import { type Duplex, type LogLine, type Process, RuntimeError } from '../../runtime.ts';
+import { type LogLine, type Process, RuntimeError } from '../../runtime.ts';
 
 /** A sink that sends to the guest; closing it sends the end. */
 function sink(stream: AgentStream): WritableStream<Uint8Array> {
@@ -85,9 +87,7 @@ export async function* logLines(source: ReadableStream<Uint8Array>): AsyncGenera
     for (;;) {
       const { done, value } = await reader.read();
       if (done) return;
-      const bytes = new Uint8Array(rest.length + value.length);
-      bytes.set(rest);
-      bytes.set(value, rest.length);
+      const bytes = concat([rest, value]);
       let at = 0;
       for (let end = bytes.indexOf(newline, at); end >= 0; end = bytes.indexOf(newline, at)) {
         const line = parseLogLine(bytes.subarray(at, end + 1));

@@ -16,7 +16,7 @@ import { signalNumber } from '../containers/containers.ts';
 import type { PodSandboxes } from '../containers/pod-sandboxes.ts';
 import { asProcess, dial } from '../containers/process.ts';
 import type { BlobCache } from '../images/blob-cache.ts';
-import { checkArchiveSize, storeImageArchive } from '../images/image-archive.ts';
+import { checkArchiveSize, readImageArchive } from '../images/image-archive.ts';
 import type { ImageStore } from '../images/image-store.ts';
 import type { V86Runtime } from '../runtime.ts';
 import { type BuildOptions, type EngineCalls, type EngineProcesses, familiarName, fullName, shortId } from './api.ts';
@@ -161,8 +161,9 @@ function processesOf(engine: Engine): EngineProcesses {
       }),
     load: () =>
       task(async ({ input, stdout, signal }) => {
-        const loaded = await storeImageArchive(await input(checkArchiveSize), unnamed, images.blobs, verifyImage);
+        const { blobs, images: loaded } = await readImageArchive(await input(checkArchiveSize), unnamed, verifyImage);
         signal.throwIfAborted();
+        await images.blobs.keepAll(blobs);
         for (const { name, descriptor } of loaded) {
           const isNamed = name !== fullName(unnamed);
           await images.tag(descriptor, isNamed ? [name] : []);

@@ -1,12 +1,12 @@
 // The engine's images and build cache, in the blob store that all nodes share.
 // Built, tagged and loaded images are that store's imported images, so pods find them and sandbox files contain them.
-// Pulled and untagged images and cached layers are listed separately, and may be evicted when storage is full.
+// Pulled and untagged images and cached layers are listed separately. Only pulled images are evicted when storage is full.
 
 import { Serial } from '../../../lib/async/serial.ts';
 import { toBytes } from '../../../lib/encoding/bytes.ts';
 import { type ImageMap, mappedImage } from '../../image-map.ts';
 import { type Bytes, type Entry, readEntries } from '../build/file-tree.ts';
-import type { BlobCache, LoadedImage } from '../images/blob-cache.ts';
+import { type BlobCache, engineKey, type LoadedImage } from '../images/blob-cache.ts';
 import { type Descriptor, digestOf } from '../images/bundled-registry.ts';
 import { maxImageSize } from '../images/decompress.ts';
 import { mediaTypes } from '../images/image-archive.ts';
@@ -27,7 +27,6 @@ interface EngineState {
   steps: CachedStep[];
 }
 
-const stateKey = 'engine.json';
 const maxCachedSteps = 500;
 
 export const encodeJson = (value: unknown) => toBytes(JSON.stringify(value)) as Bytes;
@@ -110,6 +109,7 @@ export class EngineImages {
       await progress(`${shortId(digest)}: ${stored.has(digest) ? 'Already exists' : 'Pull complete'}`);
     }
     const descriptor = await this.keep(manifestOf(config, layers), mediaTypes.manifest);
+    await this.blobs.requireComplete([{ name, descriptor }]);
     const note = mapped
       ? `The cluster's image map replaces "${reference}" with "${mapped}"`
       : choice.insteadOf &&
@@ -124,9 +124,6 @@ export class EngineImages {
   async commit({ document, layers }: EngineImage, names: string[]): Promise<string> {
     const config = await this.keep(encodeJson(document), mediaTypes.config);
     const descriptor = await this.keep(manifestOf(config, layers), mediaTypes.manifest);
-    const stored = await this.blobs.digests();
-    if (![config, ...layers].every(({ digest }) => stored.has(digest)))
-      throw new Error("a layer was removed during the build, by a prune or because the browser's storage is full");
     await this.tag(descriptor, names);
     return config.digest;
   }
@@ -136,6 +133,7 @@ export class EngineImages {
     return this.update(async (state) => {
       const replaced = (await this.blobs.loaded()).filter(({ name }) => names.includes(name));
       await this.blobs.addLoaded([...new Set(names)].map((name) => ({ name, descriptor })));
+      if (names.length === 0) await this.blobs.requireComplete([{ name: '', descriptor }]);
       const untagged = names.length > 0 ? replaced.map((image) => image.descriptor) : [descriptor];
       const all = [...state.images, ...untagged.map((each) => ({ name: '', descriptor: each }))];
       const entries = all.map((image) => (names.includes(image.name) ? { ...image, name: '' } : image));
@@ -219,7 +217,7 @@ export class EngineImages {
   }
 
   private async state(): Promise<EngineState> {
-    const state = await this.blobs.json<EngineState>(stateKey);
+    const state = await this.blobs.json<EngineState>(engineKey);
     return state?.format === 1 ? state : { format: 1, images: [], steps: [] };
   }
 
@@ -227,7 +225,7 @@ export class EngineImages {
     return this.updates.run(async () => {
       const state = await this.state();
       await change(state);
-      await this.blobs.put(stateKey, state);
+      await this.blobs.put(engineKey, state);
     });
   }
 }

@@ -1,8 +1,10 @@
 // Stores pulled and imported blobs in the browser by digest, shared between nodes and visits.
-// Invariants: the oldest blobs are evicted first; a blob that cannot be stored is still used.
+// Invariants: only pulled and unreferenced blobs are evicted, oldest first; an image is named only if it is complete;
+// a pulled blob that cannot be stored is still used.
 
-import type { Disk } from '../../../env/disk.ts';
-import { type Descriptor, type ImageSource, verifyDigest } from './bundled-registry.ts';
+import { type Disk, FullDiskError } from '../../../env/disk.ts';
+import { sameBytes } from '../../../lib/encoding/bytes.ts';
+import { type Descriptor, type ImageSource, type Manifest, verifyDigest } from './bundled-registry.ts';
 
 export type BlobStore = Pick<Disk, 'get' | 'put' | 'delete' | 'list'>;
 
@@ -13,8 +15,24 @@ export interface LoadedImage {
   descriptor: Descriptor;
 }
 
+/** What the Docker engine refers to. An image with a name is a pulled one. */
+interface EngineReferences {
+  images?: LoadedImage[];
+  steps?: { layer: Descriptor }[];
+}
+
+export const engineKey = 'engine.json';
 const namesKey = 'images.json';
 const orderKey = 'order.json';
+
+/** Nodes and the page share a store. Without this, one could evict a blob while another names its image. */
+const exclusively = async <T>(work: () => Promise<T>): Promise<T> =>
+  globalThis.navigator?.locks ? navigator.locks.request('drydock image blobs', work) : work();
+
+const storageError = (cause: unknown): unknown =>
+  /quota|no space/i.test(String(cause))
+    ? new FullDiskError("the browser's storage is full; run docker system prune, or delete images or sandboxes")
+    : cause;
 
 export class BlobCache {
   private readonly store: BlobStore;
@@ -32,41 +50,83 @@ export class BlobCache {
     return bytes;
   }
 
-  /** Rejects if there is no room even without all the others. */
-  async keep(digest: string, bytes: Uint8Array): Promise<void> {
-    const order = (await this.json<string[]>(orderKey)) ?? [];
-    const loaded = new Set(await this.blobsOf(await this.loaded()));
-    // nodes and pages keep blobs at the same time, and the last to write the order knows nothing of the others'
-    const unlisted = (await this.store.list()).filter((name) => name.startsWith('sha256:') && !order.includes(name));
-    const others = [...order, ...unlisted].filter((each) => each !== digest);
-    for (;;) {
+  keep(digest: string, bytes: Uint8Array): Promise<void> {
+    return this.keepAll(new Map([[digest, bytes]]));
+  }
+
+  /** Stores all of the blobs and names `images`, or rejects and adds nothing. */
+  keepAll(blobs: ReadonlyMap<string, Uint8Array>, images: readonly LoadedImage[] = []): Promise<void> {
+    return exclusively(async () => {
+      const stored = await this.digests();
+      const listed = (await this.json<string[]>(orderKey)) ?? [];
+      // A sandbox file's blobs are stored without being listed.
+      const order = new Set([...listed, ...stored].filter((name) => name.startsWith('sha256:') && !blobs.has(name)));
+      const added = [...blobs].filter(([digest]) => !stored.has(digest));
+      const needed = await this.requireComplete(images, blobs);
+      let pinned: Set<string> | undefined;
+      const withRoom = async (write: () => Promise<void>): Promise<void> => {
+        try {
+          await write();
+        } catch (cause) {
+          pinned ??= new Set([...needed, ...(await this.pinned())]);
+          const oldest = [...order].find((digest) => !pinned?.has(digest));
+          if (!oldest) throw storageError(cause);
+          await this.store.delete(oldest);
+          order.delete(oldest);
+          await withRoom(write);
+        }
+      };
       try {
-        await this.store.put(digest, bytes);
-        await this.put(orderKey, [...others, digest]);
-        return;
+        // A stored blob is written again only if it is damaged.
+        for (const [digest, bytes] of blobs) {
+          const old = stored.has(digest) && (await this.store.get(digest).catch(() => undefined));
+          if (!old || !sameBytes(old, bytes)) await withRoom(() => this.store.put(digest, bytes));
+        }
+        await withRoom(() => this.put(orderKey, [...order, ...blobs.keys()]));
+        if (images.length === 0) return;
+        const others = await this.loadedExcept(images.map(({ name }) => name));
+        await withRoom(() => this.put(namesKey, [...others, ...images]));
       } catch (error) {
-        const oldest = others.findIndex((each) => !loaded.has(each));
-        if (oldest < 0) throw error;
-        await this.store.delete(others.splice(oldest, 1)[0] ?? '');
+        await Promise.allSettled(added.map(([digest]) => this.store.delete(digest)));
+        throw error;
       }
-    }
+    });
   }
 
-  /** What people loaded stays until they load the name again. */
-  async loaded(): Promise<LoadedImage[]> {
-    return (await this.json<LoadedImage[]>(namesKey)) ?? [];
+  /** Resolves with the blobs of the images. Rejects if one is neither stored nor `pending`. */
+  async requireComplete(
+    images: readonly LoadedImage[],
+    pending: ReadonlyMap<string, Uint8Array> = new Map(),
+  ): Promise<string[]> {
+    const digests = await this.blobsOf(images, pending);
+    const stored = await this.digests();
+    if (digests.every((digest) => stored.has(digest) || pending.has(digest))) return digests;
+    throw new Error("a layer of the image was removed, by a prune or because the browser's storage is full");
   }
 
-  async addLoaded(images: readonly LoadedImage[]): Promise<void> {
-    const names = new Set(images.map(({ name }) => name));
-    await this.put(namesKey, [...(await this.loaded()).filter(({ name }) => !names.has(name)), ...images]);
+  /** The blobs that cannot be pulled again: those of imported, built and untagged images, and of build steps. */
+  private async pinned(): Promise<string[]> {
+    const { images = [], steps = [] } = (await this.json<EngineReferences>(engineKey)) ?? {};
+    const own = [...(await this.loadedExcept([])), ...images.filter(({ name }) => !name)];
+    return [...(await this.blobsOf(own)), ...steps.map(({ layer }) => layer.digest)];
   }
 
-  async removeLoaded(names: readonly string[]): Promise<void> {
-    await this.put(
-      namesKey,
-      (await this.loaded()).filter(({ name }) => !names.includes(name)),
-    );
+  /** Imported, built and tagged images; none if storage is unavailable. */
+  loaded(): Promise<LoadedImage[]> {
+    return this.loadedExcept([]).catch(() => []);
+  }
+
+  private async loadedExcept(names: readonly string[]): Promise<LoadedImage[]> {
+    return ((await this.json<LoadedImage[]>(namesKey)) ?? []).filter(({ name }) => !names.includes(name));
+  }
+
+  /** Rejects if an image is incomplete. */
+  addLoaded(images: readonly LoadedImage[]): Promise<void> {
+    return this.keepAll(new Map(), images);
+  }
+
+  removeLoaded(names: readonly string[]): Promise<void> {
+    return exclusively(async () => this.put(namesKey, await this.loadedExcept(names)));
   }
 
   async digests(): Promise<Set<string>> {
@@ -89,17 +149,22 @@ export class BlobCache {
     return { blob, manifest: json, config: json };
   }
 
-  async blobsOf(images: readonly LoadedImage[]): Promise<string[]> {
-    const { manifest } = this.source();
-    const digests = images.map(async ({ descriptor }) => {
-      const { config, layers } = await manifest(descriptor.digest);
-      return [descriptor.digest, config.digest, ...layers.map(({ digest }) => digest)];
+  /** Of an image whose manifest is missing or damaged, only the manifest's digest is known. */
+  async blobsOf(images: readonly LoadedImage[], pending?: ReadonlyMap<string, Uint8Array>): Promise<string[]> {
+    const digests = images.map(async ({ descriptor: { digest } }) => {
+      const bytes = pending?.get(digest) ?? (await this.store.get(digest));
+      try {
+        const { config, layers }: Manifest = JSON.parse(new TextDecoder().decode(bytes));
+        return [digest, config.digest, ...layers.map((layer) => layer.digest)];
+      } catch {
+        return [digest];
+      }
     });
-    return (await Promise.allSettled(digests)).flatMap((each) => (each.status === 'fulfilled' ? each.value : []));
+    return (await Promise.all(digests)).flat();
   }
 
   async json<T>(key: string): Promise<T | undefined> {
-    const bytes = await this.store.get(key).catch(() => undefined);
+    const bytes = await this.store.get(key);
     return bytes && (JSON.parse(new TextDecoder().decode(bytes)) as T);
   }
 

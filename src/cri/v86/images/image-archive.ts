@@ -2,7 +2,7 @@
 
 import { unpackTar } from 'modern-tar';
 import { formatMegabytes } from '../../../lib/encoding/bytes.ts';
-import { messageOf } from '../../../lib/errors.ts';
+import { messageOf, withErrorContext } from '../../../lib/errors.ts';
 import { formatImageReference, parseImageReference } from '../../image-reference.ts';
 import type { BlobCache, LoadedImage } from './blob-cache.ts';
 import { type Descriptor, digestOf, type Manifest } from './bundled-registry.ts';
@@ -38,22 +38,22 @@ export function checkArchiveSize(bytes: number): void {
  * Rejects if the file is not an image archive, or if one of its images has no build for the nodes.
  */
 export async function loadImageArchive(bytes: Bytes, fallback: string, blobCache: BlobCache): Promise<string[]> {
-  const images = await storeImageArchive(bytes, fallback, blobCache);
-  await blobCache.addLoaded(images);
+  const { blobs, images } = await readImageArchive(bytes, fallback);
+  await blobCache.keepAll(blobs, images);
   return images.map(({ name }) => name);
 }
 
-/** Stores the blobs of an archive without naming its images. `verify` may reject an image before it is stored. */
-export async function storeImageArchive(
+/** The images of an archive, and their blobs by digest. `verify` may reject an image. */
+export async function readImageArchive(
   bytes: Bytes,
   fallback: string,
-  blobCache: BlobCache,
   verify?: (config: object, layers: Bytes[]) => Promise<void>,
-): Promise<LoadedImage[]> {
+): Promise<{ images: LoadedImage[]; blobs: Map<string, Bytes> }> {
+  const blobs = new Map<string, Bytes>();
   const archive = await openArchive(bytes);
   const keep = async (blob: Bytes, mediaType: string): Promise<Descriptor> => {
     const digest = await digestOf(blob);
-    await blobCache.keep(digest, blob);
+    blobs.set(digest, blob);
     return { mediaType, digest, size: blob.length };
   };
   const store = async ({ config, layers }: Build) => {
@@ -77,7 +77,7 @@ export async function storeImageArchive(
     byConfig.set(build.config, descriptor);
     images.push({ name: formatImageReference(parsed), descriptor });
   }
-  return images;
+  return { images, blobs };
 }
 
 /** The build for the nodes' platform of every image name. */
@@ -159,11 +159,7 @@ async function openArchive(bytes: Bytes) {
   const json = <T>(path: string): T => {
     if (++reads > maxDocumentReads) throw new Error('the archive has too many manifests, or a cycle of them');
     const text = new TextDecoder().decode(read(path));
-    try {
-      return JSON.parse(text) ?? {};
-    } catch (error) {
-      throw new Error(`${path} in the archive is not valid JSON: ${messageOf(error)}`);
-    }
+    return withErrorContext(`${path} in the archive is not valid JSON`, () => JSON.parse(text) ?? {});
   };
   return { has: (path: string) => find(path) !== undefined, read, json };
 }

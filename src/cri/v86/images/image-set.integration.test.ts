@@ -9,7 +9,8 @@ import { type ImageCase, imageCases } from '../testing/image-cases.ts';
 import { startTestNodes } from '../testing/node.ts';
 import { sandboxConfig } from '../testing/pods.ts';
 
-const cases = [...imageCases, ...courseImageCases].filter(({ quick }) => quick || process.env.DRYDOCK_ALL_IMAGES);
+const runsAll = process.env.npm_lifecycle_event === 'test:images';
+const cases = [...imageCases, ...courseImageCases].filter(({ quick }) => quick || runsAll);
 
 skipIf(noImage).describe('images', () => {
   let node: Awaited<ReturnType<typeof startTestNodes>>[number];

@@ -4,8 +4,8 @@
 // connection restarts it.
 
 import type { Env } from '../../../env/env.ts';
+import { serveFetch } from '../../../lib/http/fetch-server.ts';
 import type { Agent } from '../../../machine/agent.ts';
-import { answerHttp } from '../../../network/http-server.ts';
 import { mountOverlay } from '../containers/overlay.ts';
 import type { ImageStore } from '../images/image-store.ts';
 import { acceptConnections, waitForFirstConnection } from './connections.ts';
@@ -40,6 +40,8 @@ http {
   proxy_http_version 1.1;
   proxy_read_timeout 24h;
   proxy_send_timeout 24h;
+  # An HTTP/1.0 client may omit Host, which HTTP/1.1 requires.
+  map $http_host $api_host { "" ${address}:${port}; default $http_host; }
   server {
     listen ${address}:${port} ssl;
     ssl_certificate /tmp/api.crt;
@@ -47,7 +49,7 @@ http {
     ssl_session_cache builtin:100;
     location / {
       proxy_pass http://unix:/run/page.sock:;
-      proxy_set_header Host $http_host;
+      proxy_set_header Host $api_host;
       proxy_set_header Connection close;
     }
   }
@@ -99,6 +101,6 @@ async function prepare(env: Env, agent: Agent, images: ImageStore, options: ApiG
   ]);
   const forever = new AbortController().signal;
   await acceptConnections(agent, ['path', `${root}/run/page.sock`], forever, (connection) => {
-    void answerHttp(connection, (target, init) => env.network.fetch(options.server + target, init));
+    void serveFetch(env.clock, connection, (target, init) => env.network.fetch(options.server + target, init));
   });
 }

@@ -1,9 +1,8 @@
 // Listens on a node's TCP ports and handles the connections in the page.
 
+import type { ConnectionInfo, Duplex, SocketAddress } from '../../../lib/socket.ts';
 import type { Agent } from '../../../machine/agent.ts';
 import type { AgentStream } from '../../../machine/agent-stream.ts';
-import type { ConnectionInfo, SocketAddress } from '../../hosted-container.ts';
-import type { Duplex } from '../../runtime.ts';
 import { asDuplex } from '../containers/process.ts';
 
 /** `where`: keys of the agent's "listen". Resolves once the port is open, until `signal` aborts; rejects if it is taken. */

@@ -3,10 +3,10 @@
 
 import { onAbort } from '../../../lib/async/on-abort.ts';
 import { messageOf } from '../../../lib/errors.ts';
+import type { Duplex } from '../../../lib/socket.ts';
 import type { Agent } from '../../../machine/agent.ts';
 import type { AgentStream } from '../../../machine/agent-stream.ts';
 import type { ContainerHost } from '../../hosted-container.ts';
-import type { Duplex } from '../../runtime.ts';
 import { dialError } from '../containers/process.ts';
 import { acceptStreams } from './connections.ts';
 

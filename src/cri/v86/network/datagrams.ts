@@ -1,5 +1,6 @@
 // UDP ports of a node or a pod, served from the page.
 
+import { concat } from '../../../lib/encoding/bytes.ts';
 import type { Agent } from '../../../machine/agent.ts';
 import type { Datagram, DatagramPort } from '../../hosted-container.ts';
 
@@ -40,9 +41,7 @@ async function* receive(stream: ReadableStream<Uint8Array>): AsyncGenerator<Data
   for (;;) {
     const { done, value } = await reader.read();
     if (done) return;
-    const bytes = new Uint8Array(rest.length + value.length);
-    bytes.set(rest);
-    bytes.set(value, rest.length);
+    const bytes = concat([rest, value]);
     const view = new DataView(bytes.buffer);
     let at = 0;
     while (bytes.length - at >= head && bytes.length - at >= head + view.getUint16(at, true)) {

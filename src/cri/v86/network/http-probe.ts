@@ -3,23 +3,22 @@
 import type { Agent } from '../../../machine/agent.ts';
 import { AgentError, errno } from '../../../machine/agent-stream.ts';
 import {
+  encodeProbe,
   followProbe,
   maxRedirects,
   type ProbeResponse,
-  probeRequestText,
   probeTimedOut,
+  readProbeResponse,
   redirects,
   resolveLocation,
 } from '../../http-probe.ts';
 import type { HttpProbe, ProbeOutcome } from '../../node-os.ts';
 import { dialError } from '../containers/process.ts';
 
-const maxHead = 64 * 1024;
-
 export const httpProbe = (agent: Agent, probe: HttpProbe): Promise<ProbeOutcome> =>
   followProbe(probe, (request) => (request.scheme === 'https' ? askOverTls : askPlainly)(agent, request));
 
-/** The heads of responses that follow each other in `text`, one header a line. */
+/** The responses in the log of `wget -S`. */
 function readHeads(text: string): ProbeResponse[] {
   const heads: ProbeResponse[] = [];
   for (const line of text.split(/\r?\n/)) {
@@ -39,21 +38,12 @@ async function askPlainly(agent: Agent, request: HttpProbe): Promise<ProbeRespon
   const stream = agent.open(['tcp', 'host', host, 'port', String(port), 'deadline', deadline]);
   try {
     await stream.started;
-    await stream.write(new TextEncoder().encode(probeRequestText(request)));
-    const reader = stream.stdout.getReader();
-    const decoder = new TextDecoder();
-    let text = '';
-    // The status is all that most answers are read for; a redirect's headers say where to.
-    while (!text.includes('\r\n') || (/^HTTP\/1\.[01] 3/.test(text) && !text.includes('\r\n\r\n'))) {
-      const { done, value } = await reader.read();
-      if (done || text.length > maxHead) break;
-      text += decoder.decode(value, { stream: true });
-    }
-    reader.cancel().catch(() => {});
-    const [head] = readHeads(text.split('\r\n\r\n')[0] ?? '');
-    if (head) return head;
-    if (text === '') await stream.result; // says why there was no answer
-    return text === '' ? 'EOF' : 'malformed HTTP response';
+    await stream.write(encodeProbe(request));
+    return await readProbeResponse(stream.stdout).catch(async (error) => {
+      if (!(error instanceof TypeError)) throw error;
+      if (error.message === 'EOF') await stream.result; // rejects with the cause, if there is one
+      return error.message;
+    });
   } catch (error) {
     return error instanceof AgentError && error.errno === errno.ETIMEDOUT
       ? probeTimedOut

@@ -3,7 +3,7 @@
 // Invariants: a disk is attached at most once, and detached only after it is unmounted.
 
 import type { BlockDevice, BlockStore } from '../../../env/block-store.ts';
-import { type PluggedDisk, plugDisk } from '../../../machine/disks.ts';
+import { type PluggedDisk, plugDisk } from '../../../machine/block/disks.ts';
 import type { Machine } from '../../../machine/machine.ts';
 import type { DiskRequest, StagedDisk } from '../../node-os.ts';
 import { RuntimeError } from '../../runtime.ts';

@@ -1,20 +1,21 @@
 // The files of a Linux node. Its root file system is a tmpfs, so configuration is mirrored in a FileStore and restored
 // at start. Data directories such as /opt are on the node's disk instead (persistent-directories.ts).
 
+import { dirname } from '../../../files/path.ts';
 import { Serial } from '../../../lib/async/serial.ts';
 import { sameBytes, streamOf, toBytes } from '../../../lib/encoding/bytes.ts';
 import { messageOf } from '../../../lib/errors.ts';
 import type { Agent } from '../../../machine/agent.ts';
 import type { AgentStream } from '../../../machine/agent-stream.ts';
 import type { DirectoryListener, FileStore } from '../../file-store.ts';
-import { byPath, dirname, type FileInfo, isWithin, maxFileBytes, type NodeFiles } from '../../node-files.ts';
+import { byPath, type FileInfo, isWithin, maxFileBytes, type NodeFiles } from '../../node-files.ts';
 import { isSystemPath, type PersistentDirectories } from './persistent-directories.ts';
 
 /** Always mirrored. These are shell patterns. */
 const defaultRoots = '/root /etc/kubernetes* /etc/systemd /etc/default /var/lib/*';
 /** Recreated at every start, or in use by containers. */
 const excluded = [
-  ...['hosts', 'machine-id', 'localtime'].map((name) => `/etc/${name}`),
+  ...['machine-id', 'localtime'].map((name) => `/etc/${name}`),
   ...['kubelet/pods', 'kubelet/plugins', 'layers', 'containers', 'images', 'node-disk'].map(
     (name) => `/var/lib/${name}`,
   ),
@@ -42,6 +43,8 @@ export class GuestFiles implements NodeFiles {
   /** Orders changes and scans, so that a scan never undoes a newer write. */
   readonly #changes = new Serial();
   #versions = new Map<string, string>();
+  /** The entries of /etc at start. Any that is added or changed later is mirrored. */
+  #initialEtc: Set<string> | undefined;
   #restored: Promise<void> | undefined;
   #queuedScan: Promise<void> | undefined;
 
@@ -56,6 +59,19 @@ export class GuestFiles implements NodeFiles {
     this.#restored ??= this.#restore();
     await this.#restored;
     if (!isSystemPath(path)) await this.#directories.ready();
+  }
+
+  /** Completes /etc at start. A hosts file that the user has edited stays. */
+  async initializeEtc(hosts: string): Promise<void> {
+    await this.ready('/etc');
+    await this.#changes.run(async () => {
+      if (!this.#store.peek('/etc/hosts')) await this.#writeGuest('/etc/hosts', toBytes(hosts), 0o644);
+      this.#initialEtc = new Set((await this.#listEtc()).map(({ version }) => version));
+    });
+  }
+
+  #listEtc(): Promise<GuestFile[]> {
+    return this.#query(['/bin/sh', '-c', 'exec "$@" /etc/* /etc/.[!.]*', 'sh', ...statCommand]);
   }
 
   /** Call before a pod mounts `path`. */
@@ -141,6 +157,8 @@ export class GuestFiles implements NodeFiles {
   }
 
   async #scan(): Promise<void> {
+    if (this.#initialEtc)
+      for (const { path, version } of await this.#listEtc()) if (!this.#initialEtc.has(version)) this.#track(path);
     const podData = [...this.#podData].filter((root) => !this.#roots.has(root));
     const prune = [...excluded, ...podData].map((path) => `-path ${path} -prune -o`).join(' ');
     const stat = statCommand.map((word) => `'${word}'`).join(' ');

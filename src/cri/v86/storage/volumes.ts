@@ -1,6 +1,7 @@
 // Updates a volume atomically, like upstream's AtomicWriter. Files are written to a new hidden directory, one rename
 // points the `..data` symlink at it, and every top-level name links through `..data`.
 
+import { getOrInsert } from '../../../lib/maps.ts';
 import type { Agent } from '../../../machine/agent.ts';
 import type { VolumeFile } from '../../node-os.ts';
 import { RuntimeError } from '../../runtime.ts';
@@ -24,11 +25,7 @@ function checkPath(path: string): void {
 /** Replaces the files of the volume at `path`. `now` names the hidden directory. */
 export async function atomicWrite(agent: Agent, path: string, files: VolumeFile[], now: number): Promise<void> {
   for (const file of files) checkPath(file.path);
-  let volumes = written.get(agent);
-  if (!volumes) {
-    volumes = new Map();
-    written.set(agent, volumes);
-  }
+  const volumes = getOrInsert(written, agent, () => new Map());
   const old = volumes.get(path);
   const serial = Number(old?.directory.split('.').at(-1) ?? 0) + 1;
   const stamp = new Date(now).toISOString().slice(0, 19).replaceAll('-', '_').replace('T', '_').replaceAll(':', '_');

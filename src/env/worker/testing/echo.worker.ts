@@ -32,9 +32,14 @@ const api = {
     const got: string[] = [];
     channel.onmessage = (from, message) => got.push(`${from}: ${message}`);
     let passed = 0;
+    let isCut = false;
+    control.addEventListener('message', ({ data }) => {
+      if (data.type === 'cut') isCut = data.cut;
+    });
     Object.assign(api, {
       send: (to: string, message: string) => channel.send(to, message),
       received: () => got,
+      isCut: () => isCut,
       now: () => env.clock.now(),
       passed: () => passed,
       pass: async () => {
@@ -52,6 +57,7 @@ export interface EchoWorker {
   start(workerInit: WorkerInit, control: MessagePort): Promise<boolean>;
   send(to: string, message: string): void;
   received(): string[];
+  isCut(): boolean;
   now(): number;
   passed(): number;
   pass(): Promise<void>;

@@ -1,10 +1,9 @@
-// Runs raft cores from a script of small commands and prints what happens: the golden transcripts of ../testdata are such scripts with the expected output
-// after "----" (in the manner of etcd-io/raft's data-driven tests).
+// Runs the scripts in ../testdata, whose expected output follows "----", like etcd-io/raft's data-driven tests.
+// Messages are queued until `deliver`. Disk writes complete immediately, except after `save ID off`.
 //
-// Commands: cluster N [learners M] | leases UNITS (before cluster: reads rest on leases so long) | time ID T | tick ID COUNT | campaign ID | propose ID TEXT | conf ID JSON | read ID CONTEXT | transfer ID TO | cut A B | heal |
-// deliver [COUNT] | drop FROM TO | save ID off|on | restart ID | compact ID INDEX | state | log ID
-//
-// Messages wait until delivered. A write is done at once unless saving is switched off for the member.
+// Commands: cluster N [learners M] | leases UNITS (before cluster: enables lease reads) | time ID T | tick ID COUNT |
+// campaign ID | propose ID TEXT | conf ID JSON | read ID CONTEXT | transfer ID TO | cut A B | heal | deliver [COUNT] |
+// drop FROM TO | save ID off|on | restart ID | compact ID INDEX | state | log ID | join ID | depose ID | members ID
 
 import { RaftLog } from '../log.ts';
 import { Raft } from '../raft.ts';
@@ -20,7 +19,7 @@ interface Member {
 
 export class Transcript {
   readonly members = new Map<string, Member>();
-  /** Messages under way, oldest first. */
+  /** Messages in flight, oldest first. */
   wire: Message[] = [];
   private lease: number | undefined;
   private cuts = new Set<string>();
@@ -68,7 +67,7 @@ export class Transcript {
         this.member(a).raft.campaign();
         break;
       case 'depose':
-        // an election without pre-vote, as a hand-over begins it
+        // Skips PreVote, as a leadership transfer does.
         this.member(a).raft.step({ type: 'timeoutNow', from: '', to: a, term: this.member(a).raft.term });
         break;
       case 'propose':
@@ -176,7 +175,7 @@ export class Transcript {
     }
   }
 
-  /** Does what a host does until nothing is left to do. */
+  /** Runs the Ready loop until the member is idle. */
   private settle(member: Member): void {
     const { raft } = member;
     for (;;) {

@@ -2,7 +2,7 @@
 // Invariant: there is no hint if the destination is uncertain.
 
 import type { Pod } from '../../../api/generated/types.ts';
-import { parseIp } from '../../../api/ip.ts';
+import { parseIp } from '../../../api/util/ip.ts';
 import { argsOf, type ClusterReader, find } from '../../cluster-reader.ts';
 import { code, formatList } from '../../explanation.ts';
 import { argvOf } from '../pods/command-line.ts';

@@ -1,8 +1,8 @@
 // Finds what blocks a connection from a pod to an IP address and port.
 
 import type { Node, Pod, Service } from '../../../api/generated/types.ts';
-import { parseIp } from '../../../api/ip.ts';
-import { proxyTypeOf } from '../../../client/istio/workloads.ts';
+import { parseIp } from '../../../api/util/ip.ts';
+import { explainAddons } from '../../addons/registry.ts';
 import { argsOf, type ClusterReader, hasNoEgress } from '../../cluster-reader.ts';
 import {
   code,
@@ -14,8 +14,8 @@ import {
   namespaceFlag,
 } from '../../explanation.ts';
 import { serviceNamed } from './dns.ts';
-import { checkPort, isLoopback, isMeshPort, listSocketsCommand } from './listeners.ts';
-import { meshToPod, meshToService } from './mesh.ts';
+import { checkPort, isLoopback, listSocketsCommand } from './listeners.ts';
+import { isMeshPort, meshToPod, meshToService, proxyTypeOf } from './mesh.ts';
 import { blockedByPolicy, blockedFromService } from './policy-check.ts';
 import { checkService } from './service-endpoints.ts';
 import { withPort } from './service-ports.ts';
@@ -42,10 +42,6 @@ export async function serviceAt(reader: ClusterReader, caller: Pod, address: str
       status?.loadBalancer?.ingress?.some(({ ip }) => ip === address),
   );
 }
-
-/** Add-on proxies and the Knative autoscaler dial pods directly, so each scale-down leaves a stale IP in their record. */
-const watchesEndpoints = ({ metadata: { namespace = '', labels = {} } }: Pod) =>
-  ['knative-serving', 'kourier-system'].includes(namespace) || 'gateway.networking.k8s.io/gateway-name' in labels;
 
 /** Undefined if no obstacle is found. */
 export async function dialFault(
@@ -76,7 +72,7 @@ export async function dialFault(
   }
   // Node addresses and each node's bridge are part of the cluster too.
   if (!(await hasNoEgress(reader, caller)) || /^172\.18\.|^10\.244\.\d+\.1$|:/.test(address)) return undefined;
-  if (address.startsWith('10.') && (watchesEndpoints(caller) || proxyTypeOf(caller))) return undefined;
+  if (address.startsWith('10.') && explainAddons.some((addon) => addon.watchesEndpoints?.(caller))) return undefined;
   return address.startsWith('10.')
     ? finding(
         `No pod or Service has the IP address ${address}.`,

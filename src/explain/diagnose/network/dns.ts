@@ -1,7 +1,7 @@
 // Why a pod could not resolve a name: its resolver configuration, the path to cluster DNS, or the records that exist.
 
 import type { Pod, Service } from '../../../api/generated/types.ts';
-import { isReady } from '../../../api/readiness.ts';
+import { isReady } from '../../../api/helpers/readiness.ts';
 import { argsOf, type ClusterReader, find, hasNoEgress } from '../../cluster-reader.ts';
 import { closestMatch, code, type Finding, finding, formatList, namespaceFlag } from '../../explanation.ts';
 import { blockedByPolicy } from './policy-check.ts';

@@ -2,7 +2,7 @@
 // between them.
 
 import type { LabelSelector, Namespace, NetworkPolicy, NetworkPolicyPeer, Pod } from '../../../api/generated/types.ts';
-import { labelSelectorAsSelector, selectorMatches } from '../../../api/labels.ts';
+import { labelSelectorAsSelector, selectorMatches } from '../../../api/selection/labels.ts';
 
 /** Keys of two pods; the first cannot call the second. */
 export interface IsolatedPair {

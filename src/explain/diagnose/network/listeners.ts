@@ -1,11 +1,10 @@
 // Compares a port that something connects to with the sockets that a pod really listens on.
 
 import type { Pod } from '../../../api/generated/types.ts';
-import { proxyPorts } from '../../../client/istio/names.ts';
-import { proxyTypeOf } from '../../../client/istio/workloads.ts';
 import type { SocketAddress } from '../../../cri/inspection.ts';
 import { argsOf, type ClusterReader } from '../../cluster-reader.ts';
 import { formatList } from '../../explanation.ts';
+import { isMeshPort, proxyTypeOf } from './mesh.ts';
 
 /** How long a program may take to open its first socket. */
 export const startupMs = 30_000;
@@ -14,9 +13,6 @@ export const isLoopback = (host: string): boolean => /^(?:127\.[\d.]+|\[?::1\]?|
 
 export const portsOf = (pod: Pod) =>
   [...pod.spec.containers, ...(pod.spec.initContainers ?? [])].flatMap(({ ports }) => ports ?? []);
-
-export const isMeshPort = (pod: Pod, port: number): boolean =>
-  proxyTypeOf(pod) !== undefined && Object.values<number>(proxyPorts).includes(port);
 
 /** The containerPorts, without those of a mesh proxy. */
 export const declaredPorts = (pod: Pod): number[] =>

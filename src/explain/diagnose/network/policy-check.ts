@@ -8,11 +8,12 @@ import type {
   Pod,
   Service,
 } from '../../../api/generated/types.ts';
-import { formatLabels } from '../../../api/labels.ts';
+import { formatLabels } from '../../../api/selection/labels.ts';
 import { argsOf, type ClusterReader, keyOf } from '../../cluster-reader.ts';
 import { code, type Explanation, formatList } from '../../explanation.ts';
 import { limits, matches, matchesPeer, selects } from './isolation.ts';
-import { isMeshPort, portsOf } from './listeners.ts';
+import { portsOf } from './listeners.ts';
+import { isMeshPort } from './mesh.ts';
 import { describePeer, describePort, rulesOf } from './network-policy.ts';
 
 interface Port {

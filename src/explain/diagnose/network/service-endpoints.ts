@@ -2,8 +2,8 @@
 // use it.
 
 import type { EndpointSlice, Pod, Service } from '../../../api/generated/types.ts';
+import { isReady } from '../../../api/helpers/readiness.ts';
 import { isIp } from '../../../api/names.ts';
-import { isReady } from '../../../api/readiness.ts';
 import { argsOf, type ClusterReader, keyOf } from '../../cluster-reader.ts';
 import { code, type Explanation, finding, formatList, pluralize, stuckOn } from '../../explanation.ts';
 import { checkTargetPort, samplePods, unknownPortName } from './service-ports.ts';

@@ -4,7 +4,8 @@
 import type { Pod, Service, ServicePort } from '../../../api/generated/types.ts';
 import { argsOf, type ClusterReader } from '../../cluster-reader.ts';
 import { type Explanation, finding, formatList, stuckOn } from '../../explanation.ts';
-import { checkPort, declaredPorts, isMeshPort, listSocketsCommand, portsOf } from './listeners.ts';
+import { checkPort, declaredPorts, listSocketsCommand, portsOf } from './listeners.ts';
+import { isMeshPort } from './mesh.ts';
 import { targetPorts } from './policy-check.ts';
 
 /** The Service as a client of one of its ports sees it. */

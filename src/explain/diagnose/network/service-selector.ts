@@ -1,7 +1,7 @@
 // Which pods a Service selects, and which it was probably meant to select when there are none.
 
 import type { Deployment, Pod, Service } from '../../../api/generated/types.ts';
-import { formatLabels, selectorFromSet, selectorMatches } from '../../../api/labels.ts';
+import { formatLabels, selectorFromSet, selectorMatches } from '../../../api/selection/labels.ts';
 import { argsOf, type ClusterReader } from '../../cluster-reader.ts';
 import { closestMatch, code, type Finding, finding, formatList, namespaceFlag, pluralize } from '../../explanation.ts';
 

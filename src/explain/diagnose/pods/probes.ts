@@ -1,11 +1,10 @@
 // Why a probe fails: the kubelet's newest report, compared with the probe's spec and the pod's sockets.
 
 import type { Container, CoreV1Event, Pod, Probe } from '../../../api/generated/types.ts';
-import { proxyContainerName } from '../../../client/istio/names.ts';
 import { argsOf, type ClusterReader, eventsAbout } from '../../cluster-reader.ts';
 import { code, type Finding, finding, sentence } from '../../explanation.ts';
 import { checkPort, declaredPorts, isLoopback, listSocketsCommand } from '../network/listeners.ts';
-import { originalProbe } from '../network/mesh.ts';
+import { meshOf } from '../network/mesh.ts';
 import { argvMistake } from './command-line.ts';
 import { missingExecutable } from './start-failure.ts';
 
@@ -31,7 +30,8 @@ export async function probeFailure(
   );
   if (!event?.message) return undefined;
   const output = event.message.replace(/^\w+ probe (?:failed|errored[\w ]*): ?/, '').trim();
-  const original = originalProbe(pod, spec[`${kind}Probe`] ?? {});
+  const mesh = await meshOf([pod]);
+  const original = mesh?.originalProbe(pod, spec[`${kind}Probe`] ?? {});
   const probe = original ?? spec[`${kind}Probe`] ?? {};
   const logs = `kubectl logs ${argsOf(pod)} -c ${spec.name}`;
   const mistake = argvMistake(probe.exec?.command ?? []);
@@ -65,15 +65,8 @@ export async function probeFailure(
   if (/HTTP response to HTTPS client/.test(output))
     return finding('it uses HTTPS, and the program responds with plain HTTP.', 'Set scheme: HTTP.');
   const status = /^HTTP probe failed with statuscode: (\d+)/.exec(output)?.[1];
-  if (spec.name === proxyContainerName && status === '503')
-    return {
-      ...finding(
-        'the proxy returns status 503. Likely cause: it has no configuration or certificate from istiod yet.',
-        'Check that istiod is running, and that NetworkPolicies allow DNS and its port 15012.',
-        logs,
-      ),
-      transient: true,
-    };
+  const ofProxy = mesh?.proxyProbeFailure(spec.name, status, logs);
+  if (ofProxy) return { ...ofProxy, transient: true };
   if (original && status === '500') {
     const port = Number((original.httpGet ?? original.tcpSocket)?.port);
     if (original.tcpSocket || typeof (await checkPort(reader, pod, port, 'TCP', true)) !== 'string')

@@ -2,13 +2,8 @@
 
 import type { Node, NodeSelectorTerm, Pod } from '../../../api/generated/types.ts';
 import { requiredNodeAffinityMatches } from '../../../client/component-helpers/node-affinity.ts';
-import { type Explanation, formatList } from '../../explanation.ts';
-
-interface Refusal {
-  nodes: string[];
-  text: string;
-  whole: Omit<Explanation, 'state'>;
-}
+import { formatList } from '../../explanation.ts';
+import type { Refusal } from './pod-scheduling.ts';
 
 /** "disk In ssd and zone In a, or gpu Exists" */
 export const describeSelectorTerms = (terms: readonly NodeSelectorTerm[]): string =>

@@ -73,7 +73,7 @@ async function waitingClaims(reader: ClusterReader, pod: Pod, message: string): 
   return undefined;
 }
 
-interface Refusal {
+export interface Refusal {
   nodes: string[];
   /** Said of one or all nodes: "has too little CPU". */
   text: string;

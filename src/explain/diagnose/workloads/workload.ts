@@ -11,7 +11,7 @@ import type {
   ResourceQuota,
   StatefulSet,
 } from '../../../api/generated/types.ts';
-import { isReady } from '../../../api/readiness.ts';
+import { isReady } from '../../../api/helpers/readiness.ts';
 import { type ClusterReader, eventsAbout, find, type KubeObject, keyOf, ownedBy } from '../../cluster-reader.ts';
 import { type Explanation, namespaceFlag, pluralize, sentence } from '../../explanation.ts';
 import { explainStopped } from '../control-plane.ts';

@@ -4,7 +4,7 @@ import type { Pod } from '../../../api/generated/types.ts';
 import { messageOf } from '../../../lib/errors.ts';
 import type { Plugin } from '../../framework/types.ts';
 
-/** @param post writes pods/<name>/binding; rejects if the server says no */
+/** @param post creates pods/<name>/binding, and rejects on an API error */
 export function defaultBinder(post: (pod: Pod, nodeName: string) => Promise<void>): Plugin {
   return {
     name: 'DefaultBinder',

@@ -1,13 +1,14 @@
-// Makes room for a pod by evicting pods of lower priority from the node where that does the least harm. Upstream: plugins/defaultpreemption and
-// framework/preemption.
+// Evicts lower-priority pods on the least disruptive node. Upstream: plugins/defaultpreemption, framework/preemption.
 //
-// Invariants: victims have lower priority than the preemptor; nothing is evicted unless the preemptor then fits, beside those nominated to the node before it; budgets
-// are respected where there is a choice; while a pod's victims are being evicted it chooses no others. Evictions do not hold up the next decision.
+// Invariants: victims have lower priority than the preemptor. Nothing is evicted unless the preemptor then fits
+// alongside the node's nominated pods. PodDisruptionBudgets (PDBs) are respected where possible. A pod has one
+// preemption in progress at a time. Evictions are asynchronous and do not block the next cycle.
 
 import type { Pod } from '../../../api/generated/types.ts';
-import { labelSelectorAsSelector, selectorMatches } from '../../../api/labels.ts';
+import { labelSelectorAsSelector, selectorMatches } from '../../../api/selection/labels.ts';
 import { randomInt } from '../../../env/random.ts';
 import { messageOf } from '../../../lib/errors.ts';
+import { getOrInsert } from '../../../lib/maps.ts';
 import type { NodeInfo } from '../../cache/node-info.ts';
 import { KnownAnswers } from '../../framework/answers.ts';
 import { fitErrorMessage } from '../../framework/fit-error.ts';
@@ -27,17 +28,17 @@ export interface PreemptionOptions {
   handle: Handle;
   /** Evicts a victim in favour of the preemptor; resolves when the server has accepted. */
   evict: (victim: Pod, preemptor: Pod, nodeName: string) => Promise<void>;
-  /** Takes back the nomination of a pod that matters less than one that now wants its place. */
+  /** Clears the nomination of a lower-priority pod on the chosen node. */
   withdraw: (pod: Pod) => Promise<void>;
-  /** Evictions for the pod failed: it must be tried again. */
+  /** Called if an eviction fails, to requeue the preemptor. */
   onFailure: (preemptor: Pod, error: unknown) => void;
-  /** What extenders leave of the ways to make room, by node. Rejects when one fails that may not be ignored. */
+  /** Lets extenders filter the candidates, keyed by node. Rejects if a non-ignorable extender fails. */
   askExtenders?: ((pod: Pod, ways: ReadonlyMap<string, Way>) => Promise<ReadonlyMap<string, Way>>) | undefined;
-  /** The profile's framework, known once all plugins are. */
+  /** A function, because the framework is built after its plugins. */
   framework: () => Framework;
 }
 
-/** What making room on a node takes. */
+/** The cost of preempting on a node. */
 export interface Way {
   victims: Pod[];
   budgetViolations: number;
@@ -45,7 +46,7 @@ export interface Way {
 
 interface Candidate extends Way {
   nodeName: string;
-  /** Its place among the candidates: compared number by number, the least is the best. */
+  /** Compared lexicographically; the lowest wins. */
   rank: readonly number[];
 }
 
@@ -56,7 +57,7 @@ export interface DryRun {
 }
 export const dryRunKey = 'DefaultPreemption/dryRun';
 
-/** Nodes to look at before one is chosen: this share, but no fewer than that. */
+/** How many candidates to find before choosing: the larger of a percentage of nodes and an absolute number. */
 export interface PreemptionArgs {
   minCandidateNodesPercentage?: number;
   minCandidateNodesAbsolute?: number;
@@ -69,7 +70,7 @@ export function defaultPreemption(options: PreemptionOptions, args: PreemptionAr
   const busy = new Set<string>();
   const outcomes = new KnownAnswers<Candidate | Status>(handle);
 
-  /** What making room on a node would come to. */
+  /** Returns a function that simulates preemption on a node, with caching where possible. */
   function dryRun(state: CycleState, pod: Pod): (node: NodeInfo) => Candidate | Status {
     const framework = options.framework();
     const select = (node: NodeInfo) => selectVictims(framework, handle, state, pod, node);
@@ -104,7 +105,7 @@ export function defaultPreemption(options: PreemptionOptions, args: PreemptionAr
       const start = randomInt(handle.random, nodes.length);
       const outcomeOn = dryRun(state, pod);
       let harmless = false;
-      // budgets that every candidate would break make it worth looking further
+      // Keep searching while every candidate violates a PDB.
       for (let i = 0; i < nodes.length && !(candidates.length >= wanted && harmless); i++) {
         const info = nodes[(start + i) % nodes.length] as NodeInfo;
         const outcome =
@@ -174,7 +175,7 @@ function whyIneligible(
   return leaving ? 'not eligible due to a terminating pod on the nominated node.' : undefined;
 }
 
-/** The fewest, least important pods whose going lets the pod fit on a node. */
+/** Finds a minimal set of lower-priority pods whose eviction lets the pod fit on a node. */
 function selectVictims(
   framework: Framework,
   handle: Handle,
@@ -193,7 +194,7 @@ function selectVictims(
   const without = framework.filterWithNominated(trialState, pod, trial, nominated);
   if (without) return unschedulable(...without.reasons);
 
-  // give back as many as possible, the most important and those protected by a budget first
+  // Reprieve as many as possible: PDB-protected pods first, each group in priority order.
   const { violating, others } = splitByBudget(lower.sort(moreImportant), handle);
   const victims: Pod[] = [];
   const reprieve = (candidate: Pod) => {
@@ -210,7 +211,7 @@ function selectVictims(
   return { nodeName: info.name, victims, budgetViolations, rank: rankOf(victims, budgetViolations) };
 }
 
-/** Pods whose eviction a budget forbids, taking them in order, and the rest. */
+/** Splits pods by whether evicting them, in order, would violate a PDB. */
 function splitByBudget(pods: readonly Pod[], handle: Handle): { violating: Pod[]; others: Pod[] } {
   const allowed = new Map<string, number>();
   const violating: Pod[] = [];
@@ -237,15 +238,10 @@ function moreImportant(a: Pod, b: Pod): number {
 const starts = new WeakMap<Pod, number>();
 
 function startOf(pod: Pod): number {
-  let start = starts.get(pod);
-  if (start === undefined) {
-    start = Date.parse(pod.status?.startTime ?? pod.metadata.creationTimestamp ?? '') || 0;
-    starts.set(pod, start);
-  }
-  return start;
+  return getOrInsert(starts, pod, () => Date.parse(pod.status?.startTime ?? pod.metadata.creationTimestamp ?? '') || 0);
 }
 
-/** Upstream's order: fewest budget violations, lowest top priority, lowest sum of priorities, fewest victims, latest start of the top victims. */
+/** Prefers fewest PDB violations, lowest top priority, lowest priority sum, fewest victims, then latest start. */
 function rankOf(victims: readonly Pod[], budgetViolations: number): readonly number[] {
   const top = victims[0] ? podPriority(victims[0]) : Number.NEGATIVE_INFINITY;
   const sum = victims.reduce((total, victim) => total + podPriority(victim) + 0x80000000, 0);

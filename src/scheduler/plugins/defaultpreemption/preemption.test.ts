@@ -5,13 +5,13 @@ const big = (name: string, priority: number, draft: PodDraft = {}) =>
   pod(name, { requests: { cpu: '2' }, priority, ...draft });
 
 describe('preemption', () => {
-  test('evicts the least important pods that are enough, and nominates the node', async () => {
+  test('evicts only the lowest-priority pods needed, and nominates the node', async () => {
     const w = world({ nodes: [node('a')], pods: { a: [big('low', 1), big('mid', 5)] } });
     expect(await w.preempt(big('high', 10))).toEqual({ nominatedNodeName: 'a', message: '' });
     expect(w.evicted).toEqual(['low']);
   });
 
-  test('never evicts equals or betters, and says so', async () => {
+  test('does not evict pods of equal priority', async () => {
     const w = world({ nodes: [node('a')], pods: { a: [big('one', 10), big('two', 10)] } });
     expect(await w.preempt(big('high', 10))).toEqual({
       nominatedNodeName: '',
@@ -30,7 +30,7 @@ describe('preemption', () => {
     });
   });
 
-  test('preemptionPolicy Never waits its turn', async () => {
+  test('does not preempt with preemptionPolicy Never', async () => {
     const w = world({ nodes: [node('a')], pods: { a: [big('low', 1), big('low2', 1)] } });
     const result = await w.preempt(big('polite', 10, { preemptionPolicy: 'Never' }));
     expect(result?.nominatedNodeName).toBeUndefined();
@@ -38,7 +38,7 @@ describe('preemption', () => {
     expect(w.evicted).toEqual([]);
   });
 
-  test('waits for whom it has preempted, but neither for others that leave nor for a node that is closed', async () => {
+  test('waits for terminating pods only if they were preempted and the nominated node is schedulable', async () => {
     const leaving = (conditions: object[]) => {
       const low = big('low', 1);
       Object.assign(low.metadata, { deletionTimestamp: '2026-01-01T00:00:00Z' });
@@ -57,7 +57,7 @@ describe('preemption', () => {
     expect(elsewhere?.nominatedNodeName).toBe('b');
   });
 
-  test('among nodes: the one whose most important victim matters least, then the fewest victims', async () => {
+  test('prefers the node with the lowest victim priority, then the fewest victims', async () => {
     const w = world({
       nodes: [node('a'), node('b'), node('c')],
       pods: {
@@ -74,7 +74,7 @@ describe('preemption', () => {
     expect(w.evicted).toEqual(['c1']);
   });
 
-  test('among equals: the node whose victim started last', async () => {
+  test('breaks ties by the latest victim start time', async () => {
     const w = world({
       nodes: [node('a'), node('b')],
       pods: {
@@ -86,7 +86,7 @@ describe('preemption', () => {
     expect(w.evicted).toEqual(['young']);
   });
 
-  test('spares pods that a disruption budget protects, where there is a choice', async () => {
+  test('avoids violating a PodDisruptionBudget where possible', async () => {
     const budget = {
       metadata: { name: 'keep', namespace: 'default' },
       spec: { selector: { matchLabels: { app: 'db' } } },
@@ -104,7 +104,7 @@ describe('preemption', () => {
     expect(w.evicted).toEqual(['web']);
   });
 
-  test('does not count on room that another pod was promised', async () => {
+  test('accounts for the requests of nominated pods', async () => {
     const w = world({
       nodes: [node('a')],
       pods: { a: [big('low', 1), big('mid', 5)] },
@@ -114,7 +114,7 @@ describe('preemption', () => {
     expect(w.evicted).toEqual(['mid', 'low']);
   });
 
-  test('frees a host port and an anti-affinity as well as room', async () => {
+  test('resolves host port and anti-affinity conflicts', async () => {
     const term = { topologyKey: 'kubernetes.io/hostname', labelSelector: { matchLabels: { app: 'loner' } } };
     const w = world({
       nodes: [node('a')],

@@ -1,4 +1,4 @@
-// The claims of a pod, as the scheduler knows them, and whether their devices are ready for it.
+// Looks up a pod's ResourceClaims and checks their binding conditions.
 
 import type { AllocatedDeviceStatus, Pod, ResourceV1ResourceClaim } from '../../../api/generated/types.ts';
 import { parseTime } from '../../../api/time.ts';
@@ -22,7 +22,7 @@ export function claimsOf(view: DeviceView, pod: Pod): ResourceV1ResourceClaim[] 
   return claims;
 }
 
-/** Devices that must be made ready before their pod is bound say by which conditions that is seen. They may take `timeoutMs`. */
+/** Checks the devices' binding conditions, which must become true within `timeoutMs` of allocation. */
 export function readiness(
   { metadata, status }: ResourceV1ResourceClaim,
   now: number,

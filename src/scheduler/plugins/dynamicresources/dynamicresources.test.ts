@@ -1,4 +1,4 @@
-// Where pods go whose claims ask for devices, what they get there, and in which words they get none.
+// Device allocation, node selection and rejection messages for pods with ResourceClaims.
 
 import { beforeAll, describe, expect, test } from 'vitest';
 import type {
@@ -54,7 +54,7 @@ const uses = (...names: string[]) => ({
   resourceClaims: names.map((name) => ({ name, resourceClaimName: name })),
 });
 
-/** Where a pod with the one claim goes, and which devices that gets; or why it goes nowhere. */
+/** Schedules a pod with one claim. Returns the node and devices, or the rejection reasons. */
 function outcome(devices: ResourceClaimSpec['devices'], slices: ResourceSlice[], more: Partial<WorldOptions> = {}) {
   const w = world({
     nodes: [node('a'), node('b')],
@@ -76,15 +76,15 @@ function outcome(devices: ResourceClaimSpec['devices'], slices: ResourceSlice[],
 
 describe('a claim gets', () => {
   const cases: [string, ResourceClaimSpec['devices'], ResourceSlice[], string, Partial<WorldOptions>?][] = [
-    ['a device where there is one', { requests: [wants()] }, [slice('b', [gpu('0')])], 'b: r=0'],
+    ['a device on the node that has one', { requests: [wants()] }, [slice('b', [gpu('0')])], 'b: r=0'],
     [
-      'as many as it asks for',
+      'the requested number of devices',
       { requests: [wants({ count: 2 })] },
       [slice('a', [gpu('0')]), slice('b', [gpu('0'), gpu('1')])],
       'b: r=0 r=1',
     ],
     [
-      'nothing where there are too few',
+      'nothing if there are too few devices',
       { requests: [wants({ count: 2 })] },
       [slice('a', [gpu('0')])],
       'cannot allocate all claims',
@@ -97,14 +97,14 @@ describe('a claim gets', () => {
       { resourceClaims: [claim('other', {}, holds('0'))] },
     ],
     [
-      'one that is taken, with admin access',
+      'an already allocated device with adminAccess',
       { requests: [wants({ adminAccess: true })] },
       [slice('a', [gpu('0')])],
       'a: r=0',
       { resourceClaims: [claim('other', {}, holds('0'))] },
     ],
     [
-      'what its selectors describe',
+      'a device that matches its CEL selectors',
       {
         requests: [
           wants(
@@ -123,26 +123,26 @@ describe('a claim gets', () => {
       'a: r=1',
     ],
     [
-      'nothing by attributes of a domain that no device knows',
+      'nothing if it selects on an unknown attribute domain',
       { requests: [wants(cel('has(device.attributes["other.com"].x)'))] },
       [slice('a', [gpu('0')])],
       'cannot allocate all claims',
     ],
     [
-      'all that match',
+      'every matching device with allocationMode All',
       { requests: [wants({ allocationMode: 'All' })] },
       [slice('b', [gpu('0'), gpu('1'), gpu('2')])],
       'b: r=0 r=1 r=2',
     ],
     [
-      'none, when it wants all and one is taken',
+      'nothing with allocationMode All if one device is allocated',
       { requests: [wants({ allocationMode: 'All' })] },
       [slice('a', [gpu('0'), gpu('1')])],
       'cannot allocate all claims',
       { resourceClaims: [claim('other', {}, holds('0'))] },
     ],
     [
-      'the first alternative that is there',
+      'the first available subrequest',
       {
         requests: [
           {
@@ -158,13 +158,13 @@ describe('a claim gets', () => {
       'b: r/one=0',
     ],
     [
-      'devices that have an attribute in common, though others come first',
+      'devices that satisfy matchAttribute, by backtracking',
       { requests: [wants({}, 'x'), wants({}, 'y')], constraints: [{ matchAttribute: `${driver}/numa` }] },
       [slice('a', [gpu('0', numa(0)), gpu('1', numa(1)), gpu('2', numa(1))])],
       'a: x=1 y=2',
     ],
     [
-      'devices that differ in one',
+      'devices that satisfy distinctAttribute',
       { requests: [wants({ count: 2 })], constraints: [{ distinctAttribute: `${driver}/numa` }] },
       [slice('a', [gpu('0', numa(0)), gpu('1', numa(0)), gpu('2', numa(1))])],
       'a: r=0 r=2',
@@ -176,19 +176,19 @@ describe('a claim gets', () => {
       'cannot allocate all claims',
     ],
     [
-      'one whose taint it tolerates',
+      'a device whose taint it tolerates',
       { requests: [wants({ tolerations: [{ key: 'broken', operator: 'Exists' }] })] },
       [slice('a', [gpu('0', { taints: [{ key: 'broken', effect: 'NoExecute' }] })])],
       'a: r=0',
     ],
     [
-      'nothing of a pool that lacks slices',
+      'nothing from an incomplete pool',
       { requests: [wants()] },
       [slice('a', [gpu('0')], { pool: { name: 'a', generation: 1, resourceSliceCount: 2 } })],
       'cannot allocate all claims',
     ],
     [
-      'nothing, with the reason, when it wants all of such a pool',
+      'an error for allocationMode All on an incomplete pool',
       { requests: [wants({ allocationMode: 'All' })] },
       [
         slice('a', [gpu('0')], {
@@ -212,13 +212,13 @@ describe('a claim gets', () => {
       'a: r=new',
     ],
     [
-      'nothing of a pool with a name that comes twice',
+      'nothing from a pool with duplicate device names',
       { requests: [wants()] },
       [slice('a', [gpu('0'), gpu('0')], { nodeName: undefined as never, allNodes: true })],
       'invalid resource pools were encountered',
     ],
     [
-      'a device for nodes with a label',
+      'a device from a slice with a node selector',
       { requests: [wants()] },
       [
         slice('net', [gpu('0')], {
@@ -233,7 +233,7 @@ describe('a claim gets', () => {
       'b: r=0',
     ],
     [
-      'a device that names its node itself',
+      'a device with per-device node selection',
       { requests: [wants()] },
       [
         slice('mixed', [gpu('0', { nodeName: 'x' }), gpu('1', { nodeName: 'b' })], {
@@ -244,7 +244,7 @@ describe('a claim gets', () => {
       'b: r=1',
     ],
     [
-      'nothing without its class',
+      'nothing if its DeviceClass is missing',
       { requests: [wants({ deviceClassName: 'tpu' })] },
       [],
       'request r: device class tpu does not exist',
@@ -254,7 +254,7 @@ describe('a claim gets', () => {
     expect(outcome(devices, slices, more)).toBe(expected);
   });
 
-  test('no partition for which the counters of its device are used up', () => {
+  test('no partition once the shared counters are exhausted', () => {
     const half = { consumesCounters: [{ counterSet: 'card', counters: { memory: { value: '20Gi' } } }] };
     const pool = { name: 'a', generation: 1, resourceSliceCount: 2 };
     const counters = {
@@ -269,7 +269,7 @@ describe('a claim gets', () => {
     expect(outcome({ requests: [wants({ count: 2 })] }, slices, more)).toBe('cannot allocate all claims');
   });
 
-  test('its part of a device that is shared, in the pieces it is given out in', () => {
+  test('shared capacity rounded up by the request policy', () => {
     const requestPolicy = { default: '1Gi', validRange: { min: '1Gi', step: '2Gi' } };
     const shared = gpu('0', { allowMultipleAllocations: true, capacity: { memory: { value: '10Gi', requestPolicy } } });
     const asks = (value: string) => ({ requests: [wants({ capacity: { requests: { memory: value } } })] });
@@ -312,7 +312,7 @@ describe('a pod with claims', () => {
   });
   const one = { requests: [wants()] };
 
-  test('is not even looked at before they are there', () => {
+  test('is gated at PreEnqueue until they exist', () => {
     const { framework } = world(options());
     const generated = pod('p', { resourceClaims: [{ name: 'c', resourceClaimTemplateName: 't' }] });
     expect(framework.preEnqueue(generated)?.reasons).toEqual(['Pod default/p: ResourceClaim not created yet']);
@@ -320,11 +320,11 @@ describe('a pod with claims', () => {
     expect(framework.preEnqueue(pod('p'))).toBeUndefined();
   });
 
-  test('goes where the devices of a shared claim are', () => {
+  test('is scheduled to the node of an already allocated claim', () => {
     expect(world(options(claim('c', one, holds('0')))).place(pod('p', uses('c')))).toBe('a');
   });
 
-  test('takes back devices that nobody uses when it can go nowhere with them', async () => {
+  test('deallocates an unused claim that makes it unschedulable', async () => {
     const w = world({ ...options(claim('c', one, holds('0'))), nodes: [node('b')] });
     expect((await w.preempt(pod('p', uses('c')))).message).toMatch(
       /^deallocation of ResourceClaim completed, preemption: /,
@@ -332,7 +332,7 @@ describe('a pod with claims', () => {
     expect(w.deallocated).toEqual(['c']);
   });
 
-  test('has its choice respected before it is written, and given up when it is not bound', async () => {
+  test('holds its devices from Reserve until Unreserve', async () => {
     const w = world(options(claim('c', one), claim('d', one)));
     const state = new CycleState();
     const first = pod('p', uses('c'));
@@ -345,7 +345,7 @@ describe('a pod with claims', () => {
     await w.framework.preBind(state, first, 'a');
   });
 
-  test('gets the class’s parameters for the driver, and the node where the device is', async () => {
+  test('gets an allocation with driver configuration and a node selector', async () => {
     const parameters = { driver, parameters: { mode: 'shared' } };
     const w = world({
       ...options(claim('c', { ...one, config: [{ requests: ['r'], opaque: parameters }] })),
@@ -370,14 +370,14 @@ describe('a pod with claims', () => {
     expect(w.inFlight()).toEqual([]);
   });
 
-  test('is told of a selector that is wrong', () => {
+  test('fails with a CEL error on an invalid selector', () => {
     const w = world(options(claim('c', { requests: [wants(cel('device.drivr == "x"'))] })));
     expect(() => w.place(pod('p', uses('c')))).toThrow(
       /^running "DynamicResources" filter plugin: claim default\/c: selector #0: CEL compile error: compilation failed: ERROR: .*undefined field 'drivr'/,
     );
   });
 
-  test('prefers the node with the better alternative', () => {
+  test('prefers the node that satisfies an earlier subrequest', () => {
     const alternatives = [cel('device.attributes["gpu.example.com"].big'), {}].map((its, i) => ({
       name: `n${i}`,
       deviceClassName: 'gpu',
@@ -393,7 +393,7 @@ describe('a pod with claims', () => {
   });
 });
 
-test('a class offers its devices as an extended resource, where a node does not have that itself', () => {
+test('a DeviceClass provides an extended resource on nodes that do not advertise it', () => {
   const resource = 'example.com/gpu';
   const offering = { ...gpus, spec: { ...gpus.spec, extendedResourceName: resource } } as DeviceClass;
   const options = { deviceClasses: [offering], slices: [slice('b', [gpu('0'), gpu('1')])] };
@@ -407,7 +407,7 @@ test('a class offers its devices as an extended resource, where a node does not 
     ['container-0-request-0', '0'],
     ['container-0-request-0', '1'],
   ]);
-  // they are taken now
+  // Both devices are now reserved.
   expect(w.place(pod('q', { requests: { [resource]: '1' } }))).toContain('2 cannot allocate all claims');
   w.framework.unreserve(state, user, 'b');
   expect(w.place(pod('q', { requests: { [`deviceclass.resource.kubernetes.io/gpu`]: '1' } }))).toBe('b');
@@ -416,7 +416,7 @@ test('a class offers its devices as an extended resource, where a node does not 
   expect(world({ nodes: [node('a')] }).place(user)).toContain(`Insufficient ${resource}`);
 });
 
-test('devices that are made ready first hold up their pod until their conditions say so, or for ten minutes', () => {
+test('binding conditions delay a pod until they succeed, fail or time out', () => {
   const now = Date.parse('2026-01-01T00:00:00Z');
   const device = { driver, pool: 'a', device: '0' };
   const waits = { bindingConditions: ['Attached'], bindingFailureConditions: ['Broken'] };

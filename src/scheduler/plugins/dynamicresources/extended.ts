@@ -1,5 +1,5 @@
-// Extended resources that a DeviceClass offers as devices (spec.extendedResourceName): for what a node does not have itself, a claim of the pod's own stands.
-// Upstream: plugins/dynamicresources extendeddynamicresources.go (KEP-5004).
+// Extended resources backed by a DeviceClass (spec.extendedResourceName). If a node does not advertise the resource,
+// the scheduler creates a ResourceClaim for the pod. Upstream: extendeddynamicresources.go (KEP-5004).
 
 import type {
   Container,
@@ -15,7 +15,7 @@ export interface ExtendedRequest extends ContainerExtendedResourceRequest {
   count: number;
 }
 
-/** What the containers of a pod ask for that some class has. */
+/** The pod's requests for extended resources that a DeviceClass provides. */
 export function extendedRequests(view: DeviceView, { spec }: Pod): ExtendedRequest[] {
   const containers: Container[] = [...(spec.initContainers ?? []), ...spec.containers];
   return containers.flatMap(({ name, resources }, i) =>
@@ -32,7 +32,7 @@ export function extendedRequests(view: DeviceView, { spec }: Pod): ExtendedReque
   );
 }
 
-/** The claim that is to be made for them, which has neither name nor uid yet. */
+/** The claim to create for these requests, with a placeholder name and UID. */
 export function claimFor({ metadata }: Pod, requests: readonly ExtendedRequest[]): ResourceV1ResourceClaim {
   return {
     apiVersion: 'resource.k8s.io/v1',

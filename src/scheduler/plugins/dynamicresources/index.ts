@@ -1,7 +1,7 @@
-// A pod goes where the devices that its claims ask for are to be had, and they are its own when it is bound. Upstream: plugins/dynamicresources.
+// Dynamic Resource Allocation (DRA): allocates devices to a pod's ResourceClaims. Upstream: plugins/dynamicresources.
 //
-// Invariants: devices that were chosen count as given away at once, until the choice is written or taken back; a claim whose devices are being written waits for nobody
-// else's choice; a pod is bound only when all its claims are reserved for it.
+// Invariants: devices count as allocated from Reserve, unless Unreserve releases them. A claim has at most one
+// allocation in flight. A pod is bound only when all its claims are reserved for it.
 
 import type { AllocationResult, Node, Pod, ResourceV1ResourceClaim } from '../../../api/generated/types.ts';
 import { parseDuration } from '../../../api/time.ts';
@@ -18,9 +18,9 @@ import type { ClaimWrites } from './writes.ts';
 
 /** Upstream's DynamicResourcesArgs: durations. */
 export interface DynamicResourcesArgs {
-  /** How long devices are looked for on one node; "0s": to the end. Default 10 s. */
+  /** The search timeout per node; "0s" for none. Default 10 s. */
   filterTimeout?: string;
-  /** How long chosen devices may take to become ready. Default 10 minutes. */
+  /** The timeout for binding conditions. Default 10 minutes. */
   bindingTimeout?: string;
 }
 
@@ -31,35 +31,35 @@ export interface DynamicResourcesOptions extends ClaimWrites {
   args?: DynamicResourcesArgs | undefined;
 }
 
-/** The claim that stands for extended resources on a node. */
+/** The claim generated for extended resources on a node. */
 interface OwnClaim {
   claim: ResourceV1ResourceClaim;
   requests: readonly ExtendedRequest[];
   allocation?: AllocationResult;
 }
 
-/** What one pod's cycle comes to; what-ifs share it. */
+/** The plugin's cycle state, shared by dry runs. */
 interface Cycle {
-  /** Replaced by what the API server answered. */
+  /** PreBind replaces these with the API server's responses. */
   claims: ResourceV1ResourceClaim[];
-  /** Undefined: every claim has its devices. */
+  /** Undefined if all claims are allocated. */
   allocator: Allocator | undefined;
-  /** By node, for the claims that have none yet, in their order. */
+  /** Allocations for the pending claims, by node. */
   found: Map<string, Allocated>;
-  /** Extended resources that some nodes have as devices. */
+  /** Requests for extended resources backed by a DeviceClass. */
   extended: readonly ExtendedRequest[];
-  /** By node, where it has them so. */
+  /** Generated claims, by node. */
   own: Map<string, OwnClaim>;
-  /** On the chosen node. */
+  /** The generated claim for the chosen node. */
   reserved: OwnClaim | undefined;
-  /** Claims with devices that some node cannot use. */
+  /** Allocated claims that are unavailable on some node. */
   unavailable: Set<ResourceV1ResourceClaim>;
-  /** What was chosen, by the claim's uid. */
+  /** Reserved allocations, by claim UID. */
   chosen: Map<string, AllocationResult>;
 }
 
 const key = 'DynamicResources';
-/** How long the cache may take to have a claim that was made here. */
+/** The timeout for a created claim to appear in the informer cache. */
 const cacheMs = 120_000;
 const uidOf = ({ metadata }: ResourceV1ResourceClaim) => metadata.uid ?? '';
 const isAllocated = ({ status }: ResourceV1ResourceClaim) => status?.allocation !== undefined;
@@ -67,7 +67,7 @@ const hasClaims = ({ spec }: Pod) => (spec.resourceClaims ?? []).length > 0;
 
 let allocators: typeof import('./allocator/allocator.ts') | undefined;
 
-/** Must have resolved before a pod with claims is decided on. */
+/** Await this before scheduling a pod with claims. */
 export async function loadAllocator(): Promise<void> {
   allocators ??= await import('./allocator/allocator.ts');
 }
@@ -79,7 +79,7 @@ export function dynamicResources(options: DynamicResourcesOptions): Plugin {
   const stateOf = (claim: ResourceV1ResourceClaim) => readiness(claim, clock.now(), bindingMs);
   const cycleOf = (state: CycleState) => state.find<Cycle>(key);
 
-  /** A class that a request names and that is not there. */
+  /** Returns an error message if a request refers to a missing DeviceClass. */
   function missingClass({ spec }: ResourceV1ResourceClaim): string | undefined {
     for (const { name, exactly, firstAvailable = [] } of spec.devices?.requests ?? []) {
       const named = firstAvailable.map((each): [string, string] => [`${name}/${each.name}`, each.deviceClassName]);
@@ -96,7 +96,7 @@ export function dynamicResources(options: DynamicResourcesOptions): Plugin {
     return !(stateOf(claim) instanceof Error);
   }
 
-  /** Resolves when all devices of the claims are ready. */
+  /** Resolves when all binding conditions are met, or with an error status if one fails or times out. */
   function allReady(cycle: Cycle): Promise<Status | undefined> {
     return new Promise((resolve) => {
       const look = () => {
@@ -114,7 +114,7 @@ export function dynamicResources(options: DynamicResourcesOptions): Plugin {
     });
   }
 
-  /** Only what the cache has can be assumed: until then the devices of a new claim would look free. */
+  /** Waits for the informer, since only cached claims can be assumed. Otherwise the devices would appear free. */
   async function assumeNew(claim: ResourceV1ResourceClaim): Promise<void> {
     for (const end = clock.now() + cacheMs; !view.claims.get(keyOf(claim)); await sleep(clock, 100))
       if (clock.now() > end) throw new Error(`claim ${keyOf(claim)} did not appear in the cache`);
@@ -178,7 +178,7 @@ export function dynamicResources(options: DynamicResourcesOptions): Plugin {
     async postFilter(state, pod) {
       const cycle = cycleOf(state);
       if (!cycle) return { message: 'no new claims to deallocate' };
-      // one of a pod that could go nowhere else may go elsewhere itself
+      // Deallocate a claim that no other pod has reserved, so that the next attempt can use another node.
       for (const claim of cycle.unavailable) {
         const { reservedFor = [] } = claim.status ?? {};
         if (reservedFor.some(({ uid }) => uid !== pod.metadata.uid)) continue;
@@ -220,7 +220,7 @@ export function dynamicResources(options: DynamicResourcesOptions): Plugin {
       for (const uid of chosen?.keys() ?? []) view.inFlight.delete(uid);
       for (const claim of claims)
         if (isAllocated(claim) && isReservedFor(claim, pod))
-          // the next attempt finds it reserved, or the controller frees it with the pod's end
+          // On failure, the next attempt reuses the reservation, or the controller removes it when the pod ends.
           options.unreserveClaim(claim, pod).catch(() => {});
     },
     async preBind(state, pod, nodeName) {

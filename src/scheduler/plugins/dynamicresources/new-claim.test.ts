@@ -1,4 +1,4 @@
-// The claim that the scheduler makes for extended resources: its devices are taken from the choice on, and free again when it came to nothing.
+// The claim generated for extended resources holds its devices from Reserve, and releases them on failure.
 
 import { beforeAll, expect, test } from 'vitest';
 import type { DeviceClass, Pod, ResourceSlice } from '../../../api/generated/types.ts';
@@ -19,7 +19,7 @@ const slice = {
   spec: { driver: 'gpu.example.com', nodeName: 'a', pool, devices: [{ name: '0' }] },
 } as unknown as ResourceSlice;
 
-/** A scheduler's plugin whose cache of claims begins when its informers are started, and a node with one device. */
+/** Sets up the plugin and a node with one device. The claim cache stays empty until the informers are started. */
 function start() {
   const cluster = new TestCluster();
   const { env, client, informers } = cluster.process('kube-scheduler');
@@ -53,7 +53,7 @@ function start() {
 
 const asking = (name: string) => pod(name, { requests: { 'example.com/gpu': '1' } });
 
-test('its devices are taken also before the cache has it', async () => {
+test('a generated claim holds its devices before the informer sees it', async () => {
   const { cluster, client, informers, signal, fits, begin } = start();
   const user = await cluster.simulation.finish(client.create(pods, asking('p')));
   const { bound } = begin(user);
@@ -65,7 +65,7 @@ test('its devices are taken also before the cache has it', async () => {
   expect(fits(asking('q'))).toBe(false);
 });
 
-test('it goes when its pod could not be told of it', async () => {
+test('a generated claim is deleted if the pod status update fails', async () => {
   const { cluster, client, informers, signal, plugin, begin } = start();
   informers.start(signal);
   const gone = asking('p');
@@ -74,6 +74,6 @@ test('it goes when its pod could not be told of it', async () => {
   plugin.unreserve?.(state, gone, 'a');
   await cluster.simulation.run(1000);
   const left = (await cluster.simulation.finish(client.list(resourceClaims))).items;
-  // the controller of claims takes the finalizer off what nobody has reserved
+  // The ResourceClaim controller removes the finalizer from unreserved claims.
   expect(left.map(({ metadata, status }) => [!!metadata.deletionTimestamp, status?.reservedFor])).toEqual([[true, []]]);
 });

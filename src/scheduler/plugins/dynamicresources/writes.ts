@@ -1,4 +1,4 @@
-// What the plugin writes into claims. Upstream: dynamicresources.go bindClaim, Unreserve and PostFilter.
+// The plugin's API writes. Upstream: dynamicresources.go bindClaim, Unreserve and PostFilter.
 
 import type {
   AllocationResult,
@@ -21,26 +21,26 @@ import { type Clock, rfc3339 } from '../../../env/clock.ts';
 import type { TraceContext } from '../../../env/trace.ts';
 
 export interface ClaimWrites {
-  /** Gives a claim the devices that were chosen, if it has none, and reserves it for the pod. */
+  /** Writes the allocation, if given, and reserves the claim for the pod. */
   reserveClaim(
     claim: ResourceV1ResourceClaim,
     pod: Pod,
     allocation: AllocationResult | undefined,
   ): Promise<ResourceV1ResourceClaim>;
-  /** Makes the claim that stands for extended resources, with its devices, and tells the pod of it. */
+  /** Creates and allocates the claim for extended resources, and records it in the pod's status. */
   makeClaim(
     claim: ResourceV1ResourceClaim,
     pod: Pod,
     allocation: AllocationResult,
     requests: readonly ContainerExtendedResourceRequest[],
   ): Promise<ResourceV1ResourceClaim>;
-  /** Does away with it. */
+  /** Unreserves and deletes a claim created by `makeClaim`. */
   dropClaim(claim: ResourceV1ResourceClaim, pod: Pod): Promise<unknown>;
-  /** Takes the pod's reservation back. */
+  /** Removes the pod from status.reservedFor. */
   unreserveClaim(claim: ResourceV1ResourceClaim, pod: Pod): Promise<unknown>;
-  /** Takes the devices of a claim back that nobody uses. */
+  /** Clears the allocation of an unused claim. */
   deallocateClaim(claim: ResourceV1ResourceClaim, pod: Pod): Promise<unknown>;
-  /** Says that the pod waits for devices on its node. */
+  /** Records a BindingConditionsPending event. */
   tellBindingConditions(pod: Pod, nodeName: string): void;
 }
 
@@ -105,7 +105,7 @@ export function claimWrites({ client, clock, recorder, traceOf }: ClaimWritesOpt
         await client.patch(pods, pod.metadata, type, { status }, { subresource: 'status', ...options });
         return reserved;
       } catch (error) {
-        // the next attempt makes another one, for which its devices must be free
+        // Free the devices for the claim that the next attempt creates.
         await drop(made, pod).catch(() => {});
         throw error;
       }

@@ -1,4 +1,4 @@
-// Prefers nodes that have the pod's images already, more so for big images; spread thin for images that few nodes have. Upstream: plugins/imagelocality.
+// Scores nodes by the size of the pod's images that they have, discounting rare ones. Upstream: plugins/imagelocality.
 
 import type { Pod } from '../../../api/generated/types.ts';
 import type { NodeInfo } from '../../cache/node-info.ts';

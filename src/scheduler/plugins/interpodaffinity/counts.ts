@@ -1,4 +1,4 @@
-// What the pods that are there mean for an incoming one: where they satisfy its required terms, where they refuse it, and how much they and it like each other.
+// Counts affinity and anti-affinity matches between existing pods and an incoming pod, by topology domain.
 
 import type { Pod } from '../../../api/generated/types.ts';
 import type { NodeInfo } from '../../cache/node-info.ts';
@@ -12,11 +12,11 @@ function add(counts: PairCounts, { node }: NodeInfo, term: Term, amount: number)
   if (value !== undefined) counts.add(term.topologyKey, value, amount);
 }
 
-/** For filters. */
+/** Counts for Filter. */
 export class Required implements Tally {
   readonly affinity: readonly Term[];
   readonly antiAffinity: readonly Term[];
-  /** Where pods are that satisfy all affinity terms, that match an anti-affinity term, and that refuse the incoming pod. */
+  /** Existing pods that match all affinity terms, match an anti-affinity term, or repel the incoming pod. */
   affinityCounts = new PairCounts();
   antiAffinityCounts = new PairCounts();
   existingCounts = new PairCounts();
@@ -53,7 +53,7 @@ export class Required implements Tally {
   }
 }
 
-/** For scores: the incoming pod's wishes about pods there, and their wishes about it. */
+/** Weights for Score, from the terms of both the incoming pod and existing pods. */
 export class Preferred implements Tally {
   readonly counts = new PairCounts();
   readonly #incoming: Pod;
@@ -61,7 +61,7 @@ export class Preferred implements Tally {
   readonly #wishes;
   readonly #hardWeight: number;
 
-  /** `hardWeight`: what another pod's required affinity to the incoming one is worth. */
+  /** `hardWeight` is the weight of an existing pod's required affinity to the incoming pod. */
   constructor(incoming: Pod, handle: Handle, hardWeight: number) {
     this.#incoming = incoming;
     this.#handle = handle;

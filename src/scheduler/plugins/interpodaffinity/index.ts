@@ -1,5 +1,4 @@
-// Affinity and anti-affinity between pods, in both directions: what the incoming pod wants, and what the pods already there do not want. Upstream:
-// plugins/interpodaffinity.
+// Inter-pod affinity and anti-affinity, of both the incoming and existing pods. Upstream: plugins/interpodaffinity.
 
 import type { Pod } from '../../../api/generated/types.ts';
 import type { NodeInfo } from '../../cache/node-info.ts';
@@ -23,9 +22,9 @@ const scoreKey = 'InterPodAffinity/score';
 
 /** Upstream's InterPodAffinityArgs. */
 export interface InterPodAffinityArgs {
-  /** What a pod there with a required affinity to the incoming one is worth. Default 1. */
+  /** The score weight of an existing pod's required affinity to the incoming pod. Default 1. */
   hardPodAffinityWeight?: number;
-  /** Leaves the preferences of pods that are there out, where the incoming pod has none. */
+  /** Skips scoring if the incoming pod has no preferred terms. */
   ignorePreferredTermsOfExistingPods?: boolean;
 }
 
@@ -33,7 +32,7 @@ export function interPodAffinity(handle: Handle, args: InterPodAffinityArgs = {}
   const { hardPodAffinityWeight = 1, ignorePreferredTermsOfExistingPods = false } = args;
   const filters = new Tallies<Required>(handle.journal);
   const scores = new Tallies<Preferred>(handle.journal);
-  /** Counts all pods, or where the incoming one wants nothing those that may want something. */
+  /** If the incoming pod has no terms, only existing pods with terms need counting. */
   const count = <T extends Required | Preferred>(tally: T, others: 'podsWithAffinity' | 'podsWithAntiAffinity'): T => {
     for (const info of handle.nodes())
       for (const { pod } of tally.wants ? info.pods.values() : info[others]) tally.change(pod, info, 1);
@@ -70,7 +69,7 @@ export function interPodAffinity(handle: Handle, args: InterPodAffinityArgs = {}
   };
 }
 
-/** Pods of one kind want the same and are wanted by the same. */
+/** The cache key: pods with the same namespace, labels and terms have the same counts. */
 const kindOf = ({ metadata, spec }: Pod) =>
   JSON.stringify([metadata.namespace, metadata.labels, spec.affinity?.podAffinity, spec.affinity?.podAntiAffinity]);
 
@@ -91,6 +90,6 @@ function affinitySatisfied(counted: Required, pod: Pod, labels: Record<string, s
     if (counted.affinityCounts.get(term.topologyKey, value) <= 0) found = false;
   }
   if (found) return true;
-  // the first of a group of pods that want each other may go anywhere
+  // Allow the first pod of a group with affinity to itself, which could otherwise never be scheduled.
   return counted.affinityCounts.isEmpty && counted.affinity.every((term) => termMatches(term, pod, handle));
 }

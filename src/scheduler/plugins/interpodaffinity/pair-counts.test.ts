@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { PairCounts } from './pair-counts.ts';
 
-test('a node without a label is in none of its topologies, not even in the nameless one', () => {
+test('a missing topology label does not match the empty value', () => {
   const counts = new PairCounts();
   counts.add('rack', '', 2);
   counts.add('zone', 'eu', 3);

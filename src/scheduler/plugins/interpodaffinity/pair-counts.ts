@@ -1,4 +1,6 @@
-// Numbers by topology: "zone" -> "eu-1" -> how much lies there. Zero is as if it were not there.
+// Counts by topology key and value, such as "zone" -> "eu-1" -> 3. Zero counts are removed.
+
+import { getOrInsert } from '../../../lib/maps.ts';
 
 export class PairCounts {
   readonly #byKey = new Map<string, Map<string, number>>();
@@ -8,11 +10,7 @@ export class PairCounts {
   }
 
   add(key: string, value: string, amount: number): void {
-    let values = this.#byKey.get(key);
-    if (!values) {
-      values = new Map();
-      this.#byKey.set(key, values);
-    }
+    const values = getOrInsert(this.#byKey, key, () => new Map());
     const sum = (values.get(value) ?? 0) + amount;
     if (sum !== 0) values.set(value, sum);
     else values.delete(value);
@@ -23,7 +21,7 @@ export class PairCounts {
     return this.#byKey.get(key)?.get(value) ?? 0;
   }
 
-  /** The sum over all topologies that a node with these labels is in. */
+  /** The sum over all topology domains of a node with these labels. */
   at(labels: Readonly<Record<string, string>>): number {
     let sum = 0;
     for (const [key, values] of this.#byKey) {

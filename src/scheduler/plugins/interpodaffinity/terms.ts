@@ -1,7 +1,7 @@
-// Affinity terms between pods, made ready for matching. Upstream: pkg/scheduler/framework AffinityTerm.
+// Parses and matches pod affinity terms. Upstream: pkg/scheduler/framework AffinityTerm.
 
 import type { Pod, PodAffinityTerm } from '../../../api/generated/types.ts';
-import { labelSelectorAsSelector, nothing, type Selector, selectorMatches } from '../../../api/labels.ts';
+import { labelSelectorAsSelector, nothing, type Selector, selectorMatches } from '../../../api/selection/labels.ts';
 import type { Handle } from '../../framework/types.ts';
 
 export interface Term {
@@ -33,7 +33,7 @@ interface Terms {
 }
 
 const none: Terms = { affinity: [], antiAffinity: [], preferred: [] };
-/** By the pod's affinity: it is looked at once for each pod that is placed. */
+/** Cached by affinity object, since every scheduling cycle may read the terms of existing pods. */
 const known = new WeakMap<object, Terms>();
 
 function termsOf(pod: Pod): Terms {

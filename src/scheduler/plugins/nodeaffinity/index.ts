@@ -7,7 +7,7 @@ import { type Plugin, type PreFilterResult, skip, unresolvable } from '../../fra
 
 /** Upstream's NodeAffinityArgs. */
 export interface NodeAffinityArgs {
-  /** Holds for all pods of the profile, beside their own. */
+  /** Applies to all pods of the profile, in addition to their own affinity. */
   addedAffinity?: NodeAffinity;
 }
 
@@ -51,7 +51,7 @@ export function nodeAffinity({ addedAffinity = {} }: NodeAffinityArgs = {}): Plu
   };
 }
 
-/** If every required term names nodes (metadata.name in [...]), as DaemonSet pods do, only those need a look. */
+/** If every required term matches on metadata.name, as in DaemonSet pods, only those nodes need filtering. */
 function namedNodes(pod: Pod): PreFilterResult | undefined {
   const terms =
     pod.spec.affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms ?? [];

@@ -1,4 +1,4 @@
-// A pod that names its node fits only there. Upstream: plugins/nodename.
+// Filters nodes by spec.nodeName. Upstream: plugins/nodename.
 
 import { type Plugin, unresolvable } from '../../framework/types.ts';
 

@@ -1,5 +1,5 @@
-// Prefers nodes whose resources would be used to about the same share, so that none is left over without the other. Upstream: plugins/noderesources
-// BalancedAllocation.
+// Prefers nodes with even utilization across resources, so that none is stranded when another runs out. Upstream:
+// plugins/noderesources BalancedAllocation.
 
 import { podRequests, type Resources } from '../../cache/resources.ts';
 import { maxNodeScore, type Plugin, skip } from '../../framework/types.ts';
@@ -19,7 +19,7 @@ export function nodeResourcesBalancedAllocation({ resources = [] }: BalancedAllo
     name: 'NodeResourcesBalancedAllocation',
     preScore(state, pod) {
       const requests = podRequests(pod);
-      // a pod that asks for nothing changes no balance
+      // A pod without requests does not affect the balance.
       if (balanced.every((name) => (requests.get(name) ?? 0) === 0)) return skip;
       state.write(stateKey, requests);
       return undefined;

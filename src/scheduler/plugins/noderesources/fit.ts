@@ -1,4 +1,4 @@
-// A node must have room for what a pod requests; fuller or emptier nodes are preferred by strategy. Upstream: plugins/noderesources Fit.
+// Filters nodes by resource requests, and scores them by utilization. Upstream: plugins/noderesources Fit.
 
 import type { NodeInfo } from '../../cache/node-info.ts';
 import { podRequests, type Resources } from '../../cache/resources.ts';
@@ -13,7 +13,7 @@ export interface ResourceSpec {
   weight?: number;
 }
 
-/** At this share of use, in percent, a node is worth so much, of 10. */
+/** Maps a utilization percentage to a score from 0 to 10. */
 export interface ShapePoint {
   utilization?: number;
   score?: number;
@@ -21,13 +21,13 @@ export interface ShapePoint {
 
 interface Wanted {
   requests: readonly [string, number][];
-  /** Those that some nodes have as devices. */
+  /** Extended resources backed by a DeviceClass. */
   devices: ReadonlySet<string>;
 }
 
 /** Upstream's NodeResourcesFitArgs. */
 export interface FitArgs {
-  /** Extended resources, and domains of them, that nodes need not have. */
+  /** Extended resources, and their domains, that Filter ignores. */
   ignoredResources?: readonly string[];
   ignoredResourceGroups?: readonly string[];
   scoringStrategy?: {
@@ -39,7 +39,7 @@ export interface FitArgs {
   };
 }
 
-/** @param isDevice whether a DeviceClass offers an extended resource: what a node lacks of it, the plugin for devices looks for */
+/** @param isDevice whether a DeviceClass provides a resource; DynamicResources then checks nodes that lack it */
 export function nodeResourcesFit(args: FitArgs = {}, isDevice: (resource: string) => boolean = () => false): Plugin {
   const { ignoredResources = [], ignoredResourceGroups = [], scoringStrategy = {} } = args;
   const devicesIn = (requests: Resources) =>
@@ -80,7 +80,7 @@ export function nodeResourcesFit(args: FitArgs = {}, isDevice: (resource: string
       for (const { name = '', weight = 1 } of weighed) {
         const capacity = node.allocatable.get(name) ?? 0;
         const wanted = requests.get(name) ?? 0;
-        // devices and the like matter to those who want them
+        // Extended resources count only if the pod requests them.
         if (capacity === 0 || (wanted === 0 && name.includes('/'))) continue;
         const score = worth(Math.min((node.nonZeroRequested.get(name) ?? 0) + wanted, capacity), capacity);
         if (byShape && score === 0) continue;
@@ -93,7 +93,7 @@ export function nodeResourcesFit(args: FitArgs = {}, isDevice: (resource: string
   };
 }
 
-/** Between the points of a shape the score changes evenly, beyond them not at all. */
+/** Interpolates linearly between the shape's points, and is constant outside them. */
 function brokenLine(shape: readonly ShapePoint[]): (used: number, capacity: number) => number {
   const points = shape.map(({ utilization = 0, score = 0 }) => [utilization, score * 10] as const);
   return (used, capacity) => {
@@ -105,7 +105,7 @@ function brokenLine(shape: readonly ShapePoint[]): (used: number, capacity: numb
   };
 }
 
-/** Which resources do not suffice. More than the node could ever give is unresolvable: evicting would not help. */
+/** Reports insufficient resources. A request above allocatable is unresolvable, since preemption cannot help. */
 function fits({ requests, devices }: Wanted, node: NodeInfo): Status | undefined {
   let reasons: string[] | undefined;
   let beyond = false;

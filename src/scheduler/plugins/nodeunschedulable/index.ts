@@ -1,4 +1,4 @@
-// Cordoned nodes take no new pods, unless the pod tolerates that. Upstream: plugins/nodeunschedulable.
+// Rejects cordoned nodes, unless the pod tolerates their taint. Upstream: plugins/nodeunschedulable.
 
 import { tolerates } from '../../../client/index.ts';
 import { type Plugin, unresolvable } from '../../framework/types.ts';

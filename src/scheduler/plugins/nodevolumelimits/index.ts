@@ -1,4 +1,4 @@
-// A node can have only so many volumes of a driver attached (CSINode tells how many). Upstream: plugins/nodevolumelimits CSILimits.
+// Enforces each CSI driver's volume attach limit, from CSINode. Upstream: plugins/nodevolumelimits CSILimits.
 
 import type { Pod } from '../../../api/generated/types.ts';
 import { classOf, keyOf } from '../../../client/index.ts';
@@ -6,7 +6,7 @@ import { type Plugin, skip, unschedulable } from '../../framework/types.ts';
 import { usableClaims, type VolumeView } from '../../framework/volumes.ts';
 
 export function nodeVolumeLimits(view: VolumeView): Plugin {
-  /** Driver by volume; a claim that has none yet counts for the driver that will make it. */
+  /** An unbound PVC counts towards its StorageClass's provisioner. */
   const volumesOf = (pod: Pod): [volume: string, driver: string][] =>
     usableClaims(view, pod).flatMap((claim) => {
       const csi = view.volumes.get(claim.spec.volumeName ?? '')?.spec.csi;

@@ -1,7 +1,12 @@
-// A pod's spread constraints, made ready for counting. Upstream: plugins/podtopologyspread common.go.
+// Parses topology spread constraints and counts matching pods. Upstream: plugins/podtopologyspread/common.go.
 
 import type { Pod, TopologySpreadConstraint } from '../../../api/generated/types.ts';
-import { labelSelectorAsSelector, type Selector, selectorFromSet, selectorMatches } from '../../../api/labels.ts';
+import {
+  labelSelectorAsSelector,
+  type Selector,
+  selectorFromSet,
+  selectorMatches,
+} from '../../../api/selection/labels.ts';
 import { findUntoleratedTaint, requiredNodeAffinityMatches } from '../../../client/index.ts';
 import type { NodeInfo } from '../../cache/node-info.ts';
 import { lowestOf } from '../../framework/helpers.ts';
@@ -21,9 +26,9 @@ type Unsatisfiable = 'DoNotSchedule' | 'ScheduleAnyway';
 
 /** Upstream's PodTopologySpreadArgs. */
 export interface PodTopologySpreadArgs {
-  /** For pods that state none. Their selector is that of the pod's Services and owner. */
+  /** For pods without constraints. The selector comes from the pod's Services and controller. */
   defaultConstraints?: readonly TopologySpreadConstraint[];
-  /** "System" (default): upstream's own, and defaultConstraints is empty. "List": those. */
+  /** "System" (default) uses the built-in constraints, and "List" uses `defaultConstraints`. */
   defaultingType?: string;
 }
 
@@ -32,7 +37,7 @@ const systemDefaults: readonly TopologySpreadConstraint[] = [
   { topologyKey: 'topology.kubernetes.io/zone', maxSkew: 5, whenUnsatisfiable: 'ScheduleAnyway' },
 ];
 
-/** The constraints that a pod states, or has by default, with that consequence. */
+/** The pod's explicit or default constraints whose whenUnsatisfiable is `action`. */
 export function constraintsOf(
   pod: Pod,
   action: Unsatisfiable,
@@ -68,7 +73,7 @@ function prepared(constraints: readonly TopologySpreadConstraint[], pod: Pod, ac
     });
 }
 
-/** Whether a node's pods count for a constraint. */
+/** Applies the constraint's nodeAffinityPolicy and nodeTaintsPolicy to a node. */
 function counts(constraint: Constraint, pod: Pod, info: NodeInfo): boolean {
   if (!info.node) return false;
   if (constraint.honorAffinity && !requiredNodeAffinityMatches(pod, info.node)) return false;
@@ -76,11 +81,11 @@ function counts(constraint: Constraint, pod: Pod, info: NodeInfo): boolean {
   return !findUntoleratedTaint(info.node.spec.taints ?? [], pod.spec.tolerations ?? [], ['NoSchedule', 'NoExecute']);
 }
 
-/** Topology value -> matching pods there, for each constraint of an incoming pod. Pods on their way out do not count. */
+/** Matching pods per topology domain, for each constraint of an incoming pod. Terminating pods are excluded. */
 export class Spread implements Tally {
   readonly constraints: readonly Constraint[];
   readonly #pod: Pod;
-  /** A node that lacks one of the labels belongs to no domain of any. */
+  /** Whether nodes that lack any of the topology keys are excluded from all constraints. */
   readonly #needsAll: boolean;
   #perValue: Map<string, number>[];
   #least: number[] | undefined;
@@ -92,7 +97,7 @@ export class Spread implements Tally {
     this.#perValue = constraints.map(() => new Map());
   }
 
-  /** Counts all pods of these nodes, each of which is in a domain even if it is empty. */
+  /** Counts the pods on these nodes. Empty domains get a count of 0. */
   count(nodes: readonly NodeInfo[]): this {
     for (const info of nodes) {
       this.#domains(info, (map, value) => map.set(value, map.get(value) ?? 0));
@@ -120,7 +125,7 @@ export class Spread implements Tally {
     return this.#perValue[i]?.get(value) ?? 0;
   }
 
-  /** The smallest count among domains; 0 while there are fewer domains than asked for. */
+  /** The global minimum: the lowest count of any domain, or 0 with fewer than minDomains domains. */
   least(i: number): number {
     this.#least ??= this.#perValue.map((map, i) =>
       map.size === 0 || map.size < (this.constraints[i] as Constraint).minDomains ? 0 : lowestOf(map.values()),
@@ -142,6 +147,6 @@ export class Spread implements Tally {
 export const hasAllLabels = (constraints: readonly Constraint[], { node }: NodeInfo): boolean =>
   constraints.every(({ topologyKey }) => node?.metadata.labels?.[topologyKey] !== undefined);
 
-/** Pods of one kind are counted alike. */
+/** The cache key: pods with the same key have the same counts. */
 export const kindOf = ({ metadata, spec }: Pod, constraints: readonly Constraint[]): string =>
   JSON.stringify([metadata.namespace, constraints, spec.nodeSelector, spec.affinity?.nodeAffinity, spec.tolerations]);

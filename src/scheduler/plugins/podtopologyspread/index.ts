@@ -1,6 +1,6 @@
-// Spreads a pod's siblings over topologies: hard constraints filter, soft and default ones score. Upstream: plugins/podtopologyspread.
+// Topology spread: DoNotSchedule constraints filter, ScheduleAnyway ones score. Upstream: plugins/podtopologyspread.
 
-import { selectorMatches } from '../../../api/labels.ts';
+import { selectorMatches } from '../../../api/selection/labels.ts';
 import type { NodeInfo } from '../../cache/node-info.ts';
 import { highestOf, lowestOf } from '../../framework/helpers.ts';
 import { Tallies } from '../../framework/tallies.ts';
@@ -61,7 +61,7 @@ export function podTopologySpread(handle: Handle, args: PodTopologySpreadArgs = 
         new Spread(pod, constraints, needsAll).count(handle.nodes()),
       );
       const ignored = new Set(needsAll ? nodes.filter((info) => !hasAllLabels(constraints, info)) : []);
-      // small topologies differ by more per pod than large ones, so they weigh less
+      // Topologies with few domains have more pods per domain, so they get a lower weight.
       const weights = constraints.map(({ topologyKey }) => Math.log(domainsOf(nodes, ignored, topologyKey) + 2));
       state.write(scoreKey, { spread, weights, ignored } satisfies Scoring);
       return undefined;
@@ -81,7 +81,7 @@ export function podTopologySpread(handle: Handle, args: PodTopologySpreadArgs = 
   };
 }
 
-/** How many values a label has on the nodes that count. Each is a host of its own. */
+/** The number of topology domains among the scored nodes. Hostnames are assumed to be unique. */
 function domainsOf(nodes: readonly NodeInfo[], ignored: ReadonlySet<NodeInfo>, topologyKey: string): number {
   if (topologyKey === 'kubernetes.io/hostname') return nodes.length - ignored.size;
   const values = new Set<string>();

@@ -1,4 +1,4 @@
-// Order of the queue: higher priority first, then who came first. Upstream: plugins/queuesort.
+// Sorts the queue by descending priority, then by timestamp. Upstream: plugins/queuesort.
 
 import { podPriority } from '../../framework/helpers.ts';
 import type { Plugin } from '../../framework/types.ts';

@@ -1,4 +1,4 @@
-// Keeps pods with scheduling gates out of the queue until their last gate is removed. Upstream: plugins/schedulinggates.
+// Keeps a pod out of the active queue until its scheduling gates are removed. Upstream: plugins/schedulinggates.
 
 import { type Plugin, unresolvable } from '../../framework/types.ts';
 

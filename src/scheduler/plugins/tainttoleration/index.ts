@@ -1,4 +1,4 @@
-// Taints keep pods away that do not tolerate them; PreferNoSchedule ones only weigh. Upstream: plugins/tainttoleration.
+// Rejects nodes with untolerated taints. PreferNoSchedule only lowers the score. Upstream: plugins/tainttoleration.
 
 import type { Pod } from '../../../api/generated/types.ts';
 import { findUntoleratedTaint, tolerates } from '../../../client/index.ts';

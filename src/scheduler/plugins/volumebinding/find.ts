@@ -1,5 +1,5 @@
-// Can a node have all volumes of a pod? Those that are bound must reach it; for those that wait for this decision there must be a free volume, or a class that can make
-// one there. Upstream: volumebinding/binder.go FindPodVolumes.
+// Checks a pod's PVCs against a node. Bound PVs must match it by node affinity, and unbound PVCs need an available PV
+// or dynamic provisioning. Upstream: volumebinding/binder.go FindPodVolumes.
 
 import type { Node, PersistentVolume, PersistentVolumeClaim, StorageClass } from '../../../api/generated/types.ts';
 import { compareQuantity } from '../../../api/quantity.ts';
@@ -18,9 +18,9 @@ import type { VolumeView } from '../../framework/volumes.ts';
 
 export interface SortedClaims {
   bound: PersistentVolumeClaim[];
-  /** Bound when their pod has a node. */
+  /** Unbound, with WaitForFirstConsumer. */
   delayed: PersistentVolumeClaim[];
-  /** To be bound by the binder, which has not done so. */
+  /** Waiting for the PersistentVolume controller to bind them. */
   immediate: PersistentVolumeClaim[];
 }
 
@@ -34,7 +34,7 @@ export function sortClaims(view: VolumeView, claims: readonly PersistentVolumeCl
   return sorted;
 }
 
-/** What is to be done for the claims that wait, should this node be chosen. */
+/** The static bindings and dynamic provisioning needed on a node. */
 export interface Bindings {
   matched: { claim: PersistentVolumeClaim; volume: PersistentVolume }[];
   provisioned: PersistentVolumeClaim[];
@@ -57,7 +57,7 @@ export function findVolumes(
   }
   const bindings: Bindings = { matched: [], provisioned: [] };
   const excluded = new Set<string>();
-  // the smallest first, so that they leave the large volumes to those that need them
+  // Smallest first, leaving large PVs for the PVCs that need them.
   const bySize = [...delayed].sort((a, b) => compareQuantity(requestedStorage(a), requestedStorage(b)));
   const all = delayed.length > 0 ? view.volumes.list() : [];
   for (const claim of bySize) {

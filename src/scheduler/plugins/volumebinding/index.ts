@@ -1,6 +1,6 @@
-// A pod goes where its volumes are, and volumes that wait for a first consumer are bound, or made, where the pod goes. Upstream: plugins/volumebinding.
+// Filters nodes by volume topology, and binds WaitForFirstConsumer PVCs. Upstream: plugins/volumebinding.
 //
-// Invariants: what was decided counts for the next decision at once (assumed), and is taken back if the pod is not bound; a pod is bound only when all its claims are.
+// Invariants: bindings are assumed at Reserve and reverted at Unreserve. A pod is bound only after all its PVCs.
 
 import type { Node, PersistentVolume, PersistentVolumeClaim, Pod } from '../../../api/generated/types.ts';
 import { hasAnnotation, keyOf, volumeAnnotations } from '../../../client/index.ts';
@@ -17,9 +17,9 @@ export interface VolumeWrites {
 
 /** Upstream's VolumeBindingArgs. */
 export interface VolumeBindingArgs {
-  /** How long a pod waits for its claims once it has a node. Default 600. */
+  /** How long PreBind waits for the PVCs to be bound. Default 600. */
   bindTimeoutSeconds?: number;
-  /** Needs a feature gate that is off. */
+  /** Requires the StorageCapacityScoring feature gate, which is disabled. */
   shape?: readonly unknown[];
 }
 
@@ -94,7 +94,7 @@ export function volumeBinding(options: VolumeBindingOptions): Plugin {
 
 const failed = (why: string): Status => unresolvable(`running PreBind plugin "VolumeBinding": binding volumes: ${why}`);
 
-/** Resolves when the binder has bound every claim, or it is clear that it will not. */
+/** Resolves when all PVCs are bound, or with a failure on deletion or timeout. */
 function allBound(
   { view, clock, args: { bindTimeoutSeconds = 600 } = {} }: VolumeBindingOptions,
   keys: readonly string[],

@@ -1,4 +1,4 @@
-// A claim with the access mode ReadWriteOncePod serves one pod in the whole cluster. Upstream: plugins/volumerestrictions.
+// Restricts a ReadWriteOncePod PVC to one pod in the cluster. Upstream: plugins/volumerestrictions.
 
 import type { Pod } from '../../../api/generated/types.ts';
 import { claimKeysOf, keyOf } from '../../../client/index.ts';
@@ -7,7 +7,7 @@ import { usableClaims, type VolumeView } from '../../framework/volumes.ts';
 
 const stateKey = 'VolumeRestrictions';
 
-/** How often the pod's exclusive claims are in use, kept true in what-ifs. */
+/** Counts other pods' references to the pod's ReadWriteOncePod PVCs. Dry runs update it. */
 class Conflicts {
   readonly claims: ReadonlySet<string>;
   count: number;

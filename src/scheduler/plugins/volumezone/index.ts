@@ -1,4 +1,4 @@
-// A volume that is labelled with a zone or region can be used on nodes of it only. Upstream: plugins/volumezone.
+// Matches a PV's zone and region labels against the node's. Upstream: plugins/volumezone.
 
 import { type Plugin, skip, unresolvable } from '../../framework/types.ts';
 import { usableClaims, type VolumeView } from '../../framework/volumes.ts';
@@ -25,7 +25,7 @@ export function volumeZone(view: VolumeView): Plugin {
         const labels = view.volumes.get(spec.volumeName ?? '')?.metadata.labels ?? {};
         return topologyLabels.flatMap((label) => {
           const value = labels[label];
-          // volumes of several zones separate them with two underscores
+          // Multi-zone volumes separate their zones with two underscores.
           return value === undefined ? [] : [{ label, values: value.split('__') }];
         });
       });
@@ -44,7 +44,7 @@ export function volumeZone(view: VolumeView): Plugin {
   };
 }
 
-/** Old and new name of one label. */
+/** Converts between the beta and GA names of a topology label. */
 function twinOf(label: string): string {
   const kind = label.slice(label.indexOf('/'));
   return `${label.startsWith('topology') ? 'failure-domain.beta.kubernetes.io' : 'topology.kubernetes.io'}${kind}`;

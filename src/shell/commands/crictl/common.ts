@@ -1,10 +1,10 @@
 // Lookup, filters and output formats shared by crictl's subcommands.
 
 import { matches } from '../../../api/cel/regexp.ts';
-import { array, bool, type Flags, int, text } from '../../../kubectl/cli/flags.ts';
+import { array, bool, type Flags, int, text } from '../../../command/flags.ts';
+import { formatTable } from '../../../command/tabwriter.ts';
 import { compileTemplate } from '../../../kubectl/print/go-template.ts';
-import { alignTabs } from '../../../kubectl/print/tabwriter.ts';
-import { toYaml } from '../../../kubectl/print/yaml.ts';
+import { toYaml } from '../../../lib/encoding/yaml.ts';
 import { out } from '../../command.ts';
 import type { NodeContext } from '../node-cli.ts';
 
@@ -90,5 +90,5 @@ export function printList(context: NodeContext, key: string, items: { id: string
   const { flags, run } = context;
   if (flags.string('output') !== 'table') printObjects(context, [{ [key]: items }]);
   else if (flags.bool('quiet')) out(run, items.map(({ id }) => `${id}\n`).join(''));
-  else out(run, alignTabs(rows.map((row) => `${row.join('\t')}\n`).join(''), { minWidth: 20, padding: 3 }));
+  else out(run, formatTable(rows, { minWidth: 20, padding: 3 }));
 }

@@ -1,8 +1,8 @@
 // crictl's subcommands for containers.
 
 import { parseDuration, parseTime } from '../../../api/time.ts';
+import { bool, int, text } from '../../../command/flags.ts';
 import type { ContainerConfig, ContainerStatus, ExecOptions } from '../../../cri/runtime.ts';
-import { bool, int, text } from '../../../kubectl/cli/flags.ts';
 import { out } from '../../command.ts';
 import { Input } from '../../interpreter/streams.ts';
 import { timeAgo } from '../human-units.ts';

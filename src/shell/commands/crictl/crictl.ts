@@ -1,8 +1,8 @@
 // `crictl`: talks to a node's container runtime, without the kubelet or the API server.
 
+import { text } from '../../../command/flags.ts';
 import { readTextFile } from '../../../cri/node-files.ts';
 import { RuntimeError } from '../../../cri/runtime.ts';
-import { text } from '../../../kubectl/cli/flags.ts';
 import { isRuntimeEndpoint, runtimeEndpoint, runtimeValidationError } from '../../../kubelet/service/files.ts';
 import { out } from '../../command.ts';
 import { type NodeContext, nodeCli } from '../node-cli.ts';

@@ -1,7 +1,7 @@
 // crictl's subcommands for images.
 
+import { bool } from '../../../command/flags.ts';
 import type { Image } from '../../../cri/runtime.ts';
-import { bool } from '../../../kubectl/cli/flags.ts';
 import { wrapError } from '../../../lib/errors.ts';
 import { out } from '../../command.ts';
 import { humanSize } from '../human-units.ts';
@@ -15,7 +15,8 @@ async function find({ node, args }: NodeContext): Promise<Image[]> {
   const images = await node.runtime.listImages();
   return Promise.all(
     args.map(async (name) => {
-      const byId = images.filter(({ id }) => id.includes(`sha256:${name.replace('sha256:', '')}`));
+      const prefix = name.replace('sha256:', '');
+      const byId = images.filter(({ id }) => prefix && id.includes(`sha256:${prefix}`));
       const image = byId.length === 1 ? byId[0] : await node.runtime.imageStatus(name);
       if (!image) throw new Error(`no such image ${name}`);
       return image;

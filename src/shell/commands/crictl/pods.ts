@@ -1,7 +1,7 @@
 // crictl's subcommands for pod sandboxes.
 
+import { bool } from '../../../command/flags.ts';
 import type { PodSandboxStatus } from '../../../cri/runtime.ts';
-import { bool } from '../../../kubectl/cli/flags.ts';
 import { out } from '../../command.ts';
 import { timeAgo } from '../human-units.ts';
 import type { NodeCommand, NodeContext } from '../node-cli.ts';

@@ -1,15 +1,18 @@
-// TCP and TLS connections from the page to a server in the cluster, through the API server's proxy.
+// TCP and TLS connections from the page to a server in the cluster.
 
-import { visitorHeader, wrapCookies } from '../../../api/visitor.ts';
+import { visitorHeader, wrapCookies } from '../../../api/endpoints/visitor.ts';
 import { loadModule } from '../../../env/load-module.ts';
 import type { KubectlIo } from '../../../kubectl/io.ts';
 import { toBytes } from '../../../lib/encoding/bytes.ts';
 import { openChannelConnection } from '../../../lib/http/channel-connection.ts';
-import { type Connection, exchangeHttp } from '../../../lib/http/http1-client.ts';
+import { exchangeHttp } from '../../../lib/http/fetch-client.ts';
+import type { Duplex } from '../../../lib/socket.ts';
 import type { ConnectOptions, TlsConnection } from '../../../lib/tls/index.ts';
 
+export type Connect = (signal?: AbortSignal) => Promise<Duplex>;
+
 /** `path` is the proxy path of a Route. If the server refuses the connection, the first read fails. */
-export function connectTo(fetch: KubectlIo['fetch'], path: string, signal?: AbortSignal): Promise<Connection> {
+export function connectTo(fetch: KubectlIo['fetch'], path: string, signal?: AbortSignal): Promise<Duplex> {
   return openChannelConnection((init) =>
     fetch(path, {
       ...init,
@@ -22,7 +25,7 @@ export function connectTo(fetch: KubectlIo['fetch'], path: string, signal?: Abor
 /** `target` is a proxy path or an open connection. */
 export async function connectSecurely(
   fetch: KubectlIo['fetch'],
-  target: string | Connection,
+  target: string | Duplex,
   options: ConnectOptions,
 ): Promise<TlsConnection> {
   const { connectTls } = await loadModule(() => import('../../../lib/tls/index.ts'));
@@ -33,11 +36,10 @@ export async function connectSecurely(
 export type BufferedRequest = RequestInit & { body?: string | Uint8Array<ArrayBuffer> };
 
 /** Like `sendRequest`, but over an open connection, which it then closes. */
-export function sendOver(connection: Connection, url: URL, init: BufferedRequest): Promise<Response> {
+export function sendOver(connection: Duplex, url: URL, init: BufferedRequest): Promise<Response> {
   const { method = 'GET', body = '' } = init;
   const headers = new Headers(init.headers);
   if (!headers.has('host')) headers.set('host', url.host);
-  for (const name of ['connection', 'content-length', 'transfer-encoding']) headers.delete(name);
   return exchangeHttp(
     connection,
     { method, path: url.pathname + url.search, headers, body: toBytes(body) },

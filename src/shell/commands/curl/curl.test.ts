@@ -1,8 +1,9 @@
 import { expect, test } from 'vitest';
-import { unwrap, visitorHeader, wrap } from '../../../api/visitor.ts';
+import { unwrap, visitorHeader, wrap } from '../../../api/endpoints/visitor.ts';
 import { runKubectl } from '../../../kubectl/index.ts';
 import { podsTerminal } from '../../../kubectl/testing/pods-server.ts';
 import { openShell } from '../../index.ts';
+import { runShell } from '../../run-shell.ts';
 
 const service = {
   metadata: { name: 'blog', namespace: 'default' },
@@ -115,4 +116,31 @@ test('through kubectl proxy, curl acts as the user who started the proxy', async
 
 test('curl --version names the TLS library', async () => {
   expect(await (await blog()).run('curl --version | grep -c mbedTLS')).toBe('1\n');
+});
+
+test.each(['curl', 'wget'])('Ctrl-C ends %s during a name lookup', async (program) => {
+  const stop = new AbortController();
+  const { io } = podsTerminal(() => new Promise(() => stop.abort()));
+  expect(await runShell(`${program} blog`, { ...io, signal: stop.signal })).toBe(130);
+});
+
+test.each([
+  ['', 'EOF', 1, ''],
+  ['-t 2', 'EOF', 2, ''],
+  ['-t 0', 'EOF', 3, 'ok'],
+  ['-t x', 'EOF', 1, ''],
+  ['-t 5', 'connection refused', 1, ''],
+  ['-t 5 --retry-connrefused', 'connection refused', 3, 'ok'],
+])('wget %s after "%s" sends %i requests', async (options, message, expected, output) => {
+  let requests = 0;
+  const { io, seen } = podsTerminal(async (path) => {
+    if (!path.includes('/proxy')) return Response.json({ items: path === '/api/v1/services' ? [service] : [] });
+    return ++requests < 3 ? Response.json({ kind: 'Status', message }, { status: 503 }) : new Response('ok');
+  });
+  io.clock.after = (_, callback) => {
+    const timer = setTimeout(callback);
+    return () => clearTimeout(timer);
+  };
+  await runShell(`wget ${options} -qO- 10.96.0.9`, io);
+  expect([requests, seen.out]).toEqual([expected, output]);
 });

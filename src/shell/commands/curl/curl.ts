@@ -1,19 +1,22 @@
-// curl and wget, for cluster URLs and, where egress is available, the internet.
+// curl, for cluster URLs and, where egress is available, the internet.
 
-import { visitorHeader } from '../../../api/visitor.ts';
+import { visitorHeader } from '../../../api/endpoints/visitor.ts';
 import { timeoutSignal } from '../../../env/clock.ts';
 import { loadModule } from '../../../env/load-module.ts';
+import { FileError } from '../../../files/file-system.ts';
+import { waitForControllers } from '../../../kubectl/recent-writes.ts';
 import { chunksOf } from '../../../kubectl/rest/client.ts';
+import { abortable } from '../../../lib/async/abortable.ts';
 import { messageOf } from '../../../lib/errors.ts';
 import { statusText } from '../../../lib/http/status-text.ts';
-import { expandEscapes } from '../../builtins/printf.ts';
-import { type CommandContext, err, out, type ShellCommand, stdoutIsTty } from '../../command.ts';
+import { expandEscapes } from '../../builtins/escapes.ts';
+import { type CommandContext, err, out, type ShellCommand, type ShellIo } from '../../command.ts';
 import { filesIn } from '../../filesystem.ts';
 import { collector } from '../../interpreter/streams.ts';
 import { type BufferedRequest, sendOver } from './connection.ts';
 import { bodyFailure, connectFailure, responseFailure } from './errors.ts';
 import { addCertificateProof, sendHttps } from './https.ts';
-import { type Request, readOptions } from './options.ts';
+import { curlFlags, curlUsage, type Request, readOptions } from './options.ts';
 import { overridden, portOf } from './overrides.ts';
 import { cookiesOf, multipart, redirectOf, sendRequest } from './request.ts';
 import { addProxyCredentials, routeTo } from './routing.ts';
@@ -25,7 +28,7 @@ const methodOf = ({ method, head, form, data, get }: Request): string =>
 async function send(
   request: Request,
   run: CommandContext,
-  signal: AbortSignal | undefined,
+  signal: AbortSignal,
 ): Promise<{ response: Response; url: URL }> {
   const text = /^[a-z]+:\/\//i.test(request.url) ? request.url : `http://${request.url}`;
   if (!URL.canParse(text)) throw new Error('(3) URL rejected: Malformed input to a URL function');
@@ -44,10 +47,13 @@ async function send(
   if (!request.headers.has('accept')) request.headers.set('accept', '*/*');
   // servers answer a person in lines
   if (!request.headers.has('user-agent')) request.headers.set('user-agent', 'curl/8.14.1');
-  const target = overridden(overridden(url, request.connectTo), request.resolve);
   const nodeRouting = run.io.node && (await loadModule(() => import('./node-routing.ts')));
-  const route = (await nodeRouting?.routeFromNode(target, run.io, signal)) ?? (await routeTo(target, host, run.io));
-  if ('problem' in route && !route.container) {
+  const named = overridden(overridden(url, request.connectTo), request.resolve);
+  const io: ShellIo = { ...run.io, fetch: (path, init) => run.io.fetch(path, { signal, ...init }) };
+  const target = nodeRouting ? await abortable(nodeRouting.resolveOnNode(named, io), signal) : named;
+  const findRoute = async () => (await nodeRouting?.routeFromNode(target, io, signal)) ?? routeTo(target, host, io);
+  const route = await abortable(findRoute(), signal);
+  if ('problem' in route) {
     if (route.problem === '404')
       return { response: new Response('404 Not Found\n', { status: 404, statusText: 'Not Found' }), url };
     throw new Error(route.problem);
@@ -63,34 +69,19 @@ async function send(
     ...(body === undefined ? {} : { body }),
     ...(signal ? { signal } : {}),
   };
-  if ('connection' in route) {
-    const { connection, direct, name } = route;
-    try {
-      if (direct) await addCertificateProof(headers, url, request, run);
-      const response = await (url.protocol === 'https:'
-        ? sendHttps(route, url, init, request, run)
-        : sendOver(connection, url, init).catch((error) => Promise.reject(new Error(responseFailure(error, name)))));
-      request.cookies?.keep(response, called);
-      return { response, url };
-    } catch (error) {
-      // These fail if the exchange has taken over the streams, which it then closes itself.
-      void Promise.allSettled([connection.readable.cancel(), connection.writable.abort()]);
-      throw error;
-    }
-  }
-  if ('problem' in route) {
-    const connection = await route.container?.connect(signal).catch(() => undefined);
-    if (!connection) throw new Error('(56) Recv failure: Connection reset by peer');
-    const response = await sendOver(connection, url, init).catch((error) => {
-      throw new Error(responseFailure(error, `${url.hostname} port ${portOf(url)}`));
-    });
+  if ('connect' in route) {
+    if (route.direct) await addCertificateProof(headers, url, request, run);
+    const fail = (error: unknown) => Promise.reject(new Error(responseFailure(error, route.name)));
+    const response = await (url.protocol === 'https:'
+      ? sendHttps(route, url, init, request, run)
+      : sendOver(await route.connect(signal), url, init).catch(fail));
     request.cookies?.keep(response, called);
     return { response, url };
   }
   if ('outside' in route) {
     if (target.host !== url.host)
       throw new Error(
-        `${connectFailure(`${target.hostname} port ${portOf(target)}`)}\n--resolve and --connect-to work only with addresses in the cluster.`,
+        `${connectFailure(`${target.hostname} port ${portOf(target)}`)}\n--resolve, --connect-to and /etc/hosts work only with addresses in the cluster.`,
       );
     if (!run.io.web) throw new Error(`(6) Could not resolve host: ${url.hostname}`);
     return { response: await run.io.web(url.href, init), url };
@@ -141,10 +132,20 @@ async function* bodyOf(response: Response, signal: AbortSignal | undefined) {
 export const curl: ShellCommand = async (args, run) => {
   const timers: (() => void)[] = [];
   let quiet = false;
-  let { signal } = run;
+  // Closes a connection that a failure left open.
+  const finished = new AbortController();
+  let signal = AbortSignal.any([finished.signal, ...(run.signal ? [run.signal] : [])]);
+  let format = '';
+  let begun = 0;
+  /** The variables of --write-out, which is also printed after a failed transfer. */
+  const values = { http_code: '000', size_download: 0, num_redirects: 0, exitcode: 0, errormsg: '' };
   try {
     const request = await readOptions(args, run);
     quiet = request.silent && !request.showErrors;
+    if (request.help) {
+      out(run, curlUsage);
+      return 0;
+    }
     if (!request.url && args.some((arg) => arg === '--version' || arg === '-V')) {
       out(run, 'curl 8.14.1 (compatible; Drydock) mbedTLS\nProtocols: http https\n');
       return 0;
@@ -153,15 +154,24 @@ export const curl: ShellCommand = async (args, run) => {
       err(run, "curl: (2) no URL specified\ncurl: try 'curl --help' or 'curl --manual' for more information\n");
       return 2;
     }
+    await waitForControllers({ ...run.io, signal });
     if (request.seconds > 0) {
       const timer = timeoutSignal(run.io.clock, request.seconds * 1000);
       timers.push(timer.cancel);
-      signal = signal ? AbortSignal.any([signal, timer.signal]) : timer.signal;
+      signal = AbortSignal.any([signal, timer.signal]);
     }
-    const begun = run.io.clock.now();
+    begun = run.io.clock.now();
+    format = request.write ?? '';
+    Object.assign(values, { url: request.url, url_effective: request.url, method: methodOf(request) });
     let { response, url } = await send(request, run, signal);
     let heads = '';
     const tell = () => {
+      Object.assign(values, {
+        http_code: String(response.status),
+        url_effective: url.href,
+        redirect_url: redirectOf(response, url),
+        content_type: response.headers.get('content-type'),
+      });
       const sent = [...request.headers]
         .filter(([name]) => name !== 'authorization' && name !== 'host')
         .map(([name, value]) => `> ${name}: ${value}\n`);
@@ -175,9 +185,8 @@ export const curl: ShellCommand = async (args, run) => {
       if (request.head || request.include || request.headerFile === '-') out(run, head);
     };
     tell();
-    let redirects = 0;
     for (let to = redirectOf(response, url); request.follow && to; to = redirectOf(response, url)) {
-      if (redirects++ === 50) throw new Error('(47) Maximum (50) redirects followed');
+      if (values.num_redirects++ === 50) throw new Error('(47) Maximum (50) redirects followed');
       await response.body?.cancel();
       // what was posted is posted again only where the server insists
       if (response.status < 307) {
@@ -192,82 +201,45 @@ export const curl: ShellCommand = async (args, run) => {
       tell();
     }
     if (request.headerFile && !['-', '/dev/null'].includes(request.headerFile))
-      await filesIn(run.state, run.io.files).write?.(request.headerFile, heads);
+      await filesIn(run.state, run.io.files).write(request.headerFile, heads);
     const jar = (await request.cookies?.file()) ?? '';
     if (request.cookieFile === '-') out(run, jar);
     else if (request.cookieFile)
-      await filesIn(run.state, run.io.files).write?.(request.cookieFile, new TextEncoder().encode(jar));
-    let size = 0;
+      await filesIn(run.state, run.io.files).write(request.cookieFile, new TextEncoder().encode(jar));
     const file = request.remoteName ? (url.pathname.split('/').at(-1) ?? '') : request.output;
     const kept = file === undefined || file === '-' ? undefined : collector();
-    if (request.fail && response.status >= 400) {
-      if (!quiet) err(run, `curl: (22) The requested URL returned error: ${response.status}\n`);
-      return 22;
-    }
+    if (request.fail && response.status >= 400)
+      throw new Error(`(22) The requested URL returned error: ${response.status}`);
     if (!request.head)
       for await (const chunk of bodyOf(response, signal)) {
-        size += chunk.length;
+        values.size_download += chunk.length;
         if (!kept) out(run, chunk);
         else if (file !== '/dev/null') kept.write(chunk);
       }
-    if (kept && file !== '/dev/null') await filesIn(run.state, run.io.files).write?.(file ?? '', kept.bytes());
-    if (request.write) {
-      const values: Record<string, string> = {
-        http_code: String(response.status),
-        response_code: String(response.status),
-        size_download: String(size),
-        url_effective: url.href,
-        num_redirects: String(redirects),
-        redirect_url: redirectOf(response, url) ?? '',
-        content_type: response.headers.get('content-type') ?? '',
-        time_total: ((run.io.clock.now() - begun) / 1000).toFixed(6),
-      };
-      out(run, expandEscapes(request.write.replace(/%\{(\w+)\}/g, (_all, name: string) => values[name] ?? '')).text);
-    }
+    if (kept && file !== '/dev/null') await filesIn(run.state, run.io.files).write(file ?? '', kept.bytes());
     return 0;
   } catch (error) {
     if (run.signal?.aborted) return 130;
-    const late = signal?.aborted || (error instanceof DOMException && error.name === 'TimeoutError');
-    const message = late ? '(28) Operation timed out' : messageOf(error);
+    const late = signal.aborted || (error instanceof DOMException && error.name === 'TimeoutError');
+    const message = late
+      ? '(28) Operation timed out'
+      : `${error instanceof FileError ? '(23) Failure writing output to ' : ''}${messageOf(error)}`;
     if (!quiet || message.includes('\n')) err(run, `curl: ${message}\n`);
-    return Number(/^\((\d+)\)/.exec(message)?.[1] ?? 6);
+    values.errormsg = message.replace(/^\(\d+\) |\n.*/gs, '');
+    values.exitcode = Number(/^\((\d+)\)/.exec(message)?.[1] ?? 6);
+    return values.exitcode;
   } finally {
     for (const cancel of timers) cancel();
+    if (values.exitcode !== 0) finished.abort();
+    if (format && !run.signal?.aborted) {
+      const time_total = ((run.io.clock.now() - begun) / 1000).toFixed(6);
+      const all = new Map(Object.entries({ ...values, response_code: values.http_code, time_total }));
+      out(
+        run,
+        expandEscapes(format).replace(/%\{(\w+)\}/g, (_, name: string) => String(all.get(name) ?? '')),
+      );
+    }
   }
 };
 
-const wgetTlsOptions = new Map([
-  ['--ca-certificate', '--cacert'],
-  ['--certificate', '--cert'],
-  ['--private-key', '--key'],
-]);
-
-/** wget as people use it in exercises: to a file, or with -O - to the screen. */
-export const wget: ShellCommand = async (args, run) => {
-  const rest: string[] = [];
-  let file: string | undefined;
-  let seconds: string | undefined;
-  for (let i = 0; i < args.length; i++) {
-    const arg = args[i]!;
-    const output = /^-q?O(.*)$/.exec(arg);
-    const tlsOption = wgetTlsOptions.get(arg.replace(/=.*/, ''));
-    if (output) file = output[1] || (args[++i] ?? '');
-    else if (arg.startsWith('--output-document')) file = arg.split('=')[1] ?? args[++i] ?? '';
-    else if (/^(-T|--timeout)$/.test(arg)) seconds = args[++i];
-    else if (/^(-T|--timeout=)\d+$/.test(arg)) seconds = arg.replace(/\D/g, '');
-    else if (arg.startsWith('--header'))
-      rest.push('-H', arg.includes('=') ? arg.slice(arg.indexOf('=') + 1) : (args[++i] ?? ''));
-    else if (arg === '--no-check-certificate') rest.unshift('-k');
-    else if (tlsOption) rest.unshift(tlsOption, arg.split('=')[1] ?? args[++i] ?? '');
-    else if (!arg.startsWith('-')) rest.push(arg);
-  }
-  const url = rest.at(-1) ?? '';
-  const name = file ?? (/[^/]\/([^/?]+)$/.exec(url)?.[1] || 'index.html');
-  const code = await curl(
-    ['-sSfL', ...(name === '-' ? [] : ['-o', name]), ...(seconds ? ['-m', seconds] : []), ...rest],
-    run,
-  );
-  if (code === 0 && name !== '-' && stdoutIsTty(run) && !args.some((arg) => /^-q/.test(arg)))
-    err(run, `'${name}' saved\n`);
-  return code;
-};
+curl.tree = { use: 'curl URL', style: 'getopt', flags: curlFlags };

@@ -7,9 +7,9 @@ import { type CommandContext, err } from '../../command.ts';
 import { filesIn } from '../../filesystem.ts';
 import { type BufferedRequest, connectSecurely, sendOver } from './connection.ts';
 import { handshakeFailure, responseFailure } from './errors.ts';
-import type { NodeRoute } from './node-routing.ts';
 import type { Request } from './options.ts';
 import { sendRequest } from './request.ts';
+import type { SocketRoute } from './routing.ts';
 
 async function readPem(file: string, run: CommandContext, failure: string): Promise<string> {
   const content = await filesIn(run.state, run.io.files).read(file);
@@ -47,7 +47,7 @@ const handshakeSummary = ({ version, cipher, alpn, peer }: TlsConnection): strin
 `;
 
 export async function sendHttps(
-  route: { name: string; path: string; tlsPath: string } | NodeRoute,
+  route: { name: string; path: string; tlsPath: string } | SocketRoute,
   url: URL,
   init: BufferedRequest,
   { tls, verbose }: Request,
@@ -57,22 +57,26 @@ export async function sendHttps(
   const ca =
     cacert && !insecure ? await readPem(cacert, run, `(77) error setting certificate file: ${cacert}`) : undefined;
   const keyPair = await readKeyPair(tls, run);
+  const signal = init.signal ?? undefined;
   let connection: TlsConnection;
   try {
-    connection = await connectSecurely(run.io.fetch, 'connection' in route ? route.connection : route.tlsPath, {
+    connection = await connectSecurely(run.io.fetch, 'connect' in route ? await route.connect(signal) : route.tlsPath, {
       now: run.io.clock.now(),
       serverName: url.hostname.replace(/^\[|[\].]$/g, ''),
       verify: insecure ? 'none' : 'full',
       ca,
       keyPair,
-      signal: init.signal ?? undefined,
+      signal,
     });
   } catch (error) {
-    const hasNoCertificate =
-      'path' in route && route.path !== route.tlsPath && /refused|unrecognized name/i.test(messageOf(error));
-    if (!hasNoCertificate) throw new Error(handshakeFailure(error, route.name, url.hostname));
+    const sendPlain =
+      'connect' in route
+        ? route.connectPlain && (async () => sendOver(await route.connectPlain!(signal), url, init))
+        : route.path !== route.tlsPath && (() => sendRequest(run.io.fetch, route.path, url, init));
+    if (!sendPlain || !/^\(7\)|refused|unrecognized name/i.test(messageOf(error)))
+      throw /^\(\d+\)/.test(messageOf(error)) ? error : new Error(handshakeFailure(error, route.name, url.hostname));
     // Upstream's ingress-nginx would present a self-signed default certificate.
-    if (insecure) return sendRequest(run.io.fetch, route.path, url, init);
+    if (insecure) return sendPlain();
     throw new Error(`(60) SSL certificate problem: no Ingress has a certificate for ${url.hostname}`);
   }
   if (verbose) err(run, handshakeSummary(connection));

@@ -1,49 +1,61 @@
 // Routes the requests that curl sends on a node to loopback and node addresses. They need no API server.
 
-import { allNodes } from '../../../cluster/config/config.ts';
 import { advertiseAddress } from '../../../cluster/config/pki.ts';
 import { etcdListener, memberAt, withNodeAddresses } from '../../../cluster/kubeadm/etcd-listener.ts';
 import { connectNode, type NodeClient } from '../../../cluster/node-client.ts';
 import { socketPair } from '../../../cri/hollow/hosted/socket.ts';
+import type { Clock } from '../../../env/clock.ts';
 import { loadModule } from '../../../env/load-module.ts';
 import { messageOf } from '../../../lib/errors.ts';
+import { type FetchTarget, serveFetch } from '../../../lib/http/fetch-server.ts';
 import { textResponse } from '../../../lib/http/http-link.ts';
-import type { Connection } from '../../../lib/http/http1-client.ts';
+import type { Duplex } from '../../../lib/socket.ts';
 import type { AcceptOptions } from '../../../lib/tls/index.ts';
-import { type Answer, answerHttp } from '../../../network/http-server.ts';
 import type { ShellIo } from '../../command.ts';
 import { connectFailure } from './errors.ts';
+import { nodeAt, waitForKubeProxy } from './node-network.ts';
 import { portOf } from './overrides.ts';
-import { isLoopback, type Route } from './routing.ts';
-
-export interface NodeRoute {
-  connection: Connection;
-  name: string;
-  /** Whether the peer is an API server. */
-  direct: boolean;
-}
+import { isLoopback, isNodePort, openedAt, type Route } from './routing.ts';
 
 const ports = { etcd: 2379, kubeletHealth: 10248, kubelet: 10250, proxyHealth: 10256 };
 
 /** A connection to a server that runs beside the guest, and so has no socket in it. */
-async function connectInMemory(handler: Answer, tls?: AcceptOptions): Promise<Connection> {
+async function connectInMemory(clock: Clock, handler: FetchTarget, tls?: AcceptOptions): Promise<Duplex> {
   const [client, server] = socketPair();
   const secured = tls ? (await loadModule(() => import('../../../lib/tls/index.ts'))).acceptTls(server, tls) : server;
   Promise.resolve(secured).then(
-    (connection) => answerHttp(connection, handler),
+    (connection) => serveFetch(clock, connection, handler),
     () => {}, // the client sees the failed handshake
   );
   return client;
 }
 
-async function connectToHealth(node: NodeClient, component: string, paths: RegExp): Promise<Connection | undefined> {
+async function connectToHealth(
+  clock: Clock,
+  node: NodeClient,
+  component: string,
+  paths: RegExp,
+): Promise<Duplex | undefined> {
   const response = await node.fetch(`/health/${component}`);
   const body = await response.text();
   // The console responds with 400 if the component is not running.
   if (response.status === 400) return undefined;
-  return connectInMemory(async (path) =>
+  return connectInMemory(clock, async (path) =>
     paths.test(path) ? new Response(body, response) : textResponse(404, '404 page not found'),
   );
+}
+
+/** Replaces the URL's host by its IPv4 address in the node's /etc/hosts. */
+export async function resolveOnNode(url: URL, io: ShellIo): Promise<URL> {
+  const name = url.hostname;
+  if (/^[\d.]+$/.test(name) || isLoopback(name) || nodeAt(name, io)) return url;
+  const text = new TextDecoder().decode(await io.files.read('/etc/hosts'));
+  for (const line of text.toLowerCase().replace(/#.*/g, '').split('\n')) {
+    const [address = '', ...names] = line.trim().split(/\s+/);
+    if (/^\d+(\.\d+){3}$/.test(address) && names.includes(name))
+      return Object.assign(new URL(url), { hostname: address });
+  }
+  return url;
 }
 
 /** Undefined if the terminal's routing applies, which never sends these addresses to the real network either. */
@@ -51,7 +63,7 @@ export async function routeFromNode(
   url: URL,
   io: ShellIo,
   signal: AbortSignal | undefined,
-): Promise<NodeRoute | Route | undefined> {
+): Promise<Route | undefined> {
   const { cluster, node } = io;
   if (!cluster || !node) return undefined;
   const host = url.hostname.replace(/^\[|\]$/g, '');
@@ -60,11 +72,9 @@ export async function routeFromNode(
   if (host === advertiseAddress.address && port === advertiseAddress.port)
     return { path: url.pathname + url.search, direct: true, name };
   const isLocal = isLoopback(host);
-  if (isLocal ? io.ports?.has(port) : !allNodes(cluster.config).some((each) => [each.name, each.ip].includes(host)))
-    return undefined;
-  const isNodePort = port >= 30_000 && port <= 32_767;
+  if (openedAt(host, port, io) || !(isLocal || nodeAt(host, io))) return undefined;
   // Only the terminal's routing stands in for the default certificate of an Ingress.
-  if (url.protocol === 'https:' && (port === 443 || isNodePort)) return undefined;
+  if (url.protocol === 'https:' && (port === 443 || isNodePort(port))) return undefined;
   if (port === ports.kubelet)
     return {
       problem: `${connectFailure(name)}\nIn Drydock, reach the kubelet's API with: kubectl get --raw /api/v1/nodes/NODE/proxy/pods`,
@@ -74,24 +84,25 @@ export async function routeFromNode(
   const address = !isLocal ? peer.ip : host.startsWith('127.') ? host : '127.0.0.1';
   const controlPlane = cluster.config.kubeadm && memberAt(cluster.config, peer.name, node.name);
   const fetchEtcd = cluster.fetchEtcd?.bind(cluster);
-  const connect = async (): Promise<Connection | undefined> => {
+  const connect = async (): Promise<Duplex | undefined> => {
     if (peer.kind !== 'docker' && peer.unreachable(node.name)) return undefined;
-    if (port === ports.kubeletHealth && isLocal) return connectToHealth(peer, 'kubelet', /^\/healthz(\?|$)/);
-    if (port === ports.proxyHealth) return connectToHealth(peer, 'kube-proxy', /^\/(healthz|livez)(\?|$)/);
+    if (port === ports.kubeletHealth && isLocal) return connectToHealth(io.clock, peer, 'kubelet', /^\/healthz(\?|$)/);
+    if (port === ports.proxyHealth) return connectToHealth(io.clock, peer, 'kube-proxy', /^\/(healthz|livez)(\?|$)/);
     if (port === ports.etcd && controlPlane && fetchEtcd) {
       const { member } = controlPlane;
       if (!cluster.processes().some((each) => each.name === member && each.state === 'running')) return undefined;
       const fetch = withNodeAddresses(cluster.config, (path, init) => fetchEtcd(member, path, init));
       const listener = await etcdListener(peer.files, address, fetch);
-      return listener && connectInMemory(fetch, listener.tls && { ...listener.tls, now: io.clock.now() });
+      return listener && connectInMemory(io.clock, fetch, listener.tls && { ...listener.tls, now: io.clock.now() });
     }
+    if (isNodePort(port) && peer.kind === 'linux') await waitForKubeProxy(peer, io);
     // As in kube-proxy's iptables mode, NodePorts are also open on loopback.
-    return node.dial(isNodePort ? peer.ip : address, port, signal);
+    return node.dial(isNodePort(port) ? peer.ip : address, port, signal);
   };
   try {
     const connection = await connect();
     if (!connection) return { problem: connectFailure(name) };
-    return { connection, name, direct: Boolean(controlPlane) && port === advertiseAddress.port };
+    return { connect: async () => connection, name, direct: Boolean(controlPlane) && port === advertiseAddress.port };
   } catch (error) {
     signal?.throwIfAborted();
     if (port === 80) return undefined; // an Ingress or Gateway may serve it

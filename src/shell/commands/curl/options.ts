@@ -1,6 +1,8 @@
 // curl's command line.
 
-import type { CommandContext } from '../../command.ts';
+import { type FlagSpec, flagList } from '../../../command/flags.ts';
+import { scan } from '../../../command/scan.ts';
+import { type CommandContext, warnIgnored } from '../../command.ts';
 import { filesIn } from '../../filesystem.ts';
 import type { Cookies } from './cookies.ts';
 import { type Override, parseConnectTo, parseResolve } from './overrides.ts';
@@ -16,6 +18,7 @@ export interface Request {
   cookieFile?: string;
   /** Where the body goes; undefined is standard output. */
   output?: string | undefined;
+  help?: boolean;
   remoteName: boolean;
   silent: boolean;
   showErrors: boolean;
@@ -35,47 +38,33 @@ export interface Request {
   tls: { insecure?: boolean; cacert?: string; cert?: string; key?: string };
 }
 
-const valued = 'XHdouwmAebFTEYyzxrcKPQCD';
-const long: Record<string, string> = {
-  request: 'X',
-  header: 'H',
-  data: 'd',
-  'data-raw': 'raw',
-  'data-binary': 'd',
-  'data-urlencode': 'encoded',
-  json: 'j',
-  output: 'o',
-  user: 'u',
-  'write-out': 'w',
-  'max-time': 'm',
-  'connect-timeout': 'm',
-  'user-agent': 'A',
-  cookie: 'b',
-  'cookie-jar': 'c',
-  form: 'F',
-  'upload-file': 'T',
-  range: 'r',
-  referer: 'e',
-  silent: 's',
-  'show-error': 'S',
-  fail: 'f',
-  head: 'I',
-  include: 'i',
-  verbose: 'v',
-  get: 'G',
-  'remote-name': 'O',
-  location: 'L',
-  url: 'U',
-  resolve: 'resolve',
-  'connect-to': 'connect-to',
-  'dump-header': 'D',
-  insecure: 'k',
-  cacert: 'cacert',
-  cert: 'E',
-  key: 'key',
-};
-const ignoredWithValue =
-  /^--(capath|retry|retry-delay|retry-max-time|cert-type|key-type|proxy|noproxy|interface|max-redirs|limit-rate)$/;
+const supported = flagList(`s|silent S|show-error f|fail I|head i|include v|verbose G|get O|remote-name
+  L|location k|insecure X|request= H|header= d|data= data-raw= data-binary= data-urlencode= json= o|output= u|user=
+  w|write-out= m|max-time= connect-timeout= A|user-agent= b|cookie= c|cookie-jar= F|form= T|upload-file= r|range=
+  e|referer= url= resolve= connect-to= D|dump-header= cacert= E|cert= key= h|help`);
+/** These and unknown options are ignored, with a warning. */
+const ignored = flagList(`capath= retry= retry-delay= retry-max-time= cert-type= key-type= x|proxy= noproxy=
+  interface= max-redirs= limit-rate= Y= y= z= K= P= Q= C=`);
+export const curlFlags = [...supported, ...ignored];
+
+export function usage(program: string, specs: FlagSpec[]): string {
+  const lines = specs.map(
+    ({ short, name, bare }) => `  ${short ? `-${short},` : '   '} --${name}${bare ? '' : ' VALUE'}\n`,
+  );
+  return `Usage: ${program} [options...] URL\n\nThis is Drydock's own implementation. It accepts these options:\n${lines.join('')}`;
+}
+export const curlUsage = usage(
+  'curl',
+  supported.filter(({ name }) => name !== 'upload-file'),
+);
+
+/** Options whose absence changes no result: there is no progress meter, buffering, compression, IPv6 or HTTP/2. */
+const harmless =
+  /^-([#N4gV]|-(version|progress-bar|no-progress-meter|no-buffer|compressed|ipv4|globoff|http1\.1|noproxy))$/;
+
+function ignore(flag: string, run: CommandContext): void {
+  if (!harmless.test(flag)) warnIgnored('curl', flag, run);
+}
 
 /** Throws messages that begin with curl's number. */
 export async function readOptions(args: string[], run: CommandContext): Promise<Request> {
@@ -109,18 +98,18 @@ export async function readOptions(args: string[], run: CommandContext): Promise<
     return typeof content === 'string' ? content : new TextDecoder().decode(content);
   };
   let keptCookies: string | undefined;
-  const take = async (letter: string, value: string) => {
-    if (letter === 'X') request.method = value;
-    else if (letter === 'H') {
+  const take = async (option: string, value: string) => {
+    if (option === 'request') request.method = value;
+    else if (option === 'header') {
       const at = value.indexOf(':');
       if (at > 0) request.headers.set(value.slice(0, at).trim(), value.slice(at + 1).trim());
-    } else if (letter === 'd' || letter === 'j') {
+    } else if (option === 'data' || option === 'data-binary' || option === 'json') {
       request.data.push(value.startsWith('@') ? await textOf(value.slice(1)) : value);
-      if (letter === 'j') request.headers.set('content-type', 'application/json');
-    } else if (letter === 'encoded') {
+      if (option === 'json') request.headers.set('content-type', 'application/json');
+    } else if (option === 'data-urlencode') {
       const [, name = '', sign, text = value] = /^([^=]*)(=)(.*)/s.exec(value) ?? /^([^@]*)(@)(.*)/s.exec(value) ?? [];
       request.data.push(`${name && `${name}=`}${encodeURIComponent(sign === '@' ? await textOf(text) : text)}`);
-    } else if (letter === 'F') {
+    } else if (option === 'form') {
       const [, name, sign, text = ''] = /^([^=]*)=([@<]?)(.*)/s.exec(value) ?? [];
       if (name === undefined) throw new Error('(2) option -F: is badly used here');
       const [file = '', type = ''] = text.split(';type=');
@@ -128,58 +117,44 @@ export async function readOptions(args: string[], run: CommandContext): Promise<
       if (sign === '@')
         request.form.append(name, new Blob([(await contentOf(file)).slice()], { type }), file.split('/').at(-1));
       else request.form.append(name, sign ? await textOf(file) : text);
-    } else if (letter === 'b') {
+    } else if (option === 'cookie') {
       if (value.includes('=')) request.headers.set('cookie', value);
       else keptCookies = await textOf(value).catch(() => '');
-    } else if (letter === 'T')
+    } else if (option === 'upload-file')
       throw new Error('(2) option -T is not supported: -X PUT --data-binary @FILE sends a file');
-    else if (letter === 'raw') request.data.push(value);
-    else if (letter === 'c') request.cookieFile = value;
-    else if (letter === 'e') request.headers.set('referer', value);
-    else if (letter === 'r') request.headers.set('range', `bytes=${value}`);
-    else if (letter === 'o') request.output = value;
-    else if (letter === 'u') request.headers.set('authorization', `Basic ${btoa(value)}`);
-    else if (letter === 'w') request.write = value;
-    else if (letter === 'm') request.seconds = Number(value);
-    else if (letter === 'A') request.headers.set('user-agent', value);
-    else if (letter === 'U') request.url = value;
-    else if (letter === 'resolve') request.resolve.unshift(parseResolve(value));
-    else if (letter === 'connect-to') request.connectTo.push(parseConnectTo(value));
-    else if (letter === 'cacert' || letter === 'key') request.tls[letter] = value;
-    else if (letter === 'E') request.tls.cert = value;
-    else if (letter === 'k') request.tls.insecure = true;
-    else if (letter === 'D') request.headerFile = value;
-    else if (letter === 's') request.silent = true;
-    else if (letter === 'S') request.showErrors = true;
-    else if (letter === 'f') request.fail = true;
-    else if (letter === 'I') request.head = true;
-    else if (letter === 'i') request.include = true;
-    else if (letter === 'v') request.verbose = true;
-    else if (letter === 'G') request.get = true;
-    else if (letter === 'L') request.follow = true;
-    else if (letter === 'O') request.remoteName = true;
+    else if (option === 'data-raw') request.data.push(value);
+    else if (option === 'cookie-jar') request.cookieFile = value;
+    else if (option === 'referer') request.headers.set('referer', value);
+    else if (option === 'range') request.headers.set('range', `bytes=${value}`);
+    else if (option === 'output') request.output = value;
+    else if (option === 'user') request.headers.set('authorization', `Basic ${btoa(value)}`);
+    else if (option === 'write-out') request.write = value;
+    else if (option === 'max-time' || option === 'connect-timeout') request.seconds = Number(value);
+    else if (option === 'user-agent') request.headers.set('user-agent', value);
+    else if (option === 'url') request.url = value;
+    else if (option === 'resolve') request.resolve.unshift(parseResolve(value));
+    else if (option === 'connect-to') request.connectTo.push(parseConnectTo(value));
+    else if (option === 'cacert' || option === 'key') request.tls[option] = value;
+    else if (option === 'cert') request.tls.cert = value;
+    else if (option === 'insecure') request.tls.insecure = true;
+    else if (option === 'dump-header') request.headerFile = value;
+    else if (option === 'help') request.help = true;
+    else if (option === 'silent') request.silent = true;
+    else if (option === 'show-error') request.showErrors = true;
+    else if (option === 'fail') request.fail = true;
+    else if (option === 'head') request.head = true;
+    else if (option === 'include') request.include = true;
+    else if (option === 'verbose') request.verbose = true;
+    else if (option === 'get') request.get = true;
+    else if (option === 'location') request.follow = true;
+    else if (option === 'remote-name') request.remoteName = true;
+    else ignore(`${option.length > 1 ? '--' : '-'}${option}`, run);
   };
-  for (let i = 0; i < args.length; i++) {
-    const arg = args[i]!;
-    if (ignoredWithValue.test(arg)) i++;
-    else if (arg.startsWith('--')) {
-      const [name = '', value] = [
-        arg.slice(2).split('=')[0],
-        arg.includes('=') ? arg.slice(arg.indexOf('=') + 1) : undefined,
-      ];
-      const letter = long[name];
-      if (letter)
-        await take(letter, valued.includes(letter) || /[jU]|../.test(letter) ? (value ?? args[++i] ?? '') : '');
-    } else if (arg.startsWith('-') && arg.length > 1) {
-      for (let at = 1; at < arg.length; at++) {
-        const letter = arg[at]!;
-        if (!valued.includes(letter)) await take(letter, '');
-        else {
-          await take(letter, arg.slice(at + 1) || (args[++i] ?? ''));
-          break;
-        }
-      }
-    } else request.url = arg;
+  for (const token of scan(args, curlFlags, { style: 'getopt' })) {
+    if (token.type === 'operand') request.url = token.value;
+    else if (token.type === 'flag') await take(token.spec.name, token.value);
+    else if (token.type === 'error' && token.spec) await take(token.spec.name, '');
+    else if (token.type === 'error') ignore(token.error.flag, run);
   }
   if (keptCookies !== undefined || request.cookieFile)
     request.cookies = new (await import('./cookies.ts')).Cookies(keptCookies);

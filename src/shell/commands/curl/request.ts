@@ -1,6 +1,6 @@
 // Sends one request to a server in the cluster, with the caller's Host header, credentials and cookies.
 
-import { unwrap, visitorHeader, wrap, wrappedHeaders } from '../../../api/visitor.ts';
+import { unwrap, visitorHeader, wrap, wrappedHeaders } from '../../../api/endpoints/visitor.ts';
 import type { KubectlIo } from '../../../kubectl/io.ts';
 
 /** `path`: that of the API server's proxy, which leads to `url`. */

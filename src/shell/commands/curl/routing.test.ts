@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import type { Service } from '../../../api/generated/types.ts';
 import { createKubeconfig } from '../../../kubectl/kubeconfig.ts';
 import { sitesOf } from '../../../ui/preview/sites.ts';
-import { publishedHosts } from './published-hosts.ts';
+import { listerOf, publishedHosts } from './published-hosts.ts';
 import { routeTo } from './routing.ts';
 
 const named = (name: string, namespace = 'shop') => ({ metadata: { name, namespace } });
@@ -32,6 +32,7 @@ const lists: Record<string, object[]> = {
 const io = {
   fetch: async (path: string) => Response.json({ items: lists[path.replace(/.*\//, '')] }),
   config: createKubeconfig(),
+  clock: { now: () => 0, after: () => () => {} },
 };
 
 test.each([
@@ -63,7 +64,7 @@ test('on localhost, the Host header selects the proxy', async () => {
 });
 
 test('the preview offers the hosts that are served', async () => {
-  expect(sitesOf([], [], await publishedHosts(io, services)).map(({ label }) => label)).toEqual([
+  expect(sitesOf([], [], await publishedHosts(listerOf(io), services)).map(({ label }) => label)).toEqual([
     'api.shop.test (Knative)',
     'v2-api.shop.test (Knative)',
     'mapped.test (Knative)',

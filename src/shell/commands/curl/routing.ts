@@ -1,18 +1,34 @@
-// Routes a URL to the API server, a Service, a node port, a pod, an Ingress, a Gateway, Knative, a forwarded port or
-// the internet. Targets in the cluster are reached through the API server's proxy.
+// Routes a URL to the API server, a Service, a node port, a pod, an Ingress, an add-on's host, a forwarded port or
+// the internet. Workloads are reached through a Linux node's network or, without one, through the API server's proxy.
 
-import { isEmulatedNode } from '../../../api/emulated-node.ts';
+import { afterTlsPort } from '../../../api/endpoints/visitor.ts';
 import type { EndpointSlice, Ingress, Node, Pod, Service } from '../../../api/generated/types.ts';
-import { afterTlsPort } from '../../../api/visitor.ts';
-import type { KubectlIo, LocalPort } from '../../../kubectl/io.ts';
+import { isEmulatedNode } from '../../../api/helpers/emulated-node.ts';
+import type { LocalPort } from '../../../kubectl/io.ts';
 import { wildcardDnsAddress } from '../../../lib/wildcard-dns.ts';
+import { hostPublishers, ingressController } from '../../addons/registry.ts';
+import type { ShellIo } from '../../command.ts';
+import type { Connect } from './connection.ts';
 import { connectFailure } from './errors.ts';
+import { Lookups } from './lookups.ts';
+import { dialFrom, nodeAt, nodesOf, waitForKubeProxy } from './node-network.ts';
 import { portOf } from './overrides.ts';
-import { findHost, isKnativeIngress, list, publishedHosts } from './published-hosts.ts';
+import { findHost, type List, listerOf, publishedHosts } from './published-hosts.ts';
 
-export type RoutingContext = Pick<KubectlIo, 'fetch' | 'config' | 'ports'>;
+export type RoutingContext = Pick<ShellIo, 'fetch' | 'config' | 'ports' | 'clock' | 'cluster' | 'node' | 'watchedList'>;
+
+export interface SocketRoute {
+  /** Rejects with curl's error. */
+  connect: Connect;
+  /** For https: a port that serves the same without TLS. */
+  connectPlain?: Connect | undefined;
+  name: string;
+  /** Whether the peer is an API server. */
+  direct?: boolean;
+}
 
 export type Route =
+  | SocketRoute
   /** A path of the API server; `direct`: it is the API server that was asked; `proxied`: through `kubectl proxy`, which adds these credentials. */
   | {
       path: string;
@@ -23,8 +39,7 @@ export type Route =
       tlsPath?: string;
     }
   | { outside: true }
-  /** `container` is for clients that can use a raw connection instead of the API server's proxy. */
-  | { problem: string; container?: Extract<LocalPort, { kind: 'container' }> };
+  | { problem: string };
 
 /** `kubectl proxy` acts as the user who started it, unless the request has such a header itself. */
 export function addProxyCredentials(headers: Headers, credentials: Record<string, string> = {}): void {
@@ -32,6 +47,20 @@ export function addProxyCredentials(headers: Headers, credentials: Record<string
 }
 
 export const isLoopback = (host: string): boolean => /^(localhost\.?|127\.\d+\.\d+\.\d+|::1|0\.0\.0\.0)$/.test(host);
+
+export const isNodePort = (port: number): boolean => port >= 30_000 && port <= 32_767;
+
+/** What `kubectl port-forward`, `kubectl proxy` or `docker run -p` holds open at an address. */
+export function openedAt(host: string, port: number, io: RoutingContext): LocalPort | undefined {
+  const opened = io.ports?.get(port);
+  if (isLoopback(host)) return opened;
+  const node = nodeAt(host, io);
+  const addresses = (node && opened?.kind === 'pod' && opened.addresses) || [];
+  return addresses.some((each) => ['0.0.0.0', '::', node?.ip].includes(each)) ? opened : undefined;
+}
+
+const isReady = ({ status }: Node) =>
+  status?.conditions?.some((each) => each.type === 'Ready' && each.status === 'True');
 
 const refused = (host: string, port: number): Route => ({ problem: connectFailure(`${host} port ${port}`) });
 
@@ -48,7 +77,7 @@ const isOwnNode = (node: Node) => isEmulatedNode(node) || node.status?.nodeInfo?
 
 const fits = (wanted: string, host: string) => wanted === host || wanted === host.replace(/^[^.]+/, '*');
 
-const controllerLabels = { 'app.kubernetes.io/name': 'ingress-nginx', 'app.kubernetes.io/component': 'controller' };
+const controllerLabels = { 'app.kubernetes.io/name': ingressController, 'app.kubernetes.io/component': 'controller' };
 const isController = (labels: Record<string, string> = {}) =>
   Object.entries(controllerLabels).every(([key, value]) => labels[key] === value);
 /** An Ingress has its address as soon as nginx routes it, which may be before the pod's first probe. */
@@ -82,10 +111,9 @@ function backend(ingresses: readonly Ingress[], host: string, path: string) {
 }
 
 /** The terminal is outside: under the policy Local a node hears it only if it has an endpoint itself. */
-async function droppedAt(node: Node, { metadata }: Service, io: RoutingContext): Promise<Route | undefined> {
+async function droppedAt(node: Node, { metadata }: Service, list: List): Promise<Route | undefined> {
   const selector = encodeURIComponent(`kubernetes.io/service-name=${metadata.name}`);
   const slices = await list<EndpointSlice>(
-    io,
     `/apis/discovery.k8s.io/v1/namespaces/${metadata.namespace}/endpointslices?labelSelector=${selector}`,
   );
   const ready = slices.flatMap(({ endpoints }) => endpoints ?? []).filter((each) => each.conditions?.ready !== false);
@@ -110,17 +138,19 @@ export async function routeTo(url: URL, host: string, io: RoutingContext): Promi
   if (servers.includes(url.host) || /^(kubernetes(\.default(\.svc(\.cluster\.local)?)?)?|kube-apiserver)$/.test(name))
     return api;
   const local = isLoopback(address);
-  const opened = local ? io.ports?.get(port) : undefined;
-  if (opened?.kind === 'container')
-    return {
-      problem: `${connectFailure(api.name)}\nA port of docker run is reachable only with curl and wget, over plain HTTP.`,
-      ...(!scheme && { container: opened }),
-    };
+  const opened = openedAt(address, port, io);
+  if (opened?.kind === 'container') {
+    const reset = () => Promise.reject(new Error('(56) Recv failure: Connection reset by peer'));
+    return { name: api.name, connect: (signal) => opened.connect(signal).catch(reset) };
+  }
   if (opened?.kind === 'api') return { ...api, proxied: opened.credentials ?? {} };
+  const linux = nodesOf(io).filter(({ kind }) => kind === 'linux');
+  const lookups = io.cluster && linux.length > 0 ? new Lookups(io, io.cluster) : undefined;
+  const list = lookups?.list ?? listerOf(io);
   const [services, nodes, ingresses] = await Promise.all([
-    opened ? [] : list<Service>(io, '/api/v1/services'),
-    opened && !scheme ? [] : list<Node>(io, '/api/v1/nodes'),
-    opened ? [] : list<Ingress>(io, '/apis/networking.k8s.io/v1/ingresses'),
+    opened ? [] : list<Service>('/api/v1/services'),
+    opened && !scheme ? [] : list<Node>('/api/v1/nodes'),
+    opened ? [] : list<Ingress>('/apis/networking.k8s.io/v1/ingresses'),
   ]);
   const isOwnCluster = nodes.some(isOwnNode);
   const proxy = (
@@ -142,15 +172,39 @@ export async function routeTo(url: URL, host: string, io: RoutingContext): Promi
   const node = nodes.find(
     ({ metadata, status }) => metadata.name === name || status?.addresses?.some((each) => each.address === address),
   );
-  const onNode = local || node !== undefined;
+  const machine = nodeAt(address, io);
+  const onNode = local || node !== undefined || machine !== undefined;
   const inSandbox = nodes.some(isEmulatedNode);
+  /** The Linux node that makes the connection: the one that curl runs on, else the target's own, else a healthy one. */
+  const entryFor = (target?: string) => {
+    if (io.node?.kind === 'linux') return io.node;
+    if (target) return linux.find((each) => each.name === target);
+    const reachable = linux.filter((each) => !each.unreachable());
+    const ready = nodes.filter(isReady).map(({ metadata }) => metadata.name);
+    return reachable.find((each) => ready.includes(each.name)) ?? reachable[0];
+  };
+  /** Without `ip`, connects to the node that the URL names, or for localhost to any node. */
+  const throughNode = async (ip?: string): Promise<Route | undefined> => {
+    const entry = entryFor(ip ? undefined : machine?.name);
+    if (!entry) return undefined;
+    await waitForKubeProxy(entry, io);
+    return { name: api.name, connect: dialFrom(entry, ip ?? (machine ?? entry).ip, port, api.name) };
+  };
+  const toPod = ({ metadata, spec, status }: Pod, to: number, tlsPort = to): Route => {
+    const entry = entryFor(spec?.nodeName);
+    const ip = status?.podIP;
+    if (!entry || !ip) return proxy('pods', metadata.namespace ?? 'default', metadata.name, to, tlsPort);
+    const dial = (at: number) => dialFrom(entry, ip, at, api.name);
+    const connectPlain = scheme && to !== tlsPort ? dial(to) : undefined;
+    return { name: api.name, connect: dial(scheme ? tlsPort : to), connectPlain };
+  };
   const toController = async (): Promise<Route> => {
-    const selector = encodeURIComponent('app.kubernetes.io/name=ingress-nginx');
-    const all = await list<Pod>(io, `/api/v1/pods?labelSelector=${selector}`);
-    const { metadata } = all.find((pod) => isController(pod.metadata.labels) && runs(pod)) ?? {};
-    return metadata
-      ? proxy('pods', metadata.namespace ?? 'default', metadata.name, scheme ? afterTlsPort : 80, 443)
-      : refused(name, port);
+    // The page watches only the whole list.
+    const selector = lookups ? '' : `?labelSelector=app.kubernetes.io%2Fname%3D${ingressController}`;
+    const pod = (await list<Pod>(`/api/v1/pods${selector}`)).find(
+      (each) => isController(each.metadata.labels) && runs(each),
+    );
+    return pod ? toPod(pod, scheme ? afterTlsPort : 80, 443) : refused(name, port);
   };
   const toService = async (at: string): Promise<Route | undefined> => {
     for (const service of services) {
@@ -161,10 +215,12 @@ export async function routeTo(url: URL, host: string, io: RoutingContext): Promi
       const found = spec?.ports?.find((each) => (own && each.port === port) || (onNode && each.nodePort === port));
       if (!found) continue;
       if (metadata.name === 'kubernetes' && namespace === 'default') return api;
-      const dropped = node && spec?.externalTrafficPolicy === 'Local' && (await droppedAt(node, service, io));
+      const dropped = node && spec?.externalTrafficPolicy === 'Local' && (await droppedAt(node, service, list));
       if (dropped) return dropped;
       if (inSandbox && isController(spec?.selector) && found.port === 443 && scheme) return toController();
-      return proxy('services', namespace, metadata.name, found.name ?? found.port);
+      const ip = /^[\d.]+$/.test(at) ? at : spec?.clusterIP;
+      const route = await throughNode(own && found.port === port ? ip : undefined);
+      return route ?? proxy('services', namespace, metadata.name, found.name ?? found.port);
     }
     return undefined;
   };
@@ -180,12 +236,13 @@ export async function routeTo(url: URL, host: string, io: RoutingContext): Promi
   // As with kind's port mappings, localhost leads to whichever proxy serves the Host header.
   const virtualHost = local ? host.toLowerCase().replace(/:\d+$/, '') : name;
   const isIngressHost = answering.some((each) => each.spec?.rules?.some((rule) => fits(rule.host ?? '', virtualHost)));
-  if (isOwnCluster && !(isIngressHost && isWebPort) && (local || !(isIp || node))) {
-    const published = findHost(await publishedHosts(io, services), virtualHost, port);
+  if (isOwnCluster && !(isIngressHost && isWebPort) && (local || !(isIp || onNode))) {
+    const published = findHost(await publishedHosts(list, services), virtualHost, port);
     if (published && !published.listener && !local)
       return withoutAddress(name, published.source.kind, published.source);
-    const knative = local && wildcardDnsAddress(virtualHost) ? services.find(isKnativeIngress) : undefined;
-    const at = published?.listener?.address ?? knative?.spec?.clusterIP;
+    const isDefaultProxy = (service: Service) => hostPublishers.some((each) => each.isDefault && each.isProxy(service));
+    const fallback = local && wildcardDnsAddress(virtualHost) ? services.find(isDefaultProxy) : undefined;
+    const at = published?.listener?.address ?? fallback?.spec?.clusterIP;
     if (at) return (await toService(at)) ?? refused(name, port);
   }
   if (isWebPort && (atIngress || named || (onNode && answering.length > 0))) {
@@ -200,13 +257,15 @@ export async function routeTo(url: URL, host: string, io: RoutingContext): Promi
   }
   const [shut] = naming;
   if (shut && !named) return withoutAddress(name, 'Ingress', shut.metadata);
-  if (onNode) return refused(name, port);
+  // A hostPort, or a Service that the lists lack because the API server is down.
+  if (onNode) return ((machine || isNodePort(port)) && (await throughNode())) || refused(name, port);
   if (isIp) {
-    const pod = (await list<Pod>(io, '/api/v1/pods')).find(
+    const pod = (await list<Pod>('/api/v1/pods')).find(
       (each) => each.status?.podIP === address && !each.spec.hostNetwork,
     );
-    if (pod) return proxy('pods', pod.metadata.namespace ?? 'default', pod.metadata.name, port);
-    if (/^(10\.|172\.(1[6-9]|2\d|3[01])\.|192\.168\.)/.test(address)) return refused(name, port);
+    if (pod) return toPod(pod, port);
+    if (/^(10\.|172\.(1[6-9]|2\d|3[01])\.|192\.168\.)/.test(address))
+      return (lookups?.hasFailed && (await throughNode(address))) || refused(name, port);
   }
   const [first, namespace] = name.split('.');
   const inside = services.some(

@@ -1,12 +1,13 @@
 // docker build: collects the build context and sends it to the engine.
 
+import { array, bool, text } from '../../../command/flags.ts';
 import { directoryEntry, type Entry, fileEntry, maxLayerSize, packEntries } from '../../../cri/v86/build/file-tree.ts';
 import { baseName, ignoreMatcher } from '../../../cri/v86/build/patterns.ts';
 import type { ArchiveFormat, BuildOptions } from '../../../cri/v86/engine/api.ts';
-import { array, bool, text } from '../../../kubectl/cli/flags.ts';
+import { absolute } from '../../../files/path.ts';
+import { type DirectoryEntry, ignoreMissing } from '../../../files/shell-files.ts';
 import { collect, concat, formatMegabytes, streamOf, toBytes } from '../../../lib/encoding/bytes.ts';
 import { decodeText } from '../../../lib/encoding/text.ts';
-import { absolute, isDirectory, pathOf } from '../../filesystem.ts';
 import { assignments, type Context, type DockerCommand, newName, readFile, relay, writeArchive } from './client.ts';
 
 const maxContextFiles = 10_000;
@@ -28,24 +29,26 @@ async function readFirst({ io }: Context, paths: string[]) {
   return undefined;
 }
 
-/** The editor's files have no mode, so scripts and programs count as executable. */
-const guessMode = (data: Uint8Array) =>
-  /^(#!|\x7fELF)/.test(String.fromCharCode(...data.subarray(0, 4))) ? 0o755 : 0o644;
+/** Earlier releases had no modes outside nodes, and made scripts and programs executable. */
+function modeOf({ io }: Context, { name, mode }: DirectoryEntry, data: Uint8Array): number {
+  if (io.node || mode !== 0o644 || !/^(#!|\x7fELF)/.test(String.fromCharCode(...data.subarray(0, 4)))) return mode;
+  io.stderr(`WARNING: ${name} is not executable and gets mode 755. Docker would keep 644: run chmod +x on it.\n`);
+  return 0o755;
+}
 
-async function listFiles(
-  { io, shell }: Context,
-  root: string,
-): Promise<{ path: string; type?: string; mode?: number }[] | undefined> {
-  if (io.node) return (await io.node.files.stat(root))?.type === 'directory' ? io.node.files.list(root, 64) : undefined;
-  if (!(await isDirectory(root, shell.state, shell.io.files))) return undefined;
-  const directories = [...shell.state.machine.folders].map((path) => ({ path, type: 'directory' }));
-  return [...directories, ...(await shell.io.files.list()).map((name) => ({ path: pathOf(name) }))];
+async function readEntry(context: Context, prefix: string, entry: DirectoryEntry): Promise<Entry> {
+  const { name, type, mode } = entry;
+  if (type === 'directory') return directoryEntry(name, { mode });
+  if (type === 'symlink')
+    return { header: { name, type, mode, size: 0, linkname: await context.io.files.readlink(prefix + name) } };
+  const data = await readFile(context, prefix + name);
+  return fileEntry(name, data, modeOf(context, entry, data));
 }
 
 async function readContext(context: Context, directory: string, dockerfile = ''): Promise<Entry[]> {
   const root = absolute(directory, context.shell.state.folder);
   const prefix = root.replace(/\/?$/, '/');
-  const files = await listFiles(context, root);
+  const files = await context.io.files.readdir(root, { recursive: true }).catch(ignoreMissing);
   if (!files) throw new Error(`unable to prepare context: path "${directory}" not found`);
   const ignoreFile = await readFirst(context, [
     ...(dockerfile ? [`${dockerfile}.dockerignore`] : []),
@@ -53,15 +56,14 @@ async function readContext(context: Context, directory: string, dockerfile = '')
     `${prefix}.dockerignore`,
   ]);
   const isIgnored = ignoreMatcher(ignoreFile?.text.split('\n') ?? []);
-  const included = files.filter(({ path }) => path.startsWith(prefix) && !isIgnored(path.slice(prefix.length)));
+  const included = files.filter(({ name }) => !isIgnored(name));
   const entries: Entry[] = [];
   let size = 0;
-  for (const { path, type, mode } of included.sort((a, b) => (a.path < b.path ? -1 : 1))) {
+  for (const file of included) {
     context.io.signal?.throwIfAborted();
-    const name = path.slice(prefix.length);
-    const data = type === 'directory' ? undefined : await readFile(context, path);
-    entries.push(data ? fileEntry(name, data, mode ?? guessMode(data)) : directoryEntry(name, { mode: mode ?? 0o755 }));
-    size += data?.length ?? 0;
+    const entry = await readEntry(context, prefix, file);
+    entries.push(entry);
+    size += entry.header.size;
     if (size > maxLayerSize || included.length > maxContextFiles)
       throw new Error(
         `the build context exceeds ${formatMegabytes(maxLayerSize)} or ${maxContextFiles} files: exclude some in .dockerignore`,
@@ -139,7 +141,7 @@ export const build: DockerCommand = {
     if (code !== 0) return code;
     const id = new TextDecoder().decode(concat(parts));
     if (podman || options.quiet) io.stdout(`${podman ? id.replace('sha256:', '') : id}\n`);
-    if (flags.changed('iidfile')) await io.files.write?.(flags.string('iidfile'), id);
+    if (flags.changed('iidfile')) await io.files.write(flags.string('iidfile'), id);
     return 0;
   },
 };

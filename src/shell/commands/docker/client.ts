@@ -1,7 +1,9 @@
 // The connection to the container engine of a Linux node, and the context in which subcommands run.
 
 import { connectNode, type NodeClient } from '../../../cluster/node-client.ts';
-import type { Duplex, Process } from '../../../cri/runtime.ts';
+import type { Flags } from '../../../command/flags.ts';
+import type { CommandNode } from '../../../command/tree.ts';
+import type { Process } from '../../../cri/runtime.ts';
 import {
   type EngineCalls,
   type EngineProcesses,
@@ -13,11 +15,10 @@ import { writeChunks } from '../../../cri/v86/engine/task.ts';
 import { checkArchiveSize } from '../../../cri/v86/images/image-archive.ts';
 import { decodeValue, encodeValue } from '../../../cri/wire/calls.ts';
 import { chunksOf, pipe, remoteProcess } from '../../../cri/wire/processes.ts';
-import type { Command } from '../../../kubectl/cli/command.ts';
-import type { Flags } from '../../../kubectl/cli/flags.ts';
 import { onAbort } from '../../../lib/async/on-abort.ts';
 import { concat, toBytes } from '../../../lib/encoding/bytes.ts';
 import { messageOf } from '../../../lib/errors.ts';
+import type { Duplex } from '../../../lib/socket.ts';
 import { type CommandContext, type ShellIo, stdoutIsTty } from '../../command.ts';
 
 export interface Context {
@@ -29,12 +30,10 @@ export interface Context {
   podman: boolean;
 }
 
-export interface DockerCommand extends Omit<Command, 'run' | 'commands'> {
+export interface DockerCommand extends CommandNode {
   commands?: DockerCommand[];
   /** The least and the most arguments. Default: none. */
   arity?: [number, number?];
-  /** Everything after the first argument belongs to the container. */
-  passesArguments?: true;
   action?(context: Context): Promise<number | undefined>;
 }
 
@@ -193,7 +192,6 @@ export async function writeArchive(
   const toStdout = ['', '-'].includes(path);
   if (toStdout && stdoutIsTty(shell))
     throw new Error('cowardly refusing to save to a terminal. Use the -o flag or redirect');
-  if (!toStdout && !io.files.write) throw new Error(`open ${path}: read-only file system`);
   const parts: Uint8Array[] = [];
   let size = 0;
   const stdout = (data: Uint8Array) => {
@@ -202,6 +200,6 @@ export async function writeArchive(
     parts.push(data);
   };
   const code = await relay(io, await start(), { stdin, stdout });
-  if (code === 0) await (toStdout ? io.stdout(concat(parts)) : io.files.write?.(path, concat(parts)));
+  if (code === 0) await (toStdout ? io.stdout(concat(parts)) : io.files.write(path, concat(parts)));
   return code;
 }

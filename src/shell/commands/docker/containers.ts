@@ -1,8 +1,8 @@
 // The subcommands that list, observe, stop and remove containers.
 
 import { RE2JS } from 're2js';
+import { bool, int, text } from '../../../command/flags.ts';
 import { type ContainerRecord, fullName } from '../../../cri/v86/engine/api.ts';
-import { bool, int, text } from '../../../kubectl/cli/flags.ts';
 import { type Context, type DockerCommand, forEach, relay, writeArchive } from './client.ts';
 import { displayId, filtered, filterFlag, hasLabel, listFlags, printRows, timeSince, truncated } from './format.ts';
 

@@ -6,6 +6,7 @@ import { defaultClusterConfig } from '../../../cluster/config/config.ts';
 import { connectNode } from '../../../cluster/node-client.ts';
 import { skipIf } from '../../../lib/testing/skip.ts';
 import { noImage } from '../../../machine/testing/image.ts';
+import { nodeFileSystem } from '../ssh/node-file-system.ts';
 
 skipIf(noImage).describe('docker', { timeout: 300_000 }, () => {
   let cluster: AddonCluster;
@@ -21,6 +22,21 @@ skipIf(noImage).describe('docker', { timeout: 300_000 }, () => {
     cluster = await startAddonCluster({ addons: [], nodes: 'linux', config });
   }, 400_000);
   afterAll(() => cluster?.stop());
+
+  test('an empty or path-like name matches neither the only container nor the only image', async () => {
+    await ok('docker run -d --name only busybox sleep 600');
+    const list = 'docker ps -q; docker images -q';
+    const before = await ok(list);
+    expect(await cluster.complete('docker stop ')).toEqual(['only']);
+    expect(await cluster.complete('podman run --rm bu')).toEqual(['busybox:latest']);
+    for (const verb of ['rm', 'stop', 'kill', 'rmi'])
+      for (const name of ['', "''", '.', '..', '/', '%', "'?'", "'#'", 'sha256:']) {
+        expect(await failure(`docker ${verb} ${name}`)).toMatch(/No such|invalid reference|requires/);
+        if (verb.startsWith('rm')) await cluster.sh(`docker ${verb} -f ${name}`);
+      }
+    expect(await ok(list)).toBe(before);
+    await ok('docker rm -f only; docker rmi busybox');
+  });
 
   test('the changes of RUN become a layer, deletions included', async () => {
     cluster.files.set('app/start.sh', '#!/bin/sh\nid -un; find . | sort | xargs; cat greeting hard; stat -c %a /tmp\n');
@@ -53,6 +69,27 @@ CMD ["./start.sh"]`,
     const id = await ok('docker images -q app');
     expect((await ok(build)).match(/CACHED/g)).toHaveLength(7);
     expect(await ok('docker images -q app')).toBe(id);
+  });
+
+  test('COPY keeps modes, symbolic links and empty directories', async () => {
+    await ok('mkdir -p tree/empty; echo x > tree/key; chmod 600 tree/key; ln -s key tree/link');
+    await ok('docker build -t tree -f - tree', 'FROM busybox\nCOPY . /t');
+    expect(await ok('docker run --rm tree stat -c %A /t/empty /t/key /t/link')).toBe(
+      'drwxr-xr-x\n-rw-------\nlrwxrwxrwx\n',
+    );
+  });
+
+  test("a Linux node's links and attributes work through the shell's file system", async () => {
+    const files = nodeFileSystem(connectNode(cluster.cluster, 'node-1'));
+    await files.write('d/a', 'x');
+    await files.rename('d/a', 'd/b');
+    await files.link('d/b', 'd/c');
+    await files.symlink('c', 'd/l');
+    await files.chmod('d/b', 0o600);
+    await files.utimes('d/b', 1e12);
+    expect(await files.stat('d/l')).toMatchObject({ type: 'file', mode: 0o600, mtime: 1e12 });
+    await expect(files.symlink('c', 'd/l')).rejects.toMatchObject({ code: 'EEXIST' });
+    await ok('ssh node-1 test -L d/l -a ! -L d/c -a d/l -ef d/c');
   });
 
   test('pods on every node get the newest build of a tag', async () => {

@@ -1,10 +1,8 @@
 // `docker` and `podman`: finds the subcommand, parses its flags and reports errors.
 
-import { descend, firstWord } from '../../../kubectl/cli/command.ts';
-import { bool, Flags } from '../../../kubectl/cli/flags.ts';
-import { messageOf } from '../../../lib/errors.ts';
+import { findCall } from '../../../command/call.ts';
 import type { CommandContext, ShellIo } from '../../command.ts';
-import { helpText } from '../cluster-cli.ts';
+import { clientCommand } from '../cluster-cli.ts';
 import { build } from './build.ts';
 import { type DockerCommand, EngineClient, errorText } from './client.ts';
 import { exportFiles, kill, logs, port, ps, rm, stop, wait } from './containers.ts';
@@ -15,8 +13,6 @@ import { builders, implementation, info, prune, version } from './system.ts';
 import { rejectUnsupported } from './unsupported.ts';
 
 type Program = 'docker' | 'podman';
-
-const help = bool('help', 'Help for this command', { short: 'h' });
 
 const renamed = (command: DockerCommand, name: string, ...aliases: string[]): DockerCommand => ({
   ...command,
@@ -70,63 +66,40 @@ function commandTree(program: Program): DockerCommand {
   };
 }
 
-/** Inserts "--" before the first argument. The last of several short flags may take a value, as in `-dp 80:80`. */
-function endFlagsAtArgument(words: string[], flags: Flags): string[] {
-  const lastOfCluster = (word: string) =>
-    /^-\w+$/.test(word) && [...word.slice(1, -1)].every((letter) => flags.byShort(letter)?.bare)
-      ? `-${word.at(-1)}`
-      : word;
-  const at = firstWord(words.map(lastOfCluster), flags.specs());
-  return at < 0 ? words : words.toSpliced(at, 0, '--');
-}
+const withoutPodmanFlags = ({ flags, commands, ...command }: DockerCommand): DockerCommand => ({
+  ...command,
+  ...(flags && { flags: flags.filter(({ usage }) => !usage.endsWith('(podman)')) }),
+  ...(commands && { commands: commands.map(withoutPodmanFlags) }),
+});
 
-async function dispatch(program: Program, words: string[], io: ShellIo, shell: CommandContext) {
-  const podman = program === 'podman';
-  const found = descend(commandTree(program), words, () => []);
-  const command: DockerCommand = found.command;
-  const path = found.path.join(' ');
+async function dispatch(root: DockerCommand, words: string[], io: ShellIo, shell: CommandContext) {
+  const { command, flags, path, operand, parse, help } = findCall(root, words);
   const usage = (message: string) => new Error(`${message}\n\nRun '${path} --help' for more information`);
-  const [unknown] = command.commands ? found.args : [];
-  if (unknown && !unknown.startsWith('-')) {
-    rejectUnsupported(path, unknown);
-    throw usage(`unknown command: ${path} ${unknown}`);
+  // An operand after an unknown flag may be its value.
+  if (command.commands && operand && !words[words.indexOf(operand) - 1]?.startsWith('-')) {
+    rejectUnsupported(path, operand);
+    throw usage(`unknown command: ${path} ${operand}`);
   }
-
-  const specs = command.flags?.filter((spec) => podman || !spec.usage.endsWith('(podman)'));
-  const flags = new Flags([...(specs ?? []), help]);
-  let args: string[];
-  try {
-    ({ args } = flags.parse(command.passesArguments ? endFlagsAtArgument(found.args, flags) : found.args));
-  } catch (error) {
-    const [, long, short] = /^unknown (?:flag: (\S+)|shorthand flag: '(.)')/.exec(messageOf(error)) ?? [];
-    rejectUnsupported(path, long ?? `-${short}`);
-    throw usage(messageOf(error));
-  }
-  if (flags.bool('help') || !command.action) {
-    io.stdout(helpText({ ...command, ...(specs && { flags: specs }) }, found.path, [help]));
-    return 0;
-  }
+  const { args } = parse((flag) => rejectUnsupported(path, flag), usage);
+  if (flags.bool('help') || !command.action) return void io.stdout(help());
   const [least, most = Infinity] = command.arity ?? [0, 0];
   if (args.length > most || (args.length < least && !flags.bool('all'))) {
     const [bound, count] = args.length > most ? ['at most ', most] : ['at least ', least];
     throw usage(`'${path}' requires ${least === most ? '' : bound}${count} argument${count === 1 ? '' : 's'}`);
   }
-  return command.action({ engine: new EngineClient(io), io, shell, flags, args, podman });
+  return command.action({ engine: new EngineClient(io), io, shell, flags, args, podman: root.use === 'podman' });
 }
 
-export async function runDocker(
-  program: Program,
-  words: string[],
-  io: ShellIo,
-  shell: CommandContext,
-): Promise<number> {
-  const [first = '', ...rest] = words;
-  const line = first === 'help' ? [...rest, '--help'] : ['-v', '--version'].includes(first) ? ['version'] : words;
-  try {
-    return (await dispatch(program, line, io, shell)) ?? 0;
-  } catch (error) {
-    if (io.signal?.aborted) return 130;
-    io.stderr(errorText(error, program === 'podman'));
-    return program === 'podman' ? 125 : 1;
-  }
-}
+const containerCli = (root: DockerCommand) =>
+  clientCommand(root, async (words, io, shell) => {
+    try {
+      return (await dispatch(root, /^(-v|--version)$/.test(words[0] ?? '') ? ['version'] : words, io, shell)) ?? 0;
+    } catch (error) {
+      if (io.signal?.aborted) return 130;
+      io.stderr(errorText(error, root.use === 'podman'));
+      return root.use === 'podman' ? 125 : 1;
+    }
+  });
+
+export const docker = containerCli(withoutPodmanFlags(commandTree('docker')));
+export const podman = containerCli(commandTree('podman'));

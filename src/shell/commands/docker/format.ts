@@ -1,10 +1,10 @@
 // Tables, --format and --filter, and Docker's way of writing sizes and durations.
 
+import { array, bool, text } from '../../../command/flags.ts';
+import { alignTabs } from '../../../command/tabwriter.ts';
 import { shortId } from '../../../cri/v86/engine/api.ts';
 import type { Json } from '../../../env/env.ts';
-import { array, bool, text } from '../../../kubectl/cli/flags.ts';
 import { compileTemplate } from '../../../kubectl/print/go-template.ts';
-import { alignTabs } from '../../../kubectl/print/tabwriter.ts';
 import { fn } from '../../../lib/go-template/function.ts';
 import { jsonOf } from '../../../lib/go-template/value.ts';
 import { timeAgo } from '../human-units.ts';

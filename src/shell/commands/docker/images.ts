@@ -1,8 +1,8 @@
 // The subcommands that list, name, transfer and remove images.
 
+import { bool, text } from '../../../command/flags.ts';
 import { globMatcher } from '../../../cri/v86/build/patterns.ts';
 import { familiarName, fullName, type ImageRecord, shortId } from '../../../cri/v86/engine/api.ts';
-import { bool, text } from '../../../kubectl/cli/flags.ts';
 import { streamOf } from '../../../lib/encoding/bytes.ts';
 import { humanSize } from '../human-units.ts';
 import { checkPlatform, platformFlag } from './build.ts';

@@ -1,7 +1,7 @@
 // docker inspect, with those fields of the Engine API that have a meaning here.
 
+import { text } from '../../../command/flags.ts';
 import type { ContainerRecord, ImageRecord, PublishedPort } from '../../../cri/v86/engine/api.ts';
-import { text } from '../../../kubectl/cli/flags.ts';
 import { type Context, type DockerCommand, displayName, forEach, getImage } from './client.ts';
 import { commandOf, openPorts } from './containers.ts';
 import { formatter } from './format.ts';

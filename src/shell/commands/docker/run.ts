@@ -1,5 +1,6 @@
 // The subcommands that start processes: create, run, start, restart and exec.
 
+import { array, bool, text } from '../../../command/flags.ts';
 import {
   type ContainerOptions,
   type ContainerRecord,
@@ -7,7 +8,6 @@ import {
   fullName,
   type PublishedPort,
 } from '../../../cri/v86/engine/api.ts';
-import { array, bool, text } from '../../../kubectl/cli/flags.ts';
 import type { LocalPort } from '../../../kubectl/io.ts';
 import { decodeText } from '../../../lib/encoding/text.ts';
 import { checkPlatform, platformFlag } from './build.ts';

@@ -1,6 +1,6 @@
 // The subcommands about the engine as a whole: version, info, builders and pruning.
 
-import { bool } from '../../../kubectl/cli/flags.ts';
+import { bool } from '../../../command/flags.ts';
 import { onAbort } from '../../../lib/async/on-abort.ts';
 import { humanSize } from '../human-units.ts';
 import type { Context, DockerCommand } from './client.ts';

@@ -1,5 +1,7 @@
 // The subcommands and flags of Docker and Podman that are missing here, with reasons and alternatives.
 
+import { manualUrl } from '../../../lib/manual.ts';
+
 const reasons: Record<string, string> = {
   'push login logout search manifest --push':
     'this page cannot log in or write to a registry. Pods on every Linux node can already use the images that you build or tag; "save" exports one',
@@ -16,5 +18,8 @@ const reasons: Record<string, string> = {
 
 export function rejectUnsupported(path: string, word: string): void {
   const reason = Object.entries(reasons).find(([words]) => words.split(' ').includes(word))?.[1];
-  if (reason) throw new Error(`"${path} ${word}" is not supported here: ${reason}.`);
+  if (reason)
+    throw new Error(
+      `"${path} ${word}" is not supported here: ${reason}. See ${manualUrl('building-images.md#commands')}`,
+    );
 }

@@ -1,13 +1,13 @@
 // hey: an HTTP load generator for URLs in the cluster, with the flags and report of github.com/rakyll/hey.
 
-import { abortable } from '../../../addons/http/connection.ts';
-import { sendPaced } from '../../../addons/http/load.ts';
+import { goSyntax, UsageError } from '../../../command/go-flags.ts';
 import type { Clock } from '../../../env/clock.ts';
+import { abortable } from '../../../lib/async/abortable.ts';
 import { messageOf } from '../../../lib/errors.ts';
-import { UsageError } from '../../../lib/go-flags.ts';
+import { sendPaced } from '../../../lib/http/load.ts';
 import { type CommandContext, err, out, type ShellCommand } from '../../command.ts';
 import { readOperand } from '../operands.ts';
-import { type Options, parseOptions, usage } from './options.ts';
+import { heyFlags, type Options, parseOptions, usage } from './options.ts';
 import { Report } from './report.ts';
 import { Requester } from './requester.ts';
 import { Targets } from './targets.ts';
@@ -59,3 +59,4 @@ async function runWorker(requester: Requester, report: Report, options: Options,
   });
   requester.close();
 }
+hey.tree = { use: 'hey URL', flags: heyFlags, ...goSyntax };

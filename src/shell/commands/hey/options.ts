@@ -1,10 +1,11 @@
 // hey's command line.
 
-import { HttpHeaders } from '../../../addons/http/message.ts';
 import { parseDuration } from '../../../api/time.ts';
+import { flagList } from '../../../command/flags.ts';
+import { parseGoFlags, parseNumber, UsageError } from '../../../command/go-flags.ts';
 import { base64OfBytes } from '../../../lib/encoding/base64.ts';
 import { toBytes } from '../../../lib/encoding/bytes.ts';
-import { parseGoFlags, parseNumber, UsageError } from '../../../lib/go-flags.ts';
+import { HttpHeaders } from '../../../lib/http/message.ts';
 
 const maxWorkers = 1000;
 
@@ -34,8 +35,8 @@ Options:
   -disable-redirects    Do not follow redirects.
 `;
 
-const switches = ['h2', 'disable-compression', 'disable-keepalive', 'disable-redirects'];
-const valued = 'n c q z t o m H h host A T U a d D x cpus'.split(' ');
+export const heyFlags = flagList(`h2 disable-compression disable-keepalive disable-redirects
+  n= c= q= z= t= o= m= H= h= host= A= T= U= a= d= D= x= cpus=`);
 
 function headersOf({ text, all, isOn }: ReturnType<typeof parseGoFlags>): HttpHeaders {
   const malformed = (input: string) => new UsageError(`could not parse the provided input; input = ${input}`);
@@ -75,7 +76,7 @@ export type Options = ReturnType<typeof parseOptions>;
 
 /** Times are in milliseconds, and 0 means no limit. Throws UsageError. */
 export function parseOptions(args: readonly string[]) {
-  const flags = parseGoFlags(args, switches, valued);
+  const flags = parseGoFlags(args, heyFlags);
   const { text, number, isOn } = flags;
   const requests = number('n', '200');
   const workers = number('c', '50');

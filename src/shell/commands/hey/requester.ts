@@ -1,11 +1,11 @@
 // One of hey's workers: sends a request at a time over its own connection, and times the phases.
 
-import { discard, forEachChunk, isStream } from '../../../addons/http/body.ts';
-import { HttpClient, ResetError } from '../../../addons/http/client.ts';
-import { HttpHeaders, type HttpResponse } from '../../../addons/http/message.ts';
-import type { Duplex } from '../../../cri/runtime.ts';
 import { type Clock, timeoutSignal } from '../../../env/clock.ts';
 import { messageOf } from '../../../lib/errors.ts';
+import { discard, forEachChunk, isStream } from '../../../lib/http/body.ts';
+import { HttpClient, ResetError } from '../../../lib/http/client.ts';
+import { HttpHeaders, type HttpResponse } from '../../../lib/http/message.ts';
+import type { Duplex } from '../../../lib/socket.ts';
 import type { Options } from './options.ts';
 import type { Result } from './report.ts';
 import type { Targets } from './targets.ts';

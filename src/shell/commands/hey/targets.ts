@@ -1,26 +1,23 @@
-// Connects hey to URLs in the cluster, by curl's routes. A connection is one stream through the API server's proxy, so
-// further requests on it cost no API request.
+// Connects hey to URLs in the cluster, by curl's routes.
 
-import type { Duplex } from '../../../cri/runtime.ts';
 import type { KubectlIo } from '../../../kubectl/io.ts';
+import { messageOf } from '../../../lib/errors.ts';
 import { channelStreamType } from '../../../lib/http/channel-stream.ts';
-import { connectSecurely, connectTo } from '../curl/connection.ts';
-import { routeTo } from '../curl/routing.ts';
-
-type Connect = (signal: AbortSignal | undefined) => Promise<Duplex>;
+import { type Connect, connectSecurely, connectTo } from '../curl/connection.ts';
+import { type RoutingContext, routeTo } from '../curl/routing.ts';
 
 /** A route may name a pod, which can be replaced during a run. */
 const routeLifetime = 5000;
 const maxOrigins = 100;
 
 export class Targets {
-  readonly #io: KubectlIo;
+  readonly #io: RoutingContext;
   readonly #url: URL;
   readonly #host: string | undefined;
   readonly #routes = new Map<string, { expires: number; connect: Promise<Connect> }>();
 
   /** `host` overrides the Host header of `url`. */
-  constructor(io: KubectlIo, url: URL, host: string | undefined) {
+  constructor(io: RoutingContext, url: URL, host: string | undefined) {
     this.#io = io;
     this.#url = url;
     this.#host = host;
@@ -44,16 +41,24 @@ export class Targets {
     if ('problem' in route) throw new Error(route.problem.replace(/^\(\d+\) /, ''));
     if ('outside' in route || route.direct)
       throw new Error(`cannot send load to ${url.host}: this terminal's hey reaches only workloads in the cluster`);
-    const { path, tlsPath } = route;
     const fetch: KubectlIo['fetch'] = async (...request) => {
       const response = await io.fetch(...request);
       if (!response.ok || response.headers.get('content-type') === channelStreamType) return response;
       await response.body?.cancel();
       throw new Error('this API server cannot proxy TCP connections: run hey outside the page');
     };
-    if (!tlsPath) return (signal) => connectTo(fetch, path, signal);
+    const dialError = (error: unknown) => {
+      const cause = messageOf(error).startsWith('(28)') ? 'i/o timeout' : 'connect: connection refused';
+      return Promise.reject(new Error(`dial tcp ${route.name.replace(' port ', ':')}: ${cause}`));
+    };
+    const connect: Connect = (signal) =>
+      'connect' in route
+        ? route.connect(signal).catch(dialError)
+        : connectTo(fetch, route.tlsPath ?? route.path, signal);
+    if ('connect' in route ? url.protocol !== 'https:' : !route.tlsPath) return connect;
     const serverName = host.replace(/:\d+$/, '');
     // hey never verifies certificates.
-    return (signal) => connectSecurely(fetch, tlsPath, { now: io.clock.now(), serverName, verify: 'none', signal });
+    return async (signal) =>
+      connectSecurely(fetch, await connect(signal), { now: io.clock.now(), serverName, verify: 'none', signal });
   }
 }

@@ -1,20 +1,18 @@
 // The jq command. jq (evaluate.ts) cannot access the shell's files, so they are passed as input and arguments.
 
+import { flagList } from '../../../command/flags.ts';
+import { scan } from '../../../command/scan.ts';
 import type { Json } from '../../../env/env.ts';
 import { err, out, type ShellCommand } from '../../command.ts';
 import { filesIn } from '../../filesystem.ts';
 import { runJq } from './worker-client.ts';
 
-/** Options that take values, and how many. */
-const values: Readonly<Record<string, number>> = {
-  '--arg': 2,
-  '--argjson': 2,
-  '--slurpfile': 2,
-  '--rawfile': 2,
-  '--indent': 1,
-  '--library-path': 1,
-  '-L': 1,
-};
+/** Other options are passed on for jq to judge. */
+const specs = [
+  ...flagList('arg= argjson= slurpfile= rawfile=').map((spec) => ({ ...spec, valueCount: 2 })),
+  ...flagList(`indent= L|library-path= args jsonargs f|from-file n|null-input j|join-output r|raw-output raw-output0
+    c|compact-output s|slurp R|raw-input S|sort-keys e|exit-status tab`),
+];
 
 interface Line {
   flags: string[][];
@@ -28,31 +26,33 @@ interface Line {
 
 function read(args: readonly string[]): Line {
   const line: Line = { flags: [], words: [], positional: [], fromFile: false };
-  let positional: 'text' | 'json' | undefined;
-  let ended = false;
-  for (let i = 0; i < args.length; i++) {
-    const arg = args[i] ?? '';
-    if (ended || !/^-./.test(arg)) {
-      if (positional && line.words.length > 0) line.positional.push({ text: arg, json: positional === 'json' });
-      else line.words.push(arg);
-    } else if (arg === '--') ended = true;
-    else if (arg === '--args') positional = 'text';
-    else if (arg === '--jsonargs') positional = 'json';
-    else if (arg === '--from-file') line.fromFile = true;
-    else if (/^-[a-zA-Z]*f[a-zA-Z]*$/.test(arg)) {
-      line.fromFile = true;
-      if (arg !== '-f') line.flags.push([arg.replace('f', '')]);
-    } else {
-      const count = values[arg] ?? 0;
-      line.flags.push(args.slice(i, i + 1 + count));
-      i += count;
+  let mode = '';
+  for (const token of scan(args, specs, { style: 'getopt' })) {
+    if (token.type === 'operand') {
+      if (mode && line.words.length > 0) line.positional.push({ text: token.value, json: mode === 'jsonargs' });
+      else line.words.push(token.value);
+    } else if (token.type === 'error') line.flags.push(token.spec ? args.slice(token.at) : [token.error.flag]);
+    else if (token.type === 'flag') {
+      const { name, short, bare, valueCount } = token.spec;
+      if (name.endsWith('args')) mode = name;
+      else if (name === 'from-file') line.fromFile = true;
+      else if (valueCount) line.flags.push(args.slice(token.at, token.at + 1 + valueCount));
+      else line.flags.push([short ? `-${short}` : `--${name}`, ...(bare ? [] : [token.value])]);
     }
   }
   return line;
 }
 
-const has = (flags: readonly string[][], short: string, long: string) =>
-  flags.some(([flag = '']) => flag === long || (/^-[a-zA-Z]+$/.test(flag) && flag.includes(short)));
+const has = (flags: readonly string[][], ...names: string[]) => flags.some(([flag = '']) => names.includes(flag));
+
+const rawFlags = ['-r', '-j', '--raw-output0'];
+
+/** Converts JSON output to raw output. The library trims what jq prints, which would change raw strings. */
+const toRaw = (json: string, end: string) =>
+  json
+    .split(/\n(?![\s\]}])/)
+    .map((value) => (value.startsWith('"') ? JSON.parse(value) : value) + end)
+    .join('');
 
 export const jq: ShellCommand = async (args, run) => {
   const { flags, words, positional, fromFile } = read(args);
@@ -93,21 +93,37 @@ export const jq: ShellCommand = async (args, run) => {
       }
     filter = `{positional: ${JSON.stringify(list)}, named: $ARGS.named} as $ARGS | (${filter}\n)`;
   }
+  if (/(?<![.\w$])env\b|\$ENV\b/.test(filter))
+    filter = `${JSON.stringify(run.state.environment())} as $ENV | def env: $ENV;\n${filter}`;
   const texts: string[] = [];
   for (const name of names) {
     const text = await open(name);
-    if (text === undefined) return missing(name);
+    if (text === undefined) return missing(`file ${name}`);
     texts.push(text);
   }
   // it looks at no input unless it is told to: the keyboard is left alone
-  const asks = !has(flags, 'n', '--null-input') || /\binputs?\b/.test(filter);
+  const asks = !has(flags, '-n') || /\binputs?\b/.test(filter);
   if (names.length === 0 && asks) texts.push(new TextDecoder().decode(await run.input.bytes()));
 
-  const own = flags.filter(([flag]) => flag !== '--slurpfile' && flag !== '--rawfile').flat();
-  const answer = await runJq({ input: texts.join('\n'), filter, flags: [...own, ...given] }, run.signal);
+  // With these options, strings stay quoted or values cannot be told apart.
+  const convertsOutput =
+    has(flags, ...rawFlags) && !flags.some((flag) => /^(-a|--ascii-output|--seq|--indent,0)$/.test(flag.join()));
+  const own = flags
+    .filter((flag) => !has([flag], '--slurpfile', '--rawfile', ...(convertsOutput ? rawFlags : [])))
+    .flat();
+  const answer = await runJq(
+    { input: texts.join(has(flags, '-R') ? '' : '\n'), filter, flags: [...own, ...given] },
+    run.signal,
+  );
   if (!answer) return 130;
-  const joined = has(flags, 'j', '--join-output') || flags.some(([flag]) => flag === '--raw-output0');
-  if (answer.stdout) out(run, joined ? answer.stdout : `${answer.stdout}\n`);
-  if (answer.stderr) err(run, `${answer.stderr.replaceAll('/dev/stdin', '<stdin>').trimEnd()}\n`);
+  const end = has(flags, '-j', '--raw-output0') ? '' : '\n';
+  if (answer.stdout)
+    out(run, convertsOutput ? toRaw(answer.stdout, has(flags, '--raw-output0') ? '\0' : end) : answer.stdout + end);
+  if (answer.stderr)
+    err(
+      run,
+      `${answer.stderr.replaceAll('/dev/stdin', () => (names.length === 1 ? names[0]! : '<stdin>')).trimEnd()}\n`,
+    );
   return answer.exitCode;
 };
+jq.tree = { use: 'jq FILTER FILE...', style: 'getopt', flags: specs };

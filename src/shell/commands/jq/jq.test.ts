@@ -1,8 +1,9 @@
 import { beforeEach, expect, test } from 'vitest';
+import { TextFiles } from '../../../files/testing/text-files.ts';
 import { createKubeconfig } from '../../../kubectl/index.ts';
 import { openShell } from '../../index.ts';
 
-const files = new Map<string, string>();
+const files = new TextFiles();
 let shell: Awaited<ReturnType<typeof openShell>>['shell'];
 
 beforeEach(async () => {
@@ -19,7 +20,7 @@ async function run(line: string): Promise<{ stdout: string; stderr: string; code
   const text = (data: string | Uint8Array) => (typeof data === 'string' ? data : new TextDecoder().decode(data));
   const code = await shell.run(line, {
     fetch: () => Promise.reject(new Error('no cluster')),
-    files: { read: async (name) => files.get(name), list: async () => [...files.keys()] },
+    files: files.io,
     config: createKubeconfig(),
     clock: { now: Date.now, after: () => () => {} },
     stdout: (data) => {
@@ -53,7 +54,7 @@ test.each([
 
 test.each([
   [`echo '{' | jq .`, 5, /^jq: parse error: /],
-  [`jq .a nope.json`, 2, /^jq: error: Could not open nope\.json: No such file or directory\n$/],
+  [`jq .a nope.json`, 2, /^jq: error: Could not open file nope\.json: No such file or directory\n$/],
   [`echo 1 | jq '.a['`, 3, /syntax error/],
   [`echo 1 | jq .a`, 5, /^jq: error \(at <stdin>:\d+\): Cannot index number with .*"a".*\n$/],
   [`echo null | jq -e .`, 1, /^$/],

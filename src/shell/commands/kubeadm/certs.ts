@@ -1,7 +1,6 @@
 // `kubeadm certs`: reads and renews the certificates in a control-plane node's files.
 
 import { shortHumanDuration } from '../../../api/time.ts';
-import { toYaml } from '../../../api/yaml-text.ts';
 import {
   authorityNames,
   embeddedPair,
@@ -11,14 +10,15 @@ import {
 } from '../../../cluster/kubeadm/files/certificates.ts';
 import { kubernetesDir, pkiDir } from '../../../cluster/kubeadm/files/layout.ts';
 import { parseKubeconfig } from '../../../cluster/kubeadm/flags/kubeconfig.ts';
+import { text } from '../../../command/flags.ts';
+import { alignTabs } from '../../../command/tabwriter.ts';
 import { type KeyPairPem, openAuthority } from '../../../controllers/certificates/authority.ts';
 import { proofOf } from '../../../controllers/certificates/client-proof.ts';
 import { withCrypto } from '../../../env/crypto.ts';
 import type { Command, CommandContext } from '../../../kubectl/cli/command.ts';
-import { text } from '../../../kubectl/cli/flags.ts';
-import { alignTabs } from '../../../kubectl/print/tabwriter.ts';
 import { textOfBase64 } from '../../../lib/encoding/base64.ts';
-import { messageOf } from '../../../lib/errors.ts';
+import { toYaml } from '../../../lib/encoding/yaml.ts';
+import { wrapError } from '../../../lib/errors.ts';
 import { requireNode } from './host.ts';
 
 const flags = [text('cert-dir', 'The directory of the certificates', { default: pkiDir })];
@@ -94,9 +94,7 @@ export async function loadAuthority(context: CommandContext, certificate: string
   if (!ca) throw new Error(`failed to load the CA: ${name}.crt does not exist`);
   const key = await ca.readKey();
   if (key === undefined) return undefined;
-  await proofOf(ca.pem, key).catch((error) => {
-    throw new Error(`failed to load ${name}.key: ${messageOf(error)}`);
-  });
+  await proofOf(ca.pem, key).catch(wrapError(`failed to load ${name}.key`));
   return withCrypto(() => openAuthority(context.kube.io.clock.now(), { certificate: ca.pem, key }));
 }
 

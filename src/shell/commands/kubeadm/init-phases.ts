@@ -1,12 +1,12 @@
 // The phases of `kubeadm init` that repair a control-plane node by regenerating its certificates and manifests.
 
-import { parseIp } from '../../../api/ip.ts';
+import { parseIp } from '../../../api/util/ip.ts';
 import { controlPlaneNodes } from '../../../cluster/config/config.ts';
 import { issuedFiles, managedCertificates } from '../../../cluster/kubeadm/files/certificates.ts';
 import { type ControlPlaneNode, manifestsDir } from '../../../cluster/kubeadm/files/layout.ts';
 import { manifestFiles } from '../../../cluster/kubeadm/files/manifests.ts';
+import { type Flags, strings, text } from '../../../command/flags.ts';
 import type { Command, CommandContext } from '../../../kubectl/cli/command.ts';
-import { type Flags, strings, text } from '../../../kubectl/cli/flags.ts';
 import { displayName, loadAuthority } from './certs.ts';
 import { requireNode, requirePreset } from './host.ts';
 

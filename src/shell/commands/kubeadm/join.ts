@@ -1,16 +1,17 @@
 // `kubeadm join`: verifies the cluster, gives the kubelet a bootstrap token, and waits until it has registered.
 
 import type { Node } from '../../../api/generated/types.ts';
+import { apiPath } from '../../../api/paths.ts';
 import { controlPlaneNodes } from '../../../cluster/config/config.ts';
 import { advertiseAddress } from '../../../cluster/config/pki.ts';
 import { kubeconfigText } from '../../../cluster/kubeadm/files/certificates.ts';
 import { kubernetesDir } from '../../../cluster/kubeadm/files/layout.ts';
 import { dialError, parseUrl } from '../../../cluster/kubeadm/flags/checks.ts';
 import type { NodeClient } from '../../../cluster/node-client.ts';
+import { bool, strings, text } from '../../../command/flags.ts';
 import { sleep } from '../../../env/clock.ts';
 import type { Command, CommandContext } from '../../../kubectl/cli/command.ts';
 import { isNotFound } from '../../../kubectl/cli/errors.ts';
-import { bool, strings, text } from '../../../kubectl/cli/flags.ts';
 import type { Kube } from '../../../kubectl/kube.ts';
 import { ApiClient } from '../../../kubectl/rest/client.ts';
 import { caFile, kubeconfigFile, kubeletConfigFiles } from '../../../kubelet/service/files.ts';
@@ -77,7 +78,7 @@ async function checkEndpoint({ io }: Kube, node: NodeClient, endpoint: string): 
 async function startKubelet(kube: Kube, node: NodeClient, client: ApiClient, credentials: Record<string, string>) {
   const getNode = () =>
     client
-      .json<Node>(`/api/v1/nodes/${node.name}`)
+      .json<Node>(apiPath`/api/v1/nodes/${node.name}`)
       .catch((error) => (isNotFound(error) ? undefined : Promise.reject(error)));
   if ((await getNode())?.status?.conditions?.some(({ type, status }) => type === 'Ready' && status === 'True'))
     throw new Error(

@@ -1,12 +1,11 @@
 // `kubeadm`: its command tree, and the commands that need neither a node nor the cluster.
 
 import { componentImages, kubernetesVersion } from '../../../cluster/kubeadm/files/layout.ts';
+import { int, text } from '../../../command/flags.ts';
 import type { Command } from '../../../kubectl/cli/command.ts';
-import { int, text } from '../../../kubectl/cli/flags.ts';
 import { clientVersion } from '../../../kubectl/commands/version.ts';
-import type { KubectlIo } from '../../../kubectl/io.ts';
-import { toYaml } from '../../../kubectl/print/yaml.ts';
-import { type CommandTree, runCommandTree } from '../command-tree.ts';
+import { toYaml } from '../../../lib/encoding/yaml.ts';
+import { type CommandTree, treeCommand } from '../command-tree.ts';
 import { certs } from './certs.ts';
 import { init } from './init-phases.ts';
 import { join } from './join.ts';
@@ -44,7 +43,10 @@ const tree: CommandTree = {
   root: {
     use: 'kubeadm',
     short: "Join and reset nodes, and manage tokens and certificates. This is Drydock's own implementation of kubeadm",
-    flags: [text('kubeconfig', 'The kubeconfig file to use'), int('v', 'Log verbosity (no effect)', { short: 'v' })],
+    globalFlags: [
+      text('kubeconfig', 'The kubeconfig file to use'),
+      int('v', 'Log verbosity (no effect)', { short: 'v' }),
+    ],
     commands: [
       certs,
       {
@@ -60,6 +62,7 @@ const tree: CommandTree = {
       version,
     ],
   },
+  manual: 'kubeadm.md#the-kubeadm-command',
   errorPrefix: 'error',
   unsupported: [
     [
@@ -85,4 +88,4 @@ const tree: CommandTree = {
   ],
 };
 
-export const runKubeadm = (words: string[], io: KubectlIo): Promise<number> => runCommandTree(tree, words, io);
+export const kubeadm = treeCommand(tree);

@@ -1,11 +1,11 @@
 // `kubeadm reset`: stops the kubelet and its containers, and deletes the node's Kubernetes files. The Node object stays.
 
 import type { Pod } from '../../../api/generated/types.ts';
-import { parseYaml } from '../../../api/yaml-text.ts';
+import { parseYaml } from '../../../api/serializer/yaml-text.ts';
 import { kubernetesDir, manifestsDir, pkiDir } from '../../../cluster/kubeadm/files/layout.ts';
 import type { NodeClient } from '../../../cluster/node-client.ts';
+import { bool } from '../../../command/flags.ts';
 import type { Command } from '../../../kubectl/cli/command.ts';
-import { bool } from '../../../kubectl/cli/flags.ts';
 import type { Kube } from '../../../kubectl/kube.ts';
 import { linesOf } from '../../../kubectl/rest/client.ts';
 import { clientCertificateFile, kubeletConfigFiles } from '../../../kubelet/service/files.ts';

@@ -3,15 +3,15 @@
 import type { Secret } from '../../../api/generated/types.ts';
 import { formatTime, shortHumanDuration } from '../../../api/time.ts';
 import { nodeTokenGroup } from '../../../cluster/kubeadm/files/objects.ts';
+import { bool, duration, strings, text } from '../../../command/flags.ts';
+import { alignTabs } from '../../../command/tabwriter.ts';
 import { pick } from '../../../env/random.ts';
 import { systemRandom } from '../../../env/system-random.ts';
 import type { Command } from '../../../kubectl/cli/command.ts';
 import { isReason } from '../../../kubectl/cli/errors.ts';
-import { bool, duration, strings, text } from '../../../kubectl/cli/flags.ts';
-import { alignTabs } from '../../../kubectl/print/tabwriter.ts';
-import { toYaml } from '../../../kubectl/print/yaml.ts';
 import { textOfBase64 } from '../../../lib/encoding/base64.ts';
-import { messageOf } from '../../../lib/errors.ts';
+import { toYaml } from '../../../lib/encoding/yaml.ts';
+import { wrapError } from '../../../lib/errors.ts';
 import { parseToken, readClusterInfo, tokenPattern } from './discovery.ts';
 import { requirePreset } from './host.ts';
 
@@ -122,9 +122,9 @@ const remove: Command = {
     for (const arg of args) {
       const id = /^([a-z0-9]{6})(\.[a-z0-9]{16})?$/.exec(arg)?.[1];
       if (!id) throw new Error(`given token didn't match pattern ${forms}`);
-      await kube.client.json(`${secrets}/bootstrap-token-${id}`, { method: 'DELETE' }).catch((error) => {
-        throw new Error(`failed to delete bootstrap token "${id}": ${messageOf(error)}`);
-      });
+      await kube.client
+        .json(`${secrets}/bootstrap-token-${id}`, { method: 'DELETE' })
+        .catch(wrapError(`failed to delete bootstrap token "${id}"`));
       kube.out(`bootstrap token "${id}" deleted\n`);
     }
     return 0;

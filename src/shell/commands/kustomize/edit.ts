@@ -1,11 +1,13 @@
 // `kustomize create` and `kustomize edit`, which write the kustomization of the working directory and keep its comments.
 
 import { Document, isMap, isSeq, type YAMLSeq } from 'yaml';
-import { parseAllDocuments } from '../../../api/yaml-parser.ts';
+import { parseAllDocuments } from '../../../api/serializer/yaml-parser.ts';
+import { bool, strings, text } from '../../../command/flags.ts';
 import type { Command } from '../../../kubectl/cli/command.ts';
-import { bool, strings, text } from '../../../kubectl/cli/flags.ts';
 import type { KubectlIo } from '../../../kubectl/io.ts';
 import { findKustomization } from '../../../kubectl/kustomize/kustomization.ts';
+import { expandGlob } from '../../../kubectl/resource/glob.ts';
+import { matchesGlob } from '../../../lib/glob.ts';
 
 type Change = (document: Document, args: string[], io: KubectlIo) => void | Promise<void>;
 
@@ -13,9 +15,9 @@ const header = { apiVersion: 'kustomize.config.k8s.io/v1beta1', kind: 'Kustomiza
 const nameFields = ['namespace', 'namePrefix', 'nameSuffix'];
 const yamlOptions = { version: '1.1' } as const;
 
-async function read({ files }: KubectlIo, path: string): Promise<Document | undefined> {
+async function read({ files }: KubectlIo, path: string): Promise<Document[]> {
   const content = await files.read(path);
-  return parseAllDocuments(typeof content === 'string' ? content : new TextDecoder().decode(content), yamlOptions)[0];
+  return parseAllDocuments(typeof content === 'string' ? content : new TextDecoder().decode(content), yamlOptions);
 }
 
 async function save({ files }: KubectlIo, path: string, document: Document): Promise<number> {
@@ -46,7 +48,7 @@ function setEntry(document: Document, field: string, name: string, values: Recor
 
 const setImages: Change = (document, args) => {
   for (const arg of args) {
-    const [, oldName, name, newTag, digest] = /^(?:([^=]+)=)?([^=@]+?)(?::([\w.*{}-]+))?(?:@(.+))?$/.exec(arg) ?? [];
+    const [, oldName, name, newTag, digest] = /^(?:([^=]+)=)?([^=@]+?)(?::([^:/@=]+))?(?:@(.+))?$/.exec(arg) ?? [];
     if (!name || !(oldName || newTag || digest))
       throw new Error('invalid format of image, use IMAGE=NEWIMAGE[:TAG][@DIGEST], IMAGE:TAG or IMAGE@DIGEST');
     setEntry(document, 'images', oldName ?? name, { newName: oldName && name, newTag, digest });
@@ -61,11 +63,18 @@ const setReplicas: Change = (document, args) => {
   }
 };
 
-const addResources: Change = async (document, paths, io) => {
-  const own = await findKustomization(io, '');
-  for (const path of paths.filter((each) => each !== own)) {
-    if ((await io.files.read(path)) === undefined && !(await findKustomization(io, path)))
-      throw new Error(`${path} has no match`);
+async function expand(pattern: string, { files }: KubectlIo): Promise<string[]> {
+  const isRemote = /^(\w+:\/\/|git@|github\.com\/)/.test(pattern);
+  if (isRemote || (await files.list(pattern)) || (await files.read(pattern)) !== undefined) return [pattern];
+  const paths = await expandGlob(files, pattern);
+  if (paths.length === 0) throw new Error(`${pattern} has no match`);
+  return paths;
+}
+
+const addResources: Change = async (document, patterns, io) => {
+  const own = await findKustomization((name) => io.files.read(name));
+  const paths = await Promise.all(patterns.map((pattern) => expand(pattern, io)));
+  for (const path of paths.flat().filter((each) => each.replace(/^\.\//, '') !== own)) {
     const list = listAt(document, 'resources');
     if (list.items.map(String).includes(path)) io.stderr(`resource ${path} already in kustomization file\n`);
     else list.add(document.createNode(path));
@@ -74,7 +83,9 @@ const addResources: Change = async (document, paths, io) => {
 
 const removeResources: Change = (document, paths) => {
   const list = listAt(document, 'resources');
-  list.items = list.items.filter((item) => !paths.includes(String(item)));
+  list.items = list.items.filter(
+    (item) => !paths.some((path) => path === String(item) || matchesGlob(path, String(item))),
+  );
 };
 
 const editCommand = (use: string, short: string, change: Change): Command => ({
@@ -84,9 +95,11 @@ const editCommand = (use: string, short: string, change: Change): Command => ({
     const many = use.endsWith('...');
     if (args.length === 0 || (args.length > 1 && !many))
       throw new Error(`must specify ${many ? 'at least' : 'exactly'} one value: ${use}`);
-    const path = await findKustomization(io, '');
+    const path = await findKustomization((name) => io.files.read(name));
     if (!path) throw new Error("Missing kustomization file 'kustomization.yaml'.");
-    const document = (await read(io, path)) ?? new Document(header, yamlOptions);
+    const [document = new Document(header, yamlOptions), ...others] = await read(io, path);
+    if (others.some((other) => other.toJS() !== null))
+      throw new Error('invalid Kustomization: expected one YAML document');
     if (document.errors[0] || !isMap(document.contents))
       throw new Error(`invalid Kustomization: ${document.errors[0]?.message ?? 'expected a mapping'}`);
     await change(document, args, io);
@@ -124,6 +137,9 @@ export const edit: Command = {
   ],
 };
 
+const isManifest = (document: Document) =>
+  document.has('kind') && (document.hasIn(['metadata', 'name']) || document.has('items'));
+
 export const create: Command = {
   use: 'create',
   aliases: ['init'],
@@ -134,10 +150,10 @@ export const create: Command = {
     ...nameFields.map((field) => text(field.toLowerCase(), `The value of ${field}`)),
   ],
   async run({ kube: { io }, flags }) {
-    if (await findKustomization(io, '')) throw new Error('kustomization file already exists');
+    if (await findKustomization((name) => io.files.read(name))) throw new Error('kustomization file already exists');
     const resources = new Set(flags.list('resources'));
-    for (const path of flags.bool('autodetect') ? (await io.files.list()).sort() : [])
-      if (/^[^/]+\.(ya?ml|json)$/.test(path) && (await read(io, path))?.has('kind')) resources.add(path);
+    for (const path of flags.bool('autodetect') ? ((await io.files.list('.')) ?? []) : [])
+      if (/^[^/]+\.(ya?ml|json)$/.test(path) && (await read(io, path)).some(isManifest)) resources.add(path);
     const document = new Document(header, yamlOptions);
     await addResources(document, [...resources], io);
     for (const field of nameFields)

@@ -1,14 +1,11 @@
 import { beforeEach, expect, test } from 'vitest';
-import { podsTerminal, textOf } from '../../../kubectl/testing/pods-server.ts';
+import { TextFiles } from '../../../files/testing/text-files.ts';
+import { podsTerminal } from '../../../kubectl/testing/pods-server.ts';
 import { openShell } from '../../index.ts';
 
-const files = new Map<string, string>();
+const files = new TextFiles();
 const { io, seen } = podsTerminal(async () => Response.json({}));
-io.files = {
-  read: async (name) => files.get(name),
-  list: async () => [...files.keys()],
-  write: async (name, content) => void files.set(name, textOf(content)),
-};
+io.files = files.io;
 const overlay = '/opt/prod/kustomization.yaml';
 
 async function run(line: string): Promise<string> {
@@ -42,6 +39,28 @@ kustomize build`);
   expect(await run('cd; kustomize build /opt/prod')).toBe(built);
   expect(await run('kustomize edit remove resource ../base')).toBe('');
   expect(files.get(overlay)).not.toContain('../base');
+});
+
+test('detects only manifests, and adds and removes resources by pattern', async () => {
+  files.set('/opt/new/kind.yaml', 'kind: Cluster');
+  files.set('/opt/new/pod.yaml', '---\n# empty\n---\nkind: Pod\nmetadata: {name: a}');
+  async function resourcesAfter(line: string) {
+    await run(`cd ../new; kustomize ${line}`);
+    return files.get('/opt/new/kustomization.yaml')?.match(/(?<=^- ).*/gm);
+  }
+  expect(await resourcesAfter('create --autodetect')).toEqual(['pod.yaml']);
+  expect(await resourcesAfter("edit add resource './k*.yaml'")).toEqual(['pod.yaml', './kind.yaml']);
+  expect(await resourcesAfter("edit remove resource 'p*'")).toEqual(['./kind.yaml']);
+});
+
+test('an edit does not drop a second document', async () => {
+  files.set(overlay, 'namePrefix: a\n---\nnameSuffix: b\n');
+  expect(await run('kustomize edit set namespace a')).toContain('one YAML document');
+});
+
+test('writes one file per object to a directory', async () => {
+  expect(await run('kustomize build -o . --load-restrictor LoadRestrictionsNone')).toBe('');
+  expect(files.get('/opt/prod/apps_v1_deployment_prod-web.yaml')).toBe(await run('kustomize build'));
 });
 
 test.each([

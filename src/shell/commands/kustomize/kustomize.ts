@@ -2,8 +2,7 @@
 
 import { command as build } from '../../../kubectl/commands/kustomize.ts';
 import { kustomizeVersion } from '../../../kubectl/commands/version.ts';
-import type { KubectlIo } from '../../../kubectl/io.ts';
-import { type CommandTree, runCommandTree } from '../command-tree.ts';
+import { type CommandTree, treeCommand } from '../command-tree.ts';
 import { create, edit } from './edit.ts';
 
 const tree: CommandTree = {
@@ -22,14 +21,14 @@ const tree: CommandTree = {
       { use: 'version', short: 'Print the version', run: async ({ kube }) => void kube.out(`${kustomizeVersion}\n`) },
     ],
   },
+  manual: 'differences.md#kubectl-and-the-terminal',
   errorPrefix: 'Error',
   unsupported: [
     [/^(edit .+|--labels|--annotations)$/, 'Edit kustomization.yaml instead'],
     [/^--(enable-helm|helm-[\w-]+)$/, "Render the chart with 'helm template' and add the result as a resource"],
     [/^(fn|--enable-(alpha-plugins|exec))$/, 'Plugins and functions cannot run here'],
-    [/^--load-restrictor$/, 'Files outside the directory can always be loaded'],
-    [/^(cfg|completion|localize|--reorder|--recursive)$/, 'The --help of each command lists what it supports'],
+    [/^(cfg|completion|localize|--recursive)$/, 'The --help of each command lists what it supports'],
   ],
 };
 
-export const runKustomize = (words: string[], io: KubectlIo): Promise<number> => runCommandTree(tree, words, io);
+export const kustomize = treeCommand(tree);

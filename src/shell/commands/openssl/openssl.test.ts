@@ -1,15 +1,12 @@
 import { createHash, createPublicKey, X509Certificate } from 'node:crypto';
 import { beforeAll, expect, test } from 'vitest';
-import { podsTerminal, textOf } from '../../../kubectl/testing/pods-server.ts';
+import { TextFiles } from '../../../files/testing/text-files.ts';
+import { podsTerminal } from '../../../kubectl/testing/pods-server.ts';
 import { openShell } from '../../index.ts';
 
-const files = new Map<string, string>();
+const files = new TextFiles();
 const { io, seen } = podsTerminal(async () => Response.json({}));
-io.files = {
-  read: async (name) => files.get(name),
-  list: async () => [...files.keys()],
-  write: async (name, content) => void files.set(name, textOf(content)),
-};
+io.files = files.io;
 const { shell } = await openShell({});
 
 async function run(line: string): Promise<string> {
@@ -75,7 +72,7 @@ test.each([
 ])('%s fails and changes no file', async (line, message) => {
   const before = new Map(files);
   expect(await run(`${line} -out ca.crt`)).toContain(message);
-  expect(files).toEqual(before);
+  expect(new Map(files)).toEqual(before);
 });
 
 test("fingerprints and public key hashes match Node's", async () => {

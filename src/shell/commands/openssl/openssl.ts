@@ -11,7 +11,7 @@ import { describeCertificate } from './describe.ts';
 import { type Config, extensionsOf, parseConfig, sectionOf } from './extensions.ts';
 import { digest, publicKey, readCertificates, sha, shaVariant, verify } from './inspect.ts';
 import { elliptic, makeKeys, readKeys, rsa } from './keys.ts';
-import { type Options, options, rejectUnknown, textOf, write } from './options.ts';
+import { type Options, opensslFlags, options, rejectUnknown, textOf, write } from './options.ts';
 import { signCertificate, type Template } from './sign.ts';
 
 const random = (length: number): Uint8Array =>
@@ -151,7 +151,7 @@ const commands = 'dgst, genpkey, genrsa, pkey, rand, req, verify and x509';
 
 export const openssl: ShellCommand = async (args, run) => {
   const [command = '', ...rest] = args;
-  const found = options(rest.map((arg) => arg.replace(/^--(?=\w)/, '-')));
+  const found = options(rest);
   x509.cryptoProvider.set(crypto);
   if (command === 'rand') {
     const bytes = random(Number(found.get('') ?? found.get('-hex') ?? found.get('-base64') ?? 16) || 16);
@@ -172,4 +172,9 @@ export const openssl: ShellCommand = async (args, run) => {
     return 1;
   }
   return 0;
+};
+openssl.tree = {
+  use: `openssl ${commands.replace(/, | and /g, '|')}|version FILE...`,
+  style: 'go',
+  flags: opensslFlags,
 };

@@ -1,5 +1,7 @@
 // openssl's options, and the files that they name.
 
+import { flagList } from '../../../command/flags.ts';
+import { scan } from '../../../command/scan.ts';
 import { toBytes } from '../../../lib/encoding/bytes.ts';
 import { type CommandContext, out } from '../../command.ts';
 import { filesIn } from '../../filesystem.ts';
@@ -7,23 +9,21 @@ import { filesIn } from '../../filesystem.ts';
 /** Operands are under ''. Repeated values are joined with newlines. */
 export type Options = Map<string, string>;
 
-/** "-out x -days 3 -nodes" as a map; switches without a value are ''. */
+export const opensslFlags = flagList(`nodes noenc new noout text x509 base64 hex binary verbose req pubin pubout subject
+  issuer serial dates startdate enddate pubkey fingerprint sha1 sha224 sha256 sha384 sha512 in= out= outform= key= keyout=
+  newkey= subj= days= config= addext= ext= extfile= extensions= CA= CAkey= CAfile= signkey= checkend= algorithm=`);
+
+/** "-out x -days 3 -nodes" as a map. Switches have the value '', and an unknown option takes the operand after it. */
 export function options(args: readonly string[]): Options {
   const found = new Map<string, string>();
-  for (let i = 0; i < args.length; i++) {
-    const arg = args[i]!;
-    const next = args[i + 1];
-    const [, name, value = ''] = /^(-\w+)=(.*)/.exec(arg) ?? [];
-    if (name) found.set(name, value);
-    else if (!arg.startsWith('-')) found.set('', found.has('') ? `${found.get('')}\n${arg}` : arg);
-    else if (
-      next !== undefined &&
-      !/^-[a-zA-Z]/.test(next) &&
-      !/^-(nodes|noenc|new|noout|text|x509|base64|hex|binary|verbose|sha\d+)$/.test(arg)
-    ) {
-      found.set(arg, found.has(arg) ? `${found.get(arg)}\n${next}` : next);
-      i++;
-    } else found.set(arg, '');
+  const add = (name: string, value: string) =>
+    found.set(name, found.get(name) ? `${found.get(name)}\n${value}` : value);
+  let unknown = '';
+  for (const token of scan(args, opensslFlags, { style: 'go' })) {
+    if (token.type === 'operand') add(unknown, token.value);
+    else if (token.type === 'flag') add(`-${token.spec.name}`, token.spec.bare ? '' : token.value);
+    else if (token.type === 'error') found.set(token.error.flag, args[token.at]!.replace(/^[^=]*=?/, ''));
+    unknown = token.type === 'error' && !found.get(token.error.flag) ? token.error.flag : '';
   }
   return found;
 }
@@ -39,7 +39,7 @@ export async function write(
   run: CommandContext,
 ): Promise<void> {
   if (name === undefined) out(run, content);
-  else await filesIn(run.state, run.io.files).write?.(name, content);
+  else await filesIn(run.state, run.io.files).write(name, content);
 }
 
 export async function bytesOf(name: string | undefined, run: CommandContext): Promise<Uint8Array> {

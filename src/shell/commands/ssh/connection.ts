@@ -2,15 +2,12 @@
 
 import { allNodes } from '../../../cluster/config/config.ts';
 import { connectNode, type NodeClient } from '../../../cluster/node-client.ts';
-import type { NodeFiles } from '../../../cri/node-files.ts';
-import { textOf } from '../../../kubectl/resource/data-sources.ts';
 import type { ShellIo } from '../../command.ts';
-import { absolute, pathOf, type ShellFiles } from '../../filesystem.ts';
+import { nodeFileSystem } from './node-file-system.ts';
 
 /** ssh's exit code for its own errors. */
 export const sshFailure = 255;
 const keepAliveMs = 1000;
-const listDepth = 8;
 const controlPlaneName = /control-?plane|master|^cp\d*$/;
 
 export const nodeNames = ({ cluster }: Pick<ShellIo, 'cluster'>): string[] =>
@@ -38,28 +35,6 @@ export function connect(host: string, io: ShellIo): NodeClient {
   return node;
 }
 
-/** A node has too many files to list, so `list` covers only `folder` and the directories among `operands`. */
-export function nodeFiles(node: NodeFiles, folder: string, operands: string[] = []): ShellFiles {
-  return {
-    node,
-    operands,
-    async read(name) {
-      const content = await node.read(pathOf(name));
-      return content && (textOf(content) ?? content);
-    },
-    async list() {
-      const paths = new Set<string>();
-      for (const root of new Set([folder, ...operands.map((operand) => absolute(operand, folder))])) {
-        if ((await node.stat(root))?.type !== 'directory') continue;
-        for (const { path, type } of await node.list(root, listDepth)) if (type === 'file') paths.add(path);
-      }
-      return [...paths];
-    },
-    write: (name, content) => node.write(pathOf(name), content),
-    remove: (name) => node.remove(pathOf(name)),
-  };
-}
-
 /** Runs `work` on a node. If the node is or becomes unreachable, interrupts it and resolves with undefined. */
 export async function whileConnected<T>(
   node: NodeClient,
@@ -76,7 +51,7 @@ export async function whileConnected<T>(
   if (lost.signal.aborted) return undefined;
   const signal = io.signal ? AbortSignal.any([io.signal, lost.signal]) : lost.signal;
   try {
-    const result = await work({ ...io, node, signal, files: nodeFiles(node.files, '/root') });
+    const result = await work({ ...io, node, signal, files: nodeFileSystem(node) });
     return lost.signal.aborted || node.unreachable() ? undefined : result;
   } finally {
     cancel();

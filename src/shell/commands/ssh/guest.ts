@@ -24,7 +24,6 @@ const withoutInput = new Set(
 );
 
 function readsInput([name = '', ...args]: string[]): boolean {
-  if (name === 'sed') return !args.some((arg) => /^(-\w*i|--in-place)/.test(arg));
   if (name === 'nft') return !args.includes('list');
   return !withoutInput.has(name) || args.some((arg) => /^(-|-i|exec|\/dev\/stdin)$/.test(arg));
 }

@@ -1,5 +1,6 @@
 // ssh-keygen, for RSA keys without a passphrase. Logins need no key, but set-up scripts and Secrets do.
 
+import { flagList } from '../../../command/flags.ts';
 import { withCrypto } from '../../../env/crypto.ts';
 import { base64OfBytes, bytesOfBase64Url } from '../../../lib/encoding/base64.ts';
 import { concat, toBytes } from '../../../lib/encoding/bytes.ts';
@@ -9,9 +10,9 @@ import { makeKeys, rsa } from '../openssl/keys.ts';
 import { type OptionSpec, takeOptions } from './options.ts';
 
 const spec: OptionSpec = {
-  program: 'ssh-keygen',
-  switches: 'q',
-  valued: 'bCfNPt',
+  use: 'ssh-keygen',
+  style: 'getopt',
+  flags: flagList('q b= C= f= N= P= t='),
   unsupported: 'AaeFHilmpRsYy',
   usage: `usage: ssh-keygen [-q] [-t rsa] [-b 2048|3072|4096] [-C comment] [-f file] [-N '']
 Drydock generates only RSA keys without a passphrase. ssh NODE needs no key.`,
@@ -36,9 +37,10 @@ export const sshKeygen: ShellCommand = async ([...args], run) => {
   const { e = '', n = '' } = await withCrypto((subtle) => subtle.exportKey('jwk', keys.publicKey));
   const blob = concat([toBytes('ssh-rsa'), bytesOfBase64Url(e), bytesOfBase64Url(n)].map(field));
   const comment = options.get('C') ?? `${run.state.get('USER')}@${run.state.get('HOSTNAME')}`;
-  await files.write?.(path, pem);
-  await files.write?.(`${path}.pub`, `ssh-rsa ${base64OfBytes(blob)} ${comment}\n`);
+  await files.write(path, pem);
+  await files.write(`${path}.pub`, `ssh-rsa ${base64OfBytes(blob)} ${comment}\n`);
   if (!options.has('q'))
     out(run, `Your identification has been saved in ${path}\nYour public key has been saved in ${path}.pub\n`);
   return 0;
 };
+sshKeygen.tree = spec;

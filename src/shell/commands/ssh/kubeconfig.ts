@@ -1,7 +1,7 @@
 // The kubeconfig that API clients use on a node of a kubeadm-style cluster.
 
 import { advertiseAddress } from '../../../cluster/config/pki.ts';
-import { PlainError } from '../../../kubectl/cli/errors.ts';
+import { PlainError } from '../../../command/errors.ts';
 import type { KubectlIo } from '../../../kubectl/io.ts';
 import type { CommandContext } from '../../command.ts';
 

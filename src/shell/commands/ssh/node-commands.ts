@@ -2,14 +2,13 @@
 
 import type { NodeClient } from '../../../cluster/node-client.ts';
 import { execError, findExecutable } from '../../../cluster/systemd/executables.ts';
-import { basename, dirname } from '../../../cri/node-files.ts';
+import { Flags, flagList } from '../../../command/flags.ts';
 import { loadModule } from '../../../env/load-module.ts';
+import { absolute, basename } from '../../../files/path.ts';
 import { textOf } from '../../../kubectl/resource/data-sources.ts';
-import { messageOf } from '../../../lib/errors.ts';
-import { type CommandContext, err, out, type ShellCommand } from '../../command.ts';
-import { absolute } from '../../filesystem.ts';
-import { pageEditors } from '../utilities.ts';
-import { nodeFiles } from './connection.ts';
+import { type CommandContext, err, out, type ShellCommand, warnIgnored } from '../../command.ts';
+import { editor, pageEditors } from '../editors.ts';
+import { parseWrapper } from '../wrapper-flags.ts';
 import { runInGuest } from './guest.ts';
 import { power, powerCommands } from './power.ts';
 import { loginShell } from './ssh.ts';
@@ -27,8 +26,8 @@ function prefersGuest(name: string, args: string[], run: CommandContext): boolea
   const has = (pattern: RegExp) => args.some((arg) => pattern.test(arg));
   // Process substitution exists only in our interpreter.
   if (has(/^\/dev\/fd\//)) return false;
-  if (name === 'sed') return has(/^(-\w*i|--in-place)/);
-  if (/^[ef]?grep$/.test(name)) return has(/^-[a-zA-Z]*[rR]/);
+  // BusyBox walks a tree faster, but lacks GNU's long options and these short ones.
+  if (/^[ef]?grep$/.test(name)) return has(/^-[a-zA-Z]*[rR]/) && !has(/^-(-\w|[a-zA-Z]*[bdDGIPTUzZ]|\d)/);
   if (name === 'diff') return has(/^-\w*r/);
   if (name === 'tail' && has(/^-\w*[fF]/)) return true;
   if (/^(cat|tail|od)$/.test(name)) return has(/^\/dev\/(?!stdin)/);
@@ -42,62 +41,20 @@ function prefersGuest(name: string, args: string[], run: CommandContext): boolea
   return systemPrograms.has(name);
 }
 
-const sudo: NodeCommand = async ([...args], run, node) => {
-  let startsShell = false;
-  while (args[0]?.startsWith('-')) {
-    const [option = '', user = 'root'] = args.splice(0, /^-[ug]$/.test(args[0]) ? 2 : 1);
-    if (user !== 'root') throw new Error(`unknown user ${user}`);
-    startsShell ||= /^(-\w*[is]\w*|--login|--shell)$/.test(option);
-  }
-  if (args.length === 0) return startsShell ? loginShell(node, '', run) : 0;
-  return run.words(/^\w+=/.test(args[0]!) ? ['env', ...args] : args, run);
+const sudo: NodeCommand = async (args, run, node) => {
+  const { flags, words } = parseWrapper('sudo', args, run);
+  const user = [...flags.list('user'), ...flags.list('group')].find((name) => name !== 'root');
+  if (user !== undefined) throw new Error(`unknown user ${user}`);
+  if (words.length === 0) return flags.bool('login') || flags.bool('shell') ? loginShell(node, '', run) : 0;
+  return run.words(/^\w+=/.test(words[0]!) ? ['env', ...words] : words, run);
 };
 
-const su: NodeCommand = async ([...args], run, node) => {
-  const [, command = ''] = args.includes('-c') ? args.splice(args.indexOf('-c'), 2) : [];
-  const user = args.find((arg) => !arg.startsWith('-')) ?? 'root';
+const su: NodeCommand = async (args, run, node) => {
+  const flags = new Flags(flagList('c|command= l|login'));
+  const parsed = flags.parse(args, { style: 'getopt', onError: ({ flag }) => warnIgnored('su', flag, run) });
+  const user = parsed.args.find((arg) => arg !== '-') ?? 'root';
   if (user !== 'root') throw new Error(`user ${user} does not exist`);
-  return loginShell(node, command, run);
-};
-
-/** Waits for Save, because the kubelet would act on every keystroke in a manifest. */
-const edit: NodeCommand = async (args, run, node) => {
-  const names = args.filter((arg) => !/^[-+]/.test(arg));
-  if (names.length === 0 || !run.io.edit) return undefined;
-  for (const name of names) {
-    const path = absolute(name, run.state.folder);
-    if ((await node.files.stat(path))?.type === 'directory') throw new Error(`${name}: Is a directory`);
-    const content = await node.files.read(path);
-    let text = content ? textOf(content) : '';
-    if (text === undefined) throw new Error(`${name}: not a text file`);
-    for (;;) {
-      text = await run.io.edit(text, `${node.name}:${basename(path)}`);
-      if (text === undefined) return 1;
-      try {
-        await node.files.write(path, text);
-        break;
-      } catch (error) {
-        err(run, `"${name}" was not written: ${messageOf(error)}\n`);
-      }
-    }
-    out(run, `"${name}" written\n`);
-  }
-  return 0;
-};
-
-const mkdir: NodeCommand = async (args, run, { files }) => {
-  const makesParents = args.some((arg) => /^(-\w*p\w*|--parents)$/.test(arg));
-  let code = 0;
-  for (const name of args.filter((arg, i) => !arg.startsWith('-') && args[i - 1] !== '-m')) {
-    const path = absolute(name, run.state.folder);
-    const exists = await files.stat(path);
-    if (makesParents || (!exists && (await files.stat(dirname(path))))) await files.mkdir(path);
-    else {
-      err(run, `mkdir: cannot create directory '${name}': ${exists ? 'File exists' : 'No such file or directory'}\n`);
-      code = 1;
-    }
-  }
-  return code;
+  return loginShell(node, flags.string('command'), run);
 };
 
 const printing =
@@ -114,17 +71,12 @@ const commands = new Map<string, NodeCommand>([
     'bash',
     async (args, run, node) => (args.length === 0 && run.startSession?.(run, node, run.state.fork()) ? 0 : undefined),
   ],
-  ...pageEditors.map((name) => [name, edit] as const),
+  ...pageEditors.map((name): [string, NodeCommand] => [
+    name,
+    async (args, run) => (run.io.edit ? editor(name)(args, run) : undefined),
+  ]),
   // Only hollow nodes use the rest.
-  ['mkdir', mkdir],
   ['hostname', printing((options, { name, ip }) => (/-i/i.test(options) ? ip : name))],
-  ['whoami', printing(() => 'root')],
-  [
-    'id',
-    printing((options) =>
-      !/[ugG]/.test(options) ? 'uid=0(root) gid=0(root) groups=0(root)' : options.includes('n') ? 'root' : '0',
-    ),
-  ],
   ['uname', () => Promise.reject(new Error('this is a hollow node, which has no kernel'))],
 ]);
 
@@ -180,7 +132,5 @@ export async function runOnNode(
       if (code !== undefined) return code;
     }
   }
-  const operands = args.map((arg) => arg.slice(arg.lastIndexOf('=') + 1)).filter((arg) => /^(\/|\.\.)/.test(arg));
-  const scoped = { ...run, io: { ...run.io, files: nodeFiles(node.files, folder, operands) } };
-  return (await special?.(args, scoped, node)) ?? own?.(args, scoped);
+  return (await special?.(args, run, node)) ?? own?.(args, run);
 }

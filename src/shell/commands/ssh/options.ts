@@ -1,10 +1,11 @@
 // The command lines of ssh and scp.
 
-export interface OptionSpec {
-  program: string;
-  /** Letters of the options without a value, and with one. */
-  switches: string;
-  valued: string;
+import { type FlagSpec, Flags } from '../../../command/flags.ts';
+import type { FlagError } from '../../../command/scan.ts';
+import { type CommandNode, nameOfCommand } from '../../../command/tree.ts';
+
+export interface OptionSpec extends CommandNode {
+  flags: FlagSpec[];
   /** OpenSSH's other options. */
   unsupported: string;
   usage: string;
@@ -12,27 +13,17 @@ export interface OptionSpec {
 
 /** Moves the leading options of `args` into `options`. Returns whether they ended with "--". */
 export function takeOptions(args: string[], spec: OptionSpec, options: Map<string, string>): boolean {
-  while (/^-./.test(args[0] ?? '')) {
-    const arg = args.shift()!;
-    if (arg === '--') return true;
-    for (let i = 1; i < arg.length; i++) {
-      const letter = arg[i]!;
-      if (spec.valued.includes(letter)) {
-        const value = arg.slice(i + 1) || args.shift();
-        if (value === undefined) throw new Error(`${spec.program}: option requires an argument -- ${letter}`);
-        options.set(letter, value);
-        break;
-      }
-      if (!spec.switches.includes(letter)) {
-        const problem = spec.unsupported.includes(letter)
-          ? `-${letter} is not supported`
-          : `unknown option -- ${letter}`;
-        throw new Error(`${spec.program}: ${problem}\n${spec.usage}`);
-      }
-      options.set(letter, '');
-    }
+  const flags = new Flags(spec.flags);
+  function onError({ problem, flag }: FlagError): never {
+    const [program, letter] = [nameOfCommand(spec), flag.charAt(1)];
+    if (problem === 'missing') throw new Error(`${program}: option requires an argument -- ${letter}`);
+    const reason = spec.unsupported.includes(letter) ? `${flag} is not supported` : `unknown option -- ${letter}`;
+    throw new Error(`${program}: ${reason}\n${spec.usage}`);
   }
-  return false;
+  const parsed = flags.parse(args.splice(0), { style: 'getopt', passesArguments: true, onError });
+  args.push(...parsed.args);
+  for (const [letter, value] of flags.given) options.set(letter, value);
+  return parsed.dashAt >= 0;
 }
 
 /** The host of [user@]host or ssh://[user@]host[:port]. Throws for a port other than 22. */

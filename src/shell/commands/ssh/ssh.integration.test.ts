@@ -2,7 +2,9 @@
 
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { type AddonCluster, startAddonCluster } from '../../../../test/addons/support/index.ts';
+import { openTerminal } from '../../../../test/addons/support/terminal.ts';
 import { consoleTokenHeader } from '../../../cluster/config/plan.ts';
+import { ScaledClock } from '../../../env/scaled-clock.ts';
 
 let lab: AddonCluster;
 beforeAll(async () => {
@@ -26,11 +28,19 @@ test.each([
     "ssh node-1 'mkdir -p g/a g/b; echo x > g/a/f; mv g/a g/c; sed -i s/x/y/ g/*/f; grep -r y g; ls g'",
     'g/c/f:y\nb\nc\n',
   ],
+  [
+    "ssh node-1 'mkdir -p r/a; echo 12 | tee r/a/f.yaml > r/a/g; grep -rnP --include=*.yaml 1.? r'",
+    'r/a/f.yaml:1:12\n',
+  ],
   ["ssh node-1 'seq 3 | while read i; do touch n$i; done; echo n?; rm n?; echo n?'", 'n1 n2 n3\nn?\n'],
   ['ssh node-1 \'echo hostname > s; [ -x s ] || chmod +x s; [ -x s ] && ./s; awk "{print NR}" s\'', 'node-1\n1\n'],
   [
     "ssh node-1 'mkdir m; kubectl create cm c --dry-run=client -o yaml > m/c.yaml; kubectl apply -f /root/m'",
     'configmap/c created\n',
+  ],
+  [
+    'ssh node-1 \'mkdir t; cd t; echo a > f; chmod 600 f; sed -i.bak "s/a/\\U&/" f; tar czf z f; tar xzOf z; stat -c %a f; ls\'',
+    'A\n600\nf\nf.bak\nz\n',
   ],
   ['timeout 1 ssh node-1 sleep 100; echo $?', '124\n'],
   [
@@ -52,6 +62,9 @@ test.each([
   ['ssh node-1 frobnicate', 127, /command not found/],
   ['scp node-1:/etc .', 1, /not a regular file/],
   ['ssh node-1 shutdown +5', 2, /usage in Drydock/],
+  ['scp -r "" node-1:', 1, /No such file/],
+  ['scp -r node-1:/etc ""', 1, /No such file/],
+  ['ssh node-1 \'cd /tmp; rm -r ""\'', 1, /No such file/],
   ['scp missing node-1:', 1, /No such file/],
   ['touch t; scp t node-1:/tmp/missing/', 1, /dest open/],
 ])('%s fails', async (script, code, message) => {
@@ -84,6 +97,7 @@ test('a power cut ends the session, and files outside /tmp survive it', async ()
   const copied = await lab.sh(
     'ssh node-2\necho 1 > /tmp/k; mkdir /var/lib/a; cp /tmp/k /var/lib/a; mv /var/lib/a /var/lib/b',
   );
+  await lab.ok('echo 10.0.0.1 old.test >> /etc/hosts; sed -i.bak s/old/new/ /etc/hosts; cp /tmp/k /etc/.copy');
   expect(copied.stderr).toBe('');
   lab.cluster.faults.kill('node-2');
   expect(await lab.sh('echo meant for the node')).toMatchObject({ code: 255, stdout: '' });
@@ -95,6 +109,9 @@ test('a power cut ends the session, and files outside /tmp survive it', async ()
     stdout: '1\n',
     stderr: '',
   });
+  expect(await lab.ok('ssh node-2 tail -qn1 /etc/hosts /etc/hosts.bak /etc/.copy')).toBe(
+    '10.0.0.1 new.test\n10.0.0.1 old.test\n1\n',
+  );
 });
 
 test('ssh needs the network, but not the API server', async () => {
@@ -102,4 +119,11 @@ test('ssh needs the network, but not the API server', async () => {
   lab.cluster.faults.cut('node-1', 'node-2');
   expect(await lab.ok('ssh node-1 ls -d /etc')).toBe('/etc\n');
   expect((await lab.sh('ssh node-1 ssh node-2 true')).stderr).toContain('Connection timed out');
+});
+
+test("a terminal's login reads the node's ~/.bashrc, and a remote command does not", async () => {
+  const script = "ssh node-2 'echo RC=node > .bashrc'\nssh node-2 'echo $RC'\nssh node-2\necho $RC; rm .bashrc\nexit";
+  const terminal = openTerminal(lab.cluster, new ScaledClock());
+  terminal.io.readsBashrc = true;
+  expect(await lab.run(terminal.run(script))).toMatchObject({ stdout: '\nnode\n', stderr: '' });
 });

@@ -1,6 +1,7 @@
 // ssh: runs a command or a script from standard input on a node, or starts an interactive session there.
 
 import type { NodeClient } from '../../../cluster/node-client.ts';
+import { flagList } from '../../../command/flags.ts';
 import { messageOf } from '../../../lib/errors.ts';
 import { type CommandContext, err, out, type ShellCommand } from '../../command.ts';
 import { runUntilExit } from '../../interpreter/exit.ts';
@@ -9,9 +10,9 @@ import { connect, connectionLost, sshFailure, whileConnected } from './connectio
 import { hostOf, type OptionSpec, takeOptions } from './options.ts';
 
 const spec: OptionSpec = {
-  program: 'ssh',
-  switches: '46AaCKknqTtvXxY',
-  valued: 'cFilmop',
+  use: 'ssh NODE',
+  style: 'getopt',
+  flags: flagList('4 6 A a C K k n q T t v X x Y c= F= i= l= m= o= p='),
   unsupported: 'BbDEefGgIJLMNOPQRSsVWwy',
   usage: `usage: ssh [-nqTt] [-i identity_file] [-l login_name] [-o option] [-p port] [user@]NODE [command ...]
 
@@ -28,6 +29,7 @@ export async function loginShell(node: NodeClient, command: string, run: Command
     return sshFailure;
   }
   state.interactive = false;
+  state.typedRemotely = run.state.interactive || run.state.typedRemotely;
   const script = command || (await run.input.text());
   const code = await whileConnected(node, { ...run.io, signal: run.signal }, (io) => {
     const outputs = new Map([...run.outputs].filter(([descriptor]) => descriptor <= 2));
@@ -59,3 +61,4 @@ export const ssh: ShellCommand = async ([...args], run) => {
   const command = args.join(' ').replace(/^(sudo (-i|-s|su( -)?)|(sudo )?(\/bin\/)?bash( -l)?)$/, '');
   return loginShell(node, command, options.has('n') ? { ...run, input: Input.empty() } : run);
 };
+ssh.tree = spec;

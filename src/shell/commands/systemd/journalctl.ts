@@ -2,8 +2,9 @@
 
 import { matches } from '../../../api/cel/regexp.ts';
 import { formatEntry, identifierOf, type JournalEntry } from '../../../cluster/systemd/journal.ts';
+import { array, bool, text } from '../../../command/flags.ts';
 import { sleep } from '../../../env/clock.ts';
-import { array, bool, text } from '../../../kubectl/cli/flags.ts';
+import { matchesGlob } from '../../../lib/glob.ts';
 import { out } from '../../command.ts';
 import { callUnits, type NodeContext, nodeCli } from '../node-cli.ts';
 
@@ -12,10 +13,8 @@ const day = 86_400_000;
 const unitsOfTime: Record<string, number> = { s: 1000, m: 60_000, h: 3_600_000, d: day, w: 7 * day };
 const followIntervalMs = 500;
 
-export function matchesUnit(glob: string, unit: string): boolean {
-  const pattern = `^${glob.replace(/[^\w*-]/g, '\\.').replaceAll('*', '.*')}$`;
-  return matches(pattern, unit) || matches(pattern, `${unit}.service`);
-}
+export const matchesUnit = (glob: string, unit: string): boolean =>
+  matchesGlob(glob, unit) || matchesGlob(glob, `${unit}.service`);
 
 /** The common forms of systemd.time(7). Nodes are in UTC. */
 function parseTimestamp(value: string, now: number): number {

@@ -3,8 +3,8 @@
 import { components } from '../../../cluster/config/config.ts';
 import type { NodeClient } from '../../../cluster/node-client.ts';
 import type { UnitStatus } from '../../../cluster/systemd/manager.ts';
+import { bool } from '../../../command/flags.ts';
 import type { ContainerConfig } from '../../../cri/runtime.ts';
-import { bool } from '../../../kubectl/cli/flags.ts';
 import { kubeletVersion } from '../../../kubelet/config.ts';
 import { type CommandContext, capture, out, type ShellCommand } from '../../command.ts';
 import { callUnits, nodeCli } from '../node-cli.ts';

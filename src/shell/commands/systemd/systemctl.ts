@@ -3,10 +3,11 @@
 import { formatEntry, type JournalEntry } from '../../../cluster/systemd/journal.ts';
 import type { UnitStatus } from '../../../cluster/systemd/manager.ts';
 import { adminUnitDirectory, wantsLink } from '../../../cluster/systemd/unit-file.ts';
+import { bool, int, strings } from '../../../command/flags.ts';
+import { formatTable } from '../../../command/tabwriter.ts';
 import { readTextFile } from '../../../cri/node-files.ts';
-import { bool, int, strings } from '../../../kubectl/cli/flags.ts';
-import { alignTabs } from '../../../kubectl/print/tabwriter.ts';
 import { wrapError } from '../../../lib/errors.ts';
+import { manualUrl } from '../../../lib/manual.ts';
 import { err, out, type ShellCommand } from '../../command.ts';
 import { callUnits, type NodeCommand, type NodeContext, nodeCli } from '../node-cli.ts';
 import { power } from '../ssh/power.ts';
@@ -51,7 +52,9 @@ function notFound(verb: string, id: string, { run, flags }: NodeContext): number
     return 4;
   }
   err(run, verb === 'status' ? `Unit ${id} could not be found.\n` : `Failed to ${verb} ${id}: Unit ${id} not found.\n`);
-  run.io.hint?.("Drydock's nodes have two units: kubelet and containerd.");
+  run.io.hint?.(
+    `Drydock's nodes have two units: kubelet and containerd. See ${manualUrl('nodes.md#services-and-the-journal')}`,
+  );
   return verb === 'status' ? 4 : 5;
 }
 
@@ -118,6 +121,7 @@ const edit: UnitAction = async (unit, context) => {
   const text = await run.io.edit(
     await readTextFile(node.files, path).catch(() => initial),
     `${node.name}:${unit.name}.service`,
+    { signal: run.signal },
   );
   if (!text?.trim()) throw new Error(`Editing "${path}" canceled.`);
   await node.files.write(path, text);
@@ -137,7 +141,7 @@ const list = (noun: string, columns: Columns) => async (context: NodeContext) =>
       states.length > 0 ? states.some((state) => row.includes(state)) : flags.bool('all') || !row.includes('dead'),
     );
   const table = flags.bool('no-legend') ? rows : [Object.keys(columns), ...rows, [`\n${rows.length} ${noun} listed.`]];
-  out(run, alignTabs(table.map((row) => `${row.join('\t')}\n`).join(''), { minWidth: 0, padding: 1 }));
+  out(run, formatTable(table, { minWidth: 0, padding: 1 }));
 };
 
 const listLoaded = list('loaded units', {
@@ -213,3 +217,4 @@ export const service: ShellCommand = async ([unit = '', verb, ...rest], run) => 
   (wantsHelp ? out : err)(run, 'Usage: service --status-all | service UNIT {start|stop|restart|status}\n');
   return wantsHelp ? 0 : 1;
 };
+service.tree = { use: 'service UNIT start|stop|restart|status' };

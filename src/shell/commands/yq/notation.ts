@@ -39,6 +39,8 @@ export const dependsOnQuotes = (value: unknown): value is string =>
 export class Notations {
   /** By literal, the numbers that JSON cannot spell. */
   readonly numbers: Record<string, string> = {};
+  /** Some null is not written as "null". yq uses the spelling wherever it needs text. */
+  spellsNull = false;
   private readonly plain = new Set<string>();
   private readonly quoted = new Set<string>();
 
@@ -69,6 +71,7 @@ export class Notations {
         const { value, source, type, tag } = scalar;
         if (typeof value === 'number' && source && source !== String(value))
           Object.assign(scalar, { value: new Numeral(source, this.encode(source, value)), format: undefined });
+        if (value === null && source !== 'null' && scalar !== document.contents) this.spellsNull = true;
         if (position !== 'key' && dependsOnQuotes(value))
           (type === Scalar.PLAIN && !tag ? this.plain : this.quoted).add(value);
       },

@@ -1,5 +1,8 @@
 // yq's command line.
 
+import { bool, text } from '../../../command/flags.ts';
+import { scan } from '../../../command/scan.ts';
+
 /** Long name, short name, description, and the placeholder of the value if it takes one. */
 const flags = [
   ['colors', 'C', 'accepted, but output has no colors'],
@@ -30,22 +33,17 @@ Examples:
 Flags:
 ${flags.map(([name, short, text, value = '']) => `  ${short ? `-${short},` : '   '} --${`${name} ${value}`.padEnd(22)}${text}\n`).join('')}`;
 
-export function parseArguments([...args]: string[]): { options: Options; operands: string[] } {
+export const yqFlags = flags.map(([name, short, help, value]) => (value ? text : bool)(name, help, { short }));
+
+export function parseArguments(args: string[]): { options: Options; operands: string[] } {
   const options: Options = {};
   const operands: string[] = [];
-  for (let arg = args.shift(); arg !== undefined; arg = args.shift()) {
-    const [, given, equals, rest] = /^(--[^=]+|-[a-zA-Z])(=?)(.*)$/s.exec(arg) ?? [];
-    if (!given) {
-      operands.push(...(arg === '--' ? args.splice(0) : [arg]));
-      continue;
-    }
-    const flag = flags.find(([name, short]) => given === `--${name}` || given === `-${short}`);
-    if (!flag) throw new Error(`unknown or unsupported flag: ${given}`);
-    const [name, , , takesValue] = flag;
-    const value = takesValue || equals ? rest || args.shift() : 'true';
-    if (value === undefined) throw new Error(`flag needs an argument: ${given}`);
-    options[name] = value === 'false' ? '' : value;
-    if (!takesValue && !equals && rest) args.unshift(`-${rest}`);
+  for (const token of scan(args, yqFlags)) {
+    if (token.type === 'flag') options[token.spec.name as keyof Options] = token.value === 'false' ? '' : token.value;
+    // An expression may start with a minus sign.
+    else if (token.type === 'operand' || /^-[^-a-z]/i.test(args[token.at]!)) operands.push(args[token.at]!);
+    else if (token.type === 'error')
+      throw new Error(`${token.spec ? 'flag needs an argument' : 'unknown or unsupported flag'}: ${token.error.flag}`);
   }
   return { options, operands };
 }

@@ -1,17 +1,19 @@
 // yq, with the syntax of github.com/mikefarah/yq v4. Expressions are compiled to jq and run in its worker.
 
-import { Document } from 'yaml';
-import { parseAllDocuments } from '../../../api/yaml-parser.ts';
 import { messageOf } from '../../../lib/errors.ts';
+import { manualUrl } from '../../../lib/manual.ts';
 import { type CommandContext, err, out, type ShellCommand } from '../../command.ts';
 import { filesIn } from '../../filesystem.ts';
 import { runJq } from '../jq/worker-client.ts';
 import { readOperand } from '../operands.ts';
-import { compile, type Expression } from './compile.ts';
-import { fromJson, type Path, type Source, toJson, toYaml, valueOfDocument } from './documents.ts';
+import { compile } from './compile.ts';
+import { childOf, fromJson, toJson } from './documents.ts';
+import { completeOf, type Expression } from './expression.ts';
 import { Notations } from './notation.ts';
-import { formatOf, type Options, parseArguments, usage } from './options.ts';
+import { formatOf, type Options, parseArguments, usage, yqFlags } from './options.ts';
 import { prelude } from './prelude.ts';
+import { checkAliases, checkIndexes, type Evaluation, printYaml } from './print.ts';
+import { parseFile, type Source } from './source.ts';
 
 interface Input extends Source {
   file: string;
@@ -19,9 +21,8 @@ interface Input extends Source {
   index: number;
 }
 
-/** The number of the input document, the result's origin in it, and the result. */
-type Result = [number, Path | null, unknown];
-
+const acrossDocuments =
+  'eval-all supports combining documents only with [...], ireduce, and * or + between selections. Try eval, or load("FILE")';
 const encoders: Record<string, string> = { props: 'to_props', csv: '@csv', tsv: '@tsv' };
 
 async function readText(name: string, run: CommandContext): Promise<string> {
@@ -30,25 +31,10 @@ async function readText(name: string, run: CommandContext): Promise<string> {
   return new TextDecoder().decode(bytes);
 }
 
-function parseFile(text: string, file: string, notations: Notations, fileIndex = 0): Input[] {
-  const documents: Document[] = [
-    ...parseAllDocuments(text, { merge: true, uniqueKeys: false, resolveKnownTags: false }),
-  ];
-  const isEmpty = documents.length === 0;
-  if (isEmpty) documents.push(Object.assign(new Document(), { commentBefore: text.trim().replace(/^ *#/gm, '') }));
-  return documents.map((document, index) => {
-    const [error] = document.errors;
-    if (error) {
-      const line = text.slice(0, error.pos[0]).split('\n').length;
-      throw new Error(`bad file '${file}': yaml: line ${line}: ${error.message.split(/ at line|\n/)[0]}`);
-    }
-    return { document, value: valueOfDocument(document, notations), isEmpty, file, fileIndex, index };
-  });
-}
-
 async function compileWithFiles(
   source: string,
   used: Set<string>,
+  included: Source[],
   notations: Notations,
   run: CommandContext,
 ): Promise<Expression> {
@@ -64,7 +50,9 @@ async function compileWithFiles(
       if (text === undefined && operator.startsWith('load')) throw new Error('load supports only a literal argument');
       if (operator.includes('str')) return JSON.stringify(text ?? '');
       if (text === undefined) throw new Error(`value for env variable '${name}' not provided in env()`);
-      return toJson(parseFile(text, name, notations)[0]?.value);
+      const first = parseFile(text, name, notations)[0]!;
+      included.push(first);
+      return toJson(first.value);
     },
   });
 }
@@ -73,22 +61,42 @@ async function evaluate(
   expression: Expression,
   all: boolean,
   inputs: Input[],
+  unexploded: Source[],
   notations: Notations,
   run: CommandContext,
-): Promise<Result[]> {
-  const { jq, origin = jq, combined } = expression;
+): Promise<Evaluation[]> {
+  const { jq, origin = jq, crosses = 'empty', combined, detached = 'false', effects = 'empty' } = expression;
   const combines = all && combined;
-  const filter = `${prelude} . as $_docs | range(${combines ? 1 : 'length'}) as $_n | .[$_n] as $_doc
-    | $_doc.value | . as $_root | [] as $_path
-    | [${combines ? combined : jq}] as $results | (try [path(${origin})] catch []) as $origins
-    | range($results | length) | [$_n, if ($origins | length) == ($results | length) then $origins[.] else null end, $results[.]]`;
-  const input = toJson(inputs.map(({ document: _, ...fields }) => new Map(Object.entries(fields))));
+  const complete = completeOf(expression);
+  const eachDocument = `range($_docs | length) as $_n | $_docs[$_n] as $_doc
+    | $_doc.value | . as $_root | [] as $_path | false as $_readOnly | $_doc.inherited as $_inherited`;
+  let [start, results] = ['.', combines ? `select($_n == 0) | ${combined}` : complete];
+  if (all && !combines && inputs.length > 1) {
+    start = `if [${eachDocument} | first(${crosses})?] | length > 1 then error(${JSON.stringify(acrossDocuments)}) end
+      | isempty(${eachDocument} | ${jq}) as $_isEmpty`;
+    results = `select(if $_isEmpty then $_n == 0 else isempty(${jq}) | not end) | ${complete}`;
+  }
+  // Origins are in jq's order, which differs from yq's after a ",".
+  const filter = `. as $_docs | [.[].merges[]] as $_merges | ${notations.spellsNull} as $_spellsNull
+    | [.[] | .aliases[][1] as $_at | .value | getpath($_at)?] as $_anchored | ${prelude}
+    ${start} | ${eachDocument} | [${results}] as $results
+    | (try [path(${origin})] catch []) as $origins
+    | (${combines || complete === jq ? '$origins' : `try [path(${complete})] catch $origins`}) as $origins
+    | [$results, if ($origins | length) == ($results | length) then $origins else [] end,
+       $_n > 0 and any((${detached})?; .), [(${effects})?]]`;
+  const input = toJson(inputs.map(({ document: _, ...fields }) => fields));
   const flags = ['-c', '--argjson', '_env', JSON.stringify(run.state.environment())];
+  const aliased = unexploded.flatMap(({ aliases, value }) =>
+    aliases.map(([path]) => [path.at(-1), path.reduce(childOf, value)]),
+  );
+  flags.push('--argjson', '_aliased', toJson(aliased));
+  // to_number keeps leading zeros, which make a number octal for Kubernetes.
+  if (jq.includes('_to_number')) for (const [text] of (input + jq).matchAll(/\b0\d+/g)) notations.encode(text);
   flags.push('--argjson', '_numbers', JSON.stringify(notations.numbers));
   const result = await runJq({ input, filter, flags }, run.signal);
   if (result?.exitCode !== 0)
     throw new Error(result?.stderr.replace(/^jq: error( \(.*?\))?: _?| at <top-level>.*/gs, '').trim());
-  return result.stdout.split('\n').flatMap((line) => (line ? [fromJson(line, notations) as Result] : []));
+  return result.stdout.split('\n').flatMap((line) => (line ? [fromJson(line, notations) as Evaluation] : []));
 }
 
 async function transform(options: Options, operands: string[], run: CommandContext): Promise<void> {
@@ -114,43 +122,55 @@ async function transform(options: Options, operands: string[], run: CommandConte
     throw new Error(`invalid argument "${options.indent}" for "-I, --indent" flag`);
 
   const used = new Set<string>();
+  const included: Source[] = [];
   const notations = new Notations();
   const expression = await compileWithFiles(
     encoders[format] ? `(${source}\n) | ${encoders[format]}` : source,
     used,
+    included,
     notations,
     run,
   );
-  const inputs = options['null-input'] ? parseFile('', '', notations) : [];
-  if (!options['null-input'])
-    for (const [i, name] of [target, ...operands.slice(1)].entries())
-      inputs.push(...parseFile(await readText(name, run), name, notations, i));
+  const inputs: Input[] = [];
+  for (const [fileIndex, file] of (options['null-input'] ? [''] : [target, ...operands.slice(1)]).entries()) {
+    const text = options['null-input'] ? '' : await readText(file, run);
+    for (const [index, each] of parseFile(text, file, notations, used.has('explode') || format !== 'yaml').entries())
+      inputs.push({ ...each, ...(used.has('explode') && { inherited: [], merges: [] }), file, fileIndex, index });
+  }
   const all = /^(ea|eval-all)$/.test(command ?? '');
-  if (all && inputs.length > 1 && used.has('acrossDocuments'))
-    throw new Error('eval-all supports combining documents only with [...], ireduce, * and +. Try load("FILE")');
-  const results = await evaluate(expression, all, inputs, notations, run);
-
-  const style = {
-    indent: Number(options.indent ?? 2),
-    unwrapScalars: Boolean(options.unwrapScalar ?? format !== 'json'),
-    resetStyle: Boolean(options.prettyPrint) || used.has('style') || (inputFormat ?? detected) === 'json',
-    stripComments: used.has('comments'),
-    explode: used.has('explode'),
+  if (all && inputs.length > 1 && used.has('acrossDocuments')) throw new Error(acrossDocuments);
+  const evaluations = await evaluate(
+    expression,
+    all,
+    inputs,
+    used.has('explode') ? [] : [...inputs, ...included],
     notations,
-  };
-  const parts = results.map(([number, path, value], i) => {
-    if (format !== 'yaml')
-      return `${typeof value === 'string' && style.unwrapScalars ? value : toJson(value, style.indent)}\n`;
-    const input = inputs[number]!;
-    const hadMarker = number === 0 && path?.length === 0 && input.document.directives?.docStart;
-    const startsDocument = i === 0 ? hadMarker : results[i - 1]?.[0] !== number || used.has('splitdoc');
-    return (startsDocument && !options['no-doc'] ? '---\n' : '') + toYaml(value, input, path, style);
-  });
+    run,
+  );
+  for (const [i, each] of evaluations.entries()) checkAliases(each, inputs[i]!, format !== 'yaml');
+  if (!used.has('del')) evaluations.forEach(checkIndexes);
+  const results = evaluations.flatMap(([values]) => values);
+
+  const indent = Number(options.indent ?? 2);
+  const unwrapScalars = Boolean(options.unwrapScalar ?? format !== 'json');
+  const resetStyle = Boolean(options.prettyPrint) || (inputFormat ?? detected) === 'json';
+  const parts =
+    format === 'yaml'
+      ? printYaml(evaluations, inputs, {
+          indent,
+          unwrapScalars,
+          resetStyle,
+          notations,
+          used,
+          included,
+          combines: all && Boolean(expression.combined),
+          separates: !options['no-doc'],
+        })
+      : results.map((value) => `${typeof value === 'string' && unwrapScalars ? value : toJson(value, indent)}\n`);
   if (!options.inplace) out(run, parts.join(''));
-  if (options['exit-status'] && results.every(([, , value]) => value === null || value === false))
+  if (options['exit-status'] && results.every((value) => value === null || value === false))
     throw new Error('no matches found');
   if (!options.inplace) return;
-  if (!files.write) throw new Error(`open ${target}: read-only file system`);
   await files.write(target, parts.join(''));
 }
 
@@ -165,6 +185,8 @@ export const yq: ShellCommand = async (args, run) => {
   } catch (error) {
     if (run.signal?.aborted) return 130;
     err(run, `Error: ${messageOf(error)}\n`);
+    if (messageOf(error).includes('not supported here')) run.io.hint?.(`See ${manualUrl('yq.md#not-supported')}`);
     return 1;
   }
 };
+yq.tree = { use: 'yq EXPRESSION FILE...', flags: yqFlags };

@@ -43,7 +43,7 @@
   }
 </script>
 
-<div class="frame" class:fixed={fixedScale} bind:clientWidth={availableWidth} bind:clientHeight={availableHeight}>
+<div class="frame fill-height" class:fixed={fixedScale} bind:clientWidth={availableWidth} bind:clientHeight={availableHeight}>
   <div
     class="viewport scroll"
     role="presentation"
@@ -67,8 +67,6 @@
 <style>
   .frame {
     position: relative;
-    flex: 1;
-    min-height: 0;
   }
 
   .viewport {

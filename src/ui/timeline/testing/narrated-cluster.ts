@@ -1,8 +1,7 @@
 // A simulated cluster for the tests of one file, and what its timeline tells.
 
-import { afterAll, beforeAll, expect } from 'vitest';
-import { type SimulatedCluster, startSimulatedCluster } from '../../../cluster/in-process/in-process-cluster.ts';
-import { createMemoryDisks } from '../../../env/simulated/memory-disk.ts';
+import { beforeAll, expect } from 'vitest';
+import { useSimulatedCluster } from '../../../cluster/testing/simulated-cluster.ts';
 import { describeAction, hasFinalDescription } from '../../../explain/narrate/actions.ts';
 import { narrate } from '../../../explain/narrate/narrate.ts';
 import { describeObserved, describeReason } from '../../../explain/narrate/observations.ts';
@@ -15,15 +14,8 @@ export const pod = (name: string, spec: object) => ({ apiVersion: 'v1', kind: 'P
 export const image = (text: string) => ({ spec: { template: { spec: { containers: [container(text)] } } } });
 
 export function narratedCluster() {
-  let cluster: SimulatedCluster;
+  const { cluster, send } = useSimulatedCluster();
   let seq = 0;
-
-  async function send(method: string, path: string, body?: object): Promise<void> {
-    const type = method === 'PATCH' ? 'application/strategic-merge-patch+json' : 'application/json';
-    const init = body ? { body: JSON.stringify(body), headers: { 'content-type': type } } : {};
-    const response = await cluster.simulation.finish(cluster.fetch(path, { method, ...init }));
-    if (!response.ok) throw new Error(`${method} ${path}: ${await response.text()}`);
-  }
 
   /** The rows since the last call, without what is quiet. Names drawn by lot are "new", "old" and "x", nodes are N. */
   async function told(milliseconds = 10_000): Promise<string[]> {
@@ -47,12 +39,7 @@ export function narratedCluster() {
     );
   }
 
-  beforeAll(async () => {
-    cluster = startSimulatedCluster({ openDisk: createMemoryDisks().open, simulation: { seed: 1 } });
-    await told(20_000);
-  }, 60_000);
-
-  afterAll(() => cluster.stop());
+  beforeAll(() => told(0));
 
   /** Of all that has happened, what each saw and why it looked are sentences of their own. */
   function expectSentences(): void {

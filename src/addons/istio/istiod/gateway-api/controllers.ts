@@ -4,14 +4,13 @@ import { addonLabel } from '../../../../api/addon-state.ts';
 import { formatTime } from '../../../../api/time.ts';
 import {
   configMaps,
-  isAlreadyExists,
+  ignoreAlreadyExists,
   keyOf,
   namespaces,
   type Resource,
   referenceTo,
   secrets,
 } from '../../../../client/index.ts';
-import type { MeshConfig } from '../../../../client/istio/index.ts';
 import { keyPairError } from '../../../../lib/tls/index.ts';
 import { type Gateway, gatewayClasses, gateways, httpRoutes, referenceGrants } from '../../../gateway-api/api.ts';
 import { watchSnapshot } from '../../../gateway-api/controller/cache.ts';
@@ -23,6 +22,7 @@ import { istioClass } from '../../../gateway-api/names.ts';
 import { manifest } from '../../../shared/manifests.ts';
 import { ensureStatus } from '../../../shared/owned.ts';
 import type { AddonContext } from '../../../shared/run-controllers.ts';
+import type { MeshConfig } from '../../api/index.ts';
 import { clientCa } from '../../model/gateway/client-ca.ts';
 import { addressProblem, manualService } from '../../model/gateway/gateway-api.ts';
 import { serviceDecisions } from '../../model/gateway/http-routes.ts';
@@ -50,9 +50,7 @@ function addClassController({ env, client, informers, controller }: AddonContext
         subject: referenceTo(manifest(gatewayClasses, desired)),
         will: `create GatewayClass ${name}`,
       });
-      await client.create(gatewayClasses, desired, context).catch((error) => {
-        if (!isAlreadyExists(error)) throw error;
-      });
+      await client.create(gatewayClasses, desired, context).catch(ignoreAlreadyExists);
     }
     hasExisted = true;
   })

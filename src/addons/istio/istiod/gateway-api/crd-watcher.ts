@@ -1,5 +1,6 @@
 // Runs istiod's Gateway API controllers for as long as the CRDs are installed.
 
+import type { Selection } from '../../../../client/cache/informer-factory.ts';
 import { findCondition } from '../../../../client/conditions.ts';
 import {
   customResourceDefinitions,
@@ -9,12 +10,11 @@ import {
   type Resource,
   type SharedInformer,
 } from '../../../../client/index.ts';
-import type { Selection } from '../../../../client/informer-factory.ts';
-import type { MeshConfig } from '../../../../client/istio/index.ts';
 import { messageOf } from '../../../../lib/errors.ts';
 import { gatewayClasses, gateways, httpRoutes, referenceGrants } from '../../../gateway-api/api.ts';
 import type { ProxySnapshot } from '../../../gateway-api/model/snapshot.ts';
 import type { AddonContext } from '../../../shared/run-controllers.ts';
+import type { MeshConfig } from '../../api/index.ts';
 import { addGatewayApiControllers } from './controllers.ts';
 
 /** Informers that can be stopped separately. Those that istiod runs anyway are shared. */
@@ -98,8 +98,7 @@ export function watchGatewayApi(
   }
 
   context.beforeReady(async () => {
-    for (const { informer } of required)
-      informer.addHandler({ onAdd: sync, onUpdate: (_, crd) => sync(crd), onDelete: sync });
+    for (const { informer } of required) informer.addHandler({ onAnyEvent: sync });
     // A restarted istiod must not push configurations that lack the existing routes.
     await started;
   });

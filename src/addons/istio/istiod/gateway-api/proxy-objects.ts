@@ -2,8 +2,7 @@
 
 import type { ConfigMap, ObjectMeta } from '../../../../api/generated/types.ts';
 import { applyStrategicMergePatch } from '../../../../api/patch/strategic-merge.ts';
-import { parseYamlValue } from '../../../../api/yaml-parser.ts';
-import { istioLabels, type MeshConfig, proxyPorts } from '../../../../client/istio/index.ts';
+import { parseYamlValue } from '../../../../api/serializer/yaml-parser.ts';
 import { messageOf } from '../../../../lib/errors.ts';
 import { isObject } from '../../../../lib/is-object.ts';
 import type { Gateway, Listener } from '../../../gateway-api/api.ts';
@@ -16,6 +15,7 @@ import {
 } from '../../../gateway-api/controller/proxy-objects.ts';
 import { findTarget, groupKind } from '../../../gateway-api/model/references.ts';
 import type { Problem } from '../../../gateway-api/model/snapshot.ts';
+import { istioLabels, type MeshConfig, proxyPorts } from '../../api/index.ts';
 import { gatewayPodSpec } from '../../inject/containers.ts';
 
 export const managedBy = 'istiod';

@@ -1,11 +1,11 @@
 // Translates the Gateway API Gateways that a proxy serves to filter chains.
 
-import { hasLabels, oldestFirst, resolveHost } from '../../../../client/istio/index.ts';
 import type { Gateway } from '../../../gateway-api/api.ts';
 import { proxyName, proxySelector } from '../../../gateway-api/controller/proxy-objects.ts';
 import { type ResolvedListener, resolveGateway, servedListeners } from '../../../gateway-api/model/gateway.ts';
 import { hostnameOf, virtualHosts } from '../../../gateway-api/model/proxy-config.ts';
 import type { Problem, Snapshot } from '../../../gateway-api/model/snapshot.ts';
+import { hasLabels, oldestFirst, resolveHost } from '../../api/index.ts';
 import type { ProxyScope } from '../scope.ts';
 import { childOf, sourceOf } from '../snapshot.ts';
 import { meshRoutes } from './http-routes.ts';

@@ -1,7 +1,6 @@
 // HTTPRoutes in the mesh, including those whose parent is a Service, which the clients' sidecars apply.
 
 import { keyOf } from '../../../../client/index.ts';
-import { oldestFirst, type VirtualService } from '../../../../client/istio/index.ts';
 import type { HTTPRoute } from '../../../gateway-api/api.ts';
 import { isServiceRef, selectsSection } from '../../../gateway-api/model/attachment.ts';
 import { findTarget, targetKey } from '../../../gateway-api/model/references.ts';
@@ -10,6 +9,7 @@ import { hasValidRule } from '../../../gateway-api/model/rules.ts';
 import type { Snapshot } from '../../../gateway-api/model/snapshot.ts';
 import type { ParentDecision } from '../../../gateway-api/model/status.ts';
 import type { Route } from '../../../routing/model.ts';
+import { oldestFirst, type VirtualService } from '../../api/index.ts';
 import type { MeshService } from '../registry.ts';
 import { retriesAndTimeouts } from '../routes.ts';
 import { hostsOf, type ProxyScope } from '../scope.ts';

@@ -1,8 +1,8 @@
 // Translates the servers of Istio Gateways, and the VirtualServices bound to them, to listeners and routes.
 
 import { keyOf } from '../../../../client/index.ts';
-import { boundHosts, intersectHosts, serverHosts } from '../../../../client/istio/gateways.ts';
 import type { Route, VirtualHost } from '../../../routing/model.ts';
+import { boundHosts, intersectHosts, serverHosts } from '../../api/gateways.ts';
 import type { FilterChain, RouteConfiguration, ServerTls } from '../../proxy/config.ts';
 import { readCredential } from '../credentials.ts';
 import { connectionRoutes, httpRoutes, isCatchAll } from '../routes.ts';

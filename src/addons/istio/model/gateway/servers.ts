@@ -1,9 +1,9 @@
 // Selects the servers of Istio Gateways that a proxy runs, and groups them by port. Upstream: MergeGateways.
 
 import { keyOf } from '../../../../client/index.ts';
-import { type GatewayServer, serverHosts } from '../../../../client/istio/gateways.ts';
-import { hasLabels, type IstioGateway, proxyPorts } from '../../../../client/istio/index.ts';
 import type { RouteSource } from '../../../routing/model.ts';
+import { type GatewayServer, serverHosts } from '../../api/gateways.ts';
+import { hasLabels, type IstioGateway, proxyPorts } from '../../api/index.ts';
 import type { ProxyScope } from '../scope.ts';
 import { sourceOf } from '../snapshot.ts';
 

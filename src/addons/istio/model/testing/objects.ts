@@ -7,7 +7,7 @@ import type {
   ServiceEntry,
   Sidecar,
   VirtualService,
-} from '../../../../client/istio/index.ts';
+} from '../../api/index.ts';
 
 export const builder =
   <Spec = object>(kind: string, apiVersion = 'networking.istio.io/v1') =>

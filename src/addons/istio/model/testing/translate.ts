@@ -1,8 +1,8 @@
 // Translates objects for one sidecar of a small mesh: a client, and a Service "api" with the versions v1 and v2.
 
 import { type KubernetesObject, keyOf } from '../../../../client/index.ts';
-import { defaultMeshConfig, type MeshConfig } from '../../../../client/istio/index.ts';
 import { selectByDomain } from '../../../routing/route-table.ts';
+import { defaultMeshConfig, type MeshConfig } from '../../api/index.ts';
 import { trafficConfigFor } from '../proxy-config.ts';
 import { buildRegistry } from '../registry.ts';
 import { type Snapshot, watchedResources } from '../snapshot.ts';

@@ -1,6 +1,6 @@
 // Envoy's local rate limit: token buckets that refill continuously.
 
-import { hostnameOf, textResponse } from '../../../http/message.ts';
+import { hostnameOf, textResponse } from '../../../../lib/http/message.ts';
 import type { RateLimit } from '../../../routing/model.ts';
 import { selectByDomain } from '../../../routing/route-table.ts';
 import { changeHeaders } from '../../../routing/transform.ts';

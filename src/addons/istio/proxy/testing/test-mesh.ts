@@ -1,17 +1,18 @@
 // Proxies and applications on an in-memory network with traffic capture, in virtual time. Tests supply the
 // configuration in place of istiod.
 
-import type { RequestRecord } from '../../../../api/request-record.ts';
 import { socketPair } from '../../../../cri/hollow/hosted/socket.ts';
-import type { ContainerHost, SocketAddress } from '../../../../cri/hosted-container.ts';
+import type { ContainerHost } from '../../../../cri/hosted-container.ts';
+import { readText } from '../../../../lib/http/body.ts';
+import { type ClientRequest, HttpClient } from '../../../../lib/http/client.ts';
+import { textResponse } from '../../../../lib/http/message.ts';
+import { TestNetwork } from '../../../../lib/http/testing/test-network.ts';
+import type { SocketAddress } from '../../../../lib/socket.ts';
 import { acceptTls, connectTls } from '../../../../lib/tls/index.ts';
 import { issueCertificate } from '../../../../lib/tls/testing/certificates.ts';
-import { readText } from '../../../http/body.ts';
-import { type ClientRequest, HttpClient } from '../../../http/client.ts';
-import { textResponse } from '../../../http/message.ts';
-import { TestNetwork } from '../../../http/testing/test-network.ts';
 import { Counters } from '../../../routing/counters.ts';
 import type { Route, UpstreamCluster } from '../../../routing/model.ts';
+import type { RequestRecord } from '../../../routing/request-record.ts';
 import type { FilterChain, MeshProxyConfig } from '../config.ts';
 import type { ProxyContext, ProxySecurity, ProxyTelemetry } from '../hooks.ts';
 import { startProxy } from '../proxy.ts';

@@ -1,19 +1,8 @@
 // Objects for tests of validation, as the server judges them: decoded, with their defaults.
 
-import { decodeTyped } from '../../../decode.ts';
-import { setDefaults } from '../../../defaulting/index.ts';
 import { renderErrors } from '../../../field-error.ts';
 import { validateCreate, validateStatusUpdate, validateUpdate } from '../../index.ts';
-
-type Loaded = { metadata: { name: string } };
-
-const metadata = { name: 'x', namespace: 'default', uid: 'u', creationTimestamp: '2026-01-01T00:00:00Z' };
-
-export function load(type: string, value: object): Loaded {
-  const { object } = decodeTyped<Loaded>(type, { metadata, ...value });
-  setDefaults(type, object);
-  return object;
-}
+import { load } from '../../testing/cluster-errors.ts';
 
 /** Errors of a new object, as one text. */
 export const created = (type: string, value: object): string =>

@@ -1,6 +1,6 @@
-// Chooses devices for claims, node by node. Upstream: k8s.io/dynamic-resource-allocation/structured.
+// Allocates a node's devices to ResourceClaims. Upstream: k8s.io/dynamic-resource-allocation/structured.
 //
-// With CEL it is too large to be loaded by a scheduler that has no claims to allocate: import this module dynamically.
+// Import this module dynamically: it includes CEL, which is large and needed only when there are claims.
 
 import type {
   AllocationResult,
@@ -20,25 +20,25 @@ import { Usage } from './usage.ts';
 
 export interface AllocatorWorld {
   slices: readonly ResourceSlice[];
-  /** Claims that have devices, or are about to. */
+  /** Claims with a stored or in-flight allocation. */
   allocated: readonly ResourceV1ResourceClaim[];
   deviceClass(name: string): DeviceClass | undefined;
   random: Random;
-  /** How long a node may be searched; 0: to the end. */
+  /** The search timeout per node; 0 for none. */
   searchMs: number;
 }
 
 export interface Allocated {
   /** One for each claim. */
   allocations: readonly AllocationResult[];
-  /** The more, the more of the first choices of requests with alternatives were to be had. */
+  /** Higher when earlier `firstAvailable` subrequests were satisfied. */
   score: number;
 }
 
 /** Upstream's FirstAvailableDeviceRequestMaxSize. */
 const mostAlternatives = 8;
 
-/** Why a node cannot have the claims, in upstream's words. */
+/** Rejects a node, with upstream's message. */
 class Refusal extends Error {}
 
 export class Allocator {
@@ -52,7 +52,7 @@ export class Allocator {
     this.#usage = new Usage(world.allocated);
   }
 
-  /** Answers why not as text. Throws if a selector is wrong. */
+  /** Returns the allocation, or the reason for failure. Throws on an invalid selector. */
   allocate(node: Node, claims: readonly ResourceV1ResourceClaim[]): Allocated | string {
     const pools = poolsFor(node, this.#generations);
     try {

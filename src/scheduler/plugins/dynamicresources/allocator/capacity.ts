@@ -1,11 +1,11 @@
-// How much of a device a request takes: of one that may be given to several claims each gets a part. Upstream: structured/internal consumable_capacity.go.
+// The capacity that a request consumes on a shareable device. Upstream: structured/internal consumable_capacity.go.
 
 import type { CapacityRequestPolicy, CapacityRequirements, Device } from '../../../../api/generated/types.ts';
 import { compareQuantity, parseQuantity, type Quantity } from '../../../../api/quantity.ts';
 
 export type Amounts = ReadonlyMap<string, Quantity>;
 
-/** By name of the capacity; undefined: the device has not so much, or not in such pieces. */
+/** Amounts by capacity name, or undefined if the request exceeds the capacity or violates the request policy. */
 export function amountsOf({ capacity = {} }: Device, wanted: CapacityRequirements | undefined): Amounts | undefined {
   const requests = wanted?.requests ?? {};
   if (Object.keys(requests).some((name) => !Object.hasOwn(capacity, name))) return undefined;
@@ -19,7 +19,7 @@ export function amountsOf({ capacity = {} }: Device, wanted: CapacityRequirement
   return amounts;
 }
 
-/** To the next amount that the device is given out in. */
+/** Rounds up to the next amount that the request policy allows. */
 function roundUp(asked: string, { validRange, validValues }: CapacityRequestPolicy): Quantity | undefined {
   const amount = parseQuantity(asked);
   if (validValues) {

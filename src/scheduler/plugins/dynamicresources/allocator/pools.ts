@@ -1,6 +1,6 @@
-// The pools of devices that a node can reach. Upstream: structured/internal pools.
+// The device pools accessible from a node. Upstream: structured/internal pools.
 //
-// Invariants: of a pool only the newest generation counts; no device is taken from a pool of which slices are missing, or that contradicts itself.
+// Invariants: only a pool's latest generation is used. Nothing is allocated from an incomplete or invalid pool.
 
 import type { Device, Node, NodeSelector, ResourceSlice } from '../../../../api/generated/types.ts';
 import { nodeSelectorMatches } from '../../../../client/index.ts';
@@ -17,7 +17,7 @@ export interface Pool {
   /** "driver/pool" */
   id: string;
   problem: 'incomplete' | 'invalid' | undefined;
-  /** Every slice of the generation, those of other nodes too. */
+  /** All ResourceSlices of the generation, including those of other nodes. */
   slices: readonly ResourceSlice[];
   /** The devices that the node can use, in the order in which they are tried. */
   candidates: readonly Candidate[];
@@ -76,14 +76,14 @@ export function poolsFor(node: Node, generations: ReadonlyMap<string, readonly R
       pool.candidates = here.flatMap((slice) =>
         devicesFor(slice, node).map((device) => ({ id: `${id}/${device.name}`, device, slice, pool })),
       );
-    // what has to be made ready first is the second choice
+    // Pools with binding conditions delay the pod, so try them last.
     const slow = pool.candidates.some(({ device }) => device.bindingConditions);
     (slow ? waiting : pools).push(pool);
   }
   return [...pools, ...waiting];
 }
 
-/** Names that come twice, or counters that are not there. */
+/** Detects duplicate names and references to missing counters. */
 function contradictsItself(here: readonly ResourceSlice[], all: readonly ResourceSlice[]): boolean {
   const names = here.flatMap(({ spec }) => (spec.devices ?? []).map(({ name }) => name));
   const sets = all.flatMap(({ spec }) => spec.sharedCounters ?? []);

@@ -1,4 +1,4 @@
-// What was chosen, as the claim's status says it. Upstream: structured/internal Allocate and createNodeSelector.
+// Builds a claim's status.allocation. Upstream: structured/internal Allocate and createNodeSelector.
 
 import type {
   AllocationResult,
@@ -47,7 +47,7 @@ function resultOf({ option, candidate, amounts }: Choice, random: Random): Devic
   };
 }
 
-/** Parameters for the drivers: those of each class once, then the claim's own, as far as they are about what was chosen. */
+/** Driver configuration for the allocated requests: each class's once, then the claim's. */
 function configOf(claim: ResourceV1ResourceClaim, options: readonly Option[]): DeviceAllocationConfiguration[] {
   const { requests = [], config = [] } = claim.spec.devices ?? {};
   const about = (names: readonly string[]) => (names.length < requests.length ? { requests: [...names] } : {});
@@ -67,7 +67,7 @@ function configOf(claim: ResourceV1ResourceClaim, options: readonly Option[]): D
   return [...ofClasses, ...ofClaim];
 }
 
-/** Where the devices can be used; undefined: everywhere. */
+/** Selects the nodes that can access the devices. Undefined means all nodes. */
 function nodesWith(choices: readonly Choice[], node: Node): NodeSelector | undefined {
   const fields: NodeSelectorRequirement[] = [];
   const labels: NodeSelectorRequirement[] = [];

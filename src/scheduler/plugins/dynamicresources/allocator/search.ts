@@ -1,7 +1,7 @@
-// Finds devices for all requests of some claims on one node, going back on a choice that leaves too little for the rest. Upstream: structured/internal allocateOne.
+// A backtracking search for devices that satisfy all claims on one node. Upstream: structured/internal allocateOne.
 //
-// Invariants: devices are tried in the order of their pools, slices and names, alternatives in the order of the request; the first solution is taken; no choice
-// survives of a search that found nothing.
+// Invariants: devices are tried in pool and slice order, and subrequests in their listed order. The first solution
+// wins. A failed search undoes all its choices.
 
 import type {
   DeviceAttribute,
@@ -18,19 +18,19 @@ import type { Undo, Usage } from './usage.ts';
 
 /** One way to fulfil a request. */
 export interface Option {
-  /** "gpu", or "gpu/large" of alternatives. */
+  /** "gpu", or "gpu/large" for a subrequest. */
   name: string;
-  /** Its place among the alternatives. */
+  /** The index in `firstAvailable`. */
   rank: number;
   request: ExactDeviceRequest | DeviceSubRequest;
   deviceClass: DeviceClass;
-  /** Those that class and request select. */
+  /** Devices that match the selectors of both the class and the request. */
   devices: readonly Candidate[];
 }
 
 export interface Wanted {
   claim: ResourceV1ResourceClaim;
-  /** For each request its options. */
+  /** The options of each request. */
   requests: readonly (readonly Option[])[];
 }
 
@@ -40,16 +40,16 @@ export interface Choice {
   amounts: Amounts;
 }
 
-/** Of one claim. */
+/** Per claim. */
 const mostDevices = 32;
-/** A search through all combinations may have no end. Its time is counted in steps, so that it comes to the same on every machine. */
+/** The search is exponential. Its timeout is counted in steps, so that it is deterministic. */
 const stepsInMs = 5;
 
 export class SearchTimeout extends Error {}
 
 const isAdmin = ({ request }: Option) => 'adminAccess' in request && request.adminAccess === true;
 
-/** An attribute of the driver may leave out the driver's domain. */
+/** Attribute names in the driver's domain may be unqualified. */
 function attributeOf({ device, slice }: Candidate, name: string): DeviceAttribute | undefined {
   const [domain, id = ''] = name.split('/');
   return device.attributes?.[name] ?? (domain === slice.spec.driver ? device.attributes?.[id] : undefined);
@@ -62,7 +62,7 @@ export class Search {
   readonly #most: number;
   #steps = 0;
 
-  /** @param ms after which it gives up; 0: never */
+  /** @param ms the timeout; 0 for none */
   constructor(wanted: readonly Wanted[], usage: Usage, ms: number) {
     this.#most = ms === 0 ? Number.POSITIVE_INFINITY : ms * stepsInMs;
     this.#wanted = wanted;
@@ -70,7 +70,7 @@ export class Search {
     this.#choices = wanted.map(() => []);
   }
 
-  /** By claim; undefined: there is no way. Throws SearchTimeout. */
+  /** Returns each claim's choices, or undefined if there is no solution. Throws SearchTimeout. */
   run(): readonly (readonly Choice[])[] | undefined {
     return this.#fulfil(0, 0) ? this.#choices : undefined;
   }
@@ -88,7 +88,7 @@ export class Search {
     });
   }
 
-  /** `count` more devices of those from `start` on. */
+  /** Chooses `count` more devices, from index `start` on. */
   #choose(claim: number, request: number, option: Option, count: number, start: number): boolean {
     if (count === 0) return this.#fulfil(claim, request + 1);
     for (let i = start; i + count <= option.devices.length; i++) {

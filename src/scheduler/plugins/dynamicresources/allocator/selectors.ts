@@ -1,5 +1,5 @@
-// Whether a device is what a class or a request describes in CEL: device.driver, device.attributes["domain"].name, device.capacity["domain"].name. Upstream:
-// k8s.io/dynamic-resource-allocation/cel.
+// Evaluates CEL device selectors over device.driver, device.attributes["domain"].name and
+// device.capacity["domain"].name. Upstream: k8s.io/dynamic-resource-allocation/cel.
 
 import { compileSelector, deviceEnvironment } from '../../../../api/cel/devices.ts';
 import type { Compiled } from '../../../../api/cel/index.ts';
@@ -7,7 +7,7 @@ import { EntryMap, MapValue, type Value } from '../../../../api/cel/values.ts';
 import type { DeviceAttribute, DeviceSelector } from '../../../../api/generated/types.ts';
 import type { Candidate } from './pools.ts';
 
-/** A value as the function of that name makes it in an expression. */
+/** Calls CEL's quantity() or semver(). */
 function made(name: 'quantity' | 'semver', text: string): Value {
   const [overload] = deviceEnvironment.functions.get(name) ?? [];
   return (overload as unknown as { run(text: string): Value }).run(text);
@@ -20,7 +20,7 @@ function attributeValue({ bool, int, string, version }: DeviceAttribute): Value 
 
 const nothing = new EntryMap([]);
 
-/** By domain, then by name; a domain that the device knows nothing of is empty. */
+/** Values by domain, then by name. An unknown domain is an empty map. */
 class Domains extends MapValue {
   readonly #known: EntryMap;
 
@@ -77,7 +77,7 @@ function deviceValue({ device, slice }: Candidate): Value {
   return value;
 }
 
-/** The newest expressions, compiled, or what is wrong with them. */
+/** Caches recently compiled expressions and compile errors. */
 const compiled = new Map<string, Compiled | string>();
 
 function compiledSelector(expression: string): Compiled | string {
@@ -87,7 +87,7 @@ function compiledSelector(expression: string): Compiled | string {
   return made;
 }
 
-/** Whether the device meets them all. Throws if one cannot be told; `whose` says of what it is: "class gpu". */
+/** Whether the device matches all selectors. Throws CEL errors prefixed with `whose`, such as "class gpu". */
 export function selects(
   selectors: readonly DeviceSelector[] | undefined,
   whose: string,

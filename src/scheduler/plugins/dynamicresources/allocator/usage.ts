@@ -1,6 +1,6 @@
-// What of the devices is given away: whole devices, parts of those that are shared, and counters that the partitions of one device have in common.
+// Tracks exclusive devices, the consumed capacity of shared devices, and the counters of partitionable devices.
 //
-// Invariant: what `take` took, the function that it answers gives back.
+// Invariant: the function returned by `take` undoes it exactly.
 
 import type { ResourceV1ResourceClaim } from '../../../../api/generated/types.ts';
 import { addQuantity, compareQuantity, parseQuantity, type Quantity, subQuantity } from '../../../../api/quantity.ts';
@@ -12,14 +12,14 @@ export type Undo = () => void;
 const zero: Quantity = { nanos: 0n, format: 'DecimalSI' };
 
 export class Usage {
-  /** Devices that one claim has for itself. */
+  /** Exclusively allocated devices. */
   readonly #whole = new Set<string>();
-  /** Of devices that are shared, by device, then by capacity. */
+  /** Consumed capacity of shared devices, by device and capacity name. */
   readonly #parts = new Map<string, Map<string, Quantity>>();
-  /** What is left, by pool, then by "set/counter". */
+  /** Remaining counters, by pool and "set/counter". */
   readonly #counters = new Map<string, ReadonlyMap<string, Quantity>>();
 
-  /** As the claims that have devices use them. */
+  /** Starts from the claims' existing allocations. */
   constructor(claims: readonly ResourceV1ResourceClaim[]) {
     for (const { status } of claims)
       for (const result of status?.allocation?.devices?.results ?? []) {
@@ -34,7 +34,7 @@ export class Usage {
       }
   }
 
-  /** The same again, to be changed for one node. */
+  /** A copy for one node's search. */
   clone(): Usage {
     const copy = new Usage([]);
     for (const id of this.#whole) copy.#whole.add(id);
@@ -42,7 +42,7 @@ export class Usage {
     return copy;
   }
 
-  /** Undefined: it is given away already, or there is not enough left. */
+  /** Returns undefined if the device is already allocated or lacks capacity. */
   take({ id, device, pool }: Candidate, amounts: Amounts): Undo | undefined {
     if (!device.allowMultipleAllocations) {
       if (this.#whole.has(id)) return undefined;
@@ -58,7 +58,7 @@ export class Usage {
     for (const [name, amount] of amounts)
       if (compareQuantity(addQuantity(used?.get(name) ?? zero, amount), device.capacity?.[name]?.value ?? zero) > 0)
         return undefined;
-    // whoever has a part already pays for the whole
+    // Only the first share of a device consumes its counters.
     const giveBack = used ? () => {} : this.#count(pool, device.consumesCounters);
     if (!giveBack) return undefined;
     this.#share(id, amounts);
@@ -86,7 +86,7 @@ export class Usage {
     return () => this.#counters.set(pool.id, before);
   }
 
-  /** What the devices of a pool that are given away leave of its counters. */
+  /** A pool's counters minus those consumed by allocated devices. */
   #countersOf({ id, slices }: Pool): ReadonlyMap<string, Quantity> {
     const known = this.#counters.get(id);
     if (known) return known;

@@ -1,0 +1,72 @@
+// A Vite plugin that divides the page or a worker into chunks, and names them for .size-limit.json and the tests.
+
+import { basename, dirname } from 'node:path';
+import type { Plugin } from 'vite';
+import { closure, type LazyModule, mergeChunks } from './merge-chunks.ts';
+
+/** The code of optional add-ons, without what their registry entries import. */
+const optional =
+  /\/addons\/(gateway-api|knative-serving|istio|routing)\/(?!(addon|hint|images|kinds|names|api\/names|api\/workloads)\.ts)/;
+
+/** The dynamic imports of a first visit, which should load little unused code. */
+const startup = [
+  /\/(page-cluster|offline|authority|indexeddb-disk|migrate-files|stuck|xterm|monaco|shell\/index)\.ts$/,
+  /\/(Terminals|Scrubber|Inspector|ExternalClientsMenu)\.svelte$/,
+  /\/kubectl\/commands\/(apply|get|rollout)\b/,
+  /\/addons\/(coredns|kube-proxy)\//,
+];
+
+/** In bytes of unminified source. A higher value gives fewer files. */
+const maxWaste = 900_000;
+
+const stem = (id: string) => basename(/\/(index|main)\.\w+$/.test(id) ? dirname(id) : id).replace(/\..*/, '');
+
+/** Names a chunk after its largest module, with a preference for dynamic imports. */
+function nameOf(modules: LazyModule[]): string {
+  const rank = ({ size, entry, weight = 1 }: LazyModule) => size * (entry ? (4 * weight) ** 2 : 1);
+  const [main] = modules.toSorted((a, b) => rank(b) - rank(a));
+  const name = stem(main?.id ?? '');
+  return modules.some((module) => module.optional) ? `addon-${name}` : name.replace(/^addon/, 'core-addon');
+}
+
+export function chunks(bundle: 'page' | 'worker'): Plugin {
+  /** By module: NAME~NUMBER, since Rolldown would join chunks of the same name. */
+  const groups = new Map<string, string>();
+  return {
+    name: 'drydock-chunks',
+    apply: 'build',
+    buildEnd() {
+      const all = [...this.getModuleIds()].sort().flatMap((id) => this.getModuleInfo(id) ?? []);
+      const importsOf = (id: string) => this.getModuleInfo(id)?.importedIds ?? [];
+      const roots = all.filter(({ isEntry }) => isEntry).map(({ id }) => id);
+      const targets = new Set(all.flatMap((module) => module.dynamicallyImportedIds));
+      const initial = closure(roots, importsOf);
+      const shared = `${bundle === 'page' ? 'index' : stem(roots[0] ?? '')}-shared`;
+      for (const id of closure(targets, importsOf)) if (initial.has(id)) groups.set(id, shared);
+
+      const lazy = all
+        .filter(({ id }) => !initial.has(id))
+        .map(({ id, code, importedIds }) => ({
+          id,
+          size: code?.length ?? 0,
+          imports: importedIds,
+          // the lessons' files
+          entry: targets.has(id) ? (id.endsWith('?raw') ? 'texts' : id) : undefined,
+          weight: targets.has(id) && startup.some((pattern) => pattern.test(id)) ? 16 : 1,
+          optional: optional.test(id),
+        }));
+      for (const [index, modules] of mergeChunks(lazy, maxWaste).entries()) {
+        const name = nameOf(modules);
+        const prefix = bundle === 'worker' && !name.startsWith('addon-') ? 'worker-' : '';
+        for (const { id } of modules) groups.set(id, `${prefix}${name}~${index}`);
+      }
+    },
+    outputOptions: (options) => ({
+      ...options,
+      codeSplitting: {
+        groups: [{ debugName: 'merged', name: (id) => groups.get(id), includeDependenciesRecursively: false }],
+      },
+      chunkFileNames: ({ name }) => `assets/${name.replace(/~\d+$/, '')}-[hash].js`,
+    }),
+  };
+}

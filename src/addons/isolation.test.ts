@@ -1,0 +1,31 @@
+// dependency-cruiser checks the imports of add-ons; this checks their names. Comments may give them as examples.
+
+import { readdirSync, readFileSync } from 'node:fs';
+import { expect, test } from 'vitest';
+
+const names = /istio|knative|kourier|ksvc|gateway.?api|gateway\.networking|httproute|ingress.?nginx|nginx\.ingress/i;
+const exempt =
+  /(^|\/)addons\/((reference-)?registry\.ts|(?!manager|shared)[^/]+\/)|\.test\.ts$|\/(testing|generated)\//;
+const commentsAndBase64 = /^\s*(\/\/|\/?\*|<!--|'H4sI).*/gm;
+
+const allowed = {
+  'addons/system-namespaces.ts': 'the first paint needs them without loading the registry',
+  'api/support/ingress-annotations.ts': 'the API server warns about them, and cannot import add-ons',
+  'api/support/kinds.ts': 'says which component acts on each built-in kind',
+  'cli/help.ts': 'an example',
+  'helm/chart/scaffold.ts': "upstream's helm create writes an HTTPRoute",
+  'kubectl/help/create-examples.ts': 'an example',
+  'kubectl/kustomize/field-specs.ts': "upstream's kustomize knows these fields",
+  'lessons/course.ts': "a lesson's ID",
+  'shell/registry.ts': 'an example',
+  'ui/glossary/terms.ts': 'contrasts the meanings of "revision"',
+};
+
+test('generic code names no add-on', () => {
+  const root = new URL('..', import.meta.url);
+  const naming = readdirSync(root, { recursive: true, encoding: 'utf8' })
+    .map((path) => path.replaceAll('\\', '/'))
+    .filter((path) => /\.(ts|svelte)$/.test(path) && !exempt.test(path))
+    .filter((path) => names.test(readFileSync(new URL(path, root), 'utf8').replace(commentsAndBase64, '')));
+  expect(naming.sort()).toEqual(Object.keys(allowed));
+});

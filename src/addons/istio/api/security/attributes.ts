@@ -1,0 +1,154 @@
+// The attributes of a request that an AuthorizationPolicy can test, and how each is compared with a policy's values.
+
+import { cidrContains, parseCidrBlock, parseIp } from '../../../../api/util/ip.ts';
+import { isObject } from '../../../../lib/is-object.ts';
+
+export type Claims = Record<string, unknown>;
+
+export interface Attributes {
+  /** From the client's verified certificate, without "spiffe://". */
+  principal?: string;
+  sourceIp: string;
+  /** The original client according to X-Forwarded-For. Default: `sourceIp`. */
+  remoteIp?: string;
+  destinationIp: string;
+  destinationPort: number;
+  serverName?: string;
+  /** Absent for TCP. `path` is normalized and has no query; `claims` are those of a verified JWT. */
+  http?: { method: string; path: string; header(name: string): string | undefined; claims?: Claims };
+}
+
+interface Attribute {
+  /** Only strings and lists of strings can match. */
+  read(request: Attributes): unknown;
+  matches(pattern: string, value: string, request: Attributes): boolean;
+  isValid?(pattern: string): boolean;
+  needs?: 'mtls' | 'http' | 'jwt';
+}
+
+/** Exact, "prefix*", "*suffix", or "*" for any value that is not empty. */
+function matchesString(pattern: string, value: string): boolean {
+  if (pattern === '*') return value !== '';
+  if (pattern.startsWith('*')) return value.endsWith(pattern.slice(1));
+  return pattern.endsWith('*') ? value.startsWith(pattern.slice(0, -1)) : value === pattern;
+}
+
+/** "*" may appear anywhere. */
+function matchesGlob(pattern: string, value: string): boolean {
+  const [first = '', ...middle] = pattern.split('*');
+  const last = middle.pop();
+  if (last === undefined) return value === pattern;
+  let position = first.length;
+  for (const part of middle) {
+    const found = value.indexOf(part, position);
+    if (found < 0) return false;
+    position = found + part.length;
+  }
+  return value.startsWith(first) && value.slice(position).endsWith(last);
+}
+
+const isTemplate = (pattern: string) => /\{\*\*?\}/.test(pattern);
+
+/** Operators are whole segments, and none follows {**}. */
+const isValidTemplate = (pattern: string) =>
+  pattern.split('/').every((segment) => /^(\{\*\*?\}|[^*{}]*)$/.test(segment)) && !/\{\*\*\}.*\{/.test(pattern);
+
+function matchesPath(pattern: string, path: string): boolean {
+  if (!isTemplate(pattern)) return matchesString(pattern, path);
+  const [expected, actual] = [pattern.split('/'), path.split('/')];
+  if (expected.includes('{**}')) actual.splice(expected.indexOf('{**}'), actual.length - expected.length);
+  return (
+    actual.length === expected.length &&
+    expected.every((segment, i) => segment === '{**}' || (segment === '{*}' ? actual[i] !== '' : segment === actual[i]))
+  );
+}
+
+function requestPrincipal({ iss, sub }: Claims = {}): string | undefined {
+  return iss && sub ? `${iss}/${sub}` : undefined;
+}
+
+/** As in Istio, the pattern's last slash separates issuer from subject, and a wildcard does not cross it. */
+function matchesRequestPrincipal(pattern: string, { iss, sub }: Claims = {}): boolean {
+  if (typeof iss !== 'string' || typeof sub !== 'string') return false;
+  const slash = pattern.lastIndexOf('/');
+  const [issuer, subject] = [pattern.slice(0, slash), pattern.slice(slash + 1)];
+  if (pattern.startsWith('*'))
+    return slash < 0 ? matchesString(pattern, sub) : matchesString(issuer, iss) && sub === subject;
+  if (slash < 0) return pattern.endsWith('*') && matchesString(pattern, iss);
+  return iss === issuer && (subject.endsWith('*') ? sub.startsWith(subject.slice(0, -1)) : sub === subject);
+}
+
+export const claimAt = (claims: Claims | undefined, path: readonly string[]): unknown =>
+  path.reduce<unknown>((at, name) => (isObject(at) && Object.hasOwn(at, name) ? at[name] : undefined), claims);
+
+const parseBlock = (text: string) =>
+  parseCidrBlock(text.includes('/') ? text : `${text}/${text.includes(':') ? 128 : 32}`);
+
+const address = (read: Attribute['read']): Attribute => ({
+  read,
+  isValid: (pattern) => parseBlock(pattern) !== undefined,
+  matches(pattern, value) {
+    const [block, ip] = [parseBlock(pattern), parseIp(value)];
+    return block !== undefined && ip !== undefined && cidrContains(block, ip);
+  },
+});
+
+/** The groups of `parts` in the principal, joined with "/". */
+const identity = (parts: RegExp, matches: Attribute['matches']): Attribute => ({
+  needs: 'mtls',
+  read: ({ principal }) => principal?.match(parts)?.slice(1).join('/'),
+  matches,
+});
+
+const claim = (path: string[]): Attribute => ({
+  needs: 'jwt',
+  read: ({ http }) => claimAt(http?.claims, path),
+  matches: matchesString,
+});
+
+const header = (name: string): Attribute => ({
+  needs: 'http',
+  read: ({ http }) => http?.header(name),
+  matches: (pattern, value) => pattern === '*' || matchesString(pattern, value),
+});
+
+const attributes = new Map(
+  Object.entries<Attribute>({
+    'source.principal': identity(/(.+)/, matchesString),
+    'source.trustDomain': identity(/^([^/]+)\//, matchesGlob),
+    'source.namespace': identity(/\/ns\/([^/]+)\//, matchesGlob),
+    'source.serviceAccount': identity(/\/ns\/([^/]+)\/sa\/([^/]+)/, (pattern, value) => pattern === value),
+    'source.ip': address(({ sourceIp }) => sourceIp),
+    'remote.ip': address(({ remoteIp, sourceIp }) => remoteIp ?? sourceIp),
+    'destination.ip': address(({ destinationIp }) => destinationIp),
+    'destination.port': {
+      read: ({ destinationPort }) => String(destinationPort),
+      isValid: (pattern) => /^\d+$/.test(pattern) && Number(pattern) <= 65535,
+      matches: (pattern, value) => Number(pattern) === Number(value),
+    },
+    'connection.sni': { read: ({ serverName }) => serverName, matches: matchesString },
+    'request.auth.principal': {
+      ...claim([]),
+      read: ({ http }) => requestPrincipal(http?.claims),
+      matches: (pattern, _, { http }) => matchesRequestPrincipal(pattern, http?.claims),
+    },
+    'request.auth.audiences': claim(['aud']),
+    'request.auth.presenter': claim(['azp']),
+    method: { needs: 'http', read: ({ http }) => http?.method, matches: matchesString },
+    host: { ...header('host'), matches: (pattern, value) => matchesString(pattern.toLowerCase(), value.toLowerCase()) },
+    path: {
+      needs: 'http',
+      read: ({ http }) => http?.path,
+      isValid: (pattern) => !isTemplate(pattern) || isValidTemplate(pattern),
+      matches: matchesPath,
+    },
+  }),
+);
+
+/** Undefined for an unknown key. */
+export function attributeOf(key: string): Attribute | undefined {
+  const headerName = /^request\.headers\[([^\]]+)\]$/.exec(key)?.[1];
+  if (headerName) return header(headerName.toLowerCase());
+  const claimPath = /^request\.auth\.claims\[(.+)\]$/.exec(key)?.[1];
+  return claimPath ? claim(claimPath.split('][')) : attributes.get(key);
+}

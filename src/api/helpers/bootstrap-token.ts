@@ -1,0 +1,26 @@
+// Bootstrap tokens: what a new node shows before it has a certificate. Each is a Secret in kube-system. Upstream: k8s.io/cluster-bootstrap.
+
+import { textOfBase64 } from '../../lib/encoding/base64.ts';
+import type { Secret } from '../generated/types.ts';
+import { parseTime } from '../time.ts';
+
+const field = ({ data }: Secret, name: string) => textOfBase64(data?.[name] ?? '');
+
+export const isBootstrapSecret = ({ type, metadata }: Secret): boolean =>
+  type === 'bootstrap.kubernetes.io/token' && metadata.namespace === 'kube-system';
+
+/** When it ends, in ms; what is no time has ended long ago. */
+export function expirationOf(secret: Secret): number {
+  const text = field(secret, 'expiration');
+  return text === '' ? Number.POSITIVE_INFINITY : (parseTime(text) ?? Number.NEGATIVE_INFINITY);
+}
+
+/** The token in a Secret, if it may be used for this now. */
+export function usableToken(secret: Secret, usage: 'authentication' | 'signing', now: number) {
+  const { name, deletionTimestamp } = secret.metadata;
+  if (!isBootstrapSecret(secret) || deletionTimestamp || expirationOf(secret) <= now) return undefined;
+  const [id, key] = [field(secret, 'token-id'), field(secret, 'token-secret')];
+  if (!/^[a-z0-9]{6}$/.test(id) || name !== `bootstrap-token-${id}` || key === '') return undefined;
+  if (field(secret, `usage-bootstrap-${usage}`) !== 'true') return undefined;
+  return { id, key, groups: field(secret, 'auth-extra-groups').split(',').filter(Boolean) };
+}

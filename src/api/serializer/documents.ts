@@ -1,0 +1,34 @@
+// Documents that may be YAML, read as the API server reads them. Apart from decode.ts, so that who reads JSON only needs no YAML reader.
+
+import { newBadRequest } from '../status.ts';
+import { parseJsonDocument, type RawDocument } from './decode.ts';
+import { readFaultless } from './faultless-json.ts';
+import { parseYaml, YamlError } from './yaml-text.ts';
+
+export { toYaml } from '../../lib/encoding/yaml.ts';
+
+/** The first document of a YAML text. Throws a YamlError. */
+export function parseYamlDocument(text: string): RawDocument {
+  const [document] = parseYaml(text);
+  const { duplicates = [], value = null } = document ?? {};
+  return {
+    value,
+    strictErrors: duplicates.length > 0 ? [`yaml: unmarshal errors:\n  ${duplicates.join('\n  ')}`] : [],
+  };
+}
+
+/**
+ * Reads the body of a request. Throws BadRequest with upstream's text when the syntax is bad.
+ * JSON is tried first under either type, because it is much faster to read.
+ */
+export function parseDocument(text: string, format: 'json' | 'yaml'): RawDocument {
+  if (format === 'json') return parseJsonDocument(text);
+  const value = readFaultless(text);
+  if (value !== undefined) return { value, strictErrors: [] };
+  try {
+    return parseYamlDocument(text);
+  } catch (error) {
+    if (error instanceof YamlError) throw newBadRequest(`error converting YAML to JSON: ${error.message}`);
+    throw error;
+  }
+}

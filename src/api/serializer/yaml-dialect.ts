@@ -1,0 +1,88 @@
+// Where go-yaml's syntax differs from that of the `yaml` package, which follows the YAML 1.2 specification.
+
+import { type Document, Lexer, visit, YAMLParseError } from 'yaml';
+
+type Step = () => Generator<string, unknown>;
+
+/** The package has no options for this, so we override private members. yaml-dialect.test.ts covers each. */
+interface LexerInternals extends Pick<Lexer, 'lex'> {
+  pos: number;
+  indentValue: number;
+  indentNext: number;
+  flowLevel: number;
+  peek(length: number): string;
+  parseDocument: Step;
+  parseQuotedScalar: Step;
+  parseFlowCollection: Step;
+  pushIndicators: Step;
+}
+
+/**
+ * Also accepts any indentation inside quotes and brackets, a bare `-` in brackets, the escape `\'`, and a block scalar's
+ * header directly under its key.
+ */
+export function lenientLexer(): Pick<Lexer, 'lex'> {
+  const lexer = new Lexer() as unknown as LexerInternals;
+  const { parseDocument, parseQuotedScalar, parseFlowCollection, pushIndicators } = lexer;
+  function* unindented(step: Step) {
+    const { indentNext } = lexer;
+    lexer.indentNext = 0;
+    const state = yield* step.call(lexer);
+    lexer.indentNext = indentNext;
+    return state;
+  }
+  lexer.parseFlowCollection = () => unindented(parseFlowCollection);
+  lexer.parseQuotedScalar = function* () {
+    for (const text of unindented(parseQuotedScalar)) {
+      const standard = text[0] === '"' ? text.replace(/\\./g, (pair) => (pair === "\\'" ? "'" : pair)) : text;
+      yield standard;
+      // Padding keeps later offsets right.
+      if (standard !== text) yield ' '.repeat(text.length - standard.length);
+    }
+    return lexer.flowLevel > 0 ? 'flow' : 'doc';
+  };
+  lexer.pushIndicators = function* () {
+    return lexer.flowLevel > 0 && /^-[,\]}]/.test(lexer.peek(2)) ? 0 : yield* pushIndicators.call(lexer);
+  };
+  lexer.parseDocument = function* () {
+    const gap = /^:( *\r?\n *)[|>]/.exec(lexer.peek(256))?.[1];
+    if (!gap) return yield* parseDocument.call(lexer);
+    yield* [':', ' '.repeat(gap.length)];
+    lexer.pos += 1 + gap.length;
+    lexer.indentNext = lexer.indentValue + 1;
+    return 'doc';
+  };
+  return lexer;
+}
+
+const falseIndent = /^ *[\u00a0\u2000-\u200a\u202f\u205f\u3000]/m;
+export const falseIndentMessage = 'found a no-break space in the indentation; replace it with a plain space';
+
+/** go-yaml makes these characters part of the key, which then ends up in the wrong mapping. We refuse that. */
+function checkIndentation(document: Document, text: string): void {
+  visit(document, {
+    Scalar(role, { type, range }) {
+      if (type !== 'PLAIN' || !range || (role !== 'key' && document.errors.length === 0)) return;
+      const found = text.slice(range[0], range[1]).search(falseIndent);
+      const at = range[0] + found;
+      if (found < 0 || /[^ -]/.test(text.slice(text.lastIndexOf('\n', at) + 1, at))) return;
+      document.errors.unshift(new YAMLParseError([at, at + 1], 'BAD_INDENT', falseIndentMessage));
+      return visit.BREAK;
+    },
+  });
+}
+
+/** Adjusts the values and errors of a document that was parsed from `text`. */
+export function applyDialect(document: Document, text: string): void {
+  document.errors = document.errors.filter(({ message }) => !message.startsWith('Comments must be separated'));
+  const [start, , end] = document.range ?? [];
+  if (falseIndent.test(text.slice(start, end))) checkIndentation(document, text);
+  if (end !== text.length || !text.slice(text.lastIndexOf('\n') + 1).trim()) return;
+  // A block scalar at the end of a text without a final newline does not gain one.
+  visit(document, {
+    Scalar(_, node) {
+      if (node.type?.startsWith('BLOCK') && node.range?.[1] === end && typeof node.value === 'string')
+        node.value = node.source = node.value.replace(/\n$/, '');
+    },
+  });
+}

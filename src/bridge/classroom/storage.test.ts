@@ -1,0 +1,94 @@
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, beforeEach, expect, test } from 'vitest';
+import { expectPrivateFile } from '../../lib/testing/posix.ts';
+import { Board } from './board.ts';
+import { eraseBoards, openClass } from './storage.ts';
+
+let state = '';
+let now = 0;
+beforeEach(() => {
+  state = mkdtempSync(join(tmpdir(), 'drydock-board-'));
+});
+afterEach(() => rmSync(state, { recursive: true }));
+
+function start(isNew = false) {
+  const warnings: string[] = [];
+  const { store, directory, ...secrets } = openClass(state, { isNew, warn: (text) => warnings.push(text) });
+  const board = new Board({ now: () => now, after: () => () => {} }, store);
+  const reports = () => board.ids().map((id) => JSON.parse(board.row(id)?.text ?? ''));
+  return {
+    board,
+    secrets,
+    directory,
+    warnings,
+    reports,
+    names: () =>
+      reports()
+        .map(({ name }) => name)
+        .sort(),
+    firstFile: () => join(directory, `${board.ids()[0]}.json`),
+    send(name: string, lessons = {}, elapsed = 1000) {
+      now += elapsed;
+      return board.put(name, JSON.stringify({ drydock: 'progress', name, lessons }), '192.0.2.1');
+    },
+  };
+}
+
+test('links of an earlier release, rows and removals survive a restart, in private files', () => {
+  const secrets = { code: 'abcdefgh', board: 'secret' };
+  writeFileSync(join(state, 'class.json'), JSON.stringify(secrets));
+  const first = start();
+  for (const name of ['Ada', 'Bo']) first.send(name);
+  first.board.ban(first.board.ids()[0] ?? '');
+  const second = start();
+  expect([second.secrets, second.names(), second.send('Ada')]).toEqual([secrets, ['Bo'], 'sent away']);
+  // the clock was set back
+  expect(second.send('Bo', {}, -3_600_000)).toBe('taken');
+  expectPrivateFile(second.firstFile());
+});
+
+test('a report that omits a lesson keeps it, and a reset lesson is updated', () => {
+  start().send('Ada', { a: { passed: ['x'] }, b: { passed: ['y'] } });
+  start().send('Ada', { b: { passed: [] } });
+  expect(start().reports()[0].lessons).toEqual({ a: { passed: ['x'] }, b: { passed: [] } });
+});
+
+test.each(['', 'null', '{"format":1,"prog', '{"code":"../x","board":"y"}'])('damaged files are kept: %j', (damage) => {
+  const first = start();
+  for (const name of ['Ada', 'Bo']) first.send(name);
+  for (const file of [first.firstFile(), join(state, 'class.json')]) writeFileSync(file, damage);
+  const second = start();
+  expect([second.secrets, second.names(), second.warnings.length]).toEqual([first.secrets, ['Bo'], 2]);
+  second.send('Ada');
+  expect(start().names()).toEqual(['Ada', 'Bo']);
+  const kept = readdirSync(first.directory).filter((name) => name.includes('damaged'));
+  expect(kept.map((name) => readFileSync(join(first.directory, name), 'utf8'))).toEqual([damage]);
+});
+
+test('a newer format is refused', () => {
+  const first = start();
+  first.send('Ada');
+  writeFileSync(first.firstFile(), '{"format":2}');
+  expect(start).toThrow('has format 2');
+});
+
+test('a new class keeps the previous board until it is erased', () => {
+  const first = start();
+  first.send('Ada');
+  const second = start(true);
+  expect(second.names()).toEqual([]);
+  expect(readFileSync(first.firstFile(), 'utf8')).toContain('Ada');
+  eraseBoards(state);
+  expect(readdirSync(state)).toEqual(['class.json']);
+  expect(start().secrets).toEqual(second.secrets);
+});
+
+test('a class that cannot be stored continues, with one warning', () => {
+  const { directory, send, names, warnings } = start();
+  rmSync(directory, { recursive: true });
+  writeFileSync(directory, '');
+  for (const name of ['Ada', 'Bo']) send(name);
+  expect([names(), warnings]).toEqual([['Ada', 'Bo'], [expect.stringContaining('could not be stored')]]);
+});

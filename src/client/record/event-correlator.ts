@@ -1,0 +1,106 @@
+// Keeps Events few: repeats are counted, floods of similar ones are combined, spam is dropped. Upstream: client-go tools/record EventCorrelator.
+//
+// Rules: the same event again raises `count` on the first; more than 10 events in 10 minutes that differ only in message become one "(combined from similar
+// events)"; each object and source may write 25 at once and then one in 5 minutes. What is dropped counts all the same: the next one that is written tells of it.
+
+import type { CoreV1Event } from '../../api/generated/types.ts';
+import type { Clock } from '../../env/clock.ts';
+
+const maxSimilar = 10;
+const similarWithinMs = 600_000;
+const maxRemembered = 4096;
+const spamBurst = 25;
+const spamRefillMs = 300_000;
+
+/** What to do with an event. */
+export interface Correlated {
+  event: CoreV1Event;
+  /** Where the event written before is, which this one only counts up. */
+  previous: { namespace: string | undefined; name: string } | undefined;
+  /** To be told under which name it is written: the next count goes there. */
+  named(name: string): void;
+}
+
+/** All that is kept of an event: a node has thousands. */
+interface Seen {
+  name: string;
+  firstTimestamp: CoreV1Event['firstTimestamp'];
+  count: number;
+}
+
+export class EventCorrelator {
+  readonly #clock: Clock;
+  readonly #similar = new Map<string, { messages: Set<string>; at: number }>();
+  readonly #seen = new Map<string, Seen>();
+  readonly #spam = new Map<string, { tokens: number; at: number }>();
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+  }
+
+  /** Undefined: drop it. */
+  correlate(event: CoreV1Event): Correlated | undefined {
+    const combined = this.#aggregate(event);
+    const { key } = combined;
+    const before = this.#seen.get(key);
+    const { name, namespace } = event.metadata;
+    const seen = before ?? { name, firstTimestamp: event.firstTimestamp, count: 0 };
+    seen.count++;
+    this.#seen.delete(key);
+    this.#seen.set(key, seen);
+    forgetOldest(this.#seen);
+    if (this.#isSpam(event)) return undefined;
+    return {
+      event: before ? { ...combined.event, firstTimestamp: seen.firstTimestamp, count: seen.count } : combined.event,
+      previous: before && { namespace, name: before.name },
+      named: (written) => {
+        seen.name = written;
+      },
+    };
+  }
+
+  #isSpam(event: CoreV1Event): boolean {
+    const key = `${event.source?.component} ${objectOf(event)}`;
+    const now = this.#clock.now();
+    const before = this.#spam.get(key) ?? { tokens: spamBurst, at: now };
+    const tokens = Math.min(spamBurst, before.tokens + (now - before.at) / spamRefillMs);
+    // one that is dropped costs nothing, or an object with much to tell would never be heard again
+    const isSpam = tokens < 1;
+    this.#spam.set(key, { tokens: isSpam ? tokens : tokens - 1, at: now });
+    forgetOldest(this.#spam);
+    return isSpam;
+  }
+
+  #aggregate(event: CoreV1Event): { key: string; event: CoreV1Event } {
+    const group = groupOf(event);
+    const now = this.#clock.now();
+    let similar = this.#similar.get(group);
+    if (!similar || now - similar.at > similarWithinMs) {
+      similar = { messages: new Set(), at: now };
+      this.#similar.set(group, similar);
+      forgetOldest(this.#similar);
+    }
+    similar.messages.add(event.message ?? '');
+    similar.at = now;
+    if (similar.messages.size < maxSimilar) return { key: `${group} ${event.message}`, event };
+    similar.messages.delete(similar.messages.values().next().value as string);
+    // upstream's combined ones do not say who reports
+    const { reportingComponent: _, reportingInstance: __, ...rest } = event;
+    return { key: group, event: { ...rest, message: `${combinedPrefix}${event.message}` } };
+  }
+}
+
+const combinedPrefix = '(combined from similar events): ';
+
+function objectOf(event: CoreV1Event): string {
+  const { kind, namespace, name, uid, fieldPath } = event.involvedObject;
+  return [kind, namespace, name, uid, fieldPath].join(' ');
+}
+
+function groupOf(event: CoreV1Event): string {
+  return [event.source?.component, event.source?.host, objectOf(event), event.type, event.reason].join(' ');
+}
+
+function forgetOldest(map: Map<string, unknown>): void {
+  if (map.size > maxRemembered) map.delete(map.keys().next().value as string);
+}

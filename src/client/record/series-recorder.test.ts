@@ -1,0 +1,38 @@
+import { expect, test } from 'vitest';
+import { seriesEvents } from '../resources.ts';
+import { TestCluster } from '../testing/test-cluster.ts';
+import { newSeriesRecorder } from './series-recorder.ts';
+
+const pod = (resourceVersion: string) => ({
+  apiVersion: 'v1',
+  kind: 'Pod',
+  metadata: { name: 'web', namespace: 'shop', uid: 'u1', resourceVersion },
+});
+
+test('repeats become a series: told at the second time, and with the last count once they are over', async () => {
+  const cluster = new TestCluster();
+  const { env, client } = cluster.process('kube-scheduler-1');
+  const recorder = newSeriesRecorder(env, client, 'default-scheduler', new AbortController().signal);
+  const counts = async () =>
+    (await cluster.simulation.finish(client.list(seriesEvents))).items.map(({ series }) => series?.count);
+  const fail = (of = pod('7')) => recorder.event(of, 'Warning', 'FailedScheduling', 'Scheduling', 'no room');
+  fail();
+  await cluster.simulation.run(1000);
+  const [event] = (await cluster.simulation.finish(client.list(seriesEvents))).items;
+  expect(event).toMatchObject({
+    metadata: { namespace: 'shop' },
+    regarding: { ...pod('7').metadata, apiVersion: 'v1', kind: 'Pod' },
+    ...{ type: 'Warning', reason: 'FailedScheduling', action: 'Scheduling', note: 'no room' },
+    ...{ reportingController: 'default-scheduler', reportingInstance: 'default-scheduler-kube-scheduler-1' },
+  });
+  for (let i = 0; i < 3; i++) fail();
+  await cluster.simulation.run(1000);
+  expect(await counts()).toEqual([2]);
+  // another revision of the object is another story
+  fail(pod('8'));
+  await cluster.simulation.run(15 * 60_000);
+  expect(await counts()).toEqual([4, undefined]);
+  fail();
+  await cluster.simulation.run(1000);
+  expect(await counts()).toEqual([4, undefined, undefined]);
+});

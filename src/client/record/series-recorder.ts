@@ -1,0 +1,130 @@
+// Writes Events through events.k8s.io, where repeats are a series on the first of them. Upstream: client-go tools/events, which the scheduler uses.
+//
+// Invariants: the caller never waits or fails; writes go one after another, at most 1000 wait; the same thing said again of the same revision of an object is told at the
+// second time, then half-hourly, and with its last count when it has not been said for six minutes.
+
+import type { EventsV1Event, ObjectReference } from '../../api/generated/types.ts';
+import { every, rfc3339Micro } from '../../env/clock.ts';
+import type { Env } from '../../env/env.ts';
+import type { TraceContext } from '../../env/trace.ts';
+import { type KubernetesObject, seriesEvents } from '../resources.ts';
+import { isNotFound } from '../rest/errors.ts';
+import type { RestClient } from '../rest/rest-client.ts';
+
+export interface SeriesRecorder {
+  /**
+   * Records that something happened to `regarding`, which must have kind and apiVersion.
+   * @param action what was done or tried ("Binding")
+   */
+  event(
+    regarding: KubernetesObject,
+    type: 'Normal' | 'Warning',
+    reason: string,
+    action: string,
+    note: string,
+    options?: { related?: KubernetesObject; trace?: TraceContext | undefined },
+  ): void;
+}
+
+interface Told {
+  event: EventsV1Event;
+  /** Cluster ms of the last write. */
+  at: number;
+  count: number;
+}
+
+const maxWaiting = 1000;
+const finishMs = 6 * 60_000;
+const refreshMs = 30 * 60_000;
+const maxNote = 1024;
+
+/** @param controller who reports, as `kubectl describe` shows under From. It looks after its series until the signal aborts. */
+export function newSeriesRecorder(
+  env: Env,
+  client: RestClient,
+  controller: string,
+  signal: AbortSignal,
+): SeriesRecorder {
+  const known = new Map<string, Told>();
+  let last: Promise<void> = Promise.resolve();
+  let waiting = 0;
+  let sequence = 0;
+
+  const write = (told: Told, trace?: TraceContext) => {
+    if (waiting >= maxWaiting) return;
+    waiting++;
+    const event = { ...told.event };
+    told.at = env.clock.now();
+    told.count = event.series?.count ?? 1;
+    last = last
+      .then(() => send(event, trace))
+      .catch(() => {})
+      .finally(() => {
+        waiting--;
+      });
+  };
+
+  async function send(event: EventsV1Event, trace: TraceContext | undefined): Promise<void> {
+    const { series, metadata } = event;
+    try {
+      if (series) {
+        await client.patch(seriesEvents, metadata, 'application/merge-patch+json', { series }, { trace });
+        return;
+      }
+    } catch (error) {
+      if (!isNotFound(error)) throw error;
+    }
+    await client.createUnread(seriesEvents, event, { trace });
+  }
+
+  const cancel = every(env.clock, finishMs, () => {
+    const now = env.clock.now();
+    for (const [key, told] of known) {
+      const { series, eventTime } = told.event;
+      const over = Date.parse(series?.lastObservedTime ?? eventTime) < now - finishMs;
+      if (over) known.delete(key);
+      if (series && series.count > told.count && (over || told.at < now - refreshMs)) write(told);
+    }
+  });
+  signal.addEventListener('abort', cancel, { once: true });
+
+  return {
+    event(regarding, type, reason, action, note, { related, trace } = {}) {
+      const now = env.clock.now();
+      const about = {
+        regarding: referTo(regarding),
+        ...(related && { related: referTo(related) }),
+        ...{ type, reason, action },
+      };
+      const key = JSON.stringify(about);
+      const told = known.get(key);
+      if (told) {
+        const count = (told.event.series?.count ?? 1) + 1;
+        told.event = { ...told.event, series: { count, lastObservedTime: rfc3339Micro(now) } };
+        if (count === 2) write(told, trace);
+        return;
+      }
+      const { name, namespace } = regarding.metadata;
+      // named after the object and the nanosecond; our clock has milliseconds, so a counter takes the rest
+      const stamp = BigInt(Math.floor(now)) * 1_000_000n + BigInt(sequence++ % 1_000_000);
+      const event: EventsV1Event = {
+        apiVersion: 'events.k8s.io/v1',
+        kind: 'Event',
+        metadata: { name: `${name}.${stamp.toString(16)}`, namespace: namespace || 'default' },
+        ...about,
+        note: note.length > maxNote ? `${note.slice(0, maxNote - 4)} ...` : note,
+        eventTime: rfc3339Micro(now),
+        reportingController: controller,
+        reportingInstance: `${controller}-${env.name}`,
+      };
+      const fresh = { event, at: now, count: 1 };
+      known.set(key, fresh);
+      write(fresh, trace);
+    },
+  };
+}
+
+function referTo({ apiVersion, kind, metadata }: KubernetesObject): ObjectReference {
+  const { namespace, name, uid, resourceVersion } = metadata;
+  return { apiVersion, kind, namespace, name, uid, resourceVersion };
+}

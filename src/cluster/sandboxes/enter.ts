@@ -1,0 +1,18 @@
+// Prepares the current sandbox before the page reads any setting.
+
+import { adoptSandboxes, markOpened } from './list.ts';
+import { volumeSetKey } from './names.ts';
+import { loadSettings } from './settings.ts';
+
+export async function enterSandbox(): Promise<void> {
+  adoptSandboxes();
+  markOpened();
+  // A tab that still runs storage format 1 has filled a slot, or has set a sandbox aside.
+  addEventListener('storage', (event) => {
+    const { key, newValue } = event as StorageEvent;
+    if (newValue?.includes('"name":"separate-')) adoptSandboxes();
+    if (key === volumeSetKey) void import('./maintenance.ts').then(({ maintainSandboxes }) => maintainSandboxes());
+  });
+  // Starting the cluster loads them again, and reports a failure.
+  await loadSettings().catch(() => {});
+}

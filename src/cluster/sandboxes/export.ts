@@ -1,0 +1,123 @@
+// Reads a whole sandbox: from its cluster if this tab runs it, and otherwise from its disks.
+
+import { timeoutSignal } from '../../env/clock.ts';
+import { realNow, ScaledClock } from '../../env/scaled-clock.ts';
+import { hasDatabase, readIndexedDbDisk } from '../../env/worker/indexeddb-disk.ts';
+import { exportEntries, type FileEntry } from '../../files/archive.ts';
+import { keptUntil } from '../../trace/history.ts';
+import type { WorkerCluster } from '../browser/worker-cluster.ts';
+import type { TransferOptions } from '../cluster.ts';
+import { allNodes, type ClusterConfig } from '../config/config.ts';
+import { backupOfCluster, memberNames } from '../persistence/etcd-backup.ts';
+import { backupOfDisks } from '../persistence/recover-etcd.ts';
+import { exportData } from '../persistence/sandbox-data.ts';
+import { packSandbox, type SandboxContent } from '../persistence/sandbox-file.ts';
+import { entriesOf, withEntries } from '../persistence/sandbox-files.ts';
+import { externalEtcdKey, storedConfig } from '../persistence/stored-config.ts';
+import { running, withSandboxLock } from './access.ts';
+import { withSandboxFiles } from './files.ts';
+import { currentSandbox, requireSandbox, type Sandbox } from './list.ts';
+import { fileSettings } from './local-storage-files.ts';
+import { diskOf, filesDatabaseOf, volumeSetKey, volumesOf } from './names.ts';
+import { progressSettings } from './progress.ts';
+import { portableSettings, settingsOf } from './settings.ts';
+import { rethrowNoSpace } from './space.ts';
+
+/** Real milliseconds that a node gets to flush its disks before they are saved. */
+const flushTimeout = 10_000;
+
+/** A guest kernel keeps written data in its page cache for about two seconds. */
+async function flushNodes(cluster: WorkerCluster, { onWarning }: TransferOptions): Promise<void> {
+  const clock = new ScaledClock();
+  const { signal } = timeoutSignal(clock, flushTimeout);
+  const flush = async (node: string) => (await cluster.ask(`http://${node}:22/sync`, { method: 'POST', signal })).ok;
+  await Promise.all(
+    cluster.processes().map(async ({ name, state, runtime }) => {
+      if (runtime === 'docker') onWarning?.(`Files on the Docker host ${name} are not in the file.`);
+      if (runtime !== 'linux' || state !== 'running' || (await flush(name).catch(() => false))) return;
+      onWarning?.(`${name} is paused or not responding, so the file may lack its last two seconds of writes.`);
+    }),
+  ).finally(() => clock.close());
+}
+
+/** Call before leaving the sandbox that this tab runs. */
+export async function flushRunning(): Promise<void> {
+  for (const { cluster } of running.values()) if (!cluster.clock.paused) await flushNodes(cluster, {});
+}
+
+async function readNodeDisks(id: string, config: ClusterConfig): Promise<Pick<SandboxContent, 'staticPods'>> {
+  const staticPods: SandboxContent['staticPods'] = {};
+  for (const { name } of allNodes(config)) {
+    const disk = await readIndexedDbDisk(diskOf(id, name));
+    for (const directory of await disk.list()) {
+      const files = await disk.get(directory);
+      if (files) staticPods[name] = { ...staticPods[name], [directory]: new TextDecoder().decode(files) };
+    }
+  }
+  return Object.keys(staticPods).length > 0 ? { staticPods } : {};
+}
+
+async function readSettings(id: string) {
+  // First, because it upgrades old progress records, which adds settings.
+  const progress = progressSettings();
+  const all = await settingsOf(id);
+  return { all, kept: { ...portableSettings(all), ...progress } };
+}
+
+async function withFiles({ id }: Sandbox, content: SandboxContent, { onWarning }: TransferOptions = {}) {
+  // Files that are not migrated are still in localStorage.
+  const add = (entries: FileEntry[]) =>
+    withEntries(content, entriesOf({ ...content, kept: fileSettings(id), entries }));
+  // Opening would create the database, which needs space.
+  if (id !== currentSandbox.id && !(await hasDatabase(filesDatabaseOf(id)))) return add([]);
+  return withSandboxFiles({ id }, (tree, error) => {
+    if (error)
+      onWarning?.('File storage is full or unavailable, so files that the editor does not list may be missing.');
+    return add(exportEntries(tree));
+  });
+}
+
+/** `readSandbox` for a caller that holds the lock. */
+export async function readLocked(sandbox: Sandbox, options: TransferOptions) {
+  const { id, title } = sandbox;
+  const cluster = running.get(id)?.cluster;
+  const { all, kept } = await readSettings(id);
+  if (!cluster && all[externalEtcdKey])
+    throw new Error(`the objects of "${title}" are in an external etcd: open that sandbox first`);
+  const config = cluster?.config ?? storedConfig((key) => all[key] ?? null);
+  // etcd first: every volume and snapshot that its objects refer to exists by then.
+  const store = await (cluster
+    ? backupOfCluster(cluster)
+    : backupOfDisks(memberNames(config).map((name) => [name, diskOf(id, name)])));
+  if (cluster) await flushNodes(cluster, options);
+  options.signal?.throwIfAborted();
+  const data = await exportData(id, volumesOf(id, all[volumeSetKey]), options);
+  const now = cluster?.clock.now() ?? realNow() + (Number(all[`drydock/clock/${id}`]) || 0);
+  const content = { now, kept, store, data: data.index, ...(await readNodeDisks(id, config)) };
+  return { content: await withFiles(sandbox, content, options), data };
+}
+
+/** Rejects if another tab runs the sandbox, or if its etcd cannot be read. Works when storage is full. */
+export const readSandbox = (sandbox: Sandbox, options: TransferOptions) =>
+  withSandboxLock(sandbox, () => readLocked(sandbox, options)).catch(rethrowNoSpace);
+
+/** A sandbox file. */
+export async function exportSandbox(id: string, options: TransferOptions = {}): Promise<Blob> {
+  const { content, data } = await readSandbox(requireSandbox(id), options);
+  if (content.kept['drydock/arriving'])
+    options.onWarning?.(
+      'The link that created this sandbox is not fully set up, so the file lacks its remaining steps.',
+    );
+  options.signal?.throwIfAborted();
+  return packSandbox(content, data.bytes, options);
+}
+
+/** A sandbox file with the objects of an earlier revision, without volumes or images. */
+export async function exportAt(cluster: WorkerCluster, moment: { revision: number; time: number }): Promise<Blob> {
+  const sandbox = requireSandbox(cluster.config.name);
+  const { kept } = await readSettings(sandbox.id);
+  const history = kept['drydock/rewind'];
+  if (history) kept['drydock/rewind'] = JSON.stringify(keptUntil(JSON.parse(history), moment));
+  const store = await backupOfCluster(cluster, moment.revision);
+  return packSandbox(await withFiles(sandbox, { now: moment.time, kept, store }));
+}

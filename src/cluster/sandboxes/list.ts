@@ -1,0 +1,180 @@
+// The list of sandboxes in this browser, and the one that this tab shows. Switching is a navigation.
+// docs/architecture.md describes the storage layout.
+//
+// Invariant: one write of one localStorage key lists or unlists a sandbox.
+// Storage access goes through `attempt`, since storage may be blocked, full or damaged.
+
+import { randomHex } from '../../env/random.ts';
+import { realNow } from '../../env/scaled-clock.ts';
+import { systemRandom } from '../../env/system-random.ts';
+import { attempt } from '../../lib/errors.ts';
+import { isLearnerKey } from './learner-keys.ts';
+import { firstId, idPrefix } from './names.ts';
+
+export interface Sandbox {
+  /** Also its cluster's `config.name`. */
+  id: string;
+  title: string;
+  created: number;
+  opened: number;
+  /** What ?cluster=SLOT names: a preset or a lesson. Of several in one slot, the last opened is meant. */
+  slot?: string | undefined;
+  /** Identifies the lesson that it was created for. */
+  owner?: string | undefined;
+  /** In a scenario, the node on which terminals and scripts run. */
+  loginNode?: string | undefined;
+  /** Made for a lesson or preset, or copied from such a sandbox: it has no access to the local server. */
+  isolated?: boolean | undefined;
+  /** The digest of the link or set-aside file that it was made from. */
+  source?: string | undefined;
+  /** The sandbox that this tab showed when this one was opened. */
+  previous?: string | undefined;
+}
+
+/** Format 1 has a key per slot here. A tab that still runs it spares every cluster that such a key names. */
+const entryPrefix = 'drydock-clusters/';
+/** The entry of a sandbox that is being written or deleted. Short, so that deleting works when storage is full. */
+const unlisted = 'null';
+const pointerKey = 'drydock-sandbox';
+const settingPrefix = 'drydock/';
+/** How servers know this browser. */
+const browserKey = /^drydock\/(bridge|window|docker\/cluster)$/;
+
+const read = (key: string) => attempt(() => localStorage.getItem(key)) ?? undefined;
+
+/** The localStorage keys that begin with `prefix`. */
+export const keysUnder = (prefix: string): string[] =>
+  Array.from({ length: attempt(() => localStorage.length) ?? 0 }, (_, i) => localStorage.key(i) ?? '').filter((key) =>
+    key.startsWith(prefix),
+  );
+
+const entryNames = () => keysUnder(entryPrefix).map((key) => key.slice(entryPrefix.length));
+const hasEntry = (id: string) => read(entryPrefix + id) !== undefined;
+const defaults = (id: string): Sandbox => ({ id, title: 'My sandbox', created: realNow(), opened: realNow() });
+
+function readEntry(key: string): Sandbox | undefined {
+  const { name, format: _, ...entry } = attempt(() => JSON.parse(read(entryPrefix + key) ?? '')) ?? {};
+  if (typeof name !== 'string') return undefined;
+  return { ...defaults(name), ...entry, ...(name !== key && { slot: key, isolated: true }) };
+}
+
+/** Dispatches "change" when this tab writes an entry. Other tabs get a storage event. */
+export const listEvents = new EventTarget();
+
+function setEntry(id: string, value: string): void {
+  localStorage.setItem(entryPrefix + id, value);
+  listEvents.dispatchEvent(new Event('change'));
+}
+
+/** Lists a sandbox or updates its entry. Throws if storage is full or blocked. */
+export function writeEntry({ id, ...entry }: Sandbox): void {
+  setEntry(id, JSON.stringify({ format: 2, name: id, ...entry }));
+}
+
+/** Marks a sandbox's data as garbage, unless it has a commit record or a tab holds its lock. */
+export const unlist = (id: string): void => setEntry(id, unlisted);
+
+export const unlistedIds = (): string[] => entryNames().filter((id) => read(entryPrefix + id) === unlisted);
+
+/** The last step of collecting an unlisted sandbox. */
+export function removeEntry(id: string): void {
+  for (const key of [...entryNames().filter((slot) => readEntry(slot)?.id === id), id])
+    localStorage.removeItem(entryPrefix + key);
+}
+
+/** Most recently opened first. Includes those of format 1, which have no entry of their own. */
+export function listSandboxes(): Sandbox[] {
+  const all = entryNames().flatMap((key) => {
+    const entry = readEntry(key);
+    return entry && (entry.id === key || !hasEntry(entry.id)) ? [entry] : [];
+  });
+  const hasFirst = () => keysUnder(settingPrefix).some((key) => /^drydock\/(file|config|seed|election)/.test(key));
+  if (!hasEntry(firstId) && hasFirst()) all.push(defaults(firstId));
+  return all.sort((a, b) => b.opened - a.opened);
+}
+
+export const findSandbox = (idOrSlot: string): Sandbox | undefined =>
+  listSandboxes().find(({ id, slot }) => id === idOrSlot || slot === idOrSlot);
+
+export function requireSandbox(id: string): Sandbox {
+  const sandbox = [...listSandboxes(), currentSandbox].find((each) => each.id === id);
+  if (!sandbox || unlistedIds().includes(id)) throw new Error(`the sandbox ${JSON.stringify(id)} does not exist`);
+  return sandbox;
+}
+
+export function renameSandbox(id: string, title: string): void {
+  if (!title.trim()) throw new Error('the name of a sandbox may not be empty');
+  writeEntry({ ...requireSandbox(id), title: title.trim() });
+  if (id === currentSandbox.id) currentSandbox.title = title.trim();
+}
+
+export const newSandboxId = (): string => idPrefix + randomHex(systemRandom, 12);
+
+/** In sessionStorage: the sandbox that ?cluster=`name` means in this tab. */
+const tabKey = (name: string) => `${pointerKey}/${name}`;
+const ofTab = (name: string) => findSandbox(attempt(() => sessionStorage.getItem(tabKey(name))) ?? '');
+
+/** What the URL without ?cluster= shows: never an isolated sandbox. Undefined if it would start a new one. */
+export const homeSandbox = (): Sandbox | undefined =>
+  [ofTab(''), findSandbox(read(pointerKey) ?? firstId), ...listSandboxes()].find((each) => each && !each.isolated);
+
+const query = new URLSearchParams(globalThis.location?.search);
+/** With ?window, the parameter names a cluster of the local server. */
+const requested = (!query.has('window') && query.get('cluster')) || '';
+const named = requested ? (ofTab(requested) ?? findSandbox(requested)) : undefined;
+
+export const currentSandbox: Sandbox = named ?? homeSandbox() ?? defaults(hasEntry(firstId) ? newSandboxId() : firstId);
+
+/** Gives the sandboxes of format 1 entries of their own, so that they outlive their slots. */
+export function adoptSandboxes(): void {
+  for (const sandbox of listSandboxes()) if (!hasEntry(sandbox.id)) attempt(() => writeEntry(sandbox));
+}
+
+/** Lists the current sandbox as opened now, and keeps this tab on it across reloads. */
+export function markOpened(): void {
+  attempt(() => writeEntry({ ...requireSandbox(currentSandbox.id), opened: realNow() }));
+  attempt(() => sessionStorage.setItem(tabKey(named ? requested : ''), currentSandbox.id));
+}
+
+/** Whether a "drydock/..." setting belongs to a sandbox rather than to the learner or the browser. */
+export const isSandboxKey = (key: string): boolean =>
+  key.startsWith(settingPrefix) && !isLearnerKey(key) && !browserKey.test(key);
+
+/** Where a sandbox stores a "drydock/..." setting. */
+export const scopedKey = (key: string, id = currentSandbox.id): string =>
+  id !== firstId && isSandboxKey(key) ? `${id}/${key}` : key;
+
+/** The inverse of `scopedKey`. Undefined for a key of another sandbox. */
+export function unscopedKey(stored: string, id = currentSandbox.id): string | undefined {
+  const key = stored.slice(Math.max(0, stored.indexOf(settingPrefix)));
+  return key.startsWith(settingPrefix) && scopedKey(key, id) === stored ? key : undefined;
+}
+
+/** The URL of a sandbox in this browser, or the URL without ?cluster=. */
+export function sandboxUrl(idOrSlot: string | undefined, hash = ''): string {
+  const url = new URL(location.href);
+  if (idOrSlot) url.searchParams.set('cluster', idOrSlot);
+  else if (!query.has('window')) url.searchParams.delete('cluster');
+  url.hash = hash;
+  return url.href;
+}
+
+/** Points this tab at a sandbox, and new tabs too unless it is isolated. Returns the URL to load. */
+export function selectSandbox(idOrSlot: string, hash = ''): string {
+  const { id, slot, isolated } = findSandbox(idOrSlot) ?? requireSandbox(idOrSlot);
+  const name = isolated ? (slot ?? id) : '';
+  if (!isolated) attempt(() => localStorage.setItem(pointerKey, id));
+  attempt(() => sessionStorage.setItem(tabKey(name), id));
+  return sandboxUrl(ofTab(name)?.id === id ? name : id, hash);
+}
+
+/** Loads the page with a sandbox, or with `homeSandbox()`. */
+export function switchSandbox(idOrSlot: string | undefined, hash = ''): void {
+  const url = idOrSlot ? selectSandbox(idOrSlot, hash) : sandboxUrl(undefined, hash);
+  // A navigation that changes only the fragment would not reload.
+  if (new URL(url).search !== location.search) location.assign(url);
+  else {
+    history.replaceState(null, '', url);
+    location.reload();
+  }
+}

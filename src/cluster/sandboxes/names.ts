@@ -1,0 +1,28 @@
+// The names of a sandbox's IndexedDB databases. Workers import this too.
+
+/** The ID of a browser's first sandbox, whose settings and images have no prefix. */
+export const firstId = 'drydock';
+export const idPrefix = 'sandbox-';
+
+/** The disk of a process; without one, the prefix of everything that resetting the cluster deletes. */
+export const diskOf = (id: string, process = ''): string => `drydock/${id}/${process}`;
+
+/** The prefix of what outlives a reset. Tabs that run storage format 1 delete nothing here. */
+export const dataOf = (id: string): string => `drydock-data/${id}/`;
+
+export const filesDatabaseOf = (id: string): string => `${dataOf(id)}files`;
+
+/** The disk that a sandbox's nodes share for images. */
+export function imageDiskOf(id: string): string {
+  if (id.startsWith(idPrefix)) return `${dataOf(id)}images`;
+  return id.startsWith('separate-') ? diskOf(id, 'images') : 'drydock images';
+}
+
+/** In storage format 1, this setting told the first sandbox's volumes from those of the one set aside. */
+export const volumeSetKey = 'drydock/volumes';
+
+/** The prefix of the volumes' databases. */
+export const volumesOf = (id: string, set?: string | null): string => diskOf(id, `disks${set ? `-${set}` : ''}/`);
+
+/** Where storage format 1 kept the sandbox that it set aside. */
+export const asideDisk = 'drydock-aside';

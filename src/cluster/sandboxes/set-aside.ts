@@ -1,0 +1,17 @@
+// The sandbox that storage format 1 set aside when another was opened: a sandbox file, and volumes beside those of the
+// first sandbox.
+
+import { hasDatabase, openIndexedDbDisk } from '../../env/worker/indexeddb-disk.ts';
+import { unpackSandbox } from '../persistence/sandbox-file.ts';
+import { asideDisk, firstId, volumeSetKey, volumesOf } from './names.ts';
+
+export async function readSetAside() {
+  if (!(await hasDatabase(asideDisk))) return undefined;
+  const disk = openIndexedDbDisk(asideDisk);
+  const bytes = (await disk.get('sandbox')) as Uint8Array<ArrayBuffer> | undefined;
+  if (!bytes) return undefined;
+  const content = await unpackSandbox(new Blob([bytes]));
+  if (!('store' in content)) return undefined;
+  const volumes = volumesOf(firstId, content.kept[volumeSetKey]);
+  return { bytes, content, volumes, remove: () => disk.delete('sandbox') };
+}

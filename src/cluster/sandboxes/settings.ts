@@ -1,0 +1,82 @@
+// A sandbox's "drydock/..." settings. They are written to localStorage, which is synchronous but holds only 5 MB. While
+// a sandbox is not running, its large values are archived in IndexedDB, and a placeholder takes their place.
+
+import { currentSandbox, isSandboxKey, keysUnder, scopedKey, unscopedKey } from './list.ts';
+import { dataOf } from './names.ts';
+
+export type Settings = Record<string, string>;
+
+const placeholder = '@';
+const maxInlineLength = 1024;
+/** The current sandbox's settings at the last `loadSettings`. */
+let loaded: Settings = {};
+
+const openArchive = async (id: string) =>
+  (await import('../../env/worker/indexeddb-disk.ts')).openIndexedDbDisk(`${dataOf(id)}settings`);
+
+export const settingKeys = (id: string): string[] =>
+  keysUnder('')
+    .map((stored) => unscopedKey(stored, id) ?? '')
+    .filter(isSandboxKey);
+
+/** The values in localStorage, including placeholders. */
+export const inlineSettings = (id: string): Settings =>
+  Object.fromEntries(settingKeys(id).map((key) => [key, localStorage.getItem(scopedKey(key, id)) ?? '']));
+
+export async function settingsOf(id: string): Promise<Settings> {
+  const settings = inlineSettings(id);
+  const archived = Object.keys(settings).filter((key) => settings[key] === placeholder);
+  if (archived.length === 0) return settings;
+  const archive = await openArchive(id);
+  for (const key of archived) {
+    const bytes = await archive.get(key);
+    if (bytes) settings[key] = new TextDecoder().decode(bytes);
+    else delete settings[key];
+  }
+  return settings;
+}
+
+/** Makes archived values available to `readSetting`. */
+export async function loadSettings(): Promise<void> {
+  loaded = await settingsOf(currentSandbox.id);
+}
+
+/** A setting of the current sandbox or the learner. Null if it is missing or storage is blocked. */
+export function readSetting(key: string): string | null {
+  try {
+    const value = localStorage.getItem(scopedKey(key));
+    return value === placeholder ? (loaded[key] ?? null) : value;
+  } catch {
+    return null;
+  }
+}
+
+/** Returns false if storage is blocked or full. */
+export function writeSetting(key: string, value: string): boolean {
+  try {
+    localStorage.setItem(scopedKey(key), value);
+    return true;
+  } catch {
+    return false;
+  }
+}
+
+/** Writes settings of a sandbox that is not running. The caller holds its lock. */
+export async function storeSettings(id: string, settings: Settings): Promise<void> {
+  const archive = await openArchive(id);
+  for (const [key, value] of Object.entries(settings)) {
+    const isLarge = value.length > maxInlineLength;
+    if (isLarge) await archive.put(key, new TextEncoder().encode(value));
+    localStorage.setItem(scopedKey(key, id), isLarge ? placeholder : value);
+  }
+}
+
+/** The values in localStorage that `storeSettings` would archive. */
+export const largeSettings = (id: string): Settings =>
+  Object.fromEntries(Object.entries(inlineSettings(id)).filter(([, value]) => value.length > maxInlineLength));
+
+const localKey = /^drydock\/(election|clock|pki|docker|etcd|volumes|breakpoints)(\/|$)/;
+
+/** What a file or a copy carries: no keys, Docker hosts, external etcd or settings of the learner. */
+export const portableSettings = (settings: Settings): Settings =>
+  Object.fromEntries(Object.entries(settings).filter(([key]) => isSandboxKey(key) && !localKey.test(key)));

@@ -1,0 +1,31 @@
+// The engine's report on an image it fetches or loads: one JSON object a line, an error among them although the answer began with 200.
+
+import type { IncomingMessage } from 'node:http';
+import { createInterface } from 'node:readline';
+import { formatMegabytes } from '../../../lib/encoding/bytes.ts';
+import { EngineError } from './engine.ts';
+
+interface Step {
+  /** The layer. */
+  id?: string;
+  status?: string;
+  progressDetail?: { current?: number; total?: number };
+  error?: string;
+}
+
+/** Resolves at the report's end; rejects with an EngineError if it tells of one. `progress` hears "12 MB of 40 MB". */
+export async function followProgress(response: IncomingMessage, progress?: (message: string) => void): Promise<void> {
+  const layers = new Map<string, { current: number; total: number }>();
+  let last = '';
+  for await (const line of createInterface({ input: response })) {
+    if (line.trim() === '') continue;
+    const { id, status, progressDetail, error } = JSON.parse(line) as Step;
+    if (error !== undefined) throw new EngineError(500, error);
+    if (!progress || id === undefined || status !== 'Downloading' || !progressDetail?.total) continue;
+    layers.set(id, { current: progressDetail.current ?? 0, total: progressDetail.total });
+    const sum = (key: 'current' | 'total') => [...layers.values()].reduce((all, layer) => all + layer[key], 0);
+    const message = `${formatMegabytes(sum('current'))} of ${formatMegabytes(sum('total'))}`;
+    if (message !== last) progress(message);
+    last = message;
+  }
+}

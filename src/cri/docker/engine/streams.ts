@@ -1,0 +1,73 @@
+// Byte streams between the engine's connections and the CRI's.
+//
+// Without a terminal the engine sends frames (u8 stream, 3 zeros, u32 length, bytes), with one the bytes alone. A reader that is slow stops its sender.
+
+import type { Socket } from 'node:net';
+import { PassThrough, Readable } from 'node:stream';
+import { drained } from '../../../lib/async/drained.ts';
+
+export interface OutputFrame {
+  stream: 'stdout' | 'stderr';
+  bytes: Uint8Array;
+}
+
+/** The frames of a connection without a terminal. Ends where the connection does, a frame cut short left out. */
+export async function* outputFrames(source: AsyncIterable<Buffer>): AsyncGenerator<OutputFrame> {
+  let parts: Buffer[] = [];
+  let size = 0;
+  for await (const chunk of source) {
+    parts.push(chunk);
+    size += chunk.length;
+    if (size < 8) continue;
+    let rest = parts.length === 1 ? chunk : Buffer.concat(parts, size);
+    while (rest.length >= 8) {
+      const end = 8 + rest.readUInt32BE(4);
+      if (rest.length < end) break;
+      yield { stream: rest[0] === 2 ? 'stderr' : 'stdout', bytes: plainBytes(rest.subarray(8, end)) };
+      rest = rest.subarray(end);
+    }
+    parts = rest.length > 0 ? [rest] : [];
+    size = rest.length;
+  }
+}
+
+/** A copy: `slice` of Node's buffers shares memory with others. */
+const plainBytes = (buffer: Buffer) => new Uint8Array(buffer);
+
+/** Both outputs of a process; `ended` resolves when the engine has closed the connection. */
+export function splitOutput(socket: Socket, tty: boolean) {
+  const outputs = { stdout: new PassThrough(roomy), stderr: new PassThrough(roomy) };
+  for (const output of Object.values(outputs)) output.on('error', () => {});
+  const carry = async () => {
+    try {
+      for await (const { stream, bytes } of tty ? plain(socket) : outputFrames(socket)) {
+        const output = outputs[stream];
+        if (!output.destroyed && !output.write(bytes)) await drained(output);
+      }
+    } catch {
+      // the engine went away: what came is what there is
+    }
+    outputs.stdout.end();
+    outputs.stderr.end();
+  };
+  return { stdout: webStream(outputs.stdout), stderr: webStream(outputs.stderr), ended: carry() };
+}
+
+const roomy = { highWaterMark: 256 * 1024 };
+
+async function* plain(source: AsyncIterable<Buffer>): AsyncGenerator<OutputFrame> {
+  for await (const bytes of source) yield { stream: 'stdout', bytes: plainBytes(bytes) };
+}
+
+const webStream = (stream: Readable) => Readable.toWeb(stream) as unknown as ReadableStream<Uint8Array>;
+
+/** Closing it ends the process's input and leaves its output open. */
+export function inputOf(socket: Socket): WritableStream<Uint8Array> {
+  return new WritableStream<Uint8Array>({
+    write: async (bytes) => {
+      if (!socket.destroyed && !socket.write(bytes)) await drained(socket);
+    },
+    close: () => void socket.end(),
+    abort: () => void socket.end(),
+  });
+}

@@ -1,0 +1,62 @@
+// The node's agent on a Docker host, spoken to through the engine's exec: one session is one process there, which ends when the connection does.
+
+import type { Socket } from 'node:net';
+import { Agent, type AgentPort } from '../../../machine/agent.ts';
+import type { AgentStream } from '../../../machine/agent-stream.ts';
+import { agentWords } from '../engine/command-words.ts';
+import type { CommandLog, Engine } from '../engine/engine.ts';
+import { outputFrames } from '../engine/streams.ts';
+
+export interface AgentSession {
+  agent: Agent;
+  /** Resolves when the session is over, whoever ended it. */
+  ended: Promise<void>;
+  close(): void;
+}
+
+class LoggedAgent extends Agent {
+  private readonly log: CommandLog;
+
+  constructor(port: AgentPort, log: CommandLog) {
+    super(port);
+    this.log = log;
+  }
+
+  override open(items: (string | Uint8Array)[], background?: boolean | 'started'): AgentStream {
+    const words = agentWords(items);
+    if (words) this.log(words);
+    return super.open(items, background);
+  }
+}
+
+/** Starts an agent in the node's container. Rejects as the engine does. */
+export async function openAgent(engine: Engine, containerId: string): Promise<AgentSession> {
+  const { Id } = await engine.json<{ Id: string }>('POST', `/containers/${containerId}/exec`, {
+    body: { AttachStdin: true, AttachStdout: true, AttachStderr: true, Cmd: ['/agent', 'serve'] },
+  });
+  const socket = await engine.takeOver(`/exec/${Id}/start`, { body: { Detach: false, Tty: false }, timeout: 0 });
+  const port = { send: (bytes: Uint8Array) => void socket.write(message(bytes)), busy: () => {} };
+  const agent = new LoggedAgent(port, engine.log);
+  return { agent, ended: carry(socket, agent), close: () => void socket.destroy() };
+}
+
+/** agent/agent.c: u16 length, bytes. */
+function message(bytes: Uint8Array): Uint8Array {
+  const out = new Uint8Array(2 + bytes.length);
+  new DataView(out.buffer).setUint16(0, bytes.length, true);
+  out.set(bytes, 2);
+  return out;
+}
+
+async function carry(socket: Socket, agent: Agent): Promise<void> {
+  let said = '';
+  try {
+    for await (const { stream, bytes } of outputFrames(socket))
+      if (stream === 'stdout') agent.receive(bytes);
+      else said = `: ${new TextDecoder().decode(bytes).trim()}`;
+  } catch {
+    // the engine went away
+  }
+  socket.destroy();
+  agent.abandon(new Error(`the connection to the Docker host ended${said}`));
+}

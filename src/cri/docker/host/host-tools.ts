@@ -1,0 +1,42 @@
+// Runs programs on a Docker host: its own basic utilities, in the engine's namespaces, and subcommands of the agent, in the node's container.
+
+import { collect } from '../../../lib/encoding/bytes.ts';
+import { exitCodeOf } from '../../../machine/agent.ts';
+import type { AgentStream } from '../../../machine/agent-stream.ts';
+import { type ExecOptions, RuntimeError } from '../../runtime.ts';
+import type { NodeContainer } from './host.ts';
+
+const environment = ['PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin', 'HOME=/root', 'TERM=xterm'];
+const decoder = new TextDecoder();
+
+/** Starts a program on the host. */
+export function startOnHost({ agent, hostPid }: NodeContainer, { command, tty, stdin }: ExecOptions): AgentStream {
+  const terminal = tty ? { terminal: { columns: 80, rows: 24 } } : {};
+  return agent.exec({ command, env: environment, pid: hostPid, stdin, ...terminal });
+}
+
+/** Resolves with the standard output; rejects with the standard error. */
+export function runOnHost(node: NodeContainer, command: string[]): Promise<string> {
+  return outputOf(startOnHost(node, { command, tty: false, stdin: false }), command[0] ?? '');
+}
+
+/** The same for a subcommand in agent/pod-network.c. */
+export function runAgent(
+  { agent, hostPid }: NodeContainer,
+  subcommand: 'pod-link' | 'pod-routes' | 'nftables',
+  args: readonly (string | number)[],
+  input?: Uint8Array,
+): Promise<string> {
+  const command = ['/agent', subcommand, hostPid, ...args].map(String);
+  return outputOf(agent.exec({ command, stdin: input !== undefined }), subcommand, input);
+}
+
+async function outputOf(stream: AgentStream, name: string, input?: Uint8Array): Promise<string> {
+  const outputs = Promise.all([collect(stream.stdout), collect(stream.stderr)]);
+  if (input) await stream.write(input);
+  stream.end();
+  const result = await stream.result;
+  const [stdout = '', stderr = ''] = (await outputs).map((bytes) => decoder.decode(bytes));
+  if (exitCodeOf(result) !== 0) throw new RuntimeError('InvalidArgument', `${name}: ${stderr.trim()}`);
+  return stdout;
+}

@@ -1,0 +1,46 @@
+import { PassThrough } from 'node:stream';
+import { expect, test } from 'vitest';
+import { ScaledClock } from '../../../env/scaled-clock.ts';
+import type { Engine } from '../engine/engine.ts';
+import { DockerHost } from './host.ts';
+
+test('a host that is let go while its node starts keeps no agent, which would refuse the next one', async () => {
+  const container = {
+    Id: 'node',
+    Image: 'agent',
+    Config: { Labels: { 'dev.drydock.node': 'node-1' } },
+    State: { Running: true, Pid: 1 },
+    ExecIDs: null,
+    NetworkSettings: { Networks: {} },
+  };
+  const answers: Record<string, unknown> = {
+    '/version': { Arch: 'amd64' },
+    '/networks': [{ IPAM: { Config: [{ Subnet: '10.244.1.0/24' }] } }],
+    '/containers/drydock-node-1/json': container,
+    '/containers/node/json': container,
+  };
+  const socket = new PassThrough();
+  let connect = () => {};
+  const connected = new Promise<void>((resolve) => (connect = resolve));
+  let asked = () => {};
+  const connecting = new Promise<void>((resolve) => (asked = resolve));
+  const engine = {
+    json: async (_: string, path: string) => answers[path] ?? { Id: 'agent' },
+    takeOver: async () => {
+      asked();
+      await connected;
+      return socket;
+    },
+  };
+  const clock = new ScaledClock();
+  const host = new DockerHost(engine as unknown as Engine, clock, { nodeName: 'node-1' });
+  const network = { nodeName: 'node-1', nodeIp: '172.18.0.4', podCidr: '10.244.1.0/24', clusterCidr: '10.244.0.0/16' };
+  const configured = host.configure({ ...network, routes: [] });
+  await connecting;
+  host.close();
+  connect();
+  await expect(configured).rejects.toThrow('this Docker host is no longer in use');
+  expect(socket.destroyed).toBe(true);
+  await expect(host.node()).rejects.toThrow('this Docker host is no longer in use');
+  clock.close();
+});

@@ -1,0 +1,322 @@
+// What a Docker host gets of a node beside its pods: an image with the agent, a volume for the pods' files, a network for their addresses, and a container that
+// is the node itself: its network is the node's, and in it the agent works for the kubelet. The host's own network and files stay as they are.
+//
+// Invariants: each carries the node's label; what an earlier run left is taken over; one process at a time works as the node; who let go of the host, in the
+// middle of a start, too, holds nothing there.
+
+import { type Clock, sleep } from '../../../env/clock.ts';
+import type { Agent } from '../../../machine/agent.ts';
+import type { NodeNetworkConfig } from '../../node-os.ts';
+import { RuntimeError } from '../../runtime.ts';
+import { type Engine, EngineError } from '../engine/engine.ts';
+import { clusterLabel, filtersFor, nodeLabel } from '../engine/labels.ts';
+import type { DockerNodeOptions } from '../index.ts';
+import { HostEthernet } from '../network/ethernet.ts';
+import { type NodeServices, openNodeServices } from '../network/node-services.ts';
+import { ensureAgentImage } from './agent-image.ts';
+import { type AgentSession, openAgent } from './agent-session.ts';
+import { inRange, type NodeNames, networkRequest, nodeRequest, volumeRequest } from './node-requests.ts';
+
+type Labels = Record<string, string> | null;
+
+interface Inspected {
+  Id: string;
+  Image: string;
+  Config: { Labels: Labels };
+  State: { Running: boolean; Pid: number };
+  ExecIDs: string[] | null;
+  NetworkSettings: { Networks: Record<string, { IPAddress: string; Gateway: string; NetworkID: string }> };
+}
+
+interface NetworkInspected {
+  Name: string;
+  IPAM: { Config: { Subnet: string }[] | null };
+}
+
+/** The node's container as it runs now. */
+export interface NodeContainer {
+  id: string;
+  agent: Agent;
+  /** The process whose view of the host's files is the engine's own. */
+  hostPid: number;
+  /** The first process of the node's container, whose network is the node's. */
+  pid: number;
+  ip: string;
+  /** What the pods' network is on the machine. */
+  bridge: string;
+  gateway: string;
+  podCidr: string;
+}
+
+export class DockerHost {
+  readonly engine: Engine;
+  readonly nodeName: string;
+  /** Name of the node's network, volume and container. */
+  readonly name: string;
+  /** The node's container, while it runs and is connected. */
+  current: NodeContainer | undefined;
+  readonly services: NodeServices | undefined;
+  readonly ethernet: HostEthernet | undefined;
+  private readonly clock: Clock;
+  private readonly cluster: string;
+  private readonly names: NodeNames;
+  private network: NodeNetworkConfig | undefined;
+  private root: Promise<string> | undefined;
+  private running: Promise<NodeContainer> | undefined;
+  private session: AgentSession | undefined;
+  private closed = false;
+  /** Whether this process has worked as the node. */
+  held = false;
+
+  constructor(
+    engine: Engine,
+    clock: Clock,
+    { nodeName, cluster = '', services, onFrames }: Omit<DockerNodeOptions, 'socketPath'>,
+  ) {
+    this.engine = engine;
+    this.clock = clock;
+    this.nodeName = nodeName;
+    this.cluster = cluster;
+    this.services = services;
+    this.ethernet = onFrames && new HostEthernet(engine, onFrames);
+    this.name = `drydock-${nodeName}`;
+    this.names = { nodeName, cluster, name: this.name };
+  }
+
+  image(): Promise<string> {
+    return ensureAgentImage(this.engine);
+  }
+
+  /** The directory on the host that holds the pods' files. */
+  directory(): Promise<string> {
+    const { engine, name } = this;
+    this.root ??= engine
+      .json('POST', '/volumes/create', { body: volumeRequest(this.names) })
+      // that answer has no labels if the engine was started anew since it made the volume
+      .then(() => engine.json<{ Mountpoint: string; Labels: Labels }>('GET', `/volumes/${name}`))
+      .then(({ Mountpoint, Labels }) => {
+        this.refuseForeign('volume', Labels);
+        return Mountpoint;
+      })
+      .catch((error: unknown) => {
+        this.root = undefined;
+        throw error;
+      });
+    return this.root;
+  }
+
+  /** Rejects if the node is another cluster's, or another process works as it. */
+  async claim(): Promise<void> {
+    for (let looks = 1; ; looks++) {
+      const found = await this.inspect(this.name);
+      if (!found) return;
+      this.refuseOther(found);
+      if (this.session) return;
+      try {
+        return await this.refuseSecond(found);
+      } catch (error) {
+        // the agent of a process that just ended is there for a moment longer
+        if (looks === 50) throw error;
+        await sleep(this.clock, 100);
+      }
+    }
+  }
+
+  /** Makes the pods' network, unless it is there with this range; then the node's container is on it. */
+  async configure(config: NodeNetworkConfig): Promise<void> {
+    const before = this.network;
+    if (before?.podCidr === config.podCidr && before.nodeIp === config.nodeIp) {
+      this.network = config;
+      const { agent } = await this.node();
+      await this.ethernet?.lead(agent, config);
+      return;
+    }
+    await this.claim();
+    const found = await this.engine.json<NetworkInspected[]>('GET', '/networks', {
+      query: { filters: filtersFor(this.nodeName) },
+    });
+    const same = found.some(({ IPAM }) => IPAM.Config?.[0]?.Subnet === config.podCidr);
+    if (!same) {
+      // pods cannot move to another range
+      if (found.length > 0) await this.clear();
+      await this.engine.json('POST', '/networks/create', {
+        body: networkRequest(this.names, config.podCidr),
+      });
+    }
+    this.network = config;
+    await this.node();
+  }
+
+  /** The node's container with an agent in it, started anew if the engine was. Rejects with reason Unavailable before there is a network. */
+  node(): Promise<NodeContainer> {
+    if (this.closed) return Promise.reject(letGo());
+    if (!this.running) {
+      const running = this.start();
+      this.running = running;
+      running.catch(() => {
+        if (this.running === running) this.running = undefined;
+      });
+    }
+    return this.running;
+  }
+
+  /** What pods find behind the node and not behind the machine's own network. */
+  get ranges(): string[] {
+    if (!this.network || !this.ethernet) return [];
+    const { clusterCidr, nodeIp, podCidr } = this.network;
+    const nodes = nodeIp.replace(/\.\d+\.\d+$/, '.0.0/16');
+    return inRange(podCidr, nodeIp) ? [clusterCidr] : [clusterCidr, nodes];
+  }
+
+  /** The path under which the node's container finds a file of the host. */
+  seen({ hostPid }: NodeContainer, path: string): string {
+    return `/proc/${hostPid}/root${path}`;
+  }
+
+  /** On the host: the files about its network that a pod finds in /etc. */
+  async podFiles(sandboxId: string): Promise<string> {
+    return `${await this.directory()}/sandboxes/${sandboxId}`;
+  }
+
+  private async start(): Promise<NodeContainer> {
+    const { network, name } = this;
+    if (!network) throw new RuntimeError('Unavailable', 'cni plugin not initialized: the node has no pod CIDR');
+    const image = await this.image();
+    let found = await this.inspect(name);
+    if (found) this.refuseOther(found);
+    // of another version, or left by a cluster that is no more
+    if (found && (found.Image !== image || (found.Config.Labels?.[clusterLabel] ?? '') !== this.cluster)) {
+      await this.engine.json('DELETE', `/containers/${found.Id}`, { query: { force: true, v: true } });
+      found = undefined;
+    }
+    if (found) await this.refuseSecond(found);
+    const create = { query: { name }, body: nodeRequest(this.names, image, network) };
+    const id = found?.Id ?? (await this.engine.json<{ Id: string }>('POST', '/containers/create', create)).Id;
+    if (!found?.State.Running) await this.engine.json('POST', `/containers/${id}/start`);
+    const session = await openAgent(this.engine, id);
+    if (this.closed) {
+      session.close();
+      throw letGo();
+    }
+    this.session = session;
+    this.held = true;
+    void session.ended.then(() => this.goOn(session));
+    try {
+      await this.ethernet?.plug(session, id, network);
+      this.current = await this.furnish(session, id);
+      return this.current;
+    } catch (error) {
+      session.close();
+      throw error;
+    }
+  }
+
+  /** Opens what the node serves its pods. */
+  private async furnish(session: AgentSession, id: string): Promise<NodeContainer> {
+    const { State, NetworkSettings } = (await this.inspect(id)) as Inspected;
+    if (this.services) await openNodeServices(session, this.services);
+    const [status] = await session.agent.read([`/proc/${State.Pid}/status`]);
+    const hostPid = Number(/^PPid:\s+(\d+)/m.exec(new TextDecoder().decode(status))?.[1] ?? 1) || 1;
+    const { IPAddress: ip = '', Gateway: gateway = '', NetworkID = '' } = NetworkSettings.Networks[this.name] ?? {};
+    const { podCidr = '' } = this.network ?? {};
+    const pods = { bridge: `br-${NetworkID.slice(0, 12)}`, gateway, podCidr };
+    return { id, agent: session.agent, hostPid, pid: State.Pid, ip, ...pods };
+  }
+
+  /** Pods need what the node answers them also while nothing else is asked of it: a session that ended gets a successor. */
+  private async goOn(ended: AgentSession): Promise<void> {
+    if (this.session !== ended) return;
+    this.running = undefined;
+    this.current = undefined;
+    while (this.session === ended) {
+      await sleep(this.clock, 1000);
+      if (this.session === ended) await this.node().catch(() => {});
+    }
+  }
+
+  private refuseForeign(kind: string, labels: Labels): void {
+    if (labels?.[nodeLabel] !== this.nodeName)
+      throw new RuntimeError('AlreadyExists', `the engine has a ${kind} "${this.name}" that is not this node's`);
+  }
+
+  private refuseOther({ Config: { Labels } }: Inspected): void {
+    this.refuseForeign('container', Labels);
+    const other = Labels?.[clusterLabel];
+    if (!other || other === this.cluster) return;
+    const all = `docker rm -f $(docker ps -aq --filter label=${nodeLabel}=${this.nodeName})`;
+    const what = `the engine at ${this.engine.socketPath} is in use as node ${this.nodeName} of another cluster`;
+    throw new RuntimeError('AlreadyExists', `${what}: start that one, or remove its pods with: ${all}`);
+  }
+
+  /** Two kubelets of one name would end each other's pods. */
+  private async refuseSecond(found: Inspected): Promise<void> {
+    for (const id of found.ExecIDs ?? []) {
+      const { Running } = await this.engine.json<{ Running: boolean }>('GET', `/exec/${id}/json`);
+      if (Running)
+        throw new RuntimeError('FailedPrecondition', `another Drydock is using this engine as node ${this.nodeName}`);
+    }
+  }
+
+  private async inspect(idOrName: string): Promise<Inspected | undefined> {
+    try {
+      return await this.engine.json<Inspected>('GET', `/containers/${idOrName}/json`);
+    } catch (error) {
+      if (error instanceof EngineError && error.status === 404) return undefined;
+      throw error;
+    }
+  }
+
+  /** Ends the session for good; everything on the host stays. */
+  close(): void {
+    this.closed = true;
+    this.endSession();
+  }
+
+  private endSession(): void {
+    const { session } = this;
+    this.session = undefined;
+    this.running = undefined;
+    this.current = undefined;
+    session?.close();
+  }
+
+  /** Removes all that carries the node's label: its pods, their files, the network and the node's container. */
+  async clear(): Promise<void> {
+    const { engine } = this;
+    const filters = filtersFor(this.nodeName);
+    this.root = undefined;
+    this.network = undefined;
+    this.endSession();
+    // some were being made when the node was let go
+    for (let looks = 0; looks < 5; looks++) {
+      const query = { all: true, filters };
+      const containers = await engine.json<{ Id: string }[]>('GET', '/containers/json', { query });
+      if (containers.length === 0) break;
+      await Promise.all(
+        containers.map(({ Id }) =>
+          gone(engine.json('DELETE', `/containers/${Id}`, { query: { force: true, v: true } })),
+        ),
+      );
+    }
+    const networks = await engine.json<{ Id: string }[]>('GET', '/networks', { query: { filters } });
+    for (const { Id } of networks) await gone(engine.json('DELETE', `/networks/${Id}`));
+    const { Volumes } = await engine.json<{ Volumes: { Name: string }[] | null }>('GET', '/volumes', {
+      query: { filters },
+    });
+    for (const { Name } of Volumes ?? [])
+      await gone(engine.json('DELETE', `/volumes/${Name}`, { query: { force: true } }));
+  }
+}
+
+const letGo = () => new RuntimeError('Unavailable', 'this Docker host is no longer in use as a node');
+
+/** Resolves too if somebody else was quicker. */
+export async function gone(removal: Promise<unknown>): Promise<void> {
+  try {
+    await removal;
+  } catch (error) {
+    const underWay =
+      error instanceof EngineError && (error.status === 404 || /already in progress/.test(error.message));
+    if (!underWay) throw error;
+  }
+}

@@ -1,0 +1,74 @@
+// What a node asks of an engine for itself, beside its pods: a volume, a network and a container, all of one name. The dry run shows the same requests.
+
+import type { NodeNetworkConfig } from '../../node-os.ts';
+import { clusterLabel, labelsOf } from '../engine/labels.ts';
+
+export interface NodeNames {
+  nodeName: string;
+  /** Name of the node's network, volume and container. */
+  name: string;
+  cluster: string;
+}
+
+/** Holds the pods' files. */
+export const volumeRequest = ({ name, nodeName }: NodeNames) => ({ Name: name, Labels: labelsOf(nodeName, 'node') });
+
+/** The pods' addresses. */
+export const networkRequest = ({ name, nodeName }: NodeNames, podCidr: string) => ({
+  Name: name,
+  Driver: 'bridge',
+  CheckDuplicate: true,
+  Labels: labelsOf(nodeName, 'node'),
+  IPAM: { Config: [{ Subnet: podCidr, IPRange: lowerHalf(podCidr), Gateway: addressIn(podCidr, 1) }] },
+});
+
+/** The container that is the node. */
+export const nodeRequest = ({ name, nodeName, cluster }: NodeNames, image: string, config: NodeNetworkConfig) => ({
+  Image: image,
+  Hostname: nodeName,
+  Labels: { ...labelsOf(nodeName, 'node'), [clusterLabel]: cluster },
+  HostConfig: {
+    // what it takes to enter the pods' networks and the engine's view of the host's files, and to mount and own pods' volumes there
+    CapAdd: ['SYS_ADMIN', 'SYS_PTRACE', 'NET_ADMIN', 'DAC_READ_SEARCH'],
+    // its end of the cluster's Ethernet is a TAP device
+    DeviceCgroupRules: ['c 10:200 rwm'],
+    SecurityOpt: ['apparmor=unconfined', 'seccomp=unconfined'],
+    PidMode: 'host',
+    IpcMode: 'shareable',
+    NetworkMode: name,
+    Sysctls: { 'net.ipv4.ip_forward': '1' },
+    LogConfig: { Type: 'none' },
+  },
+  NetworkingConfig: { EndpointsConfig: { [name]: { IPAMConfig: { IPv4Address: addressOf(config) } } } },
+});
+
+const addressOf = ({ podCidr, nodeIp }: NodeNetworkConfig) =>
+  inRange(podCidr, nodeIp) ? nodeIp : addressIn(podCidr, 2);
+
+/** From these the engine takes addresses; the others are given out here (pod-network.ts). */
+function lowerHalf(cidr: string): string {
+  const [base, length] = cidr.split('/');
+  return `${base}/${Number(length) + 1}`;
+}
+
+/** Those that pods get, without the last one, which means all of them. */
+export function podAddresses(cidr: string): string[] {
+  const half = 2 ** (31 - Number(cidr.split('/')[1]));
+  return Array.from({ length: half - 1 }, (_, i) => addressIn(cidr, half + i));
+}
+
+const toNumber = (ip: string) => ip.split('.').reduce((sum, part) => sum * 256 + Number(part), 0);
+
+/** The n-th address of a range: "10.244.1.0/24", 2 gives "10.244.1.2". */
+function addressIn(cidr: string, n: number): string {
+  const value = toNumber(cidr.split('/')[0] as string) + n;
+  return [24, 16, 8, 0].map((shift) => Math.floor(value / 2 ** shift) % 256).join('.');
+}
+
+/** Whether an address is one that a node may have in its pods' range. */
+export function inRange(cidr: string, ip: string): boolean {
+  const [base = '', length = '32'] = cidr.split('/');
+  const size = 2 ** (32 - Number(length));
+  const offset = toNumber(ip) - toNumber(base);
+  return offset > 1 && offset < size - 1;
+}

@@ -1,0 +1,196 @@
+// What kubelet and kube-proxy do to a Docker host beside containers. Pods' files are in the node's volume, probes leave from the node's own network.
+
+import type { Clock } from '../../../env/clock.ts';
+import { collect } from '../../../lib/encoding/bytes.ts';
+import type { Duplex } from '../../../lib/socket.ts';
+import { exitCodeOf } from '../../../machine/agent.ts';
+import type {
+  GrpcProbe,
+  HttpProbe,
+  NodeInfo,
+  NodeNetworkConfig,
+  NodeOs,
+  ProbeOutcome,
+  StagedDisk,
+  VolumeDirectory,
+  VolumeFile,
+} from '../../node-os.ts';
+import { type ExecOptions, type ExecResult, type Process, RuntimeError } from '../../runtime.ts';
+import { asProcess, dial, tcpProbe } from '../../v86/containers/process.ts';
+import { grpcProbe } from '../../v86/network/grpc-probe.ts';
+import { httpProbe } from '../../v86/network/http-probe.ts';
+import { atomicWrite, clearWriteCache, groupCommand, subPathCommand } from '../../v86/storage/volumes.ts';
+import type { PodRules } from '../network/pod-rules.ts';
+import type { DockerHost } from './host.ts';
+import { runOnHost, startOnHost } from './host-tools.ts';
+
+interface EngineInfo {
+  ID: string;
+  NCPU: number;
+  MemTotal: number;
+  KernelVersion: string;
+  OperatingSystem: string;
+  Architecture: string;
+}
+
+const architectures: Readonly<Record<string, string>> = { x86_64: 'amd64', aarch64: 'arm64' };
+
+export class DockerOs implements NodeOs {
+  readonly clock: Clock;
+  private readonly host: DockerHost;
+  private readonly rules: PodRules;
+
+  constructor(clock: Clock, host: DockerHost, rules: PodRules) {
+    this.clock = clock;
+    this.host = host;
+    this.rules = rules;
+  }
+
+  async info(): Promise<NodeInfo> {
+    const info = await this.host.engine.json<EngineInfo>('GET', '/info');
+    return {
+      cpu: info.NCPU,
+      memoryBytes: info.MemTotal,
+      ephemeralStorageBytes: await this.room(),
+      kernelVersion: info.KernelVersion,
+      osImage: info.OperatingSystem,
+      architecture: architectures[info.Architecture] ?? info.Architecture,
+      machineId: info.ID,
+      bootId: info.ID,
+      disks: 0,
+    };
+  }
+
+  /** Bytes of the file system that pods write to; 0 until the node's container runs. */
+  private async room(): Promise<number> {
+    const node = this.host.current;
+    if (!node) return 0;
+    const said = await runOnHost(node, ['df', '-Pk', await this.host.directory()]);
+    return Number(/\n\S+\s+(\d+)/.exec(said)?.[1] ?? 0) * 1024;
+  }
+
+  configureNetwork(config: NodeNetworkConfig): Promise<void> {
+    return this.host.configure(config);
+  }
+
+  applyNftables(script: string): Promise<void> {
+    return this.rules.apply(script);
+  }
+
+  async volumePath(podUid: string, volume: string, { medium, sizeLimit, gid }: VolumeDirectory = {}): Promise<string> {
+    const node = await this.host.node();
+    const kind = medium === 'Memory' ? 'memory' : 'volumes';
+    const path = `${await this.host.directory()}/pods/${podUid}/${kind}/${volume}`;
+    const mode = gid === undefined ? '777' : '2777';
+    const seen = this.host.seen(node, path);
+    const there = await node.agent.batch(['exists', seen, 'd']).then(
+      () => true,
+      () => false,
+    );
+    if (there) return path;
+    await node.agent.batch(['mkdir', seen, mode]);
+    if (medium === 'Memory') {
+      const options = `mode=${mode}${sizeLimit ? `,size=${sizeLimit}` : ''}`;
+      await runOnHost(node, ['mount', '-t', 'tmpfs', '-o', options, 'tmpfs', path]);
+    }
+    if (gid !== undefined) await node.agent.batch(['chown', seen, '0', String(gid)]);
+    return path;
+  }
+
+  async writeVolume(path: string, files: VolumeFile[]): Promise<void> {
+    const node = await this.host.node();
+    await atomicWrite(node.agent, this.host.seen(node, path), files, this.clock.now());
+  }
+
+  async readFile(path: string, limitBytes: number): Promise<Uint8Array | undefined> {
+    const node = await this.host.node();
+    const [content] = await node.agent.read([this.host.seen(node, path)], limitBytes);
+    return content;
+  }
+
+  async removeVolumes(podUid: string): Promise<void> {
+    const script = 'for each in "$1"/memory/*; do [ -e "$each" ] && umount -l "$each"; done; rm -rf "$1"';
+    const path = `${await this.host.directory()}/pods/${podUid}`;
+    const node = await this.host.node();
+    clearWriteCache(node.agent, this.host.seen(node, path));
+    await runOnHost(node, ['sh', '-c', script, 'sh', path]);
+  }
+
+  async setVolumeGroup(path: string, gid: number, onlyIfNeeded: boolean): Promise<void> {
+    await runOnHost(await this.host.node(), groupCommand(path, gid, onlyIfNeeded));
+  }
+
+  async prepareSubPath(path: string, subPath: string): Promise<void> {
+    await runOnHost(await this.host.node(), subPathCommand(path, subPath));
+  }
+
+  async hostPath(path: string, type: string): Promise<string> {
+    const kind = hostPathKinds[type];
+    if (!kind) {
+      // containerd makes a directory of what is not there
+      await runOnHost(await this.host.node(), ['sh', '-c', '[ -e "$1" ] || mkdir -p "$1"; true', 'sh', path]);
+      return path;
+    }
+    const make = { DirectoryOrCreate: 'mkdir -p "$1"', FileOrCreate: '[ -e "$1" ] || : >"$1"' }[type] ?? ':';
+    try {
+      await runOnHost(await this.host.node(), ['sh', '-c', `${make}; [ ${kind.test} "$1" ]`, 'sh', path]);
+    } catch (error) {
+      if (!(error instanceof RuntimeError) || error.reason !== 'InvalidArgument') throw error;
+      throw new RuntimeError('FailedPrecondition', `hostPath type check failed: ${path} is not a ${kind.name}`);
+    }
+    return path;
+  }
+
+  stageDisk(): Promise<StagedDisk> {
+    return Promise.reject(this.noDisks());
+  }
+
+  /** None is ever staged here. */
+  async unstageDisk(): Promise<void> {}
+
+  growDisk(): Promise<void> {
+    return Promise.reject(this.noDisks());
+  }
+
+  private noDisks(): RuntimeError {
+    return new RuntimeError('FailedPrecondition', "a Docker host cannot attach the cluster's disks");
+  }
+
+  async probeHttp(request: HttpProbe): Promise<ProbeOutcome> {
+    return httpProbe((await this.host.node()).agent, request);
+  }
+
+  async probeTcp(host: string, port: number, timeoutSeconds: number): Promise<ProbeOutcome> {
+    return tcpProbe((await this.host.node()).agent, host, port, timeoutSeconds);
+  }
+
+  async probeGrpc(probe: GrpcProbe): Promise<ProbeOutcome> {
+    return grpcProbe((await this.host.node()).agent, probe);
+  }
+
+  async dial(host: string, port: number): Promise<Duplex> {
+    return dial((await this.host.node()).agent, host, port);
+  }
+
+  async run(command: string[]): Promise<ExecResult> {
+    const stream = startOnHost(await this.host.node(), { command, tty: false, stdin: false });
+    const [stdout, stderr, result] = await Promise.all([collect(stream.stdout), collect(stream.stderr), stream.result]);
+    return { stdout, stderr, exitCode: exitCodeOf(result) };
+  }
+
+  async shell(options: ExecOptions): Promise<Process> {
+    const stream = startOnHost(await this.host.node(), options);
+    await stream.started;
+    return asProcess(stream);
+  }
+}
+
+const hostPathKinds: Readonly<Record<string, { test: string; name: string }>> = {
+  DirectoryOrCreate: { test: '-d', name: 'directory' },
+  Directory: { test: '-d', name: 'directory' },
+  FileOrCreate: { test: '-f', name: 'file' },
+  File: { test: '-f', name: 'file' },
+  Socket: { test: '-S', name: 'socket file' },
+  CharDevice: { test: '-c', name: 'character device' },
+  BlockDevice: { test: '-b', name: 'block device' },
+};

@@ -1,0 +1,69 @@
+// What a node would do to a Docker host, found out by requests that only read: the dry run.
+
+import type { NodeNetworkConfig } from '../../node-os.ts';
+import { requestWords } from '../engine/command-words.ts';
+import { Engine, EngineError } from '../engine/engine.ts';
+import { filtersFor, nodeLabel } from '../engine/labels.ts';
+import type { DockerNodeOptions } from '../index.ts';
+import { agentImage } from './agent-image.ts';
+import { networkRequest, nodeRequest, volumeRequest } from './node-requests.ts';
+
+interface Info {
+  ServerVersion: string;
+  OperatingSystem: string;
+  NCPU: number;
+}
+
+/** Lines of text. Rejects if the engine cannot be reached. */
+export async function planOf(
+  { socketPath, nodeName, cluster = '' }: Omit<DockerNodeOptions, 'log' | 'services'>,
+  network: NodeNetworkConfig,
+): Promise<string[]> {
+  const engine = new Engine(socketPath, (command) => {
+    throw new Error(`a dry run does nothing: ${command}`);
+  });
+  const { ServerVersion, OperatingSystem, NCPU } = await engine.json<Info>('GET', '/info');
+  const names = { nodeName, cluster, name: `drydock-${nodeName}` };
+  const image = (await agentImage(engine)).name;
+  const steps = [
+    {
+      kind: 'image',
+      at: `/images/${image}/json`,
+      would: `POST /images/create: ${image}, imported from Drydock's bundled binary`,
+    },
+    { kind: 'volume', at: `/volumes/${names.name}`, would: post('/volumes/create', volumeRequest(names)) },
+    {
+      kind: 'network',
+      at: `/networks/${names.name}`,
+      would: post('/networks/create', networkRequest(names, network.podCidr)),
+    },
+    {
+      kind: 'container',
+      at: `/containers/${names.name}/json`,
+      would: post(`/containers/create?name=${names.name}`, nodeRequest(names, image, network)),
+    },
+  ];
+  const lines = [`${nodeName}: Docker ${ServerVersion} at ${socketPath}, ${OperatingSystem}, ${NCPU} processors`];
+  for (const { kind, at, would } of steps)
+    lines.push((await isThere(engine, at)) ? `  has the ${kind} already` : `  would ${would}`);
+  const own = await engine.json<unknown[]>('GET', '/containers/json', {
+    query: { all: true, filters: filtersFor(nodeName) },
+  });
+  return [
+    ...lines,
+    "  then create, for each pod scheduled there, a sandbox container and the pod's containers; images are pulled by the engine",
+    `  containers, networks and volumes without the label ${nodeLabel}=${nodeName} are left alone; ${own.length} containers have it now`,
+  ];
+}
+
+const post = (path: string, body: unknown) => requestWords('POST', path, body) ?? '';
+
+async function isThere(engine: Engine, path: string): Promise<boolean> {
+  try {
+    await engine.json('GET', path);
+    return true;
+  } catch (error) {
+    if (error instanceof EngineError && error.status === 404) return false;
+    throw error;
+  }
+}

@@ -1,0 +1,81 @@
+// Two nodes, each with a network of its own on the engine, and a wire between them that is in this process.
+
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { ScaledClock } from '../../../env/scaled-clock.ts';
+import { skipIf } from '../../../lib/testing/skip.ts';
+import { exampleContainer, exampleSandbox } from '../../conformance-examples.ts';
+import { createDockerNode, type DockerNode } from '../index.ts';
+import { noEngine, startTestEngine, type TestEngine } from '../testing/engine.ts';
+
+skipIf(noEngine).describe('Docker hosts on one Ethernet', { timeout: 120_000 }, () => {
+  let host: TestEngine;
+  let nodes: DockerNode[];
+  let whole = true;
+
+  const clusterCidr = '10.244.0.0/16';
+  // one has its address among its pods', as without a page, the other as the page's nodes have it
+  const networks = [
+    { nodeName: 'a', nodeIp: '10.244.1.2', podCidr: '10.244.1.0/24', clusterCidr },
+    { nodeName: 'b', nodeIp: '10.244.2.2', podCidr: '10.244.2.0/24', clusterCidr },
+    { nodeName: 'c', nodeIp: '172.18.0.3', podCidr: '10.244.3.0/24', clusterCidr },
+    { nodeName: 'd', nodeIp: '172.18.0.4', podCidr: '10.244.4.0/24', clusterCidr },
+  ];
+
+  beforeAll(async () => {
+    host = await startTestEngine();
+    nodes = networks.map(({ nodeName }, i) =>
+      createDockerNode(new ScaledClock(), {
+        socketPath: host.socketPath,
+        nodeName,
+        // a pair is a segment
+        onFrames: (frames) => whole && nodes[i ^ 1]?.receiveFrames(frames),
+      }),
+    );
+    for (const [i, network] of networks.entries()) {
+      const { podCidr, nodeIp } = networks[i ^ 1] as typeof network;
+      await nodes[i]?.os.configureNetwork({ ...network, routes: [] });
+      await nodes[i]?.os.configureNetwork({ ...network, routes: [{ podCidr, via: nodeIp }] });
+    }
+  }, 120_000);
+  afterAll(async () => {
+    await Promise.all((nodes ?? []).map((node) => node.clear()));
+    await host?.stop();
+  }, 60_000);
+
+  async function pod(index: number, command: string) {
+    const { runtime } = nodes[index] as DockerNode;
+    const sandbox = await runtime.runPodSandbox(exampleSandbox(index + 1));
+    const id = await runtime.createContainer(sandbox, exampleContainer('busybox', ['sh', '-c', command]));
+    await runtime.startContainer(id);
+    const found = (await runtime.listPodSandboxes()).find((each) => each.id === sandbox);
+    return { id, runtime, ip: found?.ip ?? '' };
+  }
+
+  test.each([
+    ['addresses among their pods', 0],
+    ['addresses of their own', 2],
+  ])('pods of nodes with %s reach each other, as they are, and again after a cut', async (_, first) => {
+    const server = await pod(
+      first,
+      'mkdir /www; dd if=/dev/urandom of=/www/file bs=1M count=20; httpd -f -p 80 -h /www',
+    );
+    const client = await pod(first + 1, 'sleep 1000');
+    const run = async (command: string) => {
+      const { stdout, stderr } = await client.runtime.execSync(client.id, ['sh', '-c', command], 30);
+      return new TextDecoder().decode(stdout) + new TextDecoder().decode(stderr);
+    };
+    const fetched = `printf 'GET /file HTTP/1.0\\r\\n\\r\\n' | nc -w 5 ${server.ip} 80 | tail -c 20971520 | md5sum`;
+    const sum = new TextDecoder().decode(
+      (await server.runtime.execSync(server.id, ['sh', '-c', 'md5sum </www/file'], 30)).stdout,
+    );
+    await expect.poll(() => run(fetched), { timeout: 30_000 }).toBe(sum);
+    const connected = run(`sleep 5 | nc ${server.ip} 80`);
+    const peers = () => server.runtime.execSync(server.id, ['netstat', '-tn'], 30);
+    await expect.poll(async () => new TextDecoder().decode((await peers()).stdout)).toContain(`:${client.ip}:`);
+    await connected;
+    whole = false;
+    expect(await run(`ping -c 1 -W 1 ${server.ip}`)).toContain('100% packet loss');
+    whole = true;
+    expect(await run(fetched)).toBe(sum);
+  });
+});

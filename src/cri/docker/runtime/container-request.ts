@@ -1,0 +1,152 @@
+// A container as the kubelet describes it, in the words of the engine's "create".
+
+import type { ContainerConfig, LinuxContainerResources, PodSandboxConfig, PortMapping } from '../../runtime.ts';
+import { addressLabel, configLabel, labelsOf, sandboxLabel } from '../engine/labels.ts';
+
+/** Logs are read back through the engine, and are turned over as a kubelet does it. */
+const logs = { Type: 'json-file', Config: { 'max-size': '10m', 'max-file': '2' } };
+
+/** As Docker's Kubernetes shim named them: people know the order, and the engine refuses the same container twice. */
+export const containerName = (name: string, pod: PodSandboxConfig['metadata'], attempt: number): string =>
+  ['k8s', name, pod.name, pod.namespace, pod.uid, attempt].join('_');
+
+/** Limits; what is left out stays as it is. */
+export function resourceLimits(resources: LinuxContainerResources): Record<string, number> {
+  const { cpuShares, cpuQuota, cpuPeriod, memoryLimitInBytes, oomScoreAdj } = resources;
+  return {
+    ...(cpuShares === undefined ? {} : { CpuShares: cpuShares }),
+    ...(cpuQuota === undefined ? {} : { CpuQuota: cpuQuota > 0 ? cpuQuota : -1, CpuPeriod: cpuPeriod ?? 100_000 }),
+    // no swap beside it
+    ...(memoryLimitInBytes ? { Memory: memoryLimitInBytes, MemorySwap: memoryLimitInBytes } : {}),
+    // no pod outlives the machine's own programs
+    ...(oomScoreAdj === undefined ? {} : { OomScoreAdj: Math.max(0, oomScoreAdj) }),
+  };
+}
+
+const portKey = ({ protocol, containerPort }: PortMapping) => `${containerPort}/${protocol.toLowerCase()}`;
+
+/** The container that holds a pod's namespaces. `network`: the node's network, or "container:<id>", or the address that it gets in a network of its own. */
+export function sandboxRequest(
+  config: PodSandboxConfig,
+  image: string,
+  nodeName: string,
+  network: string | { ip: string },
+) {
+  const isAlone = typeof network === 'object';
+  const ports = config.hostNetwork ? [] : (config.portMappings ?? []);
+  return {
+    Image: image,
+    ...(isAlone ? { Cmd: ['alone'] } : {}),
+    ...(config.hostNetwork ? {} : { Hostname: config.hostname }),
+    Labels: {
+      ...labelsOf(nodeName, 'sandbox'),
+      [configLabel]: JSON.stringify(config),
+      ...(isAlone ? { [addressLabel]: network.ip } : {}),
+    },
+    ExposedPorts: Object.fromEntries(ports.map((port) => [portKey(port), {}])),
+    HostConfig: {
+      NetworkMode: isAlone ? 'host' : network,
+      // to leave the machine's network; then it has no capability at all
+      ...(isAlone ? { CapDrop: ['ALL'], CapAdd: ['SYS_ADMIN'] } : {}),
+      IpcMode: config.hostIpc ? 'host' : 'shareable',
+      Sysctls: config.sysctls,
+      // a port of the machine is opened to the machine alone, unless the pod names an address
+      PortBindings: Object.fromEntries(
+        ports.map((port) => [portKey(port), [{ HostIp: port.hostIp || '127.0.0.1', HostPort: String(port.hostPort) }]]),
+      ),
+      LogConfig: { Type: 'none' },
+    },
+  };
+}
+
+export interface ContainerPlace {
+  nodeName: string;
+  sandboxId: string;
+  sandbox: PodSandboxConfig;
+  /** On the host: the pod's hosts, hostname and resolv.conf. */
+  files: string;
+  /** The content of the seccomp profile that the pod names. */
+  seccomp?: string;
+}
+
+/** One container of a pod. */
+export function containerRequest(config: ContainerConfig, place: ContainerPlace) {
+  const { securityContext: security, resources, mounts, processesOf } = config;
+  const { sandboxId, sandbox, nodeName, files } = place;
+  const taken = new Set(mounts.map(({ containerPath }) => containerPath));
+  const own = ['hosts', 'hostname', 'resolv.conf'].filter((name) => !taken.has(`/etc/${name}`));
+  const pid =
+    processesOf === 'node'
+      ? 'host'
+      : processesOf
+        ? `container:${processesOf.containerId}`
+        : sandbox.shareProcessNamespace
+          ? `container:${sandboxId}`
+          : '';
+  const user = security.runAsUser ?? (security.runAsGroup === undefined ? undefined : 0);
+  return {
+    Image: config.image,
+    Labels: {
+      ...labelsOf(nodeName, 'container'),
+      [sandboxLabel]: sandboxId,
+      [configLabel]: JSON.stringify({
+        metadata: config.metadata,
+        image: config.image,
+        labels: config.labels,
+        annotations: config.annotations,
+        podUid: sandbox.metadata.uid,
+      }),
+    },
+    ...(config.command.length > 0 ? { Entrypoint: config.command } : {}),
+    ...(config.args.length > 0 || config.command.length > 0 ? { Cmd: config.args } : {}),
+    Env: config.envs.map(({ key, value }) => `${key}=${value}`),
+    ...(config.workingDir ? { WorkingDir: config.workingDir } : {}),
+    ...(user === undefined
+      ? {}
+      : { User: security.runAsGroup === undefined ? String(user) : `${user}:${security.runAsGroup}` }),
+    ...(config.stopSignal ? { StopSignal: config.stopSignal } : {}),
+    OpenStdin: config.stdin,
+    StdinOnce: config.stdinOnce,
+    Tty: config.tty,
+    // probes are the kubelet's
+    Healthcheck: { Test: ['NONE'] },
+    HostConfig: {
+      NetworkMode: `container:${sandboxId}`,
+      IpcMode: `container:${sandboxId}`,
+      PidMode: pid,
+      Mounts: [
+        ...own.map((name) => ({ Type: 'bind', Source: `${files}/${name}`, Target: `/etc/${name}` })),
+        ...mounts
+          .filter(({ device }) => !device)
+          .map(({ hostPath, containerPath, readonly, propagation }) => ({
+            Type: 'bind',
+            Source: hostPath,
+            Target: containerPath,
+            ReadOnly: readonly,
+            // left out, it is what the engine thinks right for the place
+            ...(propagation ? { BindOptions: { Propagation: propagations[propagation] } } : {}),
+          })),
+      ],
+      Devices: mounts
+        .filter(({ device }) => device)
+        .map(({ hostPath, containerPath, readonly }) => ({
+          PathOnHost: hostPath,
+          PathInContainer: containerPath,
+          CgroupPermissions: readonly ? 'r' : 'rwm',
+        })),
+      ...resourceLimits(resources),
+      Privileged: security.privileged,
+      ReadonlyRootfs: security.readonlyRootfs,
+      CapAdd: security.addCapabilities,
+      CapDrop: security.dropCapabilities,
+      GroupAdd: security.supplementalGroups.map(String),
+      SecurityOpt: [
+        ...(security.noNewPrivs ? ['no-new-privileges'] : []),
+        ...(place.seccomp === undefined ? [] : [`seccomp=${place.seccomp}`]),
+      ],
+      LogConfig: logs,
+    },
+  };
+}
+
+const propagations = { HostToContainer: 'rslave', Bidirectional: 'rshared' };

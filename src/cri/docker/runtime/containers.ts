@@ -1,0 +1,203 @@
+// A node's containers as the engine keeps them: nothing is remembered here that a restart of the kubelet would lose.
+//
+// Invariants: what lacks the node's label does not exist for the kubelet; a container's details are asked for once per state.
+
+import {
+  type ContainerStats,
+  type ContainerStatus,
+  type PodSandboxConfig,
+  type PodSandboxStatus,
+  RuntimeError,
+} from '../../runtime.ts';
+import { type Engine, EngineError } from '../engine/engine.ts';
+import { addressLabel, configLabel, kindLabel, nodeLabel, sandboxLabel } from '../engine/labels.ts';
+
+interface Listed {
+  Id: string;
+  State: string;
+}
+
+/** What /containers/{id}/json says, as far as it is used. */
+export interface Inspected {
+  Id: string;
+  Created: string;
+  Image: string;
+  State: {
+    Status: string;
+    Running: boolean;
+    OOMKilled: boolean;
+    Pid: number;
+    ExitCode: number;
+    Error: string;
+    StartedAt: string;
+    FinishedAt: string;
+  };
+  Config: { Labels: Record<string, string>; Tty: boolean };
+  NetworkSettings: { Networks: Record<string, { IPAddress: string }> };
+}
+
+interface EngineStats {
+  cpu_stats?: { cpu_usage: { total_usage: number } };
+  memory_stats?: { usage?: number; stats?: Record<string, number> };
+}
+
+type Kept = Pick<ContainerStatus, 'metadata' | 'image' | 'labels' | 'annotations'> & { podUid: string };
+
+export class DockerContainers {
+  private readonly engine: Engine;
+  private readonly nodeName: string;
+  private readonly details = new Map<string, { state: string; inspected: Inspected }>();
+  private readonly imageRefs = new Map<string, string>();
+
+  constructor(engine: Engine, nodeName: string) {
+    this.engine = engine;
+    this.nodeName = nodeName;
+  }
+
+  async list(kind: 'sandbox' | 'container'): Promise<Inspected[]> {
+    const filters = JSON.stringify({ label: [`${nodeLabel}=${this.nodeName}`, `${kindLabel}=${kind}`] });
+    const listed = await this.engine.json<Listed[]>('GET', '/containers/json', { query: { all: true, filters } });
+    const found = await Promise.all(listed.map((each) => this.detailsOf(each)));
+    return found.filter((each) => each !== undefined);
+  }
+
+  private async detailsOf({ Id, State }: Listed): Promise<Inspected | undefined> {
+    const known = this.details.get(Id);
+    if (known?.state === State) return known.inspected;
+    return this.find(Id);
+  }
+
+  /** One of this node's containers, as it is now. */
+  async find(id: string): Promise<Inspected | undefined> {
+    try {
+      const inspected = await this.engine.json<Inspected>('GET', `/containers/${encodeURIComponent(id)}/json`);
+      if (inspected.Config.Labels?.[nodeLabel] !== this.nodeName || inspected.Id !== id) return undefined;
+      this.details.set(id, { state: inspected.State.Status, inspected });
+      return inspected;
+    } catch (error) {
+      if (!(error instanceof EngineError) || error.status !== 404) throw error;
+      this.forget(id);
+      return undefined;
+    }
+  }
+
+  async get(id: string): Promise<Inspected> {
+    const found = await this.find(id);
+    if (found?.Config.Labels[kindLabel] !== 'container')
+      throw new RuntimeError('NotFound', `an error occurred when try to find container "${id}": not found`);
+    return found;
+  }
+
+  async getRunning(id: string): Promise<Inspected> {
+    const found = await this.get(id);
+    if (!found.State.Running)
+      throw new RuntimeError('FailedPrecondition', `container "${id}" is in ${stateWord(found)} state`);
+    return found;
+  }
+
+  forget(id: string): void {
+    this.details.delete(id);
+  }
+
+  /** Ids of a sandbox's containers. */
+  async of(sandboxId: string): Promise<string[]> {
+    const filters = JSON.stringify({ label: [`${nodeLabel}=${this.nodeName}`, `${sandboxLabel}=${sandboxId}`] });
+    const listed = await this.engine.json<Listed[]>('GET', '/containers/json', { query: { all: true, filters } });
+    return listed.map(({ Id }) => Id);
+  }
+
+  async status(container: Inspected): Promise<ContainerStatus> {
+    const { Id, State, Config, Created } = container;
+    const { podUid: _, ...kept } = JSON.parse(Config.Labels[configLabel] ?? '{}') as Kept;
+    const failed = State.Status === 'created' && State.Error !== '';
+    const state = failed ? 'exited' : (states[State.Status] ?? 'unknown');
+    const ended = state === 'exited';
+    const createdAt = Date.parse(Created);
+    const startedAt = failed ? createdAt : timeOf(State.StartedAt);
+    return {
+      id: Id,
+      podSandboxId: Config.Labels[sandboxLabel] ?? '',
+      ...kept,
+      state,
+      createdAt,
+      startedAt,
+      // the engine notes a start when it hears of it, which may be after the end
+      finishedAt: ended ? Math.max(startedAt, timeOf(State.FinishedAt)) : 0,
+      exitCode: failed ? 128 : ended ? State.ExitCode : 0,
+      reason: failed ? 'StartError' : ended ? endReason(State) : '',
+      message: failed ? State.Error : '',
+      imageRef: await this.imageRef(container.Image),
+      pid: State.Running ? State.Pid : 0,
+    };
+  }
+
+  /** Undefined if it ended meanwhile. */
+  async stats({ Id, Config }: Inspected): Promise<ContainerStats | undefined> {
+    const query = { stream: false, 'one-shot': true };
+    const { cpu_stats: cpu, memory_stats: memory } = await this.engine
+      .json<EngineStats>('GET', `/containers/${Id}/stats`, { query })
+      .catch(() => ({}) as EngineStats);
+    if (!cpu || memory?.usage === undefined) return undefined;
+    // the names under the first and the second version of cgroups
+    const idle = memory.stats?.['total_inactive_file'] ?? memory.stats?.['inactive_file'] ?? 0;
+    return {
+      containerId: Id,
+      podUid: podUidOf(Config.Labels),
+      cpuUsageNanos: cpu.cpu_usage.total_usage,
+      memoryWorkingSetBytes: Math.max(0, memory.usage - idle),
+    };
+  }
+
+  /** "nginx@sha256:..." where a registry gave the image a digest, else its id. */
+  private async imageRef(id: string): Promise<string> {
+    let reference = this.imageRefs.get(id);
+    if (reference === undefined) {
+      const image = await this.engine
+        .json<{ RepoDigests: string[] | null }>('GET', `/images/${id}/json`)
+        .catch(() => undefined);
+      reference = image?.RepoDigests?.[0] ?? id;
+      this.imageRefs.set(id, reference);
+    }
+    return reference;
+  }
+}
+
+const states: Readonly<Record<string, ContainerStatus['state']>> = {
+  created: 'created',
+  running: 'running',
+  paused: 'running',
+  restarting: 'running',
+  removing: 'exited',
+  exited: 'exited',
+  dead: 'exited',
+};
+
+const stateWord = ({ State }: Inspected) => `CONTAINER_${(states[State.Status] ?? 'unknown').toUpperCase()}`;
+
+/** The engine says year 1 for what has not happened. */
+const timeOf = (text: string) => Math.max(0, Date.parse(text) || 0);
+
+const endReason = ({ OOMKilled, ExitCode }: Inspected['State']) =>
+  OOMKilled && ExitCode !== 0 ? 'OOMKilled' : ExitCode === 0 ? 'Completed' : 'Error';
+
+export const sandboxConfigOf = ({ Config }: Inspected): PodSandboxConfig =>
+  JSON.parse(Config.Labels[configLabel] ?? '{}') as PodSandboxConfig;
+
+export const podUidOf = (labels: Readonly<Record<string, string>>): string => {
+  const kept = JSON.parse(labels[configLabel] ?? '{}') as Partial<Kept> & Partial<PodSandboxConfig>;
+  return kept.podUid ?? kept.metadata?.uid ?? '';
+};
+
+export function sandboxStatus(sandbox: Inspected): PodSandboxStatus {
+  const { metadata, labels, annotations } = sandboxConfigOf(sandbox);
+  const [network] = Object.values(sandbox.NetworkSettings.Networks);
+  return {
+    id: sandbox.Id,
+    metadata,
+    state: sandbox.State.Running ? 'ready' : 'notready',
+    createdAt: Date.parse(sandbox.Created),
+    ip: (sandbox.State.Running && sandbox.Config.Labels[addressLabel]) || (network?.IPAddress ?? ''),
+    labels,
+    annotations,
+  };
+}

@@ -1,0 +1,54 @@
+// The engine's events about a node's containers, as the CRI tells them.
+
+import { createInterface } from 'node:readline';
+import { realNow } from '../../../env/scaled-clock.ts';
+import type { ContainerEvent } from '../../runtime.ts';
+import type { Engine } from '../engine/engine.ts';
+import { filtersFor, kindLabel, sandboxLabel } from '../engine/labels.ts';
+import { type DockerContainers, podUidOf } from './containers.ts';
+
+interface EngineEvent {
+  Action: string;
+  Actor: { ID: string; Attributes: Record<string, string> };
+}
+
+/** Follows the engine from now on, not from the first read. Reading rejects when the engine goes away, and ends when the signal aborts. */
+export function followEvents(
+  engine: Engine,
+  containers: DockerContainers,
+  nodeName: string,
+  signal: AbortSignal,
+): AsyncIterable<ContainerEvent> {
+  const filters = filtersFor(nodeName, { type: ['container'], event: ['start', 'die', 'destroy'] });
+  const query = { filters, since: (realNow() / 1000).toFixed(3) };
+  const answer = engine.open('GET', '/events', { query, signal, timeout: 0 });
+  answer.catch(() => {});
+  return {
+    async *[Symbol.asyncIterator]() {
+      try {
+        for await (const line of createInterface({ input: await answer })) {
+          const event = line === '' ? undefined : await translate(JSON.parse(line) as EngineEvent, containers);
+          if (event) yield event;
+        }
+      } catch (error) {
+        if (!signal.aborted) throw error;
+      }
+      if (!signal.aborted) throw new Error('the Docker engine closed its event stream');
+    },
+  };
+}
+
+async function translate(
+  { Action, Actor: { ID, Attributes } }: EngineEvent,
+  containers: DockerContainers,
+): Promise<ContainerEvent | undefined> {
+  const podUid = podUidOf(Attributes);
+  if (Attributes[kindLabel] === 'sandbox')
+    return Action === 'die' ? { type: 'sandbox-stopped', podSandboxId: ID, containerId: '', podUid } : undefined;
+  if (Attributes[kindLabel] !== 'container') return undefined;
+  const about = { podSandboxId: Attributes[sandboxLabel] ?? '', containerId: ID, podUid };
+  if (Action === 'start') return { type: 'started', ...about, pid: (await containers.find(ID))?.State.Pid ?? 0 };
+  if (Action === 'die') return { type: 'stopped', ...about, exitCode: Number(Attributes['exitCode'] ?? 0) };
+  containers.forget(ID);
+  return { type: 'deleted', ...about };
+}

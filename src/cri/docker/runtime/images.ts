@@ -1,0 +1,101 @@
+// Images: the engine's own store and its own pulls. They are the host's, not the node's: the kubelet collects none of them.
+
+import { messageOf } from '../../../lib/errors.ts';
+import { formatImageReference, imageRepository, parseImageReference } from '../../image-reference.ts';
+import { type Credentials, type Image, type PullOptions, RuntimeError } from '../../runtime.ts';
+import { type Engine, EngineError } from '../engine/engine.ts';
+import { followProgress } from '../engine/progress.ts';
+
+interface EngineImage {
+  Id: string;
+  RepoTags: string[] | null;
+  RepoDigests: string[] | null;
+  Size: number;
+  Config?: { User?: string } | null;
+}
+
+const missing = /not found|manifest unknown|does not exist|pull access denied|no such image|name unknown/i;
+
+export class DockerImages {
+  private readonly engine: Engine;
+
+  constructor(engine: Engine) {
+    this.engine = engine;
+  }
+
+  async pull(name: string, { credentials = [], progress }: PullOptions = {}): Promise<string> {
+    const reference = parseImageReference(name);
+    if ('error' in reference)
+      throw new RuntimeError('InvalidArgument', `failed to parse image reference "${name}": ${reference.error}`);
+    const present = await this.status(name);
+    // as with images imported into the page, no registry is asked for one that was built, loaded or tagged locally
+    if (present && !present.repoDigests.some((each) => repositoryOf(each) === repositoryOf(name))) return present.id;
+    const full = formatImageReference(reference);
+    let failure: unknown;
+    for (const each of [...credentials, undefined])
+      try {
+        await this.fetch(full, each, progress);
+        const image = await this.status(name);
+        if (image) return image.id;
+        throw new RuntimeError('Internal', `the Docker engine pulled ${full} and does not have it`);
+      } catch (error) {
+        if (error instanceof RuntimeError) throw error;
+        failure ??= error;
+      }
+    const words = messageOf(failure);
+    const hint = present ? '; the host has an image of this name, which imagePullPolicy: IfNotPresent would use' : '';
+    throw new RuntimeError(
+      missing.test(words) ? 'NotFound' : 'Unavailable',
+      `failed to pull and unpack image "${full}": ${words}${hint}`,
+    );
+  }
+
+  private async fetch(
+    image: string,
+    credentials: Credentials | undefined,
+    progress: PullOptions['progress'],
+  ): Promise<void> {
+    // Go's base64.URLEncoding requires the padding that Node's base64url omits
+    const login = Buffer.from(JSON.stringify(credentials ?? {})).toString('base64url');
+    const headers = { 'X-Registry-Auth': login.padEnd(Math.ceil(login.length / 4) * 4, '=') };
+    // a registry may be slow to begin, and the engine says nothing meanwhile
+    const call = { query: { fromImage: image }, headers, timeout: 0 };
+    await followProgress(await this.engine.open('POST', '/images/create', call), progress);
+  }
+
+  async status(name: string): Promise<Image | undefined> {
+    try {
+      const image = await this.engine.json<EngineImage>('GET', `/images/${encodeURIComponent(name)}/json`);
+      const user = Number.parseInt(image.Config?.User || '0', 10);
+      return { ...described(image), ...(Number.isNaN(user) ? {} : { uid: user }) };
+    } catch (error) {
+      if (error instanceof EngineError && (error.status === 404 || error.status === 400)) return undefined;
+      throw error;
+    }
+  }
+
+  async list(): Promise<Image[]> {
+    return (await this.engine.json<EngineImage[]>('GET', '/images/json')).map(described);
+  }
+
+  async remove(name: string): Promise<void> {
+    try {
+      await this.engine.json('DELETE', `/images/${encodeURIComponent(name)}`);
+    } catch (error) {
+      if (!(error instanceof EngineError)) throw error;
+      if (error.status === 409) throw new RuntimeError('FailedPrecondition', error.message);
+      if (error.status !== 404) throw new RuntimeError('Internal', error.message);
+    }
+  }
+}
+
+function repositoryOf(name: string): string | undefined {
+  const reference = parseImageReference(name);
+  return 'error' in reference ? undefined : imageRepository(reference);
+}
+
+const named = (names: string[] | null) => (names ?? []).filter((name) => !name.startsWith('<none>'));
+
+function described({ Id, RepoTags, RepoDigests, Size }: EngineImage): Image {
+  return { id: Id, repoTags: named(RepoTags), repoDigests: named(RepoDigests), size: Size };
+}

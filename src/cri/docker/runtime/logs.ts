@@ -1,0 +1,49 @@
+// A container's log, read back through the engine.
+
+import type { IncomingMessage } from 'node:http';
+import type { LogLine, LogOptions } from '../../runtime.ts';
+import { outputFrames } from '../engine/streams.ts';
+
+const decoder = new TextDecoder();
+const space = 0x20;
+const newline = 0x0a;
+
+/** The query for /containers/{id}/logs. */
+export function logQuery({ follow, tailLines, sinceTime }: LogOptions) {
+  return {
+    stdout: true,
+    stderr: true,
+    timestamps: true,
+    follow: follow ?? false,
+    tail: tailLines === undefined ? 'all' : String(tailLines),
+    since: sinceTime === undefined ? undefined : (sinceTime / 1000).toFixed(3),
+  };
+}
+
+/** Lines as they come: "<time> <text>". A line longer than the engine's buffer comes in pieces, all but the last without a newline. */
+export async function* logLines(response: IncomingMessage, tty: boolean): AsyncGenerator<LogLine> {
+  if (!tty) {
+    for await (const { stream, bytes } of outputFrames(response)) {
+      const line = timed(bytes, stream);
+      if (line) yield line;
+    }
+    return;
+  }
+  let rest = Buffer.alloc(0);
+  for await (const chunk of response as AsyncIterable<Buffer>) {
+    rest = Buffer.concat([rest, chunk]);
+    for (let end = rest.indexOf(newline); end >= 0; end = rest.indexOf(newline)) {
+      const line = timed(rest.subarray(0, end + 1), 'stdout');
+      rest = rest.subarray(end + 1);
+      if (line) yield line;
+    }
+  }
+  const last = timed(rest, 'stdout');
+  if (last) yield last;
+}
+
+function timed(bytes: Uint8Array, stream: LogLine['stream']): LogLine | undefined {
+  const at = bytes.indexOf(space);
+  if (at < 0) return undefined;
+  return { timestamp: decoder.decode(bytes.subarray(0, at)), stream, content: bytes.slice(at + 1) };
+}

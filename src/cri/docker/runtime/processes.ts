@@ -1,0 +1,140 @@
+// Processes in containers that somebody is connected to: exec and attach.
+//
+// The engine ends no process that it started by exec; the node's agent does, by the number that the engine tells.
+
+import type { Socket } from 'node:net';
+import { type Clock, sleep } from '../../../env/clock.ts';
+import { collect } from '../../../lib/encoding/bytes.ts';
+import { type ExecOptions, type ExecResult, type Process, RuntimeError } from '../../runtime.ts';
+import type { Engine } from '../engine/engine.ts';
+import { inputOf, splitOutput } from '../engine/streams.ts';
+import type { DockerHost } from '../host/host.ts';
+
+interface ExecState {
+  Running: boolean;
+  ExitCode: number | null;
+  Pid: number;
+}
+
+const killed = 137;
+
+export class DockerProcesses {
+  private readonly engine: Engine;
+  private readonly host: DockerHost;
+  private readonly clock: Clock;
+
+  constructor(host: DockerHost, clock: Clock) {
+    this.engine = host.engine;
+    this.host = host;
+    this.clock = clock;
+  }
+
+  /** Rejects if the command cannot be started. */
+  async exec(containerId: string, { command, tty, stdin }: ExecOptions): Promise<Process> {
+    const { Id } = await this.engine.json<{ Id: string }>('POST', `/containers/${containerId}/exec`, {
+      body: {
+        Cmd: command,
+        Tty: tty,
+        AttachStdin: stdin,
+        AttachStdout: true,
+        AttachStderr: !tty,
+        ...(tty ? { Env: ['TERM=xterm'] } : {}),
+      },
+    });
+    const socket = await this.engine.takeOver(`/exec/${Id}/start`, { body: { Detach: false, Tty: tty }, timeout: 0 });
+    const output = splitOutput(socket, tty);
+    const state = await this.begun(Id);
+    if (state.Pid === 0) {
+      const words = new TextDecoder().decode(await collect(output.stdout)).trim();
+      throw new RuntimeError('Internal', `failed to exec in container: failed to start exec: ${words || 'unknown'}`);
+    }
+    let wasKilled = false;
+    return {
+      stdin: inputOf(socket),
+      stdout: output.stdout,
+      stderr: output.stderr,
+      resize: (columns, rows) => void this.resize(`/exec/${Id}`, columns, rows),
+      kill: () => {
+        wasKilled = true;
+        void this.kill(state.Pid)
+          .catch(() => {}) // with its engine it is gone anyway
+          .finally(() => socket.destroy());
+      },
+      exited: output.ended.then(async () => (wasKilled ? killed : await this.exitCode(Id, socket))),
+    };
+  }
+
+  /** Runs a command to its end; past the time it is killed. */
+  async run(containerId: string, command: string[], timeoutSeconds: number): Promise<ExecResult> {
+    const process = await this.exec(containerId, { command, tty: false, stdin: false });
+    let late = false;
+    const cancel = this.clock.after(timeoutSeconds * 1000, () => {
+      late = true;
+      process.kill();
+    });
+    const [stdout, stderr, exitCode] = await Promise.all([
+      collect(process.stdout),
+      collect(process.stderr),
+      process.exited,
+    ]).finally(cancel);
+    if (late)
+      throw new RuntimeError(
+        'DeadlineExceeded',
+        `failed to exec in container: timeout ${timeoutSeconds}s exceeded: context deadline exceeded`,
+      );
+    return { stdout, stderr, exitCode };
+  }
+
+  async attach(containerId: string, { stdin, tty }: { stdin: boolean; tty: boolean }): Promise<Process> {
+    const query = { stream: true, stdin, stdout: true, stderr: true };
+    const socket = await this.engine.takeOver(`/containers/${containerId}/attach`, { query, timeout: 0 });
+    const output = splitOutput(socket, tty);
+    return {
+      stdin: inputOf(socket),
+      stdout: output.stdout,
+      stderr: output.stderr,
+      resize: (columns, rows) => void this.resize(`/containers/${containerId}`, columns, rows),
+      kill: () => void socket.destroy(),
+      exited: output.ended.then(async () => {
+        const { State } = await this.engine.json<{ State: { Running: boolean; ExitCode: number } }>(
+          'GET',
+          `/containers/${containerId}/json`,
+        );
+        return State.ExitCode;
+      }),
+    };
+  }
+
+  private async resize(what: string, columns: number, rows: number): Promise<void> {
+    // it may have ended meanwhile
+    await this.engine.json('POST', `${what}/resize`, { query: { w: columns, h: rows } }).catch(() => {});
+  }
+
+  private async kill(pid: number): Promise<void> {
+    const { agent } = await this.host.node();
+    await agent.batch(['kill', String(pid), '9']);
+  }
+
+  private state(id: string): Promise<ExecState> {
+    return this.engine.json<ExecState>('GET', `/exec/${id}/json`);
+  }
+
+  /** The state once the process runs, or has ended, or could not be started. */
+  private async begun(id: string): Promise<ExecState> {
+    for (let wait = 1; ; wait = Math.min(50, wait * 2)) {
+      const state = await this.state(id);
+      if (state.Pid > 0 || state.ExitCode !== null) return state;
+      await sleep(this.clock, wait);
+    }
+  }
+
+  /** The engine closes the connection a moment before it knows the code. */
+  private async exitCode(id: string, socket: Socket): Promise<number> {
+    socket.destroy();
+    for (let wait = 1; ; wait = Math.min(200, wait * 2)) {
+      const { Running, ExitCode } = await this.state(id);
+      if (!Running && ExitCode !== null) return ExitCode;
+      await sleep(this.clock, wait);
+    }
+  }
+}

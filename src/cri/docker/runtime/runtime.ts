@@ -1,0 +1,289 @@
+// The container runtime of a Docker host: pods as containers of a real engine, each with a sandbox that holds its namespaces.
+
+import type { Clock } from '../../../env/clock.ts';
+import { messageOf } from '../../../lib/errors.ts';
+import type { Duplex } from '../../../lib/socket.ts';
+import * as cri from '../../runtime.ts';
+import { dial } from '../../v86/containers/process.ts';
+import { type Engine, EngineError } from '../engine/engine.ts';
+import { Turns } from '../engine/turns.ts';
+import { type DockerHost, gone } from '../host/host.ts';
+import { runOnHost } from '../host/host-tools.ts';
+import { isEngines, PodNetwork } from '../network/pod-network.ts';
+import type { PodRules } from '../network/pod-rules.ts';
+import { containerName, containerRequest, resourceLimits, sandboxRequest } from './container-request.ts';
+import { type DockerContainers, type Inspected, sandboxConfigOf, sandboxStatus } from './containers.ts';
+import { followEvents } from './events.ts';
+import { DockerImages } from './images.ts';
+import { logLines, logQuery } from './logs.ts';
+import { DockerProcesses } from './processes.ts';
+import { SandboxSetup } from './sandbox-setup.ts';
+
+const { RuntimeError } = cri;
+
+export class DockerRuntime implements cri.ContainerRuntime {
+  private readonly host: DockerHost;
+  private readonly engine: Engine;
+  private readonly images: DockerImages;
+  private readonly containers: DockerContainers;
+  private readonly processes: DockerProcesses;
+  private readonly network: PodNetwork;
+  private readonly setup: SandboxSetup;
+  private readonly turns = new Turns(4);
+
+  constructor(clock: Clock, host: DockerHost, containers: DockerContainers, rules: PodRules) {
+    this.host = host;
+    this.engine = host.engine;
+    this.images = new DockerImages(host.engine);
+    this.containers = containers;
+    this.processes = new DockerProcesses(host, clock);
+    this.network = new PodNetwork(host, containers);
+    this.setup = new SandboxSetup(host, rules, this.network);
+  }
+
+  async version(): Promise<{ runtimeName: string; runtimeVersion: string }> {
+    const { Version } = await this.engine.json<{ Version: string }>('GET', '/version');
+    return { runtimeName: 'docker', runtimeVersion: Version };
+  }
+
+  async runPodSandbox(config: cri.PodSandboxConfig): Promise<string> {
+    const node = await this.host.node();
+    const { metadata } = config;
+    const own = async () => (isEngines(config) ? this.host.name : { ip: await this.network.address() });
+    const network = config.hostNetwork ? `container:${node.id}` : await own();
+    const body = sandboxRequest(config, await this.host.image(), this.host.nodeName, network);
+    let id = '';
+    try {
+      return await this.turns.take('fresh', async () => {
+        id = (await this.create(containerName('POD', metadata, metadata.attempt), body)).Id;
+        await this.engine.json('POST', `/containers/${id}/start`, { timeout: 0 });
+        const sandbox = await this.containers.find(id);
+        if (!sandbox?.State.Running) throw new Error('it exited immediately');
+        await this.setup.ensure(sandbox);
+        return id;
+      });
+    } catch (error) {
+      if (!id) throw error;
+      await this.removePodSandbox(id)
+        .catch(() => this.remove(id))
+        .catch(() => {});
+      throw new RuntimeError('Internal', `failed to create sandbox: ${messageOf(error)}`);
+    }
+  }
+
+  async stopPodSandbox(podSandboxId: string): Promise<void> {
+    const sandbox = await this.containers.find(podSandboxId);
+    if (!sandbox) return;
+    await Promise.all((await this.containers.of(podSandboxId)).map((id) => this.stopContainer(id, 0)));
+    await this.end(sandbox, 0);
+  }
+
+  async removePodSandbox(podSandboxId: string): Promise<void> {
+    if (!(await this.containers.find(podSandboxId))) return;
+    await Promise.all((await this.containers.of(podSandboxId)).map((id) => this.remove(id)));
+    // nobody asks again for the files of a sandbox that is gone
+    await this.setup.remove(podSandboxId);
+    await this.remove(podSandboxId);
+  }
+
+  async listPodSandboxes(): Promise<cri.PodSandboxStatus[]> {
+    return (await this.containers.list('sandbox')).map(sandboxStatus);
+  }
+
+  async createContainer(podSandboxId: string, config: cri.ContainerConfig): Promise<string> {
+    const sandbox = await this.containers.find(podSandboxId);
+    if (!sandbox) throw new RuntimeError('NotFound', `failed to find sandbox id "${podSandboxId}": not found`);
+    if (!sandbox.State.Running)
+      throw new RuntimeError('FailedPrecondition', `sandbox container "${podSandboxId}" is not running`);
+    if (config.mounts.some(({ image }) => image))
+      throw new RuntimeError(
+        'InvalidArgument',
+        'ImageVolumeMountFailed: a Docker host does not mount images as volumes',
+      );
+    await this.setup.ensure(sandbox);
+    const pod = sandboxConfigOf(sandbox);
+    const body = containerRequest(config, {
+      nodeName: this.host.nodeName,
+      sandboxId: podSandboxId,
+      sandbox: pod,
+      files: await this.host.podFiles(podSandboxId),
+      ...(await this.seccomp(config)),
+    });
+    const { name, attempt } = config.metadata;
+    const created = this.turns.take('begun', () => this.create(containerName(name, pod.metadata, attempt), body));
+    return (await created).Id;
+  }
+
+  /** A profile of the node's own goes to the engine as text; without one its default holds, unlike on other nodes. */
+  private async seccomp({ securityContext: { seccomp } }: cri.ContainerConfig): Promise<{ seccomp?: string }> {
+    if (seccomp?.type !== 'Localhost') return {};
+    return { seccomp: await runOnHost(await this.host.node(), ['cat', seccomp.path]) };
+  }
+
+  private async create(name: string, body: unknown): Promise<{ Id: string }> {
+    // who let go of the host while this waited for its turn makes nothing there any more
+    await this.host.node();
+    try {
+      return await this.engine.json<{ Id: string }>('POST', '/containers/create', {
+        query: { name },
+        body,
+        timeout: 0,
+      });
+    } catch (error) {
+      if (!(error instanceof EngineError)) throw error;
+      const reason = ({ 400: 'InvalidArgument', 404: 'NotFound', 409: 'AlreadyExists' } as const)[error.status];
+      throw new RuntimeError(reason ?? 'Internal', `failed to create container: ${error.message}`);
+    }
+  }
+
+  async startContainer(containerId: string): Promise<void> {
+    const { State } = await this.containers.get(containerId);
+    if (State.Status !== 'created')
+      throw new RuntimeError('FailedPrecondition', `container is already in ${State.Status} state`);
+    try {
+      await this.turns.take('begun', () =>
+        this.engine.json('POST', `/containers/${containerId}/start`, { timeout: 0 }),
+      );
+    } catch (error) {
+      if (!(error instanceof EngineError)) throw error;
+      throw new RuntimeError('Internal', `failed to create task: ${error.message}`);
+    } finally {
+      this.containers.forget(containerId);
+    }
+  }
+
+  async stopContainer(containerId: string, timeoutSeconds: number): Promise<void> {
+    const container = await this.containers.find(containerId);
+    if (container) await this.end(container, timeoutSeconds);
+  }
+
+  private async end({ Id, State }: Inspected, timeoutSeconds: number): Promise<void> {
+    if (!State.Running) return;
+    const kill = () => this.engine.json('POST', `/containers/${Id}/kill`, { query: { signal: 'KILL' }, timeout: 0 });
+    try {
+      if (timeoutSeconds > 0)
+        await this.engine.json('POST', `/containers/${Id}/stop`, { query: { t: timeoutSeconds }, timeout: 0 });
+      else await this.turns.take('begun', kill);
+      await this.engine.json('POST', `/containers/${Id}/wait`, { timeout: 0 });
+    } catch (error) {
+      // gone, or ended by itself
+      if (!(error instanceof EngineError) || (error.status !== 404 && error.status !== 409)) throw error;
+    }
+  }
+
+  async removeContainer(containerId: string): Promise<void> {
+    if (await this.containers.find(containerId)) await this.remove(containerId);
+  }
+
+  /** Volumes that the image declares go with it. */
+  private async remove(id: string): Promise<void> {
+    const removal = () =>
+      this.engine.json('DELETE', `/containers/${id}`, { query: { force: true, v: true }, timeout: 0 });
+    await gone(this.turns.take('begun', removal));
+    this.containers.forget(id);
+  }
+
+  async listContainers(): Promise<cri.ContainerStatus[]> {
+    const found = await this.containers.list('container');
+    return Promise.all(found.map((container) => this.containers.status(container)));
+  }
+
+  async containerStatus(containerId: string): Promise<cri.ContainerStatus> {
+    return this.containers.status(await this.containers.get(containerId));
+  }
+
+  async updateContainerResources(containerId: string, resources: cri.LinuxContainerResources): Promise<void> {
+    await this.containers.get(containerId);
+    const { OomScoreAdj: _, ...body } = resourceLimits(resources);
+    await this.engine.json('POST', `/containers/${containerId}/update`, { body });
+  }
+
+  async execSync(containerId: string, command: string[], timeoutSeconds: number): Promise<cri.ExecResult> {
+    await this.containers.getRunning(containerId);
+    return this.processes.run(containerId, command, timeoutSeconds);
+  }
+
+  async exec(containerId: string, options: cri.ExecOptions): Promise<cri.Process> {
+    await this.containers.getRunning(containerId);
+    return this.processes.exec(containerId, options);
+  }
+
+  async attach(containerId: string, { stdin }: { stdin: boolean; tty: boolean }): Promise<cri.Process> {
+    const { Config } = await this.containers.getRunning(containerId);
+    return this.processes.attach(containerId, { stdin, tty: Config.Tty });
+  }
+
+  async portForward(podSandboxId: string, port: number): Promise<Duplex> {
+    const sandbox = await this.containers.find(podSandboxId);
+    if (!sandbox) throw new RuntimeError('NotFound', `failed to find sandbox "${podSandboxId}": not found`);
+    if (!sandbox.State.Running)
+      throw new RuntimeError('FailedPrecondition', `sandbox container "${podSandboxId}" is not running`);
+    const { agent } = await this.host.node();
+    try {
+      return await dial(agent, '127.0.0.1', port, ['netns', `/proc/${sandbox.State.Pid}/ns/net`]);
+    } catch (error) {
+      const what = `failed to connect to localhost:${port} inside namespace "${podSandboxId}"`;
+      throw new RuntimeError('Unavailable', `${what}: ${messageOf(error)}`);
+    }
+  }
+
+  async *logs(containerId: string, options: cri.LogOptions): AsyncGenerator<cri.LogLine> {
+    const { signal } = options;
+    if (signal?.aborted) return;
+    const { Config } = await (options.follow ? this.started(containerId, signal) : this.containers.get(containerId));
+    try {
+      const call = { query: logQuery(options), timeout: 0, ...(signal ? { signal } : {}) };
+      yield* logLines(await this.engine.open('GET', `/containers/${containerId}/logs`, call), Config.Tty);
+    } catch (error) {
+      if (!signal?.aborted) throw error;
+    }
+  }
+
+  /** The container once it has been started: before that the engine has no log to follow. */
+  private async started(containerId: string, signal: AbortSignal | undefined): Promise<Inspected> {
+    const waiting = new AbortController();
+    const abort = () => waiting.abort();
+    signal?.addEventListener('abort', abort, { once: true });
+    try {
+      const events = this.events(waiting.signal);
+      const container = await this.containers.get(containerId);
+      if (container.State.Status !== 'created') return container;
+      for await (const event of events) if (event.containerId === containerId) break;
+      return container;
+    } finally {
+      signal?.removeEventListener('abort', abort);
+      waiting.abort();
+    }
+  }
+
+  events(signal: AbortSignal): AsyncIterable<cri.ContainerEvent> {
+    return followEvents(this.engine, this.containers, this.host.nodeName, signal);
+  }
+
+  pullImage(image: string, options?: cri.PullOptions): Promise<string> {
+    return this.images.pull(image, options);
+  }
+
+  imageStatus(image: string): Promise<cri.Image | undefined> {
+    return this.images.status(image);
+  }
+
+  listImages(): Promise<cri.Image[]> {
+    return this.images.list();
+  }
+
+  removeImage(image: string): Promise<void> {
+    return this.images.remove(image);
+  }
+
+  /** Nothing that a kubelet should make room in: the images are the host's. */
+  async imageFsInfo(): Promise<{ usedBytes: number; capacityBytes: number }> {
+    return { usedBytes: 0, capacityBytes: Number.MAX_SAFE_INTEGER };
+  }
+
+  async stats(): Promise<cri.ContainerStats[]> {
+    const running = (await this.containers.list('container')).filter(({ State }) => State.Running);
+    const stats = await Promise.all(running.map((container) => this.containers.stats(container)));
+    return stats.filter((each) => each !== undefined);
+  }
+}

@@ -1,0 +1,80 @@
+import { expect, test, vi } from 'vitest';
+import { createMemoryDisks } from '../../../env/simulated/memory-disk.ts';
+import { EngineImages } from '../engine/images.ts';
+import { OciLayout } from '../testing/oci-layout.ts';
+import { BlobCache } from './blob-cache.ts';
+import { loadImageArchive, readImageArchive } from './image-archive.ts';
+
+const layer = (byte: number) => new Uint8Array(10_000).fill(byte);
+
+function archive(...layers: number[]) {
+  const layout = new OciLayout();
+  return layout.archive([layout.image(layers.map(layer))]);
+}
+
+function storage(quota: number) {
+  const disk = createMemoryDisks().open('images');
+  const put = disk.put.bind(disk);
+  disk.put = async (name, bytes) => {
+    let size = bytes.length;
+    for (const other of await disk.list()) if (other !== name) size += (await disk.get(other))?.length ?? 0;
+    if (size > quota) throw new DOMException('', 'QuotaExceededError');
+    await put(name, bytes);
+  };
+  const cache = new BlobCache(disk);
+  const pull = (byte: number) => cache.get(`sha256:${byte}`, async () => layer(byte));
+  return { disk, cache, pull, engine: new EngineImages(cache, { open: vi.fn() }) };
+}
+
+test('at any quota, an import is complete or fails and leaves the previous image', async () => {
+  const outcomes = new Set<number>();
+  for (let quota = 12_000; quota < 35_000; quota += quota < 30_000 ? 3000 : 100) {
+    const { cache, engine, pull } = storage(quota);
+    await loadImageArchive(await archive(1), 'shop', cache);
+    const before = await cache.digests();
+    await pull(9);
+    const layers = await loadImageArchive(await archive(1, 2, 3), 'shop', cache).then(
+      () => 3,
+      async (error) => {
+        expect(error.name).toBe('FullDiskError');
+        expect(await cache.digests()).toEqual(before);
+        return 1;
+      },
+    );
+    expect((await engine.get('shop')).layers).toHaveLength(layers);
+    outcomes.add(layers);
+  }
+  expect([...outcomes]).toEqual([1, 3]);
+});
+
+test('pulls and builds evict neither untagged images nor built layers', async () => {
+  const { cache, engine, pull } = storage(35_000);
+  const { blobs, images } = await readImageArchive(await archive(1), 'shop');
+  await cache.keepAll(blobs);
+  await engine.tag(images[0]!.descriptor, []);
+  await engine.cacheStep('first', layer(2), '');
+  for (const byte of [7, 8, 9]) await pull(byte);
+  await engine.cacheStep('second', layer(3), '');
+  await expect(engine.cacheStep('third', layer(4), '')).rejects.toThrow('no space left on device');
+  expect(await engine.list()).toHaveLength(1);
+  expect(await engine.cachedStep('first')).toBeDefined();
+  await engine.pruneCache();
+  await engine.cacheStep('third', layer(4), '');
+});
+
+test.each([[[]], [['shop']]])('an incomplete image cannot be tagged %j', async (names) => {
+  const { cache, engine } = storage(35_000);
+  const { blobs, images } = await readImageArchive(await archive(1), 'shop');
+  await cache.keepAll(new Map([...blobs].filter(([, bytes]) => bytes.length < 10_000)));
+  await expect(engine.tag(images[0]!.descriptor, names)).rejects.toThrow('a layer of the image was removed');
+});
+
+test('a failed read of the names does not make imported images evictable', async () => {
+  const { disk, cache, engine, pull } = storage(15_000);
+  await loadImageArchive(await archive(1), 'shop', cache);
+  const get = disk.get.bind(disk);
+  disk.get = (name) => (name === 'images.json' ? Promise.reject(new Error('I/O error')) : get(name));
+  expect(await pull(9)).toEqual(layer(9));
+  disk.get = get;
+  expect(await engine.list()).toHaveLength(1);
+});

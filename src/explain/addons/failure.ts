@@ -1,0 +1,15 @@
+// Reports an add-on that could not be installed or removed, which nobody may be waiting for in a terminal.
+
+import { addons } from '../../addons/registry.ts';
+import { addonStatusOf } from '../../api/addon-state.ts';
+import type { ClusterReader } from '../cluster-reader.ts';
+import type { Explanation } from '../explanation.ts';
+
+export async function explainAddonFailure(reader: ClusterReader): Promise<Explanation | undefined> {
+  const state = await reader.addonState();
+  for (const { name } of addons) {
+    const { error } = addonStatusOf(state, name);
+    if (error) return { state: 'stuck', sentence: `The add-on ${name} failed: ${error}` };
+  }
+  return undefined;
+}

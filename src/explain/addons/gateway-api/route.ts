@@ -1,0 +1,233 @@
+// Diagnoses an HTTPRoute by checking its attachment to each parent, its backends and its Gateways, in that order.
+
+import type { Gateway, HTTPRoute, ParentReference } from '../../../addons/gateway-api/api.ts';
+import {
+  allowsHttpRoutes,
+  attach,
+  isGatewayRef,
+  isServiceRef,
+  parentGateway,
+  selectedListeners,
+} from '../../../addons/gateway-api/model/attachment.ts';
+import { groupKind, namespaceOf } from '../../../addons/gateway-api/model/references.ts';
+import { backendRefsOf } from '../../../addons/gateway-api/model/rules.ts';
+import { isProblem } from '../../../addons/gateway-api/model/snapshot.ts';
+import type { Condition, Deployment, Namespace } from '../../../api/generated/types.ts';
+import { findCondition } from '../../../client/conditions.ts';
+import { semanticEqual } from '../../../client/equality.ts';
+import { argsOf, type ClusterReader, find, ownedBy, podsOf } from '../../cluster-reader.ts';
+import { explainBackend } from '../../diagnose/network/service.ts';
+import {
+  closestMatch,
+  code,
+  type Explanation,
+  type Fix,
+  formatList,
+  pluralize,
+  sentence,
+  shellQuote,
+} from '../../explanation.ts';
+import { causedBy, stuck } from '../common.ts';
+import {
+  classProblem,
+  controllerOf,
+  controllerProblem,
+  failed,
+  isCurrent,
+  istiod,
+  missingGrant,
+  notReconciled,
+  qualified,
+} from './common.ts';
+import { gatewayProblem } from './gateway.ts';
+
+const patch = (target: string, path: string, value: string) =>
+  `kubectl patch ${target} --type=json -p ${shellQuote(JSON.stringify([{ op: 'add', path, value }]))}`;
+
+function missingParent(gateways: readonly Gateway[], route: HTTPRoute, parent: ParentReference): Explanation {
+  const namespace = namespaceOf(parent, route);
+  const fact = `It is not attached: there is no Gateway ${code(parent.name)} in the namespace ${namespace}.`;
+  const set = (field: string, value: string) =>
+    patch(`httproute ${argsOf(route)}`, `/spec/parentRefs/${route.spec.parentRefs?.indexOf(parent)}/${field}`, value);
+  const elsewhere = gateways.find(({ metadata }) => metadata.name === parent.name)?.metadata.namespace;
+  if (elsewhere)
+    return stuck(
+      `${fact} There is one in ${elsewhere}.`,
+      'Set the namespace in parentRefs. It defaults to that of the route.',
+      set('namespace', elsewhere),
+    );
+  const similar = closestMatch(
+    parent.name,
+    gateways.flatMap(({ metadata }) => (metadata.namespace === namespace ? metadata.name : [])),
+  );
+  if (similar)
+    return stuck(`${fact} Did you mean ${code(similar)}?`, 'Correct the name in parentRefs.', set('name', similar));
+  return stuck(fact, 'Create the Gateway, or name an existing one.', 'kubectl get gtw -A');
+}
+
+function attachmentFix(reason: string, gateway: Gateway, route: HTTPRoute, parent: ParentReference): Fix {
+  const { listeners } = gateway.spec;
+  if (reason === 'NoMatchingParent')
+    return {
+      text: `Correct or remove sectionName and port. The Gateway has ${formatList(listeners.map(({ name, port }) => `${code(name)} (port ${port})`))}.`,
+    };
+  if (reason === 'NoMatchingListenerHostname')
+    return { text: 'Use a hostname that the listener matches, or remove spec.hostnames to inherit it.' };
+  if (reason !== 'NotAllowedByListeners') return { text: 'Correct the rule.' };
+  const listener = selectedListeners(gateway, parent).find(allowsHttpRoutes);
+  if (!listener)
+    return { text: 'Attach it to an HTTP or HTTPS listener whose allowedRoutes.kinds includes HTTPRoute.' };
+  const { from, selector } = listener.allowedRoutes.namespaces;
+  if (from === 'Same')
+    return {
+      text: 'Move the route to the Gateway’s namespace, or let the listener accept routes from all namespaces. A ReferenceGrant does not affect attachment.',
+      command: patch(
+        `gtw ${argsOf(gateway)}`,
+        `/spec/listeners/${listeners.indexOf(listener)}/allowedRoutes/namespaces/from`,
+        'All',
+      ),
+    };
+  const { matchLabels, matchExpressions } = selector ?? {};
+  // The API server maintains the label with the namespace's name.
+  if (!matchLabels || matchExpressions?.length || matchLabels['kubernetes.io/metadata.name'])
+    return {
+      text: 'Make the listener’s selector match the route’s namespace.',
+      command: 'kubectl get namespaces --show-labels',
+    };
+  const labels = Object.entries(matchLabels).map((pair) => shellQuote(pair.join('=')));
+  return {
+    text: 'Label the route’s namespace.',
+    command: `kubectl label namespace ${route.metadata.namespace} ${labels.join(' ')} --overwrite`,
+  };
+}
+
+async function backendProblem(
+  reader: ClusterReader,
+  route: HTTPRoute,
+  gateway?: Gateway,
+): Promise<Explanation | undefined> {
+  const references = backendRefsOf(route).filter((each) => groupKind(each) === 'Service');
+  const denied = gateway && (await missingGrant(reader, route, references));
+  if (denied) return denied;
+  const [deployment] = gateway
+    ? ownedBy(await reader.list<Deployment>('Deployment', gateway.metadata.namespace), gateway)
+    : [];
+  const [proxy] = deployment ? await podsOf(reader, deployment) : [];
+  for (const reference of references) {
+    const { name, port } = reference;
+    const namespace = namespaceOf(reference, route);
+    if (!(await find(reader, { kind: 'Service', namespace, name }))) {
+      const similar = closestMatch(
+        name,
+        (await reader.list('Service', namespace)).map(({ metadata }) => metadata.name),
+      );
+      return stuck(
+        `It routes to the Service ${code(name)}, which does not exist in the namespace ${namespace}.${similar ? ` Did you mean ${code(similar)}?` : ''}`,
+        'Create the Service, or correct the name or namespace in backendRefs.',
+        'kubectl get services -A',
+      );
+    }
+    // A backend without traffic needs no pods.
+    if ('weight' in reference && reference.weight === 0) continue;
+    const why = await explainBackend(reader, namespace, name, { number: port }, proxy);
+    if (why) return why;
+  }
+  return undefined;
+}
+
+function ruleProblem(conditions: Condition[] | undefined): Explanation | undefined {
+  const fault = failed(conditions, 'ResolvedRefs') ?? findCondition(conditions, 'PartiallyInvalid');
+  return fault && stuck(sentence(fault.message), 'Correct the rule. The other rules are not affected.');
+}
+
+async function serviceParentProblem(
+  reader: ClusterReader,
+  route: HTTPRoute,
+  parent: ParentReference,
+  conditions: Condition[] | undefined,
+): Promise<Explanation | undefined> {
+  const subject = `Service ${code(parent.name)}`;
+  const down = await controllerProblem(reader, istiod);
+  if (down) return { ...down, sentence: `Its parent is the ${subject}, which needs a service mesh. ${down.sentence}` };
+  if (!isCurrent(route, conditions)) return notReconciled(istiod);
+  const rejected = failed(conditions, 'Accepted');
+  if (!rejected) return (await backendProblem(reader, route)) ?? ruleProblem(conditions);
+  const fact = `It is not attached to the ${subject} (${rejected.reason}). ${sentence(rejected.message)}`;
+  if (rejected.reason !== 'NoMatchingParent') return stuck(fact, 'Correct the rule.');
+  return stuck(
+    fact,
+    'Name an existing Service and port in parentRefs.',
+    `kubectl get services -n ${namespaceOf(parent, route)}`,
+  );
+}
+
+async function parentProblem(
+  reader: ClusterReader,
+  route: HTTPRoute,
+  parent: ParentReference,
+): Promise<Explanation | undefined> {
+  const conditions = route.status?.parents.find(({ parentRef }) => semanticEqual(parentRef, parent))?.conditions;
+  if (isServiceRef(parent)) return serviceParentProblem(reader, route, parent, conditions);
+  if (groupKind(parent) === qualified('Service'))
+    return stuck(
+      `Its parent ${code(parent.name)} has the kind Service, but the default group, ${parent.group}.`,
+      'Set the group to "", the core API group.',
+      patch(`httproute ${argsOf(route)}`, `/spec/parentRefs/${route.spec.parentRefs?.indexOf(parent)}/group`, ''),
+    );
+  if (!isGatewayRef(parent))
+    return findCondition(conditions, 'Accepted')?.status === 'True'
+      ? undefined
+      : stuck(
+          `No controller has attached it to its parent, the ${groupKind(parent)} ${code(parent.name)}.`,
+          'Name a Gateway of Gateway API in parentRefs or, in a service mesh, a Service.',
+        );
+  const gateways = await reader.list<Gateway>(qualified('Gateway'));
+  const gateway = parentGateway(gateways, route, parent);
+  if (!gateway) return missingParent(gateways, route, parent);
+  const subject = `Gateway ${code(parent.name)}`;
+  const unmanaged = await classProblem(reader, gateway.spec.gatewayClassName);
+  if (unmanaged) return causedBy(`Nothing reconciles its ${subject}.`, gateway, unmanaged);
+  if (!isCurrent(route, conditions)) return notReconciled(await controllerOf(reader, gateway.spec.gatewayClassName));
+  const rejected = failed(conditions, 'Accepted');
+  if (rejected)
+    return {
+      state: 'stuck',
+      sentence: `It is not attached to the ${subject} (${rejected.reason}). ${sentence(rejected.message)}`,
+      fix: attachmentFix(rejected.reason, gateway, route, parent),
+    };
+  const fault = (await backendProblem(reader, route, gateway)) ?? ruleProblem(conditions);
+  if (fault) return fault;
+  const listeners = attach(await reader.list<Namespace>('Namespace'), gateway, route, parent);
+  const why = await gatewayProblem(reader, gateway, isProblem(listeners) ? [] : listeners);
+  return why && causedBy(`It is attached to the ${subject}.`, gateway, why);
+}
+
+export async function explainRoute(reader: ClusterReader, route: HTTPRoute): Promise<Explanation> {
+  const { parentRefs = [], rules } = route.spec;
+  if (parentRefs.length === 0)
+    return stuck(
+      'It has no parentRefs, so it is not attached to any Gateway.',
+      'Name a Gateway in spec.parentRefs.',
+      'kubectl get gtw -A',
+    );
+  for (const parent of parentRefs) {
+    const why = await parentProblem(reader, route, parent);
+    if (why) return why;
+  }
+  const empty = rules.findIndex(
+    ({ backendRefs, filters }) =>
+      !backendRefs?.some(({ weight }) => weight > 0) && !filters?.some(({ requestRedirect }) => requestRedirect),
+  );
+  if (empty >= 0)
+    return {
+      state: 'ok',
+      warning: true,
+      sentence: `${code(`spec.rules[${empty}]`)} has no backend with a weight above 0 and no redirect, so its requests get status 500.`,
+      fix: { text: 'Give the rule a backend. A dash before backendRefs starts a separate rule.' },
+    };
+  const parents = new Set(parentRefs.map(({ kind, name }) => `the ${kind} ${code(name)}`));
+  return {
+    state: 'ok',
+    sentence: `It is attached to ${formatList([...parents])}, with ${pluralize(rules.length, 'rule')}.`,
+  };
+}

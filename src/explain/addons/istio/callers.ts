@@ -1,0 +1,59 @@
+// Finds pods without a sidecar that call a Service whose routes or policies need one.
+
+import { proxyTypeOf } from '../../../addons/istio/api/index.ts';
+import type { Pod } from '../../../api/generated/types.ts';
+import { dialled, serviceAt } from '../../diagnose/network/dial.ts';
+import { withPort } from '../../diagnose/network/service-ports.ts';
+import { argvOf } from '../../diagnose/pods/command-line.ts';
+import { code } from '../../explanation.ts';
+import { checkServiceConnection } from './connection.ts';
+import { isSystemNamespace } from './injection.ts';
+import type { Message } from './messages.ts';
+import type { Snapshot } from './snapshot.ts';
+
+/** Each costs a request to its node. */
+const maxCallers = 20;
+
+function urlsIn({ spec }: Pod) {
+  const text = spec.containers
+    .flatMap((each) => [...argvOf(each), ...(each.env ?? []).map(({ value }) => value)])
+    .join(' ');
+  return [...text.matchAll(/\bhttp:\/\/([\w.-]+)(?::(\d+))?/g)].map(([url, address = '', port = 80]) => ({
+    url,
+    address,
+    port: Number(port),
+  }));
+}
+
+/** The evidence of a call is the node's record of connections, or else a URL in the pod's spec. */
+export async function* checkCallers(snapshot: Snapshot): AsyncGenerator<Message> {
+  const { reader, pods, virtualServices, peerAuthentications, authorizationPolicies } = snapshot;
+  if (virtualServices.length + peerAuthentications.length + authorizationPolicies.length === 0) return;
+  const callers = pods.filter(
+    (pod) => pod.status?.phase === 'Running' && !proxyTypeOf(pod) && !isSystemNamespace(pod.metadata.namespace),
+  );
+  for (const pod of callers.slice(0, maxCallers)) {
+    const seen = new Set<string>();
+    for (const call of [...(await dialled(reader, pod)), ...urlsIn(pod)]) {
+      const service = await serviceAt(reader, pod, call.address);
+      const port = service?.spec.ports?.find((each) => each.port === call.port);
+      const why = service && port && (await checkServiceConnection(reader, pod, withPort(service, port)));
+      // A policy that merely depends on the request has nothing to do with the sidecar.
+      if (
+        !why?.fix ||
+        !why.about ||
+        seen.has(why.sentence) ||
+        (why.state === 'ok' && why.about.kind.startsWith('AuthorizationPolicy'))
+      )
+        continue;
+      seen.add(why.sentence);
+      yield {
+        type: 'CallerWithoutSidecar',
+        object: pod,
+        related: [why.about],
+        text: 'url' in call ? `Its spec names ${code(call.url)}. ${why.sentence}` : why.sentence,
+        fix: why.fix,
+      };
+    }
+  }
+}

@@ -1,0 +1,242 @@
+// Checks the hosts, ports and subsets that VirtualServices and DestinationRules refer to.
+
+import {
+  type Destination,
+  type DestinationRule,
+  hasLabels,
+  hostCovers,
+  hostsOverlap,
+  isExportedTo,
+  meshGateway,
+  mostSpecific,
+  resolveHost,
+  serviceHostname,
+  type VirtualService,
+} from '../../../addons/istio/api/index.ts';
+import type { Service } from '../../../api/generated/types.ts';
+import { formatLabels, type Labels } from '../../../api/selection/labels.ts';
+import type { KubeObject } from '../../cluster-reader.ts';
+import { closestMatch, code, formatList } from '../../explanation.ts';
+import { edit, fullName, keysOf, type Messages, notFound } from './messages.ts';
+import { type Snapshot, selects, serviceNamed } from './snapshot.ts';
+
+const appliesToSidecars = ({ spec }: VirtualService): boolean =>
+  !spec?.gateways?.length || spec.gateways.includes(meshGateway);
+
+const hostsOf = (object: VirtualService) => (object.spec?.hosts ?? []).map((host) => resolveHost(host, object));
+
+export const ruleCovers = (rule: DestinationRule, hostname: string): boolean =>
+  hostCovers(resolveHost(rule.spec?.host ?? '', rule), hostname);
+
+/** The VirtualService that the sidecars of a namespace apply to a Service. */
+export function virtualServiceFor(
+  { virtualServices, mesh }: Snapshot,
+  service: Service,
+  namespace: string,
+): VirtualService | undefined {
+  const visible = virtualServices.filter(
+    (each) => appliesToSidecars(each) && isExportedTo(each, namespace, mesh.defaultVirtualServiceExportTo),
+  );
+  return mostSpecific(visible, serviceHostname(service), hostsOf)[0];
+}
+
+/** `serves`: clients get their responses from it, as opposed to a mirror or a weight of 0. */
+export function destinationsOf(object: VirtualService) {
+  const at = (path: string, { host, subset, port }: Destination, serves = false) => ({
+    path,
+    host,
+    hostname: resolveHost(host, object),
+    subset,
+    port: port?.number,
+    serves,
+  });
+  const routed = (['http', 'tls', 'tcp'] as const).flatMap((protocol) =>
+    (object.spec?.[protocol] ?? []).flatMap(({ route = [] }, i) =>
+      route.map(({ destination, weight }, j) =>
+        at(`spec.${protocol}[${i}].route[${j}]`, destination, route.length === 1 || Boolean(weight)),
+      ),
+    ),
+  );
+  const mirrored = (object.spec?.http ?? []).flatMap(({ mirror, mirrors = [] }, i) =>
+    mirror
+      ? at(`spec.http[${i}].mirror`, mirror)
+      : mirrors.map(({ destination }, j) => at(`spec.http[${i}].mirrors[${j}]`, destination)),
+  );
+  return [...routed, ...mirrored];
+}
+
+/** Undefined for a host that is not in the service registry. */
+function registeredPorts({ services, serviceEntries }: Snapshot, hostname: string): number[] | undefined {
+  const ports = [
+    ...services
+      .filter((each) => hostCovers(hostname, serviceHostname(each)))
+      .map(({ spec }) => (spec?.externalName ? [] : (spec?.ports ?? [])).map(({ port }) => port)),
+    ...serviceEntries
+      .filter(({ spec }) => spec?.hosts.some((host) => hostsOverlap(host, hostname)))
+      .map(({ spec }) => (spec?.ports ?? []).map(({ number }) => number)),
+  ];
+  return ports.length > 0 ? [...new Set(ports.flat())] : undefined;
+}
+
+function hostFix({ services }: Snapshot, host: string, object: KubeObject) {
+  const name = closestMatch(
+    host.split('.')[0] ?? '',
+    services.map(({ metadata }) => metadata.name),
+  );
+  const similar = services.filter(({ metadata }) => metadata.name === name).map(serviceHostname);
+  const meant = similar.find((each) => each.startsWith(`${host}.`)) ?? similar[0];
+  return edit(
+    object,
+    meant
+      ? `Did you mean ${code(meant)}? Only a name without dots is expanded, and only within this object's namespace.`
+      : 'Correct the host, or create a Service or ServiceEntry for it.',
+  );
+}
+
+export function* destinationFaults(
+  snapshot: Snapshot,
+  object: VirtualService,
+  destination: ReturnType<typeof destinationsOf>[number],
+): Messages {
+  const { path, host, hostname, subset, port, serves } = destination;
+  const ports = registeredPorts(snapshot, hostname);
+  const related = keysOf(...[hostname, ...hostsOf(object)].map((each) => serviceNamed(snapshot, each)));
+  const effect = !serves
+    ? ''
+    : path.startsWith('spec.http')
+      ? ' Requests routed there get 503 (NC).'
+      : ' Connections routed there are closed.';
+  const missing = (what: string, name: string, text: string) => ({
+    ...notFound(
+      object,
+      path.includes('mirror') ? what.replace(/^host(?=\+)/, 'mirror').replace(/^host$/, 'mirror host') : what,
+      name,
+    ),
+    blocking: serves,
+    related,
+    text: `${path} ${text}.${effect}`,
+  });
+  if (!ports) {
+    yield {
+      ...missing('host', host, `names the host ${code(hostname)}, which no Service or ServiceEntry has`),
+      fix: hostFix(snapshot, host, object),
+    };
+    return;
+  }
+  const offered = formatList(ports.map(String));
+  if (port && ports.length > 0 && !ports.includes(port))
+    yield {
+      ...missing('host:port', `${host}:${port}`, `names port ${port}, but ${code(host)} has only ${offered}`),
+      fix: edit(object, "Use the Service's port, not its targetPort."),
+    };
+  if (!port && ports.length > 1)
+    yield {
+      type: 'VirtualServiceDestinationPortSelectorRequired',
+      object,
+      headline: `This VirtualService routes to a service "${host}" that exposes multiple ports [${ports.join(' ')}]. Specifying a port in the destination is required to disambiguate.`,
+      text: `${path} names no port, so it works only for traffic that arrives on a port that ${code(host)} has (${offered}).`,
+      fix: edit(object, 'Set destination.port.number.'),
+    };
+  const rules = snapshot.destinationRules.filter((rule) => ruleCovers(rule, hostname));
+  const defined = rules.flatMap(({ spec }) => spec?.subsets ?? []).map(({ name }) => name);
+  if (subset && !defined.includes(subset))
+    yield {
+      ...missing(
+        'host+subset in destinationrule',
+        `${host}+${subset}`,
+        `names the subset ${code(subset)} of ${code(host)}, which no DestinationRule defines`,
+      ),
+      fix: rules[0]
+        ? edit(
+            rules[0],
+            `Add it to the DestinationRule, which defines ${formatList(defined.map(code)) || 'no subsets'}.`,
+          )
+        : { text: `Create a DestinationRule for ${code(host)} with that subset and its pods' labels.` },
+    };
+}
+
+export function* checkDestinations(snapshot: Snapshot): Messages {
+  for (const object of snapshot.virtualServices) {
+    for (const destination of destinationsOf(object)) yield* destinationFaults(snapshot, object, destination);
+    for (const [index, { delegate }] of (object.spec?.http ?? []).entries()) {
+      const name = delegate && `${delegate.namespace || object.metadata.namespace}/${delegate.name}`;
+      if (name && !snapshot.virtualServices.some((each) => fullName(each) === name))
+        yield {
+          ...notFound(object, 'delegate', name),
+          text: `spec.http[${index}] delegates to the VirtualService ${name}, which does not exist.`,
+          fix: edit(object, 'Create it, or correct the name.'),
+        };
+    }
+  }
+}
+
+export function* checkMeshHosts(snapshot: Snapshot): Messages {
+  const all = snapshot.virtualServices.filter(appliesToSidecars);
+  const sees = (a: VirtualService, b: VirtualService) =>
+    isExportedTo(b, a.metadata.namespace ?? '', snapshot.mesh.defaultVirtualServiceExportTo);
+  for (const object of all)
+    for (const host of hostsOf(object)) {
+      const rivals = all.filter((other) => hostsOf(other).includes(host) && sees(object, other) && sees(other, object));
+      const names = rivals.map(fullName);
+      if (rivals.length > 1)
+        yield {
+          type: 'ConflictingMeshGatewayVirtualServiceHosts',
+          object,
+          headline: `The VirtualServices ${names} associated with mesh gateway define the same host */${host} which can lead to undefined behavior.`,
+          text: `${formatList(names)} have the same host, ${code(host)}, and a sidecar uses the HTTP routes of only one.`,
+          fix: edit(object, 'Merge their routes into one VirtualService.'),
+        };
+      // Other names may be meant for a gateway or for the Host header.
+      if (
+        host.endsWith('.svc.cluster.local') &&
+        !registeredPorts(snapshot, host) &&
+        !destinationsOf(object).some(({ hostname }) => hostname === host)
+      )
+        yield {
+          type: 'IneffectivePolicy',
+          object,
+          text: `Its host ${code(host)} is not a Service, so clients cannot resolve it.`,
+          fix: hostFix(snapshot, host, object),
+        };
+    }
+}
+
+const isEmptySubset = ({ workloads }: Snapshot, service: Service, labels: Labels) =>
+  service.spec?.selector && !workloads.some((each) => selects(service, each) && hasLabels(each.labels, labels));
+
+export function* checkDestinationRules(snapshot: Snapshot): Messages {
+  for (const object of snapshot.destinationRules) {
+    const { host = '', subsets = [] } = object.spec ?? {};
+    const hostname = resolveHost(host, object);
+    if (!registeredPorts(snapshot, hostname))
+      yield {
+        type: 'UnknownDestinationRuleHost',
+        object,
+        headline: `The host ${host} defined in the DestinationRule does not match any services in the mesh.`,
+        text: `No Service or ServiceEntry has the host ${code(hostname)}, so the rule has no effect.`,
+        fix: hostFix(snapshot, host, object),
+      };
+    const service = serviceNamed(snapshot, hostname);
+    for (const { name, labels } of subsets) {
+      if (!service || !isEmptySubset(snapshot, service, labels)) continue;
+      const users = snapshot.virtualServices.filter((each) =>
+        destinationsOf(each).some((to) => to.serves && to.hostname === hostname && to.subset === name),
+      );
+      const effect = users[0]
+        ? `Requests that the VirtualService ${fullName(users[0])} routes there get 503 (UH).`
+        : 'That is harmless while no route depends on it.';
+      yield {
+        type: 'DestinationRuleSubsetNotSelectPods',
+        object,
+        blocking: users.length > 0,
+        related: users.length > 0 ? keysOf(service, ...users) : [],
+        headline: `The Subset ${name} defined in the DestinationRule does not select any pods. Which may lead to 503 UH (NoHealthyUpstream).`,
+        text: `The subset ${code(name)} (${formatLabels(labels)}) matches no pod of the Service ${code(service.metadata.name)}. ${effect}`,
+        fix: {
+          text: "Deploy that version, or correct the subset's labels.",
+          command: `kubectl get pods -n ${service.metadata.namespace} --show-labels`,
+        },
+      };
+    }
+  }
+}

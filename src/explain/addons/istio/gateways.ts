@@ -1,0 +1,126 @@
+// Checks Istio Gateways: their pods, ports and certificates, and the VirtualServices that bind to them.
+
+import { boundHosts, type GatewayServer } from '../../../addons/istio/api/gateways.ts';
+import { hasLabels, type IstioGateway, meshGateway, resolveGateway } from '../../../addons/istio/api/index.ts';
+import type { Secret, Service } from '../../../api/generated/types.ts';
+import { formatLabels } from '../../../api/selection/labels.ts';
+import { type ClusterReader, find, findSimilarName } from '../../cluster-reader.ts';
+import { closestMatch, code, formatList, shellQuote } from '../../explanation.ts';
+import { edit, fullName, keysOf, type Message, type Messages, notFound } from './messages.ts';
+import { type Snapshot, selects } from './snapshot.ts';
+
+const workloadsOf = ({ workloads }: Snapshot, { spec }: IstioGateway) =>
+  workloads.filter(({ labels }) => hasLabels(labels, spec?.selector));
+
+export const gatewayServices = (snapshot: Snapshot, gateway: IstioGateway): Service[] =>
+  workloadsOf(snapshot, gateway).flatMap((workload) =>
+    snapshot.services.filter((service) => selects(service, workload)),
+  );
+
+/** The Service's port for a server, which may name either side of the mapping. */
+export const exposedPort = ({ spec }: Service, { port: { number } }: GatewayServer) =>
+  spec.ports?.find(({ port, targetPort }) => port === number || targetPort === number);
+
+export function* checkGatewayBindings({ virtualServices, gateways }: Snapshot): Messages {
+  for (const object of virtualServices)
+    for (const reference of object.spec?.gateways ?? []) {
+      const name = resolveGateway(reference, object);
+      if (name === meshGateway) continue;
+      const gateway = gateways.find((each) => fullName(each) === name);
+      if (!gateway) {
+        const similar = gateways.find(({ metadata }) => closestMatch(name.split('/')[1] ?? '', [metadata.name]));
+        yield {
+          ...notFound(object, 'gateway', reference),
+          text: `It binds to the Istio Gateway ${name}, which does not exist.`,
+          fix: edit(
+            object,
+            similar ? `Did you mean ${code(fullName(similar))}?` : 'Create the Gateway, or correct the name.',
+          ),
+        };
+        continue;
+      }
+      const servers = gateway.spec?.servers ?? [];
+      if (servers.some((server) => boundHosts(gateway, server, object).length > 0)) continue;
+      yield {
+        type: 'VirtualServiceHostNotFoundInGateway',
+        object,
+        related: keysOf(gateway),
+        headline: `one or more host [${object.spec?.hosts?.join(' ')}] defined in VirtualService ${fullName(object)} not found in Gateway ${name}.`,
+        text: `The Gateway ${name} ignores its routes, because it admits only ${formatList(servers.flatMap(({ hosts }) => hosts).map(code))}.`,
+        fix: edit(object, 'List the same host in both objects.'),
+      };
+    }
+}
+
+async function credentialFault(
+  reader: ClusterReader,
+  object: IstioGateway,
+  namespace: string,
+  { tls, port }: GatewayServer,
+): Promise<Message | undefined> {
+  const name = tls?.credentialName ?? tls?.credentialNames?.[0];
+  if (!name) return undefined;
+  const key = { kind: 'Secret', namespace, name };
+  const secret = await find<Secret>(reader, key);
+  if (reader.unread?.has('Secret')) return undefined;
+  const effect = `TLS handshakes on port ${port.number} fail`;
+  if (!secret)
+    return {
+      ...notFound(object, 'credentialName', name),
+      text: `${effect}, because there is no Secret ${code(name)} in ${namespace}.${await findSimilarName(reader, key)}`,
+      fix: {
+        text: "Create it in the namespace of the gateway's pods.",
+        command: `kubectl create secret tls ${shellQuote(name)} -n ${namespace} --cert=FILE --key=FILE`,
+      },
+    };
+  const lacks = ({ data, stringData }: Secret, ...keys: string[]) =>
+    keys.some((each) => data?.[each] || stringData?.[each]) ? [] : keys.slice(0, 1);
+  const ca = (await find<Secret>(reader, { ...key, name: `${name}-cacert` })) ?? secret;
+  const missing = [
+    ...lacks(secret, 'tls.crt', 'cert'),
+    ...lacks(secret, 'tls.key', 'key'),
+    ...(tls?.mode?.endsWith('MUTUAL') ? lacks(ca, 'ca.crt', 'cacert') : []),
+  ];
+  if (missing.length === 0) return undefined;
+  return {
+    type: 'InvalidGatewayCredential',
+    object,
+    blocking: true,
+    headline: `The credential referenced by the Gateway ${object.metadata.name} in namespace ${object.metadata.namespace} is invalid, which can cause the traffic not to work as expected.`,
+    text: `${effect}, because the Secret ${namespace}/${name} lacks ${formatList(missing)}.`,
+    fix: { text: 'Create the Secret again with all its keys.' },
+  };
+}
+
+export async function* checkGateways(snapshot: Snapshot): AsyncGenerator<Message> {
+  for (const object of snapshot.gateways) {
+    const { selector, servers = [] } = object.spec ?? {};
+    if (Object.keys(selector ?? {}).length === 0) continue;
+    const labels = formatLabels(selector);
+    const namespaces = new Set(workloadsOf(snapshot, object).map(({ namespace }) => namespace));
+    if (namespaces.size === 0)
+      yield {
+        ...notFound(object, 'selector', labels),
+        text: `No pod has the labels ${code(labels)}, so no proxy serves it.`,
+        fix: edit(
+          object,
+          'Select a gateway. The profiles default and demo install one with the label istio=ingressgateway.',
+        ),
+      };
+    const services = gatewayServices(snapshot, object);
+    for (const server of servers) {
+      if (services[0] && !services.some((service) => exposedPort(service, server)))
+        yield {
+          type: 'GatewayPortNotDefinedOnService',
+          object,
+          headline: `The gateway is listening on a target port (port ${server.port.number}) that is not defined in the Service associated with its workload instances (Pod selector ${labels}).`,
+          text: `The Service ${fullName(services[0])} does not forward port ${server.port.number}.`,
+          fix: edit(services[0], 'Add the port to the Service, or use one that it has.'),
+        };
+      for (const namespace of namespaces) {
+        const fault = await credentialFault(snapshot.reader, object, namespace, server);
+        if (fault) yield fault;
+      }
+    }
+  }
+}

@@ -1,0 +1,112 @@
+// The diagnoses of the service mesh: presents the analyzers' messages by object.
+
+import { istioResources, proxyPorts, proxyTypeOf } from '../../../addons/istio/api/index.ts';
+import type { Container, Service } from '../../../api/generated/types.ts';
+import { type ClusterReader, type KubeObject, keyOf, podsOf } from '../../cluster-reader.ts';
+import { explainService } from '../../diagnose/network/service.ts';
+import { selectedPods } from '../../diagnose/network/service-selector.ts';
+import { type Explanation, type Finding, formatList, type ObjectKey, stuckOn } from '../../explanation.ts';
+import type { AddonDiagnoses } from '../registry.ts';
+import { callerAnalyzer, configAnalyzers, runAnalyzers } from './analyzers.ts';
+import { checkPodConnection, checkServiceConnection } from './connection.ts';
+import { exposedPort, gatewayServices } from './gateways.ts';
+import { requestsInjection } from './injection.ts';
+import { fullName, type Message } from './messages.ts';
+import { originalProbe, proxyProbeFailure } from './probes.ts';
+import { kindOf, perReader, readSnapshot } from './snapshot.ts';
+
+const istioKinds = Object.values(istioResources).map(kindOf);
+const workloadKinds = ['Pod', 'Deployment', 'ReplicaSet', 'StatefulSet', 'DaemonSet', 'Job'];
+
+const configMessages = perReader(async (reader) => runAnalyzers(await readSnapshot(reader), configAnalyzers));
+
+const sameKey = (a: ObjectKey, b: ObjectKey) => a.kind === b.kind && a.namespace === b.namespace && a.name === b.name;
+const concerns = ({ object, related = [] }: Message, key: ObjectKey) =>
+  [keyOf(object), ...related].some((each) => sameKey(each, key));
+
+/** Names the message's object if it is not the one being diagnosed. */
+const toFinding = ({ type, object, text, fix }: Message, key: ObjectKey): Finding => ({
+  text,
+  fix,
+  field:
+    type === 'IstiodUnavailable' || text.startsWith(`${object.metadata.name} `) || sameKey(keyOf(object), key)
+      ? undefined
+      : `${object.kind} ${fullName(object)}`,
+});
+
+async function explainBlocked(reader: ClusterReader, object: KubeObject): Promise<Explanation | undefined> {
+  const key = keyOf(object);
+  const message = (await configMessages(reader)).find((each) => each.blocking && concerns(each, key));
+  if (!message) return undefined;
+  const { field, text, fix } = toFinding(message, key);
+  return field ? { ...stuckOn({ text: `${field}: ${text}`, fix }), about: keyOf(message.object) } : stuckOn(message);
+}
+
+const explainConfig = async (reader: ClusterReader, object: KubeObject): Promise<Explanation> =>
+  (await explainBlocked(reader, object)) ?? { state: 'ok', sentence: "It is part of the mesh's configuration." };
+
+/** A gateway's closed ports are no fault while no Gateway uses them. */
+async function explainGatewayService(reader: ClusterReader, service: Service): Promise<Explanation | undefined> {
+  const [pod] = await selectedPods(reader, service);
+  if (!pod || proxyTypeOf(pod) !== 'router' || pod.metadata.labels?.['gateway.networking.k8s.io/gateway-name'])
+    return undefined;
+  const snapshot = await readSnapshot(reader);
+  const used = snapshot.gateways
+    .filter((gateway) => gatewayServices(snapshot, gateway).some((each) => fullName(each) === fullName(service)))
+    .flatMap(({ spec }) => (spec?.servers ?? []).map((server) => exposedPort(service, server)));
+  const all = service.spec.ports ?? [];
+  const ports = all.filter((port) => port.port === proxyPorts.health || used.includes(port));
+  const why = await explainService(reader, { ...service, spec: { ...service.spec, ports } });
+  const unused = formatList(all.filter((port) => !ports.includes(port)).map(({ port }) => `${port}`));
+  return unused
+    ? {
+        ...why,
+        facts: [...(why.facts ?? []), `Ports that stay closed until a Gateway has a server for them: ${unused}.`],
+      }
+    : why;
+}
+
+/** Istio's sample clients have a Service although they serve nothing, which must not occupy the banner. */
+async function explainClientService(reader: ClusterReader, service: Service): Promise<Explanation | undefined> {
+  const pods = await selectedPods(reader, service);
+  const sleeps = ({ command, ports }: Container) => !ports?.length && /(^|\/)sleep$/.test(command?.[0] ?? '');
+  if (pods.length === 0 || !pods.every(({ spec }) => spec.containers.every(sleeps))) return undefined;
+  return {
+    state: 'ok',
+    warning: true,
+    sentence: 'Its pods only run `sleep`, so connections to it fail. That is harmless if they are only clients.',
+  };
+}
+
+async function warnings(reader: ClusterReader, object: KubeObject): Promise<Finding[]> {
+  const key = keyOf(object);
+  const [isConfig, isWorkload] = [istioKinds.includes(key.kind), workloadKinds.includes(key.kind)];
+  if (!isConfig && !isWorkload && key.kind !== 'Service' && key.kind !== 'ConfigMap') return [];
+  const snapshot = await readSnapshot(reader);
+  const pods = await podsOf(reader, object);
+  const sample = pods.find((pod) => !proxyTypeOf(pod));
+  const keys = sample ? [key, keyOf({ ...sample, kind: 'Pod' })] : [key];
+  const callers = isConfig
+    ? snapshot.pods
+    : snapshot.pods.filter((pod) => keys.some((each) => sameKey(each, keyOf(pod))));
+  const needsIstiod = isConfig || pods.some(proxyTypeOf) || (isWorkload && requestsInjection(snapshot, object));
+  return [...(await configMessages(reader)), ...(await runAnalyzers({ ...snapshot, pods: callers }, [callerAnalyzer]))]
+    .filter((message) =>
+      message.type === 'IstiodUnavailable' ? needsIstiod : keys.some((each) => concerns(message, each)),
+    )
+    .map((message) => toFinding(message, key));
+}
+
+export const diagnoses: AddonDiagnoses = {
+  byKind: {
+    ...Object.fromEntries(istioKinds.map((kind) => [kind, explainConfig])),
+    Deployment: (reader, object) => (object.metadata.name === 'istiod' ? explainBlocked(reader, object) : undefined),
+    Service: async (reader, service) =>
+      (await explainGatewayService(reader, service as Service)) ?? explainClientService(reader, service as Service),
+  },
+  warnings,
+  mesh: { checkServiceConnection, checkPodConnection, originalProbe, proxyProbeFailure },
+  candidates: async (reader) => [
+    ...new Set((await configMessages(reader)).flatMap(({ blocking, object }) => (blocking ? object : []))),
+  ],
+};

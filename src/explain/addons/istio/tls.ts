@@ -1,0 +1,119 @@
+// Compares the TLS mode that clients use with the one that a pod accepts.
+
+import {
+  type DestinationRule,
+  destinationRulesFor,
+  proxyPorts,
+  proxyTypeOf,
+  serviceHostname,
+  type TrafficPolicy,
+  type Workload,
+  workloadOf,
+} from '../../../addons/istio/api/index.ts';
+import type { MtlsSetting } from '../../../addons/istio/api/security/config.ts';
+import { mtlsFor } from '../../../addons/istio/api/security/select.ts';
+import type { Pod, Service } from '../../../api/generated/types.ts';
+import { targetPorts } from '../../diagnose/network/policy-check.ts';
+import { withPort } from '../../diagnose/network/service-ports.ts';
+import { ruleCovers } from './destinations.ts';
+import { isSystemNamespace } from './injection.ts';
+import { edit, keysOf, type Messages } from './messages.ts';
+import { podsBehind, type Snapshot } from './snapshot.ts';
+
+/** Undefined if no sidecar receives the port's connections. */
+export function serverTls({ peerAuthentications, mesh }: Snapshot, pod: Pod, port = 0): MtlsSetting | undefined {
+  const lists = (annotation: string) =>
+    pod.metadata.annotations?.[`traffic.sidecar.istio.io/${annotation}`]
+      ?.split(',')
+      .some((each) => ['*', `${port}`].includes(each.trim()));
+  const captured =
+    lists('includeInboundPorts') !== false &&
+    !lists('excludeInboundPorts') &&
+    !Object.values<number>(proxyPorts).includes(port);
+  return proxyTypeOf(pod) === 'sidecar' && captured
+    ? mtlsFor(peerAuthentications, workloadOf(pod), port, mesh.rootNamespace)
+    : undefined;
+}
+
+export function describeServerTls({ metadata: { name } }: Pod, setting: MtlsSetting | undefined): string {
+  if (!setting) return `${name} has no sidecar on that port`;
+  const { mode, source } = setting;
+  return source
+    ? `the PeerAuthentication ${source.namespace}/${source.name} sets ${mode} for ${name}`
+    : `${name} has the default mode, ${mode}`;
+}
+
+export const rulesFor = (
+  { destinationRules, mesh }: Snapshot,
+  service: Service,
+  client: Pick<Workload, 'namespace' | 'labels'>,
+) =>
+  destinationRulesFor(
+    destinationRules,
+    { hostname: serviceHostname(service), namespace: service.metadata.namespace ?? '' },
+    client,
+    mesh,
+  );
+
+/** The mode for a Service's port; undefined if it is automatic. Port-level settings inherit nothing. */
+export function clientTls(rule: DestinationRule | undefined, port: number, subset?: TrafficPolicy) {
+  for (const policy of [subset, rule?.spec?.trafficPolicy]) {
+    const portLevel = policy?.portLevelSettings?.find((each) => each.port?.number === port);
+    const { tls } = portLevel ?? policy ?? {};
+    if (tls || portLevel) return tls && (tls.mode ?? 'DISABLE');
+  }
+  return undefined;
+}
+
+export const accepts = (server: MtlsSetting | undefined, mutual: boolean): boolean =>
+  (server?.mode ?? 'DISABLE') !== (mutual ? 'DISABLE' : 'STRICT');
+
+export const tlsFix = (rule: DestinationRule) =>
+  edit(rule, 'Remove the tls setting, so that proxies choose the mode for each pod.');
+
+/** The TCP ports of a Service, each with the pod's port. */
+export const portPairs = (service: Service, pod: Pod) =>
+  (service.spec.ports ?? []).flatMap((servicePort) =>
+    targetPorts(pod, withPort(service, servicePort)).flatMap(({ port, protocol }) =>
+      protocol === 'TCP' ? { servicePort, port } : [],
+    ),
+  );
+
+function* conflicts(snapshot: Snapshot, object: DestinationRule, service: Service): Messages {
+  const isWildcard = object.spec?.host.startsWith('*');
+  for (const subset of [undefined, ...(object.spec?.subsets ?? [])])
+    for (const pod of podsBehind(snapshot, service, subset?.labels))
+      for (const { servicePort, port } of portPairs(service, pod)) {
+        const [mode, server] = [
+          clientTls(object, servicePort.port, subset?.trafficPolicy),
+          serverTls(snapshot, pod, port),
+        ];
+        if (
+          !mode ||
+          accepts(server, mode === 'ISTIO_MUTUAL') ||
+          (isWildcard && isSystemNamespace(pod.metadata.namespace))
+        )
+          continue;
+        // A gateway's TLS mode is set by its Gateway.
+        if (proxyTypeOf(pod) === 'router') continue;
+        const policy = server?.source;
+        yield {
+          type: 'TlsModeConflict',
+          object,
+          blocking: !isWildcard,
+          related: keysOf(service, policy && { ...policy, metadata: policy }),
+          text: `It sets the TLS mode ${mode} for ${service.metadata.name}:${servicePort.port}, but ${describeServerTls(pod, server)}, so requests get 503.`,
+          fix: tlsFix(object),
+        };
+        return;
+      }
+}
+
+export function* checkTlsModes(snapshot: Snapshot): Messages {
+  for (const rule of snapshot.destinationRules) {
+    const client = { namespace: rule.metadata.namespace ?? '', labels: rule.spec?.workloadSelector?.matchLabels ?? {} };
+    for (const service of snapshot.services)
+      if (ruleCovers(rule, serviceHostname(service)) && rulesFor(snapshot, service, client).includes(rule))
+        yield* conflicts(snapshot, rule, service);
+  }
+}

@@ -1,0 +1,45 @@
+// Diagnoses a Revision's pod whose queue-proxy is not ready. The kubelet's probe of that sidecar only relays the
+// sidecar's own probe of the application, so the general diagnosis would blame the wrong container.
+
+import { labelKeys } from '../../../addons/knative-serving/api/names.ts';
+import type { Pod } from '../../../api/generated/types.ts';
+import { argsOf, type ClusterReader } from '../../cluster-reader.ts';
+import { startupMs } from '../../diagnose/network/listeners.ts';
+import { code, type Explanation, formatList, namespaceFlag } from '../../explanation.ts';
+import { stuck } from '../common.ts';
+import { editCommand } from './objects.ts';
+
+const sidecarName = 'queue-proxy';
+
+export async function explainQueueProxy(reader: ClusterReader, pod: Pod): Promise<Explanation | undefined> {
+  const { metadata, spec, status: { containerStatuses = [] } = {} } = pod;
+  const sidecar = spec.containers.find(({ name }) => name === sidecarName);
+  const [unready, ...others] = containerStatuses.filter(({ ready }) => !ready);
+  const running = unready?.name === sidecarName && others.length === 0 && unready.state?.running;
+  if (!sidecar || !running || !metadata.labels?.[labelKeys.revision]) return undefined;
+
+  const port = Number(sidecar.env?.find(({ name }) => name === 'USER_PORT')?.value);
+  const { listeners } = (await reader.inspect(pod)) ?? {};
+  const open = [...new Set(listeners?.flatMap((each) => (each.protocol === 'TCP' ? each.port : [])))].filter(
+    (each) => !sidecar.ports?.some(({ containerPort }) => containerPort === each),
+  );
+  const waiting = `Its queue-proxy is waiting for the application on port ${port}`;
+  const state = reader.now - Date.parse(running.startedAt ?? '') < startupMs ? 'waiting' : 'stuck';
+  if (open.length > 0 && !open.includes(port)) {
+    const service = open.length === 1 && metadata.labels[labelKeys.service];
+    const why = stuck(
+      `${waiting}, but the application listens on ${formatList(open.map(String))}.`,
+      'Set containerPort to that port, or make the application listen on $PORT.',
+      service ? `kn service update ${service}${namespaceFlag(metadata.namespace)} --port ${open[0]}` : editCommand(pod),
+    );
+    return { ...why, state };
+  }
+  if (state === 'waiting') return { state, sentence: `${waiting}.` };
+  const lastLine = (await reader.logTail(pod, sidecarName))?.at(-1);
+  const logged = lastLine ? `, and last logged ${code(lastLine)}` : '';
+  return stuck(
+    `${waiting}${listeners && open.length === 0 ? ', but the application has no listening socket' : logged}.`,
+    'The container must serve HTTP on that port, and pass its readinessProbe if it has one.',
+    `kubectl logs ${argsOf(pod)} --all-containers`,
+  );
+}

@@ -1,0 +1,85 @@
+// Diagnoses a Revision, and the Deployment and Services that Knative creates for it.
+
+import { conditionOf, isFailed, isReady } from '../../../addons/knative-serving/api/conditions.ts';
+import { labelKeys } from '../../../addons/knative-serving/api/names.ts';
+import { revisions } from '../../../addons/knative-serving/api/resources.ts';
+import type { Revision } from '../../../addons/knative-serving/api/types.ts';
+import type { Deployment } from '../../../api/generated/types.ts';
+import { type ClusterReader, type KubeObject, keyOf, ownedBy, podsOf } from '../../cluster-reader.ts';
+import { explainDeployment } from '../../diagnose/workloads/workload.ts';
+import { code, type Explanation } from '../../explanation.ts';
+import { causedBy } from '../common.ts';
+import { componentProblem } from './components.ts';
+import { editCommand, findSibling, notReady } from './objects.ts';
+import { explainQueueProxy } from './pod.ts';
+import { explainScale } from './scaling.ts';
+
+const isUnrouted = ({ metadata }: Revision) => metadata.labels?.[labelKeys.routingState] === 'reserve';
+
+export async function sidecarProblem(reader: ClusterReader, workload: KubeObject): Promise<Explanation | undefined> {
+  if (!workload.metadata.labels?.[labelKeys.revision]) return undefined;
+  for (const pod of await podsOf(reader, workload)) {
+    const why = await explainQueueProxy(reader, pod);
+    if (why) return causedBy(`${pod.metadata.name}:`, pod, why);
+  }
+  return undefined;
+}
+
+async function explainZero(reader: ClusterReader, revision: Revision): Promise<Explanation> {
+  if (isUnrouted(revision)) return { state: 'ok', sentence: 'It is scaled to zero, and no Route refers to it.' };
+  const down = await componentProblem(reader, ['activator', 'autoscaler']);
+  if (down) return causedBy('It is scaled to zero and cannot start.', revision, down);
+  if (conditionOf(revision, 'Active')?.reason === 'TimedOut')
+    return { state: 'ok', warning: true, sentence: 'It is scaled to zero because its last cold start timed out.' };
+  return {
+    state: 'ok',
+    sentence: 'It is scaled to zero. The activator will hold the next request while a pod starts.',
+  };
+}
+
+export async function explainRevision(reader: ClusterReader, revision: Revision): Promise<Explanation> {
+  const [deployment] = ownedBy(await reader.list<Deployment>('Deployment', revision.metadata.namespace), revision);
+  const pods = deployment?.spec?.replicas
+    ? ((await sidecarProblem(reader, deployment)) ?? (await explainDeployment(reader, deployment)))
+    : undefined;
+  if (isFailed(revision)) {
+    // Once the pods are gone, only the condition records the cause.
+    const cause =
+      pods?.state === 'stuck'
+        ? causedBy(`It failed (${conditionOf(revision)?.reason}).`, revision, pods)
+        : notReady(revision);
+    return {
+      ...cause,
+      facts: [...(cause.facts ?? []), 'A Revision is immutable. Changing the template creates a new one.'],
+      fix: { text: 'Correct the template.', command: editCommand(revision), ...cause.fix },
+    };
+  }
+  if (pods && pods.state !== 'ok') return pods;
+  if (!isReady(revision)) return notReady(revision);
+  if (!deployment) return { state: 'waiting', sentence: 'Its Deployment was not found.' };
+  return pods ? explainScale(reader, revision, deployment.status?.readyReplicas ?? 0) : explainZero(reader, revision);
+}
+
+/** The Revision's diagnosis, worded for another object's. */
+export async function citeRevision(reader: ClusterReader, revision: Revision): Promise<Explanation> {
+  const why = await explainRevision(reader, revision);
+  const subject = `The Revision ${code(revision.metadata.name)}`;
+  const sentence = why.sentence.startsWith('It ')
+    ? subject + why.sentence.slice('It'.length)
+    : `${subject} lacks ready pods. ${why.sentence}`;
+  return { ...why, sentence, about: why.about ?? keyOf(revision) };
+}
+
+/** An object that Knative created for a Revision is as healthy as that Revision, even without pods or endpoints. */
+export async function explainPart(reader: ClusterReader, part: KubeObject): Promise<Explanation | undefined> {
+  const { labels, ownerReferences } = part.metadata;
+  if (!ownerReferences?.some(({ apiVersion }) => apiVersion.includes('.knative.dev/'))) return undefined;
+  const name = labels?.[labelKeys.revision];
+  if (!name) return undefined;
+  const revision = await findSibling(reader, revisions, part, name);
+  if (!revision || revision.metadata.deletionTimestamp)
+    return { state: 'waiting', sentence: `Its Revision ${code(name)} was deleted.` };
+  const why = causedBy('Knative manages it.', revision, await citeRevision(reader, revision));
+  // A failed Revision remains after it has been replaced, and must not keep the banner up.
+  return why.state === 'stuck' && isUnrouted(revision) ? { ...why, state: 'ok', warning: true } : why;
+}

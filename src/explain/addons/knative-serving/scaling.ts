@@ -1,0 +1,78 @@
+// Explains a Revision's number of pods from the autoscaler's report, and finds autoscaling settings that it ignores.
+
+import { type AutoscalerReport, autoscalerReportPath } from '../../../addons/knative-serving/api/autoscaler-report.ts';
+import { systemNamespace } from '../../../addons/knative-serving/api/names.ts';
+import type { Configuration, Revision } from '../../../addons/knative-serving/api/types.ts';
+import { isReady } from '../../../api/helpers/readiness.ts';
+import { type ClusterReader, find, podsOf } from '../../cluster-reader.ts';
+import {
+  code,
+  type Explanation,
+  type Finding,
+  finding,
+  formatDuration,
+  namespaceFlag,
+  pluralize,
+  shellQuote,
+} from '../../explanation.ts';
+
+async function readReport(reader: ClusterReader, { metadata }: Revision): Promise<AutoscalerReport | undefined> {
+  const autoscaler = await find(reader, { kind: 'Deployment', namespace: systemNamespace, name: 'autoscaler' });
+  const pod = autoscaler && (await podsOf(reader, autoscaler, 'Deployment')).find(isReady);
+  // Omits the history with a constant, so that the page can cache the response by path.
+  const path = autoscalerReportPath({ namespace: metadata.namespace, since: Number.MAX_SAFE_INTEGER });
+  const text = pod && (await reader.readProxied(path, pod));
+  const reports: AutoscalerReport[] = text?.startsWith('[') ? JSON.parse(text) : [];
+  return reports.find(({ revision }) => revision === metadata.name);
+}
+
+export async function explainScale(reader: ClusterReader, revision: Revision, readyPods: number): Promise<Explanation> {
+  const { namespace, name } = revision.metadata;
+  const count = `It has ${pluralize(readyPods, 'ready pod')}`;
+  const hpa = { kind: 'HorizontalPodAutoscaler', namespace, name };
+  if (await find(reader, hpa))
+    return {
+      state: 'ok',
+      sentence: `${count}. A HorizontalPodAutoscaler scales it, and Knative's HPA class never scales to zero.`,
+      about: hpa,
+    };
+  const report = await readReport(reader, revision);
+  if (!report) return { state: 'ok', sentence: `${count}. The autoscaler's reasons could not be read.` };
+  const { blocker, arithmetic } = report;
+  const remaining = (blocker?.until ?? 0) - reader.now;
+  const end = remaining > 0 ? ` Without new requests, that ends in ${formatDuration(remaining)}.` : '';
+  return {
+    state: 'ok',
+    sentence: blocker ? `${count}, and is not scaling down because ${blocker.message}.${end}` : `${count}.`,
+    facts:
+      arithmetic && !blocker?.message.includes(arithmetic)
+        ? [`The autoscaler's calculation for ${name}: ${arithmetic}.`]
+        : [],
+  };
+}
+
+/** The webhook rejects such annotations on a Service, unless it was bypassed. It accepts such labels. */
+export function misplacedSetting({ kind, metadata, spec }: Configuration): Finding | undefined {
+  const places = {
+    'metadata.annotations': metadata.annotations,
+    'metadata.labels': metadata.labels,
+    'spec.template.metadata.labels': spec.template.metadata?.labels,
+  };
+  for (const [place, values = {}] of Object.entries(places)) {
+    const settings = Object.entries(values).filter(([key]) => key.startsWith('autoscaling.knative.dev/'));
+    if (!settings[0]) continue;
+    const flag = { 'metadata.annotations': 'annotation-service' }[place] ?? 'label';
+    const moves = settings.map(
+      ([key, value]) => `--${flag} ${key}- --annotation-revision ${shellQuote(`${key}=${value}`)}`,
+    );
+    if (spec.template.metadata?.name) moves.push('--revision-name=""');
+    return finding(
+      `${code(settings[0][0])} is in ${place}, where it has no effect: the autoscaler reads only a Revision's annotations.`,
+      'Move it to spec.template.metadata.annotations.',
+      kind === 'Service'
+        ? `kn service update ${metadata.name}${namespaceFlag(metadata.namespace)} ${moves.join(' ')}`
+        : undefined,
+    );
+  }
+  return undefined;
+}

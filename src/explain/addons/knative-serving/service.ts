@@ -1,0 +1,100 @@
+// Diagnoses a Knative Service, its Configuration and Route, and a DomainMapping.
+
+import { conditionOf, isFailed, isObserved, isReady } from '../../../addons/knative-serving/api/conditions.ts';
+import { clusterDomain } from '../../../addons/knative-serving/api/names.ts';
+import { clusterDomainClaims, revisions } from '../../../addons/knative-serving/api/resources.ts';
+import type { Configuration, DomainMapping, KnativeService, Route } from '../../../addons/knative-serving/api/types.ts';
+import { type ClusterReader, find } from '../../cluster-reader.ts';
+import { code, type Explanation, formatList, namespaceFlag, shellQuote } from '../../explanation.ts';
+import { stuck } from '../common.ts';
+import { componentProblem } from './components.ts';
+import { findSibling, kindOf, notReady } from './objects.ts';
+import { citeRevision } from './revision.ts';
+import { misplacedSetting } from './scaling.ts';
+
+const split = ({ status }: Route) =>
+  formatList(
+    status?.traffic?.flatMap(({ percent, revisionName }) => (percent ? `${percent}% to ${revisionName}` : [])) ?? [],
+  );
+
+function withSplit(route: Route, why: Explanation): Explanation {
+  const shares = split(route);
+  return shares ? { ...why, facts: [`The traffic split in effect is ${shares}.`, ...(why.facts ?? [])] } : why;
+}
+
+function withMisplacedSetting(configuration: Configuration, why: Explanation): Explanation {
+  const found = misplacedSetting(configuration);
+  if (!found) return why;
+  if (why.state !== 'ok') return { ...why, facts: [`${found.text} ${found.fix.text}`, ...(why.facts ?? [])] };
+  return { state: 'ok', warning: true, sentence: found.text, fix: found.fix, facts: [why.sentence] };
+}
+
+/** Why a Revision that spec.traffic names cannot take traffic. */
+async function targetProblem(reader: ClusterReader, route: Route): Promise<Explanation | undefined> {
+  for (const [index, { revisionName }] of (route.spec.traffic ?? []).entries()) {
+    if (!revisionName) continue;
+    const revision = await findSibling(reader, revisions, route, revisionName);
+    if (revision && !isReady(revision)) return citeRevision(reader, revision);
+    if (!revision && isFailed(route))
+      return stuck(
+        `spec.traffic[${index}] names the Revision ${code(revisionName)}, which does not exist.`,
+        'Send that share to an existing Revision.',
+        `kn revision list${namespaceFlag(route.metadata.namespace)}`,
+      );
+  }
+  return undefined;
+}
+
+export async function explainRoute(reader: ClusterReader, route: Route): Promise<Explanation> {
+  if (!isReady(route)) return withSplit(route, (await targetProblem(reader, route)) ?? notReady(route));
+  const down = await componentProblem(reader, ['gateway']);
+  if (down) return down;
+  const { url = '', traffic = [] } = route.status ?? {};
+  const targets: Explanation[] = [];
+  for (const name of new Set(traffic.map(({ revisionName }) => revisionName))) {
+    const revision = await findSibling(reader, revisions, route, name);
+    if (revision) targets.push(await citeRevision(reader, revision));
+  }
+  const main =
+    targets.find(({ state }) => state === 'stuck') ?? targets.find(({ state }) => state !== 'ok') ?? targets[0];
+  const facts = targets.flatMap((each) => [...(each === main ? [] : [each.sentence]), ...(each.facts ?? [])]);
+  const ready = `It is ready at ${url}${url.endsWith(clusterDomain) ? ', for clients inside the cluster only' : ''}.`;
+  const sentence = [main?.state !== 'stuck' && ready, main?.sentence].filter(Boolean).join(' ');
+  return withSplit(route, { state: 'ok', ...main, sentence, facts });
+}
+
+/** Undefined unless the latest Revision accounts for the object's state. */
+async function latestRevision(reader: ClusterReader, owner: Configuration): Promise<Explanation | undefined> {
+  const revision = await findSibling(reader, revisions, owner, owner.status?.latestCreatedRevisionName);
+  return revision && isObserved(owner) && isReady(revision) === isReady(owner)
+    ? citeRevision(reader, revision)
+    : undefined;
+}
+
+export async function explainConfiguration(reader: ClusterReader, configuration: Configuration): Promise<Explanation> {
+  return withMisplacedSetting(configuration, (await latestRevision(reader, configuration)) ?? notReady(configuration));
+}
+
+export async function explainKnativeService(reader: ClusterReader, service: KnativeService): Promise<Explanation> {
+  const latest = !isReady(service) && (await latestRevision(reader, service));
+  return withMisplacedSetting(service, latest ? withSplit(service, latest) : await explainRoute(reader, service));
+}
+
+export async function explainDomainMapping(reader: ClusterReader, mapping: DomainMapping): Promise<Explanation> {
+  const {
+    metadata: { name, namespace },
+    spec: { ref },
+    status,
+  } = mapping;
+  if (isReady(mapping))
+    return { state: 'ok', sentence: `It maps ${status?.url} to the ${ref.kind} ${code(ref.name)}.` };
+  const unclaimed = conditionOf(mapping, 'DomainClaimed')?.status === 'False';
+  if (!unclaimed || (await find(reader, { kind: kindOf(clusterDomainClaims), name }))) return notReady(mapping);
+  const { group, version, kind } = clusterDomainClaims;
+  const claim = { apiVersion: `${group}/${version}`, kind, metadata: { name }, spec: { namespace } };
+  return stuck(
+    `No ClusterDomainClaim grants the domain ${code(name)} to the namespace ${namespace}.`,
+    'Create one, or set autocreate-cluster-domain-claims in config-network.',
+    `echo ${shellQuote(JSON.stringify(claim))} | kubectl apply -f -`,
+  );
+}

@@ -1,0 +1,17 @@
+// Appends to immutable byte arrays in amortized linear time, by sharing a buffer with spare room at its end.
+
+const usedBytes = new WeakMap<ArrayBufferLike, number>();
+
+export function append(head: Uint8Array, tail: Uint8Array): Uint8Array {
+  const length = head.length + tail.length;
+  const fits = usedBytes.get(head.buffer) === head.length && length <= head.buffer.byteLength;
+  const result = new Uint8Array(fits ? head.buffer : new ArrayBuffer(length + (head.length >> 1)), 0, length);
+  if (!fits) result.set(head);
+  result.set(tail, head.length);
+  usedBytes.set(result.buffer, length);
+  return result;
+}
+
+/** The length of `before` if `after` extends it in place, otherwise 0. */
+export const sharedLength = (before: Uint8Array | undefined, after: Uint8Array): number =>
+  before?.buffer === after.buffer && before.length <= after.length ? before.length : 0;

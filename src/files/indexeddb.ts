@@ -1,0 +1,47 @@
+// File trees stored in IndexedDB, one per database.
+
+import { deleteDB } from 'idb';
+import { FileTree } from './file-tree.ts';
+import { Database } from './store/database.ts';
+import { journalKeys, keepJournal, replayJournals } from './store/journal.ts';
+import { StoredVolume } from './store/stored-volume.ts';
+import type { VolumeOptions } from './volume.ts';
+
+/** Loads a tree, or creates an empty one. Several tabs may have it open. `close` still stores earlier changes. */
+export async function openFileTree(name: string, options: VolumeOptions = {}): Promise<FileTree & { close(): void }> {
+  const database = new Database(name);
+  const volume = new StoredVolume(database, options);
+  const channel = new BroadcastChannel(`files ${name}`);
+  channel.onmessage = () => void volume.flush();
+  volume.onCommit = () => database.closed.aborted || channel.postMessage(null);
+  database.closed.addEventListener('abort', () => channel.close());
+  try {
+    await volume.load();
+    await replayJournals(name, volume);
+  } catch (error) {
+    database.close();
+    throw error;
+  }
+  keepJournal(name, volume, database.closed);
+  return Object.assign(new FileTree(volume), { close: () => volume.close() });
+}
+
+/** Where the tree is still open, `sync` then fails with EIO. */
+export async function deleteFileTree(name: string): Promise<void> {
+  await deleteDB(name);
+  for (const key of journalKeys(name)) localStorage.removeItem(key);
+}
+
+/** The bytes of the files and the trash, without loading their contents. */
+export async function sizeOfFileTree(name: string): Promise<number> {
+  if (!(await indexedDB.databases()).some((each) => each.name === name)) return 0;
+  const database = new Database(name);
+  try {
+    const records = await database.transact((transaction) =>
+      Promise.all([transaction.objectStore('entries').getAll(), transaction.objectStore('trash').getAll()]),
+    );
+    return records.flat().reduce((sum, { size }) => sum + size, 0);
+  } finally {
+    database.close();
+  }
+}

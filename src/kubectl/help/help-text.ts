@@ -1,0 +1,62 @@
+// The output of --help and of `kubectl options`. Loaded on first use.
+
+import { type FlagSpec, flagHelp } from '../../command/flags.ts';
+import { nameOfCommand } from '../../command/tree.ts';
+import type { Command, CommandEntry } from '../cli/command.ts';
+import { globalFlags, ignoredGlobalFlags } from '../kube.ts';
+import { examples } from './examples.ts';
+
+const flagsHelp = (flags: FlagSpec[], ignored: Record<string, string> = {}): string =>
+  flags
+    .filter((spec) => !spec.deprecated)
+    .sort((a, b) => (a.name < b.name ? -1 : 1))
+    .map((spec) =>
+      flagHelp(ignored[spec.name] ? { ...spec, usage: `${spec.usage} Ignored: ${ignored[spec.name]}.` } : spec),
+    )
+    .join('\n');
+
+export const optionsHelp = (): string =>
+  `The following options can be passed to any command:\n\n${flagsHelp(globalFlags, ignoredGlobalFlags)}`;
+
+export function rootHelp(groups: string[], registry: CommandEntry[]): string {
+  const width = (entries: { name: string }[]) => Math.max(...entries.map((each) => each.name.length), 13) + 3;
+  const sections = groups.map((group) => {
+    const entries = registry.filter((each) => each.group === group);
+    return `${group}\n${entries.map((each) => `  ${each.name.padEnd(width(entries))}${each.short}`).join('\n')}`;
+  });
+  return `kubectl controls the Kubernetes cluster manager.
+
+ Find more information at: https://kubernetes.io/docs/reference/kubectl/
+
+${sections.join('\n\n')}
+
+Usage:
+  kubectl [flags] [options]
+
+Use "kubectl <command> --help" for more information about a given command.
+Use "kubectl options" for a list of global command-line options (applies to all commands).
+`;
+}
+
+/** The help of one command. */
+export function helpText(command: Command, path: string): string {
+  const parts = [command.long ?? `${command.short}.`];
+  if (command.aliases?.length) parts.push(`Aliases:\n${[nameOfCommand(command), ...command.aliases].join(', ')}`);
+  const uses = Object.entries(examples[path.replace('kubectl ', '')] ?? {}).map(
+    ([purpose, line]) => `  # ${purpose}\n  ${line}`,
+  );
+  if (uses.length > 0) parts.push(`Examples:\n${uses.join('\n\n')}`);
+  if (command.commands) {
+    const width = Math.max(11, ...command.commands.map((each) => nameOfCommand(each).length)) + 3;
+    const lines = command.commands.map((each) => `  ${nameOfCommand(each).padEnd(width)}${each.short}`);
+    parts.push(`Available Commands:\n${lines.join('\n')}`);
+  }
+  if (command.flags?.length) parts.push(`Options:\n${flagsHelp(command.flags, command.ignoredFlags).trimEnd()}`);
+  const parent = path.split(' ').slice(0, -1).join(' ');
+  parts.push(
+    // a group of commands that says nothing of its arguments takes flags
+    `Usage:\n  ${`${parent} ${command.use}`.trim()}${command.run || command.use.includes(' ') ? '' : ' [flags]'}${command.use.includes('[options]') ? '' : ' [options]'}`,
+  );
+  const more = command.commands ? `Use "${path} <command> --help" for more information about a given command.\n` : '';
+  return `${parts.join('\n\n')}\n\n${more}Use "kubectl options" for a list of global command-line options (applies to all commands).\n`;
+}

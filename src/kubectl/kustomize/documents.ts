@@ -1,0 +1,90 @@
+// kustomize reads its configuration with go-yaml v2, and resources with v3, in which `yes` and `off` are strings.
+
+import { type Document, isMap, isScalar, visit } from 'yaml';
+import { parseAllDocuments } from '../../api/serializer/yaml-parser.ts';
+import { goYamlOptions, jsonOfDocument } from '../../api/serializer/yaml-text.ts';
+import { messageOf } from '../../lib/errors.ts';
+import { isObject } from '../../lib/is-object.ts';
+import { pasteHints } from '../advice/characters.ts';
+import type { KubeObject } from '../object.ts';
+import { yamlMessage } from '../resource/documents.ts';
+import { recordStyles } from './styles.ts';
+
+type Warn = (message: string) => void;
+
+function readEach(text: string, source: string, uniqueKeys: boolean, read: (document: Document) => unknown): unknown[] {
+  try {
+    return parseAllDocuments(text, { ...goYamlOptions, uniqueKeys })
+      .map((document) => {
+        if (document.errors[0]) throw new Error(yamlMessage(document.errors[0], text));
+        return read(document);
+      })
+      .filter((value) => value !== null);
+  } catch (error) {
+    throw new Error(`MalformedYAMLError: ${messageOf(error)} in File: ${source}${pasteHints(text)}`);
+  }
+}
+
+/** The first document. A numeric `newTag` that loses no digit is accepted with a warning. */
+export const readConfig = (text: string, source: string, warn: Warn): unknown =>
+  readEach(text, source, false, (document) => {
+    visit(document, {
+      Pair(_, { key, value }) {
+        if (String(key) !== 'newTag' || !isScalar(value) || typeof value.value !== 'number') return;
+        if (String(value.value) !== value.source) return;
+        warn(`real kustomize refuses a number as a tag. Write newTag: "${value.source}"`);
+        value.value = value.source;
+      },
+    });
+    return jsonOfDocument(document);
+  })[0];
+
+/** Annotations are read as text, except for the null with which a patch deletes one. */
+export const readValues = (text: string, source: string, { isPatch = false } = {}): unknown[] =>
+  readEach(text, source, true, (document) => {
+    visit(document, {
+      Scalar(_, node) {
+        const { type, tag, value, source = '' } = node;
+        if (type !== 'PLAIN' || tag) return;
+        if (typeof value === 'boolean' && !/^(true|false)$/i.test(source)) node.value = source;
+        else if (/^\d{4}-\d\d-\d\d$/.test(source) && !Number.isNaN(Date.parse(source)))
+          node.value = `${source}T00:00:00Z`;
+      },
+    });
+    const annotations = document.getIn(['metadata', 'annotations']);
+    if (isMap(annotations))
+      for (const { value } of annotations.items)
+        if (isScalar(value) && !(isPatch && value.value === null)) value.value = value.source;
+    const json = jsonOfDocument(document, { ownKeysWin: true });
+    recordStyles(document, json);
+    return json;
+  });
+
+/** The text of a number or boolean in `text`, such as "1.20" for 1.2. */
+export function spellingIn(text: string, value: unknown): string {
+  const found = new Set<string | undefined>();
+  for (const document of parseAllDocuments(text, goYamlOptions))
+    visit(document, {
+      Scalar: (role, node) => void (role !== 'key' && node.value === value && found.add(node.source)),
+    });
+  const [first = String(value), second] = [...found].filter((source) => !/^[yno]/i.test(source ?? ''));
+  if (second) throw new Error(`${first} or ${second} replaces a string: put it in quotes`);
+  return first;
+}
+
+/** The items of a List, or else the value itself. */
+export const flattenList = (value: unknown): unknown[] =>
+  isObject(value) && String(value['kind']).endsWith('List') && 'items' in value
+    ? [value['items'] ?? []].flat().flatMap(flattenList)
+    : [value];
+
+export const readResources = (text: string, source: string): KubeObject[] =>
+  readValues(text, source)
+    .flatMap(flattenList)
+    .flatMap((value) => {
+      if (isObject(value) && Object.keys(value).length === 0) return [];
+      const object = value as KubeObject;
+      if (typeof object?.kind !== 'string') throw new Error('missing kind in object');
+      if (!object.metadata?.name) throw new Error(`missing metadata.name in object of kind ${object.kind}`);
+      return [object];
+    });

@@ -1,0 +1,58 @@
+// The order of a build's output, and `sortOptions`.
+
+import type { KubeObject } from '../object.ts';
+import { idOf } from './item.ts';
+import type { Kustomization } from './schema.ts';
+
+const early = [
+  'Namespace',
+  'ResourceQuota',
+  'StorageClass',
+  'CustomResourceDefinition',
+  'ServiceAccount',
+  'PodSecurityPolicy',
+  'Role',
+  'ClusterRole',
+  'RoleBinding',
+  'ClusterRoleBinding',
+  'ConfigMap',
+  'Secret',
+  'Endpoints',
+  'Service',
+  'LimitRange',
+  'PriorityClass',
+  'PersistentVolume',
+  'PersistentVolumeClaim',
+  'Deployment',
+  'StatefulSet',
+  'CronJob',
+  'PodDisruptionBudget',
+];
+const late = ['MutatingWebhookConfiguration', 'ValidatingWebhookConfiguration'];
+
+/** An empty group or namespace sorts last. */
+function sortKey(object: KubeObject): string {
+  const { group, version, kind, namespace, name } = idOf(object);
+  return `${group || '~G'}_${version || '~V'}_${kind}\0${namespace || '~X'}|${name}`;
+}
+
+export function sortObjects(
+  objects: KubeObject[],
+  { order, legacySortOptions }: Kustomization['sortOptions'] & {},
+): KubeObject[] {
+  if (order !== 'fifo' && order !== 'legacy')
+    throw new Error("the field 'sortOptions.order' must be one of [fifo, legacy]");
+  if (order === 'fifo' && legacySortOptions)
+    throw new Error(
+      "the field 'sortOptions.legacySortOptions' is set but the selected sort order is 'fifo', not 'legacy'",
+    );
+  if (order === 'fifo') return objects;
+  const { orderFirst = [], orderLast = [] } = legacySortOptions ?? { orderFirst: early, orderLast: late };
+  const rank = ({ kind }: KubeObject) =>
+    orderFirst.includes(kind) ? orderFirst.indexOf(kind) - orderFirst.length : orderLast.indexOf(kind) + 1;
+  // The core Namespace precedes custom kinds of that name.
+  const isCore = ({ apiVersion, kind }: KubeObject) => Number(kind === 'Namespace' && apiVersion === 'v1');
+  return objects.toSorted(
+    (a, b) => rank(a) - rank(b) || (a.kind === b.kind && isCore(b) - isCore(a)) || (sortKey(a) < sortKey(b) ? -1 : 1),
+  );
+}

@@ -1,0 +1,34 @@
+// How the fields of a mapping were written in YAML, which affects the result of a strategic merge patch.
+
+import { type Document, isAlias, isMap, isScalar, isSeq } from 'yaml';
+import { isObject } from '../../lib/is-object.ts';
+
+/** `empty` is a key without a value, as opposed to an explicit null. */
+type Style = 'plain' | 'quoted' | 'empty';
+
+const styles = new WeakMap<object, Map<string, Style>>();
+
+export const styleOf = (mapping: object, key: string): Style | undefined => styles.get(mapping)?.get(key);
+
+/** `value` is the JSON value of `written`. */
+export function recordStyles(document: Document, value: unknown, written: unknown = document.contents): void {
+  const resolve = (node: unknown) => (isAlias(node) ? node.resolve(document) : node);
+  const node = resolve(written);
+  if (isSeq(node) && Array.isArray(value))
+    for (const [index, item] of node.items.entries()) recordStyles(document, value[index], item);
+  if (!isMap(node) || !isObject(value)) return;
+  const own = new Map<string, Style>();
+  styles.set(value, own);
+  for (const pair of node.items) {
+    const [key, child] = [String(pair.key), resolve(pair.value)];
+    if (!child) own.set(key, 'empty');
+    else if (!isScalar(child)) recordStyles(document, value[key], child);
+    else own.set(key, child.type !== 'PLAIN' ? 'quoted' : child.source ? 'plain' : 'empty');
+  }
+}
+
+/** A field keeps its original style, and a new field has that of the patch. */
+export function inheritStyles<T extends object>(merged: T, original: object, patch: object): T {
+  styles.set(merged, new Map([patch, original].flatMap((each) => [...(styles.get(each) ?? [])])));
+  return merged;
+}

@@ -1,0 +1,18 @@
+import { toYaml } from '../../lib/encoding/yaml.ts';
+import { asJson, at, clone, type KubeObject, put } from '../object.ts';
+
+/** One side of a diff. A Secret's values are masked, and marked where they differ from those of the other side. */
+export function diffSide(
+  side: 'before' | 'after',
+  object: KubeObject | undefined,
+  other: KubeObject | undefined,
+  show = { managedFields: false, secrets: false },
+): string {
+  if (!object) return '';
+  const copy = clone(object);
+  if (!show.managedFields) delete copy.metadata.managedFields;
+  if (!show.secrets && copy.kind === 'Secret')
+    for (const [key, value] of Object.entries(copy['data'] ?? {}))
+      put(copy, ['data', key], (at(other, 'data', key) ?? value) === value ? '***' : `*** (${side})`);
+  return toYaml(asJson(copy));
+}

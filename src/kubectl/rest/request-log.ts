@@ -1,0 +1,74 @@
+// The request log of -v=6 and above. Upstream: client-go's debugging round tripper.
+
+import { klog } from '../../api/util/klog.ts';
+import { statusText } from '../../lib/http/status-text.ts';
+import type { KubectlIo } from '../io.ts';
+
+type Fields = Record<string, string | number>;
+
+const bodyLimits: Record<number, number> = { 8: 1024, 9: 10_240 };
+
+function formatValue(value: string | number): string {
+  if (typeof value === 'number' || !value.includes('\n')) return JSON.stringify(value);
+  return `<\n\t${value.replace(/\n$/, '').replaceAll('\n', '\n\t')}\n >`;
+}
+
+const headerLines = (headers: Iterable<[string, string]>): string[] =>
+  [...headers]
+    .map(([key, value]) => {
+      const name = key.replace(/\b[a-z]/g, (letter) => letter.toUpperCase());
+      return `${name}: ${name === 'Authorization' ? `${value.split(' ')[0]} <masked>` : value}`;
+    })
+    .sort();
+
+export function loggingTransport(io: KubectlIo, server: string, verbosity: number): Pick<KubectlIo, 'fetch'> {
+  const now = () => io.clock.timerNow?.() ?? io.clock.now();
+  const log = (source: string, message: string, fields: Fields) => {
+    const pairs = Object.entries(fields).map(([key, value]) => `${key}=${formatValue(value)}`);
+    io.stderr(klog(io.clock, 'I', source, `"${message}" ${pairs.join(' ')}\n`));
+  };
+  const logBody = (message: string, text: string) => {
+    const excess = text.length - (bodyLimits[verbosity] ?? text.length);
+    log('helper.go:113', message, {
+      body: excess > 0 ? `${text.slice(0, -excess)} [truncated ${excess} chars]` : text,
+    });
+  };
+  return {
+    async fetch(path, init = {}) {
+      const target = { verb: init.method ?? 'GET', url: server + path };
+      const headers = headerLines(Object.entries(init.headers ?? {}));
+      if (verbosity >= 8 && !(init.body instanceof ReadableStream))
+        logBody('Request Body', await new Response(init.body).text());
+      const options = headers.map((line) => `-H ${JSON.stringify(line)}`).join(' ');
+      const curlCommand = `curl -v -X${target.verb}  ${options} '${target.url}'\n`;
+      if (verbosity >= 7)
+        log(
+          'round_trippers.go:527',
+          'Request',
+          verbosity >= 9 ? { curlCommand } : { ...target, headers: `${headers.join('\n')}\n` },
+        );
+      const start = now();
+      let response: Response | undefined;
+      try {
+        response = await io.fetch(path, init);
+      } finally {
+        log('round_trippers.go:632', 'Response', {
+          ...((verbosity === 6 || verbosity >= 9) && target),
+          status: response ? `${response.status} ${statusText(response.status)}` : '',
+          ...(verbosity >= 8 && {
+            headers: headerLines(response?.headers ?? [])
+              .map((line) => `${line}\n`)
+              .join(''),
+          }),
+          milliseconds: Math.round(now() - start),
+        });
+      }
+      // Reading a stream here would withhold it from the command until it ends.
+      const isStream =
+        response.ok &&
+        /[?&]watch=|\/v\w+\/watch\/|\/(pods|services|nodes)\/[^/]+\/(log|exec|attach|portforward|proxy)\b/.test(path);
+      if (verbosity >= 8 && !isStream) logBody('Response Body', await response.clone().text());
+      return response;
+    },
+  };
+}

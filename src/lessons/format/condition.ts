@@ -1,0 +1,197 @@
+// Parses the `- check:` conditions of docs/lessons.md. A condition is data: it only reads.
+
+import { pathSteps } from '../../kubectl/advice/locate.ts';
+
+/** Stands for the text in the task's answer field. */
+export const answerVariable = '$answer';
+
+const operators = ['!=', '<=', '>=', '=', '<', '>', '~'] as const;
+type Operator = (typeof operators)[number];
+
+export interface Comparison {
+  operator: Operator;
+  value: string;
+}
+
+export interface FieldTest {
+  path: string;
+  steps: (string | number)[];
+  /** Absent: the field is set. */
+  is?: Comparison;
+}
+
+export interface ObjectCondition {
+  type: 'object';
+  /** As kubectl takes it: "Deployment", "deploy", "deployments.apps". */
+  kind: string;
+  /** Absent: any name. */
+  name?: string;
+  labels: Record<string, string>;
+  namespace: string;
+  count: { number: number; orMore: boolean };
+  field?: FieldTest;
+}
+
+export interface UrlCondition {
+  type: 'url';
+  url: string;
+  service: string;
+  port: string;
+  namespace: string;
+  /** With its query, without the slash before it. */
+  path: string;
+  is: Comparison;
+}
+
+export interface StepCondition {
+  type: 'step';
+  gate: Gate;
+  kind: string;
+  /** May end in *. */
+  name: string;
+  by: string;
+  /** Must occur in the event's `will`. */
+  words: string;
+}
+
+export interface FileCondition {
+  type: 'file';
+  node: string;
+  path: string;
+  negated: boolean;
+  is: Comparison | undefined;
+}
+
+interface AnswerCondition {
+  type: 'answer';
+  is: Comparison;
+}
+
+export type Condition = (ObjectCondition | UrlCondition | StepCondition | FileCondition | AnswerCondition) & {
+  /** As it is written. */
+  text: string;
+  /** The author's failure message. */
+  otherwise: string;
+};
+
+/** The types of trace event. */
+const gates = [
+  'request',
+  'committed',
+  'raft',
+  'watch event',
+  'dequeue',
+  'reconcile',
+  'schedule',
+  'bind',
+  'sync pod',
+  'runtime',
+  'container',
+  'probe',
+  'sync proxy',
+  'leader',
+  'process',
+] as const;
+type Gate = (typeof gates)[number];
+
+const unquoted = (text: string) => {
+  const [, double, single] = /^"(.*)"$|^'(.*)'$/.exec(text) ?? [];
+  return double ?? single ?? text;
+};
+
+/** Splits "spec.replicas >= 3" at its first operator outside brackets. */
+function compare(text: string): { left: string; is?: Comparison } {
+  const match = /^((?:\[[^\]]*\]|[^[\s=!<>~])*)\s*(?:(!=|<=|>=|=|<|>|~)\s*(.*))?$/s.exec(text.trim());
+  if (!match)
+    throw new Error(`"${text}" is not a comparison: write FIELD = VALUE; operators are ${operators.join(' ')}`);
+  const [, left = '', operator, value = ''] = match;
+  if (!operator) return { left };
+  if (value === '') throw new Error(`expected a value after ${operator}`);
+  return { left, is: { operator: operator as Operator, value: unquoted(value.trim()) } };
+}
+
+function readUrl(text: string): UrlCondition {
+  const [url = '', ...rest] = text.split(/\s+/);
+  const match = /^http:\/\/([a-z0-9-]+)(?:\.([a-z0-9-]+)(?:\.svc(?:\.cluster\.local)?)?)?(?::(\d+))?(?:\/(\S*))?$/.exec(
+    url,
+  );
+  if (!match) throw new Error(`${url} is not a Service URL: write http://SERVICE/ or http://SERVICE.NAMESPACE:PORT/`);
+  const [, service = '', namespace = 'default', port = '80', path = ''] = match;
+  if (!new URL(`http://service/in/${path}`).pathname.startsWith('/in/'))
+    throw new Error(`${url} has a path outside its Service`);
+  const { left, is } = compare(rest.join(' '));
+  if (left) throw new Error(`expected "= STATUS" or "~ TEXT" after the URL, not "${left}"`);
+  if (is && is.operator !== '=' && is.operator !== '~') throw new Error('a URL supports only = and ~');
+  return { type: 'url', url, service, port, namespace, path, is: is ?? { operator: '=', value: '200' } };
+}
+
+function readStep(text: string): StepCondition {
+  const gate = [...gates].sort((a, b) => b.length - a.length).find((each) => `${text} `.startsWith(`${each} `));
+  if (!gate) throw new Error(`"happened" must be followed by one of: ${gates.join(', ')}`);
+  const match = /^\s*(?:([A-Za-z][\w.-]*)(?:\/([\w.*-]+))?)??(?:\s*\bby ([\w-]+))?(?:\s*~\s*(.+))?$/.exec(
+    text.slice(gate.length),
+  );
+  if (!match) throw new Error('expected: happened TYPE [KIND[/NAME]] [by COMPONENT] [~ TEXT]');
+  const [, kind = '', name = '', by = '', words = ''] = match;
+  return { type: 'step', gate, kind, name, by, words: unquoted(words) };
+}
+
+function readObject(text: string): ObjectCondition {
+  const match =
+    /^(?:(no|\d+)(\+?)\s+)?([A-Za-z][\w.-]*)(?:\/([a-z0-9][\w.:-]*|\$answer)|\[([^\]]*)\])?(?:\s+in\s+([a-z0-9-]+))?(?:\s+(.+))?$/s.exec(
+      text,
+    );
+  if (!match)
+    throw new Error('a check begins with KIND/NAME, KIND[LABEL=VALUE], http://SERVICE/, $answer or "happened"');
+  const [, amount, plus, kind = '', name, selector = '', namespace = 'default', rest] = match;
+  const labels: Record<string, string> = {};
+  for (const pair of selector.split(',').filter((each) => each.trim())) {
+    const [key = '', value] = pair.split('=').map((each) => each.trim());
+    if (!key || value === undefined)
+      throw new Error(`"${pair.trim()}" is not a label selector: write KIND[LABEL=VALUE]`);
+    labels[key] = value;
+  }
+  const number = amount === 'no' ? 0 : Number(amount ?? 1);
+  if (name && number > 1) throw new Error(`there can be only one ${kind}/${name}`);
+  const condition: ObjectCondition = {
+    type: 'object',
+    kind,
+    labels,
+    namespace,
+    count: { number, orMore: amount === undefined || plus === '+' },
+  };
+  if (name) condition.name = name;
+  if (rest) {
+    const { left, is } = compare(rest);
+    const steps = pathSteps(left);
+    if (steps.length === 0) throw new Error(`"${rest}" is not a field path`);
+    condition.field = { path: left, steps, ...(is && { is }) };
+  }
+  return condition;
+}
+
+function readAnswer(text: string): AnswerCondition {
+  const { left, is } = compare(text);
+  if (left !== answerVariable || !is) throw new Error(`expected a comparison such as ${answerVariable} = VALUE`);
+  return { type: 'answer', is };
+}
+
+function readFile(text: string): FileCondition | undefined {
+  const [, no, node, rest = ''] = /^(no\s+)?([a-z0-9.-]+):(\/[^/].*)$/s.exec(text) ?? [];
+  if (!node) return undefined;
+  const { left, is } = compare(rest);
+  return { type: 'file', node, path: left.replace(/\/$/, ''), negated: no !== undefined, is };
+}
+
+function read(text: string) {
+  if (text.startsWith('happened ')) return readStep(text.slice('happened '.length).trim());
+  if (text.startsWith(answerVariable)) return readAnswer(text);
+  return /^https?:/.test(text) ? readUrl(text) : (readFile(text) ?? readObject(text));
+}
+
+/** Parses the text after "check:". Throws if it is invalid. */
+export function parseCondition(line: string): Condition {
+  const separator = line.lastIndexOf(' | ');
+  const text = (separator < 0 ? line : line.slice(0, separator)).trim();
+  return { ...read(text), text, otherwise: separator < 0 ? '' : line.slice(separator + 3).trim() };
+}

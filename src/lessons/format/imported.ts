@@ -1,0 +1,115 @@
+// Parses imported lessons. Each folder with a lesson.md is one lesson, and an invalid one does not affect the others.
+// Their IDs start with "~", so they cannot shadow a bundled lesson. Their checks are conditions: none of their code runs.
+// A folder with an index.json is a Killercoda scenario, whose scripts run only after consent (cluster-plan.ts).
+
+import { messageOf } from '../../lib/errors.ts';
+import { indexFiles, rootOf } from '../killercoda/index-file.ts';
+import { readScenario } from '../killercoda/read.ts';
+import { actionsByStep, parseActions } from './actions.ts';
+import { readFolder } from './folder.ts';
+import type { Lesson, LessonFile } from './format.ts';
+import { imagePath, isSvg } from './images.ts';
+import { LessonError } from './lesson-error.ts';
+import { referencesOf } from './references.ts';
+import { warningsOf } from './warnings.ts';
+
+/** File contents by path ("probes/start/web.yaml"). */
+export type Texts = Readonly<Record<string, string>>;
+
+interface ImportResult {
+  lessons: Lesson[];
+  /** Errors and warnings, as "folder/file:line: problem". */
+  errors: string[];
+}
+
+/** The files that make up a lesson, apart from its diagrams. */
+const ownFile = /^(lesson\.md|checks\.ts|files\/.+|(start|solution|ways|wrong)\/[^/]+)$/;
+
+/** Groups lesson files by folder: "course/probes/", or "" for the root. */
+export function lessonFiles(paths: readonly string[]): Map<string, string[]> {
+  const roots = paths
+    .filter((path) => /(^|\/)lesson\.md$/.test(path))
+    .map((path) => path.slice(0, -'lesson.md'.length));
+  return new Map(
+    roots
+      .sort()
+      .map((root) => [root, paths.filter((path) => path.startsWith(root) && ownFile.test(path.slice(root.length)))]),
+  );
+}
+
+/** The paths of the SVG files that the lessons display. */
+export function diagramFiles(texts: Texts): string[] {
+  const paths = [...lessonFiles(Object.keys(texts)).keys()].flatMap((root) =>
+    referencesOf(texts[`${root}lesson.md`] ?? '').flatMap(({ type, href }) => {
+      const path = imagePath(href);
+      return type === 'image' && path && isSvg(path) ? [root + path] : [];
+    }),
+  );
+  return [...new Set(paths)];
+}
+
+/** Errors that affect a lesson in the page, which does not use ways/ and wrong/. */
+function errorsOf(lesson: Lesson, hasCode: boolean): LessonError[] {
+  const errors: LessonError[] = [];
+  for (const { id, conditions, line } of lesson.steps.flatMap(({ tasks }) => tasks))
+    if (conditions.length === 0)
+      errors.push(new LessonError('lesson.md', line, `${id} has no check: write "- check: ..." below it`));
+  if (hasCode)
+    errors.push(new LessonError('checks.ts', 1, 'ignored: imported lessons must use "- check:" in lesson.md'));
+  const collectError = (read: () => unknown) => {
+    try {
+      read();
+    } catch (error) {
+      if (!(error instanceof LessonError)) throw error;
+      errors.push(error);
+    }
+  };
+  const scripts = (files: readonly LessonFile[], folder: string) =>
+    files.filter(({ name }) => name.endsWith('.txt')).map((file) => ({ ...file, name: `${folder}/${file.name}` }));
+  for (const file of scripts(lesson.solution, 'solution'))
+    collectError(() => actionsByStep(lesson, parseActions(file)));
+  for (const file of scripts(lesson.start, 'start')) collectError(() => parseActions(file));
+  return errors;
+}
+
+const idOf = (folder: string) => `~${folder.replace(/[^\w.-]+/g, '-') || 'lesson'}`;
+
+function addScenario({ lessons, errors }: ImportResult, root: string, texts: Texts): void {
+  // the courses of one repository often have folders of the same name
+  const base = idOf(root.split('/').at(-2) ?? '');
+  let id = base;
+  for (let number = 2; lessons.some((lesson) => lesson.id === id); number++) id = `${base}-${number}`;
+  try {
+    const { lesson, warnings = [] } = readScenario(id, root, texts) ?? {};
+    if (lesson) lessons.push(lesson);
+    errors.push(...warnings.map(({ message }) => root + message));
+  } catch (error) {
+    errors.push(root + messageOf(error));
+  }
+}
+
+export function readImported(texts: Texts): ImportResult {
+  const result: ImportResult = { lessons: [], errors: [] };
+  const found = lessonFiles(Object.keys(texts));
+  for (const [root, paths] of found) {
+    const diagrams = Object.keys(texts).filter((path) => path.startsWith(root) && isSvg(path));
+    const files = new Map([...paths, ...diagrams].map((path) => [path.slice(root.length), texts[path] ?? '']));
+    const folder = root.split('/').at(-2) ?? '';
+    const id = idOf(folder);
+    const report = (error: unknown) => result.errors.push(`${root}${messageOf(error)}`);
+    if (result.lessons.some((lesson) => lesson.id === id)) {
+      report(new LessonError('lesson.md', 1, `another lesson folder is also named ${folder}`));
+      continue;
+    }
+    try {
+      const lesson = readFolder(id, files);
+      result.lessons.push(lesson);
+      for (const error of [...warningsOf(files), ...errorsOf(lesson, files.has('checks.ts'))]) report(error);
+    } catch (error) {
+      report(error);
+    }
+  }
+  for (const root of indexFiles(Object.keys(texts)).map(rootOf)) if (!found.has(root)) addScenario(result, root, texts);
+  if (result.lessons.length + result.errors.length === 0) result.errors.push('No lesson.md was found.');
+  return { ...result, errors: [...new Set(result.errors)] };
+}

@@ -1,0 +1,37 @@
+// Finds the links and images in Markdown.
+
+import { type MarkedToken, marked } from 'marked';
+import { plainLines } from '../../lib/encoding/text.ts';
+import { sourceLines } from './source-lines.ts';
+
+export interface Reference {
+  type: 'link' | 'image';
+  href: string;
+  text: string;
+  line: number;
+}
+
+const attribute = (tag: string, name: string) =>
+  new RegExp(`\\s${name}=(?:"([^"]*)"|'([^']*)'|([^\\s>]+))`, 'i').exec(tag)?.slice(1).join('') ?? '';
+
+export function referencesOf(markdown: string): Reference[] {
+  const source = sourceLines(plainLines(markdown), 1)
+    .map(({ text, literal }) => (literal === 'code' ? '' : text))
+    .join('\n');
+  const references: Reference[] = [];
+  let offset = 0;
+  /** Tokens are visited in source order, so each search continues after the previous match. */
+  const locate = (raw: string) => {
+    offset = Math.max(offset, source.indexOf(raw.trim().split('\n')[0] ?? '', offset) + 1);
+    return source.slice(0, offset).split('\n').length;
+  };
+  marked.walkTokens(marked.lexer(source), (each) => {
+    const token = each as MarkedToken;
+    if (token.type === 'link' || token.type === 'image')
+      references.push({ type: token.type, href: token.href, text: token.text, line: locate(token.raw) });
+    else if (token.type === 'html')
+      for (const [tag] of token.raw.replace(/<!--.*?-->/gs, '').matchAll(/<img\s[^>]*>/gi))
+        references.push({ type: 'image', href: attribute(tag, 'src'), text: attribute(tag, 'alt'), line: locate(tag) });
+  });
+  return references;
+}

@@ -1,0 +1,153 @@
+// Parses one step of lesson.md into text, questions, tasks and presenter notes. The syntax is in docs/lessons.md.
+// Stored answers are keyed by a question's index in `blocks`, so the way that text splits into blocks must not change.
+
+import { messageOf } from '../../lib/errors.ts';
+import { type Condition, parseCondition } from './condition.ts';
+import { LessonError } from './lesson-error.ts';
+import { type SourceLine, withoutComment } from './source-lines.ts';
+
+interface Task {
+  id: string;
+  /** Inline Markdown. */
+  title: string;
+  line: number;
+  conditions: Condition[];
+  /** Inline Markdown. */
+  hints: string[];
+  /** The label of the task's answer field, if it has one. */
+  answerLabel?: string;
+}
+
+export interface Question {
+  kind: 'predict' | 'quiz';
+  ask: string;
+  choices: { text: string; right: boolean }[];
+  /** The explanation, in Markdown. */
+  answer: string;
+}
+
+type Block = { text: string } | { question: Question };
+
+export interface Step {
+  title: string;
+  line: number;
+  /** Markdown and questions, in order; without the tasks. */
+  blocks: Block[];
+  tasks: Task[];
+  /** Markdown. */
+  notes: string;
+  /** In a scenario, the imported files of its pictures, by `pictureName`. */
+  pictures?: { name: string; text: string }[];
+}
+
+/** A step's heading and the lines below it. */
+export interface Section {
+  title: string;
+  line: number;
+  lines: SourceLine[];
+}
+
+const taskItem = /^\[[\sxX]\]\s+`([a-z0-9-]+)`\s+(.+)$/;
+const choiceItem = /^\(([\sxX])\)\s+(.+)$/;
+const quoteMarker = /^ {0,3}> ?/;
+
+export const isTask = (item: string): boolean => taskItem.test(item);
+
+const isIndented = ({ text }: SourceLine) => /^\s+\S/.test(text);
+
+/** Reads an indented "- check:", "- hint:" or "- answer:" item. */
+export function fieldOf(line: SourceLine, item = line.item ?? ''): { name: string; value: string } | undefined {
+  const [, name, value] = /^(check|hint|answer):\s+(\S.*)$/i.exec(item) ?? [];
+  return name && value && isIndented(line) ? { name: name.toLowerCase(), value } : undefined;
+}
+
+function readCondition(text: string, line: number): Condition {
+  try {
+    return parseCondition(text.replaceAll('\u00a0', ' '));
+  } catch (error) {
+    throw new LessonError('lesson.md', line, messageOf(error));
+  }
+}
+
+/** Joins a list item with its indented continuation lines. `end` is the index of the next line. */
+function readItem(lines: readonly SourceLine[], start: number): { item: string; end: number } {
+  const continues = (line?: SourceLine) => line && isIndented(line) && !line.item && !line.literal;
+  let item = withoutComment(lines[start]?.item ?? '');
+  let end = start + 1;
+  while (item && continues(lines[end])) item += ` ${withoutComment(lines[end++]?.text ?? '')}`;
+  return { item, end };
+}
+
+/** Reads what follows a question's heading. Choices are inline, so code blocks in them are returned separately. */
+function readChoices(lines: readonly SourceLine[]) {
+  const choices: Question['choices'] = [];
+  const answer: string[] = [];
+  const code: string[] = [];
+  const choiceFollows = (index: number) =>
+    choiceItem.test(lines.slice(index).find(({ text, literal }) => text.trim() && literal !== 'comment')?.item ?? '');
+  let length = 0;
+  for (const [index, line] of lines.entries()) {
+    if (!line.text.trim() || (line.literal === 'comment' && choiceFollows(index))) continue;
+    const [, mark, text] = choiceItem.exec(line.item ?? '') ?? [];
+    const last = choices.at(-1);
+    if (mark && text) choices.push({ text: text.trim(), right: /x/i.test(mark) });
+    else if (!line.literal && quoteMarker.test(line.text)) answer.push(line.text.replace(quoteMarker, ''));
+    else if (!last || !isIndented(line) || isTask(line.item ?? '')) break;
+    else if (line.literal === 'code') code.push(line.text);
+    else last.text += ` ${line.text.trim()}`;
+    length = index + 1;
+  }
+  return { choices, answer: answer.join('\n').trim(), code, length };
+}
+
+/** Adds the item to `tasks` if it is a task, or a field of the last one. Returns whether it was. */
+function addToTasks(tasks: Task[], line: SourceLine, item: string): boolean {
+  const [, id, title] = taskItem.exec(item) ?? [];
+  const field = fieldOf(line, item);
+  const task = tasks.at(-1);
+  if (id && title) tasks.push({ id, title, line: line.number, conditions: [], hints: [] });
+  else if (!task || !field) return false;
+  else if (field.name === 'check') task.conditions.push(readCondition(field.value, line.number));
+  else if (field.name === 'hint') task.hints.push(field.value);
+  else task.answerLabel = field.value;
+  return true;
+}
+
+export function parseStep({ lines, ...heading }: Section): Step {
+  const blocks: Block[] = [];
+  const tasks: Task[] = [];
+  const notes: string[] = [];
+  const pending: string[] = [];
+  const flushText = () => {
+    const text = pending.splice(0).join('\n').trim();
+    if (text) blocks.push({ text });
+  };
+  let target = pending;
+  let next = 0;
+  for (const [index, line] of lines.entries()) {
+    if (index < next) continue;
+    const subheading = line.heading?.depth === 3 ? line.heading.text : undefined;
+    if (subheading !== undefined) target = pending;
+    const [, kind, ask] = /^(predict|quiz):\s+(.+)$/i.exec(subheading ?? '') ?? [];
+    if (kind && ask) {
+      const { choices, answer, code, length } = readChoices(lines.slice(index + 1));
+      if (choices.length < 2 || !choices.some(({ right }) => right)) {
+        const problem = 'a question needs choices directly below its heading: "- ( ) wrong" and "- (x) right"';
+        throw new LessonError('lesson.md', line.number, problem);
+      }
+      flushText();
+      blocks.push({ question: { kind: /quiz/i.test(kind) ? 'quiz' : 'predict', ask, choices, answer } });
+      pending.push(...code);
+      next = index + 1 + length;
+    } else if (/^for\sthe\steacher$/i.test(subheading ?? '')) {
+      target = notes;
+      notes.push('\n');
+    } else {
+      const { item, end } = readItem(lines, index);
+      if (addToTasks(tasks, line, item)) next = end;
+      else target.push(line.text);
+    }
+  }
+  flushText();
+  return { ...heading, blocks, tasks, notes: notes.join('\n').trim() };
+}

@@ -1,0 +1,90 @@
+// Finds likely mistakes in a lesson that still opens, such as a malformed task or a link to a missing file.
+
+import { parseAllDocuments } from '../../api/serializer/yaml-parser.ts';
+import { answerVariable } from './condition.ts';
+import { outline, parseLesson } from './format.ts';
+import { imagePath, isSvg, svgError } from './images.ts';
+import { LessonError } from './lesson-error.ts';
+import { type Reference, referencesOf } from './references.ts';
+import type { SourceLine } from './source-lines.ts';
+import { fieldOf, isTask } from './step-text.ts';
+
+type Files = ReadonlyMap<string, string>;
+
+const warning = (line: number, problem: string) => new LessonError('lesson.md', line, problem);
+
+function checkManifest(name: string, text: string): LessonError[] {
+  if (!/^(start|solution)\/.+\.ya?ml$/.test(name)) return [];
+  const [error] = parseAllDocuments(text).flatMap(({ errors }) => errors);
+  if (!error) return [];
+  const line = text.slice(0, error.pos[0]).split('\n').length;
+  return [new LessonError(name, line, `invalid YAML: ${error.message.split('\n')[0]}`)];
+}
+
+function* checkLines(lines: readonly SourceLine[], isStep: boolean): Generator<LessonError> {
+  let hasTask = false;
+  for (const line of lines) {
+    const { number, item = '', heading } = line;
+    if (line.isUnclosed)
+      yield warning(number, 'unclosed code block: end it with a matching fence, and indent every line of it equally');
+    if (heading?.depth === 2)
+      yield warning(
+        number,
+        'this heading is not a step: start the line with "## " like the others. For a rule, put a blank line before "---"',
+      );
+    if (/^\[[\sx]?\](?![([])/i.test(item)) {
+      hasTask = true;
+      if (!isStep) yield warning(number, 'a task must be in a step: add a "## " heading above it');
+      else if (!isTask(item))
+        yield warning(number, 'invalid task: write "- [ ] `id` Text", with an ID of lowercase letters, digits and "-"');
+    }
+    const [, field] = /^(check|hint|answer):/i.exec(item) ?? [];
+    if (field && !(hasTask && fieldOf(line)))
+      yield warning(number, `"${field}:" must be indented below its task: "  - ${field}: ..."`);
+  }
+}
+
+function checkImage({ href, text, line }: Reference, files: Files): LessonError | undefined {
+  const path = imagePath(href);
+  if (!path || !isSvg(path))
+    return warning(line, `unsupported image ${href.slice(0, 100)}: use an SVG file in the lesson's folder`);
+  const source = files.get(path);
+  if (source === undefined) return warning(line, `the image ${path} is missing, or too large to import`);
+  const error = svgError(path, source);
+  if (error) return error;
+  const external = /<(?:image|use|img)\s[^>]*?(?:href|src)=["'](?!#|data:)/.exec(source);
+  if (external) {
+    const at = source.slice(0, external.index).split('\n').length;
+    return new LessonError(path, at, 'linked images are not loaded: embed them in the SVG');
+  }
+  if (text || source.includes('<title')) return undefined;
+  return warning(line, `the image has no description: write ![Description](${href})`);
+}
+
+function checkLink({ href, line }: Reference, files: Files): LessonError | undefined {
+  const [, name] = /^([\w./-]+\.(?:ya?ml|json|conf|sh|ts|txt))(?:#|$)/.exec(href) ?? [];
+  return name && !files.has(`files/${name}`) ? warning(line, `the linked file ${name} is not in files/`) : undefined;
+}
+
+/** `files` maps paths in the lesson's folder to contents. Its lesson.md must be valid. */
+export function warningsOf(files: Files): LessonError[] {
+  const source = files.get('lesson.md') ?? '';
+  const { intro, sections } = outline(source);
+  const withoutField = parseLesson(source)
+    .steps.flatMap(({ tasks }) => tasks)
+    .filter(
+      ({ answerLabel, conditions }) => !answerLabel && conditions.some(({ text }) => text.includes(answerVariable)),
+    );
+  const inText = [
+    ...checkLines(intro, false),
+    ...sections.flatMap(({ lines }) => [...checkLines(lines, true)]),
+    ...referencesOf(source).flatMap((each) => (each.type === 'image' ? checkImage : checkLink)(each, files) ?? []),
+    ...withoutField.map(({ id, line }) =>
+      warning(line, `${id} uses ${answerVariable} but has no answer field: add "- answer: LABEL" below it`),
+    ),
+  ];
+  return [
+    ...[...files].flatMap(([name, text]) => checkManifest(name, text)),
+    ...inText.sort((a, b) => a.line - b.line),
+  ];
+}

@@ -1,0 +1,93 @@
+import { expect, test } from 'vitest';
+import { type LessonSummary, readProgress } from '../render/view.ts';
+import { newestOf, readStudent, toCsv, withDistinctNames, writeProgress } from './progress-file.ts';
+
+const lesson = (id: string, title: string, tasks: string[][]): LessonSummary => ({
+  id,
+  title,
+  tasks,
+  summary: '',
+  minutes: 5,
+  part: '',
+  after: [],
+  goals: [],
+  paths: [],
+  terms: [],
+});
+const lessons = [lesson('01-a', 'A, or "a"', [['x'], ['y', 'z']]), lesson('02-b', 'B', [['x']])];
+
+test('what a student saves is what a teacher reads', () => {
+  const progress = { ...readProgress(undefined), started: true, passed: ['x', 'y'], helped: ['y'], began: 60_000 };
+  const text = writeProgress('Ada', new Date(0), lessons, (id) =>
+    id === '01-a' ? { ...progress, ended: 360_000 } : readProgress(undefined),
+  );
+  const ada = readStudent(text, lessons);
+  expect(ada).toEqual({
+    name: 'Ada',
+    studentId: '',
+    startTimes: [60_000],
+    saved: '1970-01-01T00:00:00.000Z',
+    results: { '01-a': { passed: 2, tasks: 3, helped: 1, minutes: 5 } },
+  });
+  expect(toCsv([ada, { ...ada, name: '=1+1', saved: '', results: {} }], lessons)).toBe(
+    '\ufeffName,Saved,"A, or ""a"" (of 3)","A, or ""a"": shown","A, or ""a"": minutes",B (of 1),B: shown,B: minutes\r\n' +
+      "Ada,1970-01-01T00:00:00.000Z,2,1,5,,,\r\n'=1+1,,,,,,,\r\n",
+  );
+});
+
+test('other files are refused, and nonsense in one counts for nothing', () => {
+  for (const text of ['', '[]', '{"drydock":"sandbox"}', '{"drydock":"progress","lessons":[]}'])
+    expect(() => readStudent(text, lessons)).toThrow('is not a progress file');
+  const strange = {
+    '01-a': { passed: ['x', 'x', 'none', 7], helped: 'y', began: 'now', ended: 360_000 },
+    '99-z': {},
+    '02-b': null,
+  };
+  expect(readStudent(JSON.stringify({ drydock: 'progress', lessons: strange }), lessons)).toEqual({
+    name: 'Unnamed',
+    studentId: '',
+    startTimes: [],
+    saved: '',
+    results: { '01-a': { passed: 1, tasks: 3, helped: 0, minutes: 0 } },
+  });
+});
+
+const file = (day: number, began: number, student?: string, name = 'Alex') =>
+  JSON.stringify({
+    drydock: 'progress',
+    name,
+    student,
+    saved: `2026-01-0${day}`,
+    lessons: { '01-a': { passed: ['x'], began } },
+  });
+const rows = (...files: (string | Uint8Array)[]) =>
+  withDistinctNames(newestOf(files.map((each) => readStudent(each, lessons)))).map(
+    ({ name, saved }) => `${name} ${saved.at(-1)}`,
+  );
+
+test('each student has one row, from their newest file', () => {
+  expect(rows(file(2, 9, 'b'), file(1, 5, 'b'), file(3, 9, 'c'))).toEqual(['Alex (b) 2', 'Alex (c) 3']);
+  // a shared computer
+  expect(rows(file(1, 5, 'b', 'Bo'), file(2, 5, 'b'))).toEqual(['Alex 2', 'Bo 1']);
+});
+
+test('files without a student ID are matched by when their lessons were begun', () => {
+  expect(rows(file(1, 5), file(2, 5), file(3, 6))).toEqual(['Alex (1) 2', 'Alex (2) 3']);
+  expect(rows(file(1, 5), file(2, 5, 'b'))).toEqual(['Alex 2']);
+  expect(rows(file(1, 0), file(1, 0), file(2, 0))).toHaveLength(2);
+});
+
+test('a file that was saved again in another encoding is the same file', () => {
+  const text = file(1, 5, 'b', 'Zoë');
+  const marked = `\ufeff${text}`;
+  expect(rows(Buffer.from(marked), Buffer.from(marked, 'utf16le'), Buffer.from(text, 'latin1'))).toEqual(['Zoë 1']);
+});
+
+test.each(['A;=1+1;', 'A\t=1+1', 'A\n@SUM(1)', 'A; +1', 'A;"=1"', 'A,-1', ' =1', ';;=1;=2'])(
+  'no separator makes a formula of %j',
+  (text) => {
+    const student = { ...readStudent(file(1, 5), lessons), name: text, saved: text };
+    const cells = toCsv([student], [lesson('01-a', text, [])]).split(/[,;\t\r\n]/);
+    expect(cells.filter((cell) => /^[\s"]*[=+\-@]/.test(cell))).toEqual([]);
+  },
+);

@@ -1,0 +1,166 @@
+// Progress files, which students hand in. They are untrusted: only well-typed values of known lessons are read.
+
+import { decodeText } from '../../lib/encoding/text.ts';
+import { isObject } from '../../lib/is-object.ts';
+import type { LessonSummary, Progress } from '../render/view.ts';
+import { storageId } from './former-ids.ts';
+
+interface FileContent {
+  drydock: 'progress';
+  name: string;
+  /** The ID of the student's browser. Missing in files of earlier releases. */
+  student: string;
+  /** ISO 8601. */
+  saved: string;
+  lessons: Record<string, Pick<Progress, 'passed' | 'helped' | 'began' | 'ended'>>;
+}
+
+interface Result {
+  passed: number;
+  tasks: number;
+  /** How many of the passed ones "Show me" solved. */
+  helped: number;
+  /** Whole minutes from the first to the last task; 0 if not known. */
+  minutes: number;
+}
+
+export interface Student {
+  name: string;
+  /** '' if the file has none. */
+  studentId: string;
+  /** When each lesson with a passed task was begun, which identifies the author of a file without an ID. */
+  startTimes: number[];
+  saved: string;
+  /** By the lesson's id; only lessons that were begun. */
+  results: Record<string, Result>;
+}
+
+/** The file's text. `progressOf` returns a lesson's stored progress. */
+export function writeProgress(
+  name: string,
+  saved: Date,
+  lessons: readonly LessonSummary[],
+  progressOf: (id: string) => Progress,
+  student = '',
+): string {
+  const begun = lessons.flatMap(({ id }) => {
+    const { started, passed, helped, began, ended } = progressOf(id);
+    return started || passed.length > 0 ? [[storageId(id), { passed, helped, began, ended }] as const] : [];
+  });
+  const content: FileContent = {
+    drydock: 'progress',
+    name,
+    student,
+    saved: saved.toISOString(),
+    lessons: Object.fromEntries(begun),
+  };
+  return `${JSON.stringify(content, null, 1)}\n`;
+}
+
+const texts = (value: unknown): string[] =>
+  Array.isArray(value) ? value.filter((each) => typeof each === 'string') : [];
+
+const number = (value: unknown): number =>
+  typeof value !== 'object' && Number.isFinite(Number(value)) ? Number(value) : 0;
+
+/** Reads a student's file. Throws if it is not a progress file. */
+export function readStudent(file: string | Uint8Array, lessons: readonly LessonSummary[]): Student {
+  let content: unknown;
+  try {
+    content = JSON.parse(typeof file === 'string' ? file : decodeText(file).text);
+  } catch {
+    throw new Error('is not a progress file: it is not valid JSON');
+  }
+  if (!isObject(content) || content['drydock'] !== 'progress' || !isObject(content['lessons']))
+    throw new Error('is not a progress file');
+  const byId = new Map(Object.entries(content['lessons']));
+  const results: Record<string, Result> = {};
+  for (const { id, tasks } of lessons) {
+    const own = byId.get(storageId(id)) ?? byId.get(id);
+    if (!isObject(own)) continue;
+    const passed = new Set(texts(own['passed']));
+    const helped = new Set(texts(own['helped']));
+    const done = tasks.flat().filter((task) => passed.has(task));
+    const [began, ended] = [number(own['began']), number(own['ended'])];
+    results[id] = {
+      passed: done.length,
+      tasks: tasks.flat().length,
+      helped: done.filter((task) => helped.has(task)).length,
+      minutes: began && Math.max(0, Math.round((ended - began) / 60_000)),
+    };
+  }
+  const field = (key: string, length: number) => texts([content[key]])[0]?.trim().normalize().slice(0, length) ?? '';
+  const startTimes = [...byId.values()]
+    .map((own) => (isObject(own) && texts(own['passed']).length > 0 ? number(own['began']) : 0))
+    .filter((time) => time > 0);
+  return {
+    name: field('name', 80) || 'Unnamed',
+    studentId: field('student', 16),
+    startTimes,
+    saved: field('saved', 40),
+    results,
+  };
+}
+
+/** Whether one student saved both files. In doubt they are two students, so that nobody is hidden. */
+function supersedes(newer: Student, older: Student): boolean {
+  if (newer.name !== older.name) return false;
+  if (newer.studentId && older.studentId) return newer.studentId === older.studentId;
+  if (older.startTimes.length === 0) return JSON.stringify(newer) === JSON.stringify(older);
+  return older.startTimes.every((time) => newer.startTimes.includes(time));
+}
+
+/** The newest file of each student. */
+export function newestOf(students: readonly Student[]): Student[] {
+  const byAge = students.toSorted((a, b) => number(Date.parse(a.saved)) - number(Date.parse(b.saved)));
+  return byAge.filter((older, i) => !byAge.slice(i + 1).some((newer) => supersedes(newer, older)));
+}
+
+/** Sorts by name, and appends the student ID, or else a number, to each name that several students have. */
+export function withDistinctNames<T extends Student>(students: readonly T[]): T[] {
+  const sorted = students.toSorted((a, b) => a.name.localeCompare(b.name) || a.studentId.localeCompare(b.studentId));
+  const names = sorted.map(({ name }) => name.toLowerCase().replace(/\s+/g, ' '));
+  return sorted.map((student, at) => {
+    const namesakes = sorted.filter((_, i) => names[i] === names[at]);
+    if (namesakes.length === 1) return student;
+    const isUnique = namesakes.every((other) => other === student || other.studentId !== student.studentId);
+    return {
+      ...student,
+      name: `${student.name} (${(isUnique && student.studentId) || namesakes.indexOf(student) + 1})`,
+    };
+  });
+}
+
+/**
+ * Puts an apostrophe wherever a formula could start. That includes the middle of a cell, because a spreadsheet that
+ * splits at semicolons or tabs does not recognize the quotes after a comma.
+ */
+function cell(value: string | number): string {
+  const text = String(value).replace(/(^|[,;\t\r\n])(?=[\s\0"]*[=+\-@＝＋－＠])/g, "$1'");
+  return /[",;\t\r\n]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text;
+}
+
+/**
+ * The table for a spreadsheet: per lesson how many tasks passed, how many of them with help, and the minutes. It begins with a byte order mark: without one, Excel
+ * takes names for another encoding.
+ */
+export function toCsv(students: readonly Student[], lessons: readonly LessonSummary[]): string {
+  const head = [
+    'Name',
+    'Saved',
+    ...lessons.flatMap(({ title, tasks }) => [
+      `${title} (of ${tasks.flat().length})`,
+      `${title}: shown`,
+      `${title}: minutes`,
+    ]),
+  ];
+  const rows = students.map(({ name, saved, results }) => [
+    name,
+    saved,
+    ...lessons.flatMap(({ id }): (string | number)[] => {
+      const result = results[id];
+      return result ? [result.passed, result.helped, result.minutes] : ['', '', ''];
+    }),
+  ]);
+  return `\ufeff${[head, ...rows].map((row) => `${row.map(cell).join(',')}\r\n`).join('')}`;
+}

@@ -1,0 +1,89 @@
+// Stores the learner's progress in a lesson, and the lesson's state in the current sandbox.
+//
+// Invariant: each change is applied to what is stored at that moment, so a tab never undoes another tab's progress.
+
+import { firstId } from '../../cluster/sandboxes/names.ts';
+import {
+  combineProgress,
+  isLegacyProgress,
+  type LessonState,
+  lessonStateKey,
+  type Progress,
+  readLessonState,
+  readProgress,
+} from '../../cluster/sandboxes/progress-record.ts';
+import { progressKey } from '../render/view.ts';
+import { storageId } from './former-ids.ts';
+
+export interface RecordHost {
+  /** The ID of the current sandbox. Defaults to the first. */
+  sandbox?: string;
+  /** The name of the open collection of imported lessons. */
+  collection?: string | undefined;
+  recall(key: string): unknown;
+  keep(key: string, value: unknown): void;
+}
+
+export class LessonRecord {
+  /** As of opening the lesson, plus this tab's changes. */
+  progress: Progress;
+  state: LessonState;
+  readonly #host: RecordHost;
+  readonly #sandbox: string;
+  readonly #key: string;
+  readonly #stateKey: string;
+
+  constructor(id: string, host: RecordHost) {
+    this.#host = host;
+    this.#sandbox = host.sandbox ?? firstId;
+    this.#key = progressKey(id);
+    this.#stateKey = lessonStateKey(storageId(id), host.collection);
+    const stored = host.recall(this.#key);
+    this.progress = readProgress(stored);
+    // an old record remains if storage was too full to upgrade it
+    const holdsState = isLegacyProgress(stored) && this.#sandbox === firstId;
+    this.state = readLessonState(holdsState ? stored : host.recall(this.#stateKey));
+  }
+
+  /** The lesson's objects are in this sandbox. */
+  get isSetUp(): boolean {
+    return this.state.started && !this.state.cleared;
+  }
+
+  /** The passed tasks whose results this sandbox lacks. */
+  get missing(): string[] {
+    return this.progress.passed.filter((task) => !this.isSetUp || !this.state.passed.includes(task));
+  }
+
+  /** `change` returns the fields to replace. */
+  update(change: (progress: Progress) => Partial<Progress>): void {
+    const apply = (progress: Progress) => ({ ...progress, ...change(progress) });
+    const stored = readProgress(this.#host.recall(this.#key));
+    // A later start time means that another tab reset the lesson. Otherwise this also repeats any failed write.
+    const latest = stored.began > this.progress.began ? stored : combineProgress(stored, this.progress);
+    this.progress = apply(this.progress);
+    this.#host.keep(this.#stateKey, this.state);
+    this.#host.keep(this.#key, apply(latest));
+  }
+
+  setState(change: Partial<LessonState>): void {
+    this.state = { ...this.state, ...change };
+    this.update(() => ({}));
+  }
+
+  /** Records that the learner takes the lesson in this sandbox. */
+  enter(now: number): void {
+    this.update(({ started, began }) => ({ started: true, began: started ? began : now, sandbox: this.#sandbox }));
+  }
+
+  pass(tasks: readonly string[], now: number): void {
+    const added = (passed: string[]) => [...new Set([...passed, ...tasks])];
+    this.state = { ...this.state, passed: added(this.state.passed) };
+    this.update(({ passed }) => ({ started: true, passed: added(passed), ended: now, sandbox: this.#sandbox }));
+  }
+
+  /** Clears the progress, at the learner's request. */
+  reset(now: number): void {
+    this.update(() => readProgress({ started: true, began: now, sandbox: this.#sandbox }));
+  }
+}

@@ -1,0 +1,189 @@
+// A lesson as the page shows it. All HTML here is sanitised (markdown.ts).
+
+import type { Progress } from '../../cluster/sandboxes/progress-record.ts';
+import type { Action } from '../format/actions.ts';
+import type { Lesson, LessonFile, PathName, Question, Step } from '../format/format.ts';
+import type { ScriptsView } from '../killercoda/run.ts';
+import { currentPart, storageId } from '../progress/former-ids.ts';
+
+export { type Progress, readProgress } from '../../cluster/sandboxes/progress-record.ts';
+
+export interface LessonSummary {
+  id: string;
+  title: string;
+  summary: string;
+  minutes: number;
+  part: string;
+  after: readonly string[];
+  goals: readonly string[];
+  paths: readonly PathName[];
+  /** The entries of its "Key terms" list. */
+  terms: readonly string[];
+  /** Ids of each step's tasks. */
+  tasks: readonly (readonly string[])[];
+}
+
+export interface TaskView {
+  id: string;
+  title: string;
+  state: 'open' | 'passed';
+  /** The answer field, if the task has one. `value` was last submitted, and `checking` until it has a verdict. */
+  field?: { label: string; value: string; checking: boolean };
+  /** It is checked by a scenario's verify script, on request. */
+  hasScript?: true;
+  /** The check's failure message, as text. */
+  hint: string;
+  /** The author's further hints, as HTML. */
+  tips: readonly string[];
+  /** How often the learner changed something and the task still did not pass. */
+  tries: number;
+}
+
+export interface QuestionView {
+  /** Unique within the lesson. */
+  id: string;
+  kind: Question['kind'];
+  ask: string;
+  choices: readonly { html: string; right: boolean }[];
+  answer: string;
+  /** Which choice the learner took. */
+  chosen: number | undefined;
+}
+
+export type BlockView = { html: string } | { question: QuestionView };
+
+export interface StepView {
+  title: string;
+  blocks: readonly BlockView[];
+  tasks: readonly TaskView[];
+  /** Presenter notes. */
+  notes: string;
+}
+
+/** One thing that "Show me" did. */
+export interface Shown {
+  why: string;
+  what: string;
+}
+
+export interface LessonView {
+  id: string;
+  title: string;
+  state: 'loading' | 'running' | 'done' | 'broken';
+  error: string;
+  /** The error is a name conflict with an object of the learner, which may be replaced. */
+  hasConflict: boolean;
+  step: number;
+  steps: readonly StepView[];
+  goals: readonly string[];
+  /** How long it took, in ms, once it is done. */
+  took: number;
+  /** Its objects stay in the cluster when another lesson begins. */
+  keeps: boolean;
+  /** It is finished, and its objects were deleted or are in another sandbox. */
+  cleared: boolean;
+  /** There is a solution to show. */
+  solvable: boolean;
+  /** A troubleshooting exercise: diagnoses are shown only on request. */
+  isPractice: boolean;
+  editorAssistance: boolean;
+  /** Files of the start state, as they were given to the learner. */
+  startFiles: readonly LessonFile[];
+  /** What "Show me" did in this step, and what stopped it. */
+  shown: readonly Shown[];
+  showError: string;
+  scripts?: ScriptsView;
+}
+
+export interface Renderer {
+  block(text: string, lesson: Lesson): string;
+  inline(text: string, lesson: Lesson): string;
+}
+
+/** The storage key of a lesson's progress. */
+export const progressKey = (id: string): string => `lesson/${storageId(id)}`;
+
+/** A question's ID is its position, which changes if text is inserted. The only question of a step is still unambiguous. */
+function movedChoice({ answers }: Progress, step: number, blocks: Step['blocks']): number | undefined {
+  if (blocks.filter((block) => 'question' in block).length > 1) return undefined;
+  return Object.entries(answers).find(([id]) => id.startsWith(`${step + 1}.`))?.[1];
+}
+
+export function viewLesson(lesson: Lesson, progress: Progress, renderer: Renderer): LessonView {
+  const render = {
+    block: (text: string) => renderer.block(text, lesson),
+    inline: (text: string) => renderer.inline(text, lesson),
+  };
+  const intro: BlockView[] = lesson.intro ? [{ html: render.block(lesson.intro) }] : [];
+  return {
+    id: lesson.id,
+    title: lesson.title,
+    state: 'loading',
+    error: '',
+    hasConflict: false,
+    step: Math.max(0, Math.min(progress.step, lesson.steps.length - 1)),
+    goals: lesson.goals.map(render.inline),
+    took: 0,
+    keeps: false,
+    cleared: false,
+    isPractice: currentPart(lesson.part) === 'Troubleshooting',
+    editorAssistance: lesson.editorAssistance ?? currentPart(lesson.part) !== 'Troubleshooting',
+    solvable: lesson.solution.some(({ name }) => name === 'steps.txt'),
+    startFiles: lesson.files,
+    shown: [],
+    showError: '',
+    steps: lesson.steps.map(({ title, blocks, tasks, notes, pictures = lesson.diagrams }, at) => ({
+      title,
+      notes: notes && render.block(notes),
+      blocks: (at === 0 ? intro : []).concat(
+        blocks.map((block, index): BlockView => {
+          if ('text' in block) return { html: renderer.block(block.text, { ...lesson, diagrams: pictures }) };
+          const { kind, ask, choices, answer } = block.question;
+          const id = `${at + 1}.${index}`;
+          return {
+            question: {
+              id,
+              kind,
+              ask: render.inline(ask),
+              choices: choices.map(({ text, right }) => ({ html: render.inline(text), right })),
+              answer: render.block(answer),
+              chosen: progress.answers[id] ?? movedChoice(progress, at, blocks),
+            },
+          };
+        }),
+      ),
+      tasks: tasks.map((task) => ({
+        id: task.id,
+        title: render.inline(task.title),
+        state: progress.passed.includes(task.id) ? 'passed' : 'open',
+        ...(task.answerLabel !== undefined && {
+          field: { label: task.answerLabel, value: progress.submitted[task.id] ?? '', checking: false },
+        }),
+        ...(lesson.killercoda && task.conditions.length === 0 && { hasScript: true }),
+        hint: '',
+        tips: task.hints.map(render.inline),
+        tries: progress.tries[task.id] ?? 0,
+      })),
+    })),
+  };
+}
+
+function actionText({ operation, why, text }: Action): string | undefined {
+  const command = 'answer' in operation ? operation.from : operation;
+  const target = (name: string) => (name === 'leader' ? 'the etcd leader' : name);
+  if ('run' in command) return `kubectl ${command.run.join(' ')}`;
+  if ('shell' in command) return command.shell;
+  if ('text' in command) return `answer: ${command.text}`;
+  if ('kill' in command) return `kill ${target(command.kill)}`;
+  if ('cut' in command) return `disconnect ${target(command.cut)} from the network`;
+  if ('heal' in command) return `reconnect ${target(command.heal)}`;
+  if ('pass' in command) return `advance cluster time by ${command.pass} s`;
+  if ('wait' in command) return why ? 'wait' : undefined;
+  return text;
+}
+
+/** An action as "Show me" lists it. A wait without a comment is not listed. */
+export function describeAction(action: Action): Shown | undefined {
+  const what = actionText(action);
+  return what === undefined ? undefined : { why: action.why, what };
+}

@@ -1,0 +1,39 @@
+// What the reader agrees to before a lesson gets its own cluster.
+
+import { allNodes, type ClusterConfig } from '../../cluster/config/config.ts';
+import { digestOf } from '../../cri/v86/images/bundled-registry.ts';
+import type { Lesson, LessonFile } from '../format/format.ts';
+import type { Requirements } from '../killercoda/requirements.ts';
+import { loginNode, scriptsOf } from '../killercoda/scenario.ts';
+
+export interface ClusterPlan {
+  title: string;
+  summary: string;
+  config: ClusterConfig;
+  nodes: string[];
+  /** Changes with the configuration, the scripts and the assets, so that consent covers only what was shown. */
+  owner: string;
+  scenario?: Requirements & { loginNode: string; files: LessonFile[]; notes: string[] };
+}
+
+/** Undefined for a lesson that runs in the sandbox. */
+export async function planCluster(lesson: Lesson): Promise<ClusterPlan | undefined> {
+  const { id, title, summary, cluster: config, killercoda } = lesson;
+  if (!config) return undefined;
+  const digest = await digestOf(new TextEncoder().encode(JSON.stringify([config, killercoda])));
+  const plan = { title, summary, config, nodes: allNodes(config).map(({ name }) => name), owner: `${id}@${digest}` };
+  if (!killercoda) return plan;
+  const [{ requirementsOf }, { loadAvailable }] = await Promise.all([
+    import('../killercoda/requirements.ts'),
+    import('../killercoda/available.ts'),
+  ]);
+  const assets = killercoda.assets.map(({ node, path, text, binary }) => ({
+    name: `${node}:${path}`,
+    text: binary ? '(binary file)' : text,
+  }));
+  const files = [...scriptsOf(killercoda), ...assets];
+  return {
+    ...plan,
+    scenario: { ...requirementsOf(lesson, await loadAvailable()), loginNode, files, notes: killercoda.notes },
+  };
+}

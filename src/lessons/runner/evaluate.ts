@@ -1,0 +1,245 @@
+// Evaluates conditions (condition.ts) against the cluster. A failure message states what was found.
+
+import { apiPath } from '../../api/paths.ts';
+import { qualifiedKind } from '../../api/qualified-kind.ts';
+import type { Cluster } from '../../cluster/cluster.ts';
+import { connectNode } from '../../cluster/node-client.ts';
+import {
+  type AggregatedList,
+  collectionPathOf,
+  fromAggregated,
+  match,
+  type Resource,
+} from '../../kubectl/rest/discovery.ts';
+import { messageOf } from '../../lib/errors.ts';
+import { displayIntent } from '../../trace/intent.ts';
+import type { Check, Look, Verdict } from '../check.ts';
+import {
+  answerVariable,
+  type Comparison,
+  type Condition,
+  type FieldTest,
+  type FileCondition,
+  type ObjectCondition,
+  type StepCondition,
+  type UrlCondition,
+} from '../format/condition.ts';
+import type { Lesson } from '../format/format.ts';
+
+interface Found {
+  metadata: { name: string; labels?: Record<string, string>; deletionTimestamp?: string };
+}
+
+const known = new WeakMap<Cluster, Resource[]>();
+
+async function discover(cluster: Cluster): Promise<Resource[]> {
+  const accept = 'application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList';
+  const documents = await Promise.all(
+    ['/api', '/apis'].map(async (path) => {
+      const response = await cluster.fetch(path, { headers: { accept } });
+      if (!response.ok) throw new Error(`the API server returned ${response.status} for ${path}`);
+      return (await response.json()) as AggregatedList;
+    }),
+  );
+  const { resources } = fromAggregated(documents);
+  known.set(cluster, resources);
+  return resources;
+}
+
+/** Undefined for an unknown kind. CRDs come and go during a lesson, so a miss or a 404 repeats the discovery. */
+async function listKind(look: Look, kind: string, namespace: string) {
+  const listIn = async (resources: Resource[]) => {
+    const resource = match(resources, kind);
+    const list = resource && (await look.get<{ items?: Found[] }>(collectionPathOf(resource, namespace)));
+    if (!resource || !list) return undefined;
+    const isShadowed = match(resources, resource.kind)?.group !== resource.group;
+    const kindName = isShadowed ? `${resource.kind}.${resource.group}` : resource.kind;
+    return { resource, kindName, items: list.items ?? [] };
+  };
+  return (await listIn(known.get(look.cluster) ?? [])) ?? listIn(await discover(look.cluster));
+}
+
+/** The value at a path: keys of objects, list indexes, and `[type=Ready]` for the item that has it. */
+function valueAt(object: unknown, steps: readonly (string | number)[]): unknown {
+  let value = object;
+  for (const step of steps) {
+    if (Array.isArray(value)) {
+      const [key = '', wanted] = String(step).split('=');
+      value =
+        typeof step === 'number'
+          ? value[step]
+          : value.find((item) => wanted !== undefined && String(valueAt(item, [key])) === wanted);
+    } else if (typeof value === 'object' && value !== null && Object.hasOwn(value, step))
+      value = (value as Record<string, unknown>)[step];
+    else return undefined;
+  }
+  return value;
+}
+
+const asText = (value: unknown): string => (typeof value === 'object' ? JSON.stringify(value) : String(value));
+
+function holds(value: unknown, is: Comparison | undefined): boolean {
+  if (is?.operator === '!=') return value === undefined || asText(value) !== is.value;
+  if (value === undefined || value === null) return false;
+  if (!is) return value !== false && value !== '';
+  const text = asText(value);
+  switch (is.operator) {
+    case '=':
+      return text === is.value;
+    case '~':
+      return text.includes(is.value);
+    case '<':
+      return Number(text) < Number(is.value);
+    case '<=':
+      return Number(text) <= Number(is.value);
+    case '>':
+      return Number(text) > Number(is.value);
+    case '>=':
+      return Number(text) >= Number(is.value);
+  }
+}
+
+/** "not 3", "which is not more than 3" and so on: what a value lacks. */
+const lacks = ({ operator, value }: Comparison): string =>
+  ({
+    '=': `not ${value}`,
+    '!=': 'and should not have it',
+    '~': `without "${value}"`,
+    '<': `not less than ${value}`,
+    '<=': `more than ${value}`,
+    '>': `not more than ${value}`,
+    '>=': `less than ${value}`,
+  })[operator];
+
+function fieldOf(object: Found, what: string, { path, steps, is }: FieldTest): string {
+  const value = valueAt(object, steps);
+  if (value === undefined || value === null || !is) return `${what} has no ${path} yet.`;
+  return `${what} has ${path} ${asText(value)}, ${lacks(is)}.`;
+}
+
+async function checkObjects(look: Look, condition: ObjectCondition): Promise<Verdict> {
+  const { kind, name, labels, namespace, count, field } = condition;
+  const listed = await listKind(look, kind, namespace);
+  if (!listed) return count.number === 0 || `The server does not have a resource type ${kind}.`;
+  const { resource, kindName, items } = listed;
+  const all = items.filter((each) => !each.metadata.deletionTimestamp);
+  const where = resource.namespaced ? ` in the namespace ${namespace}` : '';
+  const named = all.filter(
+    ({ metadata }) =>
+      (name === undefined || metadata.name === name) &&
+      Object.entries(labels).every(([key, value]) => metadata.labels?.[key] === value),
+  );
+  const fitting = field ? named.filter((each) => holds(valueAt(each, field.steps), field.is)) : named;
+  if (count.orMore ? fitting.length >= count.number : fitting.length === count.number) return true;
+
+  const [first] = fitting.length > 0 ? fitting : named;
+  const what = `${kindName} ${first?.metadata.name}`;
+  if (count.number === 0 && first) return field ? `${what} still has this ${field.path}.` : `${what} still exists.`;
+  if (count.number === 1 && named.length <= 1 && field && first) return fieldOf(first, what, field);
+  const pairs = Object.entries(labels).map(([key, value]) => `${key}=${value}`);
+  const labelled = pairs.length > 0 ? ` with ${pairs.join(', ')}` : '';
+  if (named.length === 0) {
+    const others = all.slice(0, 3).map(({ metadata }) => metadata.name);
+    const there = others.length > 0 ? ` Found: ${others.join(', ')}${all.length > 3 ? ' and more' : ''}.` : '';
+    return `There is no ${kindName}${name ? ` named ${name}` : labelled}${where}.${there}`;
+  }
+  const test = field ? ` and ${field.path}${field.is ? ` ${field.is.operator} ${field.is.value}` : ''}` : '';
+  return `Found ${fitting.length} ${resource.name}${labelled}${test}${where}; expected ${count.number}${count.orMore ? ' or more' : ''}.`;
+}
+
+async function checkUrl({ cluster }: Look, condition: UrlCondition): Promise<Verdict> {
+  const { url, service, port, namespace, path, is } = condition;
+  const target = apiPath`/api/v1/namespaces/${namespace}/services/${service}`;
+  const response = await cluster.fetch(`${target}:${port}/proxy/${path}`);
+  const text = await response.text();
+  if (is.operator === '=')
+    return String(response.status) === is.value || `${url} returns ${response.status}, not ${is.value}.`;
+  if (!response.ok) return `${url} returns ${response.status}.`;
+  return text.includes(is.value) || `The response of ${url} does not contain "${is.value}".`;
+}
+
+async function checkFile({ cluster }: Look, { node, path, negated, is }: FileCondition): Promise<Verdict> {
+  const { files } = connectNode(cluster, node);
+  if (!(await files.stat(path))) return negated || `There is no ${path} on ${node}.`;
+  if (!is) return !negated || `${path} still exists on ${node}.`;
+  const text = new TextDecoder().decode(await files.read(path)).trim();
+  return holds(text, is) !== negated || `${path} on ${node} does not have the expected content.`;
+}
+
+function checkStep(
+  { trace, began }: Look,
+  { gate, kind, name, by, words, text }: StepCondition & { text: string },
+): Verdict {
+  const start = name.endsWith('*') ? name.slice(0, -1) : undefined;
+  const happened = trace
+    .events({ gates: [gate], afterSeq: began })
+    .some(({ subject, component, detail, will = '' }) => {
+      const kinds = subject ? [subject.kind, qualifiedKind(subject)] : [];
+      if (kind && !kinds.some((each) => each.toLowerCase() === kind.toLowerCase())) return false;
+      if (name && (start === undefined ? subject?.name !== name : !subject?.name.startsWith(start))) return false;
+      const user = (detail as { user?: string } | undefined)?.user;
+      if (by && !(by === 'you' ? user === 'kubernetes-admin' : component.startsWith(by))) return false;
+      return [will, displayIntent(will)].some((intent) => intent.toLowerCase().includes(words.toLowerCase()));
+    });
+  return happened || `This has not happened yet: ${text.replace(/^happened /, '')}.`;
+}
+
+function evaluate(look: Look, condition: Condition): Verdict | Promise<Verdict> {
+  switch (condition.type) {
+    case 'object':
+      return checkObjects(look, condition);
+    case 'url':
+      return checkUrl(look, condition);
+    case 'file':
+      return checkFile(look, condition);
+    case 'step':
+      return checkStep(look, condition);
+    case 'answer': {
+      const { operator, value } = condition.is;
+      if (look.answer === undefined) return 'The task has no answer field: add "- answer: LABEL" below it.';
+      return holds(look.answer.toLowerCase(), { operator, value: value.toLowerCase() }) || 'Incorrect.';
+    }
+  }
+}
+
+async function check(look: Look, condition: Condition): Promise<Verdict> {
+  const { answer } = look;
+  const usesAnswer = answer !== undefined && condition.text.includes(answerVariable);
+  // Substituted after parsing, so an answer is only ever a value. It cannot change the URL that is requested.
+  const bind = (key: string, value: unknown) => (value === answerVariable && key !== 'path' ? answer : value);
+  const verdict = await evaluate(look, usesAnswer ? JSON.parse(JSON.stringify(condition), bind) : condition);
+  // the default message would reveal the correct value
+  return verdict === true || condition.otherwise || (usesAnswer ? `"${answer}" is not correct.` : verdict);
+}
+
+/** Combines the checks of checks.ts with the conditions in lesson.md. If a task has both, both must pass. */
+export function checksOf(lesson: Pick<Lesson, 'steps'>, written: Record<string, Check> = {}): Record<string, Check> {
+  const checks = { ...written };
+  for (const { id, conditions, answerLabel } of lesson.steps.flatMap(({ tasks }) => tasks)) {
+    const own = Object.hasOwn(written, id) ? written[id] : undefined;
+    if (conditions.length === 0 && !own) continue;
+    checks[id] = async (look) => {
+      if (answerLabel !== undefined && !look.answer) return '';
+      for (const condition of conditions) {
+        const verdict = await check(look, condition);
+        if (verdict !== true) return verdict;
+      }
+      return own ? own(look) : true;
+    };
+  }
+  return checks;
+}
+
+/** Runs checks with the submitted answers, by task. A check that throws has failed. */
+export async function runChecks(
+  checks: Record<string, Check>,
+  look: Look,
+  answers: Readonly<Record<string, string>> = {},
+): Promise<Record<string, Verdict>> {
+  const run = async (check: Check, answer: string | undefined) => check(answer ? { ...look, answer } : look);
+  const verdicts = Object.entries(checks).map(async ([id, check]) => [
+    id,
+    await run(check, answers[id]).catch(messageOf),
+  ]);
+  return Object.fromEntries(await Promise.all(verdicts));
+}

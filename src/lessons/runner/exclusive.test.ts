@@ -1,0 +1,23 @@
+import { expect, test } from 'vitest';
+import type { Cluster } from '../../cluster/cluster.ts';
+import { runExclusive } from './exclusive.ts';
+
+test('one after the other, also after one that failed; another cluster waits for nobody', async () => {
+  const [one, other] = [{}, {}] as Cluster[] as [Cluster, Cluster];
+  const done: string[] = [];
+  let letGo = () => {};
+  const held = new Promise<void>((resolve) => {
+    letGo = resolve;
+  });
+  const first = runExclusive(one, async () => {
+    await held;
+    done.push('first');
+    throw new Error('no');
+  });
+  const second = runExclusive(one, async () => void done.push('second'));
+  await runExclusive(other, async () => void done.push('other'));
+  letGo();
+  await expect(first).rejects.toThrow('no');
+  await second;
+  expect(done).toEqual(['other', 'first', 'second']);
+});

@@ -1,0 +1,14 @@
+// Serializes the start, reset and cleanup of lessons on a cluster.
+
+import type { Cluster } from '../../cluster/cluster.ts';
+import { Serial } from '../../lib/async/serial.ts';
+
+const queues = new WeakMap<Cluster, Serial>();
+
+/** Runs `work` once all earlier work has settled. */
+export async function runExclusive(cluster: Cluster, work: () => Promise<void>): Promise<void> {
+  const serial = queues.get(cluster) ?? new Serial();
+  queues.set(cluster, serial);
+  // awaited, so that a failure which nobody waits for is reported as unhandled
+  await serial.run(work);
+}

@@ -1,0 +1,171 @@
+// Starts, resets and leaves a lesson: what it creates in the cluster, and what it removes again.
+
+import { addonClient, enableAddons, waitForAddons } from '../../addons/manager/operations.ts';
+import type { Node, ObjectMeta } from '../../api/generated/types.ts';
+import { messageOf } from '../../lib/errors.ts';
+import { isReady, lookAt } from '../check.ts';
+import { type Action, parseActions } from '../format/actions.ts';
+import type { Lesson, LessonFile } from '../format/format.ts';
+import { type Commands, type Player, play } from './play.ts';
+
+/** Files in subfolders, such as the templates of a chart, are not manifests. */
+const manifest = (file: LessonFile) => /^[^/]+\.(ya?ml|json)$/.test(file.name);
+
+async function must(commands: Commands, args: string[], files: readonly LessonFile[], unless?: RegExp): Promise<void> {
+  const { exitCode, stderr } = await commands.kubectl(args, files);
+  if (exitCode !== 0 && !unless?.test(stderr)) throw new Error(`kubectl ${args.join(' ')}: ${stderr.trim()}`);
+}
+
+/** The field manager that distinguishes a lesson's objects from the learner's. */
+const manager = 'lesson';
+
+interface Found {
+  kind: string;
+  metadata: ObjectMeta;
+}
+
+/** Custom resources are deleted with their CRD. */
+const noKind = /no matches for kind/;
+
+/** Whether the learner created the object, before `since`. */
+const isOwn = ({ metadata }: Found, since = Number.POSITIVE_INFINITY): boolean =>
+  !metadata.managedFields?.some((each) => each.manager === manager) &&
+  Date.parse(metadata.creationTimestamp ?? '') < since;
+
+/** The objects of a manifest that exist. */
+async function inCluster({ commands }: Pick<Player, 'commands'>, file: LessonFile): Promise<Found[]> {
+  const args = ['get', '-f', file.name, '--ignore-not-found', '--show-managed-fields', '-o', 'json'];
+  const { stdout, stderr, exitCode } = await commands.kubectl(args, [file]);
+  if (exitCode !== 0 && !noKind.test(stderr)) throw new Error(`kubectl ${args.join(' ')}: ${stderr.trim()}`);
+  if (!stdout.trim()) return [];
+  const found = JSON.parse(stdout) as Found | { items: Found[] };
+  return 'items' in found ? found.items : [found];
+}
+
+/** An object of the learner has a name that the lesson needs. Nothing has been changed. */
+export class NameTaken extends Error {
+  constructor(names: readonly string[]) {
+    super(
+      `This lesson creates ${names.join(', ')}, but you already have ${names.length > 1 ? 'objects with those names' : 'an object with that name'}.`,
+    );
+  }
+}
+
+/** Waits for terminating objects, with a timeout because a finalizer may block them forever. */
+async function afterDeletions(player: Player, file: LessonFile): Promise<Found[]> {
+  const end = player.cluster.clock.now() + 60_000;
+  for (;;) {
+    const found = await inCluster(player, file);
+    if (!found.some(({ metadata }) => metadata.deletionTimestamp) || player.cluster.clock.now() > end) return found;
+    await player.rest();
+  }
+}
+
+/** Enables or repairs the lesson's add-ons, and waits until they are ready. They stay enabled after the lesson. */
+export async function enableLessonAddons(
+  { addons }: Pick<Lesson, 'addons'>,
+  { cluster, rest }: Pick<Player, 'cluster' | 'rest'>,
+): Promise<void> {
+  if (!addons) return;
+  const client = addonClient((path, init) => cluster.fetch(path, init));
+  await waitForAddons(client, await enableAddons(client, addons), ['Ready'], {
+    now: () => cluster.clock.now(),
+    sleep: rest,
+  });
+}
+
+/** Waits until a new cluster can run pods on all its nodes. */
+async function waitForNodes({ cluster, rest }: Pick<Player, 'cluster' | 'rest'>): Promise<void> {
+  const look = lookAt(cluster);
+  const isUsable = (node: Node) => isReady(node) && !node.spec?.taints?.some(({ key }) => key.endsWith('/not-ready'));
+  const isUp = async () =>
+    (await look.list<Node>('/api/v1/nodes')).filter(isUsable).length >=
+      cluster.processes().filter(({ role }) => role === 'node').length &&
+    (await look.get('/api/v1/namespaces/default/serviceaccounts/default'));
+  while (!(await isUp().catch(() => false))) await rest();
+}
+
+/**
+ * Applies the manifests of start/, then runs start/steps.txt. An immutable object left by another lesson is recreated,
+ * except for a PVC, which holds data. Throws NameTaken for an object of the learner, unless `replace` is set.
+ */
+export async function startLesson(lesson: Lesson, player: Player, replace = false): Promise<void> {
+  if (lesson.cluster) await waitForNodes(player);
+  const files = lesson.start.filter(manifest);
+  const own: string[] = [];
+  for (const file of files)
+    for (const { kind, metadata } of await afterDeletions(player, file))
+      if (isOwn({ kind, metadata })) own.push(`${kind}/${metadata.name}`);
+  if (own.length > 0 && !replace) throw new NameTaken(own);
+  await enableLessonAddons(lesson, player);
+  for (const file of files) {
+    const force = /^kind: *PersistentVolumeClaim/m.test(file.text) ? [] : ['--force', '--timeout=60s'];
+    const args = ['apply', ...force, `--field-manager=${manager}`, '-f', file.name];
+    for (let tries = 0; ; tries++)
+      try {
+        await must(player.commands, args, lesson.start);
+        break;
+      } catch (error) {
+        // a controller creates it, possibly only after a leader election
+        if (tries === 100 || !/serviceaccount "default" not found/.test(messageOf(error))) throw error;
+        await player.rest();
+      }
+  }
+  await play(script(lesson, 'steps.txt'), { ...player, files: lesson.start });
+}
+
+/** Resumes the cluster, removes all faults and waits until the API server is ready. */
+export async function clearFaults({ cluster, rest }: Pick<Player, 'cluster' | 'rest'>): Promise<void> {
+  const { conductor, faults } = cluster;
+  if (conductor.state.paused) conductor.resume();
+  // healing shortens the list
+  for (const { a, b } of [...faults.cuts]) faults.heal(a, b);
+  for (const name of [...(faults.troubles?.keys() ?? [])]) faults.setTrouble?.(name, {});
+  for (const { name, state } of cluster.processes()) if (state !== 'running') faults.start(name);
+  while (!(await cluster.fetch('/readyz').catch(() => undefined))?.ok) await rest();
+}
+
+interface Cleanup {
+  /** When the lesson started, in cluster time. Older objects of the learner are kept; 0 keeps none. */
+  since: number;
+  /** Whether to run start/reset.txt. */
+  scripts: boolean;
+}
+
+/** Deletes the objects in the lesson's manifests. Without `wait`, they may still be terminating afterwards. */
+async function clearLesson(lesson: Lesson, player: Player, { since, scripts }: Cleanup, wait: boolean): Promise<void> {
+  // an action fails if there is nothing to undo
+  for (const action of scripts ? script(lesson, 'reset.txt') : [])
+    await play([action], { ...player, files: lesson.start }).catch(() => {});
+  // delete everything before waiting, because a PVC is deleted only after its pods
+  for (const waiting of wait ? [false, true] : [false])
+    for (const files of [lesson.solution, lesson.files, lesson.start])
+      for (const file of files.filter(manifest)) {
+        // the objects of one file depend on each other
+        if (since > 0 && (await inCluster(player, file)).some((each) => isOwn(each, since))) continue;
+        const how = ['--ignore-not-found', '--cascade=foreground', `--wait=${waiting}`];
+        await must(player.commands, ['delete', '-f', file.name, ...how], files, noKind);
+      }
+}
+
+/** Removes faults and the lesson's objects, then starts the lesson again. */
+export async function resetLesson(lesson: Lesson, player: Player, since = 0): Promise<void> {
+  await clearFaults(player);
+  // Deleting custom resources may need the add-ons' webhooks and controllers.
+  await enableLessonAddons(lesson, player);
+  await clearLesson(lesson, player, { since, scripts: true }, true);
+  await startLesson(lesson, player, true);
+}
+
+/** Removes faults and runs start/leave.txt. With `clear`, also deletes the lesson's objects. */
+export async function leaveLesson(lesson: Lesson, player: Player, clear: Cleanup | false): Promise<void> {
+  await clearFaults(player);
+  for (const action of script(lesson, 'leave.txt'))
+    await play([action], { ...player, files: lesson.start }).catch(() => {});
+  if (clear) await clearLesson(lesson, player, clear, false);
+}
+
+function script(lesson: Lesson, name: string): Action[] {
+  const file = lesson.start.find((each) => each.name === name);
+  return file ? parseActions({ ...file, name: `start/${name}` }) : [];
+}

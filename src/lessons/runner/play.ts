@@ -1,0 +1,109 @@
+// Runs action scripts (actions.ts) against a cluster.
+
+import type { Cluster } from '../../cluster/cluster.ts';
+import { messageOf } from '../../lib/errors.ts';
+import { hasOnlyHollowNodes } from '../check.ts';
+import type { Action, Command } from '../format/actions.ts';
+import type { Lesson, LessonFile } from '../format/format.ts';
+import { LessonError } from '../format/lesson-error.ts';
+
+export interface Output {
+  stdout: string;
+  stderr: string;
+  exitCode: number;
+}
+
+/** Runs commands in a directory that contains `files`. */
+export interface Commands {
+  kubectl(args: string[], files: readonly LessonFile[]): Promise<Output>;
+  shell(line: string, files: readonly LessonFile[]): Promise<Output>;
+}
+
+/** The files that a script can use: its own first, then those of solution/, files/ and start/. */
+export function filesOf(lesson: Lesson, own: readonly LessonFile[] = []): LessonFile[] {
+  const byName = new Map<string, LessonFile>();
+  for (const file of [...lesson.start, ...lesson.files, ...lesson.solution, ...own]) byName.set(file.name, file);
+  return [...byName.values()];
+}
+
+/** What a script runs on. Any method may throw to abort it. */
+export interface Player {
+  cluster: Cluster;
+  commands: Commands;
+  files: readonly LessonFile[];
+  passed(task: string): Promise<boolean>;
+  /** Waits between two polls. */
+  rest(): Promise<void>;
+  /** Advances cluster time. */
+  pass(seconds: number): Promise<void>;
+  submit?(task: string, answer: string): void;
+  onAction?(action: Action): void;
+}
+
+/** The etcd leader. Waits for an election in progress. */
+async function etcdLeader({ cluster, rest }: Player): Promise<string> {
+  for (let attempt = 0; attempt < 30; attempt++) {
+    for (const { name, role, state } of cluster.processes()) {
+      if (role !== 'etcd' || state !== 'running') continue;
+      const status = (await cluster.inspect(name)) as { role?: string } | undefined;
+      if (status?.role === 'leader') return name;
+    }
+    await rest();
+  }
+  throw new Error('etcd has no leader');
+}
+
+async function execute(command: Command, { commands, files }: Player): Promise<string> {
+  const { exitCode, stderr, stdout } = await ('run' in command
+    ? commands.kubectl(command.run, files)
+    : commands.shell(command.shell, files));
+  if (exitCode !== 0) throw new Error((stderr || stdout).trim() || `exit code ${exitCode}`);
+  return stdout.trim();
+}
+
+async function perform({ operation }: Action, player: Player): Promise<void> {
+  const { cluster } = player;
+  const process = async (name: string) => {
+    const found = name === 'leader' ? await etcdLeader(player) : name;
+    if (!cluster.processes().some((each) => each.name === found)) throw new Error(`there is no process ${found}`);
+    return found;
+  };
+  const command = async () => {
+    if ('run' in operation || 'shell' in operation) await execute(operation, player);
+    if (!('answer' in operation)) return;
+    const { answer: task, from } = operation;
+    player.submit?.(task, 'text' in from ? from.text : await execute(from, player));
+  };
+  await command();
+  if ('kill' in operation) cluster.faults.kill(await process(operation.kill));
+  else if ('start' in operation) cluster.faults.start(await process(operation.start));
+  else if ('cut' in operation) cluster.faults.cut(await process(operation.cut), '*');
+  else if ('heal' in operation) cluster.faults.heal(await process(operation.heal), '*');
+  else if ('pass' in operation) await player.pass(operation.pass);
+  else if ('pause' in operation) cluster.conductor.pause();
+  else if ('resume' in operation) cluster.conductor.resume();
+  else if ('step' in operation)
+    for (let left = operation.step; left > 0; left--) {
+      while (cluster.conductor.state.waiting.length === 0) await player.rest();
+      cluster.conductor.step();
+    }
+  const task = 'wait' in operation ? operation.wait : 'until' in operation ? operation.until : undefined;
+  for (let i = 1; task && !(await player.passed(task)); i++) {
+    await player.rest();
+    if (i % 4 === 0) await command();
+  }
+}
+
+/** Runs actions in order. Rejects with a LessonError for the line that failed. */
+export async function play(actions: readonly Action[], player: Player): Promise<void> {
+  for (const action of actions) {
+    if ('needsLinux' in action.operation && hasOnlyHollowNodes(player.cluster)) continue;
+    player.onAction?.(action);
+    try {
+      await perform(action, player);
+    } catch (error) {
+      if (error instanceof LessonError) throw error;
+      throw new LessonError(action.file, action.line, messageOf(error));
+    }
+  }
+}

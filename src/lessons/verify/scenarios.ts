@@ -1,0 +1,113 @@
+// Plans the scenarios that test a lesson (verify.ts runs them). Each goes from the first step to the last. Together they
+// cover the solution, every alternative, every mistake, and "Show me" from every half-finished state of every step.
+
+import type { Check } from '../check.ts';
+import { type Action, actionsByStep, parseActions, taskOf } from '../format/actions.ts';
+import type { Lesson, LessonFile } from '../format/format.ts';
+import { LessonError } from '../format/lesson-error.ts';
+
+/** How a scenario takes one step. */
+interface Attempt {
+  /** A mistake to make first. */
+  wrong?: Action[];
+  /** Commands that are run out of order, and may fail. */
+  early?: Action[];
+  right: Action[];
+}
+
+export interface Scenario {
+  /** `solution` is repeated after a reset. In `show me`, that button finishes each step. */
+  kind: 'solution' | 'variation' | 'show me';
+  steps: Attempt[];
+}
+
+const scripts = (files: readonly LessonFile[], folder: string) =>
+  files.filter(({ name }) => name.endsWith('.txt')).map((file) => ({ ...file, name: `${folder}/${file.name}` }));
+
+/** `errors` are those in the lesson's files. Some still allow the scenarios to run. */
+export function planScenarios(
+  lesson: Lesson,
+  checks: Record<string, Check>,
+): { scenarios: Scenario[]; errors: LessonError[] } {
+  const errors: LessonError[] = [];
+  const fail = (file: string, line: number, problem: string) => errors.push(new LessonError(file, line, problem));
+  const read = (file: LessonFile): Action[][] => {
+    try {
+      return actionsByStep(lesson, parseActions(file));
+    } catch (error) {
+      if (!(error instanceof LessonError)) throw error;
+      errors.push(error);
+      return [];
+    }
+  };
+
+  const tasks = lesson.steps.flatMap((step) => step.tasks);
+  for (const { id, line } of tasks)
+    if (!checks[id])
+      fail('lesson.md', line, `${id} has no check: write "- check: ..." below it, or ${id} in checks.ts`);
+  for (const id of Object.keys(checks))
+    if (!tasks.some((task) => task.id === id)) fail('checks.ts', 1, `lesson.md has no task named ${id}`);
+
+  const solution = lesson.solution.find(({ name }) => name === 'steps.txt');
+  if (!solution) fail('solution/steps.txt', 1, 'is missing');
+  const solved = solution ? read({ ...solution, name: 'solution/steps.txt' }) : [];
+
+  const ways = scripts(lesson.ways, 'ways').map(read);
+  const wrongs = scripts(lesson.wrong, 'wrong').map((file) => {
+    const actions = read(file);
+    const failing = actions.flat().filter(({ operation }) => 'fails' in operation);
+    if (actions.length > 0 && failing.length !== 1) fail(file.name, 1, 'must contain exactly one "fails TASK"');
+    return actions;
+  });
+  const perStep = lesson.steps.map((step, at) => {
+    const own = (all: Action[][][]) => all.map((each) => each[at] ?? []).filter((each) => each.length > 0);
+    const other = own(ways);
+    const wrong = own(wrongs);
+    for (const { id, line, answerLabel } of step.tasks) {
+      if (answerLabel === undefined && !other.flat().some((action) => taskOf(action) === id))
+        fail(
+          'lesson.md',
+          line,
+          `${id} has no alternative solution: add one in ways/NAME.txt, ending with "wait ${id}"`,
+        );
+    }
+    if (step.tasks.length > 0 && wrong.length === 0)
+      fail(
+        'lesson.md',
+        step.line,
+        `this step has no wrong solution: add one in wrong/NAME.txt, ending with "fails TASK"`,
+      );
+    return { solution: solved[at] ?? [], ways: other, wrong };
+  });
+  if (!solution) return { scenarios: [], errors };
+
+  const variations = perStep.map(({ solution: right, ways: other, wrong }): Attempt[] => [
+    ...other.map((way) => ({ right: way })),
+    ...wrong.map((mistake) => ({ wrong: mistake, right })),
+  ]);
+  const combine = (kind: Scenario['kind'], attempts: Attempt[][], shift: number): Scenario[] => {
+    const length = Math.max(1, ...attempts.map((each) => each.length));
+    return Array.from({ length }, (_, i) => ({
+      kind,
+      steps: perStep.map(
+        (step, at) => attempts[at]?.[(i + shift * at) % length] ?? { right: kind === 'show me' ? [] : step.solution },
+      ),
+    }));
+  };
+  const scenarios = [
+    ...combine('solution', [], 0),
+    // shifted from step to step, so that alternatives and mistakes follow each other
+    ...combine('variation', variations, 1),
+    ...combine('show me', solved.map(halfFinished), 0),
+  ];
+  return { scenarios, errors };
+}
+
+/** What a learner may have done before "Show me": each prefix of the solution, or only its later create commands. */
+function halfFinished(solution: readonly Action[]): Attempt[] {
+  const isWork = ({ operation }: Action) => !('wait' in operation || 'pass' in operation);
+  const ends = solution.flatMap((action, at) => (isWork(action) ? [at] : [])).slice(1);
+  const prefixes = [...ends, solution.findLastIndex(isWork) + 1].map((end) => ({ right: solution.slice(0, end) }));
+  const early = solution.slice(1).filter(({ text }) => /^kubectl (create|run|expose) /.test(text));
+  return [...(early.length > 0 ? [{ early, right: [] }] : []), ...prefixes];
+}

@@ -1,0 +1,169 @@
+// Runs a scenario (scenarios.ts). No task may pass when its step starts, a mistake must fail with the expected hint, and
+// a solution must pass all tasks. A reset must restore the start, and leaving must remove the lesson's objects.
+
+import { addonLabel, addonStateKey } from '../../api/addon-state.ts';
+import type { ObjectMeta } from '../../api/generated/types.ts';
+import type { Cluster } from '../../cluster/cluster.ts';
+import { type Check, lookAt, newestEvent } from '../check.ts';
+import type { Action } from '../format/actions.ts';
+import type { Lesson, Step } from '../format/format.ts';
+import { LessonError } from '../format/lesson-error.ts';
+import { runChecks } from '../runner/evaluate.ts';
+import { enableLessonAddons, leaveLesson, resetLesson, startLesson } from '../runner/lifecycle.ts';
+import { type Commands, filesOf, type Player, play } from '../runner/play.ts';
+import { solveStep } from '../runner/show-me.ts';
+import type { Scenario } from './scenarios.ts';
+
+export interface VerifyOptions {
+  commands: Commands;
+  /** Lets half a second of cluster time pass; in a simulation, advances it. */
+  wait: () => Promise<void>;
+}
+
+/** How many waits a task has to pass, and must keep failing at the start and after a mistake. */
+const taskWaits = 240;
+const startWaits = 6;
+const wrongWaits = 16;
+
+async function unownedObjects(commands: Commands): Promise<string[]> {
+  const kinds =
+    'all,configmaps,secrets,pvc,ingresses,networkpolicies,quota,namespaces,storageclasses,crds,limitranges,priorityclasses,serviceaccounts,roles,rolebindings,clusterroles,clusterrolebindings';
+  // An add-on stays enabled, even if the learner enabled it during the lesson.
+  const { stdout } = await commands.kubectl(['get', kinds, '-A', '-l', `!${addonLabel}`, '-o', 'json'], []);
+  const { items } = JSON.parse(stdout) as { items: { kind: string; metadata: ObjectMeta }[] };
+  return items.flatMap(({ kind, metadata: { name, ownerReferences, deletionTimestamp } }) =>
+    ownerReferences?.length || deletionTimestamp || name === addonStateKey.name ? [] : [`${kind} ${name}`],
+  );
+}
+
+/** Rejects with a LessonError if the lesson does not behave as required. */
+export async function runScenario(
+  { lesson, checks }: { lesson: Lesson; checks: Record<string, Check> },
+  scenario: Scenario,
+  cluster: Cluster,
+  { commands, wait }: VerifyOptions,
+): Promise<void> {
+  let look = lookAt(cluster);
+  let answers: Record<string, string> = {};
+  const since = Math.floor(cluster.clock.now() / 1000) * 1000;
+  const verdictOf = async (task: string) => {
+    const check = checks[task];
+    return check ? ((await runChecks({ [task]: check }, look, answers))[task] ?? '') : 'it has no check';
+  };
+  // as in the page, a task that has passed stays passed
+  const done = new Set<string>();
+  let waited = { task: '', times: 0 };
+  const passed = async (task: string) => {
+    if (done.has(task)) return true;
+    const verdict = await verdictOf(task);
+    waited = { task, times: waited.task === task ? waited.times + 1 : 1 };
+    if (verdict === true) done.add(task);
+    else if (waited.times > taskWaits) throw new Error(`${task} does not pass: ${verdict}`);
+    return verdict === true;
+  };
+  const player: Player = {
+    cluster,
+    commands,
+    files: filesOf(lesson),
+    passed,
+    rest: wait,
+    submit: (task, answer) => {
+      answers[task] = answer;
+    },
+    pass: async (seconds) => {
+      const end = cluster.clock.now() + seconds * 1000;
+      while (cluster.clock.now() < end) await wait();
+    },
+  };
+  const ownFiles = { solution: lesson.solution, ways: lesson.ways, wrong: lesson.wrong };
+  const playOwn = (actions: readonly Action[]) => {
+    const folder = actions[0]?.file.split('/')[0] as keyof typeof ownFiles | undefined;
+    return play(actions, { ...player, files: filesOf(lesson, folder ? ownFiles[folder] : []) });
+  };
+
+  const startFails = async (step: Step) => {
+    for (let i = 0; i < startWaits; i++) {
+      for (const { id, line } of step.tasks)
+        if ((await verdictOf(id)) === true)
+          throw new LessonError('lesson.md', line, `${id} passes before anything was done for it`);
+      if (step.tasks.length > 0) await wait();
+    }
+  };
+  const mistakeFails = async (actions: readonly Action[]) => {
+    const at = actions.findIndex(({ operation }) => 'fails' in operation);
+    const expected = actions[at];
+    if (!expected || !('fails' in expected.operation)) return;
+    const { fails: task, words } = expected.operation;
+    const fail = (problem: string) => new LessonError(expected.file, expected.line, problem);
+    await playOwn(actions.slice(0, at));
+    let hint = '';
+    for (let i = 0; i < wrongWaits; i++) {
+      const verdict = await verdictOf(task);
+      if (verdict === true) throw fail(`${task} passes, and must not`);
+      hint = verdict;
+      await wait();
+    }
+    if (!hint.includes(words)) throw fail(`the hint does not contain "${words}": ${hint}`);
+    await playOwn(actions.slice(at + 1));
+  };
+
+  const showMe = async (at: number, before: readonly Action[]) => {
+    await wait();
+    for (const { id } of lesson.steps[at]?.tasks ?? []) await passed(id);
+    try {
+      await solveStep(lesson, at, player, { skip: [...done], since });
+    } catch (error) {
+      if (!(error instanceof LessonError)) throw error;
+      const lines = before.map(({ line }) => line).join(', ') || 'none';
+      throw new LessonError(error.file, error.line, `Show me (lines already run: ${lines}): ${error.problem}`);
+    }
+  };
+
+  const go = async () => {
+    look = lookAt(cluster, newestEvent(cluster.trace));
+    done.clear();
+    for (const [at, { wrong, early = [], right }] of scenario.steps.entries()) {
+      const step = lesson.steps[at];
+      if (!step) continue;
+      await startFails(step);
+      if (wrong) await mistakeFails(wrong);
+      for (const action of early) await playOwn([action]).catch(() => {});
+      await playOwn(right);
+      if (scenario.kind === 'show me') await showMe(at, [...early, ...right]);
+      for (const { id, line } of step.tasks)
+        try {
+          while (!(await passed(id))) await wait();
+        } catch (error) {
+          throw new LessonError('lesson.md', line, (error as Error).message);
+        }
+    }
+  };
+  await enableLessonAddons(lesson, player);
+  const before = scenario.kind === 'solution' ? await unownedObjects(commands) : [];
+  await startLesson(lesson, player);
+  await go();
+
+  // a lesson's own cluster is replaced, not cleaned up
+  if (scenario.kind === 'show me' || lesson.cluster) return;
+
+  await resetLesson(lesson, player);
+  answers = {};
+  look = lookAt(cluster, newestEvent(cluster.trace));
+  const first = lesson.steps.find(({ tasks }) => tasks.length > 0);
+  try {
+    if (scenario.kind === 'solution') await go();
+    else if (first) await startFails(first);
+  } catch (error) {
+    if (!(error instanceof LessonError)) throw error;
+    throw new LessonError('start/reset.txt', 1, `after a reset, ${error.problem}`);
+  }
+  if (scenario.kind !== 'solution') return;
+
+  await leaveLesson(lesson, player, { since: 0, scripts: true });
+  for (let waits = 0; ; waits++) {
+    const left = (await unownedObjects(commands)).filter((each) => !before.includes(each));
+    if (left.length === 0) return;
+    if (waits > taskWaits) throw new LessonError('start/reset.txt', 1, `the lesson leaves ${left.join(', ')}`);
+    await wait();
+  }
+}

@@ -1,0 +1,56 @@
+// The clock interface, with sleeps and timeouts on it.
+
+import { onAbort } from './on-abort.ts';
+
+export type Cancel = () => void;
+
+export interface Clock {
+  /** Milliseconds since the Unix epoch, on the cluster's clock. Never goes back within one process. */
+  now(): number;
+  /**
+   * Calls `callback` once, `milliseconds` of cluster time from now (0: in a later turn). Returns a function that
+   * cancels it.
+   */
+  after(milliseconds: number, callback: () => void): Cancel;
+}
+
+/** Resolves after `milliseconds` of cluster time, or rejects with the signal's reason as soon as it is aborted. */
+export function sleep(clock: Clock, milliseconds: number, signal?: AbortSignal): Promise<void> {
+  return new Promise((resolve, reject) => {
+    if (signal?.aborted) {
+      reject(signal.reason);
+      return;
+    }
+    const cancel = clock.after(milliseconds, () => {
+      unfollow?.();
+      resolve();
+    });
+    const unfollow =
+      signal &&
+      onAbort(signal, () => {
+        cancel();
+        reject(signal.reason);
+      });
+  });
+}
+
+/**
+ * A signal that aborts with a TimeoutError after `milliseconds` of cluster time, or with `sooner`. Call `cancel`
+ * afterwards to release it.
+ */
+export function timeoutSignal(
+  clock: Clock,
+  milliseconds: number,
+  sooner?: AbortSignal,
+): { signal: AbortSignal; cancel: Cancel } {
+  const controller = new AbortController();
+  const cancelTimer = clock.after(milliseconds, () => {
+    controller.abort(new DOMException(`timed out after ${milliseconds} ms`, 'TimeoutError'));
+  });
+  const unfollow = sooner && onAbort(sooner, () => controller.abort(sooner.reason));
+  const cancel = () => {
+    cancelTimer();
+    unfollow?.();
+  };
+  return { signal: controller.signal, cancel };
+}

@@ -1,0 +1,41 @@
+// Downloads from public GitHub repositories. Raw content allows CORS and does not count towards the API's rate limit.
+
+export interface GitHubTree {
+  /** The type is 'blob', 'tree', or 'commit' for a submodule. The mode is git's, in octal. */
+  tree: { path: string; type: string; mode: string; size?: number }[];
+  truncated?: boolean;
+}
+
+/** Lists a repository as a GitHubTree. `ref` is URL-encoded. */
+export const treeUrl = (repository: string, ref: string): string =>
+  `https://api.github.com/repos/${repository}/git/trees/${ref}?recursive=1`;
+
+/** Accepts the HTTPS, SSH and scheme-less forms of github.com/OWNER/NAME[/PATH][?QUERY]. */
+export function parseGitHubRemote(url: string) {
+  const [, owner, name, path = '', query] =
+    /^(?:git::)?(?:(?:https?|ssh):\/\/)?(?:git@|www\.)?github\.com[:/]([\w-]+)\/([\w.-]+)(\/[^?]*)?(\?.*)?$/i.exec(
+      url,
+    ) ?? [];
+  return owner && name ? { owner, name, path, query } : undefined;
+}
+
+/** `segments` are the URL-encoded parts of a ref and a folder. The result has a trailing slash. */
+export const rawContentUrl = (owner: string, name: string, segments: string[]): string =>
+  `https://raw.githubusercontent.com/${owner}/${name.replace(/\.git$/, '')}/${segments.join('/')}/`;
+
+/** Explains a 403 or 429 response from GitHub. */
+export function gitHubRateLimit(url: string, { status, headers }: Response): string | undefined {
+  const { host } = new URL(url);
+  if (![403, 429].includes(status) || !['api.github.com', 'raw.githubusercontent.com'].includes(host)) return undefined;
+  const reset = headers.get('x-ratelimit-remaining') === '0' && Number(headers.get('x-ratelimit-reset'));
+  const seconds = Number(headers.get('retry-after'));
+  const cause =
+    reset || seconds || status === 429
+      ? "GitHub's rate limit for your network's IP address has been reached."
+      : "GitHub refused the request (403), probably because of its rate limit for your network's IP address.";
+  let when = 'later';
+  if (seconds) when = `in ${Math.ceil(seconds / 60)} min`;
+  else if (reset)
+    when = `after ${new Date(reset * 1000).toLocaleTimeString([], { timeStyle: 'short' })}, when it resets`;
+  return `${cause} Try again ${when}`;
+}

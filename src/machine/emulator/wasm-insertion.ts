@@ -1,0 +1,110 @@
+// Puts instructions into one function of a WebAssembly module. Nothing else in the module changes, and no index moves.
+
+import { concat } from '../../lib/encoding/bytes.ts';
+
+const sectionIds = { custom: 0, code: 10 };
+const functionNames = 1;
+const headerLength = 8;
+
+class Cursor {
+  readonly bytes: Uint8Array;
+  at: number;
+
+  constructor(bytes: Uint8Array, at = 0) {
+    this.bytes = bytes;
+    this.at = at;
+  }
+
+  /** An unsigned LEB128. */
+  number(): number {
+    for (let value = 0, scale = 1; ; scale *= 128) {
+      const byte = this.bytes[this.at++];
+      if (byte === undefined) throw new Error('the WebAssembly module is cut short');
+      value += (byte & 127) * scale;
+      if (byte < 128) return value;
+    }
+  }
+
+  /** A length, and so many bytes. */
+  sized(): Uint8Array {
+    const length = this.number();
+    this.at += length;
+    return this.bytes.subarray(this.at - length, this.at);
+  }
+
+  /** The sections from here to the end. `from`: behind the id. */
+  sections() {
+    const found = [];
+    while (this.at < this.bytes.length)
+      found.push({ id: this.number(), from: this.at, content: new Cursor(this.sized()), to: this.at });
+    return found;
+  }
+}
+
+/** As an unsigned LEB128. */
+export const leb128 = (value: number): number[] =>
+  value < 128 ? [value] : [(value & 127) | 128, ...leb128(value >>> 7)];
+
+const sized = (parts: Uint8Array[]) => [
+  Uint8Array.from(leb128(parts.reduce((sum, { length }) => sum + length, 0))),
+  ...parts,
+];
+
+const endsWith = (name: Uint8Array, end: string) =>
+  [...end].every((letter, at) => name[name.length - end.length + at] === letter.charCodeAt(0));
+
+export interface Insertion {
+  instructions: number[];
+  /** Bytes that the function's code has once. Left out: the instructions come first. */
+  behind?: number[];
+}
+
+/** Where `wanted` ends in `code`. Throws unless it is there once. */
+function endOf(wanted: readonly number[], code: Uint8Array): number {
+  const ends: number[] = [];
+  for (let at = 0; at < code.length; at++)
+    if (wanted.every((byte, offset) => code[at + offset] === byte)) ends.push(at + wanted.length);
+  if (ends.length !== 1) throw new Error(`the WebAssembly module has ${ends.length} places for what needs one`);
+  return ends[0] as number;
+}
+
+/**
+ * The module with further instructions in the function `name`. Functions are found by how their names end, since compilers put much in front;
+ * all of them must have one. Throws if there is no such function.
+ */
+export function withInsertion(
+  module: Uint8Array,
+  name: string,
+  insertion: (indexOf: (name: string) => number) => Insertion,
+): Uint8Array<ArrayBuffer> {
+  const sections = new Cursor(module, headerLength).sections();
+  const code = sections.find(({ id }) => id === sectionIds.code);
+  const list = sections
+    .find(({ id, content }) => id === sectionIds.custom && endsWith(content.sized(), 'name'))
+    ?.content.sections()
+    .find(({ id }) => id === functionNames)?.content;
+  if (!code || !list) throw new Error('the WebAssembly module does not name its functions');
+  const names: Uint8Array[] = [];
+  for (let left = list.number(); left > 0; left--) names[list.number()] = list.sized();
+  const indexOf = (wanted: string) => {
+    const index = names.findIndex((each) => endsWith(each, wanted));
+    if (index < 0) throw new Error(`the WebAssembly module has no function ${wanted}`);
+    return index;
+  };
+
+  const bodies = code.content;
+  const imported = names.length - bodies.number();
+  for (let left = indexOf(name) - imported; left > 0; left--) bodies.sized();
+  const before = bodies.bytes.subarray(0, bodies.at);
+  const body = new Cursor(bodies.sized());
+  // its locals: pairs of count and type
+  for (let left = 2 * body.number(); left > 0; left--) body.number();
+  const { instructions, behind } = insertion(indexOf);
+  const at = behind ? endOf(behind, body.bytes) : body.at;
+  const changed = [body.bytes.subarray(0, at), Uint8Array.from(instructions), body.bytes.subarray(at)];
+  return concat([
+    module.subarray(0, code.from),
+    ...sized([before, ...sized(changed), bodies.bytes.subarray(bodies.at)]),
+    module.subarray(code.to),
+  ]);
+}

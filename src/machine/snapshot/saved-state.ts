@@ -1,0 +1,103 @@
+// A computer as a file: v86's own state, and apart from it the pages of memory that are not empty.
+//
+// v86 wants its state in one piece and copies it twice on the way. These pages go from the unpacking stream to their places, and the others are left untouched, so they
+// cost nothing until the guest uses them. In the file, as 32-bit numbers: the length of v86's state, the count of pages; then that state, the number of each page, the pages.
+//
+// Of v86 this uses the processor's `mem8`, `pack_memory` and `unpack_memory`.
+
+import { concat, isGzip, wordBytes } from '../../lib/encoding/bytes.ts';
+import { pageSize } from './page-watch.ts';
+
+const biosEnd = 1 << 20;
+/** Of packed bytes at a time: what is unpacked and not yet in its place stays small. */
+const portion = 1 << 17;
+
+interface Packed {
+  bitmap: { get(page: number): number };
+  packed_memory: Uint8Array;
+}
+
+export interface Saveable {
+  v86: { cpu: { mem8: Uint8Array; pack_memory(): Packed; unpack_memory(): void } };
+  save_state(): Promise<ArrayBuffer>;
+  restore_state(state: ArrayBuffer): Promise<void>;
+}
+
+const fileOf = (state: Uint8Array, numbers: number[], pages: Uint8Array[]) =>
+  concat([wordBytes([state.length, numbers.length]), state, wordBytes(numbers), ...pages]).buffer;
+
+export async function saveState(emulator: Saveable): Promise<ArrayBuffer> {
+  const { cpu } = emulator.v86;
+  const { pack_memory } = cpu;
+  const { bitmap, packed_memory: pages } = cpu.pack_memory();
+  cpu.pack_memory = () => ({ bitmap, packed_memory: new Uint8Array() });
+  const state = new Uint8Array(await emulator.save_state());
+  cpu.pack_memory = pack_memory;
+  const numbers: number[] = [];
+  for (let page = 0; numbers.length < pages.length / pageSize; page++) if (bitmap.get(page)) numbers.push(page);
+  return fileOf(state, numbers, [pages]);
+}
+
+/** Parts a plain file in two: one with the `used` pages and the BIOS's, and the other pages by their numbers. */
+export function splitState(file: ArrayBuffer, used: ReadonlySet<number>) {
+  const [length = 0, count = 0] = new Uint32Array(file, 0, 2);
+  const pagesAt = 8 + length + 4 * count;
+  const [hot, cold] = [new Map<number, Uint8Array>(), new Map<number, Uint8Array>()];
+  for (const [at, page] of new Uint32Array(file.slice(8 + length, pagesAt)).entries()) {
+    const isHot = used.has(page) || page * pageSize < biosEnd;
+    (isHot ? hot : cold).set(page, new Uint8Array(file, pagesAt + at * pageSize, pageSize));
+  }
+  return { state: fileOf(new Uint8Array(file, 8, length), [...hot.keys()], [...hot.values()]), cold };
+}
+
+/** Into a computer that has not run. `file`: gzip or not. Rejects if it is damaged. */
+export async function restoreState(emulator: Saveable, file: ArrayBuffer): Promise<void> {
+  const { cpu } = emulator.v86;
+  const fill = fillerFrom(new Uint8Array(file));
+  const [length = 0, count = 0] = new Uint32Array((await fill(new Uint8Array(8))).buffer);
+  const state = await fill(new Uint8Array(length));
+  const numbers = new Uint32Array((await fill(new Uint8Array(4 * count))).buffer);
+  cpu.mem8.subarray(0, biosEnd).fill(0);
+  for (let first = 0, at = 0; at < count; at++) {
+    const end = (numbers[at] ?? 0) + 1;
+    if (numbers[at + 1] === end) continue;
+    await fill(cpu.mem8.subarray((numbers[first] ?? 0) * pageSize, end * pageSize));
+    first = at + 1;
+  }
+  // to the end, where gzip has its checksum
+  await fill();
+  cpu.unpack_memory = () => {};
+  await emulator.restore_state(state.buffer as ArrayBuffer);
+}
+
+/** Gives what fills an array with the file's next bytes; without an array, it sees to it that there are no more. */
+function fillerFrom(file: Uint8Array<ArrayBuffer>): (into?: Uint8Array) => Promise<Uint8Array> {
+  let given = 0;
+  const stream = new ReadableStream<Uint8Array<ArrayBuffer>>({
+    pull(controller) {
+      if (given >= file.length) controller.close();
+      else controller.enqueue(file.subarray(given, given + portion));
+      given += portion;
+    },
+  });
+  const reader = (isGzip(file) ? stream.pipeThrough(new DecompressionStream('gzip')) : stream).getReader();
+  let rest = new Uint8Array();
+  return async (into) => {
+    if (!into) {
+      if (rest.length > 0 || !(await reader.read()).done) throw new Error('the saved machine is longer than it says');
+      return rest;
+    }
+    for (let at = 0; at < into.length; ) {
+      if (rest.length === 0) {
+        const { done, value } = await reader.read();
+        if (done) throw new Error('the saved machine is cut short');
+        rest = value;
+      }
+      const part = rest.subarray(0, into.length - at);
+      into.set(part, at);
+      at += part.length;
+      rest = rest.subarray(part.length);
+    }
+    return into;
+  };
+}

@@ -1,0 +1,79 @@
+// Overlays the objects of files on the cluster's, for `istioctl analyze`.
+
+import { crdManifests } from '../../../addons/istio/crds/index.ts';
+import type { CustomResourceDefinition, JSONSchemaProps } from '../../../api/generated/types.ts';
+import { qualifiedKind } from '../../../api/qualified-kind.ts';
+import { fullName, type Message } from '../../../explain/addons/istio/messages.ts';
+import type { ClusterReader, KubeObject } from '../../../explain/cluster-reader.ts';
+import type { Kube } from '../../../kubectl/kube.ts';
+import { readObjects } from '../../../kubectl/resource/files.ts';
+import { isObject } from '../../../lib/is-object.ts';
+
+export const originOf = (object: KubeObject): string => `${object.kind} ${fullName(object)}`;
+
+/** Checks types and field names, which analyzers rely on. The API server checks more. */
+function* structureErrors(value: unknown, schema: JSONSchemaProps, path: string): Generator<string> {
+  const { type, properties, additionalProperties, items, required = [] } = schema;
+  const actual = Array.isArray(value) ? 'array' : value === null ? 'null' : typeof value;
+  if (type && actual !== type.replace('integer', 'number')) yield `${path} must be of type ${type}`;
+  else if (schema.enum?.every((each) => each !== value)) yield `${path} must be one of ${schema.enum.join(', ')}`;
+  else if (Array.isArray(value))
+    for (const [index, item] of value.entries())
+      yield* structureErrors(item, (items ?? {}) as JSONSchemaProps, `${path}[${index}]`);
+  else if (isObject(value)) {
+    for (const field of required) if (!(field in value)) yield `${path}.${field} is required`;
+    for (const [field, child] of Object.entries(value)) {
+      const childSchema = properties?.[field] ?? additionalProperties;
+      if (isObject(childSchema)) yield* structureErrors(child, childSchema, `${path}.${field}`);
+      else if (properties && !schema['x-kubernetes-preserve-unknown-fields']) yield `unknown field "${path}.${field}"`;
+    }
+  }
+}
+
+function schemaErrors(object: KubeObject & { spec?: unknown }, crds: CustomResourceDefinition[]): string[] {
+  const [group, version] = object.apiVersion?.split('/') ?? [];
+  const inGroup = crds.filter(({ spec }) => spec.group === group);
+  if (inGroup.length === 0) return [];
+  const served = inGroup
+    .find(({ spec }) => spec.names.kind === object.kind)
+    ?.spec.versions.find(({ name }) => name === version);
+  if (!served) return [`${object.apiVersion} has no kind ${object.kind}`];
+  return [...structureErrors(object.spec ?? {}, served.schema?.openAPIV3Schema?.properties?.['spec'] ?? {}, 'spec')];
+}
+
+export async function overlayFiles(kube: Kube, cluster: ClusterReader, files: string[]) {
+  const { objects, errors } = await readObjects(kube.io, files, true);
+  const crds = crdManifests() as CustomResourceDefinition[];
+  const sources = new Map<string, string>();
+  const invalid: Message[] = [];
+  const valid: KubeObject[] = [];
+  for (const { object: raw, source } of objects) {
+    // The API server drops null fields too.
+    const object: KubeObject = JSON.parse(JSON.stringify(raw, (_, value) => value ?? undefined));
+    if (object.kind !== 'Namespace') object.metadata.namespace ??= kube.namespace;
+    sources.set(originOf(object), source);
+    const found = schemaErrors(object, crds);
+    if (found.length === 0) valid.push(object);
+    for (const error of found)
+      invalid.push({
+        type: 'SchemaValidationError',
+        object,
+        text: `Schema validation error: ${error}.`,
+        fix: { text: 'Correct the field.' },
+      });
+  }
+  const reader: ClusterReader = {
+    ...cluster,
+    async list<T extends KubeObject>(kind: string, namespace?: string) {
+      const own = valid.filter(
+        (each) => qualifiedKind(each) === kind && (!namespace || each.metadata.namespace === namespace),
+      ) as T[];
+      return [
+        ...new Map(
+          [...(await cluster.list<T>(kind, namespace)), ...own].map((each) => [fullName(each), each]),
+        ).values(),
+      ];
+    },
+  };
+  return { reader, sources, invalid, errors };
+}

@@ -1,0 +1,146 @@
+// `istioctl analyze`: runs the mesh's analyzers on the cluster, on files, or on both.
+
+import { parseMeshConfig } from '../../../addons/istio/api/index.ts';
+import { CliError } from '../../../command/errors.ts';
+import { array, bool, duration, text } from '../../../command/flags.ts';
+import { callerAnalyzer, configAnalyzers, runAnalyzers } from '../../../explain/addons/istio/analyzers.ts';
+import { levels, type Message, messageTypes } from '../../../explain/addons/istio/messages.ts';
+import { createClusterReader } from '../../../explain/cluster-reader.ts';
+import type { Command, CommandContext } from '../../../kubectl/cli/command.ts';
+import { readText } from '../../../kubectl/resource/files.ts';
+import { messageOf } from '../../../lib/errors.ts';
+import { matches } from '../../interpreter/pattern.ts';
+import { originOf, overlayFiles } from './analyze-files.ts';
+import { clusterReader, completeSnapshot, proxyId } from './client.ts';
+import { outputFlag, printable, printStructured } from './output.ts';
+
+const analyzers = [...configAnalyzers, callerAnalyzer];
+const documentation = 'https://istio.io/latest/docs/reference/config/analysis';
+const exitCodes = { unparsable: 65, issues: 79 };
+
+/** The levels that are at least as severe as the flag's. */
+function threshold({ flags, usage }: CommandContext, name: string): readonly string[] {
+  const index = levels.findIndex((level) => level.toLowerCase() === flags.string(name).toLowerCase());
+  if (index < 0)
+    throw usage(`invalid argument "${flags.string(name)}" for "--${name}" flag: valid values are ${levels.join(', ')}`);
+  return levels.slice(0, index + 1);
+}
+
+function suppression({ flags }: CommandContext): (message: Message) => boolean {
+  const rules = flags.list('suppress').map((rule) => {
+    if (rule.split('=').length !== 2)
+      throw new Error(`${rule} is not a valid suppression value. See istioctl analyze --help`);
+    return rule.split('=');
+  });
+  return ({ type, object }) => {
+    const [code] = messageTypes[type];
+    const annotated = `${object.metadata.annotations?.['galley.istio.io/analyze-suppress']}`.split(',');
+    const names = [originOf(object), `${object.kind} ${proxyId(object.metadata)}`];
+    return (
+      annotated.includes(code) ||
+      annotated.includes('*') ||
+      rules.some(([wanted, pattern = '']) => wanted === code && names.some((name) => matches(name, pattern)))
+    );
+  };
+}
+
+function toReport({ type, object, headline, text, fix }: Message, reference: string | undefined) {
+  const [code, level] = messageTypes[type];
+  return {
+    code,
+    documentationUrl: code.startsWith('IST') ? `${documentation}/${code.toLowerCase()}/` : undefined,
+    level,
+    message: headline ?? text,
+    origin: originOf(object),
+    reference,
+    // Commands act on the cluster, not on the file.
+    advice: [headline && text, fix.text, !reference && fix.command && `Run: ${fix.command}`].filter(Boolean).join(' '),
+  };
+}
+
+async function collect(context: CommandContext) {
+  const { kube, flags, args, usage } = context;
+  const wanted = flags.list('analyzer');
+  const unknown = wanted.find((name) => !analyzers.some((each) => each.name === name));
+  if (unknown) throw usage(`unknown analyzer "${unknown}": see istioctl analyze --list-analyzers`);
+  const selected = analyzers.filter(({ name }) => wanted.length === 0 || wanted.includes(name));
+  const isSuppressed = suppression(context);
+  const live = flags.bool('use-kube');
+  const cluster = live
+    ? clusterReader(kube)
+    : createClusterReader({ now: kube.io.clock.now(), fetch: async () => new Response(null, { status: 404 }) });
+  const { reader, sources, invalid, errors } = await overlayFiles(kube, cluster, args);
+  const snapshot = await completeSnapshot(reader);
+  if (live && !snapshot.namespaces.some(({ metadata }) => metadata.name === kube.namespace))
+    throw new Error(`namespace "${kube.namespace}" not found`);
+  if (live && !snapshot.isInstalled) kube.io.hint?.('Istio is not installed. To install it, run: istioctl install');
+  const meshFile = flags.string('meshConfigFile');
+  if (meshFile) snapshot.mesh = parseMeshConfig(await readText(kube.io, meshFile));
+  if (flags.bool('verbose')) kube.err(`Executed analyzers:\n${selected.map(({ name }) => `\t ${name}\n`).join('')}`);
+
+  const inScope = ({ type, object }: Message) =>
+    flags.bool('all-namespaces') ||
+    type === 'IstiodUnavailable' ||
+    type === 'InternalError' ||
+    sources.has(originOf(object)) ||
+    (object.metadata.namespace ?? object.metadata.name) === kube.namespace;
+  const reports = [...invalid, ...(await runAnalyzers(snapshot, selected))]
+    .filter((message) => inScope(message) && !isSuppressed(message))
+    .map((message) => toReport(message, sources.get(originOf(message.object))))
+    .sort(
+      (a, b) =>
+        levels.indexOf(a.level) - levels.indexOf(b.level) ||
+        `${a.code}${a.origin}`.localeCompare(`${b.code}${b.origin}`),
+    );
+  if (reader.unread?.size)
+    kube.err(`Warning: skipped the checks that need ${[...reader.unread].join(', ')}, which could not be listed\n`);
+  return { reports, errors: flags.bool('ignore-unknown') ? [] : errors };
+}
+
+export const analyze: Command = {
+  use: 'analyze [FILE...]',
+  short: 'Find mistakes in the configuration of the mesh',
+  examples: ['istioctl analyze -A', 'istioctl analyze routes.yaml', 'istioctl analyze -S "IST0103=Pod *.default"'],
+  flags: [
+    outputFlag('log'),
+    bool('all-namespaces', 'Analyze all namespaces', { short: 'A' }),
+    bool('use-kube', 'Include the cluster. False analyzes only the files', { short: 'k', default: 'true' }),
+    text('failure-threshold', 'The lowest level that causes exit code 79', { default: 'Error' }),
+    text('output-threshold', 'The lowest level to print', { default: 'Info' }),
+    array('suppress', 'Omit messages that match "CODE=KIND NAME.NAMESPACE", where * is a wildcard', { short: 'S' }),
+    bool('list-analyzers', 'List the analyzers', { short: 'L' }),
+    array('analyzer', 'Run only this analyzer'),
+    text('meshConfigFile', "A MeshConfig to use instead of the cluster's"),
+    bool('ignore-unknown', 'Ignore files that cannot be parsed'),
+    bool('verbose', 'Name the analyzers that run', { short: 'v' }),
+    bool('recursive', 'Folders are always read recursively', { short: 'R' }),
+    bool('color', 'Has no effect'),
+    duration('timeout', 'Has no effect'),
+  ],
+  async run(context) {
+    const { kube, flags, args } = context;
+    if (flags.bool('list-analyzers')) {
+      for (const { name, description } of analyzers) kube.out(`* ${name}:\n    ${description}\n`);
+      return;
+    }
+    for (const name of ['color', 'timeout']) if (flags.changed(name)) kube.err(`Warning: --${name} has no effect\n`);
+    const [printed, failing] = [threshold(context, 'output-threshold'), threshold(context, 'failure-threshold')];
+    const { reports, errors } = await collect(context);
+    for (const error of errors) kube.err(`Error(s) adding files: ${messageOf(error)}\n`);
+    const shown = reports.filter(({ level }) => printed.includes(level));
+    // As upstream, only the log format sets an exit code.
+    if (printStructured(context, shown)) return;
+    for (const { level, code, origin, reference, message, advice } of shown) {
+      kube.out(`${printable(`${level} [${code}] (${origin}${reference ? ` ${reference}` : ''}) ${message}`)}\n`);
+      kube.io.hint?.(advice);
+    }
+    const scope = flags.bool('all-namespaces') ? 'all namespaces' : `namespace: ${kube.namespace}`;
+    if (reports.some(({ level }) => failing.includes(level)))
+      throw new CliError(
+        `Analyzers found issues when analyzing ${scope}.\nSee ${documentation} for more information about causes and resolutions.`,
+        exitCodes.issues,
+      );
+    if (errors.length > 0) throw new CliError("Some files couldn't be parsed.", exitCodes.unparsable);
+    if (shown.length === 0) kube.err(`✔ No validation issues found when analyzing ${args.join(', ') || scope}.\n`);
+  },
+};

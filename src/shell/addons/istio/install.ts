@@ -1,0 +1,139 @@
+// `istioctl install` and `uninstall`, which enable and disable the add-on.
+
+import type { Addon } from '../../../addons/addon.ts';
+import { version } from '../../../addons/istio/images.ts';
+import { parseInstallOptions, profiles } from '../../../addons/istio/manifests/values.ts';
+import { ResourcesInUse } from '../../../addons/manager/custom-resources.ts';
+import { addonClient, disableAddons, enableAddons, waitForAddons } from '../../../addons/manager/operations.ts';
+import { readConfirmation } from '../../../command/confirm.ts';
+import { array, bool, duration, strings, text } from '../../../command/flags.ts';
+import { sleep } from '../../../env/clock.ts';
+import type { Command, CommandContext } from '../../../kubectl/cli/command.ts';
+import type { Kube } from '../../../kubectl/kube.ts';
+import { at } from '../../../kubectl/object.ts';
+import { parseDocuments } from '../../../kubectl/resource/documents.ts';
+import { readText } from '../../../kubectl/resource/files.ts';
+import { isObject } from '../../../lib/is-object.ts';
+import { apiFetch } from './client.ts';
+import { rejectUnsupported } from './unsupported.ts';
+
+const sharedFlags = [
+  strings('filename', 'A file with an IstioOperator, or - for standard input. Later files override earlier ones', {
+    short: 'f',
+  }),
+  array('set', `A field of the IstioOperator's spec, such as profile=${profiles.join('|')}`, { short: 's' }),
+  text('revision', 'Only "default" is supported', { short: 'r' }),
+  bool('skip-confirmation', 'Do not ask for confirmation', { short: 'y' }),
+  bool('dry-run', 'Check the settings, and change nothing'),
+  bool('force', 'Has no effect'),
+];
+
+async function readOptions({ kube, flags }: CommandContext) {
+  const operators: object[] = [];
+  for (const file of flags.list('filename'))
+    for (const document of parseDocuments(await readText(kube.io, file), file)) {
+      if (!isObject(document) || (document['kind'] ?? 'IstioOperator') !== 'IstioOperator')
+        throw new Error(`${file} must contain an IstioOperator. Apply other kinds with kubectl`);
+      const unknown = Object.keys(document).find((field) => !/^(apiVersion|kind|metadata|spec)$/.test(field));
+      if (unknown) throw new Error(`${file}: unknown field "${unknown}". Settings belong under spec`);
+      operators.push(document);
+    }
+  const sets = flags.list('set');
+  // Ignoring a revision would replace or remove the only control plane.
+  const revisions = [
+    flags.string('revision'),
+    ...sets.map((set) => /^(?:spec\.|values\.)?revision=(.*)/.exec(set)?.[1]),
+    ...operators.map((operator) => at(operator, 'spec', 'revision')),
+  ];
+  if (revisions.some((revision) => revision && revision !== 'default')) rejectUnsupported('--revision');
+  if (flags.bool('force')) kube.err('! --force has no effect in this cluster\n');
+  return { sets, operators, hasRevision: revisions.includes('default') };
+}
+
+/** The exit code, if the command must stop before it changes anything. */
+async function confirm({ kube, flags }: CommandContext, prompt: string): Promise<number | undefined> {
+  if (flags.bool('dry-run')) {
+    kube.out(`${prompt}Dry run: nothing was changed.\n`);
+    return 0;
+  }
+  if (flags.bool('skip-confirmation')) return undefined;
+  kube.out(`${prompt}Proceed? (y/N) `);
+  if (!flags.list('filename').includes('-') && (await readConfirmation(kube.io))) return undefined;
+  kube.out('Cancelled.\n');
+  return 1;
+}
+
+const clientOf = (kube: Kube) => addonClient(apiFetch(kube));
+
+async function wait(kube: Kube, addons: Addon[], goal: 'Ready' | 'Disabled', timeoutMs?: number): Promise<void> {
+  const { clock, signal, tty } = kube.io;
+  try {
+    await waitForAddons(clientOf(kube), addons, [goal], {
+      now: () => clock.now(),
+      sleep: () => sleep(clock, 500, signal),
+      timeoutMs,
+      onProgress({ message }) {
+        if (message && tty && !signal?.aborted) kube.err(`- ${message}\n`);
+      },
+    });
+  } finally {
+    if (signal?.aborted) kube.err('The change continues in the background. To see its status, run: addons list\n');
+  }
+}
+
+export const install: Command = {
+  use: 'install',
+  aliases: ['apply'],
+  short: 'Install the mesh, or replace its settings',
+  examples: ['istioctl install --set profile=demo -y', 'istioctl install --set meshConfig.accessLogFile=/dev/stdout'],
+  flags: [
+    ...sharedFlags,
+    duration('readiness-timeout', 'How long to wait for the components', { default: '5m0s' }),
+    bool('verify', 'Check that the components are ready, which is always done'),
+  ],
+  async run(context) {
+    const { kube, flags } = context;
+    const { values, warnings } = parseInstallOptions(await readOptions(context));
+    for (const warning of warnings) kube.err(`! ${warning}\n`);
+    const stop = await confirm(
+      context,
+      `This will install the Istio ${version} profile "${values.profile}" into the cluster. `,
+    );
+    if (stop !== undefined) return stop;
+    const addons = await enableAddons(clientOf(kube), ['istio'], { istio: values });
+    await wait(kube, addons, 'Ready', flags.duration('readiness-timeout'));
+    kube.out('✔ Istio core installed\n✔ Istiod installed\n');
+    for (const title of ['Egress', 'Ingress'])
+      if (values.gateways.some(({ role }) => role === title.toLowerCase())) kube.out(`✔ ${title} gateways installed\n`);
+    kube.out('✔ Installation complete\n');
+    return 0;
+  },
+};
+
+export const uninstall: Command = {
+  use: 'uninstall',
+  short: 'Remove the mesh from the cluster',
+  examples: ['istioctl uninstall --purge -y'],
+  flags: [...sharedFlags, bool('purge', "Also delete all objects of Istio's kinds")],
+  async run(context) {
+    const { kube, flags } = context;
+    const purge = flags.bool('purge');
+    const { hasRevision, operators } = await readOptions(context);
+    if (!purge && !hasRevision && operators.length === 0)
+      throw new Error(
+        'at least one of the --revision (or --set revision=<revision>), --filename or --purge flags must be set',
+      );
+    kube.out(`${purge ? 'All Istio resources' : "Istio's components and CRDs"} will be pruned from the cluster\n`);
+    const stop = await confirm(context, '');
+    if (stop !== undefined) return stop;
+    const addons = await disableAddons(clientOf(kube), ['istio'], purge).catch((error) => {
+      throw error instanceof ResourcesInUse
+        ? new Error(error.message.replace(/addons disable .*/, 'istioctl uninstall --purge'))
+        : error;
+    });
+    await wait(kube, addons, 'Disabled');
+    kube.out('✔ Uninstall complete\n');
+    kube.io.hint?.('Pods keep their sidecars until they are replaced: kubectl rollout restart deployment');
+    return 0;
+  },
+};

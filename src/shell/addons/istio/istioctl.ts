@@ -1,0 +1,84 @@
+// `istioctl`, compatible with Istio's client: finds the subcommand, runs it and reports errors.
+
+import { istioNamespace } from '../../../addons/istio/api/index.ts';
+import { findCall } from '../../../command/call.ts';
+import { CliError, UsageError } from '../../../command/errors.ts';
+import { text } from '../../../command/flags.ts';
+import { nameOfCommand, suggestions } from '../../../command/tree.ts';
+import type { Command } from '../../../kubectl/cli/command.ts';
+import type { KubectlIo } from '../../../kubectl/io.ts';
+import { globalFlags } from '../../../kubectl/kube.ts';
+import { waitForControllers } from '../../../kubectl/recent-writes.ts';
+import { messageOf } from '../../../lib/errors.ts';
+import { clientCommand, connect } from '../../commands/cluster-cli.ts';
+import { analyze } from './analyze.ts';
+import { dashboard } from './dashboard.ts';
+import { describe } from './describe.ts';
+import { install, uninstall } from './install.ts';
+import { kubeInject } from './kube-inject.ts';
+import { proxyConfig } from './proxy-config.ts';
+import { proxyStatus, versionCommand } from './status.ts';
+import { rejectUnsupported } from './unsupported.ts';
+
+const usageExitCode = 64;
+
+const commonFlags = [
+  ...globalFlags.filter(({ name }) => /^(as|as-group|as-uid|context|namespace)$/.test(name)),
+  text('kubeconfig', 'The kubeconfig file to use', { short: 'c' }),
+  text('istioNamespace', "istiod's namespace", { short: 'i', default: istioNamespace }),
+];
+
+const root: Command = {
+  use: 'istioctl',
+  short: "Install and inspect the service mesh. This is Drydock's own implementation of Istio's client",
+  globalFlags: commonFlags,
+  commands: [
+    analyze,
+    dashboard,
+    {
+      use: 'experimental',
+      aliases: ['x', 'exp'],
+      short: 'Experimental commands',
+      commands: [describe, proxyStatus, uninstall, versionCommand],
+    },
+    install,
+    kubeInject,
+    proxyConfig,
+    proxyStatus,
+    uninstall,
+    versionCommand,
+  ],
+};
+
+async function dispatch(words: string[], io: KubectlIo): Promise<number | undefined> {
+  const { command, flags, path, subcommands, operand, parse, help } = findCall(root, words);
+  const usage = (message: string) => new UsageError(path, message);
+  const unknown = command.commands && operand;
+  if (unknown) {
+    rejectUnsupported([...subcommands, unknown].join(' '));
+    const [similar] = suggestions(unknown, command.commands?.map(nameOfCommand) ?? []);
+    throw usage(`unknown command "${unknown}" for "${path}"${similar ? `\n\nDid you mean this?\n\t${similar}\n` : ''}`);
+  }
+  const parsed = parse(rejectUnsupported, usage);
+  if (flags.bool('help') || !command.run) return void io.stdout(help());
+  if (parsed.args.length > 0 && !command.use.includes(' '))
+    throw usage(`accepts 0 arg(s), received ${parsed.args.length}`);
+  if (io.realCluster)
+    throw new Error("Drydock's istioctl works only with its own mesh. For a real cluster, use Istio's");
+  if (flags.string('istioNamespace') !== istioNamespace)
+    throw new Error(`istiod always runs in ${istioNamespace} in this cluster`);
+  await waitForControllers(io);
+  return command.run({ kube: await connect(io, flags), flags, path, usage, ...parsed });
+}
+
+export const istioctl = clientCommand(root, async (words, io) => {
+  try {
+    return (await dispatch(words, io)) ?? 0;
+  } catch (error) {
+    if (io.signal?.aborted) return 130;
+    io.stderr(`Error: ${messageOf(error)}\n`);
+    if (!(error instanceof UsageError)) return error instanceof CliError ? error.exitCode : 1;
+    io.stderr(`Run '${error.commandPath} --help' for usage.\n`);
+    return usageExitCode;
+  }
+});

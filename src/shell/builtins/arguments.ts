@@ -1,0 +1,43 @@
+// Options and operands of builtins, with bash's errors.
+
+import { flagList } from '../../command/flags.ts';
+import { scan } from '../../command/scan.ts';
+import { BuiltinError, type CommandContext, err } from '../command.ts';
+import { splitSubscript } from '../interpreter/state.ts';
+
+/** `letters` is in the format of getopts. Those in `unsupported` exist in bash and are refused. */
+export function parseOptions(args: string[], letters: string, unsupported = '') {
+  const flags = new Map<string, string>();
+  if (!args[0]?.startsWith('-')) return { flags, operands: args };
+  const operands: string[] = [];
+  const specs = flagList(letters.replace(/\w/g, ' $&').replaceAll(':', '='));
+  for (const token of scan(args, specs, { style: 'getopt', passesArguments: true })) {
+    if (token.type === 'flag') flags.set(token.spec.name, token.value);
+    else if (token.type === 'operand') operands.push(token.value);
+    else if (token.type === 'error') {
+      const { flag, problem } = token.error;
+      if (problem === 'missing') throw new Error(`${flag}: option requires an argument`);
+      throw new Error(`${flag}: ${unsupported.includes(flag.slice(1)) ? 'not supported' : 'invalid option'}`);
+    }
+  }
+  return { flags, operands };
+}
+
+export const isInteger = (text: string): boolean => /^\s*[-+]?\d+\s*$/.test(text);
+
+/** An operand of `sleep` or `timeout` in milliseconds, or NaN. "infinity" is the longest delay of a timer. */
+export function parseInterval(text: string): number {
+  if (/^inf(inity)?$/i.test(text)) return 2 ** 31 - 1;
+  const [, number, unit = ''] = /^(\d*\.?\d+)([smhd]?)$/.exec(text) ?? [];
+  return Number(number) * 1000 * ({ m: 60, h: 3600, d: 86400 }[unit] ?? 1);
+}
+
+export function checkName(name: string, shown = name): void {
+  if (!/^[A-Za-z_]\w*$/.test(splitSubscript(name)[0])) throw new BuiltinError(`\`${shown}': not a valid identifier`);
+}
+
+/** Prints an error after which the builtin continues, and returns the exit code. */
+export function report(run: CommandContext, message: string): number {
+  err(run, `bash: ${message}\n`);
+  return 1;
+}

@@ -1,0 +1,97 @@
+// Runs a script in a new shell: `bash FILE`, `sh -c TEXT` or `./FILE`.
+
+import { readBashrc } from '../bashrc.ts';
+import { set } from '../builtins/set.ts';
+import { type CommandContext, err, out } from '../command.ts';
+import { filesIn } from '../filesystem.ts';
+import { runUntilExit } from '../interpreter/exit.ts';
+import { parseScript, plainText } from '../interpreter/parse.ts';
+
+export async function script(args: string[], run: CommandContext): Promise<number> {
+  const settings: string[] = [];
+  let letters = '';
+  while (/^(-|\+.)/.test(args[0] ?? '')) {
+    const flag = args.shift()!;
+    if (flag === '-' || flag === '--') break;
+    if (flag === '--version') {
+      out(run, `Drydock's shell, compatible with GNU bash, version ${run.state.get('BASH_VERSION')}\n`);
+      return 0;
+    }
+    if (/^--(login|noprofile|norc)$/.test(flag)) continue;
+    if (flag.startsWith('--')) throw new Error(`${flag}: not supported`);
+    letters += flag;
+    settings.push(flag.replace(/[cilns]/g, ''), ...args.splice(0, Number(flag.includes('o'))));
+  }
+  const state = run.state.ofScript();
+  if (settings.length > 0) await set(settings, { ...run, state });
+  let text: string;
+  if (letters.includes('c')) {
+    text = args[0] ?? '';
+    state.name = args[1] ?? 'bash';
+    state.setArguments(args.slice(2));
+  } else if (args.length === 0 || letters.includes('s')) {
+    if (run.input.terminal) {
+      // `bash` and `exec bash` are the usual way to reload it.
+      if (run.state.interactive) await readBashrc(run);
+      return 0;
+    }
+    text = await run.input.text();
+    state.name = 'bash';
+    state.setArguments(args);
+  } else {
+    const content = await filesIn(run.state, run.io.files).read(args[0]!);
+    if (content === undefined) {
+      err(run, `bash: ${args[0]}: No such file or directory\n`);
+      return 127;
+    }
+    text = new TextDecoder().decode(content);
+    state.name = args[0]!;
+    state.file = state.name;
+    state.setArguments(args.slice(1));
+  }
+  if (letters.includes('n')) {
+    const { error } = parseScript(plainText(text));
+    if (error) throw new SyntaxError(error);
+    return 0;
+  }
+  // what its exit decides outside does not keep `set -e` from ending it
+  const own: CommandContext = {
+    ...run,
+    state,
+    inCondition: false,
+    inTrap: false,
+    loops: 0,
+    outputs: new Map(run.outputs),
+    inputs: new Map(run.inputs),
+  };
+  return await runUntilExit(own, () => run.script(text, own));
+}
+
+/** Finds one of the user's scripts in PATH. */
+export async function findInPath(name: string, { state, io }: CommandContext): Promise<string | undefined> {
+  for (const directory of state.get('PATH')?.split(':') ?? []) {
+    const path = name.includes('/') ? name : `${directory || '.'}/${name}`;
+    const stats = await filesIn(state, io.files).stat(path);
+    if (stats?.type === 'file' && stats.mode & 0o111) return path;
+  }
+  return undefined;
+}
+
+/** Any other `#!` line runs the shell, as in earlier releases. */
+const otherInterpreters = /^(g?awk|sed|jq|cat|python[\d.]*|perl|node|ruby|php)$/;
+
+export async function runFile(name: string, args: string[], run: CommandContext): Promise<number> {
+  const stats = await filesIn(run.state, run.io.files).stat(name);
+  if (stats?.type === 'directory') {
+    err(run, `bash: ${name}: Is a directory\n`);
+    return 126;
+  }
+  // Earlier releases had no file modes.
+  if (stats && (stats.mode & 0o111) === 0)
+    err(run, `warning: ${name} is not executable. On Linux, run chmod +x first.\n`);
+  const start = new TextDecoder().decode((await filesIn(run.state, run.io.files).read(name))?.subarray(0, 256));
+  const [interpreter = '', ...options] =
+    /^#! *\S*\/(?:env +(?:-S +)?)?(.*)/.exec(start)?.[1]?.trim().split(/\s+/) ?? [];
+  if (otherInterpreters.test(interpreter)) return run.words([interpreter, ...options, name, ...args], run);
+  return script([...options.filter((option) => /^-[aefuxCE]+$/.test(option)), name, ...args], run);
+}

@@ -1,0 +1,33 @@
+// Connections through a Linux node's network stack, so that kube-proxy's rules apply and no API server is involved.
+
+import { allNodes } from '../../../cluster/config/config.ts';
+import { connectNode, type NodeClient } from '../../../cluster/node-client.ts';
+import { timeoutSignal } from '../../../env/clock.ts';
+import { messageOf } from '../../../lib/errors.ts';
+import type { ShellIo } from '../../command.ts';
+import type { Connect } from './connection.ts';
+import { connectFailure } from './errors.ts';
+
+const syncTimeout = 3000;
+
+export const nodesOf = ({ cluster }: Pick<ShellIo, 'cluster'>): NodeClient[] =>
+  cluster?.fetchNode ? allNodes(cluster.config).map(({ name }) => connectNode(cluster, name)) : [];
+
+export const nodeAt = (host: string, io: Pick<ShellIo, 'cluster'>): NodeClient | undefined =>
+  nodesOf(io).find(({ name, ip }) => host === name || host === ip);
+
+/** `target` is "HOST port PORT", for errors. */
+export const dialFrom =
+  (node: NodeClient, ip: string, port: number, target: string): Connect =>
+  (signal) =>
+    node.dial(ip, port, signal).catch((error) => {
+      signal?.throwIfAborted();
+      const isTimeout = /timeout|timed out/.test(node.unreachable() ?? messageOf(error));
+      throw new Error(isTimeout ? `(28) Failed to connect to ${target}: Connection timed out` : connectFailure(target));
+    });
+
+/** A real kube-proxy writes its rules before the next command has started. An emulated one needs time for that. */
+export async function waitForKubeProxy(node: NodeClient, { clock }: Pick<ShellIo, 'clock'>): Promise<void> {
+  const { signal, cancel } = timeoutSignal(clock, syncTimeout);
+  await node.fetch('/proxy-synced', { signal }).then(cancel, cancel);
+}

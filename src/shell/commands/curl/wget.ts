@@ -1,0 +1,68 @@
+// wget, implemented as calls of curl.
+
+import { Flags, flagList } from '../../../command/flags.ts';
+import { sleep } from '../../../env/clock.ts';
+import { type CommandContext, err, out, type ShellCommand, stdoutIsTty, warnIgnored } from '../../command.ts';
+import { curl } from './curl.ts';
+import { usage } from './options.ts';
+
+const wgetFlags = flagList(`q|quiet O|output-document= T|timeout= header= no-check-certificate ca-certificate=
+  certificate= private-key= t|tries= U|user-agent= P|directory-prefix= retry-connrefused h|help`);
+const curlEquivalents = {
+  timeout: '-m',
+  header: '-H',
+  'user-agent': '-A',
+  'ca-certificate': '--cacert',
+  certificate: '--cert',
+  'private-key': '--key',
+};
+
+/** curl's exit codes for a truncated body, a timeout, an empty reply and a reset. */
+const transientCodes = [18, 28, 52, 56];
+const refusedCode = 7;
+
+function triesOf(flags: Flags, run: CommandContext): number {
+  const text = flags.string('tries') || (flags.bool('retry-connrefused') ? '20' : '1');
+  if (/^(\d+|inf)$/.test(text)) return Number(text) || Number.POSITIVE_INFINITY;
+  warnIgnored('wget', `--tries=${text}`, run);
+  return 1;
+}
+
+/** Retries with wget's linear backoff, unless part of the body has already been printed. */
+async function download(curlArgs: string[], flags: Flags, run: CommandContext): Promise<number> {
+  const tries = triesOf(flags, run);
+  let hasPrinted = false;
+  const outputs = new Map(run.outputs).set(1, (data) => {
+    hasPrinted = true;
+    return run.outputs.get(1)?.(data);
+  });
+  for (let attempt = 1; ; attempt++) {
+    const code = await curl(curlArgs, { ...run, outputs });
+    const isTransient = transientCodes.includes(code) || (code === refusedCode && flags.bool('retry-connrefused'));
+    if (!isTransient || hasPrinted || attempt >= tries) return code;
+    if (!flags.bool('quiet')) err(run, 'Retrying.\n\n');
+    await sleep(run.io.clock, Math.min(attempt, 10) * 1000, run.signal).catch(() => {});
+    if (run.signal?.aborted) return 130;
+  }
+}
+
+export const wget: ShellCommand = async (args, run) => {
+  const flags = new Flags(wgetFlags);
+  const url =
+    flags.parse(args, { style: 'getopt', onError: ({ flag }) => warnIgnored('wget', flag, run) }).args.at(-1) ?? '';
+  if (flags.bool('help')) {
+    out(run, usage('wget', wgetFlags));
+    return 0;
+  }
+  const folder = flags.string('directory-prefix').replace(/(?<=[^/])$/, '/');
+  const name = flags.string('output-document') || folder + (/[^/]\/([^/?]+)$/.exec(url)?.[1] ?? 'index.html');
+  const options = Object.entries(curlEquivalents).flatMap(([own, option]) =>
+    flags.list(own).flatMap((value) => [option, value]),
+  );
+  if (flags.bool('no-check-certificate')) options.push('-k');
+  if (name !== '-') options.push('-o', name);
+  const code = await download(['-sSfL', ...options, url], flags, run);
+  if (code === 0 && name !== '-' && stdoutIsTty(run) && !flags.bool('quiet')) err(run, `'${name}' saved\n`);
+  return code;
+};
+wget.tree = { use: 'wget URL', style: 'getopt', flags: wgetFlags };

@@ -1,0 +1,133 @@
+// A node's files as the shell's file system. Calls that NodeFiles lacks run BusyBox in the guest of a Linux node.
+// Unlike in a FileTree, ".." is resolved lexically, a write creates missing parents and is durable at once, `readdir`
+// describes a link by its target, and `ino` is 0. A hollow node has no links, and keeps only the time of the last write.
+
+import type { NodeClient } from '../../../cluster/node-client.ts';
+import { type FileInfo, isWithin } from '../../../cri/node-files.ts';
+import { FileError, type Stats } from '../../../files/file-system.ts';
+import { absolute, dirname } from '../../../files/path.ts';
+import { type AsyncFileSystem, inFolder, type ShellFiles } from '../../../files/shell-files.ts';
+import { concat, toBytes } from '../../../lib/encoding/bytes.ts';
+import { messageOf } from '../../../lib/errors.ts';
+
+type MetadataCalls = Pick<
+  AsyncFileSystem,
+  'realpath' | 'readlink' | 'rename' | 'symlink' | 'link' | 'chmod' | 'utimes'
+>;
+
+const anyDepth = 64;
+const codes = ['ENOENT', 'EEXIST', 'EISDIR', 'ENOTDIR', 'ENOTEMPTY', 'ELOOP', 'ENOSPC', 'EROFS', 'EPERM'] as const;
+
+function fail(code: FileError['code'], path: string): never {
+  throw new FileError(code, path);
+}
+
+/** A node reports errors as text. */
+function rethrow(error: unknown, path: string): never {
+  throw (
+    codes.map((code) => new FileError(code, path)).find(({ message }) => messageOf(error).endsWith(message)) ?? error
+  );
+}
+
+const clean = (path: string) => (path === '' ? fail('ENOENT', path) : absolute(path, '/'));
+const statsOf = ({ type, size, mode, mtime }: FileInfo): Stats => ({ type, size, mode, mtime, ino: 0, nlink: 1 });
+const existing = async ({ files }: NodeClient, path: string) => (await files.stat(clean(path))) ?? fail('ENOENT', path);
+
+function guestCalls(node: NodeClient): MetadataCalls {
+  async function busybox(...words: string[]): Promise<string> {
+    const { stdout, stderr, exited } = await node.exec({
+      command: ['/bin/busybox', ...words],
+      tty: false,
+      stdin: false,
+    });
+    const [output, message, code] = await Promise.all([
+      new Response(stdout).text(),
+      new Response(stderr).text(),
+      exited,
+    ]);
+    if (code === 0) return output.replace(/\n$/, '');
+    return message ? rethrow(new Error(message.trim()), words.at(-1)!) : fail('EINVAL', words.at(-1)!);
+  }
+  return {
+    realpath: (path) => busybox('realpath', path),
+    readlink: (path) => busybox('readlink', path),
+    rename: async (from, to) => void (await busybox('mv', '-fT', from, to)),
+    symlink: async (target, path) => void (await busybox('ln', '-sT', '--', target, path)),
+    link: async (from, path) => void (await busybox('ln', '-T', from, path)),
+    chmod: async (path, mode) => void (await busybox('chmod', mode.toString(8), path)),
+    utimes: async (path, mtime) => void (await busybox('touch', '-cd', `@${Math.floor(mtime / 1000)}`, path)),
+  };
+}
+
+function hollowCalls(node: NodeClient): MetadataCalls {
+  const { files } = node;
+  async function copy({ path, mode }: FileInfo, to: string): Promise<void> {
+    const content = await files.read(path);
+    await (content ? files.write(to, content, mode) : files.mkdir(to)).catch((error) => rethrow(error, to));
+  }
+  return {
+    realpath: async (path) => (await existing(node, path)).path,
+    readlink: async (path) => fail('EINVAL', path),
+    symlink: async (_target, path) => fail('EPERM', path),
+    link: async (_existing, path) => fail('EPERM', path),
+    chmod: async (path, mode) => copy({ ...(await existing(node, path)), mode }, clean(path)),
+    utimes: async (path) => copy(await existing(node, path), clean(path)),
+    async rename(from, to) {
+      const [source, target] = [await existing(node, from), clean(to)];
+      if (source.path === target) return;
+      if (isWithin(target, source.path)) fail('EINVAL', to);
+      if ((await files.list(target)).length > 0) fail('ENOTEMPTY', to);
+      // Copies come first, so that a failure loses nothing.
+      for (const entry of [source, ...(await files.list(source.path, Number.MAX_SAFE_INTEGER))])
+        await copy(entry, target + entry.path.slice(source.path.length));
+      await files.remove(source.path);
+    },
+  };
+}
+
+export function nodeFileSystem(node: NodeClient): ShellFiles {
+  const { files } = node;
+  const fs: AsyncFileSystem = {
+    ...(node.kind === 'linux' ? guestCalls(node) : hollowCalls(node)),
+    async stat(path) {
+      const info = await files.stat(clean(path));
+      return info && statsOf(info);
+    },
+    lstat: (path) =>
+      fs.readlink(path).then(
+        (target) => ({ type: 'symlink', size: toBytes(target).length, mode: 0o777, mtime: 0, ino: 0, nlink: 1 }),
+        () => fs.stat(path),
+      ),
+    async readdir(path, options) {
+      const entries = await files.list(clean(path), options?.recursive ? anyDepth : 1);
+      if (entries.length === 0 && (await existing(node, path)).type !== 'directory') fail('ENOTDIR', path);
+      const prefix = clean(path).replace(/\/?$/, '/');
+      return entries.map((entry) => ({ ...statsOf(entry), name: entry.path.slice(prefix.length) }));
+    },
+    readFile: async (path) =>
+      (await files.read(clean(path))) ?? fail((await fs.stat(path))?.type === 'directory' ? 'EISDIR' : 'ENOENT', path),
+    writeFile: async (path, content, options) =>
+      files.write(clean(path), content, options?.mode).catch((error) => rethrow(error, path)),
+    appendFile: async (path, content) =>
+      fs.writeFile(path, concat([(await files.read(clean(path))) ?? new Uint8Array(), toBytes(content)])),
+    async mkdir(path, options) {
+      if (!options?.recursive) {
+        if (await fs.stat(path)) fail('EEXIST', path);
+        await existing(node, dirname(clean(path)));
+      }
+      await files.mkdir(clean(path)).catch((error) => rethrow(error, path));
+    },
+    async remove(path, options) {
+      if (/\/\.\.?\/*$/.test(path) || clean(path) === '/') fail('EINVAL', path);
+      const { type } = (await fs.lstat(path)) ?? fail('ENOENT', path);
+      if (type === 'directory' && !options?.recursive && (await fs.readdir(path)).length > 0) fail('ENOTEMPTY', path);
+      await files.remove(clean(path));
+    },
+    sync: async () => {},
+    async hold(path) {
+      const [stats, content] = await Promise.all([fs.stat(path), files.read(clean(path))]);
+      return { release() {}, abort: () => (stats ? content && fs.writeFile(path, content) : fs.remove(path)) };
+    },
+  };
+  return inFolder(fs, '/root');
+}

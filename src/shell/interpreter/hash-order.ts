@@ -1,0 +1,23 @@
+// The order in which bash 5.2 lists an associative array: by hash bucket, and within a bucket the newest key first.
+
+import { encodeValue } from './raw-bytes.ts';
+
+/** 32-bit FNV-1 over signed bytes, as on x86. */
+const hashOf = (key: string) =>
+  encodeValue(key).reduce((hash, byte) => Math.imul(hash, 16777619) ^ ((byte << 24) >> 24), 2166136261);
+
+/** `keys` are in insertion order. */
+export function inHashOrder(keys: Iterable<string>): string[] {
+  let buckets = 1024;
+  const entries: { key: string; hash: number }[] = [];
+  const arrange = () => entries.reverse().sort((a, b) => (a.hash & (buckets - 1)) - (b.hash & (buckets - 1)));
+  for (const key of keys) {
+    if (entries.length === 2 * buckets) {
+      // A table that grows reinserts its keys in listing order.
+      arrange();
+      buckets *= 4;
+    }
+    entries.push({ key, hash: hashOf(key) });
+  }
+  return arrange().map(({ key }) => key);
+}

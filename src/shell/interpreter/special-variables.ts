@@ -1,0 +1,48 @@
+// Parameters that the shell computes. A variable of the same name takes precedence.
+
+import { optionLetters } from './options.ts';
+import type { State, Value } from './state.ts';
+
+export const shellPid = '4242';
+const uid = ({ host }: State) => (host ? '0' : '1000');
+
+export const specialVariables = new Map(
+  Object.entries<(state: State) => Value | undefined>({
+    '?': ({ lastExit }) => String(lastExit),
+    '#': ({ positional }) => String(positional.length),
+    $: () => shellPid,
+    '!': ({ machine: { exits } }) => (exits.length > 0 ? String(Number(shellPid) + exits.length) : ''),
+    '-': ({ options, interactive }) => optionLetters(options) + (interactive ? 'ims' : ''),
+    _: ({ lastArgument }) => lastArgument,
+    BASH: () => '/bin/bash',
+    BASH_COMMAND: ({ command }) => command.source.slice(command.pos, command.end),
+    BASH_SOURCE: ({ file }) => file,
+    BASH_SUBSHELL: ({ subshellDepth }) => String(subshellDepth),
+    BASH_VERSINFO: () => ['5', '2', '37', '1', 'release', 'x86_64-pc-linux-gnu'],
+    BASH_VERSION: () => '5.2.37(1)-release',
+    BASHPID: ({ subshellDepth }) => String(Number(shellPid) - subshellDepth),
+    EPOCHREALTIME: ({ machine }) => (machine.now() / 1000).toFixed(6),
+    EPOCHSECONDS: ({ machine }) => String(Math.floor(machine.now() / 1000)),
+    EUID: uid,
+    FUNCNAME: ({ calls, file }) => (calls.length > 0 && file ? [...calls, 'main'] : calls),
+    HOME: ({ home }) => home,
+    HOSTNAME: ({ host }) => host ?? 'drydock',
+    IFS: () => ' \t\n',
+    LINENO: ({ command }) => String(command.source.slice(0, command.pos).split('\n').length),
+    OPTIND: () => '1',
+    OSTYPE: () => 'linux-gnu',
+    PATH: () => '/usr/local/bin:/usr/bin:/bin',
+    PIPESTATUS: ({ codes }) => codes.map(String),
+    PPID: () => '1',
+    PS1: ({ interactive }) => (interactive ? '\\$ ' : undefined),
+    PWD: ({ folder }) => folder,
+    RANDOM: ({ machine }) => {
+      machine.seed = (machine.seed * 1103515245 + 12345) % 0x80000000;
+      return String((machine.seed >> 8) % 32768);
+    },
+    SECONDS: ({ machine, started }) => String(Math.floor((machine.now() - started) / 1000)),
+    SHELL: () => '/bin/bash',
+    UID: uid,
+    USER: ({ host }) => (host ? 'root' : 'you'),
+  }),
+);

@@ -1,0 +1,118 @@
+// The terminal's commands. Dispatch, `help`, `type`, `which` and completion all read this registry.
+
+import { describeTabs, formatTable } from '../command/tabwriter.ts';
+import { runKubectl } from '../kubectl/run.ts';
+import { manualUrl } from '../lib/manual.ts';
+import { shellAddons } from './addons/registry.ts';
+import { builtins } from './builtins/builtins.ts';
+import { type CommandContext, err, out, type ShellCommand } from './command.ts';
+import { findInPath, script } from './commands/bash.ts';
+import { runClient } from './commands/cluster-cli.ts';
+import { ssh } from './commands/ssh/ssh.ts';
+import { utilities } from './commands/utilities.ts';
+import { tool } from './tool.ts';
+import { programCommands } from './wasm/commands.ts';
+
+const kubectl: ShellCommand = (args, run) => runClient(run, (io) => runKubectl(args, io));
+const nodeTools = () => import('./commands/systemd/index.ts');
+
+const tools = [
+  tool(['kubectl', 'k'], async () => ({ kubectl, k: kubectl }), 'the Kubernetes command line'),
+  tool(['why'], () => import('./commands/why.ts'), 'diagnoses an object, as the inspector does: why KIND/NAME'),
+  tool(['kustomize'], () => import('./commands/kustomize/kustomize.ts'), 'builds and edits kustomizations'),
+  tool(['kubeadm'], () => import('./commands/kubeadm/kubeadm.ts'), 'manages nodes; needs Menu > kubeadm cluster'),
+  tool(['addons'], () => import('./commands/addons.ts'), 'lists, enables and disables add-ons, such as gateway-api'),
+  tool(['helm'], () => import('./commands/helm.ts'), 'installs and upgrades charts; helm create NAME writes one'),
+  ...shellAddons.flatMap((addon) => addon.tools ?? []),
+  tool(['docker', 'podman'], () => import('./commands/docker/docker.ts'), 'build and run images on a Linux node'),
+  tool(['etcdctl', 'etcdutl'], () => import('./commands/etcdctl.ts'), "access etcd's keys; save and restore snapshots"),
+  tool(['git'], () => import('./commands/git/git.ts'), 'downloads a public GitHub repository: git clone URL'),
+  tool(['ssh'], async () => ({ ssh }), 'logs in to a node: ssh NODE'),
+  tool(['systemctl', 'journalctl'], nodeTools, "control a node's services and show their logs"),
+  tool(['crictl'], nodeTools, "inspects a node's containers"),
+  tool(['kubelet', 'service', 'whereis'], nodeTools),
+  tool(['scp'], () => import('./commands/ssh/scp.ts')),
+  tool(['ssh-keygen'], async () => ({ 'ssh-keygen': (await import('./commands/ssh/keygen.ts')).sshKeygen })),
+  tool(['wget'], () => import('./commands/curl/wget.ts')),
+  tool(['curl'], () => import('./commands/curl/curl.ts')),
+  tool(['hey'], () => import('./commands/hey/hey.ts')),
+  tool(['jq'], () => import('./commands/jq/command.ts')),
+  tool(['yq'], () => import('./commands/yq/yq.ts')),
+  tool(['openssl'], () => import('./commands/openssl/openssl.ts')),
+  tool(['minikube'], () => import('./commands/minikube.ts')),
+];
+
+const commands: Record<string, ShellCommand> = {
+  ...programCommands,
+  ...utilities,
+  ...builtins,
+  'kubectl-convert': (args, run) => kubectl(['convert', ...args], run),
+  bash: script,
+  sh: script,
+  zsh: script,
+  help,
+  type: (args, run) => where('type', args, run),
+  which: (args, run) => where('which', args, run),
+};
+for (const { names, load } of tools)
+  for (const name of names) commands[name] = async (args, run) => (await load(name))(args, run);
+
+const toolOf = (name: string) => tools.find(({ names }) => names.includes(name));
+
+export const commandNames = Object.keys(commands).sort();
+export const hasCommand = (name: string): boolean => Object.hasOwn(commands, name);
+export const treeOf = async (name: string) => (await toolOf(name)?.load(name))?.tree;
+
+export function lookUp(word: string): ShellCommand | undefined {
+  const name = word.replace(/^\/(usr\/)?(local\/)?bin\//, '');
+  return hasCommand(name) ? commands[name] : undefined;
+}
+
+/** Tools that reject or ignore --help. */
+const withoutHelp = ['minikube', 'openssl', 'ssh-keygen', 'whereis'];
+
+async function help(args: string[], run: CommandContext): Promise<number> {
+  const [topic = ''] = args;
+  if (toolOf(topic) && !withoutHelp.includes(topic)) return run.words([...args, '--help'], run);
+  const rows = tools.flatMap(({ names, summary }) => (summary ? [[names.join(', '), summary]] : []));
+  const others = commandNames.filter((name) => !toolOf(name)?.summary && !Object.hasOwn(builtins, name));
+  const text = `Utilities:
+${others.join(' ').replace(/(.{1,78})( |$)/g, '  $1\n')}
+${formatTable(rows, describeTabs)}
+The shell has bash's syntax, builtins and history, and shares its files with the editor (vi FILE).
+Tab completes commands, flags and names. Try: kubectl get pods -o wide, or help kubectl
+Manual: ${manualUrl('README.md')}
+Differences from bash: ${manualUrl('differences.md#kubectl-and-the-terminal')}
+`;
+  out(run, text);
+  return 0;
+}
+
+const keywords = '! [[ ]] { } case coproc do done elif else esac fi for function if in select then until while'.split(
+  ' ',
+);
+
+/** What a name stands for: its kind, and the output of `which` and of `type`. */
+function meaningOf(name: string, { state }: CommandContext): [kind: string, path: string, phrase: string] | undefined {
+  const alias = state.aliases.get(name);
+  if (alias !== undefined) return ['alias', `alias ${name}='${alias}'`, `aliased to \`${alias}'`];
+  if (keywords.includes(name)) return ['keyword', name, 'a shell keyword'];
+  if (state.functions.has(name)) return ['function', name, 'a function'];
+  if (Object.hasOwn(builtins, name)) return ['builtin', name, 'a shell builtin'];
+  return hasCommand(name) ? ['file', `/usr/bin/${name}`, `/usr/bin/${name}`] : undefined;
+}
+
+async function where(command: 'which' | 'type', args: string[], run: CommandContext): Promise<number> {
+  const bare = command === 'which' || /^-[pPt]$/.test(args[0] ?? '');
+  let code = 0;
+  for (const name of args.filter((arg) => !arg.startsWith('-'))) {
+    const meaning = meaningOf(name, run);
+    const file = meaning ? undefined : await findInPath(name, run);
+    const [kind, path, phrase] = meaning ?? [file && 'file', file, file];
+    if (kind) out(run, `${args[0] === '-t' ? kind : bare ? path : `${name} is ${phrase}`}\n`);
+    else if (!bare) err(run, `bash: type: ${name}: not found\n`);
+    if (kind === 'function' && !bare) await builtins['declare']!(['-f', name], run);
+    if (!kind) code = 1;
+  }
+  return code;
+}

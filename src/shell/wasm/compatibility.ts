@@ -1,0 +1,61 @@
+// Where the terminal deliberately differs from the real programs: it protects the home directory, and accepts input that
+// earlier releases accepted.
+
+import { Flags, flagList } from '../../command/flags.ts';
+import { absolute, home } from '../../files/path.ts';
+import { toBytes } from '../../lib/encoding/bytes.ts';
+import { type CommandContext, err } from '../command.ts';
+import { filesIn } from '../filesystem.ts';
+
+/** For an option that the real program refuses, its replacement. */
+function replacementOf(name: string, args: string[], index: number): string[] | undefined {
+  const [arg = '', previous = '', next = '-'] = [args[index], args[index - 1], args[index + 1]];
+  if (name === 'base64' && arg === '-D') return ['-d'];
+  if (name === 'mktemp' && arg === '-h') return ['--help'];
+  if (name === 'column' && arg === '-n' && !args.some((each) => /^(-\w*J|--json)/.test(each))) return [];
+  if (name === 'strings' && [arg, arg + next, previous + arg].some((each) => /^-e[sS]$/.test(each))) return [];
+  const isCount = /^(head|tail)$/.test(name) && /^-\d+$/.test(arg) && !/^(-\w*[nc]|--lines|--bytes)$/.test(previous);
+  return isCount && (index > 0 || (name === 'tail' && args.length > 2)) ? [`-n${arg.slice(1)}`] : undefined;
+}
+
+export function withRealOptions(name: string, args: string[], run: CommandContext): string[] {
+  const end = args.includes('--') ? args.indexOf('--') : args.length;
+  return args.flatMap((arg, index) => {
+    const real = index < end ? replacementOf(name, args, index) : undefined;
+    if (real?.[0]) err(run, `warning: on Linux, ${name} does not accept ${arg} here. Use ${real[0]}.\n`);
+    else if (real && arg.startsWith('-')) err(run, `warning: ${name} ignores ${arg}.\n`);
+    return real ?? arg;
+  });
+}
+
+/** For `cut` with a delimiter of several bytes, which the real one refuses: a command that does the same. */
+export function cutWithLongDelimiter(args: string[], run: CommandContext): string[] | undefined {
+  const flags = new Flags(flagList('d|delimiter= f|fields= s|only-delimited'));
+  let isPlain = true;
+  const { args: files } = flags.parse(args, { style: 'getopt', onError: () => (isPlain = false) });
+  const delimiter = flags.string('delimiter');
+  if (!isPlain || toBytes(delimiter).length < 2) return undefined;
+  err(run, 'warning: on Linux, the delimiter of cut must be a single character. Use awk -F.\n');
+  const pattern = delimiter.replace(/[$*./[\\^]/g, '\\$&');
+  const fields = `-${flags.bool('only-delimited') ? 's' : ''}f${flags.string('fields')}`;
+  const script = `set -o pipefail; p=$1 f=$2 d=$3; shift 3; sed -- "s/$p/\x1f/g" "$@" | cut -d '\x1f' --output-delimiter="$d" "$f"`;
+  return ['bash', '-c', script, 'cut', pattern, fields, delimiter, ...files];
+}
+
+/** Whether missing parent directories are created, and an existing directory is accepted, with a warning. */
+export const isLenient = (name: string, args: string[], { io }: CommandContext): boolean =>
+  name === 'mkdir'
+    ? !io.node && !args.some((arg) => /^(-\w*p|--p)/.test(arg))
+    : /^(awk|cp|ln|mv|sed|sort|split|tee|touch)$/.test(name);
+
+/** The operand of `rm` that is the home directory or contains it. */
+export async function protectedOperand(args: string[], { state, io }: CommandContext): Promise<string | undefined> {
+  const files = filesIn(state, io.files);
+  // rm itself refuses "." and "..".
+  for (const arg of args.filter((each) => /^[^-]/.test(each) && !/(^|\/)\.\.?\/*$/.test(each))) {
+    const path =
+      (await files.lstat(arg))?.type === 'directory' ? await files.realpath(arg) : absolute(arg, state.folder);
+    if (['/', '/home', home].includes(path)) return arg;
+  }
+  return undefined;
+}

@@ -1,0 +1,109 @@
+// Open files that are not stored: the shell's streams, pipes and devices.
+
+import { sleep } from '../../../env/clock.ts';
+import type { CommandContext } from '../../command.ts';
+import { type Input, type Output, Pipe } from '../../interpreter/streams.ts';
+import { type Attributes, fail, O } from '../protocol.ts';
+import { type OpenFile, seekTarget } from './descriptors.ts';
+
+const chunkSize = 65536;
+/** A terminal draws slowly and gives no back-pressure, so its writer yields after this many bytes. */
+const terminalChunkSize = 1024;
+const deviceNames = ['null', 'zero', 'full', 'random', 'urandom'].map((name) => `/dev/${name}`);
+let lastInode = deviceNames.length;
+
+function statAs(type: 'pipe' | 'device', ino = ++lastInode): () => Attributes {
+  return () => ({ type, ino, size: 0, mode: 0o666, mtime: 0, nlink: 1 });
+}
+
+function seekable({ size, position, seek, stats }: NonNullable<Input['file']>): Pick<OpenFile, 'stat' | 'seek'> {
+  // Above the inode numbers of stored files.
+  const ino = stats?.ino || 2 ** 53 - ++lastInode;
+  return {
+    stat: () => ({ type: 'file', mode: 0o644, mtime: 0, nlink: 1, ...stats, ino, size }),
+    seek(offset, whence) {
+      seek(seekTarget(offset, whence, position(), size));
+      return position();
+    },
+  };
+}
+
+export function shellInput(input: Input): OpenFile {
+  return {
+    flags: 0,
+    input,
+    isTerminal: input.terminal,
+    stat: statAs(input.terminal ? 'device' : 'pipe'),
+    ...(input.file && seekable(input.file)),
+    async read(size, signal) {
+      const chunk = (await input.read(() => !signal.aborted)) ?? new Uint8Array();
+      input.unread(chunk.subarray(size));
+      return chunk.subarray(0, size);
+    },
+  };
+}
+
+async function writeChunks(output: Output, bytes: Uint8Array, signal: AbortSignal, size = chunkSize): Promise<void> {
+  for (let at = 0; at < bytes.length && !signal.aborted; at += size) await output(bytes.subarray(at, at + size));
+}
+
+/** Can only be appended to. Its inode and position let cat, grep and tar notice that an input is also their output. */
+function redirectedFile(output: Output, stats: Attributes): OpenFile {
+  let { size } = stats;
+  return {
+    flags: O.WRONLY,
+    output,
+    stat: () => ({ ...stats, size }),
+    seek: (offset, whence) => (seekTarget(offset, whence, size, size) === size ? size : fail('ESPIPE')),
+    truncate: (length) => (length === 0 || length === size ? undefined : fail('EINVAL')),
+    write(bytes, signal) {
+      size += bytes.length;
+      return writeChunks(output, bytes, signal);
+    },
+  };
+}
+
+export function shellOutput(output: Output, { io }: CommandContext): OpenFile {
+  if (output.stats) return redirectedFile(output, output.stats);
+  const isTerminal = io.tty !== undefined && (output === io.stdout || output === io.stderr);
+  let written = 0;
+  const paced: Output = async (chunk) => {
+    await output(chunk);
+    written += chunk.length;
+    if (written < terminalChunkSize) return;
+    written = 0;
+    await sleep(io.clock, 0);
+  };
+  return {
+    flags: O.WRONLY,
+    output,
+    isTerminal,
+    stat: statAs(isTerminal ? 'device' : 'pipe'),
+    write: (bytes, signal) =>
+      isTerminal ? writeChunks(paced, bytes, signal, terminalChunkSize) : writeChunks(output, bytes, signal),
+  };
+}
+
+export function openPipe(): [reader: OpenFile, writer: OpenFile] {
+  const pipe = new Pipe(() => fail('EPIPE'));
+  return [
+    { ...shellInput(pipe.input), close: () => pipe.leave() },
+    {
+      flags: O.WRONLY,
+      stat: statAs('pipe'),
+      write: (bytes) => pipe.write(bytes),
+      close: () => pipe.close(),
+    },
+  ];
+}
+
+export function openDevice(path: string, flags: number, random: (size: number) => Uint8Array): OpenFile | undefined {
+  if (!deviceNames.includes(path)) return undefined;
+  return {
+    flags,
+    stat: statAs('device', deviceNames.indexOf(path) + 1),
+    read: (size) => (path.endsWith('random') ? random(size) : new Uint8Array(path === '/dev/null' ? 0 : size)),
+    write: () => (path === '/dev/full' ? fail('ENOSPC') : undefined),
+    seek: () => 0,
+  };
+}

@@ -1,0 +1,85 @@
+// Runs a WebAssembly program as a shell command.
+
+import { isCryptoOrdered } from '../../env/crypto.ts';
+import { onAbort } from '../../lib/async/on-abort.ts';
+import { messageOf } from '../../lib/errors.ts';
+import { type CommandContext, err } from '../command.ts';
+import { cutWithLongDelimiter, isLenient, protectedOperand, withRealOptions } from './compatibility.ts';
+import { kernelOf } from './kernel/calls.ts';
+import { Files } from './kernel/files.ts';
+import { Process, type Program, type Usage } from './kernel/process.ts';
+import { shellInput, shellOutput } from './kernel/streams.ts';
+import { type Executable, SIG } from './protocol.ts';
+import { Slots } from './slots.ts';
+import { startProgram } from './threads.ts';
+import { timeZoneFor } from './time-zone.ts';
+
+/** By shell, so that one simulation does not influence the next. */
+const shells = new WeakMap<object, { usage: Usage; slots: Slots }>();
+
+/** The terminal's files have wall-clock times, which `ls`, `find` and `tar` must not compare with a paused cluster's. */
+const clockOf = (name: string, { io }: CommandContext): (() => number) =>
+  /^(date|g?awk)$/.test(name) || io.node || isCryptoOrdered() ? () => io.clock.now() : Date.now;
+
+async function execute(executable: Executable, args: string[], program: Program): Promise<number> {
+  const { name, run, processes, files, timeZone } = program;
+  const { state, io, signal } = run;
+  const main = new Process(program);
+  for (const [fd, output] of run.outputs) main.descriptors.add(shellOutput(output, run), false, fd);
+  for (const [fd, input] of new Map(run.inputs).set(0, run.input)) main.descriptors.add(shellInput(input), false, fd);
+  // Both locales order by bytes, but sort has a faster path for C.
+  const locale = { LANG: 'C.UTF-8', ...(name === 'sort' && { LC_COLLATE: 'C' }) };
+  const environment = Object.entries({ ...locale, ...state.environment(), ...(timeZone && { TZ: timeZone }) }).map(
+    (pair) => pair.join('='),
+  );
+  const identity = { pid: main.pid, uid: state.host ? 0 : 1000, hostname: state.host ?? 'drydock' };
+  const release = startProgram(
+    { ...executable, argv: [name, ...args], environment, ...identity },
+    kernelOf(program),
+    io.clock,
+  );
+  const unfollow = signal && onAbort(signal, () => processes.forEach((each) => void each.kill(SIG.INT)));
+  const status = await main.exited;
+  for (const orphan of processes.values()) await orphan.exited;
+  unfollow?.();
+  release();
+  const failure = await files.finish(status.signal !== undefined);
+  // A program that exits with an error has reported the failures that it saw.
+  if (failure && !(status.code !== 0 && failure.wasReturned)) err(run, `${name}: ${messageOf(failure.error)}\n`);
+  return status.code || Number(failure !== undefined);
+}
+
+export async function runProgram(
+  executable: Executable,
+  name: string,
+  args: string[],
+  run: CommandContext,
+): Promise<number> {
+  const substitute = name === 'cut' && cutWithLongDelimiter(args, run);
+  if (substitute) return run.words(substitute, run);
+  const refused = name === 'rm' && (await protectedOperand(args, run));
+  if (refused) {
+    err(run, `rm: it is dangerous to operate recursively on '${refused}'\n`);
+    return 1;
+  }
+  const { machine } = run.state;
+  if (!shells.has(machine))
+    shells.set(machine, { usage: { lastPid: 100_000, processes: 0, memory: 0 }, slots: new Slots() });
+  const { usage, slots } = shells.get(machine)!;
+  await slots.acquire(run);
+  try {
+    run.signal?.throwIfAborted();
+    const files = new Files(run, isLenient(name, args, run));
+    return await execute(executable, withRealOptions(name, args, run), {
+      name,
+      run,
+      files,
+      usage,
+      now: clockOf(name, run),
+      timeZone: timeZoneFor(name, args, run),
+      processes: new Map(),
+    });
+  } finally {
+    slots.release();
+  }
+}

@@ -1,0 +1,43 @@
+// The chart's series and axes.
+
+import type { AutoscalerReport } from '../../../addons/knative-serving/api/autoscaler-report.ts';
+
+export interface Series {
+  field: 'inFlight' | 'stable' | 'panic' | 'desired' | 'ready';
+  label: string;
+  filled?: boolean;
+}
+
+/** Later series are drawn on top. */
+export function panelsFor(metric: AutoscalerReport['metric']): { title: string; series: Series[] }[] {
+  const average = metric === 'rps' ? 'RPS' : 'average';
+  return [
+    {
+      title: 'Requests',
+      series: [
+        { field: 'inFlight', label: 'requests in flight', filled: true },
+        { field: 'panic', label: `panic window ${average}` },
+        { field: 'stable', label: `stable window ${average}` },
+      ],
+    },
+    {
+      title: 'Pods',
+      series: [
+        { field: 'ready', label: 'ready pods', filled: true },
+        { field: 'desired', label: 'desired pods' },
+      ],
+    },
+  ];
+}
+
+/** Round integers from 0 to at least `max`, in at most `intervals` steps. */
+export function axisTicks(max: number, intervals: number): number[] {
+  const smallest = Math.max(1, max / intervals);
+  const magnitude = 10 ** Math.floor(Math.log10(smallest));
+  const step = ([1, 2, 3, 5].find((factor) => factor * magnitude >= smallest) ?? 10) * magnitude;
+  return Array.from({ length: Math.max(1, Math.ceil(max / step)) + 1 }, (_, i) => i * step);
+}
+
+/** A small load still keeps a pod, so it is never shown as 0. */
+export const formatValue = (value: number): string =>
+  value > 0 && value < 0.1 ? '<0.1' : String(Number(value.toFixed(value < 100 ? 1 : 0)));

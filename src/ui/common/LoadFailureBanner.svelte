@@ -1,0 +1,28 @@
+<!-- Reports failed dynamic imports. Every dialog has one too, because a modal dialog makes the page's banner inert. -->
+<script lang="ts">
+  import { loadFailures, reload } from './load-failures.ts';
+
+  const [file, ...others] = $derived([...loadFailures].filter(Boolean).reverse());
+</script>
+
+{#if loadFailures.size > 0}
+  <div class="sized banner" role="alert" {@attach (element) => element.closest('dialog')?.scrollTo(0, 0)}>
+    <p>
+      <strong>Part of Drydock could not be loaded</strong>{file ? ` (${file}${others.length > 0 ? ` and ${others.length} more` : ''})` : ''}. You may be offline, or the site may have been updated.
+    </p>
+    <button type="button" class="btn" onclick={reload}>Reload</button>
+  </div>
+{/if}
+
+<style>
+  div {
+    background: var(--waiting-soft);
+  }
+
+  :global(dialog) div {
+    zoom: 1;
+    margin-bottom: 12px;
+    border: 0;
+    border-radius: var(--r-m);
+  }
+</style>

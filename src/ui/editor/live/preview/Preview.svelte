@@ -1,0 +1,131 @@
+<!-- The rendered output of the open chart file or kustomization. Its height does not depend on the output. -->
+<script lang="ts">
+  import Icon from '../../../common/Icon.svelte';
+  import HighlightedYaml from '../../../inspector/HighlightedYaml.svelte';
+  import { useFeatures } from '../../../state/features.ts';
+  import { readStored, writeStored } from '../../../state/local-storage.ts';
+  import { later } from '../../../state/page-time.ts';
+  import type { Rendering } from './render.ts';
+  import { Renderer } from './renderer.ts';
+  import { commandOf, errorLocation, targetOf } from './target.ts';
+
+  const { editorState, files } = useFeatures();
+  const renderer = new Renderer();
+  let expanded = $state(readStored<boolean>('rendered-open', true));
+  let latest = $state.raw<Rendering & { command: string; isStale: boolean }>();
+  let revision = $state.raw({});
+  const target = $derived(targetOf(files.openName, files.names));
+  const command = $derived(target ? commandOf(target) : '');
+  const shown = $derived(latest?.command === command ? latest : undefined);
+  const location = $derived(target && shown?.error ? errorLocation(target, shown.error) : undefined);
+
+  $effect(() => {
+    void [revision, files.open];
+    const [requested, { namespace }] = [target, editorState];
+    if (!requested || !expanded) return renderer.stop();
+    return later(250, () =>
+      renderer.render(requested, namespace, files.forKubectl(), ({ output, error }) => {
+        const isStale = Boolean(error && !output);
+        latest = { command: commandOf(requested), error, isStale, output: isStale ? (shown?.output ?? '') : output };
+      }),
+    );
+  });
+
+  $effect(() => files.tree.subscribe(() => (revision = {})));
+  $effect(() => () => renderer.stop());
+
+  function toggle() {
+    expanded = !expanded;
+    writeStored('rendered-open', expanded);
+  }
+</script>
+
+{#if target}
+  <section class="sized" class:expanded aria-label="Rendered output">
+    <button type="button" class="toggle hstack" aria-expanded={expanded} title={command} onclick={toggle}>
+      <Icon name="chevron" size={12} /><strong>Rendered</strong><span class="mono">{command}</span>
+    </button>
+    {#if expanded}
+      {#if shown?.error}
+        <div class="error" role="status">
+          <p class="mono">{shown.error}</p>
+          {#if location && files.exists(location.name)}
+            {@const { name, line } = location}
+            <button type="button" class="btn" onclick={() => editorState.reveal(name, { line, column: 1, endLine: line, endColumn: 1 })}>Go to line {line}</button>
+          {/if}
+        </div>
+      {/if}
+      <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
+      <!-- biome-ignore lint/a11y/noNoninteractiveTabindex: scrolls by keyboard -->
+      <pre class="mono" class:stale={shown?.isStale} tabindex="0"><HighlightedYaml text={shown ? shown.output || (shown.error ? '' : '# The output is empty.') : '# Rendering…'} /></pre>
+    {/if}
+  </section>
+{/if}
+
+<style>
+  section {
+    display: flex;
+    flex: none;
+    flex-direction: column;
+    min-height: 0;
+    border-top: 1px solid var(--line);
+    font-size: var(--t-s);
+  }
+
+  .expanded {
+    flex-basis: 38%;
+  }
+
+  .toggle {
+    flex: none;
+    gap: 6px;
+    height: 28px;
+    padding: 0 12px;
+    border: 0;
+    background: var(--raised);
+    outline-offset: -2px;
+  }
+
+  .expanded .toggle :global(svg) {
+    rotate: 90deg;
+  }
+
+  span {
+    overflow: hidden;
+    color: var(--ink-3);
+    text-overflow: ellipsis;
+    white-space: nowrap;
+  }
+
+  .mono {
+    font-size: 11.5px;
+  }
+
+  .error,
+  pre {
+    padding: 6px 12px;
+    overflow: auto;
+  }
+
+  .error {
+    flex: none;
+    max-height: 60%;
+    background: var(--failed-soft);
+  }
+
+  .error p {
+    margin-bottom: 4px;
+    white-space: pre-wrap;
+    overflow-wrap: anywhere;
+  }
+
+  pre {
+    flex: 1;
+    contain: strict;
+    outline-offset: -2px;
+  }
+
+  .stale {
+    opacity: 0.6;
+  }
+</style>

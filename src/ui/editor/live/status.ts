@@ -1,0 +1,33 @@
+// An object's live status in a few words, from the object graph's summary.
+
+import type { Pod } from '../../../api/generated/types.ts';
+import { qualifiedKind, splitKind } from '../../../api/qualified-kind.ts';
+import { type Gauge, summarizeObject } from '../../objects/summary.ts';
+import { reachable } from '../../objects/types.ts';
+import { type KubeObject, ownedBy, viewPod } from '../../state/kube.ts';
+
+function describeGauge({ labels, desired, actual, ready, isMinimum }: Gauge): string {
+  if (ready !== undefined)
+    return ready > desired ? `${ready} ready, ${desired} desired` : `${ready} of ${desired} ready`;
+  if (isMinimum) return `${actual} ${labels[1]}, needs ${desired}`;
+  return `${actual} of ${desired} ${['actual', 'status'].includes(labels[1]) ? 'replicas' : labels[1]}`;
+}
+
+/** `workloads` are the objects through which it may own pods. */
+export function liveStatus(object: KubeObject, workloads: readonly KubeObject[], pods: readonly Pod[]): string {
+  const kind = qualifiedKind(object);
+  if (kind === 'Pod') {
+    const { word, readyContainers, containers } = viewPod(object as Pod);
+    return word === 'Running' && readyContainers < containers ? 'Running, not ready' : word;
+  }
+  const owners = reachable([object.metadata.uid!], (uid) =>
+    workloads.filter((each) => ownedBy(each, uid)).map(({ metadata }) => metadata.uid!),
+  );
+  const owned = pods.filter(({ metadata }) => metadata.ownerReferences?.some(({ uid }) => owners.has(uid)));
+  const { badge, lines, gauge, problem } = summarizeObject({ kind, objects: [object] }, () => owned);
+  // A rollout can be stuck while all desired pods are ready.
+  const failure = gauge?.ready !== undefined && owned.map(viewPod).find(({ tone }) => tone === 'failed')?.word;
+  const main = gauge ? describeGauge(gauge) : lines.find((line) => line !== splitKind(kind).group);
+  const flag = ['paused', 'suspended', 'deleting'].find((each) => each === badge);
+  return [...new Set([main, flag, problem ?? failure])].filter(Boolean).join(', ');
+}

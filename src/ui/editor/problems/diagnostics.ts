@@ -1,0 +1,61 @@
+// Merges a file's diagnostics from all sources, and keeps them in place while it is edited. Independent of Monaco.
+
+import type { Place } from '../../../kubectl/advice/locate.ts';
+import type { Diagnostic } from '../extensions/extension.ts';
+
+export interface SourcedDiagnostic extends Diagnostic {
+  source: string;
+}
+
+/** An edit that replaced text from `line` to `endLine`, and moved the lines below by `added`. */
+export interface LineEdit {
+  line: number;
+  endLine: number;
+  added: number;
+}
+
+export const applySource = 'Last Apply';
+
+const severities = ['error', 'warning', 'info'];
+
+/** Lower is better. The server's message is more exact than the schema's, and that of the last Apply may be out of date. */
+function rank({ severity, source }: SourcedDiagnostic): number {
+  return severities.indexOf(severity) * 3 + (source === applySource ? 2 : /schema/i.test(source) ? 1 : 0);
+}
+
+const overlap = (a: Place, b: Place) =>
+  (a.endLine > a.line || b.column <= a.endColumn) && (b.endLine > b.line || a.column <= b.endColumn);
+
+/** Where sources mark the same text, keeps the best one's diagnostics and any quick fix. Sorts by position. */
+export function mergeDiagnostics(all: readonly SourcedDiagnostic[]): SourcedDiagnostic[] {
+  const byLine = new Map<number, SourcedDiagnostic[]>();
+  for (const next of all.toSorted((a, b) => rank(a) - rank(b) || a.source.localeCompare(b.source))) {
+    const kept = byLine.get(next.line) ?? [];
+    byLine.set(next.line, kept);
+    const better = kept.find(
+      (each) => each.message === next.message || (each.source !== next.source && overlap(each, next)),
+    );
+    if (better) better.fix ??= next.fix;
+    else kept.push({ ...next });
+  }
+  return [...byLine.values()].flat().sort((a, b) => a.line - b.line || a.column - b.column);
+}
+
+/** Undefined if the edit touched the place. */
+function moved<T extends Place>(place: T, { line, endLine, added }: LineEdit): T | undefined {
+  if (place.endLine < line) return place;
+  if (place.line <= endLine) return undefined;
+  return added === 0 ? place : { ...place, line: place.line + added, endLine: place.endLine + added };
+}
+
+/** Drops the diagnostics and fixes on edited lines, and moves those below. Unaffected ones keep their identity. */
+export function afterEdit<T extends Diagnostic>(diagnostics: readonly T[], edit: LineEdit): T[] {
+  return diagnostics.flatMap((before) => {
+    const diagnostic = moved(before, edit);
+    if (!diagnostic?.fix) return diagnostic ?? [];
+    const { fix } = diagnostic;
+    const edits = fix.edits.flatMap((each) => moved(each, edit) ?? []);
+    if (fix.edits.every((each, index) => each === edits[index])) return diagnostic;
+    return { ...diagnostic, fix: edits.length === fix.edits.length ? { ...fix, edits } : undefined };
+  });
+}

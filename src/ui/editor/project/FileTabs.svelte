@@ -1,0 +1,158 @@
+<!-- The tabs of the open files. -->
+<script lang="ts">
+  import { tick } from 'svelte';
+  import { basename, dirname, home } from '../../../files/path.ts';
+  import Icon from '../../common/Icon.svelte';
+  import { useFeatures } from '../../state/features.ts';
+  import type { ProjectState } from './state.svelte.ts';
+
+  let { project }: { project: ProjectState } = $props();
+  const { files } = useFeatures();
+  const { tabs } = files;
+  const { names, preview } = $derived(tabs.saved);
+  const dragType = 'application/x-drydock-tab';
+  let strip: HTMLElement;
+  let width = $state(0);
+  const activeTab = () => strip.querySelector<HTMLElement>('[aria-selected="true"]');
+  const focus = () => tick().then(() => activeTab()?.focus());
+
+  let clipped = $state.raw({ left: false, right: false });
+  function onscroll() {
+    clipped = { left: strip.scrollLeft > 1, right: strip.scrollLeft + strip.clientWidth < strip.scrollWidth - 1 };
+  }
+
+  $effect(() => {
+    void [tabs.active, names, width, project.renaming];
+    activeTab()?.scrollIntoView({ block: 'nearest', inline: 'nearest' });
+    onscroll();
+  });
+
+  function close(name: string) {
+    if (!files.passing.includes(name)) tabs.close(name);
+  }
+
+  function rename(name: string) {
+    if (!files.passing.includes(name)) project.renaming = name;
+  }
+
+  function onkeydown(event: KeyboardEvent) {
+    const at = names.indexOf(tabs.active);
+    const to = { ArrowRight: (at + 1) % names.length, ArrowLeft: at - 1, Home: 0, End: -1 }[event.key];
+    if (event.key === 'F2') rename(tabs.active);
+    else if (event.key === 'Delete') close(tabs.active);
+    else if (to !== undefined) files.show(names.at(to) ?? '', { preview: true });
+    else return;
+    event.preventDefault();
+    void focus();
+  }
+</script>
+
+<div class="tabs" class:fade-left={clipped.left} class:fade-right={clipped.right} {onscroll} bind:this={strip} bind:clientWidth={width} role="tablist" aria-label="Files" tabindex="-1" {onkeydown} onwheel={(event) => (strip.scrollLeft += event.deltaY)}>
+  {#each names as name, index (name)}
+    {#if project.renaming === name}
+      {#await import('./NameField.svelte') then { default: NameField }}
+        <NameField {project} folder={home} {name} ondone={(_, byKey) => { project.renaming = ''; if (byKey) void focus(); }} />
+      {/await}
+    {:else}
+      {@const changed = files.changedSinceApplied(name)}
+      <button class="text-muted hstack" type="button"
+        class:preview={name === preview}
+        role="tab"
+        aria-label={changed ? `${name} (changed since it was applied)` : name}
+        aria-selected={tabs.active === name}
+        tabindex={tabs.active === name ? 0 : -1}
+        title="{name} (F2 renames the file, Delete closes the tab)"
+        draggable="true"
+        ondragstart={(event) => event.dataTransfer?.setData(dragType, name)}
+        ondragover={(event) => event.dataTransfer?.types.includes(dragType) && event.preventDefault()}
+        ondrop={(event) => tabs.reorder(event.dataTransfer?.getData(dragType) ?? '', index)}
+        onclick={(event) => ((event.target as Element).closest('.close') ? close(name) : tabs.open(name, true))}
+        onauxclick={(event) => event.button === 1 && close(name)}
+        ondblclick={() => (name === preview ? tabs.keep(name) : rename(name))}
+      >
+        <span class="name">{basename(name)}</span>
+        {#if name.includes('/') && names.some((other) => other !== name && basename(other) === basename(name))}<small data-folder={basename(dirname(name))}></small>{/if}
+        {#if changed}<i title="Changed since it was applied"></i>{/if}
+        {#if !files.passing.includes(name)}<span class="close" title="Close the tab"><Icon name="close" size={12} /></span>{/if}
+      </button>
+    {/if}
+  {/each}
+</div>
+
+<style>
+  .tabs {
+    display: flex;
+    align-self: stretch;
+    margin-right: auto;
+    overflow-x: auto;
+    scrollbar-width: none;
+    scroll-padding-inline: 32px;
+    mask-image: linear-gradient(to right, transparent, black var(--fade-left, 0%), black calc(100% - var(--fade-right, 0%)), transparent);
+  }
+
+  .fade-left {
+    --fade-left: 32px;
+  }
+
+  .fade-right {
+    --fade-right: 32px;
+  }
+
+  button {
+    flex: none;
+    gap: 3px;
+    padding: 0 2px 0 8px;
+    font-weight: 500;
+    white-space: nowrap;
+    outline-offset: -2px;
+  }
+
+  button[aria-selected="true"] {
+    color: var(--ink);
+    box-shadow: inset 0 -2px var(--accent);
+  }
+
+  .name {
+    min-width: 24px;
+    max-width: 170px;
+    padding-right: 1px;
+    overflow: hidden;
+    text-overflow: ellipsis;
+  }
+
+  /* Not text, because the accessible name has the folder first. */
+  small::after {
+    content: attr(data-folder);
+  }
+
+  .preview {
+    font-style: italic;
+  }
+
+  i {
+    width: 7px;
+    height: 7px;
+    border-radius: 50%;
+    background: var(--flag);
+  }
+
+  .close {
+    padding: 3px;
+    border-radius: var(--r-s);
+    color: var(--ink-3);
+  }
+
+  .close:hover {
+    background: var(--sunken);
+  }
+
+  [aria-selected="false"]:not(:hover) .close {
+    visibility: hidden;
+  }
+
+  @media (max-width: 820px) {
+    .close {
+      padding: 12px 7px;
+    }
+  }
+</style>

@@ -1,0 +1,84 @@
+<!-- A list of files with a search field. It renders only the first matches. -->
+<script lang="ts" generics="Item">
+  import type { Snippet } from 'svelte';
+
+  interface Props {
+    items: readonly Item[];
+    nameOf: (item: Item) => string;
+    selected: Item | undefined;
+    onselect: (item: Item) => void;
+    details: Snippet<[Item]>;
+  }
+  let { items, nameOf, selected, onselect, details }: Props = $props();
+  const pageSize = 100;
+  let query = $state('');
+  let limit = $state(pageSize);
+  const matches = $derived(items.filter((item) => nameOf(item).toLowerCase().includes(query.trim().toLowerCase())));
+
+  function onkeydown(event: KeyboardEvent) {
+    if (event.key !== 'Enter' || matches[0] === undefined) return;
+    event.preventDefault();
+    onselect(matches[0]);
+  }
+</script>
+
+<!-- svelte-ignore a11y_autofocus -->
+<!-- biome-ignore lint/a11y/noAutofocus: the first field of a modal dialog -->
+<input class="field" autofocus aria-label="Filter by name" placeholder="Filter by name" bind:value={query} {onkeydown} />
+<ul>
+  {#each matches.slice(0, limit) as item}
+    <li>
+      <button type="button" aria-current={item === selected} onclick={() => onselect(item)}>
+        <span class="mono">{nameOf(item)}</span>
+        <small>{@render details(item)}</small>
+      </button>
+    </li>
+  {:else}
+    <li class="none">No files match.</li>
+  {/each}
+  {#if matches.length > limit}
+    <li><button type="button" onclick={() => (limit += pageSize)}>Show more <small>{matches.length - limit} left</small></button></li>
+  {/if}
+</ul>
+
+<style>
+  input {
+    width: 100%;
+  }
+
+  ul {
+    height: min(260px, 30dvh);
+    margin: 8px 0 0;
+    overflow-y: auto;
+    border: 1px solid var(--line);
+    border-radius: var(--r-m);
+    font-size: var(--t-s);
+  }
+
+  button,
+  .none {
+    display: flex;
+    flex-wrap: wrap;
+    justify-content: space-between;
+    gap: 0 12px;
+    width: 100%;
+    padding: 6px 10px;
+    text-align: left;
+    overflow-wrap: anywhere;
+    outline-offset: -2px;
+  }
+
+  button:hover {
+    background: var(--raised);
+  }
+
+  button[aria-current="true"] {
+    background: var(--accent-soft);
+  }
+
+  small {
+    color: var(--ink-2);
+    font-size: inherit;
+    font-variant-numeric: tabular-nums;
+  }
+</style>

@@ -1,0 +1,100 @@
+// Searches the text of all files, line by line.
+
+import { plainLines } from '../../../lib/encoding/text.ts';
+import { compileGlob } from '../../../lib/glob.ts';
+import { pageNow, pause } from '../../state/page-time.ts';
+import type { EditorFiles } from '../files.svelte.ts';
+
+const maxMatches = 1000;
+/** How long to search, in ms, before letting the page handle input. */
+const timeSlice = 10;
+
+export interface Query {
+  text: string;
+  matchCase?: boolean;
+  wholeWord?: boolean;
+  regex?: boolean;
+  /** Comma-separated globs, which match at any depth. "!" excludes. */
+  include?: string;
+}
+
+export interface Match {
+  line: number;
+  column: number;
+  before: string;
+  text: string;
+  after: string;
+}
+
+export interface SearchResult {
+  files: { name: string; matches: Match[] }[];
+  count: number;
+  isTruncated: boolean;
+  /** The number of files that are too large to search. */
+  skipped: number;
+}
+
+async function compile({ text, matchCase, regex }: Query): Promise<(line: string) => Iterable<[number, number]>> {
+  if (!regex) {
+    const literal = new RegExp(text.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&'), matchCase ? 'g' : 'gi');
+    return function* (line) {
+      for (const { index } of line.matchAll(literal)) yield [index, index + text.length];
+    };
+  }
+  // RE2 does not backtrack, so that a half-typed pattern cannot freeze the page.
+  const { RE2JS } = await import('re2js');
+  const pattern = RE2JS.compile(text, matchCase ? 0 : RE2JS.CASE_INSENSITIVE);
+  return function* (line) {
+    for (const matcher = pattern.matcher(line); matcher.find(); ) yield [matcher.start(), matcher.end()];
+  };
+}
+
+function nameFilter(include: string): (name: string) => boolean {
+  const globs = include
+    .split(',')
+    .map((glob) => glob.trim())
+    .filter(Boolean);
+  const matchers = (excludes: boolean) =>
+    globs
+      .filter((glob) => glob.startsWith('!') === excludes)
+      .map((glob) => compileGlob(`**/${glob.replace(/^!?(\.?\/)?|\/$/g, '')}`, 'docker', true));
+  const [wanted, unwanted] = [matchers(false), matchers(true)];
+  return (name) => (wanted.length === 0 || wanted.some((test) => test(name))) && !unwanted.some((test) => test(name));
+}
+
+/** Rejects if a pattern is invalid or `signal` aborts. */
+export async function search(files: EditorFiles, query: Query, signal?: AbortSignal): Promise<SearchResult> {
+  const find = await compile(query);
+  const result: SearchResult = { files: [], count: 0, isTruncated: false, skipped: 0 };
+  let deadline = pageNow() + timeSlice;
+  for (const name of files.names.filter(nameFilter(query.include ?? '')).sort()) {
+    const file = files.get(name);
+    if (file?.kind === 'large') result.skipped++;
+    if (file?.kind !== 'text') continue;
+    const matches: Match[] = [];
+    for (const [at, line] of plainLines(file.text).split('\n').entries()) {
+      if (pageNow() > deadline) {
+        await pause(0);
+        signal?.throwIfAborted();
+        deadline = pageNow() + timeSlice;
+      }
+      for (const [start, end] of find(line)) {
+        if (start === end || (query.wholeWord && /[\p{L}\p{N}_]/u.test(line.charAt(start - 1) + line.charAt(end))))
+          continue;
+        if (result.count === maxMatches) return { ...result, isTruncated: true };
+        if (matches.length === 0) result.files.push({ name, matches });
+        result.count++;
+        const prefix = line.slice(0, start).trimStart();
+        const before = prefix.length > 18 ? `…${prefix.slice(-16)}` : prefix;
+        matches.push({
+          line: at + 1,
+          column: start + 1,
+          before,
+          text: line.slice(start, end),
+          after: line.slice(end, end + 100),
+        });
+      }
+    }
+  }
+  return result;
+}

@@ -1,0 +1,35 @@
+// What is shown around the editor's text: the side bar, a dialog, and the result of the last file operation.
+
+import { messageOf } from '../../../lib/errors.ts';
+import { readStored, writeStored } from '../../state/local-storage.ts';
+import { later } from '../../state/page-time.ts';
+import type { Notice, Result } from './operations.ts';
+
+type View = 'tree' | 'search' | undefined;
+
+export class ProjectState {
+  view = $state<View>(readStored('file-tree', false) ? 'tree' : undefined);
+  /** The view clears this when it has taken the focus. */
+  wantsFocus = $state(false);
+  dialog = $state<'go-to' | 'recover'>();
+  /** The file whose tab is a name field. */
+  renaming = $state('');
+  notice = $state.raw<Notice>();
+  #cancelTimeout = () => {};
+
+  show(view: View): void {
+    this.view = view;
+    this.wantsFocus = true;
+    writeStored('file-tree', view !== undefined);
+  }
+
+  /** Runs a file operation and briefly shows its result or error. */
+  async run(operation: () => Result | Promise<Result>): Promise<void> {
+    this.notice = undefined;
+    const result = await (async () => operation())().catch(messageOf);
+    if (!result) return;
+    this.#cancelTimeout();
+    this.notice = typeof result === 'string' ? { text: result } : result;
+    this.#cancelTimeout = later(12_000, () => (this.notice = undefined));
+  }
+}

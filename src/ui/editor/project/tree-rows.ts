@@ -1,0 +1,51 @@
+// The rows of the file tree: the home directory's entries, then other top-level folders that the user has written to.
+
+import { basename, dirname, home, isWithin, pathOf, standardDirectories, swapDirectory } from '../../../files/path.ts';
+import { type EditorFiles, lessonStash } from '../files.svelte.ts';
+
+interface Entry {
+  path: string;
+  label: string;
+  isFolder: boolean;
+}
+
+export interface Row extends Entry {
+  /** As in ARIA, `level` and `position` start at 1. */
+  level: number;
+  position: number;
+  siblings: number;
+}
+
+const { compare } = new Intl.Collator('en', { numeric: true });
+
+/** The entries of each folder. */
+export function indexFolders({ tree, names }: EditorFiles): Map<string, Entry[]> {
+  const folders = new Map<string, Entry[]>();
+  const seen = new Set(['/', home]);
+  function add(path: string, isFolder: boolean) {
+    if (seen.has(path)) return;
+    seen.add(path);
+    const parent = dirname(path);
+    if (!folders.has(parent)) folders.set(parent, []);
+    folders.get(parent)!.push({ path, label: parent === '/' ? path : basename(path), isFolder });
+    add(parent, true);
+  }
+  const system = [...standardDirectories, swapDirectory, lessonStash];
+  for (const [path, { type }] of tree.walk('/'))
+    if (type !== 'file' && !isWithin(path, lessonStash) && !system.some((each) => isWithin(each, path)))
+      add(path, type === 'directory');
+  for (const name of names) add(pathOf(name), false);
+  return folders;
+}
+
+/** Folders come first, and numbers sort by value. */
+export function visibleRows(folders: Map<string, Entry[]>, expanded: ReadonlySet<string>): Row[] {
+  const sorted = (folder: string) =>
+    (folders.get(folder) ?? []).sort((a, b) => Number(b.isFolder) - Number(a.isFolder) || compare(a.label, b.label));
+  const rowsOf = (entries: Entry[], level: number): Row[] =>
+    entries.flatMap((entry, at) => [
+      { ...entry, level, position: at + 1, siblings: entries.length },
+      ...(entry.isFolder && expanded.has(entry.path) ? rowsOf(sorted(entry.path), level + 1) : []),
+    ]);
+  return rowsOf([...sorted(home), ...sorted('/')], 1);
+}

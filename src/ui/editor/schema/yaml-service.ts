@@ -1,0 +1,58 @@
+// Connects monaco-yaml to Monaco, for syntax errors, folding, formatting and anchors. It gets no schema: it cannot choose
+// one per document, and it restarts its worker whenever one changes.
+
+import { configureMonacoYaml } from 'monaco-yaml';
+import { parseAllDocuments } from '../../../api/serializer/yaml-parser.ts';
+import { goYamlOptions } from '../../../api/serializer/yaml-text.ts';
+import type { Diagnostic } from '../extensions/extension.ts';
+import { isManifestName, isTemplate } from '../manifests/limits.ts';
+import { nameOfUri } from '../models.ts';
+import * as monaco from '../monaco-api.ts';
+import { setMarkers } from '../problems/markers.ts';
+import { placeOfRange } from '../ranges.ts';
+import { documentAt } from './cursor.ts';
+import YamlWorker from './yaml.worker.ts?worker';
+
+const maxMarkers = 20;
+
+/** The language service is stricter than go-yaml, so an error counts only if kubectl's parser also fails on its document. */
+function confirmed(model: monaco.editor.ITextModel, markers: monaco.editor.IMarkerData[]): Diagnostic[] {
+  const errors = markers.filter(({ severity }) => severity === monaco.MarkerSeverity.Error).slice(0, maxMarkers);
+  if (errors.length === 0) return [];
+  const [name, text] = [nameOfUri(model.uri), model.getValue()];
+  if (isTemplate(name, text) || !(isManifestName(name) || /^apiVersion:/m.test(text))) return [];
+  const fails = new Map<string, boolean>();
+  return errors.flatMap((marker): Diagnostic[] => {
+    const diagnostic = { ...placeOfRange(marker), message: marker.message };
+    if (marker.message.startsWith('Map keys must be unique'))
+      return [{ ...diagnostic, severity: 'warning', message: 'Duplicate key. kubectl uses the last value.' }];
+    // An unclosed bracket is reported at the separator that follows its document.
+    const { source } = documentAt(text, model.getOffsetAt(monaco.Range.getStartPosition(marker)) - 1) ?? {};
+    if (source && !fails.has(source))
+      fails.set(
+        source,
+        parseAllDocuments(source, goYamlOptions).some((document) => document.errors.length > 0),
+      );
+    return !source || fails.get(source) ? [{ ...diagnostic, severity: 'error' }] : [];
+  });
+}
+
+export function startYamlService(): monaco.IDisposable {
+  const editor = {
+    ...monaco.editor,
+    setModelMarkers: (model: monaco.editor.ITextModel, _owner: string, markers: monaco.editor.IMarkerData[]) =>
+      setMarkers(model, 'YAML', confirmed(model, markers)),
+    // Monaco >= 0.53 takes a worker, where monaco-yaml still passes a label and data.
+    createWebWorker(options: { createData?: unknown }) {
+      const worker = new YamlWorker({ name: 'yaml' });
+      worker.postMessage('ignore');
+      worker.postMessage(options.createData);
+      return monaco.editor.createWebWorker({ worker });
+    },
+  };
+  // Its type extends one that does not resolve against this version of Monaco.
+  return configureMonacoYaml({ ...monaco, editor } as never, {
+    completion: false,
+    hover: false,
+  }) as unknown as monaco.IDisposable;
+}

@@ -1,0 +1,125 @@
+// The Ex commands that the Vim engine leaves to its host or lacks.
+
+import type { ExParams } from '@replit/codemirror-vim-core';
+import type { Adapter } from './adapter.ts';
+import { setOptions } from './options.ts';
+
+interface Invocation {
+  force: boolean;
+  argument: string;
+  /** The first and last line of the range, which defaults to the cursor's line. */
+  first: number;
+  last: number;
+  hasRange: boolean;
+}
+
+type ExCommand = (cm: Adapter, invocation: Invocation) => unknown;
+
+export function invocationOf({
+  argString = '',
+  line,
+  selectionLine,
+  selectionLineEnd = selectionLine,
+}: ExParams): Invocation {
+  return {
+    force: argString.startsWith('!'),
+    argument: argString.replace(/^!/, '').trim(),
+    first: Math.min(selectionLine, selectionLineEnd),
+    last: Math.max(selectionLine, selectionLineEnd),
+    hasRange: line !== undefined,
+  };
+}
+
+const noShell = 'Shell commands are not supported here. Open another terminal with +';
+
+const write =
+  (quit: boolean): ExCommand =>
+  ({ session }, { argument, force, hasRange }) => {
+    if (argument.startsWith('!')) return session.fail(noShell);
+    if (hasRange || /^(>>|\+\+)|\|/.test(argument))
+      return session.fail('Only :w and :w FILE are supported, for the whole buffer');
+    return session.write({ name: argument === '%' ? '' : argument.replaceAll('\\ ', ' '), force, quit });
+  };
+
+const exit: ExCommand = (cm, invocation) => (cm.session.modified ? write(true)(cm, invocation) : cm.session.quit());
+
+const quit: ExCommand = ({ session }, { argument, force }) =>
+  argument ? session.fail(`E488: Trailing characters: ${argument}`) : session.quit(force);
+
+const shift =
+  (right: boolean): ExCommand =>
+  (cm, { argument, first, last }) => {
+    const times = 1 + argument.search(/[^<>]|$/);
+    for (let line = first; line <= Math.min(last, cm.lastLine()); line++)
+      for (let i = 0; i < times; i++) cm.indentLine(line, right);
+    cm.goToLine(last);
+  };
+
+const transfer =
+  (moves: boolean): ExCommand =>
+  (cm, { argument, first, last }) => {
+    // The engine runs a bare line number as :move.
+    if (moves && !argument) return cm.goToLine(last);
+    const [address, base = '.', offset = 0] = /^(\d+|[.$])?([+-]\d+)?$/.exec(argument) ?? [];
+    const target = ({ '.': cm.getCursor().line + 1, $: cm.lineCount() }[base] ?? Number(base)) + Number(offset);
+    if (!address || target < 0 || Math.max(target, last + 1) > cm.lineCount())
+      return cm.session.fail('E16: Invalid range');
+    if (moves && target > first && target <= last)
+      return cm.session.fail('E134: Cannot move a range of lines into itself');
+    const count = last - first + 1;
+    cm.spliceLines(target, target, `${cm.getRange({ line: first, ch: 0 }, { line: last, ch: Infinity })}\n`);
+    const source = target <= first ? first + count : first;
+    if (moves) cm.spliceLines(source, source + count, '');
+    return cm.goToLine(moves && target > first ? target - 1 : target + count - 1);
+  };
+
+const set: ExCommand = (cm, { argument }) => setOptions(cm, argument);
+
+const alwaysOn: ExCommand = ({ session }, { argument }) =>
+  argument.endsWith('off') && session.fail('Syntax highlighting cannot be turned off');
+
+/** The optional part of each name is in brackets, as in Vim's help. */
+export const exCommands: Record<string, ExCommand> = {
+  'w[rite]': write(false),
+  'wa[ll]': write(false),
+  'up[date]': write(false),
+  wq: write(true),
+  'wqa[ll]': exit,
+  'x[it]': exit,
+  'xa[ll]': exit,
+  'exi[t]': exit,
+  'q[uit]': quit,
+  'qa[ll]': quit,
+  'cq[uit]': ({ session }) => session.quitWithError(),
+  'rec[over]': ({ session }) => session.attempt(async () => session.recover()),
+  'e[dit]': ({ session }, { argument, force }) => {
+    if (argument) return session.fail('To edit another file, run vi in another terminal');
+    return session.modified && !force
+      ? session.fail('E37: No write since last change (add ! to override)')
+      : session.revert();
+  },
+  'r[ead]': (cm, { argument, force, last }) =>
+    cm.session.attempt(async () => {
+      if (force || argument.startsWith('!')) throw new Error(noShell);
+      const text = await cm.session.options.read?.(argument);
+      if (text === undefined) throw new Error(`E484: Can't open file ${argument}`);
+      cm.spliceLines(last + 1, last + 1, text.replace(/[^\n]$/, '$&\n'));
+      cm.goToLine(last + 1);
+    }),
+  'ret[ab]': (cm, { first, last, hasRange }) => {
+    const { tabSize } = cm.model.getOptions();
+    for (let line = hasRange ? first : 0; line <= (hasRange ? last : cm.lastLine()); line++)
+      for (let ch = cm.getLine(line).indexOf('\t'); ch >= 0; ch = cm.getLine(line).indexOf('\t'))
+        cm.replaceRange(' '.repeat(tabSize - (ch % tabSize)), { line, ch }, { line, ch: ch + 1 });
+  },
+  'se[t]': set,
+  'setl[ocal]': set,
+  'sy[ntax]': alwaysOn,
+  'filet[ype]': alwaysOn,
+  'm[ove]': transfer(true),
+  'co[py]': transfer(false),
+  t: transfer(false),
+  '>': shift(true),
+  '<': shift(false),
+  '!': ({ session }) => session.fail(noShell),
+};

@@ -1,0 +1,60 @@
+// Decides in which sandbox a lesson opens.
+
+import { currentSandbox, listSandboxes, type Sandbox } from '../../cluster/sandboxes/list.ts';
+import { upgradeProgress } from '../../cluster/sandboxes/progress.ts';
+import { currentId } from '../../lessons/progress/former-ids.ts';
+import { LessonRecord, type RecordHost } from '../../lessons/progress/record.ts';
+import type { ClusterPlan } from '../../lessons/runner/cluster-plan.ts';
+import type { LessonSummary } from './catalog.ts';
+
+/** A half-finished lesson whose results are not in this sandbox. */
+export interface Resumption {
+  title: string;
+  passed: number;
+  tasks: number;
+  /** Where they are, if that sandbox exists. */
+  sandbox: Sandbox | undefined;
+}
+
+type Placement =
+  /** `isCurrent`: it was the last lesson here, so opening it changes nothing in the cluster. */
+  | { kind: 'here'; isCurrent: boolean; hasPassedHere: boolean }
+  /** Without an ID, to the home sandbox. */
+  | { kind: 'switch'; id: string | undefined }
+  | { kind: 'create' }
+  | { kind: 'ask'; resumption: Resumption };
+
+export function placeLesson(
+  { id, title, tasks }: Pick<LessonSummary, 'id' | 'title' | 'tasks'>,
+  plan: Pick<ClusterPlan, 'owner'> | undefined,
+  host: RecordHost,
+): Placement {
+  upgradeProgress();
+  const record = new LessonRecord(id, host);
+  const fits = ({ owner, isolated }: Sandbox) => (plan ? owner === plan.owner : !isolated);
+  const others = listSandboxes().filter((each) => each.id !== currentSandbox.id && fits(each));
+  const sandbox = others.find((each) => each.id === record.progress.sandbox);
+  const all = tasks.flat();
+  const passed = all.filter((task) => record.progress.passed.includes(task)).length;
+  const isHalfFinished = passed > 0 && passed < all.length;
+  if (!fits(currentSandbox)) {
+    if (!plan) return { kind: 'switch', id: isHalfFinished ? sandbox?.id : undefined };
+    const own = sandbox ?? others[0];
+    return own ? { kind: 'switch', id: own.id } : { kind: 'create' };
+  }
+  // the learner has just agreed to continue in a new sandbox
+  const isNew = plan !== undefined && !record.state.started;
+  if (isHalfFinished && record.missing.length > 0 && !isNew)
+    return { kind: 'ask', resumption: { title, passed, tasks: all.length, sandbox } };
+  return {
+    kind: 'here',
+    isCurrent: record.isSetUp && currentId(String(host.recall('lesson-last'))) === id,
+    hasPassedHere: record.state.passed.length > 0,
+  };
+}
+
+/** Creates a sandbox for a lesson with its own cluster, and returns its ID. */
+export async function createLessonSandbox({ title, config, owner, scenario }: ClusterPlan): Promise<string> {
+  const { createSandbox } = await import('../../cluster/sandboxes/index.ts');
+  return (await createSandbox({ title, config, owner, slot: 'lesson', loginNode: scenario?.loginNode })).id;
+}

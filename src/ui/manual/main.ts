@@ -1,0 +1,46 @@
+// Configures Docsify, which renders the manual. scripts/lib/manual.ts builds it.
+
+import { focusSearch, mountSearch } from './search.ts';
+
+/** Follows the theme chosen in Drydock's menu. */
+function applyTheme(): void {
+  try {
+    document.documentElement.dataset['theme'] =
+      JSON.parse(localStorage.getItem('drydock/layout') ?? '{}').theme ?? 'system';
+  } catch {
+    // Storage is blocked, so the system's theme applies.
+  }
+}
+
+applyTheme();
+addEventListener('storage', applyTheme);
+
+/** Docsify treats an edited hash like Back, and does not scroll. Only visited history entries have a state. */
+function scrollOnHashChange(_hook: unknown, docsify: { onNavigate(source?: string, focus?: unknown): void }): void {
+  const onNavigate = docsify.onNavigate.bind(docsify);
+  let isNew = false;
+  addEventListener('hashchange', () => (isNew = !history.state), { capture: true });
+  docsify.onNavigate = (source, focus) => {
+    onNavigate(isNew ? 'navigate' : source, focus);
+    history.replaceState('visited', '');
+  };
+}
+
+Object.assign(window, {
+  $docsify: {
+    name: 'Drydock manual',
+    nameLink: '#/',
+    // GitHub Pages omits names that start with an underscore, as Docsify's defaults do.
+    loadSidebar: 'sidebar.md',
+    notFoundPage: 'not-found.md',
+    subMaxLevel: 2,
+    auto2top: true,
+    // Emoji would be loaded from GitHub.
+    noEmoji: true,
+    keyBindings: { focusSearch: { bindings: ['/', 'meta+k', 'ctrl+k'], callback: focusSearch } },
+    plugins: [scrollOnHashChange, (hook: { mounted(callback: () => void): void }) => hook.mounted(mountSearch)],
+  },
+});
+
+// If the browser refuses, the manual works online only.
+navigator.serviceWorker?.register('service-worker.js').catch(() => {});

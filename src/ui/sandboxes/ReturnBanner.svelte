@@ -1,0 +1,30 @@
+<!-- Leads from a lesson's or preset's sandbox back to the user's own: in the top bar if it has room, or below. -->
+<script lang="ts">
+  import { MediaQuery } from 'svelte/reactivity';
+  import Banner from '../common/Banner.svelte';
+  import { useFeatures } from '../state/features.ts';
+  import { leaveFor, sandboxes } from './sandboxes.svelte.ts';
+
+  let { inBar }: { inBar: boolean } = $props();
+  const { files, layout } = useFeatures();
+  const isWide = new MediaQuery('min-width: 1280px');
+  const fitsInBar = $derived(isWide.current && layout.shows('bar') && layout.size !== 'projector');
+
+  // Rejects only if the user chooses to stay.
+  const leave = () => leaveFor({ files }, undefined).catch(() => {});
+</script>
+
+{#if inBar && fitsInBar}
+  <button type="button" class="control" onclick={leave}>Back to my sandbox</button>
+{:else if !inBar && !fitsInBar}
+  <Banner icon="info" label="Current sandbox">
+    {sandboxes.currentTitle}
+    {#snippet actions()}<button type="button" class="btn" onclick={leave}>Back to my sandbox</button>{/snippet}
+  </Banner>
+{/if}
+
+<style>
+  .control {
+    border: 1px solid var(--bar-line);
+  }
+</style>

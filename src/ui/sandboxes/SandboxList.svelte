@@ -1,0 +1,99 @@
+<!-- This browser's sandboxes with their sizes and actions. Needs no running cluster. -->
+<script lang="ts">
+  import { onMount } from 'svelte';
+  import { SvelteMap } from 'svelte/reactivity';
+  import { deleteSandbox, duplicateSandbox, exportSandbox, migrateSetAside, sizeOfSandbox } from '../../cluster/sandboxes/index.ts';
+  import { currentSandbox, renameSandbox, type Sandbox, switchSandbox } from '../../cluster/sandboxes/list.ts';
+  import { formatSize } from '../../lib/encoding/bytes.ts';
+  import { messageOf } from '../../lib/errors.ts';
+  import { download } from '../common/download.ts';
+  import { useFeatures } from '../state/features.ts';
+  import { pageNow } from '../state/page-time.ts';
+  import { fileNameOf } from './format.ts';
+  import OperationStatus from './OperationStatus.svelte';
+  import type { Operation } from './operation.svelte.ts';
+  import SandboxRow, { type RowActions } from './SandboxRow.svelte';
+  import { leaveFor, sandboxes } from './sandboxes.svelte.ts';
+
+  /** `cleanup` offers only saving and deleting. */
+  let { operation, cleanup = false }: { operation: Operation; cleanup?: boolean } = $props();
+  const { files } = useFeatures();
+  const sizes = new SvelteMap<string, string>();
+  let estimate = $state.raw<StorageEstimate>();
+
+  const isCurrent = ({ id }: Sandbox) => id === currentSandbox.id;
+  const rows = $derived(sandboxes.all);
+  const ids = $derived(rows.map(({ id }) => id).join());
+
+  onMount(() => void migrate());
+  $effect(() => {
+    void measure(ids.split(','));
+  });
+
+  /** Lists the backup that an earlier release kept. Not during a cleanup, where it would take the freed space. */
+  async function migrate() {
+    if (!cleanup) await migrateSetAside().catch((error) => operation.warnings.push(`A backup from an earlier release is kept, but cannot be listed yet: ${messageOf(error)}.`));
+  }
+
+  async function measure(all: string[]) {
+    estimate = await navigator.storage?.estimate?.().catch(() => undefined);
+    for (const id of all) if (!sizes.has(id)) sizes.set(id, await sizeOfSandbox(id).then(formatSize, () => 'size unknown'));
+  }
+
+  const actionsOf = (sandbox: Sandbox, { id, title } = sandbox): RowActions => ({
+    open: () => operation.run(`Opening “${title}”…`, () => leaveFor({ files }, id)),
+    rename: (to) =>
+      operation.run('Renaming…', async () => {
+        if (rows.some((other) => other.title === to)) throw new Error(`another sandbox is named “${to}”`);
+        renameSandbox(id, to);
+        return `Renamed to “${to}”.`;
+      }),
+    duplicate: () =>
+      operation.run(`Duplicating “${title}”…`, async () => {
+        await files.flush();
+        const copy = await operation.transfer((options) => duplicateSandbox(id, options));
+        return `Created “${copy.title}”.`;
+      }),
+    save: () =>
+      operation.run(`Saving “${title}”…`, async () => {
+        await files.flush();
+        const file = await operation.transfer((options) => exportSandbox(id, options));
+        if (isCurrent(sandbox) && files.unsaved.length > 0)
+          operation.warnings.push('Some editor files could not be stored, so the file may lack their latest text. Download them from the editor.');
+        const name = fileNameOf(title, pageNow());
+        download(name, file);
+        return `Saved ${formatSize(file.size)} as ${name}.`;
+      }),
+    remove: () =>
+      operation.run(`Deleting “${title}”…`, async () => {
+        await deleteSandbox(id);
+        if (isCurrent(sandbox)) return void switchSandbox(undefined);
+        await migrate();
+        return `Deleted “${title}”.`;
+      }),
+  });
+</script>
+
+<ul class="scroll" aria-label="Sandboxes">
+  {#each rows as sandbox (sandbox.id)}
+    <SandboxRow {sandbox} {cleanup} isCurrent={isCurrent(sandbox)} size={sizes.get(sandbox.id)} busy={operation.busy} actions={actionsOf(sandbox)} />
+  {/each}
+</ul>
+{#if estimate?.quota}
+  <p class="text-secondary">Browser storage: {formatSize(estimate.usage ?? 0)} of {formatSize(estimate.quota)} used after compression, including cached downloads.</p>
+{/if}
+<OperationStatus {operation} />
+
+<style>
+  ul {
+    container-type: inline-size;
+    max-height: max(180px, 46dvh / var(--size));
+    margin-top: 12px;
+    border: 1px solid var(--line);
+    border-radius: var(--r-m);
+  }
+
+  p {
+    margin-top: 6px;
+  }
+</style>

@@ -1,0 +1,166 @@
+<!-- One sandbox in the list. Renaming and the confirmation of a deletion happen in place. -->
+<script module lang="ts">
+  export interface RowActions {
+    open(): void;
+    rename(title: string): void;
+    duplicate(): void;
+    save(): void;
+    remove(): void;
+  }
+</script>
+
+<script lang="ts">
+  import { tick } from 'svelte';
+  import type { Sandbox } from '../../cluster/sandboxes/list.ts';
+  import Icon, { type IconName } from '../common/Icon.svelte';
+  import { pageNow } from '../state/page-time.ts';
+  import { formatAgo } from './format.ts';
+  import TitleForm from './TitleForm.svelte';
+
+  interface Props {
+    sandbox: Sandbox;
+    size: string | undefined;
+    isCurrent: boolean;
+    cleanup: boolean;
+    busy: boolean;
+    actions: RowActions;
+  }
+  let { sandbox, size, isCurrent, cleanup, busy, actions }: Props = $props();
+  const id = $props.id();
+  const title = $derived(sandbox.title);
+  /** The label of the button whose prompt is shown. */
+  let prompt = $state<'Rename' | 'Delete'>();
+  let row: HTMLElement;
+
+  async function closePrompt() {
+    const opener = `button[title="${prompt}"]`;
+    prompt = undefined;
+    await tick();
+    row.querySelector<HTMLElement>(opener)?.focus();
+  }
+
+  function onkeydown(event: KeyboardEvent) {
+    if (event.key !== 'Escape') return;
+    event.preventDefault();
+    void closePrompt();
+  }
+
+  async function rename(to: string) {
+    await closePrompt();
+    if (to !== title) actions.rename(to);
+  }
+</script>
+
+<!-- Unlike `disabled`, `aria-disabled` keeps the focus during an operation. -->
+{#snippet action(label: string, icon: IconName, run: () => void)}
+  <button type="button" class="icon-btn" title={label} aria-label="{label}: {title}" aria-disabled={busy} onclick={() => busy || run()}><Icon name={icon} /></button>
+{/snippet}
+
+<li class="hstack" aria-current={isCurrent} class:compact={cleanup && !prompt} class:danger={prompt === 'Delete'} bind:this={row}>
+  {#if prompt === 'Rename'}
+    <TitleForm value={title} verb="Rename" onsubmit={rename} oncancel={closePrompt} />
+  {:else if prompt === 'Delete'}
+    <p {id}>
+      <strong>Delete “{title}”{isCurrent ? ', which is open now' : ''}?</strong>
+      <small class="text-secondary">Its cluster, volumes and files cannot be recovered.</small>
+    </p>
+    <div>
+      <button type="button" class="btn danger" aria-describedby={id} disabled={busy} {onkeydown} onclick={() => closePrompt().then(actions.remove)}>Delete</button>
+      <button type="button" class="btn" aria-describedby={id} {onkeydown} onclick={closePrompt} {@attach (button) => button.focus()}>Cancel</button>
+    </div>
+  {:else}
+    <p>
+      <strong>{title}</strong>
+      <small class="text-secondary">
+        {#if isCurrent}Open now{:else if sandbox.opened > sandbox.created}Opened {formatAgo(pageNow() - sandbox.opened)}{:else}Created {formatAgo(pageNow() - sandbox.created)}{/if}
+        · {size ?? 'measuring…'}
+      </small>
+    </p>
+    <div>
+      {#if isCurrent && !cleanup}
+        <span class="lead current"><Icon name="check" size={14} />Current</span>
+      {:else if !cleanup}
+        <button type="button" class="lead btn" aria-label="Open: {title}" aria-disabled={busy} onclick={actions.open}>Open</button>
+      {/if}
+      {#if !cleanup}
+        {@render action('Rename', 'pencil', () => (prompt = 'Rename'))}
+        {@render action('Duplicate', 'copy', actions.duplicate)}
+      {/if}
+      {@render action('Save to a file', 'save', actions.save)}
+      <!-- Deleting the current sandbox reloads the page, which would drop what is being opened. -->
+      {#if !(cleanup && isCurrent)}{@render action('Delete', 'trash', () => (prompt = 'Delete'))}{/if}
+    </div>
+  {/if}
+</li>
+
+<style>
+  li {
+    flex-wrap: wrap;
+    gap: 4px 12px;
+    min-height: 55px;
+    padding: 8px 10px 8px 12px;
+  }
+
+  li:not(:first-child) {
+    border-top: 1px solid var(--line);
+  }
+
+  li[aria-current='true'] {
+    background: var(--accent-soft);
+  }
+
+  li.danger {
+    background: var(--failed-soft);
+  }
+
+  p {
+    flex: 1;
+    overflow-wrap: anywhere;
+  }
+
+  strong {
+    font-weight: 600;
+  }
+
+  small {
+    display: block;
+  }
+
+  div,
+  .current {
+    display: flex;
+    align-items: center;
+    gap: 4px;
+  }
+
+  .lead {
+    min-width: 64px;
+    margin-right: 8px;
+  }
+
+  .current {
+    font-size: var(--t-s);
+    font-weight: 600;
+    color: var(--accent);
+  }
+
+  [aria-disabled='true'] {
+    opacity: 0.5;
+    cursor: default;
+  }
+
+  @container (max-width: 400px) {
+    li:not(.compact) div {
+      width: 100%;
+      justify-content: flex-end;
+    }
+
+    li:not(.compact) p {
+      flex-basis: 100%;
+    }
+
+    .lead {
+      margin-right: auto;
+    }
+  }
+</style>

@@ -1,0 +1,96 @@
+<!-- Lists the sandboxes, creates one, or opens a file. -->
+<script lang="ts">
+  import { tick } from 'svelte';
+  import { createSandbox } from '../../cluster/sandboxes/index.ts';
+  import Dialog from '../common/Dialog.svelte';
+  import Icon from '../common/Icon.svelte';
+  import { useFeatures } from '../state/features.ts';
+  import ExternalEtcd from './ExternalEtcd.svelte';
+  import { Operation } from './operation.svelte.ts';
+  import SandboxList from './SandboxList.svelte';
+  import { leaveFor } from './sandboxes.svelte.ts';
+  import TitleForm from './TitleForm.svelte';
+
+  const { connection, dialogs, files } = useFeatures();
+  const operation = new Operation();
+  const storage = $derived(connection.readOnly ? undefined : connection.cluster?.storage);
+  let chooser: HTMLInputElement;
+  let newButton = $state<HTMLElement>();
+  let isNaming = $state(false);
+
+  const create = (title: string) => operation.run(`Creating “${title}”…`, async () => leaveFor({ files }, (await createSandbox({ title })).id));
+
+  async function cancelNaming() {
+    isNaming = false;
+    await tick();
+    newButton?.focus();
+  }
+
+  /** Passes the file to OpenSandboxDialog for confirmation. */
+  function offer(file: File | undefined) {
+    if (!file) return;
+    dialogs.offeredFile = file;
+    dialogs.sandboxOpen = false;
+  }
+</script>
+
+<Dialog title="Sandboxes" width={600} oncancel={operation.onEscape} onclose={() => (dialogs.sandboxOpen = false)}>
+  <p>Each sandbox is a cluster with its own files, stored in this browser. Your lesson progress is kept separately.</p>
+  <div class="actions wrap-row">
+    {#if isNaming}
+      <TitleForm value="New sandbox" verb="Create and open" onsubmit={create} oncancel={cancelNaming} />
+    {:else}
+      <button type="button" class="btn primary" disabled={operation.busy} bind:this={newButton} onclick={() => (isNaming = true)}><Icon name="plus" size={14} />New sandbox</button>
+      <button type="button" class="btn" disabled={operation.busy} onclick={() => chooser.click()}>Open a file…</button>
+    {/if}
+    <input bind:this={chooser} type="file" accept=".sandbox" aria-label="Sandbox to open" hidden onchange={() => offer(chooser.files?.[0])} />
+  </div>
+  <SandboxList {operation} />
+  {#if connection.persisted === false}
+    <p class="note"><Icon name="warning" size={14} /><span>The browser has not granted persistent storage, so it may delete your sandboxes when disk space is low. Save a file as a backup.</span></p>
+  {/if}
+  <details>
+    <summary>Saved files include Secrets and may include private keys</summary>
+    <p>
+      <strong>Included:</strong> all objects and their history, your files, lesson progress, PersistentVolumes, snapshots, built and imported images, and the node files that
+      survive a restart. Those include <code>/root</code> and <code>/etc/kubernetes</code>, where a kubeadm cluster keeps its CA keys and admin kubeconfig. The file is not encrypted.
+    </p>
+    <p><strong>Not included:</strong> container file systems, emptyDir volumes, logs, <code>/tmp</code> on nodes, and files on Docker hosts.</p>
+  </details>
+  {#if storage}<ExternalEtcd {storage} {operation} />{/if}
+</Dialog>
+
+<style>
+  p,
+  summary {
+    color: var(--ink-2);
+  }
+
+  .actions {
+    gap: 8px;
+    margin-top: 12px;
+  }
+
+  .note {
+    display: flex;
+    gap: 8px;
+    margin-top: 10px;
+    padding: 8px 10px;
+    border-radius: var(--r-m);
+    background: var(--waiting-soft);
+    color: var(--waiting);
+  }
+
+  .note :global(svg) {
+    margin-top: 3px;
+  }
+
+  details,
+  details p {
+    margin-top: 10px;
+  }
+
+  summary {
+    cursor: pointer;
+  }
+</style>

@@ -1,0 +1,50 @@
+// The list of sandboxes as reactive state, and navigation between them.
+
+import { createSubscriber } from 'svelte/reactivity';
+import {
+  currentSandbox,
+  listEvents,
+  listSandboxes,
+  type Sandbox,
+  sandboxUrl,
+  switchSandbox,
+} from '../../cluster/sandboxes/list.ts';
+import type { Features } from '../state/features.ts';
+
+const subscribe = createSubscriber((notify) => {
+  const listening = new AbortController();
+  addEventListener('storage', notify, { signal: listening.signal });
+  listEvents.addEventListener('change', notify, { signal: listening.signal });
+  return () => listening.abort();
+});
+
+export const sandboxes = {
+  /** The current one first, even if storage is blocked; then the most recently opened. */
+  get all(): [Sandbox, ...Sandbox[]] {
+    subscribe();
+    const listed = listSandboxes();
+    const isCurrent = ({ id }: Sandbox) => id === currentSandbox.id;
+    return [listed.find(isCurrent) ?? currentSandbox, ...listed.filter((each) => !isCurrent(each))];
+  },
+
+  get currentTitle(): string {
+    return this.all[0].title;
+  },
+};
+
+/** Stores pending edits, then loads the page with another sandbox, or with the home sandbox. */
+export async function leaveFor(
+  { files }: Pick<Features, 'files'>,
+  id: string | undefined,
+  hash = '',
+): Promise<undefined> {
+  await files.flush();
+  const warning = 'Some of your latest edits could not be stored and will be lost. Leave this sandbox anyway?';
+  if (files.unsaved.length > 0 && !confirm(warning))
+    throw new Error('download the unsaved files from the editor first');
+  // A node that cannot flush its volumes must not keep the user here.
+  await import('../../cluster/sandboxes/index.ts').then(({ flushRunning }) => flushRunning()).catch(() => {});
+  // An embedded page changes neither what new tabs open nor the history of its host.
+  if (id && window !== top) location.replace(sandboxUrl(id, hash));
+  else switchSandbox(id, hash);
+}

@@ -1,0 +1,54 @@
+// Reads a link, file or fork for the dialog that confirms it. Nothing is stored or run.
+
+import { type SandboxContent, unpackSandbox } from '../../cluster/persistence/sandbox-file.ts';
+import type { SandboxRecipe } from '../../cluster/persistence/sandbox-recipe.ts';
+import { currentSandbox } from '../../cluster/sandboxes/list.ts';
+import { hexOf } from '../../lib/encoding/bytes.ts';
+import { titleFrom } from '../sandboxes/format.ts';
+import { contentsOf, mainObjectOf, manifestsOf, type Origin, omissionsOf, warningsOf } from './contents.ts';
+
+export interface Offer {
+  file: Blob;
+  origin: Origin;
+  /** Suggested for the new sandbox. */
+  title: string;
+  /** A link's digest, by which the sandboxes made from it are found. */
+  source: string | undefined;
+  /** The settings of a saved file, which hold its lesson progress. */
+  settings: SandboxContent['kept'];
+  note: string;
+  sentences: string[];
+  warnings: string[];
+  omissions: string[];
+  /** All its YAML, for review. */
+  manifests: string;
+}
+
+function titleOf(content: SandboxContent | SandboxRecipe, file: Blob, origin: Origin): string {
+  if (origin === 'fork' && 'store' in content) {
+    const original = currentSandbox.title.replace(/^Fork of (.*) at \d\d:\d\d.*$/, '$1');
+    return `Fork of ${original} at ${new Date(content.now).toISOString().slice(11, 16)}`;
+  }
+  if ('note' in content && content.note.trim()) return content.note;
+  if (file instanceof File) return file.name.replace(/\.sandbox$/i, '');
+  const object = 'note' in content && mainObjectOf(content);
+  return object ? `Shared ${object}` : '';
+}
+
+export async function readOffer(file: Blob, origin: Origin): Promise<Offer> {
+  const content = await unpackSandbox(file);
+  // Web Crypto is missing over plain HTTP.
+  const digest = origin === 'link' && (await crypto.subtle?.digest('SHA-256', await file.arrayBuffer()));
+  return {
+    file,
+    origin,
+    title: titleFrom(titleOf(content, file, origin)) || 'Shared cluster',
+    source: digest ? hexOf(new Uint8Array(digest, 0, 16)) : undefined,
+    settings: 'store' in content && origin !== 'fork' ? content.kept : {},
+    note: 'note' in content ? content.note : '',
+    sentences: contentsOf(content),
+    warnings: warningsOf(content, origin),
+    omissions: omissionsOf(content, origin),
+    manifests: 'store' in content ? '' : manifestsOf(content),
+  };
+}

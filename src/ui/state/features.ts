@@ -1,0 +1,47 @@
+// The state of each feature, by name. A component destructures the ones that it needs from `useFeatures()`; other code
+// declares them with `Pick<Features, ...>`. The instances never change, so destructuring keeps reactivity.
+
+import { createContext } from 'svelte';
+import type { ClusterClock } from '../clock/clock.svelte.ts';
+import type { Traffic } from '../cluster-view/traffic.svelte.ts';
+import type { EditorFiles } from '../editor/files.svelte.ts';
+import type { EditorState } from '../editor/state.svelte.ts';
+import type { FaultControls } from '../faults/faults.svelte.ts';
+import type { ActiveLoad } from '../inspector/active-load.svelte.ts';
+import type { Diagnostics } from '../inspector/diagnostics.svelte.ts';
+import type { Selection } from '../inspector/selection.svelte.ts';
+import type { Commands } from '../terminal/commands.ts';
+import type { TerminalRequests } from '../terminal/requests.svelte.ts';
+import type { Breakpoints } from '../timeline/breakpoints.svelte.ts';
+import type { TimelineState } from '../timeline/state.svelte.ts';
+import type { Stepping } from '../timeline/stepping.svelte.ts';
+import type { NamespaceFilter } from '../views/namespace-filter.svelte.ts';
+import type { Connection } from './connection.svelte.ts';
+import type { Dialogs } from './dialogs.svelte.ts';
+import type { Layout } from './layout.svelte.ts';
+import type { ObjectLists } from './object-lists.ts';
+import type { Ticker } from './ticker.svelte.ts';
+
+export interface Features {
+  readonly breakpoints: Breakpoints;
+  readonly clock: ClusterClock;
+  readonly commands: Commands;
+  readonly connection: Connection;
+  readonly diagnostics: Diagnostics;
+  readonly dialogs: Dialogs;
+  readonly editorState: EditorState;
+  readonly faults: FaultControls;
+  readonly files: EditorFiles;
+  readonly layout: Layout;
+  readonly lists: ObjectLists;
+  readonly namespaceFilter: NamespaceFilter;
+  readonly selection: Selection;
+  readonly serviceLoad: ActiveLoad;
+  readonly stepping: Stepping;
+  readonly terminalRequests: TerminalRequests;
+  readonly ticker: Ticker;
+  readonly timeline: TimelineState;
+  readonly traffic: Traffic;
+}
+
+export const [useFeatures, provideFeatures] = createContext<Features>();

@@ -1,0 +1,24 @@
+// Whole workflows (test/differential/scripts/) do the same in the terminal as with real bash and tools.
+
+import { readdirSync, readFileSync } from 'node:fs';
+import { expect, test } from 'vitest';
+import { skipIf } from '../../../src/lib/testing/skip.ts';
+import { compareScript } from '../../differential/compare.ts';
+import { missingTool } from '../../differential/real-shell.ts';
+
+const folder = new URL('../../differential/scripts/', import.meta.url);
+
+skipIf(missingTool).describe('beside the real tools', { timeout: 150_000 }, () => {
+  test.each(readdirSync(folder))('%s', async (name) => {
+    expect(await compareScript(readFileSync(new URL(name, folder), 'utf8'))).toEqual([]);
+  });
+
+  test('a difference in any part is reported', async () => {
+    const found = await compareScript(`# needs: cluster
+type why > /dev/null 2>&1 || exit 3
+kubectl create configmap only-here
+echo error >&2
+mkdir folder`);
+    expect(found.map((diff) => diff.split(':')[0])).toEqual(['exit code', 'stdout', 'stderr', 'files', 'objects']);
+  });
+});

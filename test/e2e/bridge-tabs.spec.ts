@@ -1,0 +1,27 @@
+// Which tab an external kubectl reaches when two sandboxes are open.
+
+import { test } from '@playwright/test';
+import { bridged } from './bridged.ts';
+import { choose, patiently as expect } from './drydock.ts';
+
+test.setTimeout(300_000);
+const { kubectl, ...server } = bridged();
+test.afterAll(() => server.close());
+
+test('the tab that lost the bridge says so and takes it back', async ({ page, context }) => {
+  await context.route('**/node/manifest.json', (route) => route.fulfill({ status: 404 }));
+  const configMaps = () => kubectl('get', 'configmaps', '-o', 'name').catch(() => '');
+  await server.open(page, []);
+  await kubectl('create', 'configmap', 'first');
+  const second = await context.newPage();
+  await second.goto(page.url());
+  await choose(second, 'Menu', 'Sandboxes');
+  await second.getByRole('button', { name: 'New sandbox' }).click();
+  await second.getByRole('button', { name: 'Create and open' }).click();
+  await expect.poll(configMaps).toBe('configmap/kube-root-ca.crt\n');
+
+  await page.getByRole('button', { name: 'Use this sandbox' }).click();
+  await expect.poll(configMaps).toContain('first');
+  await expect(page.getByText('Your local kubectl now uses')).toBeHidden();
+  await expect(second.getByText('Your local kubectl now uses')).toBeVisible();
+});

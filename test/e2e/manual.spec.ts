@@ -1,0 +1,110 @@
+// The manual on a static host, under a sub-path. No cluster is started.
+
+import { expect, test } from '@playwright/test';
+import { serve } from 'srvx';
+import { fullBrowser } from './options.ts';
+
+const subPath = '/courses/k8s/';
+
+test.use(fullBrowser);
+
+test('the local server redirects /docs and /docs/PAGE to the manual', async ({ page }) => {
+  await page.goto('/docs');
+  await expect(page.getByRole('heading', { name: 'Teaching' })).toBeVisible();
+  await page.goto('/docs/istio');
+  await expect(page.locator('h1#istio')).toBeVisible();
+});
+
+test('answers the first query, and ranks the relevant section first', async ({ page }) => {
+  await page.goto('/docs/');
+  await page.getByRole('heading', { name: 'Teaching' }).press('/');
+  await expect(page.getByRole('searchbox')).toBeFocused();
+  for (const [query, result] of Object.entries({
+    'how do I add a node': /^User guide › Add a node/,
+    CrashLoopBackOff: /^Diagnoses › Pod statusesCrashLoopBackOff, Error, OOMKilled – Why the container exited/,
+    'add node': /^User guide › Add a node/,
+    '<zzzz(': 'No results',
+    '': '',
+  })) {
+    await page.getByRole('searchbox').fill(query);
+    await expect(page.locator('search output')).toHaveText(result);
+  }
+});
+
+test('search results have unique anchors that match the rendered headings', async ({ page, request }) => {
+  const sections: { id: string }[] = await (await request.get('/docs/search.json')).json();
+  const ids = sections.map(({ id }) => id.split('?id='));
+  expect(new Set(sections.map(({ id }) => id)).size).toBe(sections.length);
+  for (const route of ['#/architecture', '#/diagnoses']) {
+    await page.goto(`/docs/${route}`);
+    await expect
+      .poll(() => page.locator('article :has(> .anchor)').evaluateAll((all) => all.map(({ id }) => id)))
+      .toEqual(ids.filter(([each]) => each === route).map(([, id]) => id));
+  }
+});
+
+test('an edited hash scrolls to its target, and Back restores the position', async ({ page }) => {
+  for (const [route, name] of [
+    ['helm?id=differences', 'Differences'],
+    ['user-guide', 'User guide'],
+    ['helm?id=differences', 'Differences'],
+    ['helm', 'Helm'],
+  ] as const) {
+    await page.goto(`/docs/#/${route}`);
+    await expect(page.getByRole('heading', { name, exact: true })).toBeInViewport();
+    // Waits for smooth scrolling to end.
+    await page.getByRole('heading', { name, exact: true }).hover();
+  }
+  await page.evaluate(() => scrollTo({ top: 300, behavior: 'instant' }));
+  await page.goto('/docs/#/helm?id=differences');
+  await expect(page.getByRole('heading', { name: 'Differences' })).toBeInViewport();
+  await page.getByRole('heading', { name: 'Differences' }).hover();
+  await page.goBack();
+  await expect.poll(() => page.evaluate(() => scrollY)).toBe(300);
+});
+
+test('opens a section under a sub-path, then searches and shows unvisited pages offline', async ({
+  page,
+  context,
+  baseURL,
+}) => {
+  const server = await serve({
+    hostname: '127.0.0.1',
+    port: 0,
+    silent: true,
+    gracefulShutdown: false,
+    fetch: ({ url }) =>
+      fetch(`${baseURL}/${new URL(url).pathname.slice(subPath.length)}`, {
+        headers: { 'accept-encoding': 'identity' },
+      }),
+  }).ready();
+  const manual = new URL(`${subPath}docs/`, server.url).href;
+  const problems: string[] = [];
+  context.on('request', (request) => request.url().startsWith(manual) || problems.push(request.url()));
+  page.on('console', (message) => message.type() === 'error' && problems.push(message.text()));
+  page.on('pageerror', (error) => problems.push(error.message));
+  try {
+    await page.goto(`${manual}#/helm?id=differences`);
+    await expect(page.getByRole('heading', { name: 'Differences' })).toBeInViewport();
+    const lesson = page.getByRole('link', { name: 'helm', exact: true });
+    await expect(lesson).toHaveJSProperty('href', new URL('../#lesson/helm', manual).href);
+    await expect.poll(() => page.evaluate(() => navigator.serviceWorker.controller?.state)).toBe('activated');
+  } finally {
+    await server.close(true);
+  }
+
+  await page.reload();
+  await page.getByRole('searchbox').fill('Step through a rollout');
+  await page.locator('search a').first().click();
+  await expect(page.getByRole('heading', { name: 'Step through a rollout' })).toBeInViewport();
+  await page
+    .locator('article img')
+    .first()
+    .evaluate((image: HTMLImageElement) => image.decode());
+  expect(problems).toEqual([]);
+
+  await page.goto(`${manual}#/nope`);
+  await expect(page.getByRole('heading', { name: 'Page not found' })).toBeVisible();
+  await page.goto(`${manual}user-guide`);
+  await expect(page.getByRole('heading', { name: 'User guide' })).toBeVisible();
+});

@@ -1,0 +1,41 @@
+import { test } from '@playwright/test';
+import { patiently as expect, ok, openPage, seeOnScreen } from './drydock.ts';
+import { hollowNodes } from './options.ts';
+
+test.use(hollowNodes);
+
+test('vi and kubectl edit use Vim keys, on a buffer that survives a reload', async ({ page }) => {
+  const status = page.getByRole('status', { name: 'Editor status' });
+  const terminal = page.locator('section.terminal:not(.hidden) .xterm');
+  const read = (name: string) => page.evaluate((file) => window.drydock.files.read(file), name);
+  async function type(keys: string) {
+    for (const part of keys.split(/(<Esc>)/))
+      await (part === '<Esc>' ? page.keyboard.press('Escape') : page.keyboard.type(part));
+  }
+  await openPage(page);
+  await terminal.click();
+
+  // Typed without waiting for the editor.
+  await type('vi a.yaml\riports:\rport: 1\r Port: 2<Esc>:q\r');
+  await expect(status).toContainText('E37');
+  expect(await read('a.yaml')).toBeUndefined();
+  await type(':set nu sw=4\rVk>:%s/port/x/\rGddggPdGu:wq\recho $?\r');
+  await seeOnScreen(page, /\n0\n\$$/);
+  expect(await read('a.yaml')).toBe('       Port: 2\nxs:\n      x: 1\n');
+
+  await ok(page, 'create configmap c --from-literal=colour=red');
+  await type('kubectl edit cm c\r/: red\rwcwblue<Esc>ZZ');
+  await seeOnScreen(page, /configmap\/c edited\n\$$/);
+
+  await type('vi +2 a.yaml\rdk');
+  await expect(status).toContainText('[+]');
+  await page.getByLabel('Vim keys').uncheck();
+  await openPage(page);
+  await terminal.click();
+  await type('vi a.yaml\r');
+  await expect(page.getByLabel('Vim keys')).not.toBeChecked();
+  await page.getByRole('button', { name: 'Recover', exact: true }).click();
+  await page.getByRole('button', { name: 'Save and close' }).click();
+  await expect.poll(() => read('a.yaml')).toBe('      x: 1\n');
+  await expect(terminal.locator('textarea')).toBeFocused();
+});
