@@ -16,7 +16,7 @@ import { trackWrite } from './request/managed-fields.ts';
 import { parseRequestInfo } from './request/request-info.ts';
 import type { Core } from './server/core.ts';
 import type { Entry } from './storage/entry.ts';
-import { patiently } from './storage/patiently.ts';
+import { retryTransient } from './storage/patiently.ts';
 
 type Dependencies = Pick<Core, 'env' | 'config' | 'catalog'>;
 
@@ -87,7 +87,7 @@ export async function ensure(
 
 /** Creates the missing objects, retrying while etcd is unavailable. */
 export function bootstrap(core: Dependencies): Promise<void> {
-  return patiently(core.env.clock, () => createMissing(core));
+  return retryTransient(core.env.clock, () => createMissing(core));
 }
 
 /** Creates a default role or binding, or brings it up to date. */

@@ -117,8 +117,12 @@ describe('create, read, update, delete', () => {
       const one = path.replace(/\/(status|finalize)$/, '');
       const { body } = await api.call('GET', one);
       const metadata = { ...body.metadata, deletionTimestamp: '2026-01-01T00:00:00Z' };
-      const answer = await api.call('PUT', path, { ...body, metadata, ...(path.endsWith('finalize') && { spec: {} }) });
-      expect([answer.code, answer.body.message]).toEqual([
+      const response = await api.call('PUT', path, {
+        ...body,
+        metadata,
+        ...(path.endsWith('finalize') && { spec: {} }),
+      });
+      expect([response.code, response.body.message]).toEqual([
         422,
         expect.stringContaining(
           'metadata.deletionTimestamp: Invalid value: "2026-01-01T00:00:00Z": field is immutable',

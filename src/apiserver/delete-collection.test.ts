@@ -48,8 +48,12 @@ test('deletes the list at a given resourceVersion, skipping deleted objects and 
   const { resourceVersion } = (await api.call('GET', path)).body.metadata;
   await api.call('DELETE', `${path}/a1`);
   await api.call('POST', path, { metadata: { name: 'a3' } });
-  const answer = await api.call('DELETE', `${path}?resourceVersion=${resourceVersion}&resourceVersionMatch=Exact`, {});
-  expect([answer.code, names(answer.body)]).toEqual([200, ['a1', 'a2']]);
+  const response = await api.call(
+    'DELETE',
+    `${path}?resourceVersion=${resourceVersion}&resourceVersionMatch=Exact`,
+    {},
+  );
+  expect([response.code, names(response.body)]).toEqual([200, ['a1', 'a2']]);
   expect(await left(path)).toEqual(['a3']);
 });
 
@@ -187,9 +191,9 @@ test.each<[string, string, object | undefined, number, string]>([
   ['a field of another type', '', { gracePeriodSeconds: 'soon' }, 400, 'gracePeriodSeconds'],
 ])('%s is rejected, and nothing is deleted', async (_what, query, body, code, message) => {
   const path = await space('a1');
-  const answer = await api.call('DELETE', path + query, body);
-  expect([answer.code, answer.body.kind]).toEqual([code, 'Status']);
-  expect(answer.body.message).toContain(message);
+  const response = await api.call('DELETE', path + query, body);
+  expect([response.code, response.body.kind]).toEqual([code, 'Status']);
+  expect(response.body.message).toContain(message);
   expect(await left(path)).toEqual(['a1']);
 });
 

@@ -22,9 +22,9 @@ test('generateName is retried after a collision', async () => {
   const txn = client.txn.bind(client);
   let refused = 0;
   client.txn = async (...args) => {
-    const answer = await txn(...args);
-    if (!answer.succeeded && ++refused === 3) loaded = false;
-    return answer;
+    const response = await txn(...args);
+    if (!response.succeeded && ++refused === 3) loaded = false;
+    return response;
   };
   const { code, body } = await generate();
   client.txn = txn;

@@ -35,9 +35,9 @@ describe('a list', () => {
     ['?resourceVersion=0&limit=5', 'abc', undefined],
   ])('returns the right revision for "%s"', async (query, expected, at) => {
     const fill = (text: string) => text.replace('BEFORE', before).replace('NOW', now);
-    const answer = await api.call('GET', path + fill(query));
-    expect([answer.code, names(answer)]).toEqual([200, expected]);
-    const { resourceVersion } = answer.body.metadata;
+    const response = await api.call('GET', path + fill(query));
+    expect([response.code, names(response)]).toEqual([200, expected]);
+    const { resourceVersion } = response.body.metadata;
     if (at) expect(resourceVersion).toBe(fill(at));
     else expect(Number(resourceVersion)).toBeGreaterThanOrEqual(Number(now));
   });

@@ -42,9 +42,9 @@ test.each(resources.filter(({ verbs }) => verbs.includes('create')).map((each) =
     const path = collectionPath(resource, 'default');
     const failures: unknown[] = [];
     const ask = async (method: string, where: string, body: Json, type = 'application/json') => {
-      const answer = await api.call(method, where, body as object, { 'content-type': type });
-      if (answer.code >= 500) failures.push([method, JSON.stringify(body), answer.body.message]);
-      return answer.code;
+      const response = await api.call(method, where, body as object, { 'content-type': type });
+      if (response.code >= 500) failures.push([method, JSON.stringify(body), response.body.message]);
+      return response.code;
     };
     let patched = false;
     for (const body of bodies) {
@@ -75,8 +75,8 @@ test('malformed subresource and review bodies cause no server error', async () =
   await make('/api/v1/nodes', { metadata: { name: 'n' } });
   await make(`${space}/serviceaccounts`, { metadata: { name: 'default' } });
   const ask = async (method: string, path: string, body: Json, type = 'application/json') => {
-    const answer = await api.call(method, path, body as object, { 'content-type': type });
-    if (answer.code >= 500) failures.push([method, path, JSON.stringify(body), answer.body.message]);
+    const response = await api.call(method, path, body as object, { 'content-type': type });
+    if (response.code >= 500) failures.push([method, path, JSON.stringify(body), response.body.message]);
   };
   const sparse: Json[] = values.flatMap((value): Json[] => [
     { spec: value, target: value, deleteOptions: value, metadata: { name: 'p' } },

@@ -196,11 +196,11 @@ describe('CertificateSigningRequests', () => {
     const eve =
       'MIH2MIGeAgEAMDwxEzARBgNVBAoMCmRldmVsb3BlcnMxFzAVBgNVBAoMDnN5c3RlbTptYXN0ZXJzMQwwCgYDVQQDDANldmUwWTATBgcqhkjOPQIBBggqhkjOPQMBBwNCAARuiS1JIc6cVB+ZHFZLy47pR/5QB6cNRyWGtTrKUV+kquEt0ZSqN1Ej7JEr4IQmcSB2P1upWJ8rM+39eOov6IjtoAAwCgYIKoZIzj0EAwIDRwAwRAIgB8SPnMUf6tjEBacpxpPFwqTj7Hz+/wfHM1Ztss8Tkn8CIDUlCuAD7yG4Y2D5JJw9IXdoyTaxKLNaxTy73Lf7y80K';
     const ask = async (name: string, body: string, signerName = 'kubernetes.io/kube-apiserver-client') => {
-      const answer = await harness.call('POST', path, {
+      const response = await harness.call('POST', path, {
         metadata: { name },
         spec: { ...spec, signerName, request: pem('CERTIFICATE REQUEST', body) },
       });
-      return answer.code === 201 ? 'made' : answer.body.message;
+      return response.code === 201 ? 'made' : response.body.message;
     };
     const start = (name: string) => `certificatesigningrequests.certificates.k8s.io "${name}" is forbidden: `;
     expect(await ask('jane', jane)).toBe('made');

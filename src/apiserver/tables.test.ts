@@ -49,10 +49,10 @@ const columnText = ({ name, type, format, priority }: Column) =>
 test.each(cases.map((each) => [`${each.path}/${nameOf(each)}`, each] as const))(
   'renders the Table of %s',
   async (_path, each) => {
-    const answer = await api.call('GET', `${each.path}/${nameOf(each)}`, undefined, accept);
-    expect(answer.body.columnDefinitions.map(columnText)).toEqual(each.columns.split('|'));
-    for (const column of answer.body.columnDefinitions) expect(column.description).not.toBe('');
-    const [row] = answer.body.rows;
+    const response = await api.call('GET', `${each.path}/${nameOf(each)}`, undefined, accept);
+    expect(response.body.columnDefinitions.map(columnText)).toEqual(each.columns.split('|'));
+    for (const column of response.body.columnDefinitions) expect(column.description).not.toBe('');
+    const [row] = response.body.rows;
     expect(row.cells).toEqual(
       each.cells.map((cell) => (typeof cell === 'string' ? cell.replace('=UID', `=${uids.get(each)}`) : cell)),
     );
@@ -62,7 +62,7 @@ test.each(cases.map((each) => [`${each.path}/${nameOf(each)}`, each] as const))(
       apiVersion: 'meta.k8s.io/v1',
       metadata: { name: nameOf(each) },
     });
-    expect(answer.body.metadata).toEqual({ resourceVersion: row.object.metadata.resourceVersion });
+    expect(response.body.metadata).toEqual({ resourceVersion: row.object.metadata.resourceVersion });
   },
 );
 

@@ -381,8 +381,8 @@ describe('rejected writes', () => {
       'the export parameter, deprecated since v1.14, is no longer supported',
     ],
   ])('%s', async (_, method, path, body, headers, code, reason, message) => {
-    const answer = await api.call(method, path, body as object, headers);
-    expect([answer.code, answer.body.reason, answer.body.message]).toEqual([
+    const response = await api.call(method, path, body as object, headers);
+    expect([response.code, response.body.reason, response.body.message]).toEqual([
       code,
       reason,
       typeof message === 'string' ? message : message(),

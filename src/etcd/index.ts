@@ -109,8 +109,8 @@ export async function startEtcdMember(env: Env, config: EtcdMemberConfig): Promi
         raft?.role === 'leader' ? raft.conf.voters.find((id) => id !== raft.id && keepsUp(raft, id)) : undefined;
       if (heir) {
         // The transferee may have stopped too, so wait no longer than an election would take.
-        const patience = new Promise<void>((resolve) => env.clock.after(electionTimeout(config), resolve));
-        await Promise.race([member.backend.moveLeader(heir).catch(() => {}), patience]);
+        const timeout = new Promise<void>((resolve) => env.clock.after(electionTimeout(config), resolve));
+        await Promise.race([member.backend.moveLeader(heir).catch(() => {}), timeout]);
       }
       halt();
     },

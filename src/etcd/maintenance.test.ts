@@ -15,9 +15,9 @@ test('NOSPACE blocks writes until compaction, defragmentation and disarming', as
   let refused: Awaited<ReturnType<typeof put>> | undefined;
   let last = 0;
   for (let i = 0; i < 60 && !refused; i++) {
-    const answer = await put(i);
-    if (answer.status === 200) last = i;
-    else refused = answer;
+    const response = await put(i);
+    if (response.status === 200) last = i;
+    else refused = response;
   }
   const noSpace = { code: 8, message: 'etcdserver: mvcc: database space exceeded' };
   expect(refused?.body).toMatchObject(noSpace);

@@ -59,8 +59,8 @@ test('rejects a removal that would lose quorum', async () => {
   // Wait for the leader to mark it inactive.
   await c.simulation.run(3000);
   const { id } = c.member(two).inspect();
-  const answer = await c.call('/v3/cluster/member/remove', { ID: id });
-  expect(answer.body).toMatchObject({ code: 14, message: 'etcdserver: unhealthy cluster' });
+  const response = await c.call('/v3/cluster/member/remove', { ID: id });
+  expect(response.body).toMatchObject({ code: 14, message: 'etcdserver: unhealthy cluster' });
   expect((await c.call('/v3/cluster/member/remove', { ID: c.member(one).inspect().id })).status).toBe(200);
 });
 

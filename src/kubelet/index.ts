@@ -130,8 +130,8 @@ export async function startKubelet(env: Env, options: KubeletOptions): Promise<R
       observeNode(registered);
       await Promise.all([registerDriver(client, registered, info), network.settled()]);
     },
-    tell: (reason) => recorder.event(self, 'Normal', reason, `Node ${nodeName} status is now: ${reason}`),
-    tellReboot: (id) =>
+    recordEvent: (reason) => recorder.event(self, 'Normal', reason, `Node ${nodeName} status is now: ${reason}`),
+    recordReboot: (id) =>
       recorder.event(self, 'Warning', 'Rebooted', `Node ${nodeName} has been rebooted, boot id: ${id}`),
     signal,
   });

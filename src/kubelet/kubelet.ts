@@ -24,9 +24,9 @@ import { computePodActions } from './pods/compute-actions.ts';
 import { decideToStop, decideToSync, noteFailure } from './pods/decisions.ts';
 import {
   allContainers,
-  asksTheSame,
   containerFieldPath,
   gracePeriodOf,
+  hasSameDesiredState,
   isStaticPod,
   isTerminalPhase,
   podKey,
@@ -231,7 +231,7 @@ export class Kubelet implements PodSyncer {
         this.statuses.set(pod, this.statuses.get(uid) ?? pod.status ?? {});
       return;
     }
-    if (this.statuses.wrote(pod) && asksTheSame(old, pod)) this.workers.note(pod);
+    if (this.statuses.wrote(pod) && hasSameDesiredState(old, pod)) this.workers.note(pod);
     else this.workers.update(pod);
   }
 
@@ -249,14 +249,14 @@ export class Kubelet implements PodSyncer {
   async syncPod(request: SyncRequest): Promise<SyncOutcome> {
     const { env, recorder } = this.parts;
     const uid = request.uid;
-    const tell = (pod: Pod, news: ResizeNews | undefined) =>
+    const recordResize = (pod: Pod, news: ResizeNews | undefined) =>
       news && recorder.event(pod, news.type, news.reason, news.message);
     const news = await this.allocations.allocate(request.pod as Pod, {
       node: this.parts.node(),
       others: () => this.admitted(uid),
       memory: () => this.memoryOf(uid),
     });
-    tell(request.pod as Pod, news);
+    recordResize(request.pod as Pod, news);
     const pod = this.allocations.given(request.pod as Pod);
     const context: CallContext = { trace: env.trace.span(), subject: referenceTo(pod) };
     const deadline = this.deadlineIn(pod);
@@ -294,7 +294,7 @@ export class Kubelet implements PodSyncer {
     await decideToSync(env, context, request, pod, runtimePod, actions);
     if (this.workers.phase(uid) !== 'sync') return { terminal: false };
     const result = await this.podRuntime.sync(pod, runtimePod, actions, context, status, request.ending);
-    if (!result.failed) tell(pod, this.allocations.complete(pod));
+    if (!result.failed) recordResize(pod, this.allocations.complete(pod));
     else this.logStartFailures(pod);
     this.parts.signal.throwIfAborted();
     this.probes.addPod(pod);

@@ -133,14 +133,14 @@ async function schedule(
   const extenders =
     listed.length > 0 ? new (await import('./scheduling/extenders.ts')).Extenders(listed, client, clock) : undefined;
   const podsOn = (node: string) => [...(cache.node(node)?.pods.values() ?? [])].map(({ pod }) => pod);
-  const askExtenders: ProfileActions['askExtenders'] =
+  const consultExtenders: ProfileActions['consultExtenders'] =
     extenders && ((pod, ways) => extenders.preempt(pod, ways, podsOn));
   const profiles = new Map(
     configuration.profiles.map((profile) => {
       const { schedulerName, percentageOfNodesToScore } = profile;
       const recorder = newSeriesRecorder(env, client, schedulerName, signal);
       const writes = profileWrites({ client, clock, recorder, schedulerName, spans });
-      const framework = newFramework(profile, handle, { ...writes, onFailure, askExtenders });
+      const framework = newFramework(profile, handle, { ...writes, onFailure, consultExtenders });
       const algorithm = new Algorithm(framework, handle, random, percentageOfNodesToScore);
       return [schedulerName, { recorder, framework, algorithm }];
     }),

@@ -24,7 +24,7 @@ import { volumeRestrictions } from './plugins/volumerestrictions/index.ts';
 import { volumeZone } from './plugins/volumezone/index.ts';
 import type { ProfileWrites } from './writes.ts';
 
-export type ProfileActions = ProfileWrites & Pick<PreemptionOptions, 'onFailure' | 'askExtenders'>;
+export type ProfileActions = ProfileWrites & Pick<PreemptionOptions, 'onFailure' | 'consultExtenders'>;
 
 export function newFramework({ plugins, args }: Profile, handle: Handle, actions: ProfileActions): Framework {
   const { volumes, devices, clock, random } = handle;

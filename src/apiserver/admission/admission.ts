@@ -15,7 +15,7 @@ export type Operation = 'CREATE' | 'UPDATE' | 'DELETE' | 'CONNECT';
 /** Tracks which policies or webhooks of a plugin need reinvocation in one request (reinvocationPolicy IfNeeded). */
 export class Calls {
   readonly #rounds: Rounds;
-  readonly #askedAgain = new Set<string>();
+  readonly #reinvocable = new Set<string>();
   readonly #due = new Set<string>();
   #output: KubeObject | undefined;
 
@@ -25,7 +25,7 @@ export class Calls {
 
   /** Starts a round. If the object changed since this plugin's last round, its IfNeeded hooks become due. */
   begin(object: KubeObject | undefined): void {
-    if (this.#rounds.again && this.#askedAgain.size > 0 && !deepEqual(this.#output, object)) this.#allDue();
+    if (this.#rounds.again && this.#reinvocable.size > 0 && !deepEqual(this.#output, object)) this.#allDue();
   }
 
   /** Whether the hook identified by `key` is skipped in this round. */
@@ -36,7 +36,7 @@ export class Calls {
   /** Records a call: whether the hook's reinvocationPolicy is IfNeeded, and whether it changed the object. */
   called(key: string, ifNeeded: boolean, changed: boolean): void {
     if (changed) this.changed();
-    if (ifNeeded) this.#askedAgain.add(key);
+    if (ifNeeded) this.#reinvocable.add(key);
   }
 
   /** Records a mutation, which triggers a second round for the IfNeeded hooks called so far. */
@@ -47,11 +47,11 @@ export class Calls {
 
   /** Ends a round, saving the object so that `begin` can detect later changes. */
   end(object: KubeObject | undefined): void {
-    if (this.#askedAgain.size > 0) this.#output = object && (deepCopy(object) as KubeObject);
+    if (this.#reinvocable.size > 0) this.#output = object && (deepCopy(object) as KubeObject);
   }
 
   #allDue(): void {
-    for (const key of this.#askedAgain) this.#due.add(key);
+    for (const key of this.#reinvocable) this.#due.add(key);
   }
 }
 

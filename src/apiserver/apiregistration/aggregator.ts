@@ -38,7 +38,7 @@ export function passOnToRemote(core: Dependencies, context: RequestContext): Pro
   if (context.background && context.request.method !== 'GET')
     throw newBadRequest(`The extension API server ${webhookSkipped}`);
   return readBody(context.request).then((body) =>
-    askRemote(core, context, remote, body).catch((error) => {
+    requestRemote(core, context, remote, body).catch((error) => {
       throw newServiceUnavailable(`error trying to reach service: ${messageOf(error)}`);
     }),
   );
@@ -47,7 +47,7 @@ export function passOnToRemote(core: Dependencies, context: RequestContext): Pro
 /** Header values are byte strings, so text is encoded as UTF-8. */
 const asBytes = (text: string) => String.fromCharCode(...new TextEncoder().encode(text));
 
-export async function askRemote(
+export async function requestRemote(
   core: Dependencies,
   context: RequestContext,
   { spec }: APIService,
@@ -60,12 +60,13 @@ export async function askRemote(
   const headers = [...headersFor(request)].filter(
     ([header]) => !/^(x.remote.|impersonate-|host$|accept-encoding$)/.test(header),
   );
-  const tell = (header: string, values: readonly string[]) =>
+  const addHeader = (header: string, values: readonly string[]) =>
     headers.push(...values.map((value): [string, string] => [header, asBytes(value)]));
-  tell('host', [host]);
-  tell('x-remote-user', [user.name]);
-  tell('x-remote-group', user.groups);
-  for (const [key, values] of Object.entries(user.extra)) tell(`x-remote-extra-${encodeURIComponent(key)}`, values);
+  addHeader('host', [host]);
+  addHeader('x-remote-user', [user.name]);
+  addHeader('x-remote-group', user.groups);
+  for (const [key, values] of Object.entries(user.extra))
+    addHeader(`x-remote-extra-${encodeURIComponent(key)}`, values);
   // The Headers constructor rejects line breaks, which prevents header injection.
   const sent = new Headers(headers);
   const endpoint = await pickEndpoint(core, context, namespace, name, String(port));

@@ -7,10 +7,10 @@ import { ownContext, updateOwn } from '../bootstrap.ts';
 import type { RemoteApi } from '../discovery/discovery.ts';
 import { keep } from '../registry/keeper.ts';
 import type { Core } from '../server/core.ts';
-import { askRemote, remoteServices } from './aggregator.ts';
+import { remoteServices, requestRemote } from './aggregator.ts';
 import { group } from './objects.ts';
 
-const patienceMs = 5000;
+const timeoutMs = 5000;
 const againMs = 10_000;
 
 /** Watches APIServices until stopped. */
@@ -50,9 +50,9 @@ async function check(
 ): Promise<RemoteApi | undefined> {
   const { group: name = '', version = '' } = service.spec ?? {};
   const path = `/apis/${name}/${version}`;
-  const { signal, cancel } = timeoutSignal(core.env.clock, patienceMs);
+  const { signal, cancel } = timeoutSignal(core.env.clock, timeoutMs);
   try {
-    const response = await askRemote(core, ownContext(core, 'GET', path), service, new Uint8Array(), signal);
+    const response = await requestRemote(core, ownContext(core, 'GET', path), service, new Uint8Array(), signal);
     const text = await response.text();
     if (!response.ok) throw new Error(`bad status from ${path}: ${response.status}`);
     const resources = listed((JSON.parse(text) as APIResourceList).resources ?? []);

@@ -55,15 +55,15 @@ export async function impersonate(core: Pick<Core, 'authorizer'>, context: Reque
   const wanted = wantedUser(context.request.headers);
   if (!wanted) return;
   const attributes = attributesOf(context.user, context.info, context.url.searchParams);
-  const remembered = getOrInsert(lastModes, core, () => new Map());
-  const last = remembered.get(context.user.name);
+  const cache = getOrInsert(lastModes, core, () => new Map());
+  const last = cache.get(context.user.name);
   let first: unknown;
   for (const mode of last ? [last, ...modes.filter((mode) => mode !== last)] : modes) {
     if (!mode.applies(wanted, context.user)) continue;
     try {
       const user = attempt(core, mode, wanted, attributes);
-      if (remembered.size >= 10_000) remembered.clear();
-      remembered.set(context.user.name, mode);
+      if (cache.size >= 10_000) cache.clear();
+      cache.set(context.user.name, mode);
       context.user = user;
       return;
     } catch (error) {
@@ -122,16 +122,17 @@ function attempt(
   const modern = mode.name !== undefined;
   const asNode = mode.name === 'associated-node';
   // The node association is already verified, so the authorizer sees only the keys of the requestor's extras.
-  const asker: UserInfo = asNode
+  const requester: UserInfo = asNode
     ? {
         ...request.user,
         extra: { 'authentication.kubernetes.io/associated-node-keys': Object.keys(request.user.extra).sort() },
       }
     : request.user;
-  if (modern) demand(core.authorizer, { ...request, user: asker, verb: `impersonate-on:${mode.name}:${request.verb}` });
+  if (modern)
+    demand(core.authorizer, { ...request, user: requester, verb: `impersonate-on:${mode.name}:${request.verb}` });
   const group = modern ? 'authentication.k8s.io' : '';
   const question = (resource: string, name: string, more: Partial<AuthorizationAttributes> = {}) => ({
-    user: asker,
+    user: requester,
     verb: modern ? `impersonate:${mode.name}` : 'impersonate',
     isResource: true,
     namespace: '',
@@ -143,11 +144,11 @@ function attempt(
     path: request.path,
     ...more,
   });
-  const may = (...asked: Parameters<typeof question>) => demand(core.authorizer, question(...asked));
-  const mayAll = (...asked: Parameters<typeof question>) =>
-    core.authorizer.authorize(question(...asked)).decision === 'allow';
-  const refuse = (why: string, ...asked: Parameters<typeof question>) => {
-    const about = question(...asked);
+  const may = (...args: Parameters<typeof question>) => demand(core.authorizer, question(...args));
+  const mayAll = (...args: Parameters<typeof question>) =>
+    core.authorizer.authorize(question(...args)).decision === 'allow';
+  const refuse = (why: string, ...args: Parameters<typeof question>) => {
+    const about = question(...args);
     return newForbidden(
       { group: about.group, resource: about.resource },
       about.name,

@@ -5,9 +5,9 @@ let api: Harness;
 const namespace = '/api/v1/namespaces/default';
 const merge = { 'content-type': 'application/merge-patch+json' };
 const admin = async (method: string, path: string, body: object) => {
-  const answer = await api.call(method, path, body, method === 'PATCH' ? merge : {});
-  expect([answer.code < 300, answer.body.message]).toEqual([true, undefined]);
-  return answer.body;
+  const response = await api.call(method, path, body, method === 'PATCH' ? merge : {});
+  expect([response.code < 300, response.body.message]).toEqual([true, undefined]);
+  return response.body;
 };
 /** As the kubelet of node n1. */
 const kubelet = (method: string, path: string, body?: object, headers = {}): Promise<Answer> =>

@@ -11,7 +11,7 @@ import { base64UrlOfBytes, bytesOfBase64Url } from '../../lib/encoding/base64.ts
 import { type ApiServerConfig, defaults } from '../config.ts';
 import type { Catalog } from '../registry/catalog.ts';
 import type { UserInfo } from '../request/context.ts';
-import { patiently } from '../storage/patiently.ts';
+import { retryTransient } from '../storage/patiently.ts';
 import { type LegacyAccount, type LegacyClaims, legacyClaims, legacyIssuer, legacyUser } from './legacy-tokens.ts';
 
 const algorithm = { name: 'ECDSA', namedCurve: 'P-256' };
@@ -76,7 +76,7 @@ export class ServiceAccountTokens {
 
   /** Loads the signing key from etcd. The first server to start generates it. */
   static async open(env: Env, config: ApiServerConfig, catalog: Catalog): Promise<ServiceAccountTokens> {
-    const jwk = await patiently(env.clock, () => sharedKey(config.etcd));
+    const jwk = await retryTransient(env.clock, () => sharedKey(config.etcd));
     const { d: _, key_ops: _ops, ...publicPart } = jwk;
     const keys = {
       privateKey: await withCrypto((subtle) =>

@@ -67,7 +67,7 @@ export function webhookConversion(
     const outdated = out.flatMap(({ apiVersion }, i) => (apiVersion === to ? [] : [i]));
     for (let at = 0; at < outdated.length; at += batch) {
       const indices = outdated.slice(at, at + batch);
-      const converted = await ask(
+      const converted = await callWebhook(
         indices.map((i) => out[i] as KubeObject),
         to,
       );
@@ -76,7 +76,7 @@ export function webhookConversion(
     return out;
   }
 
-  async function ask(objects: KubeObject[], to: string): Promise<KubeObject[]> {
+  async function callWebhook(objects: KubeObject[], to: string): Promise<KubeObject[]> {
     const kind = kindOf(objects[0] as KubeObject);
     try {
       return converted(objects, to, await call(objects, to));
@@ -100,12 +100,12 @@ export function webhookConversion(
       'POST',
       `/apis/apiextensions.k8s.io/v1/customresourcedefinitions/${metadata.name}`,
     );
-    const answer = (await postJson(core, context, clientConfig, review, timeoutSeconds)) as ConversionReview | null;
-    if (reviewVersion === 'v1' && (answer?.kind !== 'ConversionReview' || answer.apiVersion !== apiVersion))
+    const reply = (await postJson(core, context, clientConfig, review, timeoutSeconds)) as ConversionReview | null;
+    if (reviewVersion === 'v1' && (reply?.kind !== 'ConversionReview' || reply.apiVersion !== apiVersion))
       throw new CallError(
-        `expected webhook response of ${kindOf({ apiVersion, kind: 'ConversionReview' })}, got ${kindOf(answer ?? {})}`,
+        `expected webhook response of ${kindOf({ apiVersion, kind: 'ConversionReview' })}, got ${kindOf(reply ?? {})}`,
       );
-    const response = answer?.response;
+    const response = reply?.response;
     if (!response) throw new CallError('no response provided');
     if (reviewVersion === 'v1' && response.uid !== uid)
       throw new CallError(`expected response.uid=${JSON.stringify(uid)}, got ${JSON.stringify(response.uid ?? '')}`);

@@ -9,14 +9,14 @@ import { UnstoredEntry } from './unstored-entry.ts';
 type Dependencies = Pick<Core, 'env' | 'config'>;
 
 /** Probe timeout in ms, as upstream. */
-const patience = 20_000;
+const timeoutMs = 20_000;
 
 async function probe(
   { env }: Pick<Core, 'env'>,
   { name, url, fetch = env.network.fetch }: ComponentServer,
 ): Promise<Entry> {
   const giveUp = new AbortController();
-  const stop = env.clock.after(patience, () => giveUp.abort(new Error('context deadline exceeded')));
+  const stop = env.clock.after(timeoutMs, () => giveUp.abort(new Error('context deadline exceeded')));
   const condition = await fetch(url, { signal: giveUp.signal })
     .then(async (response) => judge(response.status, await response.text()))
     .catch((error: unknown) => ({ status: 'False', message: `Get "${url}": ${reasonOf(error)}` }));

@@ -169,24 +169,24 @@ async function fromStore(
   let key = start;
   let at = revision;
   for (;;) {
-    const answer = await registry.store.etcd
+    const response = await registry.store.etcd
       .range({ key, rangeEnd, revision: at, limit: limit > 0 && selection.all ? limit : storePage })
       .catch((error) => {
         throw translate(error, at, registry, prefix, key);
       });
-    if (at === 0) at = answer.revision;
-    const read = await registry.view(answer.kvs.flatMap((kv) => decodeEntry(kv) ?? []));
+    if (at === 0) at = response.revision;
+    const read = await registry.view(response.kvs.flatMap((kv) => decodeEntry(kv) ?? []));
     for (const [i, entry] of read.entries()) {
       if (!selection.all && !selection.matches(entry.object)) continue;
       entries.push(entry);
-      const more = answer.more || i < read.length - 1;
+      const more = response.more || i < read.length - 1;
       if (limit > 0 && entries.length === limit && more) {
         const next = encodeToken(at, `${entry.key.slice(prefix.length)}\0`);
-        return { revision: at, entries, continue: next, remaining: selection.all ? answer.count - i - 1 : undefined };
+        return { revision: at, entries, continue: next, remaining: selection.all ? response.count - i - 1 : undefined };
       }
     }
-    const last = answer.kvs[answer.kvs.length - 1];
-    if (!answer.more || !last) return { revision: at, entries, continue: '', remaining: undefined };
+    const last = response.kvs[response.kvs.length - 1];
+    if (!response.more || !last) return { revision: at, entries, continue: '', remaining: undefined };
     key = `${last.key}\0`;
   }
 }

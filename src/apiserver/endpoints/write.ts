@@ -108,7 +108,7 @@ interface Making {
 async function createObject(
   environment: WriteEnvironment,
   object: KubeObject,
-  { dryRun, fieldManager, operation = 'Update', demand: ask }: Making,
+  { dryRun, fieldManager, operation = 'Update', demand: authorize }: Making,
 ): Promise<Entry> {
   const { context, served, admission } = environment;
   const { registry, resource } = served;
@@ -125,7 +125,7 @@ async function createObject(
   return registry.create(toStorage(served, admitted), context, {
     dryRun,
     admit: (final) => {
-      ask?.();
+      authorize?.();
       return admission.validate(attributes(environment, 'CREATE', fromStorage(served, final), undefined, dryRun));
     },
   });
@@ -285,8 +285,8 @@ async function modify(
       served.registry.checkAbsent(made);
       delete made.metadata.resourceVersion;
       const mayCreate = { ...attributesOf(context.user, info, context.url.searchParams), verb: 'create' };
-      const ask = () => demand(environment.authorizer, mayCreate);
-      createdEntry = await createObject(environment, made, { ...query, operation, demand: ask });
+      const authorize = () => demand(environment.authorizer, mayCreate);
+      createdEntry = await createObject(environment, made, { ...query, operation, demand: authorize });
       return { entry: createdEntry, created: true };
     } catch (error) {
       if (!(await served.registry.store.getFromStore(served.registry.key(info.namespace, info.name)))) throw error;

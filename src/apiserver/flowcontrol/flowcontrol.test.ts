@@ -33,10 +33,10 @@ async function named(plural: string): Promise<Map<string, string>> {
 
 /** The names of the FlowSchema and priority level identified in the response headers. */
 async function flowOf(user: string, method: string, path: string, headers: Record<string, string> = {}) {
-  const answer = await cluster.raw(method, path, { headers: { ...as(user), ...headers } });
-  await answer.body?.cancel();
-  const schema = answer.headers.get('x-kubernetes-pf-flowschema-uid');
-  const level = answer.headers.get('x-kubernetes-pf-prioritylevel-uid');
+  const response = await cluster.raw(method, path, { headers: { ...as(user), ...headers } });
+  await response.body?.cancel();
+  const schema = response.headers.get('x-kubernetes-pf-flowschema-uid');
+  const level = response.headers.get('x-kubernetes-pf-prioritylevel-uid');
   if (schema === null || level === null) return [schema, level];
   return [(await named('flowschemas')).get(schema), (await named('prioritylevelconfigurations')).get(level)];
 }

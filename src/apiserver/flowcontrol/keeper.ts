@@ -40,7 +40,7 @@ async function settle(core: Dependencies): Promise<void> {
     await Promise.all(wanted.map((object) => restore(core, plural, object, there.get(nameOf(object)))));
   }
   const levels = new Set(all(levelsPrefix).map(nameOf));
-  await Promise.all(all<FlowSchema>(schemasPrefix).map((schema) => tell(core, schema, levels)));
+  await Promise.all(all<FlowSchema>(schemasPrefix).map((schema) => updateStatus(core, schema, levels)));
 }
 
 const nameOf = ({ metadata }: Kept) => metadata?.name ?? '';
@@ -60,7 +60,7 @@ async function restore(
 }
 
 /** Sets the Dangling condition, which is true if the schema's priority level is missing. */
-async function tell(
+async function updateStatus(
   core: Pick<Core, 'env' | 'catalog'>,
   schema: FlowSchema,
   levels: ReadonlySet<string>,

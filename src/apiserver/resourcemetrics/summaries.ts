@@ -6,7 +6,7 @@ import { timeoutSignal } from '../../env/clock.ts';
 import type { Env } from '../../env/env.ts';
 
 const freshMs = 5000;
-const patienceMs = 10_000;
+const timeoutMs = 10_000;
 
 export interface Measured {
   cpu: { time: string; usageNanoCores?: number };
@@ -30,15 +30,15 @@ export class KubeletSummaries {
   of(node: string): Promise<Summary | undefined> {
     let summary = this.#byNode.get(node);
     if (!summary) {
-      summary = this.#ask(node);
+      summary = this.#fetchSummary(node);
       this.#byNode.set(node, summary);
       this.#env.clock.after(freshMs, () => this.#byNode.delete(node));
     }
     return summary;
   }
 
-  async #ask(node: string): Promise<Summary | undefined> {
-    const { signal, cancel } = timeoutSignal(this.#env.clock, patienceMs);
+  async #fetchSummary(node: string): Promise<Summary | undefined> {
+    const { signal, cancel } = timeoutSignal(this.#env.clock, timeoutMs);
     try {
       const response = await this.#env.network.fetch(`http://${node}:10250/stats/summary`, { signal });
       return response.ok ? ((await response.json()) as Summary) : undefined;

@@ -31,9 +31,12 @@ test('a large object is compressed', async () => {
   const data = { text: 'x'.repeat(128 * 1024) };
   await api.call('POST', '/api/v1/namespaces/kube-system/configmaps', { metadata: { name: 'long' }, data });
   for (const path of ['', '/long']) {
-    const answer = await get(`/api/v1/namespaces/kube-system/configmaps${path}`, gzip);
-    expect([answer.headers.get('content-encoding'), answer.headers.get('vary')]).toEqual(['gzip', 'Accept-Encoding']);
-    const { items, data: own } = await unpacked(answer);
+    const response = await get(`/api/v1/namespaces/kube-system/configmaps${path}`, gzip);
+    expect([response.headers.get('content-encoding'), response.headers.get('vary')]).toEqual([
+      'gzip',
+      'Accept-Encoding',
+    ]);
+    const { items, data: own } = await unpacked(response);
     expect((own ?? items[0].data).text).toHaveLength(128 * 1024);
   }
 });

@@ -76,9 +76,9 @@ export async function serveResource(core: Core, context: RequestContext): Promis
   if (resource.deprecation) context.warnings.add(resource.deprecation);
   const special = findSpecial(resource, info.subresource);
   if (special) {
-    const answer = special(core, context, served);
-    if (!answer) throw newMethodNotAllowed();
-    return answer;
+    const response = special(core, context, served);
+    if (!response) throw newMethodNotAllowed();
+    return response;
   }
   if (info.subresource !== '') {
     const sub = resource.subresources.find(({ name }) => name === info.subresource);

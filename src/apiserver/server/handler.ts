@@ -63,7 +63,7 @@ export async function handle(core: Core, request: Request): Promise<Response> {
   let response: Response;
   try {
     if (usesYaml(request)) await loadYaml();
-    response = await answer(core, context);
+    response = await serve(core, context);
   } catch (error) {
     response = errorResponse(error, errorForm(core, context));
     if (context.facts) {
@@ -92,11 +92,11 @@ const longestWarning = 256;
 /** Adds UTF-8 encoded Warning headers, dropping any with control characters (recorder.AddWarning). */
 function warn(response: Response, warnings: ReadonlySet<string>): void {
   const texts = [...warnings].filter((text) => !/\p{Cc}/u.test(text)).map((text) => [...text]);
-  const most = texts.reduce((sum, { length }) => sum + length, 0) > mostWarned ? longestWarning : mostWarned;
+  const limit = texts.reduce((sum, { length }) => sum + length, 0) > mostWarned ? longestWarning : mostWarned;
   let left = mostWarned;
   for (const text of texts) {
     if (left <= 0) return;
-    const shown = text.slice(0, most);
+    const shown = text.slice(0, limit);
     left -= shown.length;
     const bytes = String.fromCharCode(...new TextEncoder().encode(shown.join('').replace(/["\\]/g, '\\$&')));
     response.headers.append('warning', `299 - "${bytes}"`);
@@ -115,7 +115,7 @@ function errorForm({ catalog }: Core, { request, url, info }: RequestContext): N
   }
 }
 
-async function answer(core: Core, context: RequestContext): Promise<Response> {
+async function serve(core: Core, context: RequestContext): Promise<Response> {
   const { info, request } = context;
   if (info.verb !== 'watch' && !longRunning.has(info.subresource)) checkTimeout(context.url.searchParams);
   context.user = await core.authenticator.authenticate(request);

@@ -13,7 +13,7 @@ const etcdTimeoutMs = 2000;
 
 const ok: Check = async () => undefined;
 
-const storeAnswers: Check = ({ store, env }) =>
+const etcdResponds: Check = ({ store, env }) =>
   new Promise((resolve) => {
     const fail = (why: string) => resolve(`error getting data from etcd: ${why}`);
     const cancel = env.clock.after(etcdTimeoutMs, () => fail('context deadline exceeded'));
@@ -48,7 +48,7 @@ const startHooks = [
 const basic: [string, Check][] = [
   ['ping', ok],
   ['log', ok],
-  ['etcd', storeAnswers],
+  ['etcd', etcdResponds],
 ];
 
 const alive = new Map([...basic, ...startHooks]);
@@ -57,7 +57,7 @@ const groups: Readonly<Record<string, ReadonlyMap<string, Check>>> = {
   livez: alive,
   readyz: new Map([
     ...basic,
-    ['etcd-readiness', storeAnswers],
+    ['etcd-readiness', etcdResponds],
     ['informer-sync', cacheIsFilled],
     ...startHooks,
     ['shutdown', async ({ stopping }) => (stopping ? 'process is shutting down' : undefined)],
@@ -70,7 +70,7 @@ export const healthPaths: readonly string[] = Object.entries(groups).flatMap(([r
   ...[...checks.keys()].map((name) => `/${root}/${name}`),
 ]);
 
-const answer = (body: string, status: number, sniff: boolean) =>
+const plainResponse = (body: string, status: number, sniff: boolean) =>
   new Response(body, {
     status,
     headers: {
@@ -81,7 +81,7 @@ const answer = (body: string, status: number, sniff: boolean) =>
     },
   });
 /** http.Error */
-const failure = (body: string, status: number) => answer(`${body}\n`, status, false);
+const failure = (body: string, status: number) => plainResponse(`${body}\n`, status, false);
 
 /** Returns undefined if the URL is not a health endpoint. */
 export function health(core: Core, { url }: RequestContext): Promise<Response> | undefined {
@@ -94,7 +94,7 @@ export function health(core: Core, { url }: RequestContext): Promise<Response> |
 async function one(core: Core, check: Check | undefined): Promise<Response> {
   if (!check) return failure('404 page not found', 404);
   const error = await check(core);
-  return error === undefined ? answer('ok', 200, true) : failure(`internal server error: ${error}`, 500);
+  return error === undefined ? plainResponse('ok', 200, true) : failure(`internal server error: ${error}`, 500);
 }
 
 async function all(
@@ -119,5 +119,5 @@ async function all(
   }
   const text = `${lines.join('\n')}\n`;
   if (results.some(({ error }) => error !== undefined)) return failure(`${text}${root} check failed`, 500);
-  return answer(query.has('verbose') ? `${text}${root} check passed\n` : 'ok', 200, false);
+  return plainResponse(query.has('verbose') ? `${text}${root} check passed\n` : 'ok', 200, false);
 }

@@ -36,9 +36,9 @@ export async function servePath(core: Core, context: RequestContext): Promise<Re
   const { request, url } = context;
   if (request.method !== 'GET' && request.method !== 'HEAD') throw newMethodNotAllowed();
   const path = url.pathname.length > 1 ? url.pathname.replace(/\/+$/, '') : url.pathname;
-  const answer = await route(core, context, path);
-  if (!answer) throw newPathNotFound();
-  return answer;
+  const response = await route(core, context, path);
+  if (!response) throw newPathNotFound();
+  return response;
 }
 
 async function route(core: Core, context: RequestContext, path: string): Promise<Response | undefined> {
@@ -127,9 +127,9 @@ function cached(context: RequestContext, text: string, type: string): Response {
 
 /** Serves an OpenAPI document. One requested by its hash is immutable. */
 function documentResponse(context: RequestContext, { text, hash }: { text: string; hash: string }): Response {
-  const asked = context.url.searchParams.get('hash');
+  const requested = context.url.searchParams.get('hash');
   const etag = `"${hash}"`;
-  if (asked !== null && asked !== hash) {
+  if (requested !== null && requested !== hash) {
     const url = new URL(context.url);
     url.searchParams.set('hash', hash);
     return new Response(null, { status: 301, headers: { location: url.pathname + url.search } });
@@ -139,7 +139,7 @@ function documentResponse(context: RequestContext, { text, hash }: { text: strin
   const response = textResponse(text, 200, undefined, 'application/json');
   response.headers.set('etag', etag);
   response.headers.set('vary', 'Accept-Encoding, Accept');
-  if (asked === hash) response.headers.set('cache-control', 'public, immutable');
+  if (requested === hash) response.headers.set('cache-control', 'public, immutable');
   return compressed(response, context.request);
 }
 

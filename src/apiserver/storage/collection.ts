@@ -83,19 +83,19 @@ export class Collection {
     this.changes++;
     const { type, entry, previous } = event;
     this.#text += (type === 'DELETED' ? 0 : entry.value.length) - (previous?.value.length ?? 0);
-    this.#remember(event);
-    tell(this.sinks, event);
-    if (this.#sinksOfNames.size > 0) tell(this.#sinksOfNames.get(nameOf(entry)), event);
+    this.#addToHistory(event);
+    notify(this.sinks, event);
+    if (this.#sinksOfNames.size > 0) notify(this.#sinksOfNames.get(nameOf(entry)), event);
     if (this.#sinksOfNodes.size > 0) {
       const before = nodeNameOf(previous ?? entry);
       const now = type === 'DELETED' ? before : nodeNameOf(entry);
-      tell(this.#sinksOfNodes.get(before), event);
-      if (now !== before) tell(this.#sinksOfNodes.get(now), event);
+      notify(this.#sinksOfNodes.get(before), event);
+      if (now !== before) notify(this.#sinksOfNodes.get(now), event);
     }
     return event;
   }
 
-  #remember(event: StoreEvent): void {
+  #addToHistory(event: StoreEvent): void {
     const length = this.#history.push(event);
     this.#historyText += event.entry.value.length;
     const stale = this.#history[length - encodingsKept];
@@ -159,7 +159,7 @@ function enter(all: SinksBy, under: string, sink: EventSink): () => void {
   };
 }
 
-function tell(sinks: Set<EventSink> | undefined, event: StoreEvent): void {
+function notify(sinks: Set<EventSink> | undefined, event: StoreEvent): void {
   for (const sink of sinks ?? []) {
     if (sink.event(event)) continue;
     sinks?.delete(sink);

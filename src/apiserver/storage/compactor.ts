@@ -36,13 +36,13 @@ async function compactOnce(
   turn: number,
   revision: number,
 ): Promise<{ turn: number; revision: number }> {
-  const answer = await etcd.txn({
+  const response = await etcd.txn({
     compare: [{ target: 'version', key, result: 'equal', value: turn }],
     success: [{ type: 'put', key, value: String(revision) }],
     failure: [{ type: 'range', key }],
   });
   // Another server won this interval. Adopt its version in order to compete in the next one.
-  if (!answer.succeeded) return { turn: answer.responses[0]?.kvs[0]?.version ?? 0, revision: answer.revision };
+  if (!response.succeeded) return { turn: response.responses[0]?.kvs[0]?.version ?? 0, revision: response.revision };
   if (revision > 0) await etcd.compact(revision).catch(() => {});
-  return { turn: turn + 1, revision: answer.revision };
+  return { turn: turn + 1, revision: response.revision };
 }

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { newBadRequest, newInternalError } from '../../api/status.ts';
 import { Simulation } from '../../env/simulated/simulation.ts';
 import { EtcdError } from '../../etcd/client/types.ts';
-import { patiently } from './patiently.ts';
+import { retryTransient } from './patiently.ts';
 
 const clock = () => {
   const simulation = new Simulation({ seed: 1 });
@@ -14,7 +14,7 @@ describe('start-up work', () => {
     const { simulation, clock: time } = clock();
     const tries: number[] = [];
     const begun = time.now();
-    const done = patiently(time, async () => {
+    const done = retryTransient(time, async () => {
       tries.push(time.now() - begun);
       if (tries.length < 8) throw new EtcdError(14, 'etcdserver: no leader');
       return 'ready';
@@ -35,7 +35,7 @@ describe('start-up work', () => {
       if (tries++ === 0) throw error;
       return tries;
     };
-    expect(await simulation.finish(patiently(time, work))).toBe(2);
+    expect(await simulation.finish(retryTransient(time, work))).toBe(2);
   });
 
   test.each([
@@ -49,7 +49,7 @@ describe('start-up work', () => {
       tries++;
       throw error;
     };
-    await expect(simulation.finish(patiently(time, work))).rejects.toBe(error);
+    await expect(simulation.finish(retryTransient(time, work))).rejects.toBe(error);
     expect(tries).toBe(1);
   });
 });

@@ -5,25 +5,25 @@ import { ApiError } from '../../api/status.ts';
 import { type Clock, sleep } from '../../env/clock.ts';
 import { EtcdError } from '../../etcd/client/types.ts';
 
-const firstPause = 100;
-const longestPause = 2000;
+const initialBackoffMs = 100;
+const maxBackoffMs = 2000;
 /** Retryable gRPC codes: Unknown, DeadlineExceeded, ResourceExhausted, Aborted and Unavailable. */
-const passing = new Set([2, 4, 8, 10, 14]);
+const transientCodes = new Set([2, 4, 8, 10, 14]);
 
 /** Retries `work`, which must be idempotent, until it succeeds or fails with a non-transient error. */
-export async function patiently<T>(clock: Clock, work: () => Promise<T>): Promise<T> {
-  for (let pause = firstPause; ; pause = Math.min(pause * 2, longestPause)) {
+export async function retryTransient<T>(clock: Clock, work: () => Promise<T>): Promise<T> {
+  for (let pause = initialBackoffMs; ; pause = Math.min(pause * 2, maxBackoffMs)) {
     try {
       return await work();
     } catch (error) {
-      if (!isPassing(error)) throw error;
+      if (!isTransient(error)) throw error;
       await sleep(clock, pause);
     }
   }
 }
 
-function isPassing(error: unknown): boolean {
-  if (error instanceof EtcdError) return passing.has(error.code);
+function isTransient(error: unknown): boolean {
+  if (error instanceof EtcdError) return transientCodes.has(error.code);
   if (error instanceof ApiError) return error.code >= 500 || error.code === 429;
   // fetch rejects like this when the host is unreachable.
   return error instanceof TypeError && /^fetch failed| is down$/.test(error.message);

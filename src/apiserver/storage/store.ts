@@ -40,7 +40,7 @@ export class Store {
   /** etcd's revision at some point after this call. Concurrent callers share one request. */
   currentRevision(): Promise<number> {
     if (!this.#reading) {
-      this.#reading = this.#ask();
+      this.#reading = this.#readRevision();
       return this.#reading;
     }
     // etcd may have served the in-flight request before this call, so linearizability requires the next one.
@@ -53,11 +53,11 @@ export class Store {
 
   #advance(): Promise<number> {
     this.#next = undefined;
-    this.#reading = this.#ask();
+    this.#reading = this.#readRevision();
     return this.#reading;
   }
 
-  async #ask(): Promise<number> {
+  async #readRevision(): Promise<number> {
     try {
       const response = await this.etcd.range({ key: '/registry/health', limit: 1, keysOnly: true });
       return response.revision;
@@ -125,13 +125,13 @@ export class Store {
     if (held) await held;
     const value = encodeForStorage(object);
     this.cache.expect(key, value);
-    const answer = await this.etcd.txn({
+    const response = await this.etcd.txn({
       compare: [{ target: 'modRevision', key, result: 'equal', value: previous?.revision ?? 0 }],
       success: [{ type: 'put', key, value }],
       failure: [{ type: 'range', key }],
     });
-    if (!answer.succeeded) return { conflict: found(answer.responses[0]?.kvs) };
-    const { revision } = answer;
+    if (!response.succeeded) return { conflict: found(response.responses[0]?.kvs) };
+    const { revision } = response;
     this.#wrote(key, revision);
     observer?.after(key, revision, object, previous);
     return { entry: new Entry(key, revision, value) };
@@ -142,15 +142,15 @@ export class Store {
     const { key } = previous;
     const held = observer?.before(key, undefined, previous);
     if (held) await held;
-    const answer = await this.etcd.txn({
+    const response = await this.etcd.txn({
       compare: [{ target: 'modRevision', key, result: 'equal', value: previous.revision }],
       success: [{ type: 'delete', key }],
       failure: [{ type: 'range', key }],
     });
-    if (!answer.succeeded) return { conflict: found(answer.responses[0]?.kvs) };
-    this.#wrote(key, answer.revision);
-    observer?.after(key, answer.revision, undefined, previous);
-    return { entry: new Entry(key, answer.revision, previous.value) };
+    if (!response.succeeded) return { conflict: found(response.responses[0]?.kvs) };
+    this.#wrote(key, response.revision);
+    observer?.after(key, response.revision, undefined, previous);
+    return { entry: new Entry(key, response.revision, previous.value) };
   }
 }
 

@@ -15,9 +15,9 @@ const storage = '/apis/storage.k8s.io/v1';
 const networking = '/apis/networking.k8s.io/v1';
 
 async function make(path: string, object: object) {
-  const answer = await api.call('POST', path, object);
-  expect([answer.code, answer.body.message]).toEqual([201, undefined]);
-  return answer;
+  const response = await api.call('POST', path, object);
+  expect([response.code, response.body.message]).toEqual([201, undefined]);
+  return response;
 }
 /** The warnings from a dry-run create. */
 async function warningsOf(path: string, object: object): Promise<string[]> {

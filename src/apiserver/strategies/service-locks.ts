@@ -12,7 +12,7 @@ import type { Entry } from '../storage/entry.ts';
 import type { Store } from '../storage/store.ts';
 
 /** Grace period for a key without a Service, whose creation may still be in progress. */
-const patience = 60_000;
+const gracePeriodMs = 60_000;
 
 const managedBy = 'ipaddress.kubernetes.io/managed-by';
 const allocator = 'ipallocator.k8s.io';
@@ -73,7 +73,7 @@ export class ServiceLocks {
     const left = made.conflict;
     if (!left) return undefined;
     const age = context.env.clock.now() - Date.parse(left.object.metadata.creationTimestamp ?? '');
-    if (!(age > patience) || !(isPort || isOurs(left.object)) || (await this.#inUse(what))) return undefined;
+    if (!(age > gracePeriodMs) || !(isPort || isOurs(left.object)) || (await this.#inUse(what))) return undefined;
     const taken = await this.#store.replace(left, object);
     return 'entry' in taken ? taken.entry : undefined;
   }

@@ -76,7 +76,7 @@ async function restoreAddresses(
 const change = (core: Dependencies, range: ServiceCIDR, what: 'status' | 'finalizer', how: (it: ServiceCIDR) => void) =>
   updateOwn<ServiceCIDR>(core, group, 'servicecidrs', range.metadata?.name ?? '', what, how);
 
-async function tell(
+async function updateCondition(
   core: Dependencies,
   range: ServiceCIDR,
   ready: Omit<Condition, 'lastTransitionTime' | 'type'>,
@@ -96,7 +96,7 @@ async function readyRange(core: Dependencies, range: ServiceCIDR): Promise<void>
       if (metadata)
         metadata.finalizers = [...(metadata.finalizers ?? []).filter((each) => each !== finalizer), finalizer];
     });
-  await tell(core, range, { status: 'True', reason: '', message: 'Kubernetes Service CIDR is ready' });
+  await updateCondition(core, range, { status: 'True', reason: '', message: 'Kubernetes Service CIDR is ready' });
 }
 
 /** Removes a terminating ServiceCIDR's finalizer, unless it has allocated IPs that no other range covers. */
@@ -118,7 +118,7 @@ async function endRange(
     );
   });
   if (orphans)
-    await tell(core, range, {
+    await updateCondition(core, range, {
       status: 'False',
       reason: 'Terminating',
       message:

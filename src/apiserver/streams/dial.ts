@@ -6,7 +6,7 @@ import type { Duplex } from '../../lib/socket.ts';
 import { TlsError, type TlsFailure } from '../../lib/tls/errors.ts';
 import type { RequestContext } from '../request/context.ts';
 import type { Core } from '../server/core.ts';
-import { askKubelet, passOn } from './kubelet.ts';
+import { passOn, requestKubelet } from './kubelet.ts';
 
 /** Connects from `node` until the client disconnects or `signal` aborts. Throws InternalError, ServiceUnavailable. */
 export async function dialFrom(
@@ -21,7 +21,7 @@ export async function dialFrom(
   return openChannelConnection(async (init) => {
     const ended = AbortSignal.any([init.signal, context.request.signal, ...(signal ? [signal] : [])]);
     return passOn(
-      await askKubelet(core, node, path, context, { ...init, signal: ended }),
+      await requestKubelet(core, node, path, context, { ...init, signal: ended }),
       `connect to ${host}:${port}`,
     );
   });

@@ -32,7 +32,7 @@ export function chooseContainer({ metadata: { name: pod }, spec }: Pod, wanted: 
 }
 
 /** Sends a request to a kubelet. Throws InternalError, with upstream's dial message, if it is unreachable. */
-export async function askKubelet(
+export async function requestKubelet(
   core: Pick<Core, 'env'>,
   node: string,
   pathAndQuery: string,
@@ -95,7 +95,7 @@ export async function connectStream(
       reason: 'BadRequest',
       code: 400,
     });
-  const response = await askKubelet(core, node, pathAndQuery, context, {
+  const response = await requestKubelet(core, node, pathAndQuery, context, {
     method: 'POST',
     headers: { 'content-type': channelStreamType },
     body: request.body,

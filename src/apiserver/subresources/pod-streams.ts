@@ -7,7 +7,7 @@ import { newBadRequest, newInvalid } from '../../api/status.ts';
 import { channelStreamType } from '../../lib/http/channel-stream.ts';
 import type { RequestContext } from '../request/context.ts';
 import type { Core, SpecialHandler } from '../server/core.ts';
-import { askKubelet, chooseContainer, connectStream, nodeOf, passOn } from '../streams/kubelet.ts';
+import { chooseContainer, connectStream, nodeOf, passOn, requestKubelet } from '../streams/kubelet.ts';
 import { admitConnect } from './admission.ts';
 
 const isTrue = (value: string | null) => value === 'true' || value === '1';
@@ -37,7 +37,7 @@ export const podLog: SpecialHandler = (core, context) => {
       if (value) passed.set(name, value);
     }
     const target = `/containerLogs/${info.namespace}/${info.name}/${container}?${passed}`;
-    const response = await passOn(await askKubelet(core, node, target, context), 'read the log');
+    const response = await passOn(await requestKubelet(core, node, target, context), 'read the log');
     response.headers.set('content-type', 'text/plain');
     return response;
   })();
@@ -132,11 +132,11 @@ export const podPortForward: SpecialHandler = (core, context, served) => {
   if (info.verb !== 'create' && info.verb !== 'get') return undefined;
   return (async () => {
     const wanted = url.searchParams.get('ports') ?? url.searchParams.get('port') ?? '';
-    const asked = /^\d+$/.test(wanted) ? { ports: [Number(wanted)] } : {};
-    const options = await admitConnect<{ ports?: number[] }>(core, context, served, asked);
+    const requested = /^\d+$/.test(wanted) ? { ports: [Number(wanted)] } : {};
+    const options = await admitConnect<{ ports?: number[] }>(core, context, served, requested);
     const node = nodeOf(await podNamed(core, context));
-    const asks = context.request.headers.get('content-type') === channelStreamType;
-    if (wanted === '' && asks) return new Response(null, { status: 204 });
+    const wantsStream = context.request.headers.get('content-type') === channelStreamType;
+    if (wanted === '' && wantsStream) return new Response(null, { status: 204 });
     const number = options.ports?.[0] ?? 0;
     if (!Number.isInteger(number) || number < 1 || number > 65535)
       throw newBadRequest(`invalid port ${JSON.stringify(wanted)}`);

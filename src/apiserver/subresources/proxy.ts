@@ -13,7 +13,7 @@ import { readBody } from '../request/body.ts';
 import type { RequestContext } from '../request/context.ts';
 import type { Core, SpecialHandler } from '../server/core.ts';
 import { dialFrom } from '../streams/dial.ts';
-import { askKubelet, connectStream } from '../streams/kubelet.ts';
+import { connectStream, requestKubelet } from '../streams/kubelet.ts';
 import { admitConnect } from './admission.ts';
 
 /** "https:web:http" or "web:80" or "web". */
@@ -163,7 +163,7 @@ export const nodeProxy: SpecialHandler = (core, context, served) =>
     const { name } = splitName(info.name);
     await core.catalog.registry('', 'nodes').get('', name);
     const body = await readBody(request);
-    const response = await askKubelet(core, name, `/${path}${url.search}`, context, {
+    const response = await requestKubelet(core, name, `/${path}${url.search}`, context, {
       method: request.method,
       headers: headersFor(request),
       ...(body.length > 0 ? { body: body as Uint8Array<ArrayBuffer> } : {}),

@@ -65,8 +65,8 @@ export function reviewErrors(
 /** Reviews are not stored, so their metadata must be empty. */
 function metadataErrors(errors: FieldErrorList, { metadata }: KubeObject, local: boolean): void {
   const entries = Object.entries(metadata).filter(([, value]) => value !== '' && value !== undefined && value !== null);
-  const said = entries.filter(([field]) => field !== 'managedFields' && !(local && field === 'namespace'));
-  if (said.length > 0)
+  const forbiddenFields = entries.filter(([field]) => field !== 'managedFields' && !(local && field === 'namespace'));
+  if (forbiddenFields.length > 0)
     errors.push(
       invalid(
         path('metadata'),

@@ -47,7 +47,13 @@ const statusOf = ({ decision, reason }: Verdict) => ({
   ...(reason && { reason }),
 });
 
-function answer(core: Pick<Core, 'env'>, context: RequestContext, group: string, kind: string, rest: object): Response {
+function reviewResponse(
+  core: Pick<Core, 'env'>,
+  context: RequestContext,
+  group: string,
+  kind: string,
+  rest: object,
+): Response {
   const metadata = { creationTimestamp: rfc3339(core.env.clock.now()) };
   return jsonResponse(
     { kind, apiVersion: `${group}/v1`, metadata, ...rest },
@@ -86,7 +92,7 @@ function accessReview(
       const { user: name = '', uid = '', groups = [], extra = {} } = spec;
       const user = kind === 'SelfSubjectAccessReview' ? context.user : { name, uid, groups, extra };
       const verdict = core.authorizer.authorize(attributesOf(user, spec));
-      return answer(core, context, authorization, kind, { spec, status: statusOf(verdict) });
+      return reviewResponse(core, context, authorization, kind, { spec, status: statusOf(verdict) });
     })();
   };
 }
@@ -113,7 +119,7 @@ export const selfSubjectRulesReview: SpecialHandler = (core, context, served) =>
     const nonResourceRules = rules
       .filter(({ nonResourceURLs }) => nonResourceURLs)
       .map(({ verbs, nonResourceURLs }) => ({ verbs, nonResourceURLs }));
-    return answer(core, context, authorization, 'SelfSubjectRulesReview', {
+    return reviewResponse(core, context, authorization, 'SelfSubjectRulesReview', {
       spec: {},
       status: { resourceRules, nonResourceRules, incomplete: false },
     });
@@ -124,7 +130,7 @@ export const selfSubjectReview: SpecialHandler = (core, context, served) => {
   if (context.info.verb !== 'create') return undefined;
   return (async () => {
     await admitted(core, context, served, 'SelfSubjectReview');
-    return answer(core, context, authentication, 'SelfSubjectReview', {
+    return reviewResponse(core, context, authentication, 'SelfSubjectReview', {
       status: { userInfo: userInfo(context.user) },
     });
   })();
@@ -146,6 +152,6 @@ export const tokenReview: SpecialHandler = (core, context, served) => {
       known && audiences.length > 0
         ? { authenticated: true, user: userInfo(known), audiences }
         : { user: {}, error: 'invalid bearer token' };
-    return answer(core, context, authentication, 'TokenReview', { spec, status });
+    return reviewResponse(core, context, authentication, 'TokenReview', { spec, status });
   })();
 };

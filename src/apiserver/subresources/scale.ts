@@ -120,7 +120,7 @@ async function serve(
   const { info, request } = context;
   const accept = negotiate(request, context.url, ['Table']);
   const paths = resource.scale ?? builtInPaths;
-  const answer = async (object: KubeObject, revision: number) => {
+  const respond = async (object: KubeObject, revision: number) => {
     const shown = scaleOf(object, paths, resource.resource);
     if (accept.as !== 'Table') return jsonResponse(shown, 200, accept);
     const table = await tableRepresentation(scaleResource(resource), context, accept.version, core.env.clock);
@@ -128,7 +128,7 @@ async function serve(
   };
   if (info.verb === 'get') {
     const entry = await registry.get(info.namespace, info.name);
-    return await answer(entry.object, entry.revision);
+    return await respond(entry.object, entry.revision);
   }
   const bytes = await readBody(request);
   const type = contentType(request);
@@ -186,5 +186,5 @@ async function serve(
         gate.validate(scaleOf(now, paths, resource.resource), old && scaleOf(old, paths, resource.resource)),
     },
   );
-  return await answer(entry.copy(), entry.revision);
+  return await respond(entry.copy(), entry.revision);
 }

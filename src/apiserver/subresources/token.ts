@@ -84,13 +84,13 @@ export const serviceAccountToken: SpecialHandler = (core, context, served) => {
       ...(bound && { bound }),
       ...(node && { node }),
     });
-    const answer = {
+    const response = {
       kind: 'TokenRequest',
       apiVersion: 'authentication.k8s.io/v1',
       metadata: { name: info.name, namespace: info.namespace, creationTimestamp: rfc3339(core.env.clock.now()) },
       spec: { audiences, expirationSeconds: seconds, ...(reference && { boundObjectRef: reference }) },
       status: { token, expirationTimestamp: rfc3339(expires) },
     };
-    return jsonResponse(answer, 201, negotiate(context.request, context.url));
+    return jsonResponse(response, 201, negotiate(context.request, context.url));
   })();
 };

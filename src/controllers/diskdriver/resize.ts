@@ -16,11 +16,11 @@ import { rfc3339 } from '../../env/clock.ts';
 
 /** Whether a bound PVC requests more than its capacity. */
 export function wantsToGrow(claim: PersistentVolumeClaim, volume: PersistentVolume): boolean {
-  const asked = requestedStorage(claim);
+  const requested = requestedStorage(claim);
   return (
     claim.status?.phase === 'Bound' &&
-    compareQuantity(asked, claim.status.capacity?.['storage'] ?? '0') > 0 &&
-    compareQuantity(asked, claim.status.allocatedResources?.['storage'] ?? '0') !== 0 &&
+    compareQuantity(requested, claim.status.capacity?.['storage'] ?? '0') > 0 &&
+    compareQuantity(requested, claim.status.allocatedResources?.['storage'] ?? '0') !== 0 &&
     volume.metadata.deletionTimestamp === undefined
   );
 }

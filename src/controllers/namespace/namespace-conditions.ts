@@ -31,8 +31,8 @@ export function deletionConditions(
   report: DeletionReport,
   now: string,
 ): NamespaceCondition[] {
-  const trouble = new Map<string, { reason: string; message: string }>();
-  const note = (type: string, reason: string, message: string) => trouble.set(type, { reason, message });
+  const failures = new Map<string, { reason: string; message: string }>();
+  const note = (type: string, reason: string, message: string) => failures.set(type, { reason, message });
   if (report.discoveryErrors.length > 0) {
     const message = `Discovery failed for some groups, ${report.discoveryErrors.length} failing: ${report.discoveryErrors.sort().join(', ')}`;
     note('NamespaceDeletionDiscoveryFailure', 'DiscoveryFailed', message);
@@ -56,7 +56,7 @@ export function deletionConditions(
   }
   let out = [...(conditions ?? [])];
   for (const [type, reason, message] of fine) {
-    const found = trouble.get(type);
+    const found = failures.get(type);
     out = setCondition(out, { type, status: found ? 'True' : 'False', ...(found ?? { reason, message }) }, now);
   }
   return out;

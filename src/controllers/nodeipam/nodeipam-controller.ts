@@ -93,8 +93,8 @@ export class CidrBlocks {
   }
 
   choose(node: Node, taken: ReadonlySet<string>): string | undefined {
-    const wished = Number(/([0-9]{1,5})$/.exec(node.metadata.name)?.[1] ?? 0);
-    if (wished > 0 && wished < this.count && !taken.has(this.at(wished))) return this.at(wished);
+    const preferred = Number(/([0-9]{1,5})$/.exec(node.metadata.name)?.[1] ?? 0);
+    if (preferred > 0 && preferred < this.count && !taken.has(this.at(preferred))) return this.at(preferred);
     for (let index = 1; index < this.count; index++) {
       if (!taken.has(this.at(index))) return this.at(index);
     }

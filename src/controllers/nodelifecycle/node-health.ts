@@ -9,7 +9,7 @@ import { findCondition } from '../../client/conditions.ts';
 
 const kubeletConditions = ['Ready', 'MemoryPressure', 'DiskPressure', 'PIDPressure'];
 
-interface Heard {
+interface Heartbeat {
   status: string;
   renewTime: string;
   /** When a change to either was last observed (cluster ms). */
@@ -17,7 +17,7 @@ interface Heard {
 }
 
 export class NodeHealth {
-  readonly #heard = new Map<string, Heard>();
+  readonly #heartbeats = new Map<string, Heartbeat>();
 
   /** Records the node's current state. Returns the ms since its last heartbeat. */
   observe(node: Node, lease: Lease | undefined, now: number): number {
@@ -26,16 +26,16 @@ export class NodeHealth {
       .map((each) => `${each.type}${each.status}${each.lastHeartbeatTime}`)
       .join();
     const renewTime = lease?.spec.renewTime ?? '';
-    const before = this.#heard.get(name);
+    const before = this.#heartbeats.get(name);
     if (!before) {
       // First observation. For a node that never posted a status, measure from its creation.
       const posted = findCondition(node.status?.conditions, 'Ready') !== undefined;
       const at = posted ? now : (parseTime(node.metadata.creationTimestamp ?? '') ?? now);
-      this.#heard.set(name, { status, renewTime, at });
+      this.#heartbeats.set(name, { status, renewTime, at });
       return now - at;
     }
     if (before.status !== status || (renewTime !== '' && before.renewTime !== renewTime)) {
-      this.#heard.set(name, { status, renewTime, at: now });
+      this.#heartbeats.set(name, { status, renewTime, at: now });
       return 0;
     }
     return now - before.at;
@@ -43,15 +43,15 @@ export class NodeHealth {
 
   /** Records the controller's own status update, so that it is not mistaken for a heartbeat. */
   wrote(node: Node): void {
-    const heard = this.#heard.get(node.metadata.name);
-    if (!heard) return;
-    heard.status = (node.status?.conditions ?? [])
+    const heartbeat = this.#heartbeats.get(node.metadata.name);
+    if (!heartbeat) return;
+    heartbeat.status = (node.status?.conditions ?? [])
       .map((each) => `${each.type}${each.status}${each.lastHeartbeatTime}`)
       .join();
   }
 
   forget(name: string): void {
-    this.#heard.delete(name);
+    this.#heartbeats.delete(name);
   }
 }
 

@@ -163,8 +163,8 @@ export class MetricsClient {
       return await this.#client.request<T>('GET', path, { query, trace });
     } catch (error) {
       // For an API that is not served, upstream's client appends the verb and resource.
-      const asked = messageOf(error) === unserved ? ` (get ${resource})` : '';
-      throw new Error(`unable to fetch metrics from ${api} metrics API: ${messageOf(error)}${asked}`);
+      const suffix = messageOf(error) === unserved ? ` (get ${resource})` : '';
+      throw new Error(`unable to fetch metrics from ${api} metrics API: ${messageOf(error)}${suffix}`);
     }
   }
 }

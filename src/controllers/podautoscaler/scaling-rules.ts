@@ -107,8 +107,8 @@ export class ScalingHistory {
   ): [number, Verdict] {
     if (desired > current) {
       const fastest = Math.max(current, this.#fastestUp(current, up, now));
-      const most = Math.min(max, fastest);
-      if (desired > most) return [most, max > fastest ? tooFastUp : tooMany];
+      const limit = Math.min(max, fastest);
+      if (desired > limit) return [limit, max > fastest ? tooFastUp : tooMany];
     } else if (desired < current) {
       const fastest = Math.min(current, this.#fastestDown(current, down, now));
       const least = Math.max(min, fastest);

@@ -23,7 +23,7 @@ import type { Env } from '../../env/env.ts';
 import type { TraceContext } from '../../env/trace.ts';
 
 // Sync timeout, so that one failing list does not block counting the other kinds.
-const patienceMs = 10_000;
+const syncTimeoutMs = 10_000;
 const rediscoverMs = 30_000;
 // Kinds whose usage depends on the objects' contents, not only on their count.
 const measured: readonly Resource[] = [pods, services, persistentVolumeClaims, resourceClaims];
@@ -78,7 +78,7 @@ export class CountedResources {
     const { informer } = watched;
     if (!informer.hasSynced()) {
       const giveUp = new AbortController();
-      const waiting = sleep(this.#env.clock, patienceMs, AbortSignal.any([signal, giveUp.signal])).catch(() => {});
+      const waiting = sleep(this.#env.clock, syncTimeoutMs, AbortSignal.any([signal, giveUp.signal])).catch(() => {});
       await Promise.race([informer.synced(), waiting]);
       giveUp.abort();
     }

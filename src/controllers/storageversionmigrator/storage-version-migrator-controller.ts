@@ -71,7 +71,7 @@ export const initStorageVersionMigrator: InitController = ({ env, client, inform
     return client.updateStatus(storageVersionMigrations, { ...migration, status }, { trace });
   }
 
-  async function storeAnew(resource: Resource, trace: TraceContext): Promise<void> {
+  async function rewriteAll(resource: Resource, trace: TraceContext): Promise<void> {
     let next: string | undefined;
     do {
       const options = { trace, metadataOnly: true, limit: pageSize, ...(next && { continue: next }) };
@@ -122,7 +122,7 @@ export const initStorageVersionMigrator: InitController = ({ env, client, inform
         const { resourceVersion } = (await client.list(resource, '', { trace, metadataOnly: true, limit: 1 })).metadata;
         migration = await report(migration, 'Running', { trace, resourceVersion });
       }
-      await storeAnew(resource, trace);
+      await rewriteAll(resource, trace);
     } catch (error) {
       if (isConflict(error)) throw error;
       await report(migration, isFinal(error) ? 'Failed' : 'Running', { trace, message: messageOf(error) });

@@ -5,7 +5,7 @@
 
 import type { Cancel, Clock } from '../../env/clock.ts';
 
-export interface BatchAnswer {
+export interface BatchResponse {
   ok?: Record<string, unknown>;
   code?: number;
   message?: string;
@@ -13,7 +13,7 @@ export interface BatchAnswer {
 
 interface Waiting {
   text: string;
-  resolve(answer: BatchAnswer): void;
+  resolve(response: BatchResponse): void;
   reject(error: unknown): void;
 }
 
@@ -26,19 +26,19 @@ const maxText = 1 << 20;
 
 export class Batcher {
   private readonly clock: Clock;
-  private readonly exchange: (body: string) => Promise<BatchAnswer[]>;
+  private readonly exchange: (body: string) => Promise<BatchResponse[]>;
   private queue: Waiting[] = [];
   private underWay = 0;
   private scheduled = false;
   private timer: Cancel | undefined;
 
-  constructor(clock: Clock, exchange: (body: string) => Promise<BatchAnswer[]>) {
+  constructor(clock: Clock, exchange: (body: string) => Promise<BatchResponse[]>) {
     this.clock = clock;
     this.exchange = exchange;
   }
 
   /** `text` is one [path, request] as JSON. Rejects if the batch request fails. */
-  call(text: string): Promise<BatchAnswer> {
+  call(text: string): Promise<BatchResponse> {
     return new Promise((resolve, reject) => {
       this.queue.push({ text, resolve, reject });
       if (this.scheduled) return;
@@ -76,10 +76,10 @@ export class Batcher {
     this.underWay++;
     this.exchange(`[${batch.map(({ text }) => text).join(',')}]`)
       .then(
-        (answers) => {
+        (responses) => {
           for (let i = 0; i < batch.length; i++) {
-            const answer = answers[i];
-            if (answer) batch[i]?.resolve(answer);
+            const response = responses[i];
+            if (response) batch[i]?.resolve(response);
             else batch[i]?.reject(new TypeError('a response is missing'));
           }
         },

@@ -31,7 +31,7 @@ export function createDirectEtcdClient(config: DirectClientConfig): EtcdClient {
 interface Waiting {
   path: string;
   request: object;
-  resolve(answer: object): void;
+  resolve(response: object): void;
   reject(error: unknown): void;
 }
 
@@ -50,8 +50,8 @@ class DirectTransport implements Transport {
   async call<T>(path: string, request: object, { retry = false, signal }: CallOptions = {}): Promise<T> {
     for (let attempt = 1; ; attempt++) {
       try {
-        const answered = this.ask(path, request);
-        return (await (signal ? abortable(answered, signal) : answered)) as T;
+        const pending = this.enqueue(path, request);
+        return (await (signal ? abortable(pending, signal) : pending)) as T;
       } catch (error) {
         signal?.throwIfAborted();
         if (!(error instanceof EtcdError) || !isCutOff(error) || !retry || attempt >= rounds) throw error;
@@ -60,7 +60,7 @@ class DirectTransport implements Transport {
     }
   }
 
-  private ask(path: string, request: object): Promise<object> {
+  private enqueue(path: string, request: object): Promise<object> {
     return new Promise((resolve, reject) => {
       this.waiting.push({ path, request, resolve, reject });
       if (this.waiting.length === 1) this.config.atTurnsEnd(() => this.flush());

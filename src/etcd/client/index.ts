@@ -44,15 +44,15 @@ export class TransportedClient implements EtcdClient {
   }
 
   async range(request: RangeRequest, signal?: AbortSignal) {
-    const answer = await this.transport.call<wire.RangeResponse>('/v3/kv/range', toRange(request), {
+    const response = await this.transport.call<wire.RangeResponse>('/v3/kv/range', toRange(request), {
       retry: true,
       signal,
     });
     return {
-      revision: answer.header?.revision ?? 0,
-      kvs: (answer.kvs ?? []).map(answer.ascii ? fromAscii : fromKeyValue),
-      more: answer.more ?? false,
-      count: answer.count ?? 0,
+      revision: response.header?.revision ?? 0,
+      kvs: (response.kvs ?? []).map(response.ascii ? fromAscii : fromKeyValue),
+      more: response.more ?? false,
+      count: response.count ?? 0,
     };
   }
 
@@ -63,26 +63,26 @@ export class TransportedClient implements EtcdClient {
     };
     if (request.failure) body.failure = request.failure.map(toOp);
     const reads = [...request.success, ...(request.failure ?? [])].every((op) => op.type === 'range');
-    const answer = await this.transport.call<wire.TxnResponse>('/v3/kv/txn', body, { retry: reads, signal });
+    const response = await this.transport.call<wire.TxnResponse>('/v3/kv/txn', body, { retry: reads, signal });
     return {
-      revision: answer.header?.revision ?? 0,
-      succeeded: answer.succeeded ?? false,
-      responses: (answer.responses ?? []).map(fromOp),
+      revision: response.header?.revision ?? 0,
+      succeeded: response.succeeded ?? false,
+      responses: (response.responses ?? []).map(fromOp),
     };
   }
 
   async put(key: string, value: string, options: { lease?: string } = {}) {
     const request: wire.PutRequest = { key: utf8ToBytes(key), value: utf8ToBytes(value) };
     if (options.lease) request.lease = options.lease;
-    const answer = await this.transport.call<wire.PutResponse>('/v3/kv/put', request);
-    return { revision: answer.header?.revision ?? 0 };
+    const response = await this.transport.call<wire.PutResponse>('/v3/kv/put', request);
+    return { revision: response.header?.revision ?? 0 };
   }
 
   async delete(key: string, rangeEnd?: string) {
     const request: wire.DeleteRangeRequest = { key: utf8ToBytes(key) };
     if (rangeEnd !== undefined) request.rangeEnd = utf8ToBytes(rangeEnd);
-    const answer = await this.transport.call<wire.DeleteRangeResponse>('/v3/kv/deleterange', request);
-    return { revision: answer.header?.revision ?? 0, deleted: answer.deleted ?? 0 };
+    const response = await this.transport.call<wire.DeleteRangeResponse>('/v3/kv/deleterange', request);
+    return { revision: response.header?.revision ?? 0, deleted: response.deleted ?? 0 };
   }
 
   async compact(revision: number) {
@@ -90,8 +90,8 @@ export class TransportedClient implements EtcdClient {
   }
 
   async sizeInUse() {
-    const answer = await this.transport.call<wire.StatusResponse>('/v3/maintenance/status', {}, { retry: true });
-    return answer.dbSizeInUse ?? 0;
+    const response = await this.transport.call<wire.StatusResponse>('/v3/maintenance/status', {}, { retry: true });
+    return response.dbSizeInUse ?? 0;
   }
 
   async *watch(request: WatchRequest, signal: AbortSignal): AsyncGenerator<WatchResponse> {
@@ -119,8 +119,8 @@ export class TransportedClient implements EtcdClient {
   }
 
   async leaseGrant(ttlSeconds: number) {
-    const answer = await this.transport.call<wire.LeaseGrantResponse>('/v3/lease/grant', { TTL: ttlSeconds });
-    return { id: answer.ID ?? '0', ttl: answer.TTL ?? 0 };
+    const response = await this.transport.call<wire.LeaseGrantResponse>('/v3/lease/grant', { TTL: ttlSeconds });
+    return { id: response.ID ?? '0', ttl: response.TTL ?? 0 };
   }
 
   async leaseRevoke(id: string) {
@@ -129,15 +129,15 @@ export class TransportedClient implements EtcdClient {
 
   async leaseKeepAliveOnce(id: string) {
     const controller = new AbortController();
-    const answers = this.transport.stream<wire.LeaseKeepAliveResponse>(
+    const responses = this.transport.stream<wire.LeaseKeepAliveResponse>(
       '/v3/lease/keepalive',
       { ID: id },
       controller.signal,
     );
-    for await (const answer of answers) {
+    for await (const response of responses) {
       controller.abort();
-      if (!answer.TTL) throw new EtcdError(grpc.notFound, 'etcdserver: requested lease not found');
-      return { ttl: answer.TTL };
+      if (!response.TTL) throw new EtcdError(grpc.notFound, 'etcdserver: requested lease not found');
+      return { ttl: response.TTL };
     }
     throw new TypeError('keep-alive stream ended');
   }

@@ -14,48 +14,48 @@ const timeout = 5000;
 export class KeepAlive {
   readonly #name: string;
   readonly #clock: Clock;
-  readonly #ask: (signal: AbortSignal) => Promise<unknown>;
+  readonly #ping: (signal: AbortSignal) => Promise<unknown>;
   readonly #underWay = new Set<(reason: EtcdError) => void>();
-  #answers = 0;
-  #asking = false;
+  #responses = 0;
+  #pinging = false;
 
-  /** `ask` sends a ping, and settles on any response or error. */
-  constructor(name: string, clock: Clock, ask: (signal: AbortSignal) => Promise<unknown>) {
+  /** `ping` sends a ping, and settles on any response or error. */
+  constructor(name: string, clock: Clock, ping: (signal: AbortSignal) => Promise<unknown>) {
     this.#name = name;
     this.#clock = clock;
-    this.#ask = ask;
+    this.#ping = ping;
   }
 
-  /** Settles like `answer`, or rejects with UNAVAILABLE if a ping times out first. */
-  async during<T>(answer: Promise<T>): Promise<T> {
-    if (!this.#asking) void this.#askOnAndOn();
+  /** Settles like `response`, or rejects with UNAVAILABLE if a ping times out first. */
+  async during<T>(response: Promise<T>): Promise<T> {
+    if (!this.#pinging) void this.#pingLoop();
     let giveUp = (_: EtcdError) => {};
     const silence = new Promise<never>((_, reject) => {
       giveUp = reject;
     });
     this.#underWay.add(giveUp);
     try {
-      const said = await Promise.race([answer, silence]);
-      this.#answers++;
-      return said;
+      const result = await Promise.race([response, silence]);
+      this.#responses++;
+      return result;
     } finally {
       this.#underWay.delete(giveUp);
     }
   }
 
-  async #askOnAndOn(): Promise<void> {
-    this.#asking = true;
+  async #pingLoop(): Promise<void> {
+    this.#pinging = true;
     for (;;) {
       await sleep(this.#clock, period);
       if (this.#underWay.size === 0) break;
       const { signal, cancel } = timeoutSignal(this.#clock, timeout);
-      const before = this.#answers;
-      await abortable(this.#ask(signal), signal).catch(() => {});
+      const before = this.#responses;
+      await abortable(this.#ping(signal), signal).catch(() => {});
       cancel();
-      if (!signal.aborted || this.#answers > before) continue;
+      if (!signal.aborted || this.#responses > before) continue;
       const silent = new EtcdError(grpc.unavailable, `${this.#name} has not responded for ${timeout / 1000} s`);
       for (const giveUp of this.#underWay) giveUp(silent);
     }
-    this.#asking = false;
+    this.#pinging = false;
   }
 }

@@ -7,7 +7,7 @@ import { type Method, methods, type Path } from '../api/messages.ts';
 import { batchable, batchPath, isPackedRange, plainType, readRange } from '../api/plain.ts';
 import { decode, encode } from '../api/schema.ts';
 import { etcdError, grpc } from '../errors.ts';
-import { type BatchAnswer, Batcher } from './batcher.ts';
+import { Batcher, type BatchResponse } from './batcher.ts';
 import { KeepAlive } from './keep-alive.ts';
 import { EtcdError } from './types.ts';
 
@@ -129,18 +129,18 @@ export class HttpTransport implements Transport {
   }
 
   private async batched(batcher: Batcher, path: string, request: object, signal?: AbortSignal): Promise<Data> {
-    const answered = batcher.call(`["${path}",${JSON.stringify(request)}]`);
-    const answer = await (signal ? abortable(answered, signal) : answered);
-    if (answer.ok) return answer.ok;
-    throw new EtcdError(answer.code ?? grpc.unknown, answer.message ?? 'unknown error');
+    const pending = batcher.call(`["${path}",${JSON.stringify(request)}]`);
+    const response = await (signal ? abortable(pending, signal) : pending);
+    if (response.ok) return response.ok;
+    throw new EtcdError(response.code ?? grpc.unknown, response.message ?? 'unknown error');
   }
 
-  private async exchange(url: string, body: string): Promise<BatchAnswer[]> {
+  private async exchange(url: string, body: string): Promise<BatchResponse[]> {
     const headers = { 'content-type': plainType, accept: plainType };
     const response = await this.fetch(url + batchPath, { method: 'POST', headers, body });
     const text = await response.text();
     if (!response.ok) throw refusal(response.status, text);
-    return JSON.parse(text) as BatchAnswer[];
+    return JSON.parse(text) as BatchResponse[];
   }
 
   private async send(endpoint: Endpoint, path: string, request: object, signal?: AbortSignal): Promise<Response> {

@@ -202,9 +202,9 @@ export class Store {
     return pin;
   }
 
-  /** Folds superseded versions, `most` at a time, except the `newest`. Reads and reported sizes are unaffected. */
-  fold(newest: number, most: number): void {
-    for (const end = Math.min(this.events.length - newest, this.folded + most); this.folded < end; this.folded++) {
+  /** Folds superseded versions, `limit` at a time, except the `newest`. Reads and reported sizes are unaffected. */
+  fold(newest: number, limit: number): void {
+    for (const end = Math.min(this.events.length - newest, this.folded + limit); this.folded < end; this.folded++) {
       const version = this.events[this.folded] as Version;
       const versions = this.index.get(version.key)?.versions ?? [];
       const at = versions.lastIndexOf(version, countUpTo(versions, version.modRevision) - 1);

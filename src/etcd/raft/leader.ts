@@ -182,7 +182,7 @@ function handleHeartbeatResponse(raft: Raft, m: Message): void {
   if (!progress) return;
   progress.recentActive = true;
   progress.probeSent = false;
-  if (m.sent !== undefined) progress.answered = Math.max(progress.answered, m.sent);
+  if (m.sent !== undefined) progress.acknowledgedAt = Math.max(progress.acknowledgedAt, m.sent);
   // Detect lost messages: the follower responds to heartbeats but makes no progress.
   const waiting = progress.state === 'snapshot' || progress.inflight.length > 0;
   progress.stale = waiting ? progress.stale + 1 : 0;
@@ -206,7 +206,7 @@ function readIndex(raft: Raft, m: Message): void {
   }
   const context = m.context ?? '';
   if (alone || leaseHolds(raft)) {
-    answer(raft, m.from, context, raft.log.committed);
+    respondToRead(raft, m.from, context, raft.log.committed);
     return;
   }
   raft.pendingReads.push({ context, from: m.from, index: raft.log.committed, acks: new Set([raft.id]) });
@@ -217,7 +217,9 @@ function readIndex(raft: Raft, m: Message): void {
 function leaseHolds(raft: Raft): boolean {
   if (raft.config.readMode !== 'lease' || raft.handedOver) return false;
   const { time, progress } = raft;
-  const since = committedIndex(raft.conf, (id) => (id === raft.id ? time : (progress.get(id)?.answered ?? -Infinity)));
+  const since = committedIndex(raft.conf, (id) =>
+    id === raft.id ? time : (progress.get(id)?.acknowledgedAt ?? -Infinity),
+  );
   return time < since + raft.config.lease;
 }
 
@@ -228,11 +230,11 @@ function confirmReads(raft: Raft, from: string, context: string): void {
   if (!read) return;
   read.acks.add(from);
   if (!isQuorum(raft.conf, (id) => read.acks.has(id))) return;
-  for (const done of raft.pendingReads.splice(0, at + 1)) answer(raft, done.from, done.context, done.index);
+  for (const done of raft.pendingReads.splice(0, at + 1)) respondToRead(raft, done.from, done.context, done.index);
 }
 
-function answer(raft: Raft, to: string, context: string, index: number): void {
-  if (to === raft.id) raft.answerRead({ context, index });
+function respondToRead(raft: Raft, to: string, context: string, index: number): void {
+  if (to === raft.id) raft.addReadState({ context, index });
   else raft.send({ type: 'readIndexResp', to, context, index });
 }
 

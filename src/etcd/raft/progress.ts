@@ -19,7 +19,7 @@ export class Progress {
   /** Heartbeat responses without progress while an append or snapshot was in flight. */
   stale = 0;
   /** When the latest acknowledged heartbeat was sent, on the leader's clock. */
-  answered = -Infinity;
+  acknowledgedAt = -Infinity;
   /** The last index of each unacknowledged append. */
   inflight: number[] = [];
 

@@ -307,7 +307,7 @@ export class Raft {
     this.afterSave.push({ from: this.id, term: this.term, ...m });
   }
 
-  answerRead(read: ReadState): void {
+  addReadState(read: ReadState): void {
     this.reads.push(read);
   }
 

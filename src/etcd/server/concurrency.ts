@@ -16,7 +16,7 @@ import { toKeyValue } from '../mvcc/key-value.ts';
 import type { Backend } from './backend.ts';
 import { range, txn } from './txn.ts';
 
-type Answer<T = object> = T & { header?: ResponseHeader };
+type WithHeader<T = object> = T & { header?: ResponseHeader };
 
 /** The TTL in seconds of the lease created for a request without one (concurrency.NewSession's default). */
 const sessionTtl = 60;
@@ -40,7 +40,7 @@ interface Contender {
 
 /** Writes the contender's key unless it is there already. */
 async function contend(backend: Backend, key: string, value: string, lease: string): Promise<Contender> {
-  const answer: {
+  const response: {
     header?: ResponseHeader;
     succeeded?: boolean;
     responses?: { responseRange?: { kvs?: KeyValue[] } }[];
@@ -51,9 +51,9 @@ async function contend(backend: Backend, key: string, value: string, lease: stri
       failure: [{ requestRange: { key } }],
     },
   });
-  const revision = answer.header?.revision ?? 0;
-  if (answer.succeeded) return { key, rev: revision, revision };
-  const existing = answer.responses?.[0]?.responseRange?.kvs?.[0];
+  const revision = response.header?.revision ?? 0;
+  if (response.succeeded) return { key, rev: revision, revision };
+  const existing = response.responses?.[0]?.responseRange?.kvs?.[0];
   return { key, rev: existing?.createRevision ?? 0, revision, existing: existing?.value ?? '' };
 }
 
@@ -114,7 +114,7 @@ export async function lock(
   backend: Backend,
   request: LockRequest,
   signal: AbortSignal,
-): Promise<Answer<{ key: string }>> {
+): Promise<WithHeader<{ key: string }>> {
   const lease = await sessionLease(backend, request.lease);
   const prefix = `${request.name ?? ''}/`;
   const contender = await contend(backend, `${prefix}${hex(lease)}`, '', lease);
@@ -122,7 +122,7 @@ export async function lock(
   return { header: backend.header(), key: contender.key };
 }
 
-export async function unlock(backend: Backend, request: { key?: string }): Promise<Answer> {
+export async function unlock(backend: Backend, request: { key?: string }): Promise<WithHeader> {
   if (!request.key) throw etcdError('emptyKey');
   const { header } = await backend.propose({ deleteRange: { key: request.key } });
   return { header: backend.header(header?.revision) };
@@ -132,7 +132,7 @@ export async function campaign(
   backend: Backend,
   request: CampaignRequest,
   signal: AbortSignal,
-): Promise<Answer<{ leader: LeaderKey }>> {
+): Promise<WithHeader<{ leader: LeaderKey }>> {
   const lease = await sessionLease(backend, request.lease);
   const { name = '', value = '' } = request;
   const prefix = `${name}/`;
@@ -151,28 +151,28 @@ function needLeader(request: ProclaimRequest): LeaderKey & { key: string } {
   return { ...leader, key: leader.key };
 }
 
-export async function proclaim(backend: Backend, request: ProclaimRequest): Promise<Answer> {
+export async function proclaim(backend: Backend, request: ProclaimRequest): Promise<WithHeader> {
   const { key, rev = 0, ...given } = needLeader(request);
   const lease = await sessionLease(backend, given.lease);
-  const answer: { header?: ResponseHeader; succeeded?: boolean } = await backend.propose({
+  const response: { header?: ResponseHeader; succeeded?: boolean } = await backend.propose({
     txn: {
       compare: [{ key, target: 'CREATE', result: 'EQUAL', createRevision: rev }],
       success: [{ requestPut: { key, value: request.value ?? '', lease } }],
     },
   });
-  if (!answer.succeeded) throw new EtcdError(grpc.unknown, 'election: not leader');
-  return { header: backend.header(answer.header?.revision) };
+  if (!response.succeeded) throw new EtcdError(grpc.unknown, 'election: not leader');
+  return { header: backend.header(response.header?.revision) };
 }
 
-export async function resign(backend: Backend, request: ProclaimRequest): Promise<Answer> {
+export async function resign(backend: Backend, request: ProclaimRequest): Promise<WithHeader> {
   const { key, rev = 0 } = needLeader(request);
-  const answer = await backend.propose({
+  const response = await backend.propose({
     txn: {
       compare: [{ key, target: 'CREATE', result: 'EQUAL', createRevision: rev }],
       success: [{ requestDeleteRange: { key } }],
     },
   });
-  return { header: backend.header(answer.header?.revision) };
+  return { header: backend.header(response.header?.revision) };
 }
 
 /** The leader is the oldest key under name/. */
@@ -194,7 +194,7 @@ function currentLeader(backend: Backend, name: string): KeyValue | undefined {
   return response.responses?.[0]?.responseRange?.kvs?.[0];
 }
 
-export async function leader(backend: Backend, request: { name?: string }): Promise<Answer<{ kv: KeyValue }>> {
+export async function leader(backend: Backend, request: { name?: string }): Promise<WithHeader<{ kv: KeyValue }>> {
   await backend.readIndex();
   const kv = currentLeader(backend, request.name ?? '');
   if (!kv) throw new EtcdError(grpc.unknown, 'election: no leader');
@@ -206,7 +206,7 @@ export async function* observe(
   backend: Backend,
   request: { name?: string },
   signal: AbortSignal,
-): AsyncGenerator<Answer<{ kv: KeyValue }>> {
+): AsyncGenerator<WithHeader<{ kv: KeyValue }>> {
   const name = request.name ?? '';
   const prefix = `${name}/`;
   let wake = () => {};

@@ -6,14 +6,14 @@ import { every } from '../../env/clock.ts';
 import { EtcdError } from '../client/types.ts';
 import type { EtcdMember } from './member.ts';
 
-interface Answer {
+interface MemberHash {
   id: string;
   hash: number;
   compactRevision: number;
 }
 
 /** The timeout in ms, long enough to hash the whole database. */
-const patience = 10_000;
+const timeoutMs = 10_000;
 
 /** Compares all members at this one's revision. Raises alarms, then resolves with the IDs that differ. */
 export async function checkCorruption(member: EtcdMember): Promise<string[]> {
@@ -21,24 +21,24 @@ export async function checkCorruption(member: EtcdMember): Promise<string[]> {
   const { state, config } = member;
   const own = state.hash();
   const { revision } = own;
-  const asked = member.backend
+  const calls = member.backend
     .members()
     .filter(({ name }) => name !== config.name)
-    .map(async ({ name = '' }): Promise<Answer | undefined> => {
+    .map(async ({ name = '' }): Promise<MemberHash | undefined> => {
       try {
-        return (await member.peers.call(name, 'hash', { revision }, patience)) as unknown as Answer;
+        return (await member.peers.call(name, 'hash', { revision }, timeoutMs)) as unknown as MemberHash;
       } catch (error) {
         if (error instanceof EtcdError) return undefined;
         throw error;
       }
     });
-  const answers: Answer[] = [{ id: member.backend.header().memberId ?? '0', ...own }];
-  for (const answer of await Promise.all(asked))
-    if (answer && answer.compactRevision === own.compactRevision) answers.push(answer);
+  const hashes: MemberHash[] = [{ id: member.backend.header().memberId ?? '0', ...own }];
+  for (const response of await Promise.all(calls))
+    if (response && response.compactRevision === own.compactRevision) hashes.push(response);
   const votes = new Map<number, number>();
-  for (const { hash } of answers) votes.set(hash, (votes.get(hash) ?? 0) + 1);
-  const most = [...votes].sort((a, b) => b[1] - a[1] || (a[0] === own.hash ? -1 : 1))[0]?.[0];
-  const corrupt = answers.filter(({ hash }) => hash !== most).map(({ id }) => id);
+  for (const { hash } of hashes) votes.set(hash, (votes.get(hash) ?? 0) + 1);
+  const majorityHash = [...votes].sort((a, b) => b[1] - a[1] || (a[0] === own.hash ? -1 : 1))[0]?.[0];
+  const corrupt = hashes.filter(({ hash }) => hash !== majorityHash).map(({ id }) => id);
   for (const memberID of corrupt) await member.backend.raiseAlarm({ memberID, alarm: 'CORRUPT' });
   return corrupt;
 }

@@ -37,22 +37,22 @@ export function createHandler(backend: Backend): Handler {
     const method = Object.hasOwn(methods, path) ? methods[path as Path] : undefined;
     if (!method) return other(backend, pathname, request.method);
     if (request.method !== 'POST') return plainText('Method Not Allowed', 405, request.method);
-    return answer(backend, request, path as Path, method);
+    return serve(backend, request, path as Path, method);
   };
 }
 
-async function answer(backend: Backend, request: Request, path: Path, method: Method): Promise<Response> {
+async function serve(backend: Backend, request: Request, path: Path, method: Method): Promise<Response> {
   const codec = codecFor(request, path, method);
   try {
     if (path === '/v3/watch') return await watch(backend, request, codec);
     if (path === '/v3/lease/keepalive') return await keepAlive(backend, request, codec);
     const message = await readMessage(request, method, codec);
-    if (path === '/v3/election/observe') return stream(observe(backend, message, request.signal) as Answers, codec);
+    if (path === '/v3/election/observe') return stream(observe(backend, message, request.signal) as Responses, codec);
     if (path === '/v3/maintenance/snapshot') return stream(snapshot(backend), codec);
     const call = calls[path];
     if (!call) throw new EtcdError(grpc.unimplemented, 'Method not allowed');
     const response = await call(backend, message as never, request.signal);
-    return whole(codec.answer(response as Data), codec.type);
+    return whole(codec.writeResponse(response as Data), codec.type);
   } catch (error) {
     return failure(error);
   }
@@ -123,7 +123,7 @@ interface Codec {
   /** Encodes a streamed message. */
   write(message: Data): string;
   /** Encodes a unary response. */
-  answer(message: Data): string | Uint8Array<ArrayBuffer>;
+  writeResponse(message: Data): string | Uint8Array<ArrayBuffer>;
 }
 
 function codecFor(request: Request, path: string, method: Method): Codec {
@@ -137,7 +137,7 @@ function codecFor(request: Request, path: string, method: Method): Codec {
     plainIn,
     read: plainIn ? (json) => readPlain(method.request, json) : (json) => decode(method.request, json),
     write,
-    answer: plainOut && path === '/v3/kv/range' ? (message) => writeRange(message as RangeResponse) : write,
+    writeResponse: plainOut && path === '/v3/kv/range' ? (message) => writeRange(message as RangeResponse) : write,
   };
 }
 
@@ -146,7 +146,7 @@ async function batch(backend: Backend, request: Request): Promise<Response> {
   try {
     const list = parseJson(await request.text());
     if (!Array.isArray(list)) throw new EtcdError(grpc.invalidArgument, 'a batch is a list of calls');
-    const answers = list.map(async (item: unknown) => {
+    const responses = list.map(async (item: unknown) => {
       try {
         const [path, message] = Array.isArray(item) ? (item as unknown[]) : [];
         const call = typeof path === 'string' && Object.hasOwn(batchable, path) ? calls[path] : undefined;
@@ -161,7 +161,7 @@ async function batch(backend: Backend, request: Request): Promise<Response> {
         return JSON.stringify({ code, message });
       }
     });
-    return whole(`[${(await Promise.all(answers)).join(',')}]`, plainType);
+    return whole(`[${(await Promise.all(responses)).join(',')}]`, plainType);
   } catch (error) {
     return failure(error);
   }
@@ -242,10 +242,10 @@ async function watch(backend: Backend, request: Request, codec: Codec): Promise<
   return new Response(body, { headers: { 'content-type': codec.type } });
 }
 
-type Answers = AsyncIterable<Data>;
+type Responses = AsyncIterable<Data>;
 
-function stream(answers: Answers, codec: Codec): Response {
-  const iterator = answers[Symbol.asyncIterator]();
+function stream(responses: Responses, codec: Codec): Response {
+  const iterator = responses[Symbol.asyncIterator]();
   const body = new ReadableStream<Uint8Array>(
     {
       pull: async (controller) => {
@@ -267,10 +267,10 @@ function stream(answers: Answers, codec: Codec): Response {
 
 /** If the first renewal fails, its error sets the HTTP status. */
 async function keepAlive(backend: Backend, request: Request, codec: Codec): Promise<Response> {
-  const answers = renewals(backend, await readMessages(request, codec));
+  const responses = renewals(backend, await readMessages(request, codec));
   let first: IteratorResult<Data>;
   try {
-    first = await answers.next();
+    first = await responses.next();
   } catch (error) {
     const code = error instanceof EtcdError ? error.code : grpc.unknown;
     return whole(errorLine(error), codec.type, httpStatus(code));
@@ -278,7 +278,7 @@ async function keepAlive(backend: Backend, request: Request, codec: Codec): Prom
   const all = async function* (): AsyncGenerator<Data> {
     if (first.done) return;
     yield first.value;
-    yield* answers;
+    yield* responses;
   };
   return stream(all(), codec);
 }

@@ -83,13 +83,13 @@ export function announcedIdentity(joining: Identity, id: string): Identity {
 
 /**
  * Decides whether an empty member bootstraps a cluster, joins one or keeps polling. After the discovery timeout
- * (`patienceOver`), a quorum of empty members may bootstrap, unless a member is known to have data.
+ * (`timedOut`), a quorum of empty members may bootstrap, unless a member is known to have data.
  */
 export function decide(
   own: { name: string; incarnation: string; damaged: boolean },
   members: readonly MemberConfig[],
   replies: ReadonlyMap<string, HelloReply>,
-  patienceOver: boolean,
+  timedOut: boolean,
 ): 'found' | 'ask' | { join: string; cluster: Identity } {
   let empty = 1;
   let hasData = own.damaged;
@@ -100,7 +100,7 @@ export function decide(
   }
   if (hasData) return 'ask';
   if (empty === members.length) return 'found';
-  return patienceOver && empty > members.length / 2 ? 'found' : 'ask';
+  return timedOut && empty > members.length / 2 ? 'found' : 'ask';
 }
 
 /** Whether too few voters have their data to admit a member. `replies`: those of all other members. */

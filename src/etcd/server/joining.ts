@@ -28,8 +28,8 @@ export async function findIdentity(
   const begun = member.clock.now();
   let firstJoin: number | undefined;
   while (!member.halted) {
-    const patienceOver = member.clock.now() - begun > helloTimeoutMs;
-    const decision = decide({ name, incarnation, damaged }, members, replies, patienceOver);
+    const timedOut = member.clock.now() - begun > helloTimeoutMs;
+    const decision = decide({ name, incarnation, damaged }, members, replies, timedOut);
     if (decision === 'found') {
       const saw: Record<string, string> = {};
       for (const reply of replies.values()) if (reply.incarnation) saw[reply.name] = reply.incarnation;

@@ -12,7 +12,7 @@ import type { Replica } from './replica.ts';
 type Args = { [key: string]: Json };
 
 /** Handles a local or remote call. Followers reject leader-only methods with notLeader. */
-export async function answerCall(member: EtcdMember, method: string, json: Json): Promise<Json> {
+export async function handleCall(member: EtcdMember, method: string, json: Json): Promise<Json> {
   const args = json as Args;
   const replica = await member.running();
   if (method === 'hash') {

@@ -73,7 +73,7 @@ export class LeaseKeeper {
   }
 
   /** Calls `done` with the TTL in seconds, 0 if the lease does not exist, or an error such as notLeader. */
-  renew(id: string, done: (answer: number | EtcdError) => void): void {
+  renew(id: string, done: (result: number | EtcdError) => void): void {
     const { replica, state } = this.host;
     if (replica?.raft.role !== 'leader') {
       done(etcdError('notLeader'));

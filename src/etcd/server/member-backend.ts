@@ -10,7 +10,7 @@ import { allMembers } from '../raft/quorum.ts';
 import type { Backend, MemberChange } from './backend.ts';
 import { writeBackup } from './backup.ts';
 import type { Command } from './commands.ts';
-import { answerCall, requestChange } from './leader-calls.ts';
+import { handleCall, requestChange } from './leader-calls.ts';
 import type { EtcdMember } from './member.ts';
 import { takeSnapshot } from './snapshot.ts';
 
@@ -64,7 +64,7 @@ export class MemberBackend implements Backend {
       const leader = raft.role === 'leader' ? this.member.config.name : this.state.attributes.get(raft.leader)?.name;
       try {
         if (leader === this.member.config.name && raft.role === 'leader')
-          return await answerCall(this.member, method, args);
+          return await handleCall(this.member, method, args);
         if (leader !== undefined && leader !== '') return await this.member.peers.call(leader, method, args, 1000);
       } catch (error) {
         const again = ['notLeader', 'leaderChanged', 'timeout', 'deadlineExceeded'] as const;
@@ -81,8 +81,8 @@ export class MemberBackend implements Backend {
   }
 
   async leaseRemaining(id: string) {
-    const answer = await this.onLeader('leaseRemaining', { id });
-    return (answer ?? undefined) as { remaining: number; granted: number; keys: string[] } | undefined;
+    const response = await this.onLeader('leaseRemaining', { id });
+    return (response ?? undefined) as { remaining: number; granted: number; keys: string[] } | undefined;
   }
 
   members(): Member[] {

@@ -18,7 +18,7 @@ import { checkRegularly } from './corruption.ts';
 import { type Damage, describeDamage } from './damage.ts';
 import type { HelloReply, Identity } from './identity.ts';
 import { findIdentity } from './joining.ts';
-import { answerCall } from './leader-calls.ts';
+import { handleCall } from './leader-calls.ts';
 import { LeaseKeeper } from './lease-keeper.ts';
 import { MemberBackend } from './member-backend.ts';
 import { type MemberConfig, Peers } from './peers.ts';
@@ -132,7 +132,7 @@ export class EtcdMember {
       },
       hello: (from, incarnation) => this.hello(from, incarnation),
       helloReply: (reply) => void this.replies.set(reply.name, reply),
-      call: (method, args) => answerCall(this, method, args),
+      call: (method, args) => handleCall(this, method, args),
     });
   }
 
@@ -229,7 +229,7 @@ export class EtcdMember {
             .save(unsaved)
             .catch((error: unknown) => {
               if (!(error instanceof LostDiskError)) throw error;
-              return this.storeAnew(error);
+              return this.rewriteStorage(error);
             })
             .then(
               () => !this.stopped && done(),
@@ -300,14 +300,14 @@ export class EtcdMember {
   }
 
   /** Rewrites a deleted disk from memory. No state was lost, so the member keeps its ID. */
-  private async storeAnew({ message }: LostDiskError): Promise<void> {
+  private async rewriteStorage({ message }: LostDiskError): Promise<void> {
     const { raft } = this.replica as Replica;
     this.env.trace.record({ gate: 'raft', will: `write everything to its disk again: ${message}` });
     const { index, term, conf } = this.appliedPoint();
     const { head, chunks } = takeSnapshot(this.state);
     const snapshot = index === 0 ? undefined : { index, term, conf, data: { head, chunks: [...chunks()] } };
     const entries = raft.log.entries.filter((entry) => entry.index > index);
-    await this.storage.storeAnew(this.identity as Identity, {
+    await this.storage.rewriteStorage(this.identity as Identity, {
       hardState: raft.hardState,
       entries,
       snapshot,
@@ -429,7 +429,7 @@ export class EtcdMember {
   /** Leader only. Returns the TTL in seconds, or 0 if the lease does not exist. */
   renewLease(id: string): Promise<number> {
     return new Promise((resolve, reject) => {
-      this.leases.renew(id, (answer) => (typeof answer === 'number' ? resolve(answer) : reject(answer)));
+      this.leases.renew(id, (result) => (typeof result === 'number' ? resolve(result) : reject(result)));
     });
   }
 

@@ -68,8 +68,8 @@ export class Peers {
   private readonly host: PeersHost;
   private readonly tails = new Map<string, Promise<void>>();
   /** Sender names by Raft ID. A new member has no other way to address peers that joined after bootstrap. */
-  private readonly heard = new Map<string, string>();
-  private readonly calls = new Map<number, (answer: Extract<Wire, { k: 'answer' }>) => void>();
+  private readonly namesById = new Map<string, string>();
+  private readonly calls = new Map<number, (response: Extract<Wire, { k: 'answer' }>) => void>();
   private nextCall = 1;
 
   constructor(channel: Channel, env: { clock: Clock; random: Random; trace: Trace; name: string }, host: PeersHost) {
@@ -85,7 +85,7 @@ export class Peers {
 
   /** Sends a Raft message, after packing its entries or reading its snapshot's chunks. */
   send(m: Message): void {
-    const to = this.host.nameOf(m.to) ?? this.heard.get(m.to);
+    const to = this.host.nameOf(m.to) ?? this.namesById.get(m.to);
     if (to === undefined) {
       (m.snapshot?.data as StateSnapshot | undefined)?.release();
       return;
@@ -199,7 +199,7 @@ export class Peers {
         this.received++;
         this.note(from, wire, 'delivered');
         // In transferLeader, `from` is the transferee rather than the sender.
-        if (wire.m.type !== 'transferLeader') this.heard.set(wire.m.from, from);
+        if (wire.m.type !== 'transferLeader') this.namesById.set(wire.m.from, from);
         this.host.receive(wire.packed === undefined ? wire.m : { ...wire.m, entries: unpackEntries(wire.packed) });
         return;
       case 'hello': {

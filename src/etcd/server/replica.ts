@@ -87,7 +87,7 @@ export class Replica {
   private readonly pending = new Map<string, Pending>();
   private taken = { term: 0, newer: new Set<string>(), older: new Set<string>() };
   private waitingReads: PendingRead[] = [];
-  private readonly askedReads = new Map<string, PendingRead[]>();
+  private readonly requestedReads = new Map<string, PendingRead[]>();
   private confirmedReads: { index: number; reads: PendingRead[] }[] = [];
   private shown = '';
   /** The state machine's applied index. `raft.log.applied` runs ahead of it while a batch or snapshot is pending. */
@@ -193,11 +193,11 @@ export class Replica {
   private allReads(): PendingRead[] {
     const reads = [
       ...this.waitingReads,
-      ...[...this.askedReads.values()].flat(),
+      ...[...this.requestedReads.values()].flat(),
       ...this.confirmedReads.flatMap((confirmed) => confirmed.reads),
     ];
     this.waitingReads = [];
-    this.askedReads.clear();
+    this.requestedReads.clear();
     this.confirmedReads = [];
     return reads;
   }
@@ -222,11 +222,11 @@ export class Replica {
       if (unsaved) this.write(unsaved);
       if (committed.length > 0) this.apply(committed);
       for (const { context, index } of reads) {
-        const asked = this.askedReads.get(context);
-        this.askedReads.delete(context);
-        if (asked) this.confirmedReads.push({ index, reads: asked });
+        const requested = this.requestedReads.get(context);
+        this.requestedReads.delete(context);
+        if (requested) this.confirmedReads.push({ index, reads: requested });
       }
-      if (this.confirmedReads.length > 0) this.answerReads();
+      if (this.confirmedReads.length > 0) this.completeReads();
       busy = unsaved !== undefined || committed.length > 0 || messages.length > 0 || reads.length > 0;
     }
     this.noticeLeader();
@@ -257,16 +257,16 @@ export class Replica {
 
   /** Batches waiting reads into one ReadIndex request. Only one is in flight at a time. */
   private flushReads(): void {
-    if (this.waitingReads.length === 0 || this.askedReads.size > 0) return;
+    if (this.waitingReads.length === 0 || this.requestedReads.size > 0) return;
     const context = `${this.tag}.${++this.counter}`;
-    this.askedReads.set(context, this.waitingReads);
+    this.requestedReads.set(context, this.waitingReads);
     this.waitingReads = [];
     if (this.raft.readIndex(context)) return;
-    this.waitingReads = this.askedReads.get(context) ?? [];
-    this.askedReads.delete(context);
+    this.waitingReads = this.requestedReads.get(context) ?? [];
+    this.requestedReads.delete(context);
   }
 
-  private answerReads(): void {
+  private completeReads(): void {
     // Not `raft.log.applied`, which is ahead while a snapshot is pending.
     const { applied } = this;
     const ready = this.confirmedReads.filter((confirmed) => confirmed.index <= applied);
@@ -307,40 +307,40 @@ export class Replica {
 
   private apply(entries: Entry[]): void {
     let from = this.state.store.currentRevision + 1;
-    const answers: (() => void)[] = [];
+    const callbacks: (() => void)[] = [];
     for (const entry of entries) {
       this.applied = entry.index;
       if (entry.data === '') continue;
-      if (entry.kind === 1) this.applyConfChange(entry, answers);
-      else from = this.applyCommand(entry.data, from, answers);
+      if (entry.kind === 1) this.applyConfChange(entry, callbacks);
+      else from = this.applyCommand(entry.data, from, callbacks);
     }
     this.raft.applied();
     this.hub.notify(from);
-    for (const answer of answers) answer();
+    for (const callback of callbacks) callback();
     this.host.changed();
   }
 
   /** Takes and returns the first revision that watchers have not been notified of. */
-  private applyCommand(data: string, from: number, answers: (() => void)[]): number {
+  private applyCommand(data: string, from: number, callbacks: (() => void)[]): number {
     const space = data.indexOf(' ');
     const id = data.slice(0, space);
     const pending = this.pending.get(id);
     const command = pending?.command ?? (JSON.parse(data.slice(space + 1)) as Command);
-    let told = from;
+    let nextRevision = from;
     if (command.compaction) {
       // Notify watchers first, since the compaction may discard events of this batch.
       this.hub.notify(from);
-      told = this.state.store.currentRevision + 1;
+      nextRevision = this.state.store.currentRevision + 1;
     }
     const outcome = this.state.apply(command, this.host.now());
     if (pending) {
       this.pending.delete(id);
-      answers.push(() => pending.done(outcome));
+      callbacks.push(() => pending.done(outcome));
     }
-    return told;
+    return nextRevision;
   }
 
-  private applyConfChange(entry: Entry, answers: (() => void)[]): void {
+  private applyConfChange(entry: Entry, callbacks: (() => void)[]): void {
     const change = JSON.parse(entry.data) as ConfChange;
     const { id, context } = JSON.parse(change.context ?? '{}') as { id?: string; context?: string };
     this.host.confChanging({ ...change, ...(context === undefined ? {} : { context }) });
@@ -348,7 +348,7 @@ export class Replica {
     const pending = id === undefined ? undefined : this.pending.get(id);
     if (!pending || id === undefined) return;
     this.pending.delete(id);
-    answers.push(() => pending.done({ response: {} }));
+    callbacks.push(() => pending.done({ response: {} }));
   }
 
   /** Notifies the host when the role, term or leader changes, and retries in-flight ReadIndex requests. */
@@ -356,9 +356,9 @@ export class Replica {
     const now = `${this.raft.role} ${this.raft.term} ${this.raft.leader}`;
     if (now === this.shown) return;
     this.shown = now;
-    if (this.askedReads.size > 0) {
-      this.waitingReads = [...[...this.askedReads.values()].flat(), ...this.waitingReads];
-      this.askedReads.clear();
+    if (this.requestedReads.size > 0) {
+      this.waitingReads = [...[...this.requestedReads.values()].flat(), ...this.waitingReads];
+      this.requestedReads.clear();
       this.schedule();
     }
     if (this.queue.length > 0) this.schedule();
@@ -380,10 +380,10 @@ export class Replica {
       return true;
     };
     this.waitingReads = this.waitingReads.filter((read) => !overdue(read));
-    for (const [context, reads] of this.askedReads) {
+    for (const [context, reads] of this.requestedReads) {
       const left = reads.filter((read) => !overdue(read));
-      if (left.length > 0) this.askedReads.set(context, left);
-      else this.askedReads.delete(context);
+      if (left.length > 0) this.requestedReads.set(context, left);
+      else this.requestedReads.delete(context);
     }
     for (const confirmed of this.confirmedReads) confirmed.reads = confirmed.reads.filter((read) => !overdue(read));
   }

@@ -36,11 +36,11 @@ import { checkDeleteRange, checkPut, checkRange, checkSize, checkTxn, readPeerUr
 const leaseOverhead = 64;
 const kvOverhead = 256;
 
-type Answer = { header?: ResponseHeader };
-type Call = (backend: Backend, request: never, signal: AbortSignal) => Promise<Answer>;
+type RpcResponse = { header?: ResponseHeader };
+type Call = (backend: Backend, request: never, signal: AbortSignal) => Promise<RpcResponse>;
 
 /** Fills in the response header, preserving the revision at which the request was served. */
-function complete<T extends Answer>(backend: Backend, response: T): T {
+function complete<T extends RpcResponse>(backend: Backend, response: T): T {
   response.header = backend.header(response.header?.revision);
   return response;
 }
@@ -59,14 +59,14 @@ async function refuseIfFull(backend: Backend, bytes: number): Promise<void> {
 
 const putCost = (request: PutRequest) => (request.key?.length ?? 0) + (request.value?.length ?? 0) + kvOverhead;
 
-async function doPut(backend: Backend, request: PutRequest): Promise<Answer> {
+async function doPut(backend: Backend, request: PutRequest): Promise<RpcResponse> {
   checkPut(request);
   checkSize('put', request);
   await refuseIfFull(backend, putCost(request));
   return complete(backend, await backend.propose({ put: request }));
 }
 
-async function doDeleteRange(backend: Backend, request: DeleteRangeRequest): Promise<Answer> {
+async function doDeleteRange(backend: Backend, request: DeleteRangeRequest): Promise<RpcResponse> {
   checkDeleteRange(request);
   checkSize('deleteRange', request);
   return complete(backend, await backend.propose({ deleteRange: request }));
@@ -81,7 +81,7 @@ function txnCost(request: TxnRequest): number {
   return Math.max(branch(request.success), branch(request.failure));
 }
 
-async function doTxn(backend: Backend, request: TxnRequest): Promise<Answer> {
+async function doTxn(backend: Backend, request: TxnRequest): Promise<RpcResponse> {
   checkTxn(request);
   if (isReadOnly(request)) {
     if (!isSerializable(request)) await backend.readIndex();
@@ -93,19 +93,19 @@ async function doTxn(backend: Backend, request: TxnRequest): Promise<Answer> {
   return complete(backend, await backend.propose({ txn: request }));
 }
 
-async function doCompact(backend: Backend, request: CompactionRequest): Promise<Answer> {
+async function doCompact(backend: Backend, request: CompactionRequest): Promise<RpcResponse> {
   return complete(backend, await backend.propose({ compaction: { revision: request.revision ?? 0 } }));
 }
 
 /** The shortest lease etcd grants with its default election timeout, seconds. */
 const minLeaseTtl = 2;
 
-async function doLeaseGrant(backend: Backend, request: LeaseGrantRequest): Promise<Answer> {
+async function doLeaseGrant(backend: Backend, request: LeaseGrantRequest): Promise<RpcResponse> {
   const ttl = request.TTL ?? 0;
   if (ttl > maxLeaseTtl) throw etcdError('leaseTtlTooLarge');
   await refuseIfFull(backend, leaseOverhead);
-  const asked = request.ID ?? '0';
-  const ID = asked !== '0' ? asked : newLeaseId(backend);
+  const requested = request.ID ?? '0';
+  const ID = requested !== '0' ? requested : newLeaseId(backend);
   return complete(backend, await backend.propose({ leaseGrant: { ID, TTL: Math.max(ttl, minLeaseTtl) } }));
 }
 
@@ -114,16 +114,16 @@ function newLeaseId(backend: Backend): string {
   return BigInt.asUintN(63, BigInt(`0x${randomHex(backend.random, 16)}`) | 1n).toString();
 }
 
-async function doLeaseRevoke(backend: Backend, request: LeaseId): Promise<Answer> {
+async function doLeaseRevoke(backend: Backend, request: LeaseId): Promise<RpcResponse> {
   return complete(backend, await backend.propose({ leaseRevoke: { ID: request.ID ?? '0' } }));
 }
 
 const nobodyLeads = (backend: Backend) => (backend.status().leader ?? '0') === '0';
 
 /** Converts the timeout of a leader-only call to noLeader if there is still no leader. */
-export async function byLeader<T>(backend: Backend, asked: Promise<T>): Promise<T> {
+export async function byLeader<T>(backend: Backend, requested: Promise<T>): Promise<T> {
   try {
-    return await asked;
+    return await requested;
   } catch (error) {
     const late = error instanceof EtcdError && error.message === etcdError('timeout').message;
     throw late && nobodyLeads(backend) ? etcdError('noLeader') : error;
@@ -139,14 +139,14 @@ async function doTimeToLive(backend: Backend, request: LeaseTimeToLiveRequest): 
   return complete(backend, response);
 }
 
-async function doLeases(backend: Backend): Promise<Answer> {
+async function doLeases(backend: Backend): Promise<RpcResponse> {
   const byExpiry = backend.state.lessor.list().sort((a, b) => (a.expiry < b.expiry ? -1 : Number(a.expiry > b.expiry)));
   const leases = byExpiry.map((lease) => ({ ID: lease.id }));
   return complete(backend, { header: {}, leases });
 }
 
 /** As in etcd, membership responses have no revision in their header. */
-function clusterAnswer(backend: Backend, response: MemberChangeResponse): MemberChangeResponse {
+function clusterResponse(backend: Backend, response: MemberChangeResponse): MemberChangeResponse {
   const { revision: _, ...header } = backend.header();
   const { members } = response;
   if (!members) return { ...response, header };
@@ -155,39 +155,39 @@ function clusterAnswer(backend: Backend, response: MemberChangeResponse): Member
   return { ...response, members: shown, header };
 }
 
-async function doMemberAdd(backend: Backend, request: MemberAddRequest): Promise<Answer> {
+async function doMemberAdd(backend: Backend, request: MemberAddRequest): Promise<RpcResponse> {
   const peerURLs = readPeerUrls(request.peerURLs);
   if (nobodyLeads(backend)) throw etcdError('unhealthy');
   const member = await backend.changeMember({ type: 'add', peerURLs, isLearner: request.isLearner === true });
-  return clusterAnswer(backend, { member, members: backend.members() });
+  return clusterResponse(backend, { member, members: backend.members() });
 }
 
 /** Rejects invalid URLs, which crash etcd 3.4. */
-async function doMemberUpdate(backend: Backend, request: MemberUpdateRequest): Promise<Answer> {
+async function doMemberUpdate(backend: Backend, request: MemberUpdateRequest): Promise<RpcResponse> {
   const { ID = '0' } = request;
   if (!backend.members().some((member) => member.ID === ID)) throw etcdError('memberNotFound');
   await backend.propose({ memberUpdate: { ID, peerURLs: readPeerUrls(request.peerURLs) } });
-  return clusterAnswer(backend, { members: backend.members() });
+  return clusterResponse(backend, { members: backend.members() });
 }
 
-async function doMemberChange(backend: Backend, type: 'remove' | 'promote', request: LeaseId): Promise<Answer> {
+async function doMemberChange(backend: Backend, type: 'remove' | 'promote', request: LeaseId): Promise<RpcResponse> {
   await byLeader(backend, backend.changeMember({ type, ID: request.ID ?? '0' }));
-  return clusterAnswer(backend, { members: backend.members() });
+  return clusterResponse(backend, { members: backend.members() });
 }
 
 /** As in etcd, even listing alarms goes through the log. */
-async function doAlarm(backend: Backend, request: AlarmRequest): Promise<Answer> {
+async function doAlarm(backend: Backend, request: AlarmRequest): Promise<RpcResponse> {
   return backend.propose({ alarm: request });
 }
 
-async function doHash(backend: Backend): Promise<Answer> {
-  return complete(backend, { header: {}, hash: backend.state.hash().hash } as Answer);
+async function doHash(backend: Backend): Promise<RpcResponse> {
+  return complete(backend, { header: {}, hash: backend.state.hash().hash } as RpcResponse);
 }
 
-async function doHashKv(backend: Backend, request: HashKvRequest): Promise<Answer> {
+async function doHashKv(backend: Backend, request: HashKvRequest): Promise<RpcResponse> {
   const { hash, compactRevision } = backend.state.hash(request.revision ?? 0);
-  const answer = { header: {}, hash, compactRevision: Math.max(0, compactRevision) };
-  return complete(backend, answer);
+  const response = { header: {}, hash, compactRevision: Math.max(0, compactRevision) };
+  return complete(backend, response);
 }
 
 async function doMoveLeader(backend: Backend, request: { targetID?: string }): Promise<HeaderResponse> {
@@ -217,7 +217,7 @@ export const calls: Record<string, Call> = {
   '/v3/lease/revoke': (backend, request: LeaseId) => doLeaseRevoke(backend, request),
   '/v3/lease/timetolive': (backend, request: LeaseTimeToLiveRequest) => doTimeToLive(backend, request),
   '/v3/lease/leases': (backend) => doLeases(backend),
-  '/v3/cluster/member/list': async (backend) => clusterAnswer(backend, { members: backend.members() }),
+  '/v3/cluster/member/list': async (backend) => clusterResponse(backend, { members: backend.members() }),
   '/v3/cluster/member/add': (backend, request: MemberAddRequest) => doMemberAdd(backend, request),
   '/v3/cluster/member/remove': (backend, request: LeaseId) => doMemberChange(backend, 'remove', request),
   '/v3/cluster/member/update': (backend, request: MemberUpdateRequest) => doMemberUpdate(backend, request),

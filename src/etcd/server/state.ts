@@ -115,14 +115,14 @@ export class State {
     const name = `${request.memberID ?? '0'}/${type}`;
     const shown: AlarmMember = type === 'NONE' ? {} : { alarm: type };
     if (request.memberID && request.memberID !== '0') shown.memberID = request.memberID;
-    const answer = (alarms: AlarmMember[]): AlarmResponse => (alarms.length > 0 ? { alarms } : {});
+    const responseOf = (alarms: AlarmMember[]): AlarmResponse => (alarms.length > 0 ? { alarms } : {});
     if (request.action === 'ACTIVATE') {
       if (type === 'NONE') return {};
       this.alarms.add(name);
-      return answer([shown]);
+      return responseOf([shown]);
     }
-    if (request.action === 'DEACTIVATE') return answer(this.alarms.delete(name) ? [shown] : []);
-    return answer(this.alarmList(type));
+    if (request.action === 'DEACTIVATE') return responseOf(this.alarms.delete(name) ? [shown] : []);
+    return responseOf(this.alarmList(type));
   }
 
   /** FNV-1a of the versions up to `revision` (0: latest). Comparable only at the same compact revision. */

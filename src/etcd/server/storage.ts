@@ -175,7 +175,7 @@ export class Storage {
   }
 
   /** Rewrites a running member's full state after its disk was deleted. */
-  async storeAnew(identity: Identity, unsaved: Unsaved): Promise<void> {
+  async rewriteStorage(identity: Identity, unsaved: Unsaved): Promise<void> {
     this.reset();
     await this.disk.wipe();
     await this.load();

@@ -31,9 +31,9 @@ const sortTargets = {
 
 export function range(store: Store, request: RangeRequest): RangeResponse {
   const target = typeof request.sortTarget === 'string' ? request.sortTarget : 'KEY';
-  const asked = request.sortOrder ?? 'NONE';
+  const requested = request.sortOrder ?? 'NONE';
   // As in etcd, an implicit order sorts after the limited read, and an unknown order does not sort.
-  const order = asked === 'NONE' && target !== 'KEY' ? 'ASCEND' : asked;
+  const order = requested === 'NONE' && target !== 'KEY' ? 'ASCEND' : requested;
   const bounds = [
     request.minModRevision,
     request.maxModRevision,
@@ -41,7 +41,7 @@ export function range(store: Store, request: RangeRequest): RangeResponse {
     request.maxCreateRevision,
   ].some((bound) => bound);
   const limit = Math.max(0, request.limit ?? 0);
-  const wholeRange = asked !== 'NONE' || bounds;
+  const wholeRange = requested !== 'NONE' || bounds;
   const read = store.read(request.key ?? '', rangeEndOf(request), {
     revision: request.revision,
     limit: wholeRange || limit === 0 ? 0 : limit + 1,

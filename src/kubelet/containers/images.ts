@@ -71,7 +71,7 @@ export class ImageManager {
         'Pulled',
         `Container image "${image}" already present on machine and can be accessed by the pod`,
       );
-      tellInstead(image, present.insteadOf, events);
+      recordSubstitute(image, present.insteadOf, events);
       return;
     }
     if (policy === 'Never') {
@@ -91,14 +91,14 @@ export class ImageManager {
       throw new StartError('ImagePullBackOff', last ? `${message}: ErrImagePull: ${last}` : message, wait);
     }
     events('Normal', 'Pulling', `Pulling image "${image}"`);
-    const asked = this.clock.now();
-    let began = asked;
+    const requestedAt = this.clock.now();
+    let began = requestedAt;
     const pull = this.pulls.run(() => {
       began = this.clock.now();
-      let [told, wait] = [began, progressWait.first];
+      let [reportedAt, wait] = [began, progressWait.first];
       return calls.pullImage(image, (message) => {
-        if (this.clock.now() < told + wait) return;
-        [told, wait] = [this.clock.now(), wait * progressWait.factor];
+        if (this.clock.now() < reportedAt + wait) return;
+        [reportedAt, wait] = [this.clock.now(), wait * progressWait.factor];
         events('Normal', 'Pulling', `Pulling image "${image}": ${message}`);
       });
     });
@@ -116,9 +116,9 @@ export class ImageManager {
     events(
       'Normal',
       'Pulled',
-      `Successfully pulled image "${image}" in ${goDuration(ended - began)} (${goDuration(ended - asked)} including waiting). Image size: ${pulled?.size ?? 0} bytes.`,
+      `Successfully pulled image "${image}" in ${goDuration(ended - began)} (${goDuration(ended - requestedAt)} including waiting). Image size: ${pulled?.size ?? 0} bytes.`,
     );
-    tellInstead(image, pulled?.insteadOf, events);
+    recordSubstitute(image, pulled?.insteadOf, events);
     this.backoff.forget(backoffKey);
     this.lastErrors.delete(backoffKey);
   }
@@ -130,7 +130,7 @@ export class ImageManager {
 }
 
 /** Drydock-specific: reports that a built-in image was substituted for the requested version. */
-function tellInstead(image: string, insteadOf: string | undefined, events: ContainerEvents): void {
+function recordSubstitute(image: string, insteadOf: string | undefined, events: ContainerEvents): void {
   if (insteadOf)
     events(
       'Normal',

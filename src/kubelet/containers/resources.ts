@@ -102,10 +102,10 @@ export function podRequests(pod: Pod): PodRequests {
   };
   const { overhead, resources } = pod.spec ?? {};
   const whole = atOnce(pod, of);
-  const asked = resources?.requests;
+  const requested = resources?.requests;
   // Pod-level requests override the containers' total.
-  if (asked?.['cpu'] !== undefined) whole.milliCpu = milliCpu(asked);
-  if (asked?.['memory'] !== undefined) whole.memory = amountOf(asked, 'memory');
+  if (requested?.['cpu'] !== undefined) whole.milliCpu = milliCpu(requested);
+  if (requested?.['memory'] !== undefined) whole.memory = amountOf(requested, 'memory');
   return add(whole, {
     milliCpu: milliCpu(overhead),
     memory: amountOf(overhead, 'memory'),

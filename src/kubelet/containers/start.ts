@@ -46,9 +46,9 @@ export interface StartRequest {
 export async function startContainer(starter: Starter, context: CallContext, request: StartRequest): Promise<string> {
   const { pod, container, restartCount, ending } = request;
   const { service, os } = starter;
-  const tell = starter.events(pod, container);
+  const recordEvent = starter.events(pod, container);
   const events: ContainerEvents = (...words) => {
-    if (!ending.aborted) tell(...words);
+    if (!ending.aborted) recordEvent(...words);
   };
   const actual = (image = '') => mappedImage(starter.imageMap, image) ?? image;
 

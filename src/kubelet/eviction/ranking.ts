@@ -32,9 +32,9 @@ export function usageOf(
 
 /** Pods in the order in which they would be evicted. */
 export function rankForEviction(pods: readonly Pod[], usage: ReadonlyMap<string, PodUsage>, resource: Scarce): Pod[] {
-  const asked = (pod: Pod) =>
+  const requested = (pod: Pod) =>
     resource === 'pids' ? 0 : podRequests(pod)[resource === 'memory' ? 'memory' : 'ephemeralStorage'];
-  const over = (pod: Pod) => (usage.get(pod.metadata.uid ?? '')?.total ?? 0) - asked(pod);
+  const over = (pod: Pod) => (usage.get(pod.metadata.uid ?? '')?.total ?? 0) - requested(pod);
   const isOver = (pod: Pod) => Number(resource === 'pids' || over(pod) > 0);
   return pods
     .filter((pod) => !isCritical(pod))

@@ -23,9 +23,9 @@ export interface NodeStatusOptions {
   /** Runs setup after registration and before the first status report. */
   prepare(node: Node): Promise<void>;
   /** Records a node Event with this reason. */
-  tell(reason: string): void;
+  recordEvent(reason: string): void;
   /** Called when the machine's boot ID differs from the Node's. */
-  tellReboot(bootId: string): void;
+  recordReboot(bootId: string): void;
   signal: AbortSignal;
 }
 
@@ -114,7 +114,7 @@ export class NodeStatusManager {
   /** Takes the informer's Node as the baseline for the next comparison. */
   observe(node: Node): void {
     const cordoned = node.spec?.unschedulable === true;
-    if (cordoned !== this.cordoned) this.options.tell(cordoned ? 'NodeNotSchedulable' : 'NodeSchedulable');
+    if (cordoned !== this.cordoned) this.options.recordEvent(cordoned ? 'NodeNotSchedulable' : 'NodeSchedulable');
     this.cordoned = cordoned;
     this.node = node;
   }
@@ -147,8 +147,8 @@ export class NodeStatusManager {
     const frequency = kubelet.nodeStatusReportFrequencyMs ?? 300_000;
     this.reportDue = env.clock.now() + frequency * (changed ? 0.5 + env.random.next() : 1);
     const { bootId } = facts.info;
-    if (before?.nodeInfo?.bootID && before.nodeInfo.bootID !== bootId) this.options.tellReboot(bootId);
-    for (const reason of turnsOf(before, wanted)) this.options.tell(reason);
+    if (before?.nodeInfo?.bootID && before.nodeInfo.bootID !== bootId) this.options.recordReboot(bootId);
+    for (const reason of turnsOf(before, wanted)) this.options.recordEvent(reason);
   }
 
   /** Updates only the kubelet-owned labels of an existing Node. */

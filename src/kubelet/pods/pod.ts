@@ -106,7 +106,7 @@ export function gracePeriodOf(pod: Pod): number {
 }
 
 /** Whether an update needs no sync. Never true with readiness gates, which other components set in the status. */
-export function asksTheSame({ metadata: before }: Pod, pod: Pod): boolean {
+export function hasSameDesiredState({ metadata: before }: Pod, pod: Pod): boolean {
   const { generation, deletionTimestamp, labels, annotations } = pod.metadata;
   return (
     !isTerminalPhase(pod) &&

@@ -47,7 +47,7 @@ export class Allocations {
 
   /** The pod with its allocated resources in place of the desired ones. */
   given(pod: Pod): Pod {
-    const resources = this.#given.get(pod.metadata.uid ?? '') ?? rememberedIn(pod);
+    const resources = this.#given.get(pod.metadata.uid ?? '') ?? allocationInStatus(pod);
     return resources && !hasAll(pod, resources) ? withResources(pod, resources) : pod;
   }
 
@@ -72,19 +72,19 @@ export class Allocations {
       return {
         type: 'Warning',
         reason: `Resize${reason}`,
-        message: told(pod, reason === 'Error' ? 'error' : reason, message),
+        message: resizeMessage(pod, reason === 'Error' ? 'error' : reason, message),
       };
     }
     this.#problems.delete(uid);
     if (!changed) return undefined;
     this.#started.add(uid);
-    return { type: 'Normal', reason: 'ResizeStarted', message: told(pod, 'started') };
+    return { type: 'Normal', reason: 'ResizeStarted', message: resizeMessage(pod, 'started') };
   }
 
   /** Records that the allocation has been applied to the containers. */
   complete(pod: Pod): ResizeNews | undefined {
     if (!this.#started.delete(pod.metadata.uid ?? '')) return undefined;
-    return { type: 'Normal', reason: 'ResizeCompleted', message: told(pod, 'completed') };
+    return { type: 'Normal', reason: 'ResizeCompleted', message: resizeMessage(pod, 'completed') };
   }
 
   forget(uid: string): void {
@@ -95,19 +95,19 @@ export class Allocations {
 }
 
 /** Upstream's Event message: the resize state and the desired resources. */
-function told({ metadata, spec }: Pod, what: string, error?: string): string {
+function resizeMessage({ metadata, spec }: Pod, what: string, error?: string): string {
   const summary = ({ name, resources: { limits, requests } = {} }: Container) => ({
     name,
     resources: { limits, requests },
   });
   const { initContainers, containers } = spec;
-  const asked = {
+  const payload = {
     ...(initContainers?.length ? { initContainers: initContainers.map(summary) } : {}),
     containers: containers.map(summary),
     generation: metadata.generation,
     error,
   };
-  return `Pod resize ${what}: ${JSON.stringify(asked)}`;
+  return `Pod resize ${what}: ${JSON.stringify(payload)}`;
 }
 
 function obstacle(pod: Pod, others: Pod[], node: Node): ResizeProblem | undefined {
@@ -161,7 +161,7 @@ const partsOf = (pod: Pod): Pick<Container, 'name' | 'resources' | 'resizePolicy
 const resourcesOf = (pod: Pod): Resources => new Map(partsOf(pod).map(({ name, resources }) => [name, resources]));
 
 /** Recovers the allocation from the status of a pod with an incomplete resize. */
-function rememberedIn(pod: Pod): Resources | undefined {
+function allocationInStatus(pod: Pod): Resources | undefined {
   const { status } = pod;
   if (!status?.conditions?.some(({ type }) => resizeConditions.includes(type))) return undefined;
   const known = [

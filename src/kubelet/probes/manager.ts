@@ -118,12 +118,12 @@ export class ProbeManager {
         await this.options.pendingStart(containerId);
         return runProbe({ runtime, os, container, containerId, podIp: this.options.podIp(uid) }, probe);
       },
-      onResult: (_, result) => this.tell(entry.pod, container, kind, result),
+      onResult: (_, result) => this.recordResult(entry.pod, container, kind, result),
       onVerdict: (containerId, verdict) => this.changed(uid, entry, container, kind, containerId, verdict),
     });
   }
 
-  private tell(pod: Pod, container: Container, kind: ProbeKind, result: ProbeResult): void {
+  private recordResult(pod: Pod, container: Container, kind: ProbeKind, result: ProbeResult): void {
     if (result.verdict === 'failure')
       this.options.event(pod, container, 'Warning', 'Unhealthy', `${title[kind]} probe failed: ${result.message}`);
     else if (result.verdict === 'error')

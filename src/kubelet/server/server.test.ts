@@ -97,12 +97,12 @@ describe('logs', () => {
 
 describe('exec', () => {
   test('simulates a known command and ends with a Status', async () => {
-    const answer = await get(
+    const response = await get(
       '/exec/default/talk/main?command=sh&command=-c&command=echo+hi%3B+exit+3&stdout=true&stderr=true',
       post(),
     );
-    expect(answer.type).toBe(channelStreamType);
-    const [out, error] = await frames(answer.bytes);
+    expect(response.type).toBe(channelStreamType);
+    const [out, error] = await frames(response.bytes);
     expect(out).toEqual({ channel: channels.stdout, text: 'hi\n' });
     expect(error?.channel).toBe(channels.error);
     expect(JSON.parse(error?.text ?? '')).toMatchObject({
@@ -113,11 +113,11 @@ describe('exec', () => {
   });
 
   test('explains that a hollow node cannot run other programs', async () => {
-    const answer = await get(
+    const response = await get(
       '/exec/default/talk/main?command=bash&stdin=true&tty=false',
       post(encodeFrame(channels.stdin, 'ls\n')),
     );
-    const all = await frames(answer.bytes);
+    const all = await frames(response.bytes);
     expect(all[0]).toMatchObject({ channel: channels.stderr, text: expect.stringContaining('this is a hollow node') });
     expect(JSON.parse(all.at(-1)?.text ?? '').details.causes[0].message).toBe('126');
   });

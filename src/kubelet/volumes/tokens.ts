@@ -12,7 +12,7 @@ interface Cached {
   refreshAt: number;
 }
 
-interface TokenRequestAnswer {
+interface TokenResponse {
   status?: { token?: string; expirationTimestamp?: string };
 }
 
@@ -37,7 +37,7 @@ export class TokenManager {
     const now = this.env.clock.now();
     if (known && now < known.refreshAt) return known;
     const path = this.client.path(serviceAccounts, namespace, account, 'token');
-    const answer = await this.client.request<TokenRequestAnswer>('POST', path, {
+    const response = await this.client.request<TokenResponse>('POST', path, {
       body: {
         apiVersion: 'authentication.k8s.io/v1',
         kind: 'TokenRequest',
@@ -49,8 +49,8 @@ export class TokenManager {
         },
       },
     });
-    const expires = Date.parse(answer.status?.expirationTimestamp ?? '') || now + expirationSeconds * 1000;
-    const fresh = { token: answer.status?.token ?? '', refreshAt: now + Math.min(maxAge, (expires - now) * 0.8) };
+    const expires = Date.parse(response.status?.expirationTimestamp ?? '') || now + expirationSeconds * 1000;
+    const fresh = { token: response.status?.token ?? '', refreshAt: now + Math.min(maxAge, (expires - now) * 0.8) };
     this.cache.set(key, fresh);
     return fresh;
   }

@@ -53,8 +53,8 @@ export function validateArgs<Name extends keyof PluginArgs>(
   (checks[name] as Check<object>)(errors, at, args);
 }
 
-function checkRange(errors: FieldErrorList, at: FieldPath, value: number, most: number): void {
-  if (value < 0 || value > most) errors.push(invalid(at, value, `not in valid range [0, ${most}]`));
+function checkRange(errors: FieldErrorList, at: FieldPath, value: number, max: number): void {
+  if (value < 0 || value > max) errors.push(invalid(at, value, `not in valid range [0, ${max}]`));
 }
 
 function checkPreemption(errors: FieldErrorList, at: FieldPath, args: PreemptionArgs): void {

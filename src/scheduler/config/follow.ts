@@ -20,7 +20,7 @@ export async function followConfiguration(
   signal: AbortSignal,
 ): Promise<void> {
   let known: { text: string | undefined } | undefined;
-  const tell = (map: ConfigMap | undefined) => {
+  const notify = (map: ConfigMap | undefined) => {
     const text = configurationText(map);
     if (known?.text === text && known) return;
     known = { text };
@@ -30,10 +30,10 @@ export async function followConfiguration(
     const limit = timeoutSignal(clock, (watchSeconds + 30) * 1000);
     const until = AbortSignal.any([signal, limit.signal]);
     try {
-      tell(await client.get(configMaps, { namespace, name }, { signal: until }).catch(nothingIfAbsent));
+      notify(await client.get(configMaps, { namespace, name }, { signal: until }).catch(nothingIfAbsent));
       const options = { fieldSelector: `metadata.name=${name}`, timeoutSeconds: watchSeconds, signal: until };
       for await (const { type, object } of client.watch(configMaps, namespace, options))
-        tell(type === 'DELETED' ? undefined : object);
+        notify(type === 'DELETED' ? undefined : object);
     } catch {
       // The API server is unavailable; retry.
     }

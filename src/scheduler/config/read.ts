@@ -67,18 +67,16 @@ function decode<T>(type: string, value: unknown, before: readonly string[] = [])
 }
 
 function timesOf(document: ConfigurationDocument, errors: string[]) {
-  const { parallelism = 16, podInitialBackoffSeconds: initial = 1, podMaxBackoffSeconds: most = 10 } = document;
+  const { parallelism = 16, podInitialBackoffSeconds: initial = 1, podMaxBackoffSeconds: max = 10 } = document;
   const found: FieldErrorList = [];
   if (parallelism <= 0)
     found.push(invalid(path('parallelism'), parallelism, 'should be an integer value greater than zero'));
   checkShare(found, path('percentageOfNodesToScore'), document.percentageOfNodesToScore);
   if (initial <= 0) found.push(invalid(path('podInitialBackoffSeconds'), initial, 'must be greater than 0'));
-  if (most < initial)
-    found.push(
-      invalid(path('podMaxBackoffSeconds'), most, 'must be greater than or equal to PodInitialBackoffSeconds'),
-    );
+  if (max < initial)
+    found.push(invalid(path('podMaxBackoffSeconds'), max, 'must be greater than or equal to PodInitialBackoffSeconds'));
   errors.push(...found.map(renderError));
-  return { initialBackoff: initial * 1000, maxBackoff: most * 1000 };
+  return { initialBackoff: initial * 1000, maxBackoff: max * 1000 };
 }
 
 function checkShare(errors: FieldErrorList, at: FieldPath, share = 0): void {

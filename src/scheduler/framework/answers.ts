@@ -7,9 +7,9 @@ import type { NodeInfo } from '../cache/node-info.ts';
 import type { Handle } from './types.ts';
 
 /** Signatures in the LRU cache. */
-const most = 10;
+const maxSignatures = 10;
 
-class Answers<T> {
+class NodeResults<T> {
   readonly nodes: readonly NodeInfo[];
   readonly #handle: Handle;
   readonly #generations: number[];
@@ -39,20 +39,21 @@ class Answers<T> {
   }
 }
 
-export class KnownAnswers<T> {
+export class NodeResultCache<T> {
   readonly #handle: Handle;
-  readonly #bySignature = new Map<string, Answers<T>>();
+  readonly #bySignature = new Map<string, NodeResults<T>>();
 
   constructor(handle: Handle) {
     this.#handle = handle;
   }
 
-  of(signature: string): Answers<T> {
-    let answers = this.#bySignature.get(signature);
+  of(signature: string): NodeResults<T> {
+    let results = this.#bySignature.get(signature);
     this.#bySignature.delete(signature);
-    if (answers?.nodes !== this.#handle.nodes()) answers = new Answers(this.#handle);
-    this.#bySignature.set(signature, answers);
-    if (this.#bySignature.size > most) this.#bySignature.delete(this.#bySignature.keys().next().value as string);
-    return answers;
+    if (results?.nodes !== this.#handle.nodes()) results = new NodeResults(this.#handle);
+    this.#bySignature.set(signature, results);
+    if (this.#bySignature.size > maxSignatures)
+      this.#bySignature.delete(this.#bySignature.keys().next().value as string);
+    return results;
   }
 }

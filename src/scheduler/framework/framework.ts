@@ -5,7 +5,7 @@
 
 import type { Pod } from '../../api/generated/types.ts';
 import type { NodeInfo } from '../cache/node-info.ts';
-import { KnownAnswers } from './answers.ts';
+import { NodeResultCache } from './answers.ts';
 import { podPriority } from './helpers.ts';
 import type {
   CycleState,
@@ -51,11 +51,11 @@ export class Framework {
   readonly #counters: readonly Plugin[];
 
   /** Cached scores of the plugins that implement signPod. */
-  readonly #scores: KnownAnswers<readonly number[]>;
+  readonly #scores: NodeResultCache<readonly number[]>;
 
   constructor(plugins: readonly Plugin[], { points, weights }: PluginOrder, handle: Handle) {
     this.#weights = weights;
-    this.#scores = new KnownAnswers(handle);
+    this.#scores = new NodeResultCache(handle);
     for (const [point, names] of Object.entries(points) as [ExtensionPoint, readonly string[]][])
       this.#points.set(
         point,
@@ -99,10 +99,10 @@ export class Framework {
     const skipped = new Set<string>();
     let nodeNames: ReadonlySet<string> | undefined;
     for (const plugin of this.at('preFilter')) {
-      const answer = plugin.preFilter(state, pod);
-      if (answer?.status?.code === 'Skip') skipped.add(plugin.name);
-      else if (answer?.status) return { status: { ...answer.status, plugin: plugin.name }, result: {} };
-      const named = answer?.result?.nodeNames;
+      const outcome = plugin.preFilter(state, pod);
+      if (outcome?.status?.code === 'Skip') skipped.add(plugin.name);
+      else if (outcome?.status) return { status: { ...outcome.status, plugin: plugin.name }, result: {} };
+      const named = outcome?.result?.nodeNames;
       if (named) nodeNames = nodeNames ? new Set([...nodeNames].filter((name) => named.has(name))) : named;
     }
     state.write(skippedFilters, skipped);
@@ -218,9 +218,9 @@ export class Framework {
   ): { status?: Status; wait?: { plugin: string; timeout: number }[] } {
     const wait: { plugin: string; timeout: number }[] = [];
     for (const plugin of this.at('permit')) {
-      const answer = plugin.permit(state, pod, nodeName);
-      if (answer?.status?.code === 'Wait') wait.push({ plugin: plugin.name, timeout: answer.timeout ?? 60_000 });
-      else if (answer?.status) return { status: { ...answer.status, plugin: plugin.name } };
+      const outcome = plugin.permit(state, pod, nodeName);
+      if (outcome?.status?.code === 'Wait') wait.push({ plugin: plugin.name, timeout: outcome.timeout ?? 60_000 });
+      else if (outcome?.status) return { status: { ...outcome.status, plugin: plugin.name } };
     }
     return wait.length > 0 ? { wait } : {};
   }

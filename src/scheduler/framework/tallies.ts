@@ -12,7 +12,7 @@ export interface Tally {
 }
 
 /** Tallies in the LRU cache. */
-const most = 50;
+const maxEntries = 50;
 
 export class Tallies<T extends Tally> {
   readonly #journal: Journal;
@@ -30,7 +30,7 @@ export class Tallies<T extends Tally> {
     if (news) for (const { pod, node, by } of news) known.tally.change(pod, node, by);
     const tally = known && news ? known.tally : count();
     this.#known.set(key, { tally, upTo: this.#journal.next });
-    if (this.#known.size > most) this.#known.delete(this.#known.keys().next().value as string);
+    if (this.#known.size > maxEntries) this.#known.delete(this.#known.keys().next().value as string);
     return tally;
   }
 }

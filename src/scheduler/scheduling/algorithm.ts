@@ -3,7 +3,7 @@
 import type { Pod } from '../../api/generated/types.ts';
 import { pick, type Random, randomInt } from '../../env/random.ts';
 import type { NodeInfo } from '../cache/node-info.ts';
-import { KnownAnswers } from '../framework/answers.ts';
+import { NodeResultCache } from '../framework/answers.ts';
 import type { Framework, Scored } from '../framework/framework.ts';
 import type { CycleState, Diagnosis, Handle, Status } from '../framework/types.ts';
 
@@ -40,14 +40,14 @@ export class Algorithm {
   readonly #handle: Handle;
   readonly #random: Random;
   readonly #percentage: number;
-  readonly #verdicts: KnownAnswers<Status | undefined>;
+  readonly #verdicts: NodeResultCache<Status | undefined>;
   #start = 0;
 
   constructor(framework: Framework, handle: Handle, random: Random, percentageOfNodesToScore: number) {
     this.#percentage = percentageOfNodesToScore;
     this.#framework = framework;
     this.#handle = handle;
-    this.#verdicts = new KnownAnswers(handle);
+    this.#verdicts = new NodeResultCache(handle);
     this.#random = random;
   }
 

@@ -126,9 +126,9 @@ kind: KubeSchedulerConfiguration
 extenders: [{urlPrefix: 'http://mine.tools.svc:8888/v1/', preemptVerb: preempt, ${extender}}]`);
     const extenders = new Extenders(configuration.extenders, client, clock);
     const pods = Object.fromEntries(nodes.map(({ metadata: { name } }) => [name, [pod(`low-${name}`, full)]]));
-    const askExtenders: WorldOptions['askExtenders'] = (each, ways) =>
+    const consultExtenders: WorldOptions['consultExtenders'] = (each, ways) =>
       extenders.preempt(each, ways, (name) => pods[name] ?? []);
-    const { preempt: run, evicted } = world({ nodes, pods, configuration, askExtenders });
+    const { preempt: run, evicted } = world({ nodes, pods, configuration, consultExtenders });
     return { evicted, result: run(high) };
   };
   const leave = (node: string, ...uids: string[]) => ({

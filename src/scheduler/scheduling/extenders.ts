@@ -18,10 +18,10 @@ import { type ExtenderUse, extenderUseKey } from './record.ts';
 const scoreFactor = 10;
 
 /** Go matches JSON keys case-insensitively, and extenders rely on that. */
-function field(answer: unknown, name: string): unknown {
-  if (!isObject(answer)) return undefined;
-  const key = Object.keys(answer).find((each) => each.toLowerCase() === name.toLowerCase());
-  return key === undefined ? undefined : answer[key];
+function field(response: unknown, name: string): unknown {
+  if (!isObject(response)) return undefined;
+  const key = Object.keys(response).find((each) => each.toLowerCase() === name.toLowerCase());
+  return key === undefined ? undefined : response[key];
 }
 
 const texts = (value: unknown): [string, string][] =>
@@ -49,25 +49,25 @@ export class Extenders {
 
   /** Algorithm.decide with extenders. Rejects if a non-ignorable extender fails. */
   async decide(algorithm: Algorithm, state: CycleState, pod: Pod): Promise<Decision> {
-    const asked = this.#all.filter((each) => concerns(each, pod));
+    const interested = this.#all.filter((each) => concerns(each, pod));
     const use: ExtenderUse = {
-      filters: asked.filter(({ filterVerb }) => filterVerb).map(({ urlPrefix }) => urlPrefix),
+      filters: interested.filter(({ filterVerb }) => filterVerb).map(({ urlPrefix }) => urlPrefix),
       skipped: [],
       weights: Object.fromEntries(
-        asked.filter((each) => each.prioritizeVerb).map((each) => [each.urlPrefix, each.weight]),
+        interested.filter((each) => each.prioritizeVerb).map((each) => [each.urlPrefix, each.weight]),
       ),
     };
     state.write(extenderUseKey, use);
     let found = algorithm.find(state, pod);
     const { nominatedNodeName, ...status } = pod.status ?? {};
     const isPromised = found.feasible.length === 1 && found.feasible[0]?.name === nominatedNodeName;
-    use.skipped = await this.#filterAll(asked, pod, found);
+    use.skipped = await this.#filterAll(interested, pod, found);
     if (isPromised && found.feasible.length === 0) {
       // Only the nominated node was evaluated, so try the others.
       found = algorithm.find(state, { ...pod, status });
-      use.skipped = await this.#filterAll(asked, pod, found);
+      use.skipped = await this.#filterAll(interested, pod, found);
     }
-    const rankers = found.feasible.length > 1 ? asked.filter(({ prioritizeVerb }) => prioritizeVerb) : [];
+    const rankers = found.feasible.length > 1 ? interested.filter(({ prioritizeVerb }) => prioritizeVerb) : [];
     const ranks = await Promise.all(rankers.map((extender) => this.#rank(extender, pod, found)));
     return algorithm.choose(state, pod, found, new Map(ranks));
   }
@@ -79,7 +79,7 @@ export class Extenders {
       if (!extender.bindVerb || !concerns(extender, pod)) continue;
       const binding = { PodName: name, PodNamespace: namespace, PodUID: uid, Node: node };
       try {
-        await this.#ask(extender, extender.bindVerb, binding);
+        await this.#send(extender, extender.bindVerb, binding);
         return undefined;
       } catch (error) {
         if (!extender.ignorable) throw error;
@@ -114,16 +114,16 @@ export class Extenders {
     podsOn: (node: string) => readonly Pod[],
   ): Promise<Map<string, Way>> {
     const { nodeCacheCapable, urlPrefix, ignorable } = extender;
-    const told = Object.fromEntries(
+    const victimsByNode = Object.fromEntries(
       [...ways].map(([node, { victims, budgetViolations: NumPDBViolations }]) => [
         node,
         { Pods: nodeCacheCapable ? victims.map(({ metadata }) => ({ UID: metadata.uid })) : victims, NumPDBViolations },
       ]),
     );
-    const args = { Pod: pod, [nodeCacheCapable ? 'NodeNameToMetaVictims' : 'NodeNameToVictims']: told };
-    const answer = field(await this.#ask(extender, extender.preemptVerb ?? '', args), 'NodeNameToMetaVictims');
+    const args = { Pod: pod, [nodeCacheCapable ? 'NodeNameToMetaVictims' : 'NodeNameToVictims']: victimsByNode };
+    const response = field(await this.#send(extender, extender.preemptVerb ?? '', args), 'NodeNameToMetaVictims');
     const left = new Map<string, Way>();
-    for (const [node, way] of isObject(answer) ? Object.entries(answer) : []) {
+    for (const [node, way] of isObject(response) ? Object.entries(response) : []) {
       const named = field(way, 'Pods');
       const there = podsOn(node);
       const victims = (Array.isArray(named) ? named : []).map((each) => {
@@ -142,9 +142,9 @@ export class Extenders {
   }
 
   /** Returns the URLs of the extenders that failed and were ignored. */
-  async #filterAll(asked: readonly Extender[], pod: Pod, found: Found): Promise<string[]> {
+  async #filterAll(interested: readonly Extender[], pod: Pod, found: Found): Promise<string[]> {
     const ignored: string[] = [];
-    for (const extender of asked) {
+    for (const extender of interested) {
       if (found.feasible.length === 0) break;
       if (extender.filterVerb)
         await this.#filter(extender, pod, found).catch((error) => {
@@ -156,9 +156,9 @@ export class Extenders {
   }
 
   async #filter(extender: Extender, pod: Pod, found: Found): Promise<void> {
-    const answer = await this.#ask(extender, extender.filterVerb ?? '', this.#argsOf(extender, pod, found));
-    const items = field(field(answer, 'Nodes'), 'items');
-    const names = extender.nodeCacheCapable ? field(answer, 'NodeNames') : undefined;
+    const response = await this.#send(extender, extender.filterVerb ?? '', this.#argsOf(extender, pod, found));
+    const items = field(field(response, 'Nodes'), 'items');
+    const names = extender.nodeCacheCapable ? field(response, 'NodeNames') : undefined;
     const passed = Array.isArray(names)
       ? names.map(String)
       : Array.isArray(items)
@@ -179,18 +179,18 @@ export class Extenders {
     const kept = new Set(passed);
     for (const name of before.keys())
       if (!kept.has(name)) rejected.set(name, { code: 'UnschedulableAndUnresolvable', reasons: [], plugin });
-    for (const [name, reason] of texts(field(answer, 'FailedNodes')))
+    for (const [name, reason] of texts(field(response, 'FailedNodes')))
       rejected.set(name, { code: 'Unschedulable', reasons: [reason], plugin });
-    for (const [name, reason] of texts(field(answer, 'FailedAndUnresolvableNodes')))
+    for (const [name, reason] of texts(field(response, 'FailedAndUnresolvableNodes')))
       rejected.set(name, { code: 'UnschedulableAndUnresolvable', reasons: [reason], plugin });
     // An extender registers no events, so any cluster event requeues the pod.
     if (found.feasible.length < before.size) rejectedBy.add(plugin);
   }
 
   async #rank(extender: Extender, pod: Pod, found: Found): Promise<[string, ReadonlyMap<string, number>]> {
-    const asked = this.#ask(extender, extender.prioritizeVerb ?? '', this.#argsOf(extender, pod, found));
-    const answer = await asked.catch(() => []);
-    const scores = (Array.isArray(answer) ? answer : []).map((each): [string, number] => [
+    const interested = this.#send(extender, extender.prioritizeVerb ?? '', this.#argsOf(extender, pod, found));
+    const response = await interested.catch(() => []);
+    const scores = (Array.isArray(response) ? response : []).map((each): [string, number] => [
       String(field(each, 'Host')),
       (Number(field(each, 'Score')) || 0) * extender.weight * scoreFactor,
     ]);
@@ -203,20 +203,20 @@ export class Extenders {
       : { Pod: pod, Nodes: { metadata: {}, items: feasible.map(({ node }) => node) }, NodeNames: null };
   }
 
-  async #ask({ urlPrefix, service, httpTimeout }: Extender, verb: string, body: object): Promise<unknown> {
+  async #send({ urlPrefix, service, httpTimeout }: Extender, verb: string, body: object): Promise<unknown> {
     const { namespace, name, port, path } = service;
     const url = `/api/v1/namespaces/${namespace}/services/${name}:${port}/proxy${path}/${verb.replace(/^\/+/, '')}`;
     const timeout = timeoutSignal(this.#clock, httpTimeout);
-    let answer: unknown;
+    let response: unknown;
     try {
-      answer = await this.#client.request('POST', url, { body, signal: timeout.signal });
+      response = await this.#client.request('POST', url, { body, signal: timeout.signal });
     } catch (error) {
       throw new Error(`extender "${urlPrefix}" failed at "${verb}": ${messageOf(error)}`);
     } finally {
       timeout.cancel();
     }
-    const refusal = field(answer, 'Error');
+    const refusal = field(response, 'Error');
     if (refusal) throw new Error(String(refusal));
-    return answer;
+    return response;
   }
 }

@@ -97,7 +97,7 @@ export interface WorldOptions {
   /** Stubs the selectors of a pod's Services and controller. */
   defaultSelector?: (pod: Pod) => Selector;
   nominated?: Record<string, Pod[]>;
-  askExtenders?: ProfileActions['askExtenders'];
+  consultExtenders?: ProfileActions['consultExtenders'];
   /** Only the first profile is used. */
   configuration?: SchedulerConfiguration;
 }
@@ -159,12 +159,12 @@ export function world(options: WorldOptions): World {
     deallocateClaim: async ({ metadata }) => {
       deallocated.push(metadata.name);
     },
-    tellBindingConditions: () => {},
+    recordBindingConditions: () => {},
     evict: async (victim) => {
       evicted.push(victim.metadata.name ?? '');
     },
     withdraw: async () => {},
-    askExtenders: options.askExtenders,
+    consultExtenders: options.consultExtenders,
     onFailure: (_pod, error) => {
       throw error;
     },

@@ -81,8 +81,8 @@ test.each<[string, string, object, string]>([
   ['user', 'plain', {}, 'ann'],
   ['runtimeClass', 'plain', { runtimeClassName: 'sandboxed' }, 'bob'],
 ])('a pod with an exempt %s is admitted without a warning', async (reason, namespace, spec, user) => {
-  const answer = await call('POST', pods(namespace), pod(`exempt-${reason.toLowerCase()}`, spec), user);
-  expect(answer).toMatchObject({ code: 201, warning: null, notes: { [`${label}exempt`]: reason } });
+  const response = await call('POST', pods(namespace), pod(`exempt-${reason.toLowerCase()}`, spec), user);
+  expect(response).toMatchObject({ code: 201, warning: null, notes: { [`${label}exempt`]: reason } });
   const made = await call(
     'POST',
     `/apis/apps/v1/namespaces/${namespace}/deployments`,

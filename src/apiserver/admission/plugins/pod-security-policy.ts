@@ -75,12 +75,12 @@ export function exemptionWarning(
     shown(policy[mode]) === shown(defaults[mode]) ||
     (policy[mode].level === 'privileged' && defaults[mode].level === 'privileged');
   if (isPrivileged(policy) || modes.every(same)) return undefined;
-  const said = modes.filter(
+  const configured = modes.filter(
     (mode) =>
       policy[mode].level !== 'privileged' &&
       (labels[labelPrefix + mode] !== undefined || labels[`${labelPrefix}${mode}-version`] !== undefined),
   );
-  const text = said.map((mode) => `${mode}=${shown(policy[mode])}`).join(', ');
+  const text = configured.map((mode) => `${mode}=${shown(policy[mode])}`).join(', ');
   return `namespace ${JSON.stringify(name)} is exempt from Pod Security, and the policy (${text}) will be ignored`;
 }
 

@@ -11,7 +11,7 @@ beforeAll(async () => {
 
 async function namespace(name: string, labels: Record<string, string>) {
   const prefixed = Object.fromEntries(Object.entries(labels).map(([key, value]) => [label + key, value]));
-  const answer = await api.call('POST', '/api/v1/namespaces', {
+  const response = await api.call('POST', '/api/v1/namespaces', {
     apiVersion: 'v1',
     kind: 'Namespace',
     metadata: { name, labels: prefixed },
@@ -21,7 +21,7 @@ async function namespace(name: string, labels: Record<string, string>) {
     kind: 'ServiceAccount',
     metadata: { name: 'default' },
   });
-  return answer;
+  return response;
 }
 const pod = (name: string, spec: object = {}, container: object = {}) => ({
   apiVersion: 'v1',

@@ -189,6 +189,6 @@ function note(
   };
   const noted = text(audit);
   if (noted) context.annotations?.set(`${labelPrefix}audit-violations`, noted);
-  const said = warning ? text(warn) : undefined;
-  if (said) context.warnings.add(said);
+  const warningText = warning ? text(warn) : undefined;
+  if (warningText) context.warnings.add(warningText);
 }

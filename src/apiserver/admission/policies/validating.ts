@@ -81,9 +81,9 @@ function evaluate(
     const outcome = evaluation.run(expression);
     if ('error' in outcome) out.push(...failed(outcome.error, index));
     else if (outcome.value !== true) {
-      const said = message && evaluation.run(message);
+      const evaluated = message && evaluation.run(message);
       const text =
-        (said && 'value' in said ? usable(said.value) : undefined) ??
+        (evaluated && 'value' in evaluated ? usable(evaluated.value) : undefined) ??
         ((its.message ?? '').trim() || `failed expression: ${its.expression.trim()}`);
       out.push({ message: text, reason: its.reason ?? 'Invalid', index });
     }

@@ -91,13 +91,13 @@ export async function postJson(
       const why = reasonOf(error as Error).replace(/^services /, 'service ');
       throw failure(why.replace(/^no service port "(\d+)"/, 'no service port $1'));
     }
-    const answer = await response.text();
+    const reply = await response.text();
     if (!response.ok)
       throw new CallError(
         `the server responded with the status code ${response.status} but did not return more information`,
       );
     try {
-      return JSON.parse(answer);
+      return JSON.parse(reply);
     } catch (error) {
       throw new CallError((error as Error).message);
     }
@@ -162,10 +162,10 @@ export async function callWebhook(
       oldObject: matched.old ?? null,
     },
   };
-  const answer = await postJson(core, attributes.context, clientConfig, review, timeoutSeconds).catch((error) => {
+  const reply = await postJson(core, attributes.context, clientConfig, review, timeoutSeconds).catch((error) => {
     throw error instanceof CallError ? new CallError(`failed to call webhook: ${error.message}`) : error;
   });
-  return verify(answer as Partial<Review1>, uid, version, mutating);
+  return verify(reply as Partial<Review1>, uid, version, mutating);
 }
 
 interface Review1 {
@@ -174,9 +174,9 @@ interface Review1 {
   response: Response1;
 }
 
-function verify(answer: Partial<Review1>, uid: string, version: string, mutating: boolean): Answer {
+function verify(reply: Partial<Review1>, uid: string, version: string, mutating: boolean): Answer {
   const wrong = (why: string) => new CallError(`received invalid webhook response: ${why}`);
-  const { response } = answer ?? {};
+  const { response } = reply ?? {};
   if (!response) throw wrong('webhook response was absent');
   const warnings: unknown = response.warnings ?? [];
   if (!Array.isArray(warnings) || !warnings.every((each) => typeof each === 'string'))
@@ -186,9 +186,9 @@ function verify(answer: Partial<Review1>, uid: string, version: string, mutating
   if (version === 'v1') {
     if (response.uid !== uid)
       throw wrong(`expected response.uid=${JSON.stringify(uid)}, got ${JSON.stringify(response.uid ?? '')}`);
-    if (answer.kind !== 'AdmissionReview' || answer.apiVersion !== 'admission.k8s.io/v1')
+    if (reply.kind !== 'AdmissionReview' || reply.apiVersion !== 'admission.k8s.io/v1')
       throw wrong(
-        `expected webhook response of admission.k8s.io/v1, Kind=AdmissionReview, got ${answer.apiVersion ?? ''}, Kind=${answer.kind ?? ''}`,
+        `expected webhook response of admission.k8s.io/v1, Kind=AdmissionReview, got ${reply.apiVersion ?? ''}, Kind=${reply.kind ?? ''}`,
       );
     if (!mutating && response.patch) throw wrong('validating webhook may not return response.patch');
     if (!mutating && response.patchType) throw wrong('validating webhook may not return response.patchType');

@@ -61,7 +61,7 @@ async function concerned(
 }
 
 /** Calls a webhook and records its warnings and annotations. Throws on denial; undefined for an ignored failure. */
-async function ask(
+async function invoke(
   core: Pick<Core, 'env' | 'config' | 'store' | 'catalog'>,
   webhook: Webhook,
   attributes: AdmissionAttributes,
@@ -77,12 +77,12 @@ async function ask(
   if (dryRun && webhook.sideEffects !== 'None' && webhook.sideEffects !== 'NoneOnDryRun')
     throw newBadRequest(`admission webhook ${JSON.stringify(webhook.name)} does not support dry run`);
   try {
-    const answer = await callWebhook(core, webhook, attributes, matched, mutating);
-    for (const warning of answer.warnings) context.warnings.add(warning);
-    for (const [key, value] of Object.entries(answer.annotations))
+    const result = await callWebhook(core, webhook, attributes, matched, mutating);
+    for (const warning of result.warnings) context.warnings.add(warning);
+    for (const [key, value] of Object.entries(result.annotations))
       context.annotations?.set(`${webhook.name}/${key}`, value);
-    if (!answer.allowed) throw refusal(webhook.name, answer.status);
-    return answer;
+    if (!result.allowed) throw refusal(webhook.name, result.status);
+    return result;
   } catch (error) {
     if (!(error instanceof CallError)) throw error;
     if (webhook.failurePolicy === 'Ignore') return undefined;
@@ -144,9 +144,9 @@ async function mutate(
   const { resource, object } = attributes;
   const matched = await concerned(core, webhook, attributes);
   if (!matched || calls?.skips(key)) return object;
-  const answer = await ask(core, webhook, attributes, matched, true);
+  const result = await invoke(core, webhook, attributes, matched, true);
   let out = object;
-  if (answer?.patch !== undefined && answer.patch !== '[]') {
+  if (result?.patch !== undefined && result.patch !== '[]') {
     if (!matched.object)
       throw newInternalError(
         `admission webhook ${JSON.stringify(webhook.name)} attempted to modify the object, which is not supported for this operation`,
@@ -157,7 +157,7 @@ async function mutate(
         matched.resource,
         'application/json-patch+json',
         matched.object,
-        answer.patch,
+        result.patch,
         'Ignore',
         new Set(),
       );
@@ -190,12 +190,12 @@ async function validateAll(
   configurations: readonly ValidatingWebhookConfiguration[],
 ): Promise<void> {
   // Match all webhooks first, so that a matchCondition error rejects the request before any call.
-  const asked: [Webhook, Matched][] = [];
+  const invocations: [Webhook, Matched][] = [];
   for (const webhook of configurations.flatMap(({ webhooks }) => webhooks ?? [])) {
     const matched = await concerned(core, webhook, attributes);
-    if (matched) asked.push([webhook, matched]);
+    if (matched) invocations.push([webhook, matched]);
   }
-  const calls = asked.map(([webhook, matched]) => ask(core, webhook, attributes, matched, false));
+  const calls = invocations.map(([webhook, matched]) => invoke(core, webhook, attributes, matched, false));
   const results = await Promise.allSettled(calls);
   for (const result of results) if (result.status === 'rejected') throw result.reason;
 }

@@ -10,7 +10,7 @@ import { randomInt } from '../../../env/random.ts';
 import { messageOf } from '../../../lib/errors.ts';
 import { getOrInsert } from '../../../lib/maps.ts';
 import type { NodeInfo } from '../../cache/node-info.ts';
-import { KnownAnswers } from '../../framework/answers.ts';
+import { NodeResultCache } from '../../framework/answers.ts';
 import { fitErrorMessage } from '../../framework/fit-error.ts';
 import type { Framework } from '../../framework/framework.ts';
 import { podPriority } from '../../framework/helpers.ts';
@@ -33,7 +33,7 @@ export interface PreemptionOptions {
   /** Called if an eviction fails, to requeue the preemptor. */
   onFailure: (preemptor: Pod, error: unknown) => void;
   /** Lets extenders filter the candidates, keyed by node. Rejects if a non-ignorable extender fails. */
-  askExtenders?: ((pod: Pod, ways: ReadonlyMap<string, Way>) => Promise<ReadonlyMap<string, Way>>) | undefined;
+  consultExtenders?: ((pod: Pod, ways: ReadonlyMap<string, Way>) => Promise<ReadonlyMap<string, Way>>) | undefined;
   /** A function, because the framework is built after its plugins. */
   framework: () => Framework;
 }
@@ -68,7 +68,7 @@ export function defaultPreemption(options: PreemptionOptions, args: PreemptionAr
   const { minCandidateNodesPercentage = 10, minCandidateNodesAbsolute = 100 } = args;
   /** Pods whose victims are being evicted. */
   const busy = new Set<string>();
-  const outcomes = new KnownAnswers<Candidate | Status>(handle);
+  const outcomes = new NodeResultCache<Candidate | Status>(handle);
 
   /** Returns a function that simulates preemption on a node, with caching where possible. */
   function dryRun(state: CycleState, pod: Pod): (node: NodeInfo) => Candidate | Status {
@@ -125,7 +125,7 @@ export function defaultPreemption(options: PreemptionOptions, args: PreemptionAr
       }
       let left: readonly Candidate[] = candidates;
       try {
-        if (options.askExtenders) left = await reviewed(pod, candidates, options.askExtenders);
+        if (options.consultExtenders) left = await reviewed(pod, candidates, options.consultExtenders);
       } catch (error) {
         return { message: `preemption: ${messageOf(error)}` };
       }
@@ -145,9 +145,9 @@ export function defaultPreemption(options: PreemptionOptions, args: PreemptionAr
 async function reviewed(
   pod: Pod,
   candidates: readonly Candidate[],
-  ask: NonNullable<PreemptionOptions['askExtenders']>,
+  callExtenders: NonNullable<PreemptionOptions['consultExtenders']>,
 ): Promise<Candidate[]> {
-  const left = await ask(pod, new Map(candidates.map((candidate) => [candidate.nodeName, candidate])));
+  const left = await callExtenders(pod, new Map(candidates.map((candidate) => [candidate.nodeName, candidate])));
   return [...left].map(([nodeName, { victims, budgetViolations }]) => ({
     ...{ nodeName, victims, budgetViolations },
     rank: rankOf(victims, budgetViolations),

@@ -251,7 +251,7 @@ export function dynamicResources(options: DynamicResourcesOptions): Plugin {
         }
       }
       if (cycle.claims.every((claim) => stateOf(claim) === 'ready')) return undefined;
-      options.tellBindingConditions(pod, nodeName);
+      options.recordBindingConditions(pod, nodeName);
       return allReady(cycle);
     },
   };

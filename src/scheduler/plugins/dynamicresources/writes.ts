@@ -41,7 +41,7 @@ export interface ClaimWrites {
   /** Clears the allocation of an unused claim. */
   deallocateClaim(claim: ResourceV1ResourceClaim, pod: Pod): Promise<unknown>;
   /** Records a BindingConditionsPending event. */
-  tellBindingConditions(pod: Pod, nodeName: string): void;
+  recordBindingConditions(pod: Pod, nodeName: string): void;
 }
 
 export interface ClaimWritesOptions {
@@ -124,7 +124,7 @@ export function claimWrites({ client, clock, recorder, traceOf }: ClaimWritesOpt
     unreserveClaim: unreserve,
     deallocateClaim: (claim, pod) =>
       client.updateStatus(resourceClaims, { ...claim, status: {} }, { trace: traceOf(pod) }),
-    tellBindingConditions: (pod, nodeName) =>
+    recordBindingConditions: (pod, nodeName) =>
       recorder.event(
         pod,
         'Normal',

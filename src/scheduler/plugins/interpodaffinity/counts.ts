@@ -58,23 +58,23 @@ export class Preferred implements Tally {
   readonly counts = new PairCounts();
   readonly #incoming: Pod;
   readonly #handle: Handle;
-  readonly #wishes;
+  readonly #preferred;
   readonly #hardWeight: number;
 
   /** `hardWeight` is the weight of an existing pod's required affinity to the incoming pod. */
   constructor(incoming: Pod, handle: Handle, hardWeight: number) {
     this.#incoming = incoming;
     this.#handle = handle;
-    this.#wishes = preferredTerms(incoming);
+    this.#preferred = preferredTerms(incoming);
     this.#hardWeight = hardWeight;
   }
 
   get wants(): boolean {
-    return this.#wishes.length > 0;
+    return this.#preferred.length > 0;
   }
 
   change(other: Pod, info: NodeInfo, by: number): void {
-    for (const term of this.#wishes)
+    for (const term of this.#preferred)
       if (termMatches(term, other, this.#handle)) add(this.counts, info, term, by * term.weight);
     if (!other.spec.affinity) return;
     for (const term of preferredTerms(other))

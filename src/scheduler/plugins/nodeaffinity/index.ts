@@ -14,10 +14,10 @@ export interface NodeAffinityArgs {
 export function nodeAffinity({ addedAffinity = {} }: NodeAffinityArgs = {}): Plugin {
   const {
     requiredDuringSchedulingIgnoredDuringExecution: enforced,
-    preferredDuringSchedulingIgnoredDuringExecution: wished = [],
+    preferredDuringSchedulingIgnoredDuringExecution: preferred = [],
   } = addedAffinity;
   const preferredOf = ({ spec }: Pod): readonly PreferredSchedulingTerm[] => [
-    ...wished,
+    ...preferred,
     ...(spec.affinity?.nodeAffinity?.preferredDuringSchedulingIgnoredDuringExecution ?? []),
   ];
   return {

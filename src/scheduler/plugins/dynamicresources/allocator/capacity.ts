@@ -11,8 +11,9 @@ export function amountsOf({ capacity = {} }: Device, wanted: CapacityRequirement
   if (Object.keys(requests).some((name) => !Object.hasOwn(capacity, name))) return undefined;
   const amounts = new Map<string, Quantity>();
   for (const [name, { value, requestPolicy = {} }] of Object.entries(capacity)) {
-    const asked = requests[name];
-    const amount = asked === undefined ? parseQuantity(requestPolicy.default ?? value) : roundUp(asked, requestPolicy);
+    const requested = requests[name];
+    const amount =
+      requested === undefined ? parseQuantity(requestPolicy.default ?? value) : roundUp(requested, requestPolicy);
     if (!amount || compareQuantity(amount, value) > 0) return undefined;
     amounts.set(name, amount);
   }
@@ -20,8 +21,8 @@ export function amountsOf({ capacity = {} }: Device, wanted: CapacityRequirement
 }
 
 /** Rounds up to the next amount that the request policy allows. */
-function roundUp(asked: string, { validRange, validValues }: CapacityRequestPolicy): Quantity | undefined {
-  const amount = parseQuantity(asked);
+function roundUp(requested: string, { validRange, validValues }: CapacityRequestPolicy): Quantity | undefined {
+  const amount = parseQuantity(requested);
   if (validValues) {
     const next = validValues.find((value) => compareQuantity(value, amount) >= 0);
     return next === undefined ? undefined : parseQuantity(next);

@@ -59,12 +59,12 @@ export class Search {
   readonly #wanted: readonly Wanted[];
   readonly #usage: Usage;
   readonly #choices: Choice[][];
-  readonly #most: number;
+  readonly #maxSteps: number;
   #steps = 0;
 
   /** @param ms the timeout; 0 for none */
   constructor(wanted: readonly Wanted[], usage: Usage, ms: number) {
-    this.#most = ms === 0 ? Number.POSITIVE_INFINITY : ms * stepsInMs;
+    this.#maxSteps = ms === 0 ? Number.POSITIVE_INFINITY : ms * stepsInMs;
     this.#wanted = wanted;
     this.#usage = usage;
     this.#choices = wanted.map(() => []);
@@ -92,7 +92,7 @@ export class Search {
   #choose(claim: number, request: number, option: Option, count: number, start: number): boolean {
     if (count === 0) return this.#fulfil(claim, request + 1);
     for (let i = start; i + count <= option.devices.length; i++) {
-      if (++this.#steps > this.#most) throw new SearchTimeout('timed out trying to allocate devices');
+      if (++this.#steps > this.#maxSteps) throw new SearchTimeout('timed out trying to allocate devices');
       const undo = this.#use(claim, option, option.devices[i] as Candidate);
       if (!undo) continue;
       if (this.#choose(claim, request, option, count - 1, i + 1)) return true;
