@@ -16,7 +16,7 @@ import { trackWrite } from './request/managed-fields.ts';
 import { parseRequestInfo } from './request/request-info.ts';
 import type { Core } from './server/core.ts';
 import type { Entry } from './storage/entry.ts';
-import { retryTransient } from './storage/patiently.ts';
+import { retryTransient } from './storage/retry.ts';
 
 type Dependencies = Pick<Core, 'env' | 'config' | 'catalog'>;
 

@@ -3,7 +3,7 @@ import type { RbacAuthorizer } from '../auth/rbac.ts';
 import type { Catalog } from '../registry/catalog.ts';
 import type { Core } from '../server/core.ts';
 import { type Harness, startHarness } from '../testing/harness.ts';
-import { jsonPatch } from '../testing/json-patch-answer.ts';
+import { jsonPatch } from '../testing/json-patch-response.ts';
 import { builtInPlugins } from './plugins/index.ts';
 
 // Upstream's AllOrderedPlugins, without those that are off by default (except NodeRestriction, which installers enable)

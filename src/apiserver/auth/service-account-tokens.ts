@@ -11,7 +11,7 @@ import { base64UrlOfBytes, bytesOfBase64Url } from '../../lib/encoding/base64.ts
 import { type ApiServerConfig, defaults } from '../config.ts';
 import type { Catalog } from '../registry/catalog.ts';
 import type { UserInfo } from '../request/context.ts';
-import { retryTransient } from '../storage/patiently.ts';
+import { retryTransient } from '../storage/retry.ts';
 import { type LegacyAccount, type LegacyClaims, legacyClaims, legacyIssuer, legacyUser } from './legacy-tokens.ts';
 
 const algorithm = { name: 'ECDSA', namedCurve: 'P-256' };

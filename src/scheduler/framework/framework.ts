@@ -5,8 +5,8 @@
 
 import type { Pod } from '../../api/generated/types.ts';
 import type { NodeInfo } from '../cache/node-info.ts';
-import { NodeResultCache } from './answers.ts';
 import { podPriority } from './helpers.ts';
+import { NodeResultCache } from './node-result-cache.ts';
 import type {
   CycleState,
   ExtensionPoint,

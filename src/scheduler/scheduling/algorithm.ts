@@ -3,8 +3,8 @@
 import type { Pod } from '../../api/generated/types.ts';
 import { pick, type Random, randomInt } from '../../env/random.ts';
 import type { NodeInfo } from '../cache/node-info.ts';
-import { NodeResultCache } from '../framework/answers.ts';
 import type { Framework, Scored } from '../framework/framework.ts';
+import { NodeResultCache } from '../framework/node-result-cache.ts';
 import type { CycleState, Diagnosis, Handle, Status } from '../framework/types.ts';
 
 export type Decision =

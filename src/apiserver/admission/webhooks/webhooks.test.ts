@@ -1,6 +1,6 @@
 import { beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import { type Harness, startHarness } from '../../testing/harness.ts';
-import { jsonPatch } from '../../testing/json-patch-answer.ts';
+import { jsonPatch } from '../../testing/json-patch-response.ts';
 
 interface Review {
   request: {

@@ -10,10 +10,10 @@ import { randomInt } from '../../../env/random.ts';
 import { messageOf } from '../../../lib/errors.ts';
 import { getOrInsert } from '../../../lib/maps.ts';
 import type { NodeInfo } from '../../cache/node-info.ts';
-import { NodeResultCache } from '../../framework/answers.ts';
 import { fitErrorMessage } from '../../framework/fit-error.ts';
 import type { Framework } from '../../framework/framework.ts';
 import { podPriority } from '../../framework/helpers.ts';
+import { NodeResultCache } from '../../framework/node-result-cache.ts';
 import {
   type CycleState,
   type Handle,

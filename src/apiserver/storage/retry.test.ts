@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { newBadRequest, newInternalError } from '../../api/status.ts';
 import { Simulation } from '../../env/simulated/simulation.ts';
 import { EtcdError } from '../../etcd/client/types.ts';
-import { retryTransient } from './patiently.ts';
+import { retryTransient } from './retry.ts';
 
 const clock = () => {
   const simulation = new Simulation({ seed: 1 });
