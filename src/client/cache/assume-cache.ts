@@ -1,7 +1,8 @@
-// An informer's cache with one's own doings on top: what was just written, or is about to be, counts until the informer has caught up. Upstream:
+// An informer's cache overlaid with this process's pending or recent writes, until the informer catches up. Upstream:
 // pkg/scheduler/util/assumecache, and the stores of the persistent volume controller.
 //
-// Invariants: of two versions of an object the newer is given; what was assumed is forgotten once the informer tells of that version or a later one.
+// Invariants: reads return the newer version; an assumed version is dropped once the informer delivers it or a later
+// one.
 
 import type { KubernetesObject } from '../resources.ts';
 import type { IndexFunction } from './indexer.ts';
@@ -33,7 +34,9 @@ export class AssumeCache<T extends KubernetesObject> {
     return this.#assumed.size === 0 ? all : all.map((object) => this.#assumed.get(keyOf(object)) ?? object);
   }
 
-  /** Like the informer's index, of objects as they are assumed to be; those that came to `value` only by assumption are missing. */
+  /**
+   * Looks up the informer's index and returns assumed versions. It misses objects that match `value` only as assumed.
+   */
   byIndex(index: string, value: string): T[] {
     return this.#informer.lister.byIndex(index, value).map((object) => this.#assumed.get(keyOf(object)) ?? object);
   }
@@ -42,14 +45,14 @@ export class AssumeCache<T extends KubernetesObject> {
     this.#informer.addIndex(name, of);
   }
 
-  /** From now on the object is this one, unless the cache has a newer. One that the cache does not know yet, or no more, is not kept. */
+  /** Overrides the cached object, unless that is newer. An object that is not in the cache is ignored. */
   assume(object: T): void {
     const key = keyOf(object);
     const known = this.get(key);
     if (known && revisionOf(object) >= revisionOf(known)) this.#assumed.set(key, object);
   }
 
-  /** Takes back what was assumed. */
+  /** Discards the assumed version. */
   restore(key: string): void {
     this.#assumed.delete(key);
   }

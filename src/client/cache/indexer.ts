@@ -1,19 +1,19 @@
-// The local copy of one resource, with secondary indices. Upstream: client-go tools/cache ThreadSafeStore and Indexer.
+// The local cache of one resource, with secondary indices. Upstream: client-go tools/cache ThreadSafeStore and Indexer.
 //
-// Invariants: objects in it are shared by every reader of the process: nobody may change them (copy with structuredClone first); an index always agrees with
-// the objects. Lookups by key and by index cost O(result).
+// Invariants: objects are shared by the whole process and must not be mutated (use structuredClone first); indices
+// always match the objects. Lookups by key and by index cost O(result).
 
 import { getOrInsert } from '../../lib/maps.ts';
 import type { KubernetesObject } from '../resources.ts';
 import { keyOf } from './keys.ts';
 
-/** The values under which an object is found: its node's name, its owners' uids. */
+/** Returns an object's index values, such as its node's name or its owners' UIDs. */
 export type IndexFunction<T> = (object: T) => readonly string[];
 
 /** Every informer has this index, over metadata.namespace. */
 const namespaceIndex = 'namespace';
 
-/** What reconcilers read. */
+/** The read-only view that reconcilers use. */
 export interface Lister<T extends KubernetesObject> {
   /** By "namespace/name" or "name". */
   getByKey(key: string): T | undefined;
@@ -62,7 +62,7 @@ export class Indexer<T extends KubernetesObject> implements Lister<T> {
     return this.#objects.keys();
   }
 
-  /** Adds an index at any time; objects already there are indexed. Adding one that exists does nothing. */
+  /** Adds an index at any time, and indexes existing objects. Does nothing if the index exists. */
   addIndex(name: string, of: IndexFunction<T>): void {
     if (this.#functions.has(name)) return;
     this.#functions.set(name, of);
@@ -84,7 +84,7 @@ export class Indexer<T extends KubernetesObject> implements Lister<T> {
     return old;
   }
 
-  /** Removes by key; returns what was there. */
+  /** Removes an object by key, and returns it. */
   delete(key: string): T | undefined {
     const old = this.#objects.get(key);
     if (!old) return undefined;

@@ -1,6 +1,6 @@
 // One informer per resource and process. Upstream: client-go informers.SharedInformerFactory.
 //
-// Invariant: asking twice for the same resource gives the same informer, so a process holds one cache and one watch per resource.
+// Invariant: repeated calls return the same informer, so a process has one cache and one watch per resource.
 
 import type { Env } from '../../env/env.ts';
 import { groupResource, type KubernetesObject, type Resource } from '../resources.ts';
@@ -12,7 +12,7 @@ export interface InformerFactoryOptions {
   detectMutation?: boolean;
 }
 
-/** Narrows what an informer sees; informers with different selections are different informers. */
+/** Filters an informer's objects. Each selection has its own informer. */
 export interface Selection {
   namespace?: string;
   labelSelector?: string;
@@ -67,12 +67,12 @@ export class InformerFactory {
     for (const [id, informer] of this.#informers) {
       if (this.#running.has(id)) continue;
       this.#running.add(id);
-      // A signal of its own: many informers listening to one would look like a leak to the host.
+      // Use a separate signal, because the host reports many listeners on one signal as a leak.
       void (informer as SharedInformer<KubernetesObject>).run(AbortSignal.any([signal]));
     }
   }
 
-  /** Resolves when every informer asked for so far has synced, or the signal aborts: then with false. */
+  /** Resolves when all informers created so far have synced, or with false if the signal aborts. */
   async waitForCacheSync(signal: AbortSignal): Promise<boolean> {
     const all = [...this.#informers.values()].map((informer) =>
       (informer as SharedInformer<KubernetesObject>).synced(),

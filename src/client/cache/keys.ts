@@ -29,5 +29,5 @@ export function causeOf(object: KubernetesObject): Cause {
   return { resourceVersion: object.metadata.resourceVersion ?? '', object: referenceTo(object) };
 }
 
-/** Which of two states of an object is newer: the one with the higher number. */
+/** The newer of two versions of an object has the higher number. */
 export const revisionOf = ({ metadata }: KubernetesObject): number => Number(metadata.resourceVersion ?? 0);

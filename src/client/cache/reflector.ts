@@ -1,7 +1,8 @@
-// Keeps a sink in step with one resource on the server: list once, then watch, for ever. Upstream: client-go tools/cache Reflector.
+// Keeps a sink in sync with one resource: lists once, then watches. Upstream: client-go tools/cache Reflector.
 //
-// Invariants: the sink gets one replace before any apply; after a broken or ended watch it resumes from the last resourceVersion it saw (bookmarks count), so
-// that no event is missed or applied twice; on 410 it lists again. Failures back off with jitter and never end the loop: only the signal does.
+// Invariants: the sink gets a replace before any apply. A watch resumes from the last resourceVersion (including
+// bookmarks), so no event is missed or applied twice; a 410 causes a relist. Failures are retried with jittered backoff
+// until the signal aborts.
 
 import { storageGenerationHeader } from '../../api/endpoints/storage-prefix.ts';
 import { newExpired } from '../../api/status.ts';
@@ -13,7 +14,7 @@ import { ApiError, isExpired, isTooLargeResourceVersion } from '../rest/errors.t
 import type { ListOptions, RestClient } from '../rest/rest-client.ts';
 import type { WatchEvent } from '../rest/watch-stream.ts';
 
-/** Who is kept in step. A returned promise is waited for before the next event. */
+/** Receives the changes. A returned promise is awaited before the next event. */
 interface ReflectorSink<T extends KubernetesObject> {
   replace(items: T[], resourceVersion: string): Promise<void> | undefined;
   apply(event: WatchEvent<T>): Promise<void> | undefined;
@@ -26,18 +27,18 @@ export interface ReflectorOptions<T extends KubernetesObject> {
   namespace?: string;
   labelSelector?: string;
   fieldSelector?: string;
-  /** Keep nothing but metadata. */
+  /** Caches only metadata. */
   metadataOnly?: boolean;
   clock: Clock;
   random: Random;
   sink: ReflectorSink<T>;
-  /** Told of every failed list or watch, before the backoff. */
+  /** Called for every failed list or watch, before the backoff. */
   onError?: (error: unknown) => void;
-  /** A watch that is silent for so long (no event, no bookmark) is taken for dead. Bookmarks come about once a minute. Default 120 s. */
+  /** The idle timeout of a watch. Bookmarks, which arrive about once a minute, reset it. Default 120 s. */
   idleTimeoutMs?: number;
 }
 
-// The server is asked to end a watch after 5 to 10 minutes, so that watchers spread over API servers (client-go minWatchTimeout).
+// Watches time out after 5 to 10 minutes, which spreads them over the API servers (client-go minWatchTimeout).
 const minWatchTimeoutSeconds = 300;
 // A watch that ended this soon without an event counts as a failure.
 const veryShortWatchMs = 1000;
@@ -61,7 +62,7 @@ export class Reflector<T extends KubernetesObject> {
     });
   }
 
-  /** The revision up to which the sink is in step; '' before the first list. */
+  /** The revision that the sink is synced to; '' before the first list. */
   get lastSyncResourceVersion(): string {
     return this.#resourceVersion;
   }
@@ -105,7 +106,7 @@ export class Reflector<T extends KubernetesObject> {
     const held = sink.replace(list.items, resourceVersion);
     if (held) await held;
     this.#resourceVersion = resourceVersion;
-    // A later relist may come from any server that has seen at least this much: never back in time.
+    // A relist may use any server that has reached this revision, so the cache never goes back in time.
     this.#listAsOf = resourceVersion;
   }
 

@@ -1,7 +1,8 @@
-// One cache per resource and process, shared by everybody in it who needs that resource. Upstream: client-go tools/cache SharedIndexInformer.
+// One cache per resource, shared by all controllers of a process. Upstream: client-go tools/cache SharedIndexInformer.
 //
-// Invariants: the cache is changed before handlers hear of it; handlers hear of an object's changes in order, and of every object at least once; an update whose
-// resourceVersion is unchanged reaches only handlers that asked for resync. Handlers must be quick and must not throw: they put keys on queues.
+// Invariants: the cache is updated before handlers run; handlers receive each object at least once, and its changes in
+// order; an update with an unchanged resourceVersion reaches only handlers with a resync period. Handlers must be quick
+// and must not throw: they only enqueue keys.
 
 import { every } from '../../env/clock.ts';
 import type { Trace } from '../../env/trace.ts';
@@ -23,7 +24,7 @@ export interface EventHandler<T> {
 }
 
 export interface HandlerOptions {
-  /** Every so often, call onUpdate for every object with old and current the same. Default: never. */
+  /** The resync period: onUpdate is called for every object, with the same old and current version. Default: never. */
   resyncPeriodMs?: number;
 }
 
@@ -69,17 +70,17 @@ export class SharedInformer<T extends KubernetesObject> {
     return this.#reflector.lastSyncResourceVersion;
   }
 
-  /** Whether the first list is in the cache and every handler has heard of it. */
+  /** Whether the initial list has been cached and delivered to every handler. */
   hasSynced(): boolean {
     return this.#synced;
   }
 
-  /** Resolves once synced; never if it never is. */
+  /** Resolves once synced, and never rejects. */
   synced(): Promise<void> {
     return this.#synced ? Promise.resolve() : new Promise((resolve) => this.#syncWaiters.push(resolve));
   }
 
-  /** Registers a handler; what the cache already holds is delivered as adds, at once. Returns a function that takes it away. */
+  /** Registers a handler and immediately delivers the cached objects as adds. Returns a function that removes it. */
   addHandler(callbacks: EventHandler<T>, options: HandlerOptions = {}): () => void {
     const { onAnyEvent: onDelete, onAddOrUpdate: onAdd = onDelete } = callbacks;
     const handler: EventHandler<T> = { onAdd, onUpdate: (_, object) => onAdd?.(object), onDelete, ...callbacks };
@@ -90,7 +91,7 @@ export class SharedInformer<T extends KubernetesObject> {
     return () => this.#handlers.delete(entry);
   }
 
-  /** Starts the reflector; resolves when the signal aborts. Running twice is an error of the caller and throws. */
+  /** Starts the reflector, and resolves when the signal aborts. Throws if called twice. */
   async run(signal: AbortSignal): Promise<void> {
     if (this.#signal) throw new Error(`informer for ${this.resource.resource} is running already`);
     this.#signal = signal;
@@ -151,7 +152,7 @@ export class SharedInformer<T extends KubernetesObject> {
     if (!old) {
       this.#distribute((handler) => handler.onAdd?.(object));
     } else if (old.metadata.uid !== object.metadata.uid) {
-      // Deleted and made again while nobody looked: two objects, so two events.
+      // The object was deleted and recreated while the watch was down, so emit a delete and an add.
       this.#distribute((handler) => handler.onDelete?.(old));
       this.#distribute((handler) => handler.onAdd?.(object));
     } else if (old.metadata.resourceVersion !== object.metadata.resourceVersion) {
@@ -170,7 +171,7 @@ export class SharedInformer<T extends KubernetesObject> {
   }
 }
 
-/** A handler that throws is a bug in that handler: reported as an uncaught error, without harm to the others. */
+/** A handler's exception is a bug. It is reported as an uncaught error, and the other handlers still run. */
 function deliver(call: () => void): void {
   try {
     call();

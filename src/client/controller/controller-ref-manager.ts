@@ -1,7 +1,9 @@
-// Claims: a controller adopts orphans that its selector matches and releases what it owns but no longer matches. Upstream: pkg/controller ControllerRefManager.
+// Adopts orphans that match a controller's selector, and releases dependents that no longer do. Upstream:
+// pkg/controller ControllerRefManager.
 //
-// Invariants: what another controller owns is never touched; nothing is adopted by an owner that is being deleted or that was replaced by a namesake (checked by
-// a fresh read, not the cache); patches carry the dependent's resourceVersion, so a stale cache cannot undo somebody else's change.
+// Invariants: another controller's objects are never changed; an owner that is terminating or has been recreated adopts
+// nothing (checked with a live read); patches carry the dependent's resourceVersion, so a stale cache cannot undo a
+// concurrent change.
 
 import type { TraceContext } from '../../env/trace.ts';
 import type { KubernetesObject, Resource } from '../resources.ts';
@@ -16,12 +18,12 @@ export interface ClaimOptions<Owner extends KubernetesObject, Dependent extends 
   dependentResource: Resource<Dependent>;
   /** Whether the owner's selector matches. */
   matches: (dependent: Dependent) => boolean;
-  /** One that what is adopted gets, and what is released loses. */
+  /** Added on adoption and removed on release. */
   finalizer?: string;
   trace?: TraceContext;
 }
 
-/** Returns those of `candidates` that the owner manages, after adopting and releasing. Rejects with the first failure (the caller requeues). */
+/** Adopts and releases `candidates`, and returns the owned ones. Rejects with the first error; the caller requeues. */
 export async function claimObjects<Owner extends KubernetesObject, Dependent extends KubernetesObject>(
   options: ClaimOptions<Owner, Dependent>,
   candidates: readonly Dependent[],
@@ -89,7 +91,7 @@ async function release<O extends KubernetesObject, D extends KubernetesObject>(
   try {
     await client.patch(dependentResource, dependent.metadata, 'application/merge-patch+json', patch, { trace });
   } catch (error) {
-    // Gone, or already released: either way it is not ours any more.
+    // Already deleted or released.
     if (!isNotFound(error) && !isInvalid(error)) throw error;
   }
 }

@@ -1,8 +1,9 @@
-// The loop around a reconcile function: wait for the caches, then hand keys to workers, retry what failed. Upstream: the Run/worker/processNextWorkItem/handleErr
-// quartet that every kube-controller-manager controller has; controller-runtime's Controller.
+// Runs a reconcile function: waits for the caches to sync, passes keys to workers and retries failures. Upstream: Run,
+// worker, processNextWorkItem and handleErr in each controller; controller-runtime's Controller.
 //
-// Invariants: reconcile is called with a key and nothing else (level-based); one key is never reconciled twice at once; an error requeues with backoff; each
-// reconcile has a span of its own, linked by causes to the revisions that asked for it, and passes through the gates `dequeue` and `reconcile`.
+// Invariants: reconcile receives only a key (level-based); a key is never reconciled concurrently; an error requeues it
+// with backoff; each reconcile has its own span, linked to the revisions that triggered it, and passes the gates
+// `dequeue` and `reconcile`.
 
 import type { Env, Json } from '../../env/env.ts';
 import type { Cause, ObjectReference, TraceContext } from '../../env/trace.ts';
@@ -10,7 +11,7 @@ import type { Access } from '../../trace/access.ts';
 import { isConflict } from '../rest/errors.ts';
 import type { WorkQueue } from '../workqueue/work-queue.ts';
 
-/** What a reconcile tells the trace before it acts. */
+/** What a reconcile records in the trace before it acts. */
 interface Plan extends Access {
   subject: ObjectReference;
   /** Small and readable: { replicas: 2, wanted: 3 }. */
@@ -26,18 +27,23 @@ export interface ReconcileContext {
   readonly causes: readonly Cause[];
   /** Aborts when the controller is stopped. */
   readonly signal: AbortSignal;
-  /** Says what was seen and what comes next, and waits while the conductor holds the gate `reconcile`. Call it once the difference is known, before the first write. */
+  /**
+   * Records the observed state and the next action, and waits while the gate `reconcile` is paused. Call it before the
+   * first write.
+   */
   plan(plan: Plan): Promise<void>;
 }
 
-/** What reconcile may answer: look at the key again after a while, though nothing failed. */
+/** A successful reconcile may request a delayed requeue. */
 export interface ReconcileResult {
   requeueAfterMs?: number | undefined;
-  /** How many objects this look went through. After many the key rests, in a headless cluster, so that the next look answers many events at once and not each. */
+  /**
+   * How many objects it examined. In a headless cluster, a large count delays the key's next reconcile to batch events.
+   */
   lookedAt?: number;
 }
 
-/** A look at fewer objects costs less than the event that asked for it. */
+/** Reconciling fewer objects than this costs less than processing the triggering event. */
 const manyObjects = 50;
 const longestRestMs = 1000;
 const restAfter = (objects = 0) => (objects < manyObjects ? 0 : Math.min(objects / 2, longestRestMs));
@@ -47,22 +53,22 @@ export type Reconcile = (key: string, context: ReconcileContext) => Promise<Reco
 
 export interface ControllerOptions {
   env: Env;
-  /** Upstream's name of the loop: "deployment-controller". */
+  /** Upstream's name for the controller: "deployment-controller". */
   name: string;
   queue: WorkQueue;
   reconcile: Reconcile;
   /** Keys reconciled at the same time. Default 1. */
   workers?: number;
-  /** A key that failed more often in a row is dropped until the next event about it. Default: never. */
+  /** After this many consecutive retries, a key is dropped until its next event. Default: no limit. */
   maxRetries?: number;
-  /** Told of failed reconciles. Conflicts are everyday: they are retried and not told. */
+  /** Called when a reconcile fails. Conflicts are routine, and are retried without a call. */
   onError?: (key: string, error: unknown) => void;
 }
 
 export interface Controller {
   readonly name: string;
   readonly queue: WorkQueue;
-  /** Works until the signal aborts and the keys in hand are finished. Start it when the informers have synced. */
+  /** Runs until the signal aborts and the current reconciles finish. Start it once the informers have synced. */
   run(signal: AbortSignal): Promise<void>;
 }
 
@@ -77,13 +83,13 @@ export function newController(options: ControllerOptions): Controller {
       try {
         lookedAt = await attempt(item.key, item.causes, signal);
       } finally {
-        // Where the gates are followed they may be stepped, with the clock stopped: a rest would never end.
+        // A traced cluster may be stepped with its clock paused, so a delay would never end.
         queue.done(item.key, env.trace.wants('dequeue') ? 0 : restAfter(lookedAt));
       }
     }
   }
 
-  /** Resolves with the number of objects that were looked at, if it is known. */
+  /** Resolves with the number of objects examined, if known. */
   async function attempt(key: string, causes: Cause[], signal: AbortSignal): Promise<number | undefined> {
     const trace = env.trace.span();
     const [queued, failures] = [queue.length, queue.numRequeues(key)];

@@ -1,8 +1,9 @@
-// What a controller has done but not yet seen come back through its informer. Upstream: pkg/controller UIDTrackingControllerExpectations.
+// Tracks the creations and deletions that a controller's informer has not yet observed. Upstream: pkg/controller
+// UIDTrackingControllerExpectations.
 //
-// Invariants: while creations or deletions of a key are outstanding, the controller must not act on its (stale) cache again; expectations that are not met
-// within 5 minutes expire, so a lost event cannot block for ever. A deletion counts once, however often it is observed. What was expected of an owner that is
-// gone does not hold up its successor of that name.
+// Invariants: while a key has pending expectations, the controller must not act on its stale cache. They expire after 5
+// minutes, so a lost event cannot block it forever. A deletion counts once, however often it is observed. A deleted
+// owner's expectations do not block a new owner of the same name.
 
 import type { Clock } from '../../env/clock.ts';
 import { keyOf } from '../cache/keys.ts';
@@ -26,34 +27,36 @@ export class Expectations {
     this.#clock = clock;
   }
 
-  /** Before creating `count` objects for this owner. Replaces earlier expectations (which were satisfied, or nobody would create). */
+  /**
+   * Call before creating `count` objects. Replaces the owner's earlier expectations, which must have been satisfied.
+   */
   expectCreations(owner: KubernetesObject, count: number): void {
     this.expect(owner, count, []);
   }
 
-  /** Before deleting objects, named by any string that is unique to them. */
+  /** Call before deleting objects, identified by any unique strings. */
   expectDeletions(owner: KubernetesObject, objects: Iterable<string>): void {
     this.expect(owner, 0, objects);
   }
 
-  /** Before doing both at once. */
+  /** Call before creating and deleting in one reconcile. */
   expect(owner: KubernetesObject, creations: number, deletions: Iterable<string>): void {
     const { uid } = owner.metadata;
     this.#byKey.set(keyOf(owner), { uid, creations, deletions: new Set(deletions), setAt: this.#clock.now() });
   }
 
-  /** An informer saw a creation, or a create failed and will not come. */
+  /** The informer observed a creation, or the request failed. */
   creationObserved(key: string): void {
     const expectation = this.#byKey.get(key);
     if (expectation && expectation.creations > 0) expectation.creations--;
   }
 
-  /** An informer saw the object go, or the delete failed. */
+  /** The informer observed a deletion, or the request failed. */
   deletionObserved(key: string, object: string): void {
     this.#byKey.get(key)?.deletions.delete(object);
   }
 
-  /** Whether the controller may act on its cache: all seen, or too long ago, or nothing was expected. */
+  /** Whether the controller may act on its cache: the expectations are fulfilled, expired or absent. */
   satisfied(owner: KubernetesObject): boolean {
     const expectation = this.#byKey.get(keyOf(owner));
     if (!expectation || expectation.uid !== owner.metadata.uid) return true;
@@ -61,13 +64,13 @@ export class Expectations {
     return this.#clock.now() - expectation.setAt > expireAfterMs;
   }
 
-  /** Ms after which to look again at an owner that waits: of an object that came and went while a watch was away, no event ever tells. */
+  /** The requeue delay in ms for a waiting owner. An object created and deleted between watches produces no event. */
   expiresIn(owner: KubernetesObject): number | undefined {
     const setAt = this.satisfied(owner) ? undefined : this.#byKey.get(keyOf(owner))?.setAt;
     return setAt === undefined ? undefined : setAt + expireAfterMs + 1 - this.#clock.now();
   }
 
-  /** The owner with this key is gone. */
+  /** Call when the owner has been deleted. */
   delete(key: string): void {
     this.#byKey.delete(key);
   }

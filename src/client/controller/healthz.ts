@@ -1,9 +1,9 @@
-// What a component answers to whoever asks how it is: /healthz, /livez and /readyz (component-base's healthz), at its upstream port.
+// Serves a component's /healthz, /livez and /readyz on its upstream port. Upstream: component-base healthz.
 
 import type { Closable, Network } from '../../env/network.ts';
 import { textResponse } from '../../lib/http/http-link.ts';
 
-/** Serves health checks at `host:port` until closed. A process that is paused or dead answers nobody. */
+/** Serves health checks at `host:port` until closed. A paused or killed process does not respond. */
 export function serveHealthz(network: Network, host: string, port: number): Closable {
   return network.serve(`${host}:${port}`, async (request) => {
     const { pathname } = new URL(request.url);

@@ -1,7 +1,9 @@
-// One of several replicas leads, by holding a Lease. Upstream: client-go tools/leaderelection with a LeaseLock.
+// Elects one of several replicas as the leader, using a Lease. Upstream: client-go tools/leaderelection with a
+// LeaseLock.
 //
-// Invariants: a candidate takes the lease over only after watching it unchanged for a whole lease duration on its own clock (so clock skew between processes does
-// not matter); a leader that cannot renew within the renew deadline, which is shorter, stops leading first. Writes are compare-and-swap on the Lease.
+// Invariants: a candidate takes over only after observing the Lease unchanged for a whole lease duration on its own
+// clock, so clock skew does not matter. The renew deadline is shorter, so a leader that cannot renew steps down first.
+// All writes are compare-and-swap.
 
 import type { Lease, LeaseSpec } from '../../api/generated/types.ts';
 import { rfc3339Micro, sleep, timeoutSignal } from '../../env/clock.ts';
@@ -18,24 +20,27 @@ export interface LeaderElectionOptions {
   /** The Lease: "kube-system" / "kube-scheduler". */
   namespace: string;
   name: string;
-  /** Who we are: unique per process and start. */
+  /** The candidate's identity, unique to each start of a process. */
   identity: string;
   /** Upstream's defaults: 15 s, 10 s, 2 s. */
   leaseDurationMs?: number;
   renewDeadlineMs?: number;
   retryPeriodMs?: number;
-  /** Runs while we lead; the signal aborts when we no longer do. Election goes on when it has ended. */
+  /** Runs while leading; the signal aborts when leadership is lost. The election resumes after it returns. */
   onStartedLeading: (signal: AbortSignal) => Promise<void>;
-  /** Told whenever another holder is seen, ourselves included. */
+  /** Called whenever a new holder is observed, including this candidate. */
   onNewLeader?: (identity: string) => void;
   /** Writes upstream's LeaderElection Events about the Lease. */
   recorder?: EventRecorder;
 }
 
-// Share by which waiting between tries is lengthened at random.
+// The jitter factor of the retry period.
 const jitterShare = 1.2;
 
-/** Stands for election until the signal aborts: waits, leads, loses, waits again. Who waits tries at the very moment at which a lease runs out. A lease in hand is released on the way out. */
+/**
+ * Acquires, leads and campaigns again until the signal aborts, then releases the Lease if it holds it. A standby tries
+ * to acquire the Lease as soon as it expires.
+ */
 export async function runLeaderElection(options: LeaderElectionOptions, signal: AbortSignal): Promise<void> {
   const elector = new LeaderElector(options);
   while (!signal.aborted) {
@@ -60,12 +65,12 @@ class LeaderElector {
     this.#options = { leaseDurationMs: 15_000, renewDeadlineMs: 10_000, retryPeriodMs: 2_000, ...options };
   }
 
-  /** Whether the lease, as last seen, is ours. */
+  /** Whether this candidate held the Lease when it was last observed. */
   isLeader(): boolean {
     return this.#observed?.spec.holderIdentity === this.#options.identity;
   }
 
-  /** Tries until the lease is ours (true) or the signal aborts (false). */
+  /** Retries until the Lease is acquired (true) or the signal aborts (false). */
   async acquire(signal: AbortSignal): Promise<boolean> {
     const { env, retryPeriodMs } = this.#options;
     while (!signal.aborted) {
@@ -79,7 +84,7 @@ class LeaderElector {
     return false;
   }
 
-  /** ms for which the lease, as last seen, is still another's. */
+  /** The ms until another holder's Lease expires, as last observed. */
   #heldFor(): number {
     const { env, identity, leaseDurationMs } = this.#options;
     const { holderIdentity, leaseDurationSeconds } = this.#observed?.spec ?? {};
@@ -87,7 +92,7 @@ class LeaderElector {
     return this.#observedAt + (leaseDurationSeconds ?? leaseDurationMs / 1000) * 1000 - env.clock.now();
   }
 
-  /** Renews until that fails for the renew deadline, or the lease is another's, or the signal aborts. */
+  /** Renews until the renew deadline passes, another holder is observed or the signal aborts. */
   async renew(signal: AbortSignal): Promise<void> {
     const { env, retryPeriodMs, renewDeadlineMs } = this.#options;
     let renewedAt = env.clock.now();
@@ -106,7 +111,7 @@ class LeaderElector {
     if (!signal.aborted) this.#note('stopped leading', 'the lease could not be renewed in time');
   }
 
-  /** Gives the lease up, if it is still ours, so that a successor need not wait it out. Failure is harmless. */
+  /** Releases the Lease if it is still held, so that a successor need not wait for expiry. Failure is harmless. */
   async release(): Promise<void> {
     const { env, client } = this.#options;
     const lease = this.#observed;
@@ -130,7 +135,7 @@ class LeaderElector {
     }
   }
 
-  /** One try to take or keep the lease. False also for every error: the next try may do better. */
+  /** One attempt to acquire or renew. Any error gives false, and the caller retries. */
   async #attempt(signal: AbortSignal): Promise<boolean> {
     const { env } = this.#options;
     const timeout = timeoutSignal(env.clock, this.#options.renewDeadlineMs, signal);
@@ -153,7 +158,7 @@ class LeaderElector {
       renewTime: nowText(),
       leaseTransitions: 0,
     };
-    // The leader renews what it wrote last, without reading; if that was stale it reads.
+    // Fast path: the leader updates its last written version, and reads the Lease only if that is stale.
     if (this.#observed && this.isLeader()) {
       const { acquireTime, leaseTransitions } = this.#observed.spec;
       const renewal = { ...this.#observed, spec: { ...spec, acquireTime, leaseTransitions } };

@@ -1,7 +1,7 @@
-// The last write of each key that a controller's informer has yet to bring back. Upstream: pkg/controller/util/consistency.
+// Tracks each key's last write until the controller's informer observes it. Upstream: pkg/controller/util/consistency.
 //
-// Invariant: a look at an object older than one's own last write of it ends in a conflict at best: it waits until the informer has delivered that write, whose
-// handler queues the key.
+// Invariant: a reconcile waits until the cache has the controller's own last write, since an older object would at best
+// cause a conflict. The informer's handler enqueues the key when that write arrives.
 
 import { keyOf, revisionOf } from '../cache/keys.ts';
 import type { KubernetesObject } from '../resources.ts';
@@ -9,12 +9,12 @@ import type { KubernetesObject } from '../resources.ts';
 export class OwnWrites {
   readonly #revisions = new Map<string, number>();
 
-  /** Takes what the server answered to a write. */
+  /** Records the server's response to a write. */
   note(written: KubernetesObject): void {
     this.#revisions.set(keyOf(written), revisionOf(written));
   }
 
-  /** Whether `cached`, what the informer has of this key, is older than the last write. */
+  /** Whether the informer's `cached` object is older than the last write. */
   awaited(key: string, cached: KubernetesObject | undefined): boolean {
     const written = this.#revisions.get(key);
     if (written === undefined) return false;

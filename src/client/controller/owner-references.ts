@@ -1,4 +1,4 @@
-// Who owns whom. Upstream: k8s.io/apimachinery/pkg/apis/meta/v1 controller_ref.go.
+// Owner reference helpers. Upstream: k8s.io/apimachinery/pkg/apis/meta/v1 controller_ref.go.
 //
 // Invariant: an object has at most one owner with controller: true; that one manages it.
 

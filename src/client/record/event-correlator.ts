@@ -1,7 +1,8 @@
-// Keeps Events few: repeats are counted, floods of similar ones are combined, spam is dropped. Upstream: client-go tools/record EventCorrelator.
+// Deduplicates, aggregates and rate-limits Events. Upstream: client-go tools/record EventCorrelator.
 //
-// Rules: the same event again raises `count` on the first; more than 10 events in 10 minutes that differ only in message become one "(combined from similar
-// events)"; each object and source may write 25 at once and then one in 5 minutes. What is dropped counts all the same: the next one that is written tells of it.
+// A repeated event increments `count`. More than 10 events in 10 minutes that differ only in their message become one
+// "(combined from similar events)". Each object and source has a burst of 25, then one per 5 minutes. Dropped events
+// still count towards the next one written.
 
 import type { CoreV1Event } from '../../api/generated/types.ts';
 import type { Clock } from '../../env/clock.ts';
@@ -15,13 +16,13 @@ const spamRefillMs = 300_000;
 /** What to do with an event. */
 export interface Correlated {
   event: CoreV1Event;
-  /** Where the event written before is, which this one only counts up. */
+  /** The existing Event whose count this one increments. */
   previous: { namespace: string | undefined; name: string } | undefined;
-  /** To be told under which name it is written: the next count goes there. */
+  /** Call with the Event's name, so that repeats update it. */
   named(name: string): void;
 }
 
-/** All that is kept of an event: a node has thousands. */
+/** Minimal, because a node caches thousands. */
 interface Seen {
   name: string;
   firstTimestamp: CoreV1Event['firstTimestamp'];
@@ -64,7 +65,7 @@ export class EventCorrelator {
     const now = this.#clock.now();
     const before = this.#spam.get(key) ?? { tokens: spamBurst, at: now };
     const tokens = Math.min(spamBurst, before.tokens + (now - before.at) / spamRefillMs);
-    // one that is dropped costs nothing, or an object with much to tell would never be heard again
+    // A dropped event consumes no token, or a noisy object would stay rate-limited forever.
     const isSpam = tokens < 1;
     this.#spam.set(key, { tokens: isSpam ? tokens : tokens - 1, at: now });
     forgetOldest(this.#spam);
@@ -84,7 +85,7 @@ export class EventCorrelator {
     similar.at = now;
     if (similar.messages.size < maxSimilar) return { key: `${group} ${event.message}`, event };
     similar.messages.delete(similar.messages.values().next().value as string);
-    // upstream's combined ones do not say who reports
+    // Upstream's combined Events omit the reporter.
     const { reportingComponent: _, reportingInstance: __, ...rest } = event;
     return { key: group, event: { ...rest, message: `${combinedPrefix}${event.message}` } };
   }

@@ -1,6 +1,7 @@
 // Writes core/v1 Events about objects, without ever making the caller wait or fail. Upstream: client-go tools/record.
 //
-// Invariants: events of one recorder are written one after another, in order; a failed write is dropped (Events are best effort); at most 1000 wait.
+// Invariants: a recorder writes sequentially and in order; a failed write is dropped, as Events are best effort; the
+// queue holds at most 1000.
 
 import type { CoreV1Event, ObjectReference } from '../../api/generated/types.ts';
 import { rfc3339 } from '../../env/clock.ts';
@@ -23,7 +24,7 @@ export interface EventRecorder {
     message: string,
     options?: { trace?: TraceContext; fieldPath?: string },
   ): void;
-  /** Resolves when what was recorded so far is written or given up. */
+  /** Resolves when all recorded events have been written or dropped. */
   flush(): Promise<void>;
 }
 
@@ -40,7 +41,7 @@ export function newEventRecorder(
   let waiting = 0;
   let sequence = 0;
 
-  /** Upstream names an Event after its object and the nanosecond; our clock has milliseconds, so a counter takes the rest. */
+  /** Upstream names an Event after its object and a nanosecond timestamp. A counter supplies the digits below 1 ms. */
   function nameFor(object: string): string {
     const stamp = BigInt(Math.floor(env.clock.now())) * 1_000_000n + BigInt(sequence++ % 1_000_000);
     return `${object}.${stamp.toString(16)}`;
@@ -75,7 +76,7 @@ export function newEventRecorder(
     };
     await create(event.metadata.name).catch((error) => {
       if (!isAlreadyExists(error)) throw error;
-      // another recorder, with the same count in the same millisecond
+      // Another recorder used the same counter value in the same millisecond.
       return create(nameFor(event.involvedObject.name ?? ''));
     });
   }

@@ -1,7 +1,9 @@
-// Writes Events through events.k8s.io, where repeats are a series on the first of them. Upstream: client-go tools/events, which the scheduler uses.
+// Writes Events through events.k8s.io, where repeats form a series. Upstream: client-go tools/events, which the
+// scheduler uses.
 //
-// Invariants: the caller never waits or fails; writes go one after another, at most 1000 wait; the same thing said again of the same revision of an object is told at the
-// second time, then half-hourly, and with its last count when it has not been said for six minutes.
+// Invariants: the caller never blocks or fails; writes are sequential, with at most 1000 queued. A series (one event
+// about one revision of an object) is written on its second occurrence, then every 30 minutes, and finally after six
+// minutes without a repeat.
 
 import type { EventsV1Event, ObjectReference } from '../../api/generated/types.ts';
 import { every, rfc3339Micro } from '../../env/clock.ts';
@@ -38,7 +40,7 @@ const finishMs = 6 * 60_000;
 const refreshMs = 30 * 60_000;
 const maxNote = 1024;
 
-/** @param controller who reports, as `kubectl describe` shows under From. It looks after its series until the signal aborts. */
+/** Maintains its series until the signal aborts. `controller` is what `kubectl describe` shows under From. */
 export function newSeriesRecorder(
   env: Env,
   client: RestClient,
@@ -105,7 +107,7 @@ export function newSeriesRecorder(
         return;
       }
       const { name, namespace } = regarding.metadata;
-      // named after the object and the nanosecond; our clock has milliseconds, so a counter takes the rest
+      // Named after the object and a nanosecond timestamp. A counter supplies the digits below 1 ms.
       const stamp = BigInt(Math.floor(now)) * 1_000_000n + BigInt(sequence++ % 1_000_000);
       const event: EventsV1Event = {
         apiVersion: 'events.k8s.io/v1',

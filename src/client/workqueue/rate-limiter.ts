@@ -1,12 +1,12 @@
-// How long a failed key waits before it is tried again. Upstream: client-go util/workqueue DefaultTypedControllerRateLimiter: the longer of a per-item
-// exponential wait (5 ms doubling to 1000 s) and an overall token bucket (10 a second, bursts of 100).
+// The retry delay of a failed key: the maximum of a per-item exponential backoff (5 ms to 1000 s) and an overall token
+// bucket (10 per second, burst 100). Upstream: client-go util/workqueue DefaultTypedControllerRateLimiter.
 
 import type { Clock } from '../../env/clock.ts';
 
 export interface RateLimiter {
-  /** Counts one more failure of the key; milliseconds to wait. */
+  /** Records a failure, and returns the delay in ms. */
   when(key: string): number;
-  /** The key succeeded: the next failure is its first. */
+  /** Resets the key's backoff after a success. */
   forget(key: string): void;
   /** Failures since the last forget. */
   numRequeues(key: string): number;
@@ -42,7 +42,7 @@ function bucketRateLimiter(clock: Clock, perSecond = 10, burst = 100): RateLimit
   };
 }
 
-/** The longest wait of several. */
+/** The maximum delay of several limiters. */
 function maxOfRateLimiters(...limiters: RateLimiter[]): RateLimiter {
   return {
     when: (key) => Math.max(...limiters.map((limiter) => limiter.when(key))),

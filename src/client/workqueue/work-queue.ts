@@ -1,7 +1,8 @@
-// The work queue of a controller: a set of keys to look at, in order, each handed to one worker at a time. Upstream: client-go util/workqueue.
+// A controller's work queue: an ordered set of keys to reconcile. Upstream: client-go util/workqueue.
 //
-// Invariants: a key is queued at most once (dirty set); a key that is being worked on (processing set) is not handed out again until done, and is queued again
-// then if it was added meanwhile; so no change is missed and no two workers hold one key. Causes pile up per key until the key is handed out.
+// Invariants: a key is queued at most once (dirty set). A key that is added during its reconcile (processing set) is
+// queued again only when that is done, so no change is missed and no two workers hold one key. A key's causes
+// accumulate until it is dequeued.
 
 import type { Cancel, Clock } from '../../env/clock.ts';
 import type { Cause } from '../../env/trace.ts';
@@ -11,7 +12,7 @@ import { defaultControllerRateLimiter, type RateLimiter } from './rate-limiter.t
 
 export interface WorkItem {
   key: string;
-  /** What put the key on the queue since it was last handed out; at most the latest 32. */
+  /** Why the key was added since it was last dequeued; at most the latest 32. */
   causes: Cause[];
 }
 
@@ -38,12 +39,12 @@ export class WorkQueue {
     this.#rateLimiter = options.rateLimiter ?? defaultControllerRateLimiter(options.clock);
   }
 
-  /** Keys waiting to be handed out. */
+  /** The number of queued keys. */
   get length(): number {
     return this.#order.length - this.#head;
   }
 
-  /** Marks a key as needing a look, because of `cause`. */
+  /** Marks a key as needing a reconcile, because of `cause`. */
   add(key: string, cause?: Cause): void {
     if (this.#shuttingDown) return;
     const causes = this.#dirty.get(key);
@@ -59,7 +60,7 @@ export class WorkQueue {
   /** Adds the object's key, with this revision as the cause. Usable as an event handler. */
   readonly addObject = (object: KubernetesObject): void => this.add(keyOf(object), causeOf(object));
 
-  /** Adds after a while. Of several waits for one key the earliest counts. */
+  /** Adds after a delay. If a key has several delays, the earliest applies. */
   addAfter(key: string, milliseconds: number, cause: Cause = { reason: 'timer' }): void {
     if (this.#shuttingDown) return;
     if (milliseconds <= 0) {
@@ -77,12 +78,12 @@ export class WorkQueue {
     this.#delayed.set(key, { at, cancel });
   }
 
-  /** Adds once the rate limiter lets it: for keys whose reconcile failed. */
+  /** Adds after the rate limiter's delay, for a key whose reconcile failed. */
   addRateLimited(key: string, cause: Cause = { reason: 'retry' }): void {
     this.addAfter(key, this.#rateLimiter.when(key), cause);
   }
 
-  /** Forgets the failures of a key. Does not take it off the queue. */
+  /** Resets a key's backoff. Does not remove it from the queue. */
   forget(key: string): void {
     this.#rateLimiter.forget(key);
   }
@@ -99,7 +100,7 @@ export class WorkQueue {
     return new Promise((resolve) => this.#waiters.push(resolve));
   }
 
-  /** The worker has finished with a key; if it was added meanwhile it is queued again, after a rest of so many ms. */
+  /** Finishes a key's reconcile. If it was added meanwhile, it is queued again after the given delay in ms. */
   done(key: string, restMs = 0): void {
     if (restMs > 0 && !this.#shuttingDown) {
       this.#clock.after(restMs, () => this.done(key));
@@ -109,7 +110,7 @@ export class WorkQueue {
     if (this.#dirty.has(key)) this.#enqueue(key);
   }
 
-  /** Takes no more keys; those already queued are still handed out. Idempotent. */
+  /** Rejects new keys. Workers still receive those already queued. Idempotent. */
   shutDown(): void {
     this.#shuttingDown = true;
     for (const { cancel } of this.#delayed.values()) cancel();

@@ -27,8 +27,7 @@ export interface BufferedResponseInit {
 }
 
 /**
- * A complete answer. It is a Response to whoever asks, but the platform's own is never made: that costs more than all that is done with it. Its headers become a
- * Headers object when somebody asks for one.
+ * Acts as a Response without creating a native one, which would cost more than all its use. Headers are created lazily.
  */
 class BufferedResponse {
   readonly status: number;
@@ -50,7 +49,7 @@ class BufferedResponse {
     this.#fields = init.headers;
   }
 
-  /** The body. Not to be changed. */
+  /** The body, which must not be mutated. */
   get content(): Bytes {
     this.#encoded ??= typeof this.#given === 'string' ? encoder.encode(this.#given) : this.#given;
     return this.#encoded;
@@ -69,7 +68,7 @@ class BufferedResponse {
     return this.#headers;
   }
 
-  /** The headers, for whoever sends them on; undefined once they have been given out as Headers. */
+  /** The raw headers, for forwarding; undefined once a Headers object has been created. */
   get fields(): Record<string, string> | undefined {
     if (this.#headers) return undefined;
     this.#fields['content-length'] = String(this.content.byteLength);
@@ -113,28 +112,28 @@ class BufferedResponse {
 }
 Object.setPrototypeOf(BufferedResponse.prototype, Response.prototype);
 
-/** A complete answer, as the Response that handlers give. */
+/** A buffered response, typed as the Response that handlers return. */
 export function bufferedResponse(content: string | Bytes, init: BufferedResponseInit): Response {
   return new BufferedResponse(content, init).asResponse;
 }
 
-/** Sets a header of an answer without making it give out its Headers. */
+/** Sets a header without creating the response's Headers object. */
 export function setHeader(response: Response, name: string, value: string): void {
   const whole: unknown = response;
   if (whole instanceof BufferedResponse) whole.setHeader(name, value);
   else response.headers.set(name, value);
 }
 
-/** What is known of a request when all of it has arrived. */
+/** A fully received request. */
 export interface BufferedRequestInit {
   method: string;
   headers: Headers | [string, string][];
   content: string | Bytes;
-  /** Left out, `abort` is how the request is called off. */
+  /** Without one, `abort` cancels the request. */
   signal?: AbortSignal;
 }
 
-/** A complete request: what servers use of Request. Its signal and its Headers are made when somebody asks for them. */
+/** The parts of Request that servers use. Its signal and Headers are created lazily. */
 export class BufferedRequest {
   readonly url: string;
   readonly method: string;
@@ -154,7 +153,7 @@ export class BufferedRequest {
     this.#signal = signal;
   }
 
-  /** The body; empty when there is none. Not to be changed. */
+  /** The body, which must not be mutated; empty if there is none. */
   get content(): Bytes {
     this.#encoded ??= typeof this.#given === 'string' ? encoder.encode(this.#given) : this.#given;
     return this.#encoded;
@@ -184,7 +183,7 @@ export class BufferedRequest {
     return this.#signal;
   }
 
-  /** The client has gone. */
+  /** Call when the client disconnects. */
   abort(reason: unknown): void {
     this.#reason = reason;
     this.#controller?.abort(reason);
@@ -211,19 +210,19 @@ export class BufferedRequest {
 
 export const isBuffered = (response: Response): boolean => (response as unknown) instanceof BufferedResponse;
 
-/** The bytes of a message that has them all, or undefined. */
+/** The body of a buffered message, or undefined. */
 export function contentOf(message: Request | Response): Uint8Array<ArrayBuffer> | undefined {
   const it: unknown = message;
   return it instanceof BufferedResponse || it instanceof BufferedRequest ? it.content : undefined;
 }
 
-/** The headers of an answer, each name once. */
+/** A response's headers, with each name once. */
 export function headerPairsOf(response: Response): [string, string][] {
   const it: unknown = response;
   return it instanceof BufferedResponse && it.fields ? Object.entries(it.fields) : [...response.headers];
 }
 
-/** The headers of an answer by name; warnings, which may be several, each on its own. */
+/** A response's headers by name. Multiple warnings stay separate. */
 export function headersOf(response: Response): Record<string, string | string[]> {
   const it: unknown = response;
   if (it instanceof BufferedResponse && it.fields) return { ...it.fields };

@@ -28,7 +28,7 @@ export function encodeFrame(channel: number, payload: Uint8Array | string): Uint
   return out;
 }
 
-/** Cuts a byte stream into frames, however it was chunked. Throws on a truncated last frame. */
+/** Splits a byte stream into frames, regardless of its chunking. Throws on a truncated last frame. */
 export async function* decodeFrames(body: ReadableStream<Uint8Array>): AsyncGenerator<Frame> {
   const reader = body.getReader();
   let buffer = new Uint8Array(0);

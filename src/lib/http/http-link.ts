@@ -146,13 +146,13 @@ export class HttpClientLink {
 }
 
 interface ServerExchange {
-  /** Who is told when the client goes away; made with the request. */
+  /** Aborted when the client disconnects. Set when the request is created. */
   caller?: { abort(reason: unknown): void };
   sender?: BodySender;
   receiver?: BodyReceiver;
 }
 
-/** The server's end of a link: feeds a handler. */
+/** The server's end of a link, which calls a handler. */
 export class HttpServerLink {
   readonly #link: Link;
   readonly #handler: Handler;
@@ -212,7 +212,7 @@ export class HttpServerLink {
     const exchange: ServerExchange = {};
     this.#exchanges.set(message.id, exchange);
     await this.#answer(message, exchange);
-    // no more of the request will come, and a browser keeps whoever waits for a stream, with all that they hold
+    // End the request body, because a browser never garbage-collects a pending reader or what it references.
     exchange.receiver?.end('the request was answered');
   }
 
@@ -246,7 +246,7 @@ export class HttpServerLink {
         const body = new Uint8Array(await response.arrayBuffer());
         if (this.#exchanges.delete(id)) this.#link.send({ ...head, body, streaming: false });
       } catch (error) {
-        // it broke off on its way here, as a body that is passed on piece by piece would there
+        // Report the truncated body as a streamed one would be: a head, then an error.
         if (!this.#exchanges.delete(id)) return;
         this.#link.send({ ...head, streaming: true });
         this.#link.send({ type: 'end', id, up: false, error: messageOf(error) });
@@ -274,12 +274,12 @@ export class HttpServerLink {
   }
 }
 
-/** The bytes without whatever else lies in their buffer: a message port copies all of it. */
+/** Trims a view's buffer, because a MessagePort copies all of it. */
 function tight(bytes: Uint8Array<ArrayBuffer>): Uint8Array<ArrayBuffer> {
   return bytes.byteLength === bytes.buffer.byteLength ? bytes : bytes.slice();
 }
 
-/** A body as fetch takes it: either whole (string, bytes) or a stream. Throws a TypeError for anything else. */
+/** Classifies a fetch body as buffered or streamed. Throws a TypeError for unsupported types. */
 function splitBody(body: BodyInit | null | undefined): { body?: Body; stream?: ReadableStream<Uint8Array> } {
   if (body === null || body === undefined) return {};
   if (typeof body === 'string') return { body };
@@ -302,19 +302,19 @@ function headerPairs(headers: HeadersInit | undefined, body: BodyInit | null | u
   return pairs;
 }
 
-/** A Request taken apart into what HttpClientLink.fetch wants. Its body is read whole unless it is a channel stream. */
+/** Converts a Request into arguments for HttpClientLink.fetch. Buffers its body unless it is a channel stream. */
 export async function toFetchArguments(request: Request): Promise<{ url: string; init: RequestInit }> {
   const init: RequestInit = { method: request.method, headers: request.headers, signal: request.signal };
   if (request.body !== null) {
     const streaming =
       request.headers.get('content-type')?.startsWith('application/vnd.drydock.channel-stream') ?? false;
-    // Firefox's Request has no body to read, and none of its requests streams one
+    // Firefox's Request has no `body`, and cannot stream one.
     init.body = streaming && request.body ? request.body : new Uint8Array(await request.arrayBuffer());
   }
   return { url: request.url, init };
 }
 
-/** What fetch rejects with when nobody answers. */
+/** The error of a fetch whose connection is refused. */
 export function connectionError(url: string): TypeError {
   const host = URL.canParse(url) ? new URL(url).host : url;
   return new TypeError(`fetch failed: connect ECONNREFUSED ${host}`);

@@ -7,7 +7,7 @@
 
 const known = new WeakMap<Uint8Array, () => readonly unknown[]>();
 
-/** Says what the whole lines of a piece are. */
+/** Attaches the parsed values of a chunk's complete lines. */
 export function attachValues(piece: Uint8Array, values: () => readonly unknown[]): void {
   known.set(piece, values);
 }
@@ -16,19 +16,21 @@ export const valuesOf = (piece: Uint8Array): readonly unknown[] | undefined => k
 
 const offers = new WeakMap<Response, () => void>();
 
-/** The writer of this answer can spare itself bytes: `accepted` is called if its reader needs none. */
+/** Offers to omit the bytes of a response. `accepted` is called if its reader needs only values. */
 export function offerValues(response: Response, accepted: () => void): void {
   offers.set(response, accepted);
 }
 
-/** The reader of this answer asks every piece for its values. Whoever hands pieces on as they are offers this in turn. */
+/**
+ * Declares that the reader uses the values of every chunk. A proxy that forwards chunks unchanged offers this in turn.
+ */
 export function acceptValues(response: Response): void {
   offers.get(response)?.();
 }
 
 let blanks: Uint8Array<ArrayBuffer> | undefined;
 
-/** A piece that is nothing but its values. It weighs as their text would, up to more than any stream holds. */
+/** A placeholder chunk. For backpressure its length is that of the text, capped above any stream's queue size. */
 export function valuesOnlyChunk(length: number, values: () => readonly unknown[]): Uint8Array<ArrayBuffer> {
   blanks ??= new Uint8Array(1 << 17);
   const piece = blanks.subarray(0, length);

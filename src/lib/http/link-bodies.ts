@@ -6,7 +6,7 @@ import { messageOf } from '../errors.ts';
 import type { Link } from './link.ts';
 
 const windowBytes = 1 << 20;
-/** Bytes that are read before the sender hears of it: a word for each chunk would wake a server once more for every event of every watch. */
+/** Bytes consumed per acknowledgement. Acknowledging each chunk would wake the server for every watch event. */
 const reportBytes = windowBytes / 16;
 
 /** The sending half of one streamed body. */
@@ -73,7 +73,7 @@ export class BodyReceiver {
           this.#controller = controller;
         },
         pull: () => {
-          // everything queued before has been handed to the reader
+          // The reader has received all queued chunks.
           for (const size of this.#queued) this.#unreported += size;
           this.#queued = [];
           if (this.#unreported >= reportBytes && !this.#ended) {

@@ -3,9 +3,9 @@
 
 export interface Link {
   send(message: LinkMessage, transfer?: Transferable[]): void;
-  /** Set at once after getting the link. */
+  /** Must be set synchronously after the link is obtained. */
   onmessage: ((message: LinkMessage) => void) | undefined;
-  /** The other end closed or died, or the line was given up. Called at most once, never after close(). */
+  /** The peer closed or died, or the connection timed out. Called at most once, and never after close(). */
   onclose: (() => void) | undefined;
   close(): void;
 }
@@ -32,11 +32,11 @@ export type LinkMessage =
       body?: Body;
       streaming: boolean;
     }
-  /** A piece of a streaming body; `up`: of the request's. */
+  /** A chunk of a streamed body: the request's if `up`, or else the response's. */
   | { type: 'chunk'; id: number; up: boolean; bytes: Uint8Array }
-  /** A body's end; with an error, its breaking off. */
+  /** The end of a body, which is truncated if there is an error. */
   | { type: 'end'; id: number; up: boolean; error?: string }
-  /** The reader of a body consumed so many bytes. */
+  /** Acknowledges bytes, for flow control. */
   | { type: 'consumed'; id: number; up: boolean; bytes: number }
-  /** The reader of a body wants no more of it; `up: false` also aborts the request. */
+  /** The reader cancelled a body. `up: false` also aborts the request. */
   | { type: 'cancel'; id: number; up: boolean };

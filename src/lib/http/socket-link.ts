@@ -4,7 +4,7 @@
 
 import type { Link, LinkMessage } from './link.ts';
 
-/** What browsers' WebSocket and `ws` have in common, as far as it is used. Open when it is given. */
+/** The subset of the browser's WebSocket and `ws` that is used. It must already be open. */
 export interface Socket {
   binaryType: string;
   onmessage: ((event: { data: unknown }) => void) | null;
@@ -18,7 +18,7 @@ const encoder = new TextEncoder();
 const decoder = new TextDecoder();
 const lengths = 8;
 
-/** Of a message that holds bytes: under which name. */
+/** The property that holds a message's bytes, if any. */
 function carrierOf(message: LinkMessage): 'body' | 'bytes' | undefined {
   if (message.type === 'chunk') return 'bytes';
   return (message.type === 'request' || message.type === 'response') && message.body instanceof Uint8Array
@@ -46,7 +46,7 @@ export function encodeMessages(messages: readonly LinkMessage[]): Bytes {
   return frame;
 }
 
-/** Throws for a frame that is none of ours. */
+/** Throws on a malformed frame. */
 export function decodeMessages(buffer: ArrayBuffer): LinkMessage[] {
   const view = new DataView(buffer);
   const messages: LinkMessage[] = [];
@@ -54,7 +54,7 @@ export function decodeMessages(buffer: ArrayBuffer): LinkMessage[] {
     const head = view.getUint32(at);
     const size = view.getUint32(at + 4);
     const { carrier, ...message } = JSON.parse(decoder.decode(new Uint8Array(buffer, at + lengths, head)));
-    // a copy: the frame may be large, and one message of it may be kept
+    // Copy, so that one retained message does not keep a large frame alive.
     if (carrier) message[carrier] = new Uint8Array(buffer, at + lengths + head, size).slice();
     messages.push(message as LinkMessage);
     at += lengths + head + size;

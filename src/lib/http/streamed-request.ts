@@ -44,7 +44,7 @@ export class StreamedRequest {
     return this.#whole().arrayBuffer();
   }
 
-  /** A Response takes a stream everywhere. */
+  /** Unlike Request, Response accepts a stream in all browsers. */
   #whole(): Response {
     return new Response(this.body as ReadableStream<Uint8Array<ArrayBuffer>>);
   }
