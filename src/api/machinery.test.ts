@@ -21,7 +21,7 @@ import {
   subQuantity,
 } from './quantity.ts';
 import { findKind, resources } from './resources.ts';
-import { fieldSelectorMatches, formatFieldSelector, parseFieldSelector, selectableFields } from './selection/fields.ts';
+import { fieldSelectorMatches, parseFieldSelector, selectableFields } from './selection/fields.ts';
 import {
   formatSelector,
   labelSelectorAsSelector,
@@ -138,7 +138,10 @@ describe('labels', () => {
 
 test('field selectors', () => {
   const selector = parseFieldSelector('metadata.name=a\\,b,spec.nodeName!=n1');
-  expect(formatFieldSelector(selector)).toBe('metadata.name=a\\,b,spec.nodeName!=n1');
+  expect(selector).toEqual([
+    { field: 'metadata.name', operator: '=', value: 'a,b' },
+    { field: 'spec.nodeName', operator: '!=', value: 'n1' },
+  ]);
   const fields = selectableFields('pods', { metadata: { name: 'a,b', namespace: 'd' }, spec: { nodeName: 'n2' } });
   expect(fieldSelectorMatches(selector, fields)).toBe(true);
   expect(fields['spec.hostNetwork']).toBe('false');

@@ -4,6 +4,7 @@
 // recovers running containers from the runtime and everything else from the API server.
 
 import type { Node, Pod, PodStatus, Service } from '../api/generated/types.ts';
+import { isPodTerminal } from '../api/helpers/phase.ts';
 import type { Lister } from '../client/cache/indexer.ts';
 import { causeOf, referenceTo } from '../client/cache/keys.ts';
 import type { EventRecorder } from '../client/record/event-recorder.ts';
@@ -28,7 +29,6 @@ import {
   gracePeriodOf,
   hasSameDesiredState,
   isStaticPod,
-  isTerminalPhase,
   podKey,
 } from './pods/pod.ts';
 import { PodInputs } from './pods/pod-inputs.ts';
@@ -177,13 +177,13 @@ export class Kubelet implements PodSyncer {
   onPodAdded(pod: Pod): void {
     const uid = pod.metadata.uid ?? '';
     const known = this.cache.get(uid);
-    if (isTerminalPhase(pod) && !hasRunningContainer(known)) {
+    if (isPodTerminal(pod) && !hasRunningContainer(known)) {
       this.workers.finish(pod);
       if (pod.metadata.deletionTimestamp !== undefined) this.statuses.set(pod, pod.status ?? {});
       return;
     }
     const node = this.parts.node();
-    if (node && !isTerminalPhase(pod) && pod.metadata.deletionTimestamp === undefined && !known) {
+    if (node && !isPodTerminal(pod) && pod.metadata.deletionTimestamp === undefined && !known) {
       // Upstream preempts other pods to fit a static pod. Drydock admits it alongside them.
       const others = isStaticPod(pod) ? [] : this.admitted(uid);
       const rejection = admitPod(this.allocations.given(pod), others, node, this.parts.pressures());
@@ -207,7 +207,7 @@ export class Kubelet implements PodSyncer {
 
   /** The other admitted pods, with their allocated resources. */
   private admitted(uid: string): Pod[] {
-    const others = this.workers.active().filter((other) => other.metadata.uid !== uid && !isTerminalPhase(other));
+    const others = this.workers.active().filter((other) => other.metadata.uid !== uid && !isPodTerminal(other));
     return others.map((other) => this.allocations.given(other));
   }
 

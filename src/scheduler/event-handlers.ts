@@ -1,6 +1,7 @@
 // Updates the cache and queue from informers, and requeues pods on cluster events. Upstream: eventhandlers.go.
 
 import type { Node, Pod, ResourceV1ResourceClaim } from '../api/generated/types.ts';
+import { isPodTerminal } from '../api/helpers/phase.ts';
 import {
   csiNodes,
   deviceClasses,
@@ -32,7 +33,7 @@ export function addEventHandlers(
 ): void {
   const onPod = (old: Pod | undefined, pod: Pod) => {
     const uid = pod.metadata.uid ?? '';
-    if (isFinished(pod)) {
+    if (isPodTerminal(pod)) {
       onPodGone(pod);
       return;
     }
@@ -104,7 +105,6 @@ const usersOf =
     pod.metadata.namespace === metadata.namespace &&
     (pod.spec.resourceClaims ?? []).some((entry) => usedClaim(pod, entry)?.name === metadata.name);
 
-const isFinished = (pod: Pod) => pod.status?.phase === 'Succeeded' || pod.status?.phase === 'Failed';
 const labelsOf = (pod: Pod) => JSON.stringify(pod.metadata.labels ?? {});
 const requestsOf = (pod: Pod) => JSON.stringify(pod.spec.containers.map((container) => container.resources?.requests));
 

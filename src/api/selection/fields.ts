@@ -60,11 +60,6 @@ export function parseFieldSelector(text: string): FieldSelector {
   return out.sort((a, b) => (a.field < b.field ? -1 : a.field > b.field ? 1 : 0));
 }
 
-const escapeValue = (value: string) => value.replace(/[\\,=]/g, '\\$&');
-
-export const formatFieldSelector = (selector: FieldSelector): string =>
-  selector.map(({ field, operator, value }) => `${field}${operator}${escapeValue(value)}`).join(',');
-
 /** `fields` are the values an object shows to selectors; an absent one counts as "". */
 export const fieldSelectorMatches = (selector: FieldSelector, fields: Readonly<Record<string, string>>): boolean =>
   selector.every(({ field, operator, value }) => ((fields[field] ?? '') === value) === (operator === '='));

@@ -51,9 +51,6 @@ export function readContent(request: Request): Content | Promise<Content> {
   return text !== undefined && isPlain(text) ? text : readBody(request);
 }
 
-export const bodyBytes = (content: Content): Uint8Array =>
-  typeof content === 'string' ? new TextEncoder().encode(content) : content;
-
 const decoder = new TextDecoder('utf-8', { fatal: true });
 
 /** The body as text. Throws BadRequest when it is not UTF-8. */

@@ -14,12 +14,12 @@ import {
 } from '../../api/serializer/decode.ts';
 import { checkKind, decodeRequest } from '../../api/serializer/decode-request.ts';
 import { ApiError, newBadRequest, newInvalid } from '../../api/status.ts';
-import { hexOf } from '../../lib/encoding/bytes.ts';
+import { hexOf, toBytes } from '../../lib/encoding/bytes.ts';
 import { isObject } from '../../lib/is-object.ts';
 import { applyDefaults, prune } from '../crd/structural.ts';
 import { deepCopy, type KubeObject } from '../object.ts';
 import type { ResourceInfo } from '../registry/resource.ts';
-import { type BodyType, bodyBytes, bodyText, type Content } from './body.ts';
+import { type BodyType, bodyText, type Content } from './body.ts';
 import { decodeProtobuf } from './protobuf/decode.ts';
 import { yaml } from './yaml.ts';
 
@@ -41,7 +41,7 @@ export const otherTypes: Record<string, string> = {
 export function readDocument(content: Content, type: BodyType): RawDocument {
   if (type === 'protobuf') {
     const typeOf = (apiVersion: string, kind: string) => findKind(apiVersion, kind)?.type ?? otherTypes[kind] ?? '';
-    return { value: decodeProtobuf(bodyBytes(content), typeOf), strictErrors: [] };
+    return { value: decodeProtobuf(toBytes(content), typeOf), strictErrors: [] };
   }
   const text = bodyText(content);
   return type === 'yaml' ? yaml().parseDocument(text, type) : parseJsonDocument(text);
@@ -139,7 +139,7 @@ export function decodeObject(
     return toTypedObject(resource, readDocument(content, type), validation, warnings);
   } catch (error) {
     if (!(error instanceof ApiError) || !/^(couldn't get version\/kind|Object 'Kind')/.test(error.message)) throw error;
-    throw unrecognized(resource.kind, bodyBytes(content), error.message);
+    throw unrecognized(resource.kind, toBytes(content), error.message);
   }
 }
 

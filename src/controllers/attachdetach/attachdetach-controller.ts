@@ -5,6 +5,7 @@
 // unhealthy node after six minutes, or from an out-of-service node; node status is updated before a detach.
 
 import type { Node, PersistentVolume, Pod, VolumeAttachment } from '../../api/generated/types.ts';
+import { isPodTerminal } from '../../api/helpers/phase.ts';
 import {
   attachableName,
   causeOf,
@@ -27,7 +28,6 @@ import {
 import { withCrypto } from '../../env/crypto.ts';
 import { hexOf } from '../../lib/encoding/bytes.ts';
 import type { InitController } from '../shared/context.ts';
-import { isPodTerminal } from '../shared/pods.ts';
 import { multiAttachMessage } from './multi-attach.ts';
 
 const name = 'persistentvolume-attach-detach-controller';

@@ -2,7 +2,7 @@
 // pkg/controller/deployment/recreate.go.
 
 import type { ReplicaSet } from '../../api/generated/types.ts';
-import { isPodTerminal } from '../shared/pods.ts';
+import { isPodTerminal } from '../../api/helpers/phase.ts';
 import { activeReplicaSets, deploymentComplete, sumStatus, wantedReplicas } from './deployment-math.ts';
 import type { DeploymentSync } from './deployment-sync.ts';
 import { cleanupHistory, syncRevisions } from './revisions.ts';

@@ -3,12 +3,12 @@
 // (confirmed by a live read); and terminating pods that are unscheduled or on an out-of-service node.
 
 import type { Node, Pod, PodCondition } from '../../api/generated/types.ts';
+import { isPodTerminal } from '../../api/helpers/phase.ts';
 import { findCondition, setCondition } from '../../client/conditions.ts';
 import { ignoreNotFound, isConflict, isNotFound, keyOf, nodes, pods, referenceTo } from '../../client/index.ts';
 import { every, rfc3339 } from '../../env/clock.ts';
 import { nodeNameIndex, podsByNode } from '../nodelifecycle/nodelifecycle-controller.ts';
 import type { InitController } from '../shared/context.ts';
-import { isPodTerminal } from '../shared/pods.ts';
 
 const checkPeriodMs = 20_000;
 const quarantineMs = 40_000;

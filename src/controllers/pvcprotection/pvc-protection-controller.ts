@@ -3,6 +3,7 @@
 // until it is deleted. A live list confirms that the PVC is unused, since the cache may be stale.
 
 import type { PersistentVolumeClaim, Pod } from '../../api/generated/types.ts';
+import { isPodTerminal } from '../../api/helpers/phase.ts';
 import {
   causeOf,
   keyOf,
@@ -14,7 +15,6 @@ import {
 } from '../../client/index.ts';
 import type { InitController } from '../shared/context.ts';
 import { awaitsRelease, keepProtection, lacksProtection } from '../shared/finalizers.ts';
-import { isPodTerminal } from '../shared/pods.ts';
 
 const pvcFinalizer = 'kubernetes.io/pvc-protection';
 const name = 'persistentvolumeclaim-protection-controller';

@@ -3,6 +3,7 @@
 // Invariant: a reservation is removed only if its pod can never run; a cache miss is checked with a live read.
 
 import type { Pod, ResourceClaimConsumerReference, ResourceV1ResourceClaim } from '../../api/generated/types.ts';
+import { isPodTerminal } from '../../api/helpers/phase.ts';
 import {
   causeOf,
   claimFinalizer,
@@ -19,7 +20,6 @@ import {
 } from '../../client/index.ts';
 import type { InitController } from '../shared/context.ts';
 import { awaitsRelease, hasFinalizer } from '../shared/finalizers.ts';
-import { isPodTerminal } from '../shared/pods.ts';
 
 const name = 'resourceclaim-controller';
 

@@ -1,6 +1,7 @@
 // Pod status helpers. Upstream: pkg/api/v1/pod and pkg/controller/controller_utils.go.
 
 import type { Pod, PodCondition } from '../../api/generated/types.ts';
+import { isPodTerminal } from '../../api/helpers/phase.ts';
 import { isReady } from '../../api/helpers/readiness.ts';
 import { parseTime } from '../../api/time.ts';
 
@@ -9,11 +10,6 @@ export function podCondition(pod: Pod, type: string): PodCondition | undefined {
 }
 
 export const isPodReady: (pod: Pod) => boolean = isReady;
-
-/** Whether the pod is in a terminal phase, so its containers will not restart. */
-export function isPodTerminal(pod: Pod): boolean {
-  return pod.status?.phase === 'Succeeded' || pod.status?.phase === 'Failed';
-}
 
 export function isPodTerminating(pod: Pod): boolean {
   return !isPodTerminal(pod) && pod.metadata.deletionTimestamp !== undefined;

@@ -1,9 +1,10 @@
 // Maps pods to the Services that select them, and filters pod changes. Upstream: k8s.io/endpointslice/util.
 
 import type { Pod, Service } from '../../api/generated/types.ts';
+import { isPodTerminal } from '../../api/helpers/phase.ts';
 import { selectorFromSet, selectorMatches } from '../../api/selection/labels.ts';
 import { causeOf, type EventHandler, keyOf, type Lister, type WorkQueue } from '../../client/index.ts';
-import { isPodReady, isPodTerminal } from './pods.ts';
+import { isPodReady } from './pods.ts';
 
 /** Whether a Service has a selector, and therefore controller-managed endpoints. */
 export function hasSelector(service: Service): boolean {

@@ -5,6 +5,7 @@
 // does not wait. An update deletes pods from the highest ordinal down to the partition.
 
 import type { Pod, StatefulSet } from '../../api/generated/types.ts';
+import { isPodTerminal } from '../../api/helpers/phase.ts';
 import { scaledValue } from '../../api/util/int-or-string.ts';
 import {
   hasStatusCause,
@@ -18,7 +19,7 @@ import { messageOf } from '../../lib/errors.ts';
 import type { PlannedWrite } from '../../trace/access.ts';
 import type { CurrentPods } from '../shared/current-pods.ts';
 import { slowStartBatch } from '../shared/pod-control.ts';
-import { isPodAvailable, isPodTerminal } from '../shared/pods.ts';
+import { isPodAvailable } from '../shared/pods.ts';
 import { applyRetentionPolicy, type ClaimControl, createMissingClaims, hasStaleClaim } from './claims.ts';
 import {
   identityMatches,

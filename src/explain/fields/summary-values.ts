@@ -14,6 +14,7 @@ import type {
   StatefulSet,
   V2HorizontalPodAutoscaler,
 } from '../../api/generated/types.ts';
+import { isPodTerminal } from '../../api/helpers/phase.ts';
 import { isReady } from '../../api/helpers/readiness.ts';
 import { quantityMilliValue } from '../../api/quantity.ts';
 import { type ClusterReader, type KubeObject, keyOf, ownedBy } from '../cluster-reader.ts';
@@ -28,7 +29,6 @@ type Meanings<T> = Readonly<Record<string, Meaning<T>>>;
 const whole = async (object: KubeObject, reader: ClusterReader) =>
   (await explain(reader, keyOf(object)))?.sentence ?? '';
 
-const hasEnded = ({ status }: Pod) => status?.phase === 'Succeeded' || status?.phase === 'Failed';
 const namesOf = (objects: readonly KubeObject[]) =>
   formatList(
     objects.map(({ metadata }) => metadata.name),
@@ -40,7 +40,9 @@ async function podsOf(owner: KubeObject, reader: ClusterReader): Promise<Pod[]> 
   const { namespace } = owner.metadata;
   const sets = owner.kind === 'Deployment' ? ownedBy(await reader.list('ReplicaSet', namespace), owner) : [owner];
   const pods = await reader.list<Pod>('Pod', namespace);
-  return sets.flatMap((set) => ownedBy(pods, set)).filter((pod) => !pod.metadata.deletionTimestamp && !hasEnded(pod));
+  return sets
+    .flatMap((set) => ownedBy(pods, set))
+    .filter((pod) => !pod.metadata.deletionTimestamp && !isPodTerminal(pod));
 }
 
 async function ready(owner: KubeObject, reader: ClusterReader): Promise<string> {
@@ -131,7 +133,7 @@ const node: Meanings<Node> = {
     'Its pod CIDR: the subnet for its pods, assigned by the node IPAM controller. Every other node has a route to it.',
   Allocatable: async ({ metadata, status }, reader) => {
     const pods = (await reader.list<Pod>('Pod')).filter(
-      (each) => each.spec.nodeName === metadata.name && !hasEnded(each),
+      (each) => each.spec.nodeName === metadata.name && !isPodTerminal(each),
     );
     const asked = (resource: string) =>
       pods

@@ -1,6 +1,7 @@
 // Pod helpers shared across the kubelet.
 
 import type { Container, EphemeralContainer, Pod } from '../../api/generated/types.ts';
+import { isPodTerminal } from '../../api/helpers/phase.ts';
 import { jsonEqual } from '../status/json-equal.ts';
 
 /** Marks a mirror pod, which represents a static pod in the API. */
@@ -88,11 +89,6 @@ export function hashContainer(container: Container): string {
   return (hash >>> 0).toString(16);
 }
 
-/** Whether the pod's reported phase is terminal. */
-export function isTerminalPhase(pod: Pod): boolean {
-  return pod.status?.phase === 'Succeeded' || pod.status?.phase === 'Failed';
-}
-
 /** Critical pods are never rejected or evicted because of node pressure. Upstream: IsCriticalPod. */
 export function isCritical(pod: Pod): boolean {
   const { metadata, spec } = pod;
@@ -109,7 +105,7 @@ export function gracePeriodOf(pod: Pod): number {
 export function hasSameDesiredState({ metadata: before }: Pod, pod: Pod): boolean {
   const { generation, deletionTimestamp, labels, annotations } = pod.metadata;
   return (
-    !isTerminalPhase(pod) &&
+    !isPodTerminal(pod) &&
     !pod.spec.readinessGates &&
     generation === before.generation &&
     deletionTimestamp === undefined &&

@@ -3,6 +3,7 @@
 // Invariant: a workload's pods are one node, which exists even when empty, so pods do not change the graph's shape.
 
 import type { EndpointSlice, Pod, PodTemplateSpec } from '../../api/generated/types.ts';
+import { isPodTerminal } from '../../api/helpers/phase.ts';
 import { qualifiedKind } from '../../api/qualified-kind.ts';
 import { formatSelector, selectorMatches } from '../../api/selection/labels.ts';
 import { groupBy } from '../../lib/group-by.ts';
@@ -11,7 +12,7 @@ import { groupSimilar } from './grouping.ts';
 import { Field } from './references/field.ts';
 import { lacksPart, type NameReference, type SelectorReference } from './references/reference.ts';
 import { objectReferences, podDataReferences, podOf } from './references/rules.ts';
-import { hasEnded, podOwnerKinds } from './summary.ts';
+import { podOwnerKinds } from './summary.ts';
 import { type GraphEdge, type GraphNode, idOf, type ObjectGraph, type Objects, objectKey } from './types.ts';
 import { valuesAt } from './values-at.ts';
 
@@ -120,7 +121,7 @@ class Builder {
   #linkPodReferences(node: GraphNode): void {
     const pods = podsOf(node);
     for (const pod of pods)
-      for (const reference of podDataReferences(pod)) this.#linkReference(node, reference, !hasEnded(pod));
+      for (const reference of podDataReferences(pod)) this.#linkReference(node, reference, !isPodTerminal(pod));
     const workload = node.owner ?? node.objects[0];
     if (!workload || pods.length > 0) return;
     const needed = valuesAt(workload, 'spec.replicas')[0] !== 0;

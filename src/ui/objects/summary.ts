@@ -1,6 +1,7 @@
 // What a node's card says, including desired beside actual state. Pods are counted, because a status can be stale.
 
 import type * as api from '../../api/generated/types.ts';
+import { isPodTerminal } from '../../api/helpers/phase.ts';
 import { isReady } from '../../api/helpers/readiness.ts';
 import { splitKind } from '../../api/qualified-kind.ts';
 import { formatLabels } from '../../api/selection/labels.ts';
@@ -39,8 +40,7 @@ type ObjectNode = Pick<GraphNode, 'kind' | 'objects' | 'problem'>;
 export const podOwnerKinds = ['ReplicaSet', 'ReplicationController', 'StatefulSet', 'DaemonSet', 'Job'];
 export const indirectPodOwnerKinds = ['Deployment', 'CronJob'];
 
-export const hasEnded = ({ status }: api.Pod): boolean => status?.phase === 'Succeeded' || status?.phase === 'Failed';
-export const isActive = (pod: api.Pod): boolean => !pod.metadata.deletionTimestamp && !hasEnded(pod);
+export const isActive = (pod: api.Pod): boolean => !pod.metadata.deletionTimestamp && !isPodTerminal(pod);
 
 export const revisionOf = (object: KubeObject | undefined): number =>
   Number(object?.metadata.annotations?.['deployment.kubernetes.io/revision']) || 0;

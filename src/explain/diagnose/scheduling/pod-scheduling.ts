@@ -2,6 +2,7 @@
 // report names and quantities.
 
 import type { Node, PersistentVolumeClaim, Pod } from '../../../api/generated/types.ts';
+import { isPodTerminal } from '../../../api/helpers/phase.ts';
 import { findUntoleratedTaint } from '../../../client/component-helpers/taints.ts';
 import { addResources, parseResources, podRequests, type Resources } from '../../../scheduler/cache/resources.ts';
 import { type ClusterReader, find } from '../../cluster-reader.ts';
@@ -12,8 +13,6 @@ import { unitMistakes } from '../units.ts';
 import { explainDevices } from './devices.ts';
 import { unmatchedAffinity } from './node-labels.ts';
 import { whyNotScheduled } from './scheduler-configuration.ts';
-
-const ended = (pod: Pod) => pod.status?.phase === 'Succeeded' || pod.status?.phase === 'Failed';
 
 export async function explainUnscheduled(reader: ClusterReader, pod: Pod): Promise<Explanation> {
   const gates = pod.spec.schedulingGates ?? [];
@@ -49,7 +48,7 @@ export async function explainUnscheduled(reader: ClusterReader, pod: Pod): Promi
   if (claims) return claims;
   const nodes = await reader.list<Node>('Node');
   if (nodes.length === 0) return { state: 'stuck', sentence: 'The cluster has no nodes.' };
-  const pods = (await reader.list<Pod>('Pod')).filter((each) => each.spec.nodeName && !ended(each));
+  const pods = (await reader.list<Pod>('Pod')).filter((each) => each.spec.nodeName && !isPodTerminal(each));
   return explainNodes(pod, nodes, pods, message);
 }
 
