@@ -3,9 +3,17 @@
 /** A page of docs/, with an optional anchor. */
 export type ManualSection = `${string}.md` | `${string}.md#${string}`;
 
-/** The section's URL in this site or, outside a page, its path in the repository. */
+function siteUrl(): string | undefined {
+  if (typeof document !== 'undefined') return document.baseURI;
+  if (typeof location === 'undefined') return undefined;
+  // A worker's script is in the site's assets/, except on the dev server, which serves the site at its root.
+  return /^(.+\/)assets\/[^/]+$/.exec(location.href)?.[1] ?? location.origin;
+}
+
+/** The section's URL in this site or, outside a browser, its path in the repository. */
 export function manualUrl(section: ManualSection): string {
-  if (typeof document === 'undefined') return `docs/${section}`;
+  const site = siteUrl();
+  if (!site) return `docs/${section}`;
   const route = section.replace(/(^README)?\.md/, '').replace('#', '?id=');
-  return new URL(`docs/#/${route}`, document.baseURI).href;
+  return new URL(`docs/#/${route}`, site).href;
 }
