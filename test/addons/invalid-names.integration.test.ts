@@ -75,6 +75,15 @@ test.each(['kubectl delete cm a', 'helm uninstall a', 'kn service delete k'])('%
   expect(await snapshot()).toBe(before);
 });
 
+test.each(['delete cm', 'label cm x=y', 'scale deploy --replicas=0', 'drain --force'])(
+  'kubectl %s with a blank selector',
+  async (command) => {
+    for (const blank of ['', ' '])
+      await expectFailure(`kubectl ${command} -l '${blank}'`, /no name was specified|USAGE/);
+    expect(await snapshot()).toBe(before);
+  },
+);
+
 test.each(['delete', 'replace --force', 'apply --force', 'apply --server-side', 'label x=y', 'annotate x=y'])(
   'kubectl %s -f',
   async (verb) => {

@@ -16,7 +16,7 @@ import { patchObject, patchTypes } from '../resource/helper.ts';
 import { deadline } from '../resource/watching.ts';
 
 async function nodesOf({ kube, flags, args, usage }: CommandContext, verb: string): Promise<Info[]> {
-  const selector = flags.string('selector');
+  const selector = flags.string('selector').trim();
   if (args.length === 0 && !selector) throw usage(`USAGE: ${verb} NODE [flags]`);
   if (args.length > 0 && selector) throw new CliError('cannot specify both a node name and a --selector option');
   const { infos, errors } = await fetchInfos(

@@ -181,7 +181,7 @@ export async function resolveTargets(
   }
   if (args.length === 0) throw new CliError(nothingGiven);
   const namespaceOf = (resource: Resource) => (resource.namespaced && !options.allNamespaces ? kube.namespace : '');
-  const selecting = Boolean(options.selector || options.fieldSelector);
+  const selecting = Boolean(options.selector?.trim() || options.fieldSelector?.trim());
 
   if (args.some((arg) => arg.includes('/'))) {
     const plain = args.find((arg) => !arg.includes('/'));
