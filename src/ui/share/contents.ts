@@ -8,6 +8,7 @@ import type { ProcessFaults } from '../../env/process-faults.ts';
 import { formatDuration, formatList } from '../../explain/explanation.ts';
 import { nameOf as editorNameOf } from '../../files/path.ts';
 import { formatMegabytes } from '../../lib/encoding/bytes.ts';
+import { attempt } from '../../lib/errors.ts';
 import { isObject } from '../../lib/is-object.ts';
 import { counted } from '../common/counted.ts';
 
@@ -37,11 +38,21 @@ export function omissionsOf(sandbox: SandboxContent | SandboxRecipe, origin: Ori
   ].filter((sentence) => sentence !== false);
 }
 
+/** The names under which a sandbox can create files, including the text in its settings that the editor restores. */
+function writtenNames(sandbox: SandboxContent | SandboxRecipe): string[] {
+  const kept = 'store' in sandbox ? sandbox.kept : {};
+  return [
+    ...entriesOf(sandbox).flatMap(({ path, target = '' }) => [path, target]),
+    ...Object.keys(kept),
+    ...Object.keys(attempt(() => JSON.parse(kept['drydock/lesson-files-away'] ?? '')) ?? {}),
+  ];
+}
+
 /** Names the startup scripts that a shell would run. Any folder counts, because the home directory may be a link. */
 export function warningsOf(sandbox: SandboxContent | SandboxRecipe, origin: Origin): string[] {
   if (origin === 'fork') return [];
   return [
-    entriesOf(sandbox).some(({ path }) => path.endsWith('/.bashrc')) &&
+    writtenNames(sandbox).some((name) => name.split('/').includes('.bashrc')) &&
       'It has a .bashrc, a script that runs before your first terminal command. Open it only if you trust its author.',
     'store' in sandbox &&
       Boolean(sandbox.data?.disks?.length) &&
