@@ -88,3 +88,10 @@ test('an incomplete image is left out with a warning', async () => {
   expect((await indexOf(await save({ onWarning: (warning) => warnings.push(warning) }))).images).toEqual([]);
   expect(warnings).toEqual([expect.stringContaining('The image shop:1 is not in the file')]);
 });
+
+test('an unreadable list of images causes a warning', async () => {
+  await openIndexedDbDisk(imageDisk).put('images.json', new TextEncoder().encode('['));
+  const warnings: string[] = [];
+  await save({ onWarning: (warning) => warnings.push(warning) });
+  expect(warnings).toEqual([expect.stringContaining('No images are in the file')]);
+});

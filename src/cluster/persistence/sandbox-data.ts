@@ -61,7 +61,10 @@ export async function sizeOfInherited(from: string, own: DataIndex | undefined):
 async function exportImages(id: string, except: LoadedImage[], { onWarning }: TransferOptions): Promise<ExportedData> {
   const store = await readImageStore(id);
   const source = store.source();
-  const wanted = (await store.loaded()).filter(({ name }) => !except.some((other) => other.name === name));
+  const wanted = await store.loadedExcept(except.map(({ name }) => name)).catch((error) => {
+    onWarning?.(`No images are in the file: ${messageOf(error)}.`);
+    return [];
+  });
   const images: LoadedImage[] = [];
   const blobs = new Map<string, Blob>();
   for (const image of wanted) {

@@ -203,7 +203,7 @@ export class EngineImages {
   private async deleteUnused(digests: string[]): Promise<string[]> {
     if (digests.length === 0) return [];
     const { steps, images } = await this.state();
-    const referenced = await this.blobs.blobsOf([...(await this.blobs.loaded()), ...images]);
+    const referenced = await this.blobs.blobsOf([...(await this.blobs.loadedExcept([])), ...images]);
     const used = new Set([...referenced, ...steps.map(({ layer }) => layer.digest)]);
     const unused = digests.filter((digest) => !used.has(digest));
     await this.blobs.delete(unused);

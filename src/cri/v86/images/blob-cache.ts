@@ -116,7 +116,8 @@ export class BlobCache {
     return this.loadedExcept([]).catch(() => []);
   }
 
-  private async loadedExcept(names: readonly string[]): Promise<LoadedImage[]> {
+  /** Unlike `loaded`, rejects if storage is unavailable. */
+  async loadedExcept(names: readonly string[]): Promise<LoadedImage[]> {
     return ((await this.json<LoadedImage[]>(namesKey)) ?? []).filter(({ name }) => !names.includes(name));
   }
 
