@@ -77,5 +77,6 @@ function columnsAbove(lines: string[], at: number): Set<number> {
     if (dashes) columns.add(dashes[0].length);
     if (/:\s*(#.*)?$/.test(each)) columns.add((dashes?.[0].length ?? indentOf(each)) + 2);
   }
-  return columns;
+  // A document's first line has none above it.
+  return columns.size > 0 ? columns : columns.add(0);
 }

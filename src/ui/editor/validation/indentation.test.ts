@@ -2,6 +2,7 @@ import { expect, test } from 'vitest';
 import { runToEnd } from '../../../lib/run-to-end.ts';
 import { parseManifests } from '../manifests/parse.ts';
 import { indentationDiagnostics } from './indentation.ts';
+import { missingTypeFields } from './kinds.ts';
 
 const pod = 'apiVersion: v1\nkind: Pod\nmetadata:\n  name: a\nspec:\n  containers:\n  - name: a\n    image: nginx\n';
 
@@ -11,6 +12,12 @@ test('marks the line that is indented too far, where the parser blames the one a
   expect(diagnose(`${pod}---\n${pod.replace('image', ' image')}`)).toMatchObject([
     { line: 17, column: 6, fix: { label: 'Indent with 4 spaces', edits: [{ line: 17 }] } },
   ]);
+});
+
+test("marks a document's first line", () => {
+  const text = `${pod}---\n ${pod}`;
+  expect(diagnose(text)).toMatchObject([{ line: 10, fix: { label: 'Remove the indentation' } }]);
+  expect([...missingTypeFields(text)]).toEqual([]);
 });
 
 test('leaves other syntax errors to the parser', () => {

@@ -53,7 +53,9 @@ export function* missingTypeFields(text: string): Generator<Diagnostic> {
     const lines = document.split('\n');
     const keys = lines.map((line) => /^["']?(\w+)["']? *:/.exec(line)?.[1] ?? '');
     const [key, other] = ['apiVersion', 'kind'].filter((each) => !keys.includes(each));
-    if (key && !other && keys.includes('metadata') && !/^<<|^kind: Kustomization/m.test(document)) {
+    // An indented first field is a syntax error, not a missing field.
+    const isIndented = lines.find((line) => !/^(---|\s*(#|$))/.test(line))?.startsWith(' ');
+    if (key && !other && !isIndented && keys.includes('metadata') && !/^<<|^kind: Kustomization/m.test(document)) {
       const typo = closest(key, keys.filter(Boolean));
       const marked = typo ?? keys.find(Boolean) ?? '';
       const line = firstLine + keys.indexOf(marked);
