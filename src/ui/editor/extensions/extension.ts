@@ -34,7 +34,7 @@ export interface ExtensionHost {
   readonly scheduler: Scheduler;
   /** Reactive: the open file, parsed once typing pauses. Undefined unless it is a manifest within the size limits. */
   readonly open: ManifestFile | undefined;
-  /** Reactive: all such files of the sandbox, parsed in the background. */
+  /** Reactive: all such files of the sandbox, parsed in the background. Those nearest to the open file come first. */
   readonly project: readonly ManifestFile[];
   /** Replaces the diagnostics from `source`. Ignored if the file has changed since it was parsed. */
   setDiagnostics(source: string, file: ManifestFile, diagnostics: readonly Diagnostic[]): void;

@@ -97,7 +97,7 @@ export class ManifestIndex {
     }
     for (const name of this.#parsed.keys()) if (!included.has(name)) this.#parsed.delete(name);
     evictManifests((name) => included.has(name));
-    const project = names.flatMap((name) => this.#parsed.get(name) ?? []);
+    const project = [...included].flatMap((name) => this.#parsed.get(name) ?? []);
     if (project.length !== this.project.length || project.some((file, index) => file !== this.project[index]))
       this.project = project;
     this.open = this.#parsed.get(openName);

@@ -37,6 +37,17 @@ test('follows edits after a pause, and leaves out templates, binary and deleted 
   expect(index.project).toMatchObject([{ name: 'pod.yaml', text: `${pod}# e` }]);
 });
 
+test('lists the nearest files first, so that a hint does not name one from another exercise', async () => {
+  const { files, index } = setUp();
+  for (const name of ['lab1/namespace.yaml', 'lab2/namespace.yaml', 'lab2/pod.yaml']) files.put(name, pod);
+  await vi.runAllTimersAsync();
+  expect(index.project.map(({ name }) => name)).toEqual([
+    'lab2/pod.yaml',
+    'lab2/namespace.yaml',
+    'lab1/namespace.yaml',
+  ]);
+});
+
 test('a large project keeps the files nearest to the open one', async () => {
   const { files, index } = setUp();
   for (let i = 0; i < limits.files; i++) files.put(`far/${i}.yaml`, '');
