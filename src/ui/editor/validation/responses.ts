@@ -42,10 +42,6 @@ const shortened = (message: string) =>
     .replace(/, regex used for validation is '.*'\)/, ')')
     .replace(/^Invalid value: (?:\{.*\}|\[.*\]|null|""): |^Forbidden: /, '');
 
-/** The schema check describes unknown fields and wrong types better, but skips the status. */
-const isLeftToSchema = ({ path, message }: Finding) =>
-  path[0] !== 'status' && /^unknown field|cannot unmarshal \w+ into/.test(message);
-
 function decodingErrors(object: Draft, message = ''): Finding[] {
   const type = findKind(object.apiVersion, object.kind)?.type;
   const unknown = message.includes('strict decoding error') ? fieldsIn(message) : [];
@@ -81,7 +77,7 @@ export function statusFindings(object: Draft, { status, live }: DryRun): Finding
   if (!status) return [];
   const { message = '', details } = status;
   const structural = decodingErrors(object, message);
-  if (structural.length > 0) return structural.filter((finding) => !isLeftToSchema(finding));
+  if (structural.length > 0) return structural;
   const causes = (details?.causes ?? []).filter(namesField);
   return causes.length > 0 ? causeFindings(object, causes, live) : locateAdmissionError(object, message);
 }

@@ -173,7 +173,8 @@ test.each(
     'an earlier CRD':
       crd +
       doc('Widget', 'a', 'size: 3', 'example.com/v1') +
-      doc('Widget', 'b', 'size: 4 # error: less than', 'example.com/v1'),
+      doc('Widget', 'b', 'size: 4 # error: less than', 'example.com/v1') +
+      doc('Widget', 'c', 'sise: 3 # error: unknown field', 'example.com/v1'),
     'unknown kinds':
       doc('Servce # error: Did you mean', 'a') +
       doc('Ingress', 'a', '', 'extensions/v1beta1 # error: removed') +

@@ -56,6 +56,10 @@ function unlessDefined(
   ];
 }
 
+/** The schema check describes unknown fields and wrong types better, but skips the status. */
+const isLeftToSchema = ({ path, message }: Finding) =>
+  path[0] !== 'status' && /^unknown field|cannot unmarshal \w+ into/.test(message);
+
 function findingsOf(input: Input, manifest: Manifest, { findings, missing, isServed }: Verdict): Finding[] {
   if (!isServed)
     return findings.flatMap((error) =>
@@ -74,7 +78,9 @@ function findingsOf(input: Input, manifest: Manifest, { findings, missing, isSer
     const defines = (object: KubeObject) => object.kind === kind && object.metadata.name === name;
     return unlessDefined(input, manifest, what, defines, errorAt(path, `${what} does not exist.`));
   });
-  return [...absent, ...findings];
+  // The schema check also skips a kind that the file defines.
+  const isOwnKind = input.file.manifests.some(({ object }) => definesKind(object, manifest.object));
+  return [...absent, ...findings.filter((finding) => isOwnKind || !isLeftToSchema(finding))];
 }
 
 /** Indexes by distance from `line`, except that each object follows the prerequisites above it. */
