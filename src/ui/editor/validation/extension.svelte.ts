@@ -28,7 +28,10 @@ export const validationExtension: Extension = (host) => {
     const { open: file, project } = host;
     const { cluster } = connection;
     const { namespace } = editorState;
-    if (!file || !cluster || cluster.real || connection.readOnly) return void validator.invalidate();
+    if (!file || !cluster || cluster.real || connection.readOnly) {
+      if (file) untrack(() => host.setDiagnostics(source, file, []));
+      return void validator.invalidate();
+    }
     const isEdit = untrack(() => Boolean(files.get(file.name)?.passing && !editorState.session?.options.file));
     const input = { file, project, namespace, isEdit };
     const abort = new AbortController();
