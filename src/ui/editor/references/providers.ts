@@ -6,6 +6,7 @@ import type { ManifestFile } from '../manifests/manifest.ts';
 import { parseManifests } from '../manifests/parse.ts';
 import * as monaco from '../monaco-api.ts';
 import { rangeOf } from '../ranges.ts';
+import { documentAt } from '../schema/cursor.ts';
 import { isAtImage, isAtReference, markCursor, type Suggestion, suggestionsAt } from './completion.ts';
 import { bundledImages } from './images.ts';
 import { definitionAt, type FileLocation, usagesAt } from './navigation.ts';
@@ -47,10 +48,12 @@ export function registerProviders(
       },
     }),
     monaco.languages.registerCompletionItemProvider('yaml', {
-      async provideCompletionItems(model, { lineNumber: line, column }) {
+      async provideCompletionItems(model, position) {
         const name = host.nameOf(model.uri);
-        if (host.open?.name !== name) return undefined;
-        const cursor = markCursor(name, textOf(model), { line, column });
+        const text = textOf(model);
+        // Each word that is typed parses its document, which must not be so long that typing stalls.
+        if (host.open?.name !== name || !documentAt(text, model.getOffsetAt(position))) return undefined;
+        const cursor = markCursor(name, text, { line: position.lineNumber, column: position.column });
         let found: Suggestion[] = [];
         if (isAtReference(cursor)) found = await query(cursor.file, (resolver) => suggestionsAt(resolver, cursor));
         else if (isAtImage(cursor) && !host.features.layout.window) found = await bundledImages();
