@@ -17,6 +17,18 @@ export interface TappedFrame {
   /** Processes it went to: several when it was flooded, none when every one of them is cut off. */
   to: string[];
   frame: Uint8Array;
+  /** Set, at the sender's end, if the frame was addressed to the router. */
+  routing?: Routing;
+}
+
+/** What the router between racks did with a packet. */
+export interface Routing {
+  fromRack: string;
+  /** The rack whose subnet contains the destination, if any. */
+  toRack?: string;
+  verdict: 'forwarded' | 'no-route' | 'no-host' | 'ttl-exceeded' | 'port-blocked' | 'mtu-exceeded' | 'rack-cut-off';
+  /** For 'mtu-exceeded'. */
+  mtu?: number;
 }
 
 export interface SwitchOptions {

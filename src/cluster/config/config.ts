@@ -10,6 +10,8 @@ export interface ClusterConfig {
   apiVersion: 'drydock.dev/v1alpha1';
   name: string;
   nodes: NodeConfig[];
+  /** If set, every node is in one of these racks. Otherwise all nodes share one switch. */
+  racks?: RackConfig[];
   controlPlane: {
     /** The number of etcd members, preferably odd. */
     etcd: number;
@@ -27,6 +29,8 @@ export interface ClusterConfig {
     serviceSubnet: string;
     /** The initial mode. Default: nftables. */
     kubeProxyMode?: ProxyMode;
+    /** As in kind: nodes are NotReady until a network add-on is enabled. Always set in a cluster with racks. */
+    disableDefaultCNI?: boolean;
   };
   /** Add-ons to enable at first, besides the default ones. The current state is stored in the cluster. */
   addons?: string[];
@@ -39,6 +43,15 @@ export interface ClusterConfig {
   hollowNodes?: HollowNodesConfig;
   /** The user's own etcd, instead of built-in members. A shared configuration cannot set it. */
   etcd?: ExternalEtcd;
+}
+
+/** A subnet with its own switch. A router that knows only the racks' subnets joins them. */
+export interface RackConfig {
+  name: string;
+  /** Its first address is the router's. */
+  subnet: string;
+  /** The value of its nodes' label topology.kubernetes.io/zone. */
+  zone: string;
 }
 
 interface HollowNodesConfig {
@@ -67,6 +80,8 @@ export interface NodeConfig {
   /** Capacity in MiB, except for Docker hosts. Users write `resources: {memory: 512Mi}` (node-resources.ts). */
   memory?: number;
   labels?: Record<string, string>;
+  /** The name of an entry of `racks`. */
+  rack?: string;
   /** Name and IP address, if not derived from the node's position. A configuration file cannot set them. */
   name?: string;
   ip?: string;

@@ -1,0 +1,66 @@
+// The path of one connection, as the nodes' kernels and switches observed it.
+
+export interface PathRequest {
+  namespace: string;
+  pod: string;
+  /** A URL, or HOST[:PORT]. */
+  destination: string;
+}
+
+export interface PacketHeader {
+  protocol: string;
+  /** "10.244.1.5:41234". */
+  source: string;
+  destination: string;
+  /** Of the IP packet, in bytes. */
+  length?: number;
+  /** "SYN", "SYN, ACK". */
+  flags?: string;
+}
+
+export interface Hop {
+  phase: 'dns' | 'request' | 'reply';
+  kind:
+    | 'lookup'
+    | 'pod'
+    | 'veth'
+    | 'bridge'
+    | 'service'
+    | 'proxy'
+    | 'nat'
+    | 'policy'
+    | 'route'
+    | 'encapsulate'
+    | 'switch'
+    | 'router'
+    | 'decapsulate';
+  /** Absent for a switch or the router. */
+  node?: string;
+  rack?: string;
+  /** A few words for the drawing: "cni0", "DNAT to 10.244.2.3:80". */
+  label: string;
+  /** One or two sentences on what was observed. */
+  description: string;
+  /** The packet as it leaves this hop; the inner one if it is encapsulated. */
+  packet?: PacketHeader;
+  /** The packet as it arrived, if this hop rewrote it. */
+  before?: PacketHeader;
+  outer?: PacketHeader & { vni: number };
+  /** The rules or route that matched, as the kernel prints them. */
+  rules?: string[];
+  /** The objects that produced those rules, or the pod itself. */
+  objects?: { kind: string; namespace?: string; name: string }[];
+  /** Set on the hop at which the connection failed, which is the last. */
+  failure?: 'dropped' | 'refused' | 'not-found';
+}
+
+export interface PacketPath {
+  request: PathRequest;
+  succeeded: boolean;
+  /** One sentence: "200 OK from pod web-1 on node-2." */
+  summary: string;
+  hops: Hop[];
+  /** What could not be observed, and limits that were reached. */
+  notes: string[];
+  pcap: Uint8Array;
+}
