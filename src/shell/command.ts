@@ -3,6 +3,7 @@
 import type { Cluster } from '../cluster/cluster.ts';
 import type { NodeClient } from '../cluster/node-client.ts';
 import type { CommandNode } from '../command/tree.ts';
+import type { PacketPath } from '../explain/packet-path/model.ts';
 import type { ShellFiles } from '../files/shell-files.ts';
 import type { KubectlIo } from '../kubectl/io.ts';
 import { manualUrl } from '../lib/manual.ts';
@@ -25,6 +26,8 @@ export interface ShellIo extends KubectlIo {
   readsBashrc?: boolean;
   /** Offers to switch to the kubeadm preset. */
   offerPreset?(): void;
+  /** Draws the result of `trace` in the Network view. */
+  showPacketPath?(path: PacketPath): void;
 }
 
 export interface CommandContext {
