@@ -6,13 +6,22 @@ import { loadModule } from '../env/load-module.ts';
 import type { ProcessFaults } from '../env/process-faults.ts';
 import { randomHex } from '../env/random.ts';
 import { systemRandom } from '../env/system-random.ts';
+import { describeRouterFaults, type RouterFaults, readRouterFaults, type Underlay } from '../network/underlay.ts';
 import { Conductor } from '../trace/conductor.ts';
 import { TraceLog } from '../trace/log.ts';
 import type { Cluster, ClusterClock, Faults, ProcessStatus } from './cluster.ts';
-import { type ClusterConfig, type MachineKind, nodeOfProcess, processes, processesOn } from './config/config.ts';
+import {
+  type ClusterConfig,
+  type MachineKind,
+  nodeOfProcess,
+  nodesInRack,
+  processes,
+  processesOn,
+} from './config/config.ts';
 import type { ClusterPlan, Launch } from './config/plan.ts';
+import { underlayOf } from './config/underlay.ts';
 import type { NodeSupervisor, Supervisor } from './kubeadm/supervisor.ts';
-import { Partitions } from './partitions.ts';
+import { isCutOff, Partitions } from './partitions.ts';
 
 /** A process's status and, while it is alive, the subclass's handles to it. */
 export interface ProcessEntry<Instance> {
@@ -25,7 +34,7 @@ export interface ProcessEntry<Instance> {
 export abstract class BaseCluster<Instance> {
   readonly trace = new TraceLog();
   readonly conductor = new Conductor();
-  readonly faults: Faults;
+  readonly faults: Faults & { router: RouterFaults };
   abstract readonly clock: ClusterClock & { setPaused(paused: boolean): void };
   abstract readonly fetchNode: NonNullable<Cluster['fetchNode']>;
   abstract inspect(process: string): ReturnType<Cluster['inspect']>;
@@ -46,7 +55,8 @@ export abstract class BaseCluster<Instance> {
     this.partitions = new Partitions(
       [...this.entries.keys()],
       (a, b, cut) => this.applyCut(a, b, cut),
-      (node) => processesOn(plan.config, node),
+      (end) =>
+        [end, ...nodesInRack(plan.config, end)].flatMap((node) => [node, ...processesOn(plan.config, node)]).slice(1),
     );
     if (plan.config.kubeadm)
       this.restoreControlPlane = async () => {
@@ -56,16 +66,22 @@ export abstract class BaseCluster<Instance> {
     this.conductor.onPause = (paused) => this.clock.setPaused(paused);
     this.faults = {
       kill: (name) => {
+        for (const node of nodesInRack(this.config, name)) this.faults.kill(node);
         const entry = this.entries.get(name);
         if (entry?.instance) this.end(entry, 'killed');
       },
-      // Only its kubelet can start a static pod's process.
-      start: (name) => this.powerOn(nodeOfProcess(this.config, name)?.name ?? name),
+      start: (name) => {
+        for (const node of nodesInRack(this.config, name)) this.powerOn(node);
+        // Only its kubelet can start a static pod's process.
+        this.powerOn(nodeOfProcess(this.config, name)?.name ?? name);
+      },
       cut: (a, b) => this.#setCut(a, b, true),
       heal: (a, b) => this.#setCut(a, b, false),
       cuts: this.partitions.cuts,
       setTrouble: (name, faults) => this.#setFaults(name, faults),
       troubles: this.processFaults,
+      setRouter: (faults) => this.#setRouter(faults),
+      router: {},
     };
   }
 
@@ -76,6 +92,7 @@ export abstract class BaseCluster<Instance> {
   protected abstract terminate(name: string, instance: Instance): void;
   protected abstract applyCut(a: string, b: string, cut: boolean): void;
   protected abstract applyFaults(name: string, faults: ProcessFaults, previous: ProcessFaults): void;
+  protected abstract applyUnderlay(instance: Instance, underlay: Underlay): void;
 
   get config(): ClusterConfig {
     return this.plan.config;
@@ -175,8 +192,10 @@ export abstract class BaseCluster<Instance> {
   protected update(entry: ProcessEntry<Instance>, change: Omit<ProcessStatus, 'name' | 'role'>): void {
     const { name, role } = entry.status;
     const wording = { starting: 'starts', running: 'runs', killed: 'was killed', failed: `failed: ${change.message}` };
-    if (entry.status.state !== change.state) this.#record(name, wording[change.state]);
+    const isNewState = entry.status.state !== change.state;
+    if (isNewState) this.#record(name, wording[change.state]);
     entry.status = { name, role, ...change };
+    if (isNewState && role === 'node') this.#publishUnderlay();
     this.notify();
   }
 
@@ -186,8 +205,35 @@ export abstract class BaseCluster<Instance> {
 
   #setCut(a: string, b: string, cut: boolean): void {
     this.partitions.set(a, b, cut);
+    this.#publishUnderlay();
     this.#balance();
     this.#record(a, `${cut ? 'cut off from' : 'reconnected to'} ${b}`);
+  }
+
+  #setRouter(given: RouterFaults): void {
+    const faults = readRouterFaults(given);
+    const [before, after] = [this.faults.router, faults].map((each) => describeRouterFaults(each).join(' and '));
+    if (before === after) return;
+    if (!this.config.racks) throw new Error('this cluster has no racks, and so no router');
+    this.faults.router = faults;
+    this.#publishUnderlay();
+    this.#record('router', after || 'was healed');
+  }
+
+  /** Each Linux node routes what it sends, so each needs the router's current state. */
+  #publishUnderlay(): void {
+    if (!this.config.racks) return;
+    const nodes = [...this.entries.values()].flatMap(({ status, instance }) =>
+      status.runtime === 'linux' && instance ? [instance] : [],
+    );
+    if (nodes.length === 0) return;
+    const { racks, hosts } = underlayOf(this.config);
+    const underlay = {
+      racks: racks.map((rack) => ({ ...rack, cutOff: isCutOff(this.partitions.cuts, rack.name) })),
+      hosts: hosts.filter(({ name }) => ['starting', 'running'].includes(this.entries.get(name)?.status.state ?? '')),
+      faults: this.faults.router,
+    };
+    for (const instance of nodes) this.applyUnderlay(instance, underlay);
   }
 
   #setFaults(name: string, faults: ProcessFaults): void {

@@ -6,6 +6,7 @@ import type { ProcessFaults } from '../env/process-faults.ts';
 import type { Damage } from '../etcd/server/damage.ts';
 import type { RaftRequest, RaftStatus } from '../etcd/server/raft-debugger.ts';
 import type { RecoveryPlan } from '../etcd/server/recovery.ts';
+import type { RouterFaults } from '../network/underlay.ts';
 import type { Conductor } from '../trace/conductor.ts';
 import type { TraceLog } from '../trace/log.ts';
 import type { ClusterConfig, MachineKind, ProcessRole } from './config/config.ts';
@@ -59,18 +60,18 @@ export interface KubectlResult {
   exitCode: number;
 }
 
-/** Two ends of a link that is cut; '*' for every peer. */
+/** Two ends of a link that is cut; '*' for every peer. `{ a: RACK, b: '*' }` cuts a rack off. */
 export interface Cut {
   a: string;
   b: string;
 }
 
 export interface Faults {
-  /** Ends a process at once, as a power cut would. */
+  /** Ends a process at once, as a power cut would. A rack's name stands for all its nodes. */
   kill(process: string): void;
-  /** Starts a killed process again, on the disk it had. */
+  /** Starts a killed process, or a rack's nodes, again on the same disk. */
   start(process: string): void;
-  /** Cuts the network between two processes, both ways. */
+  /** Cuts the network between two processes, both ways. `cut(RACK, '*')` cuts a rack's uplink. */
   cut(a: string, b: string): void;
   heal(a: string, b: string): void;
   readonly cuts: readonly Cut[];
@@ -78,6 +79,9 @@ export interface Faults {
   setTrouble?(process: string, processFaults: ProcessFaults): void;
   /** The injected faults, by process. */
   readonly troubles?: ReadonlyMap<string, ProcessFaults>;
+  /** Replaces the faults of the router between racks; `{}` clears them. Throws if they are invalid or there is no router. */
+  setRouter(faults: RouterFaults): void;
+  readonly router: RouterFaults;
 }
 
 /** A terminal session: bytes in, bytes out. */
@@ -192,8 +196,8 @@ export interface ClusterBridge {
 export interface NodePool {
   /** The error that `add` or `remove` would throw now, if any. */
   whyNot(change: 'add' | 'remove'): string | undefined;
-  /** Starts a node and returns its name. Throws for invalid resources, naming the field. */
-  add(node?: { resources?: NodeResources }): string;
+  /** Starts a node and returns its name. Throws for invalid resources, naming the field. `rack` defaults to the emptiest one. */
+  add(node?: { resources?: NodeResources; rack?: string }): string;
   /** Stops the last node, deletes its Node and resolves with its name. If deletion fails, restarts it and rejects. */
   remove(): Promise<string>;
 }

@@ -8,6 +8,7 @@ import { pipe, remoteProcess } from '../cri/wire/processes.ts';
 import type { Duplex } from '../lib/socket.ts';
 import type { Cluster } from './cluster.ts';
 import { allNodes, type MachineKind } from './config/config.ts';
+import { isCutOff } from './partitions.ts';
 
 export interface NodeClient {
   name: string;
@@ -29,7 +30,7 @@ export interface NodeClient {
 export function connectNode(cluster: Cluster, host: string): NodeClient {
   const node = allNodes(cluster.config).find(({ name, ip }) => host === name || host === ip);
   if (!node) throw new Error(`Could not resolve hostname ${host}: Name or service not known`);
-  const { name, ip } = node;
+  const { name, ip, rack } = node;
   const status = () => cluster.processes().find((process) => process.name === name);
 
   function unreachable(from?: string): string | undefined {
@@ -38,7 +39,9 @@ export function connectNode(cluster: Cluster, host: string): NodeClient {
     if (state !== 'running') return 'No route to host';
     const { cuts, troubles } = cluster.faults;
     const peers = cuts.flatMap(({ a, b }) => (a === name ? [b] : b === name ? [a] : []));
-    const isCut = peers.some((peer) => peer === '*' || peer === from);
+    const fromRack = allNodes(cluster.config).find((other) => other.name === from)?.rack;
+    const isRackCut = rack !== fromRack && [rack, fromRack].some((each) => each && isCutOff(cuts, each));
+    const isCut = isRackCut || peers.some((peer) => peer === '*' || peer === from);
     return isCut || troubles?.get(name)?.frozen ? 'Connection timed out' : undefined;
   }
 

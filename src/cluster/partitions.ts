@@ -2,7 +2,12 @@
 //
 // Invariant: a pair is cut while any cut covers it. The page is not a process and is never cut off.
 
+import { memoize } from '../lib/memoize.ts';
 import type { Cut } from './cluster.ts';
+
+/** Whether one of `cuts` separates a process or rack from everything else. */
+export const isCutOff = (cuts: readonly Cut[], name: string): boolean =>
+  cuts.some(({ a, b }) => (a === name && b === '*') || (a === '*' && b === name));
 
 export class Partitions {
   /** The requested cuts, in order. */
@@ -11,8 +16,9 @@ export class Partitions {
   readonly #apply: (a: string, b: string, cut: boolean) => void;
   readonly #hosted: (node: string) => string[];
   #withdrawn: Cut[] = [];
+  #applied = new Map<string, [string, string]>();
 
-  /** `apply` is called for each pair of processes whose link changes. `hosted` lists those that share a node's link. */
+  /** `apply` is called for each pair of processes whose link changes. `hosted` lists those behind a node's or a rack's link. */
   constructor(
     processes: readonly string[],
     apply: (a: string, b: string, cut: boolean) => void,
@@ -34,7 +40,8 @@ export class Partitions {
 
   /** Adds a process, to which the existing cuts apply. */
   join(process: string): void {
-    if (!this.#processes.includes(process)) this.#change(() => this.#processes.push(process));
+    // A process that returns under a known name may be in another rack.
+    this.#change(() => this.#processes.includes(process) || this.#processes.push(process));
   }
 
   /** Cuts exactly these processes off in addition to `cuts`, as a load balancer does with unhealthy backends. */
@@ -51,9 +58,10 @@ export class Partitions {
   }
 
   #change(change: () => void): void {
-    const before = this.#pairs();
+    const before = this.#applied;
     change();
     const after = this.#pairs();
+    this.#applied = after;
     for (const [key, [one, other]] of after) if (!before.has(key)) this.#apply(one, other, true);
     for (const [key, [one, other]] of before) if (!after.has(key)) this.#apply(one, other, false);
   }
@@ -61,12 +69,12 @@ export class Partitions {
   /** Every pair of processes that some cut covers. */
   #pairs(): Map<string, [string, string]> {
     const pairs = new Map<string, [string, string]>();
-    const machine = (node: string) => [node, ...this.#hosted(node)];
+    const machine = memoize((node) => [node, ...this.#hosted(node)]);
     const ends = (end: string) => (end === '*' ? this.#processes : machine(end));
     for (const { a, b } of [...this.cuts, ...this.#withdrawn]) {
       for (const one of ends(a)) {
         for (const other of ends(b)) {
-          // Cutting a node off leaves its loopback interface working.
+          // Cutting a node off leaves its loopback interface working, and cutting a rack off its switch.
           if ([a, b, one, other].map(machine).some((local) => local.includes(one) && local.includes(other))) continue;
           const pair = [one, other].sort() as [string, string];
           pairs.set(pair.join('|'), pair);

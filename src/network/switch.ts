@@ -1,18 +1,21 @@
 // The cluster's Ethernet: every machine plugs its card into one layer-2 segment, and each end of the segment does its own switching, so there is no process
 // whose death would take the network away. Frames cross env.network's "ethernet" channel in batches.
 //
+// In a cluster with racks, each rack is a segment of its own, and each end also acts as the router for what it sends.
+//
 // Invariants: a frame for a known address goes to the one process behind which it was last seen, any other to every peer; an address moves when it shows up
 // elsewhere; nothing is sent to or taken from a peer that is cut off; frames handed on are copies of their own.
 
 import type { Channel, Network } from '../env/network.ts';
 import { pushTo } from '../lib/maps.ts';
 import { destinationOf, isGroupAddressed, packFrames, sourceOf, unpackFrames } from './frames.ts';
+import type { Router, RouterAction } from './router.ts';
 
 const ethernetChannel = 'ethernet';
 
 /** What a tap sees, before it is delivered. */
 export interface TappedFrame {
-  /** Process it came from; this end's own name for what it sends. */
+  /** Process it came from; this end's own name for what it sends, and "router" for the router's ARP and ICMP replies. */
   from: string;
   /** Processes it went to: several when it was flooded, none when every one of them is cut off. */
   to: string[];
@@ -36,6 +39,8 @@ export interface SwitchOptions {
   name: string;
   /** The other processes on the segment (this one's own name is left out if it is among them). */
   peers: readonly string[];
+  /** Set if this machine is in a rack. */
+  router?: Router | undefined;
   /** Frames for this machine. */
   deliver(frames: Uint8Array[]): void;
 }
@@ -52,6 +57,7 @@ export class EthernetSwitch {
   readonly counters: SwitchCounters = { framesSent: 0, framesReceived: 0, bytesSent: 0, bytesReceived: 0, flooded: 0 };
   private readonly name: string;
   private readonly deliver: (frames: Uint8Array[]) => void;
+  private readonly router: Router | undefined;
   private readonly channel: Channel;
   private readonly addresses = new Map<string, string>();
   private readonly cutOff = new Set<string>();
@@ -61,6 +67,7 @@ export class EthernetSwitch {
   constructor(network: Network, options: SwitchOptions) {
     this.name = options.name;
     this.deliver = options.deliver;
+    this.router = options.router;
     this.peers = [];
     this.setPeers(options.peers);
     this.channel = network.channel(ethernetChannel);
@@ -80,11 +87,18 @@ export class EthernetSwitch {
     const batches = new Map<string, Uint8Array[]>();
     for (const frame of frames) {
       if (frame.length < 14) continue; // no Ethernet header
-      const known = isGroupAddressed(frame) ? undefined : this.addresses.get(destinationOf(frame));
-      const to = (known === undefined ? this.peers : [known]).filter((peer) => !this.cutOff.has(peer));
-      if (known === undefined) this.counters.flooded++;
       this.counters.framesSent++;
       this.counters.bytesSent += frame.length;
+      const action = this.router?.handle(frame);
+      if (action) {
+        this.route(frame, action, batches);
+        continue;
+      }
+      const known = isGroupAddressed(frame) ? undefined : this.addresses.get(destinationOf(frame));
+      const to = (known === undefined ? this.peers : [known]).filter(
+        (peer) => !this.cutOff.has(peer) && (this.router?.sharesSwitch(peer) ?? true),
+      );
+      if (known === undefined) this.counters.flooded++;
       this.tapped({ from: this.name, to, frame });
       for (const peer of to) pushTo(batches, peer, frame);
     }
@@ -120,13 +134,31 @@ export class EthernetSwitch {
     this.channel.close();
   }
 
+  /** The tap sees the frame as the machine sent it. The receiver's tap sees it as the router rewrote it. */
+  private route(
+    frame: Uint8Array,
+    { routing, forward, reply }: RouterAction,
+    batches: Map<string, Uint8Array[]>,
+  ): void {
+    const isForwarded = forward && !this.cutOff.has(forward.to);
+    this.tapped({ from: this.name, to: isForwarded ? [forward.to] : [], frame, ...(routing && { routing }) });
+    if (isForwarded && forward.to !== this.name) pushTo(batches, forward.to, forward.frame);
+    const returned = forward?.to === this.name ? forward.frame : reply;
+    // Not at once: the emulator is still inside its call to `send`.
+    if (returned) queueMicrotask(() => this.accept('router', [returned]));
+  }
+
   private receive(from: string, batch: Uint8Array): void {
     if (this.cutOff.has(from)) return;
     // a node that came later than this one
     if (!this.peers.includes(from)) this.peers.push(from);
     const frames = unpackFrames(batch).filter((frame) => frame.length >= 14);
+    for (const frame of frames) this.addresses.set(sourceOf(frame), from);
+    this.accept(from, frames);
+  }
+
+  private accept(from: string, frames: Uint8Array[]): void {
     for (const frame of frames) {
-      this.addresses.set(sourceOf(frame), from);
       this.counters.framesReceived++;
       this.counters.bytesReceived += frame.length;
       this.tapped({ from, to: [this.name], frame });

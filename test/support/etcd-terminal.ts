@@ -10,7 +10,7 @@ export async function startEtcdTerminal(count: number) {
   const etcd = await startCluster({ count });
   const cluster: Partial<Cluster> = {
     config: defaultClusterConfig,
-    faults: { cuts: [], kill() {}, start() {}, cut() {}, heal() {} },
+    faults: { cuts: [], router: {}, setRouter() {}, kill() {}, start() {}, cut() {}, heal() {} },
     processes: () => etcd.names.map((name) => ({ name, role: 'etcd', state: 'running' })),
     fetchEtcd: (member, path, init) => etcd.env.network.fetch(`http://${member}:2379${path}`, init),
   };

@@ -66,7 +66,7 @@ export class FollowerCluster implements Cluster {
         return () => this.#onClock.delete(callback);
       },
     };
-    this.faults = { kill: refuse, start: refuse, cut: refuse, heal: refuse, cuts: [] };
+    this.faults = { kill: refuse, start: refuse, cut: refuse, heal: refuse, cuts: [], setRouter: refuse, router: {} };
     void this.#follow();
   }
 

@@ -5,7 +5,15 @@ import { nodePoolOf } from './node-pool.ts';
 
 function start(config = defaultClusterConfig, status = 200) {
   const nodes = [...config.nodes];
-  const faults = { kill: vi.fn(), start: vi.fn(), cut: vi.fn(), heal: vi.fn(), cuts: [] };
+  const faults = {
+    kill: vi.fn(),
+    start: vi.fn(),
+    cut: vi.fn(),
+    heal: vi.fn(),
+    cuts: [],
+    setRouter: vi.fn(),
+    router: {},
+  };
   const kept: ClusterConfig[] = [];
   const cluster = {
     config: { ...config, nodes },

@@ -69,7 +69,15 @@ class WindowCluster implements Cluster {
   readonly trace = new TraceLog();
   readonly conductor = new Conductor();
   readonly clock: ClusterClock;
-  readonly faults: Faults = { kill: refuse, start: refuse, cut: refuse, heal: refuse, cuts: [] };
+  readonly faults: Faults = {
+    kill: refuse,
+    start: refuse,
+    cut: refuse,
+    heal: refuse,
+    cuts: [],
+    setRouter: refuse,
+    router: {},
+  };
   readonly #watch: Clock;
   readonly #key: string;
   #link: HttpClientLink | undefined;

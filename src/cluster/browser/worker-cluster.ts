@@ -12,6 +12,7 @@ import { damagedPrefix, deleteIndexedDbDisks } from '../../env/worker/indexeddb-
 import { Switchboard } from '../../env/worker/switchboard.ts';
 import type { RaftRequest, RaftStatus } from '../../etcd/server/raft-debugger.ts';
 import { messageOf } from '../../lib/errors.ts';
+import type { Underlay } from '../../network/underlay.ts';
 import { BaseCluster } from '../base-cluster.ts';
 import type { Cluster, EtcdRecovery } from '../cluster.ts';
 import { AdjustableClock } from '../cluster-clock.ts';
@@ -379,6 +380,10 @@ export class WorkerCluster extends BaseCluster<Instance> implements Cluster {
   protected applyFaults(name: string, faults: ProcessFaults, previous: ProcessFaults): void {
     this.#switchboard.setTrouble(name, faults);
     if (previous.frozen !== faults.frozen) this.#pause(name);
+  }
+
+  protected applyUnderlay({ remote }: Instance, underlay: Underlay): void {
+    void remote.setUnderlay(underlay);
   }
 
   /** An emulated machine has its own clock, which must be paused separately. */

@@ -6,6 +6,7 @@ import type { ToPage, WorkerInit } from '../../env/worker/control.ts';
 import { lockDisk, openIndexedDbDisk } from '../../env/worker/indexeddb-disk.ts';
 import { createWorkerEnv } from '../../env/worker/worker-env.ts';
 import type { RaftRequest, RaftStatus } from '../../etcd/server/raft-debugger.ts';
+import type { Underlay } from '../../network/underlay.ts';
 import type { MachineKind } from '../config/config.ts';
 import type { ClusterPlan } from '../config/plan.ts';
 import type { ClusterProcess, OpenEmulator, ProcessHost, Progress, StartProcess } from '../processes/process.ts';
@@ -24,6 +25,7 @@ export interface WorkerProcess {
   inspect(): Promise<Json | undefined>;
   debugRaft(request: RaftRequest): Promise<RaftStatus | undefined>;
   setPaused(paused: boolean): void;
+  setUnderlay(underlay: Underlay): void;
   stop(): Promise<void>;
 }
 
@@ -52,6 +54,7 @@ export function runProcess(startProcess: StartProcess): void {
       paused = value;
       running?.setPaused?.(value);
     },
+    setUnderlay: (underlay) => running?.setUnderlay?.(underlay),
     async stop() {
       await running?.stop();
       running = undefined;

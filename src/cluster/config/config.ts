@@ -3,6 +3,7 @@
 // Invariants after `parseClusterConfig`: there is a control-plane node, names are unique, and counts are within limits.
 
 import type { UnknownProgramPolicy } from '../../cri/hollow/unknown-programs.ts';
+import { addressText, subnetOf } from '../../network/subnet.ts';
 import type { ProxyMode } from '../../proxy/backend.ts';
 
 export interface ClusterConfig {
@@ -88,7 +89,7 @@ export interface NodeConfig {
 }
 
 /** Limits of one browser tab, not of Kubernetes. */
-export const limits = { nodes: 200, linuxNodes: 8, etcd: 7, replicas: 5, mappedImages: 100 };
+export const limits = { nodes: 200, linuxNodes: 8, etcd: 7, replicas: 5, mappedImages: 100, racks: 8 };
 
 export const defaultClusterConfig: ClusterConfig = {
   kind: 'Cluster',
@@ -117,6 +118,21 @@ export function kubeadmConfig({ controlPlanes = 1, workers = 2, taint = true } =
   };
 }
 
+/** The preset with two racks and an overlay network. */
+export function racksConfig(): ClusterConfig {
+  const workers = ['rack-a', 'rack-a', 'rack-b'].map((rack) => ({ role: 'worker' as const, rack }));
+  return {
+    ...defaultClusterConfig,
+    nodes: [{ role: 'control-plane' }, ...workers],
+    racks: [
+      { name: 'rack-a', subnet: '172.18.1.0/24', zone: 'zone-a' },
+      { name: 'rack-b', subnet: '172.18.2.0/24', zone: 'zone-b' },
+    ],
+    networking: { ...defaultClusterConfig.networking, disableDefaultCNI: true },
+    addons: ['flannel'],
+  };
+}
+
 export const components = ['etcd', 'kube-apiserver', 'kube-controller-manager', 'kube-scheduler'] as const;
 export type Component = (typeof components)[number];
 export type ProcessRole = Component | 'node';
@@ -129,34 +145,56 @@ export interface WorkerNode extends NodeConfig, HollowNodesConfig {
 const nodeIp = (index: number) => `172.18.${(index + 2) >> 8}.${(index + 2) & 255}`;
 const twoDigits = (number: number) => String(number).padStart(2, '0');
 
+export const zoneLabel = 'topology.kubernetes.io/zone';
+
+/** How many nodes fit in a rack's subnet, besides its network, router and broadcast addresses. */
+export const rackCapacity = ({ subnet }: RackConfig): number => 2 ** (32 - subnetOf(subnet).prefix) - 3;
+
+/** Gives a node in a rack the rack's zone and the next address of its subnet. `earlier` nodes got theirs first. */
+function placement({ racks }: ClusterConfig, node: NodeConfig, earlier: () => NodeConfig[]): Partial<WorkerNode> {
+  const rack = racks?.find(({ name }) => name === node.rack);
+  if (!rack) return {};
+  const index = earlier().filter((other) => other.rack === rack.name).length;
+  return {
+    ip: addressText(subnetOf(rack.subnet).first + 2 + index),
+    labels: { ...node.labels, [zoneLabel]: rack.zone },
+  };
+}
+
 /** The control-plane machines of a kubeadm-style cluster: controlplane, controlplane02, controlplane03. */
 export function controlPlaneNodes(config: ClusterConfig): WorkerNode[] {
   if (!config.kubeadm) return [];
   return config.nodes
     .filter((node) => node.role === 'control-plane')
-    .map((node, i) => ({
+    .map((node, i, all) => ({
       ...node,
       ...config.hollowNodes,
       name: `controlplane${i === 0 ? '' : twoDigits(i + 1)}`,
       ip: nodeIp(i),
+      ...placement(config, node, () => all.slice(0, i)),
     }));
 }
 
 /** The worker nodes with their names and addresses, in order: node-1 (kubeadm-style: node01), and so on. */
 export function workerNodes(config: ClusterConfig): WorkerNode[] {
-  const first = controlPlaneNodes(config).length;
+  const first = controlPlaneNodes(config);
   return config.nodes
     .filter((node) => node.role === 'worker')
-    .map((node, i) => ({
+    .map((node, i, all) => ({
       ...node,
       ...config.hollowNodes,
       name: node.name ?? (config.kubeadm ? `node${twoDigits(i + 1)}` : `node-${i + 1}`),
-      ip: node.ip ?? nodeIp(first + i),
+      ip: node.ip ?? nodeIp(first.length + i),
+      ...placement(config, node, () => [...first, ...all.slice(0, i)]),
     }));
 }
 
 /** Every node that runs a kubelet. */
 export const allNodes = (config: ClusterConfig): WorkerNode[] => [...controlPlaneNodes(config), ...workerNodes(config)];
+
+/** The names of a rack's nodes. Empty if there is no such rack. */
+export const nodesInRack = (config: ClusterConfig, rack: string): string[] =>
+  config.racks ? allNodes(config).flatMap((node) => (node.rack === rack ? [node.name] : [])) : [];
 
 /** The node whose static pod runs a process, such as controlplane02 for etcd-2. */
 export const nodeOfProcess = (config: ClusterConfig, process: string): WorkerNode | undefined =>

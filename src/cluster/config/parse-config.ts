@@ -6,11 +6,11 @@ import { unknownProgramPolicies } from '../../cri/hollow/unknown-programs.ts';
 import { messageOf } from '../../lib/errors.ts';
 import { proxyModes } from '../../proxy/backend.ts';
 import { type ClusterConfig, defaultClusterConfig, limits, type NodeConfig, replicasOfEach } from './config.ts';
+import { type Fields, object, oneOf, show, whole } from './fields.ts';
 import { nodeMemory, readResources } from './node-resources.ts';
+import { readRacks } from './parse-racks.ts';
 
 export type ParsedConfig = { config: ClusterConfig } | { errors: string[] };
-
-type Fields = Record<string, unknown>;
 
 /**
  * Parses YAML or JSON text. Fields left out take their defaults; unknown fields are errors, as in strict Kubernetes
@@ -37,6 +37,7 @@ function readConfig(value: unknown, errors: string[]): ClusterConfig {
       'apiVersion',
       'name',
       'nodes',
+      'racks',
       'controlPlane',
       'kubeadm',
       'networking',
@@ -62,18 +63,20 @@ function readConfig(value: unknown, errors: string[]): ClusterConfig {
     );
   }
   const nodes = readNodes(fields['nodes'], errors);
-  return {
+  const config: ClusterConfig = {
     kind: 'Cluster',
     apiVersion: defaultClusterConfig.apiVersion,
     name: String(name),
     nodes,
     controlPlane: readControlPlane(fields['controlPlane'], errors),
-    networking: readNetworking(fields['networking'], errors),
+    networking: readNetworking(fields['networking'], fields['racks'] !== undefined, errors),
     ...readKubeadm(fields, nodes, errors),
     ...readImageMap(fields['imageMap'], errors),
     ...readAddons(fields, errors),
     ...readHollowNodes(fields['hollowNodes'], errors),
   };
+  const racks = readRacks(fields['racks'], config, errors);
+  return racks ? { ...config, racks } : config;
 }
 
 function readNodes(value: unknown, errors: string[]): NodeConfig[] {
@@ -98,7 +101,7 @@ function readNodes(value: unknown, errors: string[]): NodeConfig[] {
 }
 
 function readNode(value: unknown, path: string, errors: string[]): NodeConfig {
-  const fields = object(value, path, ['role', 'runtime', 'resources', 'memory', 'labels'], errors);
+  const fields = object(value, path, ['role', 'runtime', 'resources', 'memory', 'labels', 'rack'], errors);
   const node: NodeConfig = { role: oneOf(fields['role'], `${path}.role`, ['control-plane', 'worker'], errors) };
   if (fields['runtime'] !== undefined)
     node.runtime = oneOf<'linux' | 'hollow'>(fields['runtime'], `${path}.runtime`, ['linux', 'hollow'], errors);
@@ -107,6 +110,8 @@ function readNode(value: unknown, path: string, errors: string[]): NodeConfig {
   const { memory } = readResources(fields['resources'], `${path}.resources`, errors);
   if (memory && node.memory) errors.push(`${path}.memory: Forbidden: may not be set together with resources.memory`);
   if (memory) node.memory = memory;
+  // Checked by readRacks.
+  if (fields['rack'] !== undefined) node.rack = fields['rack'] as string;
   if (fields['labels'] !== undefined)
     node.labels = object(fields['labels'], `${path}.labels`, undefined, errors) as Record<string, string>;
   for (const [key, label] of Object.entries(node.labels ?? {})) {
@@ -154,9 +159,14 @@ function readImageMap(value: unknown, errors: string[]): Pick<ClusterConfig, 'im
   return entries.length > 0 ? { imageMap: value as Record<string, string> } : {};
 }
 
-function readNetworking(value: unknown, errors: string[]): ClusterConfig['networking'] {
+function readNetworking(value: unknown, hasRacks: boolean, errors: string[]): ClusterConfig['networking'] {
   const defaults = defaultClusterConfig.networking;
-  const fields = object(value ?? {}, 'networking', [...Object.keys(defaults), 'kubeProxyMode'], errors);
+  const fields = object(
+    value ?? {},
+    'networking',
+    [...Object.keys(defaults), 'kubeProxyMode', 'disableDefaultCNI'],
+    errors,
+  );
   const subnet = (key: 'podSubnet' | 'serviceSubnet') => {
     const given = fields[key] ?? defaults[key];
     if (typeof given === 'string' && /^(\d{1,3}\.){3}\d{1,3}\/(1[2-9]|2[0-4])$/.test(given))
@@ -166,11 +176,16 @@ function readNetworking(value: unknown, errors: string[]): ClusterConfig['networ
     );
     return defaults[key];
   };
-  const mode = fields['kubeProxyMode'];
+  const { kubeProxyMode: mode, disableDefaultCNI = hasRacks } = fields;
+  if (typeof disableDefaultCNI !== 'boolean')
+    errors.push(`networking.disableDefaultCNI: Invalid value: ${show(disableDefaultCNI)}: must be true or false`);
+  else if (hasRacks && !disableDefaultCNI)
+    errors.push('networking.disableDefaultCNI: Invalid value: false: the default network cannot route between racks');
   return {
     podSubnet: subnet('podSubnet'),
     serviceSubnet: subnet('serviceSubnet'),
     ...(mode === undefined ? {} : { kubeProxyMode: oneOf(mode, 'networking.kubeProxyMode', proxyModes, errors) }),
+    ...(disableDefaultCNI === true && { disableDefaultCNI }),
   };
 }
 
@@ -204,37 +219,4 @@ function readHollowNodes(value: unknown, errors: string[]): Pick<ClusterConfig, 
   return {
     hollowNodes: { unknownPrograms: oneOf(policy, 'hollowNodes.unknownPrograms', unknownProgramPolicies, errors) },
   };
-}
-
-function object(value: unknown, path: string, known: readonly string[] | undefined, errors: string[]): Fields {
-  if (typeof value !== 'object' || value === null || Array.isArray(value)) {
-    errors.push(`${path || 'configuration'}: Invalid value: ${show(value)}: must be an object`);
-    return {};
-  }
-  for (const key of Object.keys(value)) {
-    if (known && !known.includes(key)) errors.push(`unknown field "${path ? `${path}.` : ''}${key}"`);
-  }
-  return value as Fields;
-}
-
-function oneOf<T extends string>(value: unknown, path: string, allowed: readonly [T, ...T[]], errors: string[]): T {
-  const found = allowed.find((candidate) => candidate === value);
-  if (found !== undefined) return found;
-  const supported = allowed.map((candidate) => `"${candidate}"`).join(', ');
-  errors.push(
-    value === undefined
-      ? `${path}: Required value`
-      : `${path}: Unsupported value: ${show(value)}: supported values: ${supported}`,
-  );
-  return allowed[0];
-}
-
-function whole(value: unknown, path: string, least: number, most: number, errors: string[]): number {
-  if (typeof value === 'number' && Number.isInteger(value) && value >= least && value <= most) return value;
-  errors.push(`${path}: Invalid value: ${show(value)}: must be a whole number between ${least} and ${most}`);
-  return least;
-}
-
-function show(value: unknown): string {
-  return value === undefined ? '""' : JSON.stringify(value);
 }

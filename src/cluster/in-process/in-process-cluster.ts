@@ -9,6 +9,7 @@ import type { SimulationOptions } from '../../env/simulated/simulation.ts';
 import { systemRandom } from '../../env/system-random.ts';
 import type { RaftRequest, RaftStatus } from '../../etcd/server/raft-debugger.ts';
 import { messageOf } from '../../lib/errors.ts';
+import type { Underlay } from '../../network/underlay.ts';
 import { BaseCluster } from '../base-cluster.ts';
 import type { Cluster } from '../cluster.ts';
 import { type ClusterConfig, defaultClusterConfig, type ProcessRole } from '../config/config.ts';
@@ -184,6 +185,10 @@ export class InProcessCluster extends BaseCluster<Instance> implements Cluster {
 
   protected applyFaults(name: string, faults: ProcessFaults): void {
     this.host.setFaults?.(name, faults);
+  }
+
+  protected applyUnderlay({ process }: Instance, underlay: Underlay): void {
+    process?.setUnderlay?.(underlay);
   }
 }
 

@@ -11,6 +11,7 @@ import { remoteEmulator } from '../../machine/emulator/remote-emulator.ts';
 import { allNodes, components } from '../config/config.ts';
 import { advertiseAddress } from '../config/pki.ts';
 import { apiServerUrl, type ClusterPlan } from '../config/plan.ts';
+import { underlayOf } from '../config/underlay.ts';
 import { imageDiskOf } from '../sandboxes/names.ts';
 import { hollowMachine, type Machine, type MachineConfig, nodeProcess } from './node.ts';
 import { staticPodOnly } from './process.ts';
@@ -42,11 +43,15 @@ export async function linuxMachine(
       if (!host.signal.aborted) await program(env, host, apiServerUrl);
     },
   ]);
+  const router = node.rack
+    ? new (await loadModule(() => import('../../network/router.ts'))).Router(node.rack, underlayOf(plan.config))
+    : undefined;
   const { runtime, os, machine, ethernet, engine } = await createV86Node(env, {
     ...options,
     restrictEgress: plan.restrictEgress,
     imageMap: plan.config.imageMap,
     peers: allNodes(plan.config).map(({ name }) => name),
+    router,
     programs: Object.fromEntries([
       ...components.map((name) => [name, () => Promise.reject(staticPodOnly(name))]),
       ...programs,
@@ -63,6 +68,7 @@ export async function linuxMachine(
     kind: 'linux',
     engine,
     setPaused: (paused) => (paused ? machine.pause() : machine.resume()),
+    ...(router && { setUnderlay: router.update.bind(router) }),
     stop() {
       endAnnouncing();
       return machine.stop();

@@ -12,6 +12,7 @@ import { loadModule } from '../../env/load-module.ts';
 import type { Handler } from '../../env/network.ts';
 import type { KubeletOptions } from '../../kubelet/index.ts';
 import { memoize } from '../../lib/memoize.ts';
+import type { Underlay } from '../../network/underlay.ts';
 import { type KubeProxyOptions, startKubeProxy } from '../../proxy/index.ts';
 import { startNetworkPolicies } from '../../proxy/network-policy/index.ts';
 import { allNodes, type MachineKind, type WorkerNode } from '../config/config.ts';
@@ -32,6 +33,7 @@ export interface Machine {
   /** Resolves with the error if it ends unexpectedly. */
   failed?: Promise<unknown>;
   setPaused?(paused: boolean): void;
+  setUnderlay?(underlay: Underlay): void;
   stop(): Promise<void>;
 }
 
@@ -91,6 +93,7 @@ export function nodeProcess(
       nodeIp: node.ip,
       nodeLabels: node.labels ?? {},
       clusterCidr: plan.config.networking.podSubnet,
+      disableDefaultCNI: plan.config.networking.disableDefaultCNI,
       runtime,
       os,
       ...(proxy && machine.kind === 'linux' ? { waitForProxies: proxy.waitForProxies } : {}),
@@ -117,6 +120,7 @@ export function nodeProcess(
       runtime: machine.kind,
       ...(machine.failed ? { failed: machine.failed } : {}),
       ...(machine.setPaused ? { setPaused } : {}),
+      ...(machine.setUnderlay && { setUnderlay: machine.setUnderlay }),
       async stop() {
         console.close();
         await Promise.all([services.stop(), proxy?.stop(), policies?.stop()]);

@@ -4,6 +4,7 @@ import type { Env, Json, Running } from '../../env/env.ts';
 import type { Damage } from '../../etcd/server/damage.ts';
 import type { RaftRequest, RaftStatus } from '../../etcd/server/raft-debugger.ts';
 import { messageOf } from '../../lib/errors.ts';
+import type { Underlay } from '../../network/underlay.ts';
 import type { MachineKind } from '../config/config.ts';
 import type { ClusterPlan } from '../config/plan.ts';
 import type { NodeSupervisor } from '../kubeadm/supervisor.ts';
@@ -19,6 +20,8 @@ export interface ClusterProcess extends Running {
   runtime?: MachineKind;
   /** Pauses or resumes parts that do not follow env.clock, such as an emulator. */
   setPaused?(paused: boolean): void;
+  /** For a Linux node in a rack: updates its end of the router. */
+  setUnderlay?(underlay: Underlay): void;
 }
 
 /** Starts an emulator thread that ends with the process, and returns its port. */

@@ -7,6 +7,7 @@ import type { CreateEmulator } from '../../machine/emulator/emulator.ts';
 import { type FetchFile, loadNodeImage, type NodeImage } from '../../machine/image.ts';
 import { Machine } from '../../machine/machine.ts';
 import { withHostTimers } from '../../machine/time/host-timers.ts';
+import type { Router } from '../../network/router.ts';
 import { EthernetSwitch } from '../../network/switch.ts';
 import type { HostedContainers } from '../hosted-container.ts';
 import type { ImageMap } from '../image-map.ts';
@@ -34,6 +35,8 @@ export interface V86NodeOptions {
   imageMap?: ImageMap | undefined;
   /** Names of the processes on the same Ethernet: the cluster's nodes. */
   peers: readonly string[];
+  /** Set if the node is in a rack. */
+  router?: Router | undefined;
   /** MiB that pods may use in all; at most what the image has. Left out: all of it. */
   memory?: number;
   /** What containers may ask the page to compute for them, by name. */
@@ -90,6 +93,7 @@ export async function createV86Node(env: Env, options: V86NodeOptions): Promise<
   ethernet = new EthernetSwitch(env.network, {
     name: env.name,
     peers: options.peers,
+    router: options.router,
     deliver: (frames) => machine.receiveFrames(frames),
   });
   const images = new ImageStore(machine, registry, image.manifest.preloaded, {
@@ -108,7 +112,7 @@ export async function createV86Node(env: Env, options: V86NodeOptions): Promise<
       runtimeVersion,
       agentSeccomp,
     );
-  const os = new V86Os(env, machine, podSandboxes, options.memory);
+  const os = new V86Os(env, machine, podSandboxes, options.memory, options.router?.uplink);
   if (options.apiServer) openApiGateway(env, machine.agent, images, options.apiServer).catch(() => {}); // the machine stopped
   let started: Promise<Handler> | undefined;
   const engine: Handler = async (request) => {

@@ -8,6 +8,7 @@ import { crc32 } from '../../lib/encoding/checksum.ts';
 import { messageOf } from '../../lib/errors.ts';
 import type { Duplex } from '../../lib/socket.ts';
 import type { Machine } from '../../machine/machine.ts';
+import type { Uplink } from '../../network/router.ts';
 import { FileStore } from '../file-store.ts';
 import type {
   DiskRequest,
@@ -61,6 +62,7 @@ export class V86Os implements NodeOs {
   private readonly env: Env;
   private readonly machine: Machine;
   private readonly memory: number | undefined;
+  private readonly uplink: Uplink | undefined;
   private readonly podSandboxes: PodSandboxes;
   private readonly machineId: string;
   private readonly bootId: string;
@@ -69,11 +71,12 @@ export class V86Os implements NodeOs {
   private readonly directories: PersistentDirectories;
   private network: NodeNetworkConfig | undefined;
 
-  /** `memory`: MiB that pods may use in all, if less than the machine has. */
-  constructor(env: Env, machine: Machine, podSandboxes: PodSandboxes, memory?: number) {
+  /** `memory`: MiB that pods may use in all, if less than the machine has. `uplink`: set for a node in a rack. */
+  constructor(env: Env, machine: Machine, podSandboxes: PodSandboxes, memory?: number, uplink?: Uplink) {
     this.env = env;
     this.machine = machine;
     this.memory = memory;
+    this.uplink = uplink;
     this.podSandboxes = podSandboxes;
     // the same at every boot, though the node's root keeps nothing
     this.machineId = randomHex(seededRandom(crc32(new TextEncoder().encode(env.name))), 32);
@@ -159,12 +162,21 @@ export class V86Os implements NodeOs {
       steps.push('file', '/etc/localtime', '644', utcZone);
       // what collects logs mounts these, and may be the node's first pod
       steps.push('mkdir', '/var/log/pods', '755', 'mkdir', '/var/log/containers', '755');
-      steps.push('address', 'eth0', `${config.nodeIp}/16`, 'link-up', 'eth0', 'bridge', bridge, '1500');
+      steps.push(
+        'address',
+        'eth0',
+        `${config.nodeIp}/${this.uplink?.prefix ?? 16}`,
+        'link-up',
+        'eth0',
+        'bridge',
+        bridge,
+        '1500',
+      );
       // a bridge without an address of its own takes the lowest of its ports: when that pod went, the others would speak to a gateway that is gone
       steps.push('mac', bridge, macAddress(config.nodeIp, '02:43'));
       if (this.memory) steps.push('file', '/sys/fs/cgroup/kubepods/memory.max', '644', String(this.memory * 2 ** 20));
       // Service addresses need a route before netfilter can rewrite them
-      steps.push('route', '0.0.0.0/0', 'eth0');
+      steps.push('route', '0.0.0.0/0', this.uplink?.gateway ?? 'eth0');
     }
     this.podSandboxes.configure(config);
     if (config.podCidr && config.podCidr !== previous?.podCidr)

@@ -132,6 +132,8 @@ export class FakeCluster implements Cluster {
   })();
 
   faults: Cluster['faults'] = {
+    router: {},
+    setRouter: (router) => void Object.assign(this.faults, { router }),
     cuts: this.#cuts.cuts,
     troubles: this.#troubles,
     setTrouble: (name, trouble) => void this.#troubles.set(name, trouble),
