@@ -24,6 +24,7 @@ export interface ManifestContext {
   podSubnet: string;
   serviceSubnet: string;
   kubeProxyMode?: string;
+  disableDefaultCNI?: boolean;
 }
 
 /** A kubectl command that has finished. */
@@ -54,6 +55,8 @@ export interface Addon {
   markerRole?: string;
   /** Part of the nodes' networking: always enabled, and not listed. */
   internal?: boolean;
+  /** It provides the pod network, so only a cluster with `disableDefaultCNI` can have it. */
+  podNetwork?: boolean;
   /** Its custom resources by API group, for hints while it is disabled. */
   kinds?: Readonly<Record<string, readonly (readonly [kind: string, plural: string, ...shortNames: string[]])[]>>;
   /** The name of its IngressClass, for hints. */

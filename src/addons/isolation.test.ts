@@ -3,7 +3,8 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 
-const names = /istio|knative|kourier|ksvc|gateway.?api|gateway\.networking|httproute|ingress.?nginx|nginx\.ingress/i;
+const names =
+  /flannel|istio|knative|kourier|ksvc|gateway.?api|gateway\.networking|httproute|ingress.?nginx|nginx\.ingress/i;
 const exempt =
   /(^|\/)addons\/((reference-)?registry\.ts|(?!manager|shared)[^/]+\/)|\.test\.ts$|\/(testing|generated)\//;
 const commentsAndBase64 = /^\s*(\/\/|\/?\*|<!--|'H4sI).*/gm;
@@ -13,9 +14,11 @@ const allowed = {
   'api/support/ingress-annotations.ts': 'the API server warns about them, and cannot import add-ons',
   'api/support/kinds.ts': 'says which component acts on each built-in kind',
   'cli/help.ts': 'an example',
+  'cluster/config/config.ts': 'the preset with racks enables its network add-on',
   'helm/chart/scaffold.ts': "upstream's helm create writes an HTTPRoute",
   'kubectl/help/create-examples.ts': 'an example',
   'kubectl/kustomize/field-specs.ts': "upstream's kustomize knows these fields",
+  'kubelet/node/cni.ts': 'the CNI plugin that nodes have',
   'lessons/course.ts': "a lesson's ID",
   'shell/registry.ts': 'an example',
   'ui/glossary/terms.ts': 'contrasts the meanings of "revision"',

@@ -2,6 +2,7 @@
 
 import type { Addon } from './addon.ts';
 import { coreDns } from './coredns/addon.ts';
+import { flannel } from './flannel/addon.ts';
 import { gatewayApi } from './gateway-api/addon.ts';
 import { ingressNginx } from './ingress-nginx/addon.ts';
 import { istio } from './istio/addon.ts';
@@ -17,6 +18,7 @@ export const addons: readonly Addon[] = [
   gatewayApi,
   knativeServing,
   istio,
+  flannel,
 ];
 
 /** Those that users can enable and disable. */

@@ -35,10 +35,17 @@ export function capabilityMask(capabilities: string[]): string {
   return mask.toString(16);
 }
 
-/** Throws unless a container's process may change its pod's firewall. As in Linux, only root keeps capabilities. */
-export function requireNetAdmin(pod: PodSandboxConfig, { securityContext }: ContainerConfig, uid?: number): void {
+/** Throws unless a container's process may change the network of its `scope`. As in Linux, only root keeps capabilities. */
+export function requireNetAdmin(
+  pod: PodSandboxConfig,
+  { securityContext }: ContainerConfig,
+  uid?: number,
+  scope: 'pod' | 'node' = 'pod',
+): void {
   const { addCapabilities, dropCapabilities, privileged } = securityContext;
   if (uid !== 0 || !containerCapabilities(addCapabilities, dropCapabilities, privileged).includes('NET_ADMIN'))
     throw new Error('Operation not permitted: the container must run as root with the capability NET_ADMIN');
-  if (pod.hostNetwork) throw new Error("Operation not permitted: the pod uses the node's network namespace");
+  if (scope === 'node' && !pod.hostNetwork) throw new Error('Operation not permitted: the pod must set hostNetwork');
+  if (scope === 'pod' && pod.hostNetwork)
+    throw new Error("Operation not permitted: the pod uses the node's network namespace");
 }

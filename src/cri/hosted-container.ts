@@ -3,6 +3,7 @@
 
 import type { Clock } from '../env/clock.ts';
 import type { ConnectionInfo, Duplex } from '../lib/socket.ts';
+import type { NodeRouting } from './node-routing.ts';
 import type { RedirectRules } from './redirect-rules.ts';
 
 /** The container's label, whose value names the program. */
@@ -68,6 +69,8 @@ export interface ContainerHost {
   consume?(resources: { cpuMilliseconds: number; memoryBytes: number }, signal: AbortSignal): Promise<void>;
   /** Installs rules in the pod's network namespace, which outlive the container. Requires root and NET_ADMIN. */
   redirect(rules: RedirectRules): Promise<void>;
+  /** The node's routes and tunnels. Requires hostNetwork, root and NET_ADMIN. Absent on nodes without a kernel. */
+  nodeRouting?(): Promise<NodeRouting>;
   /** On hollow nodes: whether a port of the pod may belong to a simulated container, which accepts no connections. */
   isSimulated?(port: number): boolean;
   /** A file as the container sees it; undefined if it cannot be read. */

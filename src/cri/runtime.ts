@@ -87,6 +87,8 @@ export interface PodSandboxConfig {
   /** Lines added to /etc/hosts by hostAliases. */
   hostAliases: { ip: string; hostnames: string[] }[];
   hostNetwork: boolean;
+  /** Of the pod's interface. Default: 1500. */
+  mtu?: number;
   shareProcessNamespace: boolean;
   /** The node's IPC namespace instead of one of its own. */
   hostIpc?: boolean;

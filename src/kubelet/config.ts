@@ -58,6 +58,8 @@ export interface KubeletOptions {
   configMapAndSecretChangeDetectionStrategy?: ChangeDetection;
   /** Whether the node needs routes to other nodes' pod CIDRs. Default: true unless the runtime is hollow. */
   nodeRoutes?: boolean;
+  /** Leaves routes to a network add-on. The node is NotReady until it has a CNI configuration. */
+  disableDefaultCNI?: boolean | undefined;
   /** Awaited before a deleted, ready pod gets SIGTERM, on nodes whose kube-proxies are slow. */
   waitForProxies?(pod: Pod, signal: AbortSignal): Promise<void>;
   /**

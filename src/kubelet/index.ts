@@ -45,7 +45,7 @@ export async function startKubelet(env: Env, options: KubeletOptions): Promise<R
   const informers = new InformerFactory(env, client);
   const podInformer = informers.of(pods, { fieldSelector: `spec.nodeName=${nodeName}` });
   const serviceInformer = informers.of(services);
-  const routes = options.nodeRoutes ?? runtimeName !== 'hollow';
+  const routes = !options.disableDefaultCNI && (options.nodeRoutes ?? runtimeName !== 'hollow');
   const nodeInformer = informers.of(nodes, routes ? {} : { fieldSelector: `metadata.name=${nodeName}` });
 
   const network = new NodeNetwork(os, options, () => {
@@ -63,6 +63,7 @@ export async function startKubelet(env: Env, options: KubeletOptions): Promise<R
     nodeInfo: () => info,
     runtimeName,
     networkProblem: () => network.problem(),
+    podMtu: () => network.podMtu(),
     pressures: () => eviction.pressures(),
     onNodeChange: () => {
       if (booted) void nodeStatus.update();
@@ -180,6 +181,7 @@ export async function startKubelet(env: Env, options: KubeletOptions): Promise<R
       }
     }
     void kubelet.cache.run(signal);
+    if (options.disableDefaultCNI) network.watchCni(signal);
     statics.start();
     informers.start(signal);
     await nodeStatus.register();

@@ -63,6 +63,7 @@ export interface KubeletParts {
   nodeInfo(): NodeInfo;
   runtimeName: string;
   networkProblem(): string | undefined;
+  podMtu(): Promise<number | undefined>;
   pressures(): readonly Pressure[];
   /** Something about the node's health changed. */
   onNodeChange(): void;
@@ -149,6 +150,7 @@ export class Kubelet implements PodSyncer {
     this.podRuntime = new PodRuntime({
       env,
       dns: { servers: options.clusterDns ?? ['10.96.0.10'], domain: options.clusterDomain ?? 'cluster.local' },
+      podMtu: parts.podMtu,
       prepareDevices: (pod) => prepareDevices(client, os, pod),
       podEvent: (pod, type, reason, message) => parts.recorder.event(pod, type, reason, message),
       starter: {

@@ -46,7 +46,8 @@ export async function install(
   overwrite = false,
 ): Promise<Manifest[]> {
   const desired = inInstallOrder(manifests).map((manifest) => withLabel(addon, manifest));
-  if (addon.kinds && previous.length === 0) await requireNoOtherInstallation(client, addon, desired);
+  if ((addon.kinds || addon.podNetwork) && previous.length === 0)
+    await requireNoOtherInstallation(client, addon, desired);
   const remaining = new Map(previous.map((manifest) => [displayName(manifest), manifest]));
   let pending: Manifest[] = [];
   for (const manifest of desired) {
@@ -83,9 +84,9 @@ export async function install(
   return desired.map(recordOf);
 }
 
-/** Upstream's Deployments have the same names, and their ports and probes do not match our programs. */
+/** Upstream's workloads have the same names, and their ports and probes do not match our programs. */
 async function requireNoOtherInstallation(client: RestClient, addon: Addon, desired: Manifest[]): Promise<void> {
-  for (const manifest of desired.filter(({ kind }) => kind === 'Deployment')) {
+  for (const manifest of desired.filter(({ kind }) => kind === 'Deployment' || kind === 'DaemonSet')) {
     const live = await getLive(client, manifest);
     if (live && !belongsTo(addon, live) && !live.metadata.deletionTimestamp)
       throw new Error(

@@ -91,6 +91,10 @@ export async function runAddonManager(env: Env, options: Options, signal: AbortS
         will: `${spec.state === 'disabled' ? 'delete' : 'create'} the objects of add-on ${key}`,
       });
     try {
+      if (addon.podNetwork && spec.state === 'enabled' && !options.networking.disableDefaultCNI)
+        throw new Error(
+          `this cluster already has a pod network, and nothing was installed. It needs a cluster with networking.disableDefaultCNI, such as the preset racks. To dismiss this error, run: addons disable ${key}`,
+        );
       const manifests = await loadModule(() => addon.manifests(options.networking, spec.values));
       if (!status.objects && (await otherInstaller(client, addon)) === 'earlier release') {
         // Recorded before the upgrade, which labels the objects. Generation 1 is the initial state, not a repair.

@@ -2,7 +2,7 @@
 
 import { addonSpecOf, addonStatusOf } from '../../api/addon-state.ts';
 import type { ConfigMap, Service } from '../../api/generated/types.ts';
-import { deployments, endpointSlices } from '../../client/resources.ts';
+import { daemonSets, deployments, endpointSlices } from '../../client/resources.ts';
 import { ignoreNotFound, isTransient } from '../../client/rest/errors.ts';
 import { RestClient, type RestConfig } from '../../client/rest/rest-client.ts';
 import { messageOf } from '../../lib/errors.ts';
@@ -33,6 +33,8 @@ async function isServing(client: RestClient, object: Manifest): Promise<boolean>
     const live = await client.get(deployments, metadata).catch(ignoreNotFound);
     return Boolean(live?.spec.replicas && live.status?.availableReplicas);
   }
+  if (kind === 'DaemonSet')
+    return Boolean((await client.get(daemonSets, metadata).catch(ignoreNotFound))?.status?.numberAvailable);
   if (kind !== 'Service' || !(object as Service).spec?.selector) return true;
   const { items } = await client.list(endpointSlices, metadata.namespace, {
     labelSelector: `kubernetes.io/service-name=${metadata.name}`,

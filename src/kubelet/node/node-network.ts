@@ -1,4 +1,5 @@
 // Configures the node's pod CIDR and routes to the other nodes' pod CIDRs, as kubenet or kindnet does.
+// With `disableDefaultCNI` the routes are an add-on's job, and the network is ready once it has installed its CNI configuration.
 // Invariant: the machine is reconfigured only when the configuration changes.
 
 import type { Node } from '../../api/generated/types.ts';
@@ -6,6 +7,7 @@ import type { NodeNetworkConfig, NodeOs } from '../../cri/node-os.ts';
 import { messageOf } from '../../lib/errors.ts';
 import type { KubeletOptions } from '../config.ts';
 import { type MachineState, machineState } from '../machine-state.ts';
+import { type CniPlugin, cniDirectory, loadCniConfig, podMtu } from './cni.ts';
 
 export class NodeNetwork {
   private readonly os: NodeOs;
@@ -16,19 +18,45 @@ export class NodeNetwork {
   private work: Promise<void> = Promise.resolve();
   private configured = false;
   private lastError = '';
+  /** Undefined with the default network; a string is the reason why there is no usable configuration. */
+  private cni: CniPlugin[] | string | undefined;
+  private hasWaitingPods = false;
 
   constructor(os: NodeOs, options: KubeletOptions, onReady: () => void) {
     this.os = os;
     this.state = machineState(os);
     this.options = options;
     this.onReady = onReady;
+    if (options.disableDefaultCNI) this.cni = loadCniConfig(new Map());
   }
 
   /** Why the pod network is not ready, or undefined if it is. */
   problem(): string | undefined {
-    if (this.configured) return undefined;
-    const why = this.lastError || 'cni plugin not initialized';
+    const cniError = typeof this.cni === 'string' ? this.cni : '';
+    if (this.configured && !cniError) return undefined;
+    const why = this.lastError || cniError || 'cni plugin not initialized';
     return `container runtime network not ready: NetworkReady=false reason:NetworkPluginNotReady message:Network plugin returns error: ${why}`;
+  }
+
+  watchCni(signal: AbortSignal): void {
+    const changed = (files: ReadonlyMap<string, Uint8Array>) => {
+      const before = this.problem();
+      this.cni = loadCniConfig(files);
+      if (this.problem() !== before) this.onReady();
+    };
+    this.work = this.work
+      .then(() => this.os.watchFiles?.(cniDirectory, signal, changed))
+      .catch((error) => {
+        this.cni = messageOf(error);
+      });
+  }
+
+  async podMtu(): Promise<number | undefined> {
+    if (!Array.isArray(this.cni)) return undefined;
+    return podMtu(this.os, this.cni).catch((error) => {
+      this.hasWaitingPods = true;
+      throw error;
+    });
   }
 
   /** Resolves when the pending configuration has been applied or has failed. */
@@ -45,6 +73,11 @@ export class NodeNetwork {
       else this.state.peers.delete(node.metadata.name);
     }
     this.apply();
+    // A network add-on updates the Node once it is up, so its pods need not wait for their next retry.
+    if (this.hasWaitingPods) {
+      this.hasWaitingPods = false;
+      this.onReady();
+    }
   }
 
   forget(node: Node): void {

@@ -24,6 +24,8 @@ export interface PodRuntimeOptions {
   env: Env;
   starter: Starter;
   dns: ClusterDns;
+  /** Undefined with the default network. Rejects if the CNI plugin cannot connect a pod. */
+  podMtu(): Promise<number | undefined>;
   /** Prepares the devices of the pod's ResourceClaims, or rejects with the reason. */
   prepareDevices(pod: Pod): Promise<void>;
   /** An Event about the whole pod. */
@@ -104,7 +106,9 @@ export class PodRuntime {
         return result;
       }
       try {
-        sandboxId = await service.runPodSandbox(context, sandboxConfig(pod, actions.attempt, this.options.dns));
+        const config = sandboxConfig(pod, actions.attempt, this.options.dns);
+        const mtu = config.hostNetwork ? undefined : await this.options.podMtu();
+        sandboxId = await service.runPodSandbox(context, mtu ? { ...config, mtu } : config);
         result.acted = true;
       } catch (error) {
         podEvent(pod, 'Warning', 'FailedCreatePodSandBox', `Failed to create pod sandbox: ${rpcMessage(error)}`);

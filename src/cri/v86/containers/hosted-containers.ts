@@ -113,6 +113,10 @@ function containerHost({ env, agent, clock }: HostingNode, container: Container)
       const { nftablesScript } = await import('../../redirect-rules.ts');
       await runWithInput(agent, ['nsenter', `-n${netns}`, 'nft', '-f', '-'], nftablesScript(rules));
     },
+    async nodeRouting() {
+      requireNetAdmin(podSandbox.config, config, user.uid, 'node');
+      return (await import('../network/node-routing.ts')).nodeRouting(agent, signal);
+    },
     async consume({ cpuMilliseconds, memoryBytes }, until) {
       if (consumers >= maxConsumers) throw new Error('fork: resource temporarily unavailable');
       consumers++;

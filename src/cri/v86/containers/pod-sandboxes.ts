@@ -93,7 +93,7 @@ export class PodSandboxes {
           'bridge',
           this.bridge,
           'mtu',
-          '1500',
+          String(config.mtu ?? 1500),
         );
       if (config.shareProcessNamespace) namespaces.push('sharepid', '1');
       for (const [key, value] of Object.entries(config.sysctls))

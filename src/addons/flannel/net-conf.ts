@@ -1,0 +1,79 @@
+// Parses net-conf.json. Field names ignore case, as in Go. Every error names its field.
+
+import { parseCidr } from '../../api/names.ts';
+import { type Cidr, cidrContains, formatCidr, parseCidrBlock } from '../../api/util/ip.ts';
+import { withErrorContext } from '../../lib/errors.ts';
+
+export interface NetConf {
+  network: string;
+  backend: 'vxlan' | 'host-gw';
+  vni: number;
+  /** 0: the kernel's default. */
+  port: number;
+  /** Of the underlay, before encapsulation. Default: that of the node's interface. */
+  mtu: number | undefined;
+  directRouting: boolean;
+  /** The fields that are set but have no effect. */
+  ignored: string[];
+}
+
+/** The outer IP, UDP and VXLAN headers, and the inner Ethernet header. */
+export const vxlanOverhead = 50;
+
+function invalid(field: string, value: unknown, expected: string): never {
+  throw new Error(
+    `${field}: ${value === undefined ? 'is missing' : `invalid value ${JSON.stringify(value)}`}: must be ${expected}`,
+  );
+}
+
+/** `take` consumes a field, and `rest` names those that are left and switch something on. */
+function fieldsOf(value: unknown, name: string, prefix = '') {
+  if (typeof value !== 'object' || !value || Array.isArray(value)) invalid(name, value, 'a JSON object');
+  const fields = new Map(Object.entries(value).map((entry) => [entry[0].toLowerCase(), entry]));
+  return {
+    take(field: string): unknown {
+      const entry = fields.get(field.toLowerCase());
+      fields.delete(field.toLowerCase());
+      return entry?.[1] ?? undefined;
+    },
+    rest: () => [...fields.values()].flatMap(([field, set]) => (set ? prefix + field : [])),
+  };
+}
+
+export function parseNetConf(text: string): NetConf {
+  const top = fieldsOf(
+    withErrorContext('net-conf.json is not valid JSON', () => JSON.parse(text)),
+    'net-conf.json',
+  );
+  const network = top.take('Network');
+  if (typeof network !== 'string' || parseCidr(network)?.family !== 4)
+    invalid('Network', network, 'an IPv4 CIDR, such as "10.244.0.0/16"');
+  const fields = fieldsOf(top.take('Backend') ?? {}, 'Backend', 'Backend.');
+  const backend = fields.take('Type');
+  if (backend !== 'vxlan' && backend !== 'host-gw') invalid('Backend.Type', backend, '"vxlan" or "host-gw"');
+  const option = (field: string) => (backend === 'vxlan' ? fields.take(field) : undefined);
+  function integer(field: string, min: number, max: number): number | undefined {
+    const value = option(field);
+    if (value === undefined || (typeof value === 'number' && Number.isInteger(value) && value >= min && value <= max))
+      return value;
+    return invalid(`Backend.${field}`, value, `an integer from ${min} to ${max}`);
+  }
+  const directRouting = option('DirectRouting') ?? false;
+  if (typeof directRouting !== 'boolean') invalid('Backend.DirectRouting', directRouting, 'true or false');
+  return {
+    network: formatCidr(parseCidrBlock(network) as Cidr),
+    backend,
+    // The device's name, flannel.VNI, is limited to 15 characters.
+    vni: integer('VNI', 1, 9_999_999) ?? 1,
+    port: integer('Port', 0, 65_535) ?? 0,
+    mtu: integer('MTU', 576, 1500),
+    directRouting,
+    ignored: [...top.rest(), ...fields.rest()],
+  };
+}
+
+/** Whether one CIDR is within another. False if either is malformed. */
+export function containsCidr(outer: string, inner: string): boolean {
+  const [a, b] = [parseCidrBlock(outer), parseCidrBlock(inner)];
+  return a !== undefined && b !== undefined && a.bits <= b.bits && cidrContains(a, b.ip);
+}

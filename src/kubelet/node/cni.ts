@@ -1,0 +1,51 @@
+// The CNI configuration of a node without the default network, read as containerd and the flannel plugin read it.
+// Upstream does this in the runtime; here it serves every runtime.
+
+import type { NodeOs } from '../../cri/node-os.ts';
+import { RuntimeError } from '../../cri/runtime.ts';
+import { messageOf } from '../../lib/errors.ts';
+
+export const cniDirectory = '/etc/cni/net.d';
+
+export interface CniPlugin {
+  type: string;
+  subnetFile?: unknown;
+  delegate?: { mtu?: unknown };
+}
+
+const decoder = new TextDecoder();
+
+/** The plugins of the first configuration file by name, or the reason why the network is not ready. */
+export function loadCniConfig(files: ReadonlyMap<string, Uint8Array>): CniPlugin[] | string {
+  const [name] = [...files.keys()].filter((each) => /\.(conf|conflist|json)$/.test(each)).sort();
+  if (!name) return 'cni plugin not initialized';
+  try {
+    const config = JSON.parse(decoder.decode(files.get(name)));
+    const plugins = name.endsWith('.conflist') ? config?.plugins : [config];
+    if (!Array.isArray(plugins) || plugins.length === 0) throw new Error('no plugins in list');
+    if (plugins.some((plugin) => typeof plugin?.type !== 'string')) throw new Error("missing 'type'");
+    return plugins;
+  } catch (error) {
+    return `invalid cni config: failed to load CNI config file ${cniDirectory}/${name}: ${messageOf(error)}`;
+  }
+}
+
+/** The MTU of a new pod's interface. Rejects as the plugins do when they cannot connect a pod. */
+export async function podMtu(os: NodeOs, plugins: readonly CniPlugin[]): Promise<number> {
+  const [{ type, subnetFile = '/run/flannel/subnet.env', delegate }] = plugins as [CniPlugin];
+  const failure = (plugin: string, message: string) =>
+    new RuntimeError(
+      'Internal',
+      `failed to setup network for sandbox: plugin type="${plugin}" failed (add): ${message}`,
+    );
+  const unknown = plugins.find((plugin) => plugin.type !== 'flannel' && plugin.type !== 'portmap')?.type;
+  if (unknown !== undefined) throw failure(unknown, `failed to find plugin "${unknown}" in path [/opt/cni/bin]`);
+  if (type !== 'flannel') throw failure(type, 'must be called as chained plugin');
+  const content = await os.readFile(String(subnetFile), 4096);
+  if (!content)
+    throw failure(type, `failed to load flannel 'subnet.env' file: open ${subnetFile}: no such file or directory`);
+  const value = delegate?.mtu ?? /^FLANNEL_MTU=(.*)$/m.exec(decoder.decode(content))?.[1];
+  const mtu = Number(value);
+  if (!Number.isInteger(mtu) || mtu < 68 || mtu > 65_535) throw failure(type, `invalid MTU ${JSON.stringify(value)}`);
+  return mtu;
+}
