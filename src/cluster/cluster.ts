@@ -184,7 +184,7 @@ export interface ClusterBridge {
   cut(): void;
   /** Sockets of the Docker Engines that can still be added as nodes. */
   readonly engines: readonly string[];
-  /** Adds an engine as a node. Persists across reloads. */
+  /** Adds an engine as a node. Persists across reloads. Throws in a cluster with racks. */
   addEngine(socket: string): void;
   /** The node that was added last, if it is a Docker host. */
   readonly removable?: string | undefined;
@@ -195,7 +195,7 @@ export interface ClusterBridge {
 /** Adds and removes nodes. Changes persist across reloads. */
 export interface NodePool {
   /** The error that `add` or `remove` would throw now, if any. */
-  whyNot(change: 'add' | 'remove'): string | undefined;
+  whyNot(change: 'add' | 'remove', rack?: string): string | undefined;
   /** Starts a node and returns its name. Throws for invalid resources, naming the field. `rack` defaults to the emptiest one. */
   add(node?: { resources?: NodeResources; rack?: string }): string;
   /** Stops the last node, deletes its Node and resolves with its name. If deletion fails, restarts it and rejects. */

@@ -90,7 +90,10 @@ export class EthernetSwitch {
       this.counters.framesSent++;
       this.counters.bytesSent += frame.length;
       const action = this.router?.handle(frame);
-      if (action) {
+      // Not at once: the emulator is still inside this call.
+      const returned = action?.forward?.to === this.name ? action.forward.frame : action?.reply;
+      if (returned) queueMicrotask(() => this.accept('router', [returned]));
+      if (action && !isGroupAddressed(frame)) {
         this.route(frame, action, batches);
         continue;
       }
@@ -135,17 +138,10 @@ export class EthernetSwitch {
   }
 
   /** The tap sees the frame as the machine sent it. The receiver's tap sees it as the router rewrote it. */
-  private route(
-    frame: Uint8Array,
-    { routing, forward, reply }: RouterAction,
-    batches: Map<string, Uint8Array[]>,
-  ): void {
+  private route(frame: Uint8Array, { routing, forward }: RouterAction, batches: Map<string, Uint8Array[]>): void {
     const isForwarded = forward && !this.cutOff.has(forward.to);
     this.tapped({ from: this.name, to: isForwarded ? [forward.to] : [], frame, ...(routing && { routing }) });
     if (isForwarded && forward.to !== this.name) pushTo(batches, forward.to, forward.frame);
-    const returned = forward?.to === this.name ? forward.frame : reply;
-    // Not at once: the emulator is still inside its call to `send`.
-    if (returned) queueMicrotask(() => this.accept('router', [returned]));
   }
 
   private receive(from: string, batch: Uint8Array): void {

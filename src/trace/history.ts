@@ -34,6 +34,7 @@ export interface Surroundings {
   /** Network partitions and process faults. */
   cuts?: readonly { a: string; b: string }[];
   troubles?: Readonly<Record<string, ProcessFaults>>;
+  router?: { blockedUdpPorts?: number[]; mtu?: number };
   /** The etcd leader. */
   leader?: string | undefined;
   term?: number | undefined;

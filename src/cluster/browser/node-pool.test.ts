@@ -1,5 +1,11 @@
 import { expect, test, vi } from 'vitest';
-import { type ClusterConfig, defaultClusterConfig, type NodeConfig, withDockerHosts } from '../config/config.ts';
+import {
+  type ClusterConfig,
+  defaultClusterConfig,
+  type NodeConfig,
+  racksConfig,
+  withDockerHosts,
+} from '../config/config.ts';
 import { parseClusterConfig } from '../config/parse-config.ts';
 import { nodePoolOf } from './node-pool.ts';
 
@@ -59,4 +65,14 @@ test('a node whose object cannot be deleted runs on', async () => {
 
 test('a Docker host keeps its name', () => {
   expect(start(withDockerHosts(defaultClusterConfig, ['/engine.sock'])).pool.add).toThrow('Docker hosts first');
+});
+
+test('a node joins the chosen rack or the emptiest one, while its subnet has room', () => {
+  const racks = racksConfig().racks!.map((rack) => ({ ...rack, subnet: rack.subnet.replace('/24', '/29') }));
+  const { pool, kept } = start({ ...racksConfig(), racks });
+  pool.add();
+  for (let i = 0; i < 3; i++) pool.add({ rack: 'rack-a' });
+  expect(kept.at(-1)?.nodes.map(({ rack = '' }) => rack.slice(-1))).toEqual(['', ...'aabbaaa']);
+  expect(() => pool.add({ rack: 'rack-a' })).toThrow('The subnet of rack-a has no free IP address');
+  expect(() => pool.add({ rack: 'rack-c' })).toThrow('There is no rack "rack-c"');
 });

@@ -4,7 +4,14 @@
 
 import { apiPath } from '../../api/paths.ts';
 import type { NodePool } from '../cluster.ts';
-import { type ClusterConfig, limits, withoutExternalHosts, workerNodes } from '../config/config.ts';
+import {
+  type ClusterConfig,
+  limits,
+  nodesInRack,
+  rackCapacity,
+  withoutExternalHosts,
+  workerNodes,
+} from '../config/config.ts';
 import { readResources } from '../config/node-resources.ts';
 import type { WorkerCluster } from './worker-cluster.ts';
 
@@ -15,29 +22,43 @@ export function nodePoolOf(cluster: Changeable, keep: (config: ClusterConfig) =>
   let leaving: string | undefined;
   const last = () => workerNodes(cluster.config).at(-1)?.name ?? '';
 
-  function whyNot(change: 'add' | 'remove'): string | undefined {
+  /** The racks with a free address, emptiest first. */
+  function racksWithRoom(): string[] {
+    const size = (rack: string) => nodesInRack(cluster.config, rack).length;
+    const racks = (cluster.config.racks ?? []).filter((rack) => size(rack.name) < rackCapacity(rack));
+    return racks.map(({ name }) => name).sort((a, b) => size(a) - size(b));
+  }
+
+  function whyNotIn(rack: string | undefined): string | undefined {
+    const { racks } = cluster.config;
+    if (rack === undefined) return racks && racksWithRoom().length === 0 ? 'No rack has a free IP address' : undefined;
+    if (!racks?.some(({ name }) => name === rack)) return `There is no rack ${JSON.stringify(rack)}`;
+    return racksWithRoom().includes(rack) ? undefined : `The subnet of ${rack} has no free IP address`;
+  }
+
+  function whyNot(change: 'add' | 'remove', rack?: string): string | undefined {
     const workers = workerNodes(cluster.config);
     if (leaving) return `${leaving} is being removed`;
     if (workers.some(({ runtime }) => runtime === 'docker')) return 'Remove the Docker hosts first';
     if (change === 'remove') return workers.length > 1 ? undefined : 'At least one node is required';
     const machines = workers.filter(({ runtime }) => runtime !== 'hollow').length;
     if (machines >= limits.linuxNodes) return `The limit is ${limits.linuxNodes} Linux nodes`;
-    return workers.length >= limits.nodes ? `The limit is ${limits.nodes} nodes` : undefined;
+    return workers.length >= limits.nodes ? `The limit is ${limits.nodes} nodes` : whyNotIn(rack);
   }
 
-  function demand(change: 'add' | 'remove'): void {
-    const why = whyNot(change);
+  function demand(change: 'add' | 'remove', rack?: string): void {
+    const why = whyNot(change, rack);
     if (why) throw new Error(why);
   }
 
   return {
     whyNot,
-    add({ resources } = {}) {
-      demand('add');
+    add({ resources, rack = racksWithRoom()[0] } = {}) {
+      demand('add', rack);
       const errors: string[] = [];
       const offered = readResources(resources, 'resources', errors);
       if (errors.length > 0) throw new Error(errors.join('; '));
-      cluster.addNode({ role: 'worker', ...offered });
+      cluster.addNode({ role: 'worker', ...offered, ...(rack && { rack }) });
       keep(withoutExternalHosts(cluster.config));
       return last();
     },

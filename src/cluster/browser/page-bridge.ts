@@ -125,6 +125,7 @@ export class PageBridge implements ClusterBridge {
   }
 
   addEngine(engine: string): void {
+    if (this.#cluster.config.racks) throw new Error('a Docker host cannot join a cluster with racks');
     this.#change.addNode({ role: 'worker', runtime: 'docker', engine });
     this.#tell();
   }

@@ -221,6 +221,10 @@ export function processes(config: ClusterConfig): { name: string; role: ProcessR
   ];
 }
 
+/** The names that faults can refer to: processes, racks and the router. */
+export const faultTargets = (config: ClusterConfig): ReadonlySet<string> =>
+  new Set([...processes(config), ...(config.racks ?? [])].map(({ name }) => name).concat(config.racks ? 'router' : []));
+
 /** Removes the user's Docker hosts and external etcd, so that the configuration can be shared. */
 export const withoutExternalHosts = ({ etcd: _, ...config }: ClusterConfig): ClusterConfig => ({
   ...config,

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { collect, gunzip, streamOf, toBytes } from '../../lib/encoding/bytes.ts';
-import { defaultClusterConfig } from '../config/config.ts';
+import { defaultClusterConfig, racksConfig } from '../config/config.ts';
 import { packSandbox, unpackSandbox } from './sandbox-file.ts';
 import type { SandboxRecipe } from './sandbox-recipe.ts';
 
@@ -29,7 +29,7 @@ test.each([
   ['nothing', new Blob([]), /not a Drydock sandbox/],
   ['another program’s file', () => pack({ kind: 'Save' }), /not a Drydock sandbox/],
   ['JSON that is no object', () => pack(null), /not a Drydock sandbox/],
-  ['a later format', () => pack({ kind: 'DrydockSandbox', format: 9 }), /newer version/],
+  ['a later format', () => pack({ kind: 'DrydockSandbox', format: 10 }), /newer version/],
   [
     'a negative extent',
     () => packSandbox({ ...content, data: { disks: [{ name: 'a', extents: [[-1, 1]] }], blobs: [], images: [] } }),
@@ -68,6 +68,13 @@ test('a seed, actions and troubles are format 3, which a version that would leav
   expect(new TextDecoder().decode(await gunzip(new Uint8Array(await file.arrayBuffer())))).toContain('"format":3');
 });
 
+test('a recipe with racks keeps their faults and its files', async () => {
+  const faults = { killed: [], cuts: [{ a: 'rack-b', b: '*' }], router: { blockedUdpPorts: [8472], mtu: 1400 } };
+  const entries = [{ path: '/home/you/folder', type: 'directory', mode: 0o755 }] as never;
+  const sandbox = { ...recipe, config: racksConfig(), faults, entries };
+  expect(await unpackSandbox(await packSandbox(sandbox))).toMatchObject(sandbox);
+});
+
 const suffering = (troubles: object) => ({ faults: { killed: [], cuts: [], troubles } });
 const config = (changes: object) => ({ ...defaultClusterConfig, ...changes });
 test.each([
@@ -86,6 +93,8 @@ test.each([
   ['a seed that is no number', { seed: '7' }, /damaged/],
   ['an action out of time', { actions: [{ after: -1, ready: 0 }] }, /damaged/],
   ['actions without end', { actions: Array(41).fill({ after: 0, ready: 0 }) }, /more than 40 recorded actions/],
+  ['faults of a missing router', { faults: { killed: [], cuts: [], router: { mtu: 1400 } } }, /does not have/],
+  ['an invalid MTU', { config: racksConfig(), faults: { killed: [], cuts: [], router: { mtu: 1 } } }, /damaged/],
   ['a cut that is none', { faults: { killed: [], cuts: [{ a: 'node-1' }] } }, /does not have/],
 ])('a recipe with %s is refused with a reason', async (_, changes, reason) => {
   await expect(unpackSandbox(await packSandbox({ ...recipe, ...changes } as never))).rejects.toThrow(reason);
@@ -103,6 +112,7 @@ test('a whole sandbox brings settings, but no cluster that cannot be, and nothin
 test.each([
   [5, { addons: ['ingress-nginx'], disabledAddons: ['coredns'] }],
   [6, { addons: ['istio'], addonValues: { istio: { profile: 'minimal' } } }],
+  [9, racksConfig()],
 ])('format %i holds the configuration %j, in a recipe and in a backup', async (format, fields) => {
   const config = { ...defaultClusterConfig, ...fields };
   for (const sandbox of [

@@ -55,15 +55,17 @@ export const sizeOfData = ({ disks = [], blobs = [] }: Partial<DataIndex>): numb
   );
 
 const kind = 'DrydockSandbox';
-const format = 8;
+const format = 9;
 /** The longest string that V8 can hold. */
 const maxJsonSize = 2 ** 29;
 /** Larger than the chunks of Blob.stream(), each of which can take seconds on a busy machine. */
 const sliceSize = 512 << 10;
 
 function formatOf(content: SandboxContent | SandboxRecipe): number {
-  if (content.entries?.length) return 8;
   const config = 'store' in content ? storedConfig((key) => content.kept[key] ?? null) : content.config;
+  // A stored configuration has not been validated.
+  if (config.racks || config.networking?.disableDefaultCNI) return 9;
+  if (content.entries?.length) return 8;
   const nodeBlobs = Object.values(('store' in content && content.staticPods) || {}).flatMap(Object.keys);
   // Before format 7, nodes stored only directories of manifests, by path.
   if (config.kubeadm || config.imageMap || nodeBlobs.some((name) => !name.startsWith('/'))) return 7;
@@ -139,7 +141,8 @@ async function openFile<T>(file: Blob, read: (opened: OpenedFile) => Promise<T>)
     if (typeof fields['format'] !== 'number' || fields['format'] > format)
       throw new Error('a newer version of Drydock saved this sandbox: open it there');
     const isBackup = fields['format'] >= 5 ? 'store' in fields : [1, 4].includes(fields['format']);
-    const entries = fields['format'] >= 8 ? await readFiles(fields['tree'], take) : [];
+    const hasTree = fields['format'] === 8 || (fields['format'] > 8 && 'tree' in fields);
+    const entries = hasTree ? await readFiles(fields['tree'], take) : [];
     return await read({ fields, isBackup, entries, take, end });
   } finally {
     reader.cancel();

@@ -2,9 +2,11 @@
 
 import type { ProcessFaults } from '../../env/process-faults.ts';
 import type { FileEntry } from '../../files/archive.ts';
+import { attempt } from '../../lib/errors.ts';
 import { isObject } from '../../lib/is-object.ts';
+import { type RouterFaults, readRouterFaults } from '../../network/underlay.ts';
 import type { Cut } from '../cluster.ts';
-import { type ClusterConfig, processes } from '../config/config.ts';
+import { type ClusterConfig, faultTargets } from '../config/config.ts';
 
 /** All faults active at one time. */
 export interface FaultState {
@@ -12,6 +14,7 @@ export interface FaultState {
   cuts: Cut[];
   /** By process. */
   troubles?: Record<string, ProcessFaults>;
+  router?: RouterFaults;
 }
 
 /** A recorded action. With only `after` and `ready`, a wait. */
@@ -72,7 +75,7 @@ export async function readRecipe(fields: Fields): Promise<SandboxRecipe> {
   const { note, config, files, manifests, faults, actions, seed } = fields;
   if (typeof note !== 'string' || typeof manifests !== 'string' || !isStringMap(files)) throw damagedSandboxError();
   const described = await readConfig(JSON.stringify(config ?? null));
-  const names = new Set(processes(described).map(({ name }) => name));
+  const names = faultTargets(described);
   const recipe: SandboxRecipe = { note, config: described, files, manifests, faults: readBroken(faults, names) };
   if (seed !== undefined) {
     if (!isUpTo(seed, 2 ** 32)) throw damagedSandboxError();
@@ -115,17 +118,20 @@ const isTrouble = (processFaults: unknown): processFaults is ProcessFaults =>
 
 function readBroken(faults: unknown, names: ReadonlySet<string>): FaultState {
   if (!isObject(faults)) throw damagedSandboxError();
-  const { killed, cuts, troubles = {} } = faults;
+  const { killed, cuts, troubles = {}, router } = faults;
   if (!Array.isArray(killed) || !Array.isArray(cuts) || !isObject(troubles)) throw damagedSandboxError();
   if (!Object.values(troubles).every(isTrouble)) throw damagedSandboxError();
   const known = (name: unknown): name is string => typeof name === 'string' && names.has(name);
   const isCut = (cut: unknown): cut is Cut =>
     isObject(cut) && [cut['a'], cut['b']].every((end) => end === '*' || known(end));
-  if (!killed.every(known) || !cuts.every(isCut) || !Object.keys(troubles).every(known))
+  if (!killed.every(known) || !cuts.every(isCut) || !Object.keys(troubles).every(known) || (router && !known('router')))
     throw new Error('this sandbox injects faults into processes that its cluster does not have');
+  const routerFaults = router !== undefined && attempt(() => readRouterFaults(router));
+  if (routerFaults === undefined) throw damagedSandboxError();
   return {
     killed,
     cuts: cuts.map(({ a, b }) => ({ a, b })),
     ...(Object.keys(troubles).length > 0 && { troubles: troubles as Record<string, ProcessFaults> }),
+    ...(routerFaults && { router: routerFaults }),
   };
 }

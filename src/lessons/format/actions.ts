@@ -1,5 +1,7 @@
 // Parses the action scripts of docs/lessons.md: solution/steps.txt, ways/, wrong/ and start/.
 
+import { attempt } from '../../lib/errors.ts';
+import { type RouterFaults, readRouterFaults } from '../../network/underlay.ts';
 import type { Lesson, LessonFile } from './format.ts';
 import { LessonError } from './lesson-error.ts';
 
@@ -16,6 +18,8 @@ type Operation =
   | { start: string }
   | { cut: string }
   | { heal: string }
+  /** Changes some of the router's faults, or clears all. */
+  | { router: RouterFaults | undefined }
   | { pass: number }
   | { step: number }
   | { pause: true }
@@ -32,7 +36,7 @@ export interface Action {
 }
 
 const known =
-  '"kubectl ...", "sh ...", "wait TASK", "until TASK kubectl ...", "answer TASK ...", "fails TASK", "kill", "start", "cut" or "heal NAME", "pass SECONDS", "pause", "step N" or "resume"';
+  '"kubectl ...", "sh ...", "wait TASK", "until TASK kubectl ...", "answer TASK ...", "fails TASK", "kill", "start", "cut" or "heal NAME", "router block PORT", "router unblock", "router mtu BYTES", "pass SECONDS", "pause", "step N" or "resume"';
 
 function parseCommand(text: string): Command | undefined {
   const [word, ...rest] = text.split(/\s+/);
@@ -43,6 +47,13 @@ function parseCommand(text: string): Command | undefined {
 
 const parseAnswer = (task: string, text: string) =>
   text ? { answer: task, from: parseCommand(text) ?? { text } } : undefined;
+
+function parseRouterFaults(text: string): RouterFaults | undefined {
+  if (text === 'unblock') return { blockedUdpPorts: [] };
+  const [, verb, number] = /^(block|mtu)\s+(\d+)$/.exec(text) ?? [];
+  const faults = verb === 'block' ? { blockedUdpPorts: [Number(number)] } : { mtu: Number(number) };
+  return attempt(() => readRouterFaults(faults)) && faults;
+}
 
 function parseOperation(text: string): Operation | undefined {
   const [word = '', ...rest] = text.split(/\s+/);
@@ -68,6 +79,10 @@ function parseOperation(text: string): Operation | undefined {
       const repeated = rest[1] === 'answer' ? parseAnswer(name, after(3)) : parseCommand(after(2));
       return repeated && { ...repeated, until: name };
     }
+    case 'router': {
+      const router = parseRouterFaults(after(1));
+      return router && { router };
+    }
     case 'fails':
       return name ? { fails: name, words: after(2) } : undefined;
   }
@@ -87,7 +102,7 @@ function parseOperation(text: string): Operation | undefined {
     case 'cut':
       return { cut: name };
     case 'heal':
-      return { heal: name };
+      return name === 'router' ? { router: undefined } : { heal: name };
     case 'pass':
       return count > 0 ? { pass: count } : undefined;
     case 'step':

@@ -177,6 +177,12 @@ function actionText({ operation, why, text }: Action): string | undefined {
   if ('kill' in command) return `kill ${target(command.kill)}`;
   if ('cut' in command) return `disconnect ${target(command.cut)} from the network`;
   if ('heal' in command) return `reconnect ${target(command.heal)}`;
+  if ('router' in command) {
+    const { mtu, blockedUdpPorts: ports } = command.router ?? {};
+    if (mtu) return `set the router's MTU to ${mtu}`;
+    if (!ports) return "clear the router's faults";
+    return ports.length > 0 ? `block UDP ${ports[0]} at the router` : 'unblock UDP at the router';
+  }
   if ('pass' in command) return `advance cluster time by ${command.pass} s`;
   if ('wait' in command) return why ? 'wait' : undefined;
   return text;

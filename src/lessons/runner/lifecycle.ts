@@ -121,6 +121,7 @@ export async function clearFaults({ cluster, rest }: Pick<Player, 'cluster' | 'r
   // healing shortens the list
   for (const { a, b } of [...faults.cuts]) faults.heal(a, b);
   for (const name of [...(faults.troubles?.keys() ?? [])]) faults.setTrouble?.(name, {});
+  if (cluster.config.racks) faults.setRouter({});
   for (const { name, state } of cluster.processes()) if (state !== 'running') faults.start(name);
   while (!(await cluster.fetch('/readyz').catch(() => undefined))?.ok) await rest();
 }

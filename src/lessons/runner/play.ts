@@ -65,7 +65,8 @@ async function perform({ operation }: Action, player: Player): Promise<void> {
   const { cluster } = player;
   const process = async (name: string) => {
     const found = name === 'leader' ? await etcdLeader(player) : name;
-    if (!cluster.processes().some((each) => each.name === found)) throw new Error(`there is no process ${found}`);
+    const known = [...cluster.processes(), ...(cluster.config.racks ?? [])];
+    if (!known.some((each) => each.name === found)) throw new Error(`there is no process ${found}`);
     return found;
   };
   const command = async () => {
@@ -79,6 +80,8 @@ async function perform({ operation }: Action, player: Player): Promise<void> {
   else if ('start' in operation) cluster.faults.start(await process(operation.start));
   else if ('cut' in operation) cluster.faults.cut(await process(operation.cut), '*');
   else if ('heal' in operation) cluster.faults.heal(await process(operation.heal), '*');
+  else if ('router' in operation)
+    cluster.faults.setRouter(operation.router ? { ...cluster.faults.router, ...operation.router } : {});
   else if ('pass' in operation) await player.pass(operation.pass);
   else if ('pause' in operation) cluster.conductor.pause();
   else if ('resume' in operation) cluster.conductor.resume();

@@ -18,7 +18,7 @@
   };
   const canJump = $derived(connection.cluster !== undefined && !clock.forwarding && !stepping.conductor.paused && !connection.readOnly);
   /** Lessons and faults involve waiting for timeouts. */
-  const needsJumps = latch(() => layout.lessonOpen || faults.faulty.length + faults.cuts.length + faults.troubles.size > 0);
+  const needsJumps = latch(() => layout.lessonOpen || faults.faulty.length + faults.networkAndProcessFaults > 0);
   const time = $derived(clock.timeNow ? new Date(clock.timeNow).toISOString().slice(11, 19) : '--:--:--');
 </script>
 

@@ -116,9 +116,24 @@
     geometry.settle();
   });
 
-  /** A row holds up to four nodes. */
-  const rows = $derived(Math.ceil(nodeNames.length / 4) || 1);
+  const hasRacks = $derived(connection.cluster?.config.racks !== undefined);
+  const unracked = $derived(nodeNames.filter((name) => !faults.rackOf(name)));
+  /** A row holds all racks, or up to four nodes. */
+  const rows = $derived(hasRacks ? 1 + unracked.length : Math.ceil(nodeNames.length / 4) || 1);
 </script>
+
+{#snippet card(name: string)}
+  <NodeCard
+    {name}
+    node={lists.nodes.get(undefined, name)}
+    process={connection.processes.find((process) => process.name === name)}
+    {places}
+    asked={asked.get(name)}
+    {geometry}
+    {animation}
+    {focus}
+  />
+{/snippet}
 
 {#if asText}
   {#await import('./TextView.svelte') then { default: TextView }}<TextView {places} {resourceGroups} />{/await}
@@ -133,7 +148,7 @@
       </div>
     {:else}
       {#if !layout.window}<ControlPlane {geometry} />{/if}
-      <div class="docks" style:--nodes={Math.ceil(nodeNames.length / rows)} style:--rows={rows}>
+      <div class="docks" style:--nodes={hasRacks ? 1 : Math.ceil(nodeNames.length / rows)} style:--rows={rows}>
         <div class="queue vstack" class:busy={waiting.blocks.length > 0}>
           <h3 class="text-caption">Unscheduled</h3>
           <div class="berths wrap-row" class:dense={places.detail !== 'blocks'}>
@@ -141,18 +156,10 @@
             {#if waiting.blocks.length === 0}<p class="text-muted">Pods wait here until the scheduler assigns them to a node.</p>{/if}
           </div>
         </div>
-        {#each nodeNames as name (name)}
-          <NodeCard
-            {name}
-            node={lists.nodes.get(undefined, name)}
-            process={connection.processes.find((process) => process.name === name)}
-            {places}
-            asked={asked.get(name)}
-            {geometry}
-            {animation}
-            {focus}
-          />
-        {/each}
+        {#if hasRacks}
+          {#await import('../racks/Racks.svelte') then { default: Racks }}<Racks {card} {geometry} />{/await}
+        {/if}
+        {#each unracked as name (name)}{@render card(name)}{/each}
       </div>
       <ResourceGroups {resourceGroups} {geometry} found={search?.chip} onpoint={(chip) => (pointed = chip)} />
     {/if}

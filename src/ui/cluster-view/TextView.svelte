@@ -1,6 +1,7 @@
 <!-- The cluster view as text, with a live region that announces changes to screen readers. -->
 <script lang="ts">
   import { onMount } from 'svelte';
+  import { rackLines } from '../racks/racks.ts';
   import { useFeatures } from '../state/features.ts';
   import { viewNode } from '../state/kube.ts';
   import { repeat } from '../state/page-time.ts';
@@ -9,7 +10,8 @@
   import { changesBetween, type Line, toneCounts } from './text-view.ts';
 
   let { places, resourceGroups }: { places: Places; resourceGroups: readonly ResourceGroup[] } = $props();
-  const { connection, faults, lists, selection } = useFeatures();
+  const features = useFeatures();
+  const { connection, faults, lists, selection } = features;
   let news = $state.raw<{ text: string }[]>([]);
 
   const object = (kind: string, namespace: string | undefined, name: string, state: string): Line => ({
@@ -51,6 +53,7 @@
         return object('Node', undefined, node.metadata.name, facts.filter(Boolean).join(', '));
       }),
     ],
+    ['Racks', rackLines(features)],
     ['Pods', ['', ...places.nodes].flatMap(podsAt)],
     ...resourceGroups.map(({ title, chips }): [string, Line[]] => [title, chips.map(({ kind, namespace, name, note }) => object(kind, namespace, name, note))]),
   ]);

@@ -26,7 +26,7 @@
   }
 </script>
 
-{#if faults.faulty.length > 0 && !connection.past}
+{#if faults.faulty.length + Object.keys(faults.router).length > 0 && !connection.past}
   {#await loadActiveFaults() then { default: ActiveFaults }}<ActiveFaults />{/await}
 {/if}
 <!-- Lessons break things on purpose, and the banner would give away their exercises. -->

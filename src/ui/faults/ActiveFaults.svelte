@@ -1,19 +1,27 @@
 <!-- Active faults, with their impact, the next expected event, and buttons to fast-forward or recover. -->
 <script lang="ts">
   import type { Lease } from '../../api/generated/types.ts';
-  import { type FaultKind, type FaultyProcess, faultImpact } from '../../explain/diagnose/fault-impact.ts';
+  import { type FaultImpact, type FaultKind, type FaultyProcess, faultImpact } from '../../explain/diagnose/fault-impact.ts';
+  import { rackImpact, routerImpacts } from '../../explain/diagnose/network-fault-impact.ts';
   import { formatDuration } from '../../explain/explanation.ts';
   import Icon from '../common/Icon.svelte';
   import GlossaryProse from '../glossary/GlossaryProse.svelte';
+  import { viewRacks } from '../racks/racks.ts';
   import { useFeatures } from '../state/features.ts';
   import { withDisplayNames } from '../timeline/components.ts';
 
-  const { clock, connection, faults, layout, lists, namespaceFilter } = useFeatures();
+  interface Row extends FaultImpact {
+    title: string;
+    button: string;
+    fix: () => void;
+  }
+
+  const features = useFeatures();
+  const { clock, connection, diagnostics, faults, layout, lists, namespaceFilter } = features;
   let whole = $state(false);
   /** The latest first. */
   const all = $derived([...faults.faulty].sort((a, b) => b.since - a.since));
   const most = $derived(layout.narrow ? 1 : 2);
-  const shown = $derived(whole ? all : all.slice(0, most));
 
   const words: Readonly<Record<FaultKind, string>> = {
     off: 'is stopped',
@@ -48,7 +56,7 @@
     return { holder: spec.holderIdentity.split('_')[0] ?? '', until };
   }
 
-  const outlook = (faulty: FaultyProcess) =>
+  const outlook = (faulty: FaultyProcess, nodes = [faulty.name]) =>
     faultImpact(faulty, {
       processes,
       storeLeader: connection.etcdLeader,
@@ -56,26 +64,59 @@
       node: lists.nodes.now.get(faulty.name),
       isControlPlane: processes.some(({ name }) => connection.nodeOf(name) === faulty.name),
       // Only pods in the selected namespaces.
-      pods: lists.pods.allNow.filter(({ metadata, spec, status }) => spec.nodeName === faulty.name && status?.phase === 'Running' && namespaceFilter.includes(metadata.namespace)).length,
+      pods: lists.pods.allNow.filter(({ metadata, spec, status }) => nodes.includes(spec.nodeName ?? '') && status?.phase === 'Running' && namespaceFilter.includes(metadata.namespace)).length,
     });
+
+  /** The faults that a whole rack shares. A rack's only node that is off counts as a node's fault. */
+  const rackFaults = $derived(
+    viewRacks(features).flatMap(({ name, nodes, isOff, isCut }) => {
+      const how = isOff && nodes.length > 1 ? 'off' : isCut && !isOff ? 'cut' : undefined;
+      const members = all.filter((each) => each.how === how && nodes.some((node) => node.name === each.name));
+      return how && members.length > 0 ? [{ name, how, members } as const] : [];
+    }),
+  );
+
+  function rackRow({ name, how, members }: (typeof rackFaults)[number]): Row {
+    const { next } = outlook(members[0]!, members.map((each) => each.name));
+    return {
+      title: `${name} is ${how === 'off' ? 'powered off' : 'cut off'}`,
+      sentence: `${rackImpact[how]} Nodes without a heartbeat are marked NotReady after 50 s.`,
+      ...(next && { next }),
+      button: `${how === 'off' ? 'Power on' : 'Reconnect'} ${name}`,
+      fix: () => (how === 'off' ? connection.cluster?.faults.start(name) : faults.reconnect(name)),
+    };
+  }
+
+  const rows: Row[] = $derived([
+    // A troubleshooting exercise may be about finding these.
+    ...routerImpacts(diagnostics.onlyAsked ? {} : faults.router).map((impact) => ({
+      ...impact,
+      button: impact.field === 'mtu' ? 'Restore the MTU' : 'Unblock',
+      fix: () => faults.fixRouter(impact.field),
+    })),
+    ...rackFaults.map(rackRow),
+    ...all
+      .filter((faulty) => !rackFaults.some(({ members }) => members.includes(faulty)))
+      .map((faulty) => ({ ...outlook(faulty), title: `${faulty.name} ${words[faulty.how]}`, button: `${fixes[faulty.how]} ${faulty.name}`, fix: () => faults.fix(faulty) })),
+  ]);
+  const shown = $derived(whole ? rows : rows.slice(0, most));
 </script>
 
-<ul class="sized" aria-label="Active faults">
-  {#each shown as faulty, i (faulty.name)}
-    {@const { sentence, next } = outlook(faulty)}
+<ul class="sized" hidden={rows.length === 0} aria-label="Active faults">
+  {#each shown as { title, sentence, next, button, fix }, i (title)}
     {@const left = next ? next.at - clock.timeNow : 0}
     <li class="hstack">
       <Icon name="warning" size={14} />
-      <p><strong>{withDisplayNames(faulty.name)} {words[faulty.how]}.</strong> <GlossaryProse text={withDisplayNames(sentence)} /></p>
+      <p><strong>{withDisplayNames(title)}.</strong> <GlossaryProse text={withDisplayNames(sentence)} /></p>
       {#if next}
         <span class="next">{withDisplayNames(next.text)} {left > 0 ? `in ${formatDuration(left)}` : 'shortly'}</span>
         {#if left > 5000}
           <button type="button" class="btn" disabled={connection.readOnly || clock.forwarding} title="Advance the cluster clock to that time" onclick={() => clock.fastForward(left + 3000)}>Fast-forward</button>
         {/if}
       {/if}
-      <button type="button" class="btn" disabled={connection.readOnly} onclick={() => faults.fix(faulty)}>{fixes[faulty.how]} {withDisplayNames(faulty.name)}</button>
-      {#if i === shown.length - 1 && all.length > most}
-        <button type="button" class="btn quiet" aria-expanded={whole} onclick={() => (whole = !whole)}>{whole ? 'Show less' : `${all.length - most} more`}</button>
+      <button type="button" class="btn" disabled={connection.readOnly} onclick={fix}>{withDisplayNames(button)}</button>
+      {#if i === shown.length - 1 && rows.length > most}
+        <button type="button" class="btn quiet" aria-expanded={whole} onclick={() => (whole = !whole)}>{whole ? 'Show less' : `${rows.length - most} more`}</button>
       {/if}
     </li>
   {/each}

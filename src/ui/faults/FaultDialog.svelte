@@ -4,12 +4,13 @@
   import Icon from '../common/Icon.svelte';
   import { useFeatures } from '../state/features.ts';
   import { withDisplayNames } from '../timeline/components.ts';
+  import { rackScenarios } from './rack-scenarios.ts';
   import { type FaultScenario, scenariosFor } from './scenarios.ts';
 
   let { onclose }: { onclose: () => void } = $props();
   const features = useFeatures();
   const { connection } = features;
-  const cards = $derived(scenariosFor(features));
+  const cards = $derived([...(connection.cluster?.config.racks ? rackScenarios : []), ...scenariosFor(features)]);
 
   let dialog: Dialog;
 

@@ -3,16 +3,19 @@
 // All state is read from the cluster, so it also reflects faults changed by lessons or scripts.
 
 import type { Cut } from '../../cluster/cluster.ts';
-import { processesOn } from '../../cluster/config/config.ts';
+import { nodesInRack, processesOn } from '../../cluster/config/config.ts';
+import { isCutOff } from '../../cluster/partitions.ts';
 import type { ProcessFaults } from '../../env/process-faults.ts';
 import type { FaultKind, FaultyProcess } from '../../explain/diagnose/fault-impact.ts';
 import { messageOf } from '../../lib/errors.ts';
+import type { RouterFaults } from '../../network/underlay.ts';
 import type { Connection } from '../state/connection.svelte.ts';
 
 export class FaultControls {
   troubles = $state.raw<ReadonlyMap<string, ProcessFaults>>(new Map());
   cuts = $state.raw<readonly Cut[]>([]);
-  /** Processes outside the largest network partition. */
+  router = $state.raw<RouterFaults>({});
+  /** Processes outside the largest network partition, and racks that are cut off. */
   away = $state.raw<ReadonlySet<string>>(new Set());
   faulty = $state.raw<readonly FaultyProcess[]>([]);
   /** The last restore of a kubeadm-style control plane, until it is dismissed. */
@@ -28,15 +31,29 @@ export class FaultControls {
     return this.#connection.past?.cutOff ?? this.away;
   }
 
+  /** How many faults other than kills are active. */
+  get networkAndProcessFaults(): number {
+    return this.cuts.length + this.troubles.size + Object.keys(this.router).length;
+  }
+
+  /** The rack of a node, or of the node that runs a static pod. */
+  rackOf(process: string): string | undefined {
+    const config = this.#connection.cluster?.config;
+    const node = config?.racks && (this.#connection.nodeOf(process) ?? process);
+    return node && config.racks?.find(({ name }) => nodesInRack(config, name).includes(node))?.name;
+  }
+
   /** Refreshes the active faults from the cluster. */
   read(): void {
     const { cluster, processesNow } = this.#connection;
     this.troubles = new Map(cluster?.faults.troubles);
     this.cuts = [...(cluster?.faults.cuts ?? [])];
-    const away = cutOff(
-      processesNow.map(({ name }) => name),
-      this.cuts,
-    );
+    this.router = cluster?.faults.router ?? {};
+    const names = processesNow.map(({ name }) => name);
+    const away = new Set(cutOff(names, this.cuts));
+    for (const { name: rack } of cluster?.config.racks ?? [])
+      if (cluster && isCutOff(this.cuts, rack))
+        for (const name of [rack, ...nodesInRack(cluster.config, rack)]) away.add(name);
     // A node's static pods are cut off with it, but that is one fault.
     this.away = new Set([...away].flatMap((name) => [name, ...(cluster ? processesOn(cluster.config, name) : [])]));
     const now = cluster?.clock.now() ?? 0;
@@ -61,6 +78,16 @@ export class FaultControls {
     const trouble = Object.entries({ ...this.troubles.get(name), ...change }).filter(([, value]) => value);
     this.#connection.cluster?.faults.setTrouble?.(name, Object.fromEntries(trouble));
     this.read();
+  }
+
+  /** Merges a change into the faults of the router. */
+  updateRouter(change: RouterFaults): void {
+    this.#connection.cluster?.faults.setRouter({ ...this.router, ...change });
+    this.read();
+  }
+
+  fixRouter(field: keyof RouterFaults): void {
+    this.updateRouter({ [field]: undefined });
   }
 
   async restoreControlPlane(): Promise<void> {
@@ -90,9 +117,11 @@ export class FaultControls {
     this.read();
   }
 
-  /** Restores every link of a process. */
+  /** Restores every link of a process or rack, or else the uplink of the process's rack. */
   reconnect(name: string): void {
-    this.heal(this.cuts.filter(({ a, b }) => a === name || b === name));
+    const cutsOf = (end: string | undefined) => this.cuts.filter(({ a, b }) => a === end || b === end);
+    const own = cutsOf(name);
+    this.heal(own.length > 0 ? own : cutsOf(this.rackOf(name)));
   }
 
   /** Cuts a process off from all others, or connects it again. */
@@ -103,11 +132,20 @@ export class FaultControls {
 
   /** Cuts or restores the link between two processes. */
   setWire(a: string, b: string, cut: boolean): void {
+    const ends = [a, b, '*', ...this.#racksBetween(a, b)];
     if (cut) this.cut(a, b);
-    else this.heal(this.cuts.filter((each) => [each.a, each.b].every((end) => end === a || end === b || end === '*')));
+    else this.heal(this.cuts.filter((each) => ends.includes(each.a) && ends.includes(each.b)));
+  }
+
+  /** The racks whose uplinks carry the traffic between two processes. */
+  #racksBetween(a: string, b: string): string[] {
+    const [one, other] = [this.rackOf(a), this.rackOf(b)];
+    return one === other ? [] : [one, other].flatMap((rack) => rack ?? []);
   }
 
   isCut(a: string, b: string): boolean {
+    if (this.cuts.length === 0) return false;
+    if (this.#racksBetween(a, b).some((rack) => this.away.has(rack))) return true;
     const is = (end: string, name: string) => end === name || end === '*';
     return this.cuts.some((cut) => (is(cut.a, a) && is(cut.b, b)) || (is(cut.a, b) && is(cut.b, a)));
   }

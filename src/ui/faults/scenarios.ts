@@ -4,13 +4,13 @@ import type { Deployment } from '../../api/generated/types.ts';
 import type { FaultKind } from '../../explain/diagnose/fault-impact.ts';
 import type { Features } from '../state/features.ts';
 
-type Dependencies = Pick<Features, 'commands' | 'connection' | 'faults' | 'lists' | 'namespaceFilter'>;
+export type Dependencies = Pick<Features, 'commands' | 'connection' | 'faults' | 'lists' | 'namespaceFilter'>;
 
 export interface FaultScenario {
   title: string;
   /** The button's label, followed by the target's name. */
   verb: string;
-  icon: 'branch' | 'cut' | 'disk' | 'forward' | 'pause' | 'power' | 'ship' | 'skull' | 'timeline';
+  icon: 'branch' | 'cut' | 'disk' | 'error' | 'forward' | 'pause' | 'power' | 'ship' | 'skull' | 'timeline';
   /** The expected effect. */
   watch: string;
   /** Returns undefined if no target is available. */

@@ -1,96 +1,17 @@
-<!-- Opens a kubeadm-style cluster in a sandbox of its own, or returns to it. -->
+<!-- Offers the kubeadm-style presets. -->
 <script lang="ts">
   import { kubeadmConfig } from '../../cluster/config/config.ts';
-  import { createSandbox } from '../../cluster/sandboxes/index.ts';
-  import { currentSandbox } from '../../cluster/sandboxes/list.ts';
-  import Dialog from '../common/Dialog.svelte';
-  import { Operation } from '../sandboxes/operation.svelte.ts';
-  import SandboxError from '../sandboxes/SandboxError.svelte';
-  import { leaveFor, sandboxes } from '../sandboxes/sandboxes.svelte.ts';
+  import PresetDialog from '../sandboxes/PresetDialog.svelte';
   import { useFeatures } from '../state/features.ts';
 
-  const { dialogs, files } = useFeatures();
-  const operation = new Operation();
-
+  const { dialogs } = useFeatures();
   const presets = [
     { slot: 'kubeadm', controlPlanes: 1, label: 'One control-plane node', note: 'controlplane, node01 and node02, as in most courses and exams.' },
     { slot: 'kubeadm-ha', controlPlanes: 3, label: 'Three control-plane nodes', note: 'Highly available: power one off and the leaders move. Five nodes need more memory.' },
-  ];
-  const sandboxIn = (slot: string) => sandboxes.all.find((each) => each.slot === slot);
-
-  let chosen = $state(Math.max(0, presets.findIndex(({ slot }) => slot === currentSandbox.slot)));
-  let startOver = $state(false);
-  const preset = $derived(presets[chosen]!);
-  const stored = $derived(sandboxIn(preset.slot));
-
-  function open(event: SubmitEvent) {
-    event.preventDefault();
-    const { slot, label, controlPlanes } = preset;
-    void operation.run('Opening…', async () => {
-      const { id } = stored && !startOver ? stored : await createSandbox({ slot, title: `kubeadm, ${label.toLowerCase()}`, config: kubeadmConfig({ controlPlanes }) });
-      return leaveFor({ files }, id);
-    });
-  }
+  ].map(({ controlPlanes, ...preset }) => ({ ...preset, title: `kubeadm, ${preset.label.toLowerCase()}`, config: kubeadmConfig({ controlPlanes }) }));
 </script>
 
-<Dialog title="Open a kubeadm cluster" onclose={() => (dialogs.kubeadmOpen = false)}>
-  <form onsubmit={open}>
-    <p>
-      kubeadm runs etcd, the API server, the controller manager and the scheduler as static pods on control-plane nodes. Log in
-      with <code>ssh controlplane</code> to configure, break and repair them.
-    </p>
-    <fieldset aria-label="Control plane">
-      {#each presets as { slot, label, note }, i (slot)}
-        <label class="preset">
-          <input type="radio" name="preset" value={i} bind:group={chosen} onchange={() => (startOver = false)} />
-          <span><strong>{label}</strong>{slot === currentSandbox.slot ? ' (open now)' : sandboxIn(slot) ? ' (saved)' : ''}<small class="text-secondary">{note}</small></span>
-        </label>
-      {/each}
-    </fieldset>
-    {#if stored}<label><input type="checkbox" bind:checked={startOver} />Start over in a new sandbox, and keep “{stored.title}”</label>{/if}
-    {#if operation.error}<div><SandboxError error={operation.error} /></div>{/if}
-    <footer>
-      <small class="text-secondary">It runs in a sandbox of its own. The current one is kept, and you can go back at any time.</small>
-      <button type="submit" class="btn primary" disabled={operation.busy || (stored?.id === currentSandbox.id && !startOver)}>{operation.status || 'Open cluster'}</button>
-    </footer>
-  </form>
-</Dialog>
-
-<style>
-  form,
-  fieldset {
-    display: grid;
-    gap: 14px;
-  }
-
-  fieldset {
-    gap: 8px;
-    margin: 0;
-    padding: 0;
-    border: 0;
-  }
-
-  label,
-  footer {
-    display: flex;
-    align-items: center;
-    gap: 12px;
-  }
-
-  .preset {
-    padding: 10px 12px;
-    border: 1px solid var(--line-2);
-    border-radius: var(--r-m);
-    cursor: pointer;
-  }
-
-  .preset:has(:checked) {
-    border-color: var(--accent);
-    background: var(--accent-soft);
-  }
-
-  small {
-    display: block;
-    flex: 1;
-  }
-</style>
+<PresetDialog title="Open a kubeadm cluster" choice="Control plane" {presets} onclose={() => (dialogs.kubeadmOpen = false)}>
+  kubeadm runs etcd, the API server, the controller manager and the scheduler as static pods on control-plane nodes. Log in
+  with <code>ssh controlplane</code> to configure, break and repair them.
+</PresetDialog>

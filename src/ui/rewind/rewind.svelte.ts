@@ -55,7 +55,7 @@ export class Rewind {
       });
       // Record faults immediately: replaying a session depends on their order relative to writes.
       $effect(() => {
-        void [page.faults.cuts, page.faults.troubles];
+        void [page.faults.cuts, page.faults.troubles, page.faults.router];
         untrack(() => this.#pulse());
       });
     });
@@ -146,6 +146,7 @@ export class Rewind {
       cut: [...page.faults.away],
       cuts: page.faults.cuts.map(({ a, b }) => ({ a, b })),
       troubles: Object.fromEntries(page.faults.troubles),
+      router: page.faults.router,
       leader: leader?.[0],
       term: leader?.[1].term,
     });
@@ -281,6 +282,7 @@ export class Rewind {
           ]),
       ),
       cutOff: new Set(around?.cut),
+      router: around?.router,
       fetch: fetchAt((path, init) => cluster.fetch(path, init), { revision, time }),
     };
   }

@@ -45,7 +45,7 @@
   const link = $derived(made?.link && view !== viewIn(location.search) ? addressOf(made.link, layout.parts, view) : (made?.link ?? ''));
 
   const then = $derived(connection.past);
-  const broken = $derived(connection.processes.filter(({ state }) => state === 'killed').length + faults.cuts.length + faults.cutOff.size + faults.troubles.size);
+  const broken = $derived(connection.processes.filter(({ state }) => state === 'killed').length + faults.cutOff.size + faults.networkAndProcessFaults);
   const fits = $derived(link !== '' && link.length <= longestLink);
   const length = $derived(link.length.toLocaleString('en'));
 

@@ -10,6 +10,7 @@ import { nameOf as editorNameOf } from '../../files/path.ts';
 import { formatMegabytes } from '../../lib/encoding/bytes.ts';
 import { attempt } from '../../lib/errors.ts';
 import { isObject } from '../../lib/is-object.ts';
+import { describeRouterFaults } from '../../network/underlay.ts';
 import { counted } from '../common/counted.ts';
 
 type Loose = Readonly<Record<string, unknown>>;
@@ -91,6 +92,10 @@ function contentsOfRecipe(recipe: SandboxRecipe): string[] {
       ? `It starts an empty kubeadm cluster with ${counted(config.nodes.length - workers, 'control-plane node')} and ${counted(workers, 'worker')}.`
       : `It starts an empty cluster with ${counted(config.controlPlane.etcd, 'etcd member')} and ${counted(workers, 'node')}.`,
   ];
+  if (config.racks)
+    sentences.push(
+      `Its nodes are in ${counted(config.racks.length, 'rack')}: ${listed(config.racks.map(({ name }) => name))}.`,
+    );
   for (const [verb, addons = []] of [
     ['enables', config.addons],
     ['has custom settings for', Object.keys(config.addonValues ?? {})],
@@ -164,7 +169,7 @@ export function countObjects(recipe: SandboxRecipe): { objects: number; secrets:
 }
 
 /** One phrase for each thing that is broken: "kills etcd-2". */
-export function describeFaults({ killed, cuts, troubles = {} }: FaultState): string[] {
+export function describeFaults({ killed, cuts, troubles = {}, router = {} }: FaultState): string[] {
   const suffering = (name: string, { frozen, delay, loss, skew, diskFull }: ProcessFaults) => [
     frozen && `freezes ${name}`,
     delay && `adds ${delay} ms of latency to ${name}`,
@@ -179,6 +184,7 @@ export function describeFaults({ killed, cuts, troubles = {} }: FaultState): str
         `disconnects ${a === '*' || b === '*' ? `${a === '*' ? b : a} from the network` : `${a} from ${b}`}`,
     ),
     ...Object.entries(troubles).flatMap(([name, trouble]) => suffering(name, trouble).flatMap((words) => words || [])),
+    ...describeRouterFaults(router).map((words) => `${words} at the router`),
   ];
 }
 

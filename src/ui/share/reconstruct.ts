@@ -27,7 +27,7 @@ export interface HistorySource {
   history: History;
   /** The end time, in cluster ms. */
   until: number;
-  /** The processes that the other cluster will have. */
+  /** The processes and racks that the other cluster will have. */
   processes: ReadonlySet<string>;
   /** Killing such a process would not reproduce why it was down, because its kubelet restarts it. */
   isStaticPod?: (process: string) => boolean;
@@ -140,7 +140,7 @@ function belongs(mark: Mark, others: readonly Mark[]): boolean {
 
 function brokenAt({ history, processes, isStaticPod }: HistorySource, time: number): FaultState {
   const around = history.around(time);
-  const { down = [], troubles = {} } = around ?? {};
+  const { down = [], troubles = {}, router = {} } = around ?? {};
   // History from earlier releases has no `cuts`.
   const cuts = around?.cuts ?? around?.cut.map((a) => ({ a, b: '*' })) ?? [];
   const suffering = Object.entries(troubles).filter(([name]) => processes.has(name));
@@ -148,5 +148,6 @@ function brokenAt({ history, processes, isStaticPod }: HistorySource, time: numb
     killed: down.filter((name) => processes.has(name) && !isStaticPod?.(name)),
     cuts: cuts.filter(({ a, b }) => [a, b].every((end) => end === '*' || processes.has(end))),
     ...(suffering.length > 0 && { troubles: Object.fromEntries(suffering) }),
+    ...(Object.keys(router).length > 0 && { router }),
   };
 }

@@ -95,10 +95,11 @@ function brokenIn(cluster: RecipeContext['cluster']): FaultState {
       .flatMap(({ name, state }) => (state === 'killed' && !nodeOfProcess(cluster.config, name) ? name : [])),
     cuts: [...cluster.faults.cuts],
     troubles: Object.fromEntries(cluster.faults.troubles ?? []),
+    router: cluster.faults.router,
   };
 }
 
-function breakAs(cluster: RecipeContext['cluster'], { killed, cuts, troubles = {} }: FaultState): void {
+function breakAs(cluster: RecipeContext['cluster'], { killed, cuts, troubles = {}, router = {} }: FaultState): void {
   const { faults } = cluster;
   const now = brokenIn(cluster);
   for (const cut of now.cuts) if (!cuts.some(({ a, b }) => a === cut.a && b === cut.b)) faults.heal(cut.a, cut.b);
@@ -106,6 +107,7 @@ function breakAs(cluster: RecipeContext['cluster'], { killed, cuts, troubles = {
   for (const name of now.killed) if (!killed.includes(name)) faults.start(name);
   for (const name of killed) if (!now.killed.includes(name)) faults.kill(name);
   for (const { a, b } of cuts) faults.cut(a, b);
+  faults.setRouter(router);
 }
 
 /** Retries kubectl until it succeeds or times out. Returns the last error, or ''. */

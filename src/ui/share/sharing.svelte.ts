@@ -1,7 +1,7 @@
 // State for sharing and opening sandboxes, including the setup that continues after the page reloads.
 
 import type { Cluster } from '../../cluster/cluster.ts';
-import { processes, withoutExternalHosts } from '../../cluster/config/config.ts';
+import { faultTargets, withoutExternalHosts } from '../../cluster/config/config.ts';
 import type { RecipeSteps, SandboxRecipe } from '../../cluster/persistence/sandbox-recipe.ts';
 import type { StoredSeed } from '../../cluster/persistence/stored-config.ts';
 import { sandboxUrl } from '../../cluster/sandboxes/list.ts';
@@ -87,7 +87,7 @@ export class Sharing {
       fetch: page.commands.kubectlIo().fetch,
       history: rewindOf(page).history,
       until: past?.time ?? cluster.clock.now(),
-      processes: new Set(processes(config).map(({ name }) => name)),
+      processes: faultTargets(config),
       isStaticPod: (name: string) => page.connection.nodeOf(name) !== undefined,
     };
     // etcd may compact a revision at any time.

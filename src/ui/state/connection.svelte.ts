@@ -13,6 +13,7 @@ export interface Past {
   processes: readonly ProcessStatus[];
   etcd: Readonly<Record<string, EtcdView>>;
   cutOff: ReadonlySet<string>;
+  router?: Cluster['faults']['router'] | undefined;
   /** In a replay, the events that the caption describes. */
   frame?: readonly TraceEvent[] | undefined;
   /** Reads the cluster as it was. */

@@ -4,6 +4,7 @@ export class Dialogs {
   sandboxOpen = $state(false);
   addonsOpen = $state(false);
   kubeadmOpen = $state(false);
+  racksOpen = $state(false);
   shareOpen = $state(false);
   /** A sandbox file awaiting confirmation. */
   offeredFile = $state.raw<Blob | undefined>();

@@ -65,7 +65,7 @@ export class Ticker {
   /** Whether the user may be watching something without giving input. */
   get #isWatched(): boolean {
     const { connection, faults, layout, selection } = this.#page;
-    const faultCount = faults.faulty.length + faults.cuts.length + faults.troubles.size;
+    const faultCount = faults.faulty.length + faults.networkAndProcessFaults;
     return (
       selection.current !== undefined ||
       connection.past !== undefined ||

@@ -44,7 +44,8 @@
         : clients.map(({ program }) => ({ label: program, note: 'Connected as cluster administrator', disabled: true, action: () => {} }))),
       ...engines.map((engine) => ({
         label: 'Add a Docker host',
-        note: `Adds the Docker Engine at ${engine} as a node`,
+        note: connection.cluster?.config.racks ? 'Not possible in a cluster with racks' : `Adds the Docker Engine at ${engine} as a node`,
+        disabled: connection.cluster?.config.racks !== undefined,
         action: () => connection.cluster?.bridge?.addEngine(engine),
       })),
       ...(removable

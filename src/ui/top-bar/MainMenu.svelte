@@ -24,6 +24,7 @@
     },
     { label: 'Add-ons', note: uiAddons.map(({ title }) => title).join(', '), action: () => (dialogs.addonsOpen = true) },
     { label: 'kubeadm cluster', note: 'Control-plane nodes with static pods', action: () => (dialogs.kubeadmOpen = true) },
+    { label: 'Cluster with racks', note: 'Two subnets, a router and an overlay network', action: () => (dialogs.racksOpen = true) },
     ...(connection.cluster?.restoreControlPlane
       ? [{ label: 'Restore control plane', note: 'Resets its configuration and keeps your objects', action: () => void faults.restoreControlPlane() }]
       : []),

@@ -56,6 +56,9 @@
 {#if dialogs.kubeadmOpen}
   {#await import('../kubeadm/KubeadmDialog.svelte') then { default: KubeadmDialog }}<KubeadmDialog />{/await}
 {/if}
+{#if dialogs.racksOpen}
+  {#await import('../racks/RacksDialog.svelte') then { default: RacksDialog }}<RacksDialog />{/await}
+{/if}
 
 <style>
   header {
