@@ -79,6 +79,7 @@ export const explainAddons: readonly ExplainAddon[] = [
     watchesEndpoints: ({ metadata }) => 'gateway.networking.k8s.io/gateway-name' in (metadata.labels ?? {}),
     kinds: ['Gateway', 'GatewayClass', 'HTTPRoute'],
   },
+  { name: 'flannel', load: () => import('./flannel/index.ts') },
 ];
 
 export const addonDisplayNames = new Map(

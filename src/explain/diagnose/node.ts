@@ -3,6 +3,7 @@
 import type { Node, Pod } from '../../api/generated/types.ts';
 import type { ClusterReader } from '../cluster-reader.ts';
 import { type Explanation, formatDuration, formatList, pluralize } from '../explanation.ts';
+import { explainPodNetwork, lacksPodNetwork } from './network/pod-network.ts';
 
 const pressures: Record<string, string> = {
   MemoryPressure: 'memory',
@@ -32,6 +33,7 @@ export async function explainNode(reader: ClusterReader, node: Node): Promise<Ex
   if (ready?.status !== 'True') {
     if (!ready)
       return { state: 'waiting', sentence: 'It has registered, but its kubelet has not reported a status yet.' };
+    if (lacksPodNetwork(node)) return explainPodNetwork(reader, node, 'It is NotReady');
     if (ready.status === 'False')
       return {
         state: 'waiting',

@@ -7,6 +7,7 @@ import { type ClusterReader, type KubeObject, keyOf } from '../cluster-reader.ts
 import type { Explanation, ObjectKey } from '../explanation.ts';
 import { explainControlPlane } from './control-plane.ts';
 import { explain } from './diagnose.ts';
+import { lacksPodNetwork } from './network/pod-network.ts';
 
 /** How long something may take before it is called stuck, in ms of cluster time. */
 const gracePeriodMs = 8000;
@@ -39,7 +40,9 @@ async function candidates(
   const seen = <T extends KubeObject>(objects: readonly T[]) =>
     objects.filter((each) => inView(each.metadata.namespace) && old(each));
   const nodes = (await reader.list<Node>('Node')).filter(
-    ({ status }) => status?.conditions?.find(({ type }) => type === 'Ready')?.status === 'Unknown',
+    (node) =>
+      node.status?.conditions?.find(({ type }) => type === 'Ready')?.status === 'Unknown' ||
+      (lacksPodNetwork(node) && old(node)),
   );
   const deployments = seen(await reader.list<Deployment>('Deployment')).filter(
     ({ spec, status }) =>

@@ -23,7 +23,7 @@ interface Options {
   /** Default: 2. */
   workers?: number;
   seed?: number;
-  /** The configuration of a link. Its nodes and control plane are ignored, unless it is kubeadm-style. */
+  /** The configuration of a link. Its nodes and control plane are ignored, unless it is kubeadm-style. Racks keep their nodes. */
   config?: ClusterConfig;
   /** The test's own hosted programs, for hollow nodes only. */
   programs?: Addon['programs'];
@@ -40,7 +40,7 @@ interface RequestOptions {
 
 export type AddonCluster = ReturnType<typeof harness>;
 
-/** Resolves when the nodes and add-ons are ready. */
+/** Resolves when the nodes and add-ons are ready. Without a pod network, the nodes have only registered. */
 export async function startAddonCluster(options: Options): Promise<AddonCluster> {
   const { addons, workers = 2 } = options;
   const config: ClusterConfig = options.config?.kubeadm
@@ -48,7 +48,9 @@ export async function startAddonCluster(options: Options): Promise<AddonCluster>
     : {
         ...defaultClusterConfig,
         ...options.config,
-        nodes: [{ role: 'control-plane' }, ...Array.from({ length: workers }, () => ({ role: 'worker' as const }))],
+        nodes: options.config?.racks
+          ? options.config.nodes
+          : [{ role: 'control-plane' }, ...Array.from({ length: workers }, () => ({ role: 'worker' as const }))],
         controlPlane: { etcd: 1, apiServers: 1, controllerManagers: 1, schedulers: 1 },
       };
   const linux = !options.programs && (process.env.ADDON_NODES ?? options.nodes) === 'linux';
@@ -57,7 +59,8 @@ export async function startAddonCluster(options: Options): Promise<AddonCluster>
     await started.eventually(async () => {
       await started.get('/api/v1/namespaces/default/serviceaccounts/default');
       const { items } = await started.get<{ items: Node[] }>('/api/v1/nodes');
-      return items.filter(isReady).length === allNodes(config).length;
+      const hasNetwork = !config.networking.disableDefaultCNI || config.addons?.length;
+      return (hasNetwork ? items.filter(isReady) : items).length === allNodes(config).length;
     }, 300_000);
     for (const addon of addons) await started.ok(`addons enable ${addon}`);
     return started;

@@ -6,6 +6,7 @@ import { code, type Explanation, formatDuration, formatList, namespaceFlag, sent
 import { explainDeletion } from '../deletion.ts';
 import { recentDialFault } from '../network/dial.ts';
 import { startupMs } from '../network/listeners.ts';
+import { explainPodNetwork, lacksPodNetwork } from '../network/pod-network.ts';
 import { explainUnscheduled } from '../scheduling/pod-scheduling.ts';
 import { type ContainerOf, explainContainer } from './container.ts';
 import { errorInLog } from './log-errors.ts';
@@ -20,7 +21,10 @@ export async function explainPod(reader: ClusterReader, pod: Pod): Promise<Expla
   if (!spec.nodeName) return explainUnscheduled(reader, pod);
   const node = await find<Node>(reader, { kind: 'Node', name: spec.nodeName });
   const alive = node?.status?.conditions?.find(({ type }) => type === 'Ready')?.status === 'True';
-  if (!alive)
+  const hasNoNetwork = node !== undefined && lacksPodNetwork(node);
+  if (hasNoNetwork && !spec.hostNetwork && status.phase === 'Pending')
+    return explainPodNetwork(reader, node, `It cannot start, because its node ${spec.nodeName} has no pod network`);
+  if (!alive && !hasNoNetwork)
     return {
       state: 'waiting',
       sentence: node

@@ -8,6 +8,7 @@ import { addResources, parseResources, podRequests, type Resources } from '../..
 import { type ClusterReader, find } from '../../cluster-reader.ts';
 import { type Explanation, formatList, pluralize, sentence } from '../../explanation.ts';
 import { explainStopped } from '../control-plane.ts';
+import { explainPodNetwork, lacksPodNetwork } from '../network/pod-network.ts';
 import { explainClaim, explainUnreachable, missingClaim } from '../storage/pvc.ts';
 import { unitMistakes } from '../units.ts';
 import { explainDevices } from './devices.ts';
@@ -48,6 +49,8 @@ export async function explainUnscheduled(reader: ClusterReader, pod: Pod): Promi
   if (claims) return claims;
   const nodes = await reader.list<Node>('Node');
   if (nodes.length === 0) return { state: 'stuck', sentence: 'The cluster has no nodes.' };
+  if (nodes.every(lacksPodNetwork) && /untolerated taint/.test(message))
+    return explainPodNetwork(reader, nodes[0]!, 'It is unschedulable, because every node is NotReady');
   const pods = (await reader.list<Pod>('Pod')).filter((each) => each.spec.nodeName && !isPodTerminal(each));
   return explainNodes(pod, nodes, pods, message);
 }

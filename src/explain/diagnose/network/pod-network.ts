@@ -1,0 +1,60 @@
+// Explains a node that is NotReady for lack of a CNI configuration, and the pods that wait for it.
+
+import { addons } from '../../../addons/registry.ts';
+import { addonSpecOf, addonStatusOf } from '../../../api/addon-state.ts';
+import type { Node, Pod } from '../../../api/generated/types.ts';
+import { argsOf, type ClusterReader } from '../../cluster-reader.ts';
+import type { Explanation } from '../../explanation.ts';
+
+const cniError = ({ status }: Node) =>
+  status?.conditions
+    ?.find(({ type, status }) => type === 'Ready' && status === 'False')
+    ?.message?.match(/Network plugin returns error: ((cni plugin not initialized|invalid cni config).*)/)?.[1];
+
+/** A node without a pod CIDR has the same condition, with any network. */
+export const lacksPodNetwork = (node: Node): boolean => Boolean(node.spec?.podCIDR && cniError(node));
+
+/** `intro` says what is affected, up to a colon. */
+export async function explainPodNetwork(reader: ClusterReader, node: Node, intro: string): Promise<Explanation> {
+  const { name } = node.metadata;
+  const error = cniError(node) ?? '';
+  const common = {
+    facts: [`The kubelet on ${name} reports NetworkPluginNotReady: ${error}`, 'Only hostNetwork pods can start there.'],
+    about: { kind: 'Node', name },
+  };
+  const result = (state: Explanation['state'], cause: string, text: string, command?: string): Explanation => ({
+    ...common,
+    state,
+    sentence: `${intro}: ${cause}`,
+    fix: { text, ...(command && { command }) },
+  });
+  if (error.startsWith('invalid'))
+    return result(
+      'stuck',
+      'the CNI configuration in /etc/cni/net.d is invalid.',
+      "Correct it in the network add-on's ConfigMap, and delete the add-on's pod on the node.",
+    );
+  const addon = addons.find(({ podNetwork }) => podNetwork)?.name ?? '';
+  const state = await reader.addonState();
+  if (addonSpecOf(state, addon)?.state !== 'enabled')
+    return result(
+      'stuck',
+      'the cluster has no network add-on, so nothing has installed a CNI configuration in /etc/cni/net.d.',
+      'Install a network add-on.',
+      `addons enable ${addon}`,
+    );
+  const cause = `the add-on ${addon} has not installed its CNI configuration on ${name}`;
+  const daemonSet = addonStatusOf(state, addon).objects?.find(({ kind }) => kind === 'DaemonSet');
+  if (!daemonSet) return result('waiting', `${cause} yet.`, 'Check its installation.', 'addons list');
+  const pods = await reader.list<Pod>('Pod', daemonSet.metadata.namespace);
+  const pod = pods.find(({ spec }) => spec.nodeName === name);
+  if (pod)
+    return result('waiting', `${cause} yet.`, 'If this lasts, check its pod.', `kubectl describe pod ${argsOf(pod)}`);
+  const isNew = reader.now - Date.parse(node.metadata.creationTimestamp ?? '') < 30_000;
+  return result(
+    isNew ? 'waiting' : 'stuck',
+    `${cause}, because its DaemonSet has no pod there.`,
+    "Check the DaemonSet's node selector and tolerations.",
+    `kubectl describe daemonset ${argsOf(daemonSet)}`,
+  );
+}
