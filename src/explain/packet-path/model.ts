@@ -41,6 +41,8 @@ export interface Hop {
   label: string;
   /** One or two sentences on what was observed. */
   description: string;
+  /** A DNS query for `host`, with the search domain that the resolver appended. `response`: addresses or an error. */
+  lookup?: { host: string; searchDomain?: string; response?: string };
   /** The packet as it leaves this hop; the inner one if it is encapsulated. */
   packet?: PacketHeader;
   /** The packet as it arrived, if this hop rewrote it. */
