@@ -6,6 +6,7 @@ import { loadModule } from '../env/load-module.ts';
 import type { ProcessFaults } from '../env/process-faults.ts';
 import { randomHex } from '../env/random.ts';
 import { systemRandom } from '../env/system-random.ts';
+import { fileServer } from '../machine/file-server/address.ts';
 import { describeRouterFaults, type RouterFaults, readRouterFaults, type Underlay } from '../network/underlay.ts';
 import { Conductor } from '../trace/conductor.ts';
 import { TraceLog } from '../trace/log.ts';
@@ -53,7 +54,7 @@ export abstract class BaseCluster<Instance> {
     for (const { name, role } of processes(plan.config))
       this.entries.set(name, { status: { name, role, state: 'killed' } });
     this.partitions = new Partitions(
-      [...this.entries.keys()],
+      [...this.entries.keys(), fileServer],
       (a, b, cut) => this.applyCut(a, b, cut),
       (end) =>
         [end, ...nodesInRack(plan.config, end)].flatMap((node) => [node, ...processesOn(plan.config, node)]).slice(1),

@@ -107,6 +107,8 @@ export interface DiskRequest {
   bytes: number;
   /** As a bare device; otherwise with a file system, which is made if there is none. */
   block: boolean;
+  /** A shared volume, which is mounted from the file server and may be in use on other nodes. */
+  shared?: boolean;
   mountOptions?: readonly string[];
   /** Where to mount it. Left out: the node knows. */
   path?: string;

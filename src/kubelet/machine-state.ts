@@ -7,8 +7,8 @@ export interface MachineState {
   podCidr?: string | undefined;
   /** Routes to other nodes' pods, by node name. */
   peers: Map<string, { podCidr: string; via: string }>;
-  /** Disks in use and the UIDs of their pods, by their name in node.status. */
-  disks: Map<string, { name: string; pods: Set<string>; work: Serial }>;
+  /** Disks in use and the UIDs of their pods, by their name in node.status. Shared volumes are not attached. */
+  disks: Map<string, { name: string; shared: boolean; pods: Set<string>; work: Serial }>;
 }
 
 const states = new WeakMap<NodeOs, MachineState>();

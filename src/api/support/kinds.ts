@@ -53,13 +53,13 @@ export const kindSupport: Readonly<Record<string, Readonly<Record<string, KindSu
     persistentvolumes: actedOnBy('persistentvolume-binder-controller'),
     'storageclasses.storage.k8s.io': actedOnBy(
       'persistentvolume-binder-controller and disk-driver-controller',
-      'the only provisioner is `disk.csi.drydock.dev`',
+      'the only provisioners are `disk.csi.drydock.dev` and `file.csi.drydock.dev`',
     ),
     'volumeattributesclasses.storage.k8s.io': storedOnly('no volume is modified'),
     'volumeattachments.storage.k8s.io': actedOnBy('persistentvolume-attach-detach-controller'),
     'csidrivers.storage.k8s.io': actedOnBy(
       'persistentvolume-attach-detach-controller',
-      'the only driver is `disk.csi.drydock.dev`',
+      'the only drivers are `disk.csi.drydock.dev` and `file.csi.drydock.dev`',
     ),
     'csinodes.storage.k8s.io': actedOnBy('the kubelet and kube-scheduler'),
     'csistoragecapacities.storage.k8s.io': storedOnly('the scheduler does not check storage capacity'),

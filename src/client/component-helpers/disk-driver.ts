@@ -1,9 +1,18 @@
-// The cluster's own storage driver, as its parts know each other: controllers that provision, attach and resize, and a plugin in every kubelet that mounts.
+// The cluster's own storage drivers, as their parts know each other: controllers that provision, attach and resize, and a plugin in every kubelet that mounts.
 
 import type { PersistentVolume, PersistentVolumeClaim } from '../../api/generated/types.ts';
 
 /** The CSIDriver's name, and the provisioner of the StorageClass `standard`. */
 export const diskDriver = 'disk.csi.drydock.dev';
+
+/** The driver of shared volumes, which need no attaching, and the provisioner of the StorageClass `shared`. */
+export const fileDriver = 'file.csi.drydock.dev';
+
+export const isBuiltInDriver = (name: string | undefined): boolean => name === diskDriver || name === fileDriver;
+
+/** The block device that stores a volume. The prefix keeps one driver from formatting the other's data. */
+export const diskNameOf = ({ spec: { csi } }: { spec: PersistentVolume['spec'] }): string =>
+  `${csi?.driver === fileDriver ? 'shared-' : ''}${csi?.volumeHandle ?? ''}`;
 
 /** Disks that one node can have attached. */
 export const disksPerNode = 16;
@@ -13,8 +22,8 @@ export function attachableName({ spec }: PersistentVolume): string | undefined {
   return spec.csi && `kubernetes.io/csi/${spec.csi.driver}^${spec.csi.volumeHandle}`;
 }
 
-/** Whether the volume may be attached to several nodes at once. */
-export const isShareable = ({ spec }: PersistentVolume): boolean =>
+/** Whether it has an access mode for several nodes at once. */
+export const isShareable = ({ spec }: PersistentVolume | PersistentVolumeClaim): boolean =>
   (spec.accessModes ?? []).some((mode) => mode === 'ReadWriteMany' || mode === 'ReadOnlyMany');
 
 /** What a claim's status says while the file system on a grown volume has yet to grow. */

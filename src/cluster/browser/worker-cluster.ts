@@ -12,6 +12,7 @@ import { damagedPrefix, deleteIndexedDbDisks } from '../../env/worker/indexeddb-
 import { Switchboard } from '../../env/worker/switchboard.ts';
 import type { RaftRequest, RaftStatus } from '../../etcd/server/raft-debugger.ts';
 import { messageOf } from '../../lib/errors.ts';
+import { fileServer, fileServerHost } from '../../machine/file-server/address.ts';
 import type { Underlay } from '../../network/underlay.ts';
 import { BaseCluster } from '../base-cluster.ts';
 import type { Cluster, EtcdRecovery } from '../cluster.ts';
@@ -24,7 +25,14 @@ import {
   workerNodes,
 } from '../config/config.ts';
 import type { ClusterPki } from '../config/pki.ts';
-import { adminUser, apiServerUrl, type LocalServer, makeCredentials, tokenOf } from '../config/plan.ts';
+import {
+  adminUser,
+  apiServerUrl,
+  type ClusterPlan,
+  type LocalServer,
+  makeCredentials,
+  tokenOf,
+} from '../config/plan.ts';
 import type { Progress } from '../processes/process.ts';
 import { type Requests, requestsTo } from '../requests.ts';
 import { diskOf, volumesOf } from '../sandboxes/names.ts';
@@ -67,6 +75,7 @@ interface Instance {
 const firstStartMs = 5000;
 /** The same for a static pod, whose node may have to download its image. */
 const staticPodStartMs = 60_000;
+const fileServerStartMs = 30_000;
 
 const spawn: Record<ProcessRole, (name: string) => Worker> = {
   etcd: (name) => new Worker(new URL('../../../workers/etcd.ts', import.meta.url), { type: 'module', name }),
@@ -85,6 +94,9 @@ const spawnEmulator = () =>
 
 const spawnEtcdProxy = (name: string) =>
   new Worker(new URL('../../../workers/external-etcd.ts', import.meta.url), { type: 'module', name });
+
+const spawnFileServer = () =>
+  new Worker(new URL('../../../workers/file-server.ts', import.meta.url), { type: 'module', name: fileServer });
 
 /** Starts every process of a cluster at once; they find each other. */
 export function startWorkerCluster(config: ClusterConfig, options: WorkerClusterOptions = {}): WorkerCluster {
@@ -111,6 +123,7 @@ export class WorkerCluster extends BaseCluster<Instance> implements Cluster {
   readonly #localServer: WorkerClusterOptions['localServer'];
   readonly #pki: Promise<ClusterPki | undefined>;
   readonly #started = new Set<string>();
+  #fileServer: Worker | undefined;
 
   constructor(config: ClusterConfig, options: WorkerClusterOptions) {
     super({
@@ -157,6 +170,7 @@ export class WorkerCluster extends BaseCluster<Instance> implements Cluster {
       server: apiServerUrl,
       token: tokenOf(this.plan, adminUser),
     });
+    this.#offerFileServer();
     this.boot();
     if (config.kubeadm)
       this.onProcesses((all) => {
@@ -248,6 +262,7 @@ export class WorkerCluster extends BaseCluster<Instance> implements Cluster {
   /** Ends everything at once, as closing the page does. */
   halt(): void {
     this.programs.close();
+    this.#fileServer?.terminate();
     for (const name of this.entries.keys()) this.faults.kill(name);
     this.clock.close();
   }
@@ -336,6 +351,29 @@ export class WorkerCluster extends BaseCluster<Instance> implements Cluster {
       },
       (error: unknown) => fail(messageOf(error)),
     );
+  }
+
+  /** Starts the file server when a node first connects to it, and again after a failure. */
+  #offerFileServer(): void {
+    this.#switchboard.startOnDemand(fileServerHost, fileServerStartMs, () => {
+      const worker = spawnFileServer();
+      this.#fileServer = worker;
+      const fail = () => {
+        if (this.#fileServer !== worker) return;
+        this.#fileServer = undefined;
+        worker.terminate();
+        this.#switchboard.detach(fileServer);
+        this.#switchboard.stopExpecting(fileServerHost);
+        this.#offerFileServer();
+      };
+      worker.onerror = fail;
+      const control = this.#switchboard.attach(fileServer);
+      // Fast-forwarding must not expire the leases of nodes, whose programs run in real time.
+      const workerInit = { ...this.#workerInit(fileServer), maxRate: 1 };
+      Comlink.wrap<{ start(init: WorkerInit, plan: ClusterPlan, control: MessagePort): void }>(worker)
+        .start(workerInit, this.plan, Comlink.transfer(control, [control]))
+        .catch(fail);
+    });
   }
 
   /** Puts a process on the network and in the hands of the conductor; returns its line. */

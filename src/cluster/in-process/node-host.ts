@@ -8,6 +8,7 @@ import { LocalNetwork } from '../../env/node/local-network.ts';
 import { createNodeEnv } from '../../env/node/node-env.ts';
 import { type ProcessFaults, setFaultyClock } from '../../env/process-faults.ts';
 import { ScaledClock } from '../../env/scaled-clock.ts';
+import { createMemoryBlocks } from '../../env/simulated/memory-blocks.ts';
 import { silentTrace } from '../../env/trace.ts';
 import { AdjustableClock } from '../cluster-clock.ts';
 import type { Host, HostEvents, OpenDisk } from './host.ts';
@@ -16,6 +17,7 @@ import type { Host, HostEvents, OpenDisk } from './host.ts';
 export function createNodeHost(events: HostEvents, openDisk: OpenDisk, tracing = true): Host {
   const network = new LocalNetwork();
   const fence = new DiskFence();
+  const blocks = createMemoryBlocks();
   const alive = new Map<string, { clock: ScaledClock; faults: ProcessFaults; kill: AbortController }>();
   const clock = new AdjustableClock({
     roundTrip: events.roundTrip,
@@ -35,6 +37,7 @@ export function createNodeHost(events: HostEvents, openDisk: OpenDisk, tracing =
       const env = createNodeEnv(name, {
         network,
         clock: own,
+        blocks,
         disk: fence.guard(disk, kill.signal),
         sink: {
           append: (record) => kill.signal.aborted || events.trace(record),

@@ -1,12 +1,15 @@
-// The controller side of the built-in CSI driver (src/client/component-helpers/disk-driver.ts). It does the work of the
-// external-provisioner, external-attacher and external-resizer sidecars.
+// The controller side of the built-in CSI drivers (src/client/component-helpers/disk-driver.ts). It does the work of
+// the external-provisioner, external-attacher and external-resizer sidecars.
 
 import type { PersistentVolume, PersistentVolumeClaim, VolumeAttachment } from '../../api/generated/types.ts';
 import {
   causeOf,
   classOf,
   diskDriver,
+  diskNameOf,
+  fileDriver,
   isAlreadyExists,
+  isBuiltInDriver,
   isNotFound,
   keyOf,
   namespacedKey,
@@ -22,7 +25,7 @@ import {
 import { sleep } from '../../env/clock.ts';
 import type { InitController } from '../shared/context.ts';
 import { together } from '../shared/context.ts';
-import { installDriver } from './install.ts';
+import { installDrivers } from './install.ts';
 import { isDisposable, provisionerFinalizer, refusal, volumeFor, volumeNameFor, wantsVolume } from './provision.ts';
 import { grow, wantsToGrow } from './resize.ts';
 import { SourceError, sourceOf } from './sources.ts';
@@ -39,14 +42,15 @@ export const initDiskDriverController: InitController = ({
   controller,
 }) => {
   const queue = new WorkQueue({ clock: env.clock });
-  const recorder = newRecorder(diskDriver);
+  const recorders = { disk: newRecorder(diskDriver), file: newRecorder(fileDriver) };
+  const recorderOf = (driver: string | undefined) => (driver === fileDriver ? recorders.file : recorders.disk);
   const claimInformer = informers.of(persistentVolumeClaims);
   const volumeInformer = informers.of(persistentVolumes);
   const classInformer = informers.of(storageClasses);
   const attachmentInformer = informers.of(volumeAttachments);
   const onClaim = (claim: PersistentVolumeClaim) => queue.add(`claim ${keyOf(claim)}`, causeOf(claim));
   const onVolume = (volume: PersistentVolume) => {
-    if (volume.spec.csi?.driver === diskDriver) queue.add(`volume ${keyOf(volume)}`, causeOf(volume));
+    if (isBuiltInDriver(volume.spec.csi?.driver)) queue.add(`volume ${keyOf(volume)}`, causeOf(volume));
   };
   const onAttachment = (attachment: VolumeAttachment) => {
     if (attachment.spec.attacher === diskDriver) queue.add(`attachment ${keyOf(attachment)}`, causeOf(attachment));
@@ -68,11 +72,13 @@ export const initDiskDriverController: InitController = ({
     const { trace } = context;
     const storageClass = classInformer.lister.getByKey(classOf(claim));
     const bound = claim.spec.volumeName ? volumeInformer.lister.getByKey(claim.spec.volumeName) : undefined;
-    if (bound?.spec.csi?.driver === diskDriver && wantsToGrow(claim, bound))
-      await grow(client, recorder, claim, bound, env.clock.now(), context);
+    if (bound && isBuiltInDriver(bound.spec.csi?.driver) && wantsToGrow(claim, bound))
+      await grow(client, recorderOf(bound.spec.csi?.driver), claim, bound, env.clock.now(), context);
     if (!storageClass || !wantsVolume(claim, storageClass)) return {};
     const volume = volumeNameFor(claim);
     if (volumeInformer.lister.getByKey(volume)) return {};
+    const recorder = recorderOf(storageClass.provisioner);
+    const draft = volumeFor(claim, storageClass);
     const what = `External provisioner is provisioning volume for claim "${keyOf(claim)}"`;
     const why = refusal(claim, storageClass);
     await context.plan({
@@ -86,8 +92,11 @@ export const initDiskDriverController: InitController = ({
       return { requeueAfterMs: 300_000 };
     }
     try {
-      const source = await sourceOf(client, claim, { claims: claimInformer.lister, volumes: volumeInformer.lister });
-      if (source) await env.blocks.copy(source, volume);
+      const source = await sourceOf(client, claim, storageClass.provisioner, {
+        claims: claimInformer.lister,
+        volumes: volumeInformer.lister,
+      });
+      if (source) await env.blocks.copy(source, diskNameOf(draft));
     } catch (error) {
       if (!(error instanceof SourceError)) throw error;
       const message = `failed to provision volume with StorageClass "${storageClass.metadata.name}": ${error.message}`;
@@ -95,7 +104,7 @@ export const initDiskDriverController: InitController = ({
       return { requeueAfterMs: 5000 };
     }
     try {
-      await client.create(persistentVolumes, volumeFor(claim, storageClass), { trace });
+      await client.create(persistentVolumes, draft, { trace });
     } catch (error) {
       if (!isAlreadyExists(error)) throw error;
       return {};
@@ -121,7 +130,7 @@ export const initDiskDriverController: InitController = ({
       .find(({ spec: of }) => of.source.persistentVolumeName === metadata.name);
     if (holder) {
       const message = `persistentvolume ${metadata.name} is still attached to node ${holder.spec.nodeName}`;
-      recorder.event(volume, 'Warning', 'VolumeFailedDelete', message, { trace: context.trace });
+      recorders.disk.event(volume, 'Warning', 'VolumeFailedDelete', message, { trace: context.trace });
       return { requeueAfterMs: 15_000 };
     }
     await context.plan({
@@ -129,7 +138,7 @@ export const initDiskDriverController: InitController = ({
       saw: { phase: volume.status?.phase ?? '' },
       will: 'delete the disk',
     });
-    await env.blocks.delete(spec.csi?.volumeHandle ?? '');
+    await env.blocks.delete(diskNameOf(volume));
     if (!metadata.deletionTimestamp)
       await client.delete(
         persistentVolumes,
@@ -194,7 +203,7 @@ export const initDiskDriverController: InitController = ({
     async run(signal: AbortSignal) {
       while (!signal.aborted) {
         try {
-          return await installDriver(client);
+          return await installDrivers(client);
         } catch (error) {
           onError(name)('install', error);
           await sleep(env.clock, 1000, signal).catch(() => {});

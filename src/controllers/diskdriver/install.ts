@@ -1,12 +1,13 @@
-// Installs the CSIDriver and the default StorageClass `standard` in a new cluster. The class uses Immediate binding:
-// every node can reach these disks, and courses based on minikube expect a new PVC to be Bound at once.
-// Invariant: the class is created only if the CSIDriver is absent, so a learner's edit or deletion persists.
+// Installs the CSIDrivers and their StorageClasses: `standard`, the default, and `shared`. They use Immediate binding:
+// every node can reach these volumes, and courses based on minikube expect a new PVC to be Bound at once.
+// Invariant: a class is created only if its CSIDriver is absent, so a learner's edit or deletion persists.
 
 import type { CSIDriver, StorageClass } from '../../api/generated/types.ts';
 import {
   csiDrivers,
   type Draft,
   diskDriver,
+  fileDriver,
   ignoreAlreadyExists,
   ignoreNotFound,
   type KubernetesObject,
@@ -16,24 +17,31 @@ import {
   volumeAnnotations,
 } from '../../client/index.ts';
 
-const driver: Draft<CSIDriver> = {
-  metadata: { name: diskDriver },
-  spec: { attachRequired: true, podInfoOnMount: false, fsGroupPolicy: 'File', volumeLifecycleModes: ['Persistent'] },
+const classes: Record<string, Draft<StorageClass>['metadata']> = {
+  [diskDriver]: { name: 'standard', annotations: { [volumeAnnotations.defaultClass]: 'true' } },
+  [fileDriver]: { name: 'shared' },
 };
 
-const standard: Draft<StorageClass> = {
-  metadata: { name: 'standard', annotations: { [volumeAnnotations.defaultClass]: 'true' } },
-  provisioner: diskDriver,
-  reclaimPolicy: 'Delete',
-  volumeBindingMode: 'Immediate',
-  allowVolumeExpansion: true,
-};
-
-export async function installDriver(client: RestClient): Promise<void> {
-  const known = await client.get(csiDrivers, { name: diskDriver }).catch(ignoreNotFound);
-  if (known) return;
-  await create(client, storageClasses, standard);
-  await create(client, csiDrivers, driver);
+export async function installDrivers(client: RestClient): Promise<void> {
+  for (const [name, metadata] of Object.entries(classes)) {
+    if (await client.get(csiDrivers, { name }).catch(ignoreNotFound)) continue;
+    await create<StorageClass>(client, storageClasses, {
+      metadata,
+      provisioner: name,
+      reclaimPolicy: 'Delete',
+      volumeBindingMode: 'Immediate',
+      allowVolumeExpansion: true,
+    });
+    await create<CSIDriver>(client, csiDrivers, {
+      metadata: { name },
+      spec: {
+        attachRequired: name === diskDriver,
+        podInfoOnMount: false,
+        fsGroupPolicy: 'File',
+        volumeLifecycleModes: ['Persistent'],
+      },
+    });
+  }
 }
 
 async function create<T extends KubernetesObject>(

@@ -1,4 +1,4 @@
-// Provisions and deletes the driver's volumes, with the Events and annotations of upstream's external-provisioner.
+// Provisions and deletes the drivers' volumes, with the Events and annotations of upstream's external-provisioner.
 // Disks are thin-provisioned, so provisioning only creates the PersistentVolume.
 
 import type { PersistentVolume, PersistentVolumeClaim, StorageClass } from '../../api/generated/types.ts';
@@ -6,8 +6,9 @@ import { compareQuantity } from '../../api/quantity.ts';
 import {
   classOf,
   type Draft,
-  diskDriver,
+  fileDriver,
   hasAnnotation,
+  isBuiltInDriver,
   isDelayedBinding,
   requestedStorage,
   volumeAnnotations,
@@ -24,28 +25,35 @@ const csiModes: Record<string, string> = {
 
 export const volumeNameFor = ({ metadata }: PersistentVolumeClaim): string => `pvc-${metadata.uid}`;
 
-export function wantsVolume(claim: PersistentVolumeClaim, storageClass: StorageClass | undefined): boolean {
+export function wantsVolume(claim: PersistentVolumeClaim, storageClass: StorageClass): boolean {
   const { annotations, deletionTimestamp } = claim.metadata;
   return (
-    annotations?.[volumeAnnotations.storageProvisioner] === diskDriver &&
+    annotations?.[volumeAnnotations.storageProvisioner] === storageClass.provisioner &&
     !claim.spec.volumeName &&
     !deletionTimestamp &&
-    storageClass?.provisioner === diskDriver &&
+    isBuiltInDriver(storageClass.provisioner) &&
     (!isDelayedBinding(storageClass) || hasAnnotation(claim, volumeAnnotations.selectedNode))
   );
 }
 
 /** The reason why the driver cannot provision this PVC, if any. */
-export function refusal(claim: PersistentVolumeClaim, { parameters = {} }: StorageClass): string | undefined {
-  const { accessModes = [], selector } = claim.spec;
+export function refusal(
+  claim: PersistentVolumeClaim,
+  { provisioner, parameters = {} }: StorageClass,
+): string | undefined {
+  const { accessModes = [], selector, volumeMode } = claim.spec;
   if (selector) return 'claim Selector is not supported';
+  const isFile = provisioner === fileDriver;
+  if (isFile && volumeMode === 'Block')
+    return 'rpc error: code = InvalidArgument desc = volumeMode Block is not supported: a shared volume is a file system';
   const shared = accessModes.map((mode) => csiModes[mode]).find((mode) => mode !== undefined);
-  if (shared)
-    return `rpc error: code = InvalidArgument desc = Volume capabilities ${shared} not supported. Only AccessModes[ReadWriteOnce, ReadWriteOncePod] supported.`;
+  if (shared && !isFile)
+    return `rpc error: code = InvalidArgument desc = Volume capabilities ${shared} not supported. Only AccessModes[ReadWriteOnce, ReadWriteOncePod] supported. For ReadWriteMany and ReadOnlyMany, use the StorageClass "shared" (provisioner ${fileDriver}).`;
   for (const [name, value] of Object.entries(parameters)) {
     if (name === 'csi.storage.k8s.io/fstype') {
-      if (value !== 'ext4')
-        return `rpc error: code = InvalidArgument desc = fstype ${value} is not supported, only ext4`;
+      const only = isFile ? '9p' : 'ext4';
+      if (value !== only)
+        return `rpc error: code = InvalidArgument desc = fstype ${value} is not supported, only ${only}`;
     } else if (!name.startsWith('csi.storage.k8s.io/'))
       return `rpc error: code = InvalidArgument desc = Invalid parameter key ${name} for CreateVolume`;
   }
@@ -58,11 +66,12 @@ export function volumeFor(claim: PersistentVolumeClaim, storageClass: StorageCla
   const { namespace, name, uid, resourceVersion } = claim.metadata;
   const volume = volumeNameFor(claim);
   const wanted = requestedStorage(claim);
+  const driver = storageClass.provisioner;
   const topologies = storageClass.allowedTopologies ?? [];
   return {
     metadata: {
       name: volume,
-      annotations: { [volumeAnnotations.provisionedBy]: diskDriver },
+      annotations: { [volumeAnnotations.provisionedBy]: driver },
       finalizers: [provisionerFinalizer],
     },
     spec: {
@@ -73,9 +82,9 @@ export function volumeFor(claim: PersistentVolumeClaim, storageClass: StorageCla
       storageClassName: classOf(claim),
       claimRef: { apiVersion: 'v1', kind: 'PersistentVolumeClaim', namespace, name, uid, resourceVersion },
       csi: {
-        driver: diskDriver,
+        driver,
         volumeHandle: volume,
-        ...(claim.spec.volumeMode === 'Block' ? {} : { fsType: 'ext4' }),
+        ...(claim.spec.volumeMode === 'Block' || driver === fileDriver ? {} : { fsType: 'ext4' }),
       },
       ...(storageClass.mountOptions && { mountOptions: storageClass.mountOptions }),
       ...(topologies.length > 0 && {
@@ -94,7 +103,7 @@ export function volumeFor(claim: PersistentVolumeClaim, storageClass: StorageCla
 /** Whether the disk should be deleted: its PV was released and has the reclaim policy Delete. */
 export function isDisposable({ metadata, spec, status }: PersistentVolume): boolean {
   return (
-    metadata.annotations?.[volumeAnnotations.provisionedBy] === diskDriver &&
+    isBuiltInDriver(metadata.annotations?.[volumeAnnotations.provisionedBy]) &&
     spec.persistentVolumeReclaimPolicy === 'Delete' &&
     (status?.phase === 'Released' || status?.phase === 'Failed')
   );

@@ -3,7 +3,7 @@
 import type { PersistentVolume, PersistentVolumeClaim } from '../../api/generated/types.ts';
 import { compareQuantity } from '../../api/quantity.ts';
 import {
-  diskDriver,
+  diskNameOf,
   isNotFound,
   type Lister,
   namespacedKey,
@@ -17,10 +17,11 @@ import {
 /** The data source is invalid or not ready yet. */
 export class SourceError extends Error {}
 
-/** The handle of the disk or snapshot to copy, or undefined for an empty volume. Rejects with SourceError. */
+/** The name of the disk or snapshot that `driver` should copy, or undefined for an empty volume. Rejects with SourceError. */
 export async function sourceOf(
   client: RestClient,
   claim: PersistentVolumeClaim,
+  driver: string,
   { claims, volumes }: { claims: Lister<PersistentVolumeClaim>; volumes: Lister<PersistentVolume> },
 ): Promise<string | undefined> {
   const source = claim.spec.dataSource ?? claim.spec.dataSourceRef;
@@ -38,8 +39,7 @@ export async function sourceOf(
       );
     const volume = volumes.getByKey(from.spec.volumeName ?? '');
     if (from.status?.phase !== 'Bound' || !volume) throw failed(`the PVC ${name} is not bound yet`);
-    if (volume.spec.csi?.driver !== diskDriver)
-      throw failed(`the volume of PVC ${name} was not provisioned by ${diskDriver}`);
+    if (volume.spec.csi?.driver !== driver) throw failed(`the volume of PVC ${name} was not provisioned by ${driver}`);
     if (volume.spec.volumeMode !== (claim.spec.volumeMode ?? 'Filesystem'))
       throw failed(`the source PVC and destination PVCs must have the same volume mode for cloning`);
     const least = volume.spec.capacity?.['storage'] ?? '0';
@@ -47,7 +47,7 @@ export async function sourceOf(
       throw failed(
         `error, new PVC request must be greater than or equal in size to the specified PVC data source, requested ${size} but source is ${least}`,
       );
-    return volume.spec.csi.volumeHandle;
+    return diskNameOf(volume);
   }
   if (kind === 'VolumeSnapshot' && apiGroup === snapshotGroup) {
     const lost = (error: unknown) => {
@@ -64,8 +64,7 @@ export async function sourceOf(
     const content = await client
       .get(volumeSnapshotContents, { name: status.boundVolumeSnapshotContentName })
       .catch(lost);
-    if (content.spec.driver !== diskDriver)
-      throw failed(`snapshot ${name} belongs to the driver ${content.spec.driver}`);
+    if (content.spec.driver !== driver) throw failed(`snapshot ${name} belongs to the driver ${content.spec.driver}`);
     return content.status?.snapshotHandle;
   }
   throw failed(`volumes can be created from a VolumeSnapshot or a PersistentVolumeClaim here, not from a ${kind}`);

@@ -182,7 +182,7 @@ describe('PVCs and PVs', () => {
       'ProvisioningFailed: no volume plugin matched name: kubernetes.io/no-provisioner',
     ]);
     expect(await it.said('many')).toContain(
-      'ProvisioningFailed: failed to provision volume with StorageClass "standard": rpc error: code = InvalidArgument desc = Volume capabilities MULTI_NODE_MULTI_WRITER not supported. Only AccessModes[ReadWriteOnce, ReadWriteOncePod] supported.',
+      'ProvisioningFailed: failed to provision volume with StorageClass "standard": rpc error: code = InvalidArgument desc = Volume capabilities MULTI_NODE_MULTI_WRITER not supported. Only AccessModes[ReadWriteOnce, ReadWriteOncePod] supported. For ReadWriteMany and ReadOnlyMany, use the StorageClass "shared" (provisioner file.csi.drydock.dev).',
     );
     // Creating the missing StorageClass or PV requeues the PVC.
     await it.storageClass('standrad');

@@ -82,7 +82,7 @@ export class V86Os implements NodeOs {
     this.machineId = randomHex(seededRandom(crc32(new TextEncoder().encode(env.name))), 32);
     this.bootId = randomUuid(env.random);
     this.clock = machine.clock;
-    this.disks = new NodeDisks(machine, env.blocks);
+    this.disks = new NodeDisks(machine, env);
     this.directories = new PersistentDirectories(machine, this.disks, env.name);
     this.files = new GuestFiles(machine.agent, new FileStore(env), this.directories);
   }

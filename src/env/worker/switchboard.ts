@@ -25,6 +25,7 @@ export class Switchboard {
   readonly #cuts = new Set<string>();
   /** Addresses that are about to be served, and the dials that wait for that. */
   readonly #expected = new Map<string, (() => void)[]>();
+  readonly #onDemand = new Map<string, () => void>();
   readonly #onStarted = new Map<string, () => void>();
   /** The network as the page itself uses it. */
   readonly network: PortNetwork;
@@ -63,6 +64,15 @@ export class Switchboard {
   expect(address: string, timeoutMs: number): void {
     this.#expected.set(address, []);
     setTimeout(() => this.stopExpecting(address), timeoutMs);
+  }
+
+  /** Calls `start` once, at the next connection to an address, which then waits as after `expect`. */
+  startOnDemand(address: string, timeoutMs: number, start: () => void): void {
+    this.#onDemand.set(address, () => {
+      this.#onDemand.delete(address);
+      this.expect(address, timeoutMs);
+      start();
+    });
   }
 
   stopExpecting(address: string): void {
@@ -160,6 +170,7 @@ export class Switchboard {
 
   #dial(from: string, dial: number, address: string): void {
     const post = this.#processes.get(from);
+    this.#onDemand.get(address)?.();
     const waiting = this.#expected.get(address);
     if (waiting) {
       waiting.push(() => this.#processes.get(from) === post && this.#dial(from, dial, address));

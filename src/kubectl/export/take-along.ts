@@ -1,7 +1,7 @@
 // A sandbox's objects for another cluster: one file that the real kubectl applies, and what that cluster has to have besides, as only Drydock brings it.
 
 import { listedAddons } from '../../addons/registry.ts';
-import { diskDriver } from '../../client/component-helpers/disk-driver.ts';
+import { isBuiltInDriver } from '../../client/component-helpers/disk-driver.ts';
 import { formatImageReference, parseImageReference } from '../../cri/image-reference.ts';
 import { podSpecPath } from '../commands/set.ts';
 import type { KubectlIo } from '../io.ts';
@@ -57,8 +57,11 @@ export function needsOf(objects: readonly KubeObject[], loaded: readonly string[
     if (kind === 'HorizontalPodAutoscaler') needs.add('metrics-server, for HorizontalPodAutoscalers');
     if (kind === 'Service' && spec?.['type'] === 'LoadBalancer')
       needs.add('a load balancer, such as cloud-provider-kind, for Services of that type');
-    if (kind === 'StorageClass' && object['provisioner'] === diskDriver)
-      needs.add(`another provisioner in ${name}: ${diskDriver} provisions volumes in Drydock only`);
+    if (kind === 'StorageClass' && isBuiltInDriver(String(object['provisioner'])))
+      needs.add(`another provisioner in ${name}: ${object['provisioner']} provisions volumes in Drydock only`);
+    const claims = kind === 'PersistentVolumeClaim' ? [object] : listOf(spec?.['volumeClaimTemplates']);
+    if (claims.some((claim) => at(claim, 'spec', 'storageClassName') === 'shared'))
+      needs.add('a StorageClass named shared that supports ReadWriteMany, such as one for NFS');
     const path = podSpecPath(kind);
     if (path) for (const need of needsOfPods(name, at(object, ...path) as Loose, loaded)) needs.add(need);
   }

@@ -30,6 +30,7 @@ test('a disk is mounted once attached, and is listed in volumesInUse until relea
   const { world } = await sharedWorld();
   expect((await world.call(world.client.get(csiNodes, { name: 'node-1' }))).spec.drivers).toEqual([
     { name: 'disk.csi.drydock.dev', nodeID: 'node-1', allocatable: { count: 16 } },
+    { name: 'file.csi.drydock.dev', nodeID: 'node-1' },
   ]);
   await bind(world, 'data', disk('h'));
   const { resourceVersion } = (await world.create(pods, user('db', 'data'))).metadata;

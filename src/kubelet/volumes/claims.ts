@@ -9,8 +9,10 @@ import {
   attachableName,
   awaitsNodeExpansion,
   claimNameOf,
-  diskDriver,
+  diskNameOf,
+  fileDriver,
   foreignClaim,
+  isBuiltInDriver,
   persistentVolumeClaims,
   persistentVolumes,
   resizePending,
@@ -57,6 +59,9 @@ export class VolumeError extends Error {}
 /** How long a PVC is cached (cluster ms) before it is read again to detect expansion. */
 const timeToLive = 30_000;
 
+const isReadOnlyShare = ({ spec: { csi } }: PersistentVolume, { spec: { accessModes = [] } }: PersistentVolumeClaim) =>
+  csi?.driver === fileDriver && (csi.readOnly === true || accessModes.every((mode) => mode === 'ReadOnlyMany'));
+
 export class ClaimVolumes {
   private readonly parts: ClaimVolumeParts;
   private readonly disks: MachineState['disks'];
@@ -74,7 +79,7 @@ export class ClaimVolumes {
   }
 
   inUse(): string[] {
-    return [...this.disks.keys()].sort();
+    return [...this.disks].flatMap(([unique, { shared }]) => (shared ? [] : [unique])).sort();
   }
 
   /** Mounts a pod's PVC, or returns the existing mount. Rejects with VolumeWait until it is attached. */
@@ -84,9 +89,9 @@ export class ClaimVolumes {
     const known = this.mounted.get(uid)?.get(volume.name);
     if (known && now - known.at < timeToLive) return known.claim;
     const { claim, source } = await this.look(pod, volume);
+    const readonly = volume.persistentVolumeClaim?.readOnly || isReadOnlyShare(source, claim);
     const path = known?.claim ?? (await this.setUp(pod, source, claim));
     if (awaitsNodeExpansion(claim)) await this.expand(pod, source, claim);
-    const readonly = volume.persistentVolumeClaim?.readOnly ?? false;
     const mounted = { ...path, readonly };
     const ofPod = this.mounted.get(uid) ?? new Map();
     this.mounted.set(uid, ofPod.set(volume.name, { at: now, claim: mounted }));
@@ -149,7 +154,7 @@ export class ClaimVolumes {
       );
     }
     if (!csi) throw new VolumeError('no volume plugin matched');
-    if (csi.driver !== diskDriver)
+    if (!isBuiltInDriver(csi.driver))
       throw new VolumeError(
         `MountVolume.MountDevice failed for volume "${name}" : kubernetes.io/csi: attacher.MountDevice failed to create newCsiDriverClient: driver name ${csi.driver} not found in the list of registered CSI drivers`,
       );
@@ -161,11 +166,18 @@ export class ClaimVolumes {
     source: PersistentVolume,
     claim: PersistentVolumeClaim,
   ): Promise<Omit<MountedClaim, 'readonly'>> {
-    const { os, node } = this.parts;
+    const { os } = this.parts;
     const uid = pod.metadata.uid ?? '';
     const unique = attachableName(source) ?? '';
+    const shared = source.spec.csi?.driver === fileDriver;
+    const block = source.spec.volumeMode === 'Block';
+    if (shared && block)
+      throw new VolumeError(
+        `MapVolume.SetUpDevice failed for volume "${source.metadata.name}" : ${fileDriver} does not support volumeMode Block`,
+      );
     const disk = getOrInsert(this.disks, unique, () => ({
-      name: source.spec.csi?.volumeHandle ?? '',
+      name: diskNameOf(source),
+      shared,
       pods: new Set<string>(),
       work: new Serial(),
     }));
@@ -176,29 +188,31 @@ export class ClaimVolumes {
       );
     disk.pods.add(uid);
     // A force-deleted pod may still be writing to the same files.
-    if ([...disk.pods].some((other) => other !== uid && this.parts.isLeftover(other)))
-      throw new VolumeWait(source.metadata.name);
-    const { volumesInUse, volumesAttached } = node()?.status ?? {};
-    if (!volumesInUse?.includes(unique)) this.parts.onInUse();
-    if (!volumesInUse?.includes(unique) || !volumesAttached?.some(({ name }) => name === unique))
-      throw new VolumeWait(source.metadata.name);
-    const it = disk;
-    return it.work.run(async () => {
-      const block = source.spec.volumeMode === 'Block';
+    const hasLeftover = [...disk.pods].some((other) => other !== uid && this.parts.isLeftover(other));
+    if (!shared && (hasLeftover || !this.checkAttached(unique))) throw new VolumeWait(source.metadata.name);
+    return disk.work.run(async () => {
       const bytes = quantityValue(source.spec.capacity?.['storage'] ?? '0');
-      const staged = await os.stageDisk({ name: it.name, bytes, block, mountOptions: source.spec.mountOptions ?? [] });
+      const { mountOptions = [] } = source.spec;
+      const staged = await os.stageDisk({ name: disk.name, bytes, block, shared, mountOptions });
       const { fsGroup, fsGroupChangePolicy } = pod.spec.securityContext ?? {};
-      if (fsGroup !== undefined && !block)
+      if (fsGroup !== undefined && !block && !isReadOnlyShare(source, claim))
         await os.setVolumeGroup(staged.path, fsGroup, fsGroupChangePolicy === 'OnRootMismatch');
       return staged;
     });
+  }
+
+  /** Has the disk reported as in use, if it is not yet. */
+  private checkAttached(unique: string): boolean {
+    const { volumesInUse = [], volumesAttached = [] } = this.parts.node()?.status ?? {};
+    if (!volumesInUse.includes(unique)) this.parts.onInUse();
+    return volumesInUse.includes(unique) && volumesAttached.some(({ name }) => name === unique);
   }
 
   /** Resizes the file system after the disk was expanded, and reports the result. */
   private async expand(pod: Pod, source: PersistentVolume, claim: PersistentVolumeClaim): Promise<void> {
     const { client, os, recorder, nodeName } = this.parts;
     const storage = source.spec.capacity?.['storage'] ?? '0';
-    await os.growDisk(source.spec.csi?.volumeHandle ?? '', quantityValue(storage));
+    await os.growDisk(diskNameOf(source), quantityValue(storage));
     const conditions = (claim.status?.conditions ?? []).filter(({ type }) => type !== resizePending);
     const status = { capacity: { storage }, conditions, allocatedResourceStatuses: null };
     const options = { subresource: 'status' };

@@ -10,6 +10,8 @@ import { nodeProcess } from '../../../src/cluster/processes/node.ts';
 import { createMemoryDisks } from '../../../src/env/simulated/memory-disk.ts';
 import { systemRandom } from '../../../src/env/system-random.ts';
 import { onAbort } from '../../../src/lib/async/on-abort.ts';
+import { fileServer } from '../../../src/machine/file-server/address.ts';
+import { startFileServer } from '../../../src/machine/file-server/server.ts';
 import { fetchPublic } from '../../../src/machine/testing/image.ts';
 
 export async function startLinuxCluster(config: ClusterConfig): Promise<InProcessCluster> {
@@ -30,5 +32,6 @@ export async function startLinuxCluster(config: ClusterConfig): Promise<InProces
     if (killed) onAbort(killed, () => void machine.stop());
     return machine;
   });
+  startFileServer(cluster.host.up(fileServer, 'node').env);
   return cluster.startAll();
 }

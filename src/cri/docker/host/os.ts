@@ -5,6 +5,7 @@ import { collect } from '../../../lib/encoding/bytes.ts';
 import type { Duplex } from '../../../lib/socket.ts';
 import { exitCodeOf } from '../../../machine/agent.ts';
 import type {
+  DiskRequest,
   GrpcProbe,
   HttpProbe,
   NodeInfo,
@@ -141,7 +142,11 @@ export class DockerOs implements NodeOs {
     return path;
   }
 
-  stageDisk(): Promise<StagedDisk> {
+  stageDisk({ shared }: DiskRequest): Promise<StagedDisk> {
+    if (shared)
+      return Promise.reject(
+        new RuntimeError('FailedPrecondition', "a Docker host cannot mount the cluster's shared volumes"),
+      );
     return Promise.reject(this.noDisks());
   }
 

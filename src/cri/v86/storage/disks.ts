@@ -1,20 +1,33 @@
-// Attaches the cluster's disks to a node, formats new ones and mounts each once for all its pods. Upstream: a CSI node
-// plugin, and SafeFormatAndMount in k8s.io/mount-utils.
+// Attaches the cluster's disks to a node, formats new ones and mounts each once for all its pods. Shared volumes are
+// mounted from the file server instead. Upstream: a CSI node plugin, and SafeFormatAndMount in k8s.io/mount-utils.
 // Invariants: a disk is attached at most once, and detached only after it is unmounted.
 
-import type { BlockDevice, BlockStore } from '../../../env/block-store.ts';
-import { type PluggedDisk, plugDisk } from '../../../machine/block/disks.ts';
+import type { BlockDevice } from '../../../env/block-store.ts';
+import type { Env } from '../../../env/env.ts';
+import { loadModule } from '../../../env/load-module.ts';
+import { plugDisk } from '../../../machine/block/disks.ts';
 import type { Machine } from '../../../machine/machine.ts';
 import type { DiskRequest, StagedDisk } from '../../node-os.ts';
 import { RuntimeError } from '../../runtime.ts';
 
 interface Staged {
-  disk: PluggedDisk;
   staged: StagedDisk;
   bytes: number;
+  grow(bytes: number): Promise<void>;
+  detach(): Promise<void>;
 }
 
 const root = '/var/lib/kubelet/plugins/kubernetes.io/csi/disk.csi.drydock.dev';
+const sharedRoot = '/var/lib/kubelet/plugins/kubernetes.io/csi/file.csi.drydock.dev';
+/** Only mapped pages are cached, so other nodes' changes show at once. A blocked lock is retried every second. */
+const sharedMountOptions = [
+  'trans=unix',
+  'version=9p2000.L',
+  'msize=131072',
+  'access=user',
+  'cache=mmap',
+  'locktimeout=1',
+];
 /** Where ext4 says what it is: a magic number, and whether it found errors. */
 const magicAt = 1024 + 56;
 const foundErrors = 2;
@@ -42,19 +55,19 @@ const writeOutSoon = ['expire', 'writeback'].flatMap((which) => [
 
 export class NodeDisks {
   readonly #machine: Machine;
-  readonly #blocks: BlockStore;
+  readonly #env: Env;
   readonly #disks = new Map<string, Promise<Staged>>();
 
-  constructor(machine: Machine, blocks: BlockStore) {
+  constructor(machine: Machine, env: Env) {
     this.#machine = machine;
-    this.#blocks = blocks;
+    this.#env = env;
   }
 
   async stage(request: DiskRequest): Promise<StagedDisk> {
     const { name } = request;
     let staging = this.#disks.get(name);
     if (!staging) {
-      staging = this.#stage(request);
+      staging = request.shared ? this.#stageShared(request) : this.#stage(request);
       this.#disks.set(name, staging);
       staging.catch(() => this.#disks.delete(name));
     }
@@ -64,19 +77,32 @@ export class NodeDisks {
   async unstage(name: string): Promise<void> {
     const staging = this.#disks.get(name);
     if (!staging) return;
-    const { disk, staged } = await staging;
+    const { detach, staged } = await staging;
     if (!staged.device) await this.#run('umount', staged.path);
     this.#disks.delete(name);
-    await disk.unplug();
+    await detach();
   }
 
   /** The disk has become larger: so does the file system, while it is used. */
   async grow(name: string, bytes: number): Promise<void> {
     const it = await this.#disks.get(name);
     if (!it || it.bytes >= bytes) return;
-    it.disk.resize(bytes);
-    if (!it.staged.device) await this.#run('resize2fs', it.disk.path);
+    await it.grow(bytes);
     it.bytes = bytes;
+  }
+
+  async #stageShared({ name, bytes, mountOptions = [] }: DiskRequest): Promise<Staged> {
+    const { linkFileServer } = await loadModule(() => import('./file-server-link.ts'));
+    const link = await linkFileServer(this.#env, this.#machine, name, bytes);
+    const path = `${sharedRoot}/${encodeURIComponent(name)}/globalmount`;
+    try {
+      await this.#machine.agent.batch(['mkdir', path, '755']);
+      await this.#run('mount', '-t', '9p', '-o', [...sharedMountOptions, ...mountOptions].join(','), link.socket, path);
+      return { bytes, staged: { path }, grow: link.resize, detach: link.close };
+    } catch (error) {
+      await link.close().catch(() => {});
+      throw error;
+    }
   }
 
   async #stage({
@@ -86,19 +112,24 @@ export class NodeDisks {
     mountOptions = [],
     path = `${root}/${name}/globalmount`,
   }: DiskRequest): Promise<Staged> {
-    const device = await this.#blocks.open(name);
+    const device = await this.#env.blocks.open(name);
     const disk = await plugDisk(this.#machine.disks, device, bytes);
+    const grow = async (size: number) => {
+      disk.resize(size);
+      if (!block) await this.#run('resize2fs', disk.path);
+    };
+    const attached = { bytes, grow, detach: disk.unplug };
     try {
       if (block) {
         const minor = Number(/\d+$/.exec(disk.path)?.[0] ?? 0) * minorsPerDisk;
-        return { disk, bytes, staged: { path: disk.path, device: { major: nbdMajor, minor } } };
+        return { ...attached, staged: { path: disk.path, device: { major: nbdMajor, minor } } };
       }
       const isNew = await this.#prepare(device, disk.path, bytes);
       await this.#machine.agent.batch(['mkdir', path, '755', ...writeOutSoon]);
       await this.#run('mount', '-t', 'ext4', '-o', [...mountedWith, ...mountOptions].join(','), disk.path, path);
       // databases want an empty directory; e2fsck makes it when it needs it
       if (isNew) await this.#machine.agent.batch(['remove', `${path}/lost+found`]);
-      return { disk, bytes, staged: { path } };
+      return { ...attached, staged: { path } };
     } catch (error) {
       await disk.unplug().catch(() => {});
       throw error;

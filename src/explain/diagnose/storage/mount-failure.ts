@@ -1,6 +1,7 @@
 // Diagnoses a volume mount failure from the kubelet's Event.
 
 import type { Pod } from '../../../api/generated/types.ts';
+import { fileServerHost } from '../../../machine/file-server/address.ts';
 import { type Explanation, shellQuote } from '../../explanation.ts';
 
 /** Undefined if the message is of something else. */
@@ -37,7 +38,12 @@ export function mountFailure({ spec }: Pod, message: string): Explanation | unde
       driver
         ? `one of its volumes needs the CSI driver \`${driver}\`, which ${node} does not have.`
         : 'one of its volumes has a type that these nodes cannot mount, such as NFS, iSCSI or a cloud disk.',
-      'Use a PVC without a storageClassName: the default StorageClass provisions a volume for it.',
+      'Use a PVC without a storageClassName: the default StorageClass provisions a volume for it. In place of NFS, use the StorageClass shared.',
+    );
+  if (message.includes(`${fileServerHost}: connection timed out`))
+    return stuck(
+      `${node} cannot reach the file server of its shared volume.`,
+      'Reconnect the node or its rack. The kubelet keeps retrying.',
     );
   const key = /references non-existent (?:config|secret) key: (\S+)/i.exec(message)?.[1];
   if (key)

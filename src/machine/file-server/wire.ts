@@ -1,0 +1,67 @@
+// The little-endian fields of 9P messages, which a volume's stored records use too.
+// Strings hold one byte per character, because file names need not be UTF-8.
+
+import { bytesOfBinary, concat } from '../../lib/encoding/bytes.ts';
+
+const errnos = {
+  EPERM: 1,
+  ENOENT: 2,
+  EIO: 5,
+  EEXIST: 17,
+  ENOTDIR: 20,
+  EISDIR: 21,
+  EINVAL: 22,
+  EFBIG: 27,
+  ENOSPC: 28,
+  ENAMETOOLONG: 36,
+  ENOTEMPTY: 39,
+  EOPNOTSUPP: 95,
+  ESTALE: 116,
+};
+
+/** Fails a system call in the guest. */
+export class FileError extends Error {
+  readonly errno: number;
+
+  constructor(code: keyof typeof errnos) {
+    super(code);
+    this.errno = errnos[code];
+  }
+}
+
+/** Throws RangeError past the end. */
+export class FieldReader {
+  #rest: Uint8Array;
+
+  constructor(bytes: Uint8Array) {
+    this.#rest = bytes;
+  }
+
+  bytes(length: number): Uint8Array {
+    if (length > this.#rest.length) throw new RangeError('the message is truncated');
+    const taken = this.#rest.subarray(0, length);
+    this.#rest = this.#rest.subarray(length);
+    return taken;
+  }
+
+  /** An unsigned integer of `size` bytes, exact up to 2^53. */
+  int(size: 1 | 2 | 4 | 8): number {
+    return this.bytes(size).reduceRight((sum, byte) => sum * 256 + byte, 0);
+  }
+
+  string(): string {
+    return String.fromCharCode(...this.bytes(this.int(2)));
+  }
+}
+
+const int = (size: number) => (value: number) => {
+  const bytes = new Uint8Array(size);
+  for (let at = 0, rest = value; at < size; at++, rest = Math.floor(rest / 256)) bytes[at] = rest % 256;
+  return bytes;
+};
+
+export const u8 = int(1);
+export const u16 = int(2);
+export const u32 = int(4);
+export const u64 = int(8);
+export const string = (text: string): Uint8Array => concat([u16(text.length), bytesOfBinary(text)]);
