@@ -46,7 +46,7 @@ export async function linuxMachine(
   const router = node.rack
     ? new (await loadModule(() => import('../../network/router.ts'))).Router(node.rack, underlayOf(plan.config))
     : undefined;
-  const { runtime, os, machine, ethernet, engine } = await createV86Node(env, {
+  const { runtime, os, machine, ethernet, engine, capture } = await createV86Node(env, {
     ...options,
     restrictEgress: plan.restrictEgress,
     imageMap: plan.config.imageMap,
@@ -67,6 +67,7 @@ export async function linuxMachine(
     os,
     kind: 'linux',
     engine,
+    capture,
     setPaused: (paused) => (paused ? machine.pause() : machine.resume()),
     ...(router && { setUnderlay: router.update.bind(router) }),
     stop() {

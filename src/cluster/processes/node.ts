@@ -27,6 +27,8 @@ export interface Machine {
   kind: MachineKind;
   /** Serves the terminal's `docker`. Only Linux nodes have one. */
   engine?: Handler;
+  /** Serves the terminal's `trace`. Only Linux nodes have one. */
+  capture?: Handler;
   kubelet?: Partial<KubeletOptions>;
   /** False: the node runs no kube-proxy. */
   proxy?: Partial<KubeProxyOptions> | false;
@@ -113,6 +115,7 @@ export function nodeProcess(
     };
     const routes = {
       ...services.routes,
+      ...(machine.capture && { capture: machine.capture }),
       ...(controlPlane && { kubeadm: () => controlPlane.restore().then(() => new Response()) }),
     };
     const console = serveNodeConsole(env, plan, machine, () => isPaused, routes, services.prepareFiles);

@@ -57,6 +57,8 @@ export interface V86Node {
   ethernet: EthernetSwitch;
   /** Serves the terminal's `docker`. */
   engine: Handler;
+  /** Serves the terminal's `trace`. */
+  capture: Handler;
 }
 
 /** Fetches the node image, restores a machine from it and plugs it in. Rejects if there is no image. `machine.stop()` ends all of it. */
@@ -129,7 +131,14 @@ export async function createV86Node(env: Env, options: V86NodeOptions): Promise<
     });
     return (await started)(request);
   };
-  return { runtime: createRuntime(podSandboxes), os, machine, ethernet, engine };
+  const captureHost = { env, machine, ethernet };
+  let captures: Handler | undefined;
+  const capture: Handler = async (request) => {
+    const { captureServer } = await import('./capture/server.ts');
+    captures ??= captureServer(captureHost, podSandboxes);
+    return captures(request);
+  };
+  return { runtime: createRuntime(podSandboxes), os, machine, ethernet, engine, capture };
 }
 
 const withSlash = (url: string) => (url.endsWith('/') ? url : `${url}/`);

@@ -80,10 +80,10 @@ const hasPlace = ({ spec, status }: Pod) =>
 const matches = (selector: LabelSelector | undefined, labels: Record<string, string> | undefined) =>
   selectorMatches(labelSelectorAsSelector(selector ?? {}), labels);
 
-const selects = ({ metadata, spec }: NetworkPolicy, pod: Pod) =>
+export const selects = ({ metadata, spec }: NetworkPolicy, pod: Pod) =>
   metadata.namespace === pod.metadata.namespace && matches(spec.podSelector, pod.metadata.labels);
 
-function limits({ spec }: NetworkPolicy, direction: Direction): boolean {
+export function limits({ spec }: NetworkPolicy, direction: Direction): boolean {
   const types = spec.policyTypes ?? (spec.egress ? ['Ingress', 'Egress'] : ['Ingress']);
   return types.includes(direction === 'ingress' ? 'Ingress' : 'Egress');
 }

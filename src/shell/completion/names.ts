@@ -18,6 +18,8 @@ const images = 'docker images --format {{.Repository}}:{{.Tag}}';
 const sources: [position: RegExp, command: string, names?: RegExp][] = [
   [/ --namespace$/, 'kubectl get namespaces -o name', objectNames],
   [/ --(kube-)?context$/, 'kubectl config get-contexts -o name'],
+  [/^trace POD$/, 'kubectl get pods -o name', objectNames],
+  [/^trace URL$/, 'kubectl get services -o name', objectNames],
   [/^addons ADDON$/, 'addons list', /^\S+(?= {2})(?<!NAME)/gm],
   [/^helm .* RELEASE$/, 'helm list -aq'],
   [/^helm repo (remove|update) NAME$/, 'helm repo list', firstColumn],

@@ -1,0 +1,156 @@
+// One capture on one node: nftrace through `nft monitor`, a tap on the switch port, and the kernel's tables afterwards.
+// Invariant: after `stop`, no rule, process or tap remains, however far `start` had got.
+
+import { sleep } from '../../../env/clock.ts';
+import type { Env } from '../../../env/env.ts';
+import { linesOf } from '../../../lib/async/lines.ts';
+import { onAbort } from '../../../lib/async/on-abort.ts';
+import type { Machine } from '../../../machine/machine.ts';
+import { decodeFrame, portOf } from '../../../network/packets.ts';
+import type { EthernetSwitch } from '../../../network/switch.ts';
+import type { DatagramPort } from '../../hosted-container.ts';
+import { openDatagrams } from '../network/datagrams.ts';
+import { applyNftables } from '../network/nftables.ts';
+import { FrameRecorder } from './frame-recorder.ts';
+import { type CaptureFilter, captureTable, type NodeObservations } from './protocol.ts';
+import { captureRules, markerIp, parseHeaders, removalRules, traceLimits } from './rules.ts';
+
+export interface CaptureHost {
+  env: Env;
+  machine: Machine;
+  ethernet: EthernetSwitch;
+}
+
+const maxLines = 8000;
+const maxConntrackBytes = 2 << 20;
+export const toolEnvironment = ['PATH=/usr/sbin:/usr/bin:/sbin:/bin'];
+
+export const outputLines = (output?: Uint8Array): string[] =>
+  new TextDecoder()
+    .decode(output)
+    .split('\n')
+    .map((line) => line.trim())
+    .filter(Boolean);
+
+export class Capture {
+  readonly #host: CaptureHost;
+  readonly #filter: CaptureFilter;
+  readonly #stopping = new AbortController();
+  readonly #recorder: FrameRecorder;
+  readonly #lines: string[] = [];
+  /** The payload lengths of the markers that `nft monitor` has printed. */
+  readonly #markers = new Set<number>();
+  #markerPort: DatagramPort | undefined;
+  #installing: Promise<void> | undefined;
+
+  constructor(host: CaptureHost, filter: CaptureFilter) {
+    this.#host = host;
+    this.#filter = filter;
+    this.#recorder = new FrameRecorder(host.env.name, filter);
+  }
+
+  /** Aborts when the capture stops. */
+  get signal(): AbortSignal {
+    return this.#stopping.signal;
+  }
+
+  /** Resolves when packets are being traced. */
+  async start(): Promise<void> {
+    const { env, machine, ethernet } = this.#host;
+    // First, because `nft monitor` can print only the rules that exist when it starts.
+    this.#installing = applyNftables(machine.agent, captureRules(this.#filter));
+    await this.#installing;
+    const monitor = machine.agent.exec({
+      command: ['nft', 'monitor', 'trace'],
+      env: toolEnvironment,
+      background: true,
+    });
+    monitor.batchCredit = true;
+    onAbort(this.signal, () => monitor.close());
+    onAbort(
+      this.signal,
+      ethernet.tap((frame) => this.#recorder.record(frame, env.clock.now())),
+    );
+    void this.#read(monitor.stdout);
+    this.#markerPort = await openDatagrams(machine.agent, 0, this.signal);
+    await this.#waitForMarker(1);
+  }
+
+  async collect(): Promise<NodeObservations> {
+    await this.#waitForMarker(2);
+    const trace = [...this.#lines];
+    const { frames, truncated } = this.#recorder;
+    const destinations = new Set(trace.flatMap((line) => / packet: .*? ip daddr ([\d.]+)/.exec(line)?.[1] ?? []));
+    const traced = (set: string) => trace.filter((line) => line.includes(` add @${set} `) && / ip drydock/.test(line));
+    const [[conntrack], tables, headers] = await Promise.all([
+      this.#host.machine.agent.read(['/proc/net/nf_conntrack'], maxConntrackBytes),
+      this.#readRoutes([...destinations]),
+      this.#readHeaders(),
+    ]);
+    return {
+      trace,
+      conntrack: outputLines(conntrack).filter((line) => destinations.has(/ dst=(\S+)/.exec(line)?.[1] ?? '')),
+      ...tables,
+      frames,
+      headers,
+      truncated:
+        truncated ||
+        trace.length === maxLines ||
+        Object.entries(traceLimits).some(([set, limit]) => traced(set).length >= limit),
+    };
+  }
+
+  async stop(): Promise<void> {
+    this.#stopping.abort(new Error('the capture was stopped'));
+    await this.#installing?.catch(() => {});
+    await applyNftables(this.#host.machine.agent, removalRules(this.#filter.port));
+  }
+
+  async #read(output: ReadableStream<Uint8Array>): Promise<void> {
+    for await (const line of linesOf(output)) {
+      if (!line.includes(`ip daddr ${markerIp} `)) {
+        if (this.#lines.length < maxLines) this.#lines.push(line.trim());
+        continue;
+      }
+      const [, port, length] = /udp dport (\d+) udp length (\d+)/.exec(line) ?? [];
+      if (Number(port) === this.#filter.port) this.#markers.add(Number(length) - 8);
+    }
+    this.#stopping.abort(new Error('nft monitor ended unexpectedly'));
+  }
+
+  /** Events are printed in order, so everything before the marker has then been read. */
+  async #waitForMarker(length: number): Promise<void> {
+    while (!this.#markers.has(length)) {
+      this.#markerPort?.send({ address: markerIp, port: this.#filter.port, payload: new Uint8Array(length) });
+      await sleep(this.#host.machine.clock, 100, this.signal);
+    }
+  }
+
+  async #run(...command: string[]): Promise<string[]> {
+    return outputLines((await this.#host.machine.agent.run({ command, env: toolEnvironment })).stdout);
+  }
+
+  /** `route get` prints the destination and `fibmatch` the entry that matched. Both print nothing without a route. */
+  async #readRoutes(destinations: string[]): Promise<Pick<NodeObservations, 'routes' | 'neighbours'>> {
+    if (destinations.length === 0) return { routes: {}, neighbours: [] };
+    const batch = destinations.map((ip) => `route get ${ip}\nroute get fibmatch ${ip}\n`).join('');
+    const script = 'echo "$0" | ip -oneline -force -batch -; grep -qs =vxlan /sys/class/net/*/uevent && bridge fdb';
+    const lines = await this.#run('sh', '-c', script, `${batch}neigh`);
+    const routes: Record<string, string> = {};
+    for (const [i, line] of lines.entries()) {
+      const destination = /^(?:local )?([\d.]+) .* cache/.exec(line)?.[1];
+      if (destination) routes[destination] = lines[i + 1] ?? '';
+    }
+    return { routes, neighbours: lines.filter((line) => / (lladdr|dst) |(FAILED|INCOMPLETE)$/.test(line)) };
+  }
+
+  async #readHeaders(): Promise<Uint8Array[]> {
+    const { port } = this.#filter;
+    const leftNode = this.#recorder.frames.some(
+      ({ bytes }) => portOf(decodeFrame(bytes)?.packet.source ?? '') === port,
+    );
+    if (leftNode || !this.#lines.some((line) => line.includes(' packet: ') && line.includes(` tcp sport ${port} `)))
+      return [];
+    return parseHeaders((await this.#run('nft', `list set ip ${captureTable}${port} headers`)).join('\n'));
+  }
+}

@@ -1,0 +1,134 @@
+// The client of a capture: resolves a name and makes one connection in a pod's network namespace, with the node's tools.
+
+import { decode } from '@dnsquery/dns-packet';
+import { timeoutSignal } from '../../../env/clock.ts';
+import { loadModule } from '../../../env/load-module.ts';
+import { abortable } from '../../../lib/async/abortable.ts';
+import { linesOf } from '../../../lib/async/lines.ts';
+import { attempt, messageOf } from '../../../lib/errors.ts';
+import { exchangeHttp } from '../../../lib/http/fetch-client.ts';
+import type { Duplex } from '../../../lib/socket.ts';
+import type { DatagramPort } from '../../hosted-container.ts';
+import { asDuplex } from '../containers/process.ts';
+import { openDatagrams } from '../network/datagrams.ts';
+import { resolveName } from '../network/resolver.ts';
+import { type CaptureHost, outputLines, toolEnvironment } from './capture.ts';
+import { type CaptureFilter, type Lookup, type ProbeResult, portsPerCapture, type Target } from './protocol.ts';
+
+/** In seconds. The kernel gives up on ARP after three. */
+const timeouts = { lookup: 4, connect: 4, response: 6, close: 2 };
+const maxBodyBytes = 64 * 1024;
+
+interface Probe extends CaptureHost {
+  filter: CaptureFilter;
+  /** The pod sandbox's directory. */
+  directory: string;
+  signal: AbortSignal;
+}
+
+/** Rejects only if it cannot run: a failed connection is a result. */
+export async function runProbe(probe: Probe, target: Target): Promise<ProbeResult> {
+  const result: ProbeResult = { lookups: [], connected: false, timedOut: false, conntrack: [] };
+  try {
+    [result.address] = await resolve(probe, target.host, result.lookups);
+    await connect(probe, target, result);
+  } catch (error) {
+    probe.signal.throwIfAborted();
+    result.error = messageOf(error);
+    result.timedOut = error instanceof DOMException && error.name === 'TimeoutError';
+  }
+  const command = [
+    'nsenter',
+    `-n${probe.directory}/net`,
+    'grep',
+    ` sport=${probe.filter.port} `,
+    '/proc/net/nf_conntrack',
+  ];
+  result.conntrack = outputLines((await probe.machine.agent.run({ command, env: toolEnvironment })).stdout);
+  return result;
+}
+
+/** Adds each query to `lookups`. */
+async function resolve({ env, machine, filter, directory, signal }: Probe, name: string, lookups: Lookup[]) {
+  const files = await machine.agent.read([`${directory}/hosts`, `${directory}/resolv.conf`]);
+  const [hosts = '', resolvConf = ''] = files.map((file) => new TextDecoder().decode(file));
+
+  async function openPort(closed: AbortSignal): Promise<DatagramPort> {
+    const port = filter.port + 1 + (lookups.length % (portsPerCapture - 1));
+    const socket = await openDatagrams(machine.agent, port, closed, ['netns', `${directory}/net`]);
+    const lookup: Lookup = { name, client: `${filter.podIp}:${port}`, server: '', addresses: [] };
+    lookups.push(lookup);
+    async function* received() {
+      for await (const datagram of socket.received) {
+        const { rcode, answers = [] } = attempt(() => decode(datagram.payload)) ?? {};
+        if (!rcode) continue;
+        lookup.rcode = rcode;
+        lookup.addresses = answers.flatMap((answer) => (answer.type === 'A' ? [answer.data] : []));
+        yield datagram;
+      }
+    }
+    return {
+      received: received(),
+      send(datagram) {
+        lookup.name = decode(datagram.payload).questions?.[0]?.name ?? name;
+        lookup.server = `${datagram.address}:${datagram.port}`;
+        socket.send(datagram);
+      },
+    };
+  }
+
+  const options = `\noptions timeout:${timeouts.lookup} attempts:1`;
+  const resolver = { clock: machine.clock, random: env.random, signal, openPort };
+  return resolveName({ ...resolver, files: { hosts, resolvConf: resolvConf + options } }, name);
+}
+
+/** Uses nc, because the agent's sockets cannot choose their source port. */
+async function connect({ env, machine, filter, directory, signal }: Probe, target: Target, result: ProbeResult) {
+  const within = async <T>(seconds: number, work: Promise<T>) => {
+    const deadline = timeoutSignal(machine.clock, seconds * 1000, signal);
+    return abortable(work, deadline.signal).finally(deadline.cancel);
+  };
+  const nc = ['nc', '-n', '-v', '-p', filter.port, result.address, target.port].map(String);
+  const process = machine.agent.exec({
+    command: ['nsenter', `-n${directory}/net`, ...nc],
+    env: toolEnvironment,
+    stdin: true,
+    background: true,
+  });
+  try {
+    await process.started;
+    const { value: message = 'nc failed' } = await within(timeouts.connect, linesOf(process.stderr).next());
+    if (!message.endsWith(' open')) throw new Error(message.replace(/^.*: /, ''));
+    result.connected = true;
+    const socket = asDuplex(process);
+    if (target.http) return await within(timeouts.response, get(socket, target, env.clock.now(), result));
+    // A server closes in turn, which shows that a proxy in between has reached it.
+    process.end();
+    await within(timeouts.close, drain(socket.readable)).catch(() => {});
+  } finally {
+    process.close();
+  }
+}
+
+async function get(socket: Duplex, { host, http }: Target, now: number, result: ProbeResult): Promise<void> {
+  const tls = http?.tls && (await loadModule(() => import('../../../lib/tls/index.ts')));
+  const transport = tls ? await tls.connectTls(socket, { now, serverName: host, verify: 'none' }) : socket;
+  const headers = new Headers({ host: http?.authority ?? host, 'user-agent': 'drydock-trace', accept: '*/*' });
+  const response = await exchangeHttp(transport, {
+    method: 'GET',
+    path: http?.path ?? '/',
+    headers,
+    body: new Uint8Array(),
+  });
+  result.status = response.status;
+  if (response.body) await drain(response.body);
+}
+
+async function drain(body: ReadableStream<Uint8Array>): Promise<void> {
+  const reader = body.getReader();
+  for (let bytes = 0; bytes < maxBodyBytes; ) {
+    const { done, value } = await reader.read();
+    if (done) return;
+    bytes += value.length;
+  }
+}

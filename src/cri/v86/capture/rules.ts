@@ -1,0 +1,70 @@
+// The nftables tables of a capture. They enable nftrace for the packets that may belong to its connection, and change
+// no packet.
+// Invariant: each combination of addresses, length and flags is traced once, and a full set ends the tracing.
+
+import { parseIp } from '../../../api/util/ip.ts';
+import { type CaptureFilter, captureTable, portsPerCapture } from './protocol.ts';
+
+/** How many packets are traced with the capture's ports, and with a node's address. */
+export const traceLimits = { own: 96, others: 160 };
+/** The capture sends itself datagrams at this address, to learn how far `nft monitor` has got. */
+export const markerIp = '127.0.84.1';
+
+const families = ['ip', 'bridge'];
+const packetKey = 'ip saddr . ip daddr . @th,0,32 . ip length . @th,104,8';
+const headerKey = 'numgen inc mod 65536 . @nh,0,128 . @nh,128,128 . @nh,256,64';
+
+export const removalRules = (port: number): string =>
+  families
+    .map((family) => `add table ${family} ${captureTable}${port}\ndelete table ${family} ${captureTable}${port}\n`)
+    .join('');
+
+/** Throws if the filter has an invalid value. */
+export function captureRules({ port, podIp, nodeIps }: CaptureFilter): string {
+  const invalid = [podIp, ...nodeIps].find((ip) => !/^[\d.]+$/.test(ip) || !parseIp(ip));
+  if (invalid !== undefined || !Number.isInteger(port)) throw new Error(`invalid capture filter: ${invalid ?? port}`);
+  const ports = `${port}-${port + portsPerCapture - 1}`;
+  const nodes = `{ ${[...new Set(nodeIps)].join(', ')} }`;
+  const once = (name: keyof typeof traceLimits) => `
+  set ${name} { typeof ${packetKey}; flags dynamic; size ${traceLimits[name]}; }
+  chain ${name} { ${packetKey} != @${name} add @${name} { ${packetKey} } meta nftrace set 1; }`;
+  const selection = `${once('own')}${once('others')}
+  chain select {
+    ip protocol != { tcp, udp } return
+    tcp flags == ack ip length <= 100 return
+    ip saddr ${podIp} th sport ${ports} goto own
+    ip daddr ${podIp} th dport ${ports} goto own
+    ip saddr ${nodes} ip daddr ${nodes} udp dport 8472 return
+    ip saddr ${nodes} goto others
+    ip daddr ${nodes} goto others
+  }`;
+  const record = [`ip saddr ${podIp} tcp sport ${port} jump record`, `ip daddr ${podIp} tcp dport ${port} jump record`];
+  // Chains before and after all others show each packet as it arrives and as it leaves, even if they are empty.
+  const chain = (name: string, hook: string, priority: number, ...rules: string[]) =>
+    `chain ${name} { type filter hook ${hook} priority ${priority}; ${rules.map((rule) => `${rule};`).join(' ')} }`;
+  return `${removalRules(port)}
+table bridge ${captureTable}${port} {${selection}
+  ${chain('bridge-in', 'prerouting', -500, 'meta protocol ip jump select')}
+  ${chain('bridge-out', 'postrouting', 500)}
+}
+table ip ${captureTable}${port} {${selection}
+  set headers { typeof ${headerKey}; flags dynamic; size 512; }
+  chain record { add @headers { ${headerKey} }; }
+  ${chain('received', 'prerouting', -500, ...record, 'jump select')}
+  ${chain('routing', 'prerouting', 500)}
+  ${chain('delivered', 'input', 500)}
+  ${chain('created', 'output', -500, `ip daddr ${markerIp} udp dport ${port} meta nftrace set 1 drop`, 'jump select')}
+  ${chain('sent', 'postrouting', 500, ...record)}
+}
+`;
+}
+
+/** The packets in the listing of the set `headers`, in order. One that passed unchanged is recorded twice. */
+export function parseHeaders(listing: string): Uint8Array[] {
+  const elements = [...listing.matchAll(/(\d+) \. 0x(\w+) \. 0x(\w+) \. 0x(\w+)/g)]
+    .sort((a, b) => Number(a[1]) - Number(b[1]))
+    .map(([, , ...parts]) => parts.map((part, i) => part.padStart(i < 2 ? 32 : 16, '0')).join(''));
+  return elements
+    .filter((hex, i) => hex !== elements[i - 1])
+    .map((hex) => Uint8Array.from(hex.match(/../g) ?? [], (byte) => Number.parseInt(byte, 16)));
+}

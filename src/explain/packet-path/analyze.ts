@@ -1,0 +1,221 @@
+// Turns the observations of one capture into a PacketPath: a pure function.
+
+import {
+  type CaptureFilter,
+  captureTable,
+  type Lookup,
+  type NodeObservations,
+  type ProbeResult,
+} from '../../cri/v86/capture/protocol.ts';
+import { statusText } from '../../lib/http/status-text.ts';
+import { flowOf, ipOf } from '../../network/packets.ts';
+import { type Connection, Follower, type Outcome } from './connection.ts';
+import { Evidence, type Finding, formatConntrack } from './evidence.ts';
+import type { Hop, PacketPath, PathRequest } from './model.ts';
+import { type ClusterObjects, Names, references } from './names.ts';
+import { encodePcap, truncatedRecord } from './pcap.ts';
+
+export interface Observations {
+  request: PathRequest;
+  /** The pod's node. */
+  node: string;
+  /** When the capture ended, in cluster milliseconds. */
+  time: number;
+  filter: CaptureFilter;
+  probe: ProbeResult;
+  nodes: Record<string, NodeObservations>;
+  /** Why each of the other nodes was not observed: "is powered off". */
+  unobserved: Record<string, string>;
+}
+
+interface Context extends Observations {
+  names: Names;
+  follower: Follower;
+  notes: string[];
+}
+
+const inPhase = (phase: Hop['phase'], findings: Finding[]): Hop[] => findings.map((each) => ({ phase, ...each }));
+
+function lookupHops(
+  { node, probe, names, follower }: Context,
+  host: string,
+  lookup: Lookup,
+  isLast: boolean,
+): Finding[] {
+  const { name, client, server, rcode, addresses } = lookup;
+  const outcome: Outcome = rcode ? { completed: true } : { completed: false, timedOut: true, error: 'timeout' };
+  const way = follower.connection(node, client, outcome);
+  const responder = way?.request.at(-1);
+  const by = rcode && responder?.kind === 'pod' ? ` (${responder.label} on ${responder.node})` : '';
+  const answer = addresses.join(', ') || (rcode === 'NOERROR' ? 'no A record' : rcode);
+  const failed = isLast && !probe.address;
+  const searchDomain = name.slice(host.length + 1).replace(/\.$/, '');
+  const hop: Finding = {
+    kind: 'lookup',
+    node,
+    label: `${name}: ${answer ?? 'no response'}`,
+    description: `The pod queries the name server ${ipOf(server)}${by} for ${name}, and gets ${answer ?? 'no response'}.`,
+    lookup: { host, ...(searchDomain && { searchDomain }), ...(answer && { response: answer }) },
+    packet: { protocol: 'UDP', source: client, destination: server },
+    objects: [...references('Service', names.service(addresses[0] ?? server)), ...((by && responder?.objects) || [])],
+  };
+  if (!failed) return [hop];
+  if (rcode) return [{ ...hop, failure: 'not-found' }];
+  return way ? [hop, ...way.request, ...way.reply] : [{ ...hop, failure: 'dropped' }];
+}
+
+function dnsHops(context: Context, host: string): Finding[] {
+  const { node, probe } = context;
+  if (probe.lookups.length > 0)
+    return probe.lookups.flatMap((lookup, i) => lookupHops(context, host, lookup, i === probe.lookups.length - 1));
+  if (probe.address === host) return [];
+  const hop = { kind: 'lookup', node } as const;
+  if (!probe.address)
+    return [
+      {
+        ...hop,
+        label: `${host}: not resolved`,
+        description: `No DNS query was sent: ${probe.error}.`,
+        failure: 'not-found',
+      },
+    ];
+  return [
+    {
+      ...hop,
+      label: `${host}: ${probe.address}`,
+      description: `The pod's /etc/hosts lists ${host}, so no DNS query is sent.`,
+    },
+  ];
+}
+
+/** A connection of which no packet reached the pod's veth pair. */
+function withinPod({ request, node, probe, filter, names }: Context): Connection {
+  const common = { node, objects: references('Pod', names.pod(filter.podIp)) };
+  const pod: Finding = {
+    ...common,
+    kind: 'pod',
+    label: request.pod,
+    description: `Pod ${request.pod} connects to ${probe.address}.`,
+  };
+  const failure =
+    probe.error === undefined
+      ? {}
+      : ({
+          failure: /refused/i.test(probe.error) || (probe.connected && !probe.timedOut) ? 'refused' : 'dropped',
+        } as const);
+  const error = probe.error ? ` The client reports: ${probe.error}.` : '';
+  const result = { reply: [], failedLater: false };
+  const redirect = probe.conntrack
+    .map((entry) => ({ entry, ports: / dport=(\d+) .* sport=(\d+) /.exec(entry) }))
+    .find(({ ports }) => ports && ports[1] !== ports[2]);
+  if (!redirect) {
+    const description = `${pod.description} No packet of this connection leaves the pod.${error}`;
+    return { ...result, request: [{ ...pod, description, ...failure }], notes: [] };
+  }
+  const description = `A rule inside the pod redirects the connection to its sidecar proxy, at port ${redirect.ports?.[2]}.${error}`;
+  return {
+    ...result,
+    request: [
+      pod,
+      { ...common, kind: 'proxy', label: 'Sidecar', description, rules: [formatConntrack(redirect.entry)], ...failure },
+    ],
+    notes: [
+      'The path ends at the sidecar, and the result is what the sidecar returned. It forwards requests over its own pooled connections, which are not followed. To see the network path, trace from a pod without a sidecar.',
+    ],
+  };
+}
+
+function summarize({ probe }: Context, hops: Hop[], connection: Connection | undefined): string {
+  const last = hops.at(-1);
+  if (last?.failure === 'not-found') return `The name was not resolved: ${probe.error}.`;
+  if (last?.failure) {
+    const stage =
+      last.phase === 'dns'
+        ? 'The DNS lookup failed. '
+        : connection?.failedLater
+          ? 'The handshake succeeded, but data was lost. '
+          : '';
+    const place = last.node ? ` on ${last.node}` : last.kind === 'router' ? ' at the router' : ' at the switch';
+    return `${stage}${last.failure === 'refused' ? 'Refused' : 'Dropped'}${place}. ${last.description}`;
+  }
+  if (probe.error) return `The connection failed: ${probe.error}.`;
+  const server = connection?.request.at(-1);
+  const pod = server?.objects?.find(({ kind }) => kind === 'Pod');
+  const peer =
+    server?.label === 'Sidecar'
+      ? `the sidecar of pod ${pod?.name}`
+      : server?.kind === 'pod' && server !== connection?.request[0]
+        ? `${pod ? 'pod ' : ''}${server.label} on ${server.node}`
+        : probe.address;
+  return probe.status ? `${probe.status} ${statusText(probe.status)} from ${peer}.` : `Connected to ${peer}.`;
+}
+
+function connectionOf(context: Context, hasRequest: boolean): Connection {
+  const { node, probe, filter, follower, notes } = context;
+  const { error, timedOut } = probe;
+  const outcome: Outcome = error === undefined ? { completed: true } : { completed: false, timedOut, error };
+  const connection = follower.connection(node, `${filter.podIp}:${filter.port}`, outcome) ?? withinPod(context);
+  notes.push(...connection.notes);
+  const hops = connection.reply.length > 0 ? connection.reply : connection.request;
+  // A userspace proxy completes the handshake whatever happens behind it, so only a response proves success.
+  const isProven = !error && (hasRequest || !connection.request.some(({ kind }) => kind === 'proxy'));
+  if (isProven && hops.at(-1)?.failure) {
+    hops.pop();
+    notes.push(
+      'The connection succeeded, but its path is incomplete: the packet that was followed was lost or not observed, and a retransmission arrived.',
+    );
+  }
+  return connection;
+}
+
+export function analyze(
+  observations: Observations,
+  target: { host: string; http?: object },
+  objects: ClusterObjects,
+): PacketPath {
+  const { request, probe, filter, nodes, unobserved } = observations;
+  const names = new Names(objects);
+  const evidence = new Evidence(nodes, `${captureTable}${filter.port}`, names);
+  const follower = new Follower(evidence);
+  const notes = Object.entries(unobserved).map(([node, reason]) => `${node} ${reason}, so nothing was observed there.`);
+  const context = { ...observations, names, follower, notes };
+
+  const lookups = dnsHops(context, target.host);
+  const connection = probe.address ? connectionOf(context, target.http !== undefined) : undefined;
+  const hops = [
+    ...inPhase('dns', lookups),
+    ...inPhase('request', connection?.request ?? []),
+    ...inPhase('reply', connection?.reply ?? []),
+  ].map((hop) => {
+    const rack = hop.node && names.rack(hop.node);
+    return rack ? { ...hop, rack } : hop;
+  });
+
+  const server = names.pod(connection?.request.findLast(({ kind }) => kind === 'pod')?.packet?.destination ?? '');
+  if (
+    server &&
+    [...server.spec.containers, ...(server.spec.initContainers ?? [])].some(({ name }) => name === 'istio-proxy')
+  )
+    notes.push(
+      `Pod ${server.metadata.name} has a sidecar, which receives its connections. What happens inside the pod is not shown.`,
+    );
+  for (const [node, { truncated }] of Object.entries(nodes))
+    if (truncated) notes.push(`The capture on ${node} reached its size limit, so hops or packets may be missing.`);
+
+  const frames = evidence.frames.filter(
+    ({ sent, quoted, packet }) => (sent || quoted) && follower.flows.has(flowOf(packet)),
+  );
+  const headers = nodes[observations.node]?.headers ?? [];
+  if (headers.length > 0)
+    notes.push(
+      "No packet from the pod's address left its node, so the pcap has only the IP and TCP headers of those packets, before and after NAT.",
+    );
+  return {
+    request,
+    succeeded: probe.error === undefined && !hops.at(-1)?.failure,
+    summary: summarize(context, hops, connection),
+    hops,
+    notes,
+    pcap: encodePcap([...frames, ...headers.map((bytes) => truncatedRecord(bytes, observations.time))]),
+  };
+}

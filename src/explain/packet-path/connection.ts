@@ -1,0 +1,212 @@
+// Follows a connection's packets from node to node, through a userspace proxy, and back.
+
+import { flowOf, ipOf, type Packet, portOf, tcpFlags } from '../../network/packets.ts';
+import { type Evidence, type Finding, hasData, headerOf, reversed } from './evidence.ts';
+import { references } from './names.ts';
+import type { Traversal } from './nftrace.ts';
+import { crossNode } from './node-hops.ts';
+import { crossWire } from './wire-hops.ts';
+
+/** Ends a routing loop. */
+const maxNodes = 8;
+
+/** The way of one packet, from the process that sent it. */
+interface Journey {
+  hops: Finding[];
+  /** Unset if the packet was lost. */
+  arrival?: { node: string; packet: Packet; to: 'pod' | 'process' | 'proxy' };
+}
+
+/** One of the connections that a proxy joins, by its first packet. */
+interface Leg extends Journey {
+  start: Traversal;
+}
+
+export interface Connection {
+  request: Finding[];
+  reply: Finding[];
+  /** The packet that failed was not the first of its direction. */
+  failedLater: boolean;
+  notes: string[];
+}
+
+/** What the client saw: the exchange completed, or it timed out, or the peer ended it. */
+export type Outcome = { completed: true } | { completed: false; timedOut: boolean; error: string };
+
+export class Follower {
+  /** Every form in which the followed packets appeared. */
+  readonly flows = new Set<string>();
+  readonly #evidence: Evidence;
+
+  constructor(evidence: Evidence) {
+    this.#evidence = evidence;
+  }
+
+  /** Undefined if no packet from `client` reached the node. */
+  connection(node: string, client: string, outcome: Outcome): Connection | undefined {
+    const start = this.#evidence.traversalsOn(node).find(({ first }) => first.packet.source === client);
+    if (!start) return undefined;
+    const notes: string[] = [];
+    const legs = this.#legs(start, notes);
+    const request = [this.#endHop(node, start.first.packet, 'source'), ...legs.flatMap(({ hops }) => hops)];
+    const { arrival } = legs.at(-1) as Leg;
+    const result = { request, reply: [], failedLater: false, notes };
+    if (!arrival) return result;
+    const server = request.at(-1) as Finding;
+    const fail = (failure: 'dropped' | 'refused', text: string) => {
+      request[request.length - 1] = { ...server, description: `${server.description} ${text}`, failure };
+      return result;
+    };
+    if (arrival.to === 'proxy') return fail('refused', 'It has no endpoint to connect to.');
+
+    const [answer] = this.#replies(arrival);
+    if (!answer) return fail('dropped', 'No reply follows.');
+    if (answer.first.packet.flags & tcpFlags.RST) {
+      this.#follow(answer);
+      return fail(
+        'refused',
+        `Nothing listens on port ${portOf(arrival.packet.destination)}, so the kernel replies with a TCP reset.`,
+      );
+    }
+    if (outcome.completed) {
+      const reply = this.#wayBack(legs, (replies) => replies.find(({ first }) => hasData(first.packet)) ?? replies[0]);
+      return { ...result, reply };
+    }
+    const lostReply = this.#wayBack(
+      legs,
+      (replies) => replies.find((each) => !this.#follow(each).arrival) ?? replies[0],
+    );
+    const lost = lostReply.at(-1);
+    if (lost?.failure)
+      return { ...result, reply: lostReply, failedLater: !!lost.packet && !/SYN/.test(lost.packet.flags ?? 'SYN') };
+    const lostData = this.#evidence
+      .sentLike(node, start.first.packet)
+      .find((each) => hasData(each.first.packet) && !this.#follow(each).arrival);
+    if (lostData) {
+      const hops = [this.#endHop(node, lostData.first.packet, 'source'), ...this.#follow(lostData).hops];
+      return { ...result, request: hops, failedLater: true };
+    }
+    return outcome.timedOut
+      ? fail('dropped', 'The connection is accepted, but no complete response follows in time.')
+      : fail('refused', `The connection is accepted, but the request fails: ${outcome.error}.`);
+  }
+
+  #follow(start: Traversal): Journey {
+    const hops: Finding[] = [];
+    let traversal: Traversal | undefined = start;
+    for (let count = 0; traversal && count < maxNodes; count++) {
+      const { node, steps, last }: Traversal = traversal;
+      for (const { packet } of steps) this.flows.add(flowOf(packet));
+      const { hops: within, exit } = crossNode(this.#evidence, traversal);
+      hops.push(...within);
+      if (!exit) break;
+      if (exit.to !== 'device') return { hops, arrival: { node, packet: last.packet, to: exit.to } };
+      const { hops: between, next } = crossWire(this.#evidence, node, exit.device, last.packet);
+      hops.push(...between);
+      traversal = next;
+    }
+    return { hops };
+  }
+
+  /** The hops of each leg end with the process that received it. */
+  #legs(start: Traversal, notes: string[]): Leg[] {
+    const { hops, arrival } = this.#follow(start);
+    if (!arrival) return [{ start, hops }];
+    const { node, packet, to } = arrival;
+    if (to !== 'proxy') return [{ start, arrival, hops: [...hops, this.#endHop(node, packet, 'destination')] }];
+    const { names } = this.#evidence;
+    const service = names.service(hops.findLast(({ kind }) => kind === 'service')?.before?.destination ?? '');
+    const second = this.#secondConnection(
+      start,
+      arrival,
+      (endpoint) => names.slices(service, endpoint).length > 0,
+      notes,
+    );
+    const next = second?.first.packet;
+    const opens = next ? ` It opens a second connection, from ${next.source} to the endpoint ${next.destination}.` : '';
+    const proxy: Finding = {
+      kind: 'proxy',
+      node,
+      label: 'kube-proxy',
+      description: `kube-proxy accepts the connection itself, at port ${portOf(packet.destination)}.${opens}`,
+      packet: headerOf(next ?? packet),
+      ...(next && { before: headerOf(packet) }),
+      objects: [
+        ...references('Service', service),
+        ...references('EndpointSlice', ...names.slices(service, next?.destination)),
+      ],
+    };
+    return [{ start, arrival, hops: [...hops, proxy] }, ...(second ? this.#legs(second, notes) : [])];
+  }
+
+  /** Among the connections that the node opened afterwards, the one that carries as many bytes as the client's. */
+  #secondConnection(
+    start: Traversal,
+    { node, packet }: { node: string; packet: Packet },
+    isEndpoint: (address: string) => boolean,
+    notes: string[],
+  ) {
+    const evidence = this.#evidence;
+    const firstLength = ({ node, first }: Traversal) =>
+      evidence.sentLike(node, first.packet).find((each) => hasData(each.first.packet))?.first.packet.length;
+    const all = evidence.traversalsOn(node);
+    const opened = all
+      .slice(all.findIndex(({ last }) => last.packet === packet) + 1)
+      .filter(
+        ({ first: { point, packet: each } }) =>
+          point === 'created' &&
+          each.protocol === packet.protocol &&
+          each.flags === packet.flags &&
+          isEndpoint(each.destination),
+      );
+    const matching = opened.filter((each) => firstLength(each) === firstLength(start));
+    // A connection that was never established carried nothing.
+    const candidates = matching.length > 0 ? matching : opened.filter((each) => firstLength(each) === undefined);
+    if (matching.length > 1 && packet.protocol === 'TCP')
+      notes.push(`kube-proxy on ${node} opened several connections that look alike. The first one is shown.`);
+    return candidates[0];
+  }
+
+  #replies({ node, packet }: { node: string; packet: Packet }): Traversal[] {
+    return this.#evidence.sentLike(node, reversed(packet));
+  }
+
+  /** Follows the reply that `choose` picks on each leg, from the server to the client. */
+  #wayBack(legs: Leg[], choose: (replies: Traversal[]) => Traversal | undefined): Finding[] {
+    const hops: Finding[] = [];
+    for (const leg of legs.toReversed()) {
+      const reply = leg.arrival && choose(this.#replies(leg.arrival));
+      if (!reply) break;
+      const { node, first } = reply;
+      const description =
+        "kube-proxy reads the reply from its connection to the endpoint, and writes it to the client's.";
+      const proxy: Finding = { kind: 'proxy', node, label: 'kube-proxy', description, packet: headerOf(first.packet) };
+      const { hops: way, arrival } = this.#follow(reply);
+      hops.push(hops.length > 0 ? proxy : this.#endHop(node, first.packet, 'source'), ...way);
+      if (!arrival) break;
+      if (leg === legs[0]) hops.push(this.#endHop(arrival.node, arrival.packet, 'destination'));
+    }
+    return hops;
+  }
+
+  /** The pod, or the process on the node's own network, at one end of a packet. */
+  #endHop(node: string, packet: Packet, end: 'source' | 'destination'): Finding {
+    const pod = this.#evidence.names.pod(packet[end]);
+    const subject = pod ? `Pod ${pod.metadata.name}` : `The host ${ipOf(packet[end])} on ${node}`;
+    const isSyn = packet.flags & tcpFlags.SYN;
+    const what = isSyn
+      ? `a ${packet.flags & tcpFlags.ACK ? 'SYN-ACK' : 'SYN'}`
+      : `a ${packet.protocol} packet of ${packet.length} bytes`;
+    return {
+      kind: 'pod',
+      node,
+      label: pod?.metadata.name ?? packet[end],
+      description:
+        end === 'source'
+          ? `${subject} sends ${what} to ${packet.destination}.`
+          : `${subject} receives ${what} from ${packet.source}.`,
+      packet: headerOf(packet),
+      objects: pod ? references('Pod', pod) : [{ kind: 'Node', name: node }],
+    };
+  }
+}

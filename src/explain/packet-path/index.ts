@@ -1,0 +1,154 @@
+// Makes one connection from a pod while all Linux nodes capture it, and explains what they observed.
+// Invariants: a cluster runs one trace at a time; every capture that was started is stopped.
+
+import type { Node, Pod } from '../../api/generated/types.ts';
+import { apiPath } from '../../api/paths.ts';
+import { type CaptureCalls, type CaptureFilter, portsPerCapture, type Target } from '../../cri/v86/capture/protocol.ts';
+import { decodeValue, encodeValue, errorOf } from '../../cri/wire/calls.ts';
+import { abortable } from '../../lib/async/abortable.ts';
+import { Serial } from '../../lib/async/serial.ts';
+import { messageOf } from '../../lib/errors.ts';
+import { createClusterReader } from '../cluster-reader.ts';
+import { analyze, type Observations } from './analyze.ts';
+import { parseDestination } from './destination.ts';
+import type { PacketPath, PathRequest } from './model.ts';
+import { addressesOf, type ClusterObjects } from './names.ts';
+
+/** The part of `Cluster` that a trace needs. */
+interface TracedCluster {
+  config: { racks?: ClusterObjects['racks'] };
+  fetch(path: string, init?: RequestInit): Promise<Response>;
+  fetchNode?(node: string, path: string, init?: RequestInit): Promise<Response>;
+  processes(): readonly { name: string; role: string; state: string; runtime?: string }[];
+  clock: { paused: boolean; now(): number; subscribe(callback: () => void): () => void };
+  faults: { troubles?: ReadonlyMap<string, { frozen?: boolean }> };
+}
+
+/** Source ports above the kernel's ephemeral range, which no other client uses by accident. */
+const firstPort = 61000;
+const portBlocks = Math.floor((65536 - firstPort) / portsPerCapture);
+
+const queues = new WeakMap<TracedCluster, { serial: Serial; count: number }>();
+
+const pausedError = () => new Error('the cluster is paused: resume it to trace a connection');
+
+/** Rejects with a readable message if it cannot trace. A connection that fails is a result. */
+export async function tracePacketPath(
+  cluster: TracedCluster,
+  request: PathRequest,
+  signal?: AbortSignal,
+): Promise<PacketPath> {
+  const target = parseDestination(request.destination);
+  if (!cluster.fetchNode) throw new Error('tracing needs a cluster that runs in this tab');
+  if (cluster.clock.paused) throw pausedError();
+  const pausing = new AbortController();
+  const unsubscribe = cluster.clock.subscribe(() => cluster.clock.paused && pausing.abort(pausedError()));
+  const stop = AbortSignal.any([pausing.signal, ...(signal ? [signal] : [])]);
+  const queue = queues.get(cluster) ?? { serial: new Serial(), count: 0 };
+  queues.set(cluster, queue);
+  const port = firstPort + (queue.count++ % portBlocks) * portsPerCapture;
+  return abortable(
+    queue.serial.run(() => trace(cluster, request, target, port, stop)),
+    stop,
+  ).finally(unsubscribe);
+}
+
+async function trace(cluster: TracedCluster, request: PathRequest, target: Target, port: number, signal: AbortSignal) {
+  signal.throwIfAborted();
+  const pod = await abortable(readPod(cluster, request, signal), signal);
+  const node = pod.spec.nodeName ?? '';
+  const unobserved = unobservableNodes(cluster);
+  const observed = cluster
+    .processes()
+    .flatMap(({ name, role }) => (role === 'node' && !unobserved[name] ? [name] : []));
+  if (!observed.includes(node))
+    throw new Error(
+      `pod ${request.pod} is on ${node}, which ${unobserved[node] ?? 'is not a machine of this cluster'}`,
+    );
+  const objects = await abortable(readObjects(cluster), signal);
+  const nodeIps = objects.nodes.filter(({ metadata }) => observed.includes(metadata.name ?? '')).flatMap(addressesOf);
+  const filter: CaptureFilter = { port, podIp: pod.status?.podIP ?? '', nodeIps };
+
+  /** Only a failure on the pod's own node ends the trace. */
+  const onAll = (work: (name: string) => Promise<unknown>) =>
+    Promise.all(
+      observed
+        .filter((name) => !unobserved[name])
+        .map((name) =>
+          work(name).catch((error) => {
+            if (name === node) throw new Error(`cannot capture on ${name}: ${messageOf(error)}`);
+            unobserved[name] = `failed to capture (${messageOf(error)})`;
+          }),
+        ),
+    );
+  const starts = new Map(observed.map((name) => [name, call(cluster, name, 'start', filter)]));
+  const nodes: Observations['nodes'] = {};
+  try {
+    await abortable(
+      onAll((name) => starts.get(name) as Promise<unknown>),
+      signal,
+    );
+    const probe = await abortable(call(cluster, node, 'probe', filter, pod.metadata.uid ?? '', target), signal);
+    const collect = async (name: string) => {
+      nodes[name] = await call(cluster, name, 'collect', filter);
+    };
+    await abortable(onAll(collect), signal);
+    return analyze({ request, node, time: cluster.clock.now(), filter, probe, nodes, unobserved }, target, objects);
+  } finally {
+    const stops = [...starts].map(([name, start]) => start.finally(() => call(cluster, name, 'stop', filter)));
+    await abortable(Promise.allSettled(stops), signal);
+  }
+}
+
+async function call<Name extends keyof CaptureCalls>(
+  cluster: TracedCluster,
+  node: string,
+  name: Name,
+  ...args: Parameters<CaptureCalls[Name]>
+) {
+  const response = (await cluster.fetchNode?.(node, `/capture/${name}`, {
+    method: 'POST',
+    body: encodeValue(args),
+  })) as Response;
+  if (!response.ok) throw errorOf(await response.json());
+  return decodeValue(await response.text()) as Awaited<ReturnType<CaptureCalls[Name]>>;
+}
+
+async function readPod(
+  cluster: TracedCluster,
+  { namespace, pod: name }: PathRequest,
+  signal: AbortSignal,
+): Promise<Pod> {
+  const response = await cluster.fetch(apiPath`/api/v1/namespaces/${namespace}/pods/${name}`, { signal });
+  if (!response.ok) throw new Error((await response.json()).message);
+  const pod: Pod = await response.json();
+  const { phase = 'Pending', podIP } = pod.status ?? {};
+  if (pod.spec.hostNetwork)
+    throw new Error(`pod ${name} uses hostNetwork, so it has no network namespace of its own: choose another pod`);
+  if (!podIP || phase === 'Succeeded' || phase === 'Failed')
+    throw new Error(`pod ${name} is ${phase} and has no network: choose a running pod`);
+  return pod;
+}
+
+function unobservableNodes(cluster: TracedCluster): Record<string, string> {
+  const reasons: Record<string, string> = Object.create(null);
+  for (const { name, role, state, runtime } of cluster.processes()) {
+    if (role !== 'node') continue;
+    if (state !== 'running') reasons[name] = state === 'starting' ? 'is still starting' : 'is powered off';
+    else if (runtime === 'docker') reasons[name] = 'is a Docker host, where packets cannot be captured';
+    else if (runtime !== 'linux') reasons[name] = 'is a hollow node, which has no kernel and sends no packets';
+    else if (cluster.faults.troubles?.get(name)?.frozen) reasons[name] = 'is frozen';
+  }
+  return reasons;
+}
+
+async function readObjects(cluster: TracedCluster): Promise<ClusterObjects> {
+  const reader = createClusterReader({ fetch: (path) => cluster.fetch(path), now: cluster.clock.now() });
+  const kinds = { pods: 'Pod', nodes: 'Node', services: 'Service', slices: 'EndpointSlice', policies: 'NetworkPolicy' };
+  const lists = await Promise.all(
+    Object.entries(kinds).map(async ([key, kind]) => [key, await reader.list<Node>(kind)]),
+  );
+  const [unread] = reader.unread ?? [];
+  if (unread) throw new Error(`cannot list the objects of kind ${unread}`);
+  return { ...Object.fromEntries(lists), racks: cluster.config.racks ?? [] };
+}

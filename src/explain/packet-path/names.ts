@@ -1,0 +1,101 @@
+// Names what was observed: the objects behind addresses and rules. Nothing here decides where a packet went.
+
+import type { EndpointSlice, NetworkPolicy, Node, Pod, Service } from '../../api/generated/types.ts';
+import { cidrContains, parseCidrBlock, parseIp } from '../../api/util/ip.ts';
+import { ipOf, portOf } from '../../network/packets.ts';
+import { limits, selects } from '../../proxy/network-policy/rules.ts';
+import type { KubeObject } from '../cluster-reader.ts';
+import type { Hop } from './model.ts';
+
+export interface ClusterObjects {
+  pods: readonly Pod[];
+  nodes: readonly Node[];
+  services: readonly Service[];
+  slices: readonly EndpointSlice[];
+  policies: readonly NetworkPolicy[];
+  racks: readonly { name: string; subnet: string }[];
+}
+
+export function references(kind: string, ...objects: (KubeObject | undefined)[]): NonNullable<Hop['objects']> {
+  return objects.flatMap((object) => {
+    const { namespace, name = '' } = object?.metadata ?? {};
+    return object ? [{ kind, ...(namespace && { namespace }), name }] : [];
+  });
+}
+
+function contains(cidr: string | undefined, address: string): boolean {
+  const [block, ip] = [parseCidrBlock(cidr ?? ''), parseIp(address)];
+  return block !== undefined && ip !== undefined && cidrContains(block, ip);
+}
+
+const internalIp = ({ status }: Node) => status?.addresses?.find(({ type }) => type === 'InternalIP')?.address;
+
+/** A node's own addresses: on eth0, and the first two of its pod CIDR, on the overlay device and the bridge. */
+export function addressesOf(node: Node): string[] {
+  const [, prefix, first] = /^(\d+\.\d+\.\d+\.)(\d+)\//.exec(node.spec?.podCIDR ?? '') ?? [];
+  const inPodCidr = prefix ? [0, 1].map((offset) => `${prefix}${Number(first) + offset}`) : [];
+  return [internalIp(node) ?? [], inPodCidr].flat();
+}
+
+/** Methods take an IP address, with or without a port. */
+export class Names {
+  readonly #objects: ClusterObjects;
+
+  constructor(objects: ClusterObjects) {
+    this.#objects = objects;
+  }
+
+  pod(address: string): Pod | undefined {
+    return this.#objects.pods.find(
+      ({ spec, status }) =>
+        !spec.hostNetwork && status?.podIP === ipOf(address) && !/Succeeded|Failed/.test(status.phase ?? ''),
+    );
+  }
+
+  /** "pod web-1", or the IP address. */
+  describePod(address: string): string {
+    const pod = this.pod(address);
+    return pod ? `pod ${pod.metadata.name}` : ipOf(address);
+  }
+
+  /** The node that has this address, or whose pod CIDR contains it. */
+  node(address: string): Node | undefined {
+    const ip = ipOf(address);
+    return this.#objects.nodes.find((node) => internalIp(node) === ip || contains(node.spec?.podCIDR, ip));
+  }
+
+  rack(nodeName: string): string | undefined {
+    const node = this.#objects.nodes.find(({ metadata }) => metadata.name === nodeName);
+    return this.#objects.racks.find(({ subnet }) => node && contains(subnet, internalIp(node) ?? ''))?.name;
+  }
+
+  service(address: string): Service | undefined {
+    const [ip, port] = [ipOf(address), portOf(address)];
+    const { services } = this.#objects;
+    const atIp = services.filter(
+      ({ spec, status }) =>
+        spec?.clusterIP === ip ||
+        spec?.externalIPs?.includes(ip) ||
+        status?.loadBalancer?.ingress?.some((each) => each.ip === ip),
+    );
+    const withPort = (among: readonly Service[], field: 'port' | 'nodePort') =>
+      among.find(({ spec }) => spec?.ports?.some((each) => each[field] === port));
+    return withPort(atIp, 'port') ?? atIp[0] ?? (this.node(ip) && withPort(services, 'nodePort'));
+  }
+
+  /** With `endpoint`, only those that list it. */
+  slices(service: Service | undefined, endpoint?: string): EndpointSlice[] {
+    return this.#objects.slices.filter(
+      ({ metadata, endpoints }) =>
+        metadata.namespace === service?.metadata.namespace &&
+        metadata.labels?.['kubernetes.io/service-name'] === service?.metadata.name &&
+        (!endpoint || endpoints?.some(({ addresses }) => addresses.includes(ipOf(endpoint)))),
+    );
+  }
+
+  /** The policies from which the pod's chain for this direction was made. */
+  policies(address: string, direction: 'ingress' | 'egress'): NetworkPolicy[] {
+    const pod = this.pod(address);
+    return this.#objects.policies.filter((policy) => pod && selects(policy, pod) && limits(policy, direction));
+  }
+}

@@ -1,0 +1,122 @@
+// The hops of one packet within one node, in the kernel's order: bridge, DNAT, routing, filters, SNAT, bridge.
+
+import { ipOf, type Packet } from '../../network/packets.ts';
+import { type Evidence, type Finding, headerOf } from './evidence.ts';
+import { references } from './names.ts';
+import type { Step, Traversal } from './nftrace.ts';
+import { filterHop, policyHops, rewriteOf } from './rule-hops.ts';
+
+export interface NodePassage {
+  hops: Finding[];
+  /** Where the packet went: into a pod, to a process of the node, or out through a device. Unset if it was lost. */
+  exit?: { to: 'pod' | 'process' | 'proxy' } | { to: 'device'; device: string };
+}
+
+function vethHop(
+  { names }: Evidence,
+  node: string,
+  device: string,
+  packet: Packet,
+  end: 'source' | 'destination',
+): Finding {
+  const pod = names.describePod(packet[end]);
+  return {
+    kind: 'veth',
+    node,
+    label: device,
+    description:
+      end === 'source'
+        ? `The packet leaves ${pod} through its eth0 and appears at ${device}, the node's end of the veth pair.`
+        : `The packet enters ${device} and appears at eth0 of ${pod}, the other end of the veth pair.`,
+    packet: headerOf(packet),
+    objects: references('Pod', names.pod(packet[end])),
+  };
+}
+
+function routeHop(evidence: Evidence, node: string, { packet, oif }: Step): Finding {
+  const route = evidence.route(node, packet.destination);
+  const via = / via (\S+)/.exec(route ?? '')?.[1];
+  const ip = ipOf(packet.destination);
+  const matched = route ? `matches the route ${route.split(' ')[0]}, which sends it` : 'is sent';
+  return {
+    kind: 'route',
+    node,
+    label: via ? `via ${via} dev ${oif}` : `dev ${oif}`,
+    description: `The packet for ${ip} ${matched} out of ${oif}${via ? ` to the next hop ${via}` : ''}.`,
+    packet: headerOf(packet),
+    rules: route ? [route] : [],
+    objects: references('Node', route?.startsWith('default') ? undefined : evidence.names.node(via ?? ip)),
+  };
+}
+
+/** The packet's trace ended without a verdict. */
+function lostHop(evidence: Evidence, { node, last }: Traversal): Finding {
+  const ip = ipOf(last.packet.destination);
+  const route = evidence.route(node, ip);
+  const hasRoute = route !== undefined && !/^(blackhole|unreachable|prohibit) /.test(route);
+  return {
+    kind: 'route',
+    node,
+    label: hasRoute ? 'Not forwarded' : 'No route',
+    description: hasRoute
+      ? `${node} has a route to ${ip}, but did not forward the packet. Check net.ipv4.ip_forward and the MTU of its devices.`
+      : `${node} has no usable route to ${ip}.`,
+    packet: headerOf(last.packet),
+    rules: route ? [route] : [],
+    failure: 'dropped',
+  };
+}
+
+export function crossNode(evidence: Evidence, traversal: Traversal): NodePassage {
+  const { node, steps, first, last } = traversal;
+  const at = (point: string) => steps.findLast((step) => step.point === point);
+  const [bridgeIn, bridgeOut, sent] = [at('bridge-in'), at('bridge-out'), at('sent')];
+  const outgoing = steps.findLast(({ oif, point }) => oif && point !== 'bridge-out');
+  // Only routing decrements the TTL.
+  const isRouted = outgoing && (outgoing.ttl < first.ttl || first.point === 'created');
+  const bridge = (bridgeIn ? at('received')?.iif : undefined) ?? outgoing?.oif ?? 'cni0';
+  const bridgeHop = (packet: Packet, description: string): Finding => ({
+    kind: 'bridge',
+    node,
+    label: bridge,
+    description,
+    packet: headerOf(packet),
+  });
+
+  const hops: Finding[] = [];
+  if (bridgeIn?.iif) {
+    const action =
+      bridgeOut && !isRouted
+        ? 'switches the frame to another port, without routing'
+        : "passes the packet to the node's IP stack";
+    hops.push(
+      vethHop(evidence, node, bridgeIn.iif, first.packet, 'source'),
+      bridgeHop(first.packet, `The veth pair is a port of the bridge ${bridge}, which ${action}.`),
+    );
+  }
+  const dnat = rewriteOf(evidence, traversal, 'destination');
+  if (dnat) hops.push(dnat.hop);
+  const filter = filterHop(evidence, traversal);
+  // A route that a refused packet never took would only distract.
+  if (isRouted && !filter)
+    hops.push(routeHop(evidence, node, { ...outgoing, packet: { ...outgoing.packet, source: first.packet.source } }));
+  hops.push(...policyHops(evidence, traversal), ...(filter ? [filter] : []));
+  if (hops.at(-1)?.failure) return { hops };
+  const snat = rewriteOf(evidence, traversal, 'source');
+  if (snat) hops.push(snat.hop);
+
+  if (at('delivered')) return { hops, exit: { to: dnat?.redirected ? 'proxy' : 'process' } };
+  if (bridgeOut?.oif) {
+    if (isRouted)
+      hops.push(
+        bridgeHop(
+          last.packet,
+          `The bridge ${bridge} forwards the frame to the port that has the destination's MAC address.`,
+        ),
+      );
+    return { hops: [...hops, vethHop(evidence, node, bridgeOut.oif, last.packet, 'destination')], exit: { to: 'pod' } };
+  }
+  return sent?.oif
+    ? { hops, exit: { to: 'device', device: sent.oif } }
+    : { hops: [...hops, lostHop(evidence, traversal)] };
+}
