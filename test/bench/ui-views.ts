@@ -5,7 +5,7 @@ import { ask, deployment, deployments, sleep, until } from './loops-cluster.ts';
 import { startInPage } from './loops-page.ts';
 
 const replicas = 500;
-const titles = ['Cluster', 'Objects', 'Sequence', 'Scheduling', 'Raft', 'etcd keys'];
+const titles = ['Cluster', 'Objects', 'Sequence', 'Scheduling', 'Network', 'Raft', 'etcd keys'];
 const path = `${deployments('default')}/web`;
 
 /** Runs in the page. */

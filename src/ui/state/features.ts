@@ -10,6 +10,7 @@ import type { FaultControls } from '../faults/faults.svelte.ts';
 import type { ActiveLoad } from '../inspector/active-load.svelte.ts';
 import type { Diagnostics } from '../inspector/diagnostics.svelte.ts';
 import type { Selection } from '../inspector/selection.svelte.ts';
+import type { LatestPath } from '../network/latest-path.svelte.ts';
 import type { Commands } from '../terminal/commands.ts';
 import type { TerminalRequests } from '../terminal/requests.svelte.ts';
 import type { Breakpoints } from '../timeline/breakpoints.svelte.ts';
@@ -32,6 +33,7 @@ export interface Features {
   readonly editorState: EditorState;
   readonly faults: FaultControls;
   readonly files: EditorFiles;
+  readonly latestPath: LatestPath;
   readonly layout: Layout;
   readonly lists: ObjectLists;
   readonly namespaceFilter: NamespaceFilter;

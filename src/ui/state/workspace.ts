@@ -11,6 +11,7 @@ import { FaultControls } from '../faults/faults.svelte.ts';
 import { ActiveLoad } from '../inspector/active-load.svelte.ts';
 import { Diagnostics } from '../inspector/diagnostics.svelte.ts';
 import { Selection } from '../inspector/selection.svelte.ts';
+import { LatestPath } from '../network/latest-path.svelte.ts';
 import { Commands } from '../terminal/commands.ts';
 import { TerminalRequests } from '../terminal/requests.svelte.ts';
 import { Breakpoints } from '../timeline/breakpoints.svelte.ts';
@@ -37,6 +38,7 @@ export class Workspace implements Features {
   readonly layout = new Layout();
   readonly connection = new Connection();
   readonly dialogs = new Dialogs();
+  readonly latestPath = new LatestPath();
   readonly selection = new Selection();
   readonly serviceLoad = new ActiveLoad();
   readonly timeline = new TimelineState();

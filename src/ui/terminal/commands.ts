@@ -14,7 +14,7 @@ import { isViewId } from '../views/ids.ts';
 
 type Dependencies = Pick<
   Features,
-  'connection' | 'diagnostics' | 'dialogs' | 'files' | 'layout' | 'lists' | 'stepping'
+  'connection' | 'diagnostics' | 'dialogs' | 'files' | 'latestPath' | 'layout' | 'lists' | 'stepping'
 >;
 
 export class Commands {
@@ -80,12 +80,18 @@ export class Commands {
 
   /** Adds the terminal's local ports and diagnoses. */
   terminalIo(): Omit<ShellIo, 'stdout' | 'stderr'> {
-    const { connection, diagnostics, dialogs, layout, lists } = this.#page;
+    const { connection, diagnostics, dialogs, latestPath, layout, lists } = this.#page;
     return {
       ...this.kubectlIo(),
       loginNode: currentSandbox.loginNode,
       offerPreset: () => {
         dialogs.kubeadmOpen = !layout.window && !connection.cluster?.config.kubeadm;
+      },
+      showPacketPath: (path) => {
+        latestPath.set(path);
+        // Where the terminal fills the page, it stays in front.
+        if (layout.narrow || layout.maximised) layout.view = 'network';
+        else layout.showView('network');
       },
       ports: this.#ports,
       watchedList: (path) =>

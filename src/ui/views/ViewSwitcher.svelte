@@ -10,7 +10,7 @@
   let { compact }: { compact: boolean } = $props();
   const features = useFeatures();
   const { layout } = features;
-  const menuOnly: readonly ViewId[] = ['scheduling', 'raft', 'keys'];
+  const menuOnly: readonly ViewId[] = ['scheduling', 'network', 'raft', 'keys'];
 
   const available = $derived(viewIds.filter((id) => isAvailable(id, features)));
   const current = $derived(available.includes(layout.view) ? layout.view : 'cluster');

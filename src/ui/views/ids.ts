@@ -7,6 +7,7 @@ export const viewIds = [
   'objects',
   'sequence',
   'scheduling',
+  'network',
   'raft',
   'keys',
   ...addonViews.map(({ id }) => id),

@@ -47,6 +47,15 @@ export const views: Record<ViewId, ViewDefinition> = {
     unavailable: needsTrace,
     load: () => import('../scheduling/SchedulingView.svelte'),
   },
+  network: {
+    title: 'Network',
+    description: 'The path of one connection, hop by hop',
+    unavailable: ({ connection: { cluster }, layout }) => {
+      if (layout.window) return 'Packets cannot be captured on the nodes of a remote cluster.';
+      return cluster && !cluster.fetchNode ? 'Only the tab that runs the cluster can capture packets.' : undefined;
+    },
+    load: () => import('../network/NetworkView.svelte'),
+  },
   raft: {
     title: 'Raft',
     description: 'Log replication and leader election in etcd',
