@@ -8,7 +8,7 @@ import { randomInt, randomUuid } from '../../env/random.ts';
 import { realNow, ScaledClock } from '../../env/scaled-clock.ts';
 import { systemRandom } from '../../env/system-random.ts';
 import type { Cluster } from '../cluster.ts';
-import { allNodes, type ClusterConfig, racksConfig, withDockerHosts } from '../config/config.ts';
+import { allNodes, type ClusterConfig, withDockerHosts } from '../config/config.ts';
 import { type ClusterPki, makePki } from '../config/pki.ts';
 import { PageStorage } from '../persistence/page-storage.ts';
 import {
@@ -21,7 +21,7 @@ import {
   storedSeed,
 } from '../persistence/stored-config.ts';
 import { running } from '../sandboxes/access.ts';
-import { currentSandbox, racksPreset, unlistedIds } from '../sandboxes/list.ts';
+import { currentSandbox, unlistedIds } from '../sandboxes/list.ts';
 import { maintainSandboxes } from '../sandboxes/maintenance.ts';
 import { volumeSetKey, volumesOf } from '../sandboxes/names.ts';
 import { loadSettings, readSetting, writeSetting } from '../sandboxes/settings.ts';
@@ -54,10 +54,6 @@ const imagePollInterval = 4000;
 export async function startPageCluster(options: PageClusterOptions): Promise<Cluster> {
   if (!isSecureContext) throw new Error(insecure(location));
   await loadSettings();
-  if (currentSandbox.slot === racksPreset.slot && readSetting(configKey) === null) {
-    writeSetting(configKey, JSON.stringify(racksConfig()));
-    writeSetting('drydock/guide-away', 'true');
-  }
   const config = configNow(options);
   const lock = await lockCluster(config.name);
   return 'now' in lock ? run(options, lock.now) : follow(config, options, lock.later);

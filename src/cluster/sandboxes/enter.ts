@@ -1,11 +1,17 @@
 // Prepares the current sandbox before the page reads any setting.
 
-import { adoptSandboxes, markOpened } from './list.ts';
+import { racksConfig } from '../config/config.ts';
+import { configKey } from '../persistence/stored-config.ts';
+import { adoptSandboxes, currentSandbox, markOpened, racksPreset } from './list.ts';
 import { volumeSetKey } from './names.ts';
-import { loadSettings } from './settings.ts';
+import { loadSettings, readSetting, writeSetting } from './settings.ts';
 
 export async function enterSandbox(): Promise<void> {
   adoptSandboxes();
+  if (currentSandbox.slot === racksPreset.slot && readSetting(configKey) === null) {
+    writeSetting(configKey, JSON.stringify(racksConfig()));
+    writeSetting('drydock/guide-away', 'true');
+  }
   markOpened();
   // A tab that still runs storage format 1 has filled a slot, or has set a sandbox aside.
   addEventListener('storage', (event) => {

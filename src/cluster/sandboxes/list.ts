@@ -121,7 +121,7 @@ export const homeSandbox = (): Sandbox | undefined =>
 const query = new URLSearchParams(globalThis.location?.search);
 /** With ?window, the parameter names a cluster of the local server. */
 const requested = (!query.has('window') && query.get('cluster')) || '';
-/** The one slot that its URL creates if it is empty. Starting the cluster stores its configuration. */
+/** The one slot that its URL creates if it is empty. `enterSandbox` stores its configuration. */
 export const racksPreset = { slot: 'racks', title: 'Two racks' };
 const newPreset = () =>
   requested === racksPreset.slot ? { ...defaults(newSandboxId()), ...racksPreset, isolated: true } : undefined;

@@ -19,18 +19,27 @@ export interface Known {
   deleted: readonly ObjectReference[];
 }
 
-/** What people made and changed, and of the nodes that `has` names what people said of them. */
-export async function stateOf(io: KubectlIo, has: (node: string) => boolean): Promise<KubeObject[]> {
+/** What people made and changed, and of the nodes that `has` names what people said of them. `zoneOf` is a node's configured zone. */
+export async function stateOf(
+  io: KubectlIo,
+  has: (node: string) => boolean,
+  zoneOf?: (node: string) => string | undefined,
+): Promise<KubeObject[]> {
   const [objects, response] = await Promise.all([madeObjects(io, true), io.fetch('/api/v1/nodes')]);
   const { items, message } = (await response.json()) as { items?: Node[]; message?: string };
   if (!items) throw new Error(message);
-  return [...items.filter(({ metadata }) => has(metadata.name)).flatMap(saidOf), ...objects];
+  return [
+    ...items.filter(({ metadata }) => has(metadata.name)).flatMap((node) => saidOf(node, zoneOf?.(node.metadata.name))),
+    ...objects,
+  ];
 }
 
 /** A node's cordon, taints and labels, without those of the kubelet and the controllers; nothing if there are none. */
-function saidOf({ metadata, spec }: Node): KubeObject[] {
+function saidOf({ metadata, spec }: Node, zone: string | undefined): KubeObject[] {
   const labels = Object.entries(metadata.labels ?? {}).filter(
-    ([key]) => !/^(beta\.)?kubernetes\.io\/(arch|os|hostname)$/.test(key),
+    ([key, value]) =>
+      !/^(beta\.)?kubernetes\.io\/(arch|os|hostname)$/.test(key) &&
+      !(key === 'topology.kubernetes.io/zone' && value === zone),
   );
   const taints = (spec?.taints ?? [])
     .filter(({ key }) => !key.startsWith('node.kubernetes.io/') || key.endsWith('/out-of-service'))

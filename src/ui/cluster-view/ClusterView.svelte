@@ -78,12 +78,14 @@
         : selection.highlightedPods,
   );
 
-  /** With few Services, all their endpoint links are drawn; with many, only those of the selected one. */
+  const hasRacks = $derived(connection.cluster?.config.racks !== undefined);
+
+  /** With few Services, all their endpoint links are drawn. With many, or among the cables of racks, only the selected one's. */
   const threaded = $derived.by(() => {
     if (chosen?.kind === 'NetworkPolicy') return [];
     const own = services.filter(({ key }) => chosen?.kind === 'Service' && chosen.key === `Service ${key}`);
     const busy = services.filter(({ endpoints }) => endpoints.length > 0);
-    return own.length === 0 && busy.length <= 3 && geometry.width >= 520 ? busy : own;
+    return own.length === 0 && busy.length <= 3 && geometry.width >= 520 && !hasRacks ? busy : own;
   });
   const apart = $derived.by(() => {
     if (chosen?.kind !== 'NetworkPolicy' || places.detail !== 'blocks') return [];
@@ -116,7 +118,6 @@
     geometry.settle();
   });
 
-  const hasRacks = $derived(connection.cluster?.config.racks !== undefined);
   const unracked = $derived(nodeNames.filter((name) => !faults.rackOf(name)));
   /** A row holds all racks, or up to four nodes. */
   const rows = $derived(hasRacks ? 1 + unracked.length : Math.ceil(nodeNames.length / 4) || 1);

@@ -155,6 +155,12 @@
     white-space: nowrap;
   }
 
+  /* Below the button, the pane would clip it. */
+  .name :global([role="menu"]) {
+    top: auto;
+    bottom: 100%;
+  }
+
   .name strong,
   .zone {
     overflow: hidden;
@@ -164,6 +170,13 @@
   .zone {
     flex-shrink: 100;
     color: var(--ink-2);
+  }
+
+  /* The note would interrupt the cable, and the card's head has room for its badge. */
+  @container (min-width: 800px) {
+    .node :global(.foot) {
+      display: none;
+    }
   }
 
   /* Stacked racks reach the router along a line on their left. */
@@ -209,6 +222,10 @@
       height: 38px;
       border: 0;
       text-align: right;
+    }
+
+    footer code::before {
+      content: "gateway ";
     }
   }
 </style>

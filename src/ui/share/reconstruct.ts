@@ -29,6 +29,8 @@ export interface HistorySource {
   until: number;
   /** The processes and racks that the other cluster will have. */
   processes: ReadonlySet<string>;
+  /** The zone label that the other cluster's configuration gives a node. */
+  zoneOf?: (node: string) => string | undefined;
   /** Killing such a process would not reproduce why it was down, because its kubelet restarts it. */
   isStaticPod?: (process: string) => boolean;
 }
@@ -47,7 +49,7 @@ async function initialSteps(
   time: number,
   changing: Changing,
 ): Promise<RecipeSteps> {
-  const state = await stateOf({ ...traces.io, fetch }, (node) => traces.processes.has(node));
+  const state = await stateOf({ ...traces.io, fetch }, (node) => traces.processes.has(node), traces.zoneOf);
   const { states, placeholders } = await addonHistory(state, fetch);
   const [manifests = '', ...updates] = states.map((each) => textOf(changing.to(each).apply));
   const faults = brokenAt(traces, time);
@@ -66,7 +68,7 @@ export async function reconstructSteps(traces: HistorySource): Promise<RecipeSte
     const moment = time === undefined ? undefined : history.before(time);
     return moment ? fetchAt(traces.fetch, moment) : io.fetch;
   };
-  const state = (fetch: KubectlIo['fetch']) => stateOf({ ...io, fetch }, (node) => processes.has(node));
+  const state = (fetch: KubectlIo['fetch']) => stateOf({ ...io, fetch }, (node) => processes.has(node), traces.zoneOf);
   const [first] = turns;
   if (!first) return stateAt(traces);
 

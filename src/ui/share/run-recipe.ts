@@ -54,7 +54,10 @@ export function actionsOf({ manifests, faults, actions = [] }: RecipeSteps): Act
 export async function nodesJoined(context: RecipeContext): Promise<void> {
   const wanted = context.cluster.processes().filter(({ role }) => role === 'node').length;
   const takesPods = (node: Node) => isReady(node) && !node.spec?.taints?.some(({ key }) => key.endsWith('/not-ready'));
-  await until(context, starting, async () => (await list<Node>(context, 'nodes')).filter(takesPods).length >= wanted);
+  const { networking, addons } = context.cluster.config;
+  // Without a network add-on, nodes register but never become Ready.
+  const hasJoined = networking.disableDefaultCNI && !addons?.includes('flannel') ? () => true : takesPods;
+  await until(context, starting, async () => (await list<Node>(context, 'nodes')).filter(hasJoined).length >= wanted);
 }
 
 /** Runs an action. Resolves with its errors, or ''. */

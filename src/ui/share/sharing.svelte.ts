@@ -88,6 +88,7 @@ export class Sharing {
       history: rewindOf(page).history,
       until: past?.time ?? cluster.clock.now(),
       processes: faultTargets(config),
+      zoneOf: (node: string) => config.racks?.find(({ name }) => name === page.faults.rackOf(node))?.zone,
       isStaticPod: (name: string) => page.connection.nodeOf(name) !== undefined,
     };
     // etcd may compact a revision at any time.
