@@ -9,6 +9,7 @@ import {
 } from '../../cri/v86/capture/protocol.ts';
 import { statusText } from '../../lib/http/status-text.ts';
 import { flowOf, ipOf } from '../../network/packets.ts';
+import { formatList } from '../explanation.ts';
 import { type Connection, Follower, type Outcome } from './connection.ts';
 import { Evidence, type Finding, formatConntrack } from './evidence.ts';
 import type { Hop, PacketPath, PathRequest } from './model.ts';
@@ -36,6 +37,9 @@ interface Context extends Observations {
 
 const inPhase = (phase: Hop['phase'], findings: Finding[]): Hop[] => findings.map((each) => ({ phase, ...each }));
 
+const answerOf = ({ addresses, rcode }: Lookup) =>
+  formatList(addresses) || (rcode === 'NOERROR' ? 'no A record' : (rcode ?? 'no response'));
+
 function lookupHops(
   { node, probe, names, follower }: Context,
   host: string,
@@ -47,15 +51,15 @@ function lookupHops(
   const way = follower.connection(node, client, outcome);
   const responder = way?.request.at(-1);
   const by = rcode && responder?.kind === 'pod' ? ` (${responder.label} on ${responder.node})` : '';
-  const answer = addresses.join(', ') || (rcode === 'NOERROR' ? 'no A record' : rcode);
+  const answer = answerOf(lookup);
   const failed = isLast && !probe.address;
   const searchDomain = name.slice(host.length + 1).replace(/\.$/, '');
   const hop: Finding = {
     kind: 'lookup',
     node,
-    label: `${name}: ${answer ?? 'no response'}`,
-    description: `The pod queries the name server ${ipOf(server)}${by} for ${name}, and gets ${answer ?? 'no response'}.`,
-    lookup: { host, ...(searchDomain && { searchDomain }), ...(answer && { response: answer }) },
+    label: `${name}: ${answer}`,
+    description: `The pod queries the name server ${ipOf(server)}${by} for ${name}, and gets ${answer}.`,
+    lookup: { host, ...(searchDomain && { searchDomain }), ...(rcode && { response: answer }) },
     packet: { protocol: 'UDP', source: client, destination: server },
     objects: [...references('Service', names.service(addresses[0] ?? server)), ...((by && responder?.objects) || [])],
   };
@@ -127,7 +131,10 @@ function withinPod({ request, node, probe, filter, names }: Context): Connection
 
 function summarize({ probe }: Context, hops: Hop[], connection: Connection | undefined): string {
   const last = hops.at(-1);
-  if (last?.failure === 'not-found') return `The name was not resolved: ${probe.error}.`;
+  if (last?.failure === 'not-found') {
+    const answers = probe.lookups.flatMap((lookup) => (lookup.rcode ? `${answerOf(lookup)} for ${lookup.name}` : []));
+    return `The name was not resolved: ${formatList(answers) || probe.error}.`;
+  }
   if (last?.failure) {
     const stage =
       last.phase === 'dns'
@@ -206,10 +213,6 @@ export function analyze(
     ({ sent, quoted, packet }) => (sent || quoted) && follower.flows.has(flowOf(packet)),
   );
   const headers = nodes[observations.node]?.headers ?? [];
-  if (headers.length > 0)
-    notes.push(
-      "No packet from the pod's address left its node, so the pcap has only the IP and TCP headers of those packets, before and after NAT.",
-    );
   return {
     request,
     succeeded: probe.error === undefined && !hops.at(-1)?.failure,

@@ -13,7 +13,9 @@ const proxyModeOf = ({ table, chain }: MatchedRule) =>
   ({ 'kube-proxy': 'nftables', 'kube-portals': 'userspace' })[table] ??
   (chain.startsWith('KUBE-') ? 'iptables' : undefined);
 
-const formatRule = ({ chain, text }: MatchedRule) => `${chain}: ${text}`;
+/** nft prints iptables rules in its own syntax, with the counters from when the capture began. */
+const formatRule = ({ chain, text }: MatchedRule) =>
+  `${chain}: ${text}`.replace(/ packets \d+ bytes \d+/, '').replace(/ +/g, ' ');
 const isDrop = ({ verdict }: MatchedRule) => verdict === 'drop';
 const failureOf = ({ text }: MatchedRule) => (/\breject\b/i.test(text) ? 'refused' : 'dropped');
 

@@ -81,7 +81,7 @@ export class Capture {
     const trace = [...this.#lines];
     const { frames, truncated } = this.#recorder;
     const destinations = new Set(trace.flatMap((line) => / packet: .*? ip daddr ([\d.]+)/.exec(line)?.[1] ?? []));
-    const traced = (set: string) => trace.filter((line) => line.includes(` add @${set} `) && / ip drydock/.test(line));
+    const traced = (set: string) => trace.filter((line) => line.includes(`${this.#filter.port} ${set} rule `));
     const [[conntrack], tables, headers] = await Promise.all([
       this.#host.machine.agent.read(['/proc/net/nf_conntrack'], maxConntrackBytes),
       this.#readRoutes([...destinations]),

@@ -18,6 +18,11 @@ import { type CaptureFilter, type Lookup, type ProbeResult, portsPerCapture, typ
 /** In seconds. The kernel gives up on ARP after three. */
 const timeouts = { lookup: 4, connect: 4, response: 6, close: 2 };
 const maxBodyBytes = 64 * 1024;
+/**
+ * nc's own relay does not end its output when the server closes, which is how some responses end. cat would use
+ * sendfile, which locks the pipe while it waits for the socket and so blocks the agent.
+ */
+const relayScript = `exec "$@" -e sh -c 'exec 2>/dev/null; dd bs=16k <&7 8>&- & exec dd bs=16k >&8' 7<&0 8>&1`;
 
 interface Probe extends CaptureHost {
   filter: CaptureFilter;
@@ -88,9 +93,11 @@ async function connect({ env, machine, filter, directory, signal }: Probe, targe
     const deadline = timeoutSignal(machine.clock, seconds * 1000, signal);
     return abortable(work, deadline.signal).finally(deadline.cancel);
   };
-  const nc = ['nc', '-n', '-v', '-p', filter.port, result.address, target.port].map(String);
+  const nc = ['nsenter', `-n${directory}/net`, 'nc', '-nvv', '-p', filter.port, result.address, target.port].map(
+    String,
+  );
   const process = machine.agent.exec({
-    command: ['nsenter', `-n${directory}/net`, ...nc],
+    command: target.http ? ['sh', '-c', relayScript, 'sh', ...nc] : nc,
     env: toolEnvironment,
     stdin: true,
     background: true,
@@ -101,10 +108,11 @@ async function connect({ env, machine, filter, directory, signal }: Probe, targe
     if (!message.endsWith(' open')) throw new Error(message.replace(/^.*: /, ''));
     result.connected = true;
     const socket = asDuplex(process);
-    if (target.http) return await within(timeouts.response, get(socket, target, env.clock.now(), result));
-    // A server closes in turn, which shows that a proxy in between has reached it.
+    if (target.http) await within(timeouts.response, get(socket, target, env.clock.now(), result));
+    else void drain(socket.readable);
+    // The server closes in turn, which shows that a proxy in between has reached it.
     process.end();
-    await within(timeouts.close, drain(socket.readable)).catch(() => {});
+    await within(timeouts.close, process.result).catch(() => {});
   } finally {
     process.close();
   }

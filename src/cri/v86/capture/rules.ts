@@ -31,7 +31,7 @@ export function captureRules({ port, podIp, nodeIps }: CaptureFilter): string {
   const selection = `${once('own')}${once('others')}
   chain select {
     ip protocol != { tcp, udp } return
-    tcp flags == ack ip length <= 100 return
+    tcp flags & (syn | rst | psh) == 0 ip length <= 100 return
     ip saddr ${podIp} th sport ${ports} goto own
     ip daddr ${podIp} th dport ${ports} goto own
     ip saddr ${nodes} ip daddr ${nodes} udp dport 8472 return
@@ -50,7 +50,7 @@ table bridge ${captureTable}${port} {${selection}
 table ip ${captureTable}${port} {${selection}
   set headers { typeof ${headerKey}; flags dynamic; size 512; }
   chain record { add @headers { ${headerKey} }; }
-  ${chain('received', 'prerouting', -500, ...record, 'jump select')}
+  ${chain('received', 'prerouting', -500, ...record, 'meta iifkind "bridge" accept', 'jump select')}
   ${chain('routing', 'prerouting', 500)}
   ${chain('delivered', 'input', 500)}
   ${chain('created', 'output', -500, `ip daddr ${markerIp} udp dport ${port} meta nftrace set 1 drop`, 'jump select')}
