@@ -4,6 +4,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { Node, PersistentVolumeClaim } from '../../src/api/generated/types.ts';
 import { skipIf } from '../../src/lib/testing/skip.ts';
 import { noImage } from '../../src/machine/testing/image.ts';
+import { why } from './support/diagnoses.ts';
 import { type AddonCluster, startAddonCluster } from './support/index.ts';
 
 const claim = (name: string, spec: object = {}) => ({
@@ -51,8 +52,8 @@ test('pods on hollow nodes share a claim without attachments, and other claims s
     expect(await cluster.ok('kubectl get volumeattachments -o name')).toBe('');
     expect((await cluster.get<Node>('node node-1')).status?.volumesInUse).toBeUndefined();
     expect(await cluster.ok('kubectl describe pvc disk')).toContain('use the StorageClass "shared"');
-    expect((await cluster.sh('why pvc disk')).stdout).toContain('storageClassName: shared');
-    expect((await cluster.sh('why pvc raw')).stdout).toContain('volumeMode Block is not supported');
+    expect((await why(cluster, 'pvc disk'))?.fix?.text).toContain('storageClassName: shared');
+    expect((await why(cluster, 'pvc raw'))?.sentence).toContain('volumeMode Block is not supported');
   } finally {
     await cluster.stop();
   }
@@ -70,6 +71,7 @@ skipIf(noImage).describe('on Linux nodes', { timeout: 400_000 }, () => {
     const web = {
       image: 'nginx',
       command: undefined,
+      readinessProbe: { tcpSocket: { port: 80 }, periodSeconds: 1 },
       volumeMounts: [{ name: 'data', mountPath: '/usr/share/nginx/html', subPath: 'site', readOnly: true }],
     };
     const user = { securityContext: { runAsUser: 1000, runAsGroup: 1000, fsGroup: 2000 } };

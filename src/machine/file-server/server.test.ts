@@ -1,6 +1,6 @@
 // The file server, driven with 9P requests as kernels send them.
 
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import type { BlockStore } from '../../env/block-store.ts';
 import { LocalNetwork } from '../../env/node/local-network.ts';
 import { createMemoryBlocks } from '../../env/simulated/memory-blocks.ts';
@@ -160,4 +160,15 @@ test('a disk with other content is refused and left as it is', async () => {
   await device.close();
   await expect(mount('a')).rejects.toThrow('the volume is damaged, or a newer version');
   expect(await (await blocks.open('d')).read(0, 6)).toEqual(toBytes('other\0'));
+});
+
+test("a write fails while the browser's storage is full, and reading goes on", async () => {
+  const blocks = createMemoryBlocks();
+  const device = await blocks.open('d');
+  const a = await startServer({ ...blocks, open: async () => device }).mount('a');
+  const [kept, other] = [await a.create('kept'), await a.create('other')];
+  await a.write(kept, 'text');
+  vi.spyOn(device, 'flush').mockRejectedValue(new DOMException('full', 'QuotaExceededError'));
+  await expect(a.write(other, 'more')).rejects.toThrow('errno 28');
+  expect(await a.read(kept)).toBe('text');
 });
