@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { chromium, type Page } from '@playwright/test';
 import { PNG } from 'pngjs';
 import { readPageFlags, openPage as servePage } from '../src/cli/page.ts';
+import { runAcrossRacks } from '../test/e2e/across-racks.ts';
 import { choose, ok, openPage, seeOnScreen, waitFor } from '../test/e2e/drydock.ts';
 import { chromiumArgs, chromiumPath } from './lib/browsers.ts';
 
@@ -136,6 +137,14 @@ async function diagnosis(page: Page): Promise<void> {
   save('diagnosis.png', await capture(page, pane));
 }
 
+async function network(page: Page): Promise<void> {
+  await page.goto('/?cluster=racks');
+  await runAcrossRacks(page);
+  await page.evaluate(() => window.drydock.shell('trace client http://web'));
+  await page.locator('button.hop.tunnelled').first().click();
+  save('network.png', await capture(page, pane, false));
+}
+
 const { host, port, outside } = readPageFlags(['--offline', '--port=0']);
 const site = await servePage({ directory: join(root, 'dist'), host, port, outside });
 const browser = await chromium.launch({
@@ -147,7 +156,7 @@ try {
   const page = await browser.newPage({ baseURL: site.url, viewport, colorScheme: 'light', reducedMotion: 'reduce' });
   mkdirSync(directory, { recursive: true });
   await openPage(page);
-  for (const scene of [overview, views, rollout, faults, diagnosis]) await scene(page);
+  for (const scene of [overview, views, rollout, faults, diagnosis, network]) await scene(page);
 } finally {
   await browser.close();
   await site.close();

@@ -69,6 +69,7 @@
 
   .rewritten {
     display: grid;
+    justify-items: start;
   }
 
   del,

@@ -61,7 +61,7 @@
     >
       <span class="number">{hop.failure ? '✕' : index + 1}</span>
       {#if hop.failure}
-        <strong>{hop.node ? failureTitles[hop.failure] : `${hopKinds[hop.kind].title}: ${hop.failure}`}</strong>
+        <strong>{hop.node ? `${failureTitles[hop.failure]}:` : `${hopKinds[hop.kind].title}: ${hop.failure}`}</strong>
       {:else}
         <span class="kind">{hopKinds[hop.kind][hop.node ? 'short' : 'title']}</span>
       {/if}
@@ -202,7 +202,7 @@
   }
 
   .kind {
-    width: 42px;
+    width: 44px;
   }
 
   .name {

@@ -21,7 +21,11 @@ function addressOf(host: string, port: number, portName = ''): string {
 
 /** The TCP ports of Services by DNS name, then those of other pods by IP address. */
 export function destinationsFor(source: Pod, services: readonly Service[], pods: readonly Pod[]): Destination[] {
-  const ofServices = services.flatMap(({ metadata: { name = '', namespace }, spec }) => {
+  const { labels = {} } = source.metadata;
+  const selectsSource = ({ spec }: Service) =>
+    Object.entries(spec?.selector ?? {}).every(([key, value]) => labels[key] === value);
+  const ownLast = services.toSorted((a, b) => Number(selectsSource(a)) - Number(selectsSource(b)));
+  const ofServices = ownLast.flatMap(({ metadata: { name = '', namespace }, spec }) => {
     if (name === 'kubernetes' && namespace === 'default') return [];
     const host = namespace === source.metadata.namespace ? name : `${name}.${namespace}`;
     const ports = spec?.ports?.filter(isTcp) ?? [];
