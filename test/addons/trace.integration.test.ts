@@ -241,7 +241,7 @@ skipIf(noImage).describe('trace', { timeout: 400_000 }, () => {
     expect(await c.complete('trace client em')).toEqual(['empty']);
   });
 
-  test('ends at the switch before a node that is cut off or powered off', async () => {
+  test('ends before a node that is cut off or powered off', async () => {
     const expected = 'pod veth bridge route encapsulate switch router switch:dropped';
     c.cluster.faults.cut('node-3', '*');
     const cut = await trace(`${ips.far}:80`, expected);
@@ -249,6 +249,8 @@ skipIf(noImage).describe('trace', { timeout: 400_000 }, () => {
     expect(await conntrack('node-1')).toContain(`${tuple(hopOf(cut, 'pod').packet)}[UNREPLIED]`);
     c.cluster.faults.heal('node-3', '*');
     c.cluster.faults.kill('node-3');
-    expect((await trace(`${ips.far}:80`, expected)).notes).toEqual([expect.stringContaining('node-3 is powered off')]);
+    const dead = await trace(`${ips.far}:80`, 'pod veth bridge route encapsulate switch router:dropped');
+    expect(hopOf(dead, 'router').label).toBe('Host unreachable');
+    expect(dead.notes).toEqual([expect.stringContaining('node-3 is powered off')]);
   });
 });

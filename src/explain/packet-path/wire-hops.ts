@@ -69,7 +69,7 @@ function routerHop(frame: Frame, { verdict, fromRack, toRack, mtu }: Routing): F
       `The router forwards the packet by its ${frame.outer ? 'outer ' : ''}destination ${ip}, which is in the subnet of ${toRack}.`,
     ],
     'no-route': ['No route', `The router knows only the racks' subnets, and has no route to ${ip}.`],
-    'no-host': ['No such host', `No node in ${toRack} has the address ${ip}.`],
+    'no-host': ['Host unreachable', `The router cannot reach ${ip}: no running node in ${toRack} has this address.`],
     'ttl-exceeded': ['TTL exceeded', "The packet's TTL reached zero at the router."],
     'port-blocked': [
       `UDP ${port} blocked`,
