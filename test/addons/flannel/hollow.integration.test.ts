@@ -78,7 +78,9 @@ describe('without the default network', { timeout: 120_000 }, () => {
     await runDaemonOnlyOn(c, 'node-3');
     await reboot(c, 'node-2');
     await c.ok(runOn('node-2', 'late', 'nginx'));
-    await c.eventually(async () => expect(await why('pod/late')).toContain('/run/flannel/subnet.env: no such file'));
+    await c.eventually(async () =>
+      expect(await why('pod/late')).toMatch(/flanneld is not running there.*subnet.env: no such file/),
+    );
     expect(await why('node/node-2')).toContain('flanneld is not running on node-2');
   });
 });

@@ -23,9 +23,7 @@ skipIf(noImage).describe('flannel', { timeout: 600_000 }, () => {
     c.eventually(async () => expect(await wget(url)).toMatchObject({ stdout: `${line}\n` }));
   const expectReachable = async (pod: string) => expectResponse(`${await ipOf(pod)}/small`, pod);
   const expectUnreachable = (pod: string, path = 'small') =>
-    c.eventually(async () =>
-      expect((await wget(`-T 1 ${await ipOf(pod)}/${path}`)).stdout).not.toMatch(/^(far|5000)$/m),
-    );
+    c.eventually(async () => expect((await wget(`-T 1 ${await ipOf(pod)}/${path}`)).stderr).toMatch(/^wget: /));
 
   beforeAll(async () => {
     c = await startAddonCluster({ addons: [], nodes: 'linux', config: racksConfig() });

@@ -1,21 +1,50 @@
-// Warns about a node that is Ready although its flanneld is down or could not add a route.
+// Diagnoses a node that is Ready although its flanneld is down or could not add a route, and pods that wait for it.
 
 import { configMapName, daemonSetName, namespace } from '../../../addons/flannel/names.ts';
 import type { Pod } from '../../../api/generated/types.ts';
 import { isReady } from '../../../api/helpers/readiness.ts';
-import { argsOf, type ClusterReader } from '../../cluster-reader.ts';
-import { type Finding, finding } from '../../explanation.ts';
+import { argsOf, type ClusterReader, eventsAbout, keyOf } from '../../cluster-reader.ts';
+import { type Explanation, type Finding, finding } from '../../explanation.ts';
 import type { AddonDiagnoses } from '../registry.ts';
 
+const daemonOn = async (reader: ClusterReader, node: string) =>
+  (await reader.list<Pod>('Pod', namespace)).find(({ spec }) => spec.nodeName === node);
+
+const checkDaemon = (pod: Pod | undefined) =>
+  pod
+    ? { text: 'Read its log.', command: `kubectl logs ${argsOf(pod)}` }
+    : { text: 'Check its DaemonSet.', command: `kubectl describe daemonset ${daemonSetName} -n ${namespace}` };
+
+/** Every pod is in this state for a moment after its node boots, which must not be reported as stuck. */
+async function waitingForSubnet(reader: ClusterReader, pod: Pod): Promise<Explanation | undefined> {
+  const { spec, status, metadata } = pod;
+  const hasNoSandbox = status?.conditions?.some(
+    ({ type, status }) => type === 'PodReadyToStartContainers' && status === 'False',
+  );
+  if (!spec.nodeName || !hasNoSandbox || metadata.deletionTimestamp) return undefined;
+  const [{ message = '' } = {}] = (await eventsAbout(reader, pod)).filter(({ reason }) => reason !== 'Scheduled');
+  if (!message.includes("'subnet.env' file")) return undefined;
+  const daemon = await daemonOn(reader, spec.nodeName);
+  const isFailing = daemon?.status?.containerStatuses?.some(
+    ({ state }) => state?.waiting?.reason === 'CrashLoopBackOff',
+  );
+  return {
+    state: !daemon || isFailing ? 'stuck' : 'waiting',
+    sentence: `It cannot start until flanneld on ${spec.nodeName} has written /run/flannel/subnet.env, and flanneld ${!daemon ? 'is not running there' : isFailing ? 'keeps crashing' : 'is starting'}.`,
+    facts: [message],
+    fix: checkDaemon(daemon),
+    ...(daemon && { about: keyOf({ ...daemon, kind: 'Pod' }) }),
+  };
+}
+
 async function nodeWarnings(reader: ClusterReader, node: string): Promise<Finding[]> {
-  const pod = (await reader.list<Pod>('Pod', namespace)).find(({ spec }) => spec.nodeName === node);
+  const pod = await daemonOn(reader, node);
   if (!pod || !isReady(pod))
     return [
-      finding(
-        `flanneld is not running on ${node}. Its existing routes still work, but it gets none for new nodes, and after a reboot it cannot start pods.`,
-        pod ? 'Read its log.' : 'Check its DaemonSet.',
-        pod ? `kubectl logs ${argsOf(pod)}` : `kubectl describe daemonset ${daemonSetName} -n ${namespace}`,
-      ),
+      {
+        text: `flanneld is not running on ${node}. Its existing routes still work, but it gets none for new nodes, and after a reboot it cannot start pods.`,
+        fix: checkDaemon(pod),
+      },
     ];
   const lines = (await reader.logTail(pod, 'kube-flannel')) ?? [];
   const [, subnet, gateway] =
@@ -31,7 +60,7 @@ async function nodeWarnings(reader: ClusterReader, node: string): Promise<Findin
 }
 
 export const diagnoses: AddonDiagnoses = {
-  byKind: {},
+  byKind: { Pod: (reader, pod) => waitingForSubnet(reader, pod as Pod) },
   warnings: async (reader, { metadata }, { state }, kind) =>
     kind === 'Node' && state === 'ok' ? nodeWarnings(reader, metadata.name) : [],
 };
