@@ -3,6 +3,7 @@
 // Machines differ in speed, so each action waits for the recorded number of ready pods, not the recorded delay. During
 // a fault the delay matters for Lease expiry and eviction, so the clock is fast-forwarded.
 
+import { withDependencies } from '../../addons/registry.ts';
 import { isSystemNamespace } from '../../addons/system-namespaces.ts';
 import type { Node, Pod } from '../../api/generated/types.ts';
 import { isReady } from '../../api/helpers/readiness.ts';
@@ -56,7 +57,8 @@ export async function nodesJoined(context: RecipeContext): Promise<void> {
   const takesPods = (node: Node) => isReady(node) && !node.spec?.taints?.some(({ key }) => key.endsWith('/not-ready'));
   const { networking, addons } = context.cluster.config;
   // Without a network add-on, nodes register but never become Ready.
-  const hasJoined = networking.disableDefaultCNI && !addons?.includes('flannel') ? () => true : takesPods;
+  const hasNetworkAddon = withDependencies(addons ?? []).some(({ podNetwork }) => podNetwork);
+  const hasJoined = networking.disableDefaultCNI && !hasNetworkAddon ? () => true : takesPods;
   await until(context, starting, async () => (await list<Node>(context, 'nodes')).filter(hasJoined).length >= wanted);
 }
 
