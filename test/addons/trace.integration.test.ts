@@ -95,6 +95,9 @@ skipIf(noImage).describe('trace', { timeout: 400_000 }, () => {
 
   beforeAll(async () => {
     c = await startAddonCluster({ addons: [], nodes: 'linux', config: racksConfig() });
+    // The entry of a connection that was reset would expire after ten seconds, before a busy machine reads it.
+    for (const node of ['node-1', 'node-3'])
+      expect(await onNode(node, 'sysctl -w net.netfilter.nf_conntrack_tcp_timeout_close=120')).toContain('= 120');
     const server = `sh -c 'mkdir /www; hostname > /www/index.html; seq 5000 > /www/large; exec httpd -f -h /www'`;
     for (const [name, node] of Object.entries({ client: 'node-1', near: 'node-1', far: 'node-3' }))
       await c.ok(`${runOn(node, name, 'busybox')} -- ${server}`);

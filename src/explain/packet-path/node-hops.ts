@@ -6,7 +6,7 @@ import { references } from './names.ts';
 import type { Step, Traversal } from './nftrace.ts';
 import { filterHop, policyHops, rewriteOf } from './rule-hops.ts';
 
-export interface NodePassage {
+interface NodePassage {
   hops: Finding[];
   /** Where the packet went: into a pod, to a process of the node, or out through a device. Unset if it was lost. */
   exit?: { to: 'pod' | 'process' | 'proxy' } | { to: 'device'; device: string };

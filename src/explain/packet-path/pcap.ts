@@ -3,7 +3,7 @@
 import { concat, wordBytes } from '../../lib/encoding/bytes.ts';
 import { ethernetHeaderLength } from '../../network/packets.ts';
 
-export interface PcapRecord {
+interface PcapRecord {
   /** Milliseconds since the Unix epoch. */
   time: number;
   bytes: Uint8Array;

@@ -23,7 +23,7 @@ const failureOf = ({ text }: MatchedRule) => (/\breject\b/i.test(text) ? 'refuse
 const decisiveRules = ({ rules }: Step) =>
   rules.filter(({ chain, verdict }) => chain !== rules[0]?.chain || !verdict.startsWith('jump'));
 
-export interface Rewrite {
+interface Rewrite {
   hop: Finding;
   /** To the port of a userspace kube-proxy. */
   redirected: boolean;

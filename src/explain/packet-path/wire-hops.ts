@@ -6,7 +6,7 @@ import { type Evidence, type Finding, type Frame, headerOf } from './evidence.ts
 import { references } from './names.ts';
 import type { Traversal } from './nftrace.ts';
 
-export interface WirePassage {
+interface WirePassage {
   hops: Finding[];
   /** The packet on the next node. Unset if it was lost. */
   next?: Traversal | undefined;

@@ -5,6 +5,7 @@ import { sleep } from '../../../env/clock.ts';
 import type { Env } from '../../../env/env.ts';
 import { linesOf } from '../../../lib/async/lines.ts';
 import { onAbort } from '../../../lib/async/on-abort.ts';
+import { collect } from '../../../lib/encoding/bytes.ts';
 import type { Machine } from '../../../machine/machine.ts';
 import { decodeFrame, portOf } from '../../../network/packets.ts';
 import type { EthernetSwitch } from '../../../network/switch.ts';
@@ -21,6 +22,7 @@ export interface CaptureHost {
   ethernet: EthernetSwitch;
 }
 
+const monitorAttempts = 3;
 const maxLines = 8000;
 const maxConntrackBytes = 2 << 20;
 export const toolEnvironment = ['PATH=/usr/sbin:/usr/bin:/sbin:/bin'];
@@ -60,18 +62,11 @@ export class Capture {
     // First, because `nft monitor` can print only the rules that exist when it starts.
     this.#installing = applyNftables(machine.agent, captureRules(this.#filter));
     await this.#installing;
-    const monitor = machine.agent.exec({
-      command: ['nft', 'monitor', 'trace'],
-      env: toolEnvironment,
-      background: true,
-    });
-    monitor.batchCredit = true;
-    onAbort(this.signal, () => monitor.close());
     onAbort(
       this.signal,
       ethernet.tap((frame) => this.#recorder.record(frame, env.clock.now())),
     );
-    void this.#read(monitor.stdout);
+    void this.#monitor();
     this.#markerPort = await openDatagrams(machine.agent, 0, this.signal);
     await this.#waitForMarker(1);
   }
@@ -106,6 +101,19 @@ export class Capture {
     await applyNftables(this.#host.machine.agent, removalRules(this.#filter.port));
   }
 
+  /** Starts it again if it ends before its first marker, since it loads rules that kube-proxy may be changing. */
+  async #monitor(): Promise<void> {
+    const { agent } = this.#host.machine;
+    for (let attempt = 1; !this.signal.aborted; attempt++) {
+      const monitor = agent.exec({ command: ['nft', 'monitor', 'trace'], env: toolEnvironment, background: true });
+      monitor.batchCredit = true;
+      onAbort(this.signal, () => monitor.close());
+      const [stderr] = await Promise.all([collect(monitor.stderr), this.#read(monitor.stdout)]);
+      if (this.#markers.size > 0 || attempt === monitorAttempts)
+        this.#stopping.abort(new Error(`nft monitor ended: ${outputLines(stderr)[0] ?? 'it was killed'}`));
+    }
+  }
+
   async #read(output: ReadableStream<Uint8Array>): Promise<void> {
     for await (const line of linesOf(output)) {
       if (!line.includes(`ip daddr ${markerIp} `)) {
@@ -115,7 +123,6 @@ export class Capture {
       const [, port, length] = /udp dport (\d+) udp length (\d+)/.exec(line) ?? [];
       if (Number(port) === this.#filter.port) this.#markers.add(Number(length) - 8);
     }
-    this.#stopping.abort(new Error('nft monitor ended unexpectedly'));
   }
 
   /** Events are printed in order, so everything before the marker has then been read. */
