@@ -25,7 +25,7 @@ test('traces a Service across racks, steps by keyboard and links to the object b
   await view.getByRole('button', { name: /Router/ }).click();
   await expect(current).toContainText(/Outer packet.*172\.18\.2\.2:8472.*Inner packet/s);
   await page.keyboard.press('Home');
-  await expect(view.getByRole('button', { name: /^1\. DNS lookup: web\.default\.svc\.cluster\.local/ })).toBeFocused();
+  await expect(view.getByRole('button', { name: /web\s?\.default\.svc\.cluster\.local/ })).toBeFocused();
   // The pod, its veth pair, the bridge and the Service rule.
   for (let i = 0; i < 4; i++) await page.keyboard.press('ArrowRight');
   await expect(current.getByRole('deletion')).toHaveText(/^10\.96\..*:80$/);
@@ -42,6 +42,6 @@ test('traces a Service across racks, steps by keyboard and links to the object b
 
   await page.getByRole('button', { name: 'Cluster', exact: true }).first().click();
   await page.evaluate(() => window.drydock.shell('trace client web:81'));
-  await expect(view.getByRole('button', { name: /No such port\. Refused$/ })).toHaveAttribute('aria-current', 'step');
+  await expect(view.getByRole('button', { name: /Refused: No such port/ })).toHaveAttribute('aria-current', 'step');
   await expect(view.getByRole('combobox', { name: 'Destination' })).toHaveValue('web:81');
 });

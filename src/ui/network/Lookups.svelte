@@ -21,7 +21,7 @@
   </header>
   <div class="lifelines">
     {#each steps as { hop: { label, lookup, failure }, index } (index)}
-      <button type="button" class:failed={failure} aria-label="{index + 1}. DNS lookup: {label}{failure ? `. ${failureTitles[failure]}` : ''}" aria-current={index === current ? 'step' : undefined} tabindex={index === current ? 0 : -1} onclick={() => choose(index)}>
+      <button type="button" class:failed={failure} aria-current={index === current ? 'step' : undefined} tabindex={index === current ? 0 : -1} onclick={() => choose(index)}>
         {#if lookup}
           <span class="query arrow mono"><span class="number">{index + 1}</span>{lookup.host}{#if lookup.searchDomain}<mark>.{lookup.searchDomain}</mark>{/if}</span>
           <span class="response mono" class:arrow={lookup.response} class:found={!failure && index === steps.at(-1)?.index}>{#if failure}✕ {failureTitles[failure]}:{/if} {lookup.response ?? 'no response'}</span>

@@ -3,7 +3,7 @@
   import { allNodes } from '../../cluster/config/config.ts';
   import type { Hop } from '../../explain/packet-path/model.ts';
   import { useFeatures } from '../state/features.ts';
-  import { failureTitles, hopKinds, hopTitle, type Step } from './hops.ts';
+  import { failureTitles, hopKinds, type Step } from './hops.ts';
   import { layOutPath, type Rect } from './layout.ts';
 
   interface Props {
@@ -54,7 +54,6 @@
       class:tunnelled={hop.outer || hop.kind === 'decapsulate'}
       style={place(box)}
       title={hop.label}
-      aria-label="{index + 1}. {hopTitle(hop)}: {hop.label}{hop.failure ? `. ${failureTitles[hop.failure]}` : ''}"
       aria-current={index === current ? 'step' : undefined}
       tabindex={index === current ? 0 : -1}
       onclick={() => choose(index)}
@@ -66,6 +65,7 @@
         <span class="kind">{hopKinds[hop.kind][hop.node ? 'short' : 'title']}</span>
       {/if}
       <span class="name">{hop.label}</span>
+      {#if hop.node}<span class="visually-hidden">on {hop.node}</span>{/if}
     </button>
   {/each}
 </div>
