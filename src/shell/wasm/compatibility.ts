@@ -6,11 +6,15 @@ import { absolute, home } from '../../files/path.ts';
 import { toBytes } from '../../lib/encoding/bytes.ts';
 import { type CommandContext, err } from '../command.ts';
 import { filesIn } from '../filesystem.ts';
+import { Input } from '../interpreter/streams.ts';
 
 /** For an option that the real program refuses, its replacement. */
 function replacementOf(name: string, args: string[], index: number): string[] | undefined {
   const [arg = '', previous = '', next = '-'] = [args[index], args[index - 1], args[index + 1]];
   if (name === 'base64' && arg === '-D') return ['-d'];
+  // Without -e, the empty word is the script, and the first file must not take its place.
+  if (name === 'sed' && args.includes('-e') && arg === '-i' && next === '') return ['-i'];
+  if (name === 'sed' && args.includes('-e') && previous === '-i' && arg === '') return [];
   if (name === 'mktemp' && arg === '-h') return ['--help'];
   if (name === 'column' && arg === '-n' && !args.some((each) => /^(-\w*J|--json)/.test(each))) return [];
   if (name === 'strings' && [arg, arg + next, previous + arg].some((each) => /^-e[sS]$/.test(each))) return [];
@@ -22,10 +26,32 @@ export function withRealOptions(name: string, args: string[], run: CommandContex
   const end = args.includes('--') ? args.indexOf('--') : args.length;
   return args.flatMap((arg, index) => {
     const real = index < end ? replacementOf(name, args, index) : undefined;
-    if (real?.[0]) err(run, `warning: on Linux, ${name} does not accept ${arg} here. Use ${real[0]}.\n`);
+    const shown = real?.[0] === arg ? `${arg} ''` : arg;
+    if (real?.[0]) err(run, `warning: on Linux, ${name} does not accept ${shown} here. Use ${real[0]}.\n`);
     else if (real && arg.startsWith('-')) err(run, `warning: ${name} ignores ${arg}.\n`);
     return real ?? arg;
   });
+}
+
+/** `base64 -d` refuses blanks and carriage returns, which `echo $UNQUOTED` and `kubectl exec -t` add. */
+export function inputFor(name: string, args: string[], run: CommandContext): Input {
+  const has = (option: RegExp) => args.some((arg) => option.test(arg));
+  if (name !== 'base64' || run.input.terminal || !has(/^(-[dD]|--decode)$/) || has(/^--?i/)) return run.input;
+  let hasWarned = false;
+  return new Input(async () => {
+    const chunk = await run.input.read();
+    const isBlank = (byte: number) => byte === 9 || byte === 13 || byte === 32;
+    if (!chunk?.some(isBlank)) return chunk;
+    if (!hasWarned) err(run, 'warning: on Linux, base64 -d refuses blanks and carriage returns. Add -i.\n');
+    hasWarned = true;
+    return chunk.map((byte) => (isBlank(byte) ? 10 : byte));
+  });
+}
+
+/** Earlier releases took Perl's `\d` for a digit. The real programs read a "d", without a warning. */
+export function hintAtDigitClass(name: string, args: string[], { io }: CommandContext): void {
+  if (!/^(sed|e?grep)$/.test(name) || args.some((arg) => /^(-[a-zA-Z]*[PF]|--perl|--fixed)/.test(arg))) return;
+  if (args.some((arg) => /(?<!\\)\\d(?!\d)/.test(arg))) io.hint?.(`In ${name}, \\d does not match a digit. Use [0-9].`);
 }
 
 /** For `cut` with a delimiter of several bytes, which the real one refuses: a command that does the same. */

@@ -48,6 +48,11 @@ const cases: Record<string, [script: string, output: string][]> = {
     ],
     ['echo a > a; echo b > b; cmp a b; LC_ALL=C cmp a b', 'a b differ: byte 1, line 1\na b differ: char 1, line 1'],
     ['id; uname -n', 'uid=1000(you) gid=1000(you) groups=1000(you)\ndrydock'],
+    ['id root', 'uid=0(root) gid=0(root) groups=0(root)'],
+    [
+      `printf ' YW Jj\\r\\n' | base64 -d`,
+      'warning: on Linux, base64 -d refuses blanks and carriage returns. Add -i.\nabc',
+    ],
     ['{ uuidgen; uuidgen; mktemp; mktemp; } | sort -u | wc -l', '4'],
   ],
   files: [
@@ -60,6 +65,8 @@ const cases: Record<string, [script: string, output: string][]> = {
     ['for i in 1 2 3; do echo $i | tee -a f > /dev/null & done; wait; sort f', '1\n2\n3'],
     ['mkdir d; touch d/{1..500}; ls d | wc -l; rm -r d; ls', '500'],
     ['ln -s ~ /tmp/l; rm -rf /tmp/l/', "rm: it is dangerous to operate recursively on '/tmp/l/'"],
+    [`echo a > f; sed -i '' -e s/a/b/ f && cat f`, "warning: on Linux, sed does not accept -i '' here. Use -i.\nb"],
+    [`echo 1 | tee a.txt > f; sed -i '' a.txt f; cat f`, '1'],
     ['seq 3 > f; head f -1', 'warning: on Linux, head does not accept -1 here. Use -n1.\n1'],
   ],
   streams: [
@@ -96,6 +103,12 @@ describe.each(Object.entries(cases))('%s', (_, list) => {
 test('programs see the terminal and its width', async () => {
   const tty = { columns: 6, rows: 24, onResize: () => () => {} };
   expect(await terminal().run('touch a b c d; ls; ls a b | cat', { tty })).toBe('a  c\nb  d\na\nb');
+});
+
+test('\\d gets a hint where it is not a digit', async () => {
+  const hint = vi.fn();
+  await terminal().run(String.raw`echo 1 | grep -P '\d' | sed 's/\d049/2/' | grep -E '\d+'`, { hint });
+  expect(hint.mock.calls).toEqual([[expect.stringContaining('In grep')]]);
 });
 
 test('unzip extracts an archive, and refuses a truncated one', async () => {

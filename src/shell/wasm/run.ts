@@ -4,7 +4,14 @@ import { isCryptoOrdered } from '../../env/crypto.ts';
 import { onAbort } from '../../lib/async/on-abort.ts';
 import { messageOf } from '../../lib/errors.ts';
 import { type CommandContext, err } from '../command.ts';
-import { cutWithLongDelimiter, isLenient, protectedOperand, withRealOptions } from './compatibility.ts';
+import {
+  cutWithLongDelimiter,
+  hintAtDigitClass,
+  inputFor,
+  isLenient,
+  protectedOperand,
+  withRealOptions,
+} from './compatibility.ts';
 import { kernelOf } from './kernel/calls.ts';
 import { Files } from './kernel/files.ts';
 import { Process, type Program, type Usage } from './kernel/process.ts';
@@ -26,7 +33,8 @@ async function execute(executable: Executable, args: string[], program: Program)
   const { state, io, signal } = run;
   const main = new Process(program);
   for (const [fd, output] of run.outputs) main.descriptors.add(shellOutput(output, run), false, fd);
-  for (const [fd, input] of new Map(run.inputs).set(0, run.input)) main.descriptors.add(shellInput(input), false, fd);
+  for (const [fd, input] of new Map(run.inputs).set(0, inputFor(name, args, run)))
+    main.descriptors.add(shellInput(input), false, fd);
   // Both locales order by bytes, but sort has a faster path for C.
   const locale = { LANG: 'C.UTF-8', ...(name === 'sort' && { LC_COLLATE: 'C' }) };
   const environment = Object.entries({ ...locale, ...state.environment(), ...(timeZone && { TZ: timeZone }) }).map(
@@ -62,6 +70,7 @@ export async function runProgram(
     err(run, `rm: it is dangerous to operate recursively on '${refused}'\n`);
     return 1;
   }
+  hintAtDigitClass(name, args, run);
   const { machine } = run.state;
   if (!shells.has(machine))
     shells.set(machine, { usage: { lastPid: 100_000, processes: 0, memory: 0 }, slots: new Slots() });

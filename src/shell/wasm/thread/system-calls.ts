@@ -22,7 +22,7 @@ const SYS = {
   tkill: 130, sigaction: 134, sigprocmask: 135, getgroups: 158, uname: 160, sethostname: 161, umask: 166, getpid: 172,
   getppid: 173, getuid: 174, geteuid: 175, getgid: 176, getegid: 177, gettid: 178, sysinfo: 179, clone: 220, execve: 221,
   prlimit: 261, renameat2: 276, getrandom: 278, statx: 291, clock_gettime: 403, clock_settime: 404, clock_nanosleep: 407,
-  utimensat: 412, ppoll: 414, faccessat2: 439, fchmodat2: 452,
+  utimensat: 412, ppoll: 414, faccessat2: 439, fchmodat2: 452, socket: 198,
 };
 const [TCGETS, TIOCGWINSZ] = [0x5401, 0x5413];
 const [UTIME_NOW, UTIME_OMIT] = [2 ** 30 - 1, 2 ** 30 - 2];
@@ -171,6 +171,8 @@ export function systemCalls(
       if (count > 0) memory.setInts(groups, [uid]);
       return 1;
     },
+    // musl looks up users through nscd's socket too, and fails unless it gets this error.
+    [SYS.socket]: () => -errno.EAFNOSUPPORT,
     [SYS.uname](result) {
       const fields = ['Linux', hostname, '6.12.0', '#1 SMP', 'x86_64', '(none)'];
       memory.set(result, fields.map((field) => field.slice(0, 64).padEnd(65, '\0')).join(''));
