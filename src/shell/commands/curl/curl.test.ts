@@ -42,6 +42,17 @@ async function blog() {
   };
 }
 
+test('a binary file is posted unchanged', async () => {
+  const { run } = await blog();
+  const line = String.raw`printf 'a\xff\0' | curl -s --data-binary @- 10.96.0.9/form | xxd -p`;
+  expect(await run(line)).toBe('61ff00\n');
+});
+
+test('wget does not replace an existing file', async () => {
+  const { run } = await blog();
+  expect(await run('echo mine > a; wget -q 10.96.0.9/a; cat a a.1')).toBe('mine\nat /a\n');
+});
+
 test('curl follows redirects with -L, and only then', async () => {
   const { run, asked } = await blog();
   expect(await run('curl -s 10.96.0.9')).toBe('moved');

@@ -12,6 +12,7 @@ import { statusText } from '../../../lib/http/status-text.ts';
 import { expandEscapes } from '../../builtins/escapes.ts';
 import { type CommandContext, err, out, type ShellCommand, type ShellIo } from '../../command.ts';
 import { filesIn } from '../../filesystem.ts';
+import { encodeValue, wellFormed } from '../../interpreter/raw-bytes.ts';
 import { collector } from '../../interpreter/streams.ts';
 import { type BufferedRequest, sendOver } from './connection.ts';
 import { bodyFailure, connectFailure, responseFailure } from './errors.ts';
@@ -23,6 +24,9 @@ import { addProxyCredentials, routeTo } from './routing.ts';
 
 const methodOf = ({ method, head, form, data, get }: Request): string =>
   method ?? (head ? 'HEAD' : form || (data.length > 0 && !get) ? 'POST' : 'GET');
+
+/** Restores the bytes of a file that is not UTF-8. */
+const bytesOf = (data: string) => (wellFormed(data) === data ? data : encodeValue(data).slice());
 
 /** Sends a request where its address leads. Throws messages that begin with curl's number. */
 async function send(
@@ -36,7 +40,7 @@ async function send(
   const host = request.headers.get('host') ?? url.host;
   const form = request.form && (await multipart(request.form));
   if (form) request.headers.set('content-type', form.type);
-  const body = form?.body ?? (request.data.length > 0 && !request.get ? request.data.join('&') : undefined);
+  const body = form?.body ?? (request.data.length > 0 && !request.get ? bytesOf(request.data.join('&')) : undefined);
   if (request.get && request.data.length > 0) {
     url.search += (url.search ? '&' : '?') + request.data.join('&');
     request.data = [];

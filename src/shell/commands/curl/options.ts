@@ -4,6 +4,7 @@ import { type FlagSpec, flagList } from '../../../command/flags.ts';
 import { scan } from '../../../command/scan.ts';
 import { type CommandContext, warnIgnored } from '../../command.ts';
 import { filesIn } from '../../filesystem.ts';
+import { decodeInput } from '../../interpreter/raw-bytes.ts';
 import type { Cookies } from './cookies.ts';
 import { type Override, parseConnectTo, parseResolve } from './overrides.ts';
 
@@ -89,14 +90,11 @@ export async function readOptions(args: string[], run: CommandContext): Promise<
   };
   const files = filesIn(run.state, run.io.files);
   const contentOf = async (file: string) => {
-    const content = file === '-' ? await run.input.text() : await files.read(file);
+    const content = file === '-' ? await run.input.bytes() : await files.read(file);
     if (content === undefined) throw new Error(`(26) Failed to open ${file}`);
     return content;
   };
-  const textOf = async (file: string) => {
-    const content = await contentOf(file);
-    return typeof content === 'string' ? content : new TextDecoder().decode(content);
-  };
+  const textOf = async (file: string) => new TextDecoder().decode(await contentOf(file));
   let keptCookies: string | undefined;
   const take = async (option: string, value: string) => {
     if (option === 'request') request.method = value;
@@ -104,7 +102,7 @@ export async function readOptions(args: string[], run: CommandContext): Promise<
       const at = value.indexOf(':');
       if (at > 0) request.headers.set(value.slice(0, at).trim(), value.slice(at + 1).trim());
     } else if (option === 'data' || option === 'data-binary' || option === 'json') {
-      request.data.push(value.startsWith('@') ? await textOf(value.slice(1)) : value);
+      request.data.push(value.startsWith('@') ? decodeInput(await contentOf(value.slice(1))) : value);
       if (option === 'json') request.headers.set('content-type', 'application/json');
     } else if (option === 'data-urlencode') {
       const [, name = '', sign, text = value] = /^([^=]*)(=)(.*)/s.exec(value) ?? /^([^@]*)(@)(.*)/s.exec(value) ?? [];
@@ -131,8 +129,10 @@ export async function readOptions(args: string[], run: CommandContext): Promise<
     else if (option === 'write-out') request.write = value;
     else if (option === 'max-time' || option === 'connect-timeout') request.seconds = Number(value);
     else if (option === 'user-agent') request.headers.set('user-agent', value);
-    else if (option === 'url') request.url = value;
-    else if (option === 'resolve') request.resolve.unshift(parseResolve(value));
+    else if (option === 'url') {
+      if (request.url) warnIgnored('curl', `a further URL (${request.url})`, run);
+      request.url = value;
+    } else if (option === 'resolve') request.resolve.unshift(parseResolve(value));
     else if (option === 'connect-to') request.connectTo.push(parseConnectTo(value));
     else if (option === 'cacert' || option === 'key') request.tls[option] = value;
     else if (option === 'cert') request.tls.cert = value;
@@ -151,7 +151,7 @@ export async function readOptions(args: string[], run: CommandContext): Promise<
     else ignore(`${option.length > 1 ? '--' : '-'}${option}`, run);
   };
   for (const token of scan(args, curlFlags, { style: 'getopt' })) {
-    if (token.type === 'operand') request.url = token.value;
+    if (token.type === 'operand') await take('url', token.value);
     else if (token.type === 'flag') await take(token.spec.name, token.value);
     else if (token.type === 'error' && token.spec) await take(token.spec.name, '');
     else if (token.type === 'error') ignore(token.error.flag, run);

@@ -3,6 +3,7 @@
 import { Flags, flagList } from '../../../command/flags.ts';
 import { sleep } from '../../../env/clock.ts';
 import { type CommandContext, err, out, type ShellCommand, stdoutIsTty, warnIgnored } from '../../command.ts';
+import { filesIn } from '../../filesystem.ts';
 import { curl } from './curl.ts';
 import { usage } from './options.ts';
 
@@ -28,6 +29,13 @@ function triesOf(flags: Flags, run: CommandContext): number {
   return 1;
 }
 
+/** wget saves a second download as NAME.1, which keeps any edits of the first. */
+async function unusedName(name: string, { state, io }: CommandContext): Promise<string> {
+  let unused = name;
+  for (let i = 1; await filesIn(state, io.files).stat(unused); i++) unused = `${name}.${i}`;
+  return unused;
+}
+
 /** Retries with wget's linear backoff, unless part of the body has already been printed. */
 async function download(curlArgs: string[], flags: Flags, run: CommandContext): Promise<number> {
   const tries = triesOf(flags, run);
@@ -48,14 +56,17 @@ async function download(curlArgs: string[], flags: Flags, run: CommandContext): 
 
 export const wget: ShellCommand = async (args, run) => {
   const flags = new Flags(wgetFlags);
-  const url =
-    flags.parse(args, { style: 'getopt', onError: ({ flag }) => warnIgnored('wget', flag, run) }).args.at(-1) ?? '';
+  const urls = flags.parse(args, { style: 'getopt', onError: ({ flag }) => warnIgnored('wget', flag, run) }).args;
+  const url = urls.pop() ?? '';
+  for (const other of urls) warnIgnored('wget', `a further URL (${other})`, run);
   if (flags.bool('help')) {
     out(run, usage('wget', wgetFlags));
     return 0;
   }
   const folder = flags.string('directory-prefix').replace(/(?<=[^/])$/, '/');
-  const name = flags.string('output-document') || folder + (/[^/]\/([^/?]+)$/.exec(url)?.[1] ?? 'index.html');
+  const name =
+    flags.string('output-document') ||
+    (await unusedName(folder + (/[^/]\/([^/?]+)$/.exec(url)?.[1] ?? 'index.html'), run));
   const options = Object.entries(curlEquivalents).flatMap(([own, option]) =>
     flags.list(own).flatMap((value) => [option, value]),
   );

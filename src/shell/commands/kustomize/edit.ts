@@ -7,6 +7,8 @@ import type { Command } from '../../../kubectl/cli/command.ts';
 import type { KubectlIo } from '../../../kubectl/io.ts';
 import { findKustomization } from '../../../kubectl/kustomize/kustomization.ts';
 import { expandGlob } from '../../../kubectl/resource/glob.ts';
+import { toBytes } from '../../../lib/encoding/bytes.ts';
+import { decodeText } from '../../../lib/encoding/text.ts';
 import { matchesGlob } from '../../../lib/glob.ts';
 
 type Change = (document: Document, args: string[], io: KubectlIo) => void | Promise<void>;
@@ -16,8 +18,7 @@ const nameFields = ['namespace', 'namePrefix', 'nameSuffix'];
 const yamlOptions = { version: '1.1' } as const;
 
 async function read({ files }: KubectlIo, path: string): Promise<Document[]> {
-  const content = await files.read(path);
-  return parseAllDocuments(typeof content === 'string' ? content : new TextDecoder().decode(content), yamlOptions);
+  return parseAllDocuments(decodeText(toBytes((await files.read(path)) ?? '')).text, yamlOptions);
 }
 
 async function save({ files }: KubectlIo, path: string, document: Document): Promise<number> {

@@ -28,6 +28,10 @@ test('collects a long list of paths', async () => {
   expect(await run(`yq '[${Array(60).fill('.base.x')}] | length' a.yaml`)).toMatchObject({ stdout: '60\n' });
 });
 
+test.each([String.raw`a: \xe9`, String.raw`\xff\xfea\0:\0 \0\xe9\0`])('-i keeps the letters of %s', async (bytes) => {
+  expect(await run(`printf '${bytes}' > f; yq -i .b=1 f; cat f`)).toMatchObject({ stdout: 'a: é\nb: 1\n' });
+});
+
 test('-i keeps anchors and merge keys', async () => {
   const { stdout } = await run("yq -i '.base.x = 5 | .use.z *= 2' a.yaml; cat a.yaml");
   expect(stdout).toBe('base: &b\n  x: 5\n  l: [3, 1, 3]\nuse:\n  <<: *b\n  z: 4\n');

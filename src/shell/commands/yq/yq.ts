@@ -1,5 +1,6 @@
 // yq, with the syntax of github.com/mikefarah/yq v4. Expressions are compiled to jq and run in its worker.
 
+import { decodeText } from '../../../lib/encoding/text.ts';
 import { messageOf } from '../../../lib/errors.ts';
 import { manualUrl } from '../../../lib/manual.ts';
 import { type CommandContext, err, out, type ShellCommand } from '../../command.ts';
@@ -28,7 +29,10 @@ const encoders: Record<string, string> = { props: 'to_props', csv: '@csv', tsv: 
 async function readText(name: string, run: CommandContext): Promise<string> {
   const bytes = await readOperand(name, run);
   if (!bytes) throw new Error(`open ${name}: no such file or directory`);
-  return new TextDecoder().decode(bytes);
+  const { text, encoding } = decodeText(bytes);
+  if (encoding === 'windows-1252') err(run, `warning: ${name} is not UTF-8, and was read as ${encoding}.\n`);
+  // load_str keeps carriage returns.
+  return encoding === 'utf-8' ? new TextDecoder().decode(bytes) : text;
 }
 
 async function compileWithFiles(
