@@ -48,6 +48,16 @@ test.each([
   expect(shown).toEqual({ out: 'ok', err: '' });
 });
 
+test.each([
+  ['x=a=~; echo of=~/a --of=~/a "of=~" of=\\~ $x', 'of=/home/you/a --of=~/a of=~ of=~ a=~\n'],
+  ['{ echo a; echo b >> log; echo c; } >> log; cat log', 'a\nb\nc\n'],
+  [`bash --posix -c 'set -eT -o physical; shopt -s cdspell; echo ran'`, 'ran\n'],
+])('%s', async (line, out) => {
+  const { io, shown } = terminal();
+  await runShell(line, io);
+  expect(shown.out).toBe(out);
+});
+
 test('watch accepts combined flags', async () => {
   const { io, shown } = terminal();
   const stop = new AbortController();

@@ -8,8 +8,10 @@ import { parseOptions, report } from './arguments.ts';
 // Settings of history, completion and line editing are common in ~/.bashrc, and change no command's result.
 const inertSet = /^([bmH]|emacs|histexpand|history|ignoreeof|monitor|notify)$/;
 const inertShopt =
-  /^(checkhash|checkwinsize|cmdhist|expand_aliases|hist(append|reedit|verify)|hostcomplete|lithist|no_empty_cmd_completion|progcomp)$/;
-const unsupportedSet = /^([knptvPT]|functrace|keyword|noexec|onecmd|physical|posix|privileged|verbose|vi)$/;
+  /^(cdspell|checkhash|checkwinsize|cmdhist|dir(expand|spell)|expand_aliases|hist(append|reedit|verify)|hostcomplete|lithist|no_empty_cmd_completion|progcomp)$/;
+const ignoredSet = /^([pvPT]|functrace|physical|posix|privileged|verbose|vi)$/;
+/** Ignoring these would run commands that bash does not run. */
+const unsupportedSet = /^([knt]|keyword|noexec|onecmd)$/;
 
 const row = (name: string, on = false) => `${name.padEnd(15)}\t${on ? 'on' : 'off'}\n`;
 const setCommand = (name: string, on = false) => `set ${on ? '-' : '+'}o ${name}\n`;
@@ -36,7 +38,7 @@ export const set: ShellCommand = async (args, run) => {
       if (name) state.options[name] = on;
       else if (word === undefined)
         for (const each of setNames) out(run, (on ? row : setCommand)(each, state.options[each]));
-      else if (/^(v|verbose|vi)$/.test(word)) {
+      else if (ignoredSet.test(word)) {
         if (on) err(run, `warning: set: ${word} is not supported, and has no effect.\n`);
       } else if (unsupportedSet.test(word)) {
         if (on) throw new Error(`${letter === 'o' ? '' : '-'}${word}: not supported`);
@@ -63,7 +65,7 @@ export const shopt: ShellCommand = async (args, run) => {
     const on = options[name] === true;
     if (
       !known.includes(name) &&
-      !(flags.has('o') ? [inertSet, unsupportedSet] : [inertShopt]).some((each) => each.test(name))
+      !(flags.has('o') ? [inertSet, ignoredSet, unsupportedSet] : [inertShopt]).some((each) => each.test(name))
     )
       code = report(run, `shopt: ${name}: invalid or unsupported shell option name`);
     else if (wanted !== undefined && !isListing) options[name] = wanted;

@@ -17,7 +17,11 @@ export async function script(args: string[], run: CommandContext): Promise<numbe
       out(run, `Drydock's shell, compatible with GNU bash, version ${run.state.get('BASH_VERSION')}\n`);
       return 0;
     }
-    if (/^--(login|noprofile|norc)$/.test(flag)) continue;
+    if (/^--(login|noediting|noprofile|norc)$/.test(flag)) continue;
+    if (/^--(posix|verbose)$/.test(flag)) {
+      settings.push('-o', flag.slice(2));
+      continue;
+    }
     if (flag.startsWith('--')) throw new Error(`${flag}: not supported`);
     letters += flag;
     settings.push(flag.replace(/[cilns]/g, ''), ...args.splice(0, Number(flag.includes('o'))));

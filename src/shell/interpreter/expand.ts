@@ -134,16 +134,17 @@ async function expandParts(parts: readonly WordPart[], by: Expander, quoted: boo
 const tildeValue = (prefix: string, state: State) =>
   state.get({ '~+': 'PWD', '~-': 'OLDPWD' }[prefix] ?? 'HOME') ?? prefix;
 
-async function pieces(word: Word, by: Expander, quoted = false): Promise<Piece[]> {
+/** In an argument that looks like an assignment, as in `env FILE=~/a`, a tilde also expands after the "=". */
+async function pieces(word: Word, by: Expander, quoted = false, isArgument = false): Promise<Piece[]> {
   if (quoted && !word.parts) return [{ text: word.text.replace(/\\([$`"\\}])/g, '$1'), quoted }];
   const all = word.parts ? await expandParts(word.parts, by, quoted) : literalPieces(word.text);
-  const tilde = !quoted && /^~[+-]?(?=\/|$)/.exec(word.text)?.[0];
-  if (tilde && all[0])
+  const [start, name = '', tilde] = (!quoted && /^([A-Za-z_]\w*=)?(~[+-]?)(?=\/|$)/.exec(word.text)) || [];
+  if (start && tilde && all[0] && (isArgument || !name))
     all.splice(
       0,
       1,
-      { text: tildeValue(tilde, by.state), quoted: true },
-      { ...all[0], text: all[0].text.slice(tilde.length) },
+      { text: name + tildeValue(tilde, by.state), quoted: true },
+      { ...all[0], text: all[0].text.slice(start.length) },
     );
   return all;
 }
@@ -227,7 +228,7 @@ async function expandWord(word: Word, by: Expander): Promise<string[]> {
     if (field) fields.push(field);
     field = undefined;
   };
-  for (const piece of await pieces(word, by)) {
+  for (const piece of await pieces(word, by, false, true)) {
     if (piece.split) {
       const parts = fieldsOf(piece.text, by.state.get('IFS'));
       parts.forEach(({ text, begun }, i) => {

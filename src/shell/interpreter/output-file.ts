@@ -46,6 +46,8 @@ async function openFile(name: string, append: boolean, run: CommandContext, onFa
   const before = await files.stat(name);
   if (/(^|\/)\.{0,2}$/.test(name) || before?.type === 'directory')
     throw namingFile(new FileError(name ? 'EISDIR' : 'ENOENT', name), name);
+  // Keeps the order of the lines when a script that runs with `>> log` appends to the log itself.
+  if (before?.ino) for (const { stats, flush } of run.outputs.values()) if (stats?.ino === before.ino) await flush?.();
   const { umask } = run.state;
   let needsMode = umask !== 0o022 && !before;
   const parts: Uint8Array[] = [];
@@ -128,6 +130,7 @@ async function openFile(name: string, append: boolean, run: CommandContext, onFa
     parts.push(bytes);
     cancel ??= run.io.clock.after(flushMs, () => void flush(false));
   };
+  write.flush = () => flush(false);
   if (!run.io.node) write.stats = await files.stat(name);
 
   return {

@@ -12,6 +12,8 @@ export interface Output {
   (data: string | Uint8Array): void | Promise<void>;
   /** Set for a regular file, as it was when opened. */
   stats?: Stats | undefined;
+  /** For a regular file: makes what was written so far readable. */
+  flush?(): Promise<void>;
 }
 
 /** A source of bytes that is read by one command after the other. */
