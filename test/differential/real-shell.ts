@@ -27,7 +27,8 @@ function filesBelow(root: string, prefix = ''): string[] {
     const [name, path] = [prefix + entry, join(root, prefix, entry)];
     const stats = fs.lstatSync(path);
     if (stats.isSymbolicLink()) return describeFile(name, 0, fs.readlinkSync(path));
-    fs.chmodSync(path, 0o700);
+    // Not for every file, because a hard link to it would then report the changed mode.
+    if (stats.isDirectory() || !(stats.mode & 0o400)) fs.chmodSync(path, 0o700);
     if (stats.isDirectory()) return [describeFile(name, stats.mode), ...filesBelow(root, `${name}/`)];
     return describeFile(name, stats.mode, stats.isFile() ? fs.readFileSync(path) : new Uint8Array());
   });
