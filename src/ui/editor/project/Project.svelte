@@ -172,5 +172,9 @@
     .files {
       height: 48px;
     }
+
+    .toggle {
+      min-width: 40px;
+    }
   }
 </style>
