@@ -1,22 +1,28 @@
 // Code of the reader's own: written in the editor, run in the page, stopped when it never ends.
 
-import { expect, type Route, test } from '@playwright/test';
+import { expect, test } from '@playwright/test';
 import { ok, openPage, waitFor } from './drydock.ts';
 import { hollowNodes } from './options.ts';
 
 test.use(hollowNodes);
-test.setTimeout(600_000);
+test.setTimeout(240_000);
 
 test('a controller from the editor does its work, and one that never returns is named', async ({ page }) => {
-  // Run is pressed while TypeScript support is still downloading.
-  const download = new Promise<Route>((resolve) => void page.route(/tsMode/, resolve));
   await openPage(page, { readyNodes: 0 });
+  // Run is pressed while TypeScript support is still downloading. Chunks are merged, so it is found by its content.
+  let finishDownload: (() => void) | undefined;
+  await page.route(/assets\/(?!ts\.worker).*\.js$/, async (route) => {
+    const response = await route.fetch();
+    if ((await response.text()).includes('getNavigationTree'))
+      await new Promise<void>((resolve) => (finishDownload = resolve));
+    await route.fulfill({ response });
+  });
   await page.getByRole('button', { name: 'Files', exact: true }).click();
   await page.getByRole('menuitem', { name: /New controller/ }).click();
   const run = page.getByRole('button', { name: 'Run', exact: true });
-  const pending = await download;
+  await expect.poll(() => finishDownload, { timeout: 60_000 }).toBeDefined();
   await run.click({ timeout: 60_000 });
-  await pending.continue();
+  finishDownload?.();
   await expect(page.locator('footer').getByRole('status')).toHaveText('Running.', { timeout: 60_000 });
   await ok(page, 'create namespace team-a');
   await waitFor(
