@@ -10,6 +10,7 @@ import { isIP, isIPv6 } from 'node:net';
 import { sleep } from '../../env/clock.ts';
 import { ScaledClock } from '../../env/scaled-clock.ts';
 import { messageOf } from '../../lib/errors.ts';
+import { newResponse } from '../../lib/http/new-response.ts';
 import { isPublicAddress } from './addresses.ts';
 import { discoveryName, type Nat64Prefix, prefixesIn } from './nat64.ts';
 import { hostnameOf, proxyFor } from './proxy.ts';
@@ -181,5 +182,5 @@ function limited(response: Response, maxBytes: number, alive: () => void, ended:
   });
   const { status, statusText, headers } = response;
   if (!response.body) ended();
-  return new Response(response.body?.pipeThrough(count) ?? null, { status, statusText, headers });
+  return newResponse(response.body?.pipeThrough(count) ?? null, { status, statusText, headers });
 }

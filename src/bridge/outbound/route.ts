@@ -4,6 +4,7 @@
 // prompt for a password. `x-drydock-fetch` is "answered", or else "failed", "refused" or "offline" with a message as
 // the body. With `&restricted`, only the hosts that scenarios may use are allowed, and --allow is ignored.
 
+import { newResponse } from '../../lib/http/new-response.ts';
 import { egressRefusal } from '../../lib/http/restricted-egress.ts';
 import type { Route } from '../site/routes.ts';
 import { createMirroredFetch, type Mirror } from './mirrors.ts';
@@ -42,7 +43,7 @@ export function outboundRoute({ mirrors = [], ...options }: OutboundRouteOptions
       const challenge = response.headers.get('www-authenticate');
       if (challenge !== null) back.set('x-authenticate', challenge);
       const { status, statusText } = response;
-      return new Response(response.body, { status, statusText, headers: back });
+      return newResponse(response.body, { status, statusText, headers: back });
     } catch (error) {
       if (!(error instanceof OutboundError)) throw error;
       return answer(error.how === 'failed' ? 502 : 403, error.how, error.message);

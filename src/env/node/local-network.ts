@@ -5,6 +5,7 @@
 import { BufferedRequest, isBuffered } from '../../lib/http/buffered-http.ts';
 import { connectionError, toFetchArguments } from '../../lib/http/http-link.ts';
 import { acceptValues, offerValues } from '../../lib/http/json-lines.ts';
+import { newResponse } from '../../lib/http/new-response.ts';
 import { memoize } from '../../lib/memoize.ts';
 import { MessageDelay } from '../message-delay.ts';
 import type { Channel, Closable, Handler, Network } from '../network.ts';
@@ -121,7 +122,7 @@ export class LocalNetwork {
           }
           const { status, statusText, headers } = response;
           const body = guarded(response.body, exchange, finished, () => transit(to, from));
-          const handedOn = new Response(body, { status, statusText, headers });
+          const handedOn = newResponse(body, { status, statusText, headers });
           offerValues(handedOn, () => acceptValues(response));
           resolve(handedOn);
         },

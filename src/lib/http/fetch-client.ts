@@ -6,6 +6,7 @@ import { encodeRequest, roundTrip } from './client.ts';
 import { HttpConnection } from './connection.ts';
 import { fieldValue } from './head.ts';
 import { HttpHeaders } from './message.ts';
+import { newResponse } from './new-response.ts';
 
 /** A proxied field is already UTF-8, whereas one that a user typed is text. */
 const asUtf8 = (value: string) => (/[\xc2-\xf4][\x80-\xbf]/.test(value) ? value : fieldValue(value));
@@ -31,7 +32,7 @@ export async function exchangeHttp(
     amend?.(headers);
     // Response rejects a body with status 205, although HTTP frames one.
     if (status === 205 && isStream(body)) await body.cancel();
-    return new Response(status === 205 ? null : (body as BodyInit | undefined), { status, headers });
+    return newResponse(status === 205 ? null : (body as BodyInit | undefined), { status, headers });
   } catch (error) {
     close();
     throw error;

@@ -37,6 +37,8 @@ test.each([
   ['205 Reset Content\r\nContent-Length: 0\r\n\r\n', ''],
   ['205 Reset Content\r\n\r\nignored', ''],
   ['304 Not Modified\r\nContent-Length: 2\r\n\r\n', ''],
+  ['600 Unusual\r\n\r\nok', 'ok'],
+  ['999 Request Denied\r\nContent-Length: 2\r\n\r\nno', 'no'],
   ['200 OK\n\nok', 'ok'],
   ['200 OK\nContent-Length : 2\nContent-Length: 2\n\nok\n', 'ok'],
   ['200 OK\r\nContent-Length: 9\r\nTransfer-Encoding: chunked\r\n\r\n2\r\nok\r\n0\r\n\r\n', 'ok'],

@@ -3,6 +3,7 @@ import { linesOf } from '../async/lines.ts';
 import type { Handler } from './handler.ts';
 import { HttpClientLink, HttpServerLink } from './http-link.ts';
 import type { Link, LinkMessage } from './link.ts';
+import { newResponse } from './new-response.ts';
 
 /** Two ends of a wire that copies what it carries, as a message port does. */
 function wire(): [Link, Link] {
@@ -26,6 +27,11 @@ function connect(handler: Handler): HttpClientLink {
 const bytes = (text: string) => new TextEncoder().encode(text);
 
 afterEach(() => vi.unstubAllGlobals());
+
+test.each([null, 'no'])('a status above 599 crosses the link, with the body %j', async (body) => {
+  const response = await connect(async () => newResponse(body, { status: 999 })).fetch('http://a/');
+  expect([response.status, response.ok, await response.text()]).toEqual([999, false, body ?? '']);
+});
 
 test('bodies stream both ways at once, in a browser whose Request takes no stream', async () => {
   vi.stubGlobal('Request', undefined);

@@ -6,6 +6,7 @@ import { BufferedRequest, bufferedResponse, contentOf, headerPairsOf } from './b
 import type { Handler } from './handler.ts';
 import type { Body, Link, LinkMessage } from './link.ts';
 import { BodyReceiver, BodySender } from './link-bodies.ts';
+import { newResponse } from './new-response.ts';
 import { StreamedRequest } from './streamed-request.ts';
 
 type MessageOf<T extends LinkMessage['type']> = Extract<LinkMessage, { type: T }>;
@@ -132,7 +133,7 @@ export class HttpClientLink {
       const content = body as string | Uint8Array<ArrayBuffer>;
       exchange.settle(
         bodyless
-          ? new Response(null, init)
+          ? newResponse(null, init)
           : bufferedResponse(content, { status, statusText, headers: Object.fromEntries(headers) }),
       );
       return;
@@ -141,7 +142,7 @@ export class HttpClientLink {
       exchange.sender?.cancel();
       this.#finish(message.id);
     });
-    exchange.settle(new Response(exchange.receiver.stream, init));
+    exchange.settle(newResponse(exchange.receiver.stream, init));
   }
 }
 

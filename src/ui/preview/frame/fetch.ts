@@ -1,5 +1,6 @@
 // A fetch polyfill that sends requests through the preview.
 
+import { newResponse } from '../../../lib/http/new-response.ts';
 import type { FromFrame, ResponseMessage } from '../messages.ts';
 
 /** The channel to the preview. */
@@ -45,7 +46,7 @@ export const fetchOver =
         else if (data.type === 'error') fail(new TypeError(`Failed to fetch: ${data.message}`));
         else {
           line.setCookies(data.cookies);
-          const response = new Response([204, 205, 304].includes(data.status) ? null : chunks, data);
+          const response = newResponse([204, 205, 304].includes(data.status) ? null : chunks, data);
           resolve(
             Object.defineProperties(response, {
               url: { value: data.url },
