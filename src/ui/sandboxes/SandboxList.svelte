@@ -58,7 +58,7 @@
       operation.run(`Saving “${title}”…`, async () => {
         await files.flush();
         const file = await operation.transfer((options) => exportSandbox(id, options));
-        if (isCurrent(sandbox) && files.unsaved.length > 0)
+        if (isCurrent(sandbox) && files.storageFailed)
           operation.warnings.push('Some editor files could not be stored, so the file may lack their latest text. Download them from the editor.');
         const name = fileNameOf(title, pageNow());
         download(name, file);

@@ -39,9 +39,8 @@ export async function leaveFor(
   hash = '',
 ): Promise<undefined> {
   await files.flush();
-  const warning = 'Some of your latest edits could not be stored and will be lost. Leave this sandbox anyway?';
-  if (files.unsaved.length > 0 && !confirm(warning))
-    throw new Error('download the unsaved files from the editor first');
+  const warning = 'Your latest edits may not be stored, and would then be lost. Leave this sandbox anyway?';
+  if (files.storageFailed && !confirm(warning)) throw new Error('download the unsaved files from the editor first');
   // A node that cannot flush its volumes must not keep the user here.
   await import('../../cluster/sandboxes/index.ts').then(({ flushRunning }) => flushRunning()).catch(() => {});
   // An embedded page changes neither what new tabs open nor the history of its host.
