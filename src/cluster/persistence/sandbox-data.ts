@@ -20,7 +20,17 @@ export interface ExportedData {
 const writeSize = 64 * chunkSize;
 
 const imageStore = (id: string) => new BlobCache(openIndexedDbDisk(imageDiskOf(id)));
-const readImageStore = async (id: string) => new BlobCache(await readIndexedDbDisk(imageDiskOf(id)));
+
+/** Reading a blob that the browser has lost rejects, so that a lost list of images is not taken for an empty one. */
+async function readImageStore(id: string): Promise<BlobCache> {
+  const disk = await readIndexedDbDisk(imageDiskOf(id));
+  const get = async (name: string) => {
+    const bytes = await disk.get(name);
+    if (!bytes && (await disk.list()).includes(name)) throw new Error(`the browser has lost ${name}`);
+    return bytes;
+  };
+  return new BlobCache({ ...disk, get });
+}
 
 /** The disks whose databases begin with `volumes`. */
 export async function exportVolumes(volumes: string): Promise<ExportedData> {

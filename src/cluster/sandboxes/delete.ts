@@ -10,8 +10,8 @@ import { lockNameOf } from '../browser/page-lock.ts';
 import { ifIdle, openElsewhereError, running, withSandboxLock } from './access.ts';
 import { deleteCommitRecord, leftoverIds, relist } from './commit-record.ts';
 import { currentSandbox, findSandbox, removeEntry, requireSandbox, scopedKey, unlist, unlistedIds } from './list.ts';
-import { filesDatabaseOf, firstId } from './names.ts';
-import { readSetAside } from './set-aside.ts';
+import { filesDatabaseOf, firstId, volumeSetKey } from './names.ts';
+import { otherVolumes, readSetAside } from './set-aside.ts';
 import { settingKeys } from './settings.ts';
 import { databasesOf } from './space.ts';
 
@@ -34,10 +34,15 @@ export async function deleteSandbox(id: string): Promise<void> {
 /** Erases the data of an unlisted sandbox. The caller holds its lock. */
 export async function erase(id: string): Promise<void> {
   await deleteCommitRecord(id);
-  for (const key of settingKeys(id)) localStorage.removeItem(scopedKey(key, id));
+  const aside = id === firstId && (await readSetAside().catch(() => 'unreadable' as const));
+  // An unreadable file may be readable later, so every volume that could be its own stays, and so does the setting
+  // that tells them apart if this is repeated.
+  const isUnreadable = aside === 'unreadable';
+  const spared = isUnreadable ? await otherVolumes() : aside ? [aside.volumes] : [];
+  for (const key of settingKeys(id))
+    if (!isUnreadable || key !== volumeSetKey) localStorage.removeItem(scopedKey(key, id));
   await deleteFileTree(filesDatabaseOf(id));
-  const aside = id === firstId && (await readSetAside());
-  for (const prefix of databasesOf(id)) await deleteIndexedDbDisks(prefix, aside ? [aside.volumes] : []);
+  for (const prefix of databasesOf(id)) await deleteIndexedDbDisks(prefix, spared);
 }
 
 /**

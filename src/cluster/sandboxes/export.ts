@@ -20,7 +20,7 @@ import { currentSandbox, requireSandbox, type Sandbox } from './list.ts';
 import { fileSettings } from './local-storage-files.ts';
 import { diskOf, filesDatabaseOf, volumeSetKey, volumesOf } from './names.ts';
 import { progressSettings } from './progress.ts';
-import { portableSettings, settingsOf } from './settings.ts';
+import { isPortable, portableSettings, settingsOf } from './settings.ts';
 import { rethrowNoSpace } from './space.ts';
 
 /** Real milliseconds that a node gets to flush its disks before they are saved. */
@@ -45,22 +45,29 @@ export async function flushRunning(): Promise<void> {
   for (const { cluster } of running.values()) if (!cluster.clock.paused) await flushNodes(cluster, {});
 }
 
-async function readNodeDisks(id: string, config: ClusterConfig): Promise<Pick<SandboxContent, 'staticPods'>> {
+async function readNodeDisks(
+  id: string,
+  config: ClusterConfig,
+  { onWarning }: TransferOptions,
+): Promise<Pick<SandboxContent, 'staticPods'>> {
   const staticPods: SandboxContent['staticPods'] = {};
   for (const { name } of allNodes(config)) {
     const disk = await readIndexedDbDisk(diskOf(id, name));
     for (const directory of await disk.list()) {
       const files = await disk.get(directory);
       if (files) staticPods[name] = { ...staticPods[name], [directory]: new TextDecoder().decode(files) };
+      else onWarning?.(`${directory} on ${name} is not in the file: the browser has lost it.`);
     }
   }
   return Object.keys(staticPods).length > 0 ? { staticPods } : {};
 }
 
-async function readSettings(id: string) {
+async function readSettings(id: string, { onWarning }: TransferOptions = {}) {
   // First, because it upgrades old progress records, which adds settings.
   const progress = progressSettings();
-  const all = await settingsOf(id);
+  const all = await settingsOf(id, (key) => {
+    if (isPortable(key)) onWarning?.(`The setting ${key} is not in the file: the browser has lost it.`);
+  });
   return { all, kept: { ...portableSettings(all), ...progress } };
 }
 
@@ -81,7 +88,7 @@ async function withFiles({ id }: Sandbox, content: SandboxContent, { onWarning }
 export async function readLocked(sandbox: Sandbox, options: TransferOptions) {
   const { id, title } = sandbox;
   const cluster = running.get(id)?.cluster;
-  const { all, kept } = await readSettings(id);
+  const { all, kept } = await readSettings(id, options);
   if (!cluster && all[externalEtcdKey])
     throw new Error(`the objects of "${title}" are in an external etcd: open that sandbox first`);
   const config = cluster?.config ?? storedConfig((key) => all[key] ?? null);
@@ -93,7 +100,7 @@ export async function readLocked(sandbox: Sandbox, options: TransferOptions) {
   options.signal?.throwIfAborted();
   const data = await exportData(id, volumesOf(id, all[volumeSetKey]), options);
   const now = cluster?.clock.now() ?? realNow() + (Number(all[`drydock/clock/${id}`]) || 0);
-  const content = { now, kept, store, data: data.index, ...(await readNodeDisks(id, config)) };
+  const content = { now, kept, store, data: data.index, ...(await readNodeDisks(id, config, options)) };
   return { content: await withFiles(sandbox, content, options), data };
 }
 

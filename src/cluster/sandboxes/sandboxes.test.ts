@@ -18,6 +18,7 @@ vi.mock('../persistence/recover-etcd.ts', async () => {
 });
 vi.resetModules();
 afterAll(() => void vi.resetModules());
+const { openIndexedDbDisk } = await import('../../env/worker/indexeddb-disk.ts');
 const { backupOfCluster } = await import('../persistence/etcd-backup.ts');
 const { PageStorage } = await import('../persistence/page-storage.ts');
 const { sizeOfData, unpackSandbox } = await import('../persistence/sandbox-file.ts');
@@ -218,6 +219,28 @@ describe('sandboxes', () => {
     expect(onWarning).toHaveBeenCalledWith(expect.stringContaining('may be missing'));
   });
 
+  test.each([
+    ['/manifests', '/manifests on node-1 is not in the file'],
+    ['drydock/history', 'The setting drydock/history is not in the file'],
+    ['images.json', 'No images are in the file: the browser has lost images.json'],
+  ])('saving warns if the browser has lost %s', async (lost, warning) => {
+    const { id } = await importFile('a');
+    const { get } = IDBObjectStore.prototype;
+    const spy = vi.spyOn(IDBObjectStore.prototype, 'get').mockImplementation(function (this: IDBObjectStore, key) {
+      const request = get.call(this, key);
+      if (key === lost)
+        request.addEventListener('success', (event) => {
+          event.stopImmediatePropagation();
+          Object.defineProperty(request, 'error', { value: new DOMException('', 'NotReadableError') });
+          request.dispatchEvent(new (event.constructor as typeof Event)('error'));
+        });
+      return request;
+    });
+    const onWarning = vi.fn();
+    await exportSandbox(id, { onWarning }).finally(() => spy.mockRestore());
+    expect(onWarning.mock.calls).toEqual([[expect.stringContaining(warning)]]);
+  });
+
   test('30 large links inherit the CA and the images, and leave localStorage nearly empty', async () => {
     localStorage.setItem('drydock/pki/drydock/net', 'k'.repeat(5000));
     const link = await linkWith('#'.repeat(200_000));
@@ -277,6 +300,18 @@ describe('sandboxes', () => {
     for (const { id } of listSandboxes()) await deleteSandbox(id);
     await migrateSetAside();
     expect(listSandboxes()).toEqual([]);
+  });
+
+  test('an unreadable set-aside file keeps its volumes, and does not prevent erasing the first sandbox', async () => {
+    await writeSetAside('a');
+    await openIndexedDbDisk('drydock-aside').put('sandbox', new Uint8Array([1, 2, 3]));
+    await deleteSandbox('drydock');
+    await erase('drydock');
+    expect((await storedNames()).sort()).toEqual([
+      'drydock-aside',
+      'drydock-clusters/drydock',
+      expect.stringContaining('drydock/drydock/disks-a/'),
+    ]);
   });
 
   test('opening what setAside returns goes back instead of copying', async () => {

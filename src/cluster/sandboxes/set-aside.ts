@@ -3,7 +3,7 @@
 
 import { hasDatabase, openIndexedDbDisk } from '../../env/worker/indexeddb-disk.ts';
 import { unpackSandbox } from '../persistence/sandbox-file.ts';
-import { asideDisk, firstId, volumeSetKey, volumesOf } from './names.ts';
+import { asideDisk, diskOf, firstId, volumeSetKey, volumesOf } from './names.ts';
 
 export async function readSetAside() {
   if (!(await hasDatabase(asideDisk))) return undefined;
@@ -14,4 +14,11 @@ export async function readSetAside() {
   if (!('store' in content)) return undefined;
   const volumes = volumesOf(firstId, content.kept[volumeSetKey]);
   return { bytes, content, volumes, remove: () => disk.delete('sandbox') };
+}
+
+/** The first sandbox's volume databases that are not its own. One of these sets belongs to the set-aside sandbox. */
+export async function otherVolumes(): Promise<string[]> {
+  const own = volumesOf(firstId, localStorage.getItem(volumeSetKey));
+  const names = (await indexedDB.databases()).map(({ name = '' }) => name);
+  return names.filter((name) => name.startsWith(diskOf(firstId, 'disks')) && !name.startsWith(own));
 }

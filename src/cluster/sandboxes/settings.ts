@@ -23,7 +23,8 @@ export const settingKeys = (id: string): string[] =>
 export const inlineSettings = (id: string): Settings =>
   Object.fromEntries(settingKeys(id).map((key) => [key, localStorage.getItem(scopedKey(key, id)) ?? '']));
 
-export async function settingsOf(id: string): Promise<Settings> {
+/** Leaves out an archived value that the browser has lost, and passes its key to `onLost`. */
+export async function settingsOf(id: string, onLost?: (key: string) => void): Promise<Settings> {
   const settings = inlineSettings(id);
   const archived = Object.keys(settings).filter((key) => settings[key] === placeholder);
   if (archived.length === 0) return settings;
@@ -31,7 +32,10 @@ export async function settingsOf(id: string): Promise<Settings> {
   for (const key of archived) {
     const bytes = await archive.get(key);
     if (bytes) settings[key] = new TextDecoder().decode(bytes);
-    else delete settings[key];
+    else {
+      delete settings[key];
+      onLost?.(key);
+    }
   }
   return settings;
 }
@@ -78,5 +82,7 @@ export const largeSettings = (id: string): Settings =>
 const localKey = /^drydock\/(election|clock|pki|docker|etcd|volumes|breakpoints)(\/|$)/;
 
 /** What a file or a copy carries: no keys, Docker hosts, external etcd or settings of the learner. */
+export const isPortable = (key: string): boolean => isSandboxKey(key) && !localKey.test(key);
+
 export const portableSettings = (settings: Settings): Settings =>
-  Object.fromEntries(Object.entries(settings).filter(([key]) => isSandboxKey(key) && !localKey.test(key)));
+  Object.fromEntries(Object.entries(settings).filter(([key]) => isPortable(key)));
