@@ -1,4 +1,4 @@
-// An append-only log in files, for hosts that have files (Node, OPFS): frames (disk-frames.ts) in numbered segments.
+// An append-only log in files, for Node: frames (disk-frames.ts) in numbered segments.
 // Nothing is overwritten; dropping records appends a marker, and segments that hold nothing any more are deleted.
 //
 // Invariants: a torn last frame is moved to "<name>.torn" on open; a damaged log is not modified; an index is never

@@ -4,9 +4,9 @@ import { deleteIndexedDbDisks } from '../../src/env/worker/indexeddb-disk.ts';
 import { BrowserStore } from '../browser/etcd-harness.ts';
 import { bench, type Figures } from './etcd-work.ts';
 
-export async function run(disk: 'indexeddb' | 'opfs', ms: number): Promise<Figures> {
-  const prefix = `bench-${disk}-${Math.random()}`;
-  const store = new BrowserStore(prefix, disk);
+export async function run(ms: number): Promise<Figures> {
+  const prefix = `bench-${Math.random()}`;
+  const store = new BrowserStore(prefix);
   try {
     await store.startAll();
     return await bench(store.client, ms);
@@ -40,9 +40,9 @@ async function putRate(store: BrowserStore, ms: number): Promise<number> {
 }
 
 /** Fills a store with `keys` keys of 1 KB, then starts it anew. */
-export async function growth(disk: 'indexeddb' | 'opfs', keys: number, ms: number): Promise<GrowthFigures> {
-  const prefix = `growth-${disk}-${Math.random()}`;
-  const first = new BrowserStore(prefix, disk);
+export async function growth(keys: number, ms: number): Promise<GrowthFigures> {
+  const prefix = `growth-${Math.random()}`;
+  const first = new BrowserStore(prefix);
   await first.startAll();
   const fill = async (from: number, to: number) => {
     for (let i = from; i < to; i += 500)
@@ -55,7 +55,7 @@ export async function growth(disk: 'indexeddb' | 'opfs', keys: number, ms: numbe
   await fill(1000, keys);
   const late = await putRate(first, ms);
   first.stop();
-  const second = new BrowserStore(prefix, disk);
+  const second = new BrowserStore(prefix);
   const begun = performance.now();
   await second.startAll();
   const loaded = Math.max(...second.startTimes.values());

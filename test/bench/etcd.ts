@@ -1,4 +1,4 @@
-// npm run bench:etcd [-- --ms=3000 --keys=100000]: our store in Chromium (three workers, IndexedDB strict, then an OPFS log) beside Debian's etcd, three
+// npm run bench:etcd [-- --ms=3000 --keys=100000]: our store in Chromium (three workers, IndexedDB with a journal) beside Debian's etcd, three
 // members on loopback with fsync, in one run and over the same client class; printed as rates and ratios.
 
 import { mkdtemp, rm } from 'node:fs/promises';
@@ -25,8 +25,8 @@ const keys = Number(values.keys);
 
 declare global {
   var etcdBench: {
-    run(disk: 'indexeddb' | 'opfs', ms: number): Promise<Figures>;
-    growth(disk: 'indexeddb' | 'opfs', keys: number, ms: number): Promise<GrowthFigures>;
+    run(ms: number): Promise<Figures>;
+    growth(keys: number, ms: number): Promise<GrowthFigures>;
   };
 }
 
@@ -61,8 +61,7 @@ try {
   await page.goto(`${vite.resolvedUrls?.local[0]}test/bench/etcd.html`);
   await page.waitForFunction(() => globalThis.etcdBench !== undefined, undefined, { timeout: 120_000 });
   const theirs = hasRealEtcd() ? await real() : {};
-  const indexeddb = await page.evaluate((time) => globalThis.etcdBench.run('indexeddb', time), ms);
-  const opfs = await page.evaluate((time) => globalThis.etcdBench.run('opfs', time), ms);
+  const indexeddb = await page.evaluate((time) => globalThis.etcdBench.run(time), ms);
   const rate = (figure: Figures[string] | undefined, base: Figures[string] | undefined) => {
     if (!figure) return '-';
     const ratio = base && base !== figure ? ` (${(figure.perSecond / base.perSecond).toFixed(2)}x)` : '';
@@ -72,21 +71,14 @@ try {
     console.log(work);
     console.log(`  etcd       ${rate(theirs[work], theirs[work])}`);
     console.log(`  IndexedDB  ${rate(indexeddb[work], theirs[work])}`);
-    console.log(`  OPFS log   ${rate(opfs[work], theirs[work])}`);
   }
   if (keys > 0) {
-    for (const disk of ['indexeddb', 'opfs'] as const) {
-      const figures = await page.evaluate(([d, n, time]) => globalThis.etcdBench.growth(d, n, time), [
-        disk,
-        keys,
-        ms,
-      ] as const);
-      const { early, late, loaded, restart } = figures;
-      console.log(
-        `${disk}, ${keys} keys: restart ${Math.round(restart)} ms (with the workers' scripts; reading the disks took ${Math.round(loaded)} ms of it)`,
-      );
-      console.log(`  put, 100 clients: ${Math.round(early)}/s with 1,000 keys, ${Math.round(late)}/s with ${keys}`);
-    }
+    const figures = await page.evaluate(([n, time]) => globalThis.etcdBench.growth(n, time), [keys, ms] as const);
+    const { early, late, loaded, restart } = figures;
+    console.log(
+      `${keys} keys: restart ${Math.round(restart)} ms (with the workers' scripts; reading the disks took ${Math.round(loaded)} ms of it)`,
+    );
+    console.log(`  put, 100 clients: ${Math.round(early)}/s with 1,000 keys, ${Math.round(late)}/s with ${keys}`);
     console.log(`memory of a member with ${keys} keys: ${memoryRatio(keys).toFixed(2)} times the bytes held`);
   }
   console.log(

@@ -1,4 +1,4 @@
-// The disk suite on the real IndexedDB of Chromium, and a store on its private file system.
+// The disk suite on the real IndexedDB of Chromium, and the journal's files in its private file system.
 
 import { expect, test } from 'vitest';
 import { openIndexedDbDisk } from '../../src/env/worker/indexeddb-disk.ts';
@@ -35,14 +35,14 @@ test('OPFS: a log that is still held is waited for, torn tails are cut, damage i
   ]);
 });
 
-// synchronous access handles exist in workers only, so the whole store stands for the suite here
-test('OPFS: what was acknowledged survives the death of all workers', async () => {
-  const prefix = `opfs-${Math.random()}`;
-  const first = new BrowserStore(prefix, 'opfs');
+// The journal exists in workers only, so this runs whole members.
+test('IndexedDB with a journal: what was acknowledged survives the death of all workers', async () => {
+  const prefix = `journal-${Math.random()}`;
+  const first = new BrowserStore(prefix);
   await first.startAll();
   for (let i = 0; i < 50; i++) await first.client.put(`k${i}`, `v${i}`);
   first.stop();
-  const second = new BrowserStore(prefix, 'opfs');
+  const second = new BrowserStore(prefix);
   await second.startAll();
   const read = await second.client.range({ key: 'k', rangeEnd: 'l' });
   expect(read.kvs.map((kv) => kv.value).sort()).toEqual(Array.from({ length: 50 }, (_, i) => `v${i}`).sort());

@@ -18,11 +18,9 @@ export class BrowserStore {
   private readonly switchboard = new Switchboard({ trace: () => {}, arrived: () => {} });
   private readonly workers = new Map<string, Worker>();
   private readonly prefix: string;
-  private readonly disk: 'indexeddb' | 'opfs';
 
-  constructor(prefix: string, disk: 'indexeddb' | 'opfs') {
+  constructor(prefix: string) {
     this.prefix = prefix;
-    this.disk = disk;
     this.client = this.newClient();
   }
 
@@ -49,7 +47,6 @@ export class BrowserStore {
       birth: { name, clock: { cluster: now, real: now, rate: 1 }, disk: `${this.prefix}/${name}`, cuts: [] },
       control,
       members,
-      disk: this.disk,
     };
     return new Promise((resolve, reject) => {
       worker.onmessage = (event: MessageEvent<number>) => {

@@ -16,7 +16,7 @@ afterEach(async () => {
 });
 
 test(`${kills} random kills under load`, { timeout: 60_000 + kills * 20_000 }, async () => {
-  const cluster = new BrowserStore('kills', 'indexeddb');
+  const cluster = new BrowserStore('kills');
   store = cluster;
   await cluster.startAll();
   await cluster.client.put('ready', 'yes');

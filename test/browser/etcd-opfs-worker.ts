@@ -1,6 +1,9 @@
 // A worker that puts an OPFS log through what a crash can do to its file, since synchronous access handles exist in workers only. Posts what it read.
 
-import { openOpfsDisk } from '../../src/env/worker/opfs-disk.ts';
+import { openSegmentedLog } from '../../src/env/disk-segments.ts';
+import { OpfsFolder } from '../../src/env/worker/opfs-folder.ts';
+
+const openLog = (name: string) => openSegmentedLog(new OpfsFolder(encodeURIComponent(name)), 'wal');
 
 export interface TornReport {
   /** Bytes cut off the end, 0 for none, or -1 for a byte changed in the last record, -2 for one changed before it. */
@@ -11,7 +14,7 @@ export interface TornReport {
 }
 
 async function torn(name: string, cut: number): Promise<TornReport> {
-  const log = await openOpfsDisk(name).openLog('wal');
+  const log = await openLog(name);
   for (const item of ['first', 'second', 'third']) await log.append(new TextEncoder().encode(item));
   log.close();
   await new Promise((resolve) => setTimeout(resolve, 20));
@@ -29,7 +32,7 @@ async function torn(name: string, cut: number): Promise<TornReport> {
   file.close();
   const report: TornReport = { cut, read: [], next: 0, error: '' };
   try {
-    const again = await openOpfsDisk(name).openLog('wal');
+    const again = await openLog(name);
     report.read = (await again.read()).map(({ data }) => new TextDecoder().decode(data));
     report.next = await again.append(new Uint8Array([1]));
     again.close();
@@ -41,10 +44,10 @@ async function torn(name: string, cut: number): Promise<TornReport> {
 
 /** A log that another still has open for a while, as a worker that is being terminated may. */
 async function held(name: string): Promise<TornReport> {
-  const before = await openOpfsDisk(name).openLog('wal');
+  const before = await openLog(name);
   await before.append(new TextEncoder().encode('first'));
   setTimeout(() => before.close(), 200);
-  const log = await openOpfsDisk(name).openLog('wal');
+  const log = await openLog(name);
   const read = (await log.read()).map(({ data }) => new TextDecoder().decode(data));
   const next = await log.append(new Uint8Array([1]));
   log.close();

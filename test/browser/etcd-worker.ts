@@ -2,7 +2,6 @@
 
 import type { WorkerInit } from '../../src/env/worker/control.ts';
 import { openIndexedDbDisk } from '../../src/env/worker/indexeddb-disk.ts';
-import { openOpfsDisk } from '../../src/env/worker/opfs-disk.ts';
 import { createWorkerEnv } from '../../src/env/worker/worker-env.ts';
 import { type MemberConfig, startEtcdMember } from '../../src/etcd/index.ts';
 
@@ -10,13 +9,12 @@ export interface EtcdWorkerStart {
   birth: WorkerInit;
   control: MessagePort;
   members: MemberConfig[];
-  disk: 'indexeddb' | 'opfs';
 }
 
 self.onmessage = async (event: MessageEvent<EtcdWorkerStart>) => {
   const begun = performance.now();
-  const { birth, control, members, disk } = event.data;
-  const env = createWorkerEnv(birth, control, disk === 'opfs' ? openOpfsDisk : openIndexedDbDisk);
+  const { birth, control, members } = event.data;
+  const env = createWorkerEnv(birth, control, openIndexedDbDisk);
   try {
     await startEtcdMember(env, { name: birth.name, members });
   } catch (error) {
