@@ -1,6 +1,7 @@
 // What a pod asks for and is limited to, as quota counts it (component-helpers/resource PodRequests and PodLimits).
 
 import type { Container, ContainerStatus, Pod } from '../generated/types.ts';
+import { containerTotal } from '../helpers/container-total.ts';
 import { addQuantity, compareQuantity, parseQuantity, type Quantity } from '../quantity.ts';
 
 export type Amounts = Map<string, Quantity>;
@@ -15,11 +16,10 @@ export function addAll(to: Amounts, more: Amounts): void {
   for (const [name, quantity] of more) addTo(to, name, quantity);
 }
 
+const exceeds = (quantity: Quantity, known: Quantity | undefined) => !known || compareQuantity(quantity, known) > 0;
+
 function raiseTo(to: Amounts, least: Amounts): void {
-  for (const [name, quantity] of least) {
-    const known = to.get(name);
-    if (!known || compareQuantity(quantity, known) > 0) to.set(name, quantity);
-  }
+  for (const [name, quantity] of least) if (exceeds(quantity, to.get(name))) to.set(name, quantity);
 }
 
 function read(list: Record<string, string> | undefined): Amounts {
@@ -54,22 +54,7 @@ export function podAmounts({ spec, status }: Pick<Pod, 'spec' | 'status'>, field
     [...(status?.containerStatuses ?? []), ...(status?.initContainerStatuses ?? [])].map((each) => [each.name, each]),
   );
   const amounts = (container: Container) => ofContainer(container, statuses.get(container.name), field, refused);
-  const total: Amounts = new Map();
-  for (const container of spec.containers) addAll(total, amounts(container));
-  const sidecars: Amounts = new Map();
-  const peak: Amounts = new Map();
-  for (const container of spec.initContainers ?? []) {
-    const its = amounts(container);
-    if (container.restartPolicy === 'Always') {
-      addAll(total, its);
-      addAll(sidecars, its);
-      raiseTo(peak, sidecars);
-    } else {
-      addAll(its, sidecars);
-      raiseTo(peak, its);
-    }
-  }
-  raiseTo(total, peak);
+  const total = containerTotal<Quantity>(spec, amounts, { add: addQuantity, exceeds });
   for (const [name, quantity] of read(spec.resources?.[field])) total.set(name, quantity);
   for (const [name, quantity] of read(spec.overhead))
     if (field === 'requests' || total.has(name)) addTo(total, name, quantity);

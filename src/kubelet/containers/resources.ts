@@ -1,11 +1,11 @@
 // Converts requests and limits to kernel settings: cgroup parent, CPU shares and quota, memory limit and OOM score.
 // Upstream: pkg/kubelet/cm helpers_linux.go, pkg/kubelet/qos, kubectl/pkg/util/qos, component-helpers/resource.
 
-import type { Container, Pod } from '../../api/generated/types.ts';
+import type { Container, Pod, ResourceRequirements } from '../../api/generated/types.ts';
+import { containerTotal, numbers } from '../../api/helpers/container-total.ts';
 import { qosClass as qosOf } from '../../api/helpers/qos.ts';
 import { quantityMilliValue, quantityValue, tryParseQuantity } from '../../api/quantity.ts';
 import type { LinuxContainerResources, PodBounds } from '../../cri/runtime.ts';
-import { isRestartableInit } from '../pods/pod.ts';
 
 type Amounts = Record<string, string> | undefined;
 
@@ -91,56 +91,26 @@ export interface PodRequests {
 
 /** The greater of all containers with sidecars, and any init container with earlier sidecars; plus overhead. */
 export function podRequests(pod: Pod): PodRequests {
-  const of = (container: Container): PodRequests => {
-    const { requests, limits } = container.resources ?? {};
-    const wanted = { ...limits, ...requests };
-    return {
-      milliCpu: milliCpu(wanted),
-      memory: amountOf(wanted, 'memory'),
-      ephemeralStorage: amountOf(wanted, 'ephemeral-storage'),
-    };
-  };
   const { overhead, resources } = pod.spec ?? {};
-  const whole = atOnce(pod, of);
-  const requested = resources?.requests;
-  // Pod-level requests override the containers' total.
-  if (requested?.['cpu'] !== undefined) whole.milliCpu = milliCpu(requested);
-  if (requested?.['memory'] !== undefined) whole.memory = amountOf(requested, 'memory');
-  return add(whole, {
-    milliCpu: milliCpu(overhead),
-    memory: amountOf(overhead, 'memory'),
-    ephemeralStorage: amountOf(overhead, 'ephemeral-storage'),
-  });
+  const ofPod = (resource: string, read = (amounts: Amounts) => amountOf(amounts, resource)) => {
+    // Pod-level requests override the containers' total.
+    const isPodLevel = resource !== 'ephemeral-storage' && resources?.requests?.[resource] !== undefined;
+    const requested = isPodLevel
+      ? read(resources?.requests)
+      : peakOf(pod, ({ limits, requests }) => read({ ...limits, ...requests }));
+    return requested + read(overhead);
+  };
+  return { milliCpu: ofPod('cpu', milliCpu), memory: ofPod('memory'), ephemeralStorage: ofPod('ephemeral-storage') };
 }
 
 /** The pod-level memory limit, or else the containers' total, which is Infinity if any is unlimited. */
 export function memoryLimitOf(pod: Pod): number {
-  const of = ({ resources }: Container) => ({ ...zero, memory: amountOf(resources?.limits, 'memory') || Infinity });
-  return amountOf(pod.spec.resources?.limits, 'memory') || atOnce(pod, of).memory;
+  return (
+    amountOf(pod.spec.resources?.limits, 'memory') ||
+    peakOf(pod, ({ limits }) => amountOf(limits, 'memory') || Infinity)
+  );
 }
 
-const zero: PodRequests = { milliCpu: 0, memory: 0, ephemeralStorage: 0 };
-const add = (a: PodRequests, b: PodRequests): PodRequests => combine(a, b, (x, y) => x + y);
-
-/** The peak total over containers that run concurrently. */
-function atOnce(pod: Pod, of: (container: Container) => PodRequests): PodRequests {
-  let running = (pod.spec?.containers ?? []).map(of).reduce(add, zero);
-  let sidecars = zero;
-  let peak = zero;
-  for (const container of pod.spec?.initContainers ?? []) {
-    if (isRestartableInit(container)) {
-      sidecars = add(sidecars, of(container));
-      running = add(running, of(container));
-      peak = combine(peak, sidecars, Math.max);
-    } else peak = combine(peak, add(sidecars, of(container)), Math.max);
-  }
-  return combine(running, peak, Math.max);
-}
-
-function combine(a: PodRequests, b: PodRequests, by: (x: number, y: number) => number): PodRequests {
-  return {
-    milliCpu: by(a.milliCpu, b.milliCpu),
-    memory: by(a.memory, b.memory),
-    ephemeralStorage: by(a.ephemeralStorage, b.ephemeralStorage),
-  };
-}
+/** The peak total of one amount over containers that run concurrently. */
+const peakOf = (pod: Pod, amount: (resources: ResourceRequirements) => number): number =>
+  containerTotal(pod.spec ?? {}, ({ resources }) => new Map([['', amount(resources ?? {})]]), numbers).get('') ?? 0;

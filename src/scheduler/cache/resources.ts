@@ -1,6 +1,7 @@
 // Requests and allocatable resources as numbers. Upstream: framework/types.go and component-helpers/resource.
 
 import type { Container, Pod } from '../../api/generated/types.ts';
+import { containerTotal, numbers } from '../../api/helpers/container-total.ts';
 import { quantityMilliValue, quantityValue } from '../../api/quantity.ts';
 
 /** Millicores for cpu, bytes or units for everything else. */
@@ -24,10 +25,6 @@ export function addResources(to: Resources, more: Resources, sign = 1): void {
   for (const [name, amount] of more) to.set(name, (to.get(name) ?? 0) + sign * amount);
 }
 
-function raiseTo(resources: Resources, least: Resources): void {
-  for (const [name, amount] of least) if (amount > (resources.get(name) ?? 0)) resources.set(name, amount);
-}
-
 function requestsOf(container: Container, nonZero: boolean): Resources {
   const requests = parseResources(container.resources?.requests as Record<string, string> | undefined);
   if (nonZero) for (const [name, amount] of nonZeroDefaults) if (!requests.has(name)) requests.set(name, amount);
@@ -40,22 +37,7 @@ function requestsOf(container: Container, nonZero: boolean): Resources {
  */
 export function podRequests(pod: Pod, options: { nonZero?: boolean } = {}): Resources {
   const nonZero = options.nonZero ?? false;
-  const total: Resources = new Map();
-  for (const container of pod.spec.containers) addResources(total, requestsOf(container, nonZero));
-  const sidecars: Resources = new Map();
-  const peak: Resources = new Map();
-  for (const container of pod.spec.initContainers ?? []) {
-    const requests = requestsOf(container, nonZero);
-    if (container.restartPolicy === 'Always') {
-      addResources(total, requests);
-      addResources(sidecars, requests);
-      raiseTo(peak, sidecars);
-    } else {
-      addResources(requests, sidecars);
-      raiseTo(peak, requests);
-    }
-  }
-  raiseTo(total, peak);
+  const total = containerTotal(pod.spec, (container) => requestsOf(container, nonZero), numbers);
   for (const [name, amount] of parseResources(pod.spec.resources?.requests as Record<string, string> | undefined))
     total.set(name, amount);
   addResources(total, parseResources(pod.spec.overhead as Record<string, string> | undefined));
