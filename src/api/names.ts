@@ -27,15 +27,21 @@ const label1123Pattern = whole(label1123);
 const subdomain1123Pattern = whole(subdomain1123);
 const searchPart = '_?[a-z0-9]([-_a-z0-9]*[a-z0-9])?';
 const searchDomain = `${searchPart}(\\.${searchPart})*`;
-const searchDomainPattern = whole(searchDomain);
-const label1035Pattern = whole(label1035);
-const wildcardPattern = whole(`\\*\\.${subdomain1123}`);
 const qualifiedPattern = whole(qualified);
-const labelValuePattern = whole(labelValue);
 const configMapKeyPattern = whole('[-._a-zA-Z0-9]+');
 const headerPattern = whole('[-A-Za-z0-9]+');
 
 export type NameCheck = (value: string) => string[];
+
+/** Checks a maximum length and a pattern. */
+function nameCheck(max: number, pattern: string, message: string, examples: string[], tooLong = maxLength): NameCheck {
+  const compiled = whole(pattern);
+  return (value) => {
+    const errors = value.length > max ? [tooLong(max)] : [];
+    if (!compiled.test(value)) errors.push(regexError(message, pattern, ...examples));
+    return errors;
+  };
+}
 
 export function isDns1123Label(value: string): string[] {
   const errors = value.length > 63 ? [maxLength(63)] : [];
@@ -57,51 +63,28 @@ export function isDns1123Label(value: string): string[] {
 const subdomainMessage =
   "a lowercase RFC 1123 subdomain must consist of lower case alphanumeric characters, '-' or '.', and must start and end with an alphanumeric character";
 
-export function isDns1123Subdomain(value: string): string[] {
-  const errors = value.length > 253 ? [maxLength(253)] : [];
-  if (!subdomain1123Pattern.test(value)) errors.push(regexError(subdomainMessage, subdomain1123, 'example.com'));
-  return errors;
-}
+export const isDns1123Subdomain = nameCheck(253, subdomain1123, subdomainMessage, ['example.com']);
 
-export function isDns1123SubdomainWithUnderscore(value: string): string[] {
-  const errors = value.length > 253 ? [maxLength(253)] : [];
-  if (!searchDomainPattern.test(value))
-    errors.push(
-      regexError(
-        "a lowercase RFC 1123 subdomain must consist of lower case alphanumeric characters, '_', '-' or '.', and must start and end with an alphanumeric character",
-        searchDomain,
-        'example.com',
-      ),
-    );
-  return errors;
-}
+export const isDns1123SubdomainWithUnderscore = nameCheck(
+  253,
+  searchDomain,
+  "a lowercase RFC 1123 subdomain must consist of lower case alphanumeric characters, '_', '-' or '.', and must start and end with an alphanumeric character",
+  ['example.com'],
+);
 
-export function isDns1035Label(value: string): string[] {
-  const errors = value.length > 63 ? [maxLength(63)] : [];
-  if (!label1035Pattern.test(value))
-    errors.push(
-      regexError(
-        "a DNS-1035 label must consist of lower case alphanumeric characters or '-', start with an alphabetic character, and end with an alphanumeric character",
-        label1035,
-        'my-name',
-        'abc-123',
-      ),
-    );
-  return errors;
-}
+export const isDns1035Label = nameCheck(
+  63,
+  label1035,
+  "a DNS-1035 label must consist of lower case alphanumeric characters or '-', start with an alphabetic character, and end with an alphanumeric character",
+  ['my-name', 'abc-123'],
+);
 
-export function isWildcardDns1123Subdomain(value: string): string[] {
-  const errors = value.length > 253 ? [maxLength(253)] : [];
-  if (!wildcardPattern.test(value))
-    errors.push(
-      regexError(
-        "a wildcard DNS-1123 subdomain must start with '*.', followed by a valid DNS subdomain, which must consist of lower case alphanumeric characters, '-' or '.' and end with an alphanumeric character",
-        `\\*\\.${subdomain1123}`,
-        '*.example.com',
-      ),
-    );
-  return errors;
-}
+export const isWildcardDns1123Subdomain = nameCheck(
+  253,
+  `\\*\\.${subdomain1123}`,
+  "a wildcard DNS-1123 subdomain must start with '*.', followed by a valid DNS subdomain, which must consist of lower case alphanumeric characters, '-' or '.' and end with an alphanumeric character",
+  ['*.example.com'],
+);
 
 /** A name with an optional DNS prefix: "app", "example.com/app". Label and annotation keys are these. */
 export function isQualifiedName(value: string): string[] {
@@ -139,20 +122,13 @@ export function isQualifiedName(value: string): string[] {
   return errors;
 }
 
-export function isValidLabelValue(value: string): string[] {
-  const errors = value.length > 63 ? [maxBytes(63)] : [];
-  if (!labelValuePattern.test(value))
-    errors.push(
-      regexError(
-        "a valid label must be an empty string or consist of alphanumeric characters, '-', '_' or '.', and must start and end with an alphanumeric character",
-        labelValue,
-        'MyValue',
-        'my_value',
-        '12345',
-      ),
-    );
-  return errors;
-}
+export const isValidLabelValue = nameCheck(
+  63,
+  labelValue,
+  "a valid label must be an empty string or consist of alphanumeric characters, '-', '_' or '.', and must start and end with an alphanumeric character",
+  ['MyValue', 'my_value', '12345'],
+  maxBytes,
+);
 
 export const isValidPortNum = (port: number): string[] => (port >= 1 && port <= 65535 ? [] : [range(1, 65535)]);
 export const isInRange = (value: number, low: number, high: number): string[] =>

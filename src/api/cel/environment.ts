@@ -5,19 +5,16 @@ import { parseSignature, type Signature, type Type } from './types.ts';
 import type { Value } from './values.ts';
 
 export interface Overload extends Signature {
-  id: string;
   run(...args: never[]): Value;
 }
 
 type FunctionTable = ReadonlyMap<string, readonly Overload[]>;
 
-/** name, signature, implementation; the id is made of the two. */
 export type Declaration = readonly [name: string, signature: string, run: (...args: never[]) => Value];
 
 export function functionTable(...groups: readonly (readonly Declaration[])[]): Map<string, Overload[]> {
   const out = new Map<string, Overload[]>();
-  for (const [name, signature, run] of groups.flat())
-    pushTo(out, name, { ...parseSignature(signature), id: `${name} ${signature}`, run });
+  for (const [name, signature, run] of groups.flat()) pushTo(out, name, { ...parseSignature(signature), run });
   return out;
 }
 

@@ -1,6 +1,6 @@
 // Reads an expression into its tree, macros expanded (cel-go's parser).
 
-import type { Expr, Fold, FoldKind, MapEntry, StructField } from './ast.ts';
+import type { Expr, Fold, FoldKind } from './ast.ts';
 import { CompileError, type Token, tokenize } from './lexer.ts';
 
 const reserved = new Set(
@@ -77,21 +77,14 @@ class Parser {
   }
 
   #or(): Expr {
-    let left = this.#and();
-    for (;;) {
-      const op = this.#take('||');
-      if (!op) return left;
-      left = { kind: 'call', at: op.at, name: '_||_', args: [left, this.#and()] };
-    }
+    return this.#chain('||', () => this.#chain('&&', () => this.#binary(0)));
   }
 
-  #and(): Expr {
-    let left = this.#binary(0);
-    for (;;) {
-      const op = this.#take('&&');
-      if (!op) return left;
-      left = { kind: 'call', at: op.at, name: '_&&_', args: [left, this.#binary(0)] };
-    }
+  #chain(operator: string, operand: () => Expr): Expr {
+    let left = operand();
+    for (let op = this.#take(operator); op; op = this.#take(operator))
+      left = { kind: 'call', at: op.at, name: `_${operator}_`, args: [left, operand()] };
+    return left;
   }
 
   #binary(level: number): Expr {
@@ -227,42 +220,35 @@ class Parser {
     return name;
   }
 
-  #struct(type: string): Expr {
-    const { at } = this.#want('{');
-    const fields: StructField[] = [];
-    while (!this.#is('}')) {
-      const optional = this.#take('?') !== undefined;
-      const name = this.#fieldName();
-      const colon = this.#want(':');
-      fields.push({ at: colon.at, name, value: this.#expr(), optional });
+  /** Comma-separated elements up to `close`. Each may start with "?". */
+  #elements<T>(close: string, element: (optional: boolean) => T): T[] {
+    const elements: T[] = [];
+    while (!this.#is(close)) {
+      elements.push(element(this.#take('?') !== undefined));
       if (!this.#take(',')) break;
     }
-    this.#want('}');
-    return { kind: 'struct', at, type, fields };
+    this.#want(close);
+    return elements;
+  }
+
+  #struct(type: string): Expr {
+    const { at } = this.#want('{');
+    const field = (optional: boolean) => ({
+      name: this.#fieldName(),
+      at: this.#want(':').at,
+      value: this.#expr(),
+      optional,
+    });
+    return { kind: 'struct', at, type, fields: this.#elements('}', field) };
   }
 
   #list(at: number): Expr {
-    const items: { value: Expr; optional: boolean }[] = [];
-    while (!this.#is(']')) {
-      const optional = this.#take('?') !== undefined;
-      items.push({ value: this.#expr(), optional });
-      if (!this.#take(',')) break;
-    }
-    this.#want(']');
-    return { kind: 'list', at, items };
+    return { kind: 'list', at, items: this.#elements(']', (optional) => ({ value: this.#expr(), optional })) };
   }
 
   #map(at: number): Expr {
-    const entries: MapEntry[] = [];
-    while (!this.#is('}')) {
-      const optional = this.#take('?') !== undefined;
-      const key = this.#expr();
-      const colon = this.#want(':');
-      entries.push({ at: colon.at, key, value: this.#expr(), optional });
-      if (!this.#take(',')) break;
-    }
-    this.#want('}');
-    return { kind: 'map', at, entries };
+    const entry = (optional: boolean) => ({ key: this.#expr(), at: this.#want(':').at, value: this.#expr(), optional });
+    return { kind: 'map', at, entries: this.#elements('}', entry) };
   }
 
   #globalCall(name: string, open: Token, args: Expr[]): Expr {

@@ -240,6 +240,17 @@ export function validateMetaUpdate(metadata: ObjectMeta, old: ObjectMeta): Field
   return errors;
 }
 
+/** Checks that a requirement has values if and only if its operator takes them. False for any other operator. */
+export function checkSetOperator(errors: FieldErrorList, at: FieldPath, operator = '', values?: string[]): boolean {
+  const takesValues = operator === 'In' || operator === 'NotIn';
+  if (!takesValues && operator !== 'Exists' && operator !== 'DoesNotExist') return false;
+  if (takesValues && !values?.length)
+    errors.push(required(at.child('values'), "must be specified when `operator` is 'In' or 'NotIn'"));
+  if (!takesValues && values?.length)
+    errors.push(forbidden(at.child('values'), "may not be specified when `operator` is 'Exists' or 'DoesNotExist'"));
+  return true;
+}
+
 export function validateLabelSelector(
   errors: FieldErrorList,
   selector: LabelSelector | undefined,
@@ -249,15 +260,8 @@ export function validateLabelSelector(
   validateLabels(errors, selector.matchLabels, at.child('matchLabels'));
   for (const [i, { key, operator, values }] of (selector.matchExpressions ?? []).entries()) {
     const where = at.child('matchExpressions').index(i);
-    if (operator === 'In' || operator === 'NotIn') {
-      if ((values ?? []).length === 0)
-        errors.push(required(where.child('values'), "must be specified when `operator` is 'In' or 'NotIn'"));
-    } else if (operator === 'Exists' || operator === 'DoesNotExist') {
-      if ((values ?? []).length > 0)
-        errors.push(
-          forbidden(where.child('values'), "may not be specified when `operator` is 'Exists' or 'DoesNotExist'"),
-        );
-    } else errors.push(invalid(where.child('operator'), operator, 'not a valid selector operator'));
+    if (!checkSetOperator(errors, where, operator, values))
+      errors.push(invalid(where.child('operator'), operator, 'not a valid selector operator'));
     check(errors, where.child('key'), key, isQualifiedName);
     for (const [j, value] of (values ?? []).entries())
       check(errors, where.child('values').index(j), value, isValidLabelValue);

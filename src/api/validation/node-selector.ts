@@ -1,9 +1,9 @@
 // Checks of node selectors: required node affinity of pods, PersistentVolumes (pkg/apis/core/validation: ValidateNodeSelector).
 
-import { type FieldErrorList, type FieldPath, forbidden, invalid, required } from '../field-error.ts';
+import { type FieldErrorList, type FieldPath, invalid, required } from '../field-error.ts';
 import type { NodeSelector, NodeSelectorRequirement, NodeSelectorTerm } from '../generated/types.ts';
 import { isDns1123Subdomain, isQualifiedName, isValidLabelValue } from '../names.ts';
-import { check } from './common.ts';
+import { check, checkSetOperator } from './common.ts';
 
 /** `anyLabelValue`: values may be what no label's value can be, because those of the object before were. */
 function checkExpression(
@@ -13,15 +13,10 @@ function checkExpression(
   anyLabelValue: boolean,
 ): void {
   const where = at.child('values');
-  if (operator === 'In' || operator === 'NotIn') {
-    if (values.length === 0) errors.push(required(where, "must be specified when `operator` is 'In' or 'NotIn'"));
-  } else if (operator === 'Exists' || operator === 'DoesNotExist') {
-    if (values.length > 0)
-      errors.push(forbidden(where, "may not be specified when `operator` is 'Exists' or 'DoesNotExist'"));
-  } else if (operator === 'Gt' || operator === 'Lt') {
+  if (operator === 'Gt' || operator === 'Lt') {
     if (values.length !== 1)
       errors.push(required(where, "must be specified single value when `operator` is 'Lt' or 'Gt'"));
-  } else {
+  } else if (!checkSetOperator(errors, at, operator, values)) {
     errors.push(invalid(at.child('operator'), operator ?? '', 'not a valid selector operator'));
   }
   check(errors, at.child('key'), key ?? '', isQualifiedName);

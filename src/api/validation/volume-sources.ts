@@ -31,6 +31,12 @@ export function requireFields<T extends object>(
   }
 }
 
+/** The check of a source that only has required fields. */
+export const needs =
+  (...fields: string[]) =>
+  (errors: FieldErrorList, at: FieldPath, source: object): void =>
+    requireFields(errors, at, source as Record<string, unknown>, ...fields);
+
 /** `path` must not climb: no part of it is "..". */
 export function checkNoBacksteps(errors: FieldErrorList, at: FieldPath, path: string): void {
   if (path.split('/').includes('..')) errors.push(invalid(at, path, "must not contain '..'"));

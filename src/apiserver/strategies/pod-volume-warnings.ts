@@ -6,7 +6,7 @@ import type { Volume, VolumeProjection } from '../../api/generated/types.ts';
 type Warn = (text: string) => void;
 
 /** Uses upstream's order and its spelling of the field paths. */
-const deprecated: readonly (readonly [source: keyof Volume, place: string, text: string])[] = [
+export const deprecatedSources: readonly (readonly [source: keyof Volume, place: string, text: string])[] = [
   ['photonPersistentDisk', 'photonPersistentDisk', 'deprecated in v1.11, non-functional in v1.16+'],
   ['gitRepo', 'gitRepo', 'deprecated in v1.11, and disabled by default in v1.33+'],
   ['scaleIO', 'scaleIO', 'deprecated in v1.16, non-functional in v1.22+'],
@@ -69,7 +69,8 @@ function projectedWarnings(warn: Warn, volume: Volume): void {
 /** `at` is the path of the volume list. */
 export function volumeWarnings(warn: Warn, volumes: readonly Volume[], at: FieldPath): void {
   for (const [i, volume] of volumes.entries())
-    for (const [source, place, text] of deprecated) if (volume[source]) warn(`${at.index(i).child(place)}: ${text}`);
+    for (const [source, place, text] of deprecatedSources)
+      if (volume[source]) warn(`${at.index(i).child(place)}: ${text}`);
   for (const volume of volumes) {
     const { name, configMap, secret, downwardAPI } = volume;
     const what = `volume ${quoted(name)}`;

@@ -5,24 +5,18 @@ import type {
   CSIStorageCapacity,
   PersistentVolume,
   PersistentVolumeClaim,
-  PersistentVolumeSpec,
   StorageClass,
 } from '../../api/generated/types.ts';
 import { quantityMilliValue } from '../../api/quantity.ts';
 import type { KubeObject } from '../object.ts';
 import { deprecatedNodeLabels } from './node-labels.ts';
+import { deprecatedSources } from './pod-volume-warnings.ts';
 
 const classAnnotation = 'volume.beta.kubernetes.io/storage-class';
 const specPath = path('spec');
 
-const goneSources: readonly [keyof PersistentVolumeSpec, string, string][] = [
-  ['cephfs', 'cephfs', 'deprecated in v1.28, non-functional in v1.31+'],
-  ['photonPersistentDisk', 'photonPersistentDisk', 'deprecated in v1.11, non-functional in v1.16+'],
-  ['scaleIO', 'scaleIO', 'deprecated in v1.16, non-functional in v1.22+'],
-  ['storageos', 'storageOS', 'deprecated in v1.22, non-functional in v1.25+'],
-  ['glusterfs', 'glusterfs', 'deprecated in v1.25, non-functional in v1.26+'],
-  ['rbd', 'rbd', 'deprecated in v1.28, non-functional in v1.31+'],
-];
+/** Those that upstream reports for a PersistentVolume, in its order. */
+const goneSources = ['cephfs', 'photonPersistentDisk', 'scaleIO', 'storageos', 'glusterfs', 'rbd'] as const;
 
 const annotationWarnings = ({ metadata }: KubeObject): string[] =>
   metadata.annotations?.[classAnnotation] === undefined
@@ -44,7 +38,9 @@ export function volumeWarnings(object: KubeObject): string[] {
       const terms = specPath.child('nodeAffinity', 'required', 'nodeSelectorTerms');
       if (text) out.push(`${terms.index(i).child('matchExpressions').index(j).child('key')}: ${key} is ${text}`);
     }
-  for (const [field, name, text] of goneSources) if (spec[field]) out.push(`${specPath.child(name)}: ${text}`);
+  for (const field of goneSources)
+    for (const [source, name, text] of deprecatedSources)
+      if (source === field && spec[field]) out.push(`${specPath.child(name)}: ${text}`);
   return out;
 }
 

@@ -1,8 +1,9 @@
 // Validates access reviews (pkg/apis/authorization/validation).
 
-import { type FieldErrorList, type FieldPath, forbidden, invalid, path, required } from '../../api/field-error.ts';
+import { type FieldErrorList, type FieldPath, invalid, path, required } from '../../api/field-error.ts';
 import type { LabelSelectorRequirement, NonResourceAttributes, ResourceAttributes } from '../../api/generated/types.ts';
 import { isQualifiedName } from '../../api/names.ts';
+import { checkSetOperator } from '../../api/validation/common.ts';
 import type { KubeObject } from '../object.ts';
 
 export interface AccessSpec {
@@ -99,12 +100,7 @@ function selectorErrors(
   for (const [i, { key = '', operator, values = [] }] of requirements.entries()) {
     const here = where.child('requirements').index(i);
     if (!labels && key === '') errors.push(required(here.child('key'), 'must be specified'));
-    if ((operator === 'In' || operator === 'NotIn') && values.length === 0)
-      errors.push(required(here.child('values'), "must be specified when `operator` is 'In' or 'NotIn'"));
-    if ((operator === 'Exists' || operator === 'DoesNotExist') && values.length > 0)
-      errors.push(
-        forbidden(here.child('values'), "may not be specified when `operator` is 'Exists' or 'DoesNotExist'"),
-      );
+    checkSetOperator(errors, here, operator, values);
     if (labels) for (const message of isQualifiedName(key)) errors.push(invalid(here.child('key'), key, message));
   }
 }

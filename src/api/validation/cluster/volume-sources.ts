@@ -19,6 +19,7 @@ import {
   checkNoBacksteps,
   checkQuobyte,
   checkStorageOs,
+  needs,
   requireFields,
 } from '../volume-sources.ts';
 
@@ -48,11 +49,6 @@ type Check<F extends SourceField> = (
   source: NonNullable<PersistentVolumeSpec[F]>,
   context: VolumeContext,
 ) => void;
-
-const needs =
-  (...fields: string[]) =>
-  (errors: FieldErrorList, at: FieldPath, source: object): void =>
-    requireFields(errors, at, source as Record<string, unknown>, ...fields);
 
 function checkSecretReference(errors: FieldErrorList, at: FieldPath, reference: SecretReference | undefined): void {
   if (!reference) return;

@@ -18,6 +18,7 @@ import {
   checkNfs,
   checkQuobyte,
   checkStorageOs,
+  needs,
   requireFields,
 } from '../volume-sources.ts';
 import { validateClaimTemplate } from './claim-templates.ts';
@@ -28,21 +29,10 @@ import { validateDownwardFile, validateItems, validateProjected } from './projec
 type Source = Exclude<keyof Volume, 'name'>;
 type Check<K extends Source> = (
   errors: FieldErrorList,
-  source: NonNullable<Volume[K]>,
   at: FieldPath,
+  source: NonNullable<Volume[K]>,
   options: PodOptions,
 ) => void;
-
-const fields =
-  <T extends object>(...names: (keyof T & string)[]) =>
-  (errors: FieldErrorList, source: T, at: FieldPath) =>
-    requireFields(errors, at, source, ...names);
-
-/** Shared checks take the place before the source. */
-const shared =
-  <T>(test: (errors: FieldErrorList, at: FieldPath, source: T) => void) =>
-  (errors: FieldErrorList, source: T, at: FieldPath) =>
-    test(errors, at, source);
 
 function checkSecretRef(errors: FieldErrorList, ref: { name?: string } | undefined, at: FieldPath): void {
   if (ref && !ref.name) errors.push(required(at.child('secretRef', 'name')));
@@ -50,69 +40,67 @@ function checkSecretRef(errors: FieldErrorList, ref: { name?: string } | undefin
 
 /** In the order in which upstream looks for them. */
 const checks: { [K in Source]-?: Check<K> } = {
-  emptyDir(errors, { sizeLimit }, at) {
+  emptyDir(errors, at, { sizeLimit }) {
     if (sizeLimit !== undefined && compareQuantity(sizeLimit, 0) < 0)
       errors.push(forbidden(at.child('sizeLimit'), 'SizeLimit field must be a valid resource quantity'));
   },
-  hostPath: shared(checkHostPath),
-  gitRepo(errors, source, at) {
+  hostPath: checkHostPath,
+  gitRepo(errors, at, source) {
     if (!source.repository) errors.push(required(at.child('repository')));
     checkLocalDescendingPath(errors, at.child('directory'), source.directory ?? '');
   },
-  gcePersistentDisk: shared(checkGceDisk),
-  awsElasticBlockStore: shared(checkAwsDisk),
-  secret(errors, source, at) {
+  gcePersistentDisk: checkGceDisk,
+  awsElasticBlockStore: checkAwsDisk,
+  secret(errors, at, source) {
     if (!source.secretName) errors.push(required(at.child('secretName')));
     checkFileMode(errors, at.child('defaultMode'), source.defaultMode);
     validateItems(errors, source.items, at);
   },
-  nfs: shared(checkNfs),
-  iscsi: shared(checkIscsi),
-  glusterfs: fields('endpoints', 'path'),
-  flocker: shared(checkFlocker),
-  persistentVolumeClaim: fields('claimName'),
-  rbd: fields('monitors', 'image'),
-  cinder(errors, source, at) {
+  nfs: checkNfs,
+  iscsi: (errors, at, source) => checkIscsi(errors, at, source),
+  glusterfs: needs('endpoints', 'path'),
+  flocker: checkFlocker,
+  persistentVolumeClaim: needs('claimName'),
+  rbd: needs('monitors', 'image'),
+  cinder(errors, at, source) {
     requireFields(errors, at, source, 'volumeID');
     checkSecretRef(errors, source.secretRef, at);
   },
-  cephfs: fields('monitors'),
-  quobyte: shared(checkQuobyte),
-  downwardAPI(errors, source, at) {
+  cephfs: needs('monitors'),
+  quobyte: checkQuobyte,
+  downwardAPI(errors, at, source) {
     checkFileMode(errors, at.child('defaultMode'), source.defaultMode);
     for (const file of source.items ?? []) validateDownwardFile(errors, file, at);
   },
-  fc: shared(checkFibreChannel),
-  flexVolume: shared(checkFlex),
-  configMap(errors, source, at) {
+  fc: checkFibreChannel,
+  flexVolume: checkFlex,
+  configMap(errors, at, source) {
     if (!source.name) errors.push(required(at.child('name')));
     checkFileMode(errors, at.child('defaultMode'), source.defaultMode);
     validateItems(errors, source.items, at);
   },
-  azureFile: fields('secretName', 'shareName'),
-  vsphereVolume: fields('volumePath'),
-  photonPersistentDisk: fields('pdID'),
-  portworxVolume: fields('volumeID'),
-  azureDisk: shared(checkAzureDisk),
-  storageos(errors, source, at) {
+  azureFile: needs('secretName', 'shareName'),
+  vsphereVolume: needs('volumePath'),
+  photonPersistentDisk: needs('pdID'),
+  portworxVolume: needs('volumeID'),
+  azureDisk: checkAzureDisk,
+  storageos(errors, at, source) {
     checkStorageOs(errors, at, source);
     checkSecretRef(errors, source.secretRef, at);
   },
-  projected: validateProjected,
-  scaleIO(errors, source, at) {
-    requireFields(errors, at, source, 'gateway', 'system', 'volumeName');
-  },
-  csi(errors, source, at) {
+  projected: (errors, at, source, options) => validateProjected(errors, source, at, options),
+  scaleIO: needs('gateway', 'system', 'volumeName'),
+  csi(errors, at, source) {
     checkDriverName(errors, at.child('driver'), source.driver);
     const ref = source.nodePublishSecretRef;
     if (ref && !ref.name) errors.push(required(at.child('nodePublishSecretRef', 'name')));
     else if (ref?.name) check(errors, at.child('name'), ref.name, isDns1123Subdomain);
   },
-  ephemeral(errors, source, at) {
+  ephemeral(errors, at, source) {
     if (!source.volumeClaimTemplate) errors.push(required(at.child('volumeClaimTemplate')));
     else validateClaimTemplate(errors, source.volumeClaimTemplate, at.child('volumeClaimTemplate'));
   },
-  image(errors, source, at, { isPod }) {
+  image(errors, at, source, { isPod }) {
     if (isPod && !source.reference) errors.push(required(at.child('reference')));
     requiredOneOf(errors, at.child('pullPolicy'), source.pullPolicy, ['Always', 'IfNotPresent', 'Never']);
   },
@@ -135,7 +123,7 @@ function validateSource(errors: FieldErrorList, volume: Volume, at: FieldPath, o
       errors.push(forbidden(at.child(tooMany[source] ?? source), 'may not specify more than 1 volume type'));
       continue;
     }
-    (checks[source] as Check<Source>)(errors, given, at.child(wrong[source] ?? source), options);
+    (checks[source] as Check<Source>)(errors, at.child(wrong[source] ?? source), given, options);
   }
   if (count === 0) errors.push(required(at, 'must specify a volume type'));
   const { iscsi, ephemeral, name = '' } = volume;
