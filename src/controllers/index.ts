@@ -3,22 +3,14 @@
 // Invariant: controllers run only while this process holds the Lease kube-system/kube-controller-manager. On losing it,
 // the process stops them, discards its caches and rejoins the election (upstream exits and is restarted).
 
-import { serveHealthz } from '../client/controller/healthz.ts';
-import { InformerFactory, newController, newEventRecorder, RestClient, runLeaderElection } from '../client/index.ts';
+import { type ComponentOptions, startComponent } from '../client/controller/component.ts';
+import { InformerFactory, newController, newEventRecorder, type RestClient } from '../client/index.ts';
 import type { Env, Running } from '../env/env.ts';
-import { randomUuid } from '../env/random.ts';
 import { type ControllerManagerConfig, defaultConfig } from './config.ts';
 import { controllers, enabledControllers } from './registry.ts';
 import type { ControllerContext } from './shared/context.ts';
 
-export interface ControllerManagerOptions extends Partial<ControllerManagerConfig> {
-  /** "http://kube-apiserver:6443" */
-  server: string;
-  token?: string;
-  /** Default true. */
-  leaderElect?: boolean;
-  /** Leader election identity; defaults to host name plus UUID. Reusing an identity takes over its Lease at once. */
-  identity?: string;
+export interface ControllerManagerOptions extends ComponentOptions, Partial<ControllerManagerConfig> {
   /** Called when a reconcile, list or watch fails. */
   onError?: (where: string, error: unknown) => void;
   /** Further work for the leader, which must end when the signal aborts. */
@@ -29,31 +21,15 @@ export interface ControllerManagerOptions extends Partial<ControllerManagerConfi
 
 /** Resolves immediately, even if the API server is not up yet. Rejects if `controllers` has an unknown name. */
 export async function startControllerManager(env: Env, options: ControllerManagerOptions): Promise<Running> {
-  const {
-    server,
-    token,
-    leaderElect = true,
-    identity = `${env.name}_${randomUuid(env.random)}`,
-    onError = () => {},
-    detectMutation,
-    whileLeading,
-    ...flags
-  } = options;
+  const { server, token, leaderElect, identity, onError = () => {}, detectMutation, whileLeading, ...flags } = options;
   const config: ControllerManagerConfig = { ...defaultConfig, ...flags };
   const enabled = enabledControllers(config.controllers);
-  const client = new RestClient({
-    fetch: (input, init) => env.network.fetch(input, init),
-    server,
-    token,
-    userAgent: 'kube-controller-manager/v1.36.0',
-    clock: env.clock,
-  });
 
-  async function lead(signal: AbortSignal): Promise<void> {
-    await Promise.all([runControllers(signal), whileLeading?.(AbortSignal.any([signal]))]);
+  async function lead(client: RestClient, signal: AbortSignal): Promise<void> {
+    await Promise.all([runControllers(client, signal), whileLeading?.(AbortSignal.any([signal]))]);
   }
 
-  async function runControllers(signal: AbortSignal): Promise<void> {
+  async function runControllers(client: RestClient, signal: AbortSignal): Promise<void> {
     const informers = new InformerFactory(env, client, {
       detectMutation,
       onError: (resource, error) => onError(`watch ${resource.resource}`, error),
@@ -73,28 +49,10 @@ export async function startControllerManager(env: Env, options: ControllerManage
     await Promise.all(loops.map((loop) => loop.run(AbortSignal.any([signal]))));
   }
 
-  const stopping = new AbortController();
-  const { signal } = stopping;
-  const running = leaderElect
-    ? runLeaderElection(
-        {
-          env,
-          client,
-          namespace: 'kube-system',
-          name: 'kube-controller-manager',
-          identity,
-          onStartedLeading: lead,
-          recorder: newEventRecorder(env, client, { component: identity }),
-        },
-        signal,
-      )
-    : lead(signal);
-  const healthz = serveHealthz(env.network, env.name, 10257);
-  return {
-    async stop() {
-      healthz.close();
-      stopping.abort(new Error(`${env.name} is stopping`));
-      await running;
-    },
-  };
+  return startComponent(
+    env,
+    { name: 'kube-controller-manager', port: 10257 },
+    { server, token, leaderElect, identity },
+    lead,
+  );
 }

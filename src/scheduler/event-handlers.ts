@@ -20,7 +20,6 @@ import {
 import type { SchedulerCache } from './cache/cache.ts';
 import type { Nominator } from './framework/nominator.ts';
 import type { ClusterEvent } from './framework/types.ts';
-import type { WaitingPods } from './framework/waiting-pods.ts';
 import type { SchedulingQueue } from './queue/scheduling-queue.ts';
 
 export function addEventHandlers(
@@ -29,7 +28,6 @@ export function addEventHandlers(
   cache: SchedulerCache,
   queue: SchedulingQueue,
   nominator: Nominator,
-  waiting: WaitingPods,
 ): void {
   const onPod = (old: Pod | undefined, pod: Pod) => {
     const uid = pod.metadata.uid ?? '';
@@ -55,7 +53,6 @@ export function addEventHandlers(
   const onPodGone = (pod: Pod) => {
     const uid = pod.metadata.uid ?? '';
     nominator.delete(uid);
-    waiting.get(uid)?.reject('', 'removed');
     queue.delete(uid);
     cache.removePod(uid);
     queue.happened('pod delete');

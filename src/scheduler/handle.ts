@@ -25,7 +25,6 @@ import { classOffering, type DeviceView } from './framework/devices.ts';
 import type { Nominator } from './framework/nominator.ts';
 import type { Handle } from './framework/types.ts';
 import type { VolumeView } from './framework/volumes.ts';
-import { WaitingPods } from './framework/waiting-pods.ts';
 
 export function makeHandle(env: Env, cache: SchedulerCache, nominator: Nominator, informers: InformerFactory): Handle {
   const namespaceLister = informers.of(namespaces).lister;
@@ -43,7 +42,6 @@ export function makeHandle(env: Env, cache: SchedulerCache, nominator: Nominator
     node: (name) => cache.node(name),
     nodesWithImage: (name) => cache.nodesWithImage(name),
     journal: cache.journal,
-    waiting: new WaitingPods(env.clock),
     namespaceLabels: (name) => namespaceLister.get(undefined, name)?.metadata.labels,
     disruptionBudgets: (namespace) => budgetLister.list(namespace),
     nominatedPods: (nodeName) => nominator.on(nodeName),

@@ -1,18 +1,10 @@
 // kube-scheduler assigns pods to nodes. Replicas elect a leader with a Lease. Upstream: cmd/kube-scheduler.
 
 import type { ConfigMap, Pod } from '../api/generated/types.ts';
-import { serveHealthz } from '../client/controller/healthz.ts';
-import {
-  InformerFactory,
-  newEventRecorder,
-  newSeriesRecorder,
-  pods,
-  RestClient,
-  runLeaderElection,
-} from '../client/index.ts';
+import { type ComponentOptions, startComponent } from '../client/controller/component.ts';
+import { InformerFactory, newEventRecorder, newSeriesRecorder, pods, type RestClient } from '../client/index.ts';
 import { every } from '../env/clock.ts';
 import type { Env, Running } from '../env/env.ts';
-import { randomUuid } from '../env/random.ts';
 import type { TraceContext } from '../env/trace.ts';
 import { messageOf } from '../lib/errors.ts';
 import { SchedulerCache } from './cache/cache.ts';
@@ -27,14 +19,7 @@ import { Algorithm } from './scheduling/algorithm.ts';
 import { runScheduler, type SchedulerActions } from './scheduling/scheduler.ts';
 import { profileWrites } from './writes.ts';
 
-export interface SchedulerOptions {
-  /** "http://kube-apiserver:6443" */
-  server: string;
-  token?: string;
-  /** Default true. */
-  leaderElect?: boolean;
-  /** The leader election identity; default hostname_UUID. Reusing one acquires its Lease immediately. */
-  identity?: string;
+export interface SchedulerOptions extends ComponentOptions {
   /** Default: read from a ConfigMap (config/follow.ts). */
   configuration?: SchedulerConfiguration;
   onError?: (where: string, error: unknown) => void;
@@ -44,41 +29,11 @@ export interface SchedulerOptions {
 
 /** Resolves immediately, even if the API server is not up yet. */
 export async function startScheduler(env: Env, options: SchedulerOptions): Promise<Running> {
-  const { leaderElect = true, identity = `${env.name}_${randomUuid(env.random)}` } = options;
-  const client = new RestClient({
-    fetch: (input, init) => env.network.fetch(input, init),
-    server: options.server,
-    token: options.token,
-    userAgent: 'kube-scheduler/v1.36.0',
-    clock: env.clock,
-  });
-  const stopping = new AbortController();
-  const lead = (signal: AbortSignal) =>
+  return startComponent(env, { name: 'kube-scheduler', port: 10259 }, options, (client, signal) =>
     options.configuration
       ? schedule(env, client, options, options.configuration, signal)
-      : followCluster(env, client, options, signal);
-  const running = leaderElect
-    ? runLeaderElection(
-        {
-          env,
-          client,
-          namespace: 'kube-system',
-          name: 'kube-scheduler',
-          identity,
-          onStartedLeading: lead,
-          recorder: newEventRecorder(env, client, { component: identity }),
-        },
-        stopping.signal,
-      )
-    : lead(stopping.signal);
-  const healthz = serveHealthz(env.network, env.name, 10259);
-  return {
-    async stop() {
-      healthz.close();
-      stopping.abort(new Error(`${env.name} is stopping`));
-      await running;
-    },
-  };
+      : followCluster(env, client, options, signal),
+  );
 }
 
 /** Restarts scheduling when the ConfigMap changes. As upstream, an invalid configuration schedules nothing. */
@@ -159,7 +114,7 @@ async function schedule(
     helps: (event, rejectedBy) =>
       event === 'all' || [...rejectedBy].some((plugin) => eventsOf.get(plugin)?.includes(event) ?? true),
   });
-  addEventHandlers(informers, (pod) => find(pod) !== undefined, cache, queue, nominator, handle.waiting);
+  addEventHandlers(informers, (pod) => find(pod) !== undefined, cache, queue, nominator);
   informers.start(signal);
   if (!(await informers.waitForCacheSync(signal))) return;
 
@@ -182,10 +137,7 @@ async function schedule(
     onError: (pod, error) => onError(`${pod.metadata.namespace}/${pod.metadata.name}`, error),
   };
   try {
-    await runScheduler(
-      { env, cache, queue, profileOf, spans, nominator, actions, extenders, waiting: handle.waiting },
-      signal,
-    );
+    await runScheduler({ env, cache, queue, profileOf, spans, nominator, actions, extenders }, signal);
   } finally {
     cancelCleanUp();
   }

@@ -211,20 +211,6 @@ export class Framework {
     for (const plugin of [...this.at('reserve')].reverse()) plugin.unreserve?.(state, pod, nodeName);
   }
 
-  permit(
-    state: CycleState,
-    pod: Pod,
-    nodeName: string,
-  ): { status?: Status; wait?: { plugin: string; timeout: number }[] } {
-    const wait: { plugin: string; timeout: number }[] = [];
-    for (const plugin of this.at('permit')) {
-      const outcome = plugin.permit(state, pod, nodeName);
-      if (outcome?.status?.code === 'Wait') wait.push({ plugin: plugin.name, timeout: outcome.timeout ?? 60_000 });
-      else if (outcome?.status) return { status: { ...outcome.status, plugin: plugin.name } };
-    }
-    return wait.length > 0 ? { wait } : {};
-  }
-
   async preBind(state: CycleState, pod: Pod, nodeName: string): Promise<Status | undefined> {
     for (const plugin of this.at('preBind')) {
       const status = await plugin.preBind(state, pod, nodeName);
@@ -240,9 +226,5 @@ export class Framework {
       return status && { ...status, plugin: plugin.name };
     }
     return { code: 'Error', reasons: ['no plugin binds pods'] };
-  }
-
-  postBind(state: CycleState, pod: Pod, nodeName: string): void {
-    for (const plugin of this.at('postBind')) plugin.postBind(state, pod, nodeName);
   }
 }

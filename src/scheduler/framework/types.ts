@@ -11,9 +11,8 @@ import type { Journal } from '../cache/journal.ts';
 import type { NodeInfo } from '../cache/node-info.ts';
 import type { DeviceView } from './devices.ts';
 import type { VolumeView } from './volumes.ts';
-import type { WaitingPods } from './waiting-pods.ts';
 
-type StatusCode = 'Unschedulable' | 'UnschedulableAndUnresolvable' | 'Error' | 'Skip' | 'Wait' | 'Pending';
+type StatusCode = 'Unschedulable' | 'UnschedulableAndUnresolvable' | 'Error' | 'Skip' | 'Pending';
 
 /** A plugin's result. Success is `undefined`. */
 export interface Status {
@@ -84,8 +83,6 @@ export interface Handle {
   readonly journal: Journal;
   /** Pods waiting for preemption on a node. Returns the same array until they change. */
   nominatedPods(nodeName: string): readonly Pod[];
-  /** Pods at Permit, for any plugin to allow or reject. */
-  readonly waiting: WaitingPods;
 }
 
 /** A cluster change that may make a rejected pod schedulable. */
@@ -154,12 +151,12 @@ export interface Plugin {
   normalizeScores?(state: CycleState, pod: Pod, scores: NodeScores, nodes: readonly NodeInfo[]): void;
   reserve?(state: CycleState, pod: Pod, nodeName: string): Status | undefined;
   unreserve?(state: CycleState, pod: Pod, nodeName: string): void;
-  /** May return Wait with a timeout in ms. The pod then stays in `Handle.waiting` until allowed or rejected. */
-  permit?(state: CycleState, pod: Pod, nodeName: string): { status?: Status; timeout?: number } | undefined;
   preBind?(state: CycleState, pod: Pod, nodeName: string): Promise<Status | undefined>;
   /** Binds the pod, or returns Skip to defer to the next plugin. */
   bind?(state: CycleState, pod: Pod, nodeName: string): Promise<Status | undefined>;
-  postBind?(state: CycleState, pod: Pod, nodeName: string): void;
+  /** A configuration can name Permit and PostBind, but no plugin here implements them, so the cycle skips both. */
+  permit?: never;
+  postBind?: never;
 }
 
 /** Maps each extension point to the Plugin method that implements it. */

@@ -15,7 +15,6 @@ import { fitErrorMessage } from '../framework/fit-error.ts';
 import type { Framework } from '../framework/framework.ts';
 import type { Nominator } from '../framework/nominator.ts';
 import { CycleState, type Diagnosis, type PostFilterResult, type QueuedPod, type Status } from '../framework/types.ts';
-import type { WaitingPods } from '../framework/waiting-pods.ts';
 import { preemptionRecord } from '../plugins/defaultpreemption/record.ts';
 import type { SchedulingQueue } from '../queue/scheduling-queue.ts';
 import type { Algorithm } from './algorithm.ts';
@@ -47,7 +46,6 @@ export interface SchedulerParts {
   spans: Map<string, TraceContext>;
   nominator: Nominator;
   extenders: Extenders | undefined;
-  waiting: WaitingPods;
 }
 
 /** Time slice bounds in ms. The loop yields to watches and Lease renewal, then runs for as long as they took. */
@@ -69,7 +67,7 @@ export async function runScheduler(parts: SchedulerParts, signal: AbortSignal): 
       return;
     }
     try {
-      await scheduleOne(parts, queued, signal);
+      await scheduleOne(parts, queued);
     } catch (error) {
       await broken(parts, queued, error).catch((failure) => parts.actions.onError(queued.pod, failure));
     }
@@ -96,7 +94,7 @@ async function broken(
   await actions.patchStatus(pod, { conditions: [{ ...condition, lastTransitionTime, lastProbeTime: null }] }, context);
 }
 
-async function scheduleOne(parts: SchedulerParts, queued: QueuedPod, signal: AbortSignal): Promise<void> {
+async function scheduleOne(parts: SchedulerParts, queued: QueuedPod): Promise<void> {
   const { env, cache, queue, actions } = parts;
   const uid = queued.pod.metadata.uid ?? '';
   const context = env.trace.span();
@@ -122,18 +120,6 @@ async function scheduleOne(parts: SchedulerParts, queued: QueuedPod, signal: Abo
   if ('nodeName' in decision) {
     cache.assume(pod, decision.nodeName);
     parts.nominator.delete(uid);
-    const held = env.trace.gate({
-      gate: 'schedule',
-      context,
-      subject: referenceTo(pod),
-      ...(env.trace.wants('schedule') && cycleRecord({ framework, cache }, state, pod, decision)),
-      causes: [causeOf(pod)],
-    });
-    if (held) await held;
-    const reserved = framework.reserve(state, pod, decision.nodeName);
-    if (reserved) await bindingFailed(parts, queued, pod, decision.nodeName, state, reserved, context);
-    else void bind(parts, queued, pod, decision.nodeName, state, context, signal);
-    return;
   }
   const held = env.trace.gate({
     gate: 'schedule',
@@ -143,6 +129,12 @@ async function scheduleOne(parts: SchedulerParts, queued: QueuedPod, signal: Abo
     causes: [causeOf(pod)],
   });
   if (held) await held;
+  if ('nodeName' in decision) {
+    const reserved = framework.reserve(state, pod, decision.nodeName);
+    if (reserved) await bindingFailed(parts, queued, pod, decision.nodeName, state, reserved, context);
+    else void bind(parts, queued, pod, decision.nodeName, state, context);
+    return;
+  }
   parts.spans.set(uid, context); // Attribute evictions to this attempt.
   await failed(parts, queued, pod, state, decision.diagnosis, context).catch((error) => {
     queue.reject(queued, new Set()); // Otherwise the pod could stay in flight forever.
@@ -158,15 +150,12 @@ async function bind(
   nodeName: string,
   state: CycleState,
   context: TraceContext,
-  signal: AbortSignal,
 ): Promise<void> {
   const { env, cache, queue, actions, spans } = parts;
   const { framework } = parts.profileOf(pod);
   const uid = pod.metadata.uid ?? '';
   spans.set(uid, context);
   try {
-    const permitted = framework.permit(state, pod, nodeName);
-    const rejected = permitted.status ?? (permitted.wait && (await parts.waiting.wait(pod, permitted.wait, signal)));
     const held = env.trace.gate({
       gate: 'bind',
       context,
@@ -174,7 +163,7 @@ async function bind(
       will: `bind to ${nodeName}`,
       detail: { node: nodeName },
     });
-    const refused = rejected ?? (await framework.preBind(state, pod, nodeName));
+    const refused = await framework.preBind(state, pod, nodeName);
     if (held) await held;
     const byPlugins = () => framework.bind(state, pod, nodeName);
     const status = refused ?? (await (parts.extenders?.bind(pod, nodeName, byPlugins) ?? byPlugins()));
@@ -184,7 +173,6 @@ async function bind(
     }
     cache.finishBinding(uid);
     queue.done(uid);
-    framework.postBind(state, pod, nodeName);
     actions.event(
       pod,
       'Normal',

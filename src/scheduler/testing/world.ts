@@ -24,7 +24,6 @@ import { fitErrorMessage } from '../framework/fit-error.ts';
 import type { Framework } from '../framework/framework.ts';
 import { CycleState, type Handle, type PostFilterResult } from '../framework/types.ts';
 import type { Assumable } from '../framework/volumes.ts';
-import { WaitingPods } from '../framework/waiting-pods.ts';
 import { newFramework, type ProfileActions } from '../registry.ts';
 import { Algorithm, type Decision } from '../scheduling/algorithm.ts';
 
@@ -136,7 +135,6 @@ export function world(options: WorldOptions): World {
     node: (name) => cache.node(name),
     nodesWithImage: (name) => cache.nodesWithImage(name),
     journal: cache.journal,
-    waiting: new WaitingPods(env.clock),
     namespaceLabels: (name) =>
       options.namespaces?.find(({ metadata }) => metadata.name === name)?.metadata.labels ?? {},
     defaultSelector: options.defaultSelector ?? (() => selectorFromSet({})),
