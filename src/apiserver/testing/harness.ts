@@ -7,8 +7,10 @@ import { Simulation } from '../../env/simulated/simulation.ts';
 import { type StandaloneEtcd, startStandaloneEtcd } from '../../etcd/testing/standalone.ts';
 import type { ApiServerConfig } from '../config.ts';
 import { type ApiServer, createApiServer } from '../index.ts';
+import { adminToken, standaloneConfig } from './standalone.ts';
 
 export type { Answer };
+export { adminToken };
 
 export interface Harness {
   server: ApiServer;
@@ -17,8 +19,6 @@ export interface Harness {
   call: Call;
   raw(method: string, path: string, init?: RequestInit): Promise<Response>;
 }
-
-export const adminToken = 'admin-token';
 
 /** `random` derives the server's random source from the simulation's. */
 export async function startHarness(
@@ -30,12 +30,7 @@ export async function startHarness(
   const etcd = startStandaloneEtcd(env);
   // Inherit instead of copying, so that the environment's lazy members (the disk) stay lazy and shared.
   const own = Object.create(env, { random: { value: random(env.random) } }) as Env;
-  const server = await createApiServer(own, {
-    host: 'kube-apiserver-1:6443',
-    etcd: etcd.client,
-    tokens: [{ token: adminToken, user: 'kubernetes-admin', groups: ['system:masters'] }],
-    ...config,
-  });
+  const server = await createApiServer(own, { ...standaloneConfig(etcd.client), ...config });
   const raw = (method: string, path: string, init: RequestInit = {}) =>
     server.handle(
       new Request(`http://kube-apiserver:6443${path}`, {

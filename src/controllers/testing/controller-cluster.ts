@@ -2,15 +2,13 @@
 // single-member etcd.
 
 import { startApiServer } from '../../apiserver/index.ts';
+import { managerToken, standaloneConfig } from '../../apiserver/testing/standalone.ts';
 import type { KubernetesObject, ObjectKey, Resource, RestClient } from '../../client/index.ts';
 import { isConflict } from '../../client/rest/errors.ts';
 import { TestCluster } from '../../client/testing/test-cluster.ts';
 import { type StandaloneEtcd, startStandaloneEtcd } from '../../etcd/testing/standalone.ts';
 import { type ControllerManagerOptions, startControllerManager } from '../index.ts';
 import { type HollowPodsOptions, runHollowPods } from './hollow-pods.ts';
-
-// The controller manager has only the permissions of its default roles.
-const managerToken = 'manager-token';
 
 export interface ControllerClusterOptions extends Partial<ControllerManagerOptions> {
   seed?: number;
@@ -46,14 +44,7 @@ export class ControllerCluster extends TestCluster {
   /** Starts an API server, and etcd on first use. Call it again after killing kube-apiserver-1. */
   async startApiServer(): Promise<void> {
     this.#etcd ??= startStandaloneEtcd(this.simulation.env('etcd-1'));
-    const starting = startApiServer(this.simulation.env('kube-apiserver-1'), {
-      host: 'kube-apiserver-1:6443',
-      etcd: this.#etcd.client,
-      tokens: [
-        { token: 'admin-token', user: 'kubernetes-admin', groups: ['system:masters'] },
-        { token: managerToken, user: 'system:kube-controller-manager', groups: [] },
-      ],
-    });
+    const starting = startApiServer(this.simulation.env('kube-apiserver-1'), standaloneConfig(this.#etcd.client));
     await this.simulation.finish(starting);
   }
 

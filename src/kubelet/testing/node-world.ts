@@ -2,6 +2,7 @@
 
 import type { Pod } from '../../api/generated/types.ts';
 import { startApiServer } from '../../apiserver/index.ts';
+import { standaloneConfig, adminToken as token } from '../../apiserver/testing/standalone.ts';
 import type { KubernetesObject, Resource } from '../../client/resources.ts';
 import { configMaps, events, pods, serviceAccounts } from '../../client/resources.ts';
 import { RestClient } from '../../client/rest/rest-client.ts';
@@ -19,7 +20,6 @@ export interface StartedNode {
 }
 
 const server = 'http://kube-apiserver:6443';
-const token = 'admin-token';
 
 export class NodeWorld {
   readonly simulation: Simulation;
@@ -44,14 +44,7 @@ export class NodeWorld {
     const simulation = new Simulation({ seed, onTrace: (record) => records.push(record) });
     const env = simulation.env('kube-apiserver-1');
     const etcd = startStandaloneEtcd(env);
-    await settle(
-      simulation,
-      startApiServer(env, {
-        host: 'kube-apiserver-1:6443',
-        etcd: etcd.client,
-        tokens: [{ token, user: 'kubernetes-admin', groups: ['system:masters'] }],
-      }),
-    );
+    await settle(simulation, startApiServer(env, standaloneConfig(etcd.client)));
     const world = new NodeWorld(simulation, records, simulation.env('user'));
     // Stand in for the ServiceAccount and root CA controllers.
     const metadata = { name: 'default', namespace: 'default' };

@@ -3,6 +3,7 @@
 import { expect } from 'vitest';
 import type { Pod } from '../../../src/api/generated/types.ts';
 import { startApiServer } from '../../../src/apiserver/index.ts';
+import { standaloneConfig, adminToken as token } from '../../../src/apiserver/testing/standalone.ts';
 import { configMaps, pods, RestClient, serviceAccounts } from '../../../src/client/index.ts';
 import { createV86Node } from '../../../src/cri/v86/index.ts';
 import { LocalNetwork } from '../../../src/env/node/local-network.ts';
@@ -14,7 +15,6 @@ import { startKubelet } from '../../../src/kubelet/index.ts';
 import { fetchPublic } from '../../../src/machine/testing/image.ts';
 
 const server = 'http://kube-apiserver:6443';
-const token = 'admin-token';
 
 export type LinuxNode = Awaited<ReturnType<typeof startLinuxNode>>;
 
@@ -23,11 +23,7 @@ export async function startLinuxNode() {
   const clock = new ScaledClock();
   const env = (name: string) => createNodeEnv(name, { network, clock, disk: createMemoryDisks().open(name) });
   const control = env('kube-apiserver-1');
-  const api = await startApiServer(control, {
-    host: 'kube-apiserver-1:6443',
-    etcd: startStandaloneEtcd(control).client,
-    tokens: [{ token, user: 'kubernetes-admin', groups: ['system:masters'] }],
-  });
+  const api = await startApiServer(control, standaloneConfig(startStandaloneEtcd(control).client));
   const user = env('user');
   const fetch = (input: string, init?: RequestInit) => user.network.fetch(input, init);
   const client = new RestClient({ fetch, server, token, userAgent: 'test' });
