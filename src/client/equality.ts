@@ -47,3 +47,7 @@ export function containsFields(actual: unknown, desired: unknown): boolean {
 
 /** A short hash that is the same for semantically equal values. */
 export const hashOf = (value: unknown): string => crc32(toBytes(canonicalJson(value))).toString(16);
+
+/** For comparing a computed status with a stored one, from which the API server has omitted zero counts. */
+export const withoutZeros = (status: object = {}): object =>
+  Object.fromEntries(Object.entries(status).filter(([, value]) => value !== 0));

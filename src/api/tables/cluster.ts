@@ -10,7 +10,6 @@ import type {
   CSINode,
   CSIStorageCapacity,
   FlowSchema,
-  LabelSelector,
   Lease,
   MutatingAdmissionPolicy,
   MutatingWebhookConfiguration,
@@ -32,6 +31,7 @@ import type {
   VolumeAttachment,
   VolumeAttributesClass,
 } from '../generated/types.ts';
+import { printSelector } from '../selection/labels.ts';
 import { humanDuration } from '../time.ts';
 import { age, type Columns, columns, type Named, none, sorted, unset } from './columns.ts';
 
@@ -259,16 +259,6 @@ export const webhookColumns = columns<MutatingWebhookConfiguration>('Name|Webhoo
   age(w as Named, now),
 ]);
 
-/** A selector as Go prints the struct. */
-function selectorDump({ matchLabels = {}, matchExpressions = [] }: LabelSelector): string {
-  const labels = sorted(Object.keys(matchLabels)).map((key) => `${key}: ${matchLabels[key]},`);
-  const expressions = matchExpressions.map(
-    ({ key, operator, values = [] }) =>
-      `LabelSelectorRequirement{Key:${key},Operator:${operator},Values:[${values.join(' ')}],},`,
-  );
-  return `&LabelSelector{MatchLabels:map[string]string{${labels.join('')}},MatchExpressions:[]LabelSelectorRequirement{${expressions.join('')}},}`;
-}
-
 const paramKind = (kind: { apiVersion?: string; kind?: string } | undefined) =>
   kind ? `${kind.apiVersion}/${kind.kind}` : unset;
 
@@ -286,7 +276,11 @@ export const policyBindingColumns = columns<ValidatingAdmissionPolicyBinding>(
   'Name|PolicyName|ParamRef|Age',
   (b, now) => {
     const ref = b.spec.paramRef;
-    const text = ref?.name ? `${ref.namespace || '*'}/${ref.name}` : ref?.selector ? selectorDump(ref.selector) : unset;
+    const text = ref?.name
+      ? `${ref.namespace || '*'}/${ref.name}`
+      : ref?.selector
+        ? printSelector(ref.selector)
+        : unset;
     return [b.metadata.name, b.spec.policyName ?? '', text, age(b, now)];
   },
 );

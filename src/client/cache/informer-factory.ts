@@ -5,7 +5,7 @@
 import type { Env } from '../../env/env.ts';
 import { groupResource, type KubernetesObject, type Resource } from '../resources.ts';
 import type { RestClient } from '../rest/rest-client.ts';
-import { SharedInformer } from './shared-informer.ts';
+import { type EventHandler, SharedInformer } from './shared-informer.ts';
 
 export interface InformerFactoryOptions {
   onError?: (resource: Resource, error: unknown) => void;
@@ -60,6 +60,18 @@ export class InformerFactory {
   find(resource: Resource): SharedInformer<KubernetesObject> | undefined {
     const id = [groupResource(resource), resource.version, '', '', ''].join(' ');
     return this.#informers.get(id) as SharedInformer<KubernetesObject> | undefined;
+  }
+
+  /** Adds a handler to the informer for all of a resource or, if there is none, runs a private one until `stop`. */
+  follow(resource: Resource, handler: EventHandler<KubernetesObject>, metadataOnly: boolean, signal: AbortSignal) {
+    const shared = this.find(resource);
+    if (shared) return { informer: shared, stop: shared.addHandler(handler) };
+    const { clock, random, trace } = this.#env;
+    const informer = new SharedInformer({ client: this.#client, resource, clock, random, trace, metadataOnly });
+    informer.addHandler(handler);
+    const own = new AbortController();
+    void informer.run(AbortSignal.any([signal, own.signal]));
+    return { informer, stop: () => own.abort(new Error('the resource is no longer watched')) };
   }
 
   /** Starts those that are not running yet. They run until the signal aborts. */

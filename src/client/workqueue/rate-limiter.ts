@@ -25,34 +25,19 @@ export function exponentialRateLimiter(baseMs = 5, maxMs = 1_000_000): RateLimit
   };
 }
 
-/** A token bucket over all keys: `burst` at once, then `perSecond`. */
-function bucketRateLimiter(clock: Clock, perSecond = 10, burst = 100): RateLimiter {
-  let tokens = burst;
-  let filledAt = clock.now();
-  return {
-    when() {
-      const now = clock.now();
-      tokens = Math.min(burst, tokens + ((now - filledAt) / 1000) * perSecond);
-      filledAt = now;
-      tokens -= 1;
-      return tokens >= 0 ? 0 : (-tokens / perSecond) * 1000;
-    },
-    forget: () => {},
-    numRequeues: () => 0,
-  };
-}
-
-/** The maximum delay of several limiters. */
-function maxOfRateLimiters(...limiters: RateLimiter[]): RateLimiter {
-  return {
-    when: (key) => Math.max(...limiters.map((limiter) => limiter.when(key))),
-    forget: (key) => {
-      for (const limiter of limiters) limiter.forget(key);
-    },
-    numRequeues: (key) => Math.max(...limiters.map((limiter) => limiter.numRequeues(key))),
-  };
-}
+const tokensPerSecond = 10;
+const burst = 100;
 
 export function defaultControllerRateLimiter(clock: Clock): RateLimiter {
-  return maxOfRateLimiters(exponentialRateLimiter(), bucketRateLimiter(clock));
+  const perItem = exponentialRateLimiter();
+  let tokens = burst;
+  let filledAt = clock.now();
+  /** Takes a token from the bucket that all keys share, and returns the ms until it is available. */
+  const reserve = () => {
+    const now = clock.now();
+    tokens = Math.min(burst, tokens + ((now - filledAt) / 1000) * tokensPerSecond) - 1;
+    filledAt = now;
+    return tokens >= 0 ? 0 : (-tokens / tokensPerSecond) * 1000;
+  };
+  return { ...perItem, when: (key) => Math.max(perItem.when(key), reserve()) };
 }

@@ -6,6 +6,7 @@
 
 import type { Node, PersistentVolume, Pod, VolumeAttachment } from '../../api/generated/types.ts';
 import { isPodTerminal } from '../../api/helpers/phase.ts';
+import { isReady } from '../../api/helpers/readiness.ts';
 import {
   attachableName,
   causeOf,
@@ -177,7 +178,7 @@ export const initAttachDetachController: InitController = ({ env, client, inform
     if (node?.status?.volumesInUse?.includes(unique) && !node.spec?.taints?.some(({ key }) => key === outOfService)) {
       const left = since + maxWaitForUnmount - now;
       if (left > 0) return left;
-      if (isHealthy(node)) return maxWaitForUnmount;
+      if (isReady(node)) return maxWaitForUnmount;
     }
     await context.plan({ subject: referenceTo(volume), will: `detach it from ${nodeName}` });
     const { name: attachmentName, uid } = attachment.metadata;
@@ -249,9 +250,6 @@ export const initAttachDetachController: InitController = ({ env, client, inform
   // A single worker, so that a concurrent reconcile with stale data cannot undo a detach's node status update.
   return controller(name, { queue, reconcile });
 };
-
-const isHealthy = ({ status }: Node): boolean =>
-  status?.conditions?.some((condition) => condition.type === 'Ready' && condition.status === 'True') ?? false;
 
 /** The deterministic VolumeAttachment name that CSI uses, which prevents duplicates. */
 async function attachmentName(handle: string, driver: string, nodeName: string): Promise<string> {

@@ -13,7 +13,6 @@ import {
   controllerUidIndex,
   daemonSets,
   Expectations,
-  getControllerOf,
   keyOf,
   newControllerRef,
   nodes,
@@ -24,17 +23,17 @@ import {
   referenceTo,
   WorkQueue,
 } from '../../client/index.ts';
+import { ItemBackoff } from '../../client/item-backoff.ts';
 import { podCreations, podDeletions } from '../../trace/access.ts';
 import type { InitController } from '../shared/context.ts';
 import { createExpected, deleteExpected } from '../shared/expected-pods.ts';
 import { ownedPodHandler, podsByController, podsToClaim } from '../shared/owned-pods.ts';
 import { podFromTemplate } from '../shared/pod-control.ts';
 import { nextAvailability } from '../shared/pods.ts';
-import { claimRevisions } from '../shared/revision-history.ts';
+import { claimRevisions, ownedRevisionHandler } from '../shared/revision-history.ts';
 import { soonest } from '../shared/soonest.ts';
 import { daemonTemplate, type Fit, fitOf, forNode } from './daemon-pod.ts';
 import { calculateStatus, statusEqual } from './daemonset-status.ts';
-import { FailedPodsBackoff } from './failed-pods.ts';
 import { type Changes, groupByNode, placePods, type View } from './placement.ts';
 import { cleanupHistory, hashOf, syncHistory } from './revisions.ts';
 import { nextUpdate } from './rolling-update.ts';
@@ -48,7 +47,8 @@ export const initDaemonSetController: InitController = (controllerContext) => {
   const queue = new WorkQueue({ clock: env.clock });
   const writes = new OwnWrites();
   const expectations = new Expectations(env.clock);
-  const backoff = new FailedPodsBackoff(env.clock);
+  // Delays replacing a failed pod, which avoids a hot loop with a kubelet that rejects it.
+  const backoff = new ItemBackoff(env.clock, 1000, 15 * 60_000);
   const recorder = controllerContext.recorder(name);
   const sets = informers.of(daemonSets);
   const podInformer = informers.of(pods);
@@ -67,19 +67,10 @@ export const initDaemonSetController: InitController = (controllerContext) => {
     },
     onDelete: (node) => enqueueForNode(node, () => true),
   });
-  revisionInformer.addHandler({
-    onUpdate: (_, revision) => enqueueOwner(revision),
-    onDelete: (revision) => enqueueOwner(revision),
-  });
+  revisionInformer.addHandler(ownedRevisionHandler(sets, queue));
 
   function enqueueForNode(node: Node, concerned: (set: DaemonSet) => boolean): void {
     for (const set of sets.lister.list()) if (concerned(set)) queue.add(keyOf(set), causeOf(node));
-  }
-
-  function enqueueOwner(revision: Parameters<typeof causeOf>[0]): void {
-    const owner = getControllerOf(revision.metadata);
-    const set = owner?.kind === 'DaemonSet' && sets.lister.get(revision.metadata.namespace, owner.name);
-    if (set && set.metadata.uid === owner.uid) queue.add(keyOf(set), causeOf(revision));
   }
 
   async function claimPods(set: DaemonSet, context: ReconcileContext): Promise<Pod[]> {
@@ -146,11 +137,12 @@ export const initDaemonSetController: InitController = (controllerContext) => {
     const { set } = view;
     let laterMs: number | undefined;
     const changes = placePods(view, (pod, node) => {
-      const wait = backoff.next(`${key}/${node}`);
+      const wait = backoff.remainingSinceUpdate(`${key}/${node}`);
       if (wait > 0) {
         laterMs = Math.min(wait, laterMs ?? wait);
         return false;
       }
+      backoff.next(`${key}/${node}`, env.clock.now());
       const where = `daemon pod ${keyOf(pod)} on node ${node}`;
       const { trace } = context;
       if (pod.status?.phase === 'Failed')

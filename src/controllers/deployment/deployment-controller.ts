@@ -12,7 +12,6 @@ import {
   deployments,
   getControllerOf,
   keyOf,
-  newController,
   OwnWrites,
   pods,
   type ReconcileContext,
@@ -139,14 +138,11 @@ export const initDeploymentController: InitController = (controllerContext) => {
     return requeueAfterMs === undefined ? {} : { requeueAfterMs };
   }
 
-  return newController({
-    env,
-    name: 'deployment-controller',
+  return controllerContext.controller('deployment-controller', {
     queue,
     reconcile,
     workers: config.workers,
     maxRetries: 15,
-    onError: controllerContext.onError('deployment-controller'),
   });
 };
 

@@ -3,7 +3,7 @@
 import type { DeploymentCondition, DeploymentStatus, ReplicaSet } from '../../api/generated/types.ts';
 import { parseTime } from '../../api/time.ts';
 import { findCondition } from '../../client/conditions.ts';
-import { canonicalJson } from '../../client/equality.ts';
+import { canonicalJson, withoutZeros } from '../../client/equality.ts';
 import {
   newCondition,
   progressingCondition,
@@ -144,8 +144,4 @@ function untilDeadline(sync: DeploymentSync, status: DeploymentStatus): number |
 /** The API server omits zero counts. */
 function statusEqual(a: DeploymentStatus | undefined, b: DeploymentStatus): boolean {
   return canonicalJson(withoutZeros(a ?? {})) === canonicalJson(withoutZeros(b));
-}
-
-function withoutZeros(status: DeploymentStatus): object {
-  return Object.fromEntries(Object.entries(status).filter(([, value]) => value !== 0));
 }

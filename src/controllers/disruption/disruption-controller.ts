@@ -3,7 +3,7 @@
 // Invariant: both update the same status conditionally on its resourceVersion, so no allowance is spent twice.
 
 import type { Pod, PodDisruptionBudget } from '../../api/generated/types.ts';
-import { labelSelectorAsSelector, selectorMatches } from '../../api/selection/labels.ts';
+import { labelSelectorAsSelector, printSelector, selectorMatches } from '../../api/selection/labels.ts';
 import { parseTime } from '../../api/time.ts';
 import { setCondition } from '../../client/conditions.ts';
 import {
@@ -21,7 +21,6 @@ import {
 import { rfc3339 } from '../../env/clock.ts';
 import { messageOf } from '../../lib/errors.ts';
 import { type InitController, together } from '../shared/context.ts';
-import { printSelector } from '../shared/go-selector.ts';
 import { podCondition } from '../shared/pods.ts';
 import {
   calculateStatus,

@@ -9,9 +9,7 @@ import {
   causeOf,
   type Draft,
   endpointSlices,
-  isNotFound,
   keyOf,
-  namespacedKey,
   newControllerRef,
   nodes,
   pods,
@@ -30,27 +28,21 @@ import { TriggerTimes, withTriggerTime } from '../shared/trigger-times.ts';
 import { addressTypesOf, desiredEndpoints, type PortGroup, portsText } from './desired-endpoints.ts';
 import { hintByCapacity, hintWhereTheyAre, isTopologyAware, topologyOf } from './hints.ts';
 import { diffSlices } from './slice-diff.ts';
-import { SliceTracker } from './slice-tracker.ts';
+import { managedByLabel, serviceNameLabel, trackSlices } from './slice-tracker.ts';
 
-const managedByLabel = 'endpointslice.kubernetes.io/managed-by';
 const managedBy = 'endpointslice-controller.k8s.io';
-const serviceNameLabel = 'kubernetes.io/service-name';
 const headlessLabel = 'service.kubernetes.io/headless';
 const maxEndpointsPerSlice = 100;
-const maxStaleLooks = 10;
-const byService = 'service';
 
 export const initEndpointSliceController: InitController = (controllerContext) => {
   const { env, client, informers, config } = controllerContext;
   const queue = new WorkQueue({ clock: env.clock });
   const recorder = controllerContext.recorder('endpoint-slice-controller');
-  const tracker = new SliceTracker();
   const triggerTimes = new TriggerTimes();
   const serviceInformer = informers.of(services);
   const podInformer = informers.of(pods);
-  const sliceInformer = informers.of(endpointSlices);
+  const tracker = trackSlices(controllerContext, queue, managedBy);
   const nodeInformer = informers.of(nodes);
-  sliceInformer.addIndex(byService, (slice) => (isManaged(slice) ? [serviceKeyOf(slice)] : []));
 
   serviceInformer.addHandler({ onAnyEvent: queue.addObject });
   podInformer.addHandler(podMembershipHandler(serviceInformer.lister, queue));
@@ -65,18 +57,6 @@ export const initEndpointSliceController: InitController = (controllerContext) =
     },
     onDelete: topologyChanged,
   });
-  const sliceChanged = (slice: EndpointSlice) => {
-    if (isManaged(slice) && !tracker.isOwnWrite(serviceKeyOf(slice), slice))
-      queue.add(serviceKeyOf(slice), causeOf(slice));
-  };
-  sliceInformer.addHandler({
-    onAddOrUpdate: sliceChanged,
-    onDelete(slice) {
-      if (!isManaged(slice)) return;
-      const ours = tracker.deleted(serviceKeyOf(slice), slice);
-      if (!ours) queue.add(serviceKeyOf(slice), causeOf(slice));
-    },
-  });
 
   async function reconcile(key: string, context: ReconcileContext): Promise<ReconcileResult> {
     const service = serviceInformer.lister.getByKey(key);
@@ -87,12 +67,8 @@ export const initEndpointSliceController: InitController = (controllerContext) =
       return {};
     }
     if (!hasSelector(service) || service.metadata.deletionTimestamp) return {};
-    const existing = sliceInformer.lister.byIndex(byService, key).filter((slice) => !slice.metadata.deletionTimestamp);
-    if (tracker.isStale(key, existing)) {
-      // A slice created and deleted while the watch was down is never observed, so retries are limited.
-      if (queue.numRequeues(key) < maxStaleLooks) throw new Error('EndpointSlice informer cache is out of date');
-      tracker.forget(key);
-    }
+    const existing = tracker.cached(key);
+    tracker.requireFresh(key, existing);
     const members = podInformer.lister.list(service.metadata.namespace).filter((pod) => selectsPod(service, pod));
     try {
       await reconcileService(service, members, existing, context);
@@ -120,7 +96,7 @@ export const initEndpointSliceController: InitController = (controllerContext) =
       await reconcileType(service, type, slices, wanted, triggerTime, context);
     }
     const surplus = existing.filter((slice) => !types.some((type) => type === slice.addressType));
-    for (const slice of surplus) await remove(service, slice, context);
+    for (const slice of surplus) await tracker.remove(keyOf(service), slice, context);
   }
 
   function addHints(
@@ -216,17 +192,7 @@ export const initEndpointSliceController: InitController = (controllerContext) =
       const metadata = metadataOf(slice.metadata);
       tracker.wrote(key, await client.update(endpointSlices, { ...slice, metadata }, { trace }));
     }
-    for (const slice of surplus) await remove(service, slice, context);
-  }
-
-  async function remove(service: Service, slice: EndpointSlice, context: ReconcileContext): Promise<void> {
-    tracker.willDelete(keyOf(service), slice);
-    try {
-      await client.delete(endpointSlices, slice.metadata, {}, { trace: context.trace });
-    } catch (error) {
-      tracker.forgetSlice(keyOf(service), slice);
-      if (!isNotFound(error)) throw error;
-    }
+    for (const slice of surplus) await tracker.remove(key, slice, context);
   }
 
   return controllerContext.controller('endpointslice-controller', {
@@ -236,14 +202,6 @@ export const initEndpointSliceController: InitController = (controllerContext) =
     maxRetries: 15,
   });
 };
-
-function isManaged(slice: EndpointSlice): boolean {
-  return slice.metadata.labels?.[managedByLabel] === managedBy;
-}
-
-function serviceKeyOf(slice: EndpointSlice): string {
-  return namespacedKey(slice.metadata.namespace, slice.metadata.labels?.[serviceNameLabel] ?? '');
-}
 
 function labelsFor(service: Service): Record<string, string> {
   const labels = { ...service.metadata.labels };

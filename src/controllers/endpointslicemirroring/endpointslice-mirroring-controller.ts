@@ -6,14 +6,10 @@
 import type { EndpointSlice, Endpoints } from '../../api/generated/types.ts';
 import { semanticEqual } from '../../client/equality.ts';
 import {
-  causeOf,
   type Draft,
   endpointSlices,
   endpoints as endpointsResource,
-  isNotFound,
   keyOf,
-  namespacedKey,
-  newController,
   newControllerRef,
   type ReconcileContext,
   type ReconcileResult,
@@ -24,30 +20,24 @@ import {
 import { groupBy } from '../../lib/group-by.ts';
 import { type AddressType, type PortGroup, portsText } from '../endpointslice/desired-endpoints.ts';
 import { diffSlices } from '../endpointslice/slice-diff.ts';
-import { SliceTracker } from '../endpointslice/slice-tracker.ts';
+import { managedByLabel, serviceNameLabel, trackSlices } from '../endpointslice/slice-tracker.ts';
 import type { InitController } from '../shared/context.ts';
 import { mirroredEndpoints, shouldMirror } from './mirrored-endpoints.ts';
 
 const name = 'endpointslice-mirroring-controller';
-const managedByLabel = 'endpointslice.kubernetes.io/managed-by';
 const managedBy = 'endpointslicemirroring-controller.k8s.io';
-const serviceNameLabel = 'kubernetes.io/service-name';
 const notCopied = [
   'kubectl.kubernetes.io/last-applied-configuration',
   'endpoints.kubernetes.io/last-change-trigger-time',
 ];
 const maxEndpointsPerSlice = 1000;
-const maxStaleLooks = 10;
-const byService = 'mirroredService';
 
 export const initEndpointSliceMirroringController: InitController = (controllerContext) => {
   const { env, client, informers, config } = controllerContext;
   const queue = new WorkQueue({ clock: env.clock });
-  const tracker = new SliceTracker();
   const endpointsInformer = informers.of(endpointsResource);
   const serviceInformer = informers.of(services);
-  const sliceInformer = informers.of(endpointSlices);
-  sliceInformer.addIndex(byService, (slice) => (isManaged(slice) ? [serviceKeyOf(slice)] : []));
+  const tracker = trackSlices(controllerContext, queue, managedBy);
 
   endpointsInformer.addHandler({ onAnyEvent: queue.addObject });
   serviceInformer.addHandler({
@@ -57,29 +47,15 @@ export const initEndpointSliceMirroringController: InitController = (controllerC
     },
     onDelete: queue.addObject,
   });
-  const sliceChanged = (slice: EndpointSlice) => {
-    if (isManaged(slice) && !tracker.isOwnWrite(serviceKeyOf(slice), slice))
-      queue.add(serviceKeyOf(slice), causeOf(slice));
-  };
-  sliceInformer.addHandler({
-    onAddOrUpdate: sliceChanged,
-    onDelete(slice) {
-      if (isManaged(slice) && !tracker.deleted(serviceKeyOf(slice), slice))
-        queue.add(serviceKeyOf(slice), causeOf(slice));
-    },
-  });
 
   async function reconcile(key: string, context: ReconcileContext): Promise<ReconcileResult> {
     const endpoints = endpointsInformer.lister.getByKey(key);
-    const existing = sliceInformer.lister.byIndex(byService, key).filter((slice) => !slice.metadata.deletionTimestamp);
+    const existing = tracker.cached(key);
     if (!endpoints || !shouldMirror(endpoints, serviceInformer.lister.getByKey(key))) {
-      for (const slice of existing) await remove(key, slice, context);
+      for (const slice of existing) await tracker.remove(key, slice, context);
       return {};
     }
-    if (tracker.isStale(key, existing)) {
-      if (queue.numRequeues(key) < maxStaleLooks) throw new Error('EndpointSlice informer cache is out of date');
-      tracker.forget(key);
-    }
+    tracker.requireFresh(key, existing);
     for (const type of ['IPv4', 'IPv6'] as const) {
       const slices = existing.filter(({ addressType }) => addressType === type);
       await mirror(endpoints, type, slices, mirroredEndpoints(endpoints, type), context);
@@ -128,27 +104,11 @@ export const initEndpointSliceMirroringController: InitController = (controllerC
     const { trace } = context;
     for (const slice of create) tracker.wrote(key, await client.create(endpointSlices, slice, { trace }));
     for (const slice of update) tracker.wrote(key, await client.update(endpointSlices, slice, { trace }));
-    for (const slice of surplus) await remove(key, slice, context);
+    for (const slice of surplus) await tracker.remove(key, slice, context);
   }
 
-  async function remove(key: string, slice: EndpointSlice, { trace }: ReconcileContext): Promise<void> {
-    tracker.willDelete(key, slice);
-    try {
-      await client.delete(endpointSlices, slice.metadata, {}, { trace });
-    } catch (error) {
-      tracker.forgetSlice(key, slice);
-      if (!isNotFound(error)) throw error;
-    }
-  }
-
-  const onError = controllerContext.onError(name);
-  return newController({ env, name, queue, reconcile, workers: config.workers, maxRetries: 15, onError });
+  return controllerContext.controller(name, { queue, reconcile, workers: config.workers, maxRetries: 15 });
 };
-
-const isManaged = ({ metadata }: EndpointSlice): boolean => metadata.labels?.[managedByLabel] === managedBy;
-
-const serviceKeyOf = ({ metadata }: EndpointSlice): string =>
-  namespacedKey(metadata.namespace, metadata.labels?.[serviceNameLabel] ?? '');
 
 function metadataFor({ metadata }: Endpoints): { labels: Record<string, string>; annotations: Record<string, string> } {
   const annotations = { ...metadata.annotations };

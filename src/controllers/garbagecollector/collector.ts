@@ -149,28 +149,19 @@ export class Collector {
     return await this.#client.get(resource, { namespace, name }, { trace }).catch(ignoreNotFound);
   }
 
-  async #setOwners(
-    resource: Resource,
-    live: KubernetesObject,
-    owners: OwnerReference[],
-    { trace }: ReconcileContext,
-  ): Promise<void> {
-    const { uid, resourceVersion } = live.metadata;
-    const patch = { metadata: { uid, resourceVersion, ownerReferences: owners.length > 0 ? owners : null } };
-    await this.#client
-      .patch(resource, live.metadata, 'application/merge-patch+json', patch, { trace })
-      .catch(ignoreNotFound);
+  #setOwners(resource: Resource, live: KubernetesObject, owners: OwnerReference[], context: ReconcileContext) {
+    return this.#patchMetadata(resource, live, { ownerReferences: owners.length > 0 ? owners : null }, context);
   }
 
-  async #removeFinalizer(
-    resource: Resource,
-    live: KubernetesObject,
-    finalizer: string,
-    { trace }: ReconcileContext,
-  ): Promise<void> {
-    const { uid, resourceVersion, finalizers = [] } = live.metadata;
+  async #removeFinalizer(resource: Resource, live: KubernetesObject, finalizer: string, context: ReconcileContext) {
+    const { finalizers = [] } = live.metadata;
     if (!finalizers.includes(finalizer)) return;
-    const patch = { metadata: { uid, resourceVersion, finalizers: finalizers.filter((each) => each !== finalizer) } };
+    await this.#patchMetadata(resource, live, { finalizers: finalizers.filter((each) => each !== finalizer) }, context);
+  }
+
+  async #patchMetadata(resource: Resource, live: KubernetesObject, fields: object, { trace }: ReconcileContext) {
+    const { uid, resourceVersion } = live.metadata;
+    const patch = { metadata: { uid, resourceVersion, ...fields } };
     await this.#client
       .patch(resource, live.metadata, 'application/merge-patch+json', patch, { trace })
       .catch(ignoreNotFound);

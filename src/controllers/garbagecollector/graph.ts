@@ -39,10 +39,6 @@ export class OwnershipGraph {
     return this.#nodes.get(uid);
   }
 
-  get size(): number {
-    return this.#nodes.size;
-  }
-
   observe(resource: Resource, object: KubernetesObject): Consequences {
     const found = nothing();
     const {

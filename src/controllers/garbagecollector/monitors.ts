@@ -13,7 +13,6 @@ import {
   type KubernetesObject,
   type Resource,
   type RestClient,
-  SharedInformer,
 } from '../../client/index.ts';
 import { sleep } from '../../env/clock.ts';
 import type { Env } from '../../env/env.ts';
@@ -84,18 +83,8 @@ export class Monitors {
       this.#monitors.delete(id);
     }
     for (const [id, resource] of wanted) {
-      if (!this.#monitors.has(id)) this.#monitors.set(id, this.#watch(resource, signal));
+      if (!this.#monitors.has(id))
+        this.#monitors.set(id, this.#informers.follow(resource, this.#handler(resource), true, signal));
     }
-  }
-
-  #watch(resource: Resource, signal: AbortSignal): Monitor {
-    const shared = this.#informers.find(resource);
-    if (shared) return { informer: shared, stop: shared.addHandler(this.#handler(resource)) };
-    const { clock, random, trace } = this.#env;
-    const informer = new SharedInformer({ client: this.#client, resource, clock, random, trace, metadataOnly: true });
-    informer.addHandler(this.#handler(resource));
-    const own = new AbortController();
-    void informer.run(AbortSignal.any([signal, own.signal]));
-    return { informer, stop: () => own.abort(new Error('the resource is gone')) };
   }
 }

@@ -6,7 +6,7 @@
 import type { Job, JobCondition, JobStatus, Pod } from '../../api/generated/types.ts';
 import { labelSelectorAsSelector, selectorMatches } from '../../api/selection/labels.ts';
 import { findCondition, setCondition } from '../../client/conditions.ts';
-import { semanticEqual } from '../../client/equality.ts';
+import { semanticEqual, withoutZeros } from '../../client/equality.ts';
 import {
   claimObjects,
   controllerUidIndex,
@@ -224,8 +224,7 @@ function withCondition(
 }
 
 function statusEqual(a: JobStatus | undefined, b: JobStatus): boolean {
-  const plain = (status: JobStatus) => Object.fromEntries(Object.entries(status).filter(([, value]) => value !== 0));
   const { uncountedTerminatedPods: x = {}, ...left } = a ?? {};
   const { uncountedTerminatedPods: y = {}, ...right } = b;
-  return semanticEqual(x, y) && semanticEqual(plain(left), plain(right));
+  return semanticEqual(x, y) && semanticEqual(withoutZeros(left), withoutZeros(right));
 }

@@ -4,14 +4,7 @@
 // pods are in 10.244.2.0/24.
 
 import type { Node } from '../../api/generated/types.ts';
-import {
-  newController,
-  nodes,
-  type ReconcileContext,
-  type ReconcileResult,
-  referenceTo,
-  WorkQueue,
-} from '../../client/index.ts';
+import { nodes, type ReconcileContext, type ReconcileResult, referenceTo, WorkQueue } from '../../client/index.ts';
 import type { InitController } from '../shared/context.ts';
 
 export const initNodeIpamController: InitController = (controllerContext) => {
@@ -58,14 +51,11 @@ export const initNodeIpamController: InitController = (controllerContext) => {
     return {};
   }
 
-  return newController({
-    env,
-    name: 'node-ipam-controller',
+  return controllerContext.controller('node-ipam-controller', {
     queue,
     reconcile,
     // A single worker, so that no subnet is allocated twice.
     workers: 1,
-    onError: controllerContext.onError('node-ipam-controller'),
   });
 };
 

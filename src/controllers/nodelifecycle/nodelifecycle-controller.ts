@@ -9,7 +9,6 @@ import {
   isNotFound,
   keyOf,
   leases,
-  newController,
   nodes,
   pods,
   type ReconcileContext,
@@ -125,13 +124,10 @@ export const initNodeLifecycleController: InitController = (controllerContext) =
     await client.update(nodes, { ...node, spec: { ...node.spec, taints } }, { trace: context.trace });
   }
 
-  const controller = newController({
-    env,
-    name: 'node-lifecycle-controller',
+  const controller = controllerContext.controller('node-lifecycle-controller', {
     queue,
     reconcile,
     workers: config.workers,
-    onError: controllerContext.onError('node-lifecycle-controller'),
   });
   return {
     async run(signal) {

@@ -6,6 +6,7 @@
 
 import type { Node } from '../../api/generated/types.ts';
 import { findCondition } from '../../client/conditions.ts';
+import { getOrInsert } from '../../lib/maps.ts';
 
 /** --node-eviction-rate 0.1 */
 const normalIntervalMs = 10_000;
@@ -43,8 +44,7 @@ export class Zones {
     this.#zones = new Map();
     for (const node of nodes) {
       const key = zoneOf(node);
-      const zone = this.#zones.get(key) ?? { ready: 0, notReady: 0 };
-      this.#zones.set(key, zone);
+      const zone = getOrInsert(this.#zones, key, () => ({ ready: 0, notReady: 0 }));
       if (findCondition(node.status?.conditions, 'Ready')?.status === 'True') zone.ready++;
       else zone.notReady++;
     }

@@ -10,9 +10,9 @@ import type {
   V2MetricTarget,
 } from '../../api/generated/types.ts';
 import { formatQuantity, milliQuantityOf, quantityMilliValue } from '../../api/quantity.ts';
+import { printSelector } from '../../api/selection/labels.ts';
 import type { TraceContext } from '../../env/trace.ts';
 import { messageOf, wrapError } from '../../lib/errors.ts';
-import { printSelector } from '../shared/go-selector.ts';
 import type { MetricsClient } from './metrics-client.ts';
 import { byAverage, byUtilization, byValue, byValuePerPod, type Tolerances } from './replica-calculator.ts';
 

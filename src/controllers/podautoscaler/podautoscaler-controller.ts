@@ -13,7 +13,7 @@ import type {
 import { qualifiedKind } from '../../api/qualified-kind.ts';
 import { parseSelector, selectorMatches } from '../../api/selection/labels.ts';
 import { findCondition } from '../../client/conditions.ts';
-import { semanticEqual } from '../../client/equality.ts';
+import { semanticEqual, withoutZeros } from '../../client/equality.ts';
 import {
   deployments,
   discoverResources,
@@ -31,6 +31,7 @@ import {
 } from '../../client/index.ts';
 import { rfc3339 } from '../../env/clock.ts';
 import { messageOf } from '../../lib/errors.ts';
+import { getOrInsert } from '../../lib/maps.ts';
 import type { InitController } from '../shared/context.ts';
 import { type MetricError, type MetricProposal, proposalOf, type Target } from './metric-sources.ts';
 import { MetricsClient } from './metrics-client.ts';
@@ -96,8 +97,7 @@ export const initPodAutoscalerController: InitController = (controllerContext) =
         reason: 'SucceededGetScale',
         message: "the HPA controller was able to get the target's current scale",
       });
-      const history = histories.get(this.#key) ?? new ScalingHistory();
-      histories.set(this.#key, history);
+      const history = getOrInsert(histories, this.#key, () => new ScalingHistory());
       history.begin(current, this.#now);
       const min = spec.minReplicas ?? 1;
       if (current === 0 && min !== 0) {
@@ -304,6 +304,3 @@ export const initPodAutoscalerController: InitController = (controllerContext) =
   const { workers } = config;
   return controllerContext.controller(name, { queue, reconcile, workers });
 };
-
-/** The API server omits zero counts. */
-const withoutZeros = (status: object) => Object.fromEntries(Object.entries(status).filter(([, value]) => value !== 0));

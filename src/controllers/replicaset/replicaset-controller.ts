@@ -14,7 +14,6 @@ import {
   isNotFound,
   isTransient,
   keyOf,
-  newController,
   newControllerRef,
   OwnWrites,
   pods,
@@ -40,7 +39,7 @@ const burstReplicas = 500;
 export const initReplicaSetController: InitController = (context) => initReplicaController(context, replicaSetKind);
 
 export function initReplicaController<T extends ReplicaOwner>(
-  { env, client, informers, config, recorder: newRecorder, onError }: ControllerContext,
+  { env, client, informers, config, recorder: newRecorder, controller }: ControllerContext,
   kind: ReplicaOwnerKind<T>,
 ): Runnable {
   const queue = new WorkQueue({ clock: env.clock });
@@ -189,12 +188,5 @@ export function initReplicaController<T extends ReplicaOwner>(
     return siblings.flatMap((sibling) => podInformer.lister.byIndex(podsByController, sibling.metadata.uid ?? ''));
   }
 
-  return newController({
-    env,
-    name: kind.controllerName,
-    queue,
-    reconcile,
-    workers: config.workers,
-    onError: onError(kind.controllerName),
-  });
+  return controller(kind.controllerName, { queue, reconcile, workers: config.workers });
 }

@@ -15,7 +15,7 @@ import {
   type Resource,
   type RestClient,
   resourceClaims,
-  SharedInformer,
+  type SharedInformer,
   services,
 } from '../../client/index.ts';
 import { sleep } from '../../env/clock.ts';
@@ -116,16 +116,8 @@ export class CountedResources {
   }
 
   #watch(resource: Resource, signal: AbortSignal): Watched {
-    const apiVersion = apiVersionOf(resource);
-    const shared = this.#informers.find(resource);
-    if (shared) return { apiVersion, informer: shared, stop: shared.addHandler(this.#handler(resource)) };
-    const { clock, random, trace } = this.#env;
-    const metadataOnly = !isMeasured(resource);
-    const informer = new SharedInformer({ client: this.#client, resource, clock, random, trace, metadataOnly });
-    informer.addHandler(this.#handler(resource));
-    const own = new AbortController();
-    void informer.run(AbortSignal.any([signal, own.signal]));
-    return { apiVersion, informer, stop: () => own.abort(new Error('no quota counts the resource any more')) };
+    const followed = this.#informers.follow(resource, this.#handler(resource), !isMeasured(resource), signal);
+    return { apiVersion: apiVersionOf(resource), ...followed };
   }
 
   #drop(id: string): void {

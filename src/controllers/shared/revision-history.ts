@@ -8,15 +8,21 @@ import { labelSelectorAsSelector, selectorMatches } from '../../api/selection/la
 import { parseTime } from '../../api/time.ts';
 import { semanticEqual } from '../../client/equality.ts';
 import {
+  causeOf,
   claimObjects,
   controllerRevisions,
+  type EventHandler,
   getControllerOf,
   type KubernetesObject,
+  keyOf,
   type Lister,
   type Resource,
   type RestClient,
+  type SharedInformer,
+  type WorkQueue,
 } from '../../client/index.ts';
 import type { TraceContext } from '../../env/trace.ts';
+import { resolveController } from './owned-pods.ts';
 
 /** The pod label that identifies the revision it was created from. */
 export const revisionHashLabel = 'controller-revision-hash';
@@ -62,6 +68,18 @@ export async function claimRevisions<T extends Versioned>(
   });
   const options = { client, owner, ownerResource, dependentResource: controllerRevisions, matches, trace };
   return (await claimObjects(options, candidates)).sort(byRevision);
+}
+
+/** Queues the owner of a revision that is changed or deleted. */
+export function ownedRevisionHandler<T extends Versioned>(
+  owners: SharedInformer<T>,
+  queue: WorkQueue,
+): EventHandler<ControllerRevision> {
+  const enqueueOwner = (revision: ControllerRevision) => {
+    const owner = resolveController(owners, revision);
+    if (owner) queue.add(keyOf(owner), causeOf(revision));
+  };
+  return { onUpdate: (_, revision) => enqueueOwner(revision), onDelete: enqueueOwner };
 }
 
 function sorted(value: unknown): unknown {

@@ -1,14 +1,13 @@
 // Manages each StatefulSet's pods in order, with stable names and PVCs. Upstream: pkg/controller/statefulset.
 // It needs no expectations: pod names derive from ordinals, so a stale cache can at worst cause AlreadyExists.
 
-import type { ControllerRevision, PersistentVolumeClaim, Pod, StatefulSet } from '../../api/generated/types.ts';
+import type { PersistentVolumeClaim, Pod, StatefulSet } from '../../api/generated/types.ts';
 import { labelSelectorAsSelector, selectorMatches } from '../../api/selection/labels.ts';
 import {
   causeOf,
   claimObjects,
   controllerRevisions,
   controllerUidIndex,
-  getControllerOf,
   keyOf,
   OwnWrites,
   persistentVolumeClaims,
@@ -22,7 +21,7 @@ import type { InitController } from '../shared/context.ts';
 import { CurrentPods } from '../shared/current-pods.ts';
 import { ownedPodHandler, podsByController } from '../shared/owned-pods.ts';
 import { nextAvailability } from '../shared/pods.ts';
-import { claimRevisions, isRevisionOf } from '../shared/revision-history.ts';
+import { claimRevisions, isRevisionOf, ownedRevisionHandler } from '../shared/revision-history.ts';
 import { soonest } from '../shared/soonest.ts';
 import { ordinalOf } from './identity.ts';
 import { syncRevisions, truncateHistory } from './revisions.ts';
@@ -53,10 +52,7 @@ export const initStatefulSetController: InitController = (controllerContext) => 
   });
   podInformer.addHandler(ownedPodHandler(sets, queue, undefined, selectorOf));
   claimInformer.addHandler({ onDelete: enqueueClaimant });
-  revisionInformer.addHandler({
-    onUpdate: (_, revision) => enqueueOwner(revision),
-    onDelete: (revision) => enqueueOwner(revision),
-  });
+  revisionInformer.addHandler(ownedRevisionHandler(sets, queue));
 
   /** A pod may be waiting for its predecessor's PVC to be deleted. */
   function enqueueClaimant(claim: PersistentVolumeClaim): void {
@@ -66,12 +62,6 @@ export const initStatefulSetController: InitController = (controllerContext) => 
       );
       if (prefixes.some((prefix) => claim.metadata.name.startsWith(prefix))) queue.add(keyOf(set), causeOf(claim));
     }
-  }
-
-  function enqueueOwner(revision: ControllerRevision): void {
-    const owner = getControllerOf(revision.metadata);
-    const set = owner?.kind === 'StatefulSet' && sets.lister.get(revision.metadata.namespace, owner.name);
-    if (set && set.metadata.uid === owner.uid) queue.add(keyOf(set), causeOf(revision));
   }
 
   /** The set's pods, after adopting orphans that match its selector and naming pattern. */

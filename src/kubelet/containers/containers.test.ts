@@ -1,8 +1,9 @@
 import { describe, expect, test } from 'vitest';
 import type { Container, Pod, Service } from '../../api/generated/types.ts';
+import { ItemBackoff } from '../../client/item-backoff.ts';
 import { formatImageReference, parseImageReference } from '../../cri/image-reference.ts';
 import { Simulation } from '../../env/simulated/simulation.ts';
-import { goDuration, ItemBackoff } from './backoff.ts';
+import { goDuration } from './backoff.ts';
 import { podDns, verifyRunAsNonRoot } from './config.ts';
 import { envFileValue } from './env-file.ts';
 import { makeEnvironment, serviceVariables } from './environment.ts';

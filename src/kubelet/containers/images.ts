@@ -3,12 +3,13 @@
 // and image: 10 s, 20 s, ... 5 min.
 
 import type { Container, Pod } from '../../api/generated/types.ts';
+import { ItemBackoff } from '../../client/item-backoff.ts';
 import { parseImageReference } from '../../cri/image-reference.ts';
 import { RuntimeError } from '../../cri/runtime.ts';
 import type { Clock } from '../../env/clock.ts';
 import { Serial } from '../../lib/async/serial.ts';
 import { messageOf } from '../../lib/errors.ts';
-import { goDuration, ItemBackoff } from './backoff.ts';
+import { goDuration } from './backoff.ts';
 import { type ContainerEvents, StartError } from './start-error.ts';
 
 /** Delay in ms from a failed pull to the next pod sync, which reports ImagePullBackOff. */

@@ -3,9 +3,10 @@
 // backs off 10 s, 20 s, ... 5 min; each start's outcome is stored for Pod.status until the next attempt.
 
 import type { Container, Pod, PodStatus } from '../../api/generated/types.ts';
+import { ItemBackoff } from '../../client/item-backoff.ts';
 import type { Env } from '../../env/env.ts';
 import { messageOf } from '../../lib/errors.ts';
-import { goDuration, ItemBackoff } from '../containers/backoff.ts';
+import { goDuration } from '../containers/backoff.ts';
 import { type ClusterDns, sandboxConfig } from '../containers/config.ts';
 import { rpcMessage } from '../containers/images.ts';
 import { killContainer, killPod } from '../containers/kill.ts';
