@@ -2,6 +2,7 @@
 
 import { describe, expect, test } from 'vitest';
 import type { Deployment, Node, Service } from '../api/generated/types.ts';
+import { formatMicroTime } from '../api/time.ts';
 import {
   configMaps,
   type Draft,
@@ -16,7 +17,7 @@ import {
   serviceAccounts,
   services,
 } from '../client/index.ts';
-import { rfc3339, rfc3339Micro } from '../env/clock.ts';
+import { rfc3339 } from '../env/clock.ts';
 import { ControllerCluster, type ControllerClusterOptions } from './testing/controller-cluster.ts';
 
 const web = (namespace = 'default'): Draft<Deployment> => ({
@@ -54,7 +55,7 @@ async function start(options: ControllerClusterOptions = {}) {
 async function heartbeat(cluster: ControllerCluster, name: string): Promise<void> {
   const now = cluster.simulation.now();
   const key = { namespace: 'kube-node-lease', name };
-  const spec = { holderIdentity: name, leaseDurationSeconds: 40, renewTime: rfc3339Micro(now) };
+  const spec = { holderIdentity: name, leaseDurationSeconds: 40, renewTime: formatMicroTime(now) };
   const lease = await cluster.do(cluster.client.get(leases, key).catch(() => undefined));
   await cluster.do(
     lease ? cluster.client.update(leases, { ...lease, spec }) : cluster.client.create(leases, { metadata: key, spec }),

@@ -29,8 +29,3 @@ export function rfc3339(milliseconds: number): string {
     lastPrinted = { second, text: `${new Date(milliseconds).toISOString().slice(0, 19)}Z` };
   return lastPrinted.text;
 }
-
-/** Cluster time as metav1.MicroTime prints it: six decimals ("2026-11-21T09:30:00.123000Z"). */
-export function rfc3339Micro(milliseconds: number): string {
-  return `${new Date(milliseconds).toISOString().slice(0, 23)}000Z`;
-}

@@ -77,3 +77,29 @@ export class CorruptLogError extends Error {
     this.readable = readable;
   }
 }
+
+/** A disk that calls each asynchronous operation through `run`. */
+export function interceptDisk(
+  disk: Disk,
+  run: <T>(operation: () => Promise<T>, needsSpace?: boolean) => Promise<T>,
+): Disk {
+  return {
+    async openLog(name) {
+      const log = await run(() => disk.openLog(name));
+      return {
+        read: () => run(() => log.read()),
+        append: (data) => run(() => log.append(data), true),
+        dropBefore: (first) => run(() => log.dropBefore(first)),
+        dropFrom: (first) => run(() => log.dropFrom(first)),
+        close: () => log.close(),
+      };
+    },
+    get: (name) => run(() => disk.get(name)),
+    put: (name, value) => run(() => disk.put(name, value), true),
+    delete: (name) => run(() => disk.delete(name)),
+    list: () => run(() => disk.list()),
+    wipe: () => run(() => disk.wipe()),
+    setAside: (keep) => run(() => disk.setAside(keep), true),
+    locate: (kind, name) => locate(disk, kind, name),
+  };
+}

@@ -36,3 +36,9 @@ export interface Channel extends Closable {
   /** Set to receive. Messages that come before it is set are lost. */
   onmessage: ((from: string, message: unknown) => void) | undefined;
 }
+
+/** The "host:port" that serves a URL. */
+export function addressOf(url: string): string {
+  const { host, port, protocol } = new URL(url);
+  return port === '' ? `${host}:${protocol === 'https:' ? 443 : 80}` : host;
+}

@@ -1,5 +1,6 @@
 // A heap of timers, ordered by due time and then by creation. Every clock is built on it.
 
+import { fixHeap } from '../lib/heap.ts';
 import type { Cancel } from './clock.ts';
 
 interface Timer {
@@ -22,7 +23,7 @@ export class TimerHeap {
   add(due: number, callback: () => void): Cancel {
     const timer: Timer = { due, seq: this.#seq++, callback };
     this.#timers.push(timer);
-    this.#up(this.#timers.length - 1);
+    fixHeap(this.#timers, this.#timers.length - 1, isEarlier);
     return () => {
       if (!timer.callback) return;
       timer.callback = undefined;
@@ -65,32 +66,7 @@ export class TimerHeap {
     const last = this.#timers.pop();
     if (this.#timers.length > 0 && last) {
       this.#timers[0] = last;
-      this.#down(0);
-    }
-  }
-
-  #up(start: number): void {
-    const heap = this.#timers;
-    let i = start;
-    while (i > 0) {
-      const parent = (i - 1) >> 1;
-      if (compare(heap[parent] as Timer, heap[i] as Timer) <= 0) return;
-      [heap[parent], heap[i]] = [heap[i] as Timer, heap[parent] as Timer];
-      i = parent;
-    }
-  }
-
-  #down(start: number): void {
-    const heap = this.#timers;
-    let i = start;
-    for (;;) {
-      let least = i;
-      for (const child of [2 * i + 1, 2 * i + 2]) {
-        if (child < heap.length && compare(heap[child] as Timer, heap[least] as Timer) < 0) least = child;
-      }
-      if (least === i) return;
-      [heap[least], heap[i]] = [heap[i] as Timer, heap[least] as Timer];
-      i = least;
+      fixHeap(this.#timers, 0, isEarlier);
     }
   }
 }
@@ -98,3 +74,5 @@ export class TimerHeap {
 function compare(a: Timer, b: Timer): number {
   return a.due - b.due || a.seq - b.seq;
 }
+
+const isEarlier = (a: Timer, b: Timer) => compare(a, b) < 0;

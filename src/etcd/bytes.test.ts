@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { bytesToUtf8, encodeParts, fromBase64, prefixRangeEnd, toBase64, utf8ToBytes } from './bytes.ts';
+import { bytesToUtf8, encodeParts, fromBase64, prefixRangeEnd, utf8ToBytes } from './bytes.ts';
 
 test.each([0, 1, 199, 200, 5000, 1 << 16, (1 << 16) + 1])(
   'round-trips ASCII and non-ASCII text of %i characters',
@@ -30,7 +30,7 @@ test('encodeParts concatenates parts after the offset', () => {
 });
 
 test('decodes base64 as Go does', () => {
-  expect(fromBase64(toBase64('\x00\xff'))).toBe('\x00\xff');
+  expect(fromBase64(btoa('\x00\xff'))).toBe('\x00\xff');
   expect(fromBase64('YW\nJj')).toBe('abc');
   expect(fromBase64('YWJ')).toBeUndefined();
   expect(fromBase64('YW_j')).toBeUndefined();

@@ -3,12 +3,11 @@
 //
 // Invariant: below the client and the JSON gateway, all keys and values are byte strings.
 
-import { bytesOfBinary } from '../lib/encoding/bytes.ts';
+import { byteString, bytesOfBinary } from '../lib/encoding/bytes.ts';
 
 const asciiOnly = /^[\x00-\x7f]*$/;
 const encoder = new TextEncoder();
 const decoder = new TextDecoder();
-const chunk = 0x2000;
 /** Encoding a long string into this buffer detects non-ASCII several times faster than a regular expression. */
 const scratch = new Uint8Array(1 << 16);
 
@@ -47,28 +46,17 @@ export function ownCopy(bytes: string): string {
     const { read, written } = encoder.encodeInto(bytes, scratch);
     if (read === bytes.length && written === read) return decoder.decode(scratch.subarray(0, written));
   }
-  return fromUint8Array(bytesOfBinary(bytes));
-}
-
-export function fromUint8Array(bytes: Uint8Array): string {
-  let out = '';
-  for (let i = 0; i < bytes.length; i += chunk) out += String.fromCharCode(...bytes.subarray(i, i + chunk));
-  return out;
+  return byteString(bytesOfBinary(bytes));
 }
 
 /** UTF-8 bytes of a text, as a byte string. */
 export function utf8ToBytes(text: string): string {
-  return isAscii(text) ? text : fromUint8Array(encoder.encode(text));
+  return isAscii(text) ? text : byteString(encoder.encode(text));
 }
 
 /** Decodes a byte string as UTF-8. Malformed bytes become U+FFFD. */
 export function bytesToUtf8(bytes: string): string {
   return isAscii(bytes) ? bytes : decoder.decode(bytesOfBinary(bytes));
-}
-
-/** Standard base64 with padding (RFC 4648, section 4). */
-export function toBase64(bytes: string): string {
-  return btoa(bytes);
 }
 
 const base64 = /^[A-Za-z0-9+/]*={0,2}$/;

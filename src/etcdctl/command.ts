@@ -2,8 +2,9 @@
 
 import { quote } from '../api/status.ts';
 import type { FlagSpec, Flags } from '../command/flags.ts';
-import { bytesToUtf8, fromUint8Array, utf8ToBytes } from '../etcd/bytes.ts';
+import { bytesToUtf8, utf8ToBytes } from '../etcd/bytes.ts';
 import { abortable } from '../lib/async/abortable.ts';
+import { byteString } from '../lib/encoding/bytes.ts';
 import type { Client } from './client.ts';
 import { badArgs, invalidInput } from './errors.ts';
 import type { EtcdctlIo } from './io.ts';
@@ -55,7 +56,7 @@ export async function* inputChunks({ stdin, signal }: EtcdctlIo): AsyncGenerator
     if (!value) return;
     total += value.length;
     if (total > maxInputBytes) throw new Error(`the input is larger than the maximum request (${maxInputBytes} bytes)`);
-    yield fromUint8Array(value);
+    yield byteString(value);
   }
 }
 

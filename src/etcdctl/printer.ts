@@ -4,7 +4,7 @@ import type { Flags } from '../command/flags.ts';
 import { methods, type Path } from '../etcd/api/messages.ts';
 import type { Field, Message } from '../etcd/api/schema.ts';
 import type { HeaderResponse, KeyValue } from '../etcd/api/types.ts';
-import { bytesToUtf8, toBase64, utf8ToBytes } from '../etcd/bytes.ts';
+import { bytesToUtf8, utf8ToBytes } from '../etcd/bytes.ts';
 import { bytesOfBinary } from '../lib/encoding/bytes.ts';
 import { badFeature } from './errors.ts';
 import type { EtcdctlIo } from './io.ts';
@@ -79,7 +79,7 @@ function goValue(type: Field['type'], value: unknown): unknown {
   if (typeof type === 'object')
     return 'values' in type ? type.values.indexOf(String(value)) : goStruct(type, value as Data);
   if (type === 'id' || type === 'uid') return BigInt(String(value));
-  return type === 'bytes' ? toBase64(String(value)) : value;
+  return type === 'bytes' ? btoa(String(value)) : value;
 }
 
 function goStruct({ fields }: Message, data: Data): Data {

@@ -56,8 +56,6 @@ export interface KubeletOptions {
   nodeLeaseDurationSeconds?: number;
   /** Default "Watch". "Get" avoids one watch per object when simulating thousands of nodes. */
   configMapAndSecretChangeDetectionStrategy?: ChangeDetection;
-  /** Whether the node needs routes to other nodes' pod CIDRs. Default: true unless the runtime is hollow. */
-  nodeRoutes?: boolean;
   /** Awaited before a deleted, ready pod gets SIGTERM, on nodes whose kube-proxies are slow. */
   waitForProxies?(pod: Pod, signal: AbortSignal): Promise<void>;
   /**

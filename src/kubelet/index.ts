@@ -45,7 +45,7 @@ export async function startKubelet(env: Env, options: KubeletOptions): Promise<R
   const informers = new InformerFactory(env, client);
   const podInformer = informers.of(pods, { fieldSelector: `spec.nodeName=${nodeName}` });
   const serviceInformer = informers.of(services);
-  const routes = options.nodeRoutes ?? runtimeName !== 'hollow';
+  const routes = runtimeName !== 'hollow';
   const nodeInformer = informers.of(nodes, routes ? {} : { fieldSelector: `metadata.name=${nodeName}` });
 
   const network = new NodeNetwork(os, options, () => {

@@ -2,6 +2,7 @@
 
 import type { NodeOs } from '../cri/node-os.ts';
 import type { Serial } from '../lib/async/serial.ts';
+import { getOrInsert } from '../lib/maps.ts';
 
 export interface MachineState {
   podCidr?: string | undefined;
@@ -14,7 +15,5 @@ export interface MachineState {
 const states = new WeakMap<NodeOs, MachineState>();
 
 export function machineState(os: NodeOs): MachineState {
-  const state = states.get(os) ?? { peers: new Map(), disks: new Map() };
-  states.set(os, state);
-  return state;
+  return getOrInsert(states, os, () => ({ peers: new Map(), disks: new Map() }));
 }

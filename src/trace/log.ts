@@ -169,16 +169,7 @@ export class TraceLog {
 
   /** Everything that led to an event, causes before effects, the event itself last: the answer to "why?". */
   why(event: TraceEvent): TraceEvent[] {
-    const seen = new Set<TraceEvent>([event]);
-    const open = [event];
-    for (let next = open.pop(); next; next = open.pop()) {
-      for (const cause of this.#before(next)) {
-        if (seen.has(cause)) continue;
-        seen.add(cause);
-        open.push(cause);
-      }
-    }
-    return this.#inOrder(seen);
+    return this.#reachable(event, (each) => this.#before(each));
   }
 
   /** An event and all its effects that are still in the log, causes first. */
@@ -189,15 +180,13 @@ export class TraceLog {
       if (later.seq < event.seq && later.time < event.time - skew) continue;
       for (const cause of this.#before(later)) pushTo(effects, cause, later);
     }
-    const reached = new Set<TraceEvent>([event]);
-    const open = [event];
-    for (let next = open.pop(); next; next = open.pop()) {
-      for (const effect of effects.get(next) ?? []) {
-        if (reached.has(effect)) continue;
-        reached.add(effect);
-        open.push(effect);
-      }
-    }
+    return this.#reachable(event, (each) => effects.get(each) ?? []);
+  }
+
+  #reachable(start: TraceEvent, neighbours: (event: TraceEvent) => TraceEvent[]): TraceEvent[] {
+    const reached = new Set([start]);
+    // Iterating over a Set also visits what is added meanwhile.
+    for (const event of reached) for (const next of neighbours(event)) reached.add(next);
     return this.#inOrder(reached);
   }
 

@@ -4,7 +4,7 @@
 // A span of ours is one of theirs, with what was recorded in it as its events. A cause that is a revision or another span becomes a link.
 
 import type { Json } from '../env/env.ts';
-import { pushTo } from '../lib/maps.ts';
+import { getOrInsert, pushTo } from '../lib/maps.ts';
 import type { TraceEvent } from './event.ts';
 
 type Value = { stringValue: string } | { boolValue: boolean } | { doubleValue: number } | { intValue: string };
@@ -45,8 +45,7 @@ export function toOtlp(events: readonly TraceEvent[]): TracesData {
     const { component, spanId, traceId, gate, subject } = event;
     traces.set(spanId, traceId);
     if (gate === 'committed' && subject?.resourceVersion) commits.set(subject.resourceVersion, event);
-    const spans = components.get(component) ?? new Map<string, TraceEvent[]>();
-    components.set(component, spans);
+    const spans = getOrInsert(components, component, () => new Map<string, TraceEvent[]>());
     pushTo(spans, spanId, event);
   }
   const linksOf = (noted: readonly TraceEvent[]): Span['links'] =>

@@ -1,6 +1,7 @@
 // The work of the store's benchmark, for any client: what is measured is the same for ours and for the real etcd.
 
-import { type EtcdClient, prefixEnd } from '../../src/etcd/client/types.ts';
+import { prefixRangeEnd } from '../../src/etcd/bytes.ts';
+import type { EtcdClient } from '../../src/etcd/client/types.ts';
 
 export interface Figure {
   perSecond: number;
@@ -61,7 +62,7 @@ export async function bench(client: EtcdClient, ms: number): Promise<Figures> {
       Array.from({ length: 50 }, (_, k) => client.put(`range/${String(i + k).padStart(4, '0')}`, value)),
     );
   figures['range of 1,000 keys, 8 clients'] = await measure(8, ms, async () => {
-    const { kvs } = await client.range({ key: 'range/', rangeEnd: prefixEnd('range/') });
+    const { kvs } = await client.range({ key: 'range/', rangeEnd: prefixRangeEnd('range/') });
     if (kvs.length !== 1000) throw new Error(`range returned ${kvs.length} keys`);
   });
 

@@ -1,5 +1,6 @@
 // DNS over TCP (RFC 7766): messages with their length before them, as many as the client likes.
 
+import { StreamReader } from '../../lib/async/stream-reader.ts';
 import { concat } from '../../lib/encoding/bytes.ts';
 import type { Duplex } from '../../lib/socket.ts';
 
@@ -9,24 +10,17 @@ export async function serveTcp(
   respond: (message: Uint8Array) => Promise<Uint8Array | undefined>,
 ): Promise<void> {
   const writer = writable.getWriter();
-  const reader = readable.getReader();
-  let rest = new Uint8Array();
+  const reader = new StreamReader(readable);
   try {
     for (;;) {
-      const length = ((rest[0] ?? 0) << 8) | (rest[1] ?? 0);
-      if (rest.length < 2 || rest.length < 2 + length) {
-        const { done, value } = await reader.read();
-        if (done) return;
-        rest = concat([rest, value]);
-        continue;
-      }
-      const answer = await respond(rest.subarray(2, 2 + length));
+      const length = await reader.take(2);
+      const query = length && (await reader.take(new DataView(length.buffer).getUint16(0)));
+      const answer = query && (await respond(query));
       if (!answer) return;
       await writer.write(concat([Uint8Array.of(answer.length >> 8, answer.length & 255), answer]));
-      rest = rest.slice(2 + length);
     }
   } finally {
-    reader.cancel().catch(() => {});
+    reader.cancel();
     writer.close().catch(() => {});
   }
 }

@@ -4,6 +4,7 @@
 import { RE2JS } from 're2js';
 import { messageOf } from '../../lib/errors.ts';
 import type { HttpRequest } from '../../lib/http/message.ts';
+import { getOrInsert } from '../../lib/maps.ts';
 import { LocalReply } from './local-reply.ts';
 
 const maxProgramSize = 2048;
@@ -46,8 +47,7 @@ const compiled = new WeakMap<object, RE2JS | string>();
 const stepsTaken = new WeakMap<HttpRequest, number>();
 
 function regexOf(owner: object, pattern: string): RE2JS | undefined {
-  const result = compiled.get(owner) ?? compile(pattern);
-  compiled.set(owner, result);
+  const result = getOrInsert(compiled, owner, () => compile(pattern));
   return typeof result === 'string' ? undefined : result;
 }
 

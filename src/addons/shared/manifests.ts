@@ -77,8 +77,6 @@ interface Component {
   rules: PolicyRule[];
   /** Default: `app: NAME`. */
   labels?: Record<string, string>;
-  /** The TCP port that opens when it is ready. Default: `healthPort`. */
-  probePort?: number;
   container?: Partial<Container>;
   pod?: Partial<PodSpec>;
   /** Adds a Service, by default with the component's name. */
@@ -87,8 +85,8 @@ interface Component {
 
 /** The Deployment of one hosted program, with its own ServiceAccount and permissions. */
 export function componentManifests(component: Component): Manifest[] {
-  const { namespace, name, image, rules, labels = { app: name }, probePort = healthPort } = component;
-  const tcpSocket = { port: probePort };
+  const { namespace, name, image, rules, labels = { app: name } } = component;
+  const tcpSocket = { port: healthPort };
   const container: Container = {
     name,
     image,

@@ -1,5 +1,6 @@
 // Defaults of everything that is no workload: services, storage, policy, admission, RBAC, flow control (the defaults.go of each API group).
 
+import { base64OfBytes } from '../../lib/encoding/base64.ts';
 import type {
   APIService,
   ClusterRoleBinding,
@@ -82,9 +83,10 @@ export function defaultNode(node: Node): void {
 
 export function defaultSecret(secret: Secret): void {
   if (secret.stringData) {
-    const encode = (text: string) =>
-      btoa(Array.from(new TextEncoder().encode(text), (byte) => String.fromCharCode(byte)).join(''));
-    const encoded = Object.entries(secret.stringData).map(([key, text]) => [key, encode(text)]);
+    const encoded = Object.entries(secret.stringData).map(([key, text]) => [
+      key,
+      base64OfBytes(new TextEncoder().encode(text)),
+    ]);
     secret.data = { ...secret.data, ...Object.fromEntries(encoded) };
   }
   delete secret.stringData;

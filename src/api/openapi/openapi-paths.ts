@@ -2,18 +2,11 @@
 //
 // Invariants: operation ids, actions, kinds and parameters are upstream's; what all operations of a path take stands at the path.
 
-import type { Subresource } from '../resources.ts';
+import type { Resource } from '../resources.ts';
 
 export type JsonSchema = Record<string, unknown>;
 
-export interface PathResource {
-  readonly group: string;
-  readonly version: string;
-  readonly kind: string;
-  readonly plural: string;
-  readonly namespaced: boolean;
-  readonly verbs: readonly string[];
-  readonly subresources: readonly Subresource[];
+export interface PathResource extends Omit<Resource, 'singular' | 'shortNames' | 'categories' | 'type'> {
   /** No protobuf, no strategic merge patch, none of the old paths of watches. */
   readonly custom?: boolean;
 }

@@ -189,19 +189,6 @@ export function typeSchema(name: string): TypeSchema {
 
 export const typeNames = (): string[] => Object.keys(load().types);
 
-/** Follows names through objects, lists and maps: fieldSchema('Pod', 'spec', 'containers', 'image'). */
-export function findField(type: string, ...names: string[]): FieldSchema | undefined {
-  let at = findType(type);
-  let field: FieldSchema | undefined;
-  for (const name of names) {
-    field = at?.byName.get(name);
-    if (!field) return undefined;
-    const shape = elementShape(field.shape);
-    at = shape.kind === 'object' ? findType(shape.type) : undefined;
-  }
-  return field;
-}
-
 /** The innermost shape under lists and maps. */
 export function elementShape(shape: Shape): Shape {
   let at = shape;

@@ -1,6 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { findField, findType, typeNames } from '../schema/schema.ts';
+import { findType, typeNames } from '../schema/schema.ts';
+import { findField } from '../testing/find-field.ts';
 import { decodeTyped } from './decode.ts';
 import { decodeRequest } from './decode-request.ts';
 import { parseDocument } from './documents.ts';

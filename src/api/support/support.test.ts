@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
 import { resources } from '../resources.ts';
-import { findField } from '../schema/schema.ts';
+import { findField } from '../testing/find-field.ts';
 import { unusedFields } from './fields.ts';
 import { kindSupport } from './kinds.ts';
 import { fieldList, kindList } from './list.ts';

@@ -9,6 +9,7 @@ import { formatType } from '../../api/cel/types.ts';
 import { CelError, CostExceeded, fromJson, MapValue, type Value } from '../../api/cel/values.ts';
 import type { Namespace } from '../../api/generated/types.ts';
 import { joinErrors } from '../../lib/errors.ts';
+import { getOrInsert } from '../../lib/maps.ts';
 import type { Authorizer } from '../auth/authorizer.ts';
 import type { KubeObject } from '../object.ts';
 import type { AdmissionAttributes } from './admission.ts';
@@ -21,9 +22,7 @@ function environment(scope: Scope): Environment {
   const { params, authorizer, mutation, variables } = scope;
   if (variables.size > 0) return admissionEnvironment(scope);
   const key = `${params} ${authorizer} ${mutation}`;
-  const made = environments.get(key) ?? admissionEnvironment(scope);
-  environments.set(key, made);
-  return made;
+  return getOrInsert(environments, key, () => admissionEnvironment(scope));
 }
 
 /** Compiles an expression whose type must be in `wanted` ('any' allows all). Returns a message on failure. */

@@ -2,13 +2,14 @@
 
 import { storagePrefixOf } from '../../api/endpoints/storage-prefix.ts';
 import type { CustomResourceDefinition, CustomResourceDefinitionVersion } from '../../api/generated/types.ts';
+import type { Subresource } from '../../api/resources.ts';
 import { type GroupResource, newMethodNotSupported } from '../../api/status.ts';
 import type { Cell, ColumnDefinition, Columns } from '../../api/tables/index.ts';
 import { parseTime, translateTimestampSince } from '../../api/time.ts';
 import { deepEqual } from '../../lib/deep-equal.ts';
 import { compareVersions } from '../discovery/discovery.ts';
 import { deepCopy, type KubeObject } from '../object.ts';
-import { apiVersionOf, type ResourceInfo, type SubresourceInfo } from '../registry/resource.ts';
+import { apiVersionOf, type ResourceInfo } from '../registry/resource.ts';
 import type { Strategy } from '../registry/strategy.ts';
 import type { Core } from '../server/core.ts';
 import { decodeStored, schemaOf, webhookConversion } from './conversion.ts';
@@ -104,7 +105,7 @@ export function versionsOf(
   return spec.versions.filter(wanted).map((version) => {
     const schema = schemaOf(version);
     const { status, scale } = version.subresources ?? {};
-    const subresources: SubresourceInfo[] = [
+    const subresources: Subresource[] = [
       ...(status !== undefined ? [{ name: 'status', kind: names.kind, verbs: readWrite }] : []),
       ...(scale ? [{ name: 'scale', kind: 'Scale', group: 'autoscaling', version: 'v1', verbs: readWrite }] : []),
     ];

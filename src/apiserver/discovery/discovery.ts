@@ -1,6 +1,7 @@
 // API discovery, both legacy (one document per group version) and aggregated (apidiscovery.k8s.io/v2).
 
 import { withCrypto } from '../../env/crypto.ts';
+import { getOrInsert } from '../../lib/maps.ts';
 import type { Catalog } from '../registry/catalog.ts';
 import { apiVersionOf, type ResourceInfo } from '../registry/resource.ts';
 
@@ -44,8 +45,7 @@ export function compareVersions(a: string, b: string): number {
 function groups({ catalog, remoteApis }: Sources): GroupVersions[] {
   const found = new Map<string, GroupVersions>();
   const add = (group: string, version: string, resources: Listed[]) => {
-    const entry = found.get(group) ?? { group, versions: new Map<string, Listed[]>() };
-    found.set(group, entry);
+    const entry = getOrInsert(found, group, () => ({ group, versions: new Map<string, Listed[]>() }));
     const list = entry.versions.get(version) ?? [];
     for (const each of resources) list.push(each);
     entry.versions.set(version, list);

@@ -2,6 +2,7 @@
 
 import { pathsOf } from '../../api/openapi/openapi-paths.ts';
 import { type JsonSchema, loadDescriptions, openApiV3 } from '../../api/openapi/openapi-v3.ts';
+import { getOrInsert } from '../../lib/maps.ts';
 import type { Catalog } from '../registry/catalog.ts';
 import type { ResourceInfo } from '../registry/resource.ts';
 import { encodeOpenApiV2, openApiV2 } from './openapi-v2.ts';
@@ -101,9 +102,7 @@ export class OpenApi {
     if (resources.some(({ custom }) => custom)) return Promise.resolve(written(customDocument(resources)));
     const { group, version } = resources[0] as ResourceInfo;
     const key = `${group}/${version}`;
-    const found = builtIn.get(key) ?? loadDescriptions().then((all) => written(openApiV3(group, version, all)));
-    builtIn.set(key, found);
-    return found;
+    return getOrInsert(builtIn, key, () => loadDescriptions().then((all) => written(openApiV3(group, version, all))));
   }
 }
 

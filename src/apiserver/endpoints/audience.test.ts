@@ -46,7 +46,7 @@ class Ear implements Listener {
 
 /** An audience that delivers only when the test calls `round`. */
 function gathering(of: View = view) {
-  const collection = new Collection('/registry/pods/', 1);
+  const collection = new Collection(1);
   const work: (() => void)[] = [];
   const audience = Audience.of(collection, 'key', of, (it) => work.push(it));
   const round = () => {

@@ -5,6 +5,7 @@
 // events are flushed before a watcher joins or sends a bookmark.
 
 import { attachValues, valuesOnlyChunk } from '../../lib/http/json-lines.ts';
+import { getOrInsert } from '../../lib/maps.ts';
 import { type Collection, type EventSink, nameOf } from '../storage/collection.ts';
 import type { Entry, StoreEvent } from '../storage/entry.ts';
 import type { Representation } from './representation.ts';
@@ -42,9 +43,7 @@ function sharedLine(event: StoreEvent, type: EventType, entry: Entry, representa
   if (representation.asStored) return eventLine(type, representation.one(entry));
   event.encodings ??= new Map();
   const id = `${type} ${entry === event.entry ? '' : 'previous '}${representation.id}`;
-  const line = event.encodings.get(id) ?? eventLine(type, representation.one(entry));
-  event.encodings.set(id, line);
-  return line;
+  return getOrInsert(event.encodings, id, () => eventLine(type, representation.one(entry)));
 }
 
 /** The event's type under a selection, or undefined if it is filtered out. */
@@ -145,8 +144,7 @@ export class Audience implements EventSink {
 
   /** Finds or creates an audience with a free slot for the view identified by `key`. */
   static of(collection: Collection, key: string, view: View, pace: Pace): Audience {
-    const all = audiences.get(collection) ?? new Map<string, Audience>();
-    audiences.set(collection, all);
+    const all = getOrInsert(audiences, collection, () => new Map<string, Audience>());
     for (let room = 0; ; room++) {
       const id = `${room} ${key}`;
       const audience = all.get(id);

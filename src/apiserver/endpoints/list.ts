@@ -4,7 +4,8 @@
 
 import { parseJson } from '../../api/serializer/json-text.ts';
 import { newBadRequest, newExpired, newTooLargeResourceVersion } from '../../api/status.ts';
-import { EtcdError, prefixEnd } from '../../etcd/client/types.ts';
+import { prefixRangeEnd } from '../../etcd/bytes.ts';
+import { EtcdError } from '../../etcd/client/types.ts';
 import { base64UrlOfBytes, bytesOfBase64Url } from '../../lib/encoding/base64.ts';
 import { lowerBound } from '../../lib/key-index.ts';
 import type { Registry } from '../registry/registry.ts';
@@ -164,7 +165,7 @@ async function fromStore(
   options: ListOptions,
 ): Promise<ListResult> {
   const { limit } = options;
-  const rangeEnd = prefixEnd(prefix);
+  const rangeEnd = prefixRangeEnd(prefix);
   const entries: Entry[] = [];
   let key = start;
   let at = revision;

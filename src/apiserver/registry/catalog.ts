@@ -52,7 +52,6 @@ export class Catalog {
   readonly #served = new Map<string, Served>();
   /** Cache for `findAny`, keyed by "<plural>.<group>". */
   readonly #first = new Map<string, Served>();
-  readonly #listeners = new Set<() => void>();
   /** Incremented on each change, to invalidate derived documents. */
   generation = 0;
 
@@ -100,11 +99,6 @@ export class Catalog {
   #changed(): void {
     this.generation++;
     this.#first.clear();
-    for (const listener of this.#listeners) listener();
-  }
-
-  onChange(listener: () => void): void {
-    this.#listeners.add(listener);
   }
 
   find(group: string, version: string, resource: string): Served | undefined {

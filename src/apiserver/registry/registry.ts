@@ -54,7 +54,6 @@ export interface UpdateOptions extends WriteOptions {
   replaces?: boolean;
   /** Builds the object if it does not exist (create on PUT or apply). */
   create?: () => Promise<KubeObject>;
-  createOptions?: WriteOptions;
 }
 
 export interface UpdateResult {
@@ -228,7 +227,7 @@ export class Registry {
         if (!options.create) throw newNotFound(resource.groupResource, name);
         const object = await options.create();
         try {
-          return { entry: await this.create(object, context, options.createOptions ?? options), created: true };
+          return { entry: await this.create(object, context, options), created: true };
         } catch (error) {
           current = attempt < 5 ? await this.#objects.getFromStore(key) : undefined;
           certain = true;

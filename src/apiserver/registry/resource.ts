@@ -1,19 +1,11 @@
 // Describes one version of a resource: its discovery data, storage location and conversions.
 
 import type { JSONSchemaProps } from '../../api/generated/types.ts';
+import type { Subresource } from '../../api/resources.ts';
 import type { GroupKind, GroupResource } from '../../api/status.ts';
 import type { Columns } from '../../api/tables/index.ts';
 import type { KubeObject } from '../object.ts';
 import type { VersionConversion } from '../storage/converted-store.ts';
-
-export interface SubresourceInfo {
-  name: string;
-  kind: string;
-  /** Group and version of the kind, where they differ from the parent's. */
-  group?: string;
-  version?: string;
-  verbs: readonly string[];
-}
 
 export interface ResourceInfo {
   group: string;
@@ -27,7 +19,7 @@ export interface ResourceInfo {
   categories: readonly string[];
   namespaced: boolean;
   verbs: readonly string[];
-  subresources: readonly SubresourceInfo[];
+  subresources: readonly Subresource[];
   /** Name of the schema type (src/api/schema); '' for custom resources. */
   type: string;
   /** "v1" or "apps/v1". */

@@ -1,6 +1,7 @@
 // Request bodies: size, media type, and text.
 
 import { newBadRequest, newRequestEntityTooLarge, newUnsupportedMediaType } from '../../api/status.ts';
+import { bodyOf } from '../../lib/encoding/bytes.ts';
 import { BufferedRequest, contentOf } from '../../lib/http/buffered-http.ts';
 
 const limit = 3 * 1024 * 1024;
@@ -14,28 +15,9 @@ export async function readBody(request: Request): Promise<Uint8Array> {
     if (whole.byteLength > limit) throw tooLarge();
     return whole;
   }
-  if (!request.body) return new Uint8Array(0);
-  const reader = request.body.getReader();
-  const chunks: Uint8Array[] = [];
-  let size = 0;
-  for (;;) {
-    const { done, value } = await reader.read();
-    if (done) break;
-    size += value.byteLength;
-    if (size > limit) {
-      await reader.cancel().catch(() => {});
-      throw tooLarge();
-    }
-    chunks.push(value);
-  }
-  if (chunks.length === 1) return chunks[0] as Uint8Array;
-  const out = new Uint8Array(size);
-  let at = 0;
-  for (const chunk of chunks) {
-    out.set(chunk, at);
-    at += chunk.byteLength;
-  }
-  return out;
+  return bodyOf(request, (size) => {
+    if (size > limit) throw tooLarge();
+  });
 }
 
 /** A request body. It stays a string if a client in the same thread sent one. */

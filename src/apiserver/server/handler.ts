@@ -6,7 +6,7 @@
 import { requestTargetError } from '../../api/endpoints/request-target.ts';
 import { storageGenerationHeader } from '../../api/endpoints/storage-prefix.ts';
 import { newBadRequest } from '../../api/status.ts';
-import { rfc3339Micro } from '../../env/clock.ts';
+import { formatMicroTime } from '../../api/time.ts';
 import { randomUuid } from '../../env/random.ts';
 import { parseTraceparent } from '../../env/trace.ts';
 import { setHeader } from '../../lib/http/buffered-http.ts';
@@ -155,7 +155,7 @@ function audit({ env }: Core, context: RequestContext, response: Response, audit
       userAgent: request.headers.get('user-agent') ?? '',
       ...(objectRef && { objectRef }),
       responseStatus: response.status,
-      requestReceivedTimestamp: rfc3339Micro(began),
+      requestReceivedTimestamp: formatMicroTime(began),
       milliseconds: env.clock.now() - began,
       ...(context.facts && { facts: context.facts }),
       ...(context.annotations?.size && { annotations: Object.fromEntries(context.annotations) }),

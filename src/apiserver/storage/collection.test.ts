@@ -17,7 +17,7 @@ function ear() {
 }
 
 test("a node's watcher gets one event for each pod that is bound to it, changed or deleted", () => {
-  const collection = new Collection(prefix, 1);
+  const collection = new Collection(1);
   const [a, b, unbound] = [ear(), ear(), ear()];
   const leave = collection.follow(a.sink, { node: 'a' });
   collection.follow(b.sink, { node: 'b' });
@@ -36,7 +36,7 @@ test("a node's watcher gets one event for each pod that is bound to it, changed 
 });
 
 test('a full sink is terminated, and cutAll terminates the rest', () => {
-  const collection = new Collection(prefix, 1);
+  const collection = new Collection(1);
   const [full, other] = [ear(), ear()];
   collection.follow(full.sink, { node: 'a' });
   collection.follow(other.sink, { node: 'b' });
@@ -48,7 +48,7 @@ test('a full sink is terminated, and cutAll terminates the rest', () => {
 });
 
 test("a watcher of one name gets only that object's events", () => {
-  const collection = new Collection(prefix, 1);
+  const collection = new Collection(1);
   const { heard, sink } = ear();
   collection.follow(sink, { name: 'x' });
   collection.put(pod('x', 2));
@@ -59,7 +59,7 @@ test("a watcher of one name gets only that object's events", () => {
 });
 
 test('history is limited by size, and is complete after its oldest revision', () => {
-  const collection = new Collection(prefix, 1);
+  const collection = new Collection(1);
   const large = 'x'.repeat(100_000);
   for (let revision = 2; revision <= 500; revision++) collection.put(new Entry(`${prefix}x`, revision, large));
   const kept = collection.eventsAfter(collection.oldest) ?? [];

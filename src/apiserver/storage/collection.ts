@@ -29,7 +29,6 @@ const mostText = 4 << 20;
 const encodingsKept = 512;
 
 export class Collection {
-  readonly prefix: string;
   readonly entries = new Map<string, Entry>();
   /** Incremented on each change, to invalidate derived data. */
   changes = 0;
@@ -45,8 +44,7 @@ export class Collection {
   readonly #sinksOfNodes: SinksBy = new Map();
   readonly #sinksOfNames: SinksBy = new Map();
 
-  constructor(prefix: string, revision: number) {
-    this.prefix = prefix;
+  constructor(revision: number) {
     this.#historyStart = revision;
   }
 

@@ -5,7 +5,8 @@
 // dispatched to watchers before `revision` is announced.
 
 import { type Clock, sleep } from '../../env/clock.ts';
-import { type EtcdClient, EtcdError, prefixEnd, type WatchResponse } from '../../etcd/client/types.ts';
+import { prefixRangeEnd } from '../../etcd/bytes.ts';
+import { type EtcdClient, EtcdError, type WatchResponse } from '../../etcd/client/types.ts';
 import { Collection } from './collection.ts';
 import { canonicalStart, decodeEntry, type StoredValue } from './decode.ts';
 import { Entry } from './entry.ts';
@@ -69,7 +70,7 @@ export class WatchCache {
   collection(prefix: string): Collection {
     let found = this.#collections.get(prefix);
     if (!found) {
-      found = new Collection(prefix, this.#revision);
+      found = new Collection(this.#revision);
       this.#collections.set(prefix, found);
       const claimed = [...this.#unclaimed.values()].filter((entry) => entry.key.startsWith(prefix));
       for (const entry of claimed) {
@@ -146,7 +147,7 @@ export class WatchCache {
 
   async #fill(): Promise<void> {
     const loaded: StoredValue[] = [];
-    const rangeEnd = prefixEnd(root);
+    const rangeEnd = prefixRangeEnd(root);
     let key = root;
     let revision = 0;
     for (;;) {

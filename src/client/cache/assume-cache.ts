@@ -5,7 +5,6 @@
 // one.
 
 import type { KubernetesObject } from '../resources.ts';
-import type { IndexFunction } from './indexer.ts';
 import { keyOf, revisionOf } from './keys.ts';
 import type { SharedInformer } from './shared-informer.ts';
 
@@ -32,17 +31,6 @@ export class AssumeCache<T extends KubernetesObject> {
   list(): T[] {
     const all = this.#informer.lister.list();
     return this.#assumed.size === 0 ? all : all.map((object) => this.#assumed.get(keyOf(object)) ?? object);
-  }
-
-  /**
-   * Looks up the informer's index and returns assumed versions. It misses objects that match `value` only as assumed.
-   */
-  byIndex(index: string, value: string): T[] {
-    return this.#informer.lister.byIndex(index, value).map((object) => this.#assumed.get(keyOf(object)) ?? object);
-  }
-
-  addIndex(name: string, of: IndexFunction<T>): void {
-    this.#informer.addIndex(name, of);
   }
 
   /** Overrides the cached object, unless that is newer. An object that is not in the cache is ignored. */

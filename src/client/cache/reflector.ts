@@ -34,15 +34,14 @@ export interface ReflectorOptions<T extends KubernetesObject> {
   sink: ReflectorSink<T>;
   /** Called for every failed list or watch, before the backoff. */
   onError?: (error: unknown) => void;
-  /** The idle timeout of a watch. Bookmarks, which arrive about once a minute, reset it. Default 120 s. */
-  idleTimeoutMs?: number;
 }
 
 // Watches time out after 5 to 10 minutes, which spreads them over the API servers (client-go minWatchTimeout).
 const minWatchTimeoutSeconds = 300;
 // A watch that ended this soon without an event counts as a failure.
 const veryShortWatchMs = 1000;
-const defaultIdleTimeoutMs = 120_000;
+// A watch that is silent for this long is restarted. Bookmarks arrive about once a minute.
+const idleTimeoutMs = 120_000;
 
 export class Reflector<T extends KubernetesObject> {
   readonly #options: ReflectorOptions<T>;
@@ -111,7 +110,7 @@ export class Reflector<T extends KubernetesObject> {
   }
 
   async #watch(signal: AbortSignal): Promise<void> {
-    const { client, clock, random, resource, namespace, sink, idleTimeoutMs = defaultIdleTimeoutMs } = this.#options;
+    const { client, clock, random, resource, namespace, sink } = this.#options;
     const ended = new AbortController();
     const either = AbortSignal.any([signal, ended.signal]);
     const startedAt = clock.now();

@@ -28,8 +28,7 @@ export interface HandlerOptions {
   resyncPeriodMs?: number;
 }
 
-export interface InformerOptions<T extends KubernetesObject>
-  extends Omit<ReflectorOptions<T>, 'sink' | 'idleTimeoutMs'> {
+export interface InformerOptions<T extends KubernetesObject> extends Omit<ReflectorOptions<T>, 'sink'> {
   trace: Trace;
   /** Deep-freezes every cached object, so that a handler that changes one throws (upstream's cache mutation detector). For tests. */
   detectMutation?: boolean;

@@ -101,8 +101,8 @@ describe('a controller', () => {
   test('waits at a held gate and goes on when released', async () => {
     const arrived: { id: number; gate: string }[] = [];
     const simulation = new Simulation({ onArrived: (_, id, record) => arrived.push({ id, gate: record.gate }) });
-    simulation.holdInNewProcesses(['dequeue']);
     const env = simulation.env('manager');
+    simulation.gates('manager')?.hold(['dequeue']);
     const queue = new WorkQueue({ clock: env.clock });
     let done = false;
     const reconcile = async () => {

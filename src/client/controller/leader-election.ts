@@ -6,7 +6,8 @@
 // All writes are compare-and-swap.
 
 import type { Lease, LeaseSpec } from '../../api/generated/types.ts';
-import { rfc3339Micro, sleep, timeoutSignal } from '../../env/clock.ts';
+import { formatMicroTime } from '../../api/time.ts';
+import { sleep, timeoutSignal } from '../../env/clock.ts';
 import type { Env } from '../../env/env.ts';
 import type { EventRecorder } from '../record/event-recorder.ts';
 import { leases, withKind } from '../resources.ts';
@@ -116,7 +117,7 @@ class LeaderElector {
     const { env, client } = this.#options;
     const lease = this.#observed;
     if (!lease || !this.isLeader()) return;
-    const now = rfc3339Micro(env.clock.now());
+    const now = formatMicroTime(env.clock.now());
     const spec: LeaseSpec = {
       leaseTransitions: lease.spec.leaseTransitions,
       leaseDurationSeconds: 1,
@@ -150,7 +151,7 @@ class LeaderElector {
 
   async #tryAcquireOrRenew(signal: AbortSignal): Promise<boolean> {
     const { env, client, namespace, name, identity, leaseDurationMs } = this.#options;
-    const nowText = () => rfc3339Micro(env.clock.now());
+    const nowText = () => formatMicroTime(env.clock.now());
     const spec: LeaseSpec = {
       holderIdentity: identity,
       leaseDurationSeconds: leaseDurationMs / 1000,

@@ -6,7 +6,8 @@
 // minutes without a repeat.
 
 import type { EventsV1Event, ObjectReference } from '../../api/generated/types.ts';
-import { every, rfc3339Micro } from '../../env/clock.ts';
+import { formatMicroTime } from '../../api/time.ts';
+import { every } from '../../env/clock.ts';
 import type { Env } from '../../env/env.ts';
 import type { TraceContext } from '../../env/trace.ts';
 import { type KubernetesObject, seriesEvents } from '../resources.ts';
@@ -102,7 +103,7 @@ export function newSeriesRecorder(
       const told = known.get(key);
       if (told) {
         const count = (told.event.series?.count ?? 1) + 1;
-        told.event = { ...told.event, series: { count, lastObservedTime: rfc3339Micro(now) } };
+        told.event = { ...told.event, series: { count, lastObservedTime: formatMicroTime(now) } };
         if (count === 2) write(told, trace);
         return;
       }
@@ -115,7 +116,7 @@ export function newSeriesRecorder(
         metadata: { name: `${name}.${stamp.toString(16)}`, namespace: namespace || 'default' },
         ...about,
         note: note.length > maxNote ? `${note.slice(0, maxNote - 4)} ...` : note,
-        eventTime: rfc3339Micro(now),
+        eventTime: formatMicroTime(now),
         reportingController: controller,
         reportingInstance: `${controller}-${env.name}`,
       };

@@ -2,11 +2,12 @@
 // serves its port and relays its log until either of them ends.
 
 import type { Addon } from '../../addons/addon.ts';
+import { formatMicroTime } from '../../api/time.ts';
 import { klog } from '../../api/util/klog.ts';
 import { selfSigned } from '../../controllers/certificates/authority.ts';
 import type { ContainerHost } from '../../cri/hosted-container.ts';
 import type { NodeFiles } from '../../cri/node-files.ts';
-import { rfc3339Micro, sleep } from '../../env/clock.ts';
+import { sleep } from '../../env/clock.ts';
 import { withCrypto } from '../../env/crypto.ts';
 import type { Env } from '../../env/env.ts';
 import { loadModule } from '../../env/load-module.ts';
@@ -76,7 +77,7 @@ async function run(context: Context, component: Component, host: ContainerHost):
   const log = (level: 'info' | 'error', msg: string) =>
     host.log(
       component === 'etcd'
-        ? JSON.stringify({ level, ts: rfc3339Micro(env.clock.now()), msg })
+        ? JSON.stringify({ level, ts: formatMicroTime(env.clock.now()), msg })
         : klog(env.clock, level === 'info' ? 'I' : 'E', component, msg),
     );
 

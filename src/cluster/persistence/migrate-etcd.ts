@@ -6,16 +6,10 @@
 import { ScaledClock } from '../../env/scaled-clock.ts';
 import { systemRandom } from '../../env/system-random.ts';
 import type { LeaseTimeToLiveResponse, StatusResponse } from '../../etcd/api/types.ts';
+import { prefixRangeEnd } from '../../etcd/bytes.ts';
 import { TransportedClient } from '../../etcd/client/index.ts';
 import { HttpTransport, type Transport } from '../../etcd/client/transport.ts';
-import {
-  type Compare,
-  type EtcdClient,
-  EtcdError,
-  type KeyValue,
-  type Op,
-  prefixEnd,
-} from '../../etcd/client/types.ts';
+import { type Compare, type EtcdClient, EtcdError, type KeyValue, type Op } from '../../etcd/client/types.ts';
 import { grpc } from '../../etcd/errors.ts';
 import type { LocalServer } from '../config/plan.ts';
 import { holderKey } from '../processes/external-etcd.ts';
@@ -36,7 +30,7 @@ interface Content {
 }
 
 /** What the API server keeps there besides objects is about the store itself. */
-const objects = { key: '/registry/', rangeEnd: prefixEnd('/registry/') };
+const objects = { key: '/registry/', rangeEnd: prefixRangeEnd('/registry/') };
 const historyNotes = 'history_notes';
 const page = 500;
 

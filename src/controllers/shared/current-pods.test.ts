@@ -35,7 +35,7 @@ test('reads pods from the API server until the cache reflects a tracked write', 
   const { simulation, current, create, count } = await start();
   await simulation.finish(current.after(owner, create()));
   expect([await count(), current.recheckIn(owner)]).toEqual([1, 5000]);
-  simulation.network.healAll();
+  simulation.network.heal('cache', 'kube-apiserver');
   await simulation.run(100);
   expect([await count(), current.recheckIn(owner)]).toEqual([1, undefined]);
 });

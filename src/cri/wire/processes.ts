@@ -1,10 +1,12 @@
 // Processes over a connection: the frames of lib/http/channel-stream.ts, each way in one body. The last is the exit code, in channel 3. Closing that channel from the other side
 // kills the process.
 
+import { chunksOf } from '../../lib/async/chunks.ts';
 import { channels, decodeFrames, encodeFrame } from '../../lib/http/channel-stream.ts';
 import type { Process } from '../runtime.ts';
 
-type Bytes = Uint8Array<ArrayBuffer>;
+export { chunksOf };
+
 const roomy = () => new ByteLengthQueuingStrategy({ highWaterMark: 1024 * 1024 });
 /** Bytes in, bytes out; whoever writes waits for whoever reads. */
 export const pipe = () => new TransformStream<Uint8Array, Uint8Array>({}, roomy(), roomy());
@@ -80,17 +82,3 @@ export function remoteProcess(input: WritableStream<Uint8Array>, output: Readabl
 }
 
 const text = (bytes: Uint8Array) => new TextDecoder().decode(bytes);
-
-/** Browsers' streams cannot all be iterated. */
-export async function* chunksOf(stream: ReadableStream<Uint8Array>): AsyncGenerator<Bytes> {
-  const reader = stream.getReader();
-  try {
-    for (;;) {
-      const { done, value } = await reader.read();
-      if (done) return;
-      yield value as Bytes;
-    }
-  } finally {
-    reader.cancel().catch(() => {});
-  }
-}

@@ -1,6 +1,6 @@
 // Keeps a killed process and its successor in the same thread from using a disk at the same time.
 
-import { type Disk, locate } from '../disk.ts';
+import { type Disk, interceptDisk } from '../disk.ts';
 
 export class DiskFence {
   readonly #inFlight = new Set<Promise<unknown>>();
@@ -19,24 +19,6 @@ export class DiskFence {
       result.then(settled, settled);
       return result;
     };
-    return {
-      async openLog(name) {
-        const log = await run(() => disk.openLog(name));
-        return {
-          read: () => run(() => log.read()),
-          append: (data) => run(() => log.append(data)),
-          dropBefore: (first) => run(() => log.dropBefore(first)),
-          dropFrom: (first) => run(() => log.dropFrom(first)),
-          close: () => log.close(),
-        };
-      },
-      get: (name) => run(() => disk.get(name)),
-      put: (name, value) => run(() => disk.put(name, value)),
-      delete: (name) => run(() => disk.delete(name)),
-      list: () => run(() => disk.list()),
-      wipe: () => run(() => disk.wipe()),
-      setAside: (keep) => run(() => disk.setAside(keep)),
-      locate: (kind, name) => locate(disk, kind, name),
-    };
+    return interceptDisk(disk, run);
   }
 }

@@ -9,6 +9,7 @@ import { newResponse } from '../../lib/http/new-response.ts';
 import { memoize } from '../../lib/memoize.ts';
 import { MessageDelay } from '../message-delay.ts';
 import type { Channel, Closable, Handler, Network } from '../network.ts';
+import { addressOf } from '../network.ts';
 import type { ProcessFaults } from '../process-faults.ts';
 import { systemRandom } from '../system-random.ts';
 
@@ -240,10 +241,7 @@ function guarded(
   );
 }
 
-const hostOfOrigin = memoize((origin) => {
-  const { host, port, protocol } = new URL(origin);
-  return port === '' ? `${host}:${protocol === 'https:' ? 443 : 80}` : host;
-});
+const hostOfOrigin = memoize(addressOf);
 
 function hostOf(url: string): string {
   const path = url.indexOf('/', url.indexOf('//') + 2);

@@ -4,10 +4,12 @@
 // A cut stalls an HTTP link (as TCP does): what was sent arrives after healing, unless the cut outlasts `resetAfter`,
 // when both ends see the connection close. Channel messages sent into a cut are lost.
 
+import { sleep } from '../../lib/async/clock.ts';
 import { connectionError, HttpClientLink, HttpServerLink, toFetchArguments } from '../../lib/http/http-link.ts';
 import type { Link, LinkMessage } from '../../lib/http/link.ts';
 import type { Cancel } from '../clock.ts';
 import type { Channel, Closable, Handler, Network } from '../network.ts';
+import { addressOf } from '../network.ts';
 import type { Random } from '../random.ts';
 
 interface Time {
@@ -93,13 +95,6 @@ export class SimulatedNetwork {
     for (const link of this.#linksBetween(a, b)) link.flush();
   }
 
-  healAll(): void {
-    for (const key of [...this.#cuts.keys()]) {
-      const [a, b] = key.split('|') as [string, string];
-      this.heal(a, b);
-    }
-  }
-
   isCut(a: string, b: string): boolean {
     return this.#cuts.has(pairKey(a, b));
   }
@@ -119,18 +114,17 @@ export class SimulatedNetwork {
   }
 
   async #fetch(client: Host, url: string, init: RequestInit): Promise<Response> {
-    const { host: name, port, protocol } = new URL(url);
-    const address = port === '' ? `${name}:${protocol === 'https:' ? 443 : 80}` : name;
+    const address = addressOf(url);
     const existing = client.clients.get(address);
     if (existing && !existing.closed) return existing.fetch(url, init);
-    await this.#wait(this.delay() * 2, init.signal ?? undefined);
+    await sleep(this.#time, this.delay() * 2, init.signal ?? undefined);
     const again = client.clients.get(address);
     if (again && !again.closed) return again.fetch(url, init);
     const servers = [...this.#hosts.values()].filter((host) => host.servers.has(address));
     const server = servers.find((host) => !this.isCut(client.name, host.name));
     if (!client.alive || !server) {
       // refused at once where nobody listens, silence where the way is cut
-      if (servers.length > 0) await this.#wait(resetAfter, init.signal ?? undefined);
+      if (servers.length > 0) await sleep(this.#time, resetAfter, init.signal ?? undefined);
       throw connectionError(url);
     }
     const [near, far] = this.#connect(client, server);
@@ -141,24 +135,6 @@ export class SimulatedNetwork {
     });
     client.clients.set(address, link);
     return link.fetch(url, init);
-  }
-
-  #wait(milliseconds: number, signal?: AbortSignal): Promise<void> {
-    return new Promise((resolve, reject) => {
-      if (signal?.aborted) {
-        reject(signal.reason);
-        return;
-      }
-      const onAbort = () => {
-        cancel();
-        reject(signal?.reason);
-      };
-      const cancel = this.#time.after(milliseconds, () => {
-        signal?.removeEventListener('abort', onAbort);
-        resolve();
-      });
-      signal?.addEventListener('abort', onAbort, { once: true });
-    });
   }
 
   #connect(a: Host, b: Host): [SimulatedLink, SimulatedLink] {

@@ -13,7 +13,6 @@ import type { Env } from '../env.ts';
 import { ProcessTrace, type StampedRecord } from '../process-trace.ts';
 import { type Random, seededRandom } from '../random.ts';
 import { TimerHeap } from '../timer-heap.ts';
-import type { Gate } from '../trace.ts';
 import { createMemoryBlocks } from './memory-blocks.ts';
 import { SimulatedNetwork } from './simulated-network.ts';
 
@@ -55,7 +54,6 @@ export class Simulation {
   readonly #processes = new Map<string, Process>();
   readonly #blocks = createMemoryBlocks();
   #now: number;
-  #held: readonly Gate[] = [];
 
   constructor(options: SimulationOptions = {}) {
     orderCrypto();
@@ -101,7 +99,6 @@ export class Simulation {
         else process.trace.release(localId);
       },
     });
-    process.trace.hold(this.#held);
     const disk = this.#options.disk;
     process.env = {
       name,
@@ -140,11 +137,6 @@ export class Simulation {
   /** The gates of a process, for a conductor. */
   gates(name: string): ProcessTrace | undefined {
     return this.#processes.get(name)?.trace;
-  }
-
-  /** Gates that processes started from now on hold from the beginning. */
-  holdInNewProcesses(gates: readonly Gate[]): void {
-    this.#held = gates;
   }
 
   /** Runs `milliseconds` of virtual time. */

@@ -3,6 +3,7 @@
 // A BroadcastChannel cannot transfer ports, so each message names its link and side. Invariants: a link's messages stay
 // in order; a tab closes its links with `bye` on pagehide.
 
+import { BatchingLink } from '../../lib/http/batching-link.ts';
 import type { Link, LinkMessage } from '../../lib/http/link.ts';
 
 interface Envelope {
@@ -13,47 +14,36 @@ interface Envelope {
   bye?: true;
 }
 
-class BroadcastLink implements Link {
-  onmessage: ((message: LinkMessage) => void) | undefined;
-  onclose: (() => void) | undefined;
+class BroadcastLink extends BatchingLink {
   readonly #channel: BroadcastChannel;
   readonly #link: string;
   readonly #side: Envelope['side'];
   readonly #forget: () => void;
-  #outbox: LinkMessage[] = [];
-  #open = true;
 
   constructor(channel: BroadcastChannel, link: string, side: Envelope['side'], forget: () => void) {
+    super();
     this.#channel = channel;
     this.#link = link;
     this.#side = side;
     this.#forget = forget;
   }
 
-  send(message: LinkMessage): void {
-    if (!this.#open) return;
-    this.#outbox.push(message);
-    if (this.#outbox.length === 1) queueMicrotask(() => this.#flush());
-  }
-
-  #flush(): void {
-    const messages = this.#outbox;
-    this.#outbox = [];
-    if (messages.length > 0 && this.#open) this.#post({ messages });
+  protected transmit(messages: LinkMessage[]): void {
+    this.#post({ messages });
   }
 
   close(): void {
-    if (!this.#open) return;
-    this.#flush();
+    if (!this.isOpen) return;
+    this.flush();
     this.#post({ bye: true });
-    this.#open = false;
+    this.isOpen = false;
     this.#forget();
   }
 
   receive(envelope: Envelope): void {
-    for (const message of envelope.messages ?? []) if (this.#open) this.onmessage?.(message);
-    if (!envelope.bye || !this.#open) return;
-    this.#open = false;
+    for (const message of envelope.messages ?? []) if (this.isOpen) this.onmessage?.(message);
+    if (!envelope.bye || !this.isOpen) return;
+    this.isOpen = false;
     this.#forget();
     this.onclose?.();
   }

@@ -8,7 +8,6 @@ import type { Gate } from '../trace.ts';
 export type ToWorker =
   | { type: 'clock'; setting: ClockSetting }
   | { type: 'hold'; gates: readonly Gate[] }
-  | { type: 'want'; gates: readonly Gate[] }
   | { type: 'release'; id: number }
   /** A client connects to an address served here. */
   | { type: 'accept'; address: string; peer: string; port: MessagePort }

@@ -2,8 +2,10 @@
 // request; traffic then flows between the workers directly, never through the page.
 
 import { connectionError, HttpClientLink, HttpServerLink, toFetchArguments } from '../../lib/http/http-link.ts';
+import { getOrInsert } from '../../lib/maps.ts';
 import { MessageDelay } from '../message-delay.ts';
 import type { Channel, Closable, Handler, Network } from '../network.ts';
+import { addressOf } from '../network.ts';
 import { systemRandom } from '../system-random.ts';
 import type { ToPage, ToWorker } from './control.ts';
 import { PortLink } from './port-link.ts';
@@ -201,8 +203,7 @@ class PortChannel implements Channel {
   }
 
   connect(name: string, port: MessagePort): void {
-    const peer = this.#peers.get(name) ?? { outbox: [], scheduled: false };
-    this.#peers.set(name, peer);
+    const peer = getOrInsert(this.#peers, name, () => ({ outbox: [], scheduled: false }));
     peer.former?.close();
     peer.former = peer.port;
     peer.port = port;
@@ -242,9 +243,4 @@ class PortChannel implements Channel {
 function hangUp({ port, former }: PeerPort): void {
   port?.close();
   former?.close();
-}
-
-function addressOf(url: string): string {
-  const { host, port, protocol } = new URL(url);
-  return port === '' ? `${host}:${protocol === 'https:' ? 443 : 80}` : host;
 }

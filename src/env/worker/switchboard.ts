@@ -96,11 +96,6 @@ export class Switchboard {
     this.#processes.get(process)?.({ type: 'release', id });
   }
 
-  /** Enables on-demand gates in every process. */
-  want(gates: readonly Gate[]): void {
-    for (const post of this.#processes.values()) post({ type: 'want', gates });
-  }
-
   setCut(a: string, b: string, cut: boolean): void {
     const key = pairKey(a, b);
     if (this.#cuts.has(key) === cut) return;

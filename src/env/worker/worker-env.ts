@@ -55,7 +55,6 @@ export function createWorkerEnv(workerInit: WorkerInit, control: MessagePort, op
       setClock();
     } else if (message.type === 'faults') applyFaults(message.processFaults);
     else if (message.type === 'hold') trace.hold(message.gates);
-    else if (message.type === 'want') trace.want(message.gates);
     else if (message.type === 'release') trace.release(message.id);
   };
 

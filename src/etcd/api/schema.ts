@@ -1,7 +1,7 @@
 // Table-driven codec for grpc-gateway's JSON (with OrigName): 64-bit integers as strings, bytes as base64, enums by
 // name, zero values omitted. Invalid input gets the error messages of Go's decoder.
 
-import { fromBase64, toBase64 } from '../bytes.ts';
+import { fromBase64 } from '../bytes.ts';
 import { EtcdError } from '../client/types.ts';
 import { grpc } from '../errors.ts';
 import { GoNumber, scanJson } from './go-json.ts';
@@ -231,7 +231,7 @@ function encodeOne(type: Field['type'], value: unknown): unknown {
   if (typeof type === 'object') return 'values' in type ? value : encode(type, value as Data);
   switch (type) {
     case 'bytes':
-      return toBase64(value as string);
+      return btoa(value as string);
     case 'int64':
     case 'id':
     case 'uid':

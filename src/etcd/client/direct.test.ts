@@ -1,9 +1,10 @@
 import { describe, expect, test } from 'vitest';
 import { createMemoryDisks } from '../../env/simulated/memory-disk.ts';
 import { Simulation } from '../../env/simulated/simulation.ts';
+import { prefixRangeEnd } from '../bytes.ts';
 import { EtcdMember } from '../server/member.ts';
 import { createDirectEtcdClient } from './direct.ts';
-import { EtcdError, prefixEnd, type WatchResponse } from './types.ts';
+import { EtcdError, type WatchResponse } from './types.ts';
 
 async function start(count = 1) {
   const disks = createMemoryDisks();
@@ -41,7 +42,10 @@ describe('in-process client', () => {
       succeeded: false,
       responses: [{ kvs: [{ key: '/a', value: text, modRevision: 2 }] }],
     });
-    expect(await finish(client.range({ key: '/', rangeEnd: prefixEnd('/') }))).toMatchObject({ count: 1, revision: 2 });
+    expect(await finish(client.range({ key: '/', rangeEnd: prefixRangeEnd('/') }))).toMatchObject({
+      count: 1,
+      revision: 2,
+    });
     expect(await finish(client.delete('/a'))).toMatchObject({ revision: 3, deleted: 1 });
     await expect(finish(client.range({ key: '/a', revision: 9 }))).rejects.toMatchObject({
       code: 11,

@@ -15,7 +15,7 @@ export interface KeyValue {
 
 export interface RangeRequest {
   key: string;
-  /** Exclusive end; prefixEnd(key) for a prefix. Omit it to read one key. */
+  /** Exclusive end; prefixRangeEnd(key) for a prefix. Omit it to read one key. */
   rangeEnd?: string;
   limit?: number;
   /** The revision to read at. Omitted or 0: the latest. */
@@ -119,9 +119,4 @@ export interface EtcdClient {
   leaseGrant(ttlSeconds: number): Promise<{ id: string; ttl: number }>;
   leaseRevoke(id: string): Promise<void>;
   leaseKeepAliveOnce(id: string): Promise<{ ttl: number }>;
-}
-
-/** The end of the range of all keys that begin with `prefix` (etcd clientv3.GetPrefixRangeEnd, for ASCII keys). */
-export function prefixEnd(prefix: string): string {
-  return prefix.slice(0, -1) + String.fromCharCode(prefix.charCodeAt(prefix.length - 1) + 1);
 }

@@ -1,5 +1,7 @@
 // Parses concatenated JSON values, the format of grpc-gateway's streaming requests.
 
+import { chunksOf } from '../../lib/async/chunks.ts';
+
 /** Yields each value as soon as it is complete. */
 export async function* jsonValues(
   body: ReadableStream<Uint8Array> | null,
@@ -7,22 +9,15 @@ export async function* jsonValues(
 ): AsyncGenerator<unknown> {
   if (!body) return;
   const decoder = new TextDecoder();
-  const reader = body.getReader();
   let text = '';
-  try {
-    for (;;) {
-      const { done, value } = await reader.read();
-      text += value ? decoder.decode(value, { stream: true }) : '';
-      for (let end = valueEnd(text); end > 0; end = valueEnd(text)) {
-        yield parse(text.slice(0, end));
-        text = text.slice(end);
-      }
-      if (done) break;
+  for await (const chunk of chunksOf(body)) {
+    text += decoder.decode(chunk, { stream: true });
+    for (let end = valueEnd(text); end > 0; end = valueEnd(text)) {
+      yield parse(text.slice(0, end));
+      text = text.slice(end);
     }
-    if (text.trim() !== '') yield parse(text);
-  } finally {
-    reader.cancel().catch(() => {});
   }
+  if (text.trim() !== '') yield parse(text);
 }
 
 /** Length of the first whole object or array in the text, 0 if there is none yet. */

@@ -3,7 +3,6 @@
 import { bool } from '../../command/flags.ts';
 import { sleep } from '../../env/clock.ts';
 import type { HeaderResponse, LeaseKeepAliveResponse } from '../../etcd/api/types.ts';
-import { toBase64 } from '../../etcd/bytes.ts';
 import { etcdError } from '../../etcd/errors.ts';
 import { messageOf } from '../../lib/errors.ts';
 import type { Client } from '../client.ts';
@@ -91,7 +90,7 @@ export const leaseCommands: Command[] = [
         id: BigInt(ID),
         ttl: TTL,
         'granted-ttl': grantedTTL,
-        keys: keys.length > 0 ? keys.map(toBase64) : null,
+        keys: keys.length > 0 ? keys.map((key) => btoa(key)) : null,
       };
       const fields = [
         ...fieldLines({ ID, TTL, GrantedTTL: grantedTTL }),

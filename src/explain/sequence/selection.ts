@@ -1,6 +1,7 @@
 // Chooses the rows of an action's diagram. Whatever is shown is shown with its cause: a request with the decision that
 // sent it, that with the watch event that triggered it, and that with the write it reports.
 
+import { getOrInsert } from '../../lib/maps.ts';
 import { isDecision } from '../../trace/decisions.ts';
 import type { TraceEvent } from '../../trace/event.ts';
 import { attribute, precedes } from './attribution.ts';
@@ -97,8 +98,7 @@ export class Selection {
   #add(spanId: string, row: Row, pinned = false): void {
     if (this.#rows.has(row.id)) return;
     this.#rows.set(row.id, row);
-    const group = this.#groups.get(spanId) ?? { rows: [], pinned };
-    this.#groups.set(spanId, group);
+    const group = getOrInsert(this.#groups, spanId, () => ({ rows: [], pinned }));
     group.rows.push(row);
     group.pinned ||= pinned;
   }

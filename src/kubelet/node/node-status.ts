@@ -5,10 +5,11 @@
 // never stop the loop.
 
 import type { Lease, Node } from '../../api/generated/types.ts';
+import { formatMicroTime } from '../../api/time.ts';
 import { leases, nodes } from '../../client/resources.ts';
 import { isAlreadyExists, isNotFound } from '../../client/rest/errors.ts';
 import type { RestClient } from '../../client/rest/rest-client.ts';
-import { rfc3339Micro, sleep } from '../../env/clock.ts';
+import { sleep } from '../../env/clock.ts';
 import type { Env } from '../../env/env.ts';
 import { messageOf } from '../../lib/errors.ts';
 import type { KubeletOptions } from '../config.ts';
@@ -171,7 +172,7 @@ export class NodeStatusManager {
     const spec = {
       holderIdentity: kubelet.nodeName,
       leaseDurationSeconds: kubelet.nodeLeaseDurationSeconds ?? 40,
-      renewTime: rfc3339Micro(env.clock.now()),
+      renewTime: formatMicroTime(env.clock.now()),
     };
     if (this.lease) {
       this.lease = await client.update(leases, { ...this.lease, spec: { ...this.lease.spec, ...spec } }, { signal });

@@ -18,8 +18,6 @@ export interface RuntimeCacheOptions {
   causeOf?(containerId: string): LastCall | undefined;
   /** Called when a relist fails or recovers. */
   onHealth(error: unknown): void;
-  /** ms between relists while events flow. Default 300 s, as upstream's evented PLEG. */
-  relistPeriodMs?: number;
 }
 
 export class RuntimeCache {
@@ -100,7 +98,8 @@ export class RuntimeCache {
   private schedule(): void {
     this.timer?.();
     if (this.stopped) return;
-    const period = this.eventsFlow && !this.failing ? (this.options.relistPeriodMs ?? 300_000) : 1000;
+    // 300 s while events flow, as upstream's evented PLEG.
+    const period = this.eventsFlow && !this.failing ? 300_000 : 1000;
     this.timer = this.options.env.clock.after(period, () => {
       void this.relist()
         .catch(() => {})

@@ -2,6 +2,7 @@
 // As upstream does, it omits usageNanoCores until a rate is available.
 
 import { rfc3339 } from '../../env/clock.ts';
+import { getOrInsert } from '../../lib/maps.ts';
 import { containerNameLabel, podNameLabel, podNamespaceLabel } from '../pods/runtime-pod.ts';
 import { playedUsage } from '../stats/played-usage.ts';
 import type { ContainerUsage } from '../stats/usage.ts';
@@ -44,8 +45,7 @@ export async function statsSummary(parts: ServerParts): Promise<object> {
     sum.cores += used.cpuNanoCores ?? 0;
     sum.memory += used.memoryWorkingSetBytes;
     const startTime = rfc3339(container.startedAt);
-    const pod = pods.get(usage.podUid) ?? { podRef, startTime, containers: [] };
-    pods.set(usage.podUid, pod);
+    const pod = getOrInsert(pods, usage.podUid, () => ({ podRef, startTime, containers: [] }));
     pod.containers.push({
       name: container.labels[containerNameLabel],
       startTime,

@@ -172,7 +172,7 @@ function podConditions(
     };
   };
   const phase = status.phase ?? 'Pending';
-  const containersReady = containersCondition('ContainersReady', phase, init, regular, pod);
+  const containersReady = containersCondition(phase, init, regular, pod);
   return [
     make('PodReadyToStartContainers', sandboxReady),
     make('Initialized', ...initializedCondition(pod, phase, init, regular)),
@@ -203,13 +203,7 @@ function initializedCondition(pod: Pod, phase: string, init: ContainerStatus[], 
   ];
 }
 
-function containersCondition(
-  _type: string,
-  phase: string,
-  init: ContainerStatus[],
-  regular: ContainerStatus[],
-  pod: Pod,
-): Verdict {
+function containersCondition(phase: string, init: ContainerStatus[], regular: ContainerStatus[], pod: Pod): Verdict {
   if (phase === 'Succeeded') return [false, 'PodCompleted'];
   if (phase === 'Failed') return [false, 'PodFailed'];
   const sidecars = init.filter((status) =>

@@ -2,13 +2,13 @@
 
 import type { Cluster } from '../../cluster/cluster.ts';
 import { Serial } from '../../lib/async/serial.ts';
+import { getOrInsert } from '../../lib/maps.ts';
 
 const queues = new WeakMap<Cluster, Serial>();
 
 /** Runs `work` once all earlier work has settled. */
 export async function runExclusive(cluster: Cluster, work: () => Promise<void>): Promise<void> {
-  const serial = queues.get(cluster) ?? new Serial();
-  queues.set(cluster, serial);
+  const serial = getOrInsert(queues, cluster, () => new Serial());
   // awaited, so that a failure which nobody waits for is reported as unhandled
   await serial.run(work);
 }

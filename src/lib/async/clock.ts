@@ -15,7 +15,7 @@ export interface Clock {
 }
 
 /** Resolves after `milliseconds` of cluster time, or rejects with the signal's reason as soon as it is aborted. */
-export function sleep(clock: Clock, milliseconds: number, signal?: AbortSignal): Promise<void> {
+export function sleep(clock: Pick<Clock, 'after'>, milliseconds: number, signal?: AbortSignal): Promise<void> {
   return new Promise((resolve, reject) => {
     if (signal?.aborted) {
       reject(signal.reason);

@@ -1,6 +1,8 @@
 // Helpers for byte arrays and streams. They avoid Blob, whose reads are low-priority browser tasks that can take
 // seconds per 64 KiB chunk on a busy machine.
 
+import { chunksOf } from '../async/chunks.ts';
+
 /** Takes the bytes, and gives what reads a part of them. */
 export type OffloadBytes = (bytes: Uint8Array) => (from: number, to: number) => Uint8Array;
 
@@ -38,12 +40,8 @@ export const sameBytes = (a: Uint8Array, b: Uint8Array): boolean =>
 /** All bytes of a stream. */
 export async function collect(stream: ReadableStream<Uint8Array>): Promise<Uint8Array<ArrayBuffer>> {
   const parts: Uint8Array[] = [];
-  const reader = stream.getReader();
-  for (;;) {
-    const { done, value } = await reader.read();
-    if (done) return concat(parts);
-    parts.push(value);
-  }
+  for await (const chunk of chunksOf(stream)) parts.push(chunk);
+  return concat(parts);
 }
 
 /** Whether these bytes begin as gzip does: some servers unpack .gz files on the way (Content-Encoding). */
@@ -70,20 +68,15 @@ export function formatSize(bytes: number): string {
 
 /** Reads a body and reports the running byte count. If `onBytes` throws, the download is cancelled. */
 export async function bodyOf(
-  response: Response,
+  { body }: Pick<Body, 'body'>,
   onBytes: (sum: number) => void = () => {},
 ): Promise<Uint8Array<ArrayBuffer>> {
-  const reader = response.body?.getReader();
   const parts: Uint8Array[] = [];
-  try {
-    for (let sum = 0, part = await reader?.read(); part?.value; part = await reader?.read()) {
-      sum += part.value.length;
-      onBytes(sum);
-      parts.push(part.value);
-    }
-  } catch (error) {
-    await reader?.cancel().catch(() => {});
-    throw error;
+  let sum = 0;
+  for await (const chunk of body ? chunksOf(body) : []) {
+    sum += chunk.length;
+    onBytes(sum);
+    parts.push(chunk);
   }
   return concat(parts);
 }
@@ -93,4 +86,14 @@ export function bytesOfBinary(text: string): Uint8Array<ArrayBuffer> {
   const out = new Uint8Array(text.length);
   for (let i = 0; i < text.length; i++) out[i] = text.charCodeAt(i);
   return out;
+}
+
+/** One character per byte. TextDecoder's "latin1" is Windows-1252, which does not preserve bytes. */
+export function byteString(bytes: Uint8Array): string {
+  let text = '';
+  // Well below the limit on a call's arguments.
+  const chunk = 8192;
+  for (let at = 0; at < bytes.length; at += chunk)
+    text += Reflect.apply(String.fromCharCode, undefined, bytes.subarray(at, at + chunk));
+  return text;
 }

@@ -129,8 +129,6 @@ export interface BufferedRequestInit {
   method: string;
   headers: Headers | [string, string][];
   content: string | Bytes;
-  /** Without one, `abort` cancels the request. */
-  signal?: AbortSignal;
 }
 
 /** The parts of Request that servers use. Its signal and Headers are created lazily. */
@@ -140,17 +138,15 @@ export class BufferedRequest {
   #headers: Headers | [string, string][];
   readonly #given: string | Bytes;
   #encoded: Bytes | undefined;
-  #signal: AbortSignal | undefined;
   #controller: AbortController | undefined;
   #reason: unknown;
   #stream: ReadableStream<Bytes> | undefined;
 
-  constructor(url: string, { method, headers, content, signal }: BufferedRequestInit) {
+  constructor(url: string, { method, headers, content }: BufferedRequestInit) {
     this.url = url;
     this.method = method;
     this.#headers = headers;
     this.#given = content;
-    this.#signal = signal;
   }
 
   /** The body, which must not be mutated; empty if there is none. */
@@ -175,12 +171,11 @@ export class BufferedRequest {
   }
 
   get signal(): AbortSignal {
-    if (!this.#signal) {
+    if (!this.#controller) {
       this.#controller = new AbortController();
-      this.#signal = this.#controller.signal;
       if (this.#reason !== undefined) this.#controller.abort(this.#reason);
     }
-    return this.#signal;
+    return this.#controller.signal;
   }
 
   /** Call when the client disconnects. */

@@ -8,6 +8,7 @@
 // uses one request per port, with 0 in, 1 out and 3 error. Under Node.js, a gateway converts between frames and
 // v5.channel.k8s.io WebSocket messages.
 
+import { chunksOf } from '../async/chunks.ts';
 import { concat } from '../encoding/bytes.ts';
 
 export const channelStreamType = 'application/vnd.drydock.channel-stream';
@@ -30,22 +31,15 @@ export function encodeFrame(channel: number, payload: Uint8Array | string): Uint
 
 /** Splits a byte stream into frames, regardless of its chunking. Throws on a truncated last frame. */
 export async function* decodeFrames(body: ReadableStream<Uint8Array>): AsyncGenerator<Frame> {
-  const reader = body.getReader();
   let buffer = new Uint8Array(0);
-  try {
-    for (;;) {
-      while (buffer.length >= 5) {
-        const length = new DataView(buffer.buffer, buffer.byteOffset).getUint32(0);
-        if (buffer.length < 5 + length) break;
-        yield { channel: buffer[4] as number, payload: buffer.slice(5, 5 + length) };
-        buffer = buffer.subarray(5 + length);
-      }
-      const { done, value } = await reader.read();
-      if (done) break;
-      buffer = concat([buffer, value]);
+  for await (const chunk of chunksOf(body)) {
+    buffer = concat([buffer, chunk]);
+    while (buffer.length >= 5) {
+      const length = new DataView(buffer.buffer, buffer.byteOffset).getUint32(0);
+      if (buffer.length < 5 + length) break;
+      yield { channel: buffer[4] as number, payload: buffer.slice(5, 5 + length) };
+      buffer = buffer.subarray(5 + length);
     }
-    if (buffer.length > 0) throw new TypeError('channel stream ended inside a frame');
-  } finally {
-    await reader.cancel().catch(() => {});
   }
+  if (buffer.length > 0) throw new TypeError('channel stream ended inside a frame');
 }

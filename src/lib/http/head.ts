@@ -1,9 +1,9 @@
 // Parses and serializes HTTP/1.1 message heads (RFC 9112). Ambiguous framing is rejected, so that a proxy and its
 // backend cannot disagree about where a message ends.
 
-import { toBytes } from '../encoding/bytes.ts';
+import { byteString, bytesOfBinary, toBytes } from '../encoding/bytes.ts';
 import { HttpError, HttpHeaders } from './message.ts';
-import { type ByteReader, byteString, HeaderOverflowError, readFields } from './reader.ts';
+import { type ByteReader, HeaderOverflowError, readFields } from './reader.ts';
 
 // Envoy's defaults.
 const maxHeadBytes = 60 * 1024;
@@ -158,8 +158,5 @@ export function serializeHead(startLine: string, fields: Iterable<readonly [stri
     if (!isValidField(name, value)) throw new TypeError(`invalid header field ${JSON.stringify(name)}`);
     lines.push(`${name}: ${value}`);
   }
-  const text = `${lines.join('\r\n')}\r\n\r\n`.replace(/[^\x00-\xff]+/g, fieldValue);
-  const bytes = new Uint8Array(text.length);
-  for (let at = 0; at < text.length; at++) bytes[at] = text.charCodeAt(at);
-  return bytes;
+  return bytesOfBinary(`${lines.join('\r\n')}\r\n\r\n`.replace(/[^\x00-\xff]+/g, fieldValue));
 }

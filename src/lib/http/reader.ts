@@ -1,19 +1,12 @@
 // Parses HTTP/1.1 lines, headers and fixed-length or chunked bodies from a byte stream.
 // Invariants: header and chunk sizes are bounded; bodies are never fully buffered.
 
-import { concat } from '../encoding/bytes.ts';
+import { byteString, concat } from '../encoding/bytes.ts';
 
 const headerLimit = 64 * 1024;
 const readAheadLimit = 64 * 1024;
 
 export class HeaderOverflowError extends TypeError {}
-
-/** One character per byte. TextDecoder's "latin1" is Windows-1252, which does not preserve bytes. */
-export function byteString(bytes: Uint8Array): string {
-  let text = '';
-  for (let at = 0; at < bytes.length; at += 4096) text += String.fromCharCode(...bytes.subarray(at, at + 4096));
-  return text;
-}
 
 /** Reads bytes in the portions that the parser needs. */
 export class ByteReader {

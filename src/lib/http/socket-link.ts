@@ -2,7 +2,8 @@
 // One frame batches the messages of an event loop turn. Each message consists of two lengths (uint32, big endian), its
 // JSON part and its binary part.
 
-import type { Link, LinkMessage } from './link.ts';
+import { BatchingLink } from './batching-link.ts';
+import type { LinkMessage } from './link.ts';
 
 /** The subset of the browser's WebSocket and `ws` that is used. It must already be open. */
 export interface Socket {
@@ -62,47 +63,35 @@ export function decodeMessages(buffer: ArrayBuffer): LinkMessage[] {
   return messages;
 }
 
-export class SocketLink implements Link {
-  onmessage: ((message: LinkMessage) => void) | undefined;
-  onclose: (() => void) | undefined;
+export class SocketLink extends BatchingLink {
   readonly #socket: Socket;
-  #outbox: LinkMessage[] = [];
-  #open = true;
 
   constructor(socket: Socket) {
+    super();
     this.#socket = socket;
     socket.binaryType = 'arraybuffer';
     socket.onmessage = ({ data }) => {
       try {
-        for (const message of decodeMessages(data as ArrayBuffer)) if (this.#open) this.onmessage?.(message);
+        for (const message of decodeMessages(data as ArrayBuffer)) if (this.isOpen) this.onmessage?.(message);
       } catch {
         socket.close(1002, 'not a frame of this protocol');
       }
     };
     socket.onclose = () => {
-      if (!this.#open) return;
-      this.#open = false;
+      if (!this.isOpen) return;
+      this.isOpen = false;
       this.onclose?.();
     };
   }
 
-  send(message: LinkMessage): void {
-    if (!this.#open) return;
-    this.#outbox.push(message);
-    if (this.#outbox.length === 1) queueMicrotask(() => this.#flush());
-  }
-
-  #flush(): void {
-    if (!this.#open || this.#outbox.length === 0) return;
-    const batch = this.#outbox;
-    this.#outbox = [];
-    this.#socket.send(encodeMessages(batch));
+  protected transmit(messages: LinkMessage[]): void {
+    this.#socket.send(encodeMessages(messages));
   }
 
   close(): void {
-    if (!this.#open) return;
-    this.#flush();
-    this.#open = false;
+    if (!this.isOpen) return;
+    this.flush();
+    this.isOpen = false;
     this.#socket.close(1000);
   }
 }

@@ -2,6 +2,8 @@
 //
 // Invariants: at most one item per key; push, pop and delete cost O(log n).
 
+import { fixHeap } from '../../lib/heap.ts';
+
 export class Heap<T> {
   readonly #less: (a: T, b: T) => boolean;
   readonly #items: { key: string; value: T }[] = [];
@@ -23,8 +25,7 @@ export class Heap<T> {
   push(key: string, value: T): void {
     this.delete(key);
     this.#items.push({ key, value });
-    this.#positions.set(key, this.#items.length - 1);
-    this.#up(this.#items.length - 1);
+    this.#fix(this.#items.length - 1);
   }
 
   pop(): T | undefined {
@@ -40,46 +41,15 @@ export class Heap<T> {
     const last = this.#items.pop();
     if (!last || position === this.#items.length) return;
     this.#items[position] = last;
-    this.#positions.set(last.key, position);
-    this.#up(position);
-    this.#down(this.#positions.get(last.key) ?? position);
+    this.#fix(position);
   }
 
-  #before(a: number, b: number): boolean {
-    const first = this.#items[a];
-    const second = this.#items[b];
-    return first !== undefined && second !== undefined && this.#less(first.value, second.value);
-  }
-
-  #swap(a: number, b: number): void {
-    const first = this.#items[a];
-    const second = this.#items[b];
-    if (!first || !second) return;
-    this.#items[a] = second;
-    this.#items[b] = first;
-    this.#positions.set(second.key, a);
-    this.#positions.set(first.key, b);
-  }
-
-  #up(start: number): void {
-    let position = start;
-    while (position > 0) {
-      const parent = (position - 1) >> 1;
-      if (!this.#before(position, parent)) return;
-      this.#swap(position, parent);
-      position = parent;
-    }
-  }
-
-  #down(start: number): void {
-    let position = start;
-    for (;;) {
-      let least = position;
-      if (this.#before(2 * position + 1, least)) least = 2 * position + 1;
-      if (this.#before(2 * position + 2, least)) least = 2 * position + 2;
-      if (least === position) return;
-      this.#swap(position, least);
-      position = least;
-    }
+  #fix(position: number): void {
+    fixHeap(
+      this.#items,
+      position,
+      (a, b) => this.#less(a.value, b.value),
+      ({ key }, to) => this.#positions.set(key, to),
+    );
   }
 }

@@ -25,8 +25,6 @@ export interface KeyspaceSnapshot {
   /** The oldest readable revision, or 0 if nothing has been compacted. */
   compactRevision: number;
   hasLeader: boolean;
-  /** Changes whenever a deletion arrives. */
-  lastDeletion: number;
 }
 
 const allKeys = { key: '\0', rangeEnd: '\0' };
@@ -79,7 +77,6 @@ export class Keyspace {
       currentRevision,
       compactRevision,
       hasLeader: leader !== '0',
-      lastDeletion: this.#lastDeletion,
     };
     return this.#last;
   }

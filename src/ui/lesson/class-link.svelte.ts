@@ -5,6 +5,7 @@
 
 import { writeProgress } from '../../lessons/progress/progress-file.ts';
 import { progressKey } from '../../lessons/render/view.ts';
+import { getOrInsert } from '../../lib/maps.ts';
 import { onOtherTab, readStored, removeStored, storedKeys, writeStored } from '../state/local-storage.ts';
 import { pageNow, repeat } from '../state/page-time.ts';
 import type { LessonSummary } from './catalog.ts';
@@ -113,10 +114,9 @@ const links = new WeakMap<LessonSession, ClassLink>();
 
 /** The session's single ClassLink. */
 export function classLinkOf(session: LessonSession): ClassLink {
-  let link = links.get(session);
-  if (!link) {
-    link = new ClassLink(async () => [...(await session.catalog.list()), ...(await session.imports.list()).lessons]);
-    links.set(session, link);
-  }
-  return link;
+  return getOrInsert(
+    links,
+    session,
+    () => new ClassLink(async () => [...(await session.catalog.list()), ...(await session.imports.list()).lessons]),
+  );
 }

@@ -7,6 +7,7 @@ import { isSystemNamespace } from '../../addons/system-namespaces.ts';
 import { fetchAt } from '../../client/rest/at-revision.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { messageOf } from '../../lib/errors.ts';
+import { getOrInsert } from '../../lib/maps.ts';
 import { isYours, type TraceEvent } from '../../trace/event.ts';
 import { History, type KeptHistory, type Mark, span } from '../../trace/history.ts';
 import type { Past } from '../state/connection.svelte.ts';
@@ -290,10 +291,5 @@ const made = new WeakMap<Features['connection'], Rewind>();
 
 /** The workspace's single Rewind instance. */
 export function rewindOf(page: Dependencies): Rewind {
-  let rewind = made.get(page.connection);
-  if (!rewind) {
-    rewind = new Rewind(page);
-    made.set(page.connection, rewind);
-  }
-  return rewind;
+  return getOrInsert(made, page.connection, () => new Rewind(page));
 }

@@ -1,5 +1,7 @@
 // Encodes a sandbox file in a URL fragment, which browsers never send to a server.
 
+import { base64UrlOfBytes, bytesOfBase64Url } from '../../lib/encoding/base64.ts';
+
 /** In characters. Browsers accept far more, but messaging apps do not. */
 export const longestLink = 30_000;
 /** Beyond this, some chats and mail programs cut a link. */
@@ -8,10 +10,7 @@ export const safeLink = 2000;
 const name = 'sandbox=';
 
 export async function linkTo(sandbox: Blob, page: string): Promise<string> {
-  const bytes = new Uint8Array(await sandbox.arrayBuffer());
-  let text = '';
-  for (const byte of bytes) text += String.fromCharCode(byte);
-  const code = btoa(text).replaceAll('+', '-').replaceAll('/', '_').replace(/=+$/, '');
+  const code = base64UrlOfBytes(new Uint8Array(await sandbox.arrayBuffer()));
   return `${page.replace(/#.*/s, '')}#${name}${code}`;
 }
 
@@ -20,8 +19,7 @@ export function sandboxIn(fragment: string): Blob | undefined {
   const code = fragment.replace(/^#/, '');
   if (!code.startsWith(name)) return undefined;
   try {
-    const text = atob(code.slice(name.length).replaceAll('-', '+').replaceAll('_', '/'));
-    return new Blob([Uint8Array.from(text, (character) => character.charCodeAt(0))]);
+    return new Blob([bytesOfBase64Url(code.slice(name.length))]);
   } catch {
     throw new Error('The link is damaged: it contains invalid characters.');
   }

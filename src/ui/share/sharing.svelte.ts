@@ -6,6 +6,7 @@ import type { RecipeSteps, SandboxRecipe } from '../../cluster/persistence/sandb
 import type { StoredSeed } from '../../cluster/persistence/stored-config.ts';
 import { sandboxUrl } from '../../cluster/sandboxes/list.ts';
 import { messageOf } from '../../lib/errors.ts';
+import { getOrInsert } from '../../lib/maps.ts';
 import { rewindOf } from '../rewind/rewind.svelte.ts';
 import { sentenceOf } from '../sandboxes/format.ts';
 import type { Features } from '../state/features.ts';
@@ -147,10 +148,5 @@ const made = new WeakMap<Features['connection'], Sharing>();
 
 /** One instance per workspace. */
 export function sharingOf(page: Dependencies): Sharing {
-  let sharing = made.get(page.connection);
-  if (!sharing) {
-    sharing = new Sharing(page);
-    made.set(page.connection, sharing);
-  }
-  return sharing;
+  return getOrInsert(made, page.connection, () => new Sharing(page));
 }

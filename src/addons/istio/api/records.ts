@@ -2,6 +2,7 @@
 
 import type { Pod } from '../../../api/generated/types.ts';
 import { getControllerOf } from '../../../client/controller/owner-references.ts';
+import { chunksOf } from '../../../lib/async/chunks.ts';
 import type { RequestRecord } from '../../routing/request-record.ts';
 import { type ApiFetch, type PodName, proxyAdmin } from './admin.ts';
 import { istioLabels } from './names.ts';
@@ -150,18 +151,14 @@ const maxReportLength = 16 * 2 ** 20;
 
 /** Yields everything that the proxy has, and then its changes, at most once a second. */
 export async function* watchRecords(fetch: ApiFetch, pod: PodName, signal: AbortSignal): AsyncGenerator<ProxyReport> {
-  const reader = (await request(fetch, pod, '/records?watch', signal)).body!.getReader();
+  const { body } = await request(fetch, pod, '/records?watch', signal);
   const decoder = new TextDecoder();
   let pending = '';
-  try {
-    for (let next = await reader.read(); !next.done; next = await reader.read()) {
-      const lines = decoder.decode(next.value, { stream: true }).split('\n');
-      lines[0] = pending + lines[0];
-      pending = lines.pop()!;
-      if (pending.length > maxReportLength) throw new Error(`the report of ${pod.name} is too large`);
-      for (const line of lines) yield JSON.parse(line);
-    }
-  } finally {
-    reader.cancel().catch(() => {});
+  for await (const chunk of chunksOf(body!)) {
+    const lines = decoder.decode(chunk, { stream: true }).split('\n');
+    lines[0] = pending + lines[0];
+    pending = lines.pop()!;
+    if (pending.length > maxReportLength) throw new Error(`the report of ${pod.name} is too large`);
+    for (const line of lines) yield JSON.parse(line);
   }
 }

@@ -13,6 +13,7 @@ import {
   type Resource,
 } from '../../../client/index.ts';
 import { messageOf } from '../../../lib/errors.ts';
+import { getOrInsert } from '../../../lib/maps.ts';
 import type { AddonContext } from '../../shared/run-controllers.ts';
 import { type ObjectLists, oldestFirst, proxyTypeOf, type Workload, workloadOf } from '../api/index.ts';
 import { unenforceableChecks } from '../api/security/extensions.ts';
@@ -65,8 +66,7 @@ function validityFilter(report: Snapshot['report']): (object: KubernetesObject) 
   }
   return (object) => {
     if (!object.apiVersion?.startsWith('networking.istio.io/')) return true;
-    const errors = results.get(object) ?? errorsOf(object);
-    results.set(object, errors);
+    const errors = getOrInsert(results, object, () => errorsOf(object));
     if (errors.length > 0) report(object, `ignored: ${errors[0]}`);
     return errors.length === 0;
   };

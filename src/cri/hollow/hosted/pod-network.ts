@@ -5,6 +5,7 @@ import { timeoutSignal } from '../../../env/clock.ts';
 import type { Env } from '../../../env/env.ts';
 import { onAbort } from '../../../lib/async/on-abort.ts';
 import { messageOf } from '../../../lib/errors.ts';
+import { getOrInsert } from '../../../lib/maps.ts';
 import type { ConnectionInfo, SocketAddress } from '../../../lib/socket.ts';
 import { redirectedPort, type SocketOwner } from '../../redirect-rules.ts';
 import { RuntimeError } from '../../runtime.ts';
@@ -36,9 +37,7 @@ export class PodNetwork {
 
   namespaceOf(sandbox: Sandbox): NetworkNamespace {
     if (sandbox.config.hostNetwork) return this.node;
-    const namespace = this.#namespaces.get(sandbox) ?? new NetworkNamespace(sandbox.status.ip);
-    this.#namespaces.set(sandbox, namespace);
-    return namespace;
+    return getOrInsert(this.#namespaces, sandbox, () => new NetworkNamespace(sandbox.status.ip));
   }
 
   /** Whether a port may belong to an ordinary container, which has no process to accept a connection. */

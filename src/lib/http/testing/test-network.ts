@@ -3,11 +3,10 @@
 import { closeOnAbort, socketPair } from '../../../cri/hollow/hosted/socket.ts';
 import type { ContainerHost } from '../../../cri/hosted-container.ts';
 import { Simulation } from '../../../env/simulated/simulation.ts';
-import { toBytes } from '../../encoding/bytes.ts';
+import { byteString, toBytes } from '../../encoding/bytes.ts';
 import { forEachChunk, readText } from '../body.ts';
 import { type ClientRequest, HttpClient } from '../client.ts';
 import { HttpHeaders } from '../message.ts';
-import { byteString } from '../reader.ts';
 import { type HttpHandler, serveHttp } from '../server.ts';
 
 export const at = (port: number) => ({ ip: '10.244.0.2', port });
