@@ -61,15 +61,19 @@ const warned = new WeakSet<Flags>();
 export function dryRunOf(kube: Kube, flags: Flags): DryRun {
   const value = flags.string('dry-run');
   if (value === 'none' || value === 'client' || value === 'server') return value;
-  if (value === 'unchanged') {
-    if (!warned.has(flags)) {
-      warned.add(flags);
-      const warning = '--dry-run is deprecated and can be replaced with --dry-run=client.';
-      kube.err(`${klog(kube.io.clock, 'W', 'helpers.go:731', warning)}\n`);
-    }
-    return 'client';
+  const isFalse = /^(0|f|F|false|False|FALSE)$/.test(value);
+  if (!isFalse && !/^(unchanged|1|t|T|true|True|TRUE)$/.test(value))
+    throw new CliError(`Invalid dry-run value (${value}). Must be "none", "server", or "client".`);
+  const strategy = isFalse ? 'none' : 'client';
+  if (!warned.has(flags)) {
+    warned.add(flags);
+    const [source, what] =
+      value === 'unchanged'
+        ? ['helpers.go:731', '--dry-run is deprecated']
+        : [`helpers.go:${isFalse ? 748 : 745}`, `--dry-run=${!isFalse} is deprecated (boolean value)`];
+    kube.err(`${klog(kube.io.clock, 'W', source, `${what} and can be replaced with --dry-run=${strategy}.`)}\n`);
   }
-  throw new CliError(`Invalid dry-run value (${value}). Must be "none", "server", or "client".`);
+  return strategy;
 }
 
 /** Splits "-o jsonpath={.a}" into the format and its argument. */

@@ -40,6 +40,7 @@ async function trap(args: string[], run: CommandContext): Promise<number> {
   for (const signal of signals) {
     const name = signalName(signal);
     if (command === '-') traps.delete(name);
+    else if (name === 'DEBUG') err(run, 'warning: trap: DEBUG is not supported, and has no effect.\n');
     else traps.set(name, command);
   }
   return 0;

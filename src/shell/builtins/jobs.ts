@@ -122,8 +122,7 @@ const signals =
 /** "15", "term" and "SIGTERM" are TERM, and "0" is EXIT. */
 export function signalName(word: string): string {
   const name = /^\d+$/.test(word) ? ['EXIT', ...signals][Number(word)] : word.toUpperCase().replace(/^SIG/, '');
-  if (name === 'DEBUG') throw new BuiltinError('DEBUG: not supported');
-  if (!name || ![...signals, 'EXIT', 'ERR', 'RETURN'].includes(name))
+  if (!name || ![...signals, 'EXIT', 'ERR', 'RETURN', 'DEBUG'].includes(name))
     throw new BuiltinError(`${word}: invalid signal specification`);
   return name;
 }

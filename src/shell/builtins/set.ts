@@ -8,7 +8,7 @@ import { parseOptions, report } from './arguments.ts';
 // Settings of history, completion and line editing are common in ~/.bashrc, and change no command's result.
 const inertSet = /^([bmH]|emacs|histexpand|history|ignoreeof|monitor|notify)$/;
 const inertShopt =
-  /^(cdspell|checkhash|checkwinsize|cmdhist|dir(expand|spell)|expand_aliases|hist(append|reedit|verify)|hostcomplete|lithist|no_empty_cmd_completion|progcomp)$/;
+  /^(autocd|cdspell|checkhash|checkwinsize|cmdhist|dir(expand|spell)|expand_aliases|hist(append|reedit|verify)|hostcomplete|lithist|no_empty_cmd_completion|progcomp)$/;
 const ignoredSet = /^([pvPT]|functrace|physical|posix|privileged|verbose|vi)$/;
 /** Ignoring these would run commands that bash does not run. */
 const unsupportedSet = /^([knt]|keyword|noexec|onecmd)$/;
@@ -78,6 +78,18 @@ export const shopt: ShellCommand = async (args, run) => {
   return code;
 };
 
+/** Applies a symbolic clause such as `go-w`, which names permissions and not mask bits. */
+function applyClause(mask: number, clause: string): number {
+  const [, who = '', operator = '', letters = '', invalid] = /^([ugoa]*)([-+=]?)([rwx]*)(.?)/.exec(clause) ?? [];
+  if (!operator) throw new BuiltinError(`\`${letters[0] ?? invalid}': invalid symbolic mode operator`);
+  if (invalid) throw new BuiltinError(`\`${invalid}': invalid symbolic mode character`);
+  const bitsOf = (text: string, bits: Record<string, number>) => [...text].reduce((sum, key) => sum | bits[key]!, 0);
+  const users = bitsOf(who || 'a', { u: 0o700, g: 0o070, o: 0o007, a: 0o777 });
+  const permissions = users & bitsOf(letters, { r: 0o444, w: 0o222, x: 0o111 });
+  if (operator === '-') return mask | permissions;
+  return (operator === '=' ? mask | users : mask) & ~permissions;
+}
+
 export const umask: ShellCommand = async (args, run) => {
   const { flags, operands } = parseOptions(args, 'S', 'p');
   const [mask] = operands;
@@ -86,9 +98,7 @@ export const umask: ShellCommand = async (args, run) => {
   const symbolic = `u=${allowed(6)},g=${allowed(3)},o=${allowed(0)}`;
   if (mask === undefined) out(run, `${flags.has('S') ? symbolic : current.toString(8).padStart(4, '0')}\n`);
   else if (/^0*[0-7]{1,3}$/.test(mask)) run.state.umask = Number.parseInt(mask, 8);
-  else
-    throw new BuiltinError(
-      `${mask}: ${/^\d/.test(mask) ? 'octal number out of range' : 'symbolic modes are not supported'}`,
-    );
+  else if (/^\d/.test(mask)) throw new BuiltinError(`${mask}: octal number out of range`);
+  else run.state.umask = mask.split(',').reduce(applyClause, current);
   return 0;
 };
