@@ -43,14 +43,14 @@ export type Expr =
   | { readonly kind: 'bind'; readonly at: number; readonly name: string; readonly value: Expr; readonly body: Expr }
   | Fold;
 
-export interface MapEntry {
+interface MapEntry {
   readonly at: number;
   readonly key: Expr;
   readonly value: Expr;
   readonly optional: boolean;
 }
 
-export interface StructField {
+interface StructField {
   readonly at: number;
   readonly name: string;
   readonly value: Expr;
