@@ -1,13 +1,17 @@
 // How far two words are from each other: for "did you mean".
 
-/** How many letters have to be put in, taken out or changed. */
-export function distance(a: string, b: string): number {
+/** Levenshtein distance, as in cobra's suggestions. With `transpositions`, swapping adjacent letters is one edit. */
+export function distance(a: string, b: string, { transpositions = false } = {}): number {
+  let previous: number[] = [];
   let row = Array.from({ length: b.length + 1 }, (_, i) => i);
   for (let i = 1; i <= a.length; i++) {
     const next = [i];
-    for (let j = 1; j <= b.length; j++)
+    for (let j = 1; j <= b.length; j++) {
       next[j] = Math.min(next[j - 1]! + 1, row[j]! + 1, row[j - 1]! + (a[i - 1] === b[j - 1] ? 0 : 1));
-    row = next;
+      if (transpositions && i > 1 && j > 1 && a[i - 1] === b[j - 2] && a[i - 2] === b[j - 1])
+        next[j] = Math.min(next[j]!, previous[j - 2]! + 1);
+    }
+    [previous, row] = [row, next];
   }
   return row[b.length]!;
 }

@@ -34,7 +34,11 @@ export function plainly(path: string, message: string): string {
   const invalid = /^Invalid value: ("(?:\\.|[^"\\])*"|[^:{[]+): (.*)$/s.exec(message);
   if (invalid) {
     const value = invalid[1]!.replace(/^"(.*)"$/s, '$1');
-    const reason = invalid[2]!.replace(/^must /, 'it must ');
+    // A CRD's schema repeats the path and the value. For a wrong type, the "value" is the type that was found.
+    const [, type] = / in body must be of type (\S+): "/.exec(invalid[2]!) ?? [];
+    if (type && /^(object|array|string|integer|number|float64|boolean|null)$/.test(value))
+      return `${field} must be of type ${type.replace(',', ' or ')}, not ${value}.`;
+    const reason = type ? `it must be of type ${type}` : invalid[2]!.replace(/^(?:\S* in body |(?=must ))/, 'it ');
     return `${field} cannot be \`${value}\`: ${reason}`;
   }
   const required = /^Required value(?:: (.*))?$/s.exec(message);

@@ -123,8 +123,9 @@ function* indentation(
     (a, b) => (a.to % 2) - (b.to % 2) || a.edits.length - b.edits.length,
   )[0]!;
   const word = /^(?:- )*[^:]+/.exec(line)?.[0] ?? line;
-  const message = `\`${word}\` is indented incorrectly: it belongs ${Math.abs(to - from)} further to the ${to > from ? 'right' : 'left'}, after ${to} space${to === 1 ? '' : 's'}.`;
-  const label = to === 0 ? 'Remove the indentation' : `Indent with ${to} space${to === 1 ? '' : 's'}`;
+  const spaces = `${to} space${to === 1 ? '' : 's'}`;
+  const message = `\`${word}\` ${to === 0 ? 'must not be indented' : `must be indented by ${spaces}, not ${from}`}.`;
+  const label = to === 0 ? 'Remove the indentation' : `Indent with ${spaces}`;
   return { finding: { start, end: start + line.length, message, label, edits }, text: fixed };
 }
 

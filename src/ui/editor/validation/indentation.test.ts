@@ -10,13 +10,20 @@ const diagnose = (text: string) => runToEnd(indentationDiagnostics(parseManifest
 
 test('marks the line that is indented too far, where the parser blames the one above', () => {
   expect(diagnose(`${pod}---\n${pod.replace('image', ' image')}`)).toMatchObject([
-    { line: 17, column: 6, fix: { label: 'Indent with 4 spaces', edits: [{ line: 17 }] } },
+    {
+      line: 17,
+      column: 6,
+      message: '`image` must be indented by 4 spaces, not 5.',
+      fix: { label: 'Indent with 4 spaces', edits: [{ line: 17 }] },
+    },
   ]);
 });
 
 test("marks a document's first line", () => {
   const text = `${pod}---\n ${pod}`;
-  expect(diagnose(text)).toMatchObject([{ line: 10, fix: { label: 'Remove the indentation' } }]);
+  expect(diagnose(text)).toMatchObject([
+    { line: 10, message: '`apiVersion` must not be indented.', fix: { label: 'Remove the indentation' } },
+  ]);
   expect([...missingTypeFields(text)]).toEqual([]);
 });
 

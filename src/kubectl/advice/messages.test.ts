@@ -1,0 +1,23 @@
+import { expect, test } from 'vitest';
+import { distance } from '../../command/distance.ts';
+import { plainly } from './answers.ts';
+import { closest } from './finding.ts';
+
+test("swapped letters are one edit, except in cobra's suggestions", () => {
+  expect(['wbe', 'ewb', 'bd', 'bew'].map((word) => closest(word, ['web', 'db']))).toEqual([
+    'web',
+    'web',
+    'db',
+    undefined,
+  ]);
+  expect(distance('wbe', 'web')).toBe(2);
+});
+
+test.each([
+  ['"object": spec.hull in body must be of type string: "object"', 'must be of type string, not object.'],
+  ['"x": spec.hull in body must be of type date-time: "x"', 'cannot be `x`: it must be of type date-time'],
+  ['9: spec.hull in body should be less than 5', 'cannot be `9`: it should be less than 5'],
+  ['-1: must be positive', 'cannot be `-1`: it must be positive'],
+])('rewords Invalid value: %s', (message, expected) => {
+  expect(plainly('spec.hull', `Invalid value: ${message}`)).toBe(`\`hull\` ${expected}`);
+});
