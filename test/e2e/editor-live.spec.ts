@@ -28,4 +28,7 @@ test('a document follows the cluster, and a kustomization is rendered', async ({
 
   await page.evaluate(() => window.drydock.shell('kustomize create --resources web.yaml --nameprefix prod-'));
   await expect(editor.getByRole('region', { name: 'Rendered output' })).toContainText('name: prod-web');
+  await editor.getByRole('button', { name: /^Apply/ }).click();
+  await expect(editor.getByText('Ran kubectl apply -k .')).toBeVisible();
+  await expect(editor.getByText('service/prod-web created')).toBeVisible();
 });

@@ -24,6 +24,7 @@
 {#if shown}
   <div class="answer sized" class:bad={!outcome.ok} class:stale={outcome.ok && !canFix} role="status">
     <div class="lines scroll fill-width">
+      {#if outcome.command}<p>Ran <code>{outcome.command}</code></p>{/if}
       {#each outcome.done as line, i (i)}<p class="mono done"><Icon name="check" size={13} />{line}</p>{/each}
       {#if outcome.ok && outcome.isPartial}<p>Only this document was applied. The Apply button below applies the whole file.</p>{/if}
       {#if outcome.problems.length === 0}

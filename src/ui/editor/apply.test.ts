@@ -72,3 +72,14 @@ test('does not bother kubectl with an empty file', async () => {
     'no object',
   );
 });
+
+test.each([
+  ['kustomization.yaml', 'resources: [web.yaml]', '-k .'],
+  ['prod/kustomization.yaml', 'apiVersion: kustomize.config.k8s.io/v1beta1', '-k prod/'],
+  ['kustomization.yaml', 'apiVersion: kustomize.toolkit.fluxcd.io/v1', '-f kustomization.yaml'],
+])('applies %s containing "%s" with %s', async (name, text, operand) => {
+  const echo = async (args: string[]) => ({ stdout: `kubectl ${args.join(' ')}`, stderr: '', exitCode: 0 });
+  const { done, command } = await applyOrDelete('apply', { name, text }, echo, fetch);
+  expect(done).toEqual([`kubectl apply ${operand}`]);
+  expect(command).toBe(operand.startsWith('-k') ? done[0] : undefined);
+});

@@ -3,6 +3,7 @@
 import type { KubectlResult } from '../../cluster/cluster.ts';
 import type { Refusal } from '../../kubectl/advice/answers.ts';
 import type { Mistake } from '../../kubectl/advice/index.ts';
+import { kustomizationFolder, toolHint } from './tool-hint.ts';
 
 export interface Outcome {
   ok: boolean;
@@ -13,6 +14,8 @@ export interface Outcome {
   problems: Mistake[];
   /** The text that the problems refer to. */
   text?: string;
+  /** The command, if it acted on the file's folder instead of the file. */
+  command?: string;
   /** Only one of the file's objects was applied. */
   isPartial?: boolean;
 }
@@ -50,11 +53,12 @@ export async function applyOrDelete(
     }
     return response;
   };
-  const args =
-    verb === 'apply' ? ['apply', '-f', file.name] : ['delete', '-f', file.name, '--ignore-not-found', '--wait=false'];
+  const folder = kustomizationFolder(file);
+  const command = folder ? [verb, '-k', folder] : [verb, '-f', file.name];
+  const args = verb === 'apply' ? command : [...command, '--ignore-not-found', '--wait=false'];
   const result = await kubectl(args, watched);
   const ok = result.exitCode === 0;
-  const hint = !ok && !result.stdout && (await import('./tool-hint.ts')).toolHint(file);
+  const hint = !ok && !result.stdout && toolHint(file);
   if (hint) return { ok, done: [], failed: [hint], problems: [] };
   const hints = ok
     ? []
@@ -67,7 +71,8 @@ export async function applyOrDelete(
     ok,
     done: linesOf(result.stdout),
     failed: [...linesOf(result.stderr), ...hints],
-    problems: await problemsOf(file.text, ok, refusals),
+    problems: folder ? [] : await problemsOf(file.text, ok, refusals),
+    ...(folder && { command: `kubectl ${command.join(' ')}` }),
   };
 }
 
