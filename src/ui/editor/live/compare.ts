@@ -6,7 +6,9 @@ import { unifiedDiff } from '../../../kubectl/print/unified-diff.ts';
 import { lastApplied } from '../../../kubectl/resource/helper.ts';
 import { deepEqual } from '../../../lib/deep-equal.ts';
 import type { KubeObject } from '../../state/kube.ts';
-import type { DryRun } from '../validation/dry-run.ts';
+import { nonEmptyDocuments } from '../manifests/limits.ts';
+import type { ManifestFile } from '../manifests/manifest.ts';
+import { type DryRun, dryRunApply } from '../validation/dry-run.ts';
 
 export interface Comparison extends Partial<DryRun> {
   state: 'not applied' | 'in sync' | 'differs' | 'not compared';
@@ -46,6 +48,21 @@ export function compare(dryRun: DryRun): Comparison {
     ...dryRun,
     state: live === result || deepEqual(comparable(live), comparable(result)) ? 'in sync' : 'differs',
   };
+}
+
+/** Whether all of a file's objects except `applied` are in sync. A document that does not parse is not. */
+export async function othersInSync(
+  fetch: Parameters<typeof dryRunApply>[0],
+  { text, manifests }: ManifestFile,
+  applied: object,
+  namespace: string,
+): Promise<boolean> {
+  for (const { object } of manifests) {
+    if (object === applied) continue;
+    const comparison = await dryRunApply(fetch, object, namespace).then(compare, () => undefined);
+    if (comparison?.state !== 'in sync') return false;
+  }
+  return manifests.length >= nonEmptyDocuments(text).length;
 }
 
 /** Changes with an object's desired state. Ignores its status if it has a generation. */

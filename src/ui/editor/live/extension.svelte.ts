@@ -3,10 +3,12 @@
 import { mount, unmount, untrack } from 'svelte';
 import { objectKey } from '../../objects/types.ts';
 import { debounced } from '../../state/page-time.ts';
+import { backgroundFetch } from '../background-fetch.ts';
 import type { Extension, Lens } from '../extensions/extension.ts';
 import { parseManifests } from '../manifests/parse.ts';
 import * as monaco from '../monaco-api.ts';
 import { kustomizeRole } from '../validation/kustomize-patches.ts';
+import { othersInSync } from './compare.ts';
 import DiffDialog from './DiffDialog.svelte';
 import { type Document, documentAt, documentsOf, hasSeveralObjects } from './documents.ts';
 import { impactOf } from './impact.ts';
@@ -19,14 +21,14 @@ const tones = { 'not applied': 'neutral', 'not compared': 'neutral', 'in sync': 
 
 export const liveExtension: Extension = (host) => {
   const { editor, features } = host;
-  const { connection, editorState, lists, selection } = features;
+  const { connection, editorState, files, lists, selection } = features;
   let viewport = $state.raw(editor.getVisibleRanges());
   const updateViewport = debounced(80, () => {
     viewport = editor.getVisibleRanges();
   });
   /** The file of `kubectl edit` is saved instead, and applying a patch would delete the fields that it omits. */
   const isApplicable = (name: string) =>
-    !untrack(() => features.files.get(name)?.passing) && kustomizeRole(name, host.project) !== 'patch';
+    !untrack(() => files.get(name)?.passing) && kustomizeRole(name, host.project) !== 'patch';
   const file = $derived(host.open && isApplicable(host.open.name) ? host.open : undefined);
   const documents = $derived(file ? documentsOf(file) : []);
   const visible = $derived(
@@ -51,11 +53,14 @@ export const liveExtension: Extension = (host) => {
   /** Parses again, because `host.open` lags behind the last keystroke. */
   const parseNow = (name: string) => parseManifests(name, editor.getValue({ lineEnding: '\n', preserveBOM: false }));
 
-  function apply({ object }: Document) {
-    if (!file || !canApply) return;
+  async function apply({ object }: Document) {
+    if (!file || !canApply || editorState.working) return;
     const current = parseNow(file.name);
     const isWholeFile = current.manifests[0]?.object === object && !hasSeveralObjects(current);
-    void editorState.apply(file.name, isWholeFile ? undefined : JSON.stringify(object));
+    const saved = files.get(file.name);
+    await editorState.apply(file.name, isWholeFile ? undefined : JSON.stringify(object));
+    if (!saved || !editorState.outcomes[saved.name]?.ok || !files.changedSinceApplied(saved.name)) return;
+    if (await othersInSync(backgroundFetch(features), current, object, editorState.namespace)) files.markApplied(saved);
   }
 
   function diff(target: Document) {
@@ -128,15 +133,14 @@ export const liveExtension: Extension = (host) => {
     }
     const { effect, text } = impactOf(comparison);
     const state = effect === 'rejected' && live ? 'differs, rejected' : comparison.state;
-    const title = [state, live && liveStatus(live, workloads, [...lists.pods.now.values()])]
-      .filter(Boolean)
-      .join(' · ');
+    const status = live && liveStatus(live, workloads, [...lists.pods.now.values()]);
+    const title = [state, status?.text].filter(Boolean).join(' · ');
     return [
       {
         line,
         title,
         tooltip: `${title}\n${text}`,
-        tone: effect === 'rejected' && live ? 'failed' : tones[comparison.state],
+        tone: effect === 'rejected' && live ? 'failed' : (status?.tone ?? tones[comparison.state]),
       },
       // The row is narrow, so actions that would do nothing give way to the status.
       ...actions

@@ -9,7 +9,7 @@ import { parseManifests } from '../manifests/parse.ts';
 import { samples } from '../samples.ts';
 import { dryRunApply } from '../validation/dry-run.ts';
 import { activeField } from './active-field.ts';
-import { compare, diffLines, needsRetry, versionOf } from './compare.ts';
+import { compare, diffLines, needsRetry, othersInSync, versionOf } from './compare.ts';
 import { documentAt, documentsOf, hasSeveralObjects } from './documents.ts';
 import { impactOf } from './impact.ts';
 import { liveStatus } from './status.ts';
@@ -37,8 +37,22 @@ describe('the sample', () => {
   test('reports its ready pods', async () => {
     const { live } = await comparison(text);
     const [replicaSets, pods] = [await list('/apis/apps/v1/replicasets'), await list('/api/v1/pods')];
-    expect(liveStatus(live!, replicaSets, pods)).toBe('2 of 2 ready');
-    expect(liveStatus(live!, replicaSets, [])).toBe('0 of 2 ready');
+    expect(liveStatus(live!, replicaSets, pods)).toEqual({ text: '2 of 2 ready' });
+    expect(liveStatus(live!, replicaSets, [])).toEqual({ text: '0 of 2 ready', tone: 'waiting' });
+    const failing = structuredClone(pods);
+    for (const { status } of failing) status.containerStatuses[0].state = { waiting: { reason: 'ImagePullBackOff' } };
+    expect(liveStatus(live!, replicaSets, failing).tone).toBe('failed');
+  });
+
+  test('counts as applied once its only changed document is', async () => {
+    const changed = text.replace('replicas: 2', 'replicas: 3');
+    const isApplied = (source: string, index: number) => {
+      const file = parse(source);
+      return cluster.simulation.finish(othersInSync(fetch, file, file.manifests[index]!.object, 'default'));
+    };
+    expect(await isApplied(changed, 0)).toBe(true);
+    expect(await isApplied(changed, 1)).toBe(false);
+    expect(await isApplied(`${changed}---\na: [`, 0)).toBe(false);
   });
 
   test('maps each step to a field of the owning document', async () => {

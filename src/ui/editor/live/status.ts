@@ -13,12 +13,19 @@ function describeGauge({ labels, desired, actual, ready, isMinimum }: Gauge): st
   return `${actual} of ${desired} ${['actual', 'status'].includes(labels[1]) ? 'replicas' : labels[1]}`;
 }
 
+interface Status {
+  text: string;
+  /** Undefined if the object is healthy. */
+  tone: 'failed' | 'waiting' | undefined;
+}
+
 /** `workloads` are the objects through which it may own pods. */
-export function liveStatus(object: KubeObject, workloads: readonly KubeObject[], pods: readonly Pod[]): string {
+export function liveStatus(object: KubeObject, workloads: readonly KubeObject[], pods: readonly Pod[]): Status {
   const kind = qualifiedKind(object);
   if (kind === 'Pod') {
-    const { word, readyContainers, containers } = viewPod(object as Pod);
-    return word === 'Running' && readyContainers < containers ? 'Running, not ready' : word;
+    const { word, tone, readyContainers, containers } = viewPod(object as Pod);
+    const text = word === 'Running' && readyContainers < containers ? 'Running, not ready' : word;
+    return { text, tone: tone === 'failed' ? tone : tone === 'ready' || tone === 'ended' ? undefined : 'waiting' };
   }
   const owners = reachable([object.metadata.uid!], (uid) =>
     workloads.filter((each) => ownedBy(each, uid)).map(({ metadata }) => metadata.uid!),
@@ -29,5 +36,9 @@ export function liveStatus(object: KubeObject, workloads: readonly KubeObject[],
   const failure = gauge?.ready !== undefined && owned.map(viewPod).find(({ tone }) => tone === 'failed')?.word;
   const main = gauge ? describeGauge(gauge) : lines.find((line) => line !== splitKind(kind).group);
   const flag = ['paused', 'suspended', 'deleting'].find((each) => each === badge);
-  return [...new Set([main, flag, problem ?? failure])].filter(Boolean).join(', ');
+  const isWaiting = gauge?.ready !== undefined && gauge.ready < gauge.desired;
+  return {
+    text: [...new Set([main, flag, problem ?? failure])].filter(Boolean).join(', '),
+    tone: problem || failure ? 'failed' : isWaiting ? 'waiting' : undefined,
+  };
 }

@@ -1,5 +1,6 @@
 // Finds the chart or kustomization that a file belongs to.
 
+import { shellQuote } from '../../../../explain/explanation.ts';
 import { basename, dirname, nameOf, pathOf } from '../../../../files/path.ts';
 import { isKustomizationName } from '../../manifests/limits.ts';
 
@@ -32,7 +33,7 @@ export function targetOf(name: string, names: readonly string[]): Target | undef
 }
 
 export const commandOf = ({ tool, directory, flags }: Target): string =>
-  [tool === 'helm' ? 'helm template' : 'kubectl kustomize', directory, ...flags].join(' ');
+  [tool === 'helm' ? 'helm template' : 'kubectl kustomize', ...[directory, ...flags].map(shellQuote)].join(' ');
 
 /** The innermost template line that a Helm error names. Its paths start with the chart's name, not its directory. */
 export function errorLocation({ directory }: Target, error: string): { name: string; line: number } | undefined {
