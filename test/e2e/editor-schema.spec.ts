@@ -37,6 +37,13 @@ test('the editor offers skeletons and follows a CRD', async ({ page }) => {
   await expect.poll(() => page.evaluate(() => window.drydock.files.read('try.yaml'))).toContain('app: shop');
   await page.keyboard.press('Escape');
 
+  await write('try.yaml', 'apiVersion: v1\nkind: Pod\nspec:\n  ');
+  await page.keyboard.press('Control+End');
+  await page.keyboard.type('restartP');
+  await page.locator('.suggest-widget.visible').getByText('restartPolicy').first().click();
+  await expect(page.locator('.suggest-widget.visible').getByText('OnFailure')).toBeVisible();
+  await page.keyboard.press('Escape');
+
   await write('try.yaml', 'apiVersion: example.com/v1\nkind: Widget\nmetadata: {name: a}\nsize: 1\n');
   const hover = page.locator('.monaco-hover:visible');
   const expectHover = (text: string) =>

@@ -25,6 +25,8 @@ export interface Suggestion {
   text: string;
   detail?: string;
   documentation?: string;
+  /** The cursor ends up at a value that can be completed. */
+  hasValues?: boolean;
 }
 
 /** Stands for the word being typed, so that the document parses. */
@@ -88,6 +90,7 @@ function fieldSuggestions(parent: SchemaNode, siblings: string[], column: number
         text: column === undefined ? name : yamlScalar(name) + suffix,
         detail: typeLabel(node) + (required.includes(name) ? ', required' : ''),
         documentation: descriptionOf(node),
+        hasValues: column !== undefined && valuesOf(node).length > 0,
       };
     });
 }

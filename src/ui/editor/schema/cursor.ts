@@ -3,6 +3,7 @@
 import { isMap, isScalar, isSeq, type Scalar } from 'yaml';
 import { parseAllDocuments } from '../../../api/serializer/yaml-parser.ts';
 import { goYamlOptions } from '../../../api/serializer/yaml-text.ts';
+import { limits } from '../manifests/limits.ts';
 import type { FieldPath } from '../manifests/manifest.ts';
 
 /** In characters. Parsing a longer document would delay typing. */
@@ -19,7 +20,11 @@ export interface Field {
 }
 
 /** The document around an offset, and the offset within it. Undefined if it is too long. */
-export function documentAt(text: string, offset: number): { source: string; at: number } | undefined {
+export function documentAt(
+  text: string,
+  offset: number,
+  maxLength = maxDocumentLength,
+): { source: string; at: number } | undefined {
   let start = 0;
   let end = text.length;
   for (const { index } of text.matchAll(/^---(?=\s|$)/gm)) {
@@ -29,7 +34,19 @@ export function documentAt(text: string, offset: number): { source: string; at: 
     }
     start = index;
   }
-  return end - start > maxDocumentLength ? undefined : { source: text.slice(start, end), at: offset - start };
+  return end - start > maxLength ? undefined : { source: text.slice(start, end), at: offset - start };
+}
+
+/** Returns a test of whether kubectl's parser fails on the document around an offset. It parses each one once. */
+export function parserFailures(text: string): (offset: number) => boolean {
+  const fails = new Map<string, boolean>();
+  return (offset) => {
+    const { source = '' } = documentAt(text, offset, limits.document) ?? {};
+    const failed =
+      fails.get(source) ?? parseAllDocuments(source, goYamlOptions).some(({ errors }) => errors.length > 0);
+    fails.set(source, failed);
+    return failed;
+  };
 }
 
 export function fieldAt(source: string, at: number): Field | undefined {

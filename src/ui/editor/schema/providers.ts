@@ -26,8 +26,9 @@ export function registerProviders(
         const range = monaco.Range.fromPositions(position.delta(0, -before.length), position.delta(0, after.length));
         const found = await complete(requestAt(model, position));
         return {
-          suggestions: found.map(({ type, text, ...shown }, index) => ({
+          suggestions: found.map(({ type, text, hasValues, ...shown }, index) => ({
             ...shown,
+            ...(hasValues && { command: { id: 'editor.action.triggerSuggest', title: 'Suggest values' } }),
             range,
             kind: kinds[type],
             sortText: String(index).padStart(5, '0'),

@@ -2,15 +2,13 @@
 // one per document, and it restarts its worker whenever one changes.
 
 import { configureMonacoYaml } from 'monaco-yaml';
-import { parseAllDocuments } from '../../../api/serializer/yaml-parser.ts';
-import { goYamlOptions } from '../../../api/serializer/yaml-text.ts';
 import type { Diagnostic } from '../extensions/extension.ts';
 import { isManifestName, isTemplate } from '../manifests/limits.ts';
 import { nameOfUri } from '../models.ts';
 import * as monaco from '../monaco-api.ts';
 import { setMarkers } from '../problems/markers.ts';
 import { placeOfRange } from '../ranges.ts';
-import { documentAt } from './cursor.ts';
+import { parserFailures } from './cursor.ts';
 import YamlWorker from './yaml.worker.ts?worker';
 
 const maxMarkers = 20;
@@ -21,19 +19,14 @@ function confirmed(model: monaco.editor.ITextModel, markers: monaco.editor.IMark
   if (errors.length === 0) return [];
   const [name, text] = [nameOfUri(model.uri), model.getValue()];
   if (isTemplate(name, text) || !(isManifestName(name) || /^apiVersion:/m.test(text))) return [];
-  const fails = new Map<string, boolean>();
+  const failsAt = parserFailures(text);
   return errors.flatMap((marker): Diagnostic[] => {
     const diagnostic = { ...placeOfRange(marker), message: marker.message };
     if (marker.message.startsWith('Map keys must be unique'))
       return [{ ...diagnostic, severity: 'warning', message: 'Duplicate key. kubectl uses the last value.' }];
     // An unclosed bracket is reported at the separator that follows its document.
-    const { source } = documentAt(text, model.getOffsetAt(monaco.Range.getStartPosition(marker)) - 1) ?? {};
-    if (source && !fails.has(source))
-      fails.set(
-        source,
-        parseAllDocuments(source, goYamlOptions).some((document) => document.errors.length > 0),
-      );
-    return !source || fails.get(source) ? [{ ...diagnostic, severity: 'error' }] : [];
+    const offset = model.getOffsetAt(monaco.Range.getStartPosition(marker)) - 1;
+    return failsAt(Math.max(0, offset)) ? [{ ...diagnostic, severity: 'error' }] : [];
   });
 }
 
