@@ -7,6 +7,12 @@ import { isDockerfile } from './tool-hint.ts';
 /** Highlighted like YAML, but not analysed. */
 export const uncheckedYaml = 'yaml-unchecked';
 
+/** After a list item's first key, a new line is indented past the dash by the spaces of the first match. */
+export const listItemIndents = [
+  { beforeText: /^\s*- [\w./-]+:( [|>][+-]?)?\s*$/, spaces: 4 },
+  { beforeText: /^\s*- [\w./-]+: /, spaces: 2 },
+];
+
 /** Most documents have neither aliases nor the punctuation for deep nesting, which saves parsing them. */
 function mayExceedParserLimits(document: string): boolean {
   if (/&[^\s&]/.test(document) && document.includes('*')) return true;

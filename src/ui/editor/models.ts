@@ -2,7 +2,7 @@
 
 import { maxDepth } from '../../api/serializer/yaml-parser.ts';
 import { debounced } from '../state/page-time.ts';
-import { languageOf, uncheckedYaml } from './language.ts';
+import { languageOf, listItemIndents, uncheckedYaml } from './language.ts';
 import { sizeProblem } from './manifests/limits.ts';
 import * as monaco from './monaco-api.ts';
 import { isCode } from './user-code.ts';
@@ -21,6 +21,19 @@ monaco.languages.register({ id: uncheckedYaml });
 monaco.languages.registerTokensProviderFactory(uncheckedYaml, {
   // @ts-expect-error: Monaco has no types for its grammars
   create: async () => (await import('monaco-editor/languages/definitions/yaml/yaml')).language,
+});
+
+monaco.languages.onLanguage('yaml', async () => {
+  // The grammar brings its own rules, and the last ones win.
+  await monaco.editor.colorize('a: b', 'yaml', {});
+  const { None, Indent } = monaco.languages.IndentAction;
+  const listItems = listItemIndents.map(({ beforeText, spaces }) => ({
+    beforeText,
+    action: { indentAction: None, appendText: ' '.repeat(spaces) },
+  }));
+  monaco.languages.setLanguageConfiguration('yaml', {
+    onEnterRules: [...listItems, { beforeText: /:\s*$/, action: { indentAction: Indent } }],
+  });
 });
 
 /** Monaco sets up a language on first use, so its support must be loaded before a model gets the language. */

@@ -2,6 +2,7 @@
 
 import type { CM5RangeInterface, Pos, vimState } from '@replit/codemirror-vim-core';
 import type { EditSession } from '../edit-session.svelte.ts';
+import { listItemIndents } from '../language.ts';
 import * as monaco from '../monaco-api.ts';
 import type { CommandLine } from './command-line.ts';
 import { posOf, VimDocument } from './document.ts';
@@ -163,8 +164,9 @@ export class Adapter extends VimDocument {
   newlineAndIndent(): void {
     const { line, ch } = this.getCursor();
     const before = this.getLine(line).slice(0, ch);
-    const opensBlock = this.model.getLanguageId() === 'yaml' && /^[^#]*:$/.test(before);
-    this.replaceSelection(`\n${this.autoIndent(before, opensBlock ? this.model.getOptions().indentSize : 0)}`);
+    const rules = [...listItemIndents, { beforeText: /^[^#]*:$/, spaces: this.model.getOptions().indentSize }];
+    const rule = this.model.getLanguageId() === 'yaml' ? rules.find((each) => each.beforeText.test(before)) : undefined;
+    this.replaceSelection(`\n${this.autoIndent(before, rule?.spaces)}`);
   }
 
   /** Shifts by exactly 'shiftwidth'. Monaco's own command rounds to a tab stop, which changes the structure of YAML. */
