@@ -16,6 +16,10 @@ test('a mistake is listed once and can be fixed, and an oversized file gets a no
   await page.getByRole('button', { name: /^Apply/ }).click();
   await patiently(page.getByText('kubectl output')).toBeVisible();
   await patiently(count).toHaveAccessibleName('Problems: 1 error');
+  await page.locator('.view-line', { hasText: 'settings' }).click();
+  await page.keyboard.press('F8');
+  await patiently(page.locator('.monaco-hover:visible')).toContainText('imutable');
+  await page.keyboard.press('Escape');
   await count.click();
   await page.getByRole('list', { name: 'Problems' }).getByRole('button').nth(1).click();
   await patiently.poll(() => page.evaluate(() => window.drydock.files.read('a.yaml'))).toBe(valid);

@@ -48,3 +48,34 @@ test('a cloned repository is rearranged, searched and restored', async ({ page }
   await openFile(page, 'web.yaml');
   await expect(tabs).toHaveCount(3);
 });
+
+test('keys and the cursor survive the loading of Monaco, a dialog and the side bar', async ({ page }) => {
+  const read = () => page.evaluate(() => window.drydock.files.read('web.yaml'));
+  let download: Promise<void>;
+  let finishDownload = () => {};
+  const delayDownload = () => {
+    download = new Promise((resolve) => (finishDownload = resolve));
+  };
+  delayDownload();
+  await page.route(/\/(monaco|GoToFileDialog|SideBar)-[^/]*\.js$/, (route) => download.then(() => route.continue()));
+  await page.goto('/');
+  await page.getByLabel('YAML editor').fill('a: 1\n- name: a');
+  finishDownload();
+  await expect(page.locator('.monaco-editor.focused')).toBeVisible();
+  await expect(page.locator('.view-line span', { hasText: /^name$/ })).toBeVisible();
+  await page.keyboard.type('\n#');
+  const text = 'a: 1\n- name: a\n  #';
+  await expect.poll(read).toBe(text);
+
+  for (const [shortcut, keys, result] of [
+    ['Control+p', 'clix\b\n', page.getByRole('tab', { name: 'client.yaml', selected: true })],
+    ['Control+Shift+F', 'a: 1', page.getByRole('button', { name: '1 a: 1' })],
+  ] as const) {
+    delayDownload();
+    await page.keyboard.press(shortcut);
+    for (const key of keys) await page.keyboard.press(key === '\b' ? 'Backspace' : key);
+    finishDownload();
+    await expect(result).toBeVisible();
+  }
+  expect(await read()).toBe(text);
+});

@@ -27,6 +27,16 @@ test('vi and kubectl edit use Vim keys, on a buffer that survives a reload', asy
   await type('kubectl edit cm c\r/: red\rwcwblue<Esc>ZZ');
   await seeOnScreen(page, /configmap\/c edited\n\$$/);
 
+  await type('vi b.yaml\ri- name: a<Esc>oimage: b<Esc>:w\r');
+  await expect.poll(() => read('b.yaml')).toBe('- name: a\n  image: b\n');
+  // Vim must not attach to the file that Monaco showed before a buffer that is too large for it.
+  await page.evaluate(() => window.drydock.files.write('edit-b.yaml', 'x'.repeat(2_000_001)));
+  for (const name of ['web.yaml', 'edit-b.yaml']) await page.getByRole('tab', { name }).click();
+  await expect(page.getByText('too large to edit')).toBeVisible();
+  await expect(status).not.toContainText(/NORMAL|Loading/);
+  await page.getByRole('button', { name: 'Cancel', exact: true }).click();
+  await expect(terminal.locator('textarea')).toBeFocused();
+
   await type('vi +2 a.yaml\rdk');
   await expect(status).toContainText('[+]');
   await page.getByLabel('Vim keys').uncheck();

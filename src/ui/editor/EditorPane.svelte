@@ -62,6 +62,7 @@
     if (!layout.narrow && !editorState.plain) void load();
     async function load() {
       await Promise.race([touched, scheduleMonacoPreload(() => connection.hasStarted && traffic.isCalm)]);
+      if (gone) return;
       const { openEditor } = await import('./monaco.ts');
       if (gone) return;
       const opened = openEditor(box, {
@@ -72,12 +73,13 @@
         apply: () => void run(),
       });
       // Text typed before Monaco loaded is already in `files`.
-      const at = plain && document.activeElement === plain ? plain.selectionStart : undefined;
+      const { selectionStart = 0, selectionEnd = 0, scrollTop = 0 } = plain ?? {};
+      const hadFocus = document.activeElement === plain;
       editor = opened;
-      if (at !== undefined) {
-        await tick();
-        if (!gone) opened.goOn(at);
-      }
+      await tick();
+      if (gone) return;
+      opened.takeOver(selectionStart, selectionEnd, scrollTop);
+      if (hadFocus) opened.focus();
       await touched;
       const { startExtensions } = await import('./extensions/host.svelte.ts');
       if (!gone) extensions = startExtensions(opened, features);
@@ -147,6 +149,7 @@
   async function lastChange() {
     const { objectsIn } = await locating();
     const ours = connection.cluster?.trace.events({ gates: ['committed'] }).filter(isYours) ?? [];
+    if (outcome?.command) return ours.at(-1);
     const changes = objectsIn(file?.text ?? '').map((object) =>
       ours.findLast(({ subject }) => subject?.kind === object.kind && subject.name === object.name),
     );
@@ -236,7 +239,7 @@
   {/if}
 {/snippet}
 {#if session}
-  {#await import('./vim/SessionBar.svelte') then { default: SessionBar }}<SessionBar {session} {problems} editor={editor?.instance} />{/await}
+  {#await import('./vim/SessionBar.svelte') then { default: SessionBar }}<SessionBar {session} {problems} editor={editor?.instance} isEditable={shownText !== undefined} />{/await}
 {:else if code}
   {#await programPanel() then { default: Panel }}<Panel bind:this={ownCode} name={code.name} text={code.text} {editor} />{/await}
 {:else}

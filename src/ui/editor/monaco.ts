@@ -8,6 +8,7 @@ import 'monaco-editor/languages/definitions/yaml/register';
 import TypescriptWorker from 'monaco-editor/languages/features/typescript/ts.worker?worker';
 import type { Place } from '../../kubectl/advice/locate.ts';
 import { Models } from './models.ts';
+import { addProblemKeys } from './problems/navigation.ts';
 import { themeName } from './themes.ts';
 
 self.MonacoEnvironment = {
@@ -30,8 +31,8 @@ export interface TextEditor {
   /** Sets the font scale factor. */
   setScale(scale: number): void;
   focus(): void;
-  /** Focuses the editor with the cursor at this offset. */
-  goOn(at: number): void;
+  /** Continues with the selection and scroll position of the text area that the editor has just replaced. */
+  takeOver(start: number, end: number, scrollTop: number): void;
   close(): void;
 }
 
@@ -95,6 +96,7 @@ export function openEditor(
     keybindings: [monaco.KeyMod.CtrlCmd | monaco.KeyCode.Enter],
     run: () => options.apply(),
   });
+  addProblemKeys(editor);
   const models = new Models(options.typed);
   const views = new Map<string, ReturnType<typeof editor.saveViewState>>();
   const pointed = editor.createDecorationsCollection();
@@ -141,10 +143,13 @@ export function openEditor(
       });
     },
     focus: () => editor.focus(),
-    goOn(at) {
-      const place = editor.getModel()?.getPositionAt(at);
-      if (place) editor.setPosition(place);
-      editor.focus();
+    takeOver(start, end, scrollTop) {
+      // The editor was created hidden. Left to the next frame, it would have no size yet when a pending click arrives.
+      editor.layout();
+      const model = editor.getModel();
+      if (model) editor.setSelection(monaco.Range.fromPositions(model.getPositionAt(start), model.getPositionAt(end)));
+      editor.setScrollTop(scrollTop);
+      editor.render();
     },
     close() {
       editor.dispose();

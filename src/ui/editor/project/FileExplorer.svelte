@@ -38,6 +38,7 @@
     if (isFolder) explorer.toggle(path);
     else if (files.get(path)) {
       files.show(path, { preview });
+      if (layout.narrow) project.show(undefined);
       if (!preview) layout.editorFocus++;
     } else void project.run(() => `${nameOf(path)} is a symbolic link to ${files.tree.readlink(path)}.`);
   }
@@ -91,7 +92,7 @@
     { label: 'Copy path', disabled, action: () => project.run(copyPath) },
     { label: 'Rename', shortcut: 'F2', separated: true, disabled: !current, action: rename },
     { label: 'Delete', shortcut: 'Delete', disabled, action: remove },
-    { label: 'Recover files…', separated: true, action: () => (project.dialog = 'recover') },
+    { label: 'Recover files…', separated: true, action: () => project.openDialog('recover') },
     { label: 'Collapse folders', action: () => explorer.expanded.clear() },
   ]);
 

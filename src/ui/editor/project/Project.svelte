@@ -54,7 +54,7 @@
     const key = event.shiftKey ? event.key.toUpperCase() : event.key.toLowerCase();
     if (key === 's') void run('save');
     else if (body.closest('[inert]')) return;
-    else if (key === 'p') project.dialog = 'go-to';
+    else if (key === 'p') project.openDialog('go-to');
     else if (key === 'E') project.show('tree');
     else if (key === 'F') project.show('search');
     else return;
@@ -77,14 +77,14 @@
       { label: 'New controller', note: 'From a TypeScript template', action: writeController },
       { label: 'Open files…', note: 'Or drop them anywhere on the page', action: () => open(chosenFiles(false)) },
       { label: 'Open a folder…', action: () => open(chosenFiles(true)) },
-      { label: 'Go to file…', shortcut: 'Ctrl-P', separated: true, action: () => (project.dialog = 'go-to') },
+      { label: 'Go to file…', shortcut: 'Ctrl-P', separated: true, action: () => project.openDialog('go-to') },
       { label: 'Search in files', shortcut: 'Ctrl-Shift-F', action: () => project.show('search') },
       { label: 'Close tab', disabled: isLocked, action: () => tabs.close(tabs.active) },
       { label: 'Close other tabs', disabled: tabs.names.length < 2, action: closeOthers },
       { label: 'Rename', shortcut: 'F2', separated: true, disabled: isLocked, action: () => (project.renaming = tabs.active) },
       { label: 'Delete this file', disabled: isLocked, action: () => run('delete') },
       { label: 'Save this file', shortcut: 'Ctrl-S', disabled: !tabs.active, action: () => run('save') },
-      { label: 'Recover files…', note: 'Deleted or overwritten', separated: true, action: () => (project.dialog = 'recover') },
+      { label: 'Recover files…', note: 'Deleted or overwritten', separated: true, action: () => project.openDialog('recover') },
       { label: 'Download all files', note: 'As a .zip', disabled: count === 0, action: () => run('downloadFiles') },
       { label: "Download the cluster's objects", note: 'One manifest, for kind or any other cluster', disabled: !lists.serving, action: () => run('downloadObjects') },
     ]}
@@ -92,15 +92,9 @@
     Files<Icon name="down" size={12} />
   </Menu>
 </div>
-{#if project.dialog}
-  {#await project.dialog === 'recover' ? import('./RecoverDialog.svelte') : import('./GoToFileDialog.svelte') then { default: FilesDialog }}
-    <FilesDialog {files} onclose={() => (project.dialog = undefined)} />
-  {/await}
-{/if}
+<project.dialog {files} onclose={() => (project.dialog = undefined)} />
 <div class="body fill-height" class:vstack={isStacked} bind:this={body} bind:clientWidth={width}>
-  {#if project.view}
-    {#await import('./SideBar.svelte') then { default: SideBar }}<SideBar {project} {isStacked} />{/await}
-  {/if}
+  {#if project.view}<project.sideBar {project} {isStacked} />{/if}
   <div class="body vstack fill-height">
     {#if project.notice}
       {@const { text, undo } = project.notice}

@@ -3,21 +3,41 @@
 import { messageOf } from '../../../lib/errors.ts';
 import { readStored, writeStored } from '../../state/local-storage.ts';
 import { later } from '../../state/page-time.ts';
+import type GoToFileDialog from './GoToFileDialog.svelte';
+import { loadView } from './load-view.ts';
 import type { Notice, Result } from './operations.ts';
+import type SideBar from './SideBar.svelte';
 
 type View = 'tree' | 'search' | undefined;
+
+const loadSideBar = () => import('./SideBar.svelte');
 
 export class ProjectState {
   view = $state<View>(readStored('file-tree', false) ? 'tree' : undefined);
   /** The view clears this when it has taken the focus. */
   wantsFocus = $state(false);
-  dialog = $state<'go-to' | 'recover'>();
+  sideBar = $state.raw<typeof SideBar>();
+  dialog = $state.raw<typeof GoToFileDialog>();
   /** The file whose tab is a name field. */
   renaming = $state('');
   notice = $state.raw<Notice>();
   #cancelTimeout = () => {};
 
+  constructor() {
+    if (this.view) void loadSideBar().then((module) => (this.sideBar = module.default));
+  }
+
+  openDialog(name: 'go-to' | 'recover'): void {
+    const module = name === 'recover' ? import('./RecoverDialog.svelte') : import('./GoToFileDialog.svelte');
+    void loadView(module, (dialog) => (this.dialog = dialog));
+  }
+
   show(view: View): void {
+    if (view && !this.sideBar)
+      return void loadView(loadSideBar(), (sideBar) => {
+        this.sideBar = sideBar;
+        this.show(view);
+      });
     this.view = view;
     this.wantsFocus = true;
     writeStored('file-tree', view !== undefined);

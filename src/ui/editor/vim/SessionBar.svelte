@@ -11,11 +11,13 @@
   interface Props {
     session: EditSession;
     editor: monaco.editor.IStandaloneCodeEditor | undefined;
+    /** False once the buffer is too large. Monaco then has another file's model, or none. */
+    isEditable: boolean;
     problems: Snippet;
   }
-  let { session, editor, problems }: Props = $props();
+  let { session, editor, isEditable, problems }: Props = $props();
   const { editorState, layout } = useFeatures();
-  const supported = $derived(supportsVim(session, { editorState, layout }));
+  const supported = $derived(isEditable && supportsVim(session, { editorState, layout }));
   const wanted = $derived(supported && vimKeys.enabled);
   let vim = $state.raw<VimMode>();
   let mode = $state('NORMAL');
