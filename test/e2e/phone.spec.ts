@@ -46,6 +46,10 @@ test('says plainly that there is no Linux, and shows the cluster', async () => {
 test('applies from the editor', async () => {
   await page.getByRole('button', { name: 'Open editor' }).tap();
   await fits('editor');
+  await page.getByRole('button', { name: 'File tree' }).tap();
+  await page.getByRole('tree').getByTitle('web.yaml').tap();
+  await expect(page.getByRole('tree')).toBeHidden();
+  expect(await page.pageErrors()).toEqual([]);
   await page.getByRole('button', { name: /^Apply/ }).tap();
   await expect(page.getByText('deployment.apps/web created')).toBeVisible();
   await fits('answer');

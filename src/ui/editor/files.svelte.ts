@@ -215,7 +215,7 @@ export class EditorFiles {
     const source = pathOf(from);
     const moved = (name: string) =>
       isWithin(pathOf(name), source) ? nameOf(pathOf(to) + pathOf(name).slice(source.length)) : name;
-    const { saved, active } = this.tabs;
+    const { names, preview, recent = [] } = this.tabs.saved;
     const handles = [...this.handles].filter(([name]) => moved(name) !== name);
     const order = [...this.#names].map(moved);
     rename();
@@ -225,8 +225,8 @@ export class EditorFiles {
     for (const [name, handle] of handles) this.handles.set(moved(name), handle);
     for (const [name, applied] of [...this.#applied])
       if (moved(name) !== name && this.#applied.delete(name)) this.#applied.set(moved(name), applied);
-    if (saved.names.some((name) => moved(name) !== name))
-      this.tabs.restore(this.names, { names: saved.names.map(moved), preview: moved(saved.preview) }, moved(active));
+    const tabs = { names: names.map(moved), preview: moved(preview), recent: recent.map(moved) };
+    if (names.some((name) => moved(name) !== name)) this.tabs.restore(this.names, tabs, tabs.recent[0] ?? '');
     this.#settingsChanged();
   }
 

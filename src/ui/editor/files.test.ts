@@ -199,3 +199,12 @@ test("the handle of a file on the user's computer follows the file, not its name
   await files.forKubectl().remove('a');
   expect(files.handles.size).toBe(0);
 });
+
+test('the order in which tabs were used survives a reload', async () => {
+  const files = open({ a: '', b: '', c: '' });
+  for (const name of ['c', 'b']) files.show(name);
+  await files.flush();
+  expect(open({}, files.tree).tabs.recent).toEqual(['b', 'c', 'a']);
+  settings.set([...settings.keys()].find((key) => key.endsWith('file-tabs'))!, '{"names":["a","b","c"],"preview":""}');
+  expect(open({}, files.tree).tabs.recent).toEqual(['b', 'a', 'c']);
+});

@@ -18,6 +18,8 @@
 
   let clipped = $state.raw({ left: false, right: false });
   function onscroll() {
+    // A scroll event can arrive after the strip was unmounted.
+    if (!strip) return;
     clipped = { left: strip.scrollLeft > 1, right: strip.scrollLeft + strip.clientWidth < strip.scrollWidth - 1 };
   }
 
@@ -70,7 +72,7 @@
         onauxclick={(event) => event.button === 1 && close(name)}
         ondblclick={() => (name === preview ? tabs.keep(name) : rename(name))}
       >
-        <span class="name">{basename(name)}</span>
+        <span class="name"><span>{basename(name)}</span></span>
         {#if name.includes('/') && names.some((other) => other !== name && basename(other) === basename(name))}<small data-folder={basename(dirname(name))}></small>{/if}
         {#if changed}<i title="Changed since it was applied"></i>{/if}
         {#if !files.passing.includes(name)}<span class="close" title="Close the tab"><Icon name="close" size={12} /></span>{/if}
@@ -91,7 +93,7 @@
   }
 
   .fade-left {
-    --fade-left: 32px;
+    --fade-left: 10px;
   }
 
   .fade-right {
@@ -115,6 +117,16 @@
   .name {
     min-width: 24px;
     max-width: 170px;
+    overflow: clip;
+  }
+
+  /* A tab that is partly scrolled out shows the start of its name, because the end can look like another name. */
+  .name span {
+    position: sticky;
+    left: 8px;
+    display: block;
+    width: 100%;
+    margin-right: -100%;
     padding-right: 1px;
     overflow: hidden;
     text-overflow: ellipsis;

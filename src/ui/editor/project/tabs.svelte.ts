@@ -7,6 +7,8 @@ interface Saved {
   names: string[];
   /** The tab that the next preview replaces, or ''. */
   preview: string;
+  /** Most recently used first. Earlier releases did not store it. */
+  recent?: string[] | undefined;
 }
 
 export class Tabs {
@@ -25,7 +27,7 @@ export class Tabs {
 
   get saved(): Saved {
     void this.#revision;
-    return { names: this.#names, preview: this.#preview };
+    return { names: this.#names, preview: this.#preview, recent: this.#recent };
   }
 
   get names(): readonly string[] {
@@ -48,7 +50,9 @@ export class Tabs {
       ? saved.names
       : files.filter((name, at) => files.length <= maxTabs || at === 0 || !name.includes('/')).slice(0, maxTabs);
     this.#names = [...new Set([...wanted, active])].filter((name) => files.includes(name));
-    this.#recent = [...new Set([active, ...this.#recent, ...wanted])].filter((name) => this.#names.includes(name));
+    this.#recent = [...new Set([active, saved?.recent ?? [], wanted].flat())].filter((name) =>
+      this.#names.includes(name),
+    );
     this.#preview = this.#names.find((name) => name === saved?.preview) ?? '';
     this.#revision = {};
   }
