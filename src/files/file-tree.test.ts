@@ -117,6 +117,16 @@ describe('the trash', () => {
     expect(sizes.reduce((a, b) => a + b)).toBeLessThanOrEqual(trashLimits.bytes);
   });
 
+  test('evicts large versions before small ones, and of similar sizes the oldest', () => {
+    const tree = treeOf({ '/notes': 'precious', '/c': 'old' });
+    tree.remove('/notes');
+    for (const [at, path] of ['/a', '/b', '/c'].entries()) {
+      tree.writeFile(path, new Uint8Array(25e6 + at));
+      tree.remove(path);
+    }
+    expect(tree.trash.list().map(({ path }) => path)).toEqual(['/c', '/c', '/b', '/notes']);
+  });
+
   test('keeps the text before typing and before a large deletion', async () => {
     const tree = treeOf({ '/f': 'kind' });
     for (const text of ['kind:', 'kind: P', 'kind: Pod', 'x', 'xy']) tree.writeFile('/f', text, { typing: true });

@@ -162,6 +162,18 @@ describe('over the quota', () => {
     await expectStored(tree);
   });
 
+  test('a large version in the trash makes room before an older small one', async () => {
+    const tree = await open({ '/notes': 'precious', '/large': large });
+    for (const path of ['/notes', '/large']) tree.remove(path);
+    await tree.sync();
+    const deletions = vi.spyOn(IDBObjectStore.prototype, 'delete').mock;
+    failPuts((bytes) => bytes > 1000 || (bytes > 0 && deletions.calls.length === 0));
+    tree.writeFile('/new', 'edit');
+    await tree.sync();
+    expect(deletions.calls.flat()).not.toContain(tree.trash.list()[0]!.id);
+    expect(await trashTexts(await open())).toEqual(['precious']);
+  });
+
   test('deleting works although nothing can be written, and a rename is undone whole', async () => {
     const tree = await open({ '/d/a': 'a', '/e/b': 'b' });
     failPuts(() => true);

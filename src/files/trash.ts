@@ -22,12 +22,15 @@ function briefest(versions: readonly TrashItem[]): TrashItem {
   return versions[found]!;
 }
 
+const magnitude = ({ size }: TrashItem) => String(size).length;
+
 export class Trash {
   /** Oldest first. */
   readonly items = new Map<number, TrashItem>();
   /** The contents that are not in a store. */
   readonly contents = new Map<number, Uint8Array>();
   readonly #byPath = new Map<string, TrashItem[]>();
+  readonly #byMagnitude: (Set<TrashItem> | undefined)[] = [];
   readonly #now: () => number;
   #bytes = 0;
 
@@ -53,7 +56,8 @@ export class Trash {
     const [first, second] = this.versions(path);
     if (first && second && this.#isOverfull()) {
       const isLoop = reason === 'overwritten' && second.time - first.time < 60_000;
-      this.delete(isLoop ? second.id : first.id);
+      if (isLoop) this.delete(second.id);
+      else if (magnitude(first) >= magnitude(second)) this.delete(first.id);
     }
     this.prune();
   }
@@ -62,6 +66,7 @@ export class Trash {
     if (this.items.has(item.id)) return;
     this.items.set(item.id, item);
     this.#byPath.set(item.path, [...this.versions(item.path), item]);
+    this.#byMagnitude[magnitude(item)] = (this.#byMagnitude[magnitude(item)] ?? new Set()).add(item);
     this.#bytes += item.size;
   }
 
@@ -70,16 +75,26 @@ export class Trash {
     if (!item) return;
     this.items.delete(id);
     this.contents.delete(id);
+    this.#byMagnitude[magnitude(item)]?.delete(item);
     this.#bytes -= item.size;
     const others = this.versions(item.path).filter((other) => other !== item);
     if (others.length > 0) this.#byPath.set(item.path, others);
     else this.#byPath.delete(item.path);
   }
 
-  /** Drops the oldest items until the limits are met. */
+  /** The order in which items give up their space: the largest order of magnitude first, and within it the oldest. */
+  *evictionOrder(): Iterable<TrashItem> {
+    for (const items of this.#byMagnitude.toReversed()) yield* items ?? [];
+  }
+
+  /** Drops items until the limits are met. */
   prune(): void {
     for (const item of this.items.values()) {
-      if (!this.#isOverfull() && this.#now() - item.time <= trashLimits.age) return;
+      if (this.items.size <= trashLimits.items && this.#now() - item.time <= trashLimits.age) break;
+      this.delete(item.id);
+    }
+    for (const item of this.evictionOrder()) {
+      if (!this.#isOverfull()) break;
       this.delete(item.id);
     }
   }
