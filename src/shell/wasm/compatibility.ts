@@ -74,6 +74,16 @@ export const isLenient = (name: string, args: string[], { io }: CommandContext):
     ? !io.node && !args.some((arg) => /^(-\w*p|--p)/.test(arg))
     : /^(awk|cp|ln|mv|sed|sort|split|tee|touch)$/.test(name);
 
+/** The error for `cp` or `mv` to "", which coreutils 9.7 takes for ".": `cp -r dir "$UNSET"` would overwrite files. */
+export function emptyTargetError(name: string, args: string[]): string | undefined {
+  const isOperand = (arg: string, at: number) =>
+    args.slice(0, at).includes('--') || !(/^-./.test(arg) || /^(-\w*[St]|--suffix)$/.test(args[at - 1] ?? ''));
+  if (!/^(cp|mv)$/.test(name) || !args.includes('')) return undefined;
+  const [source, target, ...others] = args.filter(isOperand);
+  if (!source || target !== '' || others.length > 0) return undefined;
+  return `cannot ${name === 'mv' ? 'move' : 'copy'} '${source}' to '': No such file or directory`;
+}
+
 /** The operand of `rm` that is the home directory or contains it. */
 export async function protectedOperand(args: string[], { state, io }: CommandContext): Promise<string | undefined> {
   const files = filesIn(state, io.files);

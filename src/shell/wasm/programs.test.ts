@@ -60,6 +60,12 @@ const cases: Record<string, [script: string, output: string][]> = {
     ['echo 1 > f; ln -s f l; sed -i s/1/2/ l; cat f l', '1\n2'],
     ['mkdir -p a/b; touch -d 2020-02-02 a/b/f; cp -a a c; diff -r a c; date -r c/b/f +%F', '2020-02-02'],
     ['touch f; mv f no/; ls', "mv: cannot move 'f' to 'no/': Not a directory\nf"],
+    ['touch f; mv f ""', "mv: cannot move 'f' to '': No such file or directory"],
+    ['mkdir d; touch d/f; cp d "" -r; ls', "cp: cannot copy 'd' to '': No such file or directory\nd"],
+    [
+      'mkdir d; touch d/f; for c in "rm -rf" "chmod -R 0" "mv d/f" "ln d/f"; do $c "" 2>&-; done; ls . d/f',
+      'd/f\n\n.:\nd',
+    ],
     ['seq 3 > f; sort -r f -o f; gzip f; ls; zcat f.gz', 'f.gz\n3\n2\n1'],
     ['echo abc > f; printf X | dd of=f bs=1 seek=1 conv=notrunc status=none; cat f', 'aXc'],
     ['for i in 1 2 3; do echo $i | tee -a f > /dev/null & done; wait; sort f', '1\n2\n3'],

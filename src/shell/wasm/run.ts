@@ -6,6 +6,7 @@ import { messageOf } from '../../lib/errors.ts';
 import { type CommandContext, err } from '../command.ts';
 import {
   cutWithLongDelimiter,
+  emptyTargetError,
   hintAtDigitClass,
   inputFor,
   isLenient,
@@ -66,8 +67,9 @@ export async function runProgram(
   const substitute = name === 'cut' && cutWithLongDelimiter(args, run);
   if (substitute) return run.words(substitute, run);
   const refused = name === 'rm' && (await protectedOperand(args, run));
-  if (refused) {
-    err(run, `rm: it is dangerous to operate recursively on '${refused}'\n`);
+  const error = refused ? `it is dangerous to operate recursively on '${refused}'` : emptyTargetError(name, args);
+  if (error) {
+    err(run, `${name}: ${error}\n`);
     return 1;
   }
   hintAtDigitClass(name, args, run);
