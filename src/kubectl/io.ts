@@ -19,6 +19,7 @@ export interface KubectlFiles {
   remove?(name: string): Promise<void>;
   mkdir?(name: string, options: { recursive: true }): Promise<void>;
   stat?(name: string): Promise<{ mode: number } | undefined>;
+  lstat?(name: string): Promise<{ type: string } | undefined>;
   /** Stores what `remove` and `mkdir` changed. */
   sync?(): Promise<void>;
 }

@@ -53,6 +53,7 @@ test.each([
   ['echo 1 > a; cp /dev/null a; diff a <(:) && cd "$(mktemp -d)" && echo same', 'same'],
   ['helm create c > /dev/null; helm package c > /dev/null; rm -r c; helm show chart c-*.tgz | grep ^name', 'name: c'],
   ['helm create c > /dev/null; mv c/templates t; ln -s ../t c/templates; helm template c | grep -c "^kind: Dep"', '1'],
+  ['touch k; ln -s k l; kubectl create cm c --from-file=. --dry-run=client -o jsonpath={.data}; echo', '{"k":""}'],
   ['mkdir a b; echo 1 > a/k; cd b; kubectl create cm c --from-file=../a --dry-run=client -o jsonpath={.data.k}', '1'],
 ])('%s', async (line, stdout) => {
   expect(await (await terminal()).run(line)).toEqual({ code: 0, stdout: `${stdout}\n`, stderr: '' });

@@ -56,6 +56,7 @@ export async function readDataSources(
     const names = await io.files.list(file);
     if (!names) throw new CliError(`error reading ${file}: no such file or directory`);
     for (const name of names) {
+      if ((await io.files.lstat?.(`${file}/${name}`))?.type === 'symlink') continue;
       const data = await io.files.read(`${file}/${name}`);
       if (data !== undefined) add(name, toBytes(data));
     }
