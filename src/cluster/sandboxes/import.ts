@@ -84,12 +84,19 @@ export function createSandbox({ config, ...details }: Details & { config?: Clust
   );
 }
 
+/** The manifest that is nearest to the home directory. */
+const firstManifest = (files: SandboxRecipe['files']) =>
+  Object.keys(files)
+    .filter((name) => /^[^./].*\.ya?ml$/.test(name) && /^kind:/m.test(files[name]!))
+    .sort((a, b) => a.split('/').length - b.split('/').length)[0];
+
 /** The page runs `arriving` when the cluster is up (src/ui/share). */
-const recipeSettings = ({ config, seed, note, manifests, faults, actions }: SandboxRecipe): Settings =>
+const recipeSettings = ({ config, seed, note, manifests, faults, actions, files }: SandboxRecipe): Settings =>
   asSettings({
     config,
     arriving: { note, manifests, faults, actions },
     seed: seed === undefined ? undefined : { seed },
+    'file-open': firstManifest(files),
     'guide-away': true,
   });
 

@@ -364,6 +364,12 @@ describe('sandboxes', () => {
       await expect(importSandbox(each, { title: '' })).rejects.toMatchObject({ name: 'NoSpaceError', needed });
   });
 
+  test('a link opens on a manifest', async () => {
+    const files = { '.bashrc': '', 'a/b.yaml': 'kind: Pod', 'values.yaml': '', 'web.yaml': 'kind: Pod' };
+    const { id } = await importSandbox(await linkWith('', files), { title: '' });
+    expect(await settingsOf(id)).toMatchObject({ 'drydock/file-open': '"web.yaml"' });
+  });
+
   test.each(['first', 'last'])('a copy that is cancelled after its %s bytes leaves nothing', async (when) => {
     const controller = new AbortController();
     const onProgress = (done: number, total: number) => (when === 'first' || done === total) && controller.abort();

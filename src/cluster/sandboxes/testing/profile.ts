@@ -83,8 +83,8 @@ export async function writeSetAside(marker: string): Promise<void> {
   await openIndexedDbDisk('drydock-aside').put('sandbox', new Uint8Array(await file.arrayBuffer()));
 }
 
-export const linkWith = (manifests: string): Promise<Blob> =>
-  packSandbox({ note: '', config, files: { 'a.txt': 'link' }, manifests, faults: { killed: [], cuts: [] } });
+export const linkWith = (manifests: string, files: Record<string, string> = { 'a.txt': 'link' }): Promise<Blob> =>
+  packSandbox({ note: '', config, files, manifests, faults: { killed: [], cuts: [] } });
 
 /** The marker of a sandbox. Throws unless it is in every part. */
 export async function markerOf(sandbox: Sandbox): Promise<string> {
