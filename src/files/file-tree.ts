@@ -194,7 +194,7 @@ export class FileTree {
     return () => this.#volume.listeners.delete(listener);
   }
 
-  /** Reports each failure to store changes, whether or not a `sync` is waiting. */
+  /** Reports each change that does not fit or cannot be stored. The cause of ENOSPC is a sentence about the limit. */
   onError(listener: (error: FileError) => void): () => void {
     this.#volume.errorListeners.add(listener);
     return () => this.#volume.errorListeners.delete(listener);

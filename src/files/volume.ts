@@ -1,5 +1,6 @@
 // The state behind a FileTree: atomic changes within a capacity, the trash and listeners. StoredVolume persists it.
 
+import { formatSize } from '../lib/encoding/bytes.ts';
 import { FileError } from './file-system.ts';
 import { type Inode, InodeTable } from './inode-table.ts';
 import { Trash, type TrashItem } from './trash.ts';
@@ -49,7 +50,14 @@ export class Volume {
       const maxBytes = Math.max(table.bytes, this.capacity);
       const maxSize = Math.max(table.entries.size, this.#maxEntries + 1);
       work();
-      if (table.bytes > maxBytes || table.entries.size > maxSize) throw new FileError('ENOSPC', path);
+      if (table.bytes <= maxBytes && table.entries.size <= maxSize) return;
+      const cause =
+        table.bytes > maxBytes
+          ? `A sandbox holds at most ${formatSize(this.capacity)} of files.`
+          : `A sandbox holds at most ${this.#maxEntries.toLocaleString('en')} files and folders.`;
+      const error = new FileError('ENOSPC', path, { cause });
+      this.emit(this.errorListeners, error);
+      throw error;
     };
     if (this.#effects) {
       checked();

@@ -261,11 +261,11 @@ export class StoredVolume extends Volume {
   }
 
   /**
-   * Moves the oldest part of the trash to memory, unless the edits would not fit even without the trash. This needs
+   * Moves part of the trash to memory, unless the edits would not fit even without the trash. This needs
    * its own transaction, because Chromium does not credit a transaction with the space that it frees.
    */
   async #evictTrashFor(edits: readonly Edit[]): Promise<boolean> {
-    const items = [...this.trash.items.values()].filter(({ id }) => this.#storedTrash.has(id));
+    const items = [...this.trash.evictionOrder()].filter(({ id }) => this.#storedTrash.has(id));
     if (items.length === 0) return false;
     const total = items.reduce((sum, { size }) => sum + entryOverhead + size, 0);
     const excess = concat(writtenBy(edits)).slice(total);
@@ -300,7 +300,8 @@ export class StoredVolume extends Volume {
     }
     const kept = this.#edits(new Map()).filter(({ path }) => !undone.has(path));
     this.notify(this.#rebase(this.#stored, kept));
-    if (refused[0]) this.emit(this.errorListeners, new FileError('ENOSPC', refused[0].path));
+    const cause = "The browser's storage quota is reached. The list of sandboxes shows what uses it.";
+    if (refused[0]) this.emit(this.errorListeners, new FileError('ENOSPC', refused[0].path, { cause }));
     return refused.length;
   }
 }

@@ -11,6 +11,7 @@ import { readStored, writeStored } from '../state/local-storage.ts';
 import { Command, type Screen } from './command.ts';
 import { LineEditor } from './line-editor.ts';
 import { grey, type Session, type TerminalScript } from './sessions.ts';
+import { withSpaceHint } from './space-hint.ts';
 
 type Dependencies = Pick<Features, 'commands' | 'connection' | 'diagnostics' | 'editorState' | 'files' | 'layout'>;
 
@@ -115,7 +116,10 @@ export function kubectlSession(page: Dependencies, screen: Screen, node?: string
     }
     try {
       await current.run(
-        (source: string, io) => bash.run(source, { ...io, hangup: script?.hangup, readsBashrc: true }),
+        (source: string, io) =>
+          withSpaceHint(page.files.tree, io, () =>
+            bash.run(source, { ...io, hangup: script?.hangup, readsBashrc: true }),
+          ),
         text,
         {
           ...terminalIo(),

@@ -100,7 +100,10 @@ export class Files {
 
   resize(draft: Draft, size: number): void {
     const total = this.#draftBytes + size - draft.attributes.size;
-    if (total > maxDraftBytes) draft.error ??= new FileError('ENOSPC', draft.path);
+    if (total > maxDraftBytes && !draft.error) {
+      draft.error = new FileError('ENOSPC', draft.path);
+      this.#run.io.hint?.(`A program can write at most ${maxDraftBytes / 1e6} MB at a time.`);
+    }
     if (draft.error) throw draft.error;
     this.#draftBytes = total;
     draft.resize(size);
