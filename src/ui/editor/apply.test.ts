@@ -83,3 +83,9 @@ test.each([
   expect(done).toEqual([`kubectl apply ${operand}`]);
   expect(command).toBe(operand.startsWith('-k') ? done[0] : undefined);
 });
+
+test('the command that is shown quotes its folder', async () => {
+  const kubectl = async () => ({ stdout: '', stderr: '', exitCode: 0 });
+  const file = { name: 'my app/kustomization.yaml', text: 'resources: []' };
+  expect((await applyOrDelete('apply', file, kubectl, fetch)).command).toBe("kubectl apply -k 'my app/'");
+});

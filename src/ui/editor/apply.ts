@@ -1,6 +1,7 @@
 // Runs kubectl for the editor's Apply and Delete. Captures Status responses to show errors at the offending field.
 
 import type { KubectlResult } from '../../cluster/cluster.ts';
+import { shellQuote } from '../../explain/explanation.ts';
 import type { Refusal } from '../../kubectl/advice/answers.ts';
 import type { Mistake } from '../../kubectl/advice/index.ts';
 import { kustomizationFolder, toolHint } from './tool-hint.ts';
@@ -72,7 +73,7 @@ export async function applyOrDelete(
     done: linesOf(result.stdout),
     failed: [...linesOf(result.stderr), ...hints],
     problems: folder ? [] : await problemsOf(file.text, ok, refusals),
-    ...(folder && { command: `kubectl ${command.join(' ')}` }),
+    ...(folder && { command: `kubectl ${command.map(shellQuote).join(' ')}` }),
   };
 }
 

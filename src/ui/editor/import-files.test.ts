@@ -21,9 +21,10 @@ async function imported(contents: Record<string, string | Uint8Array>, tree = ne
   return { files, notice };
 }
 
-test('names that collide after sanitizing stay distinct', async () => {
-  const { files } = await imported({ 'デプロイ.yaml': '', 'my web.yaml': '', 'my+web.yaml': '' });
-  expect(files.names).toEqual(['デプロイ.yaml', 'my-web.yaml', 'my-web-2.yaml']);
+test('names and empty folders are kept', async () => {
+  const { files } = await imported({ 'デプロイ.yaml': '', 'my web.yaml': '', '-a (1).bin': '', 'kz/logs/': '' });
+  expect(files.names).toEqual(['デプロイ.yaml', 'my web.yaml', '-a (1).bin']);
+  expect(files.tree.readdir('/home/you/kz/logs')).toEqual([]);
 });
 
 test('archives and UTF-8 text keep their bytes, and scripts get LF line endings', async () => {

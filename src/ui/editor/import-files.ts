@@ -6,7 +6,7 @@ import { decodeText, plainLines } from '../../lib/encoding/text.ts';
 import { messageOf } from '../../lib/errors.ts';
 import { maxEditableBytes, numberedName } from './editor-file.ts';
 import type { EditorFiles } from './files.svelte.ts';
-import { type LocalFile, maxImportedFiles, skipped } from './local-files.ts';
+import { isFile, type LocalFile, maxImportedFiles, skipped } from './local-files.ts';
 import { isImageArchive } from './sniff-image.ts';
 
 /** Returns a notice with the image's name. */
@@ -34,12 +34,6 @@ async function contentOf({ name, file }: LocalFile, notices: string[]): Promise<
   return toBytes(plainLines(read.text));
 }
 
-const sanitized = (name: string) =>
-  name
-    .normalize()
-    .replace(/[^\p{L}\p{M}\p{N}_./-]+/gu, '-')
-    .replace(/^[-/]+/, '') || 'file';
-
 /** Returns a notice, or ''. */
 export async function importFiles(found: readonly LocalFile[], files: EditorFiles): Promise<string> {
   const errors: string[] = [];
@@ -49,7 +43,7 @@ export async function importFiles(found: readonly LocalFile[], files: EditorFile
   const read = new Map<string, { bytes: Uint8Array; handle: LocalFile['handle'] }>();
   const { capacity } = files.tree.usage();
   let total = 0;
-  for (const local of wanted.slice(0, maxImportedFiles)) {
+  for (const local of wanted.filter(isFile).slice(0, maxImportedFiles)) {
     try {
       if (await isImageArchive(local.file)) {
         notices.push(await importImage(local.file));
@@ -58,7 +52,8 @@ export async function importFiles(found: readonly LocalFile[], files: EditorFile
       if (total + local.file.size > capacity)
         throw new Error(`No space left on device (files are limited to ${formatMegabytes(capacity)} in total)`);
       total += local.file.size;
-      const name = numberedName(sanitized(local.name), (each) => read.has(each));
+      // macOS reports decomposed accents, which a typed name would not match.
+      const name = numberedName(local.name.normalize(), (each) => read.has(each));
       read.set(name, { bytes: await contentOf(local, notices), handle: local.handle });
     } catch (error) {
       errors.push(`${local.name}: ${messageOf(error).replace(/\.?$/, '.')}`);
@@ -76,6 +71,13 @@ export async function importFiles(found: readonly LocalFile[], files: EditorFile
   for (const [name, { bytes }] of read) {
     try {
       files.tree.writeFile(pathOf(name), bytes, { parents: true });
+    } catch (error) {
+      fail(name, error);
+    }
+  }
+  for (const { name } of wanted.filter((each) => !isFile(each))) {
+    try {
+      files.tree.mkdir(pathOf(name.normalize()), { recursive: true });
     } catch (error) {
       fail(name, error);
     }

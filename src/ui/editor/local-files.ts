@@ -1,7 +1,7 @@
 // Lists the local files and folders that the user drops or picks.
 
 export interface LocalFile {
-  /** Relative path: "app/web.yaml". */
+  /** Relative path: "app/web.yaml", or "app/logs/" for an empty folder. */
   name: string;
   file: File;
   handle?: FileSystemFileHandle | undefined;
@@ -12,11 +12,13 @@ type WithHandle = DataTransferItem & { getAsFileSystemHandle?(): Promise<FileSys
 export const maxImportedFiles = 10_000;
 export const skipped = /(^|\/)(\.git|node_modules|\.terraform|__pycache__)(\/|$)/;
 
+export const isFile = ({ name }: LocalFile): boolean => !name.endsWith('/');
+
 /** Whether a drag carries files for the editor. Elements with data-drops handle their own drops. */
 export const isForEditor = ({ dataTransfer, target }: DragEvent): boolean =>
   (dataTransfer?.types.includes('Files') ?? false) && !(target as Partial<Element> | null)?.closest?.('[data-drops]');
 
-/** Lists dropped files recursively. Call it synchronously in the event, before the items expire. */
+/** Lists dropped files and empty folders. Call it synchronously in the event, before the items expire. */
 export async function droppedFiles(items: DataTransferItemList, limit = maxImportedFiles): Promise<LocalFile[]> {
   const asked = [...items]
     .filter((item) => item.kind === 'file')
@@ -38,8 +40,9 @@ export async function droppedFiles(items: DataTransferItemList, limit = maxImpor
 
 async function walk(folder: FileSystemDirectoryEntry, path: string, found: LocalFile[], limit: number): Promise<void> {
   const reader = folder.createReader();
-  for (;;) {
+  for (let isFirst = true; ; isFirst = false) {
     const entries = await new Promise<FileSystemEntry[]>((resolve, reject) => reader.readEntries(resolve, reject));
+    if (entries.length === 0 && isFirst) found.push({ name: path, file: new File([], '') });
     if (entries.length === 0) return;
     for (const entry of entries) {
       const name = path + entry.name;

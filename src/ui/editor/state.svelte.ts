@@ -75,10 +75,14 @@ export class EditorState {
     this.working = verb;
     try {
       const { applyOrDelete } = await import('./apply.ts');
+      // Even when quoted, -f splits its value at commas and takes "-" for standard input.
+      const input = text ?? (/,|^-$/.test(name) ? file.text : undefined);
+      const withInput = (args: string[]) => (input !== undefined && args[1] === '-f' ? args.with(2, '-') : args);
       const outcome = await applyOrDelete(
         verb,
         file,
-        (args, fetch) => commands.kubectl(text === undefined ? args : [verb, '-f', '-'], fetch, undefined, text),
+        (args, fetch) =>
+          commands.kubectl(text === undefined ? withInput(args) : [verb, '-f', '-'], fetch, undefined, input),
         (path, init) => cluster.fetch(path, init),
         commands.kubectlIo().realCluster,
       );

@@ -3,7 +3,7 @@
   import { newestOf, readStudent, type Student, toCsv, withDistinctNames, writeProgress } from '../../lessons/progress/progress-file.ts';
   import { messageOf } from '../../lib/errors.ts';
   import { download } from '../common/download.ts';
-  import { chosenFiles, droppedFiles, type LocalFile } from '../editor/local-files.ts';
+  import { chosenFiles, droppedFiles, isFile, type LocalFile } from '../editor/local-files.ts';
   import { readStored, writeStored } from '../state/local-storage.ts';
   import { pageNow } from '../state/page-time.ts';
   import ClassTable from './ClassTable.svelte';
@@ -49,7 +49,7 @@
     if (!event.dataTransfer?.types.includes('Files')) return;
     event.preventDefault();
     event.stopPropagation();
-    await load(await droppedFiles(event.dataTransfer.items));
+    await load((await droppedFiles(event.dataTransfer.items)).filter(isFile));
   }
 </script>
 

@@ -1,6 +1,6 @@
 <!-- The overview section that imports lessons and lists them with their errors. -->
 <script lang="ts">
-  import { chosenFiles, droppedFiles } from '../editor/local-files.ts';
+  import { chosenFiles, droppedFiles, isFile } from '../editor/local-files.ts';
   import LessonCard from './LessonCard.svelte';
   import type { LessonSession } from './session.svelte.ts';
 
@@ -23,7 +23,7 @@
     if (!event.dataTransfer?.types.includes('Files')) return;
     event.preventDefault();
     event.stopPropagation();
-    await imports.openFiles(await droppedFiles(event.dataTransfer.items, Number.POSITIVE_INFINITY));
+    await imports.openFiles((await droppedFiles(event.dataTransfer.items, Number.POSITIVE_INFINITY)).filter(isFile));
     session.showOverview();
   }
 
