@@ -23,12 +23,29 @@ test('answers the first query, and ranks the relevant section first', async ({ p
     'how do I add a node': /^User guide › Add a node/,
     CrashLoopBackOff: /^Diagnoses › Pod statusesCrashLoopBackOff, Error, OOMKilled – Why the container exited/,
     'add node': /^User guide › Add a node/,
+    sandbx: /sandbox/i,
     '<zzzz(': 'No results',
     '': '',
   })) {
     await page.getByRole('searchbox').fill(query);
     await expect(page.locator('search output')).toHaveText(result);
   }
+});
+
+test.describe('before the manual is cached', () => {
+  test.use({ serviceWorkers: 'block' });
+
+  test('a search resumes when the connection is back, and Enter opens the first result', async ({ page, context }) => {
+    await page.goto('/docs/');
+    await expect(page.getByRole('heading', { name: 'Teaching' })).toBeVisible();
+    await context.setOffline(true);
+    await page.getByRole('searchbox').fill('add node');
+    await expect(page.locator('search output')).toHaveText(/Check your connection/);
+    await context.setOffline(false);
+    await expect(page.locator('search output')).toHaveText(/^User guide/);
+    await page.getByRole('searchbox').press('Enter');
+    await expect(page.getByRole('heading', { name: 'Add a node' })).toBeInViewport();
+  });
 });
 
 test('search results have unique anchors that match the rendered headings', async ({ page, request }) => {

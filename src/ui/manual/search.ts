@@ -10,8 +10,15 @@ let loading: Promise<void> | undefined;
 
 async function search(query: string): Promise<(Node | string)[]> {
   loading ??= fetch('search.json').then(async (response) => index.addAll(await response.json()));
-  await loading;
-  const links = index.search(query, { prefix: true, boost: { title: 3 } }).map(({ id, title, page, text, terms }) => {
+  try {
+    await loading;
+  } catch {
+    loading = undefined;
+    return ['The search index could not be downloaded. Check your connection.'];
+  }
+  const find = (fuzzy: number) => index.search(query, { prefix: true, fuzzy, boost: { title: 3 } });
+  const exact = find(0);
+  const links = (exact.length > 0 ? exact : find(0.2)).map(({ id, title, page, text, terms }) => {
     const score = (sentence: string) => terms.filter((term) => sentence.toLowerCase().includes(term)).length;
     const [excerpt = ''] = (text as string).split(/\n+|(?<=\.) (?=[A-Z])/).sort((a, b) => score(b) - score(a));
     const link = Object.assign(document.createElement('a'), { href: id });
@@ -24,10 +31,15 @@ async function search(query: string): Promise<(Node | string)[]> {
 
 export function mountSearch(): void {
   document.querySelector('.sidebar')!.prepend(document.querySelector('template')!.content);
-  document.querySelector('input')!.oninput = async ({ target }) => {
-    const results = await search((target as HTMLInputElement).value).catch(() => ['Search failed. Reload the page.']);
-    document.querySelector('output')!.replaceChildren(...results);
+  const [input, output] = [document.querySelector('input')!, document.querySelector('output')!];
+  const update = async () => output.replaceChildren(...(await search(input.value)));
+  input.oninput = update;
+  input.onkeydown = async ({ key, isComposing }) => {
+    if (key !== 'Enter' || isComposing) return;
+    await update();
+    output.querySelector('a')?.click();
   };
+  addEventListener('online', () => input.value && update());
 }
 
 export function focusSearch(): void {
