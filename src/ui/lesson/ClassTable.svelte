@@ -31,13 +31,14 @@
             {#if onremove && student.id}
               <button type="button" class="icon-btn" aria-label="Remove {student.name} from the board" title="Remove from the board" onclick={() => onremove(student.id ?? '')}><Icon name="close" size={12} /></button>
             {/if}
+            {#if student.quiet}<small>No recent update</small>{/if}
           </th>
           {#each lessons as { id } (id)}
             {@const result = student.results[id]}
             {#if result}
               <td class:done={result.passed === result.tasks}>
                 {result.passed}/{result.tasks}
-                <small>{result.minutes > 0 ? `${result.minutes} min` : ''}{result.helped > 0 ? ` · ${result.helped} with Show me` : ''}</small>
+                <small>{[result.minutes > 0 && `${result.minutes} min`, result.helped > 0 && `${result.helped} with Show me`].filter(Boolean).join(' · ')}</small>
               </td>
             {:else}<td></td>{/if}
           {/each}

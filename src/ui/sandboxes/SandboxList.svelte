@@ -80,7 +80,7 @@
   {/each}
 </ul>
 {#if estimate?.quota}
-  <p class="text-secondary">Browser storage: {formatSize(estimate.usage ?? 0)} of {formatSize(estimate.quota)} used after compression, including cached downloads.</p>
+  <p class="text-secondary">Sizes include each sandbox's trash. Browser storage: {formatSize(estimate.usage ?? 0)} of {formatSize(estimate.quota)} used after compression, including cached downloads.</p>
 {/if}
 <OperationStatus {operation} />
 
@@ -94,6 +94,6 @@
   }
 
   p {
-    margin-top: 6px;
+    margin-top: 12px;
   }
 </style>

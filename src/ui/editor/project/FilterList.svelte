@@ -47,18 +47,26 @@
   }
 
   ul {
+    container-type: inline-size;
     height: min(260px, 30dvh);
     margin: 8px 0 0;
     overflow-y: auto;
     border: 1px solid var(--line);
     border-radius: var(--r-m);
-    font-size: var(--t-s);
+  }
+
+  li + li {
+    border-top: 1px solid var(--line);
+  }
+
+  .mono {
+    font-size: inherit;
   }
 
   button,
   .none {
     display: flex;
-    flex-wrap: wrap;
+    align-items: baseline;
     justify-content: space-between;
     gap: 0 12px;
     width: 100%;
@@ -77,8 +85,15 @@
   }
 
   small {
+    flex: none;
     color: var(--ink-2);
-    font-size: inherit;
+    font-size: var(--t-s);
     font-variant-numeric: tabular-nums;
+  }
+
+  @container (max-width: 480px) {
+    button {
+      flex-direction: column;
+    }
   }
 </style>
