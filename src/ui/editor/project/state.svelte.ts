@@ -28,8 +28,12 @@ export class ProjectState {
   }
 
   openDialog(name: 'go-to' | 'recover'): void {
-    const module = name === 'recover' ? import('./RecoverDialog.svelte') : import('./GoToFileDialog.svelte');
-    void loadView(module, (dialog) => (this.dialog = dialog));
+    // With two imports in one conditional expression, Vite loads the styles of only the last.
+    const loaders = {
+      recover: () => import('./RecoverDialog.svelte'),
+      'go-to': () => import('./GoToFileDialog.svelte'),
+    };
+    void loadView(loaders[name](), (dialog) => (this.dialog = dialog));
   }
 
   show(view: View): void {
