@@ -57,7 +57,7 @@ test('keys and the cursor survive the loading of Monaco, a dialog and the side b
     download = new Promise((resolve) => (finishDownload = resolve));
   };
   delayDownload();
-  await page.route(/\/(monaco|GoToFileDialog|SideBar)-[^/]*\.js$/, (route) => download.then(() => route.continue()));
+  await page.route('**/monaco-*.js', (route) => download.then(() => route.continue()));
   await page.goto('/');
   await page.getByLabel('YAML editor').fill('a: 1\n- name: a');
   finishDownload();
@@ -67,6 +67,7 @@ test('keys and the cursor survive the loading of Monaco, a dialog and the side b
   const text = 'a: 1\n- name: a\n  #';
   await expect.poll(read).toBe(text);
 
+  await page.route('**/assets/*.js', (route) => download.then(() => route.continue()));
   for (const [shortcut, keys, result] of [
     ['Control+p', 'clix\b\n', page.getByRole('tab', { name: 'client.yaml', selected: true })],
     ['Control+Shift+F', 'a: 1', page.getByRole('button', { name: '1 a: 1' })],

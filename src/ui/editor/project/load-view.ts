@@ -22,10 +22,12 @@ export async function loadView<View>(module: Promise<{ default: View }>, show: (
     field.remove();
   });
   if (keys.at(-1)?.key === 'Escape') return;
+  const outside = document.activeElement;
   show(loaded.default);
   flushSync();
   const target = document.activeElement!;
-  if (target === previous) return;
+  // A dialog that opened in the meantime keeps the focus.
+  if (target === outside) return;
   if (target instanceof HTMLInputElement) {
     target.value = field.value;
     target.dispatchEvent(new Event('input', { bubbles: true }));
