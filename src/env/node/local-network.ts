@@ -5,9 +5,11 @@
 import { BufferedRequest, isBuffered } from '../../lib/http/buffered-http.ts';
 import { connectionError, toFetchArguments } from '../../lib/http/http-link.ts';
 import { acceptValues, offerValues } from '../../lib/http/json-lines.ts';
+import { newResponse } from '../../lib/http/new-response.ts';
 import { memoize } from '../../lib/memoize.ts';
 import { MessageDelay } from '../message-delay.ts';
 import type { Channel, Closable, Handler, Network } from '../network.ts';
+import { addressOf } from '../network.ts';
 import type { ProcessFaults } from '../process-faults.ts';
 import { systemRandom } from '../system-random.ts';
 
@@ -121,7 +123,7 @@ export class LocalNetwork {
           }
           const { status, statusText, headers } = response;
           const body = guarded(response.body, exchange, finished, () => transit(to, from));
-          const handedOn = new Response(body, { status, statusText, headers });
+          const handedOn = newResponse(body, { status, statusText, headers });
           offerValues(handedOn, () => acceptValues(response));
           resolve(handedOn);
         },
@@ -239,10 +241,7 @@ function guarded(
   );
 }
 
-const hostOfOrigin = memoize((origin) => {
-  const { host, port, protocol } = new URL(origin);
-  return port === '' ? `${host}:${protocol === 'https:' ? 443 : 80}` : host;
-});
+const hostOfOrigin = memoize(addressOf);
 
 function hostOf(url: string): string {
   const path = url.indexOf('/', url.indexOf('//') + 2);

@@ -4,7 +4,15 @@ import { isCryptoOrdered } from '../../env/crypto.ts';
 import { onAbort } from '../../lib/async/on-abort.ts';
 import { messageOf } from '../../lib/errors.ts';
 import { type CommandContext, err } from '../command.ts';
-import { cutWithLongDelimiter, isLenient, protectedOperand, withRealOptions } from './compatibility.ts';
+import {
+  cutWithLongDelimiter,
+  emptyTargetError,
+  hintAtDigitClass,
+  inputFor,
+  isLenient,
+  protectedOperand,
+  withRealOptions,
+} from './compatibility.ts';
 import { kernelOf } from './kernel/calls.ts';
 import { Files } from './kernel/files.ts';
 import { Process, type Program, type Usage } from './kernel/process.ts';
@@ -26,7 +34,8 @@ async function execute(executable: Executable, args: string[], program: Program)
   const { state, io, signal } = run;
   const main = new Process(program);
   for (const [fd, output] of run.outputs) main.descriptors.add(shellOutput(output, run), false, fd);
-  for (const [fd, input] of new Map(run.inputs).set(0, run.input)) main.descriptors.add(shellInput(input), false, fd);
+  for (const [fd, input] of new Map(run.inputs).set(0, inputFor(name, args, run)))
+    main.descriptors.add(shellInput(input), false, fd);
   // Both locales order by bytes, but sort has a faster path for C.
   const locale = { LANG: 'C.UTF-8', ...(name === 'sort' && { LC_COLLATE: 'C' }) };
   const environment = Object.entries({ ...locale, ...state.environment(), ...(timeZone && { TZ: timeZone }) }).map(
@@ -58,10 +67,12 @@ export async function runProgram(
   const substitute = name === 'cut' && cutWithLongDelimiter(args, run);
   if (substitute) return run.words(substitute, run);
   const refused = name === 'rm' && (await protectedOperand(args, run));
-  if (refused) {
-    err(run, `rm: it is dangerous to operate recursively on '${refused}'\n`);
+  const error = refused ? `it is dangerous to operate recursively on '${refused}'` : emptyTargetError(name, args);
+  if (error) {
+    err(run, `${name}: ${error}\n`);
     return 1;
   }
+  hintAtDigitClass(name, args, run);
   const { machine } = run.state;
   if (!shells.has(machine))
     shells.set(machine, { usage: { lastPid: 100_000, processes: 0, memory: 0 }, slots: new Slots() });

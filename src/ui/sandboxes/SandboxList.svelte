@@ -58,7 +58,7 @@
       operation.run(`Saving “${title}”…`, async () => {
         await files.flush();
         const file = await operation.transfer((options) => exportSandbox(id, options));
-        if (isCurrent(sandbox) && files.unsaved.length > 0)
+        if (isCurrent(sandbox) && files.storageFailed)
           operation.warnings.push('Some editor files could not be stored, so the file may lack their latest text. Download them from the editor.');
         const name = fileNameOf(title, pageNow());
         download(name, file);
@@ -80,7 +80,7 @@
   {/each}
 </ul>
 {#if estimate?.quota}
-  <p class="text-secondary">Browser storage: {formatSize(estimate.usage ?? 0)} of {formatSize(estimate.quota)} used after compression, including cached downloads.</p>
+  <p class="text-secondary">Sizes include each sandbox's trash. Browser storage: {formatSize(estimate.usage ?? 0)} of {formatSize(estimate.quota)} used after compression, including cached downloads.</p>
 {/if}
 <OperationStatus {operation} />
 
@@ -94,6 +94,6 @@
   }
 
   p {
-    margin-top: 6px;
+    margin-top: 12px;
   }
 </style>
