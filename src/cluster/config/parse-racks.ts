@@ -7,7 +7,7 @@ import { object, oneOf, show } from './fields.ts';
 import { advertiseAddress } from './pki.ts';
 
 /** Faults address racks and processes by name alike. */
-const reservedName = /^(node-?\d+|controlplane\d*|etcd-\d+|kube-.*|page|outside|router)$/;
+const reservedName = /^(node-?\d+|controlplane\d*|etcd-\d+|kube-.*|page|outside|router|file-server)$/;
 
 const reservedSubnets: [string, string][] = [
   [`${advertiseAddress.address}/32`, "the API server's address"],

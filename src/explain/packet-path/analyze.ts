@@ -9,6 +9,7 @@ import {
 } from '../../cri/v86/capture/protocol.ts';
 import { statusText } from '../../lib/http/status-text.ts';
 import { flowOf, ipOf } from '../../network/packets.ts';
+import { explainAddons } from '../addons/registry.ts';
 import { formatList } from '../explanation.ts';
 import { type Connection, Follower, type Outcome } from './connection.ts';
 import { Evidence, type Finding, formatConntrack } from './evidence.ts';
@@ -199,10 +200,7 @@ export function analyze(
   });
 
   const server = names.pod(connection?.request.findLast(({ kind }) => kind === 'pod')?.packet?.destination ?? '');
-  if (
-    server &&
-    [...server.spec.containers, ...(server.spec.initContainers ?? [])].some(({ name }) => name === 'istio-proxy')
-  )
+  if (server && explainAddons.some(({ proxy }) => proxy?.typeOf(server) === 'sidecar'))
     notes.push(
       `Pod ${server.metadata.name} has a sidecar, which receives its connections. What happens inside the pod is not shown.`,
     );
