@@ -10,6 +10,7 @@
   let { rack, card, geometry }: { rack: RackView; card: Snippet<[string]>; geometry: Geometry } = $props();
   const { connection, faults } = useFeatures();
   const { name, isOff, isCut } = $derived(rack);
+  const zone = $derived(rack.zone === name ? '' : rack.zone);
 
   const items = $derived.by(() => {
     const { cluster, readOnly, past } = connection;
@@ -39,7 +40,7 @@
   </div>
   <footer>
     <span class="name" {@attach geometry.anchor(`label rack ${name}`)}>
-      <Menu label="Rack {name}" class="rack-menu" align="left" {items}><strong>{name}</strong>{#if rack.zone !== name}<span class="zone">{rack.zone}</span>{/if}<Icon name="down" size={11} /></Menu>
+      <Menu label="Rack {name} {zone}" class="rack-menu" align="left" {items}><strong>{name}</strong> <span class="zone">{zone}</span><Icon name="down" size={11} /></Menu>
     </span>
     <p class="cable">
       <span {@attach geometry.anchor(`label uplink ${name}`)}>
@@ -170,13 +171,6 @@
   .zone {
     flex-shrink: 100;
     color: var(--ink-2);
-  }
-
-  /* The note would interrupt the cable, and the card's head has room for its badge. */
-  @container (min-width: 800px) {
-    .node :global(.foot) {
-      display: none;
-    }
   }
 
   /* Stacked racks reach the router along a line on their left. */
