@@ -60,7 +60,7 @@
     >
       <span class="number">{hop.failure ? '✕' : index + 1}</span>
       {#if hop.failure}
-        <strong>{hop.node ? `${failureTitles[hop.failure]}:` : `${hopKinds[hop.kind].title}: ${hop.failure}`}</strong>
+        <strong>{hop.node ? `${failureTitles[hop.failure]}:` : `${hopKinds[hop.kind].title} drop`}</strong>
       {:else}
         <span class="kind">{hopKinds[hop.kind][hop.node ? 'short' : 'title']}</span>
       {/if}
