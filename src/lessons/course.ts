@@ -8,7 +8,14 @@ export const syllabus: Record<string, string[]> = {
   Fundamentals: ['cluster-architecture', 'first-deployment', 'labels-and-selectors', 'reconciliation'],
   'Pods and containers': ['multi-container-pods', 'container-internals', 'building-images'],
   Workloads: ['rolling-updates', 'jobs-and-cronjobs', 'daemonsets'],
-  Networking: ['pod-networking', 'services-and-dns', 'service-types', 'ingress-and-network-policies'],
+  Networking: [
+    'pod-networking',
+    'services-and-dns',
+    'service-types',
+    'ingress-and-network-policies',
+    'service-packet-path',
+    'overlay-networks',
+  ],
   'Configuration and storage': ['configmaps-and-secrets', 'persistent-volumes', 'statefulsets', 'helm'],
   'Scheduling and reliability': [
     'scheduling',
@@ -16,6 +23,7 @@ export const syllabus: Record<string, string[]> = {
     'affinity-and-preemption',
     'probes',
     'node-failure',
+    'failure-domains',
     'node-troubleshooting',
     'autoscaling',
   ],
@@ -51,6 +59,7 @@ export const syllabus: Record<string, string[]> = {
     'pod-creation-fails',
     'deletion-hangs',
     'drain-hangs',
+    'requests-time-out',
     'on-call',
   ],
 };

@@ -138,6 +138,7 @@ export class Learner {
     await this.#show('Cluster');
     await this.page.getByRole('button', { name: 'More views' }).click();
     await this.page.getByRole('menuitemradio', { name: /^Cluster/ }).click();
+    if (process.startsWith('rack-')) return this.#chooseForRack(process, action);
     await this.page.getByRole('region', { name: 'Cluster', exact: true }).getByRole('button', { name }).first().click();
     const inspector = this.page.getByRole('complementary', { name: 'Inspector' });
     await inspector.getByRole('heading', { name: process === 'leader' ? /^etcd-/ : process }).waitFor();
@@ -145,6 +146,12 @@ export class Learner {
     // the process may already be running or connected
     if (!/^(Start|Reconnect)$/.test(action) || (await button.count()) > 0) await button.click();
     await inspector.getByRole('button', { name: /^Close/ }).click();
+  }
+
+  async #chooseForRack(rack: string, action: string): Promise<void> {
+    const item = { Kill: 'Power off', Start: 'Power on', 'Cut network': 'Cut off' }[action] ?? action;
+    await this.page.getByRole('button', { name: `Rack ${rack}`, exact: true }).click();
+    await this.page.getByRole('menuitem', { name: item }).click();
   }
 
   async #open(name: string): Promise<void> {

@@ -1,5 +1,5 @@
 // What a container on a hollow node does. No process runs there, so a very small interpreter plays the commands that tutorials use to end a container
-// or to print something: echo, sleep, true, false, exit, cat, env, hostname, date, `sh -c` with lists, `while true` and redirections to files.
+// or to print something: echo, sleep, sync, true, false, exit, cat, env, hostname, date, `sh -c` with lists, `while true` and redirections to files.
 //
 // Invariant: it never pretends to know more. At the first command or syntax it does not know it stops interpreting, and the container simply keeps running.
 
@@ -118,6 +118,7 @@ function builtin(argv: string[], context: BehaviourContext): BuiltinResult | und
   switch (path.replace(/^.*\/bin\//, '')) {
     case '':
     case ':':
+    case 'sync':
     case 'true':
       return { status: 0 };
     case 'false':

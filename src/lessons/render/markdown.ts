@@ -17,6 +17,9 @@ import { renderDiagram } from './diagram.ts';
 const pageLink =
   /^(show:[\w./-]+|timeline:.+|([\w-]+\/)*Dockerfile|[\w-][\w./-]*\.(ya?ml|json|txt|conf|sh|ts)(#[\w.[\]"/%-]*)?)$/i;
 
+/** A step of another lesson, which the page opens when its URL changes. */
+const lessonLink = /^#lesson\/[\w-]+(\/\d+)?$/;
+
 /** marked percent-encodes the brackets of a field path and the spaces of a timeline search. */
 function decodeLink(href: string): string {
   return attempt(() => decodeURI(href)) ?? href;
@@ -53,7 +56,7 @@ const allowed = {
   ADD_URI_SAFE_ATTR: ['src', 'start'],
   ALLOW_DATA_ATTR: false,
   ALLOW_ARIA_ATTR: false,
-  ALLOWED_URI_REGEXP: new RegExp(`^https?:|${pageLink.source}`, 'i'),
+  ALLOWED_URI_REGEXP: new RegExp(`^https?:|${lessonLink.source}|${pageLink.source}`, 'i'),
 };
 
 /** Scenarios fold their solutions, and have no links into the page. */
@@ -114,7 +117,7 @@ function sanitize(html: string, { diagrams = [], killercoda }: Context): string 
       button.dataset['go'] = decodeLink(to);
       button.append(...link.childNodes);
       link.replaceWith(button);
-    } else {
+    } else if (!lessonLink.test(to)) {
       link.target = '_blank';
       link.rel = 'noopener noreferrer';
     }
