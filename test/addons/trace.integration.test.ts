@@ -224,6 +224,14 @@ skipIf(noImage).describe('trace', { timeout: 400_000 }, () => {
     await c.ok(`kubectl exec client -- sh -c 'kill $(cat /pid)'`);
   });
 
+  test("starts amid the node's own connections, such as probes", async () => {
+    const requests = `while usleep 20000; do wget -qO- ${ips.near}; done`;
+    await onNode('node-1', `(${requests}) >/dev/null 2>&1 & echo $! >/run/requests.pid`);
+    const { stderr } = await c.sh(`trace client ${ips.near}:80`);
+    await onNode('node-1', 'kill $(cat /run/requests.pid)');
+    expect(stderr).toBe('');
+  });
+
   test('leaves nothing behind after Ctrl-C', async () => {
     const leftovers = () => onNode('node-1', "nft list tables | grep trace; ps | grep -E '[n]ft monitor|[n]c -n'");
     const interrupt = new AbortController();

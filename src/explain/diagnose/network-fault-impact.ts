@@ -31,7 +31,7 @@ export function routerImpacts({ blockedUdpPorts: ports, mtu }: RouterFaults): Ro
       field: 'mtu',
       title: `The router’s MTU is ${mtu}`,
       sentence:
-        'It drops larger packets without an ICMP error, so between racks small requests work and large ones hang.',
+        'It drops larger packets without an ICMP error, so between racks small transfers work and large ones hang.',
     });
   return impacts;
 }

@@ -143,7 +143,8 @@ function summarize({ probe }: Context, hops: Hop[], connection: Connection | und
         : connection?.failedLater
           ? 'The handshake succeeded, but data was lost. '
           : '';
-    const place = last.node ? ` on ${last.node}` : last.kind === 'router' ? ' at the router' : ' at the switch';
+    if (last.kind === 'router') return stage + last.description;
+    const place = last.node ? ` on ${last.node}` : ' at the switch';
     return `${stage}${last.failure === 'refused' ? 'Refused' : 'Dropped'}${place}. ${last.description}`;
   }
   if (probe.error) return `The connection failed: ${probe.error}.`;

@@ -86,6 +86,8 @@ export class Follower {
       const hops = [this.#endHop(node, lostData.first.packet, 'source'), ...this.#follow(lostData).hops];
       return { ...result, request: hops, failedLater: true };
     }
+    if (arrival.packet.protocol === 'UDP')
+      return fail('dropped', 'It replies, but only after the client has timed out.');
     return outcome.timedOut
       ? fail('dropped', 'The connection is accepted, but no complete response follows in time.')
       : fail('refused', `The connection is accepted, but the request fails: ${outcome.error}.`);

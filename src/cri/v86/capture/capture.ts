@@ -14,7 +14,7 @@ import { openDatagrams } from '../network/datagrams.ts';
 import { applyNftables } from '../network/nftables.ts';
 import { FrameRecorder } from './frame-recorder.ts';
 import { type CaptureFilter, captureTable, type NodeObservations } from './protocol.ts';
-import { captureRules, markerIp, parseHeaders, removalRules, traceLimits } from './rules.ts';
+import { captureRules, enablingRules, markerIp, parseHeaders, removalRules, traceLimits } from './rules.ts';
 
 export interface CaptureHost {
   env: Env;
@@ -22,7 +22,6 @@ export interface CaptureHost {
   ethernet: EthernetSwitch;
 }
 
-const monitorAttempts = 3;
 const maxLines = 8000;
 const maxConntrackBytes = 2 << 20;
 export const toolEnvironment = ['PATH=/usr/sbin:/usr/bin:/sbin:/bin'];
@@ -69,6 +68,7 @@ export class Capture {
     void this.#monitor();
     this.#markerPort = await openDatagrams(machine.agent, 0, this.signal);
     await this.#waitForMarker(1);
+    await applyNftables(machine.agent, enablingRules(this.#filter.port));
   }
 
   async collect(): Promise<NodeObservations> {
@@ -101,17 +101,13 @@ export class Capture {
     await applyNftables(this.#host.machine.agent, removalRules(this.#filter.port));
   }
 
-  /** Starts it again if it ends before its first marker, since it loads rules that kube-proxy may be changing. */
   async #monitor(): Promise<void> {
     const { agent } = this.#host.machine;
-    for (let attempt = 1; !this.signal.aborted; attempt++) {
-      const monitor = agent.exec({ command: ['nft', 'monitor', 'trace'], env: toolEnvironment, background: true });
-      monitor.batchCredit = true;
-      onAbort(this.signal, () => monitor.close());
-      const [stderr] = await Promise.all([collect(monitor.stderr), this.#read(monitor.stdout)]);
-      if (this.#markers.size > 0 || attempt === monitorAttempts)
-        this.#stopping.abort(new Error(`nft monitor ended: ${outputLines(stderr)[0] ?? 'it was killed'}`));
-    }
+    const monitor = agent.exec({ command: ['nft', 'monitor', 'trace'], env: toolEnvironment, background: true });
+    monitor.batchCredit = true;
+    onAbort(this.signal, () => monitor.close());
+    const [stderr] = await Promise.all([collect(monitor.stderr), this.#read(monitor.stdout)]);
+    this.#stopping.abort(new Error(`nft monitor ended: ${outputLines(stderr)[0] ?? 'it was killed'}`));
   }
 
   async #read(output: ReadableStream<Uint8Array>): Promise<void> {

@@ -19,6 +19,10 @@ export const removalRules = (port: number): string =>
     .map((family) => `add table ${family} ${captureTable}${port}\ndelete table ${family} ${captureTable}${port}\n`)
     .join('');
 
+/** Starts the tracing. Until then the sets stay empty, because `nft monitor` aborts if it loads their elements. */
+export const enablingRules = (port: number): string =>
+  families.map((family) => `add element ${family} ${captureTable}${port} protocols { tcp, udp }\n`).join('');
+
 /** Throws if the filter has an invalid value. */
 export function captureRules({ port, podIp, nodeIps }: CaptureFilter): string {
   const invalid = [podIp, ...nodeIps].find((ip) => !/^[\d.]+$/.test(ip) || !parseIp(ip));
@@ -29,8 +33,9 @@ export function captureRules({ port, podIp, nodeIps }: CaptureFilter): string {
   set ${name} { typeof ${packetKey}; flags dynamic; size ${traceLimits[name]}; }
   chain ${name} { ${packetKey} != @${name} add @${name} { ${packetKey} } meta nftrace set 1; }`;
   const selection = `${once('own')}${once('others')}
+  set protocols { type inet_proto; }
   chain select {
-    ip protocol != { tcp, udp } return
+    ip protocol != @protocols return
     tcp flags & (syn | rst | psh) == 0 ip length <= 100 return
     ip saddr ${podIp} th sport ${ports} goto own
     ip daddr ${podIp} th dport ${ports} goto own
