@@ -78,7 +78,8 @@
       editor = opened;
       await tick();
       if (gone) return;
-      opened.takeOver(selectionStart, selectionEnd, scrollTop);
+      // A text area that never had the focus has its cursor at the end.
+      opened.takeOver(hadFocus ? selectionStart : 0, hadFocus ? selectionEnd : 0, scrollTop);
       if (hadFocus) opened.focus();
       await touched;
       const { startExtensions } = await import('./extensions/host.svelte.ts');
