@@ -158,9 +158,9 @@ test('nano opens the editor; what is dropped on the page is a file of the shell'
     data.items.add(new File([bytes], 'from windows.yaml'));
     document.body.dispatchEvent(new DragEvent('drop', { dataTransfer: data, bubbles: true, cancelable: true }));
   });
-  await expect(page.getByRole('tab', { name: 'from-windows.yaml' })).toBeVisible();
+  await expect(page.getByRole('tab', { name: 'from windows.yaml' })).toBeVisible();
   await page.locator('section.terminal:not(.hidden) .xterm').click();
-  await page.keyboard.type('head -1 from-windows.yaml; kubectl apply -f from-windows.yaml\r');
+  await page.keyboard.type('head -1 "from windows.yaml"; kubectl apply -f "from windows.yaml"\r');
   await seeOnScreen(page, /kind: ConfigMap\nconfigmap\/dropped created/);
   // the reader's choice of a place is a dialog of the system's: a file of the browser's own stands for it
   await page.evaluate(() => {
@@ -169,7 +169,7 @@ test('nano opens the editor; what is dropped on the page is a file of the shell'
   });
   await page.getByRole('button', { name: 'Files', exact: true }).click();
   await page.getByRole('menuitem', { name: /Save this file/ }).click();
-  await expect(page.getByText(/Saved \S+ as kept\.yaml on this computer/)).toBeVisible();
+  await expect(page.getByText(/Saved from windows\.yaml as kept\.yaml on this computer/)).toBeVisible();
   const kept = await page.evaluate(async () => {
     const handle = await (await navigator.storage.getDirectory()).getFileHandle('kept.yaml');
     return (await handle.getFile()).text();

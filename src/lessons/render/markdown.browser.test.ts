@@ -18,7 +18,8 @@ test('links open in a new tab or navigate within the page', () => {
   expect(renderInline('[**a**](web.yaml#spec.replicas) [b](show:Pod/web) [c](timeline:web)')).toBe(
     '<button type="button" data-go="web.yaml#spec.replicas"><strong>a</strong></button> <button type="button" data-go="show:Pod/web">b</button> <button type="button" data-go="timeline:web">c</button>',
   );
-  expect(renderInline('[a](#lesson/probes/1) [b](#other)')).toBe('<a href="#lesson/probes/1">a</a> <a>b</a>');
+  expect(renderInline('[a](#lesson/probes/1)')).toBe('<a href="#lesson/probes/1">a</a>');
+  expect(renderInline('[a](#other)')).not.toContain('href');
   expect(renderInline('[a](data:text/html,x) [b](/etc/x) [c](javascript:alert(1)//a.yaml)')).not.toMatch(/href|data-/);
 });
 

@@ -13,6 +13,7 @@ function host() {
   const cuts: Cut[] = [];
   const troubles = new Map<string, ProcessFaults>();
   const cluster = {
+    config: {},
     trace: { subscribe: () => () => {}, events: () => [] },
     clock: { now: () => 0 },
     conductor: { state: { paused: false } },
