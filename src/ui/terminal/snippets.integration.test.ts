@@ -5,6 +5,7 @@ import { readSnippets, snippetFiles, unseen } from '../../../test/corpus/snippet
 import { defaultClusterConfig } from '../../cluster/config/config.ts';
 import { type InProcessCluster, startInProcessCluster } from '../../cluster/in-process/in-process-cluster.ts';
 import { createMemoryDisks } from '../../env/simulated/memory-disk.ts';
+import { FileTree } from '../../files/file-tree.ts';
 import { memoryFiles } from '../../files/memory-files.ts';
 import { madeObjects, textOf } from '../../kubectl/export/objects.ts';
 import * as kubectl from '../../kubectl/index.ts';
@@ -107,6 +108,7 @@ async function sitting(namespace: string) {
     layout: { window: false, shows: () => false },
     connection: { cluster },
     editorState: {},
+    files: { tree: new FileTree() },
     commands: {
       loadKubectl: () => import('../../shell/index.ts'),
       kubectlIo: () => io,
