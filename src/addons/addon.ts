@@ -57,6 +57,8 @@ export interface Addon {
   internal?: boolean;
   /** It provides the pod network, so only a cluster with `disableDefaultCNI` can have it. */
   podNetwork?: boolean;
+  /** Its pods run real programs, so it needs a Linux node. */
+  needsLinux?: boolean;
   /** Its custom resources by API group, for hints while it is disabled. */
   kinds?: Readonly<Record<string, readonly (readonly [kind: string, plural: string, ...shortNames: string[]])[]>>;
   /** The name of its IngressClass, for hints. */
