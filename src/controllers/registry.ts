@@ -20,6 +20,7 @@ import { initEndpointSliceMirroringController } from './endpointslicemirroring/e
 import { initEphemeralVolumeController } from './ephemeral/ephemeral-volume-controller.ts';
 import { initGarbageCollector } from './garbagecollector/garbage-collector-controller.ts';
 import { initJobController } from './job/job-controller.ts';
+import { initLocalPathController } from './localpath/local-path-controller.ts';
 import { initNamespaceController } from './namespace/namespace-controller.ts';
 import { initNodeIpamController } from './nodeipam/nodeipam-controller.ts';
 import { initNodeLifecycleController } from './nodelifecycle/nodelifecycle-controller.ts';
@@ -65,6 +66,8 @@ export const controllers: Readonly<Record<string, InitController>> = {
   'garbage-collector-controller': initGarbageCollector,
   'horizontal-pod-autoscaler-controller': initPodAutoscalerController,
   'job-controller': initJobController,
+  // Rancher's local-path-provisioner, which runs as a separate Deployment.
+  'local-path-controller': initLocalPathController,
   'namespace-controller': initNamespaceController,
   'node-ipam-controller': initNodeIpamController,
   'node-lifecycle-controller': initNodeLifecycleController,

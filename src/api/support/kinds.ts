@@ -52,8 +52,8 @@ export const kindSupport: Readonly<Record<string, Readonly<Record<string, KindSu
     persistentvolumeclaims: actedOnBy('persistentvolume-binder-controller and the kubelet'),
     persistentvolumes: actedOnBy('persistentvolume-binder-controller'),
     'storageclasses.storage.k8s.io': actedOnBy(
-      'persistentvolume-binder-controller and disk-driver-controller',
-      'the only provisioners are `disk.csi.drydock.dev` and `file.csi.drydock.dev`',
+      'persistentvolume-binder-controller, disk-driver-controller and local-path-controller',
+      'the only provisioners are `disk.csi.drydock.dev`, `file.csi.drydock.dev` and `rancher.io/local-path`',
     ),
     'volumeattributesclasses.storage.k8s.io': storedOnly('no volume is modified'),
     'volumeattachments.storage.k8s.io': actedOnBy('persistentvolume-attach-detach-controller'),

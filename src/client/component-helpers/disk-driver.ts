@@ -8,6 +8,9 @@ export const diskDriver = 'disk.csi.drydock.dev';
 /** The driver of shared volumes, which need no attaching, and the provisioner of the StorageClass `shared`. */
 export const fileDriver = 'file.csi.drydock.dev';
 
+/** The provisioner of the StorageClass `local-path`, whose volumes are directories on one node. */
+export const localPathProvisioner = 'rancher.io/local-path';
+
 export const isBuiltInDriver = (name: string | undefined): boolean => name === diskDriver || name === fileDriver;
 
 /** The block device that stores a volume. The prefix keeps one driver from formatting the other's data. */

@@ -151,7 +151,9 @@ export class ControlPlaneNode {
     const steps = objects.map((object) => async () => {
       await client.create(resourceOf(object), object).catch((error) => {
         if (!isAlreadyExists(error)) throw error;
-        return client.patch(resourceOf(object), object.metadata, type, object);
+        // The user's own StorageClass of that name may differ in immutable fields.
+        if (object.kind !== 'StorageClass') return client.patch(resourceOf(object), object.metadata, type, object);
+        return undefined;
       });
     });
     steps.push(async () => void (await client.patch(nodes, { name }, type, { metadata: { labels } })));

@@ -25,13 +25,17 @@ const csiModes: Record<string, string> = {
 
 export const volumeNameFor = ({ metadata }: PersistentVolumeClaim): string => `pvc-${metadata.uid}`;
 
-export function wantsVolume(claim: PersistentVolumeClaim, storageClass: StorageClass): boolean {
+export function wantsVolume(
+  claim: PersistentVolumeClaim,
+  storageClass: StorageClass,
+  isOurs = isBuiltInDriver,
+): boolean {
   const { annotations, deletionTimestamp } = claim.metadata;
   return (
     annotations?.[volumeAnnotations.storageProvisioner] === storageClass.provisioner &&
     !claim.spec.volumeName &&
     !deletionTimestamp &&
-    isBuiltInDriver(storageClass.provisioner) &&
+    isOurs(storageClass.provisioner) &&
     (!isDelayedBinding(storageClass) || hasAnnotation(claim, volumeAnnotations.selectedNode))
   );
 }
@@ -100,10 +104,10 @@ export function volumeFor(claim: PersistentVolumeClaim, storageClass: StorageCla
   };
 }
 
-/** Whether the disk should be deleted: its PV was released and has the reclaim policy Delete. */
-export function isDisposable({ metadata, spec, status }: PersistentVolume): boolean {
+/** Whether the storage should be deleted: its PV was released and has the reclaim policy Delete. */
+export function isDisposable({ metadata, spec, status }: PersistentVolume, isOurs = isBuiltInDriver): boolean {
   return (
-    isBuiltInDriver(metadata.annotations?.[volumeAnnotations.provisionedBy]) &&
+    isOurs(metadata.annotations?.[volumeAnnotations.provisionedBy]) &&
     spec.persistentVolumeReclaimPolicy === 'Delete' &&
     (status?.phase === 'Released' || status?.phase === 'Failed')
   );

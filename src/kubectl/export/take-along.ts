@@ -62,6 +62,8 @@ export function needsOf(objects: readonly KubeObject[], loaded: readonly string[
     const claims = kind === 'PersistentVolumeClaim' ? [object] : listOf(spec?.['volumeClaimTemplates']);
     if (claims.some((claim) => at(claim, 'spec', 'storageClassName') === 'shared'))
       needs.add('a StorageClass named shared that supports ReadWriteMany, such as one for NFS');
+    if (claims.some((claim) => at(claim, 'spec', 'storageClassName') === 'local-path'))
+      needs.add("a StorageClass named local-path, such as that of Rancher's local-path-provisioner");
     const path = podSpecPath(kind);
     if (path) for (const need of needsOfPods(name, at(object, ...path) as Loose, loaded)) needs.add(need);
   }

@@ -1,8 +1,17 @@
 // The objects that `kubeadm init` creates: its configuration, and what administrators and joining nodes need.
+// Also the StorageClass `local-path`, which labs on such clusters expect.
 
 import type { Manifest } from '../../../addons/addon.ts';
 import { manifest, rule } from '../../../addons/shared/manifests.ts';
-import { clusterRoleBindings, clusterRoles, configMaps, roleBindings, roles } from '../../../client/resources.ts';
+import { localPathProvisioner } from '../../../client/component-helpers/disk-driver.ts';
+import {
+  clusterRoleBindings,
+  clusterRoles,
+  configMaps,
+  roleBindings,
+  roles,
+  storageClasses,
+} from '../../../client/resources.ts';
 import { decodeDefaults } from '../../../kubelet/service/configuration.ts';
 import { toYaml } from '../../../lib/encoding/yaml.ts';
 import type { ClusterConfig } from '../../config/config.ts';
@@ -74,5 +83,10 @@ export function kubeadmObjects({ podSubnet, serviceSubnet }: ClusterConfig['netw
       nodeTokenGroup,
       'system:nodes',
     ]),
+    manifest(storageClasses, {
+      metadata: { name: 'local-path' },
+      provisioner: localPathProvisioner,
+      volumeBindingMode: 'WaitForFirstConsumer',
+    }),
   ];
 }

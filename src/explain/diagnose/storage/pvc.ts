@@ -3,7 +3,13 @@
 import type { Node, PersistentVolume, PersistentVolumeClaim, Pod, StorageClass } from '../../../api/generated/types.ts';
 import { compareQuantity } from '../../../api/quantity.ts';
 import { matches } from '../../../api/selection/requirement.ts';
-import { diskDriver, fileDriver, isBuiltInDriver, isShareable } from '../../../client/component-helpers/disk-driver.ts';
+import {
+  diskDriver,
+  fileDriver,
+  isBuiltInDriver,
+  isShareable,
+  localPathProvisioner,
+} from '../../../client/component-helpers/disk-driver.ts';
 import { nodeSelectorMatches } from '../../../client/component-helpers/node-affinity.ts';
 import { classOf, isBoundTo, offersModes, requestedStorage } from '../../../client/component-helpers/volumes.ts';
 import { type ClusterReader, eventsAbout, find, findSimilarName, type KubeObject } from '../../cluster-reader.ts';
@@ -90,14 +96,15 @@ export async function explainClaim(reader: ClusterReader, object: KubeObject): P
       volumes,
       `${name ? `The class ${code(name)} has no provisioner` : 'It has no StorageClass'}, so it needs an existing PersistentVolume`,
     );
-  if (provisioner === diskDriver && isShareable(claim)) return explainNotShareable(claim, classes, volumes);
+  if ([diskDriver, localPathProvisioner].includes(provisioner) && isShareable(claim))
+    return explainNotShareable(claim, classes, volumes);
   if (failed)
     return {
       state: 'stuck',
       sentence: `Provisioning a volume failed: ${sentence(failed.message ?? '')}`,
       facts: unusedVolumes(claim, volumes),
     };
-  if (!isBuiltInDriver(provisioner))
+  if (!isBuiltInDriver(provisioner) && provisioner !== localPathProvisioner)
     return {
       state: 'waiting',
       sentence: `The class \`${name}\` uses the provisioner \`${provisioner}\`, which has not created a volume. If that persists, the likely cause is that it is not installed.`,
@@ -116,10 +123,11 @@ function explainNotShareable(
 ): Explanation {
   const names = classes.filter(({ provisioner }) => provisioner === fileDriver).map(({ metadata }) => metadata.name);
   const shared = names.includes('shared') ? 'shared' : names[0];
+  const isDisk = classes.some((each) => each.metadata.name === classOf(claim) && each.provisioner === diskDriver);
   const modes = formatList(claim.spec.accessModes?.filter((mode) => mode.endsWith('Many')) ?? []);
   return {
     state: 'stuck',
-    sentence: `It requests ${modes}, but the StorageClass ${code(classOf(claim))} provisions disks, which attach to one node at a time.${shared ? ` The StorageClass ${code(shared)} supports that.` : ''}`,
+    sentence: `It requests ${modes}, but the StorageClass ${code(classOf(claim))} provisions ${isDisk ? 'disks, which attach to one node at a time' : 'directories on a single node'}.${shared ? ` The StorageClass ${code(shared)} supports that.` : ''}`,
     facts: unusedVolumes(claim, volumes),
     fix: {
       text: `Delete the PVC and create it again with ${shared ? `storageClassName: ${shared}` : `a new StorageClass whose provisioner is ${fileDriver}`}, or with ReadWriteOnce.`,
