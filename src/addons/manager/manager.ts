@@ -27,6 +27,7 @@ import type { Addon, Manifest, ManifestContext } from '../addon.ts';
 import { addons, withDependencies } from '../registry.ts';
 import { install } from './install.ts';
 import { legacyManifests, otherInstaller } from './legacy.ts';
+import { onLinuxNodes, requireLinuxNode } from './linux-nodes.ts';
 import { displayName, managerName, Waiting } from './objects.ts';
 import { type Requests, readState, requestStates } from './state.ts';
 import { uninstall } from './uninstall.ts';
@@ -95,7 +96,9 @@ export async function runAddonManager(env: Env, options: Options, signal: AbortS
         throw new Error(
           `this cluster already has a pod network, and nothing was installed. It needs a cluster with networking.disableDefaultCNI, such as the preset racks. To dismiss this error, run: addons disable ${key}`,
         );
-      const manifests = await loadModule(() => addon.manifests(options.networking, spec.values));
+      if (isNew && spec.state === 'enabled') await requireLinuxNode(client, addon);
+      const written = await loadModule(() => addon.manifests(options.networking, spec.values));
+      const manifests = addon.needsLinux ? written.map(onLinuxNodes) : written;
       if (!status.objects && (await otherInstaller(client, addon)) === 'earlier release') {
         // Recorded before the upgrade, which labels the objects. Generation 1 is the initial state, not a repair.
         await report({ completedGeneration: 1, objects: await legacyManifests(client, manifests) });

@@ -4,7 +4,7 @@ import type { Node } from '../../api/generated/types.ts';
 import { nodes } from '../../client/resources.ts';
 import type { RestClient } from '../../client/rest/rest-client.ts';
 
-const runtimeOf = ({ status }: Node) => status?.nodeInfo?.containerRuntimeVersion?.split(':')[0];
+export const runtimeOf = ({ status }: Node) => status?.nodeInfo?.containerRuntimeVersion?.split(':')[0];
 
 /** Resolves with '' if there is nothing to warn about, or the nodes cannot be listed. */
 export async function mixedNodesWarning(client: RestClient): Promise<string> {

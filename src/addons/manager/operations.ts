@@ -9,6 +9,7 @@ import { messageOf } from '../../lib/errors.ts';
 import type { Addon, Manifest } from '../addon.ts';
 import { findAddon, listedAddons, withDependencies } from '../registry.ts';
 import { requireUnused } from './custom-resources.ts';
+import { requireLinuxNode } from './linux-nodes.ts';
 import { displayName } from './objects.ts';
 import { type Requests, readState, requestStates } from './state.ts';
 
@@ -79,6 +80,7 @@ export async function enableAddons(
 ): Promise<Addon[]> {
   const named = names.map((name) => findAddon(name).name);
   const all = withDependencies(named);
+  for (const addon of all) await requireLinuxNode(client, addon);
   await requestStates(client, async (state) => {
     const requests: Requests = {};
     for (const addon of all)

@@ -2,6 +2,7 @@
 // kubelet_node_status.go, nodestatus/setters.go.
 
 import type { ContainerImage, Node, NodeCondition, NodeStatus } from '../../api/generated/types.ts';
+import { hollowNodeLabel } from '../../api/helpers/hollow-node.ts';
 import { canonicalQuantity } from '../../api/quantity.ts';
 import type { NodeInfo } from '../../cri/node-os.ts';
 import { rfc3339 } from '../../env/clock.ts';
@@ -36,6 +37,7 @@ export function newNode(options: KubeletOptions, facts: NodeFacts): Node {
         'kubernetes.io/arch': architecture,
         'kubernetes.io/hostname': nodeName,
         'kubernetes.io/os': 'linux',
+        ...(facts.runtimeVersion.startsWith('hollow:') && { [hollowNodeLabel]: 'true' }),
         ...options.nodeLabels,
       },
       annotations: { 'volumes.kubernetes.io/controller-managed-attach-detach': 'true' },

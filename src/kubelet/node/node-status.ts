@@ -5,6 +5,7 @@
 // never stop the loop.
 
 import type { Lease, Node } from '../../api/generated/types.ts';
+import { hollowNodeLabel } from '../../api/helpers/hollow-node.ts';
 import { formatMicroTime } from '../../api/time.ts';
 import { leases, nodes } from '../../client/resources.ts';
 import { isAlreadyExists, isNotFound } from '../../client/rest/errors.ts';
@@ -156,8 +157,11 @@ export class NodeStatusManager {
   private async adopt(wanted: Node): Promise<Node> {
     const { client, kubelet, signal } = this.options;
     const current = await client.get(nodes, { name: kubelet.nodeName }, { signal });
+    // A hollow node becomes a Linux node once the node image is built.
     const labels = Object.fromEntries(
-      Object.entries(wanted.metadata.labels ?? {}).filter(([key, value]) => current.metadata.labels?.[key] !== value),
+      Object.entries({ [hollowNodeLabel]: null, ...wanted.metadata.labels }).filter(
+        ([key, value]) => (current.metadata.labels?.[key] ?? null) !== value,
+      ),
     );
     const patch: Record<string, unknown> = {};
     if (Object.keys(labels).length > 0) patch['metadata'] = { labels };

@@ -1,10 +1,11 @@
 // Starts, resets and leaves a lesson: what it creates in the cluster, and what it removes again.
 
 import { addonClient, enableAddons, waitForAddons } from '../../addons/manager/operations.ts';
+import { findAddon } from '../../addons/registry.ts';
 import type { Node, ObjectMeta } from '../../api/generated/types.ts';
 import { messageOf } from '../../lib/errors.ts';
 import { waitForProxiesAnnotation } from '../../proxy/annotations.ts';
-import { isReady, lookAt } from '../check.ts';
+import { hasOnlyHollowNodes, isReady, lookAt } from '../check.ts';
 import { type Action, parseActions } from '../format/actions.ts';
 import type { Lesson, LessonFile } from '../format/format.ts';
 import { type Commands, type Player, play } from './play.ts';
@@ -69,7 +70,9 @@ export async function enableLessonAddons(
 ): Promise<void> {
   if (!addons) return;
   const client = addonClient((path, init) => cluster.fetch(path, init));
-  await waitForAddons(client, await enableAddons(client, addons), ['Ready'], {
+  // As with `linux` actions, the lesson provides another way for hollow nodes.
+  const possible = addons.filter((name) => !findAddon(name).needsLinux || !hasOnlyHollowNodes(cluster));
+  await waitForAddons(client, await enableAddons(client, possible), ['Ready'], {
     now: () => cluster.clock.now(),
     sleep: rest,
   });
