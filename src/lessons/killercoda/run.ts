@@ -3,6 +3,7 @@
 
 import { Serial } from '../../lib/async/serial.ts';
 import { messageOf } from '../../lib/errors.ts';
+import { prepareEnvironment } from './environment.ts';
 import { type KillercodaScenario, type Script, timeLimits } from './scenario.ts';
 import { runForeground, runScript, type ScriptIo, type ScriptResult, type TypeLine, upload } from './scripts.ts';
 
@@ -63,6 +64,11 @@ export class ScenarioRun {
     const { background, foreground } = this.#scenario.steps[step] ?? {};
     const io = this.#io('');
     const report = (error: unknown) => this.#fail({ problem: messageOf(error), output: '' });
+    if (step === 0) {
+      this.#set({ running: 'preparing the nodes' });
+      await prepareEnvironment(io).catch(report);
+      if (io.signal?.aborted) return;
+    }
     for (const asset of step === 0 ? this.#scenario.assets : []) {
       this.#set({ running: `copying ${asset.path}` });
       await upload(asset, io).catch(report);
