@@ -31,10 +31,14 @@ function indexOf(suite: string, name: string): Promise<PackageIndex> {
 }
 
 /** The files and versions of some packages, by default without their dependencies. */
-export async function unpackPackages(suite: string, names: string[], { dependencies = false } = {}) {
+export async function unpackPackages(
+  suite: string,
+  names: string[],
+  { dependencies = false, architecture = 'i386' } = {},
+) {
   const files = new Tree();
   if (names.length === 0) return { files, packages: [] };
-  const index = await indexOf(suite, 'main/binary-i386/Packages.xz');
+  const index = await indexOf(suite, `main/binary-${architecture}/Packages.xz`);
   const stanzas = (dependencies ? index.withDependencies(names) : names).map((name) => index.get(name));
   say('packages', `fetching ${stanzas.length} from Debian ${suite}`);
   for (let at = 0; at < stanzas.length; at += parallelDownloads) {

@@ -1,6 +1,7 @@
 // All add-ons, each after its dependencies.
 
 import type { Addon } from './addon.ts';
+import { amd64Emulation } from './amd64-emulation/addon.ts';
 import { coreDns } from './coredns/addon.ts';
 import { flannel } from './flannel/addon.ts';
 import { gatewayApi } from './gateway-api/addon.ts';
@@ -9,6 +10,7 @@ import { istio } from './istio/addon.ts';
 import { knativeServing } from './knative-serving/addon.ts';
 import { kubeProxy } from './kube-proxy/addon.ts';
 import { networkPolicy } from './network-policy/addon.ts';
+import { prometheus } from './prometheus/addon.ts';
 
 export const addons: readonly Addon[] = [
   coreDns,
@@ -19,6 +21,8 @@ export const addons: readonly Addon[] = [
   knativeServing,
   istio,
   flannel,
+  prometheus,
+  amd64Emulation,
 ];
 
 /** Those that users can enable and disable. */

@@ -204,6 +204,8 @@ export interface ContainerStatus {
   imageRef: string;
   /** The same of the images that it mounts. */
   mountedImageRefs?: readonly string[];
+  /** Not part of CRI: its programs are amd64 ones, which QEMU runs. */
+  emulated?: boolean;
   labels: Record<string, string>;
   annotations: Record<string, string>;
   /** PID in the node's own namespace; 0 unless running. Hollow containers have made-up ones. */
@@ -306,6 +308,10 @@ export interface ContainerStats {
   /** Cumulative CPU time in nanoseconds. */
   cpuUsageNanos: number;
   memoryWorkingSetBytes: number;
+  /** Cumulative CFS statistics, if the runtime reports them. */
+  throttling?: { periods: number; throttledPeriods: number; throttledNanos: number };
+  /** The path of its cgroup, if known. */
+  cgroup?: string;
   /** Threads counted. Left out: not known. */
   processCount?: number;
   /** On the node: what it wrote to its own root file system, and its logs. */

@@ -22,6 +22,8 @@ export interface KubeletOptions {
   nodeName: string;
   nodeIp: string;
   imageMap?: ImageMap | undefined;
+  /** Calls `listener` whenever the runtime begins to accept amd64 images. */
+  onEmulationEnabled?(listener: () => void, until: AbortSignal): void;
   runtime: ContainerRuntime;
   os: NodeOs;
   log?: Log;

@@ -3,6 +3,7 @@
 // Invariants: it acts on a pod only through that pod's worker; it needs no checkpoint, because after a restart it
 // recovers running containers from the runtime and everything else from the API server.
 
+import { emulationOff } from '../api/emulation.ts';
 import type { Node, Pod, PodStatus, Service } from '../api/generated/types.ts';
 import { isPodTerminal } from '../api/helpers/phase.ts';
 import type { Lister } from '../client/cache/indexer.ts';
@@ -173,6 +174,9 @@ export class Kubelet implements PodSyncer {
           containerEvent(pod, container.name, type, reason, message),
       },
     });
+    options.onEmulationEnabled?.(() => {
+      for (const uid of this.podRuntime.retryFailures(emulationOff)) this.workers.poke(uid, { reason: 'runtime' });
+    }, signal);
     signal.addEventListener('abort', () => this.stop(), { once: true });
   }
 

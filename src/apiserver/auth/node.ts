@@ -1,5 +1,6 @@
 // The node authorizer limits a kubelet to the objects that its pods reference (plugin/pkg/auth/authorizer/node).
 
+import { emulationName } from '../../api/emulation.ts';
 import type { PersistentVolume, Pod, VolumeAttachment } from '../../api/generated/types.ts';
 import { parseFieldSelector } from '../../api/selection/fields.ts';
 import { attempt } from '../../lib/errors.ts';
@@ -134,8 +135,10 @@ function restricted(
   };
   switch (group === '' ? resource : `${resource}.${group}`) {
     case 'secrets':
+      return related('secrets');
     case 'configmaps':
-      return related(resource as 'secrets' | 'configmaps');
+      // Drydock-specific: this ConfigMap configures the nodes themselves.
+      return namespace === 'kube-system' && name === emulationName ? allow : related('configmaps');
     case 'persistentvolumeclaims':
     case 'persistentvolumes':
       return related(resource as 'persistentvolumeclaims' | 'persistentvolumes');

@@ -12,8 +12,8 @@ export async function loadedImages(): Promise<string[]> {
   return (await new BlobCache(openIndexedDbDisk(imageDisk)).loaded()).map(({ name }) => name);
 }
 
-/** Resolves with the image names. Rejects if the file is not an image, is too large, or is for another platform. */
-export async function loadImage(file: File): Promise<string[]> {
+/** Resolves with the image names, and whether any of them needs emulation. Rejects if the file is not an image, is too large, or is for another platform. */
+export async function loadImage(file: File): Promise<{ names: string[]; amd64: boolean }> {
   const { loadImageArchive, checkArchiveSize } = await import('../../cri/v86/images/image-archive.ts');
   checkArchiveSize(file.size);
   const name = file.name
@@ -21,5 +21,11 @@ export async function loadImage(file: File): Promise<string[]> {
     .toLowerCase()
     .replace(/[^a-z0-9]+/g, '-');
   const kept = new BlobCache(openIndexedDbDisk(imageDisk));
-  return loadImageArchive(new Uint8Array(await file.arrayBuffer()), name.replace(/^-|-$/g, '') || 'image', kept);
+  const bytes = new Uint8Array(await file.arrayBuffer());
+  const names = await loadImageArchive(bytes, name.replace(/^-|-$/g, '') || 'image', kept);
+  const source = kept.source();
+  const configs = (await kept.loaded())
+    .filter((image) => names.includes(image.name))
+    .map(async ({ descriptor }) => source.config((await source.manifest(descriptor.digest)).config.digest));
+  return { names, amd64: (await Promise.all(configs)).some(({ architecture }) => architecture === 'amd64') };
 }

@@ -13,6 +13,7 @@ import { advertiseAddress } from '../config/pki.ts';
 import { apiServerUrl, type ClusterPlan } from '../config/plan.ts';
 import { underlayOf } from '../config/underlay.ts';
 import { imageDiskOf } from '../sandboxes/names.ts';
+import { emulationSetting } from './emulation-setting.ts';
 import { hollowMachine, type Machine, type MachineConfig, nodeProcess } from './node.ts';
 import { staticPodOnly } from './process.ts';
 
@@ -46,10 +47,13 @@ export async function linuxMachine(
   const router = node.rack
     ? new (await loadModule(() => import('../../network/router.ts'))).Router(node.rack, underlayOf(plan.config))
     : undefined;
+  const stopping = new AbortController();
+  const emulation = emulationSetting(env, plan, stopping.signal);
   const { runtime, os, machine, ethernet, engine, capture } = await createV86Node(env, {
     ...options,
     restrictEgress: plan.restrictEgress,
     imageMap: plan.config.imageMap,
+    canEmulate: emulation.isEnabled,
     peers: allNodes(plan.config).map(({ name }) => name),
     router,
     programs: Object.fromEntries([
@@ -68,10 +72,12 @@ export async function linuxMachine(
     kind: 'linux',
     engine,
     capture,
+    kubelet: { onEmulationEnabled: emulation.onEnabled },
     setPaused: (paused) => (paused ? machine.pause() : machine.resume()),
     ...(router && { setUnderlay: router.update.bind(router) }),
     stop() {
       endAnnouncing();
+      stopping.abort();
       return machine.stop();
     },
   };

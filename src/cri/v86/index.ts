@@ -33,6 +33,8 @@ export interface V86NodeOptions {
   restrictEgress?: boolean | undefined;
   /** For the pulls of `docker`. The kubelet maps its own. */
   imageMap?: ImageMap | undefined;
+  /** Whether amd64 images may be pulled and run. Default: no. */
+  canEmulate?(): Promise<boolean>;
   /** Names of the processes on the same Ethernet: the cluster's nodes. */
   peers: readonly string[];
   /** Set if the node is in a rack. */
@@ -103,6 +105,7 @@ export async function createV86Node(env: Env, options: V86NodeOptions): Promise<
       ? { outboundFetch: outboundFetchVia(withSlash(assets), options.restrictEgress) }
       : {}),
     ...(blobCache ? { blobCache } : {}),
+    canEmulate: options.canEmulate,
   });
   const { runtimeVersion, agentSeccomp } = image.manifest;
   const podSandboxes = new PodSandboxes(env, machine.agent);

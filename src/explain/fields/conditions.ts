@@ -1,5 +1,7 @@
 // Describes status conditions: "It is ready." for Ready=True.
 
+import { emulatedCondition } from '../../api/emulation.ts';
+
 export interface Condition {
   type: string;
   status: string;
@@ -12,6 +14,7 @@ const sentences: Readonly<Record<string, readonly [holds: string, not: string]>>
   Complete: ['It is complete.', 'It is not complete.'],
   ContainersReady: ['All its containers are ready.', 'Not all of its containers are ready.'],
   DiskPressure: ['It is under disk pressure.', 'It has enough disk space.'],
+  [emulatedCondition]: ['It runs under amd64 emulation.', 'It does not run under amd64 emulation.'],
   Failed: ['It has failed.', 'It has not failed.'],
   Initialized: ['It is initialized.', 'Its init containers have not completed.'],
   MemoryPressure: ['It is under memory pressure.', 'It has enough memory.'],

@@ -38,7 +38,7 @@ export const topics: readonly Topic[] = [
       return `${group.who} could not pull ${image ? `the image ${image}` : 'an image'} for ${group.container}: ${sentence(why ?? group.newest(/^(?:InspectFailed|ErrImageNeverPull): (.*)/s) ?? group.message)}${waits}`;
     },
   },
-  { is: /^(Pulling|Pulled|NearestImage|ImageMapped|Created|Started): /, describe: started },
+  { is: /^(Pulling|Pulled|NearestImage|ImageMapped|Emulated|Created|Started): /, describe: started },
   {
     is: /^BackOff: Back-off restarting/,
     describe: (group) =>

@@ -120,6 +120,8 @@ export async function startContainer(starter: Starter, context: CallContext, req
   }
   events('Normal', 'Created', 'Container created');
   const { runtime } = service;
+  if ((await runtime.containerStatus(id).catch(() => undefined))?.emulated)
+    events('Normal', 'Emulated', 'The container is built for linux/amd64 and runs under QEMU, so it is slow to start');
   const leniencies = await findLeniencies(runtime, id, { pod, container, config, image });
 
   try {

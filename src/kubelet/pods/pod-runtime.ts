@@ -62,6 +62,13 @@ export class PodRuntime {
     return this.failures.get(`${podUid} ${container}`);
   }
 
+  /** Ends the pull backoff of the pods whose start failed with `text`, and returns their UIDs. */
+  retryFailures(text: string): string[] {
+    const uids = [...this.failures].flatMap(([key, { message }]) => (message.includes(text) ? key.split(' ', 1) : []));
+    for (const uid of uids) this.options.starter.images.forget(uid);
+    return uids;
+  }
+
   forget(podUid: string): void {
     for (const key of this.failures.keys()) if (key.startsWith(`${podUid} `)) this.failures.delete(key);
     this.crashBackoff.forget(`${podUid} `);

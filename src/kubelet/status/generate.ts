@@ -2,12 +2,13 @@
 // getPhase in kubelet_pods.go, status/generate.go.
 // This is a pure function; the status manager decides what is sent to the API server.
 
+import { emulatedCondition } from '../../api/emulation.ts';
 import type { ContainerStatus, Pod, PodCondition, PodStatus } from '../../api/generated/types.ts';
 import { rfc3339 } from '../../env/clock.ts';
 import { qosClass } from '../containers/resources.ts';
-import { isRestartableInit, restartsOnFailure } from '../pods/pod.ts';
+import { allContainers, isRestartableInit, restartsOnFailure } from '../pods/pod.ts';
 import type { ResizeProblem } from '../pods/resize.ts';
-import { readySandbox } from '../pods/runtime-pod.ts';
+import { findContainer, readySandbox } from '../pods/runtime-pod.ts';
 import { containerStatuses, lost, type StatusInputs } from './container-statuses.ts';
 
 /** Startup and readiness probe results for running containers. */
@@ -173,6 +174,10 @@ function podConditions(
   };
   const phase = status.phase ?? 'Pending';
   const containersReady = containersCondition(phase, init, regular, pod);
+  const emulated = allContainers(pod)
+    .map(({ container }) => container.name)
+    .filter((name) => findContainer(inputs.runtimePod, name)?.emulated)
+    .join(' ');
   return [
     make('PodReadyToStartContainers', sandboxReady),
     make('Initialized', ...initializedCondition(pod, phase, init, regular)),
@@ -182,6 +187,7 @@ function podConditions(
     ...(inputs.resizeProblem
       ? [make(inputs.resizeProblem.type, true, inputs.resizeProblem.reason, inputs.resizeProblem.message)]
       : []),
+    ...(emulated ? [make(emulatedCondition, true, 'Amd64', `containers that run under QEMU: [${emulated}]`)] : []),
   ];
 }
 

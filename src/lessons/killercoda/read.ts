@@ -1,5 +1,6 @@
 // Builds a lesson from the files of a Killercoda or Katacoda scenario.
 
+import { emulationName } from '../../api/emulation.ts';
 import type { ClusterConfig } from '../../cluster/config/config.ts';
 import { nodeMemory } from '../../cluster/config/node-resources.ts';
 import type { Lesson, Step } from '../format/format.ts';
@@ -17,8 +18,12 @@ const maxAssets = 1000;
 function clusterOf({ imageId, assets }: IndexFile): ClusterConfig {
   const hasWorker = /2nodes|^kubernetes(-cluster|:|$)/.test(imageId) || assets.some(({ host }) => host === 'host02');
   const config = lessonClusters[hasWorker ? 'kubeadm-2nodes' : 'kubeadm-1node']();
-  // Scenarios are written for machines with gigabytes of memory.
-  return { ...config, nodes: config.nodes.map((node) => ({ ...node, memory: nodeMemory.most })) };
+  // Scenarios are written for amd64 machines with gigabytes of memory.
+  return {
+    ...config,
+    addons: [emulationName],
+    nodes: config.nodes.map((node) => ({ ...node, memory: nodeMemory.most })),
+  };
 }
 
 function notesOf({ imageId, hasLayout, pages }: IndexFile, lacksPictures: boolean): string[] {

@@ -1,5 +1,6 @@
 // Imports dropped or chosen files: image archives into the nodes, and everything else into the file tree.
 
+import { emulationName } from '../../api/emulation.ts';
 import { pathOf } from '../../files/path.ts';
 import { formatMegabytes, sameBytes, toBytes } from '../../lib/encoding/bytes.ts';
 import { decodeText, plainLines } from '../../lib/encoding/text.ts';
@@ -12,8 +13,9 @@ import { isImageArchive } from './sniff-image.ts';
 /** Returns a notice with the image's name. */
 async function importImage(file: File): Promise<string> {
   const { loadImage } = await import('../../cluster/persistence/load-image.ts');
-  const names = await loadImage(file);
-  return `Imported the image for all nodes. Use it with image: ${names.map((name) => name.replace(/^docker\.io\/(library\/)?/, '')).join(', ')}`;
+  const { names, amd64 } = await loadImage(file);
+  const platform = amd64 ? ` It is built for amd64, so it needs the add-on ${emulationName}.` : '';
+  return `Imported the image for all nodes.${platform} Use it with image: ${names.map((name) => name.replace(/^docker\.io\/(library\/)?/, '')).join(', ')}`;
 }
 
 /** Converts other encodings to UTF-8, and the line endings of scripts to LF. Everything else keeps its bytes. */

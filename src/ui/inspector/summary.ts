@@ -1,5 +1,6 @@
 // The few lines that matter about each kind of object.
 
+import { emulatedContainers } from '../../api/emulation.ts';
 import type {
   CronJob,
   DaemonSet,
@@ -34,6 +35,7 @@ const byKind: Record<string, (object: never) => Row[]> = {
   Pod: (pod: Pod) => {
     const view = viewPod(pod);
     const container = pod.status?.containerStatuses?.[0];
+    const emulated = emulatedContainers(pod).join(', ') || undefined;
     return [
       ['Status', view.word],
       ['Message', view.message],
@@ -42,6 +44,7 @@ const byKind: Record<string, (object: never) => Row[]> = {
       ['Node', pod.spec.nodeName ?? 'none yet'],
       ['Pod IP', pod.status?.podIP],
       ['Image', pod.spec.containers.map((each) => each.image).join(', ')],
+      ['Emulated', emulated && `${emulated} (amd64 under QEMU, slow)`],
       ['Started', container?.state?.running?.startedAt],
       ['Last exit', container?.lastState?.terminated ? `code ${container.lastState.terminated.exitCode}` : undefined],
     ];

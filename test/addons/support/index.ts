@@ -23,6 +23,8 @@ interface Options {
   /** Default: 2. */
   workers?: number;
   seed?: number;
+  /** A URL that serves `public/`, for Linux nodes that pull from registries. */
+  assets?: string;
   /** The configuration of a link. Its nodes and control plane are ignored, unless it is kubeadm-style. Racks keep their nodes. */
   config?: ClusterConfig;
   /** The test's own hosted programs, for hollow nodes only. */
@@ -54,7 +56,7 @@ export async function startAddonCluster(options: Options): Promise<AddonCluster>
         controlPlane: { etcd: 1, apiServers: 1, controllerManagers: 1, schedulers: 1 },
       };
   const linux = !options.programs && (process.env.ADDON_NODES ?? options.nodes) === 'linux';
-  const started = linux ? await startLinux(config) : await startHollow(config, options);
+  const started = linux ? await startLinux(config, options) : await startHollow(config, options);
   try {
     await started.eventually(async () => {
       await started.get('/api/v1/namespaces/default/serviceaccounts/default');
@@ -74,9 +76,9 @@ const isReady = ({ spec, status }: Node) =>
   !spec?.taints?.some(({ key }) => !key.startsWith('node-role.')) &&
   status?.conditions?.some(({ type, status }) => type === 'Ready' && status === 'True');
 
-async function startLinux(config: ClusterConfig) {
+async function startLinux(config: ClusterConfig, { assets }: Options) {
   const { startLinuxCluster } = await import('./linux.ts');
-  return harness(await startLinuxCluster(config), config, 'linux', realTime);
+  return harness(await startLinuxCluster(config, assets), config, 'linux', realTime);
 }
 
 async function startHollow(config: ClusterConfig, { seed = 1, programs }: Options) {

@@ -14,7 +14,8 @@ import { fileServer } from '../../../src/machine/file-server/address.ts';
 import { startFileServer } from '../../../src/machine/file-server/server.ts';
 import { fetchPublic } from '../../../src/machine/testing/image.ts';
 
-export async function startLinuxCluster(config: ClusterConfig): Promise<InProcessCluster> {
+/** Nodes pull from registries only if `assets` is a URL. */
+export async function startLinuxCluster(config: ClusterConfig, assets?: string): Promise<InProcessCluster> {
   const disks = createMemoryDisks();
   const blobs = disks.open('images');
   const cluster = new InProcessCluster(
@@ -27,7 +28,7 @@ export async function startLinuxCluster(config: ClusterConfig): Promise<InProces
     (events) => createNodeHost(events, (name) => disks.open(name)),
   );
   cluster.starters.node = nodeProcess(async (env, plan, node, progress, { killed }) => {
-    const machine = await linuxMachine(env, plan, node, { assets: fetchPublic, blobs, progress });
+    const machine = await linuxMachine(env, plan, node, { assets: assets ?? fetchPublic, blobs, progress });
     // There is no worker whose termination would end the emulator.
     if (killed) onAbort(killed, () => void machine.stop());
     return machine;

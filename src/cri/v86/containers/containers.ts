@@ -18,6 +18,7 @@ import {
 import { mountImages, unmountImages } from '../images/image-mounts.ts';
 import { type ImageStore, imageUser, type StoredImage } from '../images/image-store.ts';
 import { makeBundle, removeBundle } from './bundle.ts';
+import { Amd64Emulation } from './emulation.ts';
 import { cgroupFiles, launchKeys } from './launch.ts';
 import type { PodSandboxRecord } from './pod-sandboxes.ts';
 import { defaultSeccomp } from './seccomp.ts';
@@ -94,6 +95,7 @@ export class Containers {
   private readonly images: ImageStore;
   private readonly events: EventStream;
   private readonly agentSeccomp: boolean;
+  private readonly emulation: Amd64Emulation;
   private readonly all = new Map<string, Container>();
 
   constructor(env: Env, agent: Agent, images: ImageStore, events: EventStream, agentSeccomp: boolean) {
@@ -102,6 +104,7 @@ export class Containers {
     this.images = images;
     this.events = events;
     this.agentSeccomp = agentSeccomp;
+    this.emulation = new Amd64Emulation(agent, images);
   }
 
   list(): Container[] {
@@ -179,6 +182,7 @@ export class Containers {
         'NotFound',
         `failed to resolve image "${config.image}": image "${config.image}": not found`,
       );
+    const isAmd64 = await this.emulation.prepareImage(image);
     const { runAsUser } = config.securityContext;
     const as = runAsUser === undefined ? image : { ...image, config: { ...image.config, User: String(runAsUser) } };
     const user = userOf(config, await imageUser(this.agent, as));
@@ -246,6 +250,7 @@ export class Containers {
         linkToLog(container),
       ];
       await this.agent.batch([...makeBundle(bundle, image, spec), ...log]);
+      if (isAmd64 || (await this.emulation.prepareCommand(container))) container.status.emulated = true;
     } catch (error) {
       this.all.delete(id);
       await this.agent.batch([...unmountImages(bundle, config.mounts), ...removeBundle(bundle, id)]).catch(() => {});

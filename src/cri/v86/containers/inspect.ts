@@ -76,28 +76,23 @@ async function readCpuPeriods(agent: Agent, { cgroup }: Container): Promise<Cont
 
 async function inspectContainer(agent: Agent, container: Container): Promise<ContainerInspection> {
   const { config, image, user, status } = container;
-  const argv = containerCommand(config, image.config);
   return {
     name: config.metadata.name,
-    argv,
+    argv: containerCommand(config, image.config),
     imageArgv: [...(image.config.Entrypoint ?? []), ...(image.config.Cmd ?? [])],
     entrypoint: image.config.Entrypoint ?? undefined,
     uid: user.uid,
     cpuPeriods: container.stream && (await readCpuPeriods(agent, container)),
     executable:
-      (status.state === 'exited' || config.metadata.attempt > 0) && argv[0]
-        ? await findExecutable(agent, container, argv[0])
-        : undefined,
+      status.state === 'exited' || config.metadata.attempt > 0 ? await findExecutable(agent, container) : undefined,
   };
 }
 
-/** Searches as execvp does. */
-async function findExecutable(
-  agent: Agent,
-  container: Container,
-  commandName: string,
-): Promise<Executable | undefined> {
+/** Searches for the container's command as execvp does. */
+export async function findExecutable(agent: Agent, container: Container): Promise<Executable | undefined> {
   const { config, image } = container;
+  const [commandName] = containerCommand(config, image.config);
+  if (!commandName) return undefined;
   const searchPath = containerEnvironment(config, image.config, '').find((each) => each.startsWith('PATH=')) ?? '';
   const directories = commandName.includes('/')
     ? [config.workingDir || image.config.WorkingDir || '']

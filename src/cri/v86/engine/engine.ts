@@ -1,5 +1,6 @@
 // The container engine behind the terminal's `docker` and `podman`. A Linux node loads it on first use.
 
+import { amd64Only } from '../../../api/emulation.ts';
 import type { Env } from '../../../env/env.ts';
 import type { Handler } from '../../../env/network.ts';
 import { onAbort } from '../../../lib/async/on-abort.ts';
@@ -42,6 +43,7 @@ interface Engine {
   images: EngineImages;
   containers: EngineContainers;
   runtime: V86Runtime;
+  canEmulate(): Promise<boolean>;
 }
 
 function callsOf({ env, images, containers, runtime }: Engine): EngineCalls {
@@ -163,7 +165,7 @@ function processesOf(engine: Engine): EngineProcesses {
         await stdout(await saveArchive(source, await Promise.all(saved), format));
       }),
     load: () =>
-      task(async ({ input, stdout, signal }) => {
+      task(async ({ input, stdout, stderr, signal }) => {
         const { blobs, images: loaded } = await readImageArchive(await input(checkArchiveSize), unnamed, verifyImage);
         signal.throwIfAborted();
         await images.blobs.keepAll(blobs);
@@ -172,6 +174,8 @@ function processesOf(engine: Engine): EngineProcesses {
           await images.tag(descriptor, isNamed ? [name] : []);
           const { config } = await source.manifest(descriptor.digest);
           await stdout(isNamed ? `Loaded image: ${familiarName(name)}\n` : `Loaded image ID: ${config.digest}\n`);
+          if ((await source.config(config.digest)).architecture === 'amd64' && !(await engine.canEmulate()))
+            await stderr(`WARNING: ${amd64Only}\n`);
         }
       }),
     async export(reference) {
@@ -200,7 +204,13 @@ export async function startEngine(node: EngineNode): Promise<Handler> {
   const { env, agent, blobs, store } = node;
   const runtime = node.createRuntime(await createNetwork(env, agent));
   const containers = new EngineContainers({ ...node, runtime, source: blobs.source() });
-  const engine = { env, runtime, containers, images: new EngineImages(blobs, store, node.imageMap) };
+  const engine = {
+    env,
+    runtime,
+    containers,
+    canEmulate: store.canEmulate,
+    images: new EngineImages(blobs, store, node.imageMap),
+  };
   const calls = new Map(Object.entries(callsOf(engine)));
   const processes = new Map(Object.entries(processesOf(engine)));
   return async (request) => {

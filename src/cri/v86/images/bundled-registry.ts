@@ -30,6 +30,8 @@ export interface ImageConfig {
 }
 
 export interface ImageDocument {
+  architecture?: string;
+  os?: string;
   config?: ImageConfig;
   rootfs: { diff_ids: string[] };
 }

@@ -7,6 +7,7 @@ import { formatImageReference, parseImageReference } from '../../image-reference
 import type { BlobCache, LoadedImage } from './blob-cache.ts';
 import { type Descriptor, digestOf, type Manifest } from './bundled-registry.ts';
 import { maxImageSize, TooLargeError, unpackBytes, withEndBlocks } from './decompress.ts';
+import { bestBuild, nodePlatform, type Platform, platformName } from './platform.ts';
 
 type Bytes = Uint8Array<ArrayBuffer>;
 type Archive = Awaited<ReturnType<typeof openArchive>>;
@@ -25,7 +26,6 @@ export const mediaTypes = {
 };
 /** Indexes can refer to each other in a cycle. */
 const maxDocumentReads = 1000;
-const nodePlatform = 'linux/386';
 const encode = (value: unknown): Bytes => new TextEncoder().encode(JSON.stringify(value));
 
 /** Throws TooLargeError for a file that is better not read at all. */
@@ -35,7 +35,7 @@ export function checkArchiveSize(bytes: number): void {
 
 /**
  * Stores the images of an archive, which may be compressed, and resolves with their names. `fallback` names an untagged image: "shop" for shop.tar.
- * Rejects if the file is not an image archive, or if one of its images has no build for the nodes.
+ * Rejects if the file is not an image archive, or if one of its images has neither a 386 nor an amd64 build.
  */
 export async function loadImageArchive(bytes: Bytes, fallback: string, blobCache: BlobCache): Promise<string[]> {
   const { blobs, images } = await readImageArchive(bytes, fallback);
@@ -80,16 +80,14 @@ export async function readImageArchive(
   return { images, blobs };
 }
 
-/** The build for the nodes' platform of every image name. */
+/** The best build of every image name. */
 function selectBuilds(archive: Archive, fallback: string): Build[] {
   if (!archive.has('manifest.json') && !archive.has('index.json'))
     throw new Error(
       'this is not an image: the archive has neither a manifest.json (docker save) nor an index.json (OCI)',
     );
-  const platformOf = ({ config }: Build) => {
-    const { os = 'linux', architecture = 'unknown' } = archive.json<Record<string, string>>(config);
-    return `${os}/${architecture}`;
-  };
+  const configOf = ({ config }: Build) => archive.json<Platform>(config);
+  const platformOf = (build: Build) => platformName(configOf(build));
   const runsHere = (build: Build) => platformOf(build) === nodePlatform;
   const listed = archive.has('manifest.json') ? dockerBuilds(archive, fallback) : [];
   // manifest.json lists one platform per image, usually that of the machine that saved it; index.json lists them all
@@ -100,7 +98,7 @@ function selectBuilds(archive: Archive, fallback: string): Build[] {
   if (builds.length === 0) throw new Error('the archive contains no complete image');
   return [...new Set(builds.map(({ name }) => name))].map((name) => {
     const candidates = builds.filter((build) => build.name === name);
-    const found = candidates.find(runsHere);
+    const found = bestBuild(candidates, configOf);
     if (found) return found;
     const platforms = [...new Set(candidates.map(platformOf))].join(', ');
     throw new Error(

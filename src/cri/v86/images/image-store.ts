@@ -4,6 +4,7 @@
 // Invariants: an image is present once all its layers are unpacked; a name refers to the image last pulled under it; a
 // failed pull leaves no layers behind.
 
+import { emulationOff } from '../../../api/emulation.ts';
 import { formatMegabytes, streamOf } from '../../../lib/encoding/bytes.ts';
 import { messageOf } from '../../../lib/errors.ts';
 import type { Agent } from '../../../machine/agent.ts';
@@ -47,6 +48,8 @@ export interface StoredImage {
   substitutions: Map<string, string>;
   size: number;
   config: ImageConfig;
+  architecture?: string | undefined;
+  bundled?: boolean;
   /** Directories of its layers on the node, uppermost first, as overlayfs wants them. */
   layers: string[];
 }
@@ -57,6 +60,8 @@ const guestRoot = '/var/lib/images';
 export interface ImageSources {
   outboundFetch?: OutboundFetch;
   blobCache?: BlobCache;
+  /** Whether amd64 images may be used. Default: no. */
+  canEmulate?: (() => Promise<boolean>) | undefined;
 }
 
 /** Resolves with the layer's directory on the node. */
@@ -130,7 +135,8 @@ export class ImageStore {
   }
 
   /** Unpacks an image that `get(id)` finds but `list` omits. Resolves with the function that releases it. */
-  async lease(id: string, descriptors: Descriptor[], { rootfs, config = {} }: ImageDocument, source: ImageSource) {
+  async lease(id: string, descriptors: Descriptor[], document: ImageDocument, source: ImageSource) {
+    const { rootfs, architecture, config = {} } = document;
     await this.loadPreloaded();
     const lease: string[] = [];
     const release = () => {
@@ -149,9 +155,11 @@ export class ImageStore {
       throw error;
     }
     const unnamed = { reference: id, repository: '', tags: new Set<string>(), substitutions: new Map(), size: 0 };
-    this.leasedImages.set(id, { ...unnamed, id, config, layers: [...new Set(layers)] });
+    this.leasedImages.set(id, { ...unnamed, id, config, architecture, layers: [...new Set(layers)] });
     return release;
   }
+
+  readonly canEmulate = async (): Promise<boolean> => (await this.sources.canEmulate?.()) ?? false;
 
   /** Resolves a name without unpacking anything. */
   open(text: string): Promise<{ choice: ImageChoice; source: ImageSource }> {
@@ -186,7 +194,10 @@ export class ImageStore {
     const alternatives = suggestAlternatives([...entries, ...pending], wanted, await this.registry.absent());
     if (!outboundFetch) throw unresolved(`${name}: not found (${alternatives})`, true);
     try {
-      const found = await new RegistryClient(outboundFetch, repository, credentials, blobCache).resolve(digest || tag);
+      const found = await new RegistryClient(outboundFetch, repository, credentials, blobCache).resolve(
+        digest || tag,
+        this.canEmulate,
+      );
       return { choice: found, source: found.source };
     } catch (error) {
       if (error instanceof NoEgressError) {
@@ -198,6 +209,8 @@ export class ImageStore {
       }
       const missing = error instanceof PullError && error.missing;
       const why = messageOf(error);
+      // the image exists, so other names would not help
+      if (why.includes(emulationOff)) throw unresolved(why, true);
       throw unresolved(`${why === 'not found' ? `${name}: ${why}` : why} (${alternatives})`, missing);
     }
   }
@@ -310,6 +323,8 @@ export class ImageStore {
       substitutions: new Map(),
       size: total + manifest.config.size,
       config: config.config ?? {},
+      architecture: config.architecture,
+      bundled: source === this.registry,
       // overlayfs rejects a repeated directory; the uppermost occurrence hides everything in the others
       layers: [...new Set(layers)],
     };

@@ -1,7 +1,8 @@
-// An OCI distribution client that pulls linux/386 images.
+// An OCI distribution client that pulls linux/386 images, or linux/amd64 ones for emulation.
 // Invariants: content is verified against its digest and size; errors use containerd's wording, followed by advice;
 // credentials are sent only to their registry and the token server that it names.
 
+import { emulationOff } from '../../../api/emulation.ts';
 import { bodyOf, formatMegabytes } from '../../../lib/encoding/bytes.ts';
 import { messageOf } from '../../../lib/errors.ts';
 import type { Credentials } from '../../runtime.ts';
@@ -17,14 +18,9 @@ import {
 } from './bundled-registry.ts';
 import { maxImageSize } from './decompress.ts';
 import { NoEgressError, type OutboundFetch } from './outbound-fetch.ts';
+import { bestBuild, emulatedPlatform, nodePlatform, type Platform, platformName } from './platform.ts';
 import { PullError, responseError, unexpectedStatus } from './pull-error.ts';
 import { bearerOf, tokenUrl } from './tokens.ts';
-
-interface Platform {
-  architecture: string;
-  os: string;
-  variant?: string;
-}
 
 interface Index {
   manifests: (Descriptor & { platform?: Platform })[];
@@ -73,15 +69,14 @@ export class RegistryClient {
     this.credentials = [...credentials, undefined];
   }
 
-  /** Finds the build for 386 behind a tag or digest. Rejects with PullError. */
-  async resolve(reference: string): Promise<ResolvedImage> {
+  /** Finds the nodes' build behind a tag or digest. Rejects with PullError. */
+  async resolve(reference: string, canEmulate = async () => false): Promise<ResolvedImage> {
     const first = await this.document(reference);
     let { descriptor } = first;
     let manifest = first.content as Manifest | Index;
     if ('manifests' in manifest) {
       const builds = manifest.manifests.filter(({ platform }) => platform && platform.os !== 'unknown');
-      const ours = builds.find(({ platform }) => platform?.os === 'linux' && platform.architecture === '386');
-      if (!ours) throw this.noBuild(builds.map(({ platform }) => `${platform?.os}/${platform?.architecture}`));
+      const ours = await chooseBuild(builds, ({ platform = {} }) => platform, canEmulate);
       // Docker Hub's rate limit counts requests for these, so an unchanged image should not cause one
       const bytes = await this.cache.get(ours.digest, async () => (await this.document(ours.digest)).bytes);
       descriptor = { mediaType: ours.mediaType, digest: ours.digest, size: bytes.length };
@@ -97,8 +92,7 @@ export class RegistryClient {
         true,
       );
     const config = await this.config(found.config);
-    const { architecture, os } = config as ImageDocument & Partial<Platform>;
-    if (architecture !== '386') throw this.noBuild([`${os}/${architecture}`]);
+    await chooseBuild([config], (platform) => platform, canEmulate);
 
     const source: ImageSource = {
       manifest: async () => found,
@@ -110,14 +104,6 @@ export class RegistryClient {
       },
     };
     return { descriptor, source };
-  }
-
-  private noBuild(builds: string[]): PullError {
-    const others = [...new Set(builds)].join(', ') || 'none at all';
-    return new PullError(
-      `no match for platform in manifest: not found (it is built for ${others}; these nodes are linux/386)`,
-      true,
-    );
   }
 
   private async document(reference: string) {
@@ -206,6 +192,16 @@ export class RegistryClient {
     if (!bearer) throw new PullError(`${failed}: the response from ${url} contains no token`, false);
     return bearer;
   }
+}
+
+async function chooseBuild<T>(builds: T[], platformOf: (build: T) => Platform, canEmulate: () => Promise<boolean>) {
+  const best = bestBuild(builds, platformOf);
+  if (best && (platformName(platformOf(best)) !== emulatedPlatform || (await canEmulate()))) return best;
+  const others = [...new Set(builds.map(platformOf).map(platformName))].join(', ') || 'none at all';
+  throw new PullError(
+    `no match for platform in manifest: not found (it is built for ${others}; these nodes are ${nodePlatform}${best ? `; ${emulationOff}` : ''})`,
+    true,
+  );
 }
 
 function parse(bytes: Uint8Array): unknown {

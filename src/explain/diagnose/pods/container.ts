@@ -7,6 +7,7 @@ import { parsePull } from '../../fields/image-pulls.ts';
 import { hasAllItems, mountFailure } from '../storage/mount-failure.ts';
 import { missingClaim } from '../storage/pvc.ts';
 import { unitMistake } from '../units.ts';
+import { explainEmulation } from './emulation.ts';
 import { describeExit } from './exit.ts';
 import { explainPull, suggestImage } from './image.ts';
 import { hookFails, killReason } from './kubelet-kills.ts';
@@ -63,6 +64,8 @@ async function explainWaiting(
   message: string,
 ): Promise<Explanation | undefined> {
   const { pod, spec, status, who } = of;
+  const emulation = explainEmulation(of, suggestImage(of, message), message);
+  if (emulation) return emulation;
   switch (reason) {
     case 'CrashLoopBackOff': {
       const end = status.lastState?.terminated;

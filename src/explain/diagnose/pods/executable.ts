@@ -2,6 +2,7 @@
 
 import type { Executable } from '../../../cri/inspection.ts';
 import { code, type Finding, finding } from '../../explanation.ts';
+import { enableEmulation } from './emulation.ts';
 
 /** `line`: the runtime's error. `executable`: what the container's command resolves to, where the node could read it. */
 export function execFailure(line: string, executable: Executable | undefined): Finding | undefined {
@@ -30,7 +31,9 @@ export function execFailure(line: string, executable: Executable | undefined): F
           `${path} is a text file whose first line is not a shebang.`,
           'Make #!/bin/sh its first line, or run it as ["sh", "the script"].',
         );
-  if (file?.format === 'elf' && file.architecture !== '386')
+  if (file?.format === 'elf' && file.architecture === 'amd64' && badFormat)
+    return { text: `${path} is built for amd64, and the node is 386.`, fix: enableEmulation };
+  if (file?.format === 'elf' && !['386', 'amd64'].includes(file.architecture))
     return finding(
       `${path} is built for ${file.architecture}, and the node is 386.`,
       "Use an image built for the node's architecture.",

@@ -1,5 +1,6 @@
 // Diagnoses a pod. Lifecycle stages are checked from last to first, and the first match is reported.
 
+import { emulatedContainers } from '../../../api/emulation.ts';
 import type { Container, ContainerStatus, Node, Pod } from '../../../api/generated/types.ts';
 import { argsOf, type ClusterReader, find } from '../../cluster-reader.ts';
 import { code, type Explanation, formatDuration, formatList, namespaceFlag, sentence } from '../../explanation.ts';
@@ -11,6 +12,7 @@ import { explainUnscheduled } from '../scheduling/pod-scheduling.ts';
 import { withOwner } from '../workloads/pod-replacement.ts';
 import { withChangedInputs } from './changed-inputs.ts';
 import { type ContainerOf, explainContainer } from './container.ts';
+import { emulatedStartupMs } from './emulation.ts';
 import { errorInLog } from './log-errors.ts';
 import { probeFailure } from './probes.ts';
 
@@ -86,7 +88,8 @@ async function explainUnready(reader: ClusterReader, { pod, spec, status, who }:
   }
   const kind = spec.startupProbe && !status.started ? 'startup' : 'readiness';
   const failure = await probeFailure(reader, pod, spec, kind);
-  if (failure && !(failure.transient && age < startupMs))
+  const isEmulated = emulatedContainers(pod).includes(spec.name);
+  if (failure && !(failure.transient && age < (isEmulated ? emulatedStartupMs : startupMs)))
     return {
       state: 'stuck',
       sentence: `${who} is running but not ready, because its ${kind} probe fails: ${failure.text}`,
@@ -97,7 +100,7 @@ async function explainUnready(reader: ClusterReader, { pod, spec, status, who }:
     (probe?.initialDelaySeconds ?? 0) * 1000 > age ? ` Its initialDelaySeconds is ${probe?.initialDelaySeconds}.` : '';
   return {
     state: 'waiting',
-    sentence: `${who} has been running for ${formatDuration(age)}; ${probe ? `its ${kind} probe has not succeeded` : 'the kubelet has not reported it ready'} yet.${delay}`,
+    sentence: `${who} has been running for ${formatDuration(age)}; ${probe ? `its ${kind} probe has not succeeded` : 'the kubelet has not reported it ready'} yet.${delay}${isEmulated ? ' It runs under amd64 emulation, so it is slow to start.' : ''}`,
   };
 }
 
@@ -130,7 +133,7 @@ async function explainReadiness(reader: ClusterReader, pod: Pod): Promise<Explan
   const restarts = (status.containerStatuses ?? []).reduce((sum, each) => sum + (each.restartCount ?? 0), 0);
   return {
     state: 'ok',
-    sentence: `It runs on ${spec.nodeName} and is ready${restarts > 0 ? `, after ${restarts} ${restarts === 1 ? 'restart' : 'restarts'}` : ''}.`,
+    sentence: `It runs on ${spec.nodeName} and is ready${emulatedContainers(pod).length > 0 ? ' under amd64 emulation' : ''}${restarts > 0 ? `, after ${restarts} ${restarts === 1 ? 'restart' : 'restarts'}` : ''}.`,
   };
 }
 

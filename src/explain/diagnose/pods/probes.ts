@@ -1,22 +1,39 @@
 // Why a probe fails: the kubelet's newest report, compared with the probe's spec and the pod's sockets.
 
+import { emulatedContainers } from '../../../api/emulation.ts';
 import type { Container, CoreV1Event, Pod, Probe } from '../../../api/generated/types.ts';
 import { argsOf, type ClusterReader, eventsAbout } from '../../cluster-reader.ts';
 import { code, type Finding, finding, sentence } from '../../explanation.ts';
 import { checkPort, declaredPorts, isLoopback, listSocketsCommand } from '../network/listeners.ts';
 import { isMeshPort, meshOf } from '../network/mesh.ts';
 import { argvMistake } from './command-line.ts';
+import { slowedByEmulation } from './emulation.ts';
 import { missingExecutable } from './start-failure.ts';
 
 export type ProbeKind = 'liveness' | 'readiness' | 'startup';
 
 /** `text` follow "its probe fails:". `transient`: a program that is still starting looks the same. */
-type ProbeFailure = Finding & { transient?: boolean };
+export type ProbeFailure = Finding & {
+  transient?: boolean;
+  /** What would explain the failure by being slow. */
+  slow?: 'start' | 'response' | undefined;
+};
 
 export const isAbout = ({ involvedObject: { fieldPath } }: CoreV1Event, container: string): boolean =>
   !fieldPath || fieldPath.includes(`{${container}}`);
 
 export async function probeFailure(
+  reader: ClusterReader,
+  pod: Pod,
+  spec: Container,
+  kind: ProbeKind,
+): Promise<ProbeFailure | undefined> {
+  const failure = await reportedFailure(reader, pod, spec, kind);
+  if (!failure?.slow || !emulatedContainers(pod).includes(spec.name)) return failure;
+  return { ...(await slowedByEmulation(reader, pod, spec, kind, failure)), transient: failure.slow === 'start' };
+}
+
+async function reportedFailure(
   reader: ClusterReader,
   pod: Pod,
   spec: Container,
@@ -45,15 +62,19 @@ export async function probeFailure(
       )
     );
   if (/^command timed out|Client\.Timeout|i\/o timeout|deadline exceeded/.test(output) && !hostOf(probe))
-    return finding(
-      `there is no response within its timeoutSeconds (${probe.timeoutSeconds ?? 1}).`,
-      'Raise timeoutSeconds, or make the check faster.',
-      logs,
-    );
+    return {
+      ...finding(
+        `there is no response within its timeoutSeconds (${probe.timeoutSeconds ?? 1}).`,
+        'Raise timeoutSeconds, or make the check faster.',
+        logs,
+      ),
+      slow: 'response',
+    };
   if (probe.exec)
     return {
       text: `${code(probe.exec.command?.join(' ').trim() ?? '')} exits with an error${output ? `: ${sentence(output)}` : ' and no output.'}${mistake ? ` ${mistake.text}` : ''}`,
       fix: mistake?.fix ?? { text: 'Run the command with kubectl exec; it must exit with code 0.' },
+      slow: /connection refused/i.test(output) ? 'start' : undefined,
     };
   if (!output) return finding('the kubelet recorded no output.', `Check the ${kind}Probe.`);
   const name = /^strconv\.Atoi: parsing "(.*)"/.exec(output)?.[1];
@@ -148,6 +169,7 @@ async function refused(
         moreTime,
       ),
       transient: true,
+      slow: 'start',
     };
   if (result !== 'unknown')
     return {
@@ -162,6 +184,7 @@ async function refused(
             result.advice ?? `Set the probe's port to ${result.alternative ?? 'one that the program listens on'}.`,
           )),
       transient: result.starting ?? false,
+      slow: result.idle ? 'start' : undefined,
     };
   const declared = declaredPorts(pod);
   if (declared.length > 0 && !declared.includes(port))
@@ -177,5 +200,6 @@ async function refused(
       listSocketsCommand(pod),
     ),
     transient: true,
+    slow: 'start',
   };
 }

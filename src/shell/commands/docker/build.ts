@@ -12,7 +12,10 @@ import { assignments, type Context, type DockerCommand, newName, readFile, relay
 
 const maxContextFiles = 10_000;
 
-export const platformFlag = text('platform', 'Only linux/386 is available');
+export const platformFlag = text(
+  'platform',
+  'No effect: linux/386 is used, or linux/amd64 under emulation if there is no such build',
+);
 
 export function checkPlatform({ flags, io }: Context): void {
   const platform = flags.string('platform');
