@@ -29,7 +29,7 @@ const format = 1;
  * @property {string[]} [without] regular expressions of paths that are not copied
  * @property {boolean} [minified] nor scripts and style sheets that lie beside their minified forms
  * @property {Record<string, string>} [standIns] libraries that are loaded and never called here; values: what their functions return
- * @property {string} [files] folder of files of ours, default <name>/files
+ * @property {string} [files] folder of files of ours, default <name>/files; those in <name>/appended are appended to the packages' files
  * @property {Record<string, string>} [compile] program -> folder of C files
  * @property {string} [prepared] where that goes which the script <name>/prepare.sh makes with the layer's programs
  * @property {boolean} [busybox] it has busybox, and links for its applets
@@ -111,6 +111,9 @@ async function fill(tree, { name, recipe, users }, below) {
   }
   const files = join(source, recipe.files ?? join(name, 'files'));
   if (existsSync(files)) tree.copy(files);
+  const appended = join(source, name, 'appended');
+  for (const [path, { content }] of existsSync(appended) ? new Tree().copy(appended).entries : [])
+    if (content) tree.file(path, Buffer.concat([base.read(path), content]));
   for (const [path, target] of Object.entries(recipe.links ?? {})) tree.link(path, target);
   for (const path of recipe.hidden ?? []) tree.file(posix.join(posix.dirname(path), `.wh.${posix.basename(path)}`), '');
   for (const [directory, paths] of Object.entries(recipe.elsewhere ?? {}))
@@ -180,7 +183,12 @@ function removePresent(tree, below) {
  */
 export function planLayer(name, recipe, parent) {
   const users = { ...parent?.users, ...recipe.users };
-  const own = [recipe.files ?? join(name, 'files'), join(name, 'prepare.sh'), ...Object.values(recipe.compile ?? {})];
+  const own = [
+    recipe.files ?? join(name, 'files'),
+    join(name, 'appended'),
+    join(name, 'prepare.sh'),
+    ...Object.values(recipe.compile ?? {}),
+  ];
   const inputs = own.filter((path) => existsSync(join(source, path))).map((path) => join('images/containers', path));
   const hash = recipeHash(
     inputs,

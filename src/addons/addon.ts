@@ -59,6 +59,8 @@ export interface Addon {
   podNetwork?: boolean;
   /** Its pods run real programs, so it needs a Linux node. */
   needsLinux?: boolean;
+  /** The Service port of its web interface, which `addons open` shows in the preview. */
+  web?: { namespace: string; name: string; port: string };
   /** Its custom resources by API group, for hints while it is disabled. */
   kinds?: Readonly<Record<string, readonly (readonly [kind: string, plural: string, ...shortNames: string[]])[]>>;
   /** The name of its IngressClass, for hints. */

@@ -52,6 +52,7 @@ const kindOrder = [
   'RoleBinding',
   'Secret',
   'ConfigMap',
+  'PersistentVolumeClaim',
   'Service',
   'Deployment',
   '*',
