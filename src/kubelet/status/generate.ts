@@ -174,7 +174,7 @@ function podConditions(
   };
   const phase = status.phase ?? 'Pending';
   const containersReady = containersCondition(phase, init, regular, pod);
-  const emulated = allContainers(pod)
+  const emulated = [...allContainers(pod)]
     .map(({ container }) => container.name)
     .filter((name) => findContainer(inputs.runtimePod, name)?.emulated)
     .join(' ');
