@@ -5,7 +5,9 @@ import { hostedPrograms } from './programs.ts';
 
 it('runs the same program for an image on Linux nodes and on hollow nodes', () => {
   // The control plane's programs exist only on control-plane nodes.
-  const images = [...hosted.images, ...samples.images].filter(({ program }) => !/^(etcd$|kube-)/.test(program));
+  const images = [...hosted.images, ...samples.images].filter(
+    ({ program }) => !/^(etcd$|kube-(?!state-))/.test(program),
+  );
   const linux = images.flatMap(({ program, name, names = [] }) =>
     [name, ...names].map((image) => [image.split('@')[0], program]),
   );

@@ -164,6 +164,7 @@ export async function startKubelet(env: Env, options: KubeletOptions): Promise<R
       clock: env.clock,
       nodeName,
       configz: options.configz,
+      machine: () => info,
       pods: () => podInformer.lister.list(),
       pod: (namespace, name) => statics.get(namespace, name) ?? podInformer.lister.get(namespace, name),
       runtimePod: (uid) => kubelet.cache.get(uid),

@@ -5,7 +5,7 @@ export const expositionType = 'text/plain; version=0.0.4; charset=utf-8';
 /** An undefined value is written as the empty string, which Prometheus treats as an absent label. */
 export type Labels = Readonly<Record<string, string | undefined>>;
 
-/** The labels may be the result of `formatLabels`, which also serves as a map key. */
+/** A string is the result of `formatLabels`, which can serve as a map key. It gets braces even if it is empty. */
 export type Sample = readonly [labels: Labels | string, value: number | Histogram];
 
 export type MetricType = 'counter' | 'gauge' | 'histogram';
@@ -45,11 +45,11 @@ export function formatFamily(
   samples: Iterable<Sample>,
 ): string {
   let text = '';
-  const write = (suffix: string, labels: string, value: number) => {
-    text += `${name}${suffix}${labels && `{${labels}}`} ${formatNumber(value)}\n`;
-  };
   for (const [given, value] of samples) {
     const labels = typeof given === 'string' ? given : formatLabels(given);
+    const write = (suffix: string, list: string, amount: number) => {
+      text += `${name}${suffix}${list || given === '' ? `{${list}}` : ''} ${formatNumber(amount)}\n`;
+    };
     if (typeof value === 'number') {
       write('', labels, value);
       continue;

@@ -28,6 +28,8 @@ export interface RequestContext {
   warnings: Set<string>;
   /** The flow control classification. Unset before authentication and for long-running requests. */
   flow?: Flow;
+  /** Set once the request has passed authorization. */
+  authorized?: boolean;
   /** Audit annotations added by admission. */
   annotations?: Map<string, string>;
   /** Filled in while the request is served, if it is traced. */

@@ -71,7 +71,7 @@ export async function handle(core: Core, request: Request): Promise<Response> {
       Object.assign(context.facts, { reason, message: message.slice(0, maxFactLength) });
     }
   }
-  core.metrics.end(core, context, response.status);
+  core.metrics.end(core, context, response.status, env.clock.now() - began);
   if (context.warnings.size > 0) warn(response, context.warnings);
   if (env.trace.wants('request') && !context.background) audit(core, context, response, auditId, began);
   setHeader(response, 'audit-id', auditId);
@@ -132,6 +132,7 @@ async function serve(core: Core, context: RequestContext): Promise<Response> {
     core.failures.denied(context, attributes);
     throw error;
   }
+  context.authorized = true;
   // Admission and strategies write other objects with copies of the context.
   context.onUpdate = (old, stored) => {
     if (old.metadata.name === info.name) core.failures.updated(context, old, stored);

@@ -1,7 +1,10 @@
-// /metrics in the Prometheus text format: request, in-flight and object counts (apiserver/pkg/endpoints/metrics).
+// /metrics: request counts and latencies, and object counts (apiserver/pkg/endpoints/metrics).
 //
-// Invariant: label values never come from arbitrary client input, which bounds their cardinality.
+// Invariants: label values never come from arbitrary client input, and the number of series is bounded, because
+// Prometheus runs in an emulator.
 
+import { formatFamily, Histogram, type Labels } from '../../lib/exposition.ts';
+import { getOrInsert } from '../../lib/maps.ts';
 import { defaults } from '../config.ts';
 import type { RequestContext } from '../request/context.ts';
 import type { Core } from './core.ts';
@@ -9,18 +12,26 @@ import type { Core } from './core.ts';
 const verbs: Record<string, string> = {
   create: 'POST',
   delete: 'DELETE',
-  deletecollection: 'DELETECOLLECTION',
+  deletecollection: 'DELETE',
   get: 'GET',
   list: 'LIST',
   patch: 'PATCH',
   update: 'PUT',
   watch: 'WATCH',
 };
-const connecting = new Set(['attach', 'exec', 'portforward', 'proxy']);
+const connecting = new Set(['attach', 'exec', 'log', 'portforward', 'proxy']);
+const healthPaths = new Set(['/healthz', '/livez', '/readyz']);
 const readOnly = new Set(['GET', 'HEAD']);
 
+const buckets = [0.005, 0.025, 0.05, 0.1, 0.2, 0.4, 0.6, 0.8, 1, 1.25, 1.5, 2, 3, 4, 5, 6, 8, 10, 15, 20, 30, 45, 60];
+
+/** Further label sets of apiserver_request_total are counted without their resource, so that sums stay correct. */
+const maxRequestSeries = 500;
+
 export class Metrics {
-  readonly #requests = new Map<string, number>();
+  readonly #requests = new Map<string, [Labels, number]>();
+  /** By verb and scope only. With upstream's labels, it would have thousands of series. */
+  readonly #durations = new Map<string, [Labels, Histogram]>();
   #reading = 0;
   #writing = 0;
 
@@ -30,57 +41,84 @@ export class Metrics {
   }
 
   /** Called when the response starts, even if it is a stream that stays open. */
-  end(core: Core, context: RequestContext, code: number): void {
+  end(core: Core, context: RequestContext, code: number, milliseconds: number): void {
     if (readOnly.has(context.request.method)) this.#reading--;
     else this.#writing--;
     const labels = labelsOf(core, context, code);
-    this.#requests.set(labels, (this.#requests.get(labels) ?? 0) + 1);
+    if (!labels) return;
+    this.#counter(labels)[1]++;
+    const { component, scope, verb } = labels;
+    // Upstream observes the lifetime of a stream, which is not known here.
+    if (component === '' || verb === 'WATCH' || verb === 'CONNECT') return;
+    const [, histogram] = getOrInsert(this.#durations, `${scope} ${verb}`, (): [Labels, Histogram] => [
+      { component, scope, verb },
+      new Histogram(buckets),
+    ]);
+    histogram.observe(milliseconds / 1000);
+  }
+
+  #counter(labels: Labels): [Labels, number] {
+    const key = Object.values(labels).join();
+    if (labels.resource && this.#requests.size >= maxRequestSeries && !this.#requests.has(key))
+      return this.#counter({ ...labels, group: '', resource: '', subresource: '', version: '' });
+    return getOrInsert(this.#requests, key, (): [Labels, number] => [labels, 0]);
   }
 
   render({ catalog, config, store }: Core): string {
     const version = config.version ?? defaults.version;
     const [, major, minor] = /^v(\d+)\.(\d+)/.exec(version) ?? [];
-    const stored = new Map<string, number>();
-    for (const { resource } of catalog.all()) {
-      const labels = `group="${resource.group}",resource="${resource.resource}"`;
-      stored.set(labels, store.cache.collection(resource.storagePrefix).entries.size);
-    }
+    const stored = new Map<string, [Labels, number]>();
+    for (const { group, resource, storagePrefix, verbs } of [...catalog.all()].map((served) => served.resource))
+      if (verbs.includes('watch') && !stored.has(storagePrefix))
+        stored.set(storagePrefix, [{ group, resource }, store.cache.collection(storagePrefix).entries.size]);
     return [
-      ...family('apiserver_current_inflight_requests', 'gauge', 'Requests being served now.', [
-        ['request_kind="mutating"', this.#writing],
-        ['request_kind="readOnly"', this.#reading],
+      formatFamily({ name: 'apiserver_current_inflight_requests', type: 'gauge', help: 'Requests in progress.' }, [
+        [{ request_kind: 'mutating' }, this.#writing],
+        [{ request_kind: 'readOnly' }, this.#reading],
       ]),
-      ...family('apiserver_request_total', 'counter', 'Requests answered.', [...this.#requests].sort()),
-      ...family('apiserver_resource_objects', 'gauge', 'Objects stored.', [...stored].sort()),
-      ...family('kubernetes_build_info', 'gauge', 'Always 1; the labels tell the version.', [
-        [`git_version="${version}",major="${major}",minor="${minor}"`, 1],
+      formatFamily(
+        { name: 'apiserver_request_duration_seconds', type: 'histogram', help: 'Response latency.' },
+        sorted(this.#durations),
+      ),
+      formatFamily({ name: 'apiserver_request_total', type: 'counter', help: 'Requests.' }, sorted(this.#requests)),
+      formatFamily({ name: 'apiserver_resource_objects', type: 'gauge', help: 'Stored objects.' }, sorted(stored)),
+      formatFamily(
+        { name: 'apiserver_storage_objects', type: 'gauge', help: 'Stored objects, by qualified resource name.' },
+        sorted(stored).map(([{ group, resource }, count]) => [
+          { resource: group ? `${resource}.${group}` : resource },
+          count,
+        ]),
+      ),
+      formatFamily({ name: 'kubernetes_build_info', type: 'gauge', help: 'The version, as labels. Always 1.' }, [
+        [{ git_version: version, major, minor }, 1],
       ]),
-      '',
-    ].join('\n');
+    ].join('');
   }
 }
 
-function family(name: string, type: string, help: string, samples: readonly (readonly [string, number])[]): string[] {
-  return [
-    `# HELP ${name} ${help}`,
-    `# TYPE ${name} ${type}`,
-    ...samples.map(([of, value]) => `${name}{${of}} ${value}`),
-  ];
-}
+const sorted = <T>(series: Map<string, T>): T[] => [...series.keys()].sort().map((key) => series.get(key)!);
 
-function labelsOf({ catalog }: Core, { info, request, url }: RequestContext, code: number): string {
+/** As upstream, only authorized requests for a served resource or a health check are counted. */
+function labelsOf({ catalog }: Core, { authorized, info, request, url }: RequestContext, code: number) {
+  if (!authorized) return undefined;
   const known = info.isResource ? catalog.find(info.group, info.version, info.resource)?.resource : undefined;
-  const sub = info.subresource;
-  const isKnownSub =
-    known !== undefined && (connecting.has(sub) || known.subresources.some(({ name }) => name === sub));
-  const verb = connecting.has(sub) ? 'CONNECT' : known ? verbs[info.verb] : readOnly.has(request.method) ? 'GET' : '';
-  const scope = !known
-    ? ''
-    : info.name !== '' || verb === 'POST'
-      ? 'resource'
-      : info.namespace
-        ? 'namespace'
-        : 'cluster';
-  const dryRun = url.search !== '' && url.searchParams.get('dryRun') === 'All' ? 'All' : '';
-  return `code="${code}",component="apiserver",dry_run="${dryRun}",group="${known?.group ?? ''}",resource="${known?.resource ?? ''}",scope="${scope}",subresource="${isKnownSub ? sub : ''}",verb="${verb || 'other'}",version="${known?.version ?? ''}"`;
+  const sub = known ? info.subresource : info.path;
+  const isServed = known
+    ? sub === '' || connecting.has(sub) || known.subresources.some(({ name }) => name === sub)
+    : healthPaths.has(sub);
+  if (!isServed) return undefined;
+  let verb = connecting.has(sub) ? 'CONNECT' : (verbs[info.verb] ?? 'other');
+  if (verb === 'PATCH' && request.headers.get('content-type')?.startsWith('application/apply-patch')) verb = 'APPLY';
+  const scope = info.name !== '' || verb === 'POST' ? 'resource' : info.namespace ? 'namespace' : 'cluster';
+  return {
+    code: String(code),
+    component: known ? 'apiserver' : '',
+    dry_run: url.search !== '' && url.searchParams.get('dryRun') === 'All' ? 'All' : '',
+    group: known?.group ?? '',
+    resource: known?.resource ?? '',
+    scope: known ? scope : '',
+    subresource: sub,
+    verb,
+    version: known?.version ?? '',
+  };
 }

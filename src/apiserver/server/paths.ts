@@ -2,6 +2,7 @@
 
 import { apiFailuresPath } from '../../api/endpoints/failures.ts';
 import { newMethodNotAllowed, newPathNotFound } from '../../api/status.ts';
+import { expositionType } from '../../lib/exposition.ts';
 import { defaults } from '../config.ts';
 import { aggregated, apiGroupDocument, apiGroupList, apiResourceList, apiVersions } from '../discovery/discovery.ts';
 import { fingerprint } from '../discovery/openapi.ts';
@@ -46,8 +47,7 @@ async function route(core: Core, context: RequestContext, path: string): Promise
   const { catalog } = core;
   const check = health(core, context);
   if (check) return check;
-  if (path === '/metrics')
-    return textResponse(core.metrics.render(core), 200, undefined, 'text/plain; version=0.0.4; charset=utf-8');
+  if (path === '/metrics') return textResponse(core.metrics.render(core), 200, undefined, expositionType);
   if (path === apiFailuresPath) return rawJsonResponse(core.failures.report(core.authorizer));
   if (path === '/version') return rawJsonResponse(versionInfo(core));
   if (path === '/api' || path === '/apis') {

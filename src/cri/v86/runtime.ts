@@ -298,6 +298,12 @@ export class V86Runtime implements cri.ContainerRuntime, PodInspector {
       podUid: container.podSandbox.config.metadata.uid,
       cpuUsageNanos: number(4 * i, /usage_usec (\d+)/) * 1000,
       memoryWorkingSetBytes: Math.max(0, number(4 * i + 1, /(\d+)/) - number(4 * i + 2, /inactive_file (\d+)/)),
+      throttling: {
+        periods: number(4 * i, /nr_periods (\d+)/),
+        throttledPeriods: number(4 * i, /nr_throttled (\d+)/),
+        throttledNanos: number(4 * i, /throttled_usec (\d+)/) * 1000,
+      },
+      cgroup: container.cgroup,
       processCount: number(4 * i + 3, /(\d+)/),
       directories: [`${container.bundle}/upper`, container.log.replace(/\/[^/]*$/, '')],
     }));

@@ -2,7 +2,7 @@
 
 import type { Pod } from '../../api/generated/types.ts';
 import type { PodInspector } from '../../cri/inspection.ts';
-import type { NodeOs } from '../../cri/node-os.ts';
+import type { NodeInfo, NodeOs } from '../../cri/node-os.ts';
 import type { ContainerRuntime } from '../../cri/runtime.ts';
 import type { Clock } from '../../env/clock.ts';
 import type { RuntimePod } from '../pods/runtime-pod.ts';
@@ -17,6 +17,7 @@ export interface ServerParts {
   clock: Clock;
   nodeName: string;
   configz?: object;
+  machine(): NodeInfo;
   pods(): Pod[];
   pod(namespace: string, name: string): Pod | undefined;
   runtimePod(uid: string): RuntimePod | undefined;

@@ -1,5 +1,5 @@
-// The kubelet API on port 10250: upstream's logs, exec, attach, port-forward, pods, stats and health endpoints, plus
-// /dial, which opens a TCP connection from the node for the API server's proxy. Upstream: pkg/kubelet/server/server.go.
+// The kubelet API on port 10250: upstream's logs, exec, attach, port-forward, pods, stats, metrics and health endpoints,
+// plus /dial, which opens a TCP connection from the node for the API server's proxy. Upstream: pkg/kubelet/server.
 // Invariants: errors are plain text with upstream's status codes; requests are not authenticated, because only the API
 // server and the sandbox can reach the port.
 
@@ -10,17 +10,20 @@ import { concat } from '../../lib/encoding/bytes.ts';
 import { messageOf } from '../../lib/errors.ts';
 import { findSpecContainer } from '../pods/pod.ts';
 import { findContainer, readySandbox } from '../pods/runtime-pod.ts';
+import { StatsProvider } from '../stats/provider.ts';
 import { DialLog } from './dial-log.ts';
 import { containerLogs } from './logs.ts';
+import { metricsResponse } from './metrics.ts';
 import { findPod, HttpError, type ServerParts } from './parts.ts';
 import { statsSummary } from './stats.ts';
 import { streamDuplex, streamProcess } from './streaming.ts';
 
 export function kubeletHandler(parts: ServerParts): Handler {
   const dials = new DialLog(parts.clock);
+  const stats = new StatsProvider(parts);
   return async (request) => {
     try {
-      return await route(parts, dials, request);
+      return await route(parts, dials, stats, request);
     } catch (error) {
       return errorResponse(error);
     }
@@ -51,7 +54,7 @@ function codeOf(error: unknown): number {
   return 500;
 }
 
-async function route(parts: ServerParts, dials: DialLog, request: Request): Promise<Response> {
+async function route(parts: ServerParts, dials: DialLog, stats: StatsProvider, request: Request): Promise<Response> {
   const url = new URL(request.url);
   const [first = '', ...rest] = url.pathname
     .split('/')
@@ -67,7 +70,9 @@ async function route(parts: ServerParts, dials: DialLog, request: Request): Prom
     case 'configz':
       return json({ kubeletconfig: { maxPods: 110, ...(parts.configz ?? (await defaultConfigz())) } });
     case 'stats':
-      return json(await statsSummary(parts));
+      return json(statsSummary(parts, await stats.read()));
+    case 'metrics':
+      return metricsResponse(parts, stats, rest.join('/'));
     case 'containerLogs':
       return containerLogs(parts, rest, url.searchParams, request.signal);
     case 'exec':

@@ -3,9 +3,7 @@
 
 import { rfc3339 } from '../../env/clock.ts';
 import { getOrInsert } from '../../lib/maps.ts';
-import { containerNameLabel, podNameLabel, podNamespaceLabel } from '../pods/runtime-pod.ts';
-import { playedUsage } from '../stats/played-usage.ts';
-import type { ContainerUsage } from '../stats/usage.ts';
+import type { NodeStats } from '../stats/provider.ts';
 import type { ServerParts } from './parts.ts';
 
 interface ContainerSummary {
@@ -21,53 +19,30 @@ interface PodSummary {
   containers: ContainerSummary[];
 }
 
-export async function statsSummary(parts: ServerParts): Promise<object> {
-  const { meter, runtime, clock, nodeName, hollow } = parts;
-  const [usages, containers] = await Promise.all([meter.read(), runtime.listContainers()]);
-  const whole = meter.machine;
+export function statsSummary({ clock, nodeName }: ServerParts, { node, containers }: NodeStats): object {
   const time = rfc3339(clock.now());
-  const known = new Map(containers.map((container) => [container.id, container]));
-  const siblings = new Map<string, number>();
-  for (const { podUid } of usages) siblings.set(podUid, (siblings.get(podUid) ?? 0) + 1);
   const pods = new Map<string, PodSummary>();
-  const sum = { cpu: 0, cores: 0, memory: 0 };
-  for (const usage of usages) {
-    const container = known.get(usage.containerId);
-    if (!container) continue;
-    const podRef = {
-      name: container.labels[podNameLabel],
-      namespace: container.labels[podNamespaceLabel],
-      uid: usage.podUid,
-    };
-    const of = hollow ? parts.pod(podRef.namespace ?? '', podRef.name ?? '') : undefined;
-    const used = hollow ? played(usage, playedUsage(of, siblings.get(usage.podUid) ?? 1)) : usage;
-    sum.cpu += used.cpuUsageNanos;
-    sum.cores += used.cpuNanoCores ?? 0;
-    sum.memory += used.memoryWorkingSetBytes;
-    const startTime = rfc3339(container.startedAt);
-    const pod = getOrInsert(pods, usage.podUid, () => ({ podRef, startTime, containers: [] }));
+  for (const container of containers) {
+    const podRef = { name: container.pod, namespace: container.namespace, uid: container.podUid };
+    const startTime = rfc3339(container.status.startedAt);
+    const pod = getOrInsert(pods, podRef.uid, () => ({ podRef, startTime, containers: [] }));
     pod.containers.push({
-      name: container.labels[containerNameLabel],
+      name: container.name,
       startTime,
-      cpu: cpuOf(time, used.cpuUsageNanos, used.cpuNanoCores),
-      memory: { time, workingSetBytes: used.memoryWorkingSetBytes },
+      cpu: cpuOf(time, container.cpuUsageNanos, container.cpuNanoCores),
+      memory: { time, workingSetBytes: container.memoryWorkingSetBytes },
     });
   }
+  const cpuUsageNanos = node.cpuUsageNanos ?? containers.reduce((sum, each) => sum + each.cpuUsageNanos, 0);
   return {
     node: {
       nodeName,
-      cpu: cpuOf(time, whole?.cpuUsageNanos ?? sum.cpu, whole ? whole.cpuNanoCores : sum.cores),
-      memory: { time, workingSetBytes: whole?.memoryWorkingSetBytes ?? sum.memory },
+      cpu: cpuOf(time, cpuUsageNanos, node.cpuNanoCores),
+      memory: { time, workingSetBytes: node.memoryWorkingSetBytes },
     },
     pods: [...pods.values()],
   };
 }
-
-const played = (usage: ContainerUsage, { cpuNanoCores, memoryBytes }: ReturnType<typeof playedUsage>) => ({
-  ...usage,
-  cpuNanoCores,
-  memoryWorkingSetBytes: memoryBytes,
-});
 
 const cpuOf = (time: string, usageCoreNanoSeconds: number, usageNanoCores: number | undefined) => ({
   time,

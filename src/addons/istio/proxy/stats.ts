@@ -1,5 +1,6 @@
 // A proxy's statistics, under Envoy's names.
 
+import { formatFamily, formatLabels } from '../../../lib/exposition.ts';
 import type { Resource } from '../../routing/circuit-breaker.ts';
 import type { RequestRecord } from '../../routing/request-record.ts';
 import type { Upstream } from '../../routing/upstream.ts';
@@ -75,9 +76,11 @@ export function listStats(proxy: ProxyRuntime): { name: string; value: number }[
 
 export function prometheusStats(proxy: ProxyRuntime): string {
   const lines = (prefix: string, labels: string, stats: Stats) =>
-    Object.entries(stats).map(([name, value]) => `${prefix}_${name.replace(/\W/g, '_')}{${labels}} ${value}\n`);
+    Object.entries(stats).map(([name, value]) =>
+      formatFamily({ name: `${prefix}_${name.replace(/\W/g, '_')}` }, [[labels, value]]),
+    );
   const clusters = reportedClusters(proxy).flatMap(([name, upstream]) =>
-    lines('envoy_cluster', `cluster_name=${JSON.stringify(name)}`, clusterStats(upstream)),
+    lines('envoy_cluster', formatLabels({ cluster_name: name }), clusterStats(upstream)),
   );
   return [...clusters, ...lines('envoy', '', serverStats(proxy))].sort().join('') + proxy.telemetry.metrics();
 }

@@ -1,19 +1,15 @@
 // Istio's standard metrics, in the Prometheus text format.
 
+import { formatFamily, formatLabels, Histogram } from '../../../lib/exposition.ts';
+import { getOrInsert } from '../../../lib/maps.ts';
 import { endsOf, isTcp, type MeshRecord, sideOf, type TrafficEnd } from '../api/records.ts';
 
 /** For each metric. Further label sets share one series, so that sums stay correct. */
 const maxSeries = 200;
-const overflowLabels = 'overflow="true"';
+const overflowLabels = formatLabels({ overflow: 'true' });
 
 /** Envoy's default buckets. */
-const bounds = [0.5, 1, 5, 10, 25, 50, 100, 250, 500, 1000, 2500, 5000, 1e4, 3e4, 6e4, 3e5, 6e5, 18e5, 36e5, Infinity];
-
-interface Series {
-  sum: number;
-  /** A histogram's cumulative counts. */
-  buckets?: number[];
-}
+const bounds = [0.5, 1, 5, 10, 25, 50, 100, 250, 500, 1000, 2500, 5000, 1e4, 3e4, 6e4, 3e5, 6e5, 18e5, 36e5];
 
 function workloadLabels(prefix: string, end: TrafficEnd, principal: string | undefined) {
   const workload = end.type === 'workload' ? end : undefined;
@@ -47,26 +43,26 @@ function labelsOf(record: MeshRecord, principal: string): string {
     response_flags: record.flags.join(',') || '-',
     connection_security_policy: inbound ? (peer ? 'mutual_tls' : 'none') : 'unknown',
   };
-  return Object.entries(labels)
-    .map(([name, value]) => `${name}="${(value || 'unknown').slice(0, 253).replace(/["\\]/g, '\\$&')}"`)
-    .join(',');
+  const bounded = Object.entries(labels).map(([name, value]) => [name, (value || 'unknown').slice(0, 253)]);
+  return formatLabels(Object.fromEntries(bounded));
 }
 
-export class StandardMetrics {
-  readonly #families = new Map<string, Map<string, Series>>();
+const seriesKey = (family: Map<string, unknown>, labels: string) =>
+  family.has(labels) || family.size < maxSeries ? labels : overflowLabels;
 
-  #add(name: string, labels: string, value: number): Series {
-    const family = this.#families.get(name) ?? new Map<string, Series>();
-    const key = family.has(labels) || family.size < maxSeries ? labels : overflowLabels;
-    const series = family.get(key) ?? { sum: 0 };
-    series.sum += value;
-    this.#families.set(name, family.set(key, series));
-    return series;
+export class StandardMetrics {
+  readonly #counters = new Map<string, Map<string, number>>();
+  readonly #histograms = new Map<string, Map<string, Histogram>>();
+
+  #add(name: string, labels: string, value: number): void {
+    const family = getOrInsert(this.#counters, name, () => new Map<string, number>());
+    const key = seriesKey(family, labels);
+    family.set(key, (family.get(key) ?? 0) + value);
   }
 
   #observe(name: string, labels: string, value: number): void {
-    const series = this.#add(name, labels, value);
-    series.buckets = bounds.map((bound, index) => (series.buckets?.[index] ?? 0) + Number(value <= bound));
+    const family = getOrInsert(this.#histograms, name, () => new Map<string, Histogram>());
+    getOrInsert(family, seriesKey(family, labels), () => new Histogram(bounds)).observe(value);
   }
 
   /** `previous` is the state in which an open TCP connection was last counted. */
@@ -86,19 +82,9 @@ export class StandardMetrics {
   }
 
   format(): string {
-    let text = '';
-    for (const [name, family] of this.#families) {
-      text += `# TYPE ${name} ${name.endsWith('_total') ? 'counter' : 'histogram'}\n`;
-      for (const [labels, { sum, buckets }] of family) {
-        if (!buckets) {
-          text += `${name}{${labels}} ${sum}\n`;
-          continue;
-        }
-        for (const [index, bound] of bounds.entries())
-          text += `${name}_bucket{${labels},le="${bound === Infinity ? '+Inf' : bound}"} ${buckets[index]}\n`;
-        text += `${name}_sum{${labels}} ${sum}\n${name}_count{${labels}} ${buckets.at(-1)}\n`;
-      }
-    }
-    return text;
+    return [
+      ...[...this.#counters].map(([name, family]) => formatFamily({ name, type: 'counter' }, family)),
+      ...[...this.#histograms].map(([name, family]) => formatFamily({ name, type: 'histogram' }, family)),
+    ].join('');
   }
 }

@@ -37,7 +37,10 @@ export interface Inspected {
 }
 
 interface EngineStats {
-  cpu_stats?: { cpu_usage: { total_usage: number } };
+  cpu_stats?: {
+    cpu_usage: { total_usage: number };
+    throttling_data?: { periods: number; throttled_periods: number; throttled_time: number };
+  };
   memory_stats?: { usage?: number; stats?: Record<string, number> };
 }
 
@@ -140,11 +143,17 @@ export class DockerContainers {
     if (!cpu || memory?.usage === undefined) return undefined;
     // the names under the first and the second version of cgroups
     const idle = memory.stats?.['total_inactive_file'] ?? memory.stats?.['inactive_file'] ?? 0;
+    const cfs = cpu.throttling_data;
     return {
       containerId: Id,
       podUid: podUidOf(Config.Labels),
       cpuUsageNanos: cpu.cpu_usage.total_usage,
       memoryWorkingSetBytes: Math.max(0, memory.usage - idle),
+      throttling: cfs && {
+        periods: cfs.periods,
+        throttledPeriods: cfs.throttled_periods,
+        throttledNanos: cfs.throttled_time,
+      },
     };
   }
 
