@@ -1,6 +1,7 @@
 // Tests image pulls and configuration from ConfigMaps and Services.
 
-import { describe, expect, test } from 'vitest';
+import { describe, expect, test, vi } from 'vitest';
+import { emulationOff } from '../api/emulation.ts';
 import { configMaps, pods, services } from '../client/resources.ts';
 import { boundPod } from './testing/node-world.ts';
 import { containersOf, running, sharedWorld, status, waiting, worldWithNode } from './testing/shared-node.ts';
@@ -32,6 +33,20 @@ describe('images', () => {
       (record) => record.gate === 'runtime' && (record.detail as { call: string }).call === 'PullImage',
     );
     expect(list.length).toBe(2);
+  });
+
+  test('enabling emulation ends the backoff of the pods that need it', async () => {
+    let onEnabled = () => {};
+    const onEmulationEnabled = (listener: () => void) => {
+      onEnabled = listener;
+    };
+    const { world, node } = await worldWithNode({ kubelet: { onEmulationEnabled } });
+    const pull = vi.spyOn(node.hollow.runtime, 'pullImage').mockRejectedValue(new Error(emulationOff));
+    await world.create(pods, boundPod('amd64', { imagePullPolicy: 'Always' }));
+    await world.simulation.run(200_000);
+    pull.mockRestore();
+    onEnabled();
+    await world.until('amd64', running, 3000);
   });
 
   test('reports a malformed image name, and an absent image with pull policy Never', async () => {

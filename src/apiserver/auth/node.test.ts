@@ -77,6 +77,8 @@ describe('the node authorizer', () => {
     [`${namespace}/secrets`, 'No Object name found'],
     [`${namespace}/configmaps/used`, 200],
     [`${namespace}/configmaps/unused`, strange],
+    [`${namespace}/configmaps/amd64-emulation`, strange],
+    ['/api/v1/namespaces/kube-system/configmaps/amd64-emulation', 404],
     ['/api/v1/persistentvolumes/mine', 200],
     ['/api/v1/persistentvolumes/theirs', strange],
     ['/apis/storage.k8s.io/v1/volumeattachments/here', 200],

@@ -46,12 +46,13 @@ test('accepts platforms listed directly in index.json, and an empty index beside
   expect(await load(layout.archive(null, listing(i386)))).toEqual({ 'docker.io/library/shop:1': 'linux/386' });
 });
 
-test('names the platforms in the archive if linux/386 is listed but was never pulled', async () => {
+test('takes linux/amd64 if linux/386 is listed but was never pulled, and else names the platforms', async () => {
   const { layout, amd64, i386, named, listing } = multiPlatform();
   layout.blobs.delete(i386.digest);
-  await expect(load(layout.archive([named('shop:1')], listing(amd64)))).rejects.toThrow(
-    'shop:1 is built for linux/amd64, windows/386; these nodes are linux/386',
-  );
+  const archive = () => layout.archive([named('shop:1')], listing(amd64));
+  expect(await load(archive())).toEqual({ 'docker.io/library/shop:1': 'linux/amd64' });
+  layout.blobs.delete(amd64.digest);
+  await expect(load(archive())).rejects.toThrow('shop:1 is built for windows/386; these nodes are linux/386');
 });
 
 test('names what is missing or malformed', async () => {

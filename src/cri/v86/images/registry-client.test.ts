@@ -75,6 +75,18 @@ describe('a registry', () => {
     expect(asked[0]?.url).toBe('https://registry-1.docker.io/v2/acme/shop/manifests/1.0');
   });
 
+  test('with emulation, 386 still wins, then the baseline amd64 build; arm64 stays refused', async () => {
+    const [i386, amd64, arm64] = [await push('386'), await push('amd64'), await push('arm64')];
+    const v3 = { ...arm64, platform: { os: 'linux', architecture: 'amd64', variant: 'v3' } };
+    const chosen = async (...manifests: object[]) => {
+      await serve(encode({ manifests }), 'manifests', '1.0');
+      return (await client().resolve('1.0', async () => true)).descriptor.digest;
+    };
+    expect(await chosen(amd64, i386)).toBe(i386.digest);
+    expect(await chosen(arm64, v3, amd64)).toBe(amd64.digest);
+    await expect(chosen(arm64)).rejects.toThrow('no match for platform in manifest');
+  });
+
   test('by digest, from another registry, and over plain HTTP only on this machine', async () => {
     const ours = await push('386');
     expect((await client('ghcr.io').resolve(ours.digest)).descriptor.digest).toBe(ours.digest);
@@ -106,8 +118,11 @@ describe('a registry', () => {
           (error) => `${error.missing} ${error.message}`,
         );
     const platform = 'true no match for platform in manifest: not found (it is built for ';
-    expect(await told('ghcr.io', 'list')).toBe(`${platform}linux/amd64, linux/arm64; these nodes are linux/386)`);
-    expect(await told('ghcr.io', 'single')).toBe(`${platform}linux/amd64; these nodes are linux/386)`);
+    const offer = 'these nodes are linux/386; to run it under emulation: addons enable amd64-emulation)';
+    expect(await told('ghcr.io', 'list')).toBe(`${platform}linux/amd64, linux/arm64; ${offer}`);
+    expect(await told('ghcr.io', 'single')).toBe(`${platform}linux/amd64; ${offer}`);
+    await push('arm64', 'arm');
+    expect(await told('ghcr.io', 'arm')).toBe(`${platform}linux/arm64; these nodes are linux/386)`);
     expect(await told('ghcr.io', 'nope')).toBe('true not found');
     expect(await told('down.test', '1')).toContain('false failed to do request');
   });
@@ -215,7 +230,7 @@ describe('kept blobs', () => {
 
   test('files that are no images for these nodes say why', async () => {
     const blobCache = new BlobCache(disk());
-    await expect(loadImageArchive(await saved('amd64', ['shop:1']), 'x', blobCache)).rejects.toThrow(
+    await expect(loadImageArchive(await saved('arm64', ['shop:1']), 'x', blobCache)).rejects.toThrow(
       '--platform linux/386',
     );
     await expect(loadImageArchive(encode('apiVersion: v1'), 'x', blobCache)).rejects.toThrow('this is not an image');

@@ -6,9 +6,9 @@ import { toBytes } from '../../../lib/encoding/bytes.ts';
 
 type Bytes = Uint8Array<ArrayBuffer>;
 
-export const tarOf = (files: Record<string, string | Uint8Array>) =>
+export const tarOf = (files: Record<string, string | Uint8Array>, mode = 0o644) =>
   packTar(
-    Object.entries(files).map(([name, body]) => ({ header: { name, size: toBytes(body).length }, body })),
+    Object.entries(files).map(([name, body]) => ({ header: { name, mode, size: toBytes(body).length }, body })),
   ) as Promise<Bytes>;
 
 export class OciLayout {
