@@ -2,6 +2,7 @@
 
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { manifests } from '../../../src/addons/prometheus/kube-state-metrics/manifests.ts';
+import type { Deployment } from '../../../src/api/generated/types.ts';
 import { type AddonCluster, startAddonCluster } from '../support/index.ts';
 
 let c: AddonCluster;
@@ -43,7 +44,9 @@ test('kube-state-metrics follows a Deployment through a bad rollout and its dele
   const replicas = (suffix: string) => select(text, `kube_deployment_${suffix}`, { deployment: 'web' });
   expect(replicas('spec_replicas')).toEqual([2]);
   expect(replicas('status_replicas_updated')).toEqual([2]);
-  expect(replicas('status_replicas_available')).toEqual([0]);
+  const { status } = await c.get<Deployment>('deployment web');
+  expect(replicas('status_replicas_available')).toEqual([status?.availableReplicas ?? 0]);
+  expect(replicas('status_replicas_unavailable')).toEqual([status?.unavailableReplicas]);
   expect(select(text, 'kube_pod_container_status_last_terminated_reason', { pod, reason: 'Error' })).toEqual([1, 1]);
   expect(Math.max(...select(text, 'kube_pod_container_status_restarts_total', { pod }))).toBeGreaterThan(0);
   expect(select(text, 'kube_pod_container_resource_requests', { pod, unit: 'core' })).toContain(0.15);
