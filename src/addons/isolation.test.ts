@@ -4,9 +4,9 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 
 const names =
-  /flannel|istio|knative|kourier|ksvc|gateway.?api|gateway\.networking|httproute|ingress.?nginx|nginx\.ingress/i;
+  /flannel|image-registry|istio|knative|kourier|ksvc|gateway.?api|gateway\.networking|httproute|ingress.?nginx|nginx\.ingress/i;
 const exempt =
-  /(^|\/)addons\/((reference-)?registry\.ts|(?!manager|shared)[^/]+\/)|\.test\.ts$|\/(testing|generated)\//;
+  /(^|\/)addons\/((reference-|installer-)?registry\.ts|(?!manager|shared)[^/]+\/)|\.test\.ts$|\/(testing|generated)\//;
 const commentsAndBase64 = /^\s*(\/\/|\/?\*|<!--|'H4sI).*/gm;
 
 const allowed = {

@@ -5,6 +5,7 @@ import { amd64Emulation } from './amd64-emulation/addon.ts';
 import { coreDns } from './coredns/addon.ts';
 import { flannel } from './flannel/addon.ts';
 import { gatewayApi } from './gateway-api/addon.ts';
+import { imageRegistry } from './image-registry/addon.ts';
 import { ingressNginx } from './ingress-nginx/addon.ts';
 import { istio } from './istio/addon.ts';
 import { knativeServing } from './knative-serving/addon.ts';
@@ -21,6 +22,7 @@ export const addons: readonly Addon[] = [
   knativeServing,
   istio,
   flannel,
+  imageRegistry,
   prometheus,
   amd64Emulation,
 ];

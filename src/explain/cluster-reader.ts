@@ -57,6 +57,8 @@ export interface ClusterReader {
   nodeConnections(pod: Pod): Promise<NodeConnectionAttempt[] | undefined>;
   /** The JSON at a path of the API server; undefined if the request fails. */
   get<T>(path: string): Promise<T | undefined>;
+  /** The response headers for a path of the API server; undefined if the request fails. */
+  head?(path: string, accept: string): Promise<Headers | undefined>;
   /** The response to an API server path that is proxied to the pod; undefined if the request fails. */
   readProxied(path: string, pod: Pod): Promise<string | undefined>;
 }
@@ -166,6 +168,10 @@ export function createClusterReader({
     },
     readProxied: async (path, pod) => readOnce(path, pod),
     get: <T>(path: string) => getOnce(path).catch(() => undefined) as Promise<T | undefined>,
+    async head(path, accept) {
+      const response = await fetch(path, { method: 'HEAD', headers: { accept } }).catch(() => undefined);
+      return response?.ok ? response.headers : undefined;
+    },
     inspect: (pod) => inspect(pod, `${pod.metadata.namespace}/${pod.metadata.name}`),
     connections: (pod) => inspect(pod, `${pod.metadata.namespace}/${pod.metadata.name}/connections`),
     nodeConnections: (pod) => inspect(pod, 'connections'),

@@ -16,7 +16,10 @@ export async function uninstall(
   deleteResources = false,
 ): Promise<void> {
   if (!deleteResources) await requireUnused(client, addon, manifests);
-  const ordered = inInstallOrder(manifests).reverse();
+  // A volume's data stays, for when the add-on is enabled again, unless its namespace is deleted.
+  const ordered = inInstallOrder(manifests)
+    .filter(({ kind }) => deleteResources || kind !== 'PersistentVolumeClaim')
+    .reverse();
   const last = ordered.filter((manifest) => isCrd(manifest) || manifest.kind === 'Namespace');
   for (const manifest of ordered) if (!last.includes(manifest)) await deleteOwn(client, addon, manifest);
   await deleteCustomResources(client, addon, manifests);

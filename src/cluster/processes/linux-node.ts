@@ -10,7 +10,7 @@ import { openIndexedDbDisk } from '../../env/worker/indexeddb-disk.ts';
 import { remoteEmulator } from '../../machine/emulator/remote-emulator.ts';
 import { allNodes, components } from '../config/config.ts';
 import { advertiseAddress } from '../config/pki.ts';
-import { apiServerUrl, type ClusterPlan } from '../config/plan.ts';
+import { apiServerUrl, type ClusterPlan, tokenOf } from '../config/plan.ts';
 import { underlayOf } from '../config/underlay.ts';
 import { imageDiskOf } from '../sandboxes/names.ts';
 import { emulationSetting } from './emulation-setting.ts';
@@ -53,6 +53,14 @@ export async function linuxMachine(
     ...options,
     restrictEgress: plan.restrictEgress,
     imageMap: plan.config.imageMap,
+    node: {
+      ip: node.ip,
+      fetchApi: (path, signal) =>
+        env.network.fetch(apiServerUrl + path, {
+          headers: { authorization: `Bearer ${tokenOf(plan, `system:node:${node.name}`)}` },
+          signal,
+        }),
+    },
     canEmulate: emulation.isEnabled,
     peers: allNodes(plan.config).map(({ name }) => name),
     router,

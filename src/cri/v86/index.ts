@@ -1,6 +1,7 @@
 // Assembles a Linux worker node: a v86 machine on the cluster's Ethernet, its container runtime and its NodeOs.
 
 import type { Env } from '../../env/env.ts';
+import { loadModule } from '../../env/load-module.ts';
 import type { Handler } from '../../env/network.ts';
 import { ScaledClock } from '../../env/scaled-clock.ts';
 import type { CreateEmulator } from '../../machine/emulator/emulator.ts';
@@ -17,6 +18,7 @@ import { PodSandboxes } from './containers/pod-sandboxes.ts';
 import { BlobCache, type BlobStore } from './images/blob-cache.ts';
 import { BundledRegistry } from './images/bundled-registry.ts';
 import { ImageStore } from './images/image-store.ts';
+import type { LocalRegistries, NodeAccess } from './images/local-registry.ts';
 import { outboundFetchVia } from './images/outbound-fetch.ts';
 import { type ApiGatewayOptions, openApiGateway } from './network/api-gateway.ts';
 import { V86Os } from './os.ts';
@@ -31,6 +33,8 @@ export interface V86NodeOptions {
   blobs?: BlobStore;
   /** Pulls only from the registries that scenarios may use. */
   restrictEgress?: boolean | undefined;
+  /** Left out: it finds no registry on its localhost. */
+  node?: NodeAccess;
   /** For the pulls of `docker`. The kubelet maps its own. */
   imageMap?: ImageMap | undefined;
   /** Whether amd64 images may be pulled and run. Default: no. */
@@ -100,7 +104,14 @@ export async function createV86Node(env: Env, options: V86NodeOptions): Promise<
     router: options.router,
     deliver: (frames) => machine.receiveFrames(frames),
   });
+  let localRegistries: LocalRegistries | undefined;
   const images = new ImageStore(machine, registry, image.manifest.preloaded, {
+    async localRegistry(port) {
+      if (!options.node) return undefined;
+      const module = await loadModule(() => import('./images/local-registry.ts'));
+      localRegistries ??= new module.LocalRegistries(machine.agent, env.clock, options.node);
+      return localRegistries.find(port);
+    },
     ...(typeof assets === 'string'
       ? { outboundFetch: outboundFetchVia(withSlash(assets), options.restrictEgress) }
       : {}),

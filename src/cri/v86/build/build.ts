@@ -136,7 +136,8 @@ export class Build {
   private async pull(name: string, title: string): Promise<EngineImage> {
     await this.begin(`${title} ${fullName(name)}`);
     const local = this.options.pull ? undefined : await this.images.find(name, this.options.podman);
-    const image = local ?? (await this.images.pull(name, async () => this.host.signal.throwIfAborted()));
+    const image =
+      local ?? (await this.images.pull(name, async () => this.host.signal.throwIfAborted(), this.options.logins));
     if (image.note) await this.log(image.note);
     await this.done();
     return image;

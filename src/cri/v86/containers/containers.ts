@@ -205,7 +205,7 @@ export class Containers {
         reason: '',
         message: '',
         image: config.image,
-        imageRef: image.reference,
+        imageRef: this.images.referenceOf(image, config.image),
         labels: config.labels,
         annotations: config.annotations,
         pid: 0,

@@ -2,7 +2,7 @@
 // Each method is POST /docker/NAME on the node's console, encoded as in cri/wire.
 
 import { formatImageReference, parseImageReference } from '../../image-reference.ts';
-import type { ContainerStatus, ExecOptions, Process } from '../../runtime.ts';
+import type { ContainerStatus, Credentials, ExecOptions, Process } from '../../runtime.ts';
 import type { Descriptor, ImageConfig } from '../images/bundled-registry.ts';
 
 export interface DockerConfig extends ImageConfig {
@@ -32,11 +32,16 @@ export interface ImageRecord extends EngineImage {
   manifest: Descriptor;
   /** Full names. */
   names: string[];
+  /** REPOSITORY@DIGEST for each repository that it was pulled from or pushed to. */
+  repoDigests: string[];
   /** The name by which it was found; undefined if it was found by ID. */
   matched?: string | undefined;
   /** Says what was pulled instead of the requested image. */
   note?: string | undefined;
 }
+
+/** By registry host. */
+export type Logins = Record<string, Credentials>;
 
 /** `docker-archive` is an OCI layout plus manifest.json, as Docker writes since version 25. */
 export type ArchiveFormat = 'docker-archive' | 'oci-archive';
@@ -50,6 +55,7 @@ export interface BuildOptions {
   target?: string;
   noCache?: boolean;
   pull?: boolean;
+  logins?: Logins;
   quiet?: boolean;
   /** Short names also match images in localhost/. */
   podman?: boolean;
@@ -97,6 +103,8 @@ export interface EngineCalls {
   images(): Promise<ImageRecord[]>;
   findImage(reference: string, podman: boolean): Promise<ImageRecord | undefined>;
   tag(reference: string, name: string): Promise<void>;
+  /** Rejects unless the registry accepts the credentials. */
+  login(host: string, credentials: Credentials): Promise<void>;
   /** These two resolve with the lines to print. */
   removeImage(reference: string, force: boolean): Promise<string[]>;
   pruneImages(all: boolean): Promise<string[]>;
@@ -116,7 +124,8 @@ export interface EngineCalls {
 export interface EngineProcesses {
   /** Reads `BuildOptions` as one line of JSON, then the context as a tar archive. Prints the image ID. */
   build(): Promise<Process>;
-  pull(name: string): Promise<Process>;
+  pull(name: string, logins: Logins): Promise<Process>;
+  push(id: string, name: string, logins: Logins): Promise<Process>;
   save(references: string[], format: ArchiveFormat): Promise<Process>;
   load(): Promise<Process>;
   export(reference: string): Promise<Process>;
@@ -133,5 +142,13 @@ export function fullName(text: string): string {
 }
 
 export const familiarName = (name: string): string => name.replace(/^docker\.io\/(library\/)?/, '');
+
+export const repositoryOf = (name: string): string => name.replace(/(:[\w.-]+)?(@.*)?$/, '');
+
+/** Of a full name. */
+export const hostOf = (name: string): string => name.replace(/\/.*/, '');
+
+export const credentialsFor = (logins: Logins, name: string): Credentials[] =>
+  Object.entries(logins).flatMap(([host, credentials]) => (host === hostOf(name) ? [credentials] : []));
 
 export const shortId = (id: string): string => id.replace('sha256:', '').slice(0, 12);

@@ -26,6 +26,7 @@ import { saveArchive, verifyImage } from './archive.ts';
 import { EngineContainers } from './containers.ts';
 import { EngineImages, encodeJson } from './images.ts';
 import { createNetwork } from './network.ts';
+import { login, pullFailure, push } from './push.ts';
 import { type TaskIo, task } from './task.ts';
 
 interface EngineNode {
@@ -41,12 +42,13 @@ interface EngineNode {
 interface Engine {
   env: Env;
   images: EngineImages;
+  registries: ImageStore;
   containers: EngineContainers;
   runtime: V86Runtime;
   canEmulate(): Promise<boolean>;
 }
 
-function callsOf({ env, images, containers, runtime }: Engine): EngineCalls {
+function callsOf({ env, images, registries, containers, runtime }: Engine): EngineCalls {
   const records = () => containers.list().map(({ record }) => record);
   const usersOf = (id: string) => records().filter(({ imageId }) => imageId === id);
   return {
@@ -54,6 +56,7 @@ function callsOf({ env, images, containers, runtime }: Engine): EngineCalls {
     images: () => images.list(),
     findImage: (reference, podman) => images.find(reference, podman),
     tag: async (reference, name) => images.tag((await images.get(reference)).manifest, [fullName(name)]),
+    login: (host, credentials) => login(registries, host, credentials),
     async removeImage(reference, force) {
       const image = await images.get(reference);
       const names = image.matched ? [image.matched] : image.names;
@@ -146,12 +149,15 @@ function processesOf(engine: Engine): EngineProcesses {
   const source = images.blobs.source();
   return {
     build: () => task((io) => build(engine, io)),
-    pull: (name) =>
+    push: (id, name, logins) => task((io) => push(engine, { id, name, logins }, io)),
+    pull: (name, logins) =>
       task(async ({ stdout, stderr }) => {
         const before = await images.find(name);
-        const { id, manifest, note } = await images.pull(name, (line) => stdout(`${line}\n`));
+        const { id, digest, note } = await images
+          .pull(name, (line) => stdout(`${line}\n`), logins)
+          .catch((error) => Promise.reject(pullFailure(fullName(name), error)));
         const status = before?.id === id ? 'Image is up to date' : 'Downloaded newer image';
-        await stdout(`Digest: ${manifest.digest}\nStatus: ${status} for ${familiarName(fullName(name))}\n`);
+        await stdout(`Digest: ${digest}\nStatus: ${status} for ${familiarName(fullName(name))}\n`);
         if (note) await stderr(`${note}\n`);
       }),
     save: (references, format) =>
@@ -208,6 +214,7 @@ export async function startEngine(node: EngineNode): Promise<Handler> {
     env,
     runtime,
     containers,
+    registries: store,
     canEmulate: store.canEmulate,
     images: new EngineImages(blobs, store, node.imageMap),
   };

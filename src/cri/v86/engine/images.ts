@@ -2,6 +2,7 @@
 // Built, tagged and loaded images are that store's imported images, so pods find them and sandbox files contain them.
 // Pulled and untagged images and cached layers are listed separately. Only pulled images are evicted when storage is full.
 
+import { localhostPortOf } from '../../../api/localhost-service.ts';
 import { Serial } from '../../../lib/async/serial.ts';
 import { toBytes } from '../../../lib/encoding/bytes.ts';
 import { type ImageMap, mappedImage } from '../../image-map.ts';
@@ -11,7 +12,16 @@ import { type Descriptor, digestOf } from '../images/bundled-registry.ts';
 import { maxImageSize } from '../images/decompress.ts';
 import { mediaTypes } from '../images/image-archive.ts';
 import type { ImageStore } from '../images/image-store.ts';
-import { type EngineImage, familiarName, fullName, type ImageRecord, shortId } from './api.ts';
+import {
+  credentialsFor,
+  type EngineImage,
+  familiarName,
+  fullName,
+  type ImageRecord,
+  type Logins,
+  repositoryOf,
+  shortId,
+} from './api.ts';
 
 interface CachedStep {
   key: string;
@@ -25,6 +35,8 @@ interface EngineState {
   images: (LoadedImage & { note?: string | undefined })[];
   /** Most recently used first. */
   steps: CachedStep[];
+  /** By image ID. Earlier releases did not write it. */
+  repoDigests?: Record<string, string[]>;
 }
 
 const maxCachedSteps = 500;
@@ -50,7 +62,8 @@ export class EngineImages {
   async list(): Promise<ImageRecord[]> {
     const source = this.blobs.source();
     const stored = await this.blobs.digests();
-    const entries = [...(await this.blobs.loaded()), ...(await this.state()).images];
+    const { images, repoDigests } = await this.state();
+    const entries = [...(await this.blobs.loaded()), ...images];
     const records = new Map<string, ImageRecord>();
     const taken = new Set(['']);
     for (const { name, descriptor: manifest } of entries) {
@@ -63,6 +76,7 @@ export class EngineImages {
         manifest,
         layers,
         names: [],
+        repoDigests: repoDigests?.[id] ?? [],
         document: await source.config(id),
       };
       if (!taken.has(name)) record.names.push(name);
@@ -72,7 +86,7 @@ export class EngineImages {
     return [...records.values()];
   }
 
-  /** By name, or by a prefix of the ID. */
+  /** By name, by digest, or by a prefix of the ID. */
   async find(reference: string, podman = false): Promise<ImageRecord | undefined> {
     const all = await this.list();
     const name = fullName(reference);
@@ -82,7 +96,11 @@ export class EngineImages {
       const pulled = (await this.state()).images.find((each) => each.name === matched);
       return { ...image, matched, note: pulled?.note };
     }
-    const matches = all.filter(({ id }) => id.startsWith(`sha256:${reference.replace(/^sha256:/, '')}`));
+    const repoDigest = repositoryOf(name) + name.replace(/^[^@]*/, '');
+    const matches = all.filter(
+      ({ id, repoDigests }) =>
+        repoDigests.includes(repoDigest) || id.startsWith(`sha256:${reference.replace(/^sha256:/, '')}`),
+    );
     return matches.length === 1 ? matches[0] : undefined;
   }
 
@@ -92,14 +110,32 @@ export class EngineImages {
     return image;
   }
 
-  async pull(reference: string, progress: (line: string) => Promise<void>): Promise<ImageRecord> {
+  /** A built, tagged or loaded image is replaced only by one from a registry on localhost. */
+  async pull(
+    reference: string,
+    progress: (line: string) => Promise<void>,
+    logins: Logins = {},
+  ): Promise<ImageRecord & { digest: string }> {
     const name = fullName(reference);
-    if ((await this.blobs.loaded()).some((image) => image.name === name)) return this.get(name);
-    const mapped = mappedImage(this.imageMap, reference);
-    const { choice, source } = await this.registry.open(mapped ?? reference);
+    const loaded = (await this.blobs.loaded()).find((image) => image.name === name);
+    const keepLoaded = async (digest: string) => ({ ...(await this.get(name)), digest });
+    if (loaded && !localhostPortOf(name)) return keepLoaded(loaded.descriptor.digest);
+    const mapped = loaded ? undefined : mappedImage(this.imageMap, reference);
+    const wanted = mapped ?? reference;
+    const { choice, source, inLocalRegistry } = await this.registry.open(
+      wanted,
+      credentialsFor(logins, fullName(wanted)),
+    );
+    const { digest } = choice.descriptor;
+    if (loaded && !inLocalRegistry) return keepLoaded(digest);
+    const before = await this.find(name);
     const stored = await this.blobs.digests();
-    const { config, layers } = await source.manifest(choice.descriptor.digest);
+    const { config, layers } = await source.manifest(digest);
     const document = await source.config(config.digest);
+    if (loaded && before?.id === config.digest) {
+      await this.addRepoDigest(before.id, `${repositoryOf(name)}@${digest}`);
+      return keepLoaded(digest);
+    }
     // sources store what they fetch, but a configuration may have come from their memory
     await this.blobs.get(config.digest, () => source.blob(config.digest));
     if (document.rootfs.diff_ids.length !== layers.length)
@@ -114,10 +150,21 @@ export class EngineImages {
       ? `The cluster's image map replaces "${reference}" with "${mapped}"`
       : choice.insteadOf &&
         `There is no build of "${reference}" here: the nearest, ${choice.insteadOf}, is used instead`;
-    await this.update((state) => {
+    await this.update(async (state) => {
       state.images = [...state.images.filter((image) => image.name !== name), { name, descriptor, note }];
+      if (inLocalRegistry && before && before.id !== config.digest)
+        state.images.push({ name: '', descriptor: before.manifest });
+      if (loaded) await this.blobs.removeLoaded([name]);
     });
-    return this.get(name);
+    await this.addRepoDigest(config.digest, `${repositoryOf(name)}@${digest}`);
+    return { ...(await this.get(name)), digest };
+  }
+
+  addRepoDigest(id: string, reference: string): Promise<void> {
+    return this.update((state) => {
+      const others = state.repoDigests?.[id]?.filter((each) => each !== reference) ?? [];
+      state.repoDigests = { ...state.repoDigests, [id]: [reference, ...others] };
+    });
   }
 
   /** Stores a built image and resolves with its ID. */
@@ -147,6 +194,7 @@ export class EngineImages {
     const unused = isLast ? blobsOf(image) : [];
     await this.update(async (state) => {
       await this.blobs.removeLoaded(names);
+      if (isLast) delete state.repoDigests?.[image.id];
       for (const entry of state.images.splice(0)) {
         // a saved and loaded image has the same ID but another manifest
         const manifest = await this.blobs

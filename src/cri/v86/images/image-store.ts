@@ -1,16 +1,18 @@
 // The images of a v86 node. Sources are imported archives, bundled images (bundled-registry.ts) and remote registries.
+// A registry on the node's localhost (local-registry.ts) is the only source of its names.
 // A pull fetches the manifest, config and layers by digest. The host unpacks layers into in-memory files shared over
 // 9p; the guest unpacks only those that 9p cannot represent.
 // Invariants: an image is present once all its layers are unpacked; a name refers to the image last pulled under it; a
 // failed pull leaves no layers behind.
 
 import { emulationOff } from '../../../api/emulation.ts';
+import { localhostPortOf } from '../../../api/localhost-service.ts';
 import { formatMegabytes, streamOf } from '../../../lib/encoding/bytes.ts';
 import { messageOf } from '../../../lib/errors.ts';
 import type { Agent } from '../../../machine/agent.ts';
 import type { SharedFiles } from '../../../machine/shared-files.ts';
 import { formatImageReference, imageRepository, parseImageReference } from '../../image-reference.ts';
-import { type Image, type PullOptions, RuntimeError } from '../../runtime.ts';
+import { type Credentials, type Image, type PullOptions, RuntimeError } from '../../runtime.ts';
 import { maxLayers } from '../containers/overlay.ts';
 import type { BlobCache } from './blob-cache.ts';
 import type {
@@ -32,7 +34,7 @@ import {
 import { maxImageSize, unpackBytes, withEndBlocks } from './decompress.ts';
 import { NoEgressError, type OutboundFetch } from './outbound-fetch.ts';
 import { PullError } from './pull-error.ts';
-import { RegistryClient } from './registry-client.ts';
+import { RegistryClient, type RegistryFetch } from './registry-client.ts';
 
 export { imageUser } from './image-user.ts';
 
@@ -46,6 +48,8 @@ export interface StoredImage {
   tags: Set<string>;
   /** Those of them that mean another version or program, and what runs under them. */
   substitutions: Map<string, string>;
+  /** For names in a registry on localhost, and for their digests: the `reference` in that registry. */
+  repoDigests?: Map<string, string>;
   size: number;
   config: ImageConfig;
   architecture?: string | undefined;
@@ -62,6 +66,14 @@ export interface ImageSources {
   blobCache?: BlobCache;
   /** Whether amd64 images may be used. Default: no. */
   canEmulate?: (() => Promise<boolean>) | undefined;
+  /** The registry at a port of the node's localhost, if there is one. */
+  localRegistry?(port: number): Promise<RegistryFetch | undefined>;
+}
+
+interface Located {
+  choice: ImageChoice;
+  source: ImageSource;
+  inLocalRegistry?: boolean;
 }
 
 /** Resolves with the layer's directory on the node. */
@@ -107,8 +119,13 @@ export class ImageStore {
     const layers: string[] = [];
     this.leases.add(layers);
     try {
-      const { choice, source } = await this.locate(wanted, options);
-      return await this.store(choice, wanted, source, this.unpacker(source, layers), options.progress);
+      const { choice, source, inLocalRegistry } = await this.locate(wanted, options);
+      const image = await this.store(choice, wanted, source, this.unpacker(source, layers), options.progress);
+      const reference = `${wanted.repository}@${choice.descriptor.digest}`;
+      if (inLocalRegistry)
+        image.repoDigests = new Map(image.repoDigests).set(name, reference).set(reference, reference);
+      else image.repoDigests?.delete(name);
+      return image;
     } catch (error) {
       // of half an image nothing would ever be collected
       await this.removeUnused(layers.splice(0)).catch(() => {});
@@ -161,23 +178,42 @@ export class ImageStore {
 
   readonly canEmulate = async (): Promise<boolean> => (await this.sources.canEmulate?.()) ?? false;
 
-  /** Resolves a name without unpacking anything. */
-  open(text: string): Promise<{ choice: ImageChoice; source: ImageSource }> {
-    return this.locate(this.resolve(text), {});
+  /** Resolves a name without unpacking anything. `logins` go only to a registry on the node's localhost. */
+  open(text: string, logins: readonly Credentials[] = []): Promise<Located> {
+    return this.locate(this.resolve(text), {}, logins);
+  }
+
+  /** The registry on the node's localhost that a name or host refers to, if there is one. */
+  async localRegistry(name: string): Promise<RegistryFetch | undefined> {
+    const port = localhostPortOf(name);
+    return port ? this.sources.localRegistry?.(port) : undefined;
   }
 
   /** Where an image is to be had: loaded from a file, beside the page, or in its registry. Rejects with PullError. */
   private async locate(
     wanted: ImageRequest & { name: string },
     { credentials = [] }: PullOptions,
-  ): Promise<{ choice: ImageChoice; source: ImageSource }> {
+    logins = credentials,
+  ): Promise<Located> {
     const { name, repository, tag, digest } = wanted;
     const { blobCache, outboundFetch } = this.sources;
+    const unresolved = (why: string, missing: boolean) =>
+      new PullError(`failed to resolve reference "${name}": ${why}`, missing);
+    const local = await this.localRegistry(name);
+    if (local)
+      try {
+        const found = await new RegistryClient(local, repository, logins, blobCache).resolve(
+          digest || tag,
+          this.canEmulate,
+        );
+        return { choice: found, source: found.source, inLocalRegistry: true };
+      } catch (error) {
+        const why = messageOf(error);
+        throw unresolved(why === 'not found' ? `${name}: ${why}` : why, error instanceof PullError && error.missing);
+      }
     const loaded = await this.imported(wanted);
     if (blobCache && loaded) return { choice: loaded, source: blobCache.source() };
 
-    const unresolved = (why: string, missing: boolean) =>
-      new PullError(`failed to resolve reference "${name}": ${why}`, missing);
     let entries: Descriptor[];
     let pending: Descriptor[];
     try {
@@ -226,12 +262,19 @@ export class ImageStore {
     const wanted = this.resolve(text);
     await this.loadPreloaded();
     const byId = this.stored.get(text) ?? this.leasedImages.get(text);
-    return byId ?? ((await this.imported(wanted)) ? this.pull(text) : this.find(wanted));
+    return byId ?? ((await this.isLocal(text)) ? this.pull(text) : this.find(wanted));
   }
 
   /** Whether a name refers to an image that was built or loaded here. */
   async isLocal(text: string): Promise<boolean> {
-    return (await this.imported(this.resolve(text))) !== undefined;
+    const wanted = this.resolve(text);
+    return (await this.imported(wanted)) !== undefined && !(await this.localRegistry(wanted.name));
+  }
+
+  /** The reference by digest for a container that names the image so. */
+  referenceOf(image: StoredImage, text: string): string {
+    const { name, repository, digest } = this.resolve(text);
+    return image.repoDigests?.get(digest ? `${repository}@${digest}` : name) ?? image.reference;
   }
 
   /** Protects layers that the node itself has mounted from garbage collection. */
@@ -281,9 +324,11 @@ export class ImageStore {
 
   /** Images of the snapshot are present under every name that means them. */
   private async find(wanted: ImageRequest & { name: string }): Promise<StoredImage | undefined> {
-    const { name } = wanted;
-    for (const image of this.stored.values()) if (image.tags.has(name) || image.reference === name) return image;
-    if (this.held.size === 0) return undefined;
+    const { name, repository, digest } = wanted;
+    for (const image of this.stored.values())
+      if (image.tags.has(name) || image.reference === name || image.repoDigests?.has(`${repository}@${digest}`))
+        return image;
+    if (this.held.size === 0 || (await this.localRegistry(name))) return undefined;
     const choice = chooseImage(await this.registry.manifests(), wanted);
     const image = choice && this.stored.get(this.held.get(choice.descriptor.digest) ?? '');
     if (image) this.tag(image, name, choice);
@@ -395,7 +440,7 @@ export function describeImage(image: StoredImage): Image {
   return {
     id: image.id,
     repoTags: [...image.tags],
-    repoDigests: [image.reference],
+    repoDigests: [...new Set([image.reference, ...(image.repoDigests?.values() ?? [])])],
     size: image.size,
     ...(/^\d+$/.test(user) ? { uid: Number(user) } : { username: user }),
   };

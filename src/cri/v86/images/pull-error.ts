@@ -1,14 +1,18 @@
 // Why a pull failed, in containerd's wording, followed by the registry's own message.
 
 import { bodyOf } from '../../../lib/encoding/bytes.ts';
+import { statusText } from '../../../lib/http/status-text.ts';
 
 /** `missing`: the registry has no such image for this client. Otherwise the failure may be temporary. */
 export class PullError extends Error {
   readonly missing: boolean;
-  constructor(message: string, missing: boolean) {
+  /** Of the response, if that was the error. */
+  readonly status: number | undefined;
+  constructor(message: string, missing: boolean, status?: number) {
     super(message);
     this.name = 'PullError';
     this.missing = missing;
+    this.status = status;
   }
 }
 
@@ -33,31 +37,41 @@ async function serverMessage(response: Response): Promise<string> {
 }
 
 /** Describes an error response, and consumes its body. */
-export async function unexpectedStatus(url: string, response: Response): Promise<string> {
-  const { status, statusText, headers } = response;
+export async function unexpectedStatus(url: string, response: Response, method = 'GET'): Promise<string> {
+  const { status, headers } = response;
   const message = await serverMessage(response);
   const retryAfter = headers.get('retry-after')?.replace(/^\d+$/, '$& s');
   return [
-    // HTTP/2 has no status text
-    `unexpected status from GET request to ${url}: ${status} ${status === 429 ? 'Too Many Requests' : statusText}`.trim(),
+    `unexpected status from ${method} request to ${url}: ${status} ${statusText(status)}`,
     ...(message ? [`Server message: ${message}`] : []),
     ...(retryAfter ? [`Retry after ${retryAfter}`] : []),
   ].join(' - ');
 }
 
 /** The error for a failed request for a manifest or blob. */
-export async function responseError(url: string, response: Response): Promise<PullError> {
+export async function responseError(url: string, response: Response, method = 'GET'): Promise<PullError> {
   const { status } = response;
-  if (status === 404) {
+  if (status === 404 && ['GET', 'HEAD'].includes(method)) {
     await response.body?.cancel();
     const isBlob = /\/blobs\/[^/]+$/.test(url);
-    return new PullError(isBlob ? `could not fetch content: ${url} not found` : 'not found', true);
+    return new PullError(isBlob ? `could not fetch content: ${url} not found` : 'not found', true, status);
   }
   // a 403 may as well come from a web filter or a quota
-  if (status !== 401) return new PullError(await unexpectedStatus(url, response), status === 403);
+  if (status !== 401) return new PullError(await unexpectedStatus(url, response, method), status === 403, status);
   const message = await serverMessage(response);
   return new PullError(
     `pull access denied, repository does not exist or may require authorization${message && `: server message: ${message}`}; credentials go in a Secret listed in imagePullSecrets`,
     true,
+    status,
   );
 }
+
+/** The errors for a 401 from a registry that wants Basic authentication, and so issues no tokens. */
+export const basicAuthError = (url: string, hadCredentials: boolean): PullError =>
+  new PullError(
+    hadCredentials
+      ? `unexpected status from GET request to ${url}: 401 Unauthorized`
+      : 'pull access denied, repository does not exist or may require authorization: authorization failed: no basic auth credentials',
+    true,
+    401,
+  );

@@ -1,4 +1,5 @@
-// An OCI distribution client that pulls linux/386 images, or linux/amd64 ones for emulation.
+// An OCI distribution client that pulls linux/386 images, or linux/amd64 ones for emulation. A push sends its
+// requests through it too.
 // Invariants: content is verified against its digest and size; errors use containerd's wording, followed by advice;
 // credentials are sent only to their registry and the token server that it names.
 
@@ -17,9 +18,9 @@ import {
   verifyDigest,
 } from './bundled-registry.ts';
 import { maxImageSize } from './decompress.ts';
-import { NoEgressError, type OutboundFetch } from './outbound-fetch.ts';
+import { NoEgressError } from './outbound-fetch.ts';
 import { bestBuild, emulatedPlatform, nodePlatform, type Platform, platformName } from './platform.ts';
-import { PullError, responseError, unexpectedStatus } from './pull-error.ts';
+import { basicAuthError, PullError, responseError, unexpectedStatus } from './pull-error.ts';
 import { bearerOf, tokenUrl } from './tokens.ts';
 
 interface Index {
@@ -40,8 +41,21 @@ export interface ResolvedImage {
   source: ImageSource;
 }
 
+interface RequestOptions {
+  method?: string;
+  body?: Uint8Array;
+  signal?: AbortSignal;
+}
+
+/** An OutboundFetch is one that can only GET. */
+export type RegistryFetch = (
+  url: string,
+  headers?: Record<string, string>,
+  options?: RequestOptions,
+) => Promise<Response>;
+
 export class RegistryClient {
-  private readonly outboundFetch: OutboundFetch;
+  private readonly outboundFetch: RegistryFetch;
   private readonly repository: string;
   private readonly host: string;
   private readonly base: string;
@@ -52,7 +66,7 @@ export class RegistryClient {
 
   /** `repository`: "ghcr.io/acme/shop". `credentials` are tried in order, then nobody's. */
   constructor(
-    outboundFetch: OutboundFetch,
+    outboundFetch: RegistryFetch,
     repository: string,
     credentials: readonly Credentials[] = [],
     cache: Pick<BlobCache, 'get'> = { get: (_, fetch) => fetch() },
@@ -107,7 +121,7 @@ export class RegistryClient {
   }
 
   private async document(reference: string) {
-    const response = await this.get(`/manifests/${reference}`, manifestTypes);
+    const response = await this.request(`manifests/${reference}`, { accept: manifestTypes });
     const bytes = await read(response, largestDocument);
     const digest = reference.startsWith('sha256:') ? reference : await digestOf(bytes);
     const promised = response.headers.get('docker-content-digest');
@@ -127,22 +141,26 @@ export class RegistryClient {
 
   private blob({ digest, size }: Descriptor, onBytes?: OnBytes): Promise<Uint8Array<ArrayBuffer>> {
     return this.cache.get(digest, async () => {
-      const bytes = await read(await this.get(`/blobs/${digest}`, '*/*'), size, onBytes);
+      const bytes = await read(await this.request(`blobs/${digest}`, { accept: '*/*' }), size, onBytes);
       if (bytes.length !== size)
         throw new PullError(`failed size validation: ${bytes.length} != ${size}: failed precondition`, false);
       return verifyDigest(bytes, digest);
     });
   }
 
-  /** One request. Every 401 starts authentication again, because a token can expire in the middle of a pull. */
-  private async get(path: string, accept: string): Promise<Response> {
-    const url = `${this.base}${path}`;
+  /**
+   * One request, to a URL or to a path relative to the repository. Rejects unless it succeeds.
+   * Every 401 starts authentication again, because a token can expire in the middle of a pull.
+   */
+  async request(path: string, headers: Record<string, string> = {}, options: RequestOptions = {}): Promise<Response> {
+    const url = new URL(path, `${this.base}/`).href;
+    const { method = 'GET' } = options;
     const send = (authorization?: string) =>
-      this.outboundFetch(url, { accept, ...(authorization ? { authorization } : {}) });
+      this.outboundFetch(url, { ...headers, ...(authorization ? { authorization } : {}) }, options);
     try {
       const first = await send(this.authorization);
       if (first.ok) return first;
-      const refusal = await responseError(url, first);
+      const refusal = await responseError(url, first, method);
       if (first.status !== 401) throw refusal;
       const challenge = first.headers.get('x-authenticate') ?? first.headers.get('www-authenticate') ?? '';
       const failures: PullError[] = [];
@@ -151,8 +169,8 @@ export class RegistryClient {
           const authorization = await this.authorize(challenge, credentials);
           if (!authorization) continue;
           const response = await send(authorization);
-          if (!response.ok) throw await responseError(url, response);
-          this.authorization = authorization;
+          if (response.status !== 401) this.authorization = authorization;
+          if (!response.ok) throw await responseError(url, response, method);
           this.credentials = [...new Set([credentials, ...this.credentials])];
           return response;
         } catch (error) {
@@ -160,13 +178,18 @@ export class RegistryClient {
           failures.push(error);
         }
       }
+      if (/^basic/i.test(challenge) && failures.every(({ status }) => status === 401))
+        throw basicAuthError(url, failures.length > 0);
       // that other credentials were refused must not hide a rate limit, an outage or a missing tag
       throw (
         failures.find(({ missing, message }) => !missing || message.endsWith('not found')) ?? failures[0] ?? refusal
       );
     } catch (error) {
       if (error instanceof PullError || error instanceof NoEgressError) throw error;
-      throw new PullError(`failed to do request: Get "${url}": ${messageOf(error)}`, false);
+      throw new PullError(
+        `failed to do request: ${method[0]}${method.slice(1).toLowerCase()} "${url}": ${messageOf(error)}`,
+        false,
+      );
     }
   }
 

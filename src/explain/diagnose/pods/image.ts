@@ -1,6 +1,8 @@
 // Diagnoses image pull failures.
 
 import type { Node } from '../../../api/generated/types.ts';
+import { localhostPortOf } from '../../../api/localhost-service.ts';
+import { loadModule } from '../../../env/load-module.ts';
 import { type ClusterReader, find, findSimilarName } from '../../cluster-reader.ts';
 import { closestMatch, type Explanation, sentence } from '../../explanation.ts';
 import { setImageCommand } from '../workloads/pod-replacement.ts';
@@ -70,6 +72,13 @@ export async function explainPull(reader: ClusterReader, of: ContainerOf, messag
       facts: [message],
       fix: { text: 'Read the output of `npm start`; the next start tries again.', outsidePod: true },
     };
+  const subject = `${who === 'It' ? 'Its' : `${who}'s`} image \`${image}\``;
+  const facts = message ? [message.replace(/^Back-off pulling image "[^"]*": ErrImagePull: /, '')] : [];
+  if (localhostPortOf(image)) {
+    const { explainLocalPull } = await loadModule(() => import('./local-registry.ts'));
+    const why = await explainLocalPull(reader, { pod, image, subject }, message);
+    if (why) return { ...why, facts };
+  }
   const [name = '', tag] = image.split(/:(?!.*\/)/);
   const advice = adviceIn(message) ?? '';
   // The image may exist in a registry that requires credentials.
@@ -96,8 +105,8 @@ export async function explainPull(reader: ClusterReader, of: ContainerOf, messag
   const command = corrected && image === spec.image && (await setImageCommand(reader, pod, spec.name, corrected));
   return {
     state: 'stuck',
-    sentence: `${who === 'It' ? 'Its' : `${who}'s`} image \`${image}\` cannot be pulled: ${sentence(particular || causeIn(message, Boolean(tag)))}${guess}${absent.join('')}`,
-    facts: message ? [message.replace(/^Back-off pulling image "[^"]*": ErrImagePull: /, '')] : [],
+    sentence: `${subject} cannot be pulled: ${sentence(particular || causeIn(message, Boolean(tag)))}${guess}${absent.join('')}`,
+    facts,
     fix: {
       text: `${particular ? 'Use another' : 'Check the'} image${isLocked ? ' and imagePullSecrets' : ''}.${local}`,
       ...(command && { command, outsidePod: true }),

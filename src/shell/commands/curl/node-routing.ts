@@ -1,5 +1,7 @@
 // Routes the requests that curl sends on a node to loopback and node addresses. They need no API server.
 
+import type { Service } from '../../../api/generated/types.ts';
+import { serviceOnLocalhost } from '../../../api/localhost-service.ts';
 import { advertiseAddress } from '../../../cluster/config/pki.ts';
 import { etcdListener, memberAt, withNodeAddresses } from '../../../cluster/kubeadm/etcd-listener.ts';
 import { connectNode, type NodeClient } from '../../../cluster/node-client.ts';
@@ -13,6 +15,7 @@ import type { Duplex } from '../../../lib/socket.ts';
 import type { AcceptOptions } from '../../../lib/tls/index.ts';
 import type { ShellIo } from '../../command.ts';
 import { connectFailure } from './errors.ts';
+import { Lookups } from './lookups.ts';
 import { nodeAt, waitForKubeProxy } from './node-network.ts';
 import { portOf } from './overrides.ts';
 import { isLoopback, isNodePort, openedAt, type Route } from './routing.ts';
@@ -106,6 +109,8 @@ export async function routeFromNode(
   } catch (error) {
     signal?.throwIfAborted();
     if (port === 80) return undefined; // an Ingress or Gateway may serve it
+    const services = isLocal ? await new Lookups(io, cluster).list<Service>('/api/v1/services') : [];
+    if (serviceOnLocalhost(services, port)) return undefined;
     const cause = messageOf(error);
     return { problem: connectFailure(name) + (cause.includes('connection refused') ? '' : `\n${cause}`) };
   }

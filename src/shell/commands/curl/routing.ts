@@ -4,6 +4,7 @@
 import { afterTlsPort } from '../../../api/endpoints/visitor.ts';
 import type { EndpointSlice, Ingress, Node, Pod, Service } from '../../../api/generated/types.ts';
 import { isEmulatedNode } from '../../../api/helpers/emulated-node.ts';
+import { serviceOnLocalhost } from '../../../api/localhost-service.ts';
 import type { LocalPort } from '../../../kubectl/io.ts';
 import { wildcardDnsAddress } from '../../../lib/wildcard-dns.ts';
 import { hostPublishers, ingressController } from '../../addons/registry.ts';
@@ -249,7 +250,7 @@ export async function routeTo(url: URL, host: string, io: RoutingContext): Promi
     }
     return undefined;
   };
-  const byAddress = await toService(address);
+  const byAddress = await toService((local && serviceOnLocalhost(services, port)?.spec?.clusterIP) || address);
   if (byAddress) return byAddress;
   const answering = ingresses.filter((each) => (each.status?.loadBalancer?.ingress ?? []).length > 0);
   const atIngress = answering.some((each) =>

@@ -9,19 +9,11 @@ import { type DirectoryEntry, ignoreMissing } from '../../../files/shell-files.t
 import { collect, concat, formatMegabytes, streamOf, toBytes } from '../../../lib/encoding/bytes.ts';
 import { decodeText } from '../../../lib/encoding/text.ts';
 import { assignments, type Context, type DockerCommand, newName, readFile, relay, writeArchive } from './client.ts';
+import { readLogins } from './logins.ts';
+import { checkPlatform, platformFlag } from './platform.ts';
+import { checkPushTarget, pushImages } from './transfer.ts';
 
 const maxContextFiles = 10_000;
-
-export const platformFlag = text(
-  'platform',
-  'No effect: linux/386 is used, or linux/amd64 under emulation if there is no such build',
-);
-
-export function checkPlatform({ flags, io }: Context): void {
-  const platform = flags.string('platform');
-  if (!/^((linux\/)?i?386)?$/.test(platform))
-    io.stderr(`WARNING: --platform=${platform} has no effect: the nodes are linux/386\n`);
-}
 
 /** The first of these files that exists. */
 async function readFirst({ io }: Context, paths: string[]) {
@@ -75,10 +67,16 @@ async function readContext(context: Context, directory: string, dockerfile = '')
   return entries;
 }
 
-function parseOutput(value: string): { output?: ArchiveFormat; dest?: string; name: string | undefined } {
+function parseOutput(value: string): {
+  output?: ArchiveFormat;
+  dest?: string;
+  push?: boolean;
+  name: string | undefined;
+} {
   const { type, dest, name, push } = assignments((value || 'type=image').split(','));
   if (type === 'oci' || (type === 'docker' && dest)) return { output: `${type}-archive`, dest: dest ?? '', name };
-  if ((type === 'docker' || type === 'image') && push !== 'true') return { name };
+  if (type === 'docker' || type === 'image' || type === 'registry')
+    return { name, ...((push === 'true' || type === 'registry') && { push: true }) };
   throw new Error(`--output ${value} is not supported here: use type=docker or type=oci, with dest=FILE`);
 }
 
@@ -99,6 +97,7 @@ export const build: DockerCommand = {
     bool('pull', 'Pull base images even if they are present'),
     bool('quiet', 'Print only the image ID', { short: 'q' }),
     bool('load', 'Store the image, which is the default'),
+    bool('push', 'Push the tags to their registry on localhost'),
     bool('rm', 'Remove intermediate containers, which always happens'),
     platformFlag,
   ],
@@ -108,7 +107,7 @@ export const build: DockerCommand = {
     if (/^(\w+:\/\/|git@)/.test(directory))
       throw new Error('a remote build context needs the internet: drop its folder on the editor instead');
     checkPlatform(context);
-    const { output, dest = '', name } = parseOutput(flags.string('output'));
+    const { output, dest = '', name, push = flags.bool('push') } = parseOutput(flags.string('output'));
     const file = directory === '-' ? '-' : flags.string('file');
     const names = podman ? ['Containerfile', 'Dockerfile'] : ['Dockerfile', 'dockerfile'];
     const dockerfile =
@@ -130,10 +129,14 @@ export const build: DockerCommand = {
       target: flags.string('target'),
       noCache: flags.bool('no-cache'),
       pull: flags.bool('pull'),
+      logins: await readLogins(context),
       quiet: flags.bool('quiet') || flags.string('progress') === 'quiet',
       podman,
       output,
     };
+    if (push && output) throw new Error('--push cannot be combined with an archive as --output');
+    if (push && options.tags.length === 0) throw new Error('tag is needed when pushing to registry');
+    if (push) options.tags.forEach(checkPushTarget);
     const stdin = streamOf(
       concat([toBytes(`${JSON.stringify(options)}\n`), await packEntries(entries, io.clock.now())]),
     );
@@ -145,6 +148,7 @@ export const build: DockerCommand = {
     const id = new TextDecoder().decode(concat(parts));
     if (podman || options.quiet) io.stdout(`${podman ? id.replace('sha256:', '') : id}\n`);
     if (flags.changed('iidfile')) await io.files.write(flags.string('iidfile'), id);
-    return 0;
+    const pushed = push ? options.tags.map((name) => ({ id, name })) : [];
+    return pushed.length > 0 ? pushImages(context, pushed, options.quiet ? () => {} : io.stderr) : 0;
   },
 };

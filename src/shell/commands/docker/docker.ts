@@ -6,10 +6,12 @@ import { clientCommand } from '../cluster-cli.ts';
 import { build } from './build.ts';
 import { type DockerCommand, EngineClient, errorText } from './client.ts';
 import { exportFiles, kill, logs, port, ps, rm, stop, wait } from './containers.ts';
-import { history, images, load, pull, rmi, save, tag, tree } from './images.ts';
+import { history, images, load, rmi, save, tag, tree } from './images.ts';
 import { inspect } from './inspect.ts';
+import { login, logout } from './logins.ts';
 import { create, exec, restart, run, start } from './run.ts';
 import { builders, implementation, info, prune, version } from './system.ts';
+import { pull, push } from './transfer.ts';
 import { rejectUnsupported } from './unsupported.ts';
 
 type Program = 'docker' | 'podman';
@@ -22,7 +24,15 @@ const renamed = (command: DockerCommand, name: string, ...aliases: string[]): Do
 
 function commandTree(program: Program): DockerCommand {
   const podman = program === 'podman';
-  const imageCommands: DockerCommand[] = [podman ? { ...build, arity: [0, 1] } : build, history, load, pull, save, tag];
+  const imageCommands: DockerCommand[] = [
+    podman ? { ...build, arity: [0, 1] } : build,
+    history,
+    load,
+    pull,
+    push(program),
+    save,
+    tag,
+  ];
   const containerCommands = [run, create, start, restart, exec, logs, port, stop, kill, wait, rm, exportFiles];
   const groups: DockerCommand[] = [
     {
@@ -62,7 +72,19 @@ function commandTree(program: Program): DockerCommand {
   return {
     use: program,
     short: `Build images and run containers on a Linux node. This is ${implementation}`,
-    commands: [...imageCommands, images, rmi, ...containerCommands, ps, inspect(), info, version, ...groups],
+    commands: [
+      ...imageCommands,
+      images,
+      rmi,
+      ...containerCommands,
+      ps,
+      inspect(),
+      login,
+      logout,
+      info,
+      version,
+      ...groups,
+    ],
   };
 }
 

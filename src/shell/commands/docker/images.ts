@@ -1,11 +1,11 @@
 // The subcommands that list, name, transfer and remove images.
 
+import { localhostPortOf } from '../../../api/localhost-service.ts';
 import { bool, text } from '../../../command/flags.ts';
 import { globMatcher } from '../../../cri/v86/build/patterns.ts';
-import { familiarName, fullName, type ImageRecord, shortId } from '../../../cri/v86/engine/api.ts';
+import { familiarName, type ImageRecord, repositoryOf, shortId } from '../../../cri/v86/engine/api.ts';
 import { streamOf } from '../../../lib/encoding/bytes.ts';
 import { humanSize } from '../human-units.ts';
-import { checkPlatform, platformFlag } from './build.ts';
 import {
   type Context,
   type DockerCommand,
@@ -21,7 +21,12 @@ import { displayId, filtered, filterFlag, hasLabel, listFlags, printRows, timeSi
 
 export const sizeOf = ({ layers }: ImageRecord): number => layers.reduce((sum, { size }) => sum + size, 0);
 
-const repositoryOf = (name: string) => name.replace(/(:[\w.-]+)?(@.*)?$/, '');
+/** A name in a registry on localhost has no digest until it is pushed. Pods find other images by that of their manifest. */
+const digestOf = ({ name, repoDigests, manifest }: ImageRecord & { name: string }) =>
+  [name, ...repoDigests]
+    .find((each) => each.includes('@') && repositoryOf(each) === repositoryOf(name))
+    ?.split('@')[1] ?? (localhostPortOf(name) ? '<none>' : manifest.digest);
+
 const createdHeaders = { CreatedSince: 'CREATED', CreatedAt: 'CREATED AT' };
 const created = (context: Context, time = '') => ({
   CreatedSince: time ? `${timeSince(context, Date.parse(time))} ago` : 'N/A',
@@ -55,7 +60,7 @@ export const images: DockerCommand = {
       .map((image) => ({
         Repository: repositoryOf(displayName(context, image.name)) || '<none>',
         Tag: /^[^@]*:([\w.-]+)(@|$)/.exec(image.name)?.[1] ?? '<none>',
-        Digest: image.manifest.digest,
+        Digest: digestOf(image),
         ID: displayId(context, image.id),
         ...created(context, image.document.created),
         Size: humanSize(sizeOf(image)),
@@ -119,21 +124,6 @@ export const tag: DockerCommand = {
   async action(context) {
     const [source = '', target = ''] = context.args;
     await context.engine.call('tag', (await getImage(context, source)).id, newName(context, target));
-  },
-};
-
-export const pull: DockerCommand = {
-  use: 'pull NAME[:TAG|@DIGEST]',
-  short: 'Download an image',
-  arity: [1, 1],
-  flags: [platformFlag, bool('quiet', 'Print only the name', { short: 'q' })],
-  async action(context) {
-    const { io, engine, flags } = context;
-    const [name = ''] = context.args;
-    checkPlatform(context);
-    const code = await relay(io, await engine.open('pull', name), flags.bool('quiet') ? { stdout() {} } : {});
-    if (code === 0) io.stdout(`${fullName(name)}\n`);
-    return code;
   },
 };
 

@@ -23,7 +23,8 @@ function describeImage(context: Context, image: ImageRecord) {
   const { created = '', author = '', config, architecture, os, rootfs } = image.document;
   return {
     Id: image.id,
-    RepoTags: image.names.map((name) => displayName(context, name)),
+    RepoTags: image.names.filter((name) => !name.includes('@')).map((name) => displayName(context, name)),
+    RepoDigests: image.repoDigests.map((name) => displayName(context, name)),
     Created: created,
     Author: author,
     Config: { ...emptyConfig, ...config },

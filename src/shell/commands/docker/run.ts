@@ -10,7 +10,6 @@ import {
 } from '../../../cri/v86/engine/api.ts';
 import type { LocalPort } from '../../../kubectl/io.ts';
 import { decodeText } from '../../../lib/encoding/text.ts';
-import { checkPlatform, platformFlag } from './build.ts';
 import {
   assignments,
   type Context,
@@ -24,6 +23,8 @@ import {
   relay,
 } from './client.ts';
 import { stopFlags, stopTimeout } from './containers.ts';
+import { checkPlatform, platformFlag } from './platform.ts';
+import { pullImage } from './transfer.ts';
 
 const interactiveFlag = bool('interactive', 'Keep standard input open', { short: 'i' });
 const processFlags = [
@@ -101,7 +102,7 @@ async function createContainer(context: Context): Promise<ContainerRecord> {
   checkPlatform(context);
   if (!(await engine.call('findImage', reference, podman))) {
     io.stderr(`Unable to find image '${familiarName(fullName(reference))}' locally\n`);
-    await relay(io, await engine.open('pull', reference), { stdout: io.stderr });
+    await pullImage(context, reference, io.stderr);
   }
   const { id, matched, document } = await getImage(context, reference);
   if (podman && matched) options.image = matched;

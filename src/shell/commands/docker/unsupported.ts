@@ -3,8 +3,7 @@
 import { manualUrl } from '../../../lib/manual.ts';
 
 const reasons: Record<string, string> = {
-  'push login logout search manifest --push':
-    'this page cannot log in or write to a registry. Pods on every Linux node can already use the images that you build or tag; "save" exports one',
+  'search manifest': 'query a registry with curl, as in: curl localhost:5000/v2/_catalog',
   'volume -v --volume --mount --tmpfs --volumes-from cp': 'COPY files into the image, or use a pod with a volume',
   'network --network --net --link --dns --add-host': 'all containers share one bridge, without DNS or egress',
   'compose swarm service stack pod kube play generate secret --restart': 'use Kubernetes objects instead',

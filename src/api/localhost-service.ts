@@ -1,0 +1,15 @@
+// Publishes a Service on localhost, as a kind cluster's port mappings and registry configuration do.
+
+import type { Service } from './generated/types.ts';
+
+/** With this label, a Service's ports are on the localhost of the terminal, and of the nodes for image pulls. */
+export const localhostLabel = 'drydock.dev/localhost';
+
+export const serviceOnLocalhost = (services: readonly Service[], port: number): Service | undefined =>
+  services.find(
+    ({ metadata, spec }) => metadata.labels?.[localhostLabel] && spec?.ports?.some((each) => each.port === port),
+  );
+
+/** The port of an image name or registry host on localhost, such as "localhost:5000/shop". */
+export const localhostPortOf = (name: string): number | undefined =>
+  Number(/^(?:localhost|127\.0\.0\.1):(\d+)(?:\/|$)/.exec(name)?.[1]) || undefined;

@@ -1,0 +1,70 @@
+// Warns about containers that run an older image than the one that their tag refers to in the registry.
+
+import type { Pod, Service } from '../../../api/generated/types.ts';
+import { localhostPortOf, serviceOnLocalhost } from '../../../api/localhost-service.ts';
+import { parseImageReference } from '../../../cri/image-reference.ts';
+import { type ClusterReader, podsOf } from '../../cluster-reader.ts';
+import { restartPods } from '../../diagnose/workloads/pod-replacement.ts';
+import { code, type Finding, finding, formatList } from '../../explanation.ts';
+import type { AddonDiagnoses } from '../registry.ts';
+
+const short = (digest: string) => digest.slice(0, 'sha256:'.length + 12);
+
+/** Undefined if the registry is down or requires a login. */
+async function digestInRegistry(reader: ClusterReader, image: string): Promise<string | undefined> {
+  const parsed = parseImageReference(image);
+  const port = localhostPortOf(image) ?? 0;
+  const service = serviceOnLocalhost(await reader.list<Service>('Service'), port);
+  if (!service || 'error' in parsed) return undefined;
+  const { namespace, name } = service.metadata;
+  const headers = await reader.head?.(
+    `/api/v1/namespaces/${namespace}/services/${name}:${port}/proxy/v2/${parsed.path}/manifests/${parsed.tag}`,
+    'application/vnd.oci.image.manifest.v1+json, application/vnd.docker.distribution.manifest.v2+json',
+  );
+  return headers?.get('docker-content-digest') ?? undefined;
+}
+
+/** The running containers that name an image in the registry by its tag. */
+const taggedContainers = (pods: readonly Pod[]) =>
+  pods.flatMap((pod) =>
+    pod.spec.containers.flatMap(({ name, image = '', imagePullPolicy }) => {
+      const { state, imageID = '' } = pod.status?.containerStatuses?.find((each) => each.name === name) ?? {};
+      const [, digest] = imageID.split('@');
+      const isTagged = localhostPortOf(image) && localhostPortOf(imageID) && !image.includes('@');
+      const isRunning = state?.running && !pod.metadata.deletionTimestamp;
+      return isTagged && isRunning && digest ? [{ pod, image, digest, imagePullPolicy }] : [];
+    }),
+  );
+
+async function staleTag(reader: ClusterReader, pods: readonly Pod[], image: string): Promise<Finding[]> {
+  const users = taggedContainers(pods).filter((each) => each.image === image);
+  const current = await digestInRegistry(reader, image);
+  const stale = users.filter(({ digest }) => digest !== current);
+  if (current ? stale.length === 0 : users.every(({ digest }) => digest === users[0]?.digest)) return [];
+  const running = formatList([...new Set(stale.map(({ pod, digest }) => `${short(digest)} on ${pod.spec.nodeName}`))]);
+  const text = current
+    ? `The tag ${code(image)} has moved to ${short(current)} in the registry, but what runs is still ${running}.`
+    : `The tag ${code(image)} has moved, so its pods run different images: ${running}.`;
+  if (stale.some(({ imagePullPolicy }) => imagePullPolicy !== 'Always'))
+    return [
+      finding(
+        `${text} Unless imagePullPolicy is Always, a node keeps using its copy, also for new pods.`,
+        'Push each build under a new tag, or name the image by its digest.',
+      ),
+    ];
+  const fix = await restartPods(
+    reader,
+    stale.map(({ pod }) => pod),
+  );
+  return [{ text: `${text} imagePullPolicy: Always resolves a tag only when a container starts.`, fix }];
+}
+
+export const diagnoses: AddonDiagnoses = {
+  byKind: {},
+  async warnings(reader, object, { state }, kind) {
+    if (state !== 'ok' || !/^(Pod|Deployment|ReplicaSet|StatefulSet|DaemonSet|Service)$/.test(kind)) return [];
+    const pods = kind === 'Pod' ? [object as Pod] : await podsOf(reader, object, kind);
+    const images = new Set(taggedContainers(pods).map(({ image }) => image));
+    return (await Promise.all([...images].map((image) => staleTag(reader, pods, image)))).flat();
+  },
+};

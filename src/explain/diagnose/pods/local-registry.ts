@@ -1,0 +1,119 @@
+// Diagnoses failed pulls from a registry on the nodes' localhost.
+
+import type { Pod, Secret, Service } from '../../../api/generated/types.ts';
+import { isReady } from '../../../api/helpers/readiness.ts';
+import { localhostPortOf, serviceOnLocalhost } from '../../../api/localhost-service.ts';
+import { textOfBase64 } from '../../../lib/encoding/base64.ts';
+import { attempt } from '../../../lib/errors.ts';
+import { argsOf, type ClusterReader, find, findSimilarName, podsOf } from '../../cluster-reader.ts';
+import { code, type Explanation, type Finding, finding, namespaceFlag, shellQuote } from '../../explanation.ts';
+
+async function credentials(reader: ClusterReader, pod: Pod, host: string, wereSent: boolean): Promise<Finding> {
+  const { namespace } = pod.metadata;
+  const create = (name: string) =>
+    `kubectl create secret docker-registry ${shellQuote(name)}${namespaceFlag(namespace)} --docker-server=${host} --docker-username=USER --docker-password=PASSWORD`;
+  const replace = (name: string) => `${create(name)} --dry-run=client -o yaml | kubectl apply -f -`;
+  const names = (pod.spec.imagePullSecrets ?? []).flatMap(({ name }) => name ?? []);
+  const needed = 'the registry requires credentials, and';
+  if (names.length === 0)
+    return finding(
+      `${needed} the pod has no imagePullSecrets. The kubelet does not use your docker login.`,
+      "Create a Secret, and list it in the imagePullSecrets of the pod's spec. A ServiceAccount's are added only to pods that are created afterwards.",
+      create('regcred'),
+    );
+  for (const name of wereSent || reader.unread?.has('Secret') ? [] : names) {
+    const key = { kind: 'Secret', namespace, name };
+    const secret = await find<Secret>(reader, key);
+    if (!secret)
+      return finding(
+        `${needed} the imagePullSecret ${code(name)} does not exist in the pod's namespace.${await findSimilarName(reader, key)}`,
+        'Create it.',
+        create(name),
+      );
+    if (!secret.type?.startsWith('kubernetes.io/docker'))
+      return finding(
+        `${needed} the Secret ${code(name)} has the type ${secret.type}, not kubernetes.io/dockerconfigjson.`,
+        'Delete it and create it again.',
+        create(name),
+      );
+    const config = attempt(() => JSON.parse(textOfBase64(secret.data?.['.dockerconfigjson'] ?? '')));
+    const servers = Object.keys(config?.auths ?? {});
+    if (servers.length > 0 && !servers.some((server) => server.includes(host)))
+      return finding(
+        `${needed} the Secret ${code(name)} has them only for ${servers.map(code).join(', ')}.`,
+        `Its server must be ${host}, as in the image's name.`,
+        replace(name),
+      );
+  }
+  const listed = names.map(code).join(', ');
+  return wereSent
+    ? finding(
+        `the registry rejected the username or password in the imagePullSecret ${listed}.`,
+        'Correct them. The kubelet reads the Secret again at its next attempt.',
+        replace(names[0] ?? ''),
+      )
+    : finding(
+        `${needed} at the last attempt the imagePullSecret ${listed} had none for ${host}.`,
+        'If you have just corrected it, wait for the next attempt, or replace the pod.',
+        replace(names[0] ?? ''),
+      );
+}
+
+async function outage(reader: ClusterReader, host: string): Promise<Finding> {
+  const service = serviceOnLocalhost(await reader.list<Service>('Service'), localhostPortOf(host) ?? 0);
+  if (!service) return finding(`the registry at ${host} did not respond.`, 'Start it again.');
+  const where = `service ${argsOf(service)}`;
+  return (await podsOf(reader, service, 'Service')).some(isReady)
+    ? finding(
+        `the registry at ${host} did not respond at the last attempt, but has a ready pod now.`,
+        'The kubelet retries by itself. If that fails too, check the Service.',
+        `why ${where}`,
+      )
+    : finding(`the registry at ${host} is down: its Service has no ready pod.`, 'Find out why.', `why ${where}`);
+}
+
+function missing(image: string): Finding {
+  const [, host, path] = /^([^/]*)\/([^:@]*)/.exec(image) ?? [];
+  const list = `curl ${host}/v2/${path}/tags/list`;
+  return image.includes('@')
+    ? finding(
+        'the repository has no manifest with this digest.',
+        'Use the digest that docker push printed, which is not the image ID.',
+        'docker images --digests',
+      )
+    : finding(
+        'the registry does not have this name and tag. Building or tagging an image does not push it.',
+        `Push it, or compare its name with those in the registry: ${list}`,
+        `docker push ${shellQuote(image)}`,
+      );
+}
+
+/** `subject` names the image. Undefined for other errors. */
+export async function explainLocalPull(
+  reader: ClusterReader,
+  { pod, image, subject }: { pod: Pod; image: string; subject: string },
+  message: string,
+): Promise<Explanation | undefined> {
+  const host = image.replace(/\/.*/, '');
+  const cause = /(no basic auth credentials|401 Unauthorized)$/.test(message)
+    ? await credentials(reader, pod, host, message.endsWith('Unauthorized'))
+    : /failed to do request[^()]*$/.test(message)
+      ? await outage(reader, host)
+      : /failed to resolve reference .*: not found$/.test(message) && missing(image);
+  if (!cause && /not found|refused|--allow/.test(message) && !/no match for platform|could not fetch/.test(message))
+    return {
+      state: 'stuck',
+      sentence: `${subject} cannot be pulled: no registry runs on the node's ${host}, and one on your computer did not supply it.`,
+      fix: {
+        text: 'Start one at localhost:5000, and push the image.',
+        command: 'addons enable registry',
+        outsidePod: true,
+      },
+    };
+  if (!cause) return undefined;
+  return {
+    state: 'stuck',
+    sentence: `${subject} cannot be pulled: ${cause.text}`,
+    fix: { ...cause.fix, outsidePod: !cause.text.includes('has no imagePullSecrets') },
+  };
+}
