@@ -60,7 +60,7 @@ const addonRules = addons.map((name) => ({
   comment: 'generic code reaches an add-on only through a registry',
   from: {
     pathNot: [
-      `${addonsFolder}/(${name}/|(|reference-)registry\\.ts$)`,
+      `${addonsFolder}/(${name}/|(|reference-|installer-)registry\\.ts$)`,
       '\\.test\\.ts$|/testing/|^(test|lessons|scripts)/',
       ...(addonImporters[name] ?? []),
     ],

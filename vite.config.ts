@@ -63,7 +63,7 @@ export default defineConfig({
       nodeProject('unit', ['{src,scripts,test/compatibility}/**/*.test.ts'], {
         exclude: ['**/*.{browser,integration}.test.ts'],
       }),
-      nodeProject('integration', ['{src,scripts,test/addons}/**/*.integration.test.ts']),
+      nodeProject('integration', ['{src,scripts,test/addons,test/killercoda}/**/*.integration.test.ts']),
       nodeProject('simulation', ['{test/simulation,lessons}/**/*.test.ts']),
       // one process per file: these start servers and other programs
       nodeProject('conformance', ['test/conformance/**/*.test.ts'], { isolate: true, sequence: { groupOrder: 1 } }),

@@ -65,9 +65,7 @@ export interface Addon {
   kinds?: Readonly<Record<string, readonly (readonly [kind: string, plural: string, ...shortNames: string[]])[]>>;
   /** The name of its IngressClass, for hints. */
   ingressClass?: string;
-  /** Substrings of the URLs from which upstream is installed, for hints. */
-  installUrls?: readonly string[];
-  /** Replaces the hints that follow from `kinds` and `installUrls`. */
+  /** Replaces the hints that follow from `kinds` and from the table of installers. */
   hint?(command: HintContext): Promise<string | undefined>;
   /** Objects that only these field managers wrote are left out of exports and links. */
   fieldManagers?: readonly string[];

@@ -6,6 +6,7 @@
 import type { Clock } from '../env/clock.ts';
 import type { Duplex } from '../lib/socket.ts';
 import type { KubeconfigStore } from './kubeconfig.ts';
+import type { KubeObject } from './object.ts';
 import type { RecentWrite } from './recent-writes.ts';
 
 export interface KubectlFiles {
@@ -94,6 +95,8 @@ export interface KubectlIo {
   showView?(id: string, detail?: string): void;
   /** Sends a request to the world outside the cluster; rejects with a sentence where that cannot be. */
   web?(url: string, init?: RequestInit): Promise<Response>;
+  /** In a scenario: runs the installers among a command's manifests, and returns the other objects. It may add errors. */
+  substituteObjects?<T extends { object: KubeObject }>(objects: T[], errors: unknown[]): Promise<T[]>;
   /** The ports that `port-forward` and `proxy` hold open on localhost, for `curl` in this terminal. */
   ports?: Map<number, LocalPort>;
   /** Shared by consecutive commands, so that each waits for the controllers to react to the one before. */

@@ -31,6 +31,7 @@ export async function runKubectl(args: string | string[], terminal: KubectlIo): 
   } catch (error) {
     if (io.signal?.aborted) return 130;
     const { text, exitCode } = renderError(error);
+    if (exitCode === 0 && !text) return 0;
     io.stderr(text);
     await suggestAddons(words, text, io);
     const manifests = io.hint ? manifestsRead(io).filter(({ generated }) => !generated) : [];

@@ -18,6 +18,12 @@ export interface ShellIo extends KubectlIo {
   node?: NodeClient | undefined;
   /** Makes the whole shell a session on this node. */
   loginNode?: string | undefined;
+  /** Replaces well-known installers by Drydock's equivalents. */
+  inScenario?: boolean;
+  /** In a scenario: installs the equivalent of the chart at REPOSITORY/NAME. False if it is not a well-known one. */
+  substituteChart?(url: string): Promise<boolean>;
+  /** Receives the exit code of each simple command that is not a condition. */
+  onExit?: ((command: string, code: number) => void) | undefined;
   /** Ends background jobs and traps, which `signal` does not. Traps that the line sets do not outlive it. */
   hangup?: AbortSignal | undefined;
   /** The last known objects at an API path that the page watches. */
@@ -31,6 +37,9 @@ export interface ShellIo extends KubectlIo {
   /** Draws the result of `trace` in the Network view. */
   showPacketPath?(path: PacketPath): void;
 }
+
+/** Where a node keeps the notices about replaced installers, until a scenario shows them in the terminal. */
+export const noticesFile = '/tmp/scenario/notices';
 
 export interface CommandContext {
   state: State;

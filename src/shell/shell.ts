@@ -9,6 +9,7 @@
 // overlap.
 
 import { suggestions } from '../command/tree.ts';
+import { loadModule } from '../env/load-module.ts';
 import { messageOf } from '../lib/errors.ts';
 import { builtins } from './builtins/builtins.ts';
 import { BuiltinError, type CommandContext, ControlFlow, err, FatalError, out } from './command.ts';
@@ -25,6 +26,7 @@ import { SessionStack } from './session-stack.ts';
 export { isIncomplete, withoutPrompt } from './interpreter/parse.ts';
 
 const maxDepth = 200;
+const downloaders = /(^|\/)(curl|wget|kubectl|k|kustomize|helm)$/;
 
 /** Runs one command given as words: an alias, a function, a program, or a file of the editor. */
 async function runWords(words: string[], { lookup, ...caller }: CommandContext): Promise<number> {
@@ -44,6 +46,8 @@ async function runWords(words: string[], { lookup, ...caller }: CommandContext):
   if (own) return await callFunction(name, own, args, caller);
   const { node } = run.io;
   try {
+    if (run.io.inScenario && downloaders.test(name))
+      run.io = (await loadModule(() => import('./installers.ts'))).withInstallers(args, { ...run });
     const code = await (node ? runOnNode(node, words, run, lookUp) : lookUp(name)?.(args, run));
     if (code !== undefined) return code;
     const path = name.includes('/') ? name : !node && (await findInPath(name, run));

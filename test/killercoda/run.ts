@@ -1,5 +1,5 @@
-// Takes Killercoda scenarios, each in its own cluster: set-up must succeed, and each verify script must fail before the
-// step's solution and pass after it. Scripts run only in Drydock's shell, without internet access.
+// Takes Killercoda scenarios, each in its own cluster, and reports how far each gets. Scripts run only in Drydock's shell,
+// without internet access.
 // Usage is in docs/killercoda.md.
 
 import { fork } from 'node:child_process';
@@ -8,8 +8,12 @@ import { basename, join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import type { Lesson } from '../../src/lessons/format/format.ts';
 import { readImported } from '../../src/lessons/format/imported.ts';
+import { loadAvailable } from '../../src/lessons/killercoda/available.ts';
+import { type Available, requirementsOf } from '../../src/lessons/killercoda/requirements.ts';
 import { messageOf } from '../../src/lib/errors.ts';
+import { fetchPublic } from '../../src/machine/testing/image.ts';
 import { fromFiles } from '../../src/ui/lesson/sources.ts';
+import { describeVerdict, notStarted, type Result, summarize, type Verdict } from './verdict.ts';
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
@@ -33,7 +37,7 @@ async function load(source: string) {
   return readImported(await fromFiles(files));
 }
 
-async function take(lesson: Lesson): Promise<string> {
+async function take(lesson: Lesson): Promise<Verdict> {
   const { takeScenario } = await import('./take.ts');
   const log = join(values.out, `${nameOf(lesson)}.log`);
   writeFileSync(log, '');
@@ -44,26 +48,41 @@ async function take(lesson: Lesson): Promise<string> {
       const file = values.solutions && join(values.solutions, `${nameOf(lesson)}.${number}.sh`);
       return file && existsSync(file) ? readFileSync(file, 'utf8') : undefined;
     },
-  }).catch((error) => `MISS ${messageOf(error)}`);
+  }).catch((error) => notStarted(messageOf(error)));
 }
 
-/** Takes scenarios from the queue in a child process. Returns how many passed. */
-async function work(queue: Lesson[]): Promise<number> {
+/** Takes scenarios from the queue in a child process. */
+async function work(queue: Lesson[], report: (lesson: Lesson, verdict: Verdict) => void): Promise<void> {
   const start = () => fork(process.argv[1] ?? '', [...process.argv.slice(2), '--worker']);
   let child = start();
-  let passed = 0;
   for (let lesson = queue.shift(); lesson; lesson = queue.shift()) {
     if (!child.connected) child = start();
     const started = Date.now();
-    const finished = new Promise((done) => child.once('message', done).once('disconnect', () => done('MISS crashed')));
+    const finished = new Promise<Verdict>((done) =>
+      child.once('message', done).once('disconnect', () => done(notStarted('The runner crashed.'))),
+    );
     child.send(lesson);
-    const result = String(await finished);
+    const verdict = await finished;
     child.removeAllListeners('disconnect');
-    if (result.startsWith('ok')) passed++;
-    console.log(`${nameOf(lesson)} (${Math.round((Date.now() - started) / 1000)} s): ${result}`);
+    console.log(`${nameOf(lesson)} (${Math.round((Date.now() - started) / 1000)} s): ${describeVerdict(verdict)}`);
+    report(lesson, verdict);
   }
   child.kill();
-  return passed;
+}
+
+function list(lesson: Lesson, available: Available): void {
+  const { missingCommands, missingImages = [], hosts, blockedHosts, installers } = requirementsOf(lesson, available);
+  const checks = lesson.killercoda?.steps.filter(({ verify }) => verify).length;
+  console.log(`${nameOf(lesson)}: ${lesson.title}, ${lesson.steps.length} steps, ${checks} verify scripts`);
+  const rows = {
+    'missing commands': missingCommands,
+    'images not bundled': missingImages,
+    hosts,
+    'blocked hosts': blockedHosts,
+  };
+  for (const [label, names] of Object.entries(rows))
+    if (names.length > 0) console.log(`  ${label}: ${names.join(', ')}`);
+  for (const installer of installers) console.log(`  installer: ${installer}`);
 }
 
 async function main([source, ...names]: string[]): Promise<void> {
@@ -74,17 +93,23 @@ async function main([source, ...names]: string[]): Promise<void> {
     .filter((lesson) => lesson.killercoda && (names.length === 0 || names.includes(nameOf(lesson))))
     .sort((a, b) => names.indexOf(nameOf(a)) - names.indexOf(nameOf(b)) || (a.id < b.id ? -1 : 1))
     .slice(0, Number(values.first));
-  const total = chosen.length;
-  if (total === 0) throw new Error('No scenario was found.');
+  if (chosen.length === 0) throw new Error('No scenario was found.');
+  const available = await loadAvailable(fetchPublic);
+  if (!available.hasImage) throw new Error('The list of bundled images is missing. Run: npm run image');
   if (values.list) {
-    for (const { id, title, steps } of chosen) console.log(`${id.slice(1)}: ${title}, ${steps.length} steps`);
+    for (const lesson of chosen) list(lesson, available);
     return;
   }
   mkdirSync(values.out, { recursive: true });
-  const counts = await Promise.all(Array.from({ length: Number(values.jobs) }, () => work(chosen)));
-  const passed = counts.reduce((sum, count) => sum + count, 0);
-  console.log(`${passed} of ${total} on ${values.linux ? 'Linux' : 'hollow'} nodes; logs are in ${values.out}`);
-  if (passed < total) process.exitCode = 1;
+  const results: Result[] = [];
+  const report = (lesson: Lesson, verdict: Verdict) => {
+    const { missingImages = [] } = requirementsOf(lesson, available);
+    if (missingImages.length > 0) console.log(`  images not bundled: ${missingImages.join(', ')}`);
+    results.push({ name: nameOf(lesson), verdict, missingImages });
+  };
+  await Promise.all(Array.from({ length: Number(values.jobs) }, () => work(chosen, report)));
+  console.log(`\n${summarize(results)}\nOn ${values.linux ? 'Linux' : 'hollow'} nodes. Logs are in ${values.out}`);
+  if (results.some(({ verdict }) => verdict.problem || verdict.failedCommands.length > 0)) process.exitCode = 1;
 }
 
 if (values.worker) {

@@ -1,12 +1,15 @@
 // Takes one scenario as a learner who pastes the solution from its text.
 
+import type { Pod } from '../../src/api/generated/types.ts';
 import { timeoutSignal } from '../../src/env/clock.ts';
-import type { Lesson, Step } from '../../src/lessons/format/format.ts';
+import type { Lesson } from '../../src/lessons/format/format.ts';
 import { ScenarioRun, type ScriptHost, type ScriptsView } from '../../src/lessons/killercoda/run.ts';
 import { loginNode } from '../../src/lessons/killercoda/scenario.ts';
-import type { ScriptResult } from '../../src/lessons/killercoda/scripts.ts';
-import { codeOf, isShell, textOf } from '../../src/lessons/killercoda/text.ts';
+import type { ScriptIo, ScriptResult } from '../../src/lessons/killercoda/scripts.ts';
+import { messageOf } from '../../src/lib/errors.ts';
 import { startAddonCluster } from '../addons/support/index.ts';
+import { commandsOf, solutionOf } from './solution.ts';
+import { notStarted, type Verdict } from './verdict.ts';
 
 interface Options {
   nodes: 'hollow' | 'linux';
@@ -19,80 +22,103 @@ interface Options {
 const blockSeconds = 90;
 /** Seconds before each verification of a solution, while pods start. */
 const pauses = [3, 10, 25];
+const settleSeconds = 120;
 
-/** The shell blocks and manifests from the first <details> on, or of the whole step. */
-function solutionOf(step: Step): string[] {
-  const text = textOf(step);
-  return codeOf(text.slice(Math.max(0, text.indexOf('<details')))).flatMap((code) => {
-    const isManifest = /^(\s|#.*\n|---)*apiVersion:/.test(code.text);
-    if (isManifest) return [`kubectl apply -f - <<'END_OF_MANIFEST'\n${code.text}\nEND_OF_MANIFEST`];
-    return isShell(code) || /^(cat|kubectl) /m.test(code.text) ? [code.text] : [];
-  });
+/** Their exit code is an answer, or repeats that of a command inside them. */
+const isNoFailure =
+  /^((test|\[|[ef]?grep|false|which|type|command -v|hash|diff|cmp|read|let|pgrep|pidof|source|\.)(\s|$)|\w+="?(\$\(|`))/;
+
+const summary = ({ problem, output }: ScriptResult) => `${problem} ${output.split('\n').at(-1)?.slice(0, 200)}`.trim();
+
+function isStarting({ spec, status }: Pod): boolean {
+  if (!spec.nodeName || /Succeeded|Failed/.test(status?.phase ?? '')) return false;
+  const containers = [...(status?.initContainerStatuses ?? []), ...(status?.containerStatuses ?? [])];
+  if (containers.some(({ state, restartCount }) => restartCount || /Err|BackOff/.test(state?.waiting?.reason ?? '')))
+    return false;
+  return !status?.conditions?.some(({ type, status }) => type === 'Ready' && status === 'True');
 }
 
-const summary = ({ problem, output }: ScriptResult) => `${problem} ${output.split('\n').at(-1)?.slice(0, 200)}`;
-
-/** Resolves to a line that starts with "ok", or rejects with the cause. */
 export async function takeScenario(
   { killercoda, cluster: config, steps }: Lesson,
   { nodes, log, solution }: Options,
-): Promise<string> {
+): Promise<Verdict> {
   if (!killercoda || !config) throw new Error('not a scenario');
   const cluster = await startAddonCluster({ addons: [], config, nodes });
-  const io = Object.assign(cluster.io, { loginNode });
-  const type = async (line: string, seconds: number) => {
+  const io: ScriptIo = Object.assign(cluster.io, { loginNode, inScenario: true });
+  const type = async (line: string, signal = timeoutSignal(io.clock, blockSeconds * 1000).signal) => {
     log(`$ ${line}`);
-    const { stdout, stderr } = await cluster.sh(line, '', timeoutSignal(io.clock, seconds * 1000).signal);
+    const { code, stdout, stderr } = await cluster.sh(line, '', signal);
     log(stdout + stderr);
+    return code;
   };
   let view: ScriptsView | undefined;
-  const host: ScriptHost = {
-    io: () => io,
-    async type(line, hangup) {
-      const { stdout, stderr } = await cluster.sh(line, '', hangup);
-      log(`$ ${line}\n${stdout}${stderr}`);
-    },
-  };
+  const host: ScriptHost = { io: () => io, type };
   const run = new ScenarioRun(killercoda, host, undefined, (next) => {
     view = next;
   });
-  const verify = async (step: number) => {
+  const verdict = notStarted();
+
+  async function setUp(step: number): Promise<void> {
+    verdict.setUp = 'failed';
+    const failed = new Map<string, number>();
+    // A command that is retried counts by its last exit code.
+    io.onExit = (command, code) =>
+      code && !isNoFailure.test(command) ? failed.set(command, code) : failed.delete(command);
+    await cluster.run(run.enter(step));
+    io.onExit = undefined;
+    for (const [command, code] of failed)
+      if (!command.startsWith('bash /tmp/scenario/'))
+        verdict.failedCommands.push(`${command.replace(/\s+/g, ' ').slice(0, 120)} (exit code ${code})`);
+    for (const failure of view?.failures ?? []) {
+      log(failure.output);
+      throw new Error(summary(failure));
+    }
+    verdict.setUp = 'finished';
+    // Otherwise a readiness check would fail at first, and count as solved.
+    await cluster
+      .eventually(async () => {
+        const { items } = await cluster.get<{ items: Pod[] }>('/api/v1/pods');
+        return !items.some(isStarting);
+      }, settleSeconds * 1000)
+      .catch(() => log('--- some pods are still not ready'));
+  }
+
+  async function verify(step: number): Promise<ScriptResult> {
     await cluster.run(run.verify(step, 'task'));
     const result = view?.verdicts['task'] as ScriptResult;
     log(`--- verify: ${result.problem || 'passed'}\n${result.output}`);
     return result;
-  };
-  let verified = 0;
-  let transcribed = false;
+  }
+
   try {
+    let number = 0;
     for (const [at, step] of steps.entries()) {
-      await cluster.run(run.enter(at));
-      for (const failure of view?.failures ?? []) {
-        log(failure.output);
-        throw new Error(`set-up: ${summary(failure)}`);
-      }
+      log(`=== ${step.title}`);
+      await setUp(at);
       if (!killercoda.steps[at]?.verify) {
-        for (const { text, executes } of codeOf(textOf(step))) if (executes) await type(text, blockSeconds);
+        for (const block of commandsOf(step)) await type(block);
         continue;
       }
       let result = await verify(at);
-      if (!result.problem) throw new Error(`"${step.title}" passes before its solution`);
-      const own = solution(++verified);
-      transcribed ||= own !== undefined;
-      for (const block of own === undefined ? solutionOf(step) : [own]) await type(block, blockSeconds);
-      for (const seconds of pauses) {
+      const passesAtOnce = !result.problem;
+      const own = solution(++number);
+      verdict.transcribed ||= own !== undefined;
+      // Later steps may need these commands even if the check does not.
+      for (const block of own === undefined ? solutionOf(step) : [own]) await type(block);
+      for (const seconds of passesAtOnce ? [] : pauses) {
         await cluster.sleep(seconds * 1000);
         result = await verify(at);
         if (!result.problem) break;
       }
-      if (result.problem) throw new Error(`after the solution: ${summary(result)}`);
+      if (result.problem) throw new Error(`"${step.title}", after its solution: ${summary(result)}`);
+      verdict[passesAtOnce ? 'passedAtOnce' : 'verified']++;
     }
-    return `ok, ${verified} verified${transcribed ? ', transcribed solution' : ''}`;
   } catch (error) {
-    await type('kubectl get pods -A; kubectl get events -A --field-selector type=Warning', 10);
-    throw error;
+    verdict.problem = messageOf(error);
+    await type('kubectl get pods -A; kubectl get events -A --field-selector type=Warning');
   } finally {
     run.close();
     await cluster.stop();
   }
+  return verdict;
 }

@@ -8,7 +8,6 @@ export const flannel: Addon = {
   version,
   description: 'An overlay pod network, for clusters with disableDefaultCNI',
   podNetwork: true,
-  installUrls: ['kube-flannel.y', 'flannel-io/flannel'],
   manifests: async (context) => (await import('./manifests.ts')).manifests(context),
   programs: {
     flanneld: {

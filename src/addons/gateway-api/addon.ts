@@ -21,7 +21,6 @@ export const gatewayApi: Addon = {
       ['BackendTLSPolicy', 'backendtlspolicies', 'btlspolicy'],
     ],
   },
-  installUrls: ['kubernetes-sigs/gateway-api', 'nginx-gateway-fabric', 'envoyproxy/gateway'],
   fieldManagers: [componentName],
   finalizers: [classFinalizer],
   manifests: async () => (await import('./manifests.ts')).manifests(),

@@ -10,7 +10,6 @@ export const ingressNginx: Addon = {
   onDemand: { kinds: ['IngressClass'], trigger: ingresses },
   markerRole: 'ingress-nginx',
   ingressClass: 'nginx',
-  installUrls: ['kubernetes/ingress-nginx/', 'kind.sigs.k8s.io/examples/ingress/deploy-ingress-nginx'],
   manifests: async () => (await import('./manifests.ts')).manifests,
   programs: {
     'ingress-nginx': {

@@ -14,7 +14,7 @@ export async function hint({ args, error, installs, realCluster, isEnabled }: Hi
   }
   if (realCluster) return undefined;
   if (installs && args.some((arg) => /\bsamples\/addons\b/.test(arg)))
-    return "Istio's telemetry add-ons (Kiali, Prometheus, Grafana, Jaeger) do not run here, so skip this step. For the built-in service graph and traces, run: istioctl dashboard kiali";
+    return "Istio's Kiali, Grafana and Jaeger do not run here, and Prometheus is an add-on: addons enable prometheus. For the built-in service graph and traces, run: istioctl dashboard kiali";
   if (/gateways\.gateway\.networking\.k8s\.io "[^"]+" not found/.test(error) && (await isEnabled()))
     return "This looked for Gateway API's Gateway. For Istio's, use the short name gw: kubectl get gw";
   return undefined;

@@ -11,7 +11,6 @@ export const knativeServing: Addon = {
   aliases: ['knative'],
   dependencies: ['coredns'],
   kinds,
-  installUrls: ['knative/serving', '/net-kourier/'],
   hint: async ({ error }) =>
     error.includes('autoscaling annotations must be put under')
       ? 'Knative scales each Revision separately, so the annotation belongs in the template. Move it there, or run: kn service update NAME --annotation-revision KEY=VALUE'

@@ -25,6 +25,14 @@ async function stateOf(fetch: KubectlIo['fetch'], name: string) {
   return addonSpecOf(response?.ok ? await response.json() : undefined, name)?.state;
 }
 
+/** The add-ons that replace the installers at these URLs. */
+async function addonsFor(urls: string[]) {
+  if (urls.length === 0) return [];
+  // Without a network, the command's own error matters more.
+  const registry = await import('../../addons/installer-registry.ts').catch(() => undefined);
+  return urls.map((url) => registry?.findInstaller(url.replace(/^-[\w-]+=/, ''))?.addon);
+}
+
 /**
  * @param error what kubectl printed, or '' if it succeeded
  * @param crdFiles the manifest files that it read and that contain CRDs
@@ -42,18 +50,16 @@ export async function addonHints(
     if (text) return [text];
   }
   if (realCluster) return [];
-  const urls = installs
-    ? args.filter((arg) => /https?:\/\/|github\.com\//.test(arg) && !/\/examples\/(?!.*deploy-)/.test(arg))
-    : [];
+  const suggested = await addonsFor(installs ? args.filter((arg) => /https?:\/\/|github\.com\//.test(arg)) : []);
   const hints: string[] = [];
   for (const addon of listedAddons) {
-    const { name, installUrls = [], kinds = {} } = addon;
+    const { name, kinds = {} } = addon;
     const kind = missingKind(addon, args, error);
     const files = crdFiles.filter(
       (text) => installs && Object.keys(kinds).some((group) => text.includes(`\n  group: ${group}`)),
     );
     const hasControllers = files.some((text) => /^kind: Deployment\b/m.test(text));
-    const isInstall = files.length > 0 || urls.some((url) => installUrls.some((part) => url.includes(part)));
+    const isInstall = files.length > 0 || suggested.includes(name);
     if (!kind && !isInstall) continue;
     const state = await stateOf(fetch, name);
     if (state === 'enabled') {

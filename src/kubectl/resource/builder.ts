@@ -136,7 +136,7 @@ export async function targetsOfFiles(
   const { objects, errors } = await readObjects(kube.io, filenames, recursive);
   const targets: (Target & { object: KubeObject; source: string })[] = [];
   const requirements = selector ? parseSelector(selector) : undefined;
-  for (const { object, source } of objects) {
+  for (const { object, source } of (await kube.io.substituteObjects?.(objects, errors)) ?? objects) {
     if (requirements && !selectorMatches(requirements, object.metadata.labels)) continue;
     try {
       const resource = local ? guessResource(object) : await mappingFor(kube, object, source);

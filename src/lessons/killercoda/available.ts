@@ -3,18 +3,16 @@
 import { parseImageReference } from '../../cri/image-reference.ts';
 import { BundledRegistry } from '../../cri/v86/images/bundled-registry.ts';
 import { chooseImage } from '../../cri/v86/images/catalogue.ts';
+import type { FetchFile } from '../../machine/image.ts';
 import { hasCommand } from '../../shell/registry.ts';
-import nodePrograms from './node-programs.txt?raw';
+import { nodePrograms } from './node-programs.ts';
 import type { Available } from './requirements.ts';
 
-/** The contents of the bin and sbin directories of a Linux node. */
-const onNode = new Set(nodePrograms.split(/\s+/));
-
-export async function loadAvailable(): Promise<Available> {
-  const registry = new BundledRegistry((path) => fetch(path));
+export async function loadAvailable(fetchAsset: FetchFile = (path) => fetch(path)): Promise<Available> {
+  const registry = new BundledRegistry(fetchAsset);
   const images = await Promise.all([registry.manifests(), registry.pending()]).catch(() => undefined);
   return {
-    hasCommand: (name) => hasCommand(name) || onNode.has(name),
+    hasCommand: (name) => hasCommand(name) || nodePrograms.has(name),
     hasImage:
       images &&
       ((text) => {

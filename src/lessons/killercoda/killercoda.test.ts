@@ -83,6 +83,23 @@ test('lists missing commands and images', () => {
     missingImages: ['acme/a:1'],
     hosts: ['k8s.io'],
     blockedHosts: ['example.com'],
+    installers: [],
+  });
+});
+
+test('lists the installers that are replaced, and not their hosts', () => {
+  const script = `curl -L https://istio.io/downloadIstio | sh -
+URL="https://raw.githubusercontent.com/metallb/metallb/$VERSION/config/manifests/metallb-native.yaml"
+# kubectl apply -f https://github.com/kubernetes-sigs/metrics-server/releases/latest/download/components.yaml
+helm repo add net https://helm.cilium.io/
+helm install -n kube-system cni net/cilium`;
+  const [lesson] = read({ intro: { background: 'a.sh' } }, { 'lab/a.sh': script }).lessons;
+  expect(requirementsOf(lesson!, { hasCommand: () => true, hasImage: undefined })).toMatchObject({
+    hosts: [],
+    blockedHosts: [],
+    installers: [/^The Istio release: /, /^MetalLB: /, /^Cilium: .*no equivalent/].map((each) =>
+      expect.stringMatching(each),
+    ),
   });
 });
 

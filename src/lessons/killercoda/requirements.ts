@@ -1,7 +1,8 @@
-// Finds the commands, images and downloads that a scenario needs, without running it. Names that are computed at run
+// Finds the commands, images, downloads and installers that a scenario needs, without running it. Names that are computed at run
 // time are not found.
 
 import { parse } from 'unbash';
+import { describeInstaller, findInstaller, isKnownRepository } from '../../addons/installer-registry.ts';
 import { isAllowedHost } from '../../lib/http/restricted-egress.ts';
 import type { Lesson } from '../format/format.ts';
 import { scriptsOf } from './scenario.ts';
@@ -19,6 +20,8 @@ export interface Requirements {
   /** Internet hosts that its scripts name, by whether they can be reached. */
   hosts: string[];
   blockedHosts: string[];
+  /** What happens to the well-known installers that it uses. */
+  installers: string[];
 }
 
 interface SyntaxNode {
@@ -60,6 +63,19 @@ const sorted = (names: readonly string[]) => [...new Set(names)].sort();
 const imagePattern =
   /(?:^[ -]*image: +|--image[= ]|^FROM +|\b(?:docker|podman) pull +|^\w{0,30}(?:IMAGE|IMG)=)["']?([a-z\d][\w./:@-]*)(?=["'\s]|$)/gm;
 
+/** The charts that helm commands name, as REPOSITORY/NAME. */
+function chartsOf(commands: readonly string[][]): string[] {
+  const calls = commands.filter(([name]) => name === 'helm');
+  const added = calls.filter((words) => words[1] === 'repo').map((words) => words.filter((word) => word[0] !== '-'));
+  const repositories = new Map(added.map(([, , , name, url]) => [name, url]));
+  return calls.flatMap((words) => {
+    const repository = /--repo[= ](\S+)/.exec(words.join(' '))?.[1];
+    return words.map((word) =>
+      repository ? `${repository}/${word}` : word.replace(/^[^/]+(?=\/)/, (name) => repositories.get(name) ?? name),
+    );
+  });
+}
+
 export function requirementsOf({ killercoda, steps }: Lesson, { hasCommand, hasImage }: Available): Requirements {
   const assets = killercoda?.assets.filter(({ binary }) => !binary) ?? [];
   const scripts = [
@@ -67,7 +83,8 @@ export function requirementsOf({ killercoda, steps }: Lesson, { hasCommand, hasI
     ...assets.filter(({ path, text }) => path.endsWith('.sh') || /^#!.*sh\b/.test(text)),
   ].map(({ text }) => text);
   const code = steps.flatMap((step) => codeOf(textOf(step)));
-  const { commands, defined } = scan([...scripts, ...code.filter(isShell).map(({ text }) => text)]);
+  const blocks = code.filter(isShell).map(({ text }) => text);
+  const { commands, defined } = scan([...scripts, ...blocks]);
   for (const { path } of assets) defined.add(path.slice(path.lastIndexOf('/') + 1));
   const names = commands
     .map(([name = '']) => name)
@@ -78,12 +95,25 @@ export function requirementsOf({ killercoda, steps }: Lesson, { hasCommand, hasI
   const texts = [...scripts, ...[...assets, ...code].map(({ text }) => text)];
   const built = new Set(['scratch', ...matches(texts, /(?: -t| --tag| AS)[ =]["']?([\w./:-]+)/g)]);
   const images = sorted(matches(texts, imagePattern)).filter((image) => !built.has(image));
-  const active = scripts.map((text) => text.replace(/^[ \t]*(#|echo ).*/gm, ''));
-  const hosts = sorted(matches(active, /https:\/\/([\w-]+\.[\w.-]*[a-z])/g));
+  const locationsIn = (sources: string[]) =>
+    matches(
+      sources.map((text) => text.replace(/^[ \t]*(#|echo ).*/gm, '')),
+      /([^\s"'`|;()<>=]+)/g,
+    ).filter((word) => word.includes('/'));
+  const installers = [...locationsIn([...scripts, ...blocks]), ...chartsOf(commands)].flatMap(
+    (location) => findInstaller(location) ?? [],
+  );
+  const urls = locationsIn(scripts).filter((url) => {
+    const installer = findInstaller(url);
+    // A known repository is still requested, but is not needed.
+    return installer ? installer.isFallback : !isKnownRepository(url) || isAllowedHost(url.split('/')[2] ?? '');
+  });
+  const hosts = sorted(matches(urls, /https:\/\/([\w-]+\.[\w.-]*[a-z])/g));
   return {
     missingCommands: sorted(names).filter((name) => !hasCommand(name) || (name === 'git' && needsFullGit)),
     missingImages: hasImage && images.filter((image) => !hasImage(image)),
     hosts: hosts.filter(isAllowedHost),
     blockedHosts: hosts.filter((host) => !isAllowedHost(host)),
+    installers: [...new Set(installers)].map(describeInstaller),
   };
 }

@@ -5,7 +5,15 @@ import { Serial } from '../../lib/async/serial.ts';
 import { messageOf } from '../../lib/errors.ts';
 import { prepareEnvironment } from './environment.ts';
 import { type KillercodaScenario, type Script, timeLimits } from './scenario.ts';
-import { runForeground, runScript, type ScriptIo, type ScriptResult, type TypeLine, upload } from './scripts.ts';
+import {
+  runForeground,
+  runScript,
+  type ScriptIo,
+  type ScriptResult,
+  showingNotices,
+  type TypeLine,
+  upload,
+} from './scripts.ts';
 
 export interface ScriptHost {
   io(): ScriptIo;
@@ -51,9 +59,7 @@ export class ScenarioRun {
   enter(step: number): Promise<void> {
     return this.#queue.run(async () => {
       while (this.#progress.started <= step && !this.#closing.signal.aborted) {
-        await this.#setUp(this.#progress.started++).catch((error) =>
-          this.#fail({ problem: messageOf(error), output: '' }),
-        );
+        await this.#setUp(this.#progress.started++).catch(this.#report);
         this.#progress.ended++;
         this.#set({ running: '' });
       }
@@ -63,17 +69,21 @@ export class ScenarioRun {
   async #setUp(step: number): Promise<void> {
     const { background, foreground } = this.#scenario.steps[step] ?? {};
     const io = this.#io('');
-    const report = (error: unknown) => this.#fail({ problem: messageOf(error), output: '' });
     if (step === 0) {
       this.#set({ running: 'preparing the nodes' });
-      await prepareEnvironment(io).catch(report);
+      await prepareEnvironment(io).catch(this.#report);
       if (io.signal?.aborted) return;
     }
     for (const asset of step === 0 ? this.#scenario.assets : []) {
       this.#set({ running: `copying ${asset.path}` });
-      await upload(asset, io).catch(report);
+      await upload(asset, io).catch(this.#report);
       if (io.signal?.aborted) return;
     }
+    if (background || foreground)
+      await showingNotices(io, this.#host.type, () => this.#runScripts(background, foreground, io));
+  }
+
+  async #runScripts(background: Script | undefined, foreground: Script | undefined, io: ScriptIo): Promise<void> {
     const running = new Map<Script, Promise<ScriptResult>>();
     if (background) running.set(background, runScript(background, io, timeLimits.background));
     if (foreground?.text.trim()) running.set(foreground, runForeground(foreground, io, this.#host.type));
@@ -84,7 +94,7 @@ export class ScenarioRun {
     show();
     await Promise.all(
       [...running].map(async ([script, done]) => {
-        await done.then((result) => result.problem && this.#fail(result), report);
+        await done.then((result) => result.problem && this.#fail(result), this.#report);
         running.delete(script);
         show();
       }),
@@ -118,6 +128,8 @@ export class ScenarioRun {
     this.#stoppers.set(task, stopper);
     return { ...this.#host.io(), signal: AbortSignal.any([stopper.signal, this.#closing.signal]) };
   }
+
+  readonly #report = (error: unknown) => this.#fail({ problem: messageOf(error), output: '' });
 
   #fail(result: ScriptResult): void {
     this.#set({ failures: [...this.#view.failures, result].slice(-5) });

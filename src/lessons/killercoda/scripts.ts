@@ -8,7 +8,7 @@ import { onAbort } from '../../lib/async/on-abort.ts';
 import { bytesOfBase64 } from '../../lib/encoding/base64.ts';
 import { streamOf, toBytes } from '../../lib/encoding/bytes.ts';
 import { messageOf } from '../../lib/errors.ts';
-import type { ShellIo } from '../../shell/command.ts';
+import { noticesFile, type ShellIo } from '../../shell/command.ts';
 import { runShell } from '../../shell/run-shell.ts';
 import { type Asset, loginNode, type Script, timeLimits } from './scenario.ts';
 
@@ -23,8 +23,8 @@ export interface ScriptResult {
 const maxOutput = 16_000;
 const uploadSeconds = 60;
 
-/** Runs a line in the learner's terminal, and resolves when it ends. `hangup` must end it and its jobs. */
-export type TypeLine = (line: string, hangup: AbortSignal) => Promise<void>;
+/** Runs a line in the learner's terminal, and resolves when it ends, with its exit code if known. `hangup` must end it and its jobs. */
+export type TypeLine = (line: string, hangup: AbortSignal) => Promise<unknown>;
 
 /** Resolves to why `work` failed, or ''. */
 async function withTimeLimit(io: ScriptIo, seconds: number, work: (signal: AbortSignal) => Promise<unknown>) {
@@ -79,4 +79,12 @@ export async function runForeground(script: Script, io: ScriptIo, type: TypeLine
   const line = `source ${await install(script, io)}`;
   const problem = await withTimeLimit(io, timeLimits.foreground, (hangup) => type(line, hangup));
   return { problem: problem && `${script.name} ${problem}.`, output: '' };
+}
+
+/** Repeats in the terminal what `work` noted about installers, because scripts hide their output or clear the screen. */
+export async function showingNotices(io: ScriptIo, type: TypeLine, work: () => Promise<unknown>): Promise<void> {
+  await runLimited(`rm -f ${noticesFile}`, io, uploadSeconds);
+  await work();
+  const { output } = await runLimited(`cat ${noticesFile} 2> /dev/null || true`, io, uploadSeconds);
+  if (output) await withTimeLimit(io, uploadSeconds, (hangup) => type(`cat ${noticesFile}`, hangup));
 }

@@ -217,6 +217,7 @@ async function runCommand(node: CommandNode, given: CommandContext): Promise<num
   if (run.signal?.aborted) throw new ControlFlow('exit', 130);
   if (node.type === 'Command') {
     const code = await runSimple(node, run, expander(run)).catch((error: unknown) => failed(error, run));
+    if (!run.inCondition && !run.signal?.aborted) run.io.onExit?.(run.source?.slice(node.pos, node.end) ?? '', code);
     run.state.errexitSuppressed = false;
     return code;
   }

@@ -36,6 +36,13 @@
       <p>Image substitutions: {@render names(Object.entries(plan.config.imageMap).map((pair) => pair.join(' → ')))}</p>
     {/if}
     {#if scenario}
+      {#if scenario.installers.length > 0}
+        <h3>Installers that Drydock replaces</h3>
+        {#each scenario.installers as text (text)}
+          {@const colon = text.indexOf(':') + 1}
+          <p><strong>{text.slice(0, colon)}</strong>{text.slice(colon)}</p>
+        {/each}
+      {/if}
       <h3>What may not work</h3>
       <dl>
         <dt>Missing commands</dt>
@@ -105,6 +112,11 @@
   p,
   dt {
     color: var(--ink-2);
+  }
+
+  strong {
+    color: var(--ink);
+    font-weight: 600;
   }
 
   dl {

@@ -82,6 +82,7 @@ export class Commands {
     return {
       ...this.kubectlIo(),
       loginNode: currentSandbox.loginNode,
+      inScenario: Boolean(currentSandbox.loginNode),
       inExam: examMode.on,
       offerPreset: () => {
         dialogs.kubeadmOpen = !layout.window && !connection.cluster?.config.kubeadm;

@@ -33,6 +33,20 @@ it('changes nothing on bad input or without confirmation', async () => {
   expect((await c.sh('kubectl apply -f samples/addons')).hints.join()).toContain('istioctl dashboard kiali');
 });
 
+it('reads profiles from a manifests directory', async () => {
+  c.files.set('m/profiles/minimal.yaml', 'spec: {meshConfig: {connectTimeout: 9s}}');
+  c.files.set('m/profiles/l4.yaml', 'spec: {components: {ztunnel: {enabled: true}}}');
+  for (const flag of ['--manifests=m', '--charts m', '-d m', '--set installPackagePath=m'])
+    await fails(`istioctl install --dry-run --set profile=minimal ${flag}`, 0, 'read from m/profiles/minimal.yaml');
+  await fails('istioctl install --dry-run -d m --set profile=demo', 0, 'the profile is the built-in one');
+  await fails('istioctl install -y -d m --set profile=l4', 1, '"ambient" is not available');
+  await fails('istioctl install -y -d m --set profile=other', 1, '"other" is not available');
+  expect(await c.ok('istioctl profile list -d m')).toMatch(/demo\s+l4\s+minimal\n$/);
+  expect(await c.ok('istioctl profile dump minimal -d m | istioctl manifest generate -f -')).toMatch(
+    /connectTimeout: 9s.*name: istio-ingressgateway/s,
+  );
+});
+
 it('installs from a file and flags', async () => {
   c.files.set('operator.yaml', 'kind: IstioOperator\nspec: {meshConfig: {connectTimeout: 7s}}');
   expect(await c.ok('echo y | istioctl install -f operator.yaml --set profile=demo')).toContain(

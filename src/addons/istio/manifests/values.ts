@@ -9,8 +9,7 @@ import { defaultMeshConfig, parseMeshConfig } from '../api/index.ts';
 import { captureOptions, checkCaptureOption } from '../init/options.ts';
 import { isProxySetting } from '../inject/annotations.ts';
 import { defaultInjectorValues } from '../inject/values.ts';
-
-export const profiles = ['default', 'demo', 'minimal'] as const;
+import { profiles } from '../release/names.ts';
 
 /** An entry of `components.ingressGateways` or `components.egressGateways`. */
 export interface GatewayValues {
@@ -112,16 +111,23 @@ function gatewaysOf(spec: Tree, profile: InstallValues['profile']): GatewayValue
   return [...gateways.values()];
 }
 
-/** Later files override earlier ones, and flags override files. Throws if a setting is invalid. */
-export function parseInstallOptions({
-  sets = [],
-  operators = [],
-}: {
+interface InstallOptions {
   sets?: readonly string[];
   operators?: readonly object[];
-}): { values: Required<Omit<InstallValues, 'editedMesh'>>; warnings: string[] } {
+}
+
+/** Later files override earlier ones, and flags override files. */
+export function mergeSpec({ sets = [], operators = [] }: InstallOptions): Tree {
   const files = operators.reduce<unknown>((all, operator) => applyMergePatch(all, get(operator, ['spec']) ?? {}), {});
-  const spec = sets.reduce(applyFlag, files) as Tree;
+  return sets.reduce(applyFlag, files) as Tree;
+}
+
+/** Throws if a setting is invalid. */
+export function parseInstallOptions(options: InstallOptions): {
+  values: Required<Omit<InstallValues, 'editedMesh'>>;
+  warnings: string[];
+} {
+  const spec = mergeSpec(options);
   const unknown = Object.keys(spec).find((field) => !operatorFields.includes(field));
   if (unknown !== undefined) throw new Error(`unknown field ${JSON.stringify(unknown)} in the IstioOperator's spec`);
   const profile = profiles.find((name) => name === (spec.profile || 'default'));
@@ -161,5 +167,6 @@ function isSatisfied(spec: Tree, path: Path): boolean {
   if (/^(values\.)?meshConfig\./.test(name)) return isMeshField(path.slice(path.indexOf('meshConfig') + 1));
   if (/^components\.(cni|ztunnel)\./.test(name)) return get(spec, path.with(-1, 'enabled')) === false;
   if (name.endsWith('.autoscaleEnabled')) return get(spec, path) === false;
-  return name === 'profile' || gatewayFields.test(name);
+  if (name === 'values.profile') return get(spec, path) === spec.profile;
+  return name === 'profile' || name === 'installPackagePath' || gatewayFields.test(name);
 }

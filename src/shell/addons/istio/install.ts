@@ -2,53 +2,21 @@
 
 import type { Addon } from '../../../addons/addon.ts';
 import { version } from '../../../addons/istio/images.ts';
-import { parseInstallOptions, profiles } from '../../../addons/istio/manifests/values.ts';
 import { ResourcesInUse } from '../../../addons/manager/custom-resources.ts';
 import { addonClient, disableAddons, enableAddons, waitForAddons } from '../../../addons/manager/operations.ts';
 import { readConfirmation } from '../../../command/confirm.ts';
-import { array, bool, duration, strings, text } from '../../../command/flags.ts';
+import { bool, duration } from '../../../command/flags.ts';
 import { sleep } from '../../../env/clock.ts';
 import type { Command, CommandContext } from '../../../kubectl/cli/command.ts';
 import type { Kube } from '../../../kubectl/kube.ts';
-import { at } from '../../../kubectl/object.ts';
-import { parseDocuments } from '../../../kubectl/resource/documents.ts';
-import { readText } from '../../../kubectl/resource/files.ts';
-import { isObject } from '../../../lib/is-object.ts';
 import { apiFetch } from './client.ts';
-import { rejectUnsupported } from './unsupported.ts';
+import { readSettings, settingsFlags } from './install-options.ts';
 
 const sharedFlags = [
-  strings('filename', 'A file with an IstioOperator, or - for standard input. Later files override earlier ones', {
-    short: 'f',
-  }),
-  array('set', `A field of the IstioOperator's spec, such as profile=${profiles.join('|')}`, { short: 's' }),
-  text('revision', 'Only "default" is supported', { short: 'r' }),
+  ...settingsFlags,
   bool('skip-confirmation', 'Do not ask for confirmation', { short: 'y' }),
   bool('dry-run', 'Check the settings, and change nothing'),
-  bool('force', 'Has no effect'),
 ];
-
-async function readOptions({ kube, flags }: CommandContext) {
-  const operators: object[] = [];
-  for (const file of flags.list('filename'))
-    for (const document of parseDocuments(await readText(kube.io, file), file)) {
-      if (!isObject(document) || (document['kind'] ?? 'IstioOperator') !== 'IstioOperator')
-        throw new Error(`${file} must contain an IstioOperator. Apply other kinds with kubectl`);
-      const unknown = Object.keys(document).find((field) => !/^(apiVersion|kind|metadata|spec)$/.test(field));
-      if (unknown) throw new Error(`${file}: unknown field "${unknown}". Settings belong under spec`);
-      operators.push(document);
-    }
-  const sets = flags.list('set');
-  // Ignoring a revision would replace or remove the only control plane.
-  const revisions = [
-    flags.string('revision'),
-    ...sets.map((set) => /^(?:spec\.|values\.)?revision=(.*)/.exec(set)?.[1]),
-    ...operators.map((operator) => at(operator, 'spec', 'revision')),
-  ];
-  if (revisions.some((revision) => revision && revision !== 'default')) rejectUnsupported('--revision');
-  if (flags.bool('force')) kube.err('! --force has no effect in this cluster\n');
-  return { sets, operators, hasRevision: revisions.includes('default') };
-}
 
 /** The exit code, if the command must stop before it changes anything. */
 async function confirm({ kube, flags }: CommandContext, prompt: string): Promise<number | undefined> {
@@ -93,11 +61,11 @@ export const install: Command = {
   ],
   async run(context) {
     const { kube, flags } = context;
-    const { values, warnings } = parseInstallOptions(await readOptions(context));
-    for (const warning of warnings) kube.err(`! ${warning}\n`);
+    const settings = await readSettings(context);
+    const values = settings.values();
     const stop = await confirm(
       context,
-      `This will install the Istio ${version} profile "${values.profile}" into the cluster. `,
+      `This will install the Istio ${version} profile "${settings.name}" into the cluster. `,
     );
     if (stop !== undefined) return stop;
     const addons = await enableAddons(clientOf(kube), ['istio'], { istio: values });
@@ -118,8 +86,8 @@ export const uninstall: Command = {
   async run(context) {
     const { kube, flags } = context;
     const purge = flags.bool('purge');
-    const { hasRevision, operators } = await readOptions(context);
-    if (!purge && !hasRevision && operators.length === 0)
+    const { hasRevision } = await readSettings(context);
+    if (!purge && !hasRevision && flags.list('filename').length === 0)
       throw new Error(
         'at least one of the --revision (or --set revision=<revision>), --filename or --purge flags must be set',
       );

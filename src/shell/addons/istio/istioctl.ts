@@ -1,6 +1,7 @@
 // `istioctl`, compatible with Istio's client: finds the subcommand, runs it and reports errors.
 
 import { istioNamespace } from '../../../addons/istio/api/index.ts';
+import { completionScript } from '../../../addons/istio/release/names.ts';
 import { findCall } from '../../../command/call.ts';
 import { CliError, UsageError } from '../../../command/errors.ts';
 import { text } from '../../../command/flags.ts';
@@ -16,6 +17,7 @@ import { dashboard } from './dashboard.ts';
 import { describe } from './describe.ts';
 import { install, uninstall } from './install.ts';
 import { kubeInject } from './kube-inject.ts';
+import { manifest, profile } from './manifest.ts';
 import { proxyConfig } from './proxy-config.ts';
 import { proxyStatus, versionCommand } from './status.ts';
 import { rejectUnsupported } from './unsupported.ts';
@@ -28,12 +30,19 @@ const commonFlags = [
   text('istioNamespace', "istiod's namespace", { short: 'i', default: istioNamespace }),
 ];
 
+const completion: Command = {
+  use: 'completion SHELL',
+  short: 'Print a completion script. This terminal needs none',
+  run: async ({ kube }) => void kube.out(completionScript),
+};
+
 const root: Command = {
   use: 'istioctl',
   short: "Install and inspect the service mesh. This is Drydock's own implementation of Istio's client",
   globalFlags: commonFlags,
   commands: [
     analyze,
+    completion,
     dashboard,
     {
       use: 'experimental',
@@ -43,6 +52,8 @@ const root: Command = {
     },
     install,
     kubeInject,
+    manifest,
+    profile,
     proxyConfig,
     proxyStatus,
     uninstall,

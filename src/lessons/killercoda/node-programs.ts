@@ -1,4 +1,7 @@
-acpid add-shell addgroup adduser adjtimex ar arch arp arping ascii ash awk base32 base64 basename bc beep blkdiscard
+// The contents of the bin and sbin directories of a Linux node.
+
+export const nodePrograms = new Set(
+  `acpid add-shell addgroup adduser adjtimex ar arch arp arping ascii ash awk base32 base64 basename bc beep blkdiscard
 blkid blockdev bootchartd brctl bunzip2 busybox bzcat bzip2 cal cat chat chattr chgrp chmod chown chpasswd chpst chroot
 chrt chvt cksum clear cmp comm conspy cp cpio crc32 crond crontab crun cryptpw cttyhack cut date dc dd deallocvt
 delgroup deluser depmod devmem df dhcprelay diff dirname dmesg dnsd dnsdomainname dos2unix dpkg dpkg-deb du dumpkmap
@@ -22,4 +25,5 @@ svok swapoff swapon switch_root sync sysctl syslogd tac tail tar taskset tc tcps
 time timeout top touch tr traceroute traceroute6 tree true truncate ts tsort tty ttysize tunctl ubiattach ubidetach
 ubimkvol ubirename ubirmvol ubirsvol ubiupdatevol udhcpc udhcpc6 udhcpd udpsvd uevent umount uname uncompress unexpand
 uniq unix2dos unlink unlzma unshare unxz unzip uptime users usleep uudecode uuencode vconfig vi vlock volname w wall
-watch watchdog wc wget which who whoami whois xargs xtables-nft-multi xxd xz xzcat yes zcat zcip
+watch watchdog wc wget which who whoami whois xargs xtables-nft-multi xxd xz xzcat yes zcat zcip`.split(/\s+/),
+);

@@ -1,0 +1,55 @@
+import type { Installer } from '../installer.ts';
+import { version } from './images.ts';
+import { downloadScript, istioctl, releaseFiles, sampleText } from './release/files.ts';
+
+const charts = (...names: string[]) =>
+  ['istio-release.storage.googleapis.com/charts', 'gcr.io/istio-release/charts'].flatMap((repository) =>
+    names.map((name) => `${repository}/${name}`),
+  );
+
+const dashboards = ['kiali', 'grafana', 'jaeger', 'loki'];
+
+export const installers: Installer[] = [
+  {
+    name: 'The Istio release',
+    effect: `Its directory gets Drydock's own istioctl, profiles and main samples. They install a mesh that is compatible with Istio ${version}, whichever version was requested: it has native sidecars, and no Envoy or ambient mode.`,
+    urls: /^(istio\.io\/downloadIstio(ctl)?|git\.io\/getLatestIstio|github\.com\/istio\/istio\/(.*\/release\/downloadIstio\w+\.sh|releases\/download\/[^/]+\/istio(ctl)?-[^/]+-linux[^/]*\.tar\.gz))$/,
+    download(url) {
+      const [, name, release] = /\/(istio|istioctl)-([^/]+)-linux[^/]*$/.exec(url) ?? [];
+      if (!name) return downloadScript(/ctl(\.sh)?$/i.test(url));
+      return name === 'istioctl' ? { istioctl } : releaseFiles(`istio-${release}`, [...dashboards, 'prometheus']);
+    },
+  },
+  {
+    name: "Istio's Kiali, Grafana, Jaeger and Loki samples",
+    effect: 'For the built-in service graph and traces, run: istioctl dashboard kiali',
+    urls: new RegExp(`(^|/)samples/addons(/(${dashboards.join('|')})\\.yaml|/?)$`),
+    unavailable: true,
+  },
+  {
+    name: "Istio's sample applications",
+    effect: "If GitHub is unreachable, Drydock's own manifests of the main samples are used.",
+    urls: /^github\.com\/istio\/istio\/.*\/samples\/(bookinfo|helloworld|httpbin|curl|sleep)\/.*\.yaml$/,
+    download: (url) => sampleText(url.replace(/.*\/samples\//, '')),
+    isFallback: true,
+  },
+  {
+    name: "Istio's base and istiod charts",
+    effect: `The add-on istio is enabled, with the profile minimal unless it is already installed. It is compatible with Istio ${version}.`,
+    charts: charts('base', 'istiod'),
+    script: 'kubectl get -n istio-system deployment/istiod &> /dev/null || istioctl install -y --set profile=minimal',
+  },
+  {
+    name: "Istio's gateway chart",
+    effect:
+      'The add-on istio is installed with the profile default. Its gateway is istio-ingressgateway in istio-system, with the label istio=ingressgateway.',
+    charts: charts('gateway'),
+    script: 'istioctl install -y --set profile=default',
+  },
+  {
+    name: "Istio's ambient mode",
+    effect: 'The mesh has sidecars only.',
+    charts: charts('ztunnel', 'cni', 'ambient'),
+    unavailable: true,
+  },
+];

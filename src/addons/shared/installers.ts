@@ -1,0 +1,69 @@
+// Well-known installers that no add-on replaces.
+
+import { applyCommand, type Installer, launcherOf } from '../installer.ts';
+import { crdManifest, schema } from './crd.ts';
+import { namespaceManifest } from './manifests.ts';
+import { unsupportedManifests } from './unsupported.ts';
+
+const metalLbKinds = ['IPAddressPool', 'L2Advertisement'].map((kind) => ({
+  group: 'metallb.io',
+  version: 'v1beta1',
+  kind,
+  resource: `${kind.toLowerCase()}s`,
+  namespaced: true,
+}));
+
+const metalLbManifests = [
+  namespaceManifest('metallb-system'),
+  ...unsupportedManifests(
+    'metallb',
+    metalLbKinds.map((of) => ({ of, missing: 'the built-in load balancer assigns IP addresses from 172.18.255.0/24' })),
+  ),
+  ...metalLbKinds.map((of) => crdManifest(of, { schema: schema.object({ spec: schema.anyObject() }) })),
+];
+
+export const installers: Installer[] = [
+  {
+    name: 'MetalLB',
+    effect:
+      'The built-in load balancer is used, with IP addresses from 172.18.255.0/24. IPAddressPools and L2Advertisements are stored but have no effect, and there are no MetalLB pods to wait for.',
+    urls: /^github\.com\/(metallb|google)\/metallb\/(.*\/)?(manifests\/[\w-]+\.yaml|config\/(native|frr)\b)/,
+    charts: ['metallb.github.io/metallb/metallb', 'charts.bitnami.com/bitnami/metallb'],
+    script: applyCommand(metalLbManifests),
+  },
+  {
+    name: 'metrics-server',
+    effect:
+      'The built-in metrics API is used, so kubectl top and autoscalers work. There is no metrics-server Deployment to patch or wait for.',
+    urls: /^github\.com\/kubernetes-sigs\/metrics-server\/releases\/.*\.yaml/,
+    charts: ['kubernetes-sigs.github.io/metrics-server/metrics-server', 'charts.bitnami.com/bitnami/metrics-server'],
+  },
+  {
+    name: 'local-path-provisioner',
+    effect: 'The built-in StorageClass local-path is used. Its provisioner has no Deployment or ConfigMap.',
+    urls: /^github\.com\/rancher\/local-path-provisioner\/(.*\/)?deploy\b(?!\/chart)/,
+  },
+  {
+    name: 'Calico',
+    effect:
+      "The built-in pod network is used, which enforces Kubernetes NetworkPolicies. Calico's pods and custom resources do not exist.",
+    urls: /^(github\.com\/projectcalico\/calico|docs\.projectcalico\.org|(projectcalico\.)?docs\.tigera\.io)\/(.*\/)?manifests\/(calico|canal|tigera-operator|operator-crds|custom-resources)[\w-]*\.yaml/,
+    charts: ['docs.tigera.io/calico/charts/tigera-operator'],
+  },
+  {
+    name: 'Cilium',
+    effect: 'The built-in pod network enforces Kubernetes NetworkPolicies, but has none of its other features.',
+    urls: /^github\.com\/cilium\/cilium\/.*\/quick-install\.yaml/,
+    charts: ['helm.cilium.io/cilium', 'quay.io/cilium/charts/cilium'],
+    unavailable: true,
+  },
+  {
+    name: 'Helm',
+    effect: "The terminal's own helm is used, whichever version was requested. It has no plugins or OCI registries.",
+    urls: /^(github\.com\/(helm|kubernetes)\/helm\/.*\/scripts\/get(-helm-\d)?$|get\.helm\.sh\/helm-.*-linux-.*\.tar\.gz$)/,
+    download(url) {
+      const platform = /(linux-\w+)\.tar\.gz$/.exec(url)?.[1];
+      return platform ? { [`${platform}/helm`]: launcherOf('helm') } : '#!/bin/sh\n# helm is built in.\n';
+    },
+  },
+];

@@ -1,0 +1,87 @@
+// Reads the installation settings of a command line: --set, IstioOperator files and the profile.
+
+import { mergeSpec, parseInstallOptions } from '../../../addons/istio/manifests/values.ts';
+import { profiles } from '../../../addons/istio/release/names.ts';
+import { array, bool, strings, text } from '../../../command/flags.ts';
+import type { CommandContext } from '../../../kubectl/cli/command.ts';
+import type { Kube } from '../../../kubectl/kube.ts';
+import { at } from '../../../kubectl/object.ts';
+import { parseDocuments } from '../../../kubectl/resource/documents.ts';
+import { readText } from '../../../kubectl/resource/files.ts';
+import { isObject } from '../../../lib/is-object.ts';
+import { rejectUnsupported } from './unsupported.ts';
+
+export const manifestsFlags = [
+  text('manifests', "A release's manifests directory. Its profiles are read, and its charts are not", { short: 'd' }),
+  text('charts', 'The former name of --manifests'),
+];
+
+export const settingsFlags = [
+  strings('filename', 'A file with an IstioOperator, or - for standard input. Later files override earlier ones', {
+    short: 'f',
+  }),
+  array('set', `A field of the IstioOperator's spec, such as profile=${profiles.join('|')}`, { short: 's' }),
+  text('revision', 'Only "default" is supported', { short: 'r' }),
+  ...manifestsFlags,
+  bool('force', 'Has no effect'),
+];
+
+async function readOperators({ io }: Kube, file: string): Promise<object[]> {
+  return parseDocuments(await readText(io, file), file).map((document) => {
+    if (!isObject(document) || (document['kind'] ?? 'IstioOperator') !== 'IstioOperator')
+      throw new Error(`${file} must contain an IstioOperator. Apply other kinds with kubectl`);
+    const unknown = Object.keys(document).find((field) => !/^(apiVersion|kind|metadata|spec)$/.test(field));
+    if (unknown) throw new Error(`${file}: unknown field "${unknown}". Settings belong under spec`);
+    return document;
+  });
+}
+
+/** A profile file replaces the built-in profile of its name. It extends the one that it names, or else `default`. */
+async function readProfile(kube: Kube, name: string, directory: string) {
+  const isPath = /\.ya?ml$/.test(name);
+  const file = isPath ? name : `${directory}/profiles/${name}.yaml`;
+  const exists = isPath || (directory !== '' && (await kube.io.files.read(file)) !== undefined);
+  if (directory)
+    kube.err(
+      `! This cluster has its own manifests, so the charts in ${directory} are not used. ${exists ? `The profile is read from ${file}` : `${file} does not exist, so the profile is the built-in one`}\n`,
+    );
+  if (!exists) return { base: name, operators: [] };
+  const operators = await readOperators(kube, file);
+  const spec = mergeSpec({ operators });
+  const isAmbient = at(spec, 'components', 'ztunnel', 'enabled') === true;
+  return { base: isAmbient ? 'ambient' : spec['profile'] || at(spec, 'values', 'profile') || 'default', operators };
+}
+
+export const manifestsDirectory = ({ flags }: CommandContext): string =>
+  flags.string('manifests') || flags.string('charts');
+
+/** `sets` override the command's own. Throws if a setting is invalid. */
+export async function readSettings(context: CommandContext, sets: string[] = []) {
+  const { kube, flags } = context;
+  const given = { sets: [...flags.list('set'), ...sets], operators: [] as object[] };
+  for (const file of flags.list('filename')) given.operators.push(...(await readOperators(kube, file)));
+  const { profile, installPackagePath } = mergeSpec(given);
+  const name = String(profile || 'default');
+  const { base, operators } = await readProfile(
+    kube,
+    name,
+    manifestsDirectory(context) || `${installPackagePath ?? ''}`,
+  );
+  const options = { sets: [...given.sets, `profile=${base}`], operators: [...operators, ...given.operators] };
+  const spec = mergeSpec(options);
+  // Ignoring a revision would replace or remove the only control plane.
+  const revisions = [flags.string('revision'), spec['revision'], at(spec, 'values', 'revision')];
+  if (revisions.some((revision) => revision && revision !== 'default')) rejectUnsupported('--revision');
+  if (flags.bool('force')) kube.err('! --force has no effect in this cluster\n');
+  return {
+    name,
+    spec,
+    hasRevision: revisions.includes('default'),
+    /** Also prints warnings about the settings that have no effect. */
+    values() {
+      const { values, warnings } = parseInstallOptions(options);
+      for (const warning of warnings) kube.err(`! ${warning}\n`);
+      return values;
+    },
+  };
+}

@@ -1,0 +1,126 @@
+// In a scenario, replaces well-known installers by Drydock's equivalents, and says so. See docs/killercoda.md.
+//
+// Invariants: notices bypass a script's redirections; an installer without an equivalent fails.
+
+import { gzipSync } from 'fflate';
+import { packTar } from 'modern-tar';
+import { type Download, type Installer, placeholderFor, placeholderType } from '../addons/installer.ts';
+import { canonicalUrl, describeInstaller, findInstaller, isKnownRepository } from '../addons/installer-registry.ts';
+import { PlainError } from '../command/errors.ts';
+import type { KubectlIo } from '../kubectl/io.ts';
+import { toBytes } from '../lib/encoding/bytes.ts';
+import { type CommandContext, noticesFile, type ShellIo } from './command.ts';
+import { Input } from './interpreter/streams.ts';
+
+/** The notices that a command line has printed. */
+const printed = new WeakMap<CommandContext['line'], Set<string>>();
+
+async function notify(text: string, { io, line }: CommandContext): Promise<void> {
+  const seen = printed.get(line) ?? new Set();
+  if (seen.has(text)) return;
+  printed.set(line, seen.add(text));
+  const notice = `[Drydock] ${text}\n`;
+  io.stderr(notice);
+  // A full disk must not stop the installation.
+  await io.files.appendFile(noticesFile, notice).catch(() => {});
+}
+
+async function responseOf(download: Download | undefined, now: number): Promise<Response> {
+  if (download === undefined) return new Response(null, { status: 404, statusText: 'Not Found' });
+  if (typeof download === 'string') return new Response(download);
+  const entries = Object.entries(download).map(([name, text]) => {
+    const body = toBytes(text);
+    return {
+      header: { name, size: body.length, mode: text.startsWith('#!') ? 0o755 : 0o644, mtime: new Date(now) },
+      body,
+    };
+  });
+  return new Response(new Uint8Array(gzipSync(await packTar(entries), { mtime: 0 })));
+}
+
+/** Manifests become a placeholder, and a remote kustomization becomes one that lists it. */
+function manifestsAt(url: string): string | undefined {
+  if (url.endsWith('/kustomization.yaml')) return 'resources: [placeholder.yaml]\n';
+  return /\/kustomization(\.yml)?$/i.test(url) ? undefined : placeholderFor(url);
+}
+
+async function download(url: string, init: RequestInit | undefined, run: CommandContext): Promise<Response> {
+  const { web, clock } = run.io;
+  const real = async () => web?.(url, init) ?? Promise.reject(new Error(`${new URL(url).host} is unreachable`));
+  const fallingBack = (substitute: () => Promise<Response | undefined>) =>
+    real().catch(async (error) => (!init?.signal?.aborted && (await substitute())) || Promise.reject(error));
+  const repository = /^(.*)\/index\.yaml$/.exec(url)?.[1];
+  if (repository && isKnownRepository(repository))
+    return fallingBack(async () => {
+      await notify(`${repository} is unreachable, so only the charts that Drydock replaces can be installed.`, run);
+      return new Response('apiVersion: v1\nentries: {}\n');
+    });
+  const installer = findInstaller(url);
+  const canonical = canonicalUrl(url);
+  if (!installer?.urls?.test(canonical)) return real();
+  if (!installer.download) return responseOf(manifestsAt(canonical), clock.now());
+  const content = installer.download(canonical);
+  const substitute = async () => {
+    if (content === undefined) return undefined;
+    await notify(describeInstaller(installer), run);
+    return responseOf(content, clock.now());
+  };
+  return installer.isFallback ? fallingBack(substitute) : ((await substitute()) ?? responseOf(undefined, 0));
+}
+
+/** Resolves to why it failed, or ''. */
+async function install(installer: Installer, run: CommandContext): Promise<string> {
+  const { name, script, unavailable } = installer;
+  await notify(describeInstaller(installer), run);
+  if (unavailable) return `${name} cannot be installed in this cluster`;
+  const code = script && (await run.words(['/bin/bash', '-ec', script], { ...run, input: Input.empty() }));
+  return code ? `the replacement for ${name} could not be installed` : '';
+}
+
+const substituteObjects =
+  (args: string[], run: CommandContext): KubectlIo['substituteObjects'] =>
+  async (objects, errors) => {
+    const installers = new Set<Installer>();
+    const others = objects.filter(({ object }) => {
+      const isPlaceholder = object.apiVersion === placeholderType.apiVersion && object.kind === placeholderType.kind;
+      const installer = isPlaceholder && findInstaller(String(object['url']));
+      if (installer) installers.add(installer);
+      return !installer;
+    });
+    const installs = args.some((arg) => /^(apply|create|replace)$/.test(arg));
+    const isDryRun = args.some((arg) => /^--dry-run(?!=none)/.test(arg));
+    const problems: string[] = [];
+    for (const installer of installers) {
+      const removal =
+        installer.addon && installer.script ? `. To remove it, run: addons disable ${installer.addon}` : '';
+      if (installs && !isDryRun) problems.push(await install(installer, run));
+      else
+        problems.push(
+          `the manifests of ${installer.name} are replaced in this scenario, and can only be applied${removal}`,
+        );
+    }
+    const failures = problems.filter(Boolean).map((problem) => `error: ${problem}`);
+    // kubectl would report that it was given no objects.
+    if (installers.size > 0 && others.length + errors.length === 0)
+      throw new PlainError(failures.join('\n'), Number(failures.length > 0));
+    errors.push(...failures.map((failure) => new PlainError(failure)));
+    return others;
+  };
+
+/** The I/O for a command that downloads or installs. */
+export const withInstallers = (args: string[], run: CommandContext): ShellIo => ({
+  ...run.io,
+  web: (url, init) => download(url, init, run),
+  substituteObjects: substituteObjects(args, run),
+  async substituteChart(url) {
+    const installer = findInstaller(url);
+    if (!installer?.charts) return false;
+    const problem = await install(installer, run);
+    if (problem) throw new Error(problem);
+    await notify(
+      'No Helm release is recorded for a chart that Drydock replaces. Its name, namespace and values are ignored.',
+      run,
+    );
+    return true;
+  },
+});
