@@ -4,6 +4,7 @@ import { emulationName } from '../../api/emulation.ts';
 import { configMaps, InformerFactory, RestClient } from '../../client/index.ts';
 import { sleep } from '../../env/clock.ts';
 import type { Env } from '../../env/env.ts';
+import { kubeletVersion } from '../../kubelet/config.ts';
 import { onAbort } from '../../lib/async/on-abort.ts';
 import { apiServerUrl, type ClusterPlan, tokenOf } from '../config/plan.ts';
 
@@ -20,6 +21,7 @@ export function emulationSetting(env: Env, plan: ClusterPlan, signal: AbortSigna
       fetch: (input, init) => env.network.fetch(input, init),
       server: apiServerUrl,
       token: tokenOf(plan, `system:node:${env.name}`),
+      userAgent: `kubelet/${kubeletVersion}`,
       clock: env.clock,
     });
     const selection = { namespace: 'kube-system', fieldSelector: `metadata.name=${emulationName}` };
