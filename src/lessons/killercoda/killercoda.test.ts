@@ -71,7 +71,7 @@ test('converts quizzes', () => {
 
 test('lists missing commands and images', () => {
   const script =
-    'f() { sudo -E apt update; }\nf\nv="$(git log | cat)"\ncat https://example.com/a https://k8s.io/b <<E\nimage: acme/a:1\nimage: nginx\nE';
+    'f() { sudo -E apt update; }\nf\nv="$(git log | cat)"\ncat https://example.com/a https://k8s.io/b http://httpbin.org/get http://web.prod https://shop.example.com <<E\nimage: acme/a:1\nimage: nginx\nE';
   const [lesson] = read({ intro: { background: 'a.sh' } }, { 'lab/a.sh': script }).lessons;
   expect(
     requirementsOf(lesson!, {
@@ -82,7 +82,7 @@ test('lists missing commands and images', () => {
     missingCommands: ['apt', 'git'],
     missingImages: ['acme/a:1'],
     hosts: ['k8s.io'],
-    blockedHosts: ['example.com'],
+    blockedHosts: ['example.com', 'httpbin.org'],
     installers: [],
   });
 });

@@ -63,6 +63,9 @@ const sorted = (names: readonly string[]) => [...new Set(names)].sort();
 const imagePattern =
   /(?:^[ -]*image: +|--image[= ]|^FROM +|\b(?:docker|podman) pull +|^\w{0,30}(?:IMAGE|IMG)=)["']?([a-z\d][\w./:@-]*)(?=["'\s]|$)/gm;
 
+/** Names that labs give to their own Services and routes. */
+const clusterHosts = /\.(example\.\w+|local|svc|nip\.io|sslip\.io)$/;
+
 /** The charts that helm commands name, as REPOSITORY/NAME. */
 function chartsOf(commands: readonly string[][]): string[] {
   const calls = commands.filter(([name]) => name === 'helm');
@@ -108,12 +111,15 @@ export function requirementsOf({ killercoda, steps }: Lesson, { hasCommand, hasI
     // A known repository is still requested, but is not needed.
     return installer ? installer.isFallback : !isKnownRepository(url) || isAllowedHost(url.split('/')[2] ?? '');
   });
-  const hosts = sorted(matches(urls, /https:\/\/([\w-]+\.[\w.-]*[a-z])/g));
+  const hostsIn = (pattern: RegExp) => matches(urls, pattern).filter((host) => !clusterHosts.test(host));
+  const hosts = sorted(hostsIn(/https:\/\/([\w-]+\.[\w.-]*[a-z])/g));
+  // Plain HTTP is always blocked. Other endings are more likely to be namespaces.
+  const plainHosts = hostsIn(/http:\/\/([\w.-]+\.(?:com|org|net|io))(?![\w.-])/g);
   return {
     missingCommands: sorted(names).filter((name) => !hasCommand(name) || (name === 'git' && needsFullGit)),
     missingImages: hasImage && images.filter((image) => !hasImage(image)),
     hosts: hosts.filter(isAllowedHost),
-    blockedHosts: hosts.filter((host) => !isAllowedHost(host)),
+    blockedHosts: sorted([...hosts.filter((host) => !isAllowedHost(host)), ...plainHosts]),
     installers: [...new Set(installers)].map(describeInstaller),
   };
 }
