@@ -51,6 +51,7 @@ const addonsFolder = '^src/(|explain/|shell/|ui/)addons';
 const addonImporters = {
   'gateway-api': ['^src/(explain/)?addons/istio/'],
   istio: ['^src/explain/addons/gateway-api/'],
+  prometheus: ['^src/shell/addons/istio/'],
   coredns: ['^src/bridge/docker/docker-node\\.ts$', '^src/cluster/processes/hollow-routes\\.ts$'],
 };
 

@@ -6,7 +6,7 @@ import { closure, type LazyModule, mergeChunks } from './merge-chunks.ts';
 
 /** The code of optional add-ons, without what their registry entries import. */
 const optional =
-  /\/addons\/(gateway-api|knative-serving|istio|flannel|image-registry|routing)\/(?!(addon|hint|images|kinds|names|api\/names|api\/workloads)\.ts)/;
+  /\/addons\/(gateway-api|knative-serving|istio|flannel|image-registry|prometheus|routing)\/(?!(addon|hint|images|kinds|names|api\/names|api\/workloads)\.ts)/;
 
 /** The dynamic imports of a first visit, which should load little unused code. */
 const startup = [

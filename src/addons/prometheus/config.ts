@@ -50,6 +50,7 @@ rule_files:
 
 scrape_configs:
   - job_name: prometheus
+    enable_compression: false
     static_configs:
       - targets: ["localhost:9090"]
 

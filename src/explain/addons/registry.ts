@@ -86,6 +86,7 @@ export const explainAddons: readonly ExplainAddon[] = [
     kinds: ['Gateway', 'GatewayClass', 'HTTPRoute'],
   },
   { name: 'flannel', load: () => import('./flannel/index.ts') },
+  { name: 'prometheus', load: () => import('./prometheus/index.ts') },
   { name: 'registry', load: () => import('./image-registry/index.ts') },
 ];
 

@@ -9,6 +9,7 @@ import {
   listAddons,
   waitForAddons,
 } from '../../addons/manager/operations.ts';
+import { findAddon } from '../../addons/registry.ts';
 import { parseDuration } from '../../api/time.ts';
 import { Flags, flagList } from '../../command/flags.ts';
 import { alignTabs, tableTabs } from '../../command/tabwriter.ts';
@@ -16,12 +17,13 @@ import { sleep } from '../../env/clock.ts';
 import { messageOf } from '../../lib/errors.ts';
 import { type CommandContext, err, out, type ShellCommand } from '../command.ts';
 
-const usage = `Manage the cluster's add-ons: Drydock's own implementations, compatible with the upstream projects.
+const usage = `Manage the cluster's add-ons. Most are Drydock's own implementations, compatible with the upstream projects.
 
 Usage:
   addons list [-o json]
   addons enable NAME...     install or repair add-ons, and wait until they are ready
   addons disable NAME...    remove add-ons
+  addons open NAME          show an add-on's web interface in the preview
 
 Options:
   --delete-resources   with disable: also delete your custom resources of the add-on's kinds
@@ -69,9 +71,25 @@ async function change(enable: boolean, names: string[], flags: Flags, run: Comma
         if (!signal?.aborted) out(run, message ? `${message}...\n` : `${addon.name} is ${status.toLowerCase()}\n`);
       },
     });
+    for (const { name, web } of enable && io.previewService ? all : [])
+      if (web) out(run, `To open its web interface, run: addons open ${name}\n`);
   } finally {
     if (signal?.aborted) err(run, 'The change continues in the background. To see its status, run: addons list\n');
   }
+}
+
+async function open(name: string, run: CommandContext): Promise<void> {
+  const addon = findAddon(name);
+  const { web } = addon;
+  if (!web) throw new Error(`${addon.name} has no web interface`);
+  const [report] = await listAddons(clientOf(run), [addon]);
+  if (!report?.enabled) throw new Error(`${addon.name} is not enabled. Run: addons enable ${addon.name}`);
+  if (!run.io.previewService)
+    throw new Error(
+      `only the page has a preview. Run: kubectl port-forward -n ${web.namespace} service/${web.name} :${web.port}`,
+    );
+  run.io.previewService(web);
+  out(run, `Opened ${addon.name} in the preview\n`);
 }
 
 const specs = flagList('o|output= timeout= delete-resources h|help');
@@ -83,13 +101,14 @@ export const addons: ShellCommand = async (words, run) => {
     out(run, usage);
     return 0;
   }
-  if (!(names.length > 0 ? ['enable', 'disable'] : ['list']).includes(verb)) {
-    err(run, `addons: expected list, enable NAME or disable NAME\n\n${usage}`);
+  if (!(names.length > 0 ? ['enable', 'disable', ...(names.length === 1 ? ['open'] : [])] : ['list']).includes(verb)) {
+    err(run, `addons: expected list, enable NAME, disable NAME or open NAME\n\n${usage}`);
     return 2;
   }
   try {
     if (run.io.realCluster) throw new Error("Drydock's add-ons cannot run in a real cluster");
     if (verb === 'list') out(run, formatList(await listAddons(clientOf(run)), flags.string('output')));
+    else if (verb === 'open') await open(names[0] as string, run);
     else await change(verb === 'enable', names, flags, run);
     return 0;
   } catch (error) {
@@ -98,4 +117,4 @@ export const addons: ShellCommand = async (words, run) => {
     return 1;
   }
 };
-addons.tree = { use: 'addons list|enable|disable ADDON...', flags: specs };
+addons.tree = { use: 'addons list|enable|disable|open ADDON...', flags: specs };

@@ -8,7 +8,7 @@
   import { useFeatures } from '../state/features.ts';
 
   let { report, client, onchange }: { report: AddonReport; client: RestClient; onchange: () => Promise<void> } = $props();
-  const { connection, dialogs, selection } = useFeatures();
+  const { commands, connection, dialogs, selection } = useFeatures();
   const { addon, enabled, status, message, blocker } = $derived(report);
   const labels: Partial<Record<AddonReport['status'], string>> = { OnDemand: 'On demand', NotReady: 'Not ready' };
   const action = $derived(enabled ? 'Disable' : 'Enable');
@@ -29,6 +29,11 @@
     await onchange();
   }
 
+  function open() {
+    if (addon.web) commands.kubectlIo().previewService?.(addon.web);
+    dialogs.addonsOpen = false;
+  }
+
   function inspect() {
     if (blocker) selection.selectObject(blocker.kind, blocker.metadata.namespace, blocker.metadata.name);
     dialogs.addonsOpen = false;
@@ -43,6 +48,7 @@
       <span class="status" data-status={status} role="status">{labels[status] ?? status}</span>
     </div>
     <p>{addon.description}</p>
+    {#if addon.web && status === 'Ready'}<button type="button" class="link text-link" onclick={open}>Open its web interface</button>{/if}
     {#if message}
       <p class="message" class:error={status === 'Failed'}>
         {message}

@@ -69,6 +69,10 @@ export class Commands {
         if (!quietly) layout.showBottomPanel('preview');
         return undefined;
       },
+      previewService: (target) => {
+        layout.previewTarget = { kind: 'services', ...target };
+        layout.showBottomPanel('preview');
+      },
       showView: layout.window ? undefined : (id, detail) => isViewId(id) && layout.showView(id, detail),
       previewApi: (port) => {
         layout.previewTarget = { kind: 'api', namespace: '', name: 'kubectl proxy', port: String(port) };

@@ -1,9 +1,12 @@
-// `istioctl dashboard`: opens the page's views of the mesh in place of third-party dashboards.
+// `istioctl dashboard`: opens the page's views of the mesh in place of third-party dashboards, or Prometheus.
 
 import { meshConfigMap } from '../../../addons/istio/api/index.ts';
+import { addonClient, listAddons } from '../../../addons/manager/operations.ts';
+import { prometheus } from '../../../addons/prometheus/addon.ts';
 import { bool, int, text } from '../../../command/flags.ts';
 import type { Command } from '../../../kubectl/cli/command.ts';
-import { readSetting } from './client.ts';
+import type { Kube } from '../../../kubectl/kube.ts';
+import { apiFetch, readSetting } from './client.ts';
 
 const views = {
   Grafana: 'graph',
@@ -22,6 +25,15 @@ const ignoredFlags = [
   bool('browser', 'Has no effect'),
 ];
 
+/** Resolves with false if that add-on is not enabled. */
+async function openPrometheus(kube: Kube): Promise<boolean> {
+  const [report] = await listAddons(addonClient(apiFetch(kube)), [prometheus]);
+  if (!report?.enabled || !prometheus.web) return false;
+  kube.io.previewService?.(prometheus.web);
+  kube.out('Opened Prometheus in the preview\n');
+  return true;
+}
+
 export const dashboard: Command = {
   use: 'dashboard',
   aliases: ['dash', 'd'],
@@ -30,18 +42,19 @@ export const dashboard: Command = {
   commands: Object.entries(views).map(
     ([product, view]): Command => ({
       use: product.toLowerCase(),
-      short: `Open the ${titles[view]}`,
+      short: `Open ${product === 'Prometheus' ? 'Prometheus, or without that add-on ' : ''}the ${titles[view]}`,
       flags: ignoredFlags,
       async run({ kube, flags }) {
         await readSetting(kube, meshConfigMap);
         if (!kube.io.showView) throw new Error('dashboards are available only in the page');
         for (const { name } of ignoredFlags) if (flags.changed(name)) kube.err(`Warning: --${name} has no effect\n`);
+        if (product === 'Prometheus' && (await openPrometheus(kube))) return;
         kube.io.showView('mesh', view);
-        kube.out(`Opened Drydock's ${titles[view]}. ${product} itself does not run in this cluster.\n`);
-        if (product === 'Prometheus')
-          kube.out(
-            "For a proxy's metrics, run: kubectl exec POD -c istio-proxy -- pilot-agent request GET stats/prometheus\n",
-          );
+        const absence =
+          product === 'Prometheus'
+            ? 'For Prometheus itself, run: addons enable prometheus'
+            : `${product} itself does not run in this cluster.`;
+        kube.out(`Opened Drydock's ${titles[view]}. ${absence}\n`);
       },
     }),
   ),
