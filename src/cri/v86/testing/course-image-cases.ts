@@ -128,6 +128,12 @@ for path in status/503 post; do wget -qO- localhost/$path; done; wget -qO- local
     prints: /^hi$/,
   },
   {
+    image: 'registry:2',
+    envs: { REGISTRY_HTTP_ADDR: ':80' },
+    check: sh('wget -qO- localhost/v2/_catalog && htpasswd -Bbn alice s3cret'),
+    prints: /^\{"repositories":\[\]\}\nalice:\$2y\$05\$/,
+  },
+  {
     image: 'alpine/socat',
     args: ['tcp-listen:7000,fork', 'exec:echo hi'],
     check: sh('nc -d 127.0.0.1 7000'),
