@@ -4,8 +4,9 @@
 
 import type { Service } from '../../../api/generated/types.ts';
 import { localhostLabel, localhostPortOf, serviceOnLocalhost } from '../../../api/localhost-service.ts';
-import { type Clock, timeoutSignal } from '../../../env/clock.ts';
+import { type Clock, sleep, timeoutSignal } from '../../../env/clock.ts';
 import { onAbort } from '../../../lib/async/on-abort.ts';
+import { messageOf } from '../../../lib/errors.ts';
 import { exchangeHttp } from '../../../lib/http/fetch-client.ts';
 import type { Agent } from '../../../machine/agent.ts';
 import { asDuplex, dialError } from '../containers/process.ts';
@@ -19,6 +20,7 @@ export interface NodeAccess {
 
 /** Milliseconds. */
 const timeouts = { lookup: 5000, request: 60_000, transfer: 600_000 };
+const refusalRetries = 4;
 
 export class LocalRegistries {
   readonly #agent: Agent;
@@ -41,7 +43,18 @@ export class LocalRegistries {
       if (response?.headers.has('docker-distribution-api-version')) return this.#fetcher(ip, port);
     }
     const ip = serviceOnLocalhost(await this.#listServices(), port)?.spec?.clusterIP;
-    return ip ? this.#fetcher(ip, port) : undefined;
+    if (!ip) return undefined;
+    const fetch = this.#fetcher(ip, port);
+    return async (...request) => {
+      // kube-proxy routes to a new pod a moment after it is ready, which `kubectl rollout status` does not wait for.
+      for (let retries = refusalRetries; ; retries--)
+        try {
+          return await fetch(...request);
+        } catch (error) {
+          if (retries === 0 || !messageOf(error).endsWith('connection refused')) throw error;
+          await sleep(this.#clock, 500);
+        }
+    };
   }
 
   async #listServices(): Promise<Service[]> {
