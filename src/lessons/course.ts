@@ -55,6 +55,7 @@ export const syllabus: Record<string, string[]> = {
     'mesh-resilience',
     'mesh-security',
     'distributed-tracing',
+    'metrics-and-alerts',
   ],
   Troubleshooting: [
     'connection-refused',

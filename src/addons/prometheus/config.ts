@@ -1,4 +1,5 @@
 // The initial files of Prometheus's ConfigMap. Jobs and labels have the names that the community Helm chart uses.
+// The role `endpointslice` is avoided: in this version it misses a pod's labels if the slice arrives before the pod.
 
 const credentials = `
     scheme: https
@@ -56,7 +57,7 @@ scrape_configs:
 
   - job_name: kubernetes-apiservers${credentials}
     kubernetes_sd_configs:
-      - role: endpointslice
+      - role: endpoints
     relabel_configs:
       - source_labels: [__meta_kubernetes_namespace, __meta_kubernetes_service_name]
         regex: default;kubernetes
@@ -80,7 +81,7 @@ scrape_configs:
   - job_name: kubernetes-service-endpoints
     honor_labels: true
     kubernetes_sd_configs:
-      - role: endpointslice
+      - role: endpoints
     relabel_configs:${annotated('service')}
       # Leave out what the next job scrapes.
       - source_labels:

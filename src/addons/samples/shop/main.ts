@@ -5,6 +5,7 @@ import { every, sleep } from '../../../env/clock.ts';
 import { type Random, randomHex, randomInt } from '../../../env/random.ts';
 import { onAbort } from '../../../lib/async/on-abort.ts';
 import { messageOf } from '../../../lib/errors.ts';
+import { formatFamily, formatLabels } from '../../../lib/exposition.ts';
 import { readBytes } from '../../../lib/http/body.ts';
 import { HttpError, HttpHeaders, pathOf, queryOf, textResponse } from '../../../lib/http/message.ts';
 import { type ServerRequest, serveHttp } from '../../../lib/http/server.ts';
@@ -22,6 +23,8 @@ interface Shop {
   client: UrlClient;
 }
 
+const requestsTotal = { name: 'http_requests_total', type: 'counter', help: 'Requests by status code.' } as const;
+
 export const runShop: Program = async ({ random }, host) => {
   const [, service = ''] = host.command;
   const settings = readSettings(host);
@@ -30,9 +33,14 @@ export const runShop: Program = async ({ random }, host) => {
   const routes = Object.hasOwn(services, service) && services[service];
   if (!routes) throw new Error(`the argument must be one of: ${Object.keys(services).join(', ')}, loadgenerator`);
   const { port, version } = settings;
+  // By the labels of http_requests_total.
+  const responses = new Map([[formatLabels({ code: '200' }), 0]]);
   const server = await serveHttp(host, port, async (request) => {
     if (pathOf(request) === '/healthz') return textResponse(200, 'ok\n');
+    if (pathOf(request) === '/metrics') return textResponse(200, formatFamily(requestsTotal, responses));
     const outcome = { service, version, pod: host.pod.name, ...(await handle(shop, routes, request)) };
+    const labels = formatLabels({ code: `${outcome.status}` });
+    responses.set(labels, (responses.get(labels) ?? 0) + 1);
     host.log(`${request.method} ${request.target} ${outcome.status}`);
     return present(outcome, request.headers.get('accept'));
   });

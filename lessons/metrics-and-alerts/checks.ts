@@ -1,0 +1,121 @@
+// The checks ask Prometheus. Hollow nodes cannot run it, so there they judge only the objects and the answers.
+
+import type { Deployment, Pod, ReplicaSet, Service } from '../../src/api/generated/types.ts';
+import { type Check, hasOnlyHollowNodes, isReady, type Look, labelled } from '../../src/lessons/check.ts';
+import { count, podsOf } from '../queries.ts';
+
+const namespace = 'shop-metrics';
+const apps = `/apis/apps/v1/namespaces/${namespace}`;
+const alertName = 'CatalogHighErrorRate';
+const catalog = `namespace="${namespace}",app="catalog"`;
+const notLoaded = `Prometheus has no rule ${alertName}. If you have patched the ConfigMap, wait a few seconds, then run: why configmap/prometheus -n monitoring`;
+
+interface Rule {
+  name: string;
+  query: string;
+  duration: number;
+  state: 'inactive' | 'pending' | 'firing';
+  lastError?: string;
+}
+
+/** Throws Prometheus's error, which becomes the hint. */
+async function request<T>({ cluster }: Look, path: string): Promise<T> {
+  const response = await cluster.fetch(`/api/v1/namespaces/monitoring/services/prometheus:http/proxy/api/v1/${path}`);
+  const { data, error } = (await response.json().catch(() => ({}))) as { data?: T; error?: string };
+  if (data) return data;
+  throw new Error(error ?? 'Prometheus does not respond. Run: why deployment/prometheus -n monitoring');
+}
+
+async function query(look: Look, expression: string) {
+  type Data = { resultType: string; result: { metric: Record<string, string>; value: [number, string] }[] };
+  const { resultType, result } = await request<Data>(look, `query?query=${encodeURIComponent(expression)}`);
+  return resultType === 'vector' ? result.map(({ metric, value }) => ({ metric, value: Number(value[1]) })) : [];
+}
+
+async function alertRule(look: Look): Promise<Rule> {
+  const { groups } = await request<{ groups: { rules: Rule[] }[] }>(look, 'rules?type=alert');
+  const rule = groups.flatMap(({ rules }) => rules).find(({ name }) => name === alertName);
+  if (!rule) throw new Error(notLoaded);
+  if (rule.lastError) throw new Error(`The rule cannot be evaluated: ${rule.lastError}`);
+  return rule;
+}
+
+const total = (series: { value: number }[]) => series.reduce((sum, { value }) => sum + value, 0);
+const rateOf = async (look: Look, selector: string) =>
+  total(await query(look, `rate(http_requests_total{${selector}}[1m])`));
+
+const isAnnotated = (object: Pod | Service | Deployment | undefined) =>
+  object?.metadata.annotations?.['prometheus.io/scrape'] === 'true';
+
+const isBad = (spec: Pod['spec'] | undefined) =>
+  spec?.containers.some(({ env }) => env?.some(({ name, value }) => name === 'ERROR_RATE' && Number(value) > 0));
+
+export const checks: Record<string, Check> = {
+  async scraped(look) {
+    const pods = (await podsOf(look, 'catalog', namespace)).filter(isReady);
+    const service = await look.get<Service>(`/api/v1/namespaces/${namespace}/services/catalog`);
+    const annotated = isAnnotated(service) ? pods : pods.filter(isAnnotated);
+    if (annotated.length === 0 && isAnnotated(await look.get<Deployment>(`${apps}/deployments/catalog`)))
+      return 'The annotation is on the Deployment itself. Only those in its pod template reach the pods.';
+    if (annotated.length < 2) return `${count(annotated.length, 'ready pod')} with prometheus.io/scrape: "true".`;
+    if (hasOnlyHollowNodes(look.cluster)) return true;
+    const up = total(await query(look, `up{${catalog}}`));
+    return up >= 2 || `Prometheus has scraped ${count(up, 'pod')} of the catalog so far. See Status > Targets.`;
+  },
+
+  async 'by-code'(look) {
+    const answer = look.answer ?? '';
+    const result = hasOnlyHollowNodes(look.cluster) ? undefined : await query(look, answer);
+    if (!/\bi?rate\s*\(\s*(http_requests_total|\{)/.test(answer))
+      return 'Requests per second need the rate of http_requests_total.';
+    const byCode = 'The result must have one series per status code, with code as its only label.';
+    if (!result) return /\bsum\b.*\bby\s*\(\s*code\s*\)/i.test(answer) || byCode;
+    const [actual, expected] = [total(result), await rateOf(look, catalog)];
+    if (!expected) return 'Prometheus needs two scrapes of the catalog for a rate. Wait a little.';
+    if (result.length === 0) return 'The query returns no series. Check its labels, and use a range of at least 1m.';
+    if (result.some(({ metric }) => Object.keys(metric).join() !== 'code')) return byCode;
+    // A longer range gives a lower rate while the pods are new.
+    return (
+      (/\bsum\b/i.test(answer) && actual > 0 && actual < 2 * expected) ||
+      `Your query gives ${actual.toFixed(2)} requests per second, but the catalog's pods together serve ${expected.toFixed(2)}.`
+    );
+  },
+
+  async loaded(look) {
+    if (hasOnlyHollowNodes(look.cluster)) return true;
+    const { query: expression, duration, state } = await alertRule(look);
+    if (!/\/.*http_requests_total/s.test(expression))
+      return 'The loaded rule does not divide by the rate of all requests.';
+    if (!/[<>]/.test(expression)) return 'The loaded rule has no comparison, so any error would raise the alert.';
+    if (!duration) return 'The loaded rule has no for, so it would never be pending.';
+    return state === 'inactive' || `The alert is ${state}. It should be inactive while no request fails.`;
+  },
+
+  async firing(look) {
+    if (!(await podsOf(look, 'catalog', namespace)).some((pod) => isReady(pod) && isBad(pod.spec)))
+      return 'No ready catalog pod has ERROR_RATE set yet.';
+    if (hasOnlyHollowNodes(look.cluster)) return true;
+    const { state, duration } = await alertRule(look);
+    if (state === 'pending') return `The alert is pending. It fires after ${duration} s.`;
+    if (state === 'firing') return true;
+    const errors = await rateOf(look, `${catalog},code=~"5.."`);
+    return errors > 0
+      ? `Prometheus sees ${errors.toFixed(2)} errors per second. If the alert stays inactive, try its query under Graph.`
+      : 'Prometheus has not seen errors yet. It has to scrape the new pods twice.';
+  },
+
+  async resolved(look) {
+    const revisions = await labelled<ReplicaSet>(look, `${apps}/replicasets`, { app: 'catalog' });
+    if (!revisions.some(({ spec }) => isBad(spec?.template?.spec))) return 'The bad version has not been rolled out.';
+    if (isBad((await look.get<Deployment>(`${apps}/deployments/catalog`))?.spec.template.spec))
+      return 'The pod template of catalog still has ERROR_RATE.';
+    const pods = await podsOf(look, 'catalog', namespace);
+    if (!pods.some(isReady) || pods.some(({ spec }) => isBad(spec))) return 'The good pods have not taken over yet.';
+    if (hasOnlyHollowNodes(look.cluster)) return true;
+    const { state } = await alertRule(look);
+    if (state !== 'inactive') return `The alert is still ${state}, until the errors have left the range of its query.`;
+    return (
+      (await rateOf(look, catalog)) > 0 || 'The alert is inactive only because Prometheus has no data of the catalog.'
+    );
+  },
+};
