@@ -74,7 +74,9 @@ async function install(installer: Installer, run: CommandContext): Promise<strin
   await notify(describeInstaller(installer), run);
   if (unavailable) return `${name} cannot be installed in this cluster`;
   const code = script && (await run.words(['/bin/bash', '-ec', script], { ...run, input: Input.empty() }));
-  return code ? `the replacement for ${name} could not be installed` : '';
+  if (!code) return '';
+  await notify(`${name}: The replacement failed with exit code ${code}.`, run);
+  return `${name} could not be installed`;
 }
 
 const substituteObjects =
@@ -118,7 +120,7 @@ export const withInstallers = (args: string[], run: CommandContext): ShellIo => 
     const problem = await install(installer, run);
     if (problem) throw new Error(problem);
     await notify(
-      'No Helm release is recorded for a chart that Drydock replaces. Its name, namespace and values are ignored.',
+      'No Helm release is recorded for a replaced chart, and the release name, namespace and values are ignored.',
       run,
     );
     return true;

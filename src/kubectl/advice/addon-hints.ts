@@ -5,6 +5,9 @@ import { listedAddons } from '../../addons/registry.ts';
 import { addonSpecOf, addonStatePath } from '../../api/addon-state.ts';
 import type { KubectlIo } from '../io.ts';
 
+/** Starts an add-on's own manifests when a command prints them. Unlike upstream's, they can be applied. */
+export const ownManifestsHeader = "# The objects of one of Drydock's add-ons.\n";
+
 /** The add-on's kind that kubectl's error is about. */
 function missingKind({ kinds = {} }: Addon, args: readonly string[], error: string): string | undefined {
   const type = /doesn't have a resource type "([^"]+)"/.exec(error)?.[1]?.toLowerCase() ?? '';
@@ -56,7 +59,10 @@ export async function addonHints(
     const { name, kinds = {} } = addon;
     const kind = missingKind(addon, args, error);
     const files = crdFiles.filter(
-      (text) => installs && Object.keys(kinds).some((group) => text.includes(`\n  group: ${group}`)),
+      (text) =>
+        installs &&
+        !text.startsWith(ownManifestsHeader) &&
+        Object.keys(kinds).some((group) => text.includes(`\n  group: ${group}`)),
     );
     const hasControllers = files.some((text) => /^kind: Deployment\b/m.test(text));
     const isInstall = files.length > 0 || suggested.includes(name);

@@ -24,7 +24,7 @@ async function start() {
     { steps: [{ foreground: script, verify: script }], assets: [], notes: [] },
     {
       io: () => ({ clock: { now: () => 0, after } }) as unknown as ScriptIo,
-      type: (_, hangup) => new Promise((end) => typed.push({ hangup, end })),
+      type: (_, hangup) => new Promise<void>((end) => typed.push({ hangup, end })),
     },
     undefined,
     (view) => views.push(view),

@@ -37,7 +37,7 @@
     {/if}
     {#if scenario}
       {#if scenario.installers.length > 0}
-        <h3>Installers that Drydock replaces</h3>
+        <h3>Installers that work differently here</h3>
         {#each scenario.installers as text (text)}
           {@const colon = text.indexOf(':') + 1}
           <p><strong>{text.slice(0, colon)}</strong>{text.slice(colon)}</p>

@@ -36,5 +36,5 @@ export function releaseFiles(directory: string, addons: string[]): Record<string
     ...Object.keys(samples).map((path) => [`samples/${path}`, sampleText(path)]),
     ...addons.map((name) => `samples/addons/${name}.yaml`).map((path) => [path, placeholderFor(path)]),
   ];
-  return Object.fromEntries(files.map(([path, text]) => [`${directory}/${path}`, text]));
+  return Object.fromEntries(files.map(([path, text]) => [`${directory}/${path}`, text ?? '']));
 }

@@ -2,6 +2,7 @@
 
 import { manifests } from '../../../addons/istio/manifests/index.ts';
 import { profiles } from '../../../addons/istio/release/names.ts';
+import { ownManifestsHeader } from '../../../kubectl/advice/addon-hints.ts';
 import type { Command } from '../../../kubectl/cli/command.ts';
 import { asJson } from '../../../kubectl/object.ts';
 import { toYaml } from '../../../lib/encoding/yaml.ts';
@@ -14,7 +15,7 @@ const generate: Command = {
   flags: settingsFlags,
   async run(context) {
     const objects = manifests((await readSettings(context)).values());
-    context.kube.out(objects.map((object) => toYaml(asJson(object))).join('---\n'));
+    context.kube.out(ownManifestsHeader + objects.map((object) => toYaml(asJson(object))).join('---\n'));
     return 0;
   },
 };
