@@ -81,15 +81,8 @@ async function upload(client: RegistryClient, digest: string, body: Bytes, signa
   if (started.status === 201) return `Mounted from ${source}`;
   const session = started.headers.get('location') ?? '';
   const url = `${session}${session.includes('?') ? '&' : '?'}digest=${digest}`;
-  try {
-    await discard(
-      await client.request(url, { 'content-type': 'application/octet-stream' }, { method: 'PUT', body, signal }),
-    );
-  } catch (error) {
-    // Otherwise the partial upload takes up space for a week.
-    await client.request(session, {}, { method: 'DELETE' }).then(discard, () => {});
-    throw error;
-  }
+  const headers = { 'content-type': 'application/octet-stream' };
+  await discard(await client.request(url, headers, { method: 'PUT', body, signal }));
   return 'Pushed';
 }
 
@@ -110,11 +103,14 @@ export async function push(
       .filter((other) => localhostPortOf(other) === localhostPortOf(host) && other !== repository)
       .map((other) => ({ path: other.slice(hostOf(other).length + 1), diffIds: document.rootfs.diff_ids })),
   );
+  const topFirst = image.layers
+    .map(({ digest }, i) => ({ stored: digest, diffId: image.document.rootfs.diff_ids[i] ?? digest }))
+    .reverse();
+  await stdout(topFirst.map(({ diffId }) => `${shortId(diffId)}: Preparing\n`).join(''));
   try {
     const layers: Descriptor[] = [];
-    for (const [i, layer] of [...image.layers.entries()].reverse()) {
-      const diffId = image.document.rootfs.diff_ids[i] ?? layer.digest;
-      const { bytes, mediaType } = await compressed(await blobs.blob(layer.digest));
+    for (const { stored, diffId } of topFirst) {
+      const { bytes, mediaType } = await compressed(await blobs.blob(stored));
       const digest = await digestOf(bytes);
       const source = siblings.find(({ diffIds }) => diffIds.includes(diffId))?.path;
       await stdout(`${shortId(diffId)}: ${await upload(client, digest, bytes, signal, source)}\n`);
