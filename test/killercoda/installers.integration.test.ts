@@ -73,10 +73,13 @@ test('an Istio release installs with a profile of the lab, and serves its sample
     /^\[Drydock\] The Istio release: .*\n! .*read from manifests\/profiles\/lab.yaml\n$/,
   );
   expect(await c.ok('kubectl get configmap istio -n istio-system -o yaml')).toContain('connectTimeout: 7s');
+  await c.ok('kubectl label namespace default istio-injection=enabled');
   await c.ok(
     `kubectl apply -R -f samples/bookinfo -f samples/httpbin/httpbin.yaml -f ${raw}/istio/istio/master/samples/curl/curl.yaml`,
   );
   for (const url of ['istio-ingressgateway.istio-system/productpage', 'httpbin:8000/get'])
     await c.eventually(() => c.ok(`kubectl exec deploy/curl -- curl -sSf http://${url}`));
+  // As in Istio 1.22.
+  expect(await c.ok('kubectl get pods -l app=curl -o jsonpath={..spec.containers[*].name}')).toBe('curl istio-proxy');
   await expectRun('kubectl apply -f samples/addons/kiali.yaml', 1, /no equivalent, so nothing is installed/);
 });

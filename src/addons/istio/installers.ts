@@ -1,6 +1,6 @@
 import type { Installer } from '../installer.ts';
 import { version } from './images.ts';
-import { downloadScript, istioctl, releaseFiles, sampleText } from './release/files.ts';
+import { downloadScript, istioctlOf, releaseFiles, sampleText } from './release/files.ts';
 
 const charts = (...names: string[]) =>
   ['istio-release.storage.googleapis.com/charts', 'gcr.io/istio-release/charts'].flatMap((repository) =>
@@ -12,12 +12,14 @@ const dashboards = ['kiali', 'grafana', 'jaeger', 'loki'];
 export const installers: Installer[] = [
   {
     name: 'The Istio release',
-    effect: `Its directory gets Drydock's own istioctl, profiles and main samples. They install a mesh that is compatible with Istio ${version}, whichever version was requested: it has native sidecars, and no Envoy or ambient mode.`,
+    effect: `Its directory gets Drydock's own istioctl, profiles and main samples. They install a mesh that is compatible with Istio ${version}, whichever version was requested, and has no Envoy or ambient mode.`,
     urls: /^(istio\.io\/downloadIstio(ctl)?|git\.io\/getLatestIstio|github\.com\/istio\/istio\/(.*\/release\/downloadIstio\w+\.sh|releases\/download\/[^/]+\/istio(ctl)?-[^/]+-linux[^/]*\.tar\.gz))$/,
     download(url) {
-      const [, name, release] = /\/(istio|istioctl)-([^/]+)-linux[^/]*$/.exec(url) ?? [];
+      const [, name, release = ''] = /\/(istio|istioctl)-([^/]+)-linux[^/]*$/.exec(url) ?? [];
       if (!name) return downloadScript(/ctl(\.sh)?$/i.test(url));
-      return name === 'istioctl' ? { istioctl } : releaseFiles(`istio-${release}`, [...dashboards, 'prometheus']);
+      return name === 'istioctl'
+        ? { istioctl: istioctlOf(release) }
+        : releaseFiles(release, [...dashboards, 'prometheus']);
     },
   },
   {

@@ -89,7 +89,7 @@ export function proxySettings(annotations: Readonly<Record<string, string>>, mes
   const config = read('proxy.istio.io/config', parseObject) ?? {};
   const settings = {
     isGateway: read('inject.istio.io/templates', parseChoice('sidecar', 'gateway')) === 'gateway',
-    isNative: sidecar('nativeSidecar', parseBoolean) ?? true,
+    isNative: sidecar('nativeSidecar', parseBoolean) ?? values.pilot.env.ENABLE_NATIVE_SIDECARS !== 'false',
     intercepts: sidecar('interceptionMode', parseChoice('REDIRECT', 'NONE')) !== 'NONE',
     rewritesProbes: sidecar('rewriteAppHTTPProbers', parseBoolean) ?? values.sidecarInjectorWebhook.rewriteAppHTTPProbe,
     image: sidecar('proxyImage', String) ?? proxyImage,

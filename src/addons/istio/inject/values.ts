@@ -19,6 +19,7 @@ export const defaultInjectorValues = {
       excludeOutboundPorts: '',
     },
   },
+  pilot: { env: { ENABLE_NATIVE_SIDECARS: 'auto' } },
   sidecarInjectorWebhook: { rewriteAppHTTPProbe: true, enableNamespacesByDefault: false },
 };
 

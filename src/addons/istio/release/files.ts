@@ -3,10 +3,11 @@
 import { toYaml } from '../../../lib/encoding/yaml.ts';
 import { launcherOf, placeholderFor } from '../../installer.ts';
 import { version } from '../images.ts';
-import { completionScript, profiles } from './names.ts';
+import { completionScript, legacySidecarsMark, profiles } from './names.ts';
 import { samples } from './samples.ts';
 
-export const istioctl = launcherOf('istioctl');
+export const istioctlOf = (release: string): string =>
+  launcherOf('istioctl') + (Number(/^1\.(\d+)/.exec(release)?.[1]) < 27 ? legacySidecarsMark : '');
 
 export const sampleText = (path: string): string | undefined =>
   Object.hasOwn(samples, path) ? samples[path]?.map(toYaml).join('---\n') : undefined;
@@ -24,9 +25,9 @@ echo "istioctl is in $PWD${onlyIstioctl ? '' : '/istio-$version/bin'}"
 `;
 
 /** `addons` are the manifests in samples/addons. Other rows of the table decide what applying them does. */
-export function releaseFiles(directory: string, addons: string[]): Record<string, string> {
+export function releaseFiles(release: string, addons: string[]): Record<string, string> {
   const files = [
-    ['bin/istioctl', istioctl],
+    ['bin/istioctl', istioctlOf(release)],
     ['tools/istioctl.bash', completionScript],
     ['tools/_istioctl', completionScript],
     ...profiles.map((profile) => [
@@ -36,5 +37,5 @@ export function releaseFiles(directory: string, addons: string[]): Record<string
     ...Object.keys(samples).map((path) => [`samples/${path}`, sampleText(path)]),
     ...addons.map((name) => `samples/addons/${name}.yaml`).map((path) => [path, placeholderFor(path)]),
   ];
-  return Object.fromEntries(files.map(([path, text]) => [`${directory}/${path}`, text ?? '']));
+  return Object.fromEntries(files.map(([path, text]) => [`istio-${release}/${path}`, text ?? '']));
 }

@@ -1,9 +1,10 @@
 // Reads the installation settings of a command line: --set, IstioOperator files and the profile.
 
 import { mergeSpec, parseInstallOptions } from '../../../addons/istio/manifests/values.ts';
-import { profiles } from '../../../addons/istio/release/names.ts';
+import { legacySidecarsMark, profiles } from '../../../addons/istio/release/names.ts';
 import { array, bool, strings, text } from '../../../command/flags.ts';
 import type { CommandContext } from '../../../kubectl/cli/command.ts';
+import type { KubectlIo } from '../../../kubectl/io.ts';
 import type { Kube } from '../../../kubectl/kube.ts';
 import { at } from '../../../kubectl/object.ts';
 import { parseDocuments } from '../../../kubectl/resource/documents.ts';
@@ -26,6 +27,17 @@ export const settingsFlags = [
   bool('force', 'Has no effect'),
 ];
 
+export interface IstioctlIo extends KubectlIo {
+  /** The istioctl of a downloaded release, which this one stands in for. */
+  findLauncher?(): Promise<string | undefined>;
+}
+
+async function releaseDefaults(io: IstioctlIo): Promise<object[]> {
+  const launcher = await io.findLauncher?.();
+  const isLegacy = launcher && (await readText(io, launcher)).includes(legacySidecarsMark);
+  return isLegacy ? [{ spec: { values: { pilot: { env: { ENABLE_NATIVE_SIDECARS: false } } } } }] : [];
+}
+
 async function readOperators({ io }: Kube, file: string): Promise<object[]> {
   return parseDocuments(await readText(io, file), file).map((document) => {
     if (!isObject(document) || (document['kind'] ?? 'IstioOperator') !== 'IstioOperator')
@@ -45,7 +57,7 @@ async function readProfile(kube: Kube, name: string, directory: string) {
     kube.err(
       `! This cluster has its own manifests, so the charts in ${directory} are not used. ${exists ? `The profile is read from ${file}` : `${file} does not exist, so the profile is the built-in one`}\n`,
     );
-  if (!exists) return { base: name, operators: [] };
+  if (!exists) return { base: name, operators: [] as object[] };
   const operators = await readOperators(kube, file);
   const spec = mergeSpec({ operators });
   const isAmbient = at(spec, 'components', 'ztunnel', 'enabled') === true;
@@ -67,6 +79,7 @@ export async function readSettings(context: CommandContext, sets: string[] = [])
     name,
     manifestsDirectory(context) || `${installPackagePath ?? ''}`,
   );
+  operators.unshift(...(await releaseDefaults(kube.io)));
   const options = { sets: [...given.sets, `profile=${base}`], operators: [...operators, ...given.operators] };
   const spec = mergeSpec(options);
   // Ignoring a revision would replace or remove the only control plane.

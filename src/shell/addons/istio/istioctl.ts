@@ -7,15 +7,16 @@ import { CliError, UsageError } from '../../../command/errors.ts';
 import { text } from '../../../command/flags.ts';
 import { nameOfCommand, suggestions } from '../../../command/tree.ts';
 import type { Command } from '../../../kubectl/cli/command.ts';
-import type { KubectlIo } from '../../../kubectl/io.ts';
 import { globalFlags } from '../../../kubectl/kube.ts';
 import { waitForControllers } from '../../../kubectl/recent-writes.ts';
 import { messageOf } from '../../../lib/errors.ts';
+import { findInPath } from '../../commands/bash.ts';
 import { clientCommand, connect } from '../../commands/cluster-cli.ts';
 import { analyze } from './analyze.ts';
 import { dashboard } from './dashboard.ts';
 import { describe } from './describe.ts';
 import { install, uninstall } from './install.ts';
+import type { IstioctlIo } from './install-options.ts';
 import { kubeInject } from './kube-inject.ts';
 import { manifest, profile } from './manifest.ts';
 import { proxyConfig } from './proxy-config.ts';
@@ -61,7 +62,7 @@ const root: Command = {
   ],
 };
 
-async function dispatch(words: string[], io: KubectlIo): Promise<number | undefined> {
+async function dispatch(words: string[], io: IstioctlIo): Promise<number | undefined> {
   const { command, flags, path, subcommands, operand, parse, help } = findCall(root, words);
   const usage = (message: string) => new UsageError(path, message);
   const unknown = command.commands && operand;
@@ -82,9 +83,11 @@ async function dispatch(words: string[], io: KubectlIo): Promise<number | undefi
   return command.run({ kube: await connect(io, flags), flags, path, usage, ...parsed });
 }
 
-export const istioctl = clientCommand(root, async (words, io) => {
+export const istioctl = clientCommand(root, async (words, io, shell) => {
+  const { name } = shell.state;
+  const findLauncher = () => findInPath(name.endsWith('/istioctl') ? name : 'istioctl', shell);
   try {
-    return (await dispatch(words, io)) ?? 0;
+    return (await dispatch(words, io.inScenario ? { ...io, findLauncher } : io)) ?? 0;
   } catch (error) {
     if (io.signal?.aborted) return 130;
     io.stderr(`Error: ${messageOf(error)}\n`);
