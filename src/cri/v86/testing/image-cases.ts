@@ -31,6 +31,11 @@ printf 'search prod.svc.cluster.local svc.cluster.local cluster.local\\nnameserv
 
 export const imageCases: readonly ImageCase[] = [
   {
+    image: 'prom/prometheus:v3.5.0',
+    check: sh('id -u; wget -qO- "localhost:9090/api/v1/query?query=6*7"'),
+    prints: /^65534\n.*"scalar".*"42"/,
+  },
+  {
     image: 'busybox:1.28.4',
     command: withDns,
     check: sh(`exec 2>&1; nslookup shop || exit

@@ -1,0 +1,27 @@
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import type { Node } from '../../../src/api/generated/types.ts';
+import { type AddonCluster, startAddonCluster } from '../support/index.ts';
+
+let c: AddonCluster;
+beforeAll(async () => {
+  c = await startAddonCluster({ addons: [] });
+});
+afterAll(() => c.stop());
+
+test('a cluster of hollow nodes refuses an add-on that needs Linux, and changes nothing', async () => {
+  expect((await c.sh('addons enable gateway-api prometheus')).stderr).toContain('prometheus needs a Linux node');
+  expect(await c.ok('addons list')).toMatch(/gateway-api +\S+ +Disabled.*prometheus +\S+ +Disabled/s);
+  expect((await c.sh('addons open prometheus')).stderr).toContain('addons enable prometheus');
+  expect((await c.sh('addons open coredns')).stderr).toContain('no web interface');
+});
+
+test('its pods avoid hollow nodes', async () => {
+  const status = { nodeInfo: { containerRuntimeVersion: 'crun://1.8.1' } };
+  await c.apply({ apiVersion: 'v1', kind: 'Node', metadata: { name: 'linux' }, status } as Node);
+  await c.ok(`kubectl patch node linux --subresource=status -p '${JSON.stringify({ status })}'`);
+  await c.ok('addons enable prometheus --timeout=0');
+  await c.eventually(async () => {
+    const reasons = await c.ok('kubectl get pods -n monitoring -o jsonpath={..conditions[*].message}');
+    expect(reasons.match(/2 node\(s\) didn't match Pod's node affinity/g)).toHaveLength(2);
+  });
+});

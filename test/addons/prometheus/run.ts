@@ -1,0 +1,71 @@
+// Checks the add-on with the real Prometheus on Linux nodes: its targets, its rules, and edits that it rejects.
+//
+//   npm run test:prometheus
+
+import assert from 'node:assert/strict';
+import type { ConfigMap } from '../../../src/api/generated/types.ts';
+import { startAddonCluster } from '../support/index.ts';
+
+const c = await startAddonCluster({ addons: ['prometheus'], nodes: 'linux' });
+
+const api = '/api/v1/namespaces/monitoring/services/prometheus:http/proxy/api/v1';
+async function values(query: string): Promise<number[]> {
+  type Response = { data: { result: { value: [number, string] }[] } };
+  const { data } = await c.get<Response>(`${api}/query?query=${encodeURIComponent(query)}`);
+  return data.result.map(({ value }) => Number(value[1]));
+}
+const expectValues = (query: string, expected: number[]) =>
+  c.eventually(async () => assert.deepEqual(await values(query), expected, query));
+const setFiles = (data: Record<string, string | undefined>) =>
+  c.ok('kubectl patch configmap prometheus -n monitoring --patch-file=/dev/stdin', JSON.stringify({ data }));
+const expectWhy = (object: string, pattern: RegExp) =>
+  c.eventually(async () => assert.match((await c.sh(`why ${object} -n monitoring`)).stdout, pattern));
+const rule = (expr: string) => JSON.stringify({ groups: [{ name: 'test', rules: [{ record: 'test:value', expr }] }] });
+
+const steps: Record<string, () => Promise<unknown>> = {
+  async 'scrapes the API server, the kubelets and kube-state-metrics'() {
+    await expectValues('sum(up)', [5]);
+    await expectValues('kube_deployment_spec_replicas{deployment="prometheus"}', [1]);
+    await expectValues('count(container_memory_working_set_bytes{container="prometheus"} > 0)', [1]);
+    await expectValues('sum(apiserver_request_total) > bool 0', [1]);
+  },
+  async 'scrapes a pod once if its Service is annotated too'() {
+    await c.ok(`kubectl run shop --image=drydock.dev/shop:1.0 --port=8080 --expose -- inventory
+      kubectl annotate service shop prometheus.io/scrape=true`);
+    await expectValues('up{job="kubernetes-service-endpoints",service="shop"}', [1]);
+    await c.ok(`kubectl delete pod shop
+      kubectl run shop --image=drydock.dev/shop:1.0 --port=8080 --annotations=prometheus.io/scrape=true -- inventory`);
+    await expectValues('up{job="kubernetes-pods",pod="shop"}', [1]);
+    await expectValues('count(http_requests_total{namespace="default"})', [1]);
+  },
+  async 'loads a new rule file'() {
+    await setFiles({ 'test.rules.yml': rule('vector(7)') });
+    await expectValues('test:value', [7]);
+  },
+  async 'reports a broken rule and a broken configuration, and restarts with the accepted files and its data'() {
+    const { data } = await c.get<ConfigMap>('configmap prometheus -n monitoring');
+    await setFiles({ 'test.rules.yml': rule('rate(up[1m) > 0') });
+    await expectWhy('configmap/prometheus', /test\.rules\.yml.*parse error/);
+    await setFiles({ 'prometheus.yml': 'scrape_config: []' });
+    await expectWhy('deployment/prometheus', /rejected.*field scrape_config not found/);
+    const [before] = await values('timestamp(test:value)');
+    await c.ok('kubectl delete pods -n monitoring -l app.kubernetes.io/name=prometheus');
+    await expectValues(`timestamp(test:value) > bool ${before} + 20`, [1]);
+    await expectValues(`test:value @ ${before}`, [7]);
+    await expectWhy('configmap/prometheus', /field scrape_config not found/);
+    await setFiles({ ...data, 'test.rules.yml': rule('vector(8)') });
+    await expectValues('test:value', [8]);
+    assert.doesNotMatch((await c.sh('why configmap/prometheus -n monitoring')).stdout, /rejected/);
+  },
+  async 'leaves nothing behind'() {
+    await c.ok('addons disable prometheus');
+    assert.equal((await c.sh('kubectl get namespace monitoring')).code, 1);
+  },
+};
+
+for (const [title, step] of Object.entries(steps)) {
+  await step();
+  console.log(`ok ${title}`);
+}
+await c.stop();
+process.exit();
