@@ -87,6 +87,8 @@ const pod: Meanings<Pod> = {
     if (isReady(object)) return 'Its containers run, and no readiness probe fails: Services can route traffic to it.';
     return `${late.length > 0 ? `Not ready: ${formatList(late)}. ` : ''}${await whole(object, reader)}`;
   },
+  Emulated:
+    'These containers are built for amd64 and the node is 386, so QEMU translates their instructions. On a real amd64 node they run at full speed.',
   Restarts: ({ spec, status }) => {
     const again = (status?.containerStatuses ?? []).filter(({ restartCount }) => restartCount > 0);
     const told = again.map(({ name, restartCount, lastState }) => {

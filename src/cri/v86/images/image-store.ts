@@ -5,7 +5,6 @@
 // Invariants: an image is present once all its layers are unpacked; a name refers to the image last pulled under it; a
 // failed pull leaves no layers behind.
 
-import { emulationOff } from '../../../api/emulation.ts';
 import { localhostPortOf } from '../../../api/localhost-service.ts';
 import { formatMegabytes, streamOf } from '../../../lib/encoding/bytes.ts';
 import { messageOf } from '../../../lib/errors.ts';
@@ -246,7 +245,7 @@ export class ImageStore {
       const missing = error instanceof PullError && error.missing;
       const why = messageOf(error);
       // the image exists, so other names would not help
-      if (why.includes(emulationOff)) throw unresolved(why, true);
+      if (why.startsWith('no match for platform')) throw unresolved(why, true);
       throw unresolved(`${why === 'not found' ? `${name}: ${why}` : why} (${alternatives})`, missing);
     }
   }

@@ -16,7 +16,7 @@ const dockerHost =
   'Large programs, such as Node.js or Java, take minutes to start under emulation: run those on a Docker host.';
 
 export const enableEmulation: Fix = {
-  text: `Turn on amd64 emulation. Small servers then start in about 10 to 30 s. ${dockerHost}`,
+  text: 'Turn on emulation, which is slow. Run large programs on a Docker host.',
   command: `addons enable ${emulationName}`,
   outsidePod: true,
 };
@@ -28,7 +28,7 @@ export function explainEmulation({ who }: ContainerOf, image: string, message: s
   if (message.includes(emulationOff))
     return {
       state: 'stuck',
-      sentence: `${subject} is built for linux/amd64, and these nodes are linux/386.`,
+      sentence: `${subject} is built for linux/amd64, so it needs emulation here.`,
       facts,
       fix: enableEmulation,
     };
@@ -86,7 +86,7 @@ export async function slowedByEmulation(
   kind: ProbeKind,
   { text, slow }: ProbeFailure,
 ): Promise<Finding> {
-  const effect = slow === 'start' ? 'start 10 to 40 times slower' : 'start and respond much more slowly';
+  const effect = slow === 'start' ? 'take 10 s to minutes to start' : 'start and respond much more slowly';
   const observed = text.replace(/ Likely cause: .*?\.(?= The probe|$)/, '');
   const explained = `${observed} Likely cause: it runs under amd64 emulation, where programs ${effect}.`;
   const changes = probeChanges(spec);

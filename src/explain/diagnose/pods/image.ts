@@ -24,7 +24,6 @@ const password = /unauthorized|denied|authentication/i;
 
 function causeIn(message: string, hasTag: boolean): string {
   if (unasked.test(message)) return 'it is not a bundled image, and this page cannot reach its registry';
-  if (/no match for platform/.test(message)) return 'it has no build for these nodes, which are linux/386';
   if (/a page takes at most|the image size limit is/.test(message)) return "it exceeds the page's image size limit";
   if (/unexpected digest|failed size validation/.test(message))
     return 'the downloaded content does not match its manifest';
@@ -79,6 +78,13 @@ export async function explainPull(reader: ClusterReader, of: ContainerOf, messag
     const why = await explainLocalPull(reader, { pod, image, subject }, message);
     if (why) return { ...why, facts };
   }
+  if (/no match for platform/.test(message))
+    return {
+      state: 'stuck',
+      sentence: `${subject} cannot be pulled: it has no build for these nodes, which are linux/386.`,
+      facts,
+      fix: { text: "Use an image with a 386 or amd64 build, or a Docker host of the image's architecture." },
+    };
   const [name = '', tag] = image.split(/:(?!.*\/)/);
   const advice = adviceIn(message) ?? '';
   // The image may exist in a registry that requires credentials.
