@@ -19,3 +19,21 @@ test("an hour-long pull reports progress early without exhausting the pod's Even
   expect(told.slice(0, 3)).toEqual([1500, 3800, 7200]);
   expect(told).toHaveLength(17);
 });
+
+test.each([
+  ['localhost:5000/shop:1', ['alice', 'alice', 'bob', '', 'carol'], ['alice', 'bob', '']],
+  ['localhost:5000/shop:1', ['', 'alice'], ['']],
+  ['ghcr.io/acme/shop:1', ['alice', ''], ['alice']],
+])('IfNotPresent pulls %s again only for other credentials: %j', async (image, users, expected) => {
+  const images = new ImageManager({ now: () => 0, after: () => () => {} });
+  const pulls: string[] = [];
+  for (const username of users) {
+    const calls = {
+      imageStatus: async () => (pulls.length > 0 ? { id: 'id', size: 1 } : undefined),
+      credentials: async () => (username ? [{ username, password: 's3cret' }] : []),
+      pullImage: async () => String(pulls.push(username)),
+    };
+    await images.ensureImageExists({ metadata: { uid: 'u' } } as Pod, { image }, calls, () => {});
+  }
+  expect(pulls).toEqual(expected);
+});

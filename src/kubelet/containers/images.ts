@@ -3,9 +3,10 @@
 // and image: 10 s, 20 s, ... 5 min.
 
 import type { Container, Pod } from '../../api/generated/types.ts';
+import { localhostPortOf } from '../../api/localhost-service.ts';
 import { ItemBackoff } from '../../client/item-backoff.ts';
-import { parseImageReference } from '../../cri/image-reference.ts';
-import { RuntimeError } from '../../cri/runtime.ts';
+import { imageRepository, parseImageReference } from '../../cri/image-reference.ts';
+import { type Credentials, RuntimeError } from '../../cri/runtime.ts';
 import type { Clock } from '../../env/clock.ts';
 import { Serial } from '../../lib/async/serial.ts';
 import { messageOf } from '../../lib/errors.ts';
@@ -21,6 +22,8 @@ const progressWait = { first: 1500, factor: 1.5 };
 export interface ImageCalls {
   pullImage(image: string, progress: (message: string) => void): Promise<string>;
   imageStatus(image: string): Promise<{ id: string; size: number; insteadOf?: string } | undefined>;
+  /** Those that `pullImage` uses. */
+  credentials?(image: string): Promise<Credentials[]>;
 }
 
 type WantedImage = Pick<Container, 'image' | 'imagePullPolicy'>;
@@ -40,6 +43,11 @@ export class ImageManager {
   private readonly backoff: ItemBackoff;
   private readonly lastErrors = new Map<string, string>();
   private readonly pulls = new Serial();
+  /**
+   * The credentials that each image was pulled with, by repository and ID; '' is none. As with upstream's
+   * KubeletEnsureSecretPulledImages, a pod with others must pull it again. Only for registries on localhost.
+   */
+  private readonly pulledWith = new Map<string, Set<string>>();
 
   constructor(clock: Clock) {
     this.clock = clock;
@@ -66,7 +74,12 @@ export class ImageManager {
       throw new StartError('ImageInspectError', message);
     }
     const policy = wanted.imagePullPolicy ?? (parsed.tag === 'latest' ? 'Always' : 'IfNotPresent');
-    if (present && policy !== 'Always') {
+    const recordKey = (id: string) => `${imageRepository(parsed)} ${id}`;
+    const isVerified = localhostPortOf(image) !== undefined;
+    const credentials = ((isVerified && (await calls.credentials?.(image))) || []).map((each) => JSON.stringify(each));
+    const record = present && this.pulledWith.get(recordKey(present.id));
+    const isAccessible = !record || ['', ...credentials].some((each) => record.has(each));
+    if (present && isAccessible && policy !== 'Always') {
       events(
         'Normal',
         'Pulled',
@@ -114,6 +127,13 @@ export class ImageManager {
     }
     const ended = this.clock.now();
     const pulled = await calls.imageStatus(image).catch(() => undefined);
+    if (pulled && isVerified) {
+      const earlier = this.pulledWith.get(recordKey(pulled.id)) ?? [];
+      this.pulledWith.set(
+        recordKey(pulled.id),
+        new Set([...earlier, ...(credentials.length > 0 ? credentials : [''])]),
+      );
+    }
     events(
       'Normal',
       'Pulled',

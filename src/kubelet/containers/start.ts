@@ -58,11 +58,12 @@ export async function startContainer(starter: Starter, context: CallContext, req
   const actual = (image = '') => mappedImage(starter.imageMap, image) ?? image;
 
   try {
+    const credentials = async (image: string) => pullCredentials(await starter.pullSecrets(pod), image);
     const calls: ImageCalls = {
+      credentials,
       pullImage: async (image, progress) => {
         ending.throwIfAborted();
-        const credentials = pullCredentials(await starter.pullSecrets(pod), image);
-        return service.pullImage(context, image, { credentials, progress });
+        return service.pullImage(context, image, { credentials: await credentials(image), progress });
       },
       imageStatus: (image) => service.runtime.imageStatus(image),
     };

@@ -26,7 +26,7 @@ Usage:
   addons open NAME          show an add-on's web interface in the preview
 
 Options:
-  --delete-resources   with disable: also delete your custom resources of the add-on's kinds
+  --delete-resources   with disable: also delete your custom resources of the add-on's kinds, and its volumes
   --timeout=5m         how long to wait; 0 returns at once
 `;
 

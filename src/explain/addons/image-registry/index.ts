@@ -41,7 +41,12 @@ async function staleTag(reader: ClusterReader, pods: readonly Pod[], image: stri
   const current = await digestInRegistry(reader, image);
   const stale = users.filter(({ digest }) => digest !== current);
   if (current ? stale.length === 0 : users.every(({ digest }) => digest === users[0]?.digest)) return [];
-  const running = formatList([...new Set(stale.map(({ pod, digest }) => `${short(digest)} on ${pod.spec.nodeName}`))]);
+  const nodesWith = (wanted: string) => [
+    ...new Set(stale.flatMap(({ pod, digest }) => (digest === wanted ? (pod.spec.nodeName ?? []) : []))),
+  ];
+  const running = [...new Set(stale.map(({ digest }) => digest))]
+    .map((digest) => `${short(digest)} on ${formatList(nodesWith(digest))}`)
+    .join('; ');
   const text = current
     ? `The tag ${code(image)} has moved to ${short(current)} in the registry, but what runs is still ${running}.`
     : `The tag ${code(image)} has moved, so its pods run different images: ${running}.`;

@@ -100,12 +100,17 @@ export async function explainLocalPull(
     : /failed to do request[^()]*$/.test(message)
       ? await outage(reader, host)
       : /failed to resolve reference .*: not found$/.test(message) && missing(image);
-  if (!cause && /not found|refused|--allow/.test(message) && !/no match for platform|could not fetch/.test(message))
+  if (
+    !cause &&
+    localhostPortOf(host) === 5000 &&
+    /failed to resolve reference .*(: not found \(|refused|--allow)/.test(message) &&
+    !message.includes('no match for platform')
+  )
     return {
       state: 'stuck',
       sentence: `${subject} cannot be pulled: no registry runs on the node's ${host}, and one on your computer did not supply it.`,
       fix: {
-        text: 'Start one at localhost:5000, and push the image.',
+        text: 'Start one, and push the image.',
         command: 'addons enable registry',
         outsidePod: true,
       },

@@ -66,11 +66,13 @@ kubectl rollout status deployment/registry -n kube-system`);
     const pushed = await repoDigest();
     expect(await ok(`docker rmi ${image} && docker pull ${image}`)).toContain(`Digest: ${pushed.split('@')[1]}`);
 
-    expect(await run('anonymous', image, 'Always')).toContain('no basic auth credentials');
     await ok(
       'kubectl create secret generic regcred --type=kubernetes.io/dockerconfigjson --from-file=.dockerconfigjson=$HOME/.docker/config.json',
     );
-    expect(await run('private', image, 'Always', { imagePullSecrets: [{ name: 'regcred' }] })).toBe(pushed);
+    await build(3, '--push');
+    const imagePullSecrets = [{ name: 'regcred' }];
+    expect(await run('private', image, 'Always', { imagePullSecrets })).toBe(await repoDigest());
+    expect(await run('anonymous', image, 'IfNotPresent')).toContain('no basic auth credentials');
     expect(await ok('docker logout localhost:5000 >&2; cat ~/.docker/config.json')).not.toContain('localhost');
   });
 
