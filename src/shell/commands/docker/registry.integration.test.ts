@@ -19,7 +19,7 @@ skipIf(noImage).describe('the registry add-on', { timeout: 300_000 }, () => {
     const overrides = JSON.stringify({ spec: { nodeName: 'node-2', ...spec } });
     await ok(`kubectl run ${name} --image=${wanted} --image-pull-policy=${imagePullPolicy} --overrides='${overrides}'`);
     const outcome = () => ok(`kubectl get pod ${name} -o jsonpath='{..imageID}{..waiting.message}'`);
-    await cluster.eventually(outcome, 120_000);
+    await cluster.eventually(async () => (await outcome()) !== '', 120_000);
     return outcome();
   }
 
