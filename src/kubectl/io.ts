@@ -89,7 +89,7 @@ export interface KubectlIo {
   edit?(text: string, name: string, options?: EditOptions): Promise<string | undefined>;
   /** Shows where a forwarded port can be seen; the page opens its preview, or with `quietly` only sets it up. */
   preview?(target: { namespace: string; pod: string; port: number; quietly?: boolean }): Promise<string | undefined>;
-  /** Opens a Service's port, by name, in the page's preview. */
+  /** Opens a Service's port, by name, in the page's preview, and maximises that. */
   previewService?(target: { namespace: string; name: string; port: string }): void;
   /** Sets the page's preview up for the port that `proxy` holds open. */
   previewApi?(port: number): void;

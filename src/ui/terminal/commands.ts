@@ -72,6 +72,7 @@ export class Commands {
       previewService: (target) => {
         layout.previewTarget = { kind: 'services', ...target };
         layout.showBottomPanel('preview');
+        if (!layout.narrow && layout.shows('preview')) layout.maximised = 'panel';
       },
       showView: layout.window ? undefined : (id, detail) => isViewId(id) && layout.showView(id, detail),
       previewApi: (port) => {
