@@ -13,7 +13,7 @@ import type { ProbeFailure, ProbeKind } from './probes.ts';
 export const emulatedStartupMs = 120_000;
 const startupProbeTiming = { periodSeconds: 5, failureThreshold: 60 };
 const dockerHost =
-  'Large programs, such as Node.js or Java, take minutes to start under emulation: run those on a Docker host.';
+  'Large programs, such as Python or Node.js, take minutes to start under emulation: run those on a Docker host.';
 
 export const enableEmulation: Fix = {
   text: 'Turn on emulation, which is slow. Run large programs on a Docker host.',
