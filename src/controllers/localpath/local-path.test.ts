@@ -24,7 +24,7 @@ const controllers = [
 async function start(spec: Partial<PersistentVolumeClaim['spec']> = {}, node = 'node01', reclaimPolicy = 'Delete') {
   const cluster = await ControllerCluster.served({ pods: false, controllers });
   const { client } = cluster;
-  await cluster.do(client.create(nodes, { metadata: { name: 'node01' } }));
+  await cluster.do(client.create(nodes, { metadata: { name: 'node01' }, spec: {} }));
   const storageClass = { provisioner: localPathProvisioner, volumeBindingMode: 'WaitForFirstConsumer', reclaimPolicy };
   await cluster.do(client.create(storageClasses, { metadata: { name: 'local' }, ...storageClass }));
   await cluster.run(2000);
