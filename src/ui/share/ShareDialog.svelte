@@ -14,7 +14,7 @@
   import { addressOf, type Part, parts, viewIn } from '../state/parts.ts';
   import { viewIds } from '../views/ids.ts';
   import { isAvailable, views } from '../views/registry.ts';
-  import { countObjects } from './contents.ts';
+  import { countObjects, loginFiles } from './contents.ts';
   import { exportManifests } from './export-manifests.ts';
   import { longestLink, safeLink } from './link.ts';
   import { sharingOf } from './sharing.svelte.ts';
@@ -29,6 +29,7 @@
   /** Without the work on other lessons, which the editor hides, and the folders above it. */
   const entries = exportEntries(files.tree).filter(({ path }) => !path.startsWith(`${lessonStash}/`) && !`${lessonStash}/`.startsWith(`${path}/`));
   const fileCount = entries.filter(({ type }) => type !== 'directory').length;
+  const logins = loginFiles(entries);
   let made = $state.raw<{ file: Blob; link: string; secrets: number; objects: number; steps: number } | undefined>();
   let errorMessage = $state('');
   let copied = $state(false);
@@ -138,6 +139,7 @@
       <p class="small">This is too much for a link, which holds {longestLink.toLocaleString('en')} characters. Share it as a file ({formatSize(made.file.size)}){withFiles && fileCount > 0 ? ', or leave out your files' : ''}.</p>
     {/if}
     {#if made.secrets > 0}<p class="warn hstack"><Icon name="warning" size={14} />This shares {counted(made.secrets, 'Secret')}, including {made.steps > 1 ? 'current and earlier values' : 'the values'}.</p>{/if}
+    {#if withFiles && logins.length > 0}<p class="warn hstack"><Icon name="warning" size={14} />This shares the credentials in {logins.join(', ')}. To remove a registry's, run docker logout.</p>{/if}
     <details>
       <summary>Export to another cluster</summary>
       <p class="small">One manifest with your objects, for kind or any other cluster.</p>

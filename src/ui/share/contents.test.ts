@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { SandboxContent } from '../../cluster/persistence/sandbox-file.ts';
-import { warningsOf } from './contents.ts';
+import { loginFiles, warningsOf } from './contents.ts';
 
 const warnings = (parts: Partial<SandboxContent>) => warningsOf({ now: 0, store: '', kept: {}, ...parts }, 'file');
 
@@ -15,4 +15,14 @@ test.each<[string, Partial<SandboxContent>]>([
 
 test('other files cause no warning', () => {
   expect(warnings({ kept: { 'drydock/file/a.bashrc': '""', 'drydock/lesson-files-away': 'null' } })).toEqual([]);
+});
+
+test('a config.json counts as a login only while it has credentials', () => {
+  const file = (path: string, auths: object) => {
+    const content = new TextEncoder().encode(JSON.stringify({ auths }, null, '\t'));
+    return { path: `/home/you/${path}`, type: 'file' as const, mode: 0o600, mtime: 0, content };
+  };
+  const auths = { 'localhost:5000': { auth: btoa('alice:s3cret') } };
+  const files = [file('.docker/config.json', auths), file('ci/config.json', auths), file('old/config.json', {})];
+  expect(loginFiles(files)).toEqual(['.docker/config.json', 'ci/config.json']);
 });

@@ -6,6 +6,7 @@ import { entriesOf } from '../../cluster/persistence/sandbox-files.ts';
 import type { FaultState, SandboxRecipe } from '../../cluster/persistence/sandbox-recipe.ts';
 import type { ProcessFaults } from '../../env/process-faults.ts';
 import { formatDuration, formatList } from '../../explain/explanation.ts';
+import type { FileEntry } from '../../files/archive.ts';
 import { nameOf as editorNameOf } from '../../files/path.ts';
 import { formatMegabytes } from '../../lib/encoding/bytes.ts';
 import { attempt } from '../../lib/errors.ts';
@@ -167,6 +168,13 @@ export function countObjects(recipe: SandboxRecipe): { objects: number; secrets:
   const distinct = [...new Map(all.map((object) => [`${nameOf(object)} ${namespaceOf(object)}`, object])).values()];
   return { objects: distinct.length, secrets: distinct.filter(({ kind }) => kind === 'Secret').length };
 }
+
+/** The files in which `docker login` has stored a password. Any folder counts, because of $DOCKER_CONFIG. */
+export const loginFiles = (entries: readonly FileEntry[]): string[] =>
+  entries
+    .filter(({ path }) => path.endsWith('/config.json'))
+    .filter(({ content }) => /"(auth|password)":\s*"/.test(new TextDecoder().decode(content)))
+    .map(({ path }) => editorNameOf(path));
 
 /** One phrase for each thing that is broken: "kills etcd-2". */
 export function describeFaults({ killed, cuts, troubles = {}, router = {} }: FaultState): string[] {
