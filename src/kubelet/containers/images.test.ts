@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import type { Pod } from '../../api/generated/types.ts';
+import type { Credentials } from '../../cri/runtime.ts';
 import { ImageManager } from './images.ts';
 
 test("an hour-long pull reports progress early without exhausting the pod's Event rate limit", async () => {
@@ -36,4 +37,19 @@ test.each([
     await images.ensureImageExists({ metadata: { uid: 'u' } } as Pod, { image }, calls, () => {});
   }
   expect(pulls).toEqual(expected);
+});
+
+test("a built image needs no credentials, even after a pull with another pod's", async () => {
+  const images = new ImageManager({ now: () => 0, after: () => () => {} });
+  const ensure = (imagePullPolicy: string, credentials: Credentials[]) => {
+    const calls = {
+      imageStatus: async () => ({ id: 'id', size: 1, local: true }),
+      credentials: async () => credentials,
+      pullImage: async () => 'id',
+    };
+    const wanted = { image: 'localhost:5000/shop:1', imagePullPolicy };
+    return images.ensureImageExists({ metadata: { uid: 'u' } } as Pod, wanted, calls, () => {});
+  };
+  await ensure('Always', [{ username: 'alice', password: 's3cret' }]);
+  await expect(ensure('Never', [])).resolves.toBeUndefined();
 });

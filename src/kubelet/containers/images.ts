@@ -21,7 +21,7 @@ const progressWait = { first: 1500, factor: 1.5 };
 
 export interface ImageCalls {
   pullImage(image: string, progress: (message: string) => void): Promise<string>;
-  imageStatus(image: string): Promise<{ id: string; size: number; insteadOf?: string } | undefined>;
+  imageStatus(image: string): Promise<{ id: string; size: number; insteadOf?: string; local?: boolean } | undefined>;
   /** Those that `pullImage` uses. */
   credentials?(image: string): Promise<Credentials[]>;
 }
@@ -45,7 +45,8 @@ export class ImageManager {
   private readonly pulls = new Serial();
   /**
    * The credentials that each image was pulled with, by repository and ID; '' is none. As with upstream's
-   * KubeletEnsureSecretPulledImages, a pod with others must pull it again. Only for registries on localhost.
+   * KubeletEnsureSecretPulledImages, a pod with others must pull it again. Only for registries on localhost, and
+   * not for images that were built or loaded here.
    */
   private readonly pulledWith = new Map<string, Set<string>>();
 
@@ -77,7 +78,7 @@ export class ImageManager {
     const recordKey = (id: string) => `${imageRepository(parsed)} ${id}`;
     const isVerified = localhostPortOf(image) !== undefined;
     const credentials = ((isVerified && (await calls.credentials?.(image))) || []).map((each) => JSON.stringify(each));
-    const record = present && this.pulledWith.get(recordKey(present.id));
+    const record = present && !present.local && this.pulledWith.get(recordKey(present.id));
     const isAccessible = !record || ['', ...credentials].some((each) => record.has(each));
     if (present && isAccessible && policy !== 'Always') {
       events(
@@ -127,7 +128,7 @@ export class ImageManager {
     }
     const ended = this.clock.now();
     const pulled = await calls.imageStatus(image).catch(() => undefined);
-    if (pulled && isVerified) {
+    if (pulled && isVerified && !pulled.local) {
       const earlier = this.pulledWith.get(recordKey(pulled.id)) ?? [];
       this.pulledWith.set(
         recordKey(pulled.id),
