@@ -5,10 +5,16 @@ import type { Service } from './generated/types.ts';
 /** With this label, a Service's ports are on the localhost of the terminal, and of the nodes for image pulls. */
 export const localhostLabel = 'drydock.dev/localhost';
 
-export const serviceOnLocalhost = (services: readonly Service[], port: number): Service | undefined =>
-  services.find(
-    ({ metadata, spec }) => metadata.labels?.[localhostLabel] && spec?.ports?.some((each) => each.port === port),
+/** One in kube-system wins, so that a Service in another namespace cannot intercept its pushes and credentials. */
+export function serviceOnLocalhost(services: readonly Service[], port: number): Service | undefined {
+  const published = services.filter(
+    ({ metadata, spec }) =>
+      metadata.labels?.[localhostLabel] === 'true' &&
+      spec?.clusterIP !== 'None' &&
+      spec?.ports?.some((each) => each.port === port),
   );
+  return published.find(({ metadata }) => metadata.namespace === 'kube-system') ?? published[0];
+}
 
 /** The port of an image name or registry host on localhost, such as "localhost:5000/shop". */
 export const localhostPortOf = (name: string): number | undefined =>

@@ -51,6 +51,25 @@ test.each([
   expect(state.dialed.at(-1)).toBe(ip);
 });
 
+const other = (namespace: string, clusterIP: string, label = 'true') => ({
+  metadata: { namespace, labels: { [localhostLabel]: label } },
+  spec: { ...service.spec, clusterIP },
+});
+
+test.each([
+  ['one in kube-system', [other('default', '10.96.0.8'), other('kube-system', '10.96.0.9')]],
+  ['one that has a cluster IP', [other('default', 'None'), service]],
+  ['one whose label is "true"', [other('default', '10.96.0.8', 'false'), service]],
+])('of several Services, it uses %s', async (_, services) => {
+  const { state, registries } = setUp({ '10.96.0.8': registry, '10.96.0.9': registry }, services);
+  await (await registries.find(5000))?.('http://localhost:5000/v2/');
+  expect(state.dialed.at(-1)).toBe('10.96.0.9');
+});
+
+test('it finds a registry on port 80, which URLs omit', async () => {
+  expect(await setUp({ '127.0.0.1': registry }).registries.find(80)).toBeDefined();
+});
+
 test('a Service counts while its pod and the API server are down, and only for its port', async () => {
   const { state, registries } = setUp({}, [service]);
   expect(await registries.find(5001)).toBeUndefined();

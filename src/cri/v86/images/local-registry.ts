@@ -72,8 +72,9 @@ export class LocalRegistries {
 
   #fetcher(ip: string, port: number, timeout?: number): RegistryFetch {
     return async (url, headers, { method = 'GET', body = new Uint8Array(), signal } = {}) => {
-      const { host, pathname, search } = new URL(url);
-      if (localhostPortOf(host) !== port) throw new Error(`the registry at localhost:${port} may not refer to ${host}`);
+      const { host, hostname, port: named, pathname, search } = new URL(url);
+      if (localhostPortOf(`${hostname}:${named || 80}`) !== port)
+        throw new Error(`the registry at localhost:${port} may not refer to ${host}`);
       signal?.throwIfAborted();
       const isTransfer = pathname.includes('/blobs/') && method !== 'HEAD';
       const deadline = timeout ?? (isTransfer ? timeouts.transfer : timeouts.request);
