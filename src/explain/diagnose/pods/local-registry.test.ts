@@ -34,6 +34,9 @@ test.each([
   [anonymous, ['hub'], 'only for `docker.io`', '--docker-server=localhost:5000'],
   [anonymous, ['plain'], 'has the type Opaque', 'docker-registry plain'],
   ['unexpected status from GET request: 401 Unauthorized', ['regcred'], 'rejected the username', 'kubectl apply'],
+  ['unexpected status from GET request: 401 Unauthorized', ['hub', 'regcred'], '`regcred`', 'docker-registry regcred'],
+  [anonymous, ['hub', 'regcerd'], '`regcerd` does not exist', 'docker-registry regcerd'],
+  [anonymous, ['hub', 'regcred'], 'at the last attempt', 'docker-registry regcred'],
 ])('%s, with the Secrets %j', async (error, names, cause, command) => {
   const reader = createClusterReader({
     fetch: async () => new Response(null, { status: 404 }),

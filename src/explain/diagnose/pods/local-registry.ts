@@ -8,6 +8,11 @@ import { attempt } from '../../../lib/errors.ts';
 import { argsOf, type ClusterReader, find, findSimilarName, podsOf } from '../../cluster-reader.ts';
 import { code, type Explanation, type Finding, finding, namespaceFlag, shellQuote } from '../../explanation.ts';
 
+function serversOf(secret: Secret | undefined): string[] {
+  const config = attempt(() => JSON.parse(textOfBase64(secret?.data?.['.dockerconfigjson'] ?? '')));
+  return Object.keys(config?.auths ?? {});
+}
+
 async function credentials(reader: ClusterReader, pod: Pod, host: string, wereSent: boolean): Promise<Finding> {
   const { namespace } = pod.metadata;
   const create = (name: string) =>
@@ -21,42 +26,44 @@ async function credentials(reader: ClusterReader, pod: Pod, host: string, wereSe
       "Create a Secret, and list it in the imagePullSecrets of the pod's spec. A ServiceAccount's are added only to pods that are created afterwards.",
       create('regcred'),
     );
-  for (const name of wereSent || reader.unread?.has('Secret') ? [] : names) {
-    const key = { kind: 'Secret', namespace, name };
-    const secret = await find<Secret>(reader, key);
-    if (!secret)
-      return finding(
-        `${needed} the imagePullSecret ${code(name)} does not exist in the pod's namespace.${await findSimilarName(reader, key)}`,
-        'Create it.',
-        create(name),
-      );
-    if (!secret.type?.startsWith('kubernetes.io/docker'))
-      return finding(
-        `${needed} the Secret ${code(name)} has the type ${secret.type}, not kubernetes.io/dockerconfigjson.`,
-        'Delete it and create it again.',
-        create(name),
-      );
-    const config = attempt(() => JSON.parse(textOfBase64(secret.data?.['.dockerconfigjson'] ?? '')));
-    const servers = Object.keys(config?.auths ?? {});
-    if (servers.length > 0 && !servers.some((server) => server.includes(host)))
-      return finding(
-        `${needed} the Secret ${code(name)} has them only for ${servers.map(code).join(', ')}.`,
-        `Its server must be ${host}, as in the image's name.`,
-        replace(name),
-      );
-  }
-  const listed = names.map(code).join(', ');
-  return wereSent
-    ? finding(
-        `the registry rejected the username or password in the imagePullSecret ${listed}.`,
-        'Correct them. The kubelet reads the Secret again at its next attempt.',
-        replace(names[0] ?? ''),
-      )
-    : finding(
-        `${needed} at the last attempt the imagePullSecret ${listed} had none for ${host}.`,
-        'If you have just corrected it, wait for the next attempt, or replace the pod.',
-        replace(names[0] ?? ''),
-      );
+  const keyOf = (name: string) => ({ kind: 'Secret', namespace, name });
+  const secrets = await Promise.all(names.map((name) => find<Secret>(reader, keyOf(name))));
+  const matching = secrets.find((secret) => serversOf(secret).some((server) => server.includes(host)));
+  // The pod's other Secrets may be for other registries.
+  const suspects = matching ? [matching] : secrets;
+  const name = matching?.metadata.name ?? names[0] ?? '';
+  if (wereSent)
+    return finding(
+      `the registry rejected the username or password in the imagePullSecret ${code(name)}.`,
+      'Correct them. The kubelet reads the Secret again at its next attempt.',
+      replace(name),
+    );
+  const absent = matching || reader.unread?.has('Secret') ? undefined : names.find((_, i) => !secrets[i]);
+  if (absent)
+    return finding(
+      `${needed} the imagePullSecret ${code(absent)} does not exist in the pod's namespace.${await findSimilarName(reader, keyOf(absent))}`,
+      'Create it.',
+      create(absent),
+    );
+  const mistyped = suspects.find((secret) => secret && !secret.type?.startsWith('kubernetes.io/docker'));
+  if (mistyped)
+    return finding(
+      `${needed} the Secret ${code(mistyped.metadata.name)} has the type ${mistyped.type}, not kubernetes.io/dockerconfigjson.`,
+      'Delete it and create it again.',
+      create(mistyped.metadata.name),
+    );
+  const servers = secrets.flatMap(serversOf);
+  if (!matching && servers.length > 0)
+    return finding(
+      `${needed} the pod's imagePullSecrets have them only for ${servers.map(code).join(', ')}.`,
+      `The server must be ${host}, as in the image's name. Replace the Secret or, if you still need its credentials, create another and list both.`,
+      replace(name),
+    );
+  return finding(
+    `${needed} at the last attempt the imagePullSecret ${code(name)} had none for ${host}.`,
+    'If you have just corrected it, wait for the next attempt, or replace the pod.',
+    replace(name),
+  );
 }
 
 async function outage(reader: ClusterReader, host: string): Promise<Finding> {
