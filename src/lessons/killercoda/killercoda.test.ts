@@ -5,6 +5,7 @@ import { createKubeconfig } from '../../kubectl/kubeconfig.ts';
 import '../../shell/shell.ts';
 import { parseLesson } from '../format/format.ts';
 import { readImported } from '../format/imported.ts';
+import { planCluster } from '../runner/cluster-plan.ts';
 import { matchAssets } from './index-file.ts';
 import { requirementsOf } from './requirements.ts';
 import { runLimited, type ScriptIo } from './scripts.ts';
@@ -29,6 +30,18 @@ describe('index.json', () => {
     });
     expect(lessons[0]?.cluster?.nodes).toHaveLength(2);
     expect(errors).toEqual(['lab/index.json:1: ../../etc/passwd was not found']);
+  });
+
+  test.each([
+    ['host01', '0155dd54335a1a0ce183ba624755812b8a778c842e2704e939e2abb7651e6a6d'],
+    ['host02', 'a5377216b09679c54e48524d45fbb26962332e348af067099e66ab137ece8b02'],
+  ])('keeps the sandbox that a release without emulation created, with an asset for %s', async (host, digest) => {
+    const details = { steps: [{ verify: 'a.sh' }], assets: { [host]: [{ file: 'x', target: '~' }] } };
+    const [lesson] = read(details, { 'lab/a.sh': 'true', 'lab/assets/x': '' }).lessons;
+    expect(await planCluster(lesson!)).toMatchObject({
+      owner: `~lab@sha256:${digest}`,
+      config: { addons: ['amd64-emulation'] },
+    });
   });
 
   test('names an invalid field or line', () => {

@@ -20,7 +20,9 @@ export interface ClusterPlan {
 export async function planCluster(lesson: Lesson): Promise<ClusterPlan | undefined> {
   const { id, title, summary, cluster: config, killercoda } = lesson;
   if (!config) return undefined;
-  const digest = await digestOf(new TextEncoder().encode(JSON.stringify([config, killercoda])));
+  // A scenario's add-ons are Drydock's choice. If they counted, a release that adds one would orphan started sandboxes.
+  const agreed = killercoda ? { ...config, addons: undefined } : config;
+  const digest = await digestOf(new TextEncoder().encode(JSON.stringify([agreed, killercoda])));
   const plan = { title, summary, config, nodes: allNodes(config).map(({ name }) => name), owner: `${id}@${digest}` };
   if (!killercoda) return plan;
   const [{ requirementsOf }, { loadAvailable }] = await Promise.all([
