@@ -1,6 +1,9 @@
 // Imports image archives into browser storage, which nodes check before any registry.
 
+import { emulationName } from '../../api/emulation.ts';
 import { BlobCache } from '../../cri/v86/images/blob-cache.ts';
+import { BundledRegistry } from '../../cri/v86/images/bundled-registry.ts';
+import { platformUse, supersededNotice } from '../../cri/v86/images/platform.ts';
 import { openIndexedDbDisk } from '../../env/worker/indexeddb-disk.ts';
 import { currentSandbox } from '../sandboxes/list.ts';
 import { imageDiskOf } from '../sandboxes/names.ts';
@@ -12,8 +15,8 @@ export async function loadedImages(): Promise<string[]> {
   return (await new BlobCache(openIndexedDbDisk(imageDisk)).loaded()).map(({ name }) => name);
 }
 
-/** Resolves with the image names, and whether any of them needs emulation. Rejects if the file is not an image, is too large, or is for another platform. */
-export async function loadImage(file: File): Promise<{ names: string[]; amd64: boolean }> {
+/** Resolves with a notice that tells how to use the images. Rejects if the file is not an image, is too large, or is for another platform. */
+export async function loadImage(file: File): Promise<string> {
   const { loadImageArchive, checkArchiveSize } = await import('../../cri/v86/images/image-archive.ts');
   checkArchiveSize(file.size);
   const name = file.name
@@ -23,9 +26,17 @@ export async function loadImage(file: File): Promise<{ names: string[]; amd64: b
   const kept = new BlobCache(openIndexedDbDisk(imageDisk));
   const bytes = new Uint8Array(await file.arrayBuffer());
   const names = await loadImageArchive(bytes, name.replace(/^-|-$/g, '') || 'image', kept);
-  const source = kept.source();
-  const configs = (await kept.loaded())
-    .filter((image) => names.includes(image.name))
-    .map(async ({ descriptor }) => source.config((await source.manifest(descriptor.digest)).config.digest));
-  return { names, amd64: (await Promise.all(configs)).some(({ architecture }) => architecture === 'amd64') };
+  const bundled = new BundledRegistry((path) => fetch(path));
+  const usable: string[] = [];
+  const superseded: string[] = [];
+  let isAmd64 = false;
+  for (const image of (await kept.loaded()).filter((each) => names.includes(each.name))) {
+    const use = await platformUse(image, kept.source(), bundled);
+    (use === 'superseded' ? superseded : usable).push(image.name.replace(/^docker\.io\/(library\/)?/, ''));
+    isAmd64 ||= use !== 'native';
+  }
+  const lines = superseded.map(supersededNotice);
+  if (usable.length > 0) lines.unshift(`Use it with image: ${usable.join(', ')}`);
+  const platform = isAmd64 ? ` It is built for amd64, so it needs the add-on ${emulationName}.` : '';
+  return `Imported the image for all nodes.${platform} ${lines.join('. ')}`;
 }

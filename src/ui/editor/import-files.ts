@@ -1,6 +1,5 @@
 // Imports dropped or chosen files: image archives into the nodes, and everything else into the file tree.
 
-import { emulationName } from '../../api/emulation.ts';
 import { pathOf } from '../../files/path.ts';
 import { formatMegabytes, sameBytes, toBytes } from '../../lib/encoding/bytes.ts';
 import { decodeText, plainLines } from '../../lib/encoding/text.ts';
@@ -9,14 +8,6 @@ import { maxEditableBytes, numberedName } from './editor-file.ts';
 import type { EditorFiles } from './files.svelte.ts';
 import { isFile, type LocalFile, maxImportedFiles, skipped } from './local-files.ts';
 import { isImageArchive } from './sniff-image.ts';
-
-/** Returns a notice with the image's name. */
-async function importImage(file: File): Promise<string> {
-  const { loadImage } = await import('../../cluster/persistence/load-image.ts');
-  const { names, amd64 } = await loadImage(file);
-  const platform = amd64 ? ` It is built for amd64, so it needs the add-on ${emulationName}.` : '';
-  return `Imported the image for all nodes.${platform} Use it with image: ${names.map((name) => name.replace(/^docker\.io\/(library\/)?/, '')).join(', ')}`;
-}
 
 /** Converts other encodings to UTF-8, and the line endings of scripts to LF. Everything else keeps its bytes. */
 async function contentOf({ name, file }: LocalFile, notices: string[]): Promise<Uint8Array> {
@@ -48,7 +39,8 @@ export async function importFiles(found: readonly LocalFile[], files: EditorFile
   for (const local of wanted.filter(isFile).slice(0, maxImportedFiles)) {
     try {
       if (await isImageArchive(local.file)) {
-        notices.push(await importImage(local.file));
+        const { loadImage } = await import('../../cluster/persistence/load-image.ts');
+        notices.push(await loadImage(local.file));
         continue;
       }
       if (total + local.file.size > capacity)

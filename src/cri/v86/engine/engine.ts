@@ -20,6 +20,7 @@ import { asProcess, dial } from '../containers/process.ts';
 import type { BlobCache } from '../images/blob-cache.ts';
 import { checkArchiveSize, readImageArchive } from '../images/image-archive.ts';
 import type { ImageStore } from '../images/image-store.ts';
+import { supersededNotice } from '../images/platform.ts';
 import type { V86Runtime } from '../runtime.ts';
 import { type BuildOptions, type EngineCalls, type EngineProcesses, familiarName, fullName, shortId } from './api.ts';
 import { saveArchive, verifyImage } from './archive.ts';
@@ -45,7 +46,6 @@ interface Engine {
   registries: ImageStore;
   containers: EngineContainers;
   runtime: V86Runtime;
-  canEmulate(): Promise<boolean>;
 }
 
 function callsOf({ env, images, registries, containers, runtime }: Engine): EngineCalls {
@@ -109,7 +109,16 @@ function callsOf({ env, images, registries, containers, runtime }: Engine): Engi
   };
 }
 
-async function build({ env, images, containers }: Engine, { input, stdout, stderr, signal }: TaskIo): Promise<void> {
+/** Warns if pods cannot run a newly named amd64 image as it is. */
+async function checkPlatform({ images, registries }: Engine, name: string, stderr: TaskIo['stderr']): Promise<void> {
+  const image = (await images.blobs.loaded()).find((each) => each.name === name);
+  const use = image && (await registries.platformUse(image));
+  if (use === 'superseded') await stderr(`WARNING: ${supersededNotice(familiarName(name))}\n`);
+  if (use === 'emulated' && !(await registries.canEmulate())) await stderr(`WARNING: ${amd64Only}\n`);
+}
+
+async function build(engine: Engine, { input, stdout, stderr, signal }: TaskIo): Promise<void> {
+  const { env, images, containers } = engine;
   const request = await input(checkArchiveSize);
   const newline = request.indexOf(10);
   const options: BuildOptions = JSON.parse(new TextDecoder().decode(request.subarray(0, newline)));
@@ -136,6 +145,7 @@ async function build({ env, images, containers }: Engine, { input, stdout, stder
     await job.done();
     const warnings = buildWarnings(job.dockerfile);
     if (warnings) await print(warnings);
+    for (const name of output ? [] : names) await checkPlatform(engine, name, stderr);
   } catch (error) {
     throw new Error(describeFailure(error, options));
   }
@@ -180,8 +190,7 @@ function processesOf(engine: Engine): EngineProcesses {
           await images.tag(descriptor, isNamed ? [name] : []);
           const { config } = await source.manifest(descriptor.digest);
           await stdout(isNamed ? `Loaded image: ${familiarName(name)}\n` : `Loaded image ID: ${config.digest}\n`);
-          if ((await source.config(config.digest)).architecture === 'amd64' && !(await engine.canEmulate()))
-            await stderr(`WARNING: ${amd64Only}\n`);
+          await checkPlatform(engine, name, stderr);
         }
       }),
     async export(reference) {
@@ -215,7 +224,6 @@ export async function startEngine(node: EngineNode): Promise<Handler> {
     runtime,
     containers,
     registries: store,
-    canEmulate: store.canEmulate,
     images: new EngineImages(blobs, store, node.imageMap),
   };
   const calls = new Map(Object.entries(callsOf(engine)));

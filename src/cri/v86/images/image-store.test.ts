@@ -2,9 +2,14 @@
 
 import { gzipSync } from 'node:zlib';
 import { beforeEach, describe, expect, test } from 'vitest';
+import { createMemoryDisks } from '../../../env/simulated/memory-disk.ts';
 import type { Agent } from '../../../machine/agent.ts';
+import { OciLayout } from '../testing/oci-layout.ts';
+import { BlobCache } from './blob-cache.ts';
 import { BundledRegistry } from './bundled-registry.ts';
+import { loadImageArchive } from './image-archive.ts';
 import { describeImage, ImageStore, imageUser } from './image-store.ts';
+import { supersededNotice } from './platform.ts';
 
 let files: Map<string, Uint8Array<ArrayBuffer>>;
 let fetched: string[];
@@ -213,6 +218,32 @@ describe('ImageStore', () => {
     const image = await store.get('public.ecr.aws/docker/library/nginx:1.19-alpine');
     expect(image && store.insteadOf(image, 'public.ecr.aws/docker/library/nginx:1.19-alpine')).toBe('nginx 1.26.3');
     expect(await store.get('nginx:1.161')).toBeUndefined();
+  });
+
+  test('a bundled image wins over an imported amd64 one, which runs under the suggested tag or its digest', async () => {
+    const { entry, configDigest } = await addImage('docker.io/library/web', 'latest', ['bundled']);
+    Object.assign(entry.annotations, { 'dev.drydock.versions': '1-2' });
+    index(entry);
+    const blobCache = new BlobCache(createMemoryDisks().open('images'));
+    const store = new ImageStore(node, new BundledRegistry(fetchFile), [], { blobCache });
+    const load = async (name: string, architecture: string) => {
+      const layout = new OciLayout();
+      const image = layout.image([new TextEncoder().encode('own')], architecture);
+      const annotations = { 'io.containerd.image.name': name };
+      await loadImageArchive(await layout.archive([{ ...image, annotations }]), '', blobCache);
+      return image.config.digest;
+    };
+    const amd64 = await load('web:1.5', 'amd64');
+    expect([await store.get('web:1.5'), await store.isLocal('web:1.5')]).toEqual([undefined, false]);
+    expect((await store.pull('web:1.5')).id).toBe(configDigest);
+    expect((await store.get(`web@${(await blobCache.loaded())[0]?.descriptor.digest}`))?.id).toBe(amd64);
+    expect((await store.get('web:1.5'))?.id).toBe(configDigest);
+
+    const suggested = supersededNotice('web:1.5').split(' ').at(-1) ?? '';
+    await load(suggested, 'amd64');
+    expect((await store.get(suggested))?.id).toBe(amd64);
+    const native = await load('web:1.5', '386');
+    expect((await store.get('web:1.5'))?.id).toBe(native);
   });
 
   test('layers packed with zstd, and not packed at all', async () => {

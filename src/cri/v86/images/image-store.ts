@@ -13,7 +13,7 @@ import type { SharedFiles } from '../../../machine/shared-files.ts';
 import { formatImageReference, imageRepository, parseImageReference } from '../../image-reference.ts';
 import { type Credentials, type Image, type PullOptions, RuntimeError } from '../../runtime.ts';
 import { maxLayers } from '../containers/overlay.ts';
-import type { BlobCache } from './blob-cache.ts';
+import type { BlobCache, LoadedImage } from './blob-cache.ts';
 import type {
   BundledRegistry,
   Descriptor,
@@ -32,6 +32,7 @@ import {
 } from './catalogue.ts';
 import { maxImageSize, unpackBytes, withEndBlocks } from './decompress.ts';
 import { NoEgressError, type OutboundFetch } from './outbound-fetch.ts';
+import { platformUse } from './platform.ts';
 import { PullError } from './pull-error.ts';
 import { RegistryClient, type RegistryFetch } from './registry-client.ts';
 
@@ -251,9 +252,16 @@ export class ImageStore {
   }
 
   private async imported({ name, digest }: ImageRequest & { name: string }): Promise<ImageChoice | undefined> {
-    return (await this.sources.blobCache?.loaded())?.find(
+    const found = (await this.sources.blobCache?.loaded())?.find(
       (image) => image.name === name || image.descriptor.digest === digest,
     );
+    return found && (digest !== '' || (await this.platformUse(found)) !== 'superseded') ? found : undefined;
+  }
+
+  /** Undefined for a damaged image, whose pull reports the error. */
+  async platformUse(image: LoadedImage) {
+    const source = this.sources.blobCache?.source();
+    return source && platformUse(image, source, this.registry).catch(() => undefined);
   }
 
   /** The image with this name or id, if it is present. Imported images always are, as after `kind load`. Rejects for a malformed reference. */
