@@ -113,6 +113,20 @@ describe('the node authorizer', () => {
       ]);
   });
 
+  test('a node can list, but not change, the ConfigMap that enables emulation', async () => {
+    const all = '/api/v1/namespaces/kube-system/configmaps';
+    const body = { metadata: { name: 'amd64-emulation' } };
+    const selected = `${all}?fieldSelector=metadata.name=amd64-emulation`;
+    expect((await kubelet('GET', selected)).code).toBe(200);
+    const refused = await Promise.all([
+      kubelet('GET', all),
+      kubelet('POST', all, body),
+      kubelet('DELETE', selected),
+      ...['PUT', 'PATCH', 'DELETE'].map((method) => kubelet(method, `${all}/amd64-emulation`, body)),
+    ]);
+    expect(refused.map(({ code }) => code)).toEqual(Array(6).fill(403));
+  });
+
   test('a node can read a Secret only while a pod that references it exists', async () => {
     await admin('POST', `${namespace}/secrets`, { metadata: { name: 'brief' } });
     const path = `${namespace}/secrets/brief`;

@@ -137,7 +137,7 @@ function restricted(
     case 'secrets':
       return related('secrets');
     case 'configmaps':
-      // Drydock-specific: this ConfigMap configures the nodes themselves.
+      // Drydock-specific: this ConfigMap configures the nodes themselves. `rules` allows only reads.
       return namespace === 'kube-system' && name === emulationName ? allow : related('configmaps');
     case 'persistentvolumeclaims':
     case 'persistentvolumes':
