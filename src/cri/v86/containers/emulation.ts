@@ -41,8 +41,9 @@ export class Amd64Emulation {
 
   /** The same for an amd64 program that was copied into a 386 image. Without emulation, it fails as on a real node. */
   async prepareCommand(container: Container): Promise<boolean> {
+    // Bundled images are spared the lookup until a start has failed, as it does for an amd64 program on a volume.
     if (container.image.bundled && container.config.metadata.attempt === 0) return false;
-    const file = await findExecutable(this.agent, container);
+    const file = await findExecutable(this.agent, container).catch(() => undefined);
     if (file?.format !== 'elf' || file.architecture !== 'amd64' || !(await this.images.canEmulate())) return false;
     await this.register();
     return true;
