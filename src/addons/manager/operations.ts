@@ -105,7 +105,9 @@ export async function disableAddons(
     for (const addon of all) {
       const { name } = addon;
       const [spec, status] = [addonSpecOf(state, name), addonStatusOf(state, name)];
-      if (!spec || (spec.state === 'disabled' && status.completedGeneration === spec.generation)) continue;
+      const isDisabled = spec?.state === 'disabled' && status.completedGeneration === spec.generation;
+      // Its PVCs may be left. Custom resources that exist by now belong to another installation.
+      if (!spec || (isDisabled && !(deleteResources && !addon.kinds))) continue;
       const dependent = listedAddons.find(
         (other) =>
           other.dependencies?.includes(name) &&
