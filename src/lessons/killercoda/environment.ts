@@ -12,7 +12,7 @@ ${writeHost(loginNode)}
 if kubectl get node ${workerNode} > /dev/null 2>&1; then ssh ${workerNode} '${writeHost(workerNode)}'; fi
 kubectl wait --for=create storageclass/standard --timeout=90s
 kubectl wait --for=create storageclass/local-path --timeout=90s
-kubectl annotate storageclass standard ${volumeAnnotations.defaultClass}-
+kubectl annotate storageclass standard --overwrite ${volumeAnnotations.defaultClass}=false
 kubectl annotate storageclass local-path --overwrite ${volumeAnnotations.defaultClass}=true`;
 
 export async function prepareEnvironment(io: ScriptIo): Promise<void> {
