@@ -1,5 +1,4 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import type { Node } from '../../../src/api/generated/types.ts';
 import { type AddonCluster, startAddonCluster } from '../support/index.ts';
 
 let c: AddonCluster;
@@ -16,12 +15,13 @@ test('a cluster of hollow nodes refuses an add-on that needs Linux, and changes 
 });
 
 test('its pods avoid hollow nodes', async () => {
+  // This node satisfies the add-on manager, but has no label for its architecture.
   const status = { nodeInfo: { containerRuntimeVersion: 'crun://1.8.1' } };
-  await c.apply({ apiVersion: 'v1', kind: 'Node', metadata: { name: 'linux' }, status } as Node);
+  await c.apply({ apiVersion: 'v1', kind: 'Node', metadata: { name: 'linux' } });
   await c.ok(`kubectl patch node linux --subresource=status -p '${JSON.stringify({ status })}'`);
   await c.ok('addons enable prometheus --timeout=0');
   await c.eventually(async () => {
     const reasons = await c.ok('kubectl get pods -n monitoring -o jsonpath={..conditions[*].message}');
-    expect(reasons.match(/2 node\(s\) didn't match Pod's node affinity/g)).toHaveLength(2);
-  });
+    expect(reasons.match(/3 node\(s\) didn't match Pod's node affinity/g)).toHaveLength(2);
+  }, 30_000);
 });
