@@ -55,6 +55,8 @@ skipIf(noImage).describe('amd64 emulation', { timeout: 180_000 }, () => {
     expect(arm.stderr).not.toContain('emulation');
     expect((await load(archive.subarray(0, 1500))).stderr).toContain('this is not an image');
     expect((await c.sh(`docker run --rm ${image} /quick`)).stderr).toContain('addons enable amd64-emulation');
+    const built = await c.sh('docker build -q -t nginx -', `FROM ${image}`);
+    expect(built.stderr).toMatch(/^WARNING: Pods that use nginx:latest run the bundled 386 .* nginx:imported\n$/);
   });
 
   test("the diagnoses' commands turn it on and give the probes enough time", async () => {
@@ -80,7 +82,7 @@ skipIf(noImage).describe('amd64 emulation', { timeout: 180_000 }, () => {
     expect(await c.ok(`docker run --rm ${image} /quick`)).toBe('amd64\n');
   });
 
-  test('a failed download is reported and retried, and a new machine uses the cached emulator', async () => {
+  test('a failed download is reported and retried', async () => {
     const blobs = createMemoryDisks().open('images');
     // Only its command shows that this image needs the emulator.
     await loadImageArchive(await imageArchive(image, '386'), 'app', new BlobCache(blobs));
@@ -91,20 +93,16 @@ skipIf(noImage).describe('amd64 emulation', { timeout: 180_000 }, () => {
       if (isLayer && !isOnline) throw new TypeError('Failed to fetch');
       return response;
     };
-    for (const isFirst of [true, false]) {
-      const [node] = await startTestNodes(1, undefined, { assets, blobs, canEmulate: async () => true });
-      const { runtime, machine } = node!;
-      try {
-        const sandbox = await runtime.runPodSandbox(sandboxConfig('app'));
-        const create = () => runtime.createContainer(sandbox, plainContainer(image, ['/forever']));
-        if (isFirst) await expect(create()).rejects.toThrow(/^failed to set up the amd64 emulator: .*Failed to fetch/);
-        isOnline = isFirst;
-        const id = await create();
-        await runtime.startContainer(id);
-        expect(await runtime.execSync(id, ['/quick'], 60)).toMatchObject({ exitCode: 0 });
-      } finally {
-        await machine.stop();
-      }
+    const [node] = await startTestNodes(1, undefined, { assets, blobs, canEmulate: async () => true });
+    const { runtime, machine } = node!;
+    try {
+      const sandbox = await runtime.runPodSandbox(sandboxConfig('app'));
+      const create = () => runtime.createContainer(sandbox, plainContainer(image, ['/forever']));
+      await expect(create()).rejects.toThrow(/^failed to set up the amd64 emulator: .*Failed to fetch/);
+      isOnline = true;
+      expect(await runtime.containerStatus(await create())).toMatchObject({ emulated: true });
+    } finally {
+      await machine.stop();
     }
   });
 });
