@@ -115,7 +115,10 @@ export function planScenarios(
 function halfFinished(solution: readonly Action[]): Attempt[] {
   const isWork = ({ operation }: Action) => !('wait' in operation || 'pass' in operation);
   const ends = solution.flatMap((action, at) => (isWork(action) ? [at] : [])).slice(1);
-  const prefixes = [...ends, solution.findLastIndex(isWork) + 1].map((end) => ({ right: solution.slice(0, end) }));
+  // Scenarios run on hollow nodes, where prefixes that differ only in `linux` actions have the same effect.
+  const effectOf = (prefix: Action[]) => prefix.filter(({ operation }) => !('needsLinux' in operation)).length;
+  const all = [...ends, solution.findLastIndex(isWork) + 1].map((end) => solution.slice(0, end));
+  const prefixes = new Map(all.map((right) => [effectOf(right), { right }])).values();
   const early = solution.slice(1).filter(({ text }) => /^kubectl (create|run|expose) /.test(text));
   return [...(early.length > 0 ? [{ early, right: [] }] : []), ...prefixes];
 }
