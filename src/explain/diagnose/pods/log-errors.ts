@@ -43,6 +43,11 @@ const known: readonly (readonly [RegExp, string, string])[] = [
     "Compare the client's user and password with those that the database was created with.",
   ],
   [
+    /^qemu-x86_64\S*: Could not open '\S*\/ld-/,
+    'The program is built for amd64 and dynamically linked, but the image has no amd64 dynamic loader.',
+    'Link it statically, or build it for 386.',
+  ],
+  [
     /no space left on device/i,
     'Likely cause: the file system that it writes to is full.',
     'Request a larger volume, or write less.',
@@ -134,7 +139,7 @@ export async function explainLogError(
 async function execError(reader: ClusterReader, pod: Pod, spec: Container, line: string): Promise<Finding | undefined> {
   const executable = (await inspectContainer(reader, pod, spec.name))?.executable;
   const found = execFailure(line, executable);
-  if (!found || !executable || !found.text.includes(executable.path)) return found;
+  if (!found || found.fix.command || !executable || !found.text.includes(executable.path)) return found;
   const mount = mountOver(spec, executable.path);
   const place = mount
     ? `The file is in the volume ${code(mount.name)}.`
