@@ -2,6 +2,7 @@
 // already in place is not advised again.
 
 import type { Node, Pod } from '../../../api/generated/types.ts';
+import { localhostPortOf } from '../../../api/localhost-service.ts';
 import { type ClusterReader, eventsAbout, find, keyOf, timeOfEvent } from '../../cluster-reader.ts';
 import { code, type Explanation, type Finding } from '../../explanation.ts';
 import { changedAt, howRead } from '../configuration.ts';
@@ -47,11 +48,14 @@ async function changeSincePull(reader: ClusterReader, of: ContainerOf): Promise<
   const { pod, spec, status } = of;
   if (pod.spec.volumes?.some(({ image }) => image)) return undefined;
   const image = familiarName(spec.image ?? '');
-  const failed = /^Back-off pulling image "([^"]+)"/.exec(status.state?.waiting?.message ?? '')?.[1];
+  const message = status.state?.waiting?.message ?? '';
+  const failed = /^Back-off pulling image "([^"]+)"/.exec(message)?.[1];
   if (failed && familiarName(failed) !== image) return `its image is now ${code(spec.image ?? '')}`;
   const node = await find<Node>(reader, { kind: 'Node', name: pod.spec.nodeName ?? '' });
   const isPresent = node?.status?.images?.some(({ names }) => names?.some((name) => familiarName(name) === image));
-  if (isPresent && spec.imagePullPolicy !== 'Always') return `${pod.spec.nodeName} has the image now`;
+  // For a registry on localhost, the kubelet requires credentials even if another pod has pulled the image.
+  const isDenied = localhostPortOf(image) && /(?:no basic auth credentials|401 Unauthorized)$/.test(message);
+  if (isPresent && !isDenied && spec.imagePullPolicy !== 'Always') return `${pod.spec.nodeName} has the image now`;
   const pull = (await eventsAbout(reader, pod)).find(({ reason }) => reason === 'Pulling');
   const secret = pull && (await changedSource(reader, of, timeOfEvent(pull), /pull/));
   // Repeated Events are rate-limited, so this holds only for the longest back-off.
