@@ -10,6 +10,7 @@ const inspections = [
   /^kubectl (?:exec|debug) .* -- (?:cat|ls|netstat|nslookup) /,
   /^kubectl set env .* --list$/,
   /^ssh \S+ (?:ls|cat|journalctl|crictl (?:logs|ps)) /,
+  /^docker images\b/,
   /^(?:helm|addons) (?:get|history|list|status)\b/,
 ];
 

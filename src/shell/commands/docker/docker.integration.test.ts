@@ -1,6 +1,7 @@
 // docker and podman in the terminal's shell, against two Linux nodes.
 
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { why } from '../../../../test/addons/support/diagnoses.ts';
 import { type AddonCluster, startAddonCluster } from '../../../../test/addons/support/index.ts';
 import { defaultClusterConfig } from '../../../cluster/config/config.ts';
 import { connectNode } from '../../../cluster/node-client.ts';
@@ -199,6 +200,14 @@ CMD ["./start.sh"]`,
       return outcome();
     }
 
+    /** Deletes a pod that cannot pull its image, and resolves with the command that its diagnosis offered. */
+    async function adviceFor(name: string): Promise<string> {
+      const { sentence, fix } = (await why(cluster, `pod ${name}`)) ?? {};
+      expect(fix?.command, sentence).toBeDefined();
+      await ok(`kubectl delete pod ${name} --wait=false`);
+      return fix?.command ?? '';
+    }
+
     test('without a registry, a push fails and pods use the built image', async () => {
       await build(1, '-t localhost:5000/unpushed');
       const { stderr, hints } = await cluster.sh(`docker push ${image}`);
@@ -209,10 +218,10 @@ CMD ["./start.sh"]`,
     });
 
     test('nodes get only what was pushed, and follow a moved tag according to the pull policy', async () => {
-      await ok('addons enable registry');
+      await run('absent', 'localhost:5000/absent', 'Always');
+      await ok(await adviceFor('absent'));
       expect(await run('early', image, 'IfNotPresent')).toContain(`${image}: not found`);
-      await ok('kubectl delete pod early');
-      const printed = await ok(`docker push ${image}`);
+      const printed = await ok(await adviceFor('early'));
       const first = await repoDigest();
       expect(printed).toContain(`: Pushed\n1: digest: ${first.split('@')[1]} size: `);
       expect(await ok('ssh node-2 curl -s localhost:5000/v2/_catalog')).toContain('["shop"]');
@@ -245,6 +254,9 @@ kubectl rollout status deployment/registry -n kube-system`);
       const imagePullSecrets = [{ name: 'regcred' }];
       expect(await run('private', image, 'Always', { imagePullSecrets })).toBe(await repoDigest());
       expect(await run('anonymous', image, 'IfNotPresent')).toContain('no basic auth credentials');
+      const create = (await adviceFor('anonymous')).replace('USER', 'alice').replace('PASSWORD', 's3cret');
+      await ok(`kubectl delete secret regcred && ${create}`);
+      expect(await run('advised', image, 'Always', { imagePullSecrets })).toBe(await repoDigest());
       expect(await ok('docker logout localhost:5000 >&2; cat ~/.docker/config.json')).not.toContain('localhost');
     });
 
