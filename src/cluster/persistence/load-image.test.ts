@@ -1,8 +1,23 @@
 import { expect, test } from 'vitest';
+import { OciLayout } from '../../cri/v86/testing/oci-layout.ts';
+import { createMemoryDisks } from '../../env/simulated/memory-disk.ts';
 import { loadImage } from './load-image.ts';
 
 test('a file of 20 GB is refused unread', async () => {
   await expect(loadImage({ name: 'shop.tar', size: 20e9 } as File)).rejects.toThrow(
     'it has 20000 MB: the image size limit is 1074 MB',
   );
+});
+
+test.each([
+  ['nginx:1', '386', /nodes\. Use it with image: nginx:1$/],
+  ['shop:1', 'amd64', /needs the add-on amd64-emulation\. Use it with image: shop:1$/],
+  ['nginx:1', 'amd64', /emulation\. Pods that use nginx:1 run the bundled .* docker tag nginx:1 nginx:imported$/],
+])('tells how to use %s for %s', async (name, architecture, notice) => {
+  const nginx = { 'org.opencontainers.image.base.name': 'docker.io/library/nginx', 'dev.drydock.tags': '1' };
+  const fetchIndex = async () => Response.json({ manifests: [{ annotations: nginx }] });
+  const layout = new OciLayout();
+  const image = { ...layout.image([], architecture), annotations: { 'io.containerd.image.name': name } };
+  const file = new File([await layout.archive([image])], 'image.tar');
+  expect(await loadImage(file, (disk) => createMemoryDisks().open(disk), fetchIndex)).toMatch(notice);
 });

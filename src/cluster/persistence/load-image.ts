@@ -5,6 +5,7 @@ import { BlobCache } from '../../cri/v86/images/blob-cache.ts';
 import { BundledRegistry } from '../../cri/v86/images/bundled-registry.ts';
 import { platformUse, supersededNotice } from '../../cri/v86/images/platform.ts';
 import { openIndexedDbDisk } from '../../env/worker/indexeddb-disk.ts';
+import type { FetchFile } from '../../machine/image.ts';
 import { currentSandbox } from '../sandboxes/list.ts';
 import { imageDiskOf } from '../sandboxes/names.ts';
 
@@ -16,17 +17,21 @@ export async function loadedImages(): Promise<string[]> {
 }
 
 /** Resolves with a notice that tells how to use the images. Rejects if the file is not an image, is too large, or is for another platform. */
-export async function loadImage(file: File): Promise<string> {
+export async function loadImage(
+  file: File,
+  openDisk = openIndexedDbDisk,
+  fetchAsset: FetchFile = (path) => fetch(path),
+): Promise<string> {
   const { loadImageArchive, checkArchiveSize } = await import('../../cri/v86/images/image-archive.ts');
   checkArchiveSize(file.size);
   const name = file.name
     .replace(/\.(?:tar|tgz|tar\.(?:gz|zst))$/, '')
     .toLowerCase()
     .replace(/[^a-z0-9]+/g, '-');
-  const kept = new BlobCache(openIndexedDbDisk(imageDisk));
+  const kept = new BlobCache(openDisk(imageDisk));
   const bytes = new Uint8Array(await file.arrayBuffer());
   const names = await loadImageArchive(bytes, name.replace(/^-|-$/g, '') || 'image', kept);
-  const bundled = new BundledRegistry((path) => fetch(path));
+  const bundled = new BundledRegistry(fetchAsset);
   const usable: string[] = [];
   const superseded: string[] = [];
   let isAmd64 = false;
