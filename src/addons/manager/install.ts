@@ -46,7 +46,7 @@ export async function install(
   overwrite = false,
 ): Promise<Manifest[]> {
   const desired = inInstallOrder(manifests).map((manifest) => withLabel(addon, manifest));
-  if ((addon.kinds || addon.podNetwork) && previous.length === 0)
+  if ((addon.kinds || addon.podNetwork || addon.needsLinux) && previous.length === 0)
     await requireNoOtherInstallation(client, addon, desired);
   const remaining = new Map(previous.map((manifest) => [displayName(manifest), manifest]));
   let pending: Manifest[] = [];

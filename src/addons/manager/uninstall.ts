@@ -16,7 +16,7 @@ export async function uninstall(
   deleteResources = false,
 ): Promise<void> {
   if (!deleteResources) await requireUnused(client, addon, manifests);
-  // A volume's data stays, for when the add-on is enabled again, unless its namespace is deleted.
+  // PVCs stay for when the add-on is enabled again. Like the user's objects, they keep their namespace.
   const ordered = inInstallOrder(manifests)
     .filter(({ kind }) => deleteResources || kind !== 'PersistentVolumeClaim')
     .reverse();
@@ -28,7 +28,7 @@ export async function uninstall(
     const live = await getLive(client, manifest);
     if (!live || !belongsTo(addon, live)) continue;
     if (!live.metadata.deletionTimestamp) {
-      if (isCrd(live) ? isReplaced(live) : await hasUserObjects(client, addon, manifests, live.metadata.name)) continue;
+      if (isCrd(live) ? isReplaced(live) : await hasUserObjects(client, addon, ordered, live.metadata.name)) continue;
       await deleteOwn(client, addon, manifest);
     }
     terminating = manifest;

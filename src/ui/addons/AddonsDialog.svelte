@@ -34,7 +34,7 @@
 </script>
 
 <Dialog title="Add-ons" width={600} onclose={() => (dialogs.addonsOpen = false)}>
-  <p>Add-ons extend the cluster with new kinds and with controllers that run as pods. Most are Drydock's own implementations, compatible with the upstream versions shown.</p>
+  <p>Add-ons extend the cluster with new kinds and with controllers that run as pods. Most are Drydock's own implementations, compatible with the upstream versions shown. Disabling one keeps its volumes.</p>
   {#await mixedNodesWarning(client) then warning}{#if warning}<p class="error" role="status">{warning}</p>{/if}{/await}
   {#if error}<p class="error" role="alert">{error}</p>{/if}
   <ul>

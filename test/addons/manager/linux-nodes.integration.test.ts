@@ -25,3 +25,18 @@ test('its pods avoid hollow nodes', async () => {
     expect(reasons.match(/3 node\(s\) didn't match Pod's node affinity/g)).toHaveLength(2);
   }, 30_000);
 });
+
+test('disabling keeps its PVC and their namespace, until it is repeated with --delete-resources', async () => {
+  await c.ok('addons disable prometheus');
+  expect(await c.ok('kubectl get deployments,pvc -n monitoring -o name')).toBe('persistentvolumeclaim/prometheus\n');
+  await c.ok('addons disable prometheus --delete-resources');
+  expect((await c.sh('kubectl get namespace monitoring')).stderr).toContain('NotFound');
+});
+
+test("it neither adopts nor deletes the user's own Prometheus", async () => {
+  await c.ok('kubectl create namespace monitoring');
+  await c.ok('kubectl create deployment prometheus -n monitoring --image=prom/prometheus');
+  expect((await c.sh('addons enable prometheus')).stderr).toContain('belongs to another installation');
+  await c.ok('addons disable prometheus --delete-resources');
+  expect(await c.ok('kubectl get deployments,services,pvc -n monitoring -o name')).toBe('deployment.apps/prometheus\n');
+});

@@ -57,8 +57,13 @@ const steps: Record<string, () => Promise<unknown>> = {
     await expectValues('test:value', [8]);
     assert.doesNotMatch((await c.sh('why configmap/prometheus -n monitoring')).stdout, /rejected/);
   },
-  async 'leaves nothing behind'() {
-    await c.ok('addons disable prometheus');
+  async 'keeps its samples while it is disabled'() {
+    const [before] = await values('timestamp(test:value)');
+    await c.ok('addons disable prometheus && addons enable prometheus');
+    await expectValues(`test:value @ ${before}`, [8]);
+  },
+  async 'leaves nothing behind with --delete-resources'() {
+    await c.ok('addons disable prometheus --delete-resources');
     assert.equal((await c.sh('kubectl get namespace monitoring')).code, 1);
   },
 };
