@@ -17,7 +17,7 @@ const startup = [
 ];
 
 /** In bytes of unminified source. A higher value gives fewer files. */
-const maxWaste = 900_000;
+const maxWaste = 1_400_000;
 
 const stem = (id: string) => basename(/\/(index|main)\.\w+$/.test(id) ? dirname(id) : id).replace(/\..*/, '');
 
