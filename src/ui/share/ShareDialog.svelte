@@ -93,6 +93,11 @@
     made?.link && `<iframe src="${addressOf(made.link, names.map(([part]) => part).filter((part) => shown.includes(part)), view)}" title="Drydock" width="100%" height="640"></iframe>`,
   );
 
+  function openSandboxes() {
+    dialogs.shareOpen = false;
+    dialogs.sandboxOpen = true;
+  }
+
   async function copy() {
     if (!made) return;
     try {
@@ -106,7 +111,11 @@
 </script>
 
 <Dialog title="Share this cluster{then ? ' at the selected time' : ''}" width={540} onclose={() => (dialogs.shareOpen = false)}>
-  <p>Anyone who opens the link gets a new sandbox with the same objects and files. The link contains all the data, and nothing is uploaded. Volume contents, files on nodes (such as static pod manifests) and imported images are not included: for those, save the sandbox to a file.</p>
+  <p>Anyone who opens the link gets a new sandbox with the same objects and files. They are stored in the link, and nothing is uploaded.</p>
+  <p class="small">
+    <strong>This is not a backup.</strong> It has no volume contents, files on nodes, or built and imported images. To keep those, open
+    <button type="button" class="link-btn" onclick={openSandboxes}>Sandboxes</button> and choose “Save to a file”.
+  </p>
   <label class="note">
     <span>Message (optional)</span>
     <textarea class="field" rows="2" maxlength="500" placeholder="It is broken. Can you fix it?" bind:value={note}></textarea>
@@ -126,7 +135,7 @@
         <input class="field mono fill-width" aria-label="Link" readonly value={link} bind:this={field} onfocus={() => field?.select()} />
         <button type="button" class="btn primary" onclick={copy}><Icon name={copied ? 'check' : 'copy'} size={14} />{copied ? 'Copied' : 'Copy'}</button>
       </div>
-      <p class="small">{made.objects} object{made.objects === 1 ? '' : 's'}{made.steps > 1 ? ` and ${made.steps} steps` : ''} in {length} characters.{link.length > safeLink ? ' Some chat apps truncate links this long. If so, share a file instead.' : ''}</p>
+      <p class="small">{made.objects} object{made.objects === 1 ? '' : 's'}{made.steps > 1 ? ` and ${made.steps} steps` : ''} in {length} characters.{link.length > safeLink ? ' Some chat apps truncate links this long. If so, download it and share the file.' : ''}</p>
       <details>
         <summary>Embed in a web page</summary>
         <fieldset class="wrap-row">
@@ -136,7 +145,7 @@
         <textarea class="field mono" rows="4" aria-label="Embed code" readonly value={frame} onfocus={(event) => event.currentTarget.select()}></textarea>
       </details>
     {:else}
-      <p class="small">This is too much for a link, which holds {longestLink.toLocaleString('en')} characters. Share it as a file ({formatSize(made.file.size)}){withFiles && fileCount > 0 ? ', or leave out your files' : ''}.</p>
+      <p class="small">This is too much for a link, which holds {longestLink.toLocaleString('en')} characters. Download it and share the file ({formatSize(made.file.size)}){withFiles && fileCount > 0 ? ', or leave out your files' : ''}.</p>
     {/if}
     {#if made.secrets > 0}<p class="warn hstack"><Icon name="warning" size={14} />This shares {counted(made.secrets, 'Secret')}, including {made.steps > 1 ? 'current and earlier values' : 'the values'}.</p>{/if}
     {#if withFiles && logins.length > 0}<p class="warn hstack"><Icon name="warning" size={14} />This shares the credentials in {logins.join(', ')}. To remove a registry's, run docker logout.</p>{/if}
@@ -158,7 +167,7 @@
   {/if}
   {#if errorMessage}<p class="warn hstack" role="alert">{errorMessage}</p>{/if}
   <footer>
-    <button type="button" class="btn" class:primary={made && !fits} disabled={!made} onclick={() => made && download('drydock-shared.sandbox', made.file)}>Save as a file</button>
+    <button type="button" class="btn" class:primary={made && !fits} disabled={!made} onclick={() => made && download('drydock-shared-without-volumes.sandbox', made.file)}>Download without volumes or images</button>
   </footer>
 </Dialog>
 
