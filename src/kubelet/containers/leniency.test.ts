@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { leniencyInterval, leniencyReason } from '../../api/leniency.ts';
-import { events, pods } from '../../client/resources.ts';
+import { events, pods, secrets } from '../../client/resources.ts';
 import { boundPod } from '../testing/node-world.ts';
 import { running, worldWithNode } from '../testing/shared-node.ts';
 import { specLeniencies } from './leniency.ts';
@@ -79,4 +79,23 @@ test('the pod runs, and its warning is renewed before the Event expires', async 
   await world.simulation.run(leniencyInterval + 5000);
   const { items } = await world.call(world.client.list(events, 'default'));
   expect(items.filter(({ reason }) => reason === leniencyReason)).toMatchObject([{ type: 'Warning', count: 2 }]);
+});
+
+test('a pod that pulls with an Opaque Secret runs, with a warning', async () => {
+  const { world } = await worldWithNode();
+  const config = JSON.stringify({ auths: { 'docker.io': { username: 'alice', password: 's3cret' } } });
+  const metadata = { name: 'regcred', namespace: 'default' };
+  await world.create(secrets, {
+    apiVersion: 'v1',
+    kind: 'Secret',
+    metadata,
+    data: { '.dockerconfigjson': btoa(config) },
+  });
+  await world.create(pods, boundPod('shop', { image: 'acme/shop' }, { imagePullSecrets: [{ name: 'regcred' }] }));
+  await world.until('shop', running);
+  await world.simulation.run(5000);
+  const { items } = await world.call(world.client.list(events, 'default'));
+  expect(
+    items.filter(({ reason, involvedObject }) => reason === leniencyReason && involvedObject.name === 'shop'),
+  ).toMatchObject([{ message: expect.stringContaining('"regcred" has the type Opaque') }]);
 });

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { Secret } from '../../api/generated/types.ts';
-import { pullCredentials } from './pull-secrets.ts';
+import { pullCredentials, secretTypeLeniencies } from './pull-secrets.ts';
 
 const made = (key: string, text: string): Secret => ({
   apiVersion: 'v1',
@@ -34,4 +34,16 @@ test('supports colons in passwords and legacy .dockercfg, and skips malformed Se
   const old = made('.dockercfg', JSON.stringify({ 'ghcr.io': auth('old') }));
   const broken = made('.dockerconfigjson', '{');
   expect(pullCredentials([broken, old], 'ghcr.io/x/y').map(({ username }) => username)).toEqual(['old']);
+});
+
+test('warns if only a Secret whose type does not match its key has credentials for the image', () => {
+  const opaque = { ...secret({ 'ghcr.io': auth('me') }), type: 'Opaque' };
+  const typed = { ...opaque, type: 'kubernetes.io/dockerconfigjson' };
+  const legacy = made('.dockercfg', JSON.stringify({ 'ghcr.io': auth('old') }));
+  const warnings = (...secrets: Secret[]) => secretTypeLeniencies(secrets, 'ghcr.io/x/y').join();
+  expect(warnings(opaque)).toMatch(/type Opaque.*--type=kubernetes.io\/dockerconfigjson\.$/);
+  expect(warnings(legacy)).toMatch(/--type=kubernetes.io\/dockercfg\.$/);
+  expect(warnings({ ...legacy, type: 'kubernetes.io/dockercfg' })).toBe('');
+  expect(warnings(opaque, typed)).toBe('');
+  expect(secretTypeLeniencies([opaque], 'nginx')).toEqual([]);
 });

@@ -61,6 +61,20 @@ export function pullCredentials(secrets: readonly Secret[], image: string): Cred
     .flatMap(([, entry]) => credentialsOf(entry) ?? []);
 }
 
+/** Upstream reads each key only from a Secret of its type, such as kubernetes.io/dockercfg for .dockercfg. */
+const requiredType = ({ data }: Secret) =>
+  `kubernetes.io/${data?.['.dockerconfigjson'] ? 'dockerconfigjson' : 'dockercfg'}`;
+
+/** Warnings if the only credentials for an image are in Secrets that a real kubelet ignores. */
+export function secretTypeLeniencies(secrets: readonly Secret[], image: string): string[] {
+  const used = secrets.filter((secret) => pullCredentials([secret], image).length > 0);
+  if (used.some((secret) => secret.type === requiredType(secret))) return [];
+  return used.map(
+    (secret) =>
+      `The imagePullSecret "${secret.metadata.name}" has the type ${secret.type ?? 'Opaque'}. A real kubelet ignores it, and fails with ErrImagePull if the registry requires credentials. Delete the Secret, and create it again with --type=${requiredType(secret)}.`,
+  );
+}
+
 /** Fetches a pod's imagePullSecrets. A missing one causes a warning, and the pull proceeds without it. */
 export async function pullSecretsOf(
   pod: Pod,

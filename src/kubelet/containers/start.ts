@@ -18,7 +18,7 @@ import { type HookContext, runHook } from './hooks.ts';
 import { type ImageCalls, type ImageManager, imagesOf, rpcMessage } from './images.ts';
 import { type Killer, killContainer } from './kill.ts';
 import { findLeniencies, reportLeniencies } from './leniency.ts';
-import { pullCredentials } from './pull-secrets.ts';
+import { pullCredentials, secretTypeLeniencies } from './pull-secrets.ts';
 import { type ContainerEvents, StartError } from './start-error.ts';
 
 export interface Starter {
@@ -56,9 +56,14 @@ export async function startContainer(starter: Starter, context: CallContext, req
     if (!ending.aborted) recordEvent(...words);
   };
   const actual = (image = '') => mappedImage(starter.imageMap, image) ?? image;
+  const pullLeniencies = new Set<string>();
 
   try {
-    const credentials = async (image: string) => pullCredentials(await starter.pullSecrets(pod), image);
+    const credentials = async (image: string) => {
+      const secrets = await starter.pullSecrets(pod);
+      for (const message of secretTypeLeniencies(secrets, image)) pullLeniencies.add(message);
+      return pullCredentials(secrets, image);
+    };
     const calls: ImageCalls = {
       credentials,
       pullImage: async (image, progress) => {
@@ -123,7 +128,7 @@ export async function startContainer(starter: Starter, context: CallContext, req
   const { runtime } = service;
   if ((await runtime.containerStatus(id).catch(() => undefined))?.emulated)
     events('Normal', 'Emulated', 'The container is built for linux/amd64 and runs under QEMU, so it is slow to start');
-  const leniencies = await findLeniencies(runtime, id, { pod, container, config, image });
+  const leniencies = [...pullLeniencies, ...(await findLeniencies(runtime, id, { pod, container, config, image }))];
 
   try {
     await service.startContainer(context, id, container.name, {
