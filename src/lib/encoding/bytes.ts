@@ -97,3 +97,5 @@ export function byteString(bytes: Uint8Array): string {
     text += Reflect.apply(String.fromCharCode, undefined, bytes.subarray(at, at + chunk));
   return text;
 }
+
+export const isTar = (bytes: Uint8Array): boolean => String.fromCharCode(...bytes.subarray(257, 262)) === 'ustar';

@@ -7,7 +7,7 @@ import { openFileTree } from '../../files/indexeddb.ts';
 import { toBytes } from '../../lib/encoding/bytes.ts';
 import { EditorFiles } from './files.svelte.ts';
 import { importFiles } from './import-files.ts';
-import { isImageArchive } from './sniff-image.ts';
+import { sniffArchive } from './sniff-image.ts';
 import { zipFiles } from './zip-files.ts';
 
 const fileOf = (content: string | Uint8Array, name = '') => new File([toBytes(content).slice()], name);
@@ -58,7 +58,24 @@ test.each([
   ['manifest.json', '{"name":"A web app"}', false],
 ])('an archive with %s of %s is an image: %s', async (name, body, expected) => {
   const tar = await tarOf(name, body);
-  for (const bytes of [tar, gzipSync(tar)]) expect(await isImageArchive(fileOf(bytes))).toBe(expected);
+  for (const bytes of [tar, gzipSync(tar)])
+    expect(await sniffArchive(fileOf(bytes))).toBe(expected ? 'image' : 'other');
+});
+
+test('a truncated archive is reported, and kept as a file', async () => {
+  const tar = await tarOf('layer.tar', 'x'.repeat(3000));
+  for (const bytes of [
+    tar.slice(0, 400),
+    tar.slice(0, 2000),
+    gzipSync(tar).slice(0, -20),
+    gzipSync(tar.slice(0, 2000)),
+  ]) {
+    const { files, notice } = await imported({ 'shop.tar': bytes });
+    expect(notice).toContain('shop.tar is a truncated or damaged archive');
+    expect(files.get('shop.tar')?.bytes).toEqual(bytes);
+  }
+  const intact = { 'log.gz': gzipSync(toBytes('text\n'.repeat(500))), 'unpadded.tar': tar.slice(0, 3512) };
+  for (const [name, bytes] of Object.entries(intact)) expect((await imported({ [name]: bytes })).notice).toBe('');
 });
 
 test('the zip archive has empty folders, modes and symbolic links', async () => {

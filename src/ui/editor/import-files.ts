@@ -7,7 +7,7 @@ import { messageOf } from '../../lib/errors.ts';
 import { maxEditableBytes, numberedName } from './editor-file.ts';
 import type { EditorFiles } from './files.svelte.ts';
 import { isFile, type LocalFile, maxImportedFiles, skipped } from './local-files.ts';
-import { isImageArchive } from './sniff-image.ts';
+import { sniffArchive } from './sniff-image.ts';
 
 /** Converts other encodings to UTF-8, and the line endings of scripts to LF. Everything else keeps its bytes. */
 async function contentOf({ name, file }: LocalFile, notices: string[]): Promise<Uint8Array> {
@@ -38,7 +38,12 @@ export async function importFiles(found: readonly LocalFile[], files: EditorFile
   let total = 0;
   for (const local of wanted.filter(isFile).slice(0, maxImportedFiles)) {
     try {
-      if (await isImageArchive(local.file)) {
+      const archive = await sniffArchive(local.file);
+      if (archive === 'damaged')
+        errors.push(
+          `${local.name} is a truncated or damaged archive, so no image was imported. Save or download it again.`,
+        );
+      if (archive === 'image') {
         const { loadImage } = await import('../../cluster/persistence/load-image.ts');
         notices.push(await loadImage(local.file));
         continue;

@@ -1,5 +1,6 @@
 // Computes the layers of COPY, ADD and WORKDIR.
 
+import { isTar } from '../../../lib/encoding/bytes.ts';
 import { TooLargeError, unpackBytes } from '../images/decompress.ts';
 import {
   type Bytes,
@@ -59,7 +60,7 @@ export async function extracted(source: Source): Promise<Source> {
   const archive = await unpackBytes(entry.data as Bytes, maxLayerSize).catch((error) => {
     throw new Error(`${name} ${error instanceof TooLargeError ? 'is too large when extracted' : 'is damaged'}`);
   });
-  if (new TextDecoder().decode(archive.subarray(257, 262)) !== 'ustar') return source;
+  if (!isTar(archive)) return source;
   return { isFile: false, entries: new FileTree().apply(await readEntries(archive)).below('') };
 }
 

@@ -1,3 +1,4 @@
+import { gzipSync } from 'fflate';
 import { expect, test } from 'vitest';
 import { createMemoryDisks } from '../../../env/simulated/memory-disk.ts';
 import { toBytes } from '../../../lib/encoding/bytes.ts';
@@ -53,6 +54,7 @@ test('takes linux/amd64 if linux/386 is listed but was never pulled, and else na
   expect(await load(archive())).toEqual({ 'docker.io/library/shop:1': 'linux/amd64' });
   layout.blobs.delete(amd64.digest);
   await expect(load(archive())).rejects.toThrow('shop:1 is built for windows/386; these nodes are linux/386');
+  await expect(load(archive())).rejects.toThrow('with --platform linux/amd64');
 });
 
 test('names what is missing or malformed', async () => {
@@ -61,4 +63,12 @@ test('names what is missing or malformed', async () => {
   await expect(load(layout.archive([i386]))).rejects.toThrow(/blobs\/sha256\/\w+ is missing/);
   await expect(load(tarOf({ 'index.json': '{' }))).rejects.toThrow('index.json in the archive is not valid JSON');
   await expect(load(tarOf({ 'manifest.json': '{"name":"a web app"}' }))).rejects.toThrow('no complete image');
+});
+
+test('tells a truncated archive from a file that is no archive', async () => {
+  const tar = await tarOf({ 'layer.tar': 'x'.repeat(3000) });
+  const refusal = (bytes: Uint8Array) => expect(load(Promise.resolve(bytes.slice()))).rejects;
+  await refusal(tar.subarray(0, 2000)).toThrow(/^the archive is truncated: /);
+  await refusal(gzipSync(tar).subarray(0, -20)).toThrow(/^the archive is truncated or damaged: /);
+  await refusal(toBytes('apiVersion: v1')).toThrow(/it is not a tar archive$/);
 });

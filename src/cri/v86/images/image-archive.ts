@@ -1,13 +1,13 @@
 // Imports images from a file: the output of `docker save` and `podman save`, or an OCI layout in a tar archive.
 
 import { unpackTar } from 'modern-tar';
-import { formatMegabytes } from '../../../lib/encoding/bytes.ts';
+import { formatMegabytes, isTar } from '../../../lib/encoding/bytes.ts';
 import { messageOf, withErrorContext } from '../../../lib/errors.ts';
 import { formatImageReference, parseImageReference } from '../../image-reference.ts';
 import type { BlobCache, LoadedImage } from './blob-cache.ts';
 import { type Descriptor, digestOf, type Manifest } from './bundled-registry.ts';
 import { maxImageSize, TooLargeError, unpackBytes, withEndBlocks } from './decompress.ts';
-import { bestBuild, nodePlatform, type Platform, platformName } from './platform.ts';
+import { bestBuild, emulatedPlatform, nodePlatform, type Platform, platformName } from './platform.ts';
 
 type Bytes = Uint8Array<ArrayBuffer>;
 type Archive = Awaited<ReturnType<typeof openArchive>>;
@@ -102,7 +102,7 @@ function selectBuilds(archive: Archive, fallback: string): Build[] {
     if (found) return found;
     const platforms = [...new Set(candidates.map(platformOf))].join(', ');
     throw new Error(
-      `${name} is built for ${platforms}; these nodes are ${nodePlatform}: docker pull --platform ${nodePlatform} gets such a build, if there is one`,
+      `${name} is built for ${platforms}; these nodes are ${nodePlatform}. Build or pull it with --platform ${emulatedPlatform}, which runs here under emulation, or with the faster --platform ${nodePlatform} if that exists, and save it again`,
     );
   });
 }
@@ -137,15 +137,20 @@ async function openArchive(bytes: Bytes) {
   const files = new Map<string, Bytes>();
   const links = new Map<string, string>();
   const relative = (path: string) => path.replace(/^(?:\.{0,2}\/)+/, '');
+  let tar: Bytes | undefined;
   try {
+    tar = await unpackBytes(bytes);
     // a repeated layer is stored as a link: "../<id>/layer.tar"
-    for (const { header, data } of await unpackTar(withEndBlocks(await unpackBytes(bytes)), { strict: true }))
+    for (const { header, data } of await unpackTar(withEndBlocks(tar), { strict: true }))
       if (header.name.split('/').includes('..')) throw new Error(`invalid entry name "${header.name}"`);
       else if (header.linkname) links.set(relative(header.name), relative(header.linkname));
       else if (data) files.set(relative(header.name), data as Bytes);
   } catch (error) {
     if (error instanceof TooLargeError) throw error;
-    throw new Error(`this is not an image: it is not a tar archive (${messageOf(error)})`);
+    if (tar && !isTar(tar)) throw new Error('this is not an image: it is not a tar archive');
+    const cause = messageOf(error);
+    const fault = !tar ? 'truncated or damaged' : cause.includes('truncated') ? 'truncated' : `damaged (${cause})`;
+    throw new Error(`the archive is ${fault}: save or download it again`);
   }
   const find = (path: string) => files.get(links.get(path) ?? path);
   const read = (path: string): Bytes => {
