@@ -72,3 +72,24 @@ it('a hook that has just failed is told with what it said', async () => {
     'It was killed, because its postStart hook fails: no ink.',
   );
 });
+
+it.each([
+  ['Always', 'waiting', 'The kubelet is starting it again.'],
+  ['OnFailure', 'waiting', 'The kubelet is starting it again.'],
+  ['Never', 'stuck', 'it is not started again.'],
+])(
+  'a container that was lost in a node restart is not blamed, with restartPolicy %s',
+  async (restartPolicy, state, next) => {
+    const pod = { metadata: { name: 'web' }, spec: { nodeName: 'node-1', restartPolicy } } as Pod;
+    const terminated = {
+      reason: 'ContainerStatusUnknown',
+      exitCode: 137,
+      message: 'The container could not be located',
+    };
+    const status = { restartCount: 2, state: { terminated } } as ContainerStatus;
+    const reader = createClusterReader({ fetch: async () => Response.json({ items: [] }), now: 0 });
+    const why = await explainContainer(reader, { pod, spec: { name: 'web' }, status, who: 'It' });
+    expect(why).toMatchObject({ state, sentence: expect.stringMatching(`node-1 restarted.*${next}`) });
+    expect(JSON.stringify(why)).not.toMatch(/137|located|its command/);
+  },
+);

@@ -28,6 +28,7 @@ export async function explainContainer(reader: ClusterReader, of: ContainerOf): 
   if (waiting) return explainWaiting(reader, of, waiting.reason ?? '', waiting.message ?? '');
   const { restartPolicy } = of.pod.spec;
   const restarts = restartPolicy !== 'Never' && !(restartPolicy === 'OnFailure' && terminated?.exitCode === 0);
+  if (terminated?.reason === 'ContainerStatusUnknown') return lostContainer(of, restarts);
   if (terminated?.reason === 'OOMKilled') return outOfMemory(of, terminated);
   if (terminated?.reason === 'StartError') return cannotStart(reader, of, terminated.message ?? '');
   const killed = terminated && (await killReason(reader, of, terminated));
@@ -41,6 +42,17 @@ export async function explainContainer(reader: ClusterReader, of: ContainerOf): 
     };
   }
   return status.state?.running && !status.ready ? explainKill(reader, of) : undefined;
+}
+
+/** The kubelet invents this state's exit code and message, so they say nothing about the program. */
+function lostContainer({ pod, who }: ContainerOf, restarts: boolean): Explanation {
+  const lost = `${who} stopped, most likely because its node ${pod.spec.nodeName} restarted, as nodes do when the page is reloaded.`;
+  if (restarts) return { state: 'waiting', sentence: `${lost} The kubelet is starting it again.` };
+  return {
+    state: 'stuck',
+    sentence: `${lost} With restartPolicy Never, it is not started again.`,
+    fix: { text: 'Create the pod again, unless a Job has replaced it.', outsidePod: true },
+  };
 }
 
 /** Why the previous instance of a running container was killed; undefined if it exited by itself. */
