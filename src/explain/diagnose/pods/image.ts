@@ -1,7 +1,7 @@
 // Diagnoses image pull failures.
 
-import type { Node } from '../../../api/generated/types.ts';
-import { localhostPortOf } from '../../../api/localhost-service.ts';
+import type { Node, Service } from '../../../api/generated/types.ts';
+import { localhostLabel, localhostPortOf } from '../../../api/localhost-service.ts';
 import { loadModule } from '../../../env/load-module.ts';
 import { type ClusterReader, find, findSimilarName } from '../../cluster-reader.ts';
 import { closestMatch, type Explanation, sentence } from '../../explanation.ts';
@@ -73,9 +73,11 @@ export async function explainPull(reader: ClusterReader, of: ContainerOf, messag
     };
   const subject = `${who === 'It' ? 'Its' : `${who}'s`} image \`${image}\``;
   const facts = message ? [message.replace(/^Back-off pulling image "[^"]*": ErrImagePull: /, '')] : [];
-  if (localhostPortOf(image)) {
+  const isRegistry = ({ metadata }: Service) => metadata.labels?.[localhostLabel] === 'true';
+  if (localhostPortOf(image) || (await reader.list<Service>('Service')).some(isRegistry)) {
     const { explainLocalPull } = await loadModule(() => import('./local-registry.ts'));
-    const why = await explainLocalPull(reader, { pod, image, subject }, message);
+    const container = image === spec.image ? spec.name : undefined;
+    const why = await explainLocalPull(reader, { pod, image, subject, container }, message);
     if (why) return { ...why, facts };
   }
   if (/no match for platform/.test(message))

@@ -2,6 +2,8 @@ import { expect, test } from 'vitest';
 import type { Pod } from '../../../api/generated/types.ts';
 import { localhostLabel } from '../../../api/localhost-service.ts';
 import { createClusterReader, type KubeObject } from '../../cluster-reader.ts';
+import type { ContainerOf } from './container.ts';
+import { explainPull } from './image.ts';
 import { explainLocalPull } from './local-registry.ts';
 
 const image = 'localhost:5000/shop:1';
@@ -35,6 +37,7 @@ test.each([
   [anonymous, ['plain'], 'has the type Opaque', 'docker-registry plain'],
   ['unexpected status from GET request: 401 Unauthorized', ['regcred'], 'rejected the username', 'kubectl apply'],
   ['unexpected status from GET request: 401 Unauthorized', ['hub', 'regcred'], '`regcred`', 'docker-registry regcred'],
+  ['unexpected status from GET request: 401 Unauthorized', ['plain'], 'has the type Opaque', 'docker-registry plain'],
   [anonymous, ['hub', 'regcerd'], '`regcerd` does not exist', 'docker-registry regcerd'],
   [anonymous, ['hub', 'regcred'], 'at the last attempt', 'docker-registry regcred'],
 ])('%s, with the Secrets %j', async (error, names, cause, command) => {
@@ -51,4 +54,50 @@ test.each([
   const why = await explainLocalPull(reader, { pod, image, subject: 'Its image' }, message);
   expect(why?.sentence).toContain(cause);
   expect(why?.fix?.command).toContain(command);
+});
+
+const pushed = 'localhost:5000/team/shop:stable';
+
+/** With a login, only the nodes' images tell what was pushed. */
+function whyMissing(image: string, needsLogin = false) {
+  const responses: Record<string, object> = {
+    _catalog: { repositories: ['team/shop'] },
+    'team/shop/tags/list': { tags: ['stable', '1.0'] },
+  };
+  const Node = [{ metadata: { name: 'node-1' }, status: { images: [{ names: [pushed] }] } }];
+  const reader = createClusterReader({
+    fetch: async (path) =>
+      needsLogin
+        ? new Response(null, { status: 401 })
+        : Response.json(responses[path.split('/proxy/v2/')[1] ?? ''] ?? {}),
+    now: 0,
+    known: (kind) => ((({ ...objects, Node }) as typeof objects)[kind] ?? []) as KubeObject[],
+  });
+  const pod = { metadata: { name: 'web', namespace: 'default' }, spec: {} };
+  const advice = image.startsWith('localhost:5000/') ? '' : ' (this cluster has it as drydock.dev/shop)';
+  const message = `failed to resolve reference "${image}": ${image}: not found${advice}`;
+  return explainPull(reader, { pod, spec: { name: 'web', image }, who: 'It' } as ContainerOf, message);
+}
+
+test.each([
+  'localhost:500/team/shop:stable',
+  'registry.kube-system:5000/team/shop:stable',
+  'team/shop:stable',
+  'localhost:5000/team/shop:stabel',
+  'localhost:5000/taem/shop:stable',
+  'localhost:5000/shop:stable',
+])('suggests the pushed image for %s', async (image) => {
+  for (const needsLogin of [false, true])
+    expect((await whyMissing(image, needsLogin)).fix?.command).toBe(
+      `kubectl set image pod/web -n default web=${pushed}`,
+    );
+});
+
+test.each(['localhost:5000/team/shop:1.1', 'localhost:5000/team/shop:beta', 'localhost:5000/team/billing:stable'])(
+  '%s is not a typo, and needs a push',
+  async (image) => expect((await whyMissing(image)).fix?.command).toBe(`docker push ${image}`),
+);
+
+test('after the missing push, the kubelet is in back-off', async () => {
+  expect(await whyMissing(pushed)).toMatchObject({ state: 'waiting', sentence: expect.stringContaining('back-off') });
 });

@@ -7,6 +7,8 @@ import { textOfBase64 } from '../../../lib/encoding/base64.ts';
 import { attempt } from '../../../lib/errors.ts';
 import { argsOf, type ClusterReader, find, findSimilarName, podsOf } from '../../cluster-reader.ts';
 import { code, type Explanation, type Finding, finding, namespaceFlag, shellQuote } from '../../explanation.ts';
+import { setImageCommand } from '../workloads/pod-replacement.ts';
+import { findPushedImage } from './pushed-images.ts';
 
 function serversOf(secret: Secret | undefined): string[] {
   const config = attempt(() => JSON.parse(textOfBase64(secret?.data?.['.dockerconfigjson'] ?? '')));
@@ -32,7 +34,9 @@ async function credentials(reader: ClusterReader, pod: Pod, host: string, wereSe
   // The pod's other Secrets may be for other registries.
   const suspects = matching ? [matching] : secrets;
   const name = matching?.metadata.name ?? names[0] ?? '';
-  if (wereSent)
+  const mistyped = suspects.find((secret) => secret && !secret.type?.startsWith('kubernetes.io/docker'));
+  // A Secret's type is immutable, so applying a corrected one would fail.
+  if (wereSent && !mistyped)
     return finding(
       `the registry rejected the username or password in the imagePullSecret ${code(name)}.`,
       'Correct them. The kubelet reads the Secret again at its next attempt.',
@@ -45,7 +49,6 @@ async function credentials(reader: ClusterReader, pod: Pod, host: string, wereSe
       'Create it.',
       create(absent),
     );
-  const mistyped = suspects.find((secret) => secret && !secret.type?.startsWith('kubernetes.io/docker'));
   if (mistyped)
     return finding(
       `${needed} the Secret ${code(mistyped.metadata.name)} has the type ${mistyped.type}, not kubernetes.io/dockerconfigjson.`,
@@ -95,12 +98,46 @@ function missing(image: string): Finding {
       );
 }
 
-/** `subject` names the image. Undefined for other errors. */
+interface FailedPull {
+  pod: Pod;
+  image: string;
+  /** Names the image in a sentence. */
+  subject: string;
+  /** Undefined for the image of a volume. */
+  container?: string | undefined;
+}
+
+async function explainPushed(
+  reader: ClusterReader,
+  { pod, image, subject, container }: FailedPull,
+): Promise<Explanation | undefined> {
+  const pushed = await findPushedImage(reader, image);
+  if (!pushed) return undefined;
+  if (pushed === image)
+    return {
+      state: 'waiting',
+      sentence: `${subject} was missing at the last attempt, but the registry has it now. The kubelet retries after its back-off, which lasts up to five minutes.`,
+    };
+  const command = container && (await setImageCommand(reader, pod, container, pushed));
+  return {
+    state: 'stuck',
+    sentence: `${subject} cannot be pulled: it was not found. Did you mean ${code(pushed)}, which is in the registry?`,
+    fix: { text: 'Use that name. If you meant another image, push it.', ...(command && { command, outsidePod: true }) },
+  };
+}
+
+/** Undefined for errors that have nothing to do with a registry on localhost. */
 export async function explainLocalPull(
   reader: ClusterReader,
-  { pod, image, subject }: { pod: Pod; image: string; subject: string },
+  pull: FailedPull,
   message: string,
 ): Promise<Explanation | undefined> {
+  const { pod, image, subject } = pull;
+  // A wrong host fails in the same ways as a missing image, or with a note on bundled images in parentheses.
+  const isMissing =
+    /: not found$|\)$|no such host/.test(message) && !/no match for platform|denied|unauthorized/i.test(message);
+  const pushed = isMissing && (await explainPushed(reader, pull));
+  if (pushed || !localhostPortOf(image)) return pushed || undefined;
   const host = image.replace(/\/.*/, '');
   const cause = /(no basic auth credentials|401 Unauthorized)$/.test(message)
     ? await credentials(reader, pod, host, message.endsWith('Unauthorized'))
