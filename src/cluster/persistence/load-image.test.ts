@@ -11,8 +11,8 @@ test('a file of 20 GB is refused unread', async () => {
 
 test.each([
   ['nginx:1', '386', /nodes\. Use it with image: nginx:1$/],
-  ['shop:1', 'amd64', /needs the add-on amd64-emulation\. Use it with image: shop:1$/],
-  ['nginx:1', 'amd64', /emulation\. Pods that use nginx:1 run the bundled .* docker tag nginx:1 nginx:imported$/],
+  ['shop:1', 'amd64', /while the add-on amd64-emulation is enabled\. Use it with image: shop:1$/],
+  ['nginx:1', 'amd64', /enabled\. Pods that use nginx:1 run the bundled .* docker tag nginx:1 nginx:imported$/],
 ])('tells how to use %s for %s', async (name, architecture, notice) => {
   const nginx = { 'org.opencontainers.image.base.name': 'docker.io/library/nginx', 'dev.drydock.tags': '1' };
   const fetchIndex = async () => Response.json({ manifests: [{ annotations: nginx }] });

@@ -42,6 +42,8 @@ export async function loadImage(
   }
   const lines = superseded.map(supersededNotice);
   if (usable.length > 0) lines.unshift(`Use it with image: ${usable.join(', ')}`);
-  const platform = isAmd64 ? ` It is built for amd64, so it needs the add-on ${emulationName}.` : '';
+  const platform = isAmd64
+    ? ` It is built for amd64, so it runs under emulation while the add-on ${emulationName} is enabled.`
+    : '';
   return `Imported the image for all nodes.${platform} ${lines.join('. ')}`;
 }

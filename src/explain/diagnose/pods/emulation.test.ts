@@ -8,7 +8,7 @@ const waiting = (reason: string, message: string) =>
 
 test('offers emulation for an amd64 image only', async () => {
   const noMatch = 'no match for platform in manifest: not found';
-  const offer = /built for linux\/amd64.* addons enable amd64-emulation$/;
+  const offer = /needs amd64 emulation.* addons enable amd64-emulation$/;
   expect(await waiting('ImagePullBackOff', `${noMatch} (${emulationOff})`)).toMatch(offer);
   expect(await waiting('CreateContainerError', amd64Only)).toMatch(offer);
   expect(await waiting('ErrImagePull', `${noMatch} (it is built for linux/arm64)`)).not.toContain('emulation');

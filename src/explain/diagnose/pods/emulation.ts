@@ -15,8 +15,9 @@ const startupProbeTiming = { periodSeconds: 5, failureThreshold: 60 };
 const dockerHost =
   'Large programs, such as Python or Node.js, take minutes to start under emulation: run those on a Docker host.';
 
+/** The offer is short, so that its Run button is in view in a low window. */
 export const enableEmulation: Fix = {
-  text: 'Turn on emulation, which is slow. Run large programs on a Docker host.',
+  text: 'Turn on emulation, which is slow.',
   command: `addons enable ${emulationName}`,
   outsidePod: true,
 };
@@ -28,8 +29,8 @@ export function explainEmulation({ who }: ContainerOf, image: string, message: s
   if (message.includes(emulationOff))
     return {
       state: 'stuck',
-      sentence: `${subject} is built for linux/amd64, so it needs emulation here.`,
-      facts,
+      sentence: `${subject} needs amd64 emulation.`,
+      facts: [...facts, dockerHost],
       fix: enableEmulation,
     };
   if (!message.includes(emulatorUnavailable)) return undefined;
