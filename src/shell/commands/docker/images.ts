@@ -21,11 +21,18 @@ import { displayId, filtered, filterFlag, hasLabel, listFlags, printRows, timeSi
 
 export const sizeOf = ({ layers }: ImageRecord): number => layers.reduce((sum, { size }) => sum + size, 0);
 
-/** A name in a registry on localhost has no digest until it is pushed. Pods find other images by that of their manifest. */
-const digestOf = ({ name, repoDigests, manifest }: ImageRecord & { name: string }) =>
+/**
+ * An untagged image, or a name in a registry on localhost, has no digest unless it was pushed or pulled.
+ * Pods find other images by that of their manifest.
+ */
+export const digestOf = ({
+  name,
+  repoDigests,
+  manifest,
+}: Pick<ImageRecord, 'repoDigests' | 'manifest'> & { name: string }) =>
   [name, ...repoDigests]
-    .find((each) => each.includes('@') && repositoryOf(each) === repositoryOf(name))
-    ?.split('@')[1] ?? (localhostPortOf(name) ? '<none>' : manifest.digest);
+    .find((each) => each.includes('@') && (!name || repositoryOf(each) === repositoryOf(name)))
+    ?.split('@')[1] ?? (!name || localhostPortOf(name) ? '<none>' : manifest.digest);
 
 const createdHeaders = { CreatedSince: 'CREATED', CreatedAt: 'CREATED AT' };
 const created = (context: Context, time = '') => ({
