@@ -52,8 +52,8 @@ skipIf(noImage).describe('amd64 emulation', { timeout: 180_000 }, () => {
     expect((await load(archive)).stderr).toMatch(/^WARNING: .* addons enable amd64-emulation\n$/);
     const arm = await load(await imageArchive(image, 'arm64'));
     expect(arm.stderr).toContain('is built for linux/arm64');
-    expect(arm.stderr).not.toContain('emulation');
-    expect((await load(archive.subarray(0, 1500))).stderr).toContain('this is not an image');
+    expect(arm.stderr).not.toContain('addons enable');
+    expect((await load(archive.subarray(0, 1500))).stderr).toContain('the archive is truncated');
     expect((await c.sh(`docker run --rm ${image} /quick`)).stderr).toContain('addons enable amd64-emulation');
     const built = await c.sh('docker build -q -t nginx -', `FROM ${image}`);
     expect(built.stderr).toMatch(/^WARNING: Pods that use nginx:latest run the bundled 386 .* nginx:imported\n$/);
@@ -71,7 +71,7 @@ skipIf(noImage).describe('amd64 emulation', { timeout: 180_000 }, () => {
         template: { metadata: { labels }, spec },
       },
     });
-    await c.ok(await advice(/image `app:1` is built for linux\/amd64/));
+    await c.ok(await advice(/image `app:1` needs amd64 emulation/));
     await c.ok(await advice(/liveness probe fails: .* Likely cause: it runs under amd64 emulation/));
     await c.ok('kubectl rollout status deployment/app --timeout=2m');
     const [pod] = (await c.get<{ items: Pod[] }>('pods')).items as [Pod];
