@@ -20,10 +20,8 @@ export interface ShellIo extends KubectlIo {
   loginNode?: string | undefined;
   /** Replaces well-known installers by Drydock's equivalents. */
   inScenario?: boolean;
-  /** In a scenario: installs the equivalent of the chart at REPOSITORY/NAME. False if it is not a well-known one. */
-  substituteChart?(url: string): Promise<boolean>;
-  /** Receives the exit code of each simple command that is not a condition. */
-  onExit?: ((command: string, code: number) => void) | undefined;
+  /** Receives the exit code of each simple command whose failure is not handled. `isChained`: it precedes `&&`. */
+  onExit?: ((command: string, code: number, isChained: boolean) => void) | undefined;
   /** Ends background jobs and traps, which `signal` does not. Traps that the line sets do not outlive it. */
   hangup?: AbortSignal | undefined;
   /** The last known objects at an API path that the page watches. */

@@ -28,6 +28,9 @@ const settleSeconds = 120;
 const isNoFailure =
   /^((test|\[|[ef]?grep|false|which|type|command -v|hash|diff|cmp|read|let|pgrep|pidof|source|\.)(\s|$)|\w+="?(\$\(|`))/;
 
+/** Before `&&`, these ask whether something exists. */
+const isGuard = /^(kubectl( \S+)* get|helm status|ls|stat|id)\s/;
+
 const summary = ({ problem, output }: ScriptResult) => `${problem} ${output.split('\n').at(-1)?.slice(0, 200)}`.trim();
 
 function isStarting({ spec, status }: Pod): boolean {
@@ -62,17 +65,19 @@ export async function takeScenario(
     verdict.setUp = 'failed';
     const failed = new Map<string, number>();
     // A command that is retried counts by its last exit code.
-    io.onExit = (command, code) =>
-      code && !isNoFailure.test(command) ? failed.set(command, code) : failed.delete(command);
+    io.onExit = (command, code, isChained) => {
+      const isTest = isNoFailure.test(command) || (isChained && isGuard.test(command));
+      if (code && !isTest) failed.set(command, code);
+      else failed.delete(command);
+    };
     await cluster.run(run.enter(step));
     io.onExit = undefined;
     for (const [command, code] of failed)
       if (!command.startsWith('bash /tmp/scenario/'))
         verdict.failedCommands.push(`${command.replace(/\s+/g, ' ').slice(0, 120)} (exit code ${code})`);
-    for (const failure of view?.failures ?? []) {
-      log(failure.output);
-      throw new Error(summary(failure));
-    }
+    const failures = view?.failures ?? [];
+    for (const { output } of failures) log(output);
+    if (failures.length > 0) throw new Error(failures.map(summary).join('\n  '));
     verdict.setUp = 'finished';
     // Otherwise a readiness check would fail at first, and count as solved.
     await cluster

@@ -3,7 +3,7 @@
 import { expect, test } from 'vitest';
 import { readImported } from '../../src/lessons/format/imported.ts';
 import { takeScenario } from './take.ts';
-import { describeVerdict, notStarted, summarize } from './verdict.ts';
+import { describeVerdict, notStarted, outcomeOf, summarize } from './verdict.ts';
 
 const exec = (line: string) => `\`${line}\`{{exec}}`;
 const fold = (title: string, text: string) => `<details><summary>${title}</summary>\n\n${text}\n\n</details>\n\n`;
@@ -13,7 +13,13 @@ const task = {
     fold('Solution', exec('kubectl create configmap a --from-literal=b=c')),
   verify: 'test "$(kubectl get configmap a -o jsonpath={.data.b})" = c',
 };
-const readiness = { text: 'Wait.', verify: 'kubectl get nodes | grep -w Ready' };
+const readiness = {
+  text: 'Wait.',
+  // What Killercoda's machines have.
+  verify: `set -e
+test "$(sed s/PORT/80/ /etc/killercoda/host)" = http://controlplane:80
+test "$(kubectl get storageclass | grep -o '^.* (default)')" = 'local-path (default)'`,
+};
 
 /** The first page is the introduction. */
 async function take(...contents: Record<string, string>[]) {
@@ -35,6 +41,8 @@ async function take(...contents: Record<string, string>[]) {
 test('a readiness check, handled errors and retries do not prevent a pass', async () => {
   const background = `kubectl delete pod old || true
 echo | grep x
+kubectl get pod old && kubectl delete pod old
+kubectl logs old && echo found || echo missing
 for name in missing default; do kubectl get namespace $name; done
 curl -s https://get.helm.sh/helm-v3.17.0-linux-amd64.tar.gz 2> /dev/null | tar -xzf -`;
   const { text, log } = await take({ background }, readiness, task);
@@ -42,22 +50,26 @@ curl -s https://get.helm.sh/helm-v3.17.0-linux-amd64.tar.gz 2> /dev/null | tar -
   expect(log).toMatch(/\$ cat \S+\n\[Drydock\] Helm: /);
 });
 
+test('reports hidden failures and a wrong solution', async () => {
+  const foreground = 'apt-get install jq &> /dev/null\ntrue && yum update && yum install jq\necho ready';
+  expect((await take({ foreground }, { ...task, text: exec('true') })).text).toMatch(
+    /^set-up commands failed, a step failed\n {2}failed: apt-get install jq .*127\)\n {2}failed: yum update .*\n {2}"page 1"/,
+  );
+});
+
+test('reports each failed script', async () => {
+  const { text } = await take({ background: 'exit 3', foreground: 'set -e\nkubectl get pod a\necho ready' }, task);
+  expect(text).toMatch(/^set-up failed\n/);
+  expect(text).toContain('background0 exited with code 3');
+  expect(text).toContain('foreground0 exited with code 1');
+});
+
 test.each([
-  [
-    'hidden failures',
-    [{ foreground: 'apt-get install jq &> /dev/null\necho ready' }, task],
-    /^set-up commands failed, all checks passed.*\n {2}failed: apt-get install jq .*127\)$/,
-  ],
-  [
-    'a failed foreground script',
-    [{ foreground: 'set -e\nkubectl get pod a\necho ready' }, task],
-    /^set-up failed\n.*foreground0 exited with code 1/s,
-  ],
-  ['a failed background script', [{ background: 'exit 3' }], /^set-up failed\n {2}background0 exited with code 3/],
-  ['checks that prove nothing', [{ background: ':' }, readiness], /^set-up finished, nothing to verify/],
-  ['a wrong solution', [{}, { ...task, text: exec('true') }], /^set-up finished, a step failed\n {2}"page 1"/],
-])('reports %s', async (_, pages, expected) => {
-  expect((await take(...pages)).text).toMatch(expected);
+  [{ passedAtOnce: 1 }, 'set-up finished, nothing to verify'],
+  [{ verified: 1, problem: 'no' }, 'set-up finished, a step failed'],
+  [{ verified: 1, failedCommands: ['apt'] }, 'set-up commands failed, all checks passed'],
+])('%j is no pass', (fields, outcome) => {
+  expect(outcomeOf({ ...notStarted(), setUp: 'finished', ...fields })).toBe(outcome);
 });
 
 test('the summary counts scenarios that need images apart', () => {

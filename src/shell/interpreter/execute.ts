@@ -134,14 +134,22 @@ function textOf(command: Statement['command']): string {
   return [command.name?.text, ...command.args.map((word) => word.text)].join(' ');
 }
 
+function reportExit(node: Statement['command'], code: number, run: CommandContext, isChained: boolean): void {
+  if (node.type === 'Command' && !run.inCondition && !run.signal?.aborted)
+    run.io.onExit?.(run.source?.slice(node.pos, node.end) ?? '', code, isChained);
+}
+
 async function runNode(node: Statement['command'], run: CommandContext): Promise<number> {
   if (node.type === 'AndOr') {
     let code = await runNode(node.commands[0] as PipelineNode, { ...run, inCondition: true });
+    let hasRun = true;
     for (const [i, operator] of node.operators.entries()) {
       run.state.lastExit = code;
+      if (hasRun && !node.operators.includes('||', i)) reportExit(node.commands[i] as PipelineNode, code, run, true);
       // it was asked, and this is the answer
       run.state.errexitSuppressed = true;
-      if ((operator === '&&') !== (code === 0)) continue;
+      hasRun = (operator === '&&') === (code === 0);
+      if (!hasRun) continue;
       run.state.errexitSuppressed = false;
       const last = i === node.operators.length - 1;
       code = await runNode(node.commands[i + 1] as PipelineNode, last ? run : { ...run, inCondition: true });
@@ -217,7 +225,7 @@ async function runCommand(node: CommandNode, given: CommandContext): Promise<num
   if (run.signal?.aborted) throw new ControlFlow('exit', 130);
   if (node.type === 'Command') {
     const code = await runSimple(node, run, expander(run)).catch((error: unknown) => failed(error, run));
-    if (!run.inCondition && !run.signal?.aborted) run.io.onExit?.(run.source?.slice(node.pos, node.end) ?? '', code);
+    reportExit(node, code, run, false);
     run.state.errexitSuppressed = false;
     return code;
   }
