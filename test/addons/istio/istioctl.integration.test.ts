@@ -39,9 +39,11 @@ it('reads profiles from a manifests directory', async () => {
   for (const flag of ['--manifests=m', '--charts m', '-d m', '--set installPackagePath=m'])
     await fails(`istioctl install --dry-run --set profile=minimal ${flag}`, 0, 'read from m/profiles/minimal.yaml');
   await fails('istioctl install --dry-run -d m --set profile=demo', 0, 'the profile is the built-in one');
+  c.files.set('m/profiles/own.yaml', 'spec: {profile: own}');
+  await fails('istioctl install --dry-run -d m --set profile=own', 0, 'read from m/profiles/own.yaml');
   await fails('istioctl install -y -d m --set profile=l4', 1, '"ambient" is not available');
   await fails('istioctl install -y -d m --set profile=other', 1, '"other" is not available');
-  expect(await c.ok('istioctl profile list -d m')).toMatch(/demo\s+l4\s+minimal\n$/);
+  expect(await c.ok('istioctl profile list -d m')).toMatch(/demo\s+l4\s+minimal\s+own\n$/);
   expect(await c.ok('istioctl profile dump minimal -d m | istioctl manifest generate -f -')).toMatch(
     /connectTimeout: 9s.*name: istio-ingressgateway/s,
   );

@@ -61,7 +61,9 @@ async function readProfile(kube: Kube, name: string, directory: string) {
   const operators = await readOperators(kube, file);
   const spec = mergeSpec({ operators });
   const isAmbient = at(spec, 'components', 'ztunnel', 'enabled') === true;
-  return { base: isAmbient ? 'ambient' : spec['profile'] || at(spec, 'values', 'profile') || 'default', operators };
+  const base = spec['profile'] || at(spec, 'values', 'profile');
+  const namesItself = base === name && name !== 'ambient' && !profiles.some((each) => each === name);
+  return { base: isAmbient ? 'ambient' : (!namesItself && base) || 'default', operators };
 }
 
 export const manifestsDirectory = ({ flags }: CommandContext): string =>
