@@ -34,7 +34,8 @@ export class NodeNetwork {
   problem(): string | undefined {
     const cniError = typeof this.cni === 'string' ? this.cni : '';
     if (this.configured && !cniError) return undefined;
-    const why = this.lastError || cniError || 'cni plugin not initialized';
+    // The suffix tells a node that is still starting from one that lacks a network add-on.
+    const why = this.lastError || cniError || 'cni plugin not initialized: the pod CIDR is not set up yet';
     return `container runtime network not ready: NetworkReady=false reason:NetworkPluginNotReady message:Network plugin returns error: ${why}`;
   }
 

@@ -6,12 +6,15 @@ import type { Node, Pod } from '../../../api/generated/types.ts';
 import { argsOf, type ClusterReader } from '../../cluster-reader.ts';
 import type { Explanation } from '../../explanation.ts';
 
+/** Omits a node that is still setting up its pod CIDR, which needs no add-on. */
 const cniError = ({ status }: Node) =>
   status?.conditions
     ?.find(({ type, status }) => type === 'Ready' && status === 'False')
-    ?.message?.match(/Network plugin returns error: ((cni plugin not initialized|invalid cni config).*)/)?.[1];
+    ?.message?.match(
+      /Network plugin returns error: ((cni plugin not initialized(?!: the pod CIDR)|invalid cni config).*)/,
+    )?.[1];
 
-/** A node without a pod CIDR has the same condition, with any network. */
+/** A node without a pod CIDR has the same condition, even with the add-on. */
 export const lacksPodNetwork = (node: Node): boolean => Boolean(node.spec?.podCIDR && cniError(node));
 
 /** `intro` says what is affected, up to a colon. */
