@@ -176,6 +176,11 @@
     color: var(--ink-2);
   }
 
+  .link-btn {
+    min-height: 0;
+    text-decoration: underline;
+  }
+
   .note {
     display: block;
     margin: 14px 0 10px;
