@@ -20,18 +20,22 @@ const withoutScheme = (url: string) => url.replace(/^\w+:\/\//, '').replace(/(?<
 export const canonicalUrl = (url: string): string =>
   withoutScheme(url)
     .replace(/^raw\.githubusercontent\.com\//, 'github.com/')
+    .replace(/^(github\.com\/[^/]+\/[^/]+)\.git\//, '$1/')
     .replace(/[?#].*/s, '');
 
 /** Takes the URL of a manifest, a download or a chart, or a path in a release. */
 export function findInstaller(url: string): Installer | undefined {
   if (url.length > maxUrlLength) return undefined;
   const canonical = canonicalUrl(url);
-  return installers.find(({ urls, charts }) => urls?.test(canonical) || charts?.includes(canonical));
+  const untagged = canonical.replace(/:[^/]+$/, '');
+  return installers.find(({ urls, charts }) => urls?.test(canonical) || charts?.includes(untagged));
 }
 
 /** Whether the table has a chart of this Helm repository. */
 export const isKnownRepository = (url: string): boolean =>
   installers.some(({ charts }) => charts?.some((chart) => chart.replace(/[^/]+$/, '') === canonicalUrl(`${url}/`)));
 
-export const describeInstaller = ({ name, effect, unavailable }: Installer): string =>
-  `${name}: ${unavailable ? 'Drydock has no equivalent, so nothing is installed. ' : ''}${effect}`;
+export function describeInstaller({ name, effect, unavailable, isFallback }: Installer): string {
+  const exception = isFallback ? ' unless the real manifests are downloaded' : '';
+  return `${name}: ${unavailable ? `Drydock has no equivalent, so nothing is installed${exception}. ` : ''}${effect}`;
+}

@@ -21,7 +21,7 @@ export interface Installer {
   unavailable?: boolean;
   /** What its URLs return, if they are not manifests for `script` to replace. Undefined means 404. */
   download?(url: string): Download | undefined;
-  /** `download` is used only if the real URL is unreachable. */
+  /** Its URLs are replaced only if they are unreachable. */
   isFallback?: boolean;
 }
 

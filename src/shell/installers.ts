@@ -38,13 +38,22 @@ async function responseOf(download: Download | undefined, now: number): Promise<
   return new Response(new Uint8Array(gzipSync(await packTar(entries), { mtime: 0 })));
 }
 
+/** These kubectl commands have no use for a placeholder. */
+const installsNothing = (args: string[]) =>
+  args.some((arg) => /^(--dry-run(?!=none).*|delete|describe|diff|get|wait|\w+-last-applied)$/.test(arg));
+
 /** Manifests become a placeholder, and a remote kustomization becomes one that lists it. */
 function manifestsAt(url: string): string | undefined {
   if (url.endsWith('/kustomization.yaml')) return 'resources: [placeholder.yaml]\n';
   return /\/kustomization(\.yml)?$/i.test(url) ? undefined : placeholderFor(url);
 }
 
-async function download(url: string, init: RequestInit | undefined, run: CommandContext): Promise<Response> {
+async function download(
+  url: string,
+  init: RequestInit | undefined,
+  args: string[],
+  run: CommandContext,
+): Promise<Response> {
   const { web, clock } = run.io;
   const real = async () => web?.(url, init) ?? Promise.reject(new Error(`${new URL(url).host} is unreachable`));
   const fallingBack = (substitute: () => Promise<Response | undefined>) =>
@@ -58,7 +67,10 @@ async function download(url: string, init: RequestInit | undefined, run: Command
   const installer = findInstaller(url);
   const canonical = canonicalUrl(url);
   if (!installer?.urls?.test(canonical)) return real();
-  if (!installer.download) return responseOf(manifestsAt(canonical), clock.now());
+  if (!installer.download) {
+    const placeholder = () => responseOf(manifestsAt(canonical), clock.now());
+    return installer.isFallback || installsNothing(args) ? fallingBack(placeholder) : placeholder();
+  }
   const content = installer.download(canonical);
   const substitute = async () => {
     if (content === undefined) return undefined;
@@ -89,13 +101,12 @@ const substituteObjects =
       if (installer) installers.add(installer);
       return !installer;
     });
-    const installs = args.some((arg) => /^(apply|create|replace)$/.test(arg));
-    const isDryRun = args.some((arg) => /^--dry-run(?!=none)/.test(arg));
+    const installs = args.some((arg) => /^(apply|create|replace)$/.test(arg)) && !installsNothing(args);
     const problems: string[] = [];
     for (const installer of installers) {
       const removal =
         installer.addon && installer.script ? `. To remove it, run: addons disable ${installer.addon}` : '';
-      if (installs && !isDryRun) problems.push(await install(installer, run));
+      if (installs) problems.push(await install(installer, run));
       else
         problems.push(
           `the manifests of ${installer.name} are replaced in this scenario, and can only be applied${removal}`,
@@ -112,7 +123,7 @@ const substituteObjects =
 /** The I/O for a command that downloads or installs. */
 export const withInstallers = (args: string[], run: CommandContext): ShellIo => ({
   ...run.io,
-  web: (url, init) => download(url, init, run),
+  web: (url, init) => download(url, init, args, run),
   substituteObjects: substituteObjects(args, run),
   async substituteChart(url) {
     const installer = findInstaller(url);
@@ -120,7 +131,7 @@ export const withInstallers = (args: string[], run: CommandContext): ShellIo => 
     const problem = await install(installer, run);
     if (problem) throw new Error(problem);
     await notify(
-      'No Helm release is recorded for a replaced chart, and the release name, namespace and values are ignored.',
+      'The Helm release of a replaced chart has no objects. Its values have no effect, and helm uninstall leaves the replacement.',
       run,
     );
     return true;

@@ -26,8 +26,24 @@ test('changes nothing outside a scenario, or in a dry run', async () => {
   c.io.inScenario = true;
   await expectRun(`kubectl apply --dry-run=client -f ${metalLb}`, 1, /can only be applied/);
   await expectRun(`kubectl delete -f ${metalLb}`, 1, /can only be applied/);
+  await expectRun(`kubectl apply view-last-applied -f ${metalLb}`, 1, /can only be applied/);
   await expectRun('kubectl get namespace metallb-system', 1, /NotFound/);
   await expectRun(`kubectl apply -f ${raw}/acme/lab/main/metallb-native.yaml`, 1, /unable to read URL/);
+});
+
+test('online, uses the real manifests where the replacement would not do', async () => {
+  const release = 'https://github.com/kubernetes-sigs/gateway-api/releases/download/v1.2.0';
+  c.io.web = async () => new Response('{apiVersion: v1, kind: ConfigMap, metadata: {name: real}}');
+  const output = await c
+    .ok(`kubectl apply -f ${release}/experimental-install.yaml
+    kubectl apply -f ${raw}/istio/istio/master/samples/addons/kiali.yaml
+    kubectl apply --dry-run=client -f ${release}/standard-install.yaml
+    kubectl delete -f ${metalLb}`)
+    .finally(() => delete c.io.web);
+  expect(output).toMatch(/real created.*real unchanged.*real \w+ \(dry run\).*"real" deleted/s);
+  expect(await c.ok('kubectl kustomize github.com/kubernetes-sigs/gateway-api/config/crd/experimental')).toContain(
+    'kind: Installer',
+  );
 });
 
 test('recognizes downloaded manifests, applies the others, and creates no fake pods', async () => {
@@ -50,15 +66,19 @@ test('recognizes downloaded manifests, applies the others, and creates no fake p
 test('replaces remote kustomizations and charts', async () => {
   await expectRun(
     `kubectl kustomize 'https://github.com/nginx/nginx-gateway-fabric/config/crd/gateway-api/standard?ref=v2.0.0' | kubectl apply -f -
-    helm install ngf oci://ghcr.io/nginx/charts/nginx-gateway-fabric --create-namespace -n nginx-gateway
+    helm install ngf oci://ghcr.io/nginx/charts/nginx-gateway-fabric:2.0.0 --create-namespace -n nginx-gateway
     kubectl wait gatewayclass/nginx --for=condition=Accepted`,
     0,
-    /Gateway API CRDs: .*NGINX Gateway Fabric: .*No Helm release/s,
+    /Gateway API CRDs: .*NGINX Gateway Fabric: .*has no objects/s,
   );
   await expectRun(
     `helm repo add m https://kubernetes-sigs.github.io/metrics-server/ && helm repo update && helm upgrade -i a m/metrics-server`,
     0,
     /metrics-server: The built-in/,
+  );
+  expect(await c.ok('helm list -n nginx-gateway')).toMatch(/ngf .*nginx-gateway-fabric-2\.0\.0/);
+  expect(await c.ok('helm upgrade a m/metrics-server --set b=c; helm get values a; helm uninstall a')).toMatch(
+    /REVISION: 2.*no objects.*b: c.*uninstalled/s,
   );
   await expectRun('helm install a m/other', 1, /chart "other" not found/);
   await expectRun('helm install cilium cilium --repo https://helm.cilium.io', 1, /no equivalent/);
@@ -72,6 +92,7 @@ test('an Istio release installs with a profile of the lab, and serves its sample
     0,
     /^\[Drydock\] The Istio release: .*\n! .*read from manifests\/profiles\/lab.yaml\n$/,
   );
+  await c.ok('helm install ingress gateway --repo https://istio-release.storage.googleapis.com/charts');
   expect(await c.ok('kubectl get configmap istio -n istio-system -o yaml')).toContain('connectTimeout: 7s');
   await c.ok('kubectl label namespace default istio-injection=enabled');
   await c.ok(

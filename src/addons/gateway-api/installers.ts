@@ -13,6 +13,14 @@ const nginxClass = {
 
 export const installers: Installer[] = [
   {
+    name: "Gateway API's experimental CRDs",
+    effect: `If GitHub is unreachable, the add-on ${addon} is enabled. It has only the standard CRDs of version ${version}.`,
+    urls: /^github\.com\/(kubernetes-sigs\/gateway-api|nginx(inc)?\/nginx-gateway-fabric)\/(releases\/.*\/experimental-install\.yaml|(.*\/)?config\/crd\/(gateway-api\/)?experimental\b)/,
+    addon,
+    script,
+    isFallback: true,
+  },
+  {
     name: 'Gateway API CRDs',
     effect: `The add-on ${addon} is enabled. It has the standard CRDs of version ${version}, and adds a controller with the GatewayClass ${className}.`,
     urls: /^github\.com\/(kubernetes-sigs\/gateway-api\/(releases\/.*-install\.yaml|(.*\/)?config\/crd\b)|nginx(inc)?\/nginx-gateway-fabric\/(.*\/)?config\/crd\/gateway-api\b)/,

@@ -7,6 +7,10 @@ const charts = (...names: string[]) =>
     names.map((name) => `${repository}/${name}`),
   );
 
+/** Another installation would reset the settings of the first. */
+const installUnless = (deployment: string, profile: string) =>
+  `kubectl get -n istio-system deployment/${deployment} &> /dev/null || istioctl install -y --set profile=${profile}`;
+
 const dashboards = ['kiali', 'grafana', 'jaeger', 'loki'];
 
 export const installers: Installer[] = [
@@ -27,6 +31,7 @@ export const installers: Installer[] = [
     effect: 'For the built-in service graph and traces, run: istioctl dashboard kiali',
     urls: new RegExp(`(^|/)samples/addons(/(${dashboards.join('|')})\\.yaml|/?)$`),
     unavailable: true,
+    isFallback: true,
   },
   {
     name: "Istio's sample applications",
@@ -39,14 +44,14 @@ export const installers: Installer[] = [
     name: "Istio's base and istiod charts",
     effect: `The add-on istio is enabled, with the profile minimal unless it is already installed. It is compatible with Istio ${version}.`,
     charts: charts('base', 'istiod'),
-    script: 'kubectl get -n istio-system deployment/istiod &> /dev/null || istioctl install -y --set profile=minimal',
+    script: installUnless('istiod', 'minimal'),
   },
   {
     name: "Istio's gateway chart",
     effect:
-      'The add-on istio is installed with the profile default. Its gateway is istio-ingressgateway in istio-system, with the label istio=ingressgateway.',
+      'The gateway is istio-ingressgateway in istio-system, with the label istio=ingressgateway. If it does not exist, the add-on istio is installed with the profile default, which resets its other settings.',
     charts: charts('gateway'),
-    script: 'istioctl install -y --set profile=default',
+    script: installUnless('istio-ingressgateway', 'default'),
   },
   {
     name: "Istio's ambient mode",

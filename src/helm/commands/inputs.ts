@@ -30,12 +30,13 @@ export async function fetchArchive(context: Context, reference: string): Promise
   return downloadChart(io, await repositoryUrl(io, repository), name, versionConstraint(context));
 }
 
+export const isLocalChart = async ({ io, flags }: Context, reference: string): Promise<boolean> =>
+  !flags.string('repo') &&
+  (/^[./]/.test(reference) || (await io.filesUnder(reference)).length > 0 || Boolean(await readFile(io, reference)));
+
 export async function locateChart(context: Context, reference: string): Promise<Chart> {
-  const { io, flags } = context;
-  const isLocal =
-    !flags.string('repo') &&
-    (/^[./]/.test(reference) || (await io.filesUnder(reference)).length > 0 || (await readFile(io, reference)));
-  return isLocal ? loadPath(io, reference) : loadArchive(io, await fetchArchive(context, reference));
+  if (await isLocalChart(context, reference)) return loadPath(context.io, reference);
+  return loadArchive(context.io, await fetchArchive(context, reference));
 }
 
 export function requireDependencies(chart: Chart): Chart {

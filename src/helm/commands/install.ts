@@ -21,6 +21,7 @@ import { outputFlag, revisionFlags } from './flags.ts';
 import { givenValues, installableChart } from './inputs.ts';
 import { printRelease } from './output.ts';
 import { installFlags, releaseFlags, releaseName, renderRelease } from './prepare.ts';
+import { replaceChart } from './replaced-chart.ts';
 
 const outputFlags = [outputFlag, bool('hide-secret', 'With --dry-run, do not print Secrets')];
 
@@ -44,7 +45,9 @@ function labelsOf({ flags }: Context, previous: Release | undefined): Release['l
 /** By default, an upgrade reuses the previous values only if it is given none. */
 async function chartAndValues(context: Context, previous: Release | undefined) {
   const { flags, args } = context;
-  const chart = await installableChart(context, args.at(-1)!);
+  const reference = args.at(-1)!;
+  const replaced = isDryRun(context) ? undefined : await replaceChart(context, reference);
+  const chart = replaced ?? (await installableChart(context, reference));
   let values = await givenValues(context);
   if (previous && !flags.bool('reset-values')) {
     if (flags.bool('reuse-values')) chart.values = computedValuesOf(previous);

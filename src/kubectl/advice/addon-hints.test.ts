@@ -9,6 +9,7 @@ test.each([
   ['samples/httpbin', missing('samples/httpbin'), /on the editor\.$/, true],
   ['samples/curly.yaml', missing('samples/curly.yaml'), /^$/, true],
   ['samples/addons', missing('samples/addons'), /istioctl dashboard kiali$/, false],
+  ['github.com/kubernetes-sigs/gateway-api.git//config/crd?ref=v1.2.0', 'unreachable', /enable gateway-api$/, false],
   ['ksvc.yaml', 'autoscaling annotations must be put under "spec.template"', /--annotation-revision/, true],
   ['route.yaml', 'no matches for kind "Route" in version "serving.knative.dev/v1"', /enable knative-serving$/, false],
 ])('the hint after apply -f %s fails', async (file, error, hint, onRealClusters) => {

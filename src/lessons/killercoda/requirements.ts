@@ -1,5 +1,5 @@
-// Finds the commands, images, downloads and installers that a scenario needs, without running it. Names that are computed at run
-// time are not found.
+// Finds the commands, images, downloads and installers that a scenario needs, without running it. Names that are
+// computed at run time are not found.
 
 import { parse } from 'unbash';
 import { describeInstaller, findInstaller, isKnownRepository } from '../../addons/installer-registry.ts';

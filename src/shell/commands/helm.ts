@@ -14,9 +14,7 @@ import {
   rejectUnsupported,
 } from '../../helm/commands/flags.ts';
 import { root } from '../../helm/commands/root.ts';
-import type { Context, HelmCommand, HelmIo } from '../../helm/context.ts';
-import { isDryRun } from '../../helm/release/actions.ts';
-import { readRepositories } from '../../helm/repository.ts';
+import type { HelmCommand, HelmIo } from '../../helm/context.ts';
 import type { KubectlIo } from '../../kubectl/io.ts';
 import { globalFlags } from '../../kubectl/kube.ts';
 import { messageOf } from '../../lib/errors.ts';
@@ -58,19 +56,6 @@ function checkArity({ arity: [min, max] = [0, 0], use }: HelmCommand, path: stri
   throw new Error(`"${path.join(' ')}" ${problem}\n\nUsage:  ${path.slice(0, -1).join(' ')} ${use} [flags]`);
 }
 
-/** A scenario replaces well-known charts. */
-async function isSubstituted(context: Context, { io: { substituteChart } }: CommandContext): Promise<boolean> {
-  const { io, path, args, flags } = context;
-  if (!substituteChart || !/^helm (install|upgrade)$/.test(path) || isDryRun(context)) return false;
-  const reference = args.at(-1) ?? '';
-  if (flags.string('repo')) return substituteChart(`${flags.string('repo')}/${reference}`);
-  if (reference.includes('://')) return substituteChart(reference);
-  const [name, chart] = reference.split('/');
-  const repository = (await readRepositories(io)).find((each) => each.name === name);
-  const isLocal = (await io.filesUnder(reference)).length > 0;
-  return repository !== undefined && !isLocal && substituteChart(`${repository.url}/${chart}`);
-}
-
 const tree: HelmCommand = { ...root, globalFlags: [...commonFlags, ...ignoredFlags] };
 
 async function dispatch(words: string[], io: KubectlIo, shell: CommandContext): Promise<void> {
@@ -90,15 +75,14 @@ async function dispatch(words: string[], io: KubectlIo, shell: CommandContext): 
   normalizeFlags(flags, io.stderr);
   checkArity(command, path.split(' '), parsed.args.length);
   const kube = await connect(io, kubectlFlags(flags));
-  const context: Context = {
+  await command.run({
     ...parsed,
     kube,
     flags,
     path,
     io: helmIo(io, shell, flags),
     usage: (message) => new UsageError(path, message),
-  };
-  if (!(await isSubstituted(context, shell))) await command.run(context);
+  });
 }
 
 export const helm = clientCommand(tree, async (words, io, shell) => {

@@ -1,0 +1,32 @@
+// In a scenario, a well-known chart is replaced by Drydock's equivalent. Its release is recorded without objects, so that
+// later commands such as list, get values and rollback work.
+
+import { toBytes } from '../../lib/encoding/bytes.ts';
+import type { Chart } from '../chart/load.ts';
+import type { Context } from '../context.ts';
+import { repositoryUrl } from '../repository.ts';
+import { parseVersion } from '../semver.ts';
+import { isLocalChart } from './inputs.ts';
+
+const notes = 'This release has no objects, because Drydock replaces its chart in scenarios.';
+
+async function urlOf({ io, flags }: Context, reference: string): Promise<string> {
+  if (reference.includes('://')) return reference;
+  if (flags.string('repo')) return `${flags.string('repo')}/${reference}`;
+  const [repository = '', name] = reference.split('/');
+  return name ? `${await repositoryUrl(io, repository)}/${name}` : '';
+}
+
+/** Installs the equivalent, and resolves to an empty chart. Undefined if the chart is not replaced. */
+export async function replaceChart(context: Context, reference: string): Promise<Chart | undefined> {
+  const { io, flags } = context;
+  if (!io.substituteChart || (await isLocalChart(context, reference))) return undefined;
+  if (!(await io.substituteChart(await urlOf(context, reference)))) return undefined;
+  const [name = '', version = flags.string('version')] = reference.replace(/.*\//, '').split(':');
+  return {
+    metadata: { apiVersion: 'v2', name, version: parseVersion(version) ? version : '0.0.0' },
+    values: new Map(),
+    files: new Map([['templates/NOTES.txt', toBytes(notes)]]),
+    subcharts: [],
+  };
+}
