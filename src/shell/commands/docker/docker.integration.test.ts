@@ -226,6 +226,8 @@ CMD ["./start.sh"]`,
       expect(printed).toContain(`: Pushed\n1: digest: ${first.split('@')[1]} size: `);
       expect(await ok('ssh node-2 curl -s localhost:5000/v2/_catalog')).toContain('["shop"]');
       expect(await run('first', image, 'IfNotPresent')).toBe(first);
+      await run('typo', 'localhost:5000/shpo:1', 'Always');
+      expect(await adviceFor('typo')).toContain(`=${image}`);
 
       await build(2, '--push');
       expect(await run('stale', image, 'IfNotPresent')).toBe(first);
