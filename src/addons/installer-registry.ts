@@ -23,12 +23,22 @@ export const canonicalUrl = (url: string): string =>
     .replace(/^(github\.com\/[^/]+\/[^/]+)\.git\//, '$1/')
     .replace(/[?#].*/s, '');
 
+/** What an unset variable leaves of `/$V/`, `/v$V/`, `/release-$V/` or `helm-$V-linux`. */
+const emptyVersion = /[/-]v?\/|-v?-/;
+
+/** Whether the URL is one of the installer's `urls`, or a file of such a kustomization. */
+export function hasUrl({ urls }: Installer, url: string): boolean {
+  // In a remote kustomization, `//` ends the repository.
+  const path = url.replace(/^\w+:\/\/|[?#].*/gs, '').replace(/^(github\.com\/[^/]+\/[^/]+)\/\//, '$1/');
+  const location = canonicalUrl(url).replace(/\/(kustomization(\.ya?ml)?|placeholder\.yaml)?$/i, '');
+  return !emptyVersion.test(path) && urls?.test(location) === true;
+}
+
 /** Takes the URL of a manifest, a download or a chart, or a path in a release. */
 export function findInstaller(url: string): Installer | undefined {
   if (url.length > maxUrlLength) return undefined;
-  const canonical = canonicalUrl(url);
-  const untagged = canonical.replace(/:[^/]+$/, '');
-  return installers.find(({ urls, charts }) => urls?.test(canonical) || charts?.includes(untagged));
+  const untagged = canonicalUrl(url).replace(/:[^/]+$/, '');
+  return installers.find((installer) => hasUrl(installer, url) || installer.charts?.includes(untagged));
 }
 
 /** Whether the table has a chart of this Helm repository. */

@@ -9,7 +9,10 @@ export interface Installer {
   name: string;
   /** Shown before a scenario starts and when it runs the installer: what happens instead, and what differs. */
   effect: string;
-  /** Its manifests or downloads. Matched without the scheme, and with github.com for raw.githubusercontent.com. */
+  /**
+   * Its manifests, kustomization directories or downloads, by upstream's exact names, so that a typo is not replaced.
+   * Matched without the scheme, and with github.com for raw.githubusercontent.com.
+   */
   urls?: RegExp;
   /** Its Helm charts as REPOSITORY/NAME, without the scheme. */
   charts?: readonly string[];
@@ -24,6 +27,13 @@ export interface Installer {
   /** Its URLs are replaced only if they are unreachable. */
   isFallback?: boolean;
 }
+
+/** Matches whole URLs. The patterns are regular expressions, except that `.` is literal and `*` is a Git ref or version. */
+export const oneOf = (...patterns: string[]): RegExp =>
+  new RegExp(`^(${patterns.join('|').replaceAll('.', '\\.').replaceAll('*', '.+')})$`);
+
+/** The pattern for the directory of a GitHub release's assets. */
+export const assets = 'releases/(latest/download|download/[^/]+)';
 
 export const placeholderType = { apiVersion: 'drydock.dev/v1', kind: 'Installer' };
 

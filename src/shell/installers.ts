@@ -5,7 +5,13 @@
 import { gzipSync } from 'fflate';
 import { packTar } from 'modern-tar';
 import { type Download, type Installer, placeholderFor, placeholderType } from '../addons/installer.ts';
-import { canonicalUrl, describeInstaller, findInstaller, isKnownRepository } from '../addons/installer-registry.ts';
+import {
+  canonicalUrl,
+  describeInstaller,
+  findInstaller,
+  hasUrl,
+  isKnownRepository,
+} from '../addons/installer-registry.ts';
 import { PlainError } from '../command/errors.ts';
 import type { KubectlIo } from '../kubectl/io.ts';
 import { toBytes } from '../lib/encoding/bytes.ts';
@@ -66,7 +72,7 @@ async function download(
     });
   const installer = findInstaller(url);
   const canonical = canonicalUrl(url);
-  if (!installer?.urls?.test(canonical)) return real();
+  if (!installer || !hasUrl(installer, url)) return real();
   if (!installer.download) {
     const placeholder = () => responseOf(manifestsAt(canonical), clock.now());
     return installer.isFallback || installsNothing(args) ? fallingBack(placeholder) : placeholder();

@@ -1,11 +1,16 @@
-import { type Installer, launcherOf } from '../installer.ts';
+import { assets, type Installer, launcherOf, oneOf } from '../installer.ts';
+
+const files = '(serving(-crds|-core|-default-domain)?|kourier).yaml';
 
 export const installers: Installer[] = [
   {
     name: 'Knative Serving',
     effect:
       "The add-on knative-serving is enabled: Drydock's own implementation, with Kourier and a default domain, whichever version was requested.",
-    urls: /^(github\.com\/knative(-extensions|-sandbox)?|storage\.googleapis\.com\/knative-(releases|nightly))\/(serving|net-kourier)\/.*\/(serving(-crds|-core|-default-domain)?|kourier)\.yaml/,
+    urls: oneOf(
+      `github.com/knative(-extensions|-sandbox)?/(serving|net-kourier)/${assets}/${files}`,
+      `storage.googleapis.com/knative-(releases|nightly)/(serving|net-kourier)/(latest|previous/*)/${files}`,
+    ),
     addon: 'knative-serving',
     script: 'addons enable knative-serving',
   },

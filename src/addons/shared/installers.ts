@@ -1,9 +1,11 @@
 // Well-known installers that no add-on replaces.
 
-import { applyCommand, type Installer, launcherOf } from '../installer.ts';
+import { applyCommand, assets, type Installer, launcherOf, oneOf } from '../installer.ts';
 import { crdManifest, schema } from './crd.ts';
 import { namespaceManifest } from './manifests.ts';
 import { unsupportedManifests } from './unsupported.ts';
+
+const metalLb = 'github.com/(metallb|google)/metallb';
 
 const metalLbKinds = ['IPAddressPool', 'L2Advertisement'].map((kind) => ({
   group: 'metallb.io',
@@ -27,7 +29,11 @@ export const installers: Installer[] = [
     name: 'MetalLB',
     effect:
       'The built-in load balancer is used, with IP addresses from 172.18.255.0/24. IPAddressPools and L2Advertisements are stored but have no effect, and there are no MetalLB pods to wait for.',
-    urls: /^github\.com\/(metallb|google)\/metallb\/(.*\/)?(manifests\/[\w-]+\.yaml|config\/(native|frr)\b)/,
+    urls: oneOf(
+      `${metalLb}/*/config/manifests/metallb-(native|frr|frr-k8s)(-prometheus)?.yaml`,
+      `${metalLb}/*/manifests/(metallb|namespace).yaml`,
+      `${metalLb}/(*/)?config/(native|frr|frr-k8s)`,
+    ),
     charts: ['metallb.github.io/metallb/metallb', 'charts.bitnami.com/bitnami/metallb'],
     script: applyCommand(metalLbManifests),
   },
@@ -35,19 +41,21 @@ export const installers: Installer[] = [
     name: 'metrics-server',
     effect:
       'The built-in metrics API is used, so kubectl top and autoscalers work. There is no metrics-server Deployment to patch or wait for.',
-    urls: /^github\.com\/kubernetes-sigs\/metrics-server\/releases\/.*\.yaml/,
+    urls: oneOf(`github.com/kubernetes-sigs/metrics-server/${assets}/(components|high-availability(-1.21[+])?).yaml`),
     charts: ['kubernetes-sigs.github.io/metrics-server/metrics-server', 'charts.bitnami.com/bitnami/metrics-server'],
   },
   {
     name: 'local-path-provisioner',
     effect: 'The built-in StorageClass local-path is used. Its provisioner has no Deployment or ConfigMap.',
-    urls: /^github\.com\/rancher\/local-path-provisioner\/(.*\/)?deploy\b(?!\/chart)/,
+    urls: oneOf('github.com/rancher/local-path-provisioner/((*/)?deploy|*/deploy/local-path-storage.yaml)'),
   },
   {
     name: 'Calico',
     effect:
       "The built-in pod network is used, which enforces Kubernetes NetworkPolicies. Calico's pods and custom resources do not exist.",
-    urls: /^(github\.com\/projectcalico\/calico|docs\.projectcalico\.org|(projectcalico\.)?docs\.tigera\.io)\/(.*\/)?manifests\/(calico|canal|tigera-operator|operator-crds|custom-resources)[\w-]*\.yaml/,
+    urls: oneOf(
+      '(github.com/projectcalico/calico/*|(docs.projectcalico.org|(projectcalico.)?docs.tigera.io)(/*)?)/manifests/(calico(-(bpf|etcd|policy-only|typha|vxlan))?|canal(-etcd)?|tigera-operator|operator-crds|custom-resources(-bpf)?).yaml',
+    ),
     charts: ['docs.tigera.io/calico/charts/tigera-operator'],
   },
   {
