@@ -27,6 +27,7 @@ const { values, positionals } = parseArgs({
     worker: { type: 'boolean' },
   },
 });
+const nodes = values.linux ? 'linux' : 'hollow';
 const nameOf = ({ id }: Lesson) => id.slice(1);
 
 async function load(source: string) {
@@ -42,7 +43,7 @@ async function take(lesson: Lesson): Promise<Verdict> {
   const log = join(values.out, `${nameOf(lesson)}.log`);
   writeFileSync(log, '');
   return takeScenario(lesson, {
-    nodes: values.linux ? 'linux' : 'hollow',
+    nodes,
     log: (text) => appendFileSync(log, `${text}\n`),
     solution(number) {
       const file = values.solutions && join(values.solutions, `${nameOf(lesson)}.${number}.sh`);
@@ -108,7 +109,9 @@ async function main([source, ...names]: string[]): Promise<void> {
     results.push({ name: nameOf(lesson), verdict, missingImages });
   };
   await Promise.all(Array.from({ length: Number(values.jobs) }, () => work(chosen, report)));
-  console.log(`\n${summarize(results)}\nOn ${values.linux ? 'Linux' : 'hollow'} nodes. Logs are in ${values.out}`);
+  console.log(
+    `\n${summarize(results, nodes)}\nOn ${values.linux ? 'Linux' : 'hollow'} nodes. Logs are in ${values.out}`,
+  );
   if (results.some(({ verdict }) => verdict.problem || verdict.failedCommands.length > 0)) process.exitCode = 1;
 }
 

@@ -55,7 +55,11 @@ export async function takeScenario(
     return code;
   };
   let view: ScriptsView | undefined;
-  const host: ScriptHost = { io: () => io, type };
+  const host: ScriptHost = {
+    io: () => io,
+    type,
+    onScriptEnd: ({ name }, { output }) => output && log(`--- output of ${name}\n${output}`),
+  };
   const run = new ScenarioRun(killercoda, host, undefined, (next) => {
     view = next;
   });
@@ -76,7 +80,6 @@ export async function takeScenario(
       if (!command.startsWith('bash /tmp/scenario/'))
         verdict.failedCommands.push(`${command.replace(/\s+/g, ' ').slice(0, 120)} (exit code ${code})`);
     const failures = view?.failures ?? [];
-    for (const { output } of failures) log(output);
     if (failures.length > 0) throw new Error(failures.map(summary).join('\n  '));
     verdict.setUp = 'finished';
     // Otherwise a readiness check would fail at first, and count as solved.
@@ -116,7 +119,8 @@ export async function takeScenario(
         if (!result.problem) break;
       }
       if (result.problem) throw new Error(`"${step.title}", after its solution: ${summary(result)}`);
-      verdict[passesAtOnce ? 'passedAtOnce' : 'verified']++;
+      if (passesAtOnce) verdict.passedAtOnce.push(`${killercoda.steps[at].verify.name} of "${step.title}"`);
+      else verdict.verified++;
     }
   } catch (error) {
     verdict.problem = messageOf(error);

@@ -7,8 +7,8 @@ export interface Verdict {
   failedCommands: string[];
   /** Verify scripts that failed before their step's solution and passed after it. */
   verified: number;
-  /** Those that passed without it, such as readiness checks. */
-  passedAtOnce: number;
+  /** The names of those that passed without it: readiness checks, or scripts that check nothing. */
+  passedAtOnce: string[];
   /** Why it ended early, or ''. */
   problem: string;
   /** A solution came from --solutions. */
@@ -19,7 +19,7 @@ export const notStarted = (problem = ''): Verdict => ({
   setUp: 'failed',
   failedCommands: [],
   verified: 0,
-  passedAtOnce: 0,
+  passedAtOnce: [],
   problem,
   transcribed: false,
 });
@@ -44,14 +44,11 @@ export function outcomeOf({ setUp, failedCommands, verified, problem }: Verdict)
 
 export function describeVerdict(verdict: Verdict): string {
   const { failedCommands, verified, passedAtOnce, problem, transcribed } = verdict;
-  const notes = [
-    verified > 0 && `${verified} verified`,
-    passedAtOnce > 0 && `${passedAtOnce} passed without a solution`,
-    transcribed && 'transcribed solution',
-  ].filter(Boolean);
+  const notes = [verified > 0 && `${verified} verified`, transcribed && 'transcribed solution'].filter(Boolean);
   return [
     outcomeOf(verdict) + (notes.length > 0 ? ` (${notes.join(', ')})` : ''),
     ...failedCommands.map((command) => `  failed: ${command}`),
+    ...passedAtOnce.map((script) => `  warning: ${script} passes without the step's solution`),
     ...(problem ? [`  ${problem}`] : []),
   ].join('\n');
 }
@@ -63,7 +60,7 @@ export interface Result {
   missingImages: string[];
 }
 
-export function summarize(results: readonly Result[]): string {
+export function summarize(results: readonly Result[], nodes: 'hollow' | 'linux'): string {
   const group = (title: string, needsImages: boolean) => {
     const members = results.filter(({ missingImages }) => missingImages.length > 0 === needsImages);
     if (members.length === 0) return [];
@@ -75,8 +72,12 @@ export function summarize(results: readonly Result[]): string {
     });
     return [`${title}: ${members.length}`, ...rows];
   };
+  const warned = results.flatMap(({ name, verdict }) => (verdict.passedAtOnce.length > 0 ? name : []));
+  const suggestsLinux = nodes === 'hollow' && results.some(({ verdict }) => verdict.problem);
   return [
     ...group('Scenarios whose images are bundled', false),
     ...group('Scenarios that need an image from the internet', true),
+    ...(warned.length > 0 ? [`Warning: a verify script passes without its solution in ${warned.join(', ')}`] : []),
+    ...(suggestsLinux ? ['Hollow nodes only simulate containers. If a failed step needs real ones, try --linux.'] : []),
   ].join('\n');
 }

@@ -46,14 +46,16 @@ kubectl logs old && echo found || echo missing
 for name in missing default; do kubectl get namespace $name; done
 curl -s https://get.helm.sh/helm-v3.17.0-linux-amd64.tar.gz 2> /dev/null | tar -xzf -`;
   const { text, log } = await take({ background }, readiness, task);
-  expect(text).toBe('passed (1 verified, 1 passed without a solution)');
+  expect(text).toBe(`passed (1 verified)\n  warning: verify1 of "page 1" passes without the step's solution`);
+  expect(log).toMatch(/--- output of background0\n.*pods "old" not found/);
   expect(log).toMatch(/\$ cat \S+\n\[Drydock\] Helm: /);
 });
 
 test('reports hidden failures and a wrong solution', async () => {
-  const foreground = 'apt-get install jq &> /dev/null\ntrue && yum update && yum install jq\necho ready';
+  const foreground =
+    'apt-get install jq &> /dev/null\ntrue && yum update && yum install jq\nkubectl -n shpo create deploy db --image=redis && true\necho ready';
   expect((await take({ foreground }, { ...task, text: exec('true') })).text).toMatch(
-    /^set-up commands failed, a step failed\n {2}failed: apt-get install jq .*127\)\n {2}failed: yum update .*\n {2}"page 1"/,
+    /^set-up commands failed, a step failed\n {2}failed: apt-get install jq .*127\)\n {2}failed: yum update .*\n {2}failed: kubectl -n shpo .*\n {2}"page 1"/,
   );
 });
 
@@ -65,23 +67,26 @@ test('reports each failed script', async () => {
 });
 
 test.each([
-  [{ passedAtOnce: 1 }, 'set-up finished, nothing to verify'],
+  [{ passedAtOnce: ['verify'] }, 'set-up finished, nothing to verify'],
   [{ verified: 1, problem: 'no' }, 'set-up finished, a step failed'],
   [{ verified: 1, failedCommands: ['apt'] }, 'set-up commands failed, all checks passed'],
 ])('%j is no pass', (fields, outcome) => {
   expect(outcomeOf({ ...notStarted(), setUp: 'finished', ...fields })).toBe(outcome);
 });
 
-test('the summary counts scenarios that need images apart', () => {
-  const passed = { ...notStarted(), setUp: 'finished' as const, verified: 1 };
-  expect(
-    summarize([
-      { name: 'a', verdict: passed, missingImages: [] },
-      { name: 'b', verdict: notStarted('no'), missingImages: ['acme/shop'] },
-    ]),
-  ).toBe(`Scenarios whose images are bundled: 1
+test('the summary counts scenarios that need images apart, repeats warnings and suggests Linux nodes', () => {
+  const passed = { ...notStarted(), setUp: 'finished' as const, verified: 1, passedAtOnce: ['verify'] };
+  const results = [
+    { name: 'a', verdict: passed, missingImages: [] },
+    { name: 'b', verdict: notStarted('no'), missingImages: ['acme/shop'] },
+  ];
+  expect(summarize(results, 'linux')).not.toContain('--linux');
+  expect(summarize(results.slice(0, 1), 'hollow')).not.toContain('--linux');
+  expect(summarize(results, 'hollow')).toBe(`Scenarios whose images are bundled: 1
   1 passed: a
 Scenarios that need an image from the internet: 1
   0 passed: none
-  1 set-up failed: b`);
+  1 set-up failed: b
+Warning: a verify script passes without its solution in a
+Hollow nodes only simulate containers. If a failed step needs real ones, try --linux.`);
 });

@@ -18,6 +18,8 @@ import {
 export interface ScriptHost {
   io(): ScriptIo;
   type: TypeLine;
+  /** Called when a set-up script ends, also if it succeeded. */
+  onScriptEnd?(script: Script, result: ScriptResult): void;
 }
 
 export interface ScriptsView {
@@ -94,7 +96,10 @@ export class ScenarioRun {
     show();
     await Promise.all(
       [...running].map(async ([script, done]) => {
-        await done.then((result) => result.problem && this.#fail(result), this.#report);
+        await done.then((result) => {
+          this.#host.onScriptEnd?.(script, result);
+          if (result.problem) this.#fail(result);
+        }, this.#report);
         running.delete(script);
         show();
       }),
