@@ -16,6 +16,8 @@ export interface Installer {
   urls?: RegExp;
   /** Its Helm charts as REPOSITORY/NAME, without the scheme. */
   charts?: readonly string[];
+  /** The files of the chart that Helm installs instead. Without them, the release has no objects. */
+  chartFiles?: Readonly<Record<string, string>>;
   /** The add-on that kubectl suggests outside scenarios. */
   addon?: string;
   /** Shell commands that install the equivalent. None are needed for what every cluster has. */

@@ -10,6 +10,9 @@ export const addonStatePath = `/api/v1/namespaces/${addonStateKey.namespace}/con
 /** Marks the objects that the add-on manager created. It changes and deletes no others. */
 export const addonLabel = 'drydock.dev/addon';
 
+/** The add-on manager's user agent, and so its field manager. */
+export const managerName = 'addon-manager';
+
 export interface AddonSpec {
   state: 'enabled' | 'disabled' | 'on-demand';
   /** Incremented by every request. */

@@ -99,8 +99,8 @@ export interface KubectlIo {
   web?(url: string, init?: RequestInit): Promise<Response>;
   /** In a scenario: runs the installers among a command's manifests, and returns the other objects. It may add errors. */
   substituteObjects?<T extends { object: KubeObject }>(objects: T[], errors: unknown[]): Promise<T[]>;
-  /** In a scenario: installs the equivalent of the chart at REPOSITORY/NAME. False if it is not a well-known one. */
-  substituteChart?(url: string): Promise<boolean>;
+  /** In a scenario: runs the installer of a well-known chart at REPOSITORY/NAME, and resolves to the files that replace it. */
+  substituteChart?(url: string): Promise<Readonly<Record<string, string>> | undefined>;
   /** The ports that `port-forward` and `proxy` hold open on localhost, for `curl` in this terminal. */
   ports?: Map<number, LocalPort>;
   /** Shared by consecutive commands, so that each waits for the controllers to react to the one before. */

@@ -133,13 +133,14 @@ export const withInstallers = (args: string[], run: CommandContext): ShellIo => 
   substituteObjects: substituteObjects(args, run),
   async substituteChart(url) {
     const installer = findInstaller(url);
-    if (!installer?.charts) return false;
+    if (!installer?.charts) return undefined;
     const problem = await install(installer, run);
     if (problem) throw new Error(problem);
+    if (installer.chartFiles) return installer.chartFiles;
     await notify(
       'The Helm release of a replaced chart has no objects. Its values have no effect, and helm uninstall leaves the replacement.',
       run,
     );
-    return true;
+    return { 'templates/NOTES.txt': 'This release has no objects, because Drydock replaces its chart in scenarios.' };
   },
 });

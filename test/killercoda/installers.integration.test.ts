@@ -84,23 +84,36 @@ test('replaces remote kustomizations and charts', async () => {
   await expectRun('helm install cilium cilium --repo https://helm.cilium.io', 1, /no equivalent/);
 });
 
+const istioCharts = '--repo https://istio-release.storage.googleapis.com/charts';
+
+test("Istio's base chart installs only the CRDs", async () => {
+  await c.ok(`helm install istio-base base ${istioCharts} -n istio-system --create-namespace`);
+  expect(await c.ok('kubectl get virtualservices,deployments -n istio-system -o name')).toBe('');
+});
+
 test('an Istio release installs with a profile of the lab, and serves its samples', async () => {
   await expectRun(
     `curl -L https://istio.io/downloadIstio | ISTIO_VERSION=1.22.3 sh - && cd istio-1.22.3 && . tools/istioctl.bash &&
-    echo 'spec: {meshConfig: {connectTimeout: 7s}}' > manifests/profiles/lab.yaml &&
+    echo 'spec: {profile: minimal, meshConfig: {connectTimeout: 7s}}' > manifests/profiles/lab.yaml &&
     bin/istioctl install -y --set profile=lab --manifests=manifests`,
     0,
     /^\[Drydock\] The Istio release: .*\n! .*read from manifests\/profiles\/lab.yaml\n$/,
   );
-  await c.ok('helm install ingress gateway --repo https://istio-release.storage.googleapis.com/charts');
+  await c.ok(`helm install istio-ingress gateway ${istioCharts} -n istio-ingress --create-namespace --wait
+    helm install edge gateway ${istioCharts} --set labels.istio=ingressgateway,service.type=ClusterIP`);
+  expect(await c.ok('kubectl get deployment,service -n istio-ingress -l app=istio-ingress,istio=ingress')).toMatch(
+    /istio-ingress +1\/1.*istio-ingress +LoadBalancer/s,
+  );
   expect(await c.ok('kubectl get configmap istio -n istio-system -o yaml')).toContain('connectTimeout: 7s');
   await c.ok('kubectl label namespace default istio-injection=enabled');
   await c.ok(
     `kubectl apply -R -f samples/bookinfo -f samples/httpbin/httpbin.yaml -f ${raw}/istio/istio/master/samples/curl/curl.yaml`,
   );
-  for (const url of ['istio-ingressgateway.istio-system/productpage', 'httpbin:8000/get'])
+  for (const url of ['edge/productpage', 'httpbin:8000/get'])
     await c.eventually(() => c.ok(`kubectl exec deploy/curl -- curl -sSf http://${url}`));
   // As in Istio 1.22.
   expect(await c.ok('kubectl get pods -l app=curl -o jsonpath={..spec.containers[*].name}')).toBe('curl istio-proxy');
   await expectRun('kubectl apply -f samples/addons/kiali.yaml', 1, /no equivalent, so nothing is installed/);
+  await c.ok('helm uninstall edge && istioctl uninstall -y --purge');
+  expect(await c.ok('kubectl get crd,service -o name')).not.toMatch(/istio\.io|edge/);
 });

@@ -1,15 +1,13 @@
+import { addonLabel, managerName } from '../../api/addon-state.ts';
 import type { Installer } from '../installer.ts';
 import { version } from './images.ts';
 import { downloadScript, istioctlOf, releaseFiles, sampleText } from './release/files.ts';
+import { gatewayChart } from './release/gateway-chart.ts';
 
 const charts = (...names: string[]) =>
   ['istio-release.storage.googleapis.com/charts', 'gcr.io/istio-release/charts'].flatMap((repository) =>
     names.map((name) => `${repository}/${name}`),
   );
-
-/** Another installation would reset the settings of the first. */
-const installUnless = (deployment: string, profile: string) =>
-  `kubectl get -n istio-system deployment/${deployment} &> /dev/null || istioctl install -y --set profile=${profile}`;
 
 const dashboards = ['kiali', 'grafana', 'jaeger', 'loki'];
 
@@ -41,17 +39,28 @@ export const installers: Installer[] = [
     isFallback: true,
   },
   {
-    name: "Istio's base and istiod charts",
+    name: "Istio's base chart",
+    effect: `The CRDs of the add-on istio are created. They are compatible with Istio ${version}.`,
+    charts: charts('base'),
+    // The label and the field manager let the add-on adopt them.
+    script: `set -o pipefail
+kubectl get crd/gateways.networking.istio.io &> /dev/null || istioctl manifest generate |
+  yq 'select(.kind == "CustomResourceDefinition") | .metadata.labels["${addonLabel}"] = "istio"' |
+  kubectl create --field-manager=${managerName} -f - > /dev/null`,
+  },
+  {
+    name: "Istio's istiod chart",
     effect: `The add-on istio is enabled, with the profile minimal unless it is already installed. It is compatible with Istio ${version}.`,
-    charts: charts('base', 'istiod'),
-    script: installUnless('istiod', 'minimal'),
+    charts: charts('istiod'),
+    // Another installation would reset the settings of the first.
+    script: 'kubectl get -n istio-system deployment/istiod &> /dev/null || istioctl install -y --set profile=minimal',
   },
   {
     name: "Istio's gateway chart",
     effect:
-      'The gateway is istio-ingressgateway in istio-system, with the label istio=ingressgateway. If it does not exist, the add-on istio is installed with the profile default, which resets its other settings.',
+      "Drydock's own chart creates the gateway, without an autoscaler. Only the values name, labels, replicaCount, service.type and service.ports have an effect.",
     charts: charts('gateway'),
-    script: installUnless('istio-ingressgateway', 'default'),
+    chartFiles: gatewayChart,
   },
   {
     name: "Istio's ambient mode",

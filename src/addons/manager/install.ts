@@ -3,23 +3,13 @@
 // Invariants: an object that someone else created is never changed; an upgrade keeps the user's edits and deletions;
 // an interrupted installation can be repeated.
 
-import { addonLabel } from '../../api/addon-state.ts';
+import { addonLabel, managerName } from '../../api/addon-state.ts';
 import type { CustomResourceDefinition, Deployment, ManagedFieldsEntry } from '../../api/generated/types.ts';
 import { containsFields, hashOf, semanticEqual } from '../../client/equality.ts';
 import { customResourceDefinitions, deployments, type RestClient } from '../../client/index.ts';
 import type { Addon, Manifest } from '../addon.ts';
 import { mergeUpgrade } from './merge.ts';
-import {
-  belongsTo,
-  deleteOwn,
-  displayName,
-  getLive,
-  inInstallOrder,
-  isCrd,
-  managerName,
-  resourceOf,
-  Waiting,
-} from './objects.ts';
+import { belongsTo, deleteOwn, displayName, getLive, inInstallOrder, isCrd, resourceOf, Waiting } from './objects.ts';
 
 const mergePatch = 'application/merge-patch+json';
 

@@ -1,10 +1,11 @@
 // Recognizes add-ons that were installed by releases without an add-on manager, which recorded no manifests.
 
+import { managerName } from '../../api/addon-state.ts';
 import type { Deployment } from '../../api/generated/types.ts';
 import { clusterRoles, type RestClient } from '../../client/index.ts';
 import { ignoreNotFound } from '../../client/rest/errors.ts';
 import type { Addon, Manifest } from '../addon.ts';
-import { belongsTo, getLive, managerName } from './objects.ts';
+import { belongsTo, getLive } from './objects.ts';
 
 /** Who installed the add-on, unless nobody or the add-on manager did. */
 export async function otherInstaller(

@@ -1,7 +1,14 @@
 // The add-on manager: a controller that installs and removes add-ons on request, and upgrades them when it starts.
 // It does not watch their objects, so a learner can edit, break and delete those.
 
-import { type AddonSpec, type AddonStatus, addonSpecOf, addonStateKey, addonStatusOf } from '../../api/addon-state.ts';
+import {
+  type AddonSpec,
+  type AddonStatus,
+  addonSpecOf,
+  addonStateKey,
+  addonStatusOf,
+  managerName,
+} from '../../api/addon-state.ts';
 import type { ConfigMap } from '../../api/generated/types.ts';
 import { semanticEqual } from '../../client/equality.ts';
 import {
@@ -28,7 +35,7 @@ import { addons, withDependencies } from '../registry.ts';
 import { install } from './install.ts';
 import { legacyManifests, otherInstaller } from './legacy.ts';
 import { onLinuxNodes, requireLinuxNode } from './linux-nodes.ts';
-import { displayName, managerName, Waiting } from './objects.ts';
+import { displayName, Waiting } from './objects.ts';
 import { type Requests, readState, requestStates } from './state.ts';
 import { uninstall } from './uninstall.ts';
 

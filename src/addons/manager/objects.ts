@@ -9,9 +9,6 @@ import type { RestClient } from '../../client/rest/rest-client.ts';
 import type { Addon, Manifest } from '../addon.ts';
 import { addons } from '../registry.ts';
 
-/** The user agent, and so the field manager. */
-export const managerName = 'addon-manager';
-
 /** Not a failure: the operation continues when what the message names has happened. */
 export class Waiting extends Error {}
 
