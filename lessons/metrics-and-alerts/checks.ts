@@ -44,6 +44,22 @@ const total = (series: { value: number }[]) => series.reduce((sum, { value }) =>
 const rateOf = async (look: Look, selector: string) =>
   total(await query(look, `rate(http_requests_total{${selector}}[1m])`));
 
+function selectsCode(operator: string, value: string, code: string): boolean {
+  const matches = operator.endsWith('~') ? new RegExp(`^(?:${value})$`).test(code) : value === code;
+  return matches !== operator.startsWith('!');
+}
+
+/** Rewrites a query, as Prometheus prints it, to give what it would if half of the requests failed with 503. */
+const withHalfFailing = (expression: string) =>
+  expression.replace(/\b(?:i?rate|increase)\([^({]*\{[^}]*\}[^)]*\)/g, (rate) => {
+    let codes = ['200', '503'];
+    const all = rate.replace(/\bcode(=~|!~|!=|=)("[^"]*")/g, (_, operator: string, quoted: string) => {
+      codes = codes.filter((code) => selectsCode(operator, JSON.parse(quoted) as string, code));
+      return 'code!=""';
+    });
+    return `(${codes.length / 2} * ${all})`;
+  });
+
 const isAnnotated = (object: Pod | Service | Deployment | undefined) =>
   object?.metadata.annotations?.['prometheus.io/scrape'] === 'true';
 
@@ -88,6 +104,14 @@ export const checks: Record<string, Check> = {
       return 'The loaded rule does not divide by the rate of all requests.';
     if (!/[<>]/.test(expression)) return 'The loaded rule has no comparison, so any error would raise the alert.';
     if (!duration) return 'The loaded rule has no for, so it would never be pending.';
+    if (!(await rateOf(look, catalog))) return 'Prometheus needs two scrapes of the catalog for a rate. Wait a little.';
+    const alerts = await query(look, withHalfFailing(expression));
+    if (alerts.length === 0)
+      return /\bsum\b.*\/.*\bsum\b/s.test(expression)
+        ? 'The loaded rule would not fire even if half of the requests failed. Check its selectors and its threshold, and that both sums keep the same labels.'
+        : 'The loaded rule can never fire: a division pairs only series with the same labels. Put sum(...) around both sides.';
+    if (alerts.some(({ metric }) => 'code' in metric))
+      return 'The loaded rule divides the failed requests by themselves, because both sides keep the label code. Put sum(...) around both.';
     return state === 'inactive' || `The alert is ${state}. It should be inactive while no request fails.`;
   },
 

@@ -197,7 +197,10 @@ function objectFindings(text: string, object: YAMLMap): Finding[] {
     });
     if (spelled.length > 0) return spelled;
     const [start, end] = rangeOf(first.key);
-    return [{ start, end, message: '`kind` is missing: it names the type of object, for example `Deployment`.' }];
+    const patch = apiVersion ? '' : ' If this file is a patch, use `kubectl patch --patch-file`.';
+    return [
+      { start, end, message: `\`kind\` is missing: it names the type of object, for example \`Deployment\`.${patch}` },
+    ];
   }
   const meant = meantBy(apiVersion, kind);
   if (!meant) return [];

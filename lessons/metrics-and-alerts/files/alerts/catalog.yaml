@@ -1,4 +1,5 @@
 # A patch for the ConfigMap prometheus. It adds one file of rules.
+# Load it with: kubectl patch configmap prometheus -n monitoring --patch-file alerts/catalog.yaml
 data:
   catalog.rules.yml: |
     groups:
