@@ -49,6 +49,8 @@ interface ExplainAddon {
   proxy?: { typeOf(pod: Pod): 'sidecar' | 'router' | undefined; ports: readonly number[] };
   /** Whether a pod dials endpoints directly, so that each scale-down leaves a stale IP address in its record. */
   watchesEndpoints?(pod: Pod): boolean;
+  /** Whether a pod applies changes to its mounted files without a restart. */
+  reloadsFiles?(pod: Pod): boolean;
   /** For the timeline: the kinds to capitalize, and the display names of qualified kinds and of controllers. */
   kinds?: readonly string[];
   displayNames?: Readonly<Record<string, string>>;
@@ -86,7 +88,12 @@ export const explainAddons: readonly ExplainAddon[] = [
     kinds: ['Gateway', 'GatewayClass', 'HTTPRoute'],
   },
   { name: 'flannel', load: () => import('./flannel/index.ts') },
-  { name: 'prometheus', load: () => import('./prometheus/index.ts') },
+  {
+    name: 'prometheus',
+    load: () => import('./prometheus/index.ts'),
+    watchesEndpoints: ({ spec }) => spec.containers.some(({ image = '' }) => /\/prometheus(?:[:@]|$)/.test(image)),
+    reloadsFiles: ({ spec }) => spec.containers.some(({ image }) => image?.includes('/prometheus/config-reloader')),
+  },
   { name: 'registry', load: () => import('./image-registry/index.ts') },
 ];
 

@@ -13,6 +13,7 @@ const errorLevel =
 const harmless = /favicon\.ico|is (?:starting up|shutting down)|\b(?:info|notice|debug|warn(?:ing)?)\b[\]:]/i;
 const accessLine = /HTTP\/[\d.]+" \d{3} /;
 const served = /HTTP\/[\d.]+" [23]\d\d (?!.*kube-probe)/;
+const reloaded = /(?:^|msg="|\] )(?:configuration (?:re)?loaded|completed loading of configuration)\b/i;
 /** Programs log errors while they wait for their dependencies. */
 const startupMs = 10_000;
 
@@ -36,8 +37,8 @@ async function errorOf(
   [spec, status]: [Container, ContainerStatus, string],
   all: readonly Line[],
 ): Promise<Evidence[]> {
-  // A later successful request shows that the program has recovered, unless rules find that the error still applies.
-  const success = all.findLastIndex(({ text }) => served.test(text));
+  // A later successful request or reload shows that the program has recovered, unless rules find that the error still applies.
+  const success = all.findLastIndex(({ text }) => served.test(text) || reloaded.test(text));
   const lines = all.filter(({ text }, i) => i > success || isCheckable(text));
   const texts = lines.map(({ text }) => text);
   const known = await errorInLog(reader, pod, spec, texts);

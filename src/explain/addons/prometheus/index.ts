@@ -1,13 +1,20 @@
-// Reports an edit of Prometheus's ConfigMap that Prometheus rejected, from the log of the sidecar that applies it.
+// Reports what Prometheus rejected or ignores in its ConfigMap, and the objects that it fails to scrape.
 
 import { name, namespace, reloaderContainer } from '../../../addons/prometheus/names.ts';
-import type { Pod } from '../../../api/generated/types.ts';
-import type { ClusterReader, KubeObject } from '../../cluster-reader.ts';
-import { code, type Finding, finding } from '../../explanation.ts';
+import type { ConfigMap, Pod } from '../../../api/generated/types.ts';
+import { parseYamlValue } from '../../../api/serializer/yaml-parser.ts';
+import { attempt } from '../../../lib/errors.ts';
+import { type ClusterReader, find, type KubeObject } from '../../cluster-reader.ts';
+import { code, type Finding, finding, formatList } from '../../explanation.ts';
 import type { AddonDiagnoses } from '../registry.ts';
+import { annotationMistakes } from './annotations.ts';
+import { downTargets } from './targets.ts';
 
 const isServer = ({ metadata }: KubeObject) =>
   metadata.namespace === namespace && (metadata.name === name || metadata.labels?.['app.kubernetes.io/name'] === name);
+
+const editCommand = `kubectl edit configmap ${name} -n ${namespace}`;
+const serverPod = async (reader: ClusterReader) => (await reader.list<Pod>('Pod', namespace)).find(isServer);
 
 /** The response to a reload only says that rules failed. The server's log says which, in logfmt. */
 async function ruleError(reader: ClusterReader, pod: Pod): Promise<string | undefined> {
@@ -16,7 +23,7 @@ async function ruleError(reader: ClusterReader, pod: Pod): Promise<string | unde
 }
 
 async function rejectedEdit(reader: ClusterReader): Promise<Finding[]> {
-  const pod = (await reader.list<Pod>('Pod', namespace)).find(isServer);
+  const pod = await serverPod(reader);
   if (!pod) return [];
   const latest = (await reader.logTail(pod, reloaderContainer))?.findLast((line) => line.startsWith('Configuration '));
   const [, response] = /^Configuration rejected: (?:failed to reload config: )?(.*)/.exec(latest ?? '') ?? [];
@@ -26,18 +33,53 @@ async function rejectedEdit(reader: ClusterReader): Promise<Finding[]> {
     finding(
       `Prometheus rejected the files in the ConfigMap ${name}, and runs with the last ones that it accepted: ${code(error.replaceAll('`', "'"))}`,
       'Correct the ConfigMap. It is reloaded within seconds.',
-      `kubectl edit configmap ${name} -n ${namespace}`,
+      editCommand,
     ),
   ];
+}
+
+/** Go's filepath.Match, for a pattern in the directory of the configuration. */
+function matchesGlob(pattern: string, key: string): boolean {
+  const source = pattern
+    .replace(/^(?:\.|\/etc\/prometheus)\//, '')
+    .replace(/[.+(){}|$]/g, '\\$&')
+    .replace(/[*?]/g, (wildcard) => (wildcard === '*' ? '.*' : '.'));
+  return new RegExp(`^${source}$`).test(key);
+}
+
+function ignoredRules(data: Record<string, string>): Finding[] {
+  const patterns = (parseYamlValue(data['prometheus.yml'] ?? '') as { rule_files?: string[] }).rule_files ?? [];
+  const listed = patterns.length > 0 ? `has only ${formatList(patterns.map(code))}` : 'is empty';
+  return Object.entries(data)
+    .filter(([key, text]) => /^groups:/m.test(text) && !patterns.some((pattern) => matchesGlob(pattern, key)))
+    .map(([key]) =>
+      finding(
+        `Prometheus ignores the rules in the key ${code(key)}, because rule_files in prometheus.yml ${listed}.`,
+        'Rename the key to match, or add it to rule_files.',
+        editCommand,
+      ),
+    );
+}
+
+async function configurationMistakes(reader: ClusterReader): Promise<Finding[]> {
+  const { data = {} } = (await find<ConfigMap>(reader, { kind: 'ConfigMap', namespace, name })) ?? {};
+  // Prometheus itself reports a malformed prometheus.yml.
+  return [...(await rejectedEdit(reader)), ...(attempt(() => ignoredRules(data)) ?? [])];
 }
 
 export const diagnoses: AddonDiagnoses = {
   byKind: {
     async ConfigMap(reader, object) {
-      const [rejected] = isServer(object) ? await rejectedEdit(reader) : [];
-      return rejected && { state: 'ok', warning: true, sentence: rejected.text, fix: rejected.fix };
+      const [first, ...rest] = isServer(object) ? await configurationMistakes(reader) : [];
+      const facts = rest.map(({ text }) => text);
+      return first && { state: 'ok', warning: true, sentence: first.text, fix: first.fix, facts };
     },
   },
-  warnings: async (reader, object, _, kind) =>
-    isServer(object) && ['Deployment', 'ReplicaSet', 'Pod', 'Service'].includes(kind) ? rejectedEdit(reader) : [],
+  async warnings(reader, object, _, kind) {
+    if (!/^(?:Deployment|ReplicaSet|StatefulSet|DaemonSet|Pod|Service)$/.test(kind)) return [];
+    const server = await serverPod(reader);
+    return isServer(object)
+      ? [...(await configurationMistakes(reader)), ...(await downTargets(reader, server))]
+      : [...annotationMistakes(object), ...(await downTargets(reader, server, object))];
+  },
 };

@@ -3,6 +3,7 @@
 
 import type { Node, Pod } from '../../../api/generated/types.ts';
 import { localhostPortOf } from '../../../api/localhost-service.ts';
+import { explainAddons } from '../../addons/registry.ts';
 import { type ClusterReader, eventsAbout, find, keyOf, timeOfEvent } from '../../cluster-reader.ts';
 import { code, type Explanation, type Finding } from '../../explanation.ts';
 import { changedAt, howRead } from '../configuration.ts';
@@ -25,7 +26,8 @@ async function changedSource(
 
 /** A finding if a running container cannot have the current values, and a sentence if it has to reread a file. */
 export async function changedConfiguration(reader: ClusterReader, pod: Pod): Promise<Finding | string | undefined> {
-  for (const uses of [/env|subPath/, /files/])
+  const reloads = explainAddons.some((addon) => addon.reloadsFiles?.(pod));
+  for (const uses of reloads ? [/env|subPath/] : [/env|subPath/, /files/])
     for (const spec of pod.spec.containers) {
       const { state } = pod.status?.containerStatuses?.find(({ name }) => name === spec.name) ?? {};
       const started = Date.parse(state?.running?.startedAt ?? '');

@@ -141,7 +141,11 @@ export async function fileError(
       `${mounted} is a directory${mount.subPath ? `: its subPath ${code(mount.subPath)} is not a file in the volume` : ', because it has no subPath'}.${contents}`,
       'To mount one file, set subPath to its name in the volume.',
     );
-  if (/no such file|not found|ENOENT|cannot find|directory index of/i.test(line) && !/create|mkdir/.test(line))
+  // A parser has read the file, so what it does not find is something in it.
+  const isMissing =
+    /no such file|ENOENT|directory index of/i.test(line) ||
+    (/not found|cannot find/i.test(line) && !/\b(?:pars(?:e|ing)|unmarshal\w*|decod(?:e|ing))[ :]/i.test(line));
+  if (isMissing && !/create|mkdir/.test(line))
     return finding(
       `${mounted} hides whatever the image has there. Likely cause: the file is not in that volume.${contents}`,
       'Put the file into the volume, or mount single files with subPath.',

@@ -1,0 +1,73 @@
+// Reports the targets that Prometheus lists as down, with the annotation that is likely to be wrong.
+
+import type { Pod } from '../../../api/generated/types.ts';
+import { isReady } from '../../../api/helpers/readiness.ts';
+import { attempt } from '../../../lib/errors.ts';
+import { type ClusterReader, type KubeObject, podsOf } from '../../cluster-reader.ts';
+import { code, type Finding, finding } from '../../explanation.ts';
+
+interface Target {
+  discoveredLabels: Record<string, string>;
+  scrapePool: string;
+  scrapeUrl: string;
+  health: string;
+  lastError: string;
+}
+
+const maxReported = 3;
+const annotatedKinds: Record<string, string> = { 'kubernetes-pods': 'pod', 'kubernetes-service-endpoints': 'Service' };
+
+/** By error: the annotation to check, and what it must be. */
+const suspects: readonly (readonly [RegExp, string, string])[] = [
+  [/HTTP response to HTTPS|HTTPS server|tls: /, 'scheme', 'the protocol of that port'],
+  [/connection refused/, 'port', 'the container port that serves the metrics'],
+  [/HTTP status 40[45]|expected |invalid metric|strconv\./, 'path', 'the path that serves the metrics'],
+];
+
+const meta = ({ discoveredLabels }: Target, name: string) => discoveredLabels[`__meta_kubernetes_${name}`];
+
+function explainTarget(target: Target): Finding {
+  const { scrapePool, scrapeUrl, lastError } = target;
+  const error = code(
+    lastError
+      .replace(/^Get ".*?": /, '')
+      .replaceAll('`', "'")
+      .slice(0, 200),
+  );
+  const pod = meta(target, 'pod_name');
+  const whose = pod ? `the pod ${meta(target, 'namespace')}/${pod}` : `a target of the job ${code(scrapePool)}`;
+  const text = `Prometheus cannot scrape ${whose} at ${code(scrapeUrl)}: ${error}.`;
+  const kind = annotatedKinds[scrapePool];
+  const [, setting, wanted] = suspects.find(([pattern]) => pattern.test(lastError)) ?? [];
+  if (!kind || !setting)
+    return finding(text, `Check that the URL serves metrics, and that the job ${code(scrapePool)} can reach it.`);
+  const value = meta(target, `${kind.toLowerCase()}_annotation_prometheus_io_${setting}`);
+  return finding(
+    `${text} The ${kind}'s annotation ${code(`prometheus.io/${setting}`)} is ${value ? code(value) : 'not set'}.`,
+    `Set prometheus.io/${setting} to ${wanted}.`,
+  );
+}
+
+/** @param object a workload, pod or Service; undefined for all targets */
+export async function downTargets(reader: ClusterReader, server?: Pod, object?: KubeObject): Promise<Finding[]> {
+  if (!server || !isReady(server)) return [];
+  const pods = object && object.kind !== 'Service' ? await podsOf(reader, object) : await reader.list<Pod>('Pod');
+  // A pod that is starting or terminating is expected to be down.
+  const serving = pods.filter((pod) => isReady(pod) && !pod.metadata.deletionTimestamp);
+  if (serving.length === 0) return [];
+  const { namespace, name } = server.metadata;
+  const path = `/api/v1/namespaces/${namespace}/pods/${name}:9090/proxy/api/v1/targets?state=active`;
+  const text = (await reader.readProxied(path, server)) ?? '';
+  const targets = attempt(() => JSON.parse(text).data.activeTargets as Target[]) ?? [];
+  const isRelevant = (target: Target) => {
+    const uid = meta(target, 'pod_uid');
+    if (uid ? !serving.some(({ metadata }) => metadata.uid === uid) : object) return false;
+    return (
+      object?.kind !== 'Service' ||
+      (meta(target, 'namespace') === object.metadata.namespace && meta(target, 'service_name') === object.metadata.name)
+    );
+  };
+  const down = targets.filter((target) => target.health === 'down' && isRelevant(target));
+  // Replicas fail alike.
+  return down.slice(0, object ? 1 : maxReported).map(explainTarget);
+}
