@@ -39,7 +39,15 @@ export interface KubectlTty {
 export type LocalPort =
   | { kind: 'api'; credentials?: Record<string, string> }
   | { kind: 'container'; connect(signal: AbortSignal | undefined): Promise<Duplex> }
-  | { kind: 'pod'; namespace: string; pod: string; port: number; addresses?: readonly string[] };
+  | {
+      kind: 'pod';
+      namespace: string;
+      pod: string;
+      port: number;
+      addresses?: readonly string[];
+      /** Called for each connection. False if the pod is gone, which also ends the port-forward. */
+      accept?(): Promise<boolean>;
+    };
 
 /** A container whose output kubectl passes on. `command`: what it was asked to run, if not its own. */
 export interface Speaker {

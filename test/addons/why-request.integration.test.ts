@@ -102,6 +102,15 @@ test('the suggested port-forward makes the request succeed', async () => {
   await c.sh('kill %%');
 });
 
+test('a port-forward ends at the first connection after its pod was replaced', async () => {
+  const start = 'kubectl run old --image=mccutchen/go-httpbin; kubectl wait pod/old --for=condition=Ready';
+  await c.ok(`${start}; kubectl port-forward old 8081:8080 2>forward.log & sleep 2; curl -sf localhost:8081/get`);
+  await c.ok(`kubectl delete pod old; ${start}`);
+  expect(await c.sh('curl -sS localhost:8081/get')).toMatchObject({ code: 52, stdout: '' });
+  expect(await c.ok('sleep 1; cat forward.log; kubectl delete pod old')).toContain('error: lost connection to pod');
+  expect(await c.sh('curl -sS localhost:8081/get')).toMatchObject({ code: 7 });
+});
+
 test('in a namespace without pods, the suggested command starts one and asks from there', async () => {
   await c.ok('kubectl create namespace bare && kubectl create service clusterip db --tcp=80 -n bare && sleep 1');
   const { next } = await why('why http://db.bare');

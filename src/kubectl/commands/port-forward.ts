@@ -48,6 +48,14 @@ async function authorize(kube: Kube, { metadata: { namespace, name } }: Pod): Pr
   await response.body?.cancel();
 }
 
+/** A pod of the same name, as in a StatefulSet, is another pod. A failed request proves nothing. */
+async function isGone(kube: Kube, { metadata: { namespace, name, uid } }: Pod): Promise<boolean> {
+  const response = await kube.client.send(apiPath`/api/v1/namespaces/${namespace}/pods/${name}`, { method: 'GET' });
+  const current = (await response.json()) as Pod;
+  if (!response.ok) return response.status === 404;
+  return current.metadata.uid !== uid || /^(?:Succeeded|Failed)$/.test(current.status?.phase ?? '');
+}
+
 export const command: Command = {
   use: 'port-forward TYPE/NAME [options] [LOCAL_PORT:]REMOTE_PORT [...[LOCAL_PORT_N:]REMOTE_PORT_N]',
   short: 'Forward one or more local ports to a pod',
@@ -81,6 +89,12 @@ export const command: Command = {
     if (invalid !== undefined) throw new CliError(`${invalid} is not a valid IP`);
     const { ports } = kube.io;
     const opened: number[] = [];
+    // Like kubectl, it notices the loss of its pod at the next connection.
+    const lost = new AbortController();
+    const accept = async () => {
+      if (await isGone(kube, pod).catch(() => false)) lost.abort();
+      return !lost.signal.aborted;
+    };
     for (const spec of args.slice(1)) {
       const remote = spec.includes(':') ? spec.slice(spec.lastIndexOf(':') + 1) : spec;
       const local = spec.includes(':') ? spec.slice(0, spec.lastIndexOf(':')) || remote : remote;
@@ -104,6 +118,7 @@ export const command: Command = {
           pod: pod.metadata.name,
           port: number,
           addresses,
+          accept,
         });
         opened.push(wanted);
         for (const each of addresses)
@@ -129,8 +144,9 @@ export const command: Command = {
     }
     // in a terminal it holds the ports until it is stopped
     if (ports) {
-      await stopped(kube.signal);
+      await stopped(kube.signal && AbortSignal.any([kube.signal, lost.signal]));
       for (const port of opened) ports.delete(port);
+      if (lost.signal.aborted) throw new CliError('lost connection to pod');
     }
     return 0;
   },

@@ -157,6 +157,7 @@ export async function routeTo(url: URL, host: string, io: RoutingContext): Promi
     return { name: api.name, connect: (signal) => opened.connect(signal).catch(reset) };
   }
   if (opened?.kind === 'api') return { ...api, proxied: opened.credentials ?? {} };
+  if ((await opened?.accept?.()) === false) return { problem: '(52) Empty reply from server' };
   const linux = nodesOf(io).filter(({ kind }) => kind === 'linux');
   const lookups = io.cluster && linux.length > 0 ? new Lookups(io, io.cluster) : undefined;
   const list = lookups?.list ?? listerOf(io);
