@@ -8,6 +8,20 @@ const credentials = `
     tls_config:
       ca_file: /var/run/secrets/kubernetes.io/serviceaccount/ca.crt`;
 
+/** Jobs with equal `kubernetes_sd_configs` share one watch. */
+const kubelets = (path: string) => `${credentials}
+    honor_timestamps: false
+    kubernetes_sd_configs:
+      - role: node
+    relabel_configs:
+      - source_labels: [__meta_kubernetes_node_name]
+        target_label: node
+      - source_labels: [node]
+        replacement: /api/v1/nodes/$1/proxy${path}
+        target_label: __metrics_path__
+      - replacement: kubernetes.default.svc:443
+        target_label: __address__`;
+
 /** Applies the prometheus.io/* annotations of a pod or Service, and copies its labels. */
 const annotated = (role: 'pod' | 'service') => `
       - source_labels: [__meta_kubernetes_${role}_annotation_prometheus_io_scrape]
@@ -63,19 +77,11 @@ scrape_configs:
         regex: default;kubernetes
         action: keep
 
-  # Container CPU and memory, from each kubelet through the API server.
-  - job_name: kubernetes-nodes-cadvisor${credentials}
-    honor_timestamps: false
-    kubernetes_sd_configs:
-      - role: node
-    relabel_configs:
-      - source_labels: [__meta_kubernetes_node_name]
-        target_label: node
-      - source_labels: [node]
-        replacement: /api/v1/nodes/$1/proxy/metrics/cadvisor
-        target_label: __metrics_path__
-      - replacement: kubernetes.default.svc:443
-        target_label: __address__
+  # Each kubelet's own metrics, through the API server.
+  - job_name: kubernetes-nodes${kubelets('/metrics')}
+
+  # Container CPU and memory, from each kubelet.
+  - job_name: kubernetes-nodes-cadvisor${kubelets('/metrics/cadvisor')}
 
   # The endpoints of Services with the annotation prometheus.io/scrape: "true", such as kube-state-metrics.
   - job_name: kubernetes-service-endpoints

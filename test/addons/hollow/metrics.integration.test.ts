@@ -54,6 +54,8 @@ test('kube-state-metrics follows a Deployment through a bad rollout and its dele
   expect(select(text, 'kube_node_status_condition', { node: c.workers[0]!.name, condition: 'Ready' })).toEqual([
     1, 0, 0,
   ]);
+  expect(select(text, 'kube_pod_owner', { pod, owner_kind: 'ReplicaSet', owner_is_controller: 'true' })).toContain(1);
+  expect(select(text, 'kube_node_info', { node: c.workers[0]!.name, internal_ip: c.workers[0]!.ip })).toEqual([1]);
   await c.ok('kubectl delete deployment web');
   await c.eventually(async () => !(await objectMetrics()).includes('="web'));
 });

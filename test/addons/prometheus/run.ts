@@ -3,7 +3,9 @@
 //   npm run test:prometheus
 
 import assert from 'node:assert/strict';
+import { checks } from '../../../lessons/metrics-and-alerts/checks.ts';
 import type { ConfigMap } from '../../../src/api/generated/types.ts';
+import type { Look } from '../../../src/lessons/check.ts';
 import { startAddonCluster } from '../support/index.ts';
 
 const c = await startAddonCluster({ addons: ['prometheus'], nodes: 'linux' });
@@ -18,13 +20,14 @@ const expectValues = (query: string, expected: number[]) =>
   c.eventually(async () => assert.deepEqual(await values(query), expected, query));
 const setFiles = (data: Record<string, string | undefined>) =>
   c.ok('kubectl patch configmap prometheus -n monitoring --patch-file=/dev/stdin', JSON.stringify({ data }));
-const expectWhy = (object: string, pattern: RegExp) =>
-  c.eventually(async () => assert.match((await c.sh(`why ${object} -n monitoring`)).stdout, pattern));
+const expectWhy = (object: string, pattern: RegExp, namespace = 'monitoring') =>
+  c.eventually(async () => assert.match((await c.sh(`why ${object} -n ${namespace}`)).stdout, pattern));
 const rule = (expr: string) => JSON.stringify({ groups: [{ name: 'test', rules: [{ record: 'test:value', expr }] }] });
 
 const steps: Record<string, () => Promise<unknown>> = {
   async 'scrapes the API server, the kubelets and kube-state-metrics'() {
-    await expectValues('sum(up)', [5]);
+    await expectValues('sum(up)', [7]);
+    await expectValues('count(kubelet_running_pods * on (node) kube_node_info)', [2]);
     await expectValues('kube_deployment_spec_replicas{deployment="prometheus"}', [1]);
     await expectValues('count(container_memory_working_set_bytes{container="prometheus"} > 0)', [1]);
     await expectValues('sum(apiserver_request_total) > bool 0', [1]);
@@ -37,6 +40,37 @@ const steps: Record<string, () => Promise<unknown>> = {
       kubectl run shop --image=drydock.dev/shop:1.0 --port=8080 --annotations=prometheus.io/scrape=true -- inventory`);
     await expectValues('up{job="kubernetes-pods",pod="shop"}', [1]);
     await expectValues('count(http_requests_total{namespace="default"})', [1]);
+  },
+  async 'explains a target that is down'() {
+    await c.ok('kubectl annotate pod shop prometheus.io/path=/stats');
+    await expectWhy('pod/shop', /cannot scrape.*404.*prometheus\.io\/path/, 'default');
+    await c.ok('kubectl annotate pod shop prometheus.io/path- prometheus.io/port=8000');
+    await expectWhy('pod/shop', /cannot scrape.*refused.*prometheus\.io\/port/, 'default');
+    await c.ok('kubectl delete pod,service shop');
+  },
+  async "the lesson's check accepts only a rule that can fire"() {
+    await c.ok(`kubectl create namespace shop-metrics
+      kubectl run catalog -n shop-metrics --image=drydock.dev/shop:1.0 --port=8080 -l app=catalog \
+        --annotations=prometheus.io/scrape=true -- inventory`);
+    const rate = (matcher = '') => `rate(http_requests_total{app="catalog",${matcher}}[1m])`;
+    const [failed, all] = [rate('code=~"5.."'), rate()];
+    for (const [expr, verdict] of [
+      [`sum(${failed}) / ${all} > 0.05`, /can never fire/],
+      [`${failed} / ${all} > 0.05`, /by themselves/],
+      [`sum(${rate('code="5.."')}) / sum(${all}) > 0.05`, /would not fire/],
+      [`sum(${failed}) / sum(${all}) > 0.05`, /^true$/],
+      [`sum(${failed}) / sum(${all}) > 5`, /would not fire/],
+      [`1 - sum(${rate('code=~"2.."')}) / sum(${all}) > 0.05`, /^true$/],
+    ] as const) {
+      const rules = [{ alert: 'CatalogHighErrorRate', expr, for: '30s' }];
+      await setFiles({ 'catalog.rules.yml': JSON.stringify({ groups: [{ name: 'catalog', rules }] }) });
+      const look = { cluster: c.cluster } as unknown as Look;
+      await c.eventually(async () => {
+        // The check needs some traffic.
+        await c.sh('kubectl get --raw /api/v1/namespaces/shop-metrics/pods/catalog:8080/proxy/');
+        assert.match(String(await checks['loaded']?.(look)), verdict);
+      });
+    }
   },
   async 'loads a new rule file'() {
     await setFiles({ 'test.rules.yml': rule('vector(7)') });
@@ -56,6 +90,8 @@ const steps: Record<string, () => Promise<unknown>> = {
     await setFiles({ ...data, 'test.rules.yml': rule('vector(8)') });
     await expectValues('test:value', [8]);
     assert.doesNotMatch((await c.sh('why configmap/prometheus -n monitoring')).stdout, /rejected/);
+    const { stdout } = await c.sh('why deployment/prometheus -n monitoring');
+    assert.doesNotMatch(stdout, /not found|rollout restart|IP addresses change/);
   },
   async 'keeps its samples while it is disabled'() {
     const [before] = await values('timestamp(test:value)');

@@ -1,6 +1,6 @@
 // The metric families of kube-state-metrics by resource, with upstream's names and labels (internal/store).
 
-import type { ContainerStatus, Pod } from '../../../api/generated/types.ts';
+import type { ContainerStatus, Node, Pod } from '../../../api/generated/types.ts';
 import { tryParseQuantity } from '../../../api/quantity.ts';
 import { getControllerOf, type InformerFactory } from '../../../client/index.ts';
 import {
@@ -112,6 +112,30 @@ function podInfo({ metadata, spec, status }: Pod): Row[] {
   return [[labels, 1]];
 }
 
+/** A pod without owners has one sample, with empty labels. */
+function podOwners({ metadata: { ownerReferences = [] } }: Pod): Row[] {
+  if (ownerReferences.length === 0) return [[{ owner_kind: '', owner_name: '', owner_is_controller: '' }, 1]];
+  return ownerReferences.map(({ kind, name, controller = false }) => [
+    { owner_kind: kind, owner_name: name, owner_is_controller: String(controller) },
+    1,
+  ]);
+}
+
+function nodeInfo({ spec, status }: Node): Row[] {
+  const info = status?.nodeInfo;
+  const labels = {
+    kernel_version: info?.kernelVersion,
+    os_image: info?.osImage,
+    container_runtime_version: info?.containerRuntimeVersion,
+    kubelet_version: info?.kubeletVersion,
+    provider_id: spec?.providerID,
+    pod_cidr: spec?.podCIDR,
+    system_uuid: info?.systemUUID,
+    internal_ip: status?.addresses?.find(({ type }) => type === 'InternalIP')?.address,
+  };
+  return [[labels, 1]];
+}
+
 const phases = ['Pending', 'Succeeded', 'Failed', 'Unknown', 'Running'];
 const jobFailureReasons = ['BackoffLimitExceeded', 'DeadlineExceeded', 'Evicted'];
 
@@ -163,6 +187,7 @@ export const exportedResources = [
   }),
   exported(pods, {
     info: ["The pod's node, IP address and controller. Always 1.", podInfo],
+    owner: ['One sample for each owner. Always 1.', podOwners],
     status_phase: ['1 for the current phase.', ({ status }) => stateSet('phase', phases, status?.phase)],
     status_ready: ['The status of the Ready condition.', condition('Ready')],
     container_status_ready: ['Whether the container is ready.', containerValue(({ ready }) => ready)],
@@ -177,6 +202,7 @@ export const exportedResources = [
     container_resource_limits: ["The container's resource limits.", containerResources('limits')],
   }),
   exported(nodes, {
+    info: ["The node's versions and IP address. Always 1.", nodeInfo],
     spec_unschedulable: ['Whether the node is cordoned.', ({ spec }) => spec?.unschedulable],
     status_condition: [
       'The status of each condition.',
