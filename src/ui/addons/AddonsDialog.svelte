@@ -41,7 +41,7 @@
     {#each reports as report (report.addon.name)}<AddonRow {report} {client} onchange={refresh} />{/each}
   </ul>
   {#if stepping.conductor.paused}<p role="status">The cluster is paused. Changes take effect when you resume it.</p>{/if}
-  <p>In the terminal: <code>addons enable NAME</code></p>
+  <p class="footer">{#if reports.length > 0}<strong>Scroll to see all {reports.length} add-ons.</strong>{/if} In the terminal: <code>addons enable NAME</code></p>
 </Dialog>
 
 <style>
@@ -52,6 +52,21 @@
   ul {
     margin: 14px 0;
     border-bottom: 1px solid var(--line);
+  }
+
+  /* A short window can cut the list between two rows, where it looks complete. */
+  .footer {
+    position: sticky;
+    bottom: -20px;
+    margin-bottom: -20px;
+    padding-bottom: 20px;
+    background: var(--surface);
+  }
+
+  @media (min-height: 861px) {
+    .footer strong {
+      display: none;
+    }
   }
 
   .error {

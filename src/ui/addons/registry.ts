@@ -41,6 +41,6 @@ const entries = [gatewayApi, knativeServing, istio] as const;
 
 export type AddonViewId = NonNullable<(typeof entries)[number]['view']>['id'];
 
-export const uiAddons: readonly UiAddon<AddonViewId>[] = entries;
+export const uiAddons: readonly UiAddon<AddonViewId>[] = [...entries, { title: 'Prometheus' }];
 export const addonViews = uiAddons.flatMap(({ view }) => view ?? []);
 export const addonLinkSteps = uiAddons.flatMap(({ linkSteps }) => linkSteps ?? []);
