@@ -61,6 +61,8 @@ export async function takeScenario(
     onScriptEnd: ({ name }, { output }) => output && log(`--- output of ${name}\n${output}`),
   };
   const run = new ScenarioRun(killercoda, host, undefined, (next) => {
+    // A foreground script often waits for the background script that has just failed.
+    if (next.failures.length > 0 && !view?.failures.length) io.clock.after(5000, () => run.stop());
     view = next;
   });
   const verdict = notStarted();
