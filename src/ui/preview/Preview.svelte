@@ -224,7 +224,7 @@
       {#key body}
         {#if scripted && url && browser}
           {#await import('./ScriptedFrame.svelte') then { default: ScriptedFrame }}
-            <ScriptedFrame {title} {browser} {site} {url} html={scripted} go={follow} onError={(message) => (errorMessage = message)} lost={withoutScripts} />
+            <ScriptedFrame {title} {browser} {site} {url} html={scripted} go={follow} moved={(to) => (address = typed = shortened(to))} onError={(message) => (errorMessage = message)} lost={withoutScripts} />
           {/await}
         {:else}
           <iframe {title} sandbox="allow-same-origin allow-forms" srcdoc={html} onload={(event) => intercept(event.currentTarget as HTMLIFrameElement, url)}></iframe>

@@ -15,6 +15,7 @@ export interface FrameHostOptions {
   url: URL;
   leaving(): void;
   go(pageRequest: PageRequest): void;
+  moved?(url: URL): void;
   /** Reports a failed request to the user. */
   onError(sentence: string): void;
 }
@@ -111,6 +112,8 @@ export function hostFrame(frame: Window, hosting: FrameHostOptions, signal: Abor
     else if (data.type === 'cookie') browser.setScriptCookie(String(data.text), url);
     else if (data.type === 'blocked')
       hosting.onError(`The page loads ${String(data.url).slice(0, 200)} in a way that the preview does not support.`);
+    else if (data.type === 'moved' && URL.canParse(data.url) && new URL(data.url).origin === url.origin)
+      hosting.moved?.(new URL(data.url));
     else if (data.type === 'go' && URL.canParse(data.url))
       hosting.go({ url: new URL(data.url), posted: postedOf(data) });
   };

@@ -17,6 +17,8 @@ export type FromFrame =
   /** A script is navigating or reloading the frame. */
   | { type: 'leaving' }
   | { type: 'go'; url: string; posted?: { multipart: boolean; entries: [string, FormDataEntryValue][] } }
+  /** A script changed the page's URL through the History API. */
+  | { type: 'moved'; url: string }
   | { type: 'fetch'; url: string; method: string; headers: [string, string][]; body: ArrayBuffer }
   | { type: 'socket'; url: string; protocols: string[] }
   | { type: 'cookie'; text: string }

@@ -38,6 +38,18 @@ function become({ html, url, cookies }: ShowPageMessage, port: MessagePort): voi
     WebSocket: webSocketOver(line),
   });
   installStorage();
+  // The frame cannot take the page's URL, so only the preview's address follows. Reload then requests that.
+  for (const method of ['pushState', 'replaceState'] as const) {
+    const original = history[method].bind(history);
+    history[method] = (state, unused, link) => {
+      try {
+        original(state, unused, link);
+      } catch (error) {
+        if (!link || (error as Error).name !== 'SecurityError') throw error;
+      }
+      if (link) say({ type: 'moved', url: line.resolve(link).href });
+    };
+  }
 
   // This removes all listeners.
   document.open();

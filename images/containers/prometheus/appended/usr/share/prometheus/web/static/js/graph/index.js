@@ -2,7 +2,7 @@
 (() => {
   const { Graph, Page } = Prometheus;
   const { submitQuery } = Graph.prototype;
-  const { addGraph, updateURL } = Page.prototype;
+  const { addGraph } = Page.prototype;
 
   // "Now" is the server's time, which stands still while the cluster is paused.
   Graph.prototype.checkTimeDrift = () => {};
@@ -20,10 +20,7 @@
     addGraph.call(this, { range_input: '15m', ...options });
   };
 
-  // The preview's frame has no history, and the page's URL is only its base URL.
-  Page.prototype.updateURL = function () {
-    if (window.origin !== 'null') updateURL.call(this);
-  };
+  // In the preview's frame, the page's URL is only its base URL.
   Page.prototype.parseURL = () => {
     const query = new URL(document.baseURI).search.slice(1);
     return query ? new Page.QueryParamHelper().parseQueryParams(query.split('&')) : [];
