@@ -167,6 +167,11 @@
     void load();
   }
 
+  /** Follows the page's History API calls, unless the user is typing or has requested another page. */
+  function moved(to: URL) {
+    if (!loading && typed === address) address = typed = shortened(to);
+  }
+
   /** Input that starts with an IP address, host:port or a listed host is a URL. Anything else is a path. */
   function meant(text: string): string {
     if (/^(\/|https?:\/\/)/.test(text)) return text;
@@ -224,7 +229,7 @@
       {#key body}
         {#if scripted && url && browser}
           {#await import('./ScriptedFrame.svelte') then { default: ScriptedFrame }}
-            <ScriptedFrame {title} {browser} {site} {url} html={scripted} go={follow} moved={(to) => (address = typed = shortened(to))} onError={(message) => (errorMessage = message)} lost={withoutScripts} />
+            <ScriptedFrame {title} {browser} {site} {url} html={scripted} go={follow} {moved} onError={(message) => (errorMessage = message)} lost={withoutScripts} />
           {/await}
         {:else}
           <iframe {title} sandbox="allow-same-origin allow-forms" srcdoc={html} onload={(event) => intercept(event.currentTarget as HTMLIFrameElement, url)}></iframe>
