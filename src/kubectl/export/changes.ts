@@ -2,6 +2,7 @@
 
 import { addonLabel } from '../../api/addon-state.ts';
 import type { Node } from '../../api/generated/types.ts';
+import { hollowNodeLabel } from '../../api/helpers/hollow-node.ts';
 import type { ObjectReference } from '../../env/trace.ts';
 import type { KubectlIo } from '../io.ts';
 import type { KubeObject } from '../object.ts';
@@ -39,6 +40,7 @@ function saidOf({ metadata, spec }: Node, zone: string | undefined): KubeObject[
   const labels = Object.entries(metadata.labels ?? {}).filter(
     ([key, value]) =>
       !/^(beta\.)?kubernetes\.io\/(arch|os|hostname)$/.test(key) &&
+      key !== hollowNodeLabel &&
       !(key === 'topology.kubernetes.io/zone' && value === zone),
   );
   const taints = (spec?.taints ?? [])
