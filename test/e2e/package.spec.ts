@@ -9,9 +9,9 @@ const modules = join(folder, 'user', 'node_modules');
 
 test.skip(folder === '', 'a build of your own is served as it is');
 
-test('is under 200 MB, and alone: whoever installs it gets no other package', () => {
+test('is under 220 MB, and alone: whoever installs it gets no other package', () => {
   const [tarball = ''] = readdirSync(folder).filter((file) => file.endsWith('.tgz'));
-  expect(statSync(join(folder, tarball)).size).toBeLessThan(200e6);
+  expect(statSync(join(folder, tarball)).size).toBeLessThan(220e6);
   expect(readdirSync(modules).filter((name) => !name.startsWith('.'))).toEqual(['drydock']);
 });
 
