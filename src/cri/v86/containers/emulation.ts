@@ -34,7 +34,7 @@ export class Amd64Emulation {
   /** Whether the image needs the emulator, which is then ready. Rejects if it cannot be used. */
   async prepareImage({ architecture }: StoredImage): Promise<boolean> {
     if (architecture !== 'amd64') return false;
-    if (!(await this.images.canEmulate())) throw new RuntimeError('FailedPrecondition', amd64Only);
+    if (!(await this.images.locator.canEmulate())) throw new RuntimeError('FailedPrecondition', amd64Only);
     await this.register();
     return true;
   }
@@ -44,7 +44,8 @@ export class Amd64Emulation {
     // Bundled images are spared the lookup until a start has failed, as it does for an amd64 program on a volume.
     if (container.image.bundled && container.config.metadata.attempt === 0) return false;
     const file = await findExecutable(this.agent, container).catch(() => undefined);
-    if (file?.format !== 'elf' || file.architecture !== 'amd64' || !(await this.images.canEmulate())) return false;
+    if (file?.format !== 'elf' || file.architecture !== 'amd64' || !(await this.images.locator.canEmulate()))
+      return false;
     await this.register();
     return true;
   }

@@ -112,9 +112,9 @@ function callsOf({ env, images, registries, containers, runtime }: Engine): Engi
 /** Warns if pods cannot run a newly named amd64 image as it is. */
 async function checkPlatform({ images, registries }: Engine, name: string, stderr: TaskIo['stderr']): Promise<void> {
   const image = (await images.blobs.loaded()).find((each) => each.name === name);
-  const use = image && (await registries.platformUse(image));
+  const use = image && (await registries.locator.platformUse(image));
   if (use === 'superseded') await stderr(`WARNING: ${supersededNotice(familiarName(name))}\n`);
-  if (use === 'emulated' && !(await registries.canEmulate())) await stderr(`WARNING: ${amd64Only}\n`);
+  if (use === 'emulated' && !(await registries.locator.canEmulate())) await stderr(`WARNING: ${amd64Only}\n`);
 }
 
 async function build(engine: Engine, { input, stdout, stderr, signal }: TaskIo): Promise<void> {

@@ -16,13 +16,13 @@ import { credentialsFor, hostOf, type Logins, repositoryOf, shortId } from './ap
 import { type EngineImages, manifestOf } from './images.ts';
 import type { TaskIo } from './task.ts';
 
-type Registries = Pick<ImageStore, 'localRegistry'>;
+type Registries = Pick<ImageStore, 'locator'>;
 
 /** Resolves once the registry has responded, with or without a demand for credentials. */
 async function connect(registries: Registries, host: string): Promise<RegistryFetch> {
   const url = `http://${host}/v2/`;
   try {
-    const fetch = await registries.localRegistry(host);
+    const fetch = await registries.locator.localRegistry(host);
     if (!fetch) throw new Error(`dial tcp 127.0.0.1:${localhostPortOf(host)}: connect: connection refused`);
     await (await fetch(url)).body?.cancel();
     return fetch;

@@ -1,11 +1,9 @@
-// The images of a v86 node. Sources are imported archives, bundled images (bundled-registry.ts) and remote registries.
-// A registry on the node's localhost (local-registry.ts) is the only source of its names.
+// The images of a v86 node, from the sources that image-locator.ts finds.
 // A pull fetches the manifest, config and layers by digest. The host unpacks layers into in-memory files shared over
 // 9p; the guest unpacks only those that 9p cannot represent.
 // Invariants: an image is present once all its layers are unpacked; a name refers to the image last pulled under it; a
 // failed pull leaves no layers behind.
 
-import { localhostPortOf } from '../../../api/localhost-service.ts';
 import { formatMegabytes, streamOf } from '../../../lib/encoding/bytes.ts';
 import { messageOf } from '../../../lib/errors.ts';
 import type { Agent } from '../../../machine/agent.ts';
@@ -13,7 +11,6 @@ import type { SharedFiles } from '../../../machine/shared-files.ts';
 import { formatImageReference, imageRepository, parseImageReference } from '../../image-reference.ts';
 import { type Credentials, type Image, type PullOptions, RuntimeError } from '../../runtime.ts';
 import { maxLayers } from '../containers/overlay.ts';
-import type { BlobCache, LoadedImage } from './blob-cache.ts';
 import type {
   BundledRegistry,
   Descriptor,
@@ -22,19 +19,10 @@ import type {
   ImageSource,
   OnBytes,
 } from './bundled-registry.ts';
-import {
-  chooseImage,
-  type ImageChoice,
-  type ImageRequest,
-  repositoryOf,
-  suggestAlternatives,
-  tagsOf,
-} from './catalogue.ts';
+import { chooseImage, type ImageChoice, type ImageRequest, repositoryOf, tagsOf } from './catalogue.ts';
 import { maxImageSize, unpackBytes, withEndBlocks } from './decompress.ts';
-import { NoEgressError, type OutboundFetch } from './outbound-fetch.ts';
-import { platformUse } from './platform.ts';
+import { ImageLocator, type ImageSources, type Located } from './image-locator.ts';
 import { PullError } from './pull-error.ts';
-import { RegistryClient, type RegistryFetch } from './registry-client.ts';
 
 export { imageUser } from './image-user.ts';
 
@@ -61,26 +49,11 @@ export interface StoredImage {
 /** Layers in the guest's own memory: those of the snapshot, and those it unpacked itself. */
 const guestRoot = '/var/lib/images';
 
-export interface ImageSources {
-  outboundFetch?: OutboundFetch;
-  blobCache?: BlobCache;
-  /** Whether amd64 images may be used. Default: no. */
-  canEmulate?: (() => Promise<boolean>) | undefined;
-  /** The registry at a port of the node's localhost, if there is one. */
-  localRegistry?(port: number): Promise<RegistryFetch | undefined>;
-}
-
-interface Located {
-  choice: ImageChoice;
-  source: ImageSource;
-  inLocalRegistry?: boolean;
-}
-
 /** Resolves with the layer's directory on the node. */
 type Unpack = (diffId: string, layer: Descriptor, onBytes: OnBytes) => Promise<string>;
 
 export class ImageStore {
-  private readonly sources: ImageSources;
+  readonly locator: ImageLocator;
   private readonly agent: Agent;
   private readonly registry: BundledRegistry;
   private readonly files: Pick<SharedFiles, 'unpack'>;
@@ -104,7 +77,7 @@ export class ImageStore {
     preloaded: string[],
     sources: ImageSources = {},
   ) {
-    this.sources = sources;
+    this.locator = new ImageLocator(registry, sources);
     this.agent = agent;
     this.files = files;
     this.registry = registry;
@@ -119,7 +92,7 @@ export class ImageStore {
     const layers: string[] = [];
     this.leases.add(layers);
     try {
-      const { choice, source, inLocalRegistry } = await this.locate(wanted, options);
+      const { choice, source, inLocalRegistry } = await this.locator.locate(wanted, options);
       const image = await this.store(choice, wanted, source, this.unpacker(source, layers), options.progress);
       const reference = `${wanted.repository}@${choice.descriptor.digest}`;
       if (inLocalRegistry)
@@ -176,92 +149,9 @@ export class ImageStore {
     return release;
   }
 
-  readonly canEmulate = async (): Promise<boolean> => (await this.sources.canEmulate?.()) ?? false;
-
   /** Resolves a name without unpacking anything. `logins` go only to a registry on the node's localhost. */
   open(text: string, logins: readonly Credentials[] = []): Promise<Located> {
-    return this.locate(this.resolve(text), {}, logins);
-  }
-
-  /** The registry on the node's localhost that a name or host refers to, if there is one. */
-  async localRegistry(name: string): Promise<RegistryFetch | undefined> {
-    const port = localhostPortOf(name);
-    return port ? this.sources.localRegistry?.(port) : undefined;
-  }
-
-  /** Where an image is to be had: loaded from a file, beside the page, or in its registry. Rejects with PullError. */
-  private async locate(
-    wanted: ImageRequest & { name: string },
-    { credentials = [] }: PullOptions,
-    logins = credentials,
-  ): Promise<Located> {
-    const { name, repository, tag, digest } = wanted;
-    const { blobCache, outboundFetch } = this.sources;
-    const unresolved = (why: string, missing: boolean) =>
-      new PullError(`failed to resolve reference "${name}": ${why}`, missing);
-    const local = await this.localRegistry(name);
-    if (local)
-      try {
-        const found = await new RegistryClient(local, repository, logins, blobCache).resolve(
-          digest || tag,
-          this.canEmulate,
-        );
-        return { choice: found, source: found.source, inLocalRegistry: true };
-      } catch (error) {
-        const why = messageOf(error);
-        throw unresolved(why === 'not found' ? `${name}: ${why}` : why, error instanceof PullError && error.missing);
-      }
-    const loaded = await this.imported(wanted);
-    if (blobCache && loaded) return { choice: loaded, source: blobCache.source() };
-
-    let entries: Descriptor[];
-    let pending: Descriptor[];
-    try {
-      pending = await this.registry.pending();
-      entries = await this.registry.manifests();
-    } catch (error) {
-      throw unresolved(`failed to do request: ${messageOf(error)}`, false);
-    }
-    const choice = chooseImage(entries, wanted);
-    if (choice) return { choice, source: this.registry };
-    const notBuilt = chooseImage(pending, wanted)?.descriptor.annotations?.['dev.drydock.reason'];
-    if (notBuilt) throw unresolved(notBuilt, false);
-
-    const alternatives = suggestAlternatives([...entries, ...pending], wanted, await this.registry.absent());
-    if (!outboundFetch) throw unresolved(`${name}: not found (${alternatives})`, true);
-    try {
-      const found = await new RegistryClient(outboundFetch, repository, credentials, blobCache).resolve(
-        digest || tag,
-        this.canEmulate,
-      );
-      return { choice: found, source: found.source };
-    } catch (error) {
-      if (error instanceof NoEgressError) {
-        const next = alternatives.endsWith('?') ? ' This' : '; this';
-        throw unresolved(
-          `${name}: not found (${alternatives}${next} page cannot reach its registry: ${error.message})`,
-          true,
-        );
-      }
-      const missing = error instanceof PullError && error.missing;
-      const why = messageOf(error);
-      // the image exists, so other names would not help
-      if (why.startsWith('no match for platform')) throw unresolved(why, true);
-      throw unresolved(`${why === 'not found' ? `${name}: ${why}` : why} (${alternatives})`, missing);
-    }
-  }
-
-  private async imported({ name, digest }: ImageRequest & { name: string }): Promise<ImageChoice | undefined> {
-    const found = (await this.sources.blobCache?.loaded())?.find(
-      (image) => image.name === name || image.descriptor.digest === digest,
-    );
-    return found && (digest !== '' || (await this.platformUse(found)) !== 'superseded') ? found : undefined;
-  }
-
-  /** Undefined for a damaged image, whose pull reports the error. */
-  async platformUse(image: LoadedImage) {
-    const source = this.sources.blobCache?.source();
-    return source && platformUse(image, source, this.registry).catch(() => undefined);
+    return this.locator.locate(this.resolve(text), {}, logins);
   }
 
   /** The image with this name or id, if it is present. Imported images always are, as after `kind load`. Rejects for a malformed reference. */
@@ -275,7 +165,7 @@ export class ImageStore {
   /** Whether a name refers to an image that was built or loaded here. */
   async isLocal(text: string): Promise<boolean> {
     const wanted = this.resolve(text);
-    return (await this.imported(wanted)) !== undefined && !(await this.localRegistry(wanted.name));
+    return (await this.locator.imported(wanted)) !== undefined && !(await this.locator.localRegistry(wanted.name));
   }
 
   /** The reference by digest for a container that names the image so. */
@@ -335,7 +225,7 @@ export class ImageStore {
     for (const image of this.stored.values())
       if (image.tags.has(name) || image.reference === name || image.repoDigests?.has(`${repository}@${digest}`))
         return image;
-    if (this.held.size === 0 || (await this.localRegistry(name))) return undefined;
+    if (this.held.size === 0 || (await this.locator.localRegistry(name))) return undefined;
     const choice = chooseImage(await this.registry.manifests(), wanted);
     const image = choice && this.stored.get(this.held.get(choice.descriptor.digest) ?? '');
     if (image) this.tag(image, name, choice);
