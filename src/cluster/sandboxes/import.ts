@@ -22,6 +22,7 @@ import { withSandboxFiles } from './files.ts';
 import {
   currentSandbox,
   homeSandbox,
+  keepSandbox,
   listSandboxes,
   newSandboxId,
   requireSandbox,
@@ -57,7 +58,8 @@ export async function addSandbox(
       unlist(sandbox.id);
       await fill(sandbox);
       sandbox.title = uniqueTitle(sandbox.title);
-      await writeCommitRecord(sandbox);
+      // The record is never updated, so it must not restore a mark that the learner has cleared.
+      await writeCommitRecord({ ...sandbox, disposable: undefined });
       signal?.throwIfAborted();
       writeEntry(sandbox);
     } catch (error) {
@@ -142,6 +144,7 @@ export async function importSandbox(
 ): Promise<Sandbox> {
   const content = await unpackSandbox(file);
   const data = 'store' in content ? content.data : undefined;
+  if (forkOf) keepSandbox(forkOf.id);
   const parent = forkOf ?? (currentSandbox.isolated ? homeSandbox() : currentSandbox);
   await checkSpace(sizeOfData(data ?? {}) + (parent ? await sizeOfInherited(parent.id, data) : 0));
   const details = { title, source, previous: currentSandbox.id, ...(forkOf && isolationOf(forkOf)) };
@@ -161,6 +164,7 @@ export async function duplicateSandbox(
   options: TransferOptions & { title?: string } = {},
 ): Promise<Sandbox> {
   const original = requireSandbox(id);
+  keepSandbox(id);
   const { content, data } = await readSandbox(original, options);
   await checkSpace(data.bytes.size);
   return addSandbox(

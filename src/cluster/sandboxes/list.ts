@@ -25,6 +25,8 @@ export interface Sandbox {
   loginNode?: string | undefined;
   /** Made for a lesson or preset, or copied from such a sandbox: it has no access to the local server. */
   isolated?: boolean | undefined;
+  /** The page may replace it without asking, and says so. No other sandbox is ever replaced. */
+  disposable?: boolean | undefined;
   /** The digest of the link or set-aside file that it was made from. */
   source?: string | undefined;
   /** The sandbox that this tab showed when this one was opened. */
@@ -53,8 +55,10 @@ const hasEntry = (id: string) => read(entryPrefix + id) !== undefined;
 const defaults = (id: string): Sandbox => ({ id, title: 'My sandbox', created: realNow(), opened: realNow() });
 
 function readEntry(key: string): Sandbox | undefined {
-  const { name, format: _, ...entry } = attempt(() => JSON.parse(read(entryPrefix + key) ?? '')) ?? {};
+  const { name, format: _, disposableAs, ...entry } = attempt(() => JSON.parse(read(entryPrefix + key) ?? '')) ?? {};
   if (typeof name !== 'string') return undefined;
+  // The mark names the title, so that a rename clears it even in a tab of a release that does not know the mark.
+  if (disposableAs && disposableAs === entry.title) entry.disposable = true;
   return { ...defaults(name), ...entry, ...(name !== key && { slot: key, isolated: true }) };
 }
 
@@ -67,8 +71,8 @@ function setEntry(id: string, value: string): void {
 }
 
 /** Lists a sandbox or updates its entry. Throws if storage is full or blocked. */
-export function writeEntry({ id, ...entry }: Sandbox): void {
-  setEntry(id, JSON.stringify({ format: 2, name: id, ...entry }));
+export function writeEntry({ id, disposable, ...entry }: Sandbox): void {
+  setEntry(id, JSON.stringify({ format: 2, name: id, ...entry, ...(disposable && { disposableAs: entry.title }) }));
 }
 
 /** Marks a sandbox's data as garbage, unless it has a commit record or a tab holds its lock. */
@@ -104,8 +108,14 @@ export function requireSandbox(id: string): Sandbox {
 
 export function renameSandbox(id: string, title: string): void {
   if (!title.trim()) throw new Error('the name of a sandbox may not be empty');
-  writeEntry({ ...requireSandbox(id), title: title.trim() });
+  writeEntry({ ...requireSandbox(id), title: title.trim(), disposable: false });
   if (id === currentSandbox.id) currentSandbox.title = title.trim();
+}
+
+/** Clears the disposable mark. Works when storage is full, because the entry shrinks. */
+export function keepSandbox(id: string): void {
+  const sandbox = findSandbox(id);
+  if (sandbox?.disposable) writeEntry({ ...sandbox, disposable: false });
 }
 
 export const newSandboxId = (): string => idPrefix + randomHex(systemRandom, 12);

@@ -28,7 +28,10 @@
     <Results {session} {result} onclose={() => session.close()} />
   {:else}
     <ExamFrame title="Practice exams" onclose={() => session.close()}>
-      <p class="text-error" role="alert">This link names no paper, and no result in this browser. A paper's link ends like <code>#exam/ckad/week-3</code>.</p>
+      <p class="text-error" role="alert">
+        {#if session.exam.startsWith('exam/result/')}This result is not in this browser. Results are stored where the paper was taken, and move only in a sandbox file or a backup.
+        {:else}This link names no paper. A paper's link ends like <code>#exam/ckad/week-3</code>.{/if}
+      </p>
       {#snippet footer()}<button type="button" class="btn" onclick={() => session.showOverview()}>All exams and lessons</button>{/snippet}
     </ExamFrame>
   {/if}

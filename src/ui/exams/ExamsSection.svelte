@@ -1,7 +1,8 @@
 <!-- The overview section that starts papers and practice tasks, and lists results. -->
 <script lang="ts">
+  import { removeResult } from '../../cluster/sandboxes/exam-results.ts';
   import { curricula, type ExamName, examNames, passMark } from '../../lessons/exams/curricula.ts';
-  import { formatPaperId, importedTasks, paperTitle } from '../../lessons/exams/paper-id.ts';
+  import { formatPaperId, importedTasks, isPractice, paperTitle } from '../../lessons/exams/paper-id.ts';
   import { scoreOf } from '../../lessons/exams/result.ts';
   import { readImported } from '../../lessons/format/imported.ts';
   import { messageOf } from '../../lib/errors.ts';
@@ -9,10 +10,12 @@
   import Icon from '../common/Icon.svelte';
   import type { LessonSession } from '../lesson/session.svelte.ts';
   import { loadBank, newPaper, unfinishedPapers } from './papers.ts';
-  import { loadResult, paperResults, removeResult, resultId } from './results.ts';
+  import { type ListedResult, listResults } from './results.ts';
 
   let { session }: { session: LessonSession } = $props();
-  let results = $state.raw(paperResults());
+  let results = $state.raw(listResults());
+  const papers = $derived(results.filter(({ paper }) => !isPractice(paper)));
+  const practised = $derived(results.filter(({ paper }) => isPractice(paper)));
   /** The exam whose tasks are listed. */
   let listed = $state<ExamName>();
   const unfinished = unfinishedPapers();
@@ -22,9 +25,19 @@
   function remove(id: string, title: string) {
     if (!confirm(`Remove your result of ${title}?`)) return;
     removeResult(id);
-    results = paperResults();
+    results = listResults();
   }
 </script>
+
+{#snippet row({ id, result }: ListedResult, title: string)}
+  {@const score = scoreOf(result.tasks)}
+  <li class="paper wrap-row">
+    <button type="button" class="link-btn" onclick={() => session.openExam(`exam/result/${id}`)}>{title}</button>
+    <b class:passed={score >= passMark}>{score}%, {score >= passMark ? 'passed' : 'not passed'}</b>
+    <span class="text-muted">{new Date(result.ended).toLocaleDateString()}</span>
+    <button type="button" class="icon-btn" aria-label="Remove the result of {title}" title="Remove" onclick={() => remove(id, title)}><Icon name="trash" size={14} /></button>
+  </li>
+{/snippet}
 
 <section aria-label="Practice exams">
   <h3>Practice exams</h3>
@@ -57,7 +70,7 @@
             <h4>{title} ({weight}%)</h4>
             <ul>
               {#each bank.filter(({ domains }) => domains[exam] === domain) as { id, title: name, summary } (id)}
-                {@const last = loadResult(resultId({ exam, seed: '', selection: id }, ''))}
+                {@const last = practised.find(({ paper }) => paper.exam === exam && paper.selection === id)?.result}
                 <li>
                   <button type="button" class="link-btn" title={summary} onclick={() => session.openExam(newPaper(exam, id))}>{name}</button>
                   <small class="text-muted">{[id.startsWith(importedTasks) && 'imported', last && `last score ${scoreOf(last.tasks)}%`].filter(Boolean).join(', ')}</small>
@@ -71,22 +84,20 @@
       <p class="text-error" role="alert">The tasks could not be loaded: {messageOf(error)}</p>
     {/await}
   {/if}
-  {#if unfinished.length + results.length > 0}
+  {#if unfinished.length + papers.length > 0}
     <h4>Your papers</h4>
     <ul>
       {#each unfinished as { sandbox, paper } (sandbox.id)}
         <li class="paper wrap-row"><button type="button" class="link-btn" onclick={() => session.openExam(formatPaperId(paper))}>{paperTitle(paper)}</button>Not marked yet</li>
       {/each}
-      {#each results as { id, paper, result } (id)}
-        {@const score = scoreOf(result.tasks)}
-        <li class="paper wrap-row">
-          <button type="button" class="link-btn" onclick={() => session.openExam(`exam/result/${id}`)}>{paperTitle(paper)}</button>
-          <b class:passed={score >= passMark}>{score}%, {score >= passMark ? 'passed' : 'not passed'}</b>
-          <span class="text-muted">{new Date(result.ended).toLocaleDateString()}</span>
-          <button type="button" class="icon-btn" aria-label="Remove the result of {paperTitle(paper)}" title="Remove" onclick={() => remove(id, paperTitle(paper))}><Icon name="trash" size={14} /></button>
-        </li>
-      {/each}
+      {#each papers as each (each.id)}{@render row(each, paperTitle(each.paper))}{/each}
     </ul>
+  {/if}
+  {#if practised.length > 0}
+    <details>
+      <summary class="text-link">{counted(practised.length, 'practice result')}</summary>
+      <ul>{#each practised as each (each.id)}{@render row(each, `${curricula[each.paper.exam].title}: ${each.result.tasks[0]?.title}`)}{/each}</ul>
+    </details>
   {/if}
 </section>
 

@@ -45,7 +45,7 @@
       <ul>
         <li>There is no time limit. In an exam, plan about {counted(tasks[0]?.minutes ?? 0, 'minute')} for it.</li>
         <li>Hints, diagnoses and the editor's help are off until you ask for your marks.</li>
-        <li>It gets a sandbox of its own, which replaces that of your last practice task.</li>
+        <li>It gets a disposable sandbox, which replaces that of your last practice task unless you kept it. Your results stay.</li>
       </ul>
     {:else}
       <h3>{counted(tasks.length, 'task')} in {minutesFor(tasks.length)} minutes</h3>

@@ -61,7 +61,7 @@
     <h3 class="score" class:passed={score >= passMark} role="status">{score}%: {score >= passMark ? 'passed' : 'not passed'}</h3>
     <p class="text-secondary">The pass mark is {passMark}%. You took {counted(Math.max(1, Math.round((result.ended - result.began) / 60_000)), 'minute')}.</p>
   {/if}
-  {#each result.notes as note (note)}<p class="note">{note}</p>{/each}
+  {#each result.notes as note, i (i)}<p class="note">{note}</p>{/each}
   {#if isPractice(paper)}
     {#each result.tasks as task, i (i)}{@render review(task)}{/each}
   {:else}

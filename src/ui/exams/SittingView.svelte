@@ -41,7 +41,7 @@
 {#if isMarked && sitting.result}
   <Results {session} result={sitting.result} notice={problem} action={practice ? markButton : undefined} />
 {:else if isMarked && !practice}
-  <ExamFrame {title}><p>This paper has been marked, and its result has been removed.</p></ExamFrame>
+  <ExamFrame {title}><p>This paper has been marked, but its result is not in this browser.</p></ExamFrame>
 {:else if !began || !task}
   <ExamFrame {title}>
     {@render problem()}

@@ -1,6 +1,6 @@
 // Finds the tasks of a paper, and the sandboxes in which papers are taken.
 
-import { currentSandbox, listSandboxes, type Sandbox, scopedKey } from '../../cluster/sandboxes/list.ts';
+import { currentSandbox, findSandbox, listSandboxes, type Sandbox, scopedKey } from '../../cluster/sandboxes/list.ts';
 import { randomNameSuffix } from '../../env/random.ts';
 import { systemRandom } from '../../env/system-random.ts';
 import { curricula, type ExamName } from '../../lessons/exams/curricula.ts';
@@ -9,7 +9,6 @@ import type { TaskTemplate } from '../../lessons/exams/template.ts';
 import { readImported, type Texts } from '../../lessons/format/imported.ts';
 import { lessonClusters } from '../../lessons/runner/own-cluster.ts';
 import { attempt } from '../../lib/errors.ts';
-import { createLessonSandbox } from '../lesson/placement.ts';
 import { sittingKey } from './exam-mode.svelte.ts';
 
 /** The bundled tasks, then the imported ones. */
@@ -22,12 +21,13 @@ export async function loadBank(texts: Texts): Promise<TaskTemplate[]> {
 export const newPaper = (exam: ExamName, selection = ''): string =>
   formatPaperId({ exam, seed: randomNameSuffix(systemRandom), selection });
 
-export const createExamSandbox = (paper: PaperId): Promise<string> =>
-  createLessonSandbox({
-    title: paperTitle(paper),
-    config: lessonClusters[curricula[paper.exam].cluster](),
-    owner: formatPaperId(paper),
-  });
+/** It is disposable: a whole paper's until its set-up ends, and a practice task's until the learner keeps it. */
+export async function createExamSandbox(paper: PaperId): Promise<string> {
+  const { createSandbox } = await import('../../cluster/sandboxes/index.ts');
+  const config = lessonClusters[curricula[paper.exam].cluster]();
+  const owner = formatPaperId(paper);
+  return (await createSandbox({ title: paperTitle(paper), config, owner, slot: 'lesson', disposable: true })).id;
+}
 
 function examSandboxes(): { sandbox: Sandbox; paper: PaperId }[] {
   return listSandboxes().flatMap((sandbox) => {
@@ -43,10 +43,13 @@ const isMarked = ({ id }: Sandbox) =>
 export const unfinishedPapers = () =>
   examSandboxes().filter(({ sandbox, paper }) => !isPractice(paper) && !isMarked(sandbox));
 
-/** Spares those that the learner has renamed, or has open in another tab. */
-export async function deleteOtherPracticeSandboxes(): Promise<void> {
+/** Deletes a sandbox if it is disposable and no other tab has it open. */
+export async function disposeOf(id: string): Promise<void> {
   const { deleteSandbox } = await import('../../cluster/sandboxes/index.ts');
+  if (findSandbox(id)?.disposable) await deleteSandbox(id).catch(() => {});
+}
+
+export async function disposeOfOtherPracticeSandboxes(): Promise<void> {
   for (const { sandbox, paper } of examSandboxes())
-    if (isPractice(paper) && sandbox.id !== currentSandbox.id && sandbox.title.startsWith(paperTitle(paper)))
-      await deleteSandbox(sandbox.id).catch(() => {});
+    if (isPractice(paper) && sandbox.id !== currentSandbox.id) await disposeOf(sandbox.id);
 }

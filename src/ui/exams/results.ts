@@ -1,32 +1,38 @@
-// The learner's exam results, which all sandboxes share.
+// Looks up the learner's exam results, which all sandboxes share.
 
-import { isPractice, type PaperId, parsePaperId } from '../../lessons/exams/paper-id.ts';
+import { storedResults } from '../../cluster/sandboxes/exam-results.ts';
+import { type PaperId, parsePaperId } from '../../lessons/exams/paper-id.ts';
 import { type ExamResult, readResult } from '../../lessons/exams/result.ts';
-import { readStored, removeStored, storedKeys, writeStored } from '../state/local-storage.ts';
 
-const prefix = 'exam-results/';
+export interface ListedResult {
+  id: string;
+  paper: PaperId;
+  result: ExamResult;
+}
 
-/** A paper has a result for each sitting, and a practice task only its latest. */
-export const resultId = (paper: PaperId, sandbox: string): string =>
-  isPractice(paper) ? `${paper.exam}.${paper.selection}` : sandbox;
-
-export const loadResult = (id: string): ExamResult | undefined => readResult(readStored(prefix + id, undefined));
-
-export const removeResult = (id: string): void => removeStored(prefix + id);
-
-/** If storage is nearly full, stores it without the texts. Returns whether it was stored. */
-export const storeResult = (id: string, result: ExamResult): boolean =>
-  writeStored(prefix + id, result) ||
-  writeStored(prefix + id, { ...result, tasks: result.tasks.map((task) => ({ ...task, text: '', solution: '' })) });
-
-/** The results of whole papers, newest first. */
-export function paperResults(): { id: string; paper: PaperId; result: ExamResult }[] {
-  return storedKeys(prefix)
-    .flatMap((key) => {
-      const id = key.slice(prefix.length);
-      const result = loadResult(id);
+/** Newest first. */
+export function listResults(): ListedResult[] {
+  return storedResults()
+    .flatMap(([id, stored]) => {
+      const result = readResult(stored);
       const paper = result && parsePaperId(result.paper);
-      return paper && !isPractice(paper) ? [{ id, paper, result }] : [];
+      return paper ? [{ id, paper, result }] : [];
     })
     .sort((a, b) => b.result.ended - a.result.ended);
 }
+
+/** By ID. "EXAM.TASK" also names a practice task's latest result. */
+export function loadResult(name: string): ExamResult | undefined {
+  const all = listResults();
+  return (all.find(({ id }) => id === name) ?? all.find(({ paper }) => `${paper.exam}.${paper.selection}` === name))
+    ?.result;
+}
+
+/** The results of a sitting and of its copies in other sandboxes. `ended` is 0 for a practice task. */
+export const resultsOfSitting = (
+  paper: string,
+  { began, ended }: Pick<ExamResult, 'began' | 'ended'>,
+): ListedResult[] =>
+  listResults().filter(
+    ({ result }) => result.paper === paper && result.began === began && (!ended || result.ended === ended),
+  );

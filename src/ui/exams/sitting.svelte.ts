@@ -3,7 +3,15 @@
 // Invariants: the deadline is a stored wall-clock time, and only the tab that runs the cluster sets up and marks.
 
 import type { Cluster } from '../../cluster/cluster.ts';
-import { currentSandbox, renameSandbox, switchSandbox } from '../../cluster/sandboxes/list.ts';
+import { storeResult, unusedResultId } from '../../cluster/sandboxes/exam-results.ts';
+import {
+  currentSandbox,
+  findSandbox,
+  keepSandbox,
+  requireSandbox,
+  switchSandbox,
+  writeEntry,
+} from '../../cluster/sandboxes/list.ts';
 import { hasOnlyHollowNodes } from '../../lessons/check.ts';
 import { markPaper } from '../../lessons/exams/marking.ts';
 import { createPaper, minutesFor, type PaperTask, selectTasks } from '../../lessons/exams/paper.ts';
@@ -21,8 +29,8 @@ import { onOtherTab, readStored, writeStored } from '../state/local-storage.ts';
 import { pageNow, repeat } from '../state/page-time.ts';
 import { createExamHost } from './exam-host.ts';
 import { examMode, ownPaper, sittingKey } from './exam-mode.svelte.ts';
-import { createExamSandbox, deleteOtherPracticeSandboxes, loadBank } from './papers.ts';
-import { loadResult, resultId, storeResult } from './results.ts';
+import { createExamSandbox, disposeOf, disposeOfOtherPracticeSandboxes, loadBank } from './papers.ts';
+import { resultsOfSitting } from './results.ts';
 
 const initial = {
   format: 1,
@@ -59,6 +67,8 @@ export class Sitting {
   readonly #page: Dependencies;
   readonly #session: LessonSession;
   #isPreparing = false;
+  /** The result that was marked in this sandbox, which marking again updates. */
+  #resultId: string | undefined;
   /** When this tab began to run a cluster that was set up earlier. */
   #resumed: number | undefined;
 
@@ -85,9 +95,10 @@ export class Sitting {
   #reload(): void {
     this.state = readState();
     examMode.on = !this.state.isMarked;
-    const result = loadResult(resultId(this.paper, currentSandbox.id));
-    // another variation of a practice task may have replaced it
-    if (this.state.isMarked && result?.paper === ownPaper) this.result = result;
+    const results = this.state.isMarked ? resultsOfSitting(ownPaper, this.state) : [];
+    const own = results.find(({ id }) => id.startsWith(currentSandbox.id));
+    this.#resultId = own?.id;
+    this.result = (own ?? results[0])?.result;
     if (this.state.began) this.#loadTasks().catch((error) => (this.problem = messageOf(error)));
   }
 
@@ -122,8 +133,11 @@ export class Sitting {
   async #prepare(cluster: Cluster): Promise<void> {
     this.#isPreparing = true;
     try {
-      if (this.state.tasks.length > 0) return await this.startOver();
-      if (isPractice(this.paper)) void deleteOtherPracticeSandboxes();
+      if (this.state.tasks.length > 0) {
+        if (findSandbox(currentSandbox.id)?.disposable) return await this.startOver();
+        throw new Error('It was interrupted.');
+      }
+      if (isPractice(this.paper)) void disposeOfOtherPracticeSandboxes();
       const host = createExamHost(this.#page, cluster);
       const [bank] = await Promise.all([loadBank(this.#session.imports.texts), waitForNodes(host)]);
       const drawn = selectTasks(bank, this.paper);
@@ -139,6 +153,7 @@ export class Sitting {
       this.#page.faults.read();
       this.#resumed = 0;
       this.now = pageNow();
+      if (!isPractice(this.paper)) keepSandbox(currentSandbox.id);
       this.#update({ began: this.now });
       this.#page.layout.arrange(['terminal']);
     } catch (error) {
@@ -148,12 +163,13 @@ export class Sitting {
     }
   }
 
-  /** Replaces this sandbox, because repeating a half-finished set-up would run some of its commands twice. */
+  /** Moves to a new sandbox, because repeating a half-finished set-up would run some of its commands twice. */
   async startOver(): Promise<never> {
-    const { deleteSandbox } = await import('../../cluster/sandboxes/index.ts');
+    await this.#page.files.flush();
     const sandbox = await createExamSandbox(this.paper);
-    await deleteSandbox(currentSandbox.id).catch(() => {});
-    attempt(() => renameSandbox(sandbox, currentSandbox.title));
+    await disposeOf(currentSandbox.id);
+    if (!findSandbox(currentSandbox.id))
+      attempt(() => writeEntry({ ...requireSandbox(sandbox), title: currentSandbox.title }));
     switchSandbox(sandbox, `#${ownPaper}`);
     return new Promise(() => {});
   }
@@ -197,7 +213,8 @@ export class Sitting {
           return { title, domain, weight, revisit, text, solution: solutionOf(task), marks: marks[index] ?? [] };
         }),
       };
-      const isStored = storeResult(resultId(this.paper, currentSandbox.id), result);
+      this.#resultId ??= unusedResultId(currentSandbox.id);
+      const isStored = storeResult(this.#resultId, result);
       if (!isStored) result.notes.push('Browser storage is full, so this result is not stored.');
       this.result = result;
       this.state = { ...this.state, isMarked: true };

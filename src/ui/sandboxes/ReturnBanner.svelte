@@ -1,14 +1,18 @@
-<!-- Leads from a lesson's or preset's sandbox back to the user's own: in the top bar if it has room, or below. -->
+<!-- Leads from a lesson's or preset's sandbox back to the user's own: in the top bar if it has room, or below.
+     Also says if the sandbox is disposable. -->
 <script lang="ts">
   import { MediaQuery } from 'svelte/reactivity';
+  import { keepSandbox } from '../../cluster/sandboxes/list.ts';
   import Banner from '../common/Banner.svelte';
   import { useFeatures } from '../state/features.ts';
+  import { disposalOf } from './disposal.ts';
   import { leaveFor, sandboxes } from './sandboxes.svelte.ts';
 
   let { inBar }: { inBar: boolean } = $props();
   const { files, layout } = useFeatures();
   const isWide = new MediaQuery('min-width: 1280px');
   const fitsInBar = $derived(isWide.current && layout.shows('bar') && layout.size !== 'projector');
+  const current = $derived(sandboxes.all[0]);
 
   // Rejects only if the user chooses to stay.
   const leave = () => leaveFor({ files }, undefined).catch(() => {});
@@ -16,10 +20,13 @@
 
 {#if inBar && fitsInBar}
   <button type="button" class="control" onclick={leave}>Back to my sandbox</button>
-{:else if !inBar && !fitsInBar}
+{:else if !inBar && (!fitsInBar || current.disposable)}
   <Banner icon="info" label="Current sandbox">
-    {sandboxes.currentTitle}
-    {#snippet actions()}<button type="button" class="btn" onclick={leave}>Back to my sandbox</button>{/snippet}
+    {current.disposable ? `Disposable sandbox: ${disposalOf(current)}.` : current.title}
+    {#snippet actions()}
+      {#if current.disposable}<button type="button" class="btn" onclick={() => keepSandbox(current.id)}>Keep</button>{/if}
+      {#if !fitsInBar}<button type="button" class="btn" onclick={leave}>Back to my sandbox</button>{/if}
+    {/snippet}
   </Banner>
 {/if}
 

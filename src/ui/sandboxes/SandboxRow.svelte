@@ -11,9 +11,10 @@
 
 <script lang="ts">
   import { tick } from 'svelte';
-  import type { Sandbox } from '../../cluster/sandboxes/list.ts';
+  import { keepSandbox, type Sandbox } from '../../cluster/sandboxes/list.ts';
   import Icon, { type IconName } from '../common/Icon.svelte';
   import { pageNow } from '../state/page-time.ts';
+  import { disposalOf } from './disposal.ts';
   import { formatAgo } from './format.ts';
   import TitleForm from './TitleForm.svelte';
 
@@ -48,6 +49,7 @@
   async function rename(to: string) {
     await closePrompt();
     if (to !== title) actions.rename(to);
+    else keepSandbox(sandbox.id);
   }
 </script>
 
@@ -75,6 +77,9 @@
         {#if isCurrent}Open now{:else if sandbox.opened > sandbox.created}Opened {formatAgo(pageNow() - sandbox.opened)}{:else}Created {formatAgo(pageNow() - sandbox.created)}{/if}
         · {size ?? 'measuring…'}
       </small>
+      {#if sandbox.disposable}
+        <small>Disposable: {disposalOf(sandbox)}. <button type="button" class="link-btn" aria-label="Keep: {title}" onclick={() => keepSandbox(sandbox.id)}>Keep</button></small>
+      {/if}
     </p>
     <div>
       {#if isCurrent && !cleanup}

@@ -1,0 +1,10 @@
+import type { Sandbox } from '../../cluster/sandboxes/list.ts';
+import { isPractice, parsePaperId } from '../../lessons/exams/paper-id.ts';
+
+/** When a disposable sandbox is replaced. */
+export function disposalOf({ owner = '' }: Sandbox): string {
+  const paper = parsePaperId(owner);
+  return paper && isPractice(paper)
+    ? 'your next practice task deletes it'
+    : 'it is replaced if its set-up has to restart';
+}
