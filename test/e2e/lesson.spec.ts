@@ -123,7 +123,7 @@ test('a command of the text runs in the terminal; a step has its own URL', async
   await page.getByRole('button', { name: 'Run kubectl describe pod -l app=greeter' }).click();
   // the start of the output may have scrolled away
   await seeOnScreen(page, /\nEvents:\n[\s\S]*Successfully assigned default\/greeter[\s\S]*\n\$$/);
-  expect(new URL(page.url()).hash).toBe('#lesson/first-deployment/3');
+  expect(new URL(page.url()).hash).toBe('#lesson/first-deployment/why-is-the-pod-pending');
   await page.evaluate(() => {
     location.hash = '#lesson/first-deployment/1';
   });
@@ -240,7 +240,7 @@ test('a former URL opens the renamed lesson, with the progress and layout that a
   );
   await page.goto('about:blank');
   await page.goto('/#lesson/06-the-majority/2');
-  await expect(page).toHaveURL(/#lesson\/etcd-and-raft\/2$/, { timeout: 180_000 });
+  await expect(page).toHaveURL(/#lesson\/etcd-and-raft\/losing-quorum$/, { timeout: 180_000 });
   await expect(button(/^Step 1: .*\(done\)$/)).toBeVisible();
   await expect(button(/^Step 2: [^(]*$/)).toHaveAttribute('aria-current', 'step');
   await expect(button('Show me')).toBeEnabled();

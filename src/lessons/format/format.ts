@@ -54,7 +54,8 @@ export function outline(source: string): { yaml: string; intro: SourceLine[]; se
     const { heading, number } = line;
     const isStep = heading?.depth === 2 && (hasHashes(line) || !usesHashes);
     const isTitle = heading?.depth === 1 && sections.length === 0;
-    if (isStep) sections.push({ title: heading.text, line: number, lines: [], ...additionOf(line) });
+    if (isStep)
+      sections.push({ title: heading.text, name: heading.name, line: number, lines: [], ...additionOf(line) });
     if (isStep || isTitle) skipUntil = number + heading.lines;
     if (number >= skipUntil) (sections.at(-1)?.lines ?? intro).push(line);
   }

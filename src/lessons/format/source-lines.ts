@@ -11,7 +11,7 @@ export interface SourceLine {
   /** The line opens a code block that is not closed properly. */
   isUnclosed?: boolean;
   /** Set on the first line of a top-level heading. Only a setext (underlined) heading has several lines. */
-  heading?: { depth: number; text: string; lines: number };
+  heading?: { depth: number; text: string; lines: number; name?: string };
   /** The text after the marker of a list item. */
   item?: string;
 }
@@ -35,6 +35,7 @@ class LessonTokenizer extends Tokenizer {
 
 const fence = /^\s*(`{3,}(?!.*`)|~{3,})/;
 const listItem = /^\s*(?:[-*+]|\d+[.)])\s+(\S.*)/;
+const nameMarker = /<!--\s*name:([^<>]*)-->(?=\s*(?:<!--[^<>]*-->\s*)?$)/i;
 const nonBlank = (text: string) => text.split('\n').filter((line) => line.trim());
 
 /** Keyboards and word processors produce no-break spaces, which Markdown does not accept around a marker. */
@@ -63,8 +64,9 @@ function annotate(tokens: readonly Token[], lines: readonly SourceLine[], isTopL
     else if (token.type === 'list_item') annotate(token.tokens, own.slice(-nonBlank(token.text).length));
     else if (token.type === 'html') for (const line of own) line.literal = 'comment';
     else if (token.type === 'heading' && isTopLevel) {
-      const text = withoutComment(token.text).replaceAll('\n', ' ');
-      first.heading = { depth: token.depth, text, lines: own.length };
+      const text = withoutComment(token.text.replace(nameMarker, '')).replaceAll('\n', ' ');
+      const name = nameMarker.exec(token.text)?.[1]?.trim();
+      first.heading = { depth: token.depth, text, lines: own.length, ...(name && { name }) };
     } else if (token.type === 'code' && opening) {
       // an over-indented fence is read as indented code, which continues past the closing fence
       const end = own.findLastIndex(({ text }) => fence.test(text));

@@ -37,6 +37,8 @@ type Block = { text: string } | { question: Question };
 
 export interface Step extends Addition {
   title: string;
+  /** Replaces the title in URLs. */
+  name?: string | undefined;
   line: number;
   /** Markdown and questions, in order; without the tasks. */
   blocks: Block[];
@@ -48,9 +50,7 @@ export interface Step extends Addition {
 }
 
 /** A step's heading and the lines below it. */
-export interface Section extends Addition {
-  title: string;
-  line: number;
+export interface Section extends Pick<Step, 'title' | 'name' | 'line' | 'revision'> {
   lines: SourceLine[];
 }
 
@@ -59,7 +59,7 @@ const choiceItem = /^\(([\sxX])\)\s+(.+)$/;
 const quoteMarker = /^ {0,3}> ?/;
 
 export function additionOf({ text }: SourceLine): Addition {
-  const revision = Number(/<!--\s*added in revision (\d+)\s*-->\s*$/i.exec(text)?.[1]);
+  const revision = Number(/<!--\s*added in revision (\d+)\s*-->\s*(?:<!--\s*name:[^<>]*-->\s*)?$/i.exec(text)?.[1]);
   return revision > 1 ? { revision } : {};
 }
 

@@ -14,6 +14,7 @@ import {
   storedAnswer,
   storedIndexes,
 } from '../progress/revisions.ts';
+import { type StepLink, stepLinks } from './step-links.ts';
 
 export { type Answer, type Progress, readProgress } from '../../cluster/sandboxes/progress-record.ts';
 
@@ -87,6 +88,8 @@ export interface LessonView {
   hasConflict: boolean;
   step: number;
   steps: readonly StepView[];
+  /** One for each step. */
+  links: readonly StepLink[];
   goals: readonly string[];
   /** How long it took, in ms, once it is done. */
   took: number;
@@ -134,6 +137,7 @@ export function viewLesson(lesson: Lesson, progress: Progress, renderer: Rendere
     error: '',
     hasConflict: false,
     step: isUntouched ? 0 : storedIndexes(lesson.steps).indexOf(Math.min(progress.step, lesson.steps.length - 1)),
+    links: stepLinks(lesson),
     goals: lesson.goals.map(render.inline),
     took: 0,
     keeps: false,

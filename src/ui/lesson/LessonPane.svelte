@@ -41,7 +41,7 @@
   const position = $derived(`${view?.id}/${view?.step}`);
 
   $effect(() => {
-    void [position, session.sandboxError];
+    void [position, session.sandboxError, session.unknownStep];
     if (body) body.scrollTop = 0;
   });
 
@@ -131,6 +131,9 @@
     <!-- biome-ignore lint/a11y/noNoninteractiveTabindex: a scrollable region must be focusable -->
     <section class="body scroll fill-height" bind:this={body} tabindex="0" aria-label="Lesson text" {@attach (element) => on(element, 'click', onClick)}>
       {#if session.sandboxError}<SandboxError error={session.sandboxError} />{/if}
+      {#if session.unknownStep}
+        <p class="notice" role="alert">This lesson has no step “{session.unknownStep.slice(0, 80)}”, so step {view.step + 1} is shown. The link may be mistyped or out of date.</p>
+      {/if}
       {#if view.error}
         <p class="problem" role="alert">{view.error}</p>
         {#if view.hasConflict}<button type="button" class="btn again" onclick={replace}>Replace my objects</button>{/if}

@@ -2,10 +2,12 @@
 //
 //   #lessons                          the overview
 //   #lessons/https://...              the overview, with the URL of a teacher's lessons (lesson-imports.svelte.ts)
-//   #lesson/labels-and-selectors/3  the third step of a lesson
+//   #lesson/probes/recap              a step of a lesson, by name
+//   #lesson/probes/3                  a step by number
 
 import { currentSandbox } from '../../cluster/sandboxes/list.ts';
 import { currentId } from '../../lessons/progress/former-ids.ts';
+import type { StepLink } from '../../lessons/render/step-links.ts';
 
 /** A typed URL may not be valid percent-encoding. */
 function decoded(text: string): string {
@@ -16,16 +18,20 @@ function decoded(text: string): string {
   }
 }
 
-/** The lesson and zero-based step in a URL fragment. */
-export function parseHash(hash: string): { id: string; step: number | undefined } | undefined {
-  const match = /^#lesson\/([^/]+)(?:\/(\d+))?$/.exec(hash);
-  return match
-    ? { id: currentId(decoded(match[1] ?? '')), step: match[2] ? Number(match[2]) - 1 : undefined }
-    : undefined;
+/** The lesson in a URL fragment, and its step's name or number. */
+export function parseHash(hash: string): { id: string; step: string | undefined } | undefined {
+  const [, id, step] = /^#lesson\/([^/]+)(?:\/([^/]+))?\/?$/.exec(hash) ?? [];
+  return id ? { id: currentId(decoded(id)), step: step && decoded(step) } : undefined;
 }
 
-export const lessonHash = (id: string, step?: number): string =>
-  `#lesson/${encodeURIComponent(id)}${step === undefined ? '' : `/${step + 1}`}`;
+/** The index of the step with this name or number, or -1. */
+export const findStep = (links: readonly StepLink[], step: string): number =>
+  links.findIndex(({ name, number }) =>
+    /^\d+$/.test(step) ? number === Number(step) : name === step.normalize().toLowerCase(),
+  );
+
+export const lessonHash = (id: string, step?: string): string =>
+  `#lesson/${encodeURIComponent(id)}${step ? `/${encodeURIComponent(step)}` : ''}`;
 
 /** Sandboxes share URLs, so a reload or the Back button may lead to the step that another sandbox showed. */
 export const isFromOtherSandbox = (): boolean => (history.state?.sandbox ?? currentSandbox.id) !== currentSandbox.id;

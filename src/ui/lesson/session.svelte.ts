@@ -14,7 +14,7 @@ import { pageNow, repeat } from '../state/page-time.ts';
 import type { LessonCatalog, LessonRun, LessonView } from './catalog.ts';
 import { LessonImports } from './lesson-imports.svelte.ts';
 import { LessonPanes, type PaneDependencies } from './lesson-panes.ts';
-import { isFromOtherSandbox, lessonHash, parseHash, setHash } from './lesson-url.ts';
+import { findStep, isFromOtherSandbox, lessonHash, parseHash, setHash } from './lesson-url.ts';
 import type { Resumption } from './placement.ts';
 
 type Dependencies = PaneDependencies & Pick<Features, 'commands' | 'faults'>;
@@ -34,6 +34,8 @@ export class LessonSession {
   sandboxError = $state.raw<unknown>();
   /** Why no lesson could be opened. */
   problem = $state('');
+  /** A step that the URL named and the lesson does not have. */
+  unknownStep = $state('');
   busy = $state<'' | 'reset' | 'show' | 'create'>('');
   waiting = $state(false);
   /** The current step's answers are shown regardless of progress. */
@@ -46,7 +48,7 @@ export class LessonSession {
   #run: LessonRun | undefined;
   #dispose: (() => void) | undefined;
   #id = '';
-  #requestedStep: number | undefined;
+  #requestedStep: string | undefined;
   /** Incremented to cancel a lesson that is still loading. */
   #generation = 0;
 
@@ -65,7 +67,7 @@ export class LessonSession {
   }
 
   /** Opens a lesson, once the API server responds. */
-  open(name: string, step?: number, intent: Intent = 'open'): void {
+  open(name: string, step?: string, intent: Intent = 'open'): void {
     const id = currentId(name);
     if (intent !== 'restore') this.overview = false;
     this.close(false);
@@ -79,7 +81,7 @@ export class LessonSession {
       // in a lesson's own sandbox, the learner may have to repair the API server
       if (!(currentSandbox.isolated ? this.#page.connection.cluster : this.#page.lists.serving)) return;
       stop();
-      void this.#begin(id, step, intent).then(() => this.panes.updateAssistance());
+      void this.#begin(id, intent).then(() => this.panes.updateAssistance());
     });
     this.#dispose = stop;
   }
@@ -109,7 +111,7 @@ export class LessonSession {
       if (location.hash.startsWith('#exam/')) this.openExam(location.hash.slice(1));
       if (!at) return;
       if (at.id !== this.#id || !this.#page.layout.lessonOpen) this.open(at.id, at.step);
-      else if (at.step !== undefined) this.#run?.goTo(at.step);
+      else if (at.step !== undefined) this.#followStep(at.step);
     };
     follow();
     const last = readStored('lesson-open', '');
@@ -138,10 +140,26 @@ export class LessonSession {
 
   #stepHash(): string {
     if (this.exam) return `#${this.exam}`;
-    return this.view ? lessonHash(this.view.id, this.view.step) : '';
+    return this.view ? lessonHash(this.view.id, this.#stepName) : '';
   }
 
-  async #begin(id: string, step: number | undefined, intent: Intent): Promise<void> {
+  get #stepName(): string | undefined {
+    return this.view?.links[this.view.step]?.name;
+  }
+
+  /** Shows the step that a URL names, once the lesson has loaded. */
+  #followStep(step: string): void {
+    this.#requestedStep = step;
+    if (!this.#run) return;
+    const { id, links, step: current } = this.#run.view;
+    const index = findStep(links, step);
+    // replaces the history entry, or the Back button would return to it and be redirected
+    setHash(lessonHash(id, (links[index] ?? links[current])?.name));
+    this.#run.goTo(index);
+    this.unknownStep = index < 0 ? step : '';
+  }
+
+  async #begin(id: string, intent: Intent): Promise<void> {
     const cluster = this.#page.connection.cluster;
     if (!cluster) return;
     const generation = this.#generation;
@@ -163,7 +181,7 @@ export class LessonSession {
       // switching to a sandbox must not set up or clean up a lesson in it
       if (intent === 'restore' && place.kind !== 'ask' && !(place.kind === 'here' && place.isCurrent))
         return this.close();
-      if (place.kind === 'switch') return this.#switchTo(place.id, step);
+      if (place.kind === 'switch') return this.#switchTo(place.id, this.#requestedStep);
       if (place.kind === 'create' || (place.kind === 'ask' && intent !== 'continue')) {
         if (place.kind === 'ask') this.resumption = place.resumption;
         this.waiting = false;
@@ -178,7 +196,7 @@ export class LessonSession {
       }
       this.#run = run;
       this.waiting = false;
-      if (step !== undefined) run.goTo(step);
+      if (this.#requestedStep) this.#followStep(this.#requestedStep);
       let shown = -1;
       const unsubscribe = run.subscribe((view) => {
         // a script, or the previous lesson's cleanup, may have changed the faults
@@ -187,13 +205,14 @@ export class LessonSession {
         this.panes.updateAssistance();
         if (view.step === shown) return;
         this.revealed = false;
+        if (shown >= 0) this.unknownStep = '';
         setHash(this.#stepHash(), shown >= 0);
         shown = view.step;
         this.panes.prepareStep(view);
       });
       // reopen the lesson when the cluster moves between tabs
       const stop = repeat(1000, () => {
-        if (this.#page.connection.cluster && this.#page.connection.cluster !== cluster) this.open(id, this.view?.step);
+        if (this.#page.connection.cluster && this.#page.connection.cluster !== cluster) this.open(id, this.#stepName);
       });
       this.#dispose = () => {
         unsubscribe();
@@ -239,7 +258,7 @@ export class LessonSession {
     }
   }
 
-  #switchTo(sandbox: string | undefined, step?: number): void {
+  #switchTo(sandbox: string | undefined, step?: string): void {
     // the Back button must not switch again
     setHash('');
     leaveFor(this.#page, sandbox, lessonHash(this.#id, step)).catch((error) => {
@@ -310,6 +329,7 @@ export class LessonSession {
     this.busy = '';
     this.#id = '';
     this.exam = '';
+    this.unknownStep = '';
     this.view = undefined;
     this.plan = undefined;
     this.resumption = undefined;

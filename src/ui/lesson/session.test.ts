@@ -50,6 +50,10 @@ function open(files = new EditorFiles()) {
           id,
           step: 0,
           steps: [],
+          links: [
+            { name: 'intro', number: 2 },
+            { name: 'übung', number: 1 },
+          ],
           startFiles: [{ name: `${id}.yaml`, text: id }],
           isPractice: id === 'exam',
           editorAssistance: id !== 'exam',
@@ -61,7 +65,9 @@ function open(files = new EditorFiles()) {
             callback(this.view);
             return () => {};
           },
-          goTo() {},
+          goTo(step) {
+            if (step >= 0) view.step = step;
+          },
           answer() {},
           submit() {},
           reset: () =>
@@ -162,6 +168,22 @@ test('a lesson moves to a replaced cluster, and a read-only tab stores no progre
   expect(runs[1]?.host.cluster).toBe(own);
   runs[1]?.host.keep('lesson/one', { step: 3 });
   expect(kept.has('drydock/lesson/one')).toBe(true);
+  session.close();
+});
+
+test.each([
+  ['1', '%C3%BCbung', ''],
+  ['%C3%9Cbung/', '%C3%BCbung', ''],
+  ['gone', 'intro', 'gone'],
+  ['3', 'intro', '3'],
+])('a URL with the step %s becomes one with %s', async (step, name, unknown) => {
+  const { session, runs } = open();
+  location.hash = `#lesson/one/${step}`;
+  session.connect();
+  await vi.advanceTimersByTimeAsync(100);
+  runs[0]?.ready();
+  await vi.advanceTimersByTimeAsync(0);
+  expect([location.hash, session.unknownStep]).toEqual([`#lesson/one/${name}`, unknown]);
   session.close();
 });
 
