@@ -10,7 +10,7 @@ import { chromium } from '@playwright/test';
 import { type Browser, type LaunchOptions, launch } from 'puppeteer-core';
 import { cacheDirectory, chromiumArgs, chromiumPath, firefoxPath } from '../../scripts/lib/browsers.ts';
 import { must } from '../../scripts/lib/run.mjs';
-import { checkProfile, checkWork, editInBothTabs, writeProfile } from './steps.ts';
+import { checkProfile, checkWork, editInBothTabs, writeProfile } from './from-471e030.ts';
 import { expect, openTab, textOf } from './tab.ts';
 
 const release = '471e030';
