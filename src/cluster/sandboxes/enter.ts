@@ -1,15 +1,15 @@
 // Prepares the current sandbox before the page reads any setting.
 
-import { racksConfig } from '../config/config.ts';
 import { configKey } from '../persistence/stored-config.ts';
-import { adoptSandboxes, currentSandbox, markOpened, racksPreset } from './list.ts';
+import { adoptSandboxes, currentSandbox, markOpened } from './list.ts';
 import { volumeSetKey } from './names.ts';
+import { isPresetSlot, presets } from './presets.ts';
 import { loadSettings, readSetting, writeSetting } from './settings.ts';
 
 export async function enterSandbox(): Promise<void> {
   adoptSandboxes();
-  if (currentSandbox.slot === racksPreset.slot && readSetting(configKey) === null) {
-    writeSetting(configKey, JSON.stringify(racksConfig()));
+  if (isPresetSlot(currentSandbox.slot) && readSetting(configKey) === null) {
+    writeSetting(configKey, JSON.stringify(presets[currentSandbox.slot].config()));
     writeSetting('drydock/guide-away', 'true');
   }
   markOpened();

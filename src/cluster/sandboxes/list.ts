@@ -10,6 +10,7 @@ import { systemRandom } from '../../env/system-random.ts';
 import { attempt } from '../../lib/errors.ts';
 import { isLearnerKey } from './learner-keys.ts';
 import { firstId, idPrefix } from './names.ts';
+import { isPresetSlot, presets } from './presets.ts';
 
 export interface Sandbox {
   /** Also its cluster's `config.name`. */
@@ -131,13 +132,27 @@ export const homeSandbox = (): Sandbox | undefined =>
 const query = new URLSearchParams(globalThis.location?.search);
 /** With ?window, the parameter names a cluster of the local server. */
 const requested = (!query.has('window') && query.get('cluster')) || '';
-/** The one slot that its URL creates if it is empty. `enterSandbox` stores its configuration. */
-export const racksPreset = { slot: 'racks', title: 'Two racks' };
-const newPreset = () =>
-  requested === racksPreset.slot ? { ...defaults(newSandboxId()), ...racksPreset, isolated: true } : undefined;
-const named = requested ? (ofTab(requested) ?? findSandbox(requested) ?? newPreset()) : undefined;
+/** The slot that the sandboxes of all lessons and exams share. */
+export const lessonSlot = 'lesson';
+/** In that slot, the fragment says what to open, and the page offers to create its sandbox. */
+const fragment = (requested === lessonSlot && /^#((?:lessons?|exam)\b.*)/.exec(location.hash)?.[1]) || '';
+
+function findRequested(): Sandbox | undefined {
+  if (fragment.startsWith('exam/')) return listSandboxes().find(({ owner }) => owner === fragment);
+  // An exam's sandbox would show its own paper if that is due for marking.
+  if (fragment) return listSandboxes().find(({ slot, owner }) => slot === lessonSlot && !owner?.startsWith('exam/'));
+  const stored = findSandbox(requested);
+  if (stored || !isPresetSlot(requested)) return stored;
+  // `enterSandbox` stores its configuration.
+  return { ...defaults(newSandboxId()), slot: requested, title: presets[requested].title, isolated: true };
+}
+
+const named = requested ? (ofTab(requested) ?? findRequested()) : undefined;
 
 export const currentSandbox: Sandbox = named ?? homeSandbox() ?? defaults(hasEntry(firstId) ? newSandboxId() : firstId);
+
+/** The value of ?cluster= if the page cannot open it, or ''. */
+export const missingSandbox: string = named || fragment ? '' : requested;
 
 /** Gives the sandboxes of format 1 entries of their own, so that they outlive their slots. */
 export function adoptSandboxes(): void {
@@ -148,6 +163,7 @@ export function adoptSandboxes(): void {
 export function markOpened(): void {
   attempt(() => writeEntry({ ...requireSandbox(currentSandbox.id), opened: realNow() }));
   attempt(() => sessionStorage.setItem(tabKey(named ? requested : ''), currentSandbox.id));
+  if (requested && !named) history.replaceState(history.state, '', sandboxUrl(undefined, location.hash));
 }
 
 /** Whether a "drydock/..." setting belongs to a sandbox rather than to the learner or the browser. */

@@ -1,6 +1,7 @@
 <!-- The lesson column during an exam: the offer of a paper, its sitting or a stored result. -->
 <script lang="ts">
   import { parsePaperId } from '../../lessons/exams/paper-id.ts';
+  import { setHash } from '../lesson/lesson-url.ts';
   import type { LessonSession } from '../lesson/session.svelte.ts';
   import { useFeatures } from '../state/features.ts';
   import ExamFrame from './ExamFrame.svelte';
@@ -17,6 +18,9 @@
   const sitting = own && sittingOf(own, session, useFeatures());
   const paper = $derived(parsePaperId(session.exam));
   const result = $derived(loadResult(session.exam.replace(/^exam\/result\//, '')));
+
+  // A sandbox that is opened from the list has no fragment, and its URL would not name the paper.
+  if (own && !location.hash) setHash(`#${ownPaper}`);
 </script>
 
 {#key session.exam}

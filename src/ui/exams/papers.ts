@@ -1,6 +1,13 @@
 // Finds the tasks of a paper, and the sandboxes in which papers are taken.
 
-import { currentSandbox, findSandbox, listSandboxes, type Sandbox, scopedKey } from '../../cluster/sandboxes/list.ts';
+import {
+  currentSandbox,
+  findSandbox,
+  lessonSlot,
+  listSandboxes,
+  type Sandbox,
+  scopedKey,
+} from '../../cluster/sandboxes/list.ts';
 import { randomNameSuffix } from '../../env/random.ts';
 import { systemRandom } from '../../env/system-random.ts';
 import { curricula, type ExamName } from '../../lessons/exams/curricula.ts';
@@ -26,7 +33,7 @@ export async function createExamSandbox(paper: PaperId): Promise<string> {
   const { createSandbox } = await import('../../cluster/sandboxes/index.ts');
   const config = lessonClusters[curricula[paper.exam].cluster]();
   const owner = formatPaperId(paper);
-  return (await createSandbox({ title: paperTitle(paper), config, owner, slot: 'lesson', disposable: true })).id;
+  return (await createSandbox({ title: paperTitle(paper), config, owner, slot: lessonSlot, disposable: true })).id;
 }
 
 function examSandboxes(): { sandbox: Sandbox; paper: PaperId }[] {

@@ -1,9 +1,9 @@
 <!-- Opens a preset cluster in a sandbox of its own, or returns to it. -->
 <script lang="ts">
   import type { Snippet } from 'svelte';
-  import type { ClusterConfig } from '../../cluster/config/config.ts';
   import { createSandbox } from '../../cluster/sandboxes/index.ts';
   import { currentSandbox } from '../../cluster/sandboxes/list.ts';
+  import { type PresetSlot, presets } from '../../cluster/sandboxes/presets.ts';
   import Dialog from '../common/Dialog.svelte';
   import { useFeatures } from '../state/features.ts';
   import { Operation } from './operation.svelte.ts';
@@ -14,27 +14,28 @@
     title: string;
     /** What the presets differ in. */
     choice: string;
-    presets: { slot: string; title: string; config: ClusterConfig; label: string; note: string }[];
+    options: readonly { slot: PresetSlot; label: string; note: string }[];
     onclose: () => void;
     children: Snippet;
   }
-  let { title, choice, presets, onclose, children }: Props = $props();
+  let { title, choice, options, onclose, children }: Props = $props();
   const { files } = useFeatures();
   const operation = new Operation();
 
   const sandboxIn = (slot: string) => sandboxes.all.find((each) => each.slot === slot);
 
   // svelte-ignore state_referenced_locally
-  let chosen = $state(Math.max(0, presets.findIndex(({ slot }) => slot === currentSandbox.slot)));
+  let chosen = $state(Math.max(0, options.findIndex(({ slot }) => slot === currentSandbox.slot)));
   let startOver = $state(false);
-  const preset = $derived(presets[chosen]!);
+  const preset = $derived(options[chosen]!);
   const stored = $derived(sandboxIn(preset.slot));
 
   function open(event: SubmitEvent) {
     event.preventDefault();
-    const { slot, title, config } = preset;
+    const { slot } = preset;
+    const { title, config } = presets[slot];
     void operation.run('Opening…', async () => {
-      const { id } = stored && !startOver ? stored : await createSandbox({ slot, title, config });
+      const { id } = stored && !startOver ? stored : await createSandbox({ slot, title, config: config() });
       return leaveFor({ files }, id);
     });
   }
@@ -44,7 +45,7 @@
   <form onsubmit={open}>
     <p>{@render children()}</p>
     <fieldset aria-label={choice}>
-      {#each presets as { slot, label, note }, i (slot)}
+      {#each options as { slot, label, note }, i (slot)}
         <label class="preset">
           <input type="radio" name="preset" value={i} bind:group={chosen} onchange={() => (startOver = false)} />
           <span><strong>{label}</strong>{slot === currentSandbox.slot ? ' (open now)' : sandboxIn(slot) ? ' (saved)' : ''}<small class="text-secondary">{note}</small></span>

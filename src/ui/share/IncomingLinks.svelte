@@ -1,6 +1,7 @@
 <!-- Detects sandbox and class links and an opened sandbox's note, and loads their UI on demand. -->
 <script lang="ts">
   import { onMount } from 'svelte';
+  import { missingSandbox } from '../../cluster/sandboxes/list.ts';
   import type { LessonSession } from '../lesson/session.svelte.ts';
   import { useFeatures } from '../state/features.ts';
   import { readStored } from '../state/local-storage.ts';
@@ -26,6 +27,9 @@
   });
 </script>
 
+{#if missingSandbox}
+  {#await import('../sandboxes/MissingSandbox.svelte') then { default: MissingSandbox }}<MissingSandbox />{/await}
+{/if}
 {#if inClass}
   {#await import('../lesson/JoinClass.svelte') then { default: JoinClass }}<JoinClass {session} />{/await}
 {/if}

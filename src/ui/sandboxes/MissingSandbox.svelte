@@ -1,0 +1,38 @@
+<!-- Says why the sandbox that the URL named is not the one shown. -->
+<script lang="ts">
+  import { lessonSlot, missingSandbox, sandboxUrl } from '../../cluster/sandboxes/list.ts';
+  import { presets } from '../../cluster/sandboxes/presets.ts';
+  import Dialog from '../common/Dialog.svelte';
+  import { sandboxes } from './sandboxes.svelte.ts';
+
+  let isOpen = $state(true);
+</script>
+
+{#if isOpen}
+  <Dialog title="Sandbox not found" variant="prompt" width={480} onclose={() => (isOpen = false)}>
+    <div>
+      {#if missingSandbox === lessonSlot}
+        <p>This URL is from the sandbox of a lesson or exam, but does not say which. Ask for a URL copied while it is open, or choose it under <em>Lessons</em>.</p>
+      {:else if /^((sandbox|separate)-|(fork|drydock)$)/.test(missingSandbox)}
+        <p>The sandbox in this URL is stored in another browser, or was deleted. Its owner can send it with <em>Share this cluster</em> or <em>Save to a file</em>.</p>
+      {:else}
+        <p>There is no preset named <code>{missingSandbox}</code>. The presets are:</p>
+        <p class="wrap-row">{#each Object.entries(presets) as [slot, { title }] (slot)}<a class="text-link mono" {title} href={sandboxUrl(slot)}>{slot}</a>{/each}</p>
+      {/if}
+      <p><strong>{sandboxes.currentTitle}</strong> is open instead.</p>
+      <p><button type="button" class="btn primary" onclick={() => (isOpen = false)}>Continue</button></p>
+    </div>
+  </Dialog>
+{/if}
+
+<style>
+  div {
+    display: grid;
+    gap: 12px;
+    overflow-wrap: anywhere;
+  }
+
+  .wrap-row {
+    column-gap: 16px;
+  }
+</style>
