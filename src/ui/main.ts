@@ -83,6 +83,8 @@ export async function startPage({ kubectl, start, lessons }: PageOptions): Promi
     workspace.layout.applyTheme();
     target.replaceChildren();
     mount(App, { target, props: { workspace, lessons, restart } });
+    if (!workspace.layout.window)
+      void import('./sandboxes/own-work.ts').then(({ protectOwnWork }) => protectOwnWork(workspace));
     return workspace;
   });
   openAutomation(mounted);

@@ -115,6 +115,7 @@ describe('the page', () => {
       move: async () => {},
       forsake: async () => {},
     };
+    workspace.connection.persisted = false;
     cluster.takeOver = async () => void done.push('taken over');
     workspace.adopt(cluster);
     await expect.element(screen.getByRole('button', { name: '12 min behind: catch up' })).toBeVisible();

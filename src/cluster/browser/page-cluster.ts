@@ -11,6 +11,7 @@ import type { Cluster } from '../cluster.ts';
 import { allNodes, type ClusterConfig, withDockerHosts } from '../config/config.ts';
 import { type ClusterPki, makePki } from '../config/pki.ts';
 import { PageStorage } from '../persistence/page-storage.ts';
+import { requestPersistence } from '../persistence/persistent-storage.ts';
 import {
   configKey,
   dockerHostsKey,
@@ -137,7 +138,7 @@ async function run(options: PageClusterOptions, lock: ClusterLock): Promise<Clus
   const storage = new PageStorage(cluster);
   cluster.storage = storage;
   cluster.nodePool = nodePoolOf(cluster, (changed) => writeSetting(configKey, JSON.stringify(changed)));
-  cluster.onWrite = () => storage.askToKeep();
+  cluster.onWrite = requestPersistence;
 
   const ending = new AbortController();
   const { signal } = ending;

@@ -3,16 +3,15 @@
 import type { WorkerCluster } from '../browser/worker-cluster.ts';
 import type { ClusterStorage, ConfirmExistingData, OpenOptions, TransferOptions } from '../cluster.ts';
 import { findSandbox, selectSandbox, writeEntry } from '../sandboxes/list.ts';
+import { isPersisted, onPersisted } from './persistent-storage.ts';
 
 export class PageStorage implements ClusterStorage {
-  promised: boolean | undefined;
+  readonly subscribe = onPersisted;
   /** Resolves when no operation is in progress that a handover to another tab would interrupt. */
   settled: Promise<unknown> = Promise.resolve();
   readonly #cluster: WorkerCluster;
-  readonly #subscribers = new Set<() => void>();
   /** The ID of the sandbox in each file that `setAside` has returned. */
   readonly #asides = new WeakMap<Blob, string>();
-  #asked = false;
   /** `open` has selected another sandbox, and the page has not been reloaded yet. */
   #opened = false;
 
@@ -20,20 +19,8 @@ export class PageStorage implements ClusterStorage {
     this.#cluster = cluster;
   }
 
-  /** Requests persistent storage. Some browsers prompt the user, once. */
-  askToKeep(): void {
-    if (this.#asked) return;
-    this.#asked = true;
-    void (async () => {
-      const { storage } = navigator;
-      this.promised = ((await storage?.persisted?.()) || (await storage?.persist?.())) ?? false;
-      for (const subscriber of this.#subscribers) subscriber();
-    })().catch(() => {});
-  }
-
-  subscribe(callback: () => void): () => void {
-    this.#subscribers.add(callback);
-    return () => this.#subscribers.delete(callback);
+  get promised(): boolean | undefined {
+    return isPersisted();
   }
 
   async estimate(): Promise<{ usage?: number; quota?: number }> {

@@ -76,18 +76,13 @@ export class Connection {
     this.failure = '';
     this.readOnly = cluster.readOnly ?? false;
     this.hasStarted = false;
-    this.persisted = cluster.storage?.promised;
     this.#setProcesses(cluster.processes());
     const stopProcesses = cluster.onProcesses((processes) => {
       this.#setProcesses(processes);
       onProcesses();
     });
-    const stopStorage = cluster.storage?.subscribe(() => {
-      this.persisted = cluster.storage?.promised;
-    });
     return () => {
       stopProcesses();
-      stopStorage?.();
       this.cluster = undefined;
     };
   }

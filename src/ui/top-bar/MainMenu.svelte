@@ -19,7 +19,7 @@
     { label: 'Share this cluster', disabled: !lists.serving, action: () => (dialogs.shareOpen = true) },
     {
       label: 'Sandboxes',
-      note: connection.persisted === false ? 'The browser may evict them. Save a file as a backup.' : 'Switch, save to a file or open one',
+      note: connection.persisted === false ? 'The browser may delete your work. Use “Back up everything”.' : 'Switch, save to a file or open one',
       action: () => (dialogs.sandboxOpen = true),
     },
     { label: 'Add-ons', note: uiAddons.map(({ title }) => title).join(', '), action: () => (dialogs.addonsOpen = true) },

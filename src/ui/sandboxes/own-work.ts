@@ -1,0 +1,52 @@
+// Requests persistent storage once the learner has any work of their own. It looks at what is stored, so that no
+// feature has to report its writes, and work from earlier visits and other tabs counts too.
+
+import { openDB } from 'idb';
+import { isPersisted, onPersisted, requestPersistence } from '../../cluster/persistence/persistent-storage.ts';
+import { listSandboxes } from '../../cluster/sandboxes/list.ts';
+import { samples } from '../editor/samples.ts';
+import type { Features } from '../state/features.ts';
+import { readStored, storedKeys } from '../state/local-storage.ts';
+import { pause } from '../state/page-time.ts';
+
+/** In ms. */
+const pollInterval = 2000;
+/** Prefixes: progress, imports, exams, and commands that were typed. */
+const workKeys = ['lesson/', 'lessons-', 'exam-', 'history'];
+
+/** Imported lessons and assignment programs. Reading may have created an empty database. */
+async function hasLearnerRecords(): Promise<boolean> {
+  for (const { name } of await indexedDB.databases()) {
+    if (!name?.startsWith('drydock-learner/')) continue;
+    const database = await openDB(name);
+    try {
+      for (const store of database.objectStoreNames) if (await database.count(store)) return true;
+    } finally {
+      database.close();
+    }
+  }
+  return false;
+}
+
+async function hasOwnWork(files: Features['files']): Promise<boolean> {
+  const isSample = (name: string) => samples.some((each) => each.name === name && each.text === files.get(name)?.text);
+  return (
+    listSandboxes().length > 1 ||
+    workKeys.flatMap(storedKeys).length > 0 ||
+    Object.keys(readStored('applied', {}) ?? {}).length > 0 ||
+    !files.names.every(isSample) ||
+    hasLearnerRecords().catch(() => false)
+  );
+}
+
+/** Also keeps `connection.persisted` current. Needs no cluster. */
+export async function protectOwnWork({ connection, files }: Pick<Features, 'connection' | 'files'>): Promise<void> {
+  const update = () => {
+    connection.persisted = isPersisted();
+  };
+  onPersisted(update);
+  update();
+  // A write to the cluster requests it at once.
+  while (isPersisted() === undefined && !(await hasOwnWork(files))) await pause(pollInterval);
+  await requestPersistence();
+}
