@@ -35,6 +35,8 @@ export interface Environment {
    */
   used: Set<string>;
   notations: Notations;
+  /** Collects the operations whose result may differ from yq's. */
+  uncertain: Set<string>;
 }
 
 const stringToken = String.raw`"(?:\\\([^)]*\)|\\.|[^"\\])*"`;
@@ -60,7 +62,7 @@ const iterators = /^(map|mapvalues|filter|first|with|withentries|anyc|allc|(sort
 /** They do not look at the values in their input, except through their arguments. */
 const structural = /^(select|del|with|explode|true|false|null|key|path|splitdoc|[df]i|(document|file)index|filename)$/;
 /** yq shows them a merge key as an entry named "<<". */
-const entryReaders = /^(keys|length|toentries|withentries|pick|omit|contains|mapvalues)$/;
+const entryReaders = /^(keys|toentries|withentries|pick|omit|contains|mapvalues)$/;
 /** yq applies them to an alias itself, not to its value. */
 const inspectors =
   /^(length|has|tag|type|kind|tostring|upcase|downcase|trim|omit|sortkeys|mapvalues|setpath|delpaths)$/;
@@ -112,6 +114,8 @@ export function compile(source: string, environment: Environment): Expression {
         environment.used.add('acrossDocuments');
       if (operator.startsWith('*')) environment.used.add('merge');
       if (operator.startsWith('+') && right.jq.startsWith('"')) environment.used.add('appendString');
+      if (operator === ',' && [left, right].some(({ assigns, detached }) => assigns && !detached))
+        environment.uncertain.add('an assignment next to ","');
       left = binary(operator, left, right);
     }
   }

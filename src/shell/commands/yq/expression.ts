@@ -185,8 +185,6 @@ export function binary(operator: string, left: Expression, right: Expression): E
 }
 
 function sequence(left: Expression, right: Expression): Expression {
-  if ([left, right].some(({ assigns, detached }) => assigns && !detached))
-    throw new Error('an assignment next to "," is not supported here. Join assignments with |');
   const operands = [left, ...(right.operands ?? [right])];
   const each = (filterOf: (operand: Expression) => string | undefined) => union(...operands.map(filterOf));
   // Nodes are printed after all operands have run.

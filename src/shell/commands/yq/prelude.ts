@@ -6,14 +6,18 @@ def tag: {object: "!!map", array: "!!seq", string: "!!str", boolean: "!!bool", n
 def kind: {object: "map", array: "seq"}[type] // "scalar";
 def _scalar: type != "object" and type != "array";
 def _unsupported($what): error("\($what) is not supported here");
+# Passes its input on, and warns that yq may give another result.
+def _uncertain($what): ($what | debug | empty), .;
+# Warnings count only inside this, because the filters that track effects also run on values that yq never sees.
+def _reporting(f): (true | debug) as $on | f | (false | debug) as $off | .;
 def _unbound: "\u0000unbound";
-def _spelled_null: if $_spellsNull then _unsupported("using null as text when the input has ~ or an empty value") end;
+def _spelled_null: if $_spellsNull then _uncertain("using null as text when the input has ~ or an empty value") end;
 # The maps with a merge key that this value may be, possibly after an edit.
 def _merges: objects as $map | $_merges[] | select(.value == $map or (
   .value as $old | all($old | keys[]; in($map)) and all(.inherited[]; $old[.] == $map[.])
     and all($_docs[].value | ..; . != $map)));
 def _unmerged($what; matters):
-  if any(_merges; matters) then error("\($what) on a map with a merge key (<<) is not supported here. Start with explode(.)") end;
+  if any(_merges; matters) then _uncertain("\($what) on a map with a merge key (<<)") end;
 def _unmerged($what): _unmerged($what; true);
 # An entry without a value discards those before it.
 def _object($entries):
@@ -48,11 +52,11 @@ def _piped_effects(origin; nodes; $changes; effects):
   (_paths(origin) as $at | $at + (getpath($at) | effects)?),
   _untracked(select($changes or isempty(_paths(origin))) | nodes; effects);
 def _is_missing($at): $at != [] and try (getpath($at[:-1]) | . == null or (has($at[-1]) or $at[-1] < 0 | not)) catch false;
-def _refuse_missing($at): _unsupported("reading the missing key .\($at - [null] | join(".")) together with its parent");
-# yq adds a missing key when it reads it. Fails if that would change the results of f.
+def _warn_missing($at): _uncertain("reading the missing key .\($at - [null] | join(".")) together with its parent");
+# yq adds a missing key when it reads it. Warns if that would change the results of f.
 def _check_missing(visits; f):
   def add_missing($at): if $at[-1] == null then setpath($at[:-1]; []) else setpath($at; null) end;
-  [visits? as $at | select(_is_missing($at) and [f?] != [(add_missing($at) | f)?]) | _refuse_missing($at)] as $checked | .;
+  [visits? as $at | select(_is_missing($at) and [f?] != [(add_missing($at) | f)?]) | _warn_missing($at)] as $checked | .;
 def _to_number: . as $text | first($_numbers | to_entries[] | select(.value == $text).key) // . | tonumber;
 def _descend($root; $inherited; $findsScalars):
   [select($_merges != []) | .. | _unmerged(".."; .shadows or ($findsScalars | not))] as $checked
@@ -89,7 +93,7 @@ def _merge($a; $b; $flags):
       ($a | _unmerged("*"; IN(.inherited[]; $key) and (.shadows or $flags != "" or ($b[$key] | _scalar | not)))) as $checked
       | if has($key) then .[$key] = (_merge(.[$key]; $b[$key]; $flags)
           | if IN($_aliased[]; [$key, $a[$key]], [$key, $b[$key]]) and . != $b[$key] and (flag("n") | not)
-            then error("merging the alias at \($key) is not supported here. Start with explode(.)") end)
+            then _uncertain("merging the alias at \($key)") end)
         elif flag("?") then . else .[$key] = $b[$key] end)
   elif all($a, $b; type == "array") and flag("+") then $a + $b
   elif flag("n") and $a != null then $a
@@ -98,9 +102,10 @@ def _multiply($a; $b; $flags):
   if $b == null then $a elif $b | _scalar then $a * $b else _merge($a; $b; $flags) end;
 def _update(paths; f): reduce path(paths) as $p (.; reduce (getpath($p) | limit(1; f)) as $value (.; setpath($p; $value)));
 def with(paths; f; origin): _update(paths;
-  if any(_paths(origin); . != []) then _unsupported("a body of with that ends at another node") end | f);
+  if any(_paths(origin); . != []) then _uncertain("a body of with that ends at another node") end | f);
 def _select(f): select(any(f; .));
-def _length: if _scalar and . != null then tostring | length else length end;
+def _length:
+  if _scalar and . != null then tostring else _unmerged("length"; .shadows or (.inherited | length) != 1) end | length;
 def _has($key): if type == "object" then _unmerged("has"; IN(.inherited[], "<<"; $key)) | has($key | tostring) else try has($key) catch false end;
 def _join($separator): map(if . == null then "" else tostring end) | join($separator);
 def _groups(f; text): [range(length) as $i | .[$i] | [$i, ., [f][0]]]
@@ -114,11 +119,17 @@ def _first: first;
 def _min: select(length > 0) | min;
 def _max: select(length > 0) | max;
 def _ascii: if test("(?![a-zA-Z])\\p{L}") then _unsupported("changing the case of non-ASCII letters") end;
+def _ascii_classes:
+  def ranges: {d: "0-9", w: "0-9A-Za-z_", s: "\\t\\n\\f\\r "}[.];
+  gsub("(?<set>\\[\\^?\\]?(\\[:\\w+:\\]|\\\\.|[^\\]])*\\])|\\\\(?<letter>.)";
+    if .set then .set | gsub("\\\\(?<letter>.)"; .letter | ranges // "\\\(.)")
+    else .letter | "[\(ranges // "^\(ascii_downcase | ranges | values)")]" // "\\\(.)" end);
 # In Go, classes are ASCII, and $ does not match before a final newline.
 def _regex($pattern):
-  if utf8bytelength != length and ($pattern | test("\\\\[dwsbDWSB]|\\[:")) and test("(?![[:ascii:]])[\\w\\s]")
-    then _unsupported("matching non-ASCII text with a class such as \\w") end
+  (utf8bytelength != length and test("(?![[:ascii:]])[\\w\\s]")) as $isUnicode
   | endswith("\n") as $endsLine | $pattern | gsub("\\(\\?P<"; "(?<")
+  | if $isUnicode then _ascii_classes
+      | if test("\\\\[bBDWS]|\\[:") then _uncertain("matching non-ASCII text with \($pattern)") end end
   | if $endsLine and (test("\\(\\?[a-z]*m") | not) then gsub("(?<kept>\\\\.|\\[(\\\\.|[^\\]])*\\])|\\$"; .kept // "\\z") end;
 def _test($pattern): test(_regex($pattern));
 def _capture($pattern): capture(_regex($pattern));
@@ -199,6 +210,6 @@ export const functions = new Map(
     path: '$_path',
     key: '$_path[-1:][]',
     parent:
-      '($_root | select($_path != []) | if _is_missing($_path) then _refuse_missing($_path) end | getpath($_path[:-1]))',
+      '($_root | select($_path != []) | if _is_missing($_path) then _warn_missing($_path) end | getpath($_path[:-1]))',
   }).map(([name, jq]) => [name.replaceAll('_', ''), jq]),
 );

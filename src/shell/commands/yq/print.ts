@@ -13,6 +13,7 @@ interface PrintOptions extends Pick<YamlStyle, 'indent' | 'unwrapScalars' | 'res
   /** The first document's results combine all documents. */
   combines: boolean;
   separates: boolean;
+  uncertain: Set<string>;
 }
 
 const pathsOf = (effects: Path[], effect: Effect) =>
@@ -32,8 +33,8 @@ function mirrorsOf(path: Path, { aliases }: Source): Path[] {
   return paths.slice(1);
 }
 
-/** In yq an alias shares its anchor's node, but jq has two values. Throws for a change that would show this. */
-export function checkAliases([, origins, , effects]: Evaluation, source: Source, expands: boolean): void {
+/** In yq an alias shares its anchor's node, but jq has two values. Yields each operation that would show this. */
+export function* checkAliases([, origins, , effects]: Evaluation, source: Source, expands: boolean): Generator<string> {
   const isBelowAlias = (path: Path) =>
     isInherited(source, path) || source.aliases.some(([alias]) => startsWith(path.slice(0, -1), alias));
   const printed = expands
@@ -46,12 +47,12 @@ export function checkAliases([, origins, , effects]: Evaluation, source: Source,
     const [path, effect] = [entry.slice(0, -1), entry.at(-1)];
     if (effect === 'explode') exploded.push(path);
     if (effect === 'untracked' && [...pathsOf(effects, 'copy'), ...pathsOf(effects, 'read')].some(holdsAlias))
-      throw new Error('examining or changing a copy of an alias is not supported here. Start with explode(.)');
+      yield 'examining or changing a copy of an alias';
     if (effect !== 'write' && effect !== 'delete' && effect !== 'inspect') continue;
     if (exploded.some((each) => startsWith(path, each))) continue;
     if (effect === 'inspect') {
-      if (!source.aliases.some(([alias]) => isSame(alias, path))) continue;
-      throw new Error(`examining the alias at .${path.join('.')} is not supported here. Start with explode(.)`);
+      if (source.aliases.some(([alias]) => isSame(alias, path))) yield `examining the alias at .${path.join('.')}`;
+      continue;
     }
     // Deleting an anchor leaves its aliases intact, and deleting an item moves those after it.
     const isAnchor = source.aliases.some(([, anchor]) => isSame(anchor, path));
@@ -62,31 +63,29 @@ export function checkAliases([, origins, , effects]: Evaluation, source: Source,
     reads.push(...pathsOf(effects, 'copy').filter(holdsAlias));
     const isRead = (mirror: Path) => [...reads, ...printed].some((each) => overlaps(each, mirror));
     if (isBelowAlias(path) || mirrorsOf(changed, source).some(isRead))
-      throw new Error(
-        `changing .${path.join('.')}, which an alias shares, is not supported here. Change the anchor in a command of its own, or start with explode(.)`,
-      );
+      yield `changing .${path.join('.')}, which an alias shares,`;
   }
 }
 
-/** yq pads a list with nulls when it reads beyond its end. Throws if such a list is in the results. */
-export function checkIndexes([results, origins, , effects]: Evaluation): void {
+/** yq pads a list with nulls when it reads beyond its end. Yields each such read of a list in the results. */
+export function* checkIndexes([results, origins, , effects]: Evaluation): Generator<string> {
   for (const path of pathsOf(effects, 'index'))
     for (const [i, origin] of origins.entries()) {
       if (!startsWith(path.slice(0, -1), origin)) continue;
       const list = path.slice(origin.length, -1).reduce(childOf, results[i]);
       if (Array.isArray(list) && list.length <= Number(path.at(-1)))
-        throw new Error(`reading the missing item .${path.join('.')} together with its list is not supported here`);
+        yield `reading the missing item .${path.join('.')} together with its list`;
     }
 }
 
 /** When a merge changes an anchored value, yq drops the anchor or lets the change show in its aliases. */
-function checkMergedAnchors(result: unknown, { aliases, value }: Source, writes: Path[]): void {
+function* checkMergedAnchors(result: unknown, { aliases, value }: Source, writes: Path[]): Generator<string> {
   for (const [alias, anchor] of aliases) {
     const [before, after] = [value, result].map((root) => anchor.reduce(childOf, root));
     if (after === undefined || toJson(before) === toJson(after)) continue;
     if (writes.some((path) => startsWith(path, anchor))) continue;
     if (alias.includes('<<') || toJson(alias.reduce(childOf, result)) === toJson(before))
-      throw new Error(`merging the anchor at .${anchor.join('.')} is not supported here. Start with explode(.)`);
+      yield `merging the anchor at .${anchor.join('.')}`;
   }
 }
 
@@ -129,7 +128,7 @@ export function printYaml(evaluations: Evaluation[], inputs: Source[], options: 
       const style = withEffects(base, effects, origin, used);
       if (used.has('merge') && !used.has('explode') && origin?.length === 0)
         for (const source of [...(combines ? inputs : [input]), ...included])
-          checkMergedAnchors(value, source, pathsOf(effects, 'write'));
+          for (const what of checkMergedAnchors(value, source, pathsOf(effects, 'write'))) options.uncertain.add(what);
       const header = origin?.length === 0 && !style.stripComments ? input.header : '';
       const document = detached ? 0 : number;
       const isNext = previous !== undefined && (previous !== document || used.has('splitdoc'));

@@ -15,6 +15,8 @@ export interface Source {
   aliases: [Path, Path][];
   /** The maps with a merge key. `shadows` means that a merged key hides one of the map's own. */
   merges: { value: unknown; inherited: string[]; shadows: boolean }[];
+  /** What yq may read differently. */
+  uncertain: string[];
   /** The comments and separators that start the file. They stay there whatever is edited. */
   header: string;
   /** The file has nothing but a header. */
@@ -50,10 +52,11 @@ function attachComments(document: Document, text: string): void {
 }
 
 /** The last occurrence of a key wins, merged or not. When yq explodes a list of merged maps, it reads it backwards. */
-function resolve(document: Document, explodes: boolean): Pick<Source, 'value' | 'inherited' | 'aliases' | 'merges'> {
+function resolve(document: Document, explodes: boolean): Omit<Source, 'document' | 'header' | 'isEmpty'> {
   const anchors = new Map<string, [unknown, Path]>();
   const aliases: Source['aliases'] = [];
   const inherited: Path[] = [];
+  const uncertain: string[] = [];
   const merges: Source['merges'] = [];
   function entriesOf(pairs: Pair[], path: Path): Map<string, unknown> {
     const entries = new Map<string, unknown>();
@@ -62,7 +65,7 @@ function resolve(document: Document, explodes: boolean): Pick<Source, 'value' | 
       const key = isMergeKey(pair) ? '<<' : String(read(pair.key, path));
       const value = read(pair.value, [...path, key]);
       if (explodes && isMergeKey(pair) && (isSeq(pair.value) ? pair.value.items : [pair.value]).some(isMap))
-        throw new Error('expanding a merge key (<<) whose value is not an alias is not supported here');
+        uncertain.push('expanding a map written directly after <<');
       const maps = isMergeKey(pair) ? [value].flat() : [new Map([[key, value]])];
       for (const map of explodes ? maps.reverse() : maps) {
         if (!(map instanceof Map)) throw new Error('can only use merge anchors with maps (!!map) or sequences (!!seq)');
@@ -93,7 +96,7 @@ function resolve(document: Document, explodes: boolean): Pick<Source, 'value' | 
     if (isNode(node) && node.anchor) anchors.set(node.anchor, [value, path]);
     return value;
   }
-  return { value: read(document.contents, []), inherited, aliases, merges };
+  return { value: read(document.contents, []), inherited, aliases, merges, uncertain };
 }
 
 export function parseFile(content: string, file: string, notations: Notations, explodes = false): Source[] {

@@ -49,7 +49,7 @@ test.each([
   ['explode(.) | . * load("o.yaml") | .use.l[0]', '3\n'],
   ['del(.use.missing, .use) | length', '1\n'],
 ])('%s passes the checks for aliases and missing keys', async (expression, stdout) => {
-  expect(await run(`yq '${expression}' a.yaml`)).toMatchObject({ code: 0, stdout });
+  expect(await run(`yq '${expression}' a.yaml`)).toEqual({ code: 0, stdout, stderr: '' });
 });
 
 test.each([
@@ -61,6 +61,13 @@ test.each([
   ["yq '.base | to_string' a.yaml", 'converting a map'],
   [`echo 2030-05-06 | yq '. + "24h"'`, 'date arithmetic'],
   ['echo über | yq upcase', 'non-ASCII'],
+  ['yq -o xml d.yaml', 'unsupported format'],
+  ["echo 'a: &a [*a]' | yq", 'contains itself'],
+])('%s says why it fails', async (line, message) => {
+  expect(await run(line)).toMatchObject({ code: 1, stderr: expect.stringContaining(message) });
+});
+
+test.each([
   ["yq '.use.x = 2' a.yaml", 'an alias shares'],
   ["yq -oj '.base.x = 2' a.yaml", 'an alias shares'],
   ["yq '.base.x = 2 | .copy = .use.x' a.yaml", 'an alias shares'],
@@ -86,14 +93,30 @@ test.each([
   [`echo '{a: &a {x: 1}, base: *a}' | yq '. * load("o.yaml")'`, 'merging the alias'],
   ["yq '.base * .use' a.yaml", 'merge key'],
   ["yq '[..]' a.yaml", 'merge key'],
-  ["echo '<<: {port: 80}' | yq -oj", 'not an alias'],
+  ["echo '<<: {port: 80}' | yq -oj", 'directly after <<'],
   ["echo '[&p 80, *p]' | yq '.[1] == 80'", 'examining the alias'],
   ["echo '[1, null, ~]' | yq unique", 'null as text'],
   ["yq ea '.kind + .kind' m.yaml", 'combining documents'],
-  ["yq -n '.a = 1, .b = 2'", 'Join assignments'],
-  ['echo é | yq \'test("\\w")\'', 'non-ASCII'],
-  ['yq -o xml d.yaml', 'unsupported format'],
-  ["echo 'a: &a [*a]' | yq", 'contains itself'],
-])('%s says why it fails', async (line, message) => {
-  expect(await run(line)).toMatchObject({ code: 1, stderr: expect.stringContaining(message) });
+  ["yq -n '.a = 1, .b = 2'", 'an assignment next to'],
+  ['echo é | yq \'test("\\b")\'', 'non-ASCII'],
+])('%s runs with a warning', async (line, message) => {
+  const { code, stdout, stderr } = await run(line);
+  expect([code, stdout]).toEqual([0, expect.stringMatching(/\S/)]);
+  expect(stderr).toMatch(/^warning: /);
+  expect(stderr).toContain(message);
+});
+
+const merged = '{base: &b {cpu: 1}, web: {<<: *b, image: nginx}}';
+
+test.each([
+  [merged, '.. | select(has("image")) | .image', 'nginx', true],
+  [merged, '.web | length', '2', false],
+  ['a: 1', '.missing // .', 'a: 1', true],
+  ['{name: a, labels: ~}', String.raw`"\(.namespace)/\(.name)"`, 'null/a', true],
+  ['café 1', String.raw`sub("\s", "-")`, 'café-1', false],
+  ['café 1', String.raw`sub("\W", "-")`, 'caf--1', false],
+  ['café.1', String.raw`sub("[\w\.]", "-")`, '---é--', false],
+])('%s | %s gives %s', async (input, expression, result, warns) => {
+  const { code, stdout, stderr } = await run(`echo '${input}' | yq '${expression}'`);
+  expect([code, stdout, stderr !== '']).toEqual([0, `${result}\n`, warns]);
 });

@@ -7,7 +7,7 @@ import { type CommandContext, err, out, type ShellCommand } from '../../command.
 import { filesIn } from '../../filesystem.ts';
 import { runJq } from '../jq/worker-client.ts';
 import { readOperand } from '../operands.ts';
-import { compile } from './compile.ts';
+import { compile, type Environment } from './compile.ts';
 import { childOf, fromJson, toJson } from './documents.ts';
 import { completeOf, type Expression } from './expression.ts';
 import { Notations } from './notation.ts';
@@ -22,6 +22,9 @@ interface Input extends Source {
   index: number;
 }
 
+type State = Omit<Environment, 'resolve'>;
+
+const maxWarnings = 3;
 const acrossDocuments =
   'eval-all supports combining documents only with [...], ireduce, and * or + between selections. Try eval, or load("FILE")';
 const encoders: Record<string, string> = { props: 'to_props', csv: '@csv', tsv: '@tsv' };
@@ -37,9 +40,8 @@ async function readText(name: string, run: CommandContext): Promise<string> {
 
 async function compileWithFiles(
   source: string,
-  used: Set<string>,
   included: Source[],
-  notations: Notations,
+  state: State,
   run: CommandContext,
 ): Promise<Expression> {
   const loaded = new Map<string, string>();
@@ -47,14 +49,13 @@ async function compileWithFiles(
     loaded.set(name, await readText(name, run));
   const variables = new Map(Object.entries(run.state.environment()));
   return compile(source, {
-    used,
-    notations,
+    ...state,
     resolve(operator, name) {
       const text = (operator.endsWith('env') ? variables : loaded).get(name);
       if (text === undefined && operator.startsWith('load')) throw new Error('load supports only a literal argument');
       if (operator.includes('str')) return JSON.stringify(text ?? '');
       if (text === undefined) throw new Error(`value for env variable '${name}' not provided in env()`);
-      const first = parseFile(text, name, notations)[0]!;
+      const first = parseFile(text, name, state.notations)[0]!;
       included.push(first);
       return toJson(first.value);
     },
@@ -66,7 +67,7 @@ async function evaluate(
   all: boolean,
   inputs: Input[],
   unexploded: Source[],
-  notations: Notations,
+  { notations, uncertain }: State,
   run: CommandContext,
 ): Promise<Evaluation[]> {
   const { jq, origin = jq, crosses = 'empty', combined, detached = 'false', effects = 'empty' } = expression;
@@ -76,14 +77,14 @@ async function evaluate(
     | $_doc.value | . as $_root | [] as $_path | false as $_readOnly | $_doc.inherited as $_inherited`;
   let [start, results] = ['.', combines ? `select($_n == 0) | ${combined}` : complete];
   if (all && !combines && inputs.length > 1) {
-    start = `if [${eachDocument} | first(${crosses})?] | length > 1 then error(${JSON.stringify(acrossDocuments)}) end
+    start = `if [${eachDocument} | first(${crosses})?] | length > 1 then _reporting(_uncertain("combining documents in eval-all")) end
       | isempty(${eachDocument} | ${jq}) as $_isEmpty`;
     results = `select(if $_isEmpty then $_n == 0 else isempty(${jq}) | not end) | ${complete}`;
   }
   // Origins are in jq's order, which differs from yq's after a ",".
   const filter = `. as $_docs | [.[].merges[]] as $_merges | ${notations.spellsNull} as $_spellsNull
     | [.[] | .aliases[][1] as $_at | .value | getpath($_at)?] as $_anchored | ${prelude}
-    ${start} | ${eachDocument} | [${results}] as $results
+    ${start} | ${eachDocument} | _reporting([${results}]) as $results
     | (try [path(${origin})] catch []) as $origins
     | (${combines || complete === jq ? '$origins' : `try [path(${complete})] catch $origins`}) as $origins
     | [$results, if ($origins | length) == ($results | length) then $origins else [] end,
@@ -98,9 +99,29 @@ async function evaluate(
   if (jq.includes('_to_number')) for (const [text] of (input + jq).matchAll(/\b0\d+/g)) notations.encode(text);
   flags.push('--argjson', '_numbers', JSON.stringify(notations.numbers));
   const result = await runJq({ input, filter, flags }, run.signal);
+  let isReporting = false;
+  const stderr = result?.stderr.replace(/^\["DEBUG:",(.*)\]$/gm, (_, json) => {
+    const message: string | boolean = JSON.parse(json);
+    if (typeof message === 'boolean') isReporting = message;
+    else if (isReporting) uncertain.add(message);
+    return '';
+  });
   if (result?.exitCode !== 0)
-    throw new Error(result?.stderr.replace(/^jq: error( \(.*?\))?: _?| at <top-level>.*/gs, '').trim());
+    throw new Error(
+      stderr
+        ?.trim()
+        .replace(/^jq: error( \(.*?\))?: _?| at <top-level>.*/gs, '')
+        .trim(),
+    );
   return result.stdout.split('\n').flatMap((line) => (line ? [fromJson(line, notations) as Evaluation] : []));
+}
+
+function warnOf(uncertain: Set<string>, run: CommandContext): void {
+  for (const what of [...uncertain].slice(0, maxWarnings)) {
+    const advice = /alias|anchor|merge key/.test(what) ? ' To avoid this, start with explode(.)' : '';
+    err(run, `warning: ${what} may give another result in the real yq.${advice}\n`);
+  }
+  if (uncertain.size > 0) run.io.hint?.(`See ${manualUrl('yq.md#uncertain-results')}`);
 }
 
 async function transform(options: Options, operands: string[], run: CommandContext): Promise<void> {
@@ -128,11 +149,12 @@ async function transform(options: Options, operands: string[], run: CommandConte
   const used = new Set<string>();
   const included: Source[] = [];
   const notations = new Notations();
+  const uncertain = new Set<string>();
+  const state = { used, notations, uncertain };
   const expression = await compileWithFiles(
     encoders[format] ? `(${source}\n) | ${encoders[format]}` : source,
-    used,
     included,
-    notations,
+    state,
     run,
   );
   const inputs: Input[] = [];
@@ -148,11 +170,14 @@ async function transform(options: Options, operands: string[], run: CommandConte
     all,
     inputs,
     used.has('explode') ? [] : [...inputs, ...included],
-    notations,
+    state,
     run,
   );
-  for (const [i, each] of evaluations.entries()) checkAliases(each, inputs[i]!, format !== 'yaml');
-  if (!used.has('del')) evaluations.forEach(checkIndexes);
+  for (const [i, each] of evaluations.entries()) {
+    for (const what of [...inputs[i]!.uncertain, ...checkAliases(each, inputs[i]!, format !== 'yaml')])
+      uncertain.add(what);
+    if (!used.has('del')) for (const what of checkIndexes(each)) uncertain.add(what);
+  }
   const results = evaluations.flatMap(([values]) => values);
 
   const indent = Number(options.indent ?? 2);
@@ -164,13 +189,13 @@ async function transform(options: Options, operands: string[], run: CommandConte
           indent,
           unwrapScalars,
           resetStyle,
-          notations,
-          used,
+          ...state,
           included,
           combines: all && Boolean(expression.combined),
           separates: !options['no-doc'],
         })
       : results.map((value) => `${typeof value === 'string' && unwrapScalars ? value : toJson(value, indent)}\n`);
+  warnOf(uncertain, run);
   if (!options.inplace) out(run, parts.join(''));
   if (options['exit-status'] && results.every((value) => value === null || value === false))
     throw new Error('no matches found');
