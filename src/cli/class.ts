@@ -13,6 +13,7 @@ import { realNow, ScaledClock } from '../env/scaled-clock.ts';
 import { addressesOf, banner } from './banner.ts';
 import { builtSite } from './built-site.ts';
 import { listenError } from './flags.ts';
+import { recordAddresses } from './last-address.ts';
 import { readPageFlags, showPage } from './page.ts';
 
 async function erase(state: string): Promise<void> {
@@ -52,7 +53,8 @@ export async function serveClass(args: string[]): Promise<void> {
   }).catch((error: NodeJS.ErrnoException) => {
     throw listenError(error, host, port);
   });
-  links = (certificate ? addressesOf(host, site) : [site.url]).map((url) => url + link);
+  const urls = certificate ? addressesOf(host, site) : [site.url];
+  links = urls.map((url) => url + link);
   const board = `${site.url}?board#${stored.board}`;
   console.log(`
 ${certificate ? banner(host, site, certificate, undefined, link) : `Drydock is at ${site.url}${link}`}
@@ -63,5 +65,7 @@ Names and progress are stored in ${stored.directory} until you run drydock class
 
 The server listens at ${host}, port ${site.port}${isLoopback(host) ? ': reachable only from this machine' : ': reachable by anyone on your network'}. Ctrl-C stops it; --new starts another class.
 `);
+  const warning = recordAddresses('class', urls);
+  if (warning) console.log(warning);
   if (flags.open) await showPage(board);
 }

@@ -14,9 +14,10 @@ import { isLoopback } from '../bridge/site/hosts.ts';
 import type { SiteOptions } from '../bridge/site/site.ts';
 import { timeoutSignal } from '../env/clock.ts';
 import { realNow, ScaledClock } from '../env/scaled-clock.ts';
-import { banner } from './banner.ts';
+import { addressesOf, banner } from './banner.ts';
 import { builtSite, warnIfNoNodeImage } from './built-site.ts';
 import { dockerSockets, listenError, parsePort } from './flags.ts';
+import { recordAddresses } from './last-address.ts';
 
 /** Parses the flags of `drydock`. Throws if they are invalid. */
 export function readPageFlags(args: string[]) {
@@ -79,6 +80,8 @@ export async function openPage(options: PageOptions): Promise<BridgedSite> {
   }
   console.log(`\n${certificate ? banner(host, site, certificate) : `Drydock is at ${site.url}`}\n`);
   console.log(`To work on its cluster with your own kubectl, open ${site.invitation}\n`);
+  const warning = recordAddresses('page', [...(certificate ? addressesOf(host, site) : []), site.url]);
+  if (warning) console.log(warning);
   return site;
 }
 

@@ -1,0 +1,35 @@
+// Warns when the page's origin differs from the last run's, because browsers store each origin's data separately.
+
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { writePrivateFile } from '../bridge/files/private-file.ts';
+import { stateDirectory } from '../bridge/files/state-directory.ts';
+import { isLoopback } from '../bridge/site/hosts.ts';
+import { attempt } from '../lib/errors.ts';
+
+/** How to serve an earlier URL again. */
+function remedy(earlier: URL, current: URL[]): string {
+  const isSecure = earlier.protocol === 'https:';
+  const name = earlier.hostname.replace(/^\[|\]$/g, '');
+  const flags = `--host=${isSecure ? '0.0.0.0' : name} --port=${earlier.port || (isSecure ? 443 : 80)}`;
+  return isLoopback(name) || current.some(({ hostname }) => hostname === earlier.hostname)
+    ? `Run this command with ${flags}, once that port is free.`
+    : `Run this command with ${flags}, on a network where this computer has the address ${name}.`;
+}
+
+/** Records the URLs that a command serves. Returns a warning if it no longer serves one of its last run's. */
+export function recordAddresses(command: 'page' | 'class', urls: string[], state = stateDirectory()) {
+  const file = join(state, `${command}-urls.txt`);
+  const lines = attempt(() => readFileSync(file, 'utf8').split(/\s+/)) ?? [];
+  const lost = lines.filter((url) => URL.canParse(url) && !urls.includes(url));
+  attempt(() => writePrivateFile(file, `${[...new Set(urls)].join('\n')}\n`));
+  if (!lost[0]) return undefined;
+  const current = urls.map((url) => new URL(url));
+  return `Warning: the address has changed. The last run was at ${lost.join(' and ')}
+Browsers store work per address, so ${command === 'class' ? "your students'" : 'your'} earlier work is still there, and will not appear here. To move it:
+  1. Open the earlier address in the same browser. If it does not load:
+     ${remedy(new URL(lost[0]), current)}
+  2. Choose Menu > Back up everything.
+  3. At the new address, choose Menu > Restore a backup.
+`;
+}
