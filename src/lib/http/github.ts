@@ -39,3 +39,27 @@ export function gitHubRateLimit(url: string, { status, headers }: Response): str
     when = `after ${new Date(reset * 1000).toLocaleTimeString([], { timeStyle: 'short' })}, when it resets`;
   return `${cause} Try again ${when}`;
 }
+
+/** Seconds. A page cannot read Retry-After unless CORS exposes it. */
+const defaultDelays = [5, 15, 60];
+const maxDelay = 300;
+
+/**
+ * Wraps `get` to retry rate-limited requests after their Retry-After. Concurrent requests share one `wait`, and none is
+ * sent during it. After three retries, or if the delay exceeds five minutes, the refusal is returned.
+ */
+export function withRetryAfter(get: (url: string) => Promise<Response>, wait: (seconds: number) => Promise<void>) {
+  let waiting: Promise<void> | undefined;
+  return async (url: string): Promise<Response> => {
+    for (let retries = 0; ; retries++) {
+      await waiting;
+      const response = await get(url);
+      const { status, headers } = response;
+      const seconds = Number(headers.get('retry-after'));
+      const isBrief = seconds ? seconds <= maxDelay : status === 429 && headers.get('x-ratelimit-remaining') !== '0';
+      const fallback = defaultDelays[retries];
+      if (!fallback || !isBrief || !gitHubRateLimit(url, response)) return response;
+      waiting ??= wait(seconds || fallback).finally(() => (waiting = undefined));
+    }
+  };
+}

@@ -1,5 +1,7 @@
 // Downloads a GitHub repository into memory: one API request lists it, and the files come as raw content.
 
+import { sleep } from '../../../env/clock.ts';
+import { ScaledClock } from '../../../env/scaled-clock.ts';
 import { readLimited } from '../../../lib/buffer-limit.ts';
 import { formatSize } from '../../../lib/encoding/bytes.ts';
 import { messageOf } from '../../../lib/errors.ts';
@@ -9,6 +11,7 @@ import {
   parseGitHubRemote,
   rawContentUrl,
   treeUrl,
+  withRetryAfter,
 } from '../../../lib/http/github.ts';
 import type { ShellIo } from '../../command.ts';
 
@@ -74,13 +77,22 @@ export async function downloadRepository(
   const stop = new AbortController();
   const signal = AbortSignal.any([stop.signal, io.signal ?? stop.signal]);
   const failure = (url: string, cause: unknown) => new Error(`unable to access '${url}': ${messageOf(cause)}`);
-  const get: Get = async (url) => {
+  const request: Get = async (url) => {
     signal.throwIfAborted();
     if (!io.web) throw failure(url, 'only the cluster can be reached from here');
-    const response = await io.web(url, { signal }).catch((error) => {
+    return io.web(url, { signal }).catch((error) => {
       // Further sentences advise on downloading a single file.
       throw failure(url, messageOf(error).split('. ')[0]);
     });
+  };
+  const retrying = withRetryAfter(request, (seconds) => {
+    io.stderr(`warning: GitHub's rate limit was reached. Retrying in ${seconds} s.\n`);
+    // The cluster's clock may be paused or fast.
+    const clock = new ScaledClock();
+    return sleep(clock, seconds * 1000, signal).finally(() => clock.close());
+  });
+  const get: Get = async (url) => {
+    const response = await retrying(url);
     // GitHub responds with 409 for a repository without commits.
     if (response.ok || response.status === 404 || response.status === 409) return response;
     const rateLimit = gitHubRateLimit(url, response);

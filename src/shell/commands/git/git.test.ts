@@ -39,6 +39,7 @@ async function run(line: string, web = gitHub, tree = new FileTree(), signal?: A
 const failing = (part: string, respond: () => Response) => (request: string) =>
   request.includes(part) ? respond() : gitHub(request);
 const status = (code: number) => () => new Response('', { status: code });
+const rateLimited = (seconds: string) => () => new Response('', { status: 429, headers: { 'retry-after': seconds } });
 const listing = (tree: object[], truncated = false) => failing('/trees/', () => Response.json({ tree, truncated }));
 
 test.each([
@@ -55,6 +56,15 @@ test.each([
     0o755,
     [],
   ]);
+});
+
+test('retries only the file that was rate-limited', async () => {
+  let requests = 0;
+  const { output } = await run(`git clone -q ${url} && shop/run.sh`, (request) =>
+    ++requests === 1 + blobs.length ? rateLimited('0.01')() : gitHub(request),
+  );
+  expect(output).toMatch(/Retrying in 0.01 s.*ran\nexit 0/s);
+  expect(requests).toBe(2 + blobs.length);
 });
 
 test('-b requests only that branch, and -q prints only warnings', async () => {
@@ -79,7 +89,7 @@ test.each([
 
 test.each([
   ['returned error: 404', failing('run.sh', status(404))],
-  ['rate limit', failing('run.sh', status(429))],
+  ['rate limit', failing('run.sh', rateLimited('3600'))],
   [
     'reset',
     failing('run.sh', () => new Response(new ReadableStream({ pull: (body) => body.error(new Error('reset')) }))),
