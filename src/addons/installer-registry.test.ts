@@ -15,7 +15,15 @@ const cases = {
   'local-path-provisioner': [
     `${raw}/rancher/local-path-provisioner/{refs/heads/master|}/deploy/local-path{-storage|}.yaml`,
   ],
-  Calico: [`${raw}/projectcalico/calico/{v3.29.1|}/manifests/calico{|o}.yaml`],
+  Calico: [
+    `${raw}/projectcalico/calico/{v3.29.1|}/manifests/calico{|o}.yaml`,
+    `${raw}/projectcalico/calico/v3.32.0/manifests/{v1_crd|v1}_projectcalico_org.yaml`,
+    'https://docs.tigera.io/calico/charts/crd.projectcalico.org.{v1|v2}',
+  ],
+  "Istio's istiod chart": [
+    'https://blob.istio.io/istio-{release|}/charts/istiod',
+    'oci://ghcr.io/istio/{release/|}charts/istiod',
+  ],
   Flannel: [`${raw}/{coreos|acme}/flannel/master/Documentation/kube-flannel.{yml|yaml}`],
   'ingress-nginx': [
     `${raw}/kubernetes/ingress-nginx/controller-{v1.11.3|}/deploy/static/provider/{baremetal|baremetl}/deploy.yaml`,

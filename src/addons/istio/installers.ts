@@ -4,10 +4,15 @@ import { version } from './images.ts';
 import { downloadScript, istioctlOf, releaseFiles, sampleText } from './release/files.ts';
 import { gatewayChart } from './release/gateway-chart.ts';
 
+const repositories = [
+  'blob.istio.io/istio-release/charts',
+  'ghcr.io/istio/release/charts',
+  // Retired, but scenarios still name them.
+  'istio-release.storage.googleapis.com/charts',
+  'gcr.io/istio-release/charts',
+];
 const charts = (...names: string[]) =>
-  ['istio-release.storage.googleapis.com/charts', 'gcr.io/istio-release/charts'].flatMap((repository) =>
-    names.map((name) => `${repository}/${name}`),
-  );
+  repositories.flatMap((repository) => names.map((name) => `${repository}/${name}`));
 
 const dashboards = ['kiali', 'grafana', 'jaeger', 'loki'];
 

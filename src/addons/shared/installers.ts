@@ -54,9 +54,11 @@ export const installers: Installer[] = [
     effect:
       "The built-in pod network is used, which enforces Kubernetes NetworkPolicies. Calico's pods and custom resources do not exist.",
     urls: oneOf(
-      '(github.com/projectcalico/calico/*|(docs.projectcalico.org|(projectcalico.)?docs.tigera.io)(/*)?)/manifests/(calico(-(bpf|etcd|policy-only|typha|vxlan))?|canal(-etcd)?|tigera-operator|operator-crds|custom-resources(-bpf)?).yaml',
+      '(github.com/projectcalico/calico/*|(docs.projectcalico.org|(projectcalico.)?docs.tigera.io)(/*)?)/manifests/(calico(-(bpf|etcd|policy-only|typha|vxlan|v3-crds))?|canal(-etcd)?|tigera-operator|(operator-)?crds|(v1_crd|v3)_projectcalico_org|custom-resources(-bpf)?).yaml',
     ),
-    charts: ['docs.tigera.io/calico/charts/tigera-operator'],
+    charts: ['tigera-operator', 'crd.projectcalico.org.v1', 'projectcalico.org.v3'].map(
+      (name) => `docs.tigera.io/calico/charts/${name}`,
+    ),
   },
   {
     name: 'Cilium',
