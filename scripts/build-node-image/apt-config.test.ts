@@ -35,7 +35,7 @@ it.each([
     [`sources.list.d/${name}`]: text,
     mirrors: 'http://listed.example/debian\tpriority:1\n',
   });
-  expect(mirrors).toEqual([...found, 'https://deb.debian.org/debian']);
+  expect(mirrors).toEqual([...found, 'https://deb.debian.org/debian', 'https://archive.debian.org/debian']);
 });
 
 it('uses only the mirror that the user chose', () => {

@@ -12,6 +12,8 @@ export interface MirrorSettings {
 }
 
 const defaultMirror = 'https://deb.debian.org/debian';
+/** Where Debian moves a release at the end of its support. The same keys sign it. */
+const archiveMirror = 'https://archive.debian.org/debian';
 
 /** Configuration may be missing, or readable by root only. */
 function ifReadable<T>(read: () => T): T | undefined {
@@ -48,7 +50,7 @@ export function mirrorSettings(env: NodeJS.ProcessEnv = process.env, apt = '/etc
   if (chosen && !(/^https?:\/\//.test(chosen) && URL.canParse(chosen)))
     throw new Error(`DRYDOCK_DEBIAN_MIRROR must be an http or https URL, such as ${defaultMirror}`);
   const sources = [join(apt, 'sources.list'), ...filesIn(join(apt, 'sources.list.d'), /\.(list|sources)$/)];
-  const mirrors = chosen ? [chosen] : [...sources.map(readConfig).flatMap(mirrorsIn), defaultMirror];
+  const mirrors = chosen ? [chosen] : [...sources.map(readConfig).flatMap(mirrorsIn), defaultMirror, archiveMirror];
 
   const config = [...filesIn(join(apt, 'apt.conf.d'), /^[\w-]+$|\.conf$/), join(apt, 'apt.conf')]
     .map(readConfig)
