@@ -76,7 +76,10 @@ function formatOf(content: SandboxContent | SandboxRecipe): number {
 }
 
 /** Streams the parts in slices, so that compressing a large one does not block the page. */
-function streamParts(parts: (Blob | Uint8Array)[], { onProgress }: TransferOptions = {}): ReadableStream<BufferSource> {
+function streamParts(
+  parts: (Blob | Uint8Array)[],
+  { onProgress, signal }: TransferOptions = {},
+): ReadableStream<BufferSource> {
   const sizeOf = (part: Blob | Uint8Array) => ('size' in part ? part.size : part.length);
   const total = parts.reduce((sum, part) => sum + sizeOf(part), 0);
   const slices = (function* () {
@@ -85,6 +88,7 @@ function streamParts(parts: (Blob | Uint8Array)[], { onProgress }: TransferOptio
   let done = 0;
   return new ReadableStream({
     async pull(controller) {
+      signal?.throwIfAborted();
       const batch: BlobPart[] = [];
       for (const end = Math.min(total, done + sliceSize); done < end; ) {
         const slice = slices.next().value!;
@@ -100,19 +104,21 @@ function streamParts(parts: (Blob | Uint8Array)[], { onProgress }: TransferOptio
 }
 
 /** `bytes`: what `content.data` lists. */
-export async function packSandbox(
+export function streamSandbox(
   content: SandboxContent | SandboxRecipe,
   bytes = new Blob(),
   options?: TransferOptions,
-): Promise<Blob> {
+): ReadableStream<Uint8Array<ArrayBuffer>> {
   const { entries = [], ...fields } = content;
   const tree = entries.length > 0 ? fileIndexOf(entries, 'store' in content) : undefined;
   const json = JSON.stringify({ kind, format: formatOf(content), ...fields, tree });
   const head = toBytes(tree || bytes.size > 0 ? `${json}\0` : json);
   const stream = streamParts([head, ...entries.flatMap((entry) => entry.content ?? []), bytes], options);
-  const headers = { 'content-type': 'application/gzip' };
-  return new Response(stream.pipeThrough(new CompressionStream('gzip')), { headers }).blob();
+  return stream.pipeThrough(new CompressionStream('gzip'));
 }
+
+export const packSandbox = async (...parameters: Parameters<typeof streamSandbox>): Promise<Blob> =>
+  new Response(streamSandbox(...parameters), { headers: { 'content-type': 'application/gzip' } }).blob();
 
 type Take = (size: number) => Promise<Uint8Array<ArrayBuffer>>;
 

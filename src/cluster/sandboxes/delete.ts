@@ -11,9 +11,10 @@ import { ifIdle, openElsewhereError, running, withSandboxLock } from './access.t
 import { deleteCommitRecord, leftoverIds, relist } from './commit-record.ts';
 import { currentSandbox, findSandbox, removeEntry, requireSandbox, scopedKey, unlist, unlistedIds } from './list.ts';
 import { filesDatabaseOf, firstId, volumeSetKey } from './names.ts';
+import { collectPrograms } from './programs.ts';
 import { otherVolumes, readSetAside } from './set-aside.ts';
 import { settingKeys } from './settings.ts';
-import { databasesOf } from './space.ts';
+import { databasesOf } from './stores.ts';
 
 /** Rejects if another tab has it open. After deleting the current sandbox, load another with `switchSandbox`. */
 export async function deleteSandbox(id: string): Promise<void> {
@@ -21,6 +22,10 @@ export async function deleteSandbox(id: string): Promise<void> {
   await withSandboxLock(sandbox, async () => {
     const { pending = [] } = await navigator.locks.query();
     if (pending.some(({ name }) => name === lockNameOf(id))) throw openElsewhereError(sandbox);
+    await collectPrograms([sandbox]).catch((cause) => {
+      const advice = 'free some space first, for example by deleting files or another sandbox';
+      throw new Error(`an assignment program in "${sandbox.title}" could not be kept: ${advice}`, { cause });
+    });
     await deleteCommitRecord(id);
     unlist(id);
     running.get(id)?.halt();

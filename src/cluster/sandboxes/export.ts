@@ -20,7 +20,7 @@ import { currentSandbox, requireSandbox, type Sandbox } from './list.ts';
 import { fileSettings } from './local-storage-files.ts';
 import { diskOf, filesDatabaseOf, volumeSetKey, volumesOf } from './names.ts';
 import { progressSettings } from './progress.ts';
-import { isPortable, portableSettings, settingsOf } from './settings.ts';
+import { isPortable, portableSettings, type Settings, settingsOf } from './settings.ts';
 import { rethrowNoSpace } from './space.ts';
 
 /** Real milliseconds that a node gets to flush its disks before they are saved. */
@@ -64,7 +64,7 @@ async function readNodeDisks(
 
 async function readSettings(id: string, { onWarning }: TransferOptions = {}) {
   // First, because it upgrades old progress records, which adds settings.
-  const progress = progressSettings();
+  const progress = await progressSettings();
   const all = await settingsOf(id, (key) => {
     if (isPortable(key)) onWarning?.(`The setting ${key} is not in the file: the browser has lost it.`);
   });
@@ -84,18 +84,22 @@ async function withFiles({ id }: Sandbox, content: SandboxContent, { onWarning }
   });
 }
 
-/** `readSandbox` for a caller that holds the lock. */
-export async function readLocked(sandbox: Sandbox, options: TransferOptions) {
-  const { id, title } = sandbox;
+export async function readEtcd({ id, title }: Sandbox, config: ClusterConfig, settings: Settings): Promise<string> {
+  const cluster = running.get(id)?.cluster;
+  if (cluster) return backupOfCluster(cluster);
+  if (settings[externalEtcdKey])
+    throw new Error(`the objects of "${title}" are in an external etcd: open that sandbox first`);
+  return backupOfDisks(memberNames(config).map((name) => [name, diskOf(id, name)]));
+}
+
+/** `readSandbox` for a caller that holds the lock. Only etcd cannot be read without it. */
+export async function readLocked(sandbox: Sandbox, options: TransferOptions, readStore = readEtcd) {
+  const { id } = sandbox;
   const cluster = running.get(id)?.cluster;
   const { all, kept } = await readSettings(id, options);
-  if (!cluster && all[externalEtcdKey])
-    throw new Error(`the objects of "${title}" are in an external etcd: open that sandbox first`);
   const config = cluster?.config ?? storedConfig((key) => all[key] ?? null);
   // etcd first: every volume and snapshot that its objects refer to exists by then.
-  const store = await (cluster
-    ? backupOfCluster(cluster)
-    : backupOfDisks(memberNames(config).map((name) => [name, diskOf(id, name)])));
+  const store = await readStore(sandbox, config, all);
   if (cluster) await flushNodes(cluster, options);
   options.signal?.throwIfAborted();
   const data = await exportData(id, volumesOf(id, all[volumeSetKey]), options);
@@ -108,13 +112,15 @@ export async function readLocked(sandbox: Sandbox, options: TransferOptions) {
 export const readSandbox = (sandbox: Sandbox, options: TransferOptions) =>
   withSandboxLock(sandbox, () => readLocked(sandbox, options)).catch(rethrowNoSpace);
 
+export function warnIfArriving({ kept }: SandboxContent, { onWarning }: TransferOptions): void {
+  if (kept['drydock/arriving'])
+    onWarning?.('The link that created this sandbox is not fully set up, so the file lacks its remaining steps.');
+}
+
 /** A sandbox file. */
 export async function exportSandbox(id: string, options: TransferOptions = {}): Promise<Blob> {
   const { content, data } = await readSandbox(requireSandbox(id), options);
-  if (content.kept['drydock/arriving'])
-    options.onWarning?.(
-      'The link that created this sandbox is not fully set up, so the file lacks its remaining steps.',
-    );
+  warnIfArriving(content, options);
   options.signal?.throwIfAborted();
   return packSandbox(content, data.bytes, options);
 }

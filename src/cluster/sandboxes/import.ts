@@ -46,13 +46,13 @@ function uniqueTitle(wanted: string): string {
 
 /** Lists a new sandbox once `fill` has stored its data. */
 export async function addSandbox(
-  details: Details,
+  details: Details & Partial<Pick<Sandbox, 'created' | 'opened'>>,
   fill: (sandbox: Sandbox) => Promise<void>,
   signal?: AbortSignal,
 ): Promise<Sandbox> {
   signal?.throwIfAborted();
   const now = Math.round(realNow());
-  const sandbox = { ...details, id: newSandboxId(), created: now, opened: now };
+  const sandbox = { created: now, opened: now, ...details, id: newSandboxId() };
   await navigator.locks.request(lockNameOf(sandbox.id), async () => {
     try {
       unlist(sandbox.id);

@@ -8,9 +8,9 @@ import { randomHex } from '../../env/random.ts';
 import { realNow } from '../../env/scaled-clock.ts';
 import { systemRandom } from '../../env/system-random.ts';
 import { attempt } from '../../lib/errors.ts';
-import { isLearnerKey } from './learner-keys.ts';
 import { firstId, idPrefix } from './names.ts';
 import { isPresetSlot, presets } from './presets.ts';
+import { isSandboxKey, settingPrefix } from './stores.ts';
 
 export interface Sandbox {
   /** Also its cluster's `config.name`. */
@@ -39,9 +39,6 @@ const entryPrefix = 'drydock-clusters/';
 /** The entry of a sandbox that is being written or deleted. Short, so that deleting works when storage is full. */
 const unlisted = 'null';
 const pointerKey = 'drydock-sandbox';
-const settingPrefix = 'drydock/';
-/** How servers know this browser. */
-const browserKey = /^drydock\/(bridge|window|docker\/cluster)$/;
 
 const read = (key: string) => attempt(() => localStorage.getItem(key)) ?? undefined;
 
@@ -165,10 +162,6 @@ export function markOpened(): void {
   attempt(() => sessionStorage.setItem(tabKey(named ? requested : ''), currentSandbox.id));
   if (requested && !named) history.replaceState(history.state, '', sandboxUrl(undefined, location.hash));
 }
-
-/** Whether a "drydock/..." setting belongs to a sandbox rather than to the learner or the browser. */
-export const isSandboxKey = (key: string): boolean =>
-  key.startsWith(settingPrefix) && !isLearnerKey(key) && !browserKey.test(key);
 
 /** Where a sandbox stores a "drydock/..." setting. */
 export const scopedKey = (key: string, id = currentSandbox.id): string =>

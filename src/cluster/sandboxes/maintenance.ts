@@ -2,6 +2,7 @@
 
 import { hasDatabase } from '../../env/worker/indexeddb-disk.ts';
 import { ifIdle } from './access.ts';
+import { removeOldSpools } from './backup/spool.ts';
 import { leftoverIds } from './commit-record.ts';
 import { withSandboxFiles } from './files.ts';
 import { currentSandbox, findSandbox, keysUnder, listSandboxes, scopedKey } from './list.ts';
@@ -29,5 +30,5 @@ async function migrate(): Promise<void> {
 }
 
 export async function maintainSandboxes(): Promise<void> {
-  for (const step of [collect, freeLocalStorage, migrate]) await step().catch(() => {});
+  for (const step of [removeOldSpools, collect, freeLocalStorage, migrate]) await step().catch(() => {});
 }

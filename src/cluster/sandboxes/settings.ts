@@ -1,8 +1,9 @@
 // A sandbox's "drydock/..." settings. They are written to localStorage, which is synchronous but holds only 5 MB. While
 // a sandbox is not running, its large values are archived in IndexedDB, and a placeholder takes their place.
 
-import { currentSandbox, isSandboxKey, keysUnder, scopedKey, unscopedKey } from './list.ts';
+import { currentSandbox, keysUnder, scopedKey, unscopedKey } from './list.ts';
 import { dataOf } from './names.ts';
+import { isSandboxKey, storeOfSetting } from './stores.ts';
 
 export type Settings = Record<string, string>;
 
@@ -79,10 +80,8 @@ export async function storeSettings(id: string, settings: Settings): Promise<voi
 export const largeSettings = (id: string): Settings =>
   Object.fromEntries(Object.entries(inlineSettings(id)).filter(([, value]) => value.length > maxInlineLength));
 
-const localKey = /^drydock\/(election|clock|pki|docker|etcd|volumes|breakpoints)(\/|$)/;
-
 /** What a file or a copy carries: no keys, Docker hosts, external etcd or settings of the learner. */
-export const isPortable = (key: string): boolean => isSandboxKey(key) && !localKey.test(key);
+export const isPortable = (key: string): boolean => storeOfSetting(key).backup === 'file';
 
 export const portableSettings = (settings: Settings): Settings =>
   Object.fromEntries(Object.entries(settings).filter(([key]) => isPortable(key)));

@@ -3,13 +3,13 @@
 import { openDB } from 'idb';
 import { chunkSize } from '../../env/block-store.ts';
 import { hasErrorName } from '../../env/indexeddb-connection.ts';
-import { damagedPrefix } from '../../env/worker/indexeddb-disk.ts';
 import { FileError } from '../../files/file-system.ts';
 import { sizeOfFileTree } from '../../files/indexeddb.ts';
 import { formatMegabytes } from '../../lib/encoding/bytes.ts';
 import { scopedKey } from './list.ts';
-import { dataOf, diskOf, filesDatabaseOf, imageDiskOf } from './names.ts';
+import { filesDatabaseOf } from './names.ts';
 import { settingKeys } from './settings.ts';
+import { databasesOf } from './stores.ts';
 
 export class NoSpaceError extends Error {
   override readonly name = 'NoSpaceError';
@@ -39,14 +39,6 @@ export async function checkSpace(needed: number): Promise<void> {
   const free = Math.max(0, quota - usage);
   if (needed > free) throw new NoSpaceError({ needed, free });
 }
-
-/** The prefixes of all databases of a sandbox. */
-export const databasesOf = (id: string): string[] => [
-  diskOf(id),
-  damagedPrefix + diskOf(id),
-  dataOf(id),
-  imageDiskOf(id),
-];
 
 /** Approximate bytes, before the browser's compression and without etcd's journals. */
 export async function sizeOfSandbox(id: string): Promise<number> {

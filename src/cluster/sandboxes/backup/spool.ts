@@ -1,0 +1,52 @@
+// Temporary files in the origin private file system, which keep the parts of a backup out of memory.
+
+import { randomUuid } from '../../../env/random.ts';
+import { realNow } from '../../../env/scaled-clock.ts';
+import { systemRandom } from '../../../env/system-random.ts';
+
+const folderName = 'backup';
+/** Real ms. A page cannot tell when the browser has finished downloading a file. */
+const retention = 10 * 60_000;
+/** Bytes that stay free for running clusters. */
+const reserve = 128 << 20;
+const lockName = 'drydock-backup';
+
+const openFolder = async (create = false) =>
+  (await navigator.storage.getDirectory()).getDirectoryHandle(folderName, { create });
+
+/** Removes the files once no backup has written one for a while. */
+export async function removeOldSpools(): Promise<void> {
+  const remove = async () => {
+    for await (const file of (await openFolder()).values())
+      if (realNow() - (await (file as FileSystemFileHandle).getFile()).lastModified < retention) return;
+    await (await navigator.storage.getDirectory()).removeEntry(folderName, { recursive: true });
+  };
+  await navigator.locks.request(lockName, { ifAvailable: true }, (lock) => lock && remove().catch(() => {}));
+}
+
+/** Stores a stream of about `size` bytes. If storage is short or unavailable, the result is in memory. */
+export type Spool = (open: () => ReadableStream<Uint8Array<ArrayBuffer>>, size: number) => Promise<Blob>;
+
+/** If `work` rejects, its files are removed at once. */
+export async function withSpool<T>(work: (spool: Spool) => Promise<T>): Promise<T> {
+  const names: string[] = [];
+  const toFile: Spool = async (open, size) => {
+    const { quota = 0, usage = 0 } = await navigator.storage.estimate();
+    if (quota - usage < size + reserve) throw new RangeError('storage is short');
+    const name = randomUuid(systemRandom);
+    const file = await (await openFolder(true)).getFileHandle(name, { create: true });
+    names.push(name);
+    const writable = await file.createWritable();
+    await open().pipeTo(writable);
+    return file.getFile();
+  };
+  await removeOldSpools();
+  return navigator.locks.request(lockName, { mode: 'shared' }, async () => {
+    try {
+      return await work((open, size) => toFile(open, size).catch(() => new Response(open()).blob()));
+    } catch (error) {
+      await Promise.allSettled(names.map(async (name) => (await openFolder()).removeEntry(name)));
+      throw error;
+    }
+  });
+}

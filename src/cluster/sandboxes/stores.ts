@@ -1,0 +1,102 @@
+// Everything that Drydock stores in a browser. This list decides what is scoped to a sandbox, what a sandbox file and
+// a backup carry, and what deleting a sandbox erases.
+
+import { asideDisk, dataOf, diskOf, filesDatabaseOf, firstId, imageDiskOf } from './names.ts';
+
+type Area = 'localStorage' | 'sessionStorage' | 'indexedDB' | 'opfs' | 'caches';
+
+export type LearnerKind = 'importedLessons' | 'progress' | 'programs' | 'examResults' | 'preferences' | 'class';
+
+type Store = {
+  area: Area;
+  /** Each also covers the names that continue it after a slash or a space. A function takes a sandbox's ID. */
+  names: string[] | ((id: string) => string[]);
+  /** Numbered in docs/. */
+  format: number;
+  /** Changes through mere use, so it does not make two versions of a sandbox differ. */
+  volatile?: true;
+} & (
+  | { owner: 'learner'; backup: LearnerKind }
+  /** 'file': in sandbox files and backups. 'private': only in backups. Otherwise it stays in this browser. */
+  | { owner: 'sandbox'; backup?: 'file' | 'private' }
+  | { owner: 'browser' | 'cache'; backup?: never }
+);
+
+export const settingPrefix = 'drydock/';
+
+const named = (area: Area, names: Store['names'], format = 1) => ({ area, names, format });
+
+/** `names`: separated by spaces, without the prefix. */
+function settings(names: string, format = 1) {
+  const keys = names.split(' ').map((name) => settingPrefix + name);
+  return named('localStorage', keys, format);
+}
+
+/** The first match applies. */
+const stores: Store[] = [
+  { owner: 'learner', backup: 'progress', ...settings('lesson lesson-path lessons-aside', 4) },
+  { owner: 'learner', backup: 'importedLessons', ...settings('lessons-brought lessons-stored lessons-imported') },
+  { owner: 'learner', backup: 'importedLessons', ...named('indexedDB', ['drydock-learner/lessons']) },
+  { owner: 'learner', backup: 'programs', ...named('indexedDB', ['drydock-learner/programs']) },
+  { owner: 'learner', backup: 'examResults', ...settings('exam-results') },
+  { owner: 'learner', backup: 'preferences', ...settings('layout zoom vim-keys picture-as-text') },
+  { owner: 'learner', backup: 'preferences', ...settings('replay-speed replay-known') },
+  { owner: 'learner', backup: 'class', ...settings('class student-name student-id') },
+
+  // Credentials for the local server.
+  { owner: 'browser', ...settings('bridge window board docker/cluster') },
+  { owner: 'browser', ...named('localStorage', ['drydock-sandbox', 'drydock-migrated'], 2) },
+  { owner: 'browser', ...named('sessionStorage', ['drydock-sandbox'], 2) },
+  // migrate.ts turns it into a sandbox.
+  { owner: 'browser', ...named('indexedDB', [asideDisk]) },
+
+  { owner: 'sandbox', backup: 'private', ...named('localStorage', ['drydock-clusters'], 2) },
+  { owner: 'sandbox', backup: 'file', ...settings('config kubeconfig exam-sitting unsaved') },
+  { owner: 'sandbox', backup: 'file', ...settings('lesson-state', 3) },
+  // Files that are not yet in the file system.
+  { owner: 'sandbox', backup: 'file', ...settings('file file-binary lesson-files-away') },
+  { owner: 'sandbox', backup: 'file', ...named('localStorage', ['drydock-journal/1']) },
+  ...[
+    'seed rewind history arriving shared-note guide-away namespace predict every-step',
+    'files file-open file-tabs file-tree applied rendered-open',
+    'lesson-open lesson-shown lesson-last lesson-files',
+  ].map((names): Store => ({ owner: 'sandbox', backup: 'file', volatile: true, ...settings(names) })),
+  { owner: 'sandbox', backup: 'private', volatile: true, ...settings('pki breakpoints') },
+  { owner: 'sandbox', ...settings('election clock volumes docker etcd') },
+  // The disks of processes and volumes. The newest records of their logs are in the journals.
+  { owner: 'sandbox', backup: 'file', ...named('indexedDB', (id) => [diskOf(id)], 2) },
+  { owner: 'sandbox', backup: 'file', ...named('opfs', ['journals']) },
+  { owner: 'sandbox', backup: 'file', ...named('indexedDB', (id) => [filesDatabaseOf(id)]) },
+  { owner: 'sandbox', backup: 'file', ...named('indexedDB', (id) => [imageDiskOf(id), `${dataOf(id)}settings`], 2) },
+  { owner: 'sandbox', ...named('indexedDB', (id) => [`${dataOf(id)}commit`, `${dataOf(id)}etcd-backup`], 2) },
+  { owner: 'sandbox', ...named('indexedDB', (id) => [`damaged/${diskOf(id)}`], 2) },
+
+  { owner: 'cache', ...named('opfs', ['scratch', 'backup']) },
+  { owner: 'cache', ...named('caches', ['drydock page', 'drydock manual', 'drydock nodes']) },
+];
+
+const namesOf = ({ names }: Store, id: string) => (Array.isArray(names) ? names : names(id));
+
+const covers = (listed: string, name: string) =>
+  name.startsWith(listed) && (listed.endsWith('/') || /^([/ ]|$)/.test(name.slice(listed.length)));
+
+/** The entry for a key, database, path or cache, as the browser names it. */
+export function findStore(area: Area, name: string): Store | undefined {
+  const id = /^(?:damaged\/)?drydock(?:-data)?\/([^/]+)/.exec(name)?.[1] ?? firstId;
+  const unscoped = name.replace(/^(sandbox|separate)-[^/]+\/(?=drydock\/)/, '');
+  return stores.find(
+    (store) =>
+      store.area === area &&
+      namesOf(store, id).some((listed) => covers(listed, store.owner === 'sandbox' ? unscoped : name)),
+  );
+}
+
+/** An unlisted "drydock/..." key, as another release may write, stays with its sandbox and travels in its file. */
+export const storeOfSetting = (key: string): Partial<Store> =>
+  key.startsWith(settingPrefix) ? (findStore('localStorage', key) ?? { owner: 'sandbox', backup: 'file' }) : {};
+
+export const isSandboxKey = (key: string): boolean => storeOfSetting(key).owner === 'sandbox';
+
+/** The prefixes of all databases of a sandbox. */
+export const databasesOf = (id: string): string[] =>
+  stores.flatMap((store) => (store.owner === 'sandbox' && store.area === 'indexedDB' ? namesOf(store, id) : []));
