@@ -80,6 +80,12 @@
   {#if dialogs.sandboxOpen}
     {#await import('./sandboxes/SandboxesDialog.svelte') then { default: SandboxesDialog }}<SandboxesDialog />{/await}
   {/if}
+  {#if dialogs.backupOpen}
+    {#await import('./sandboxes/BackupDialog.svelte') then { default: BackupDialog }}<BackupDialog />{/await}
+  {/if}
+  {#if dialogs.restore}
+    {#await import('./sandboxes/RestoreDialog.svelte') then { default: RestoreDialog }}<RestoreDialog />{/await}
+  {/if}
   {#if session.overview}
     {#await import('./lesson/CourseDialog.svelte') then { default: CourseDialog }}<CourseDialog {session} />{/await}
   {/if}

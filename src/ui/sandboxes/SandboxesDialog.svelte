@@ -42,12 +42,14 @@
     {:else}
       <button type="button" class="btn primary" disabled={operation.busy} bind:this={newButton} onclick={() => (isNaming = true)}><Icon name="plus" size={14} />New sandbox</button>
       <button type="button" class="btn" disabled={operation.busy} onclick={() => chooser.click()}>Open a file…</button>
+      <button type="button" class="btn" disabled={operation.busy} onclick={() => (dialogs.backupOpen = true)}>Back up everything</button>
+      <button type="button" class="btn" disabled={operation.busy} onclick={() => (dialogs.restore = {})}>Restore a backup…</button>
     {/if}
-    <input bind:this={chooser} type="file" accept=".sandbox" aria-label="Sandbox to open" hidden onchange={() => offer(chooser.files?.[0])} />
+    <input bind:this={chooser} type="file" accept=".sandbox,.backup" aria-label="Sandbox to open" hidden onchange={() => offer(chooser.files?.[0])} />
   </div>
   <SandboxList {operation} />
   {#if connection.persisted === false}
-    <p class="note"><Icon name="warning" size={14} /><span>The browser has not granted persistent storage, so it may delete your sandboxes when disk space is low. Save a file as a backup.</span></p>
+    <p class="note"><Icon name="warning" size={14} /><span>The browser has not granted persistent storage, so it may delete your work when disk space is low or, in Safari, after seven days without a visit. Choose “Back up everything” to keep a copy.</span></p>
   {/if}
   <details>
     <summary>Saved files include Secrets and may include private keys</summary>

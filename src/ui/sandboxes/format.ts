@@ -33,3 +33,5 @@ export const sentenceOf = (error: unknown): string =>
   messageOf(error)
     .replace(/^(?!etcd|https?:)./, (first) => first.toUpperCase())
     .replace(/\.?$/, '.');
+
+export const countSandboxes = (count: number): string => `${count} ${count === 1 ? 'sandbox' : 'sandboxes'}`;

@@ -4,6 +4,7 @@ import type { Cluster } from '../../cluster/cluster.ts';
 import { faultTargets, withoutExternalHosts } from '../../cluster/config/config.ts';
 import type { RecipeSteps, SandboxRecipe } from '../../cluster/persistence/sandbox-recipe.ts';
 import type { StoredSeed } from '../../cluster/persistence/stored-config.ts';
+import { isBackup } from '../../cluster/sandboxes/backup/magic.ts';
 import { sandboxUrl } from '../../cluster/sandboxes/list.ts';
 import { messageOf } from '../../lib/errors.ts';
 import { getOrInsert } from '../../lib/maps.ts';
@@ -56,6 +57,10 @@ export class Sharing {
     this.refused = '';
     this.offered = undefined;
     try {
+      if (origin === 'file' && (await isBackup(file))) {
+        this.#page.dialogs.restore = { file };
+        return;
+      }
       const { readOffer } = await import('./offer.ts');
       this.offered = await readOffer(file, origin);
     } catch (error) {

@@ -2,10 +2,13 @@
 
 export class Dialogs {
   sandboxOpen = $state(false);
+  backupOpen = $state(false);
+  /** Without a file, the dialog asks for one. */
+  restore = $state.raw<{ file?: Blob } | undefined>();
   addonsOpen = $state(false);
   kubeadmOpen = $state(false);
   racksOpen = $state(false);
   shareOpen = $state(false);
-  /** A sandbox file awaiting confirmation. */
+  /** A sandbox file or backup awaiting confirmation. */
   offeredFile = $state.raw<Blob | undefined>();
 }

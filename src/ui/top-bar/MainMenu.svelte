@@ -22,6 +22,8 @@
       note: connection.persisted === false ? 'The browser may delete your work. Use “Back up everything”.' : 'Switch, save to a file or open one',
       action: () => (dialogs.sandboxOpen = true),
     },
+    { label: 'Back up everything', action: () => (dialogs.backupOpen = true) },
+    { label: 'Restore a backup…', action: () => (dialogs.restore = {}) },
     { label: 'Add-ons', note: uiAddons.map(({ title }) => title).join(', '), action: () => (dialogs.addonsOpen = true) },
     { label: 'kubeadm cluster', note: 'Control-plane nodes with static pods', action: () => (dialogs.kubeadmOpen = true) },
     { label: 'Cluster with racks', note: 'Two subnets, a router and an overlay network', action: () => (dialogs.racksOpen = true) },

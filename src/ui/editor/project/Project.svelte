@@ -1,6 +1,7 @@
 <!-- What surrounds the editor's text: tabs, the Files menu, the side bar, and files that are dropped on the page. -->
 <script lang="ts">
   import type { Snippet } from 'svelte';
+  import { isBackup } from '../../../cluster/sandboxes/backup/magic.ts';
   import Icon from '../../common/Icon.svelte';
   import Menu from '../../common/Menu.svelte';
   import { useFeatures } from '../../state/features.ts';
@@ -12,7 +13,7 @@
 
   let { children }: { children: Snippet } = $props();
   const features = useFeatures();
-  const { files, lists } = features;
+  const { dialogs, files, lists } = features;
   const { tabs } = files;
   const project = new ProjectState();
   const count = $derived(files.names.length);
@@ -23,7 +24,14 @@
   let dragging = $state(false);
 
   const run = (name: keyof typeof commands) => project.run(async () => (await import('./commands.ts')).commands[name](features));
-  const open = (found: Promise<LocalFile[]>) => project.run(async () => (await import('../import-files.ts')).importFiles(await found, files));
+  const open = (finding: Promise<LocalFile[]>) =>
+    project.run(async () => {
+      const found = await finding;
+      const file = found.length === 1 ? found[0]?.file : undefined;
+      if (!file || !(await isBackup(file))) return (await import('../import-files.ts')).importFiles(found, files);
+      dialogs.restore = { file };
+      return undefined;
+    });
 
   function over(event: DragEvent) {
     dragging = isForEditor(event);

@@ -1,0 +1,148 @@
+<!-- Shows what a backup holds and, after confirmation, adds it to this browser. Needs no running cluster. -->
+<script lang="ts">
+  import { onDestroy, untrack } from 'svelte';
+  import { type Backup, openBackup } from '../../cluster/sandboxes/backup/file.ts';
+  import { type Restored, restoreBackup } from '../../cluster/sandboxes/backup/restore.ts';
+  import { NoSpaceError } from '../../cluster/sandboxes/index.ts';
+  import { currentSandbox } from '../../cluster/sandboxes/list.ts';
+  import { formatSize } from '../../lib/encoding/bytes.ts';
+  import Dialog from '../common/Dialog.svelte';
+  import { useFeatures } from '../state/features.ts';
+  import { countSandboxes } from './format.ts';
+  import OperationStatus from './OperationStatus.svelte';
+  import { Operation } from './operation.svelte.ts';
+  import SandboxError from './SandboxError.svelte';
+  import { leaveFor } from './sandboxes.svelte.ts';
+
+  const { dialogs, files } = useFeatures();
+  const operation = new Operation();
+  let dialog: Dialog;
+  let chooser: HTMLInputElement;
+  let backup = $state.raw<Backup>();
+  let selected = $state<string[]>([]);
+  let result = $state.raw<Restored>();
+
+  function read(file: Blob | undefined) {
+    if (!file || operation.busy) return;
+    backup = undefined;
+    result = undefined;
+    chooser.value = '';
+    void operation.run('Reading…', async () => {
+      backup = await openBackup(file);
+      selected = backup.sandboxes.map(({ entry }) => entry.id);
+      return '';
+    });
+  }
+
+  function describe({ added, unchanged, merged }: Restored): string {
+    const parts = [...(added.length > 0 ? [countSandboxes(added.length)] : []), ...merged];
+    const summary = parts.length > 0 ? `Restored ${new Intl.ListFormat('en-GB').format(parts)}.` : 'Nothing was added.';
+    return unchanged > 0 ? `${summary} ${countSandboxes(unchanged)} ${unchanged === 1 ? 'was' : 'were'} already here.` : summary;
+  }
+
+  const restore = (whole: Backup) =>
+    operation.run('Restoring…', async () => {
+      await files.flush();
+      const sandboxes = whole.sandboxes.filter(({ entry }) => selected.includes(entry.id));
+      result = await operation.transfer((options) => restoreBackup({ ...whole, sandboxes }, { ...options, onCommit: () => (operation.cancel = undefined) }));
+      return describe(result);
+    });
+
+  const open = (id: string, hash = '') => operation.run('Opening…', () => leaveFor({ files }, id, hash));
+  const focus = (button: HTMLElement) => void (operation.busy || operation.error || button.focus({ preventScroll: true }));
+
+  function onclose() {
+    dialogs.restore = undefined;
+    // The page reads preferences and progress when it loads, and could overwrite the restored ones.
+    if (result?.merged.length) void open(currentSandbox.id, location.hash);
+  }
+
+  // A file may also be dropped while the dialog is open.
+  $effect(() => {
+    const file = dialogs.restore?.file;
+    untrack(() => read(file));
+  });
+  onDestroy(() => operation.cancel?.());
+</script>
+
+<Dialog title="Restore a backup" variant="prompt" bind:this={dialog} oncancel={operation.onEscape} {onclose}>
+  {#if !result}
+    <p>Restoring adds a backup's sandboxes, progress, exam results, programs, lessons, preferences and class details. Nothing here is removed: if a sandbox has changed, you get both versions.</p>
+  {/if}
+  {#if backup && !result}
+    <h3>Backup of {new Date(backup.created).toLocaleString('en-GB', { dateStyle: 'long', timeStyle: 'short' })}</h3>
+    <ul class="scroll" aria-label="Sandboxes to restore">
+      {#each backup.sandboxes as { entry, file } (entry.id)}
+        <li>
+          <label class="hstack"><input type="checkbox" value={entry.id} disabled={operation.busy} bind:group={selected} /><span>{entry.title}</span><small>{formatSize(file.size)}</small></label>
+        </li>
+      {/each}
+    </ul>
+    {#each backup.warnings as warning, i (i)}<p class="warning">{warning}</p>{/each}
+    <p>Restore only a backup that you trust: its scripts, such as a <code>.bashrc</code>, run in its sandboxes.</p>
+  {/if}
+  <OperationStatus {operation} showError={false} />
+  {#if result?.merged.length}<p>The page reloads when you close this dialog.</p>{/if}
+  {#if operation.error}<SandboxError error={operation.error} />{/if}
+  {#if operation.error instanceof NoSpaceError}<p>You can also select fewer sandboxes, and restore the others later.</p>{/if}
+  <footer class="wrap-row">
+    {#if result}
+      {@const [first] = result.added}
+      <button type="button" class="btn primary" disabled={operation.busy} onclick={() => dialog.close()} {@attach focus}>Done</button>
+      {#if first}<button type="button" class="btn" disabled={operation.busy} onclick={() => open(first.id)}><span>Open “{first.title}”</span></button>{/if}
+    {:else}
+      {#if backup}<button type="button" class="btn primary" disabled={operation.busy} onclick={() => backup && restore(backup)} {@attach focus}>Restore</button>{/if}
+      <button type="button" class="btn" class:primary={!backup} disabled={operation.busy} onclick={() => chooser.click()}>Choose {backup ? 'another' : 'a'} file…</button>
+      <button type="button" class="btn" disabled={operation.busy} onclick={() => dialog.close()}>Cancel</button>
+    {/if}
+  </footer>
+  <input bind:this={chooser} type="file" accept=".backup" aria-label="Backup to restore" hidden onchange={() => read(chooser.files?.[0])} />
+</Dialog>
+
+<style>
+  p,
+  small {
+    color: var(--ink-2);
+  }
+
+  p {
+    margin-top: 8px;
+    overflow-wrap: anywhere;
+  }
+
+  .warning {
+    color: var(--waiting);
+  }
+
+  h3 {
+    margin: 14px 0 6px;
+    font-size: inherit;
+    font-weight: 650;
+  }
+
+  ul {
+    max-height: max(110px, 32dvh / var(--size));
+    border: 1px solid var(--line);
+    border-radius: var(--r-m);
+  }
+
+  label {
+    gap: 8px;
+    padding: 6px 10px;
+  }
+
+  span {
+    flex: 1;
+    overflow: hidden;
+    text-overflow: ellipsis;
+  }
+
+  button {
+    max-width: 100%;
+  }
+
+  footer {
+    gap: 8px;
+    margin-top: 16px;
+  }
+</style>
