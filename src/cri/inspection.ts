@@ -62,8 +62,20 @@ export interface NodeConnectionAttempt extends ConnectionAttempt {
   source: string;
 }
 
+/** Where a running container writes. Paths are the container's, and long lists are truncated. */
+export interface ContainerStorage {
+  name: string;
+  /** Non-empty files in its writable layer, and how long after its creation each was last modified. */
+  written: { path: string; afterMs: number }[];
+  /** The files that its processes have open for writing, on volumes or not. */
+  open: string[];
+  /** Its writable mounts that contain no files. */
+  emptyMounts: string[];
+}
+
 export interface PodInspector {
   inspectPod(podSandboxId: string): Promise<PodInspection>;
+  inspectStorage(podSandboxId: string): Promise<ContainerStorage[]>;
   /** Newest first. Loopback traffic and hostNetwork pods are not recorded. */
   connectionAttempts(podSandboxId: string): Promise<ConnectionAttempt[]>;
   /** Those of all pods of the node, including deleted ones. */

@@ -5,13 +5,14 @@ import type { Duplex } from '../../lib/socket.ts';
 import type { Agent } from '../../machine/agent.ts';
 import { AgentError, type AgentStream, errno } from '../../machine/agent-stream.ts';
 import { EventStream } from '../event-stream.ts';
-import type { ConnectionAttempt, PodInspection, PodInspector } from '../inspection.ts';
+import type { ConnectionAttempt, ContainerStorage, PodInspection, PodInspector } from '../inspection.ts';
 import { baseImageLabel } from '../official-images.ts';
 import * as cri from '../runtime.ts';
 import { imageVolumes } from './containers/bundle.ts';
 import { Containers, logsOf } from './containers/containers.ts';
 import { execHostedProgram, type HostingNode, startHostedProgram } from './containers/hosted-containers.ts';
 import { inspectPod, readListeners } from './containers/inspect.ts';
+import { inspectStorage } from './containers/inspect-storage.ts';
 import { containerLeniencies } from './containers/leniency.ts';
 import type { PodSandboxes } from './containers/pod-sandboxes.ts';
 import { asDuplex, asProcess, dialError, logLines } from './containers/process.ts';
@@ -198,6 +199,13 @@ export class V86Runtime implements cri.ContainerRuntime, PodInspector {
   inspectPod(podSandboxId: string): Promise<PodInspection> {
     const podSandbox = this.podSandboxes.get(podSandboxId);
     return inspectPod(this.agent, podSandbox ? this.containers.of(podSandbox) : [], this.env.clock.now());
+  }
+
+  inspectStorage(podSandboxId: string): Promise<ContainerStorage[]> {
+    const running = this.containers
+      .list()
+      .filter(({ status, stream }) => stream && status.podSandboxId === podSandboxId);
+    return Promise.all(running.map((container) => inspectStorage(this.agent, container)));
   }
 
   async connectionAttempts(podSandboxId: string): Promise<ConnectionAttempt[]> {

@@ -10,6 +10,7 @@ import { type Explanation, type Finding, finding, sentence } from '../explanatio
 import { ingressLimits, untranslatedPolicyPort } from './network/service-policies.ts';
 import { changedConfiguration } from './pods/changed-inputs.ts';
 import { restartWarning, specWarnings } from './pods/pod-warnings.ts';
+import { dataPlacement } from './storage/data-placement.ts';
 import { unitMistakes } from './units.ts';
 import { outdatedPod } from './workloads/pod-replacement.ts';
 
@@ -91,6 +92,7 @@ export async function withWarnings(
       !splitKind(kind).group &&
       !(await outdatedPod(reader, pod)) &&
       (await changedConfiguration(reader, pod)),
+    ...(await dataPlacement(reader, subject)),
   ];
   const stated = notes.filter((each) => typeof each === 'string');
   const why = stated.length > 0 ? { ...own, facts: [...(own.facts ?? []), ...stated] } : own;

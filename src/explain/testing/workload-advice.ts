@@ -1,7 +1,7 @@
 // Test cases: advice about workloads and their pods, including fixes that were made but have not taken effect.
 
 import { type AdviceCase, has, isReady, resource, workload } from './advice-case.ts';
-import { busybox, type Json, pod, shellCommand } from './stuck-state.ts';
+import { busybox, claim, type Json, pod, shellCommand } from './stuck-state.ts';
 
 const replacement = 'workloads/pod-replacement.ts';
 const badImage = { image: 'busybox:does-not-exist' };
@@ -35,6 +35,9 @@ const mountsSettings = (items?: Json[]) =>
   );
 const logsMode = { ...fromSettings, ...shellCommand('echo $MODE; sleep 86400') };
 const logsNewMode = '[ "$(kubectl logs -l app=app)" = new ]';
+
+const onNode1 = { nodeSelector: { 'kubernetes.io/hostname': 'node-1' } };
+const rolledOut = 'kubectl rollout status deployment/app --timeout=1s';
 
 const autoscale = 'kubectl autoscale deployment app --max=2';
 const scalingActive = has('hpa app', '.status.conditions[?(@.type=="ScalingActive")].status', 'True');
@@ -216,6 +219,35 @@ const selfHealing: AdviceCase[] = [
     ask: 'HorizontalPodAutoscaler app',
     says: /has cpu requests now/,
     works: scalingActive,
+  },
+  {
+    name: 'a rolling update whose old pod has the volume attached',
+    given: [
+      claim('data', {}),
+      workload(
+        'Deployment',
+        { volumeMounts: [{ name: 'data', mountPath: '/data' }] },
+        {},
+        { ...onNode1, volumes: [{ name: 'data', persistentVolumeClaim: { claimName: 'data' } }] },
+      ),
+      'kubectl rollout status deployment/app',
+      `kubectl patch deployment app -p '{"spec":{"template":{"spec":{"nodeSelector":{"kubernetes.io/hostname":"node-2"}}}}}'`,
+    ],
+    ask: 'Deployment app',
+    says: /The pod app-\S+ uses the PVC `data` on node-1.* revision 1 in nodeSelector.* Recreate/,
+    source: 'storage/contention.ts',
+    works: rolledOut,
+  },
+  {
+    name: 'a rolling update whose old pod has the hostPort',
+    given: [
+      workload('Deployment', { ports: [{ containerPort: 80, hostPort: 8071 }] }, {}, onNode1),
+      'kubectl rollout status deployment/app && kubectl rollout restart deployment/app',
+    ],
+    ask: 'Deployment app',
+    says: /fit in place of app-\S+, but with maxUnavailable 25%/,
+    source: 'workloads/rollout-deadlock.ts',
+    works: rolledOut,
   },
 ];
 

@@ -7,6 +7,7 @@ import { specLeniencies } from './leniency.ts';
 
 interface Options {
   PGDATA?: string;
+  envs?: { key: string; value: string }[];
   args?: string[];
   volumes?: string[];
   local?: boolean;
@@ -14,7 +15,7 @@ interface Options {
   imagePullPolicy?: string;
 }
 
-function check(image: string, paths: string[], { PGDATA, args = [], imagePullPolicy, ...status }: Options) {
+function check(image: string, paths: string[], { PGDATA, envs = [], args = [], imagePullPolicy, ...status }: Options) {
   const container = {
     name: 'main',
     imagePullPolicy,
@@ -24,7 +25,7 @@ function check(image: string, paths: string[], { PGDATA, args = [], imagePullPol
   return specLeniencies({
     pod: { apiVersion: 'v1', kind: 'Pod', metadata: { name: 'p' }, spec: { containers: [container], volumes } },
     container,
-    config: { image, command: [], args, envs: PGDATA ? [{ key: 'PGDATA', value: PGDATA }] : [] },
+    config: { image, command: [], args, envs: PGDATA ? [{ key: 'PGDATA', value: PGDATA }] : envs },
     image: status,
   });
 }
@@ -98,4 +99,18 @@ test('a pod that pulls with an Opaque Secret runs, with a warning', async () => 
   expect(
     items.filter(({ reason, involvedObject }) => reason === leniencyReason && involvedObject.name === 'shop'),
   ).toMatchObject([{ message: expect.stringContaining('"regcred" has the type Opaque') }]);
+});
+
+test.each<[string, string, string[], boolean]>([
+  ['postgres:16', 'POSTGRES_USER', [], true],
+  ['mysql:8', 'MYSQL_ROOT_PASSWORD', [], true],
+  ['mariadb', 'MARIADB_DATABASE', [], true],
+  ['postgres:16', 'POSTGRES_PASSWORD', [], false],
+  ['postgres:16', 'POSTGRES_USER', ['pg_dump'], false],
+  ['nginx', 'POSTGRES_USER', [], false],
+])('%s with a newline after %s and args %j warns: %s', (image, key, args, warns) => {
+  const messages = (value: string) => check(image, [], { args, envs: [{ key, value }] });
+  expect(messages('hunter2\n')).toEqual(warns ? [expect.stringContaining(`newline at the end of ${key}`)] : []);
+  expect(messages('hunter2\n').join()).not.toContain('hunter2');
+  expect(messages('hunter2')).toEqual([]);
 });

@@ -78,10 +78,26 @@ function* oldPostgresLayout(subject: Subject): Generator<string> {
     yield `Image "${subject.config.image}" is PostgreSQL 18 or later on a real cluster, which keeps its data elsewhere and exits if a volume is mounted at ${postgresData} ("unused mount/volume"). Use postgres:17, or set mountPath to ${postgresHome}.`;
 }
 
+/** By image, the variables whose trailing newline only the bundled entrypoint drops. initdb drops that of a password too. */
+const trimmedVariables: Record<string, RegExp> = {
+  postgres: /^POSTGRES_(?:USER|DB)$/,
+  mysql: /^MYSQL_(?:USER|DATABASE|(?:ROOT_)?PASSWORD)$/,
+  mariadb: /^(?:MYSQL|MARIADB)_(?:USER|DATABASE|(?:ROOT_)?PASSWORD)$/,
+};
+
+function* trailingNewlines(subject: Subject): Generator<string> {
+  const trimmed = trimmedVariables[originOf(subject)?.name ?? ''];
+  const names = subject.config.envs
+    .filter(({ key, value }) => trimmed?.test(key) && value.endsWith('\n'))
+    .map(({ key }) => key);
+  if (names.length > 0 && runsServer(subject))
+    yield `The newline at the end of ${names.join(' and ')} is ignored here. On a real cluster, image "${subject.config.image}" keeps it when it creates the database, so that step or later logins fail. Remove the newline: in a Secret, encode the value with "echo -n", or use stringData.`;
+}
+
 /** The warnings for a container's spec. */
 export function specLeniencies(subject: Subject): string[] {
   const { container, config, image } = subject;
-  const messages = [...hiddenVolumes(subject), ...oldPostgresLayout(subject)];
+  const messages = [...hiddenVolumes(subject), ...oldPostgresLayout(subject), ...trailingNewlines(subject)];
   const root = mountAt(subject, '/');
   if (root)
     messages.push(

@@ -99,7 +99,7 @@ function json(body: unknown): Response {
   return new Response(JSON.stringify(body), { headers: { 'Content-Type': 'application/json' } });
 }
 
-/** /inspect/connections and /inspect/NAMESPACE/POD[/connections], which upstream lacks: evidence for diagnoses. */
+/** /inspect/connections and /inspect/NAMESPACE/POD[/connections|/storage], which upstream lacks: evidence for diagnoses. */
 async function inspect(
   parts: ServerParts,
   dials: DialLog,
@@ -109,9 +109,10 @@ async function inspect(
   if (namespace === 'connections' && !podName && runtime.nodeConnectionAttempts)
     return json(await runtime.nodeConnectionAttempts());
   const [sandbox] = findPod(parts, namespace, podName).runtimePod?.sandboxes ?? [];
-  if (!runtime.inspectPod || !runtime.connectionAttempts)
+  if (!runtime.inspectPod || !runtime.connectionAttempts || !runtime.inspectStorage)
     throw new HttpError(501, 'the container runtime of this node cannot inspect pods');
   if (!sandbox) throw new HttpError(404, `failed to find sandbox of pod "${podName}"`);
+  if (topic === 'storage') return json(await runtime.inspectStorage(sandbox.id));
   if (topic === 'connections') return json(await runtime.connectionAttempts(sandbox.id));
   return json({ ...(await runtime.inspectPod(sandbox.id)), dials: dials.to(sandbox) });
 }

@@ -62,6 +62,25 @@ skipIf(noImage).describe('pod inspection on a Linux node', () => {
     expect(await runtime.connectionAttempts(idle.pod)).toEqual([]);
   });
 
+  test('reports written and open files, and empty mounts', async () => {
+    await node.machine.agent.batch(['mkdir', '/tmp/used', '755', 'mkdir', '/tmp/unused/lost+found', '755']);
+    const script =
+      'mkdir /data; echo | tee "/data/a b" /tmp/scratch; exec sleep 999 3>/used/db 4</etc/passwd 5>/data/wal';
+    const { pod } = await start(['sh', '-c', script], {
+      mounts: ['/used', '/unused'].map((path) => ({ containerPath: path, hostPath: `/tmp${path}`, readonly: false })),
+    });
+    await expect
+      .poll(() => runtime.inspectStorage(pod), { timeout: 20_000 })
+      .toEqual([
+        {
+          name: 'main',
+          written: [{ path: '/data/a b', afterMs: expect.toSatisfy(Number.isFinite) }],
+          open: ['/used/db', '/data/wal'],
+          emptyMounts: ['/unused'],
+        },
+      ]);
+  });
+
   test.each([
     ['#!/bin/sh\r\n', { format: 'script', interpreter: '/bin/sh', crlf: true }],
     ['#!/bin/bash\n', { format: 'script', interpreter: '/bin/bash', crlf: false }],

@@ -4,6 +4,7 @@ import type { Container, ContainerStateTerminated, ContainerStatus, Pod } from '
 import { type ClusterReader, eventsAbout, find, inspectContainer, type KubeObject } from '../../cluster-reader.ts';
 import { closestMatch, type Explanation, formatDuration, formatList, sentence } from '../../explanation.ts';
 import { parsePull } from '../../fields/image-pulls.ts';
+import { explainMultiAttach } from '../storage/contention.ts';
 import { hasAllItems, mountFailure } from '../storage/mount-failure.ts';
 import { missingClaim } from '../storage/pvc.ts';
 import { unitMistake } from '../units.ts';
@@ -272,12 +273,7 @@ async function explainCreating(reader: ClusterReader, pod: Pod): Promise<Explana
         }))
       )
         return missingClaim(reader, source.claimName, pod.metadata.namespace);
-    if (/Multi-Attach/.test(message))
-      return {
-        state: 'stuck',
-        sentence: 'Its volume is still attached to another node, and can be attached to only one at a time.',
-        facts: [message],
-      };
+    if (/Multi-Attach/.test(message)) return explainMultiAttach(reader, pod, message);
     return { state: 'stuck', sentence: `It cannot start on ${pod.spec.nodeName}: ${sentence(message)}` };
   }
   if (latest?.reason === 'Pulling') {

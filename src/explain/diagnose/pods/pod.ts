@@ -40,12 +40,22 @@ async function explainStatus(reader: ClusterReader, pod: Pod): Promise<Explanati
         : `Its nodeName is ${spec.nodeName}, and there is no such node; the pod will be deleted.`,
       ...(node ? { about: { kind: 'Node', name: spec.nodeName } } : {}),
     };
-  for (const [container, state, who] of containersOf(pod)) {
-    const of = { pod, spec: container, status: state, who };
+  return (await explainContainers(reader, pod)) ?? explainReadiness(reader, pod);
+}
+
+/** One container often fails because another does, so all failures are given. One that cannot even start comes first. */
+async function explainContainers(reader: ClusterReader, pod: Pod): Promise<Explanation | undefined> {
+  const failures: { why: Explanation; hasRun: boolean }[] = [];
+  for (const [spec, status, who] of containersOf(pod)) {
+    const of = { pod, spec, status, who };
     const found = await explainContainer(reader, of);
-    if (found) return withChangedInputs(reader, of, found);
+    const hasRun = !status.state?.waiting || status.lastState?.terminated !== undefined;
+    if (found) failures.push({ why: await withChangedInputs(reader, of, found), hasRun });
   }
-  return explainReadiness(reader, pod);
+  const stuck = failures.filter(({ why }) => why.state === 'stuck');
+  const first = (stuck.find(({ hasRun }) => !hasRun) ?? stuck[0] ?? failures[0])?.why;
+  const others = new Set(stuck.map(({ why }) => why.sentence).filter((text) => text !== first?.sentence));
+  return first && others.size > 0 ? { ...first, facts: [...others, ...(first.facts ?? [])] } : first;
 }
 
 /** Containers with their states, in the order in which they are started; init containers only while they matter. */

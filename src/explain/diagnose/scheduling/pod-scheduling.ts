@@ -4,6 +4,7 @@
 import type { Node, PersistentVolumeClaim, Pod } from '../../../api/generated/types.ts';
 import { isPodTerminal } from '../../../api/helpers/phase.ts';
 import { findUntoleratedTaint } from '../../../client/component-helpers/taints.ts';
+import { semanticEqual } from '../../../client/equality.ts';
 import { addResources, parseResources, podRequests, type Resources } from '../../../scheduler/cache/resources.ts';
 import { argsOf, type ClusterReader, find } from '../../cluster-reader.ts';
 import { type Explanation, type Fix, formatList, pluralize, sentence } from '../../explanation.ts';
@@ -91,15 +92,29 @@ export interface Refusal {
   intended?: boolean;
 }
 
+const nodeRefusals = (pod: Pod, nodes: readonly Node[], pods: readonly Pod[]): Refusal[] => [
+  ...cordoned(nodes),
+  ...tainted(pod, nodes),
+  ...unmatchedAffinity(pod, nodes),
+  ...tooSmall(pod, nodes, pods),
+  ...takenPorts(pod, nodes, pods),
+];
+
+/** Whether an unschedulable pod fits on the node of `old` once that is gone. Rules between pods are assumed to hold if they are those of `old`. */
+export async function fitsInPlaceOf(reader: ClusterReader, pod: Pod, old: Pod): Promise<boolean> {
+  const { message = '' } = pod.status?.conditions?.find(({ type }) => type === 'PodScheduled') ?? {};
+  if (!/Insufficient|Too many pods|free ports|anti-affinity|ReadWriteOncePod/.test(message)) return false;
+  const rules = ({ spec }: Pod) => [spec.affinity, spec.topologySpreadConstraints];
+  const node = await find<Node>(reader, { kind: 'Node', name: old.spec.nodeName ?? '' });
+  if (!node || !semanticEqual(rules(pod), rules(old))) return false;
+  const others = (await reader.list<Pod>('Pod')).filter(
+    (each) => each.metadata.uid !== old.metadata.uid && !isPodTerminal(each),
+  );
+  return nodeRefusals(pod, [node], others).length === 0;
+}
+
 function explainNodes(pod: Pod, nodes: readonly Node[], pods: readonly Pod[], message: string): Explanation {
-  const refusals = [
-    ...cordoned(nodes),
-    ...tainted(pod, nodes),
-    ...unmatchedAffinity(pod, nodes),
-    ...tooSmall(pod, nodes, pods),
-    ...takenPorts(pod, nodes, pods),
-    ...betweenPods(pod, nodes, message),
-  ];
+  const refusals = [...nodeRefusals(pod, nodes, pods), ...betweenPods(pod, nodes, message)];
   const facts = [`The scheduler reports: ${message}`];
   if (refusals.length === 0) return { state: 'stuck', sentence: sentence(`It is unschedulable: ${message}`) };
   const whole = refusals.find((refusal) => refusal.nodes.length === nodes.length);

@@ -75,7 +75,7 @@ export async function outdatedPod(reader: ClusterReader, pod: Pod): Promise<{ te
   return held ? { ...held, text: `${text} ${held.text}` } : { text: `${text} The rollout will replace it.` };
 }
 
-function whereToChange(pod: Pod, owner: Workload | undefined): string {
+export function whereToChange(pod: Pod, owner: Workload | undefined): string {
   const manager = getControllerOf((owner ?? pod).metadata);
   if (manager?.kind === 'Node') return `The pod's spec is a file in /etc/kubernetes/manifests on ${manager.name}.`;
   if (manager) return `The pod's spec comes from the ${manager.kind} ${code(manager.name)}.`;

@@ -17,7 +17,8 @@ import { explainDeletion } from '../deletion.ts';
 import { explainPod } from '../pods/pod.ts';
 import { explainRefusal } from './pod-refusal.ts';
 import { outdatedPod, resumeRollout } from './pod-replacement.ts';
-import type { Workload } from './pod-template.ts';
+import { revisionChanges, type Workload } from './pod-template.ts';
+import { rolloutDeadlock } from './rollout-deadlock.ts';
 
 interface Counts {
   wanted: number;
@@ -58,14 +59,22 @@ export async function explainDeployment(reader: ClusterReader, deployment: Deplo
   const working = sets
     .filter((set) => set !== newest && set.status?.readyReplicas)
     .sort((a, b) => revision(b) - revision(a))[0];
-  const back =
-    working && why.state === 'stuck' && !spec?.paused
-      ? `kubectl rollout undo deployment/${metadata.name}${namespaceFlag(metadata.namespace)} --to-revision=${revision(working)}`
-      : undefined;
+  if (!working || why.state !== 'stuck' || spec?.paused || old <= 0) return { ...why, sentence: why.sentence + kept };
+  const back = `kubectl rollout undo deployment/${metadata.name}${namespaceFlag(metadata.namespace)} --to-revision=${revision(working)}`;
+  const changes = revisionChanges(working, newest);
+  const pending = pods.find((pod) => !pod.spec.nodeName && pod.metadata.name === why.about?.name);
+  const deadlock = pending && (await rolloutDeadlock(reader, deployment, pending, await podsOf(reader, working)));
   return {
     ...why,
-    sentence: why.sentence + kept,
-    ...(back && old > 0 ? { facts: [...(why.facts ?? []), `To roll back to the last working revision: ${back}`] } : {}),
+    sentence: `${why.sentence}${kept}${deadlock ? ` ${deadlock.text}` : ''}`,
+    ...(deadlock && { fix: deadlock.fix }),
+    facts: [
+      ...(why.facts ?? []),
+      changes
+        ? `The pod spec differs from that of the working revision ${revision(working)} in ${changes}.`
+        : `The pod spec is the same as in the working revision ${revision(working)}.`,
+      `To roll back to the last working revision: ${back}`,
+    ],
   };
 }
 

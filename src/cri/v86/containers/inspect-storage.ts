@@ -1,0 +1,48 @@
+// Finds where a running container's data goes. It runs on the node, so it works with any image, and reads no file contents.
+
+import type { Agent } from '../../../machine/agent.ts';
+import type { ContainerStorage } from '../../inspection.ts';
+import type { Container } from './containers.ts';
+
+const maxFiles = 300;
+const timeoutMs = 5000;
+
+/** Skipped so that installed packages and caches do not use up `maxFiles`. */
+const skipped = [
+  ...['tmp', 'etc', 'usr/lib', 'usr/local/lib', 'var/cache'].map((path) => `-path ./${path}`),
+  ...['node_modules', '__pycache__', '.cache', '.git'].map((name) => `-name ${name}`),
+].join(' -o ');
+
+// Arguments: the bundle, the cgroup and the mounts' paths on the node. Volumes come last, since a shared one can hang.
+const script = `cd "$1/upper" || exit
+find ../config.json . \\( ${skipped} \\) -prune -o -type f -size +0 -print | head -n ${maxFiles} | tr '\\n' '\\0' |
+  xargs -0 stat -c 'file %Y %n'
+while read -r pid; do fds="$fds /proc/$pid/fd"; done < "/sys/fs/cgroup$2/cgroup.procs"
+[ -n "$fds" ] && ls -ln $fds
+shift 2
+for volume; do
+  [ -d "$volume" ] && found=$(find "$volume/" ! -type d -print -quit) && [ -z "$found" ] && echo "empty $volume"
+done`;
+
+export async function inspectStorage(agent: Agent, { bundle, cgroup, config }: Container): Promise<ContainerStorage> {
+  const mounts = config.mounts.filter(({ readonly, device, image }) => !readonly && !device && !image);
+  const { stdout } = await agent.run({
+    command: ['/bin/sh', '-c', script, 'sh', bundle, cgroup, ...mounts.map(({ hostPath }) => hostPath)],
+    timeout: timeoutMs,
+  });
+  const output = new TextDecoder().decode(stdout);
+  const created = Number(/^file (\d+) \.\.\/config\.json$/m.exec(output)?.[1]);
+  // The mode of a link in /proc/PID/fd is the descriptor's access mode.
+  const open = [...output.matchAll(/^l.w.*? -> (\/(?!dev\/|proc\/|sys\/).*)(?<! \(deleted\))$/gm)];
+  return {
+    name: config.metadata.name,
+    written: [...output.matchAll(/^file (\d+) \.(\/.*)$/gm)].map(([, modified, path = '']) => ({
+      path,
+      afterMs: (Number(modified) - created) * 1000,
+    })),
+    open: [...new Set(open.map(([, path = '']) => path))].slice(0, maxFiles),
+    emptyMounts: mounts
+      .filter(({ hostPath }) => output.includes(`empty ${hostPath}\n`))
+      .map((each) => each.containerPath),
+  };
+}

@@ -1,0 +1,57 @@
+// Tells a program's data from the other files that a container writes.
+
+import type { Container } from '../../../api/generated/types.ts';
+import type { ContainerStorage } from '../../../cri/inspection.ts';
+import { mountOver } from '../pods/file-errors.ts';
+import { isWithin } from './mounts.ts';
+
+const disposable = [
+  /^\/(?:etc|dev|s?bin|lib\w*|usr\/(?:local\/)?(?:s?bin|lib\w*|include|etc)|usr\/share(?!\/nginx)|var\/lib\/(?:apt|dpkg|nginx|php))\//,
+  /[/_-](?:te?mp|caches?|logs?|run|locks?|sessions|conf(?:ig)?)(?:\/|$)/i,
+  /\.(?:pid|lock|log(?:\.\w+)*|out|te?mp|cache|pyc|conf|cfg|ini|pem|crt|key|sh)$/,
+  /\/(?:\.|(?:health[yz]?|ready|a?live|heartbeat)$)/,
+];
+
+/** Whether a path is for caches, logs, runtime state, configuration or installed software. */
+export const isDisposable = (path: string): boolean => disposable.some((pattern) => pattern.test(path));
+
+/** Files of databases that allow only one server per data directory. */
+export const isServerFile = (path: string): boolean => /\.(?:rdb|aof|ibd|wt)$|\/(?:pg_)?wal\/|\/PG_VERSION$/.test(path);
+
+/** Files from a container's first seconds are usually generated again at each start. */
+const startupMs = 20_000;
+
+export interface UnsavedData {
+  directory: string;
+  /** Relative to `directory`. */
+  files: string[];
+  /** It has a file that is open for writing, or one of a database. */
+  isDatastore: boolean;
+}
+
+const parentOf = (path: string) => path.slice(0, path.lastIndexOf('/')) || '/';
+
+/** The directory of a container's writable layer that most likely holds data. */
+export function unsavedData(spec: Container, { written, open }: ContainerStorage): UnsavedData | undefined {
+  const isData = (path: string) => !isDisposable(path) && !mountOver(spec, path);
+  const paths = written.map(({ path }) => path);
+  const stored = [...open, ...paths.filter((path) => isServerFile(path) || /\.(?:db|sqlite3?)$/.test(path))].filter(
+    isData,
+  );
+  const late = written.filter(({ path, afterMs }) => afterMs > startupMs && isData(path)).map(({ path }) => path);
+  const [first] = [...stored, ...late];
+  if (!first) return undefined;
+  // Directories such as /var/lib hold many programs' data, so the search for a common parent stops below them.
+  const top = /^(?:\/(?:var\/\w+|usr\/\w+|home|opt|srv|mnt))?\/[^/]+/.exec(parentOf(first))?.[0];
+  const files = [...new Set([...stored, ...late])].filter((path) =>
+    top ? isWithin(path, top) : parentOf(path) === '/',
+  );
+  // Redis keeps its append-only files in a subdirectory of its data directory.
+  let directory = parentOf(first).replace(/(?<=.)\/appendonlydir$/, '');
+  while (!files.every((path) => isWithin(path, directory))) directory = parentOf(directory);
+  return {
+    directory,
+    files: files.map((path) => path.slice(directory.length).replace(/^\//, '')).sort((a, b) => a.length - b.length),
+    isDatastore: stored.length > 0,
+  };
+}

@@ -1,0 +1,107 @@
+// Compares where containers write with where their volumes are mounted, and finds who else uses those volumes.
+
+import type { Pod } from '../../../api/generated/types.ts';
+import { cleanPath } from '../../../files/path.ts';
+import { type ClusterReader, podsOf } from '../../cluster-reader.ts';
+import type { Subject } from '../../evidence/evidence.ts';
+import { code, type Finding, finding, formatList } from '../../explanation.ts';
+import { outdatedPod, whereToChange } from '../workloads/pod-replacement.ts';
+import { workloadsOf } from '../workloads/pod-template.ts';
+import { contention, describeUser } from './contention.ts';
+import { isDisposable, isServerFile, unsavedData } from './data-files.ts';
+import { claimMounts, type DataMount, dataMounts, describeVolume, isWithin, otherWriters } from './mounts.ts';
+
+/** A fact, or a warning with its fix. */
+type Note = string | Finding;
+
+/** How many other users of a volume are inspected. */
+const maxWriters = 2;
+
+const storageOf = async (reader: ClusterReader, pod: Pod, container: string) =>
+  (await reader.storage(pod))?.find(({ name }) => name === container);
+
+/** Data outside volumes may be meant to be temporary, so it is a warning only beside an empty persistent volume. */
+async function outsideVolumes(reader: ClusterReader, pod: Pod, mounts: readonly DataMount[]): Promise<Note[]> {
+  const notes: Note[] = [];
+  for (const spec of pod.spec.containers) {
+    const storage = await storageOf(reader, pod, spec.name);
+    const data = storage && unsavedData(spec, storage);
+    if (!data) continue;
+    const { directory, files, isDatastore } = data;
+    const who = pod.spec.containers.length > 1 ? `container ${code(spec.name)} of` : 'pod';
+    const observed = `The ${who} ${pod.metadata.name} writes to ${directory} (such as ${code(files[0]!)}), which is not on a volume, so those files are lost when the container restarts or the pod is replaced.`;
+    const unused = mounts.find(
+      ({ container, path }) =>
+        container === spec.name &&
+        storage.emptyMounts.some((each) => cleanPath(`/${each}`) === path) &&
+        !isDisposable(path) &&
+        // An application may unpack itself around its volume for uploads.
+        (isDatastore || !isWithin(path, directory)),
+    );
+    if (!unused || (await outdatedPod(reader, pod))) {
+      notes.push(observed);
+      continue;
+    }
+    const remount = directory === '/' ? '' : `set the mountPath of ${code(unused.volume.name)} to ${directory}, or `;
+    notes.push(
+      finding(
+        `${observed} The ${describeVolume(unused)} is mounted at ${unused.path} and has no files.`,
+        `Save the files that you need with kubectl cp. Then ${remount}make the program write to ${unused.path}. ${whereToChange(pod, (await workloadsOf(reader, pod)).at(-1))}`,
+      ),
+    );
+  }
+  return notes;
+}
+
+/** Relative to the mount. */
+async function openServerFiles(reader: ClusterReader, { pod, container, path }: DataMount): Promise<string[]> {
+  const { open = [] } = (await storageOf(reader, pod, container)) ?? {};
+  return open.filter((file) => isWithin(file, path) && isServerFile(file)).map((file) => file.slice(path.length + 1));
+}
+
+async function sharing(reader: ClusterReader, own: DataMount): Promise<Note[]> {
+  const others = (await otherWriters(reader, own)).filter(({ pod }) => pod.metadata.uid !== own.pod.metadata.uid);
+  if (others.length === 0) return [];
+  const files = await openServerFiles(reader, own);
+  for (const other of files.length > 0 ? others.slice(0, maxWriters) : []) {
+    const file = (await openServerFiles(reader, other)).find((each) => files.includes(each));
+    if (!file) continue;
+    const observed = `The pod ${own.pod.metadata.name} and the ${describeUser(own, other)} both have ${code(file)} in the ${describeVolume(own)} open for writing, which can corrupt the database.`;
+    return [await contention(reader, own, other, observed)];
+  }
+  if (own.volume.hostPath) return [];
+  const users = formatList([...new Set(others.map((other) => `the ${describeUser(own, other)}`))]);
+  return [`The pod ${own.pod.metadata.name} shares the ${describeVolume(own)} with ${users}.`];
+}
+
+function splitAcrossNodes(own: DataMount, pods: readonly Pod[], all: readonly DataMount[]): Note[] {
+  const users = all.filter(({ hostPath, pod }) => hostPath && hostPath === own.hostPath && pods.includes(pod));
+  const nodes = [...new Set(users.map(({ pod }) => pod.spec.nodeName ?? ''))].sort();
+  if (nodes.length < 2) return [];
+  return [
+    `The ${describeVolume(own)} is the directory ${own.hostPath} of each node, so the pods on ${formatList(nodes)} see different files.`,
+  ];
+}
+
+/** Inspects the first of `pods` that runs. */
+async function placement(reader: ClusterReader, pods: readonly Pod[], all: readonly DataMount[]): Promise<Note[]> {
+  const running = pods.filter(({ metadata, status }) => status?.phase === 'Running' && !metadata.deletionTimestamp);
+  const [pod] = running;
+  if (!pod) return [];
+  const mounts = all.filter((each) => each.pod === pod && each.writable && !each.volume.emptyDir);
+  const notes = await outsideVolumes(reader, pod, mounts);
+  const isPerNode = pod.metadata.ownerReferences?.some(({ kind }) => kind === 'DaemonSet');
+  for (const mount of mounts)
+    notes.push(...(await sharing(reader, mount)), ...(isPerNode ? [] : splitAcrossNodes(mount, running, all)));
+  return [...new Set(notes)];
+}
+
+/** For a pod, a workload or a PVC. */
+export async function dataPlacement(reader: ClusterReader, { kind, object, pods }: Subject): Promise<Note[]> {
+  if (kind === 'PersistentVolumeClaim') {
+    const mounts = await claimMounts(reader, object.metadata.namespace, object.metadata.name);
+    return placement(reader, [...new Set(mounts.map(({ pod }) => pod))], mounts);
+  }
+  const ownsPods = (await podsOf(reader, object, kind)).length > 0;
+  return ownsPods ? placement(reader, pods, await dataMounts(reader, pods)) : [];
+}

@@ -1,0 +1,96 @@
+// Resolves containers' mounts to the storage behind them, to tell which containers share files.
+
+import type { Container, PersistentVolume, Pod, Volume, VolumeMount } from '../../../api/generated/types.ts';
+import { cleanPath } from '../../../files/path.ts';
+import type { ClusterReader } from '../../cluster-reader.ts';
+import { code } from '../../explanation.ts';
+
+export interface DataMount {
+  pod: Pod;
+  container: string;
+  volume: Volume;
+  /** In the container. */
+  path: string;
+  /** Identifies the directory across the cluster. */
+  location: string;
+  /** The directory on the node, for a hostPath volume or PersistentVolume. */
+  hostPath: string | undefined;
+  writable: boolean;
+}
+
+export const isWithin = (path: string, directory: string): boolean =>
+  directory === '/' || `${path}/`.startsWith(`${directory}/`);
+
+export const claimOf = ({ volume }: DataMount) => volume.persistentVolumeClaim?.claimName;
+
+export const describeVolume = (mount: DataMount): string =>
+  claimOf(mount) ? `PVC ${code(claimOf(mount)!)}` : `volume ${code(mount.volume.name)}`;
+
+export const isRunning = ({ pod: { status }, container }: DataMount): boolean =>
+  [...(status?.containerStatuses ?? []), ...(status?.initContainerStatuses ?? [])].some(
+    ({ name, state }) => name === container && state?.running,
+  );
+
+async function resolve(
+  reader: ClusterReader,
+  pod: Pod,
+  container: Container,
+  mount: VolumeMount,
+): Promise<DataMount[]> {
+  const { namespace, uid } = pod.metadata;
+  const volume = pod.spec.volumes?.find(({ name }) => name === mount.name);
+  const claim = volume?.persistentVolumeClaim;
+  if (!volume || !(claim || volume.hostPath || volume.emptyDir)) return [];
+  const bound =
+    claim &&
+    (await reader.list<PersistentVolume>('PersistentVolume')).find(
+      ({ spec: { claimRef }, status }) =>
+        status?.phase === 'Bound' && claimRef?.name === claim.claimName && claimRef.namespace === namespace,
+    );
+  const hostPath = (volume.hostPath ?? bound?.spec.hostPath)?.path;
+  const root = hostPath
+    ? `node/${pod.spec.nodeName}/${hostPath}`
+    : claim
+      ? `pvc/${namespace}/${claim.claimName}`
+      : `pod/${uid}/${volume.name}`;
+  // A subPathExpr is assumed to differ between pods, which is its purpose.
+  const subPath = mount.subPathExpr ? `${uid}/${mount.subPathExpr}` : (mount.subPath ?? '');
+  return [
+    {
+      pod,
+      container: container.name,
+      volume,
+      path: cleanPath(`/${mount.mountPath}`),
+      location: cleanPath(`/${root}/${subPath}`),
+      hostPath,
+      writable: !mount.readOnly && !claim?.readOnly,
+    },
+  ];
+}
+
+/** The pods' mounts of PVCs, hostPaths and emptyDirs. */
+export async function dataMounts(reader: ClusterReader, pods: readonly Pod[]): Promise<DataMount[]> {
+  const mounts = pods.flatMap((pod) =>
+    [...pod.spec.containers, ...(pod.spec.initContainers ?? [])].flatMap((container) =>
+      (container.volumeMounts ?? []).map((mount) => resolve(reader, pod, container, mount)),
+    ),
+  );
+  return (await Promise.all(mounts)).flat();
+}
+
+/** The mounts of a PVC by pods that have not finished. */
+export async function claimMounts(reader: ClusterReader, namespace: string | undefined, claim: string) {
+  const pods = (await reader.list<Pod>('Pod', namespace)).filter(
+    ({ status }) => status?.phase !== 'Succeeded' && status?.phase !== 'Failed',
+  );
+  return (await dataMounts(reader, pods)).filter((mount) => claimOf(mount) === claim);
+}
+
+/** The other running containers that can write to the same directory, oldest pod first. */
+export async function otherWriters(reader: ClusterReader, own: DataMount): Promise<DataMount[]> {
+  const pods = await reader.list<Pod>('Pod', own.hostPath ? undefined : own.pod.metadata.namespace);
+  return (await dataMounts(reader, pods))
+    .filter((each) => each.location === own.location && each.writable && isRunning(each))
+    .filter(({ pod, container }) => pod.metadata.uid !== own.pod.metadata.uid || container !== own.container)
+    .sort((a, b) => (a.pod.metadata.creationTimestamp ?? '').localeCompare(b.pod.metadata.creationTimestamp ?? ''));
+}

@@ -1,0 +1,28 @@
+// Diagnoses a rolling update whose new pod cannot be scheduled until an old one stops.
+
+import type { Deployment, Pod } from '../../../api/generated/types.ts';
+import { scaledValue } from '../../../api/util/int-or-string.ts';
+import { argsOf, type ClusterReader } from '../../cluster-reader.ts';
+import { type Finding, finding } from '../../explanation.ts';
+import { fitsInPlaceOf } from '../scheduling/pod-scheduling.ts';
+
+export async function rolloutDeadlock(
+  reader: ClusterReader,
+  deployment: Deployment,
+  pending: Pod,
+  oldPods: readonly Pod[],
+): Promise<Finding | undefined> {
+  const { replicas = 1, strategy } = deployment.spec;
+  const maxUnavailable = strategy?.rollingUpdate?.maxUnavailable;
+  if (maxUnavailable === undefined || scaledValue(maxUnavailable, replicas, false) > 0) return undefined;
+  // Without a surge, the controller allows one unavailable pod anyway.
+  if ((deployment.status?.replicas ?? 0) <= replicas) return undefined;
+  for (const old of oldPods.slice(0, 10))
+    if (await fitsInPlaceOf(reader, pending, old))
+      return finding(
+        `The new pod would likely fit in place of ${old.metadata.name}, but with maxUnavailable ${maxUnavailable}${maxUnavailable === 0 ? '' : ', which rounds down to 0,'} no old pod stops before a new one is ready.`,
+        `Set maxUnavailable to 1${replicas === 1 ? ', at the cost of a short outage' : ''}.`,
+        `kubectl patch deployment ${argsOf(deployment)} -p '{"spec":{"strategy":{"rollingUpdate":{"maxUnavailable":1}}}}'`,
+      );
+  return undefined;
+}
