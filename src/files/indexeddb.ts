@@ -2,7 +2,7 @@
 
 import { deleteDB } from 'idb';
 import { FileTree } from './file-tree.ts';
-import { Database } from './store/database.ts';
+import { Database, type Transaction } from './store/database.ts';
 import { journalKeys, keepJournal, replayJournals } from './store/journal.ts';
 import { StoredVolume } from './store/stored-volume.ts';
 import type { VolumeOptions } from './volume.ts';
@@ -32,16 +32,20 @@ export async function deleteFileTree(name: string): Promise<void> {
   for (const key of journalKeys(name)) localStorage.removeItem(key);
 }
 
-/** The bytes of the files and the trash, without loading their contents. */
-export async function sizeOfFileTree(name: string): Promise<number> {
-  if (!(await indexedDB.databases()).some((each) => each.name === name)) return 0;
+/** Reads records without loading file contents or creating the database. */
+async function inspect<T>(name: string, read: (transaction: Transaction) => Promise<T[]>): Promise<T[]> {
+  if (!(await indexedDB.databases()).some((each) => each.name === name)) return [];
   const database = new Database(name);
-  try {
-    const records = await database.transact((transaction) =>
-      Promise.all([transaction.objectStore('entries').getAll(), transaction.objectStore('trash').getAll()]),
-    );
-    return records.flat().reduce((sum, { size }) => sum + size, 0);
-  } finally {
-    database.close();
-  }
+  return database.transact(read).finally(() => database.close());
+}
+
+export const pathsOfFileTree = (name: string): Promise<string[]> =>
+  inspect(name, (transaction) => transaction.objectStore('entries').getAllKeys());
+
+/** The bytes of the files and the trash. */
+export async function sizeOfFileTree(name: string): Promise<number> {
+  const records = await inspect<{ size: number }[]>(name, (transaction) =>
+    Promise.all([transaction.objectStore('entries').getAll(), transaction.objectStore('trash').getAll()]),
+  );
+  return records.flat().reduce((sum, { size }) => sum + size, 0);
 }

@@ -2,8 +2,14 @@
 
 export const home = '/home/you';
 
+/** Holds the files of lessons that are not open. The editor does not list them. */
+export const lessonStash = '/var/lib/drydock/lessons';
+
 /** The shell creates these when they are missing. */
-export const standardDirectories = [home, '/dev', '/etc', '/opt', '/root', '/tmp', '/usr', '/var'];
+export const standardDirectories = [
+  home,
+  ...'/bin /dev /etc /opt /root /tmp /usr /usr/bin /usr/local /usr/local/bin /var'.split(' '),
+];
 
 /** Holds the unwritten changes of vi and `kubectl edit`. */
 export const swapDirectory = '/var/tmp';

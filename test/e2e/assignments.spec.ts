@@ -48,6 +48,17 @@ test('a stage fails, is replayed and passes, and a teacher reruns the submission
   };
   const buffer = await download('Save submission');
 
+  await write('// later work');
+  const [reopening] = await Promise.all([page.waitForEvent('filechooser'), button('Open a submission').click()]);
+  await reopening.setFiles({ name: 'ada.json', mimeType: 'application/json', buffer });
+  await expect(page.locator('[data-pane=editor]')).toContainText('const b');
+  await page
+    .getByRole('button', { name: /other version/ })
+    .first()
+    .click();
+  await page.getByRole('listitem').filter({ hasText: '// later work' }).getByRole('button', { name: 'Use' }).click();
+  await expect(page.locator('[data-pane=editor]')).toContainText('later work');
+
   await page.evaluate(() => (location.hash = '#lessons'));
   const [chooser] = await Promise.all([page.waitForEvent('filechooser'), button('Open submissions').click()]);
   await chooser.setFiles([

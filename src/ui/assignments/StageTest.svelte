@@ -77,7 +77,7 @@
           {#if outcome.failure}<span class="text-muted">Failed after {counted(outcome.seedsPassed + 1, 'seed')}, in {formatSeconds(outcome.milliseconds)}.</span>{/if}
         </p>
       {/if}
-      {#if outcome.submission.source !== tests.source}<p class="text-muted">You have edited the program since this test.</p>{/if}
+      {#if outcome.submission.source !== tests.program.source}<p class="text-muted">You have edited the program since this test.</p>{/if}
     {/if}
   </div>
 </div>

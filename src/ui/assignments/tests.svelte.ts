@@ -5,6 +5,7 @@ import { messageOf } from '../../lib/errors.ts';
 import type { LessonSession } from '../lesson/session.svelte.ts';
 import type { Features } from '../state/features.ts';
 import { pageNow } from '../state/page-time.ts';
+import { Program } from './program.svelte.ts';
 import { Cancelled, WorkerRunner } from './worker-runner.ts';
 
 export interface Outcome extends StageResult {
@@ -17,6 +18,7 @@ export interface Outcome extends StageResult {
 export class AssignmentTests {
   readonly assignment: string;
   readonly file: string;
+  readonly program: Program;
   stages = $state.raw<readonly StageInfo[]>([]);
   /** `total` is 0 while a replay is being recorded. */
   running = $state.raw<{ stage: string; done: number; total: number }>();
@@ -32,18 +34,10 @@ export class AssignmentTests {
   constructor(assignment: string, session: LessonSession, page: Pick<Features, 'files' | 'layout'>) {
     this.assignment = assignment;
     this.file = `${assignment}.ts`;
+    const starter = session.view?.startFiles.find(({ name }) => name === this.file)?.text;
+    this.program = new Program({ assignment, lesson: session.id, starter }, page.files);
     this.#session = session;
     this.#page = page;
-  }
-
-  get source(): string | undefined {
-    return this.#page.files.get(this.file)?.text;
-  }
-
-  /** Throws if the file is gone. */
-  requireSource(): string {
-    if (this.source !== undefined) return this.source;
-    throw new Error(`There is no file ${this.file}. Rename your program, or reload the page to get the starter code.`);
   }
 
   load(): Promise<void> {
@@ -55,7 +49,7 @@ export class AssignmentTests {
     if (this.running) return;
     this.running = { stage, done: 0, total: 1 };
     await this.#attempt(async () => {
-      const submission = { assignment: this.assignment, stage, source: this.requireSource() };
+      const submission = { assignment: this.assignment, stage, source: this.program.requireSource() };
       this.outcomes = { ...this.outcomes, [stage]: undefined };
       await this.#loadStages();
       const info = this.stages.find(({ id }) => id === stage);

@@ -2,6 +2,7 @@
 <script lang="ts">
   import type { UserProgram } from '../../cluster/cluster.ts';
   import { messageOf } from '../../lib/errors.ts';
+  import { counted } from '../common/counted.ts';
   import { useFeatures } from '../state/features.ts';
   import type { TextEditor } from './monaco.ts';
 
@@ -67,6 +68,9 @@
 {#if program && program.lines.length > 0}
   <pre class="mono scroll" bind:this={output} role="log" aria-label="Output of {name}">{program.lines.join('\n')}</pre>
 {/if}
+{#if tests && tests.program.others.length > 0}
+  <p class="versions text-secondary">This program has <button type="button" class="link-btn" onclick={() => (tests.program.showsVersions = true)}>{counted(tests.program.others.length, 'other version')}</button>.</p>
+{/if}
 <footer class="hstack">
   {#if tests}<button type="button" class="btn primary" onclick={() => (tests.running ? tests.cancel() : tests.testCurrent())}>{tests.running ? 'Cancel' : 'Test'}</button>{/if}
   <button type="button" class="btn" class:primary={!tests} disabled={!editor || !lists.serving || !programs} onclick={run}>{alive ? 'Run again' : 'Run'}</button>
@@ -96,6 +100,12 @@
 
   p {
     line-height: 1.3;
+  }
+
+  .versions {
+    padding: 4px 12px;
+    border-top: 1px solid var(--line);
+    background: var(--raised);
   }
 
   .bad {

@@ -2,7 +2,17 @@
 // applied, which are small settings in localStorage.
 
 import { FileTree } from '../../files/file-tree.ts';
-import { absolute, basename, dirname, divertPath, home, isWithin, nameOf, pathOf } from '../../files/path.ts';
+import {
+  absolute,
+  basename,
+  dirname,
+  divertPath,
+  home,
+  isWithin,
+  lessonStash,
+  nameOf,
+  pathOf,
+} from '../../files/path.ts';
 import type { ShellFiles } from '../../files/shell-files.ts';
 import { toBytes } from '../../lib/encoding/bytes.ts';
 import { checksum } from '../../lib/encoding/checksum.ts';
@@ -15,9 +25,6 @@ import { EditorFile, numberedName, withFormatOf } from './editor-file.ts';
 import { PendingWrites } from './pending-writes.ts';
 import { Tabs } from './project/tabs.svelte.ts';
 import { samples } from './samples.ts';
-
-/** Holds the files of lessons that are not open. The editor does not list them. */
-export const lessonStash = '/var/lib/drydock/lessons';
 
 /** Further files are sorted by name after a reload. */
 const maxOrdered = 500;

@@ -3,11 +3,11 @@
 // Invariant: files are moved, never replaced, except for the lesson's own files when the learner resets it.
 
 import type { FileTree } from '../../files/file-tree.ts';
-import { dirname, home, pathOf } from '../../files/path.ts';
+import { dirname, home, lessonStash, pathOf } from '../../files/path.ts';
 import { sameBytes, toBytes } from '../../lib/encoding/bytes.ts';
 import { readStored, removeStored, writeStored } from '../state/local-storage.ts';
 import { numberedName } from './editor-file.ts';
-import { type EditorFiles, lessonStash } from './files.svelte.ts';
+import type { EditorFiles } from './files.svelte.ts';
 import { samples } from './samples.ts';
 
 interface Options {
@@ -17,7 +17,7 @@ interface Options {
   hasProgress: boolean;
   /** Discards the learner's edits to the lesson's files. */
   overwrite: boolean;
-  /** With `overwrite`, keeps each edited file under another name. */
+  /** For an assignment: with `overwrite`, keeps each edited file under another name. */
   keepsCopy?: boolean;
   /** Files are shared between tabs, so a read-only tab stashes none. */
   readOnly: boolean;
@@ -27,11 +27,17 @@ interface Options {
 /** The lesson that each file belongs to, for files that are not stored. */
 const ownersInMemory = new WeakMap<EditorFiles, Record<string, string>>();
 
+/** The lesson that each file belongs to. */
+export const fileOwners = (files: EditorFiles): Record<string, string> =>
+  files.stored ? readStored('lesson-files', {}) : (ownersInMemory.get(files) ?? {});
+
+/** The assignments that were just reset. In any other, the stored program replaces the starter code. */
+export const resetPrograms = new Set<string>();
+
 export function giveLessonFiles(files: EditorFiles, options: Options): void {
   const { owner, startFiles, hasProgress, overwrite, readOnly, onStash } = options;
-  const owners = files.stored
-    ? readStored<Record<string, string>>('lesson-files', {})
-    : (ownersInMemory.get(files) ?? {});
+  const owners = fileOwners(files);
+  if (overwrite && options.keepsCopy) resetPrograms.add(owner);
   for (const [name, id] of Object.entries(owners)) {
     if (id === owner || readOnly) continue;
     if (files.get(name)) {

@@ -3,13 +3,13 @@
   import { packSandbox } from '../../cluster/persistence/sandbox-file.ts';
   import { withEntries } from '../../cluster/persistence/sandbox-files.ts';
   import { exportEntries } from '../../files/archive.ts';
+  import { lessonStash } from '../../files/path.ts';
   import { formatSize } from '../../lib/encoding/bytes.ts';
   import { messageOf } from '../../lib/errors.ts';
   import { counted } from '../common/counted.ts';
   import Dialog from '../common/Dialog.svelte';
   import { download } from '../common/download.ts';
   import Icon from '../common/Icon.svelte';
-  import { lessonStash } from '../editor/files.svelte.ts';
   import { useFeatures } from '../state/features.ts';
   import { addressOf, type Part, parts, viewIn } from '../state/parts.ts';
   import { viewIds } from '../views/ids.ts';

@@ -1,9 +1,9 @@
 // Creates, moves, copies and deletes files and folders, given by absolute paths. No operation replaces a file.
 
-import { absolute, basename, dirname, isWithin, nameOf, pathOf, unusedPath } from '../../../files/path.ts';
+import { absolute, basename, dirname, isWithin, lessonStash, nameOf, pathOf, unusedPath } from '../../../files/path.ts';
 import { trashLimits } from '../../../files/trash.ts';
 import { counted } from '../../common/counted.ts';
-import { type EditorFiles, lessonStash } from '../files.svelte.ts';
+import type { EditorFiles } from '../files.svelte.ts';
 import { restore } from './recover.ts';
 
 export interface Notice {

@@ -1,7 +1,16 @@
 // The rows of the file tree: the home directory's entries, then other top-level folders that the user has written to.
 
-import { basename, dirname, home, isWithin, pathOf, standardDirectories, swapDirectory } from '../../../files/path.ts';
-import { type EditorFiles, lessonStash } from '../files.svelte.ts';
+import {
+  basename,
+  dirname,
+  home,
+  isWithin,
+  lessonStash,
+  pathOf,
+  standardDirectories,
+  swapDirectory,
+} from '../../../files/path.ts';
+import type { EditorFiles } from '../files.svelte.ts';
 
 interface Entry {
   path: string;
