@@ -11,9 +11,9 @@ const lessons = async () => (await import('./lessons/index.ts')).lessonCatalog;
 void startPage({
   lessons: {
     list: async () => (await lessons()).list(),
-    read: async (texts) => (await lessons()).read(texts),
-    plan: async (id, texts) => (await lessons()).plan(id, texts),
-    open: async (id, host, texts) => (await lessons()).open(id, host, texts),
+    read: async (imports) => (await lessons()).read(imports),
+    plan: async (id, imports) => (await lessons()).plan(id, imports),
+    open: async (id, host, imports) => (await lessons()).open(id, host, imports),
   },
   kubectl: () => import('./shell/index.ts'),
   start: async ({ small, replace }) => {

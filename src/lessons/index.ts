@@ -2,7 +2,7 @@
 
 import { keyTerms, withPrerequisites } from './course.ts';
 import type { LessonText } from './format/format.ts';
-import { readImported, type Texts } from './format/imported.ts';
+import { type Imports, readImported, recordsOf } from './format/imported.ts';
 import { lessonIds, lessonText, loadLesson } from './library.ts';
 import { currentId, currentPart } from './progress/former-ids.ts';
 import { addedTasks, questionKeys } from './progress/revisions.ts';
@@ -41,13 +41,15 @@ const summary = (
   })),
 });
 
-function loadOpened(id: string, texts: Texts) {
-  const lesson = readImported(texts).lessons.find((each) => each.id === id);
+const sourceOf = (id: string, imports: Imports) => recordsOf(imports).find((each) => each.id === id)?.source;
+
+function loadOpened(id: string, imports: Imports) {
+  const [lesson] = readImported(recordsOf(imports).filter((each) => each.id === id)).lessons;
   if (!lesson) throw new Error(`There is no lesson ${id}. Import it again from its folder or URL.`);
   return { lesson, checks: checksOf(lesson) };
 }
 
-const loadAny = async (id: string, texts: Texts) => (id.startsWith('~') ? loadOpened(id, texts) : loadLesson(id));
+const loadAny = async (id: string, imports: Imports) => (id.startsWith('~') ? loadOpened(id, imports) : loadLesson(id));
 
 const renderer = { block: renderMarkdown, inline: renderInline };
 /** Storage key of the lesson that last used the cluster. */
@@ -57,17 +59,22 @@ export const lessonCatalog = {
   list: (): LessonSummary[] => withPrerequisites(lessonIds().map((id) => summary(id, lessonText(id)))),
 
   /** Imported lessons and their errors, as "folder/file:line: problem". */
-  read: (texts: Texts): { lessons: LessonSummary[]; errors: string[]; examTasks: number } => {
-    const { lessons, errors, examTasks } = readImported(texts);
-    return { lessons: lessons.map((lesson) => summary(lesson.id, lesson)), errors, examTasks: examTasks.length };
+  read: (imports: Imports): { lessons: LessonSummary[]; errors: string[]; examTasks: number } => {
+    const { lessons, errors, examTasks } = readImported(imports);
+    return {
+      lessons: lessons.map((lesson) => ({ ...summary(lesson.id, lesson), source: sourceOf(lesson.id, imports) })),
+      errors,
+      examTasks: examTasks.length,
+    };
   },
 
-  plan: async (id: string, texts: Texts): Promise<ClusterPlan | undefined> =>
-    planCluster((await loadAny(id, texts)).lesson),
+  plan: async (id: string, imports: Imports): Promise<ClusterPlan | undefined> =>
+    planCluster((await loadAny(id, imports)).lesson),
 
-  /** Loads a lesson and starts it in the background. Imported lessons, whose IDs start with "~", are in `texts`. */
-  async open(id: string, host: RunHost, texts: Texts = {}): Promise<LessonRun> {
-    const load = async (wanted: string) => new LessonRun(await loadAny(wanted, texts), host, renderer);
+  /** Loads a lesson and starts it in the background. Imported lessons, whose IDs start with "~", are in `imports`. */
+  async open(id: string, host: RunHost, imports: Imports = {}): Promise<LessonRun> {
+    const load = async (wanted: string) =>
+      new LessonRun(await loadAny(wanted, imports), { ...host, source: sourceOf(wanted, imports) }, renderer);
     const run = await load(id);
     const begin = async () => {
       if (run.closed) return;

@@ -53,7 +53,7 @@ export class PageStorage implements ClusterStorage {
     const content = await unpackSandbox(file);
     const title = file instanceof File ? file.name.replace(/\.\w+$/, '') : 'Opened sandbox';
     const sandbox = await importSandbox(file, { ...options, title });
-    if (progress && 'store' in content) mergeProgress(content.kept, sandbox.id);
+    if (progress && 'store' in content) await mergeProgress(content.kept, sandbox.id);
     return sandbox;
   }
 

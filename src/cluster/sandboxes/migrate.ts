@@ -59,7 +59,7 @@ async function migrate(): Promise<void> {
       await inherit(firstId, sandbox.id);
       if (!(await matches(sandbox, content, volumes))) throw new Error('the previous sandbox was not copied correctly');
     }));
-  mergeProgress(content.kept, id);
+  await mergeProgress(content.kept, id);
   const first = findSandbox(firstId);
   if (first) writeEntry({ ...first, previous: id });
   localStorage.setItem(migratedKey, `${source} ${realNow()}`);

@@ -2,6 +2,7 @@
 // from someone else's file, so only well-typed values are read.
 
 import { isObject } from '../../lib/is-object.ts';
+import { baseId } from './imported-id.ts';
 
 /** A choice by its position in the lesson's source, or the checked ones if several are right. */
 export type Answer = number | number[];
@@ -56,9 +57,11 @@ const mapOf = <T>(value: unknown, isValid: (each: unknown) => each is T) =>
 /** Formats 1 and 2 hold both records in one. */
 export const isLegacyProgress = (stored: unknown): boolean => isObject(stored) && count(stored['format']) < 3;
 
-/** The sandbox's setting for a lesson's state. IDs of imported lessons, "~NAME", are unique only within a collection. */
-export const lessonStateKey = (id: string, collection = ''): string =>
-  `lesson-state/${id}${id.startsWith('~') ? `/${collection}` : ''}`;
+/** Names a lesson in storage keys. Unlike the ID of an imported lesson, it is the same in every browser. */
+export const lessonKey = (id: string, source = ''): string => (id.startsWith('~') ? `${baseId(id)}/${source}` : id);
+
+/** The sandbox's setting for a lesson's state. */
+export const lessonStateKey = (id: string, source?: string): string => `lesson-state/${lessonKey(id, source)}`;
 
 export function readProgress(stored: unknown): Progress {
   const { started, revision, step, passed, answers, firstAnswers, submitted, tries, helped, began, ended, sandbox } =

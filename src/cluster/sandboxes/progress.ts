@@ -1,17 +1,27 @@
-// Moves the learner's progress and imported lessons between this browser and the settings of a sandbox file.
+// Upgrades the learner's progress, and moves it between this browser and a sandbox file or backup.
 //
 // Invariant: a merge only adds, one key at a time, so an interrupted merge loses nothing and can be repeated.
 
+import { deepEqual } from '../../lib/deep-equal.ts';
 import { attempt } from '../../lib/errors.ts';
 import { isObject } from '../../lib/is-object.ts';
+import {
+  importedLessonsData,
+  lessonsIn,
+  lessonsSetting,
+  listImportedLessons,
+  openCollectionKey,
+} from './imported-lessons.ts';
+import { type ImportedLesson, isTexts, titleOf, versionsOf } from './imported-record.ts';
+import type { LearnerData } from './learner-data.ts';
 import { findSandbox, keysUnder, listSandboxes, scopedKey } from './list.ts';
 import { firstId, idPrefix } from './names.ts';
 import {
   combineProgress,
   fieldsOf,
   isLegacyProgress,
+  lessonKey,
   lessonStateKey,
-  type Progress,
   readLessonState,
   readProgress,
 } from './progress-record.ts';
@@ -20,107 +30,137 @@ type Settings = Readonly<Record<string, string>>;
 
 const progressPrefix = 'drydock/lesson/';
 const pathKey = 'drydock/lesson-path';
-/** The open collection of imported lessons, then the other collections and their progress, by name. */
-const collectionKey = 'drydock/lessons-brought';
-const collectionsPrefix = 'drydock/lessons-stored/';
+/** Where earlier releases kept the progress in each collection of imported lessons that was not open. */
 const archivePrefix = 'drydock/lessons-aside/';
 
-function parse(text: string | null | undefined): unknown {
-  return attempt(() => JSON.parse(text ?? ''));
-}
-
+const parse = (text: string | null | undefined): unknown => attempt(() => JSON.parse(text ?? ''));
 const read = (key: string) => parse(localStorage.getItem(key));
 const write = (key: string, value: unknown) => localStorage.setItem(key, JSON.stringify(value));
 
-const under = (settings: Settings, prefix: string): [name: string, value: unknown][] =>
-  Object.keys(settings)
-    .filter((key) => key.startsWith(prefix))
-    .map((key) => [key.slice(prefix.length), parse(settings[key])]);
-
-function readCollection(stored: unknown) {
-  const { name, address, texts } = fieldsOf(stored);
-  const files = Object.values(fieldsOf(texts));
-  if (typeof name !== 'string' || files.length === 0 || files.some((text) => typeof text !== 'string'))
-    return undefined;
-  return { name, address: typeof address === 'string' ? address : '', texts };
+interface Lesson {
+  id: string;
+  /** Ignored for a bundled lesson. Empty if it is unknown. */
+  source: string;
 }
 
-const openCollection = (settings: Settings) => readCollection(parse(settings[collectionKey]));
-
-interface Entry {
-  id: string;
-  /** The IDs of imported lessons are unique only within their collection. */
-  collection: string | undefined;
+interface Entry extends Lesson {
+  /** The setting that holds it. */
+  key: string;
   stored: unknown;
 }
 
-function lessonsIn(settings: Settings): Entry[] {
-  const open = openCollection(settings)?.name;
-  return [
-    ...under(settings, progressPrefix).map(([id, stored]) => ({
+const progressKeyOf = ({ id, source }: Lesson) => progressPrefix + lessonKey(id, source);
+const stateKeyOf = ({ id, source }: Lesson) => `drydock/${lessonStateKey(id, source)}`;
+
+function entriesIn(settings: Settings): Entry[] {
+  const { name } = fieldsOf(parse(settings[openCollectionKey]));
+  const entries = Object.entries(settings).flatMap(([key, text]) => {
+    if (key.startsWith(archivePrefix))
+      return Object.entries(fieldsOf(parse(text))).map(([id, stored]) => ({
+        key,
+        id,
+        source: key.slice(archivePrefix.length),
+        stored,
+      }));
+    if (!key.startsWith(progressPrefix)) return [];
+    const [id = '', ...rest] = key.slice(progressPrefix.length).split('/');
+    return {
+      key,
       id,
-      stored,
-      collection: id.startsWith('~') ? (open ?? '') : undefined,
-    })),
-    ...under(settings, archivePrefix).flatMap(([collection, all]) =>
-      Object.entries(fieldsOf(all)).map(([id, stored]) => ({ id, stored, collection })),
-    ),
-  ];
-}
-
-const stateKeyOf = ({ id, collection }: Entry) => `drydock/${lessonStateKey(id, collection)}`;
-
-/** Changes a lesson's progress, which is archived unless it is bundled or in the collection `open`. */
-function update({ id, collection }: Entry, open: string, change: (own: Progress) => Progress): void {
-  if (collection === undefined || collection === open)
-    write(progressPrefix + id, change(readProgress(read(progressPrefix + id))));
-  else {
-    const archive = fieldsOf(read(archivePrefix + collection));
-    write(archivePrefix + collection, { ...archive, [id]: change(readProgress(archive[id])) });
-  }
+      source: rest.length === 0 && typeof name === 'string' ? name : rest.join('/'),
+      stored: parse(text),
+    };
+  });
+  return entries.filter(({ stored }) => isObject(stored));
 }
 
 const storedSettings = (): Record<string, string> =>
   Object.fromEntries(
-    [progressPrefix, pathKey, 'drydock/lessons-']
+    [progressPrefix, pathKey, archivePrefix, openCollectionKey]
       .flatMap(keysUnder)
       .map((key) => [key, localStorage.getItem(key) ?? '']),
   );
 
-/** Earlier releases ran a lesson in the clusters that were created for it, or else in the first sandbox. */
-function splitLegacyRecords(): void {
-  const settings = storedSettings();
-  const open = openCollection(settings)?.name ?? '';
-  for (const entry of lessonsIn(settings).filter(({ stored }) => isLegacyProgress(stored))) {
-    const owned = listSandboxes()
-      .filter(({ id, owner }) => !id.startsWith(idPrefix) && owner?.startsWith(`${entry.id}@`))
-      .sort((a, b) => Number(a.slot === 'fork') - Number(b.slot === 'fork'));
-    const [sandbox = firstId, ...forks] = owned.map(({ id }) => id);
-    for (const id of [sandbox, ...forks]) write(scopedKey(stateKeyOf(entry), id), readLessonState(entry.stored));
-    update(entry, open, (own) => ({ ...own, sandbox }));
+/** Adds progress that was made in `sandbox`, and returns whether that changed anything. */
+function addProgress(entry: Entry, sandbox: string): boolean {
+  const own = readProgress(read(progressKeyOf(entry)));
+  const merged = combineProgress(own, { ...readProgress(entry.stored), sandbox });
+  const exists = (id: string) => id !== '' && (id === sandbox || findSandbox(id) !== undefined);
+  merged.sandbox = [merged.sandbox, own.sandbox, sandbox].find(exists) ?? own.sandbox;
+  if (deepEqual(merged, own)) return false;
+  write(progressKeyOf(entry), merged);
+  return true;
+}
+
+/** Formats 1 and 2 ran a lesson in the clusters that were created for it, or else in the first sandbox. */
+function moveStateToSandbox(entry: Entry): string {
+  const owned = listSandboxes()
+    .filter(({ id, owner }) => !id.startsWith(idPrefix) && owner?.startsWith(`${entry.id}@`))
+    .sort((a, b) => Number(a.slot === 'fork') - Number(b.slot === 'fork'));
+  const [sandbox = firstId, ...forks] = owned.map(({ id }) => id);
+  for (const id of [sandbox, ...forks]) write(scopedKey(stateKeyOf(entry), id), readLessonState(entry.stored));
+  return sandbox;
+}
+
+function upgradeRecords(): void {
+  const entries = entriesIn(storedSettings());
+  for (const [at, entry] of entries.entries()) {
+    const progress = readProgress(entry.stored);
+    const isLegacy = isLegacyProgress(entry.stored);
+    const sandbox = isLegacy ? moveStateToSandbox(entry) : progress.sandbox;
+    if (entry.key !== progressKeyOf(entry)) {
+      addProgress(entry, sandbox);
+      // an archive holds several entries
+      if (entries[at + 1]?.key !== entry.key) localStorage.removeItem(entry.key);
+    } else if (isLegacy) write(entry.key, { ...progress, sandbox });
   }
 }
 
-/** Converts stored progress from formats 1 and 2, which a tab of an earlier release may write at any time. */
+/** Converts the formats and keys of earlier releases, which an old tab may write at any time. */
 export function upgradeProgress(): void {
   try {
-    splitLegacyRecords();
+    upgradeRecords();
   } catch {
-    // Storage is full. The remaining records are still readable.
+    // Storage is full. The remaining records stay as they are.
   }
+}
+
+/** Gives a new lesson the progress of its ID that has no source, because an earlier release could not store the import. */
+export function adoptProgress({ id, source }: Lesson): void {
+  const key = progressKeyOf({ id, source: '' });
+  const stored = read(key);
+  if (!source || stored === undefined) return;
+  addProgress({ key, id, source, stored }, readProgress(stored).sandbox);
+  localStorage.removeItem(key);
+}
+
+/** Removes a lesson's progress, and its state in every sandbox. */
+export function removeProgress(lesson: Lesson): void {
+  upgradeProgress();
+  localStorage.removeItem(progressKeyOf(lesson));
+  for (const { id } of listSandboxes()) localStorage.removeItem(scopedKey(stateKeyOf(lesson), id));
+}
+
+async function readAll() {
+  const lessons = await listImportedLessons();
+  upgradeProgress();
+  const all = storedSettings();
+  const { [openCollectionKey]: _, ...current } = all;
+  const isUpgraded = entriesIn(all).every((entry) => entry.key === progressKeyOf(entry));
+  return { lessons, settings: isUpgraded ? current : all };
 }
 
 /** The settings of the learner that a saved sandbox carries: no name, class membership or display preferences. */
-export function progressSettings(): Record<string, string> {
-  upgradeProgress();
-  return storedSettings();
+export async function progressSettings(): Promise<Record<string, string>> {
+  const { lessons, settings } = await readAll();
+  return lessons.length > 0 ? { ...settings, [lessonsSetting]: JSON.stringify(lessons) } : settings;
 }
 
 /** Every passed task and answered question. */
 const achievements = (settings: Settings): string[] =>
-  lessonsIn(settings).flatMap(({ id, collection, stored }) => {
-    const { passed, answers } = readProgress(stored);
-    return [...passed, ...Object.keys(answers)].map((each) => JSON.stringify([collection, id, each]));
+  entriesIn(settings).flatMap((entry) => {
+    const { passed, answers } = readProgress(entry.stored);
+    return [...passed, ...Object.keys(answers)].map((each) => JSON.stringify([progressKeyOf(entry), each]));
   });
 
 /** Whether this browser has progress of its own, to which the file would add. */
@@ -129,41 +169,54 @@ export function needsProgressConsent(kept: Settings): boolean {
   return own.size > 0 && achievements(kept).some((each) => !own.has(each));
 }
 
-/** Adds the progress and lessons of a file that was opened as the sandbox `sandboxId`. Throws if storage is full. */
-export function mergeProgress(kept: Settings, sandboxId: string): void {
-  splitLegacyRecords();
-  const merge = (entry: Entry, open: string) => {
-    const key = stateKeyOf(entry);
-    const isLegacy = isLegacyProgress(entry.stored);
-    const state = readLessonState(isLegacy ? entry.stored : parse(kept[key]));
-    if (isLegacy && read(scopedKey(key, sandboxId)) === undefined) write(scopedKey(key, sandboxId), state);
-    const offered = { ...readProgress(entry.stored), sandbox: state.started ? sandboxId : '' };
-    update(entry, open, (own) => {
-      const merged = combineProgress(own, offered);
-      const exists = (id: string) => id === sandboxId || findSandbox(id) !== undefined;
-      return { ...merged, sandbox: [merged.sandbox, own.sandbox, offered.sandbox].find(exists) ?? '' };
-    });
-  };
-  const lessons = lessonsIn(kept).filter(({ stored }) => isObject(stored));
-  // before the collections, which are large and may not fit
-  for (const entry of lessons) if (entry.collection === undefined) merge(entry, '');
-  const open = mergeCollections(kept);
-  for (const entry of lessons) if (entry.collection !== undefined) merge(entry, open);
-  const path = parse(kept[pathKey]);
+/** Titles by progress key. Of two versions in an old file, the first has the progress. */
+const titlesOf = (lessons: readonly ImportedLesson[]): Settings =>
+  Object.fromEntries(lessons.toReversed().map((each) => [progressKeyOf(each), titleOf(each)]));
+
+/** A lesson from a file is stored under a numbered source if a different one has its source and ID here. */
+function relocate(entry: Entry, titles: Readonly<Record<string, unknown>>, own: readonly ImportedLesson[]): Entry {
+  const { source } = versionsOf(own, entry).find((each) => titleOf(each) === titles[progressKeyOf(entry)]) ?? entry;
+  return { ...entry, source };
+}
+
+function mergePath(settings: Settings): void {
+  const path = parse(settings[pathKey]);
   if (typeof path === 'string' && read(pathKey) === undefined) write(pathKey, path);
 }
 
-/** Stores the file's collections beside the learner's. Returns the name of the one that is open afterwards. */
-function mergeCollections(kept: Settings): string {
-  const offered = openCollection(kept);
-  let open = readCollection(read(collectionKey));
-  // archived progress is restored when the learner opens its collection
-  if (!open && offered && read(archivePrefix + offered.name) === undefined) {
-    write(collectionKey, offered);
-    open = offered;
-  }
-  for (const each of [offered, ...under(kept, collectionsPrefix).map(([, stored]) => readCollection(stored))])
-    if (each && JSON.stringify(each) !== JSON.stringify(open) && read(collectionsPrefix + each.name) === undefined)
-      write(collectionsPrefix + each.name, each);
-  return open?.name ?? '';
+/** Adds the progress and lessons of a file that was opened as the sandbox `sandboxId`. Rejects if storage is full. */
+export async function mergeProgress(kept: Settings, sandboxId: string): Promise<void> {
+  upgradeRecords();
+  const merge = (entry: Entry, target = entry) => {
+    const state = readLessonState(isLegacyProgress(entry.stored) ? entry.stored : parse(kept[stateKeyOf(entry)]));
+    const key = scopedKey(stateKeyOf(target), sandboxId);
+    if ((state.started || isLegacyProgress(entry.stored)) && localStorage.getItem(key) === null) write(key, state);
+    addProgress(target, state.started ? sandboxId : '');
+  };
+  const entries = entriesIn(kept);
+  // before the lessons, which are large and may not fit
+  for (const entry of entries) if (!entry.id.startsWith('~')) merge(entry);
+  mergePath(kept);
+  const lessons = lessonsIn(kept);
+  await importedLessonsData.merge(lessons, () => undefined);
+  const [titles, own] = [titlesOf(lessons), await listImportedLessons()];
+  for (const entry of entries) if (entry.id.startsWith('~')) merge(entry, relocate(entry, titles, own));
 }
+
+/** Merge `importedLessonsData` first. */
+export const progressData: LearnerData = {
+  async export() {
+    const { lessons, settings } = await readAll();
+    return { settings, titles: titlesOf(lessons) };
+  },
+  async merge(offered, sandboxIds) {
+    const { settings, titles } = fieldsOf(offered);
+    if (!isTexts(settings)) return 0;
+    const own = await listImportedLessons();
+    upgradeRecords();
+    mergePath(settings);
+    return entriesIn(settings).filter((entry) =>
+      addProgress(relocate(entry, fieldsOf(titles), own), sandboxIds(readProgress(entry.stored).sandbox) ?? ''),
+    ).length;
+  },
+};

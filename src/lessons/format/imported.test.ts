@@ -54,10 +54,9 @@ test('errors name the file and line, and do not affect other lessons', () => {
     'other/start/steps.txt': 'kubectl get pods\nrm -rf /\n',
     'more/01-proxy/lesson.md': lesson,
   });
-  expect(lessons.map(({ id }) => id)).toEqual(['~01-proxy', '~other']);
+  expect(lessons.map(({ id }) => id)).toEqual(['~01-proxy', '~01-proxy-2', '~other']);
   expect(errors).toEqual([
     expect.stringMatching(/^broken\/lesson\.md:13: expected a value after =/),
-    expect.stringMatching(/^more\/01-proxy\/lesson\.md:1: another lesson folder/),
     expect.stringMatching(/^other\/lesson\.md:7: ready has no check/),
     expect.stringMatching(/^other\/checks\.ts:1: ignored/),
     expect.stringMatching(/^other\/start\/steps\.txt:2: expected/),

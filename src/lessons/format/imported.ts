@@ -2,10 +2,10 @@
 // Their IDs start with "~", so they cannot shadow a bundled lesson. Their checks are conditions: none of their code runs.
 // A folder with an index.json is a Killercoda scenario, whose scripts run only after consent (cluster-plan.ts).
 
+import { type ImportedLesson, splitLessons, type Texts } from '../../cluster/sandboxes/imported-record.ts';
 import { messageOf } from '../../lib/errors.ts';
 import { variationsOf } from '../exams/task.ts';
 import { isExamTask, readTemplate, type TaskTemplate } from '../exams/template.ts';
-import { indexFiles, rootOf } from '../killercoda/index-file.ts';
 import { readScenario } from '../killercoda/read.ts';
 import { actionsByStep, parseActions } from './actions.ts';
 import { readFolder } from './folder.ts';
@@ -15,8 +15,8 @@ import { LessonError } from './lesson-error.ts';
 import { referencesOf } from './references.ts';
 import { warningsOf } from './warnings.ts';
 
-/** File contents by path ("probes/start/web.yaml"). */
-export type Texts = Readonly<Record<string, string>>;
+/** Stored lessons, or the files of one import. */
+export type Imports = readonly ImportedLesson[] | Texts;
 
 interface ImportResult {
   lessons: Lesson[];
@@ -76,52 +76,42 @@ function errorsOf(lesson: Lesson, hasCode: boolean): LessonError[] {
   return errors;
 }
 
-const idOf = (folder: string) => `~${folder.replace(/[^\w.-]+/g, '-') || 'lesson'}`;
+const isList = (imports: Imports): imports is readonly ImportedLesson[] => Array.isArray(imports);
 
-function addScenario({ lessons, errors }: ImportResult, root: string, texts: Texts): void {
-  // the courses of one repository often have folders of the same name
-  const base = idOf(root.split('/').at(-2) ?? '');
-  let id = base;
-  for (let number = 2; lessons.some((lesson) => lesson.id === id); number++) id = `${base}-${number}`;
-  try {
+export const recordsOf = (imports: Imports) => (isList(imports) ? imports : splitLessons(imports));
+
+/** Adds a record to the result, and returns its warnings. Throws if it is invalid. */
+function addRecord({ lessons, examTasks }: ImportResult, { id, root, texts }: ImportedLesson): LessonError[] {
+  const paths = lessonFiles(Object.keys(texts)).get(root);
+  if (!paths) {
     const { lesson, warnings = [] } = readScenario(id, root, texts) ?? {};
     if (lesson) lessons.push(lesson);
-    errors.push(...warnings.map(({ message }) => root + message));
-  } catch (error) {
-    errors.push(root + messageOf(error));
+    return warnings;
   }
+  const diagrams = Object.keys(texts).filter((path) => path.startsWith(root) && isSvg(path));
+  const files = new Map([...paths, ...diagrams].map((path) => [path.slice(root.length), texts[path] ?? '']));
+  if (isExamTask(files)) {
+    const template = readTemplate(id, files);
+    const [task] = variationsOf(template);
+    examTasks.push(template);
+    return task ? warningsOf(task.files) : [];
+  }
+  const lesson = readFolder(id, files);
+  lessons.push(lesson);
+  return [...warningsOf(files), ...errorsOf(lesson, files.has('checks.ts'))];
 }
 
-export function readImported(texts: Texts): ImportResult {
+export function readImported(imports: Imports): ImportResult {
   const result: ImportResult = { lessons: [], examTasks: [], errors: [] };
-  const found = lessonFiles(Object.keys(texts));
-  for (const [root, paths] of found) {
-    const diagrams = Object.keys(texts).filter((path) => path.startsWith(root) && isSvg(path));
-    const files = new Map([...paths, ...diagrams].map((path) => [path.slice(root.length), texts[path] ?? '']));
-    const folder = root.split('/').at(-2) ?? '';
-    const id = idOf(folder);
-    const report = (error: unknown) => result.errors.push(`${root}${messageOf(error)}`);
-    if ([...result.lessons, ...result.examTasks].some((lesson) => lesson.id === id)) {
-      report(new LessonError('lesson.md', 1, `another lesson folder is also named ${folder}`));
-      continue;
-    }
+  const records = recordsOf(imports);
+  for (const record of records) {
+    const report = (error: unknown) => result.errors.push(record.root + messageOf(error));
     try {
-      if (isExamTask(files)) {
-        const template = readTemplate(id, files);
-        const [task] = variationsOf(template);
-        result.examTasks.push(template);
-        if (task) warningsOf(task.files).forEach(report);
-        continue;
-      }
-      const lesson = readFolder(id, files);
-      result.lessons.push(lesson);
-      for (const error of [...warningsOf(files), ...errorsOf(lesson, files.has('checks.ts'))]) report(error);
+      addRecord(result, record).forEach(report);
     } catch (error) {
       report(error);
     }
   }
-  for (const root of indexFiles(Object.keys(texts)).map(rootOf)) if (!found.has(root)) addScenario(result, root, texts);
-  if (result.lessons.length + result.examTasks.length + result.errors.length === 0)
-    result.errors.push('No lesson.md was found.');
+  if (records.length === 0) result.errors.push('No lesson.md was found.');
   return { ...result, errors: [...new Set(result.errors)] };
 }

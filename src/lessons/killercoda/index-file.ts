@@ -1,5 +1,6 @@
 // Parses a scenario's index.json, and finds the files that it refers to.
 
+import { resolvePath } from '../../cluster/sandboxes/imported-record.ts';
 import { messageOf } from '../../lib/errors.ts';
 import { compileGlob } from '../../lib/glob.ts';
 import { isObject } from '../../lib/is-object.ts';
@@ -114,16 +115,6 @@ export function parseIndex(source: string): IndexFile | undefined {
       JSON.stringify([index['interface'], index['environment']]),
     ),
   };
-}
-
-/** Resolves a name against a folder of the collection. Empty if it leaves the collection. */
-export function resolvePath(root: string, name: string): string {
-  const segments: string[] = [];
-  for (const segment of `${root}${name}`.split(/[/\\]/)) {
-    if (segment === '..' && segments.pop() === undefined) return '';
-    if (!/^\.{0,2}$/.test(segment)) segments.push(segment);
-  }
-  return segments.join('/');
 }
 
 /** The files in assets/ that match a pattern or are in a folder that does, relative to assets/. */

@@ -1,8 +1,8 @@
 // Finds the pictures that come with a scenario. Others are never loaded, because that would contact their servers.
 
+import { resolvePath } from '../../cluster/sandboxes/imported-record.ts';
 import { attempt } from '../../lib/errors.ts';
 import { referencesOf } from '../format/references.ts';
-import { resolvePath } from './index-file.ts';
 import { binaryMark } from './scenario.ts';
 
 /** How each format starts in Base64. */

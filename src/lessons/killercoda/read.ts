@@ -3,10 +3,11 @@
 import { emulationName } from '../../api/emulation.ts';
 import type { ClusterConfig } from '../../cluster/config/config.ts';
 import { nodeMemory } from '../../cluster/config/node-resources.ts';
+import { resolvePath } from '../../cluster/sandboxes/imported-record.ts';
 import type { Lesson, Step } from '../format/format.ts';
 import { LessonError } from '../format/lesson-error.ts';
 import { lessonClusters } from '../runner/own-cluster.ts';
-import { type IndexFile, matchAssets, type Page, parseIndex, resolvePath } from './index-file.ts';
+import { type IndexFile, matchAssets, type Page, parseIndex } from './index-file.ts';
 import { picturesIn } from './pictures.ts';
 import { type Asset, binaryMark, loginNode, type Script, verifyTask, workerNode } from './scenario.ts';
 import { convertText } from './text.ts';
@@ -38,7 +39,7 @@ function notesOf({ imageId, hasLayout, pages }: IndexFile, lacksPictures: boolea
 }
 
 /**
- * `texts` is the whole collection, because scenarios share files, and `root` is the scenario's folder in it. Returns
+ * `texts` includes the files that it shares with other scenarios, and `root` is the scenario's folder. Returns
  * undefined if its index.json is not a scenario's. Throws a LessonError.
  */
 export function readScenario(

@@ -1,5 +1,6 @@
 // Progress files, which students hand in. They are untrusted: only well-typed values of known lessons are read.
 
+import { baseId, sourceTag } from '../../cluster/sandboxes/imported-id.ts';
 import { decodeText } from '../../lib/encoding/text.ts';
 import { isObject } from '../../lib/is-object.ts';
 import { paperTitle, parsePaperId } from '../exams/paper-id.ts';
@@ -23,7 +24,10 @@ interface FileContent {
   saved: string;
   /** Newest first. */
   exams?: readonly ExamScore[];
-  /** `answers` are first attempts. It and `revision` are missing in files of earlier releases. */
+  /**
+   * `answers` are first attempts. It and `revision` are missing in files of earlier releases, as are an imported
+   * lesson's `title` and `source` tag.
+   */
   lessons: Record<string, Pick<Progress, 'passed' | 'helped' | 'began' | 'ended' | 'revision' | 'answers'>>;
 }
 
@@ -56,15 +60,20 @@ export function writeProgress(
   name: string,
   saved: Date,
   lessons: readonly LessonSummary[],
-  progressOf: (id: string) => Progress,
+  progressOf: (id: string, source?: string) => Progress,
   student = '',
   exams: readonly ExamScore[] = [],
 ): string {
-  const begun = lessons.flatMap(({ id }) => {
-    const { started, passed, helped, began, ended, revision, answers: latest, firstAnswers } = progressOf(id);
+  const begun = lessons.flatMap(({ id, source, title }) => {
+    const { started, passed, helped, began, ended, revision, answers: latest, firstAnswers } = progressOf(id, source);
     const answers = { ...latest, ...firstAnswers };
     return started || passed.length + Object.keys(answers).length > 0
-      ? [[storageId(id), { passed, helped, began, ended, revision, answers }] as const]
+      ? [
+          [
+            storageId(id),
+            { passed, helped, began, ended, revision, answers, ...(source && { source: sourceTag(source), title }) },
+          ] as const,
+        ]
       : [];
   });
   const content: FileContent = {
@@ -96,6 +105,25 @@ function answersIn(stored: unknown, { questions = [] }: LessonSummary): Pick<Res
   return valid.length > 0 ? { answers: Object.fromEntries(valid) } : {};
 }
 
+/** Renames entries to the reader's IDs. Those of imported lessons with one folder name depend on the order of import. */
+function byLocalId(entries: Record<string, unknown>, lessons: readonly LessonSummary[]): Map<string, unknown> {
+  const pairs = Object.entries(entries).flatMap(([key, entry]) => {
+    const { title, source } = isObject(entry) ? entry : ({} as Record<string, unknown>);
+    const named = lessons.filter(({ id }) => baseId(id) === baseId(key));
+    if (named.length === 0) return [{ key, id: key, score: 0 }];
+    return named.flatMap((lesson) => {
+      const likeness = 4 * Number(title === lesson.title) + 2 * Number(source === sourceTag(lesson.source ?? ''));
+      const isUnrelated = title !== undefined && likeness === 0 && (named.length > 1 || key !== lesson.id);
+      return isUnrelated ? [] : { key, id: lesson.id, score: likeness + Number(key === lesson.id) };
+    });
+  });
+  const unmatched = new Set(Object.keys(entries));
+  const byId = new Map<string, unknown>();
+  for (const { key, id } of pairs.sort((a, b) => b.score - a.score))
+    if (!byId.has(id) && unmatched.delete(key)) byId.set(id, entries[key]);
+  return byId;
+}
+
 /** Reads a student's file. Throws if it is not a progress file. */
 export function readStudent(file: string | Uint8Array, lessons: readonly LessonSummary[]): Student {
   let content: unknown;
@@ -106,7 +134,7 @@ export function readStudent(file: string | Uint8Array, lessons: readonly LessonS
   }
   if (!isObject(content) || content['drydock'] !== 'progress' || !isObject(content['lessons']))
     throw new Error('is not a progress file');
-  const byId = new Map(Object.entries(content['lessons']));
+  const byId = byLocalId(content['lessons'], lessons);
   const results: Record<string, Result> = {};
   for (const lesson of lessons) {
     const { id } = lesson;
@@ -126,7 +154,7 @@ export function readStudent(file: string | Uint8Array, lessons: readonly LessonS
     };
   }
   const field = (key: string, length: number) => texts([content[key]])[0]?.trim().normalize().slice(0, length) ?? '';
-  const startTimes = [...byId.values()]
+  const startTimes = Object.values(content['lessons'])
     .map((own) => (isObject(own) && texts(own['passed']).length > 0 ? number(own['began']) : 0))
     .filter((time) => time > 0);
   const exams = [content['exams']].flat().flatMap((each) => {

@@ -19,8 +19,8 @@ import { storageId } from './former-ids.ts';
 export interface RecordHost {
   /** The ID of the current sandbox. Defaults to the first. */
   sandbox?: string;
-  /** The name of the open collection of imported lessons. */
-  collection?: string | undefined;
+  /** Where the lesson was imported from. */
+  source?: string | undefined;
   recall(key: string): unknown;
   keep(key: string, value: unknown): void;
 }
@@ -37,8 +37,8 @@ export class LessonRecord {
   constructor(id: string, host: RecordHost) {
     this.#host = host;
     this.#sandbox = host.sandbox ?? firstId;
-    this.#key = progressKey(id);
-    this.#stateKey = lessonStateKey(storageId(id), host.collection);
+    this.#key = progressKey(id, host.source);
+    this.#stateKey = lessonStateKey(storageId(id), host.source);
     const stored = host.recall(this.#key);
     this.progress = readProgress(stored);
     // an old record remains if storage was too full to upgrade it

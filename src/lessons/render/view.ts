@@ -1,6 +1,6 @@
 // A lesson as the page shows it. All HTML here is sanitised (markdown.ts).
 
-import type { Answer, Progress } from '../../cluster/sandboxes/progress-record.ts';
+import { type Answer, lessonKey, type Progress } from '../../cluster/sandboxes/progress-record.ts';
 import type { Action } from '../format/actions.ts';
 import type { Lesson, LessonFile, PathName, Question } from '../format/format.ts';
 import type { ScriptsView } from '../killercoda/run.ts';
@@ -20,6 +20,8 @@ export { type Answer, type Progress, readProgress } from '../../cluster/sandboxe
 
 export interface LessonSummary {
   id: string;
+  /** Where it was imported from. */
+  source?: string | undefined;
   title: string;
   summary: string;
   minutes: number;
@@ -118,7 +120,7 @@ export interface Renderer {
 }
 
 /** The storage key of a lesson's progress. */
-export const progressKey = (id: string): string => `lesson/${storageId(id)}`;
+export const progressKey = (id: string, source?: string): string => `lesson/${lessonKey(storageId(id), source)}`;
 
 export function viewLesson(lesson: Lesson, progress: Progress, renderer: Renderer): LessonView {
   const render = {

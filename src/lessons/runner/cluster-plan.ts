@@ -1,6 +1,7 @@
 // What the reader agrees to before a lesson gets its own cluster.
 
 import { allNodes, type ClusterConfig } from '../../cluster/config/config.ts';
+import { baseId } from '../../cluster/sandboxes/imported-id.ts';
 import { digestOf } from '../../cri/v86/images/bundled-registry.ts';
 import type { Lesson, LessonFile } from '../format/format.ts';
 import type { Requirements } from '../killercoda/requirements.ts';
@@ -23,7 +24,13 @@ export async function planCluster(lesson: Lesson): Promise<ClusterPlan | undefin
   // A scenario's add-ons are Drydock's choice. If they counted, a release that adds one would orphan started sandboxes.
   const agreed = killercoda ? { ...config, addons: undefined } : config;
   const digest = await digestOf(new TextEncoder().encode(JSON.stringify([agreed, killercoda])));
-  const plan = { title, summary, config, nodes: allNodes(config).map(({ name }) => name), owner: `${id}@${digest}` };
+  const plan = {
+    title,
+    summary,
+    config,
+    nodes: allNodes(config).map(({ name }) => name),
+    owner: `${baseId(id)}@${digest}`,
+  };
   if (!killercoda) return plan;
   const [{ requirementsOf }, { loadAvailable }] = await Promise.all([
     import('../killercoda/requirements.ts'),

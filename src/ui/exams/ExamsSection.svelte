@@ -19,7 +19,7 @@
   /** The exam whose tasks are listed. */
   let listed = $state<ExamName>();
   const unfinished = unfinishedPapers();
-  const imported = $derived(readImported(session.imports.texts).examTasks);
+  const imported = $derived(readImported(session.imports.all).examTasks);
   const audiences = { ckad: 'Building, configuring and exposing applications.', cka: 'Administering and troubleshooting a kubeadm cluster.' };
 
   function remove(id: string, title: string) {
@@ -61,7 +61,7 @@
   </div>
   {#if listed}
     {@const exam = listed}
-    {#await loadBank(session.imports.texts)}
+    {#await loadBank(session.imports.all)}
       <p>Loading…</p>
     {:then bank}
       <div class="domains">

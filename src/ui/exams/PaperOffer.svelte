@@ -16,7 +16,7 @@
   let { session, paper }: { session: LessonSession; paper: PaperId } = $props();
   const { files, layout } = useFeatures();
   const id = $derived(formatPaperId(paper));
-  const drawing = $derived(loadBank(session.imports.texts).then((bank) => selectTasks(bank, paper)));
+  const drawing = $derived(loadBank(session.imports.load()).then((bank) => selectTasks(bank, paper)));
   const unfinished = $derived(unfinishedPapers().find(({ sandbox }) => sandbox.owner === id)?.sandbox.id);
   let isBusy = $state(false);
   let error = $state.raw<unknown>();

@@ -13,15 +13,15 @@ import { systemRandom } from '../../env/system-random.ts';
 import { curricula, type ExamName } from '../../lessons/exams/curricula.ts';
 import { formatPaperId, isPractice, type PaperId, paperTitle, parsePaperId } from '../../lessons/exams/paper-id.ts';
 import type { TaskTemplate } from '../../lessons/exams/template.ts';
-import { readImported, type Texts } from '../../lessons/format/imported.ts';
+import { type Imports, readImported } from '../../lessons/format/imported.ts';
 import { lessonClusters } from '../../lessons/runner/own-cluster.ts';
 import { attempt } from '../../lib/errors.ts';
 import { sittingKey } from './exam-mode.svelte.ts';
 
 /** The bundled tasks, then the imported ones. */
-export async function loadBank(texts: Texts): Promise<TaskTemplate[]> {
+export async function loadBank(imports: Imports | Promise<Imports>): Promise<TaskTemplate[]> {
   const { bank } = await import('../../lessons/exams/bank.ts');
-  return [...bank, ...readImported(texts).examTasks];
+  return [...bank, ...readImported(await imports).examTasks];
 }
 
 /** The ID of a paper with a random seed. */

@@ -109,7 +109,7 @@ export class Sitting {
 
   async #loadTasks(): Promise<void> {
     if (this.tasks.length > 0) return;
-    const bank = await loadBank(this.#session.imports.texts);
+    const bank = await loadBank(this.#session.imports.load());
     const templates = this.state.tasks.map((id) => {
       const template = bank.find((each) => each.id === id);
       if (!template) throw new Error(`The task ${id} is missing. If it was imported, import it again and reload.`);
@@ -139,7 +139,7 @@ export class Sitting {
       }
       if (isPractice(this.paper)) void disposeOfOtherPracticeSandboxes();
       const host = createExamHost(this.#page, cluster);
-      const [bank] = await Promise.all([loadBank(this.#session.imports.texts), waitForNodes(host)]);
+      const [bank] = await Promise.all([loadBank(this.#session.imports.load()), waitForNodes(host)]);
       const drawn = selectTasks(bank, this.paper);
       const templates = drawn.filter(({ linux }) => !linux || !hasOnlyHollowNodes(cluster));
       if (templates.length === 0) throw new Error('It needs Linux nodes, and this cluster has only hollow nodes.');

@@ -29,7 +29,7 @@
       This {scenario ? 'scenario' : 'lesson'} gets its own sandbox: a cluster with {@render names(plan.nodes)}. Your other sandboxes and their files
       are kept, and you can return to them at any time.
     </p>
-    {#if progressOf(session.id).passed.length > 0}
+    {#if progressOf(session.id, session.source).passed.length > 0}
       <p>The tasks that you have passed still count{scenario ? ', but you may have to repeat them for later steps to work' : ''}.</p>
     {/if}
     {#if plan.config.imageMap}

@@ -1,21 +1,23 @@
 <!-- The overview section that imports lessons and lists them with their errors. -->
 <script lang="ts">
   import { chosenFiles, droppedFiles, isFile } from '../editor/local-files.ts';
-  import LessonCard from './LessonCard.svelte';
+  import ImportedSource from './ImportedSource.svelte';
+  import { Importer } from './importer.svelte.ts';
   import type { LessonSession } from './session.svelte.ts';
 
   let { session }: { session: LessonSession } = $props();
   const imports = $derived(session.imports);
-  const collection = $derived(imports.collection);
+  const importer = $derived(new Importer(imports));
+  const sources = $derived(new Set(imports.all.map(({ source }) => source)));
 
   async function choose(folder: boolean) {
-    await imports.openFiles(await chosenFiles(folder));
+    await importer.openFiles(await chosenFiles(folder));
     session.showOverview();
   }
 
   async function submit(event: SubmitEvent) {
     event.preventDefault();
-    await imports.openUrl();
+    await importer.openUrl();
     session.showOverview();
   }
 
@@ -23,13 +25,8 @@
     if (!event.dataTransfer?.types.includes('Files')) return;
     event.preventDefault();
     event.stopPropagation();
-    await imports.openFiles((await droppedFiles(event.dataTransfer.items, Number.POSITIVE_INFINITY)).filter(isFile));
+    await importer.openFiles((await droppedFiles(event.dataTransfer.items, Number.POSITIVE_INFINITY)).filter(isFile));
     session.showOverview();
-  }
-
-  function remove() {
-    if (confirm(`Remove the lessons from ${collection?.name} and your progress in them?`))
-      void imports.remove().then(() => session.showOverview());
   }
 </script>
 
@@ -40,32 +37,8 @@
   ondrop={drop}
 >
   <h3>Imported lessons</h3>
-  {#if collection}
-    {#await imports.list() then { lessons, errors, examTasks = 0 }}
-      <p class="from">
-        From <strong>{collection.name}</strong>
-        <button type="button" class="btn" onclick={remove}>Remove</button>
-      </p>
-      {#if examTasks > 0}<p>{examTasks === 1 ? '1 exam task is' : `${examTasks} exam tasks are`} listed under <em>Practice exams</em>.</p>{/if}
-      {#if errors.length > 0}
-        <div class="errors" role="alert">
-          <p>{errors.length === 1 ? '1 problem' : `${errors.length} problems`} for the author to fix:</p>
-          <ul>{#each errors as error (error)}<li><code>{error}</code></li>{/each}</ul>
-        </div>
-      {/if}
-      <ul class="cards">
-        {#each lessons as lesson (lesson.id)}
-          <li><LessonCard {lesson} onopen={() => session.open(lesson.id)} /></li>
-        {/each}
-      </ul>
-    {/await}
-  {/if}
-  {#each imports.others as name (name)}
-    <p class="from">
-      {name === collection?.name ? 'Another version of' : 'Also stored:'} <strong>{name}</strong>
-      <button type="button" class="btn" aria-label="Open {name}" disabled={imports.busy} onclick={() => imports.openStored(name).then(() => session.showOverview())}>Open</button>
-      <button type="button" class="btn" aria-label="Remove {name}" onclick={() => confirm(`Remove the stored lessons from ${name}?`) && imports.removeStored(name)}>Remove</button>
-    </p>
+  {#each sources as source (source)}
+    <ImportedSource {session} {source} onremove={(lessons) => importer.remove(lessons).then(() => session.showOverview())} />
   {/each}
   <p>
     Import lessons from a folder or zip archive that contains a <code>lesson.md</code>, or from a public GitHub repository. Imported lessons
@@ -73,13 +46,14 @@
     (<code>index.json</code>) open the same way, and run in their own sandbox after you have reviewed their scripts.
   </p>
   <form class="sources" onsubmit={submit}>
-    <button type="button" class="btn" disabled={imports.busy} onclick={() => choose(true)}>Open a folder</button>
-    <button type="button" class="btn" disabled={imports.busy} onclick={() => choose(false)}>Open a zip</button>
+    <button type="button" class="btn" disabled={importer.busy} onclick={() => choose(true)}>Open a folder</button>
+    <button type="button" class="btn" disabled={importer.busy} onclick={() => choose(false)}>Open a zip</button>
     <span class="address">
       <input type="url" required bind:value={imports.address} placeholder="https://github.com/…" aria-label="Lessons URL" />
-      <button type="submit" class="btn" class:primary={imports.address !== ''} disabled={imports.busy}>{imports.busy ? 'Opening…' : 'Open URL'}</button>
+      <button type="submit" class="btn" class:primary={imports.address !== ''} disabled={importer.busy}>{importer.busy ? 'Opening…' : 'Open URL'}</button>
     </span>
   </form>
+  {#if importer.status}<p role="status">{importer.status}</p>{/if}
   {#if imports.problem}<p class="problem" role="alert">{imports.problem}</p>{/if}
 </section>
 
@@ -99,7 +73,6 @@
     font-weight: 650;
   }
 
-  .from,
   .sources,
   .address {
     display: flex;
@@ -123,28 +96,6 @@
     border: 1px solid var(--line-2);
     border-radius: var(--r-s);
     background: var(--surface);
-  }
-
-  .cards {
-    display: grid;
-    grid-template-columns: repeat(auto-fill, minmax(min(100%, 280px), 1fr));
-    gap: 12px;
-  }
-
-  .cards li {
-    display: grid;
-  }
-
-  .errors {
-    padding: 10px 14px;
-    border-radius: var(--r-s);
-    background: var(--failed-soft);
-    color: var(--ink);
-  }
-
-  .errors li {
-    margin-top: 4px;
-    overflow-wrap: anywhere;
   }
 
   .problem {

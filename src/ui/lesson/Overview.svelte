@@ -1,6 +1,5 @@
 <!-- The course overview: lessons in teaching order with their progress, filtered by learning path or search. -->
 <script lang="ts">
-  import { untrack } from 'svelte';
   import { arrange, matches, nextLesson, paths } from '../../lessons/course.ts';
   import type { PathName } from '../../lessons/format/format.ts';
   import Submissions from '../assignments/Submissions.svelte';
@@ -22,7 +21,10 @@
   let path = $state<PathName | ''>(readStored('lesson-path', ''));
   const names = Object.keys(paths) as PathName[];
   /** Imported lessons come first if there are any. The order does not change while the overview is open. */
-  const importedFirst = untrack(() => session.imports.collection !== undefined || session.imports.address !== '');
+  async function load() {
+    const [all, imported] = await Promise.all([session.catalog.list(), session.imports.load()]);
+    return { all, importedFirst: imported.length > 0 || session.imports.address !== '' };
+  }
   const showsExams = $derived(!search || /exam|cka/i.test(search));
   const examsFirst = $derived(path === 'exam' || session.exam !== '' || search !== '');
 
@@ -35,9 +37,9 @@
 </script>
 
 <div class="overview">
-  {#await session.catalog.list()}
+  {#await load()}
     <p>Loading…</p>
-  {:then all}
+  {:then { all, importedFirst }}
     {@const ordered = arrange(all).flatMap(({ lessons }) => lessons)}
     {@const onPath = ordered.filter((lesson) => path === '' || lesson.paths.includes(path))}
     {@const found = arrange(onPath.filter((lesson) => matches(lesson, search)))}

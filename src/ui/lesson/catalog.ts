@@ -1,12 +1,12 @@
 // The UI's interface to src/lessons, which page.ts loads on demand.
 
-import type { Texts } from '../../lessons/format/imported.ts';
+import type { Imports } from '../../lessons/format/imported.ts';
 import type { Answer, LessonSummary, LessonView } from '../../lessons/render/view.ts';
 import type { ClusterPlan } from '../../lessons/runner/cluster-plan.ts';
 import type { RunHost } from '../../lessons/runner/run.ts';
 
 export type { LessonSummary, LessonView, QuestionView, StepView } from '../../lessons/render/view.ts';
-export type { RunHost, Texts };
+export type { RunHost };
 
 /** A lesson being taken. */
 export interface LessonRun {
@@ -36,9 +36,8 @@ export interface LessonRun {
 export interface LessonCatalog {
   list(): Promise<readonly LessonSummary[]>;
   /** Imported lessons and their errors, as "folder/file:line: problem". */
-  read(texts: Texts): Promise<{ lessons: readonly LessonSummary[]; errors: readonly string[]; examTasks?: number }>;
+  read(imports: Imports): Promise<{ lessons: readonly LessonSummary[]; errors: readonly string[]; examTasks?: number }>;
   /** The lesson's own cluster, if it needs one. */
-  plan?(id: string, texts: Texts): Promise<ClusterPlan | undefined>;
-  /** `texts` holds the files of imported lessons. */
-  open(id: string, host: RunHost, texts: Texts): Promise<LessonRun>;
+  plan?(id: string, imports: Imports): Promise<ClusterPlan | undefined>;
+  open(id: string, host: RunHost, imports: Imports): Promise<LessonRun>;
 }

@@ -3,6 +3,7 @@
 // GitHub allows 60 anonymous API requests an hour per IP address, which a class often shares. Raw content does not count
 // towards that limit, so the API is used only to list a folder that has no index file.
 
+import { isMainFile } from '../../lessons/format/file-names.ts';
 import { decodeText } from '../../lib/encoding/text.ts';
 import { type GitHubTree, gitHubRateLimit, rawContentUrl, treeUrl } from '../../lib/http/github.ts';
 
@@ -44,9 +45,7 @@ async function readIndex(url: string, download: Download): Promise<Listing['file
     .text.split('\n')
     .map((line) => unquote(line.trim()).replaceAll('\\', '/').replace(/^\.\//, ''))
     .filter((path) => path && !path.startsWith('#') && !path.split('/').includes('..'));
-  return paths.some((path) => /(^|\/)(lesson\.md|index\.json)$/.test(path))
-    ? paths.map((path) => ({ path, size: 0 }))
-    : undefined;
+  return paths.some(isMainFile) ? paths.map((path) => ({ path, size: 0 })) : undefined;
 }
 
 const asFolder = (segments: readonly string[]) => segments.map((each) => `${decodeURIComponent(each)}/`).join('');

@@ -1,93 +1,129 @@
+import { strToU8, zipSync } from 'fflate';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { progressKey } from '../../lessons/render/view.ts';
-import { readStored, writeStored } from '../state/local-storage.ts';
+import { qualifiedId } from '../../cluster/sandboxes/imported-id.ts';
+import { keysUnder } from '../../cluster/sandboxes/list.ts';
+import { stubBrowser } from '../../cluster/sandboxes/testing/browser.ts';
+import { lessonCatalog } from '../../lessons/index.ts';
+import { readStudent, writeProgress } from '../../lessons/progress/progress-file.ts';
+import { progressKey, readProgress } from '../../lessons/render/view.ts';
+import { writeStored } from '../state/local-storage.ts';
 import type { LessonCatalog } from './catalog.ts';
+import { Importer } from './importer.svelte.ts';
 import { LessonImports } from './lesson-imports.svelte.ts';
+import { passedOf, progressOf } from './progress.ts';
 
-const stored = new Map<string, string>();
-let hasSpace = true;
-
-beforeEach(() => {
-  stored.clear();
-  hasSpace = true;
-  vi.stubGlobal('localStorage', {
-    getItem: (key: string) => stored.get(key) ?? null,
-    setItem(key: string, value: string) {
-      if (!hasSpace) throw new Error('full');
-      stored.set(key, value);
-    },
-    removeItem: (key: string) => void stored.delete(key),
-  });
-});
-afterEach(() => vi.unstubAllGlobals());
-
-/** Every folder with a lesson.md is a lesson, named after the folder. */
-const catalog = {
-  read: async (texts: Record<string, string>) => ({
-    lessons: Object.keys(texts).map((path) => ({ id: `~${path.split('/').at(-2)}` })),
-    errors: [],
-  }),
-} as unknown as LessonCatalog;
-
-const folder = (name: string) => {
-  const text = '---\ntitle: A\nsummary: B\nminutes: 1\n---\n## C\n';
-  return [{ name: `${name}/01-pods/lesson.md`, file: new File([text], 'lesson.md') }];
+const catalog: LessonCatalog = {
+  list: async () => [],
+  read: async (all) => lessonCatalog.read(all),
+  open: lessonCatalog.open,
 };
-const progress = () => readStored(progressKey('~01-pods'), undefined);
+const confirm = vi.fn();
+let faults: ReturnType<typeof stubBrowser>;
+let imports: LessonImports;
 
-test('each collection keeps its progress even if another has the same lesson IDs', async () => {
-  let changes = 0;
-  const imports = new LessonImports(catalog, () => changes++);
-  await imports.openFiles(folder('workshop'));
-  expect(imports.problem).toBe('');
-  writeStored(progressKey('~01-pods'), { passed: ['ready'] });
-  await imports.openFiles(folder('workshop'));
-  expect(progress()).toEqual({ passed: ['ready'] });
-  expect(changes).toBe(1);
-
-  await imports.openFiles(folder('school'));
-  expect(progress()).toBeUndefined();
-  writeStored(progressKey('~01-pods'), { passed: [] });
-  // after a reload
-  const later = new LessonImports(catalog);
-  await later.openFiles(folder('workshop'));
-  expect(progress()).toEqual({ passed: ['ready'] });
-  await later.remove();
-  expect(progress()).toBeUndefined();
-  await later.openFiles(folder('school'));
-  expect(progress()).toEqual({ passed: [] });
+function newBrowser() {
+  imports?.disconnect();
+  faults = stubBrowser();
+  imports = new LessonImports(catalog);
+  vi.stubGlobal('confirm', confirm.mockReset());
+}
+beforeEach(newBrowser);
+afterEach(() => {
+  imports.disconnect();
+  vi.unstubAllGlobals();
 });
 
-test('the current collection stays open if its progress cannot be archived', async () => {
-  const imports = new LessonImports(catalog);
-  await imports.openFiles(folder('workshop'));
-  writeStored(progressKey('~01-pods'), { passed: ['ready'] });
-  hasSpace = false;
-  await imports.openFiles(folder('school'));
-  expect(imports.problem).toContain('your progress in workshop could not be saved');
-  expect(imports.collection?.name).toBe('workshop');
-  expect(progress()).toEqual({ passed: ['ready'] });
+const lesson = (title: string, summary = 'B') =>
+  `---\ntitle: ${title}\nsummary: ${summary}\nminutes: 1\n---\n## C\n\n- [ ] \`ready\` Do it.\n  - check: Pod/web\n`;
+
+function open(name: string, files: Record<string, string>) {
+  const zip = zipSync(Object.fromEntries(Object.entries(files).map(([path, text]) => [path, strToU8(text)])));
+  return new Importer(imports).openFiles([{ name, file: new File([zip.slice()], name) }]);
+}
+const openLab = (name: string, title: string) => open(name, { 'lab/lesson.md': lesson(title) });
+const done = readProgress({ passed: ['ready'] });
+const pass = (source: string) => writeStored(progressKey('~lab', source), done);
+const lessons = async () => (await imports.list()).lessons;
+const listed = async () => (await lessons()).map((each) => `${each.title} ${passedOf(each)}`);
+
+test('imports add and update, and lessons are removed one by one', async () => {
+  await openLab('1.zip', 'Pods');
+  await openLab('2.zip', 'Jobs');
+  await open('1.zip', { 'extra/lesson.md': lesson('Extra') });
+  expect(keysUnder('')).toEqual([]);
+  pass('1.zip');
+  await open('1.zip', { 'v2/lab/lesson.md': lesson('Pods', 'Revised') });
+  expect((await lessons())[0]).toMatchObject({ id: '~lab', summary: 'Revised' });
+  expect(imports.find(qualifiedId('~lab', '1.zip'))?.id).toBe('~lab');
+  expect(imports.find(qualifiedId('~lab', '3.zip'))).toBeUndefined();
+  expect(confirm).not.toHaveBeenCalled();
+
+  await new Importer(imports).remove(imports.all.slice(0, 1));
+  expect(await listed()).toEqual(['Pods 1', 'Jobs 0', 'Extra 0']);
+  confirm.mockReturnValue(true);
+  await new Importer(imports).remove(imports.all.slice(0, 1));
+  expect([await listed(), keysUnder('')]).toEqual([['Jobs 0', 'Extra 0'], []]);
+  expect(imports.find('~lab')?.source).toBe('2.zip');
 });
 
-test('opening a stored collection keeps the open one and its progress', async () => {
-  const imports = new LessonImports(catalog);
-  await imports.openFiles(folder('mine'));
-  writeStored(progressKey('~01-pods'), { passed: ['ready'] });
-  writeStored('lessons-stored/theirs', { ...imports.collection, name: 'theirs' });
-  await imports.openStored('theirs');
-  expect([imports.collection?.name, progress()]).toEqual(['theirs', undefined]);
-  await imports.openStored('mine');
-  expect([imports.collection?.name, progress()]).toEqual(['mine', { passed: ['ready'] }]);
+test.each([
+  [false, ['Pods 1', 'Jobs 0']],
+  [true, ['Jobs 1']],
+])('a lesson with another title replaces one only with consent: %s', async (consent, expected) => {
+  await openLab('lab.zip', 'Pods');
+  pass('lab.zip');
+  confirm.mockReturnValue(consent);
+  await openLab('lab.zip', 'Jobs');
+  await openLab('lab.zip', 'Jobs');
+  expect(await listed()).toEqual(expected);
+  expect(confirm).toHaveBeenCalledOnce();
 });
 
-test('two versions of a collection swap places', async () => {
-  const imports = new LessonImports(catalog);
-  await imports.openFiles(folder('course'));
-  const mine = imports.collection;
-  const theirs = { ...mine, texts: { 'course/02-jobs/lesson.md': '' } };
-  writeStored('lessons-stored/course', theirs);
-  for (const version of [theirs, mine, theirs]) {
-    await imports.openStored('course');
-    expect(imports.collection).toEqual(version);
-  }
+test.each([
+  ['lessons-aside/1.zip', { '~lab': done }],
+  ['lesson/~lab', done],
+])('progress in %s returns with its lost lesson', async (key, value) => {
+  writeStored(key, value);
+  await openLab('1.zip', 'Pods');
+  await openLab('2.zip', 'Jobs');
+  expect(await listed()).toEqual(['Pods 1', 'Jobs 0']);
+});
+
+test('an import that does not fit can be used, and is stored with the next change', async () => {
+  faults.inject({ fault: 'full', at: 0 });
+  await openLab('1.zip', 'Pods');
+  expect([await listed(), imports.problem]).toEqual([['Pods 0'], expect.stringContaining('storage is full')]);
+  faults.inject();
+  await openLab('2.zip', 'Jobs');
+  expect([await listed(), imports.problem]).toEqual([['Pods 0', 'Jobs 0'], '']);
+});
+
+test('a teacher reads progress correctly after importing in another order', async () => {
+  await openLab('2 (1).zip', 'Jobs');
+  pass('2 (1).zip');
+  const file = writeProgress('Alex', new Date(0), await lessons(), progressOf);
+  newBrowser();
+  await openLab('1.zip', 'Pods');
+  await openLab('2.zip', 'Jobs');
+  expect(Object.keys(readStudent(file, await lessons()).results)).toEqual([imports.all[1]?.id]);
+});
+
+test('well-known names have any case, unless the file has another purpose', async () => {
+  await open('A.ZIP', {
+    'Lab/Lesson.md': lesson('Pods'),
+    'Lab/Start/Reset.TXT': '',
+    'Lab/FILES/Lesson.md': '',
+    'both/LESSON.MD': '',
+    'both/lesson.md': lesson('Exact'),
+    'scenario/Index.json': '{"title":"S","details":{"steps":[{"text":"Lesson.md"},{"text":"../shared/a.md"}]}}',
+    'scenario/Lesson.md': 'Text',
+    'shared/a.md': '![a](a%20b.svg)',
+    'shared/a b.svg': '<svg></svg>',
+  });
+  expect(await listed()).toEqual(['Pods 0', 'Exact 0', 'S 0']);
+  expect(imports.all.map(({ texts }) => Object.keys(texts).sort())).toEqual([
+    ['Lab/files/Lesson.md', 'Lab/lesson.md', 'Lab/start/reset.txt'],
+    ['both/lesson.md'],
+    ['scenario/Lesson.md', 'scenario/index.json', 'shared/a b.svg', 'shared/a.md'],
+  ]);
 });

@@ -5,12 +5,12 @@ import { progressKey, readProgress } from '../../lessons/render/view.ts';
 import { readStored } from '../state/local-storage.ts';
 import type { LessonSummary } from './catalog.ts';
 
-export const progressOf = (id: string) => readProgress(readStored(progressKey(id), undefined));
+export const progressOf = (id: string, source?: string) => readProgress(readStored(progressKey(id, source), undefined));
 
-export const tasksOf = (lesson: LessonSummary): string[] => requiredTasks(lesson, progressOf(lesson.id));
+export const tasksOf = (lesson: LessonSummary): string[] => requiredTasks(lesson, progressOf(lesson.id, lesson.source));
 
 export function passedOf(lesson: LessonSummary): number {
-  const { passed } = progressOf(lesson.id);
+  const { passed } = progressOf(lesson.id, lesson.source);
   return tasksOf(lesson).filter((task) => passed.includes(task)).length;
 }
 

@@ -34,7 +34,7 @@ export function scriptCommands(
 export function createRunHost(
   page: Pick<Features, 'commands' | 'files' | 'terminalRequests'>,
   cluster: Cluster,
-  { hasOwnCluster, collection }: { hasOwnCluster: boolean; collection: string | undefined },
+  { hasOwnCluster, source }: { hasOwnCluster: boolean; source: string | undefined },
 ): RunHost {
   const type = (line: string, hangup: AbortSignal) =>
     new Promise<void>((onEnd) => page.terminalRequests.open({ kind: 'script', line, hangup, onEnd }));
@@ -45,7 +45,7 @@ export function createRunHost(
       memoryFiles(Object.fromEntries(files.map(({ name, text }) => [name, text]))),
     ),
     sandbox: currentSandbox.id,
-    collection,
+    source,
     recall: (key) => readStored<unknown>(key, undefined),
     // only the tab that runs the cluster stores progress
     keep: cluster.readOnly ? () => {} : writeStored,

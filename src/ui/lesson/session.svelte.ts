@@ -54,8 +54,8 @@ export class LessonSession {
 
   constructor(catalog: LessonCatalog, page: Dependencies) {
     this.catalog = catalog;
-    this.imports = new LessonImports(catalog, () => {
-      if (this.#id.startsWith('~')) this.close();
+    this.imports = new LessonImports(catalog, (removed) => {
+      if (this.#id === removed) this.close();
     });
     this.#page = page;
     this.panes = new LessonPanes(page, this);
@@ -107,7 +107,7 @@ export class LessonSession {
       const at = parseHash(location.hash);
       const [, address] = /^#lessons(?:\/(.+))?$/.exec(location.hash) ?? [];
       this.overview = location.hash.startsWith('#lessons');
-      if (address && address !== this.imports.collection?.address) this.imports.address = address;
+      if (address) this.imports.address = address;
       if (location.hash.startsWith('#exam/')) this.openExam(location.hash.slice(1));
       if (!at) return;
       if (at.id !== this.#id || !this.#page.layout.lessonOpen) this.open(at.id, at.step);
@@ -125,16 +125,17 @@ export class LessonSession {
       else this.#page.layout.lessonOpen = false;
     }
     addEventListener('hashchange', follow);
-    const unwatch = onOtherTab((key) => key.startsWith('lessons-') && this.imports.refresh());
+    const unwatch = onOtherTab((key) => key.startsWith('lessons-') && void this.imports.refresh());
     return () => {
       removeEventListener('hashchange', follow);
       unwatch();
+      this.imports.disconnect();
     };
   }
 
   showOverview(open = true): void {
     this.overview = open;
-    const from = this.imports.collection?.address;
+    const from = this.imports.all.at(-1)?.address;
     setHash(open ? `#lessons${from ? `/${from}` : ''}` : this.#stepHash());
   }
 
@@ -164,10 +165,13 @@ export class LessonSession {
     if (!cluster) return;
     const generation = this.#generation;
     try {
-      const { texts } = this.imports;
+      const imported = await this.imports.load();
+      if (generation !== this.#generation) return;
+      const record = this.imports.find(id);
+      if (record && record.id !== id) return this.open(record.id, intent, intent);
       const [plan, lessons, { placeLesson }, { createRunHost }] = await Promise.all([
-        this.catalog.plan?.(id, texts),
-        id.startsWith('~') ? this.imports.list().then((imported) => imported.lessons) : this.catalog.list(),
+        this.catalog.plan?.(id, imported),
+        record ? this.catalog.read([record]).then((read) => read.lessons) : this.catalog.list(),
         import('./placement.ts'),
         import('./run-host.ts'),
       ]);
@@ -175,7 +179,7 @@ export class LessonSession {
       this.plan = plan;
       const host = createRunHost(this.#page, cluster, {
         hasOwnCluster: plan !== undefined,
-        collection: this.imports.collection?.name,
+        source: this.source,
       });
       const place = placeLesson(lessons.find((each) => each.id === id) ?? { id, title: id, tasks: [] }, plan, host);
       // switching to a sandbox must not set up or clean up a lesson in it
@@ -189,7 +193,7 @@ export class LessonSession {
       }
       writeStored('lesson-open', id);
       writeStored('lesson-shown', true);
-      const run = await this.catalog.open(id, host, texts);
+      const run = await this.catalog.open(id, host, imported);
       if (generation !== this.#generation) {
         run.close();
         return;
@@ -231,6 +235,11 @@ export class LessonSession {
     return this.#id;
   }
 
+  /** Where the lesson was imported from. */
+  get source(): string | undefined {
+    return this.imports.find(this.#id)?.source;
+  }
+
   /** Continues a half-finished lesson in the sandbox that has its objects, or else here. */
   resume(sandbox?: string): void {
     if (sandbox && findSandbox(sandbox)) this.#switchTo(sandbox, this.#requestedStep);
@@ -249,7 +258,8 @@ export class LessonSession {
       const sandbox = await (await import('./placement.ts')).createLessonSandbox(plan);
       if (generation !== this.#generation) return;
       this.#run?.close();
-      if (resetProgress) writeStored(progressKey(this.#id), readProgress({ started: true, began: pageNow(), sandbox }));
+      if (resetProgress)
+        writeStored(progressKey(this.#id, this.source), readProgress({ started: true, began: pageNow(), sandbox }));
       this.#switchTo(sandbox);
     } catch (error) {
       if (generation !== this.#generation) return;

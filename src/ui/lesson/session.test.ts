@@ -3,6 +3,7 @@ import { EditorFiles } from '../editor/files.svelte.ts';
 import type { Features } from '../state/features.ts';
 import type { LessonCatalog, LessonRun, LessonView, RunHost } from './catalog.ts';
 // preloaded, because fake timers do not wait for a dynamic import
+import '../../cluster/sandboxes/imported-lessons.ts';
 import './placement.ts';
 import './run-host.ts';
 import { LessonSession } from './session.svelte.ts';

@@ -1,26 +1,30 @@
 // Reads lessons from local files, a zip archive or a URL. Only files that belong to a lesson are read.
 
+import type { Texts } from '../../cluster/sandboxes/imported-record.ts';
+import { aliasesOf } from '../../lessons/format/file-names.ts';
 import { diagramFiles, lessonFiles } from '../../lessons/format/imported.ts';
 import { indexFiles, rootOf, scenarioFiles } from '../../lessons/killercoda/index-file.ts';
 import { isRaster, picturesIn } from '../../lessons/killercoda/pictures.ts';
 import { binaryMark } from '../../lessons/killercoda/scenario.ts';
 import { base64OfBytes } from '../../lib/encoding/base64.ts';
 import { decodeText } from '../../lib/encoding/text.ts';
-import type { Texts } from './catalog.ts';
 import { gitHubRefusal, listGitHub } from './github.ts';
 
-/** Imported lessons share localStorage with the rest of the page. */
+/** The limit for one import. Every sandbox file carries all imported lessons. */
 const maxBytes = 1_500_000;
 const maxIndexBytes = 100_000;
 const maxScenarios = 500;
 const concurrentReads = 32;
 
-/** `entries` have the size 0 if it is unknown. `read` resolves to undefined if a file does not exist. */
+/** `entries` have the size 0 if it is unknown. `readFile` resolves to undefined if a file does not exist. */
 async function readLessons(
   entries: readonly { path: string; size: number }[],
-  read: (path: string) => Promise<Uint8Array | undefined>,
+  readFile: (path: string) => Promise<Uint8Array | undefined>,
 ): Promise<Texts> {
   const sizes = new Map(entries.map(({ path, size }) => [path, size]));
+  const aliases = aliasesOf([...sizes.keys()]);
+  for (const [alias, path] of aliases) sizes.set(alias, sizes.get(path) ?? 0);
+  const read = (path: string) => readFile(aliases.get(path) ?? path);
   const paths = [...sizes.keys()];
   const tooLarge = `The lessons are larger than ${maxBytes / 1e6} MB. Remove large files from their folders, or open a single folder.`;
 
@@ -110,7 +114,7 @@ export async function fromUrl(href: string, get: (url: string) => Promise<Respon
     throw new Error(gitHubRefusal(from, response) ?? `The server returned ${response.status} for ${from}`);
   };
 
-  if (/^(www\.)?github\.com$/.test(url.hostname) && !url.pathname.endsWith('.zip')) {
+  if (/^(www\.)?github\.com$/.test(url.hostname) && !/\.zip$/i.test(url.pathname)) {
     const { files, base, folder } = await listGitHub(url, download);
     return readLessons(
       files.map(({ path, size }) => ({ path: folder + path, size })),
@@ -119,7 +123,7 @@ export async function fromUrl(href: string, get: (url: string) => Promise<Respon
   }
   const bytes = await download(url.href);
   if (!bytes) throw new Error(`${url.href} was not found, or is not public.`);
-  if (url.pathname.endsWith('.md')) {
+  if (/\.md$/i.test(url.pathname)) {
     const folder = `${decodeURIComponent(url.pathname.split('/').at(-2) || 'lesson')}/`;
     const lesson = `${folder}lesson.md`;
     return readLessons([{ path: lesson, size: bytes.length }], async (path) =>

@@ -44,7 +44,7 @@ void startPage({
   start: async () => cluster,
   lessons: {
     list: async () => lessonCatalog.list(),
-    read: async (texts) => lessonCatalog.read(texts),
+    read: async (imports) => lessonCatalog.read(imports),
     open: lessonCatalog.open,
   },
 });
