@@ -1,21 +1,10 @@
 import { afterAll, afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { randomHex, randomInt, seededRandom } from '../../env/random.ts';
 import type { WorkerCluster } from '../browser/worker-cluster.ts';
-import type { DiskNames } from '../persistence/recover-etcd.ts';
 import type { SandboxContent } from '../persistence/sandbox-file.ts';
 import { type Fault, stubBrowser } from './testing/browser.ts';
 
-// The worker's code, in this thread.
-vi.mock('../persistence/recover-etcd.ts', async () => {
-  const { offlineBackup } = await import('../../etcd/server/recovery.ts');
-  const { readIndexedDbDisk } = await import('../../env/worker/indexeddb-disk.ts');
-  return {
-    backupOfDisks: async (disks: DiskNames) =>
-      offlineBackup(
-        new Map(await Promise.all(disks.map(async ([name, disk]) => [name, await readIndexedDbDisk(disk)] as const))),
-      ),
-  };
-});
+vi.mock('../persistence/recover-etcd.ts', () => import('./testing/recover-etcd.ts'));
 vi.resetModules();
 afterAll(() => void vi.resetModules());
 const { openIndexedDbDisk } = await import('../../env/worker/indexeddb-disk.ts');

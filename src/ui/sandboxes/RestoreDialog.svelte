@@ -34,7 +34,7 @@
     });
   }
 
-  function describe({ added, unchanged, merged }: Restored): string {
+  function summaryOf({ added, unchanged, merged }: Restored): string {
     const parts = [...(added.length > 0 ? [countSandboxes(added.length)] : []), ...merged];
     const summary = parts.length > 0 ? `Restored ${new Intl.ListFormat('en-GB').format(parts)}.` : 'Nothing was added.';
     return unchanged > 0 ? `${summary} ${countSandboxes(unchanged)} ${unchanged === 1 ? 'was' : 'were'} already here.` : summary;
@@ -45,7 +45,7 @@
       await files.flush();
       const sandboxes = whole.sandboxes.filter(({ entry }) => selected.includes(entry.id));
       result = await operation.transfer((options) => restoreBackup({ ...whole, sandboxes }, { ...options, onCommit: () => (operation.cancel = undefined) }));
-      return describe(result);
+      return summaryOf(result);
     });
 
   const open = (id: string, hash = '') => operation.run('Opening…', () => leaveFor({ files }, id, hash));
