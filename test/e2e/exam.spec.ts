@@ -30,7 +30,27 @@ const button = (page: Page, name: string | RegExp) => page.getByRole('button', {
 const andLoad = (page: Page, action: Promise<unknown>) => Promise.all([page.waitForEvent('load'), action]);
 const why = (page: Page) => page.evaluate(() => window.drydock.shell('why namespace/default'));
 
-test('a paper ends when its time ran out in a closed tab, and its result stays with the learner', async ({ page }) => {
+async function save(page: Page): Promise<string> {
+  await button(page, /^Sandbox: /).click();
+  const [download] = await Promise.all([
+    page.waitForEvent('download'),
+    button(page, /^Save to a file: /)
+      .first()
+      .click(),
+  ]);
+  await page.keyboard.press('Escape');
+  return download.path();
+}
+
+async function offer(page: Page, file: string): Promise<void> {
+  await button(page, /^Sandbox: /).click();
+  await page.getByLabel('Sandbox to open').setInputFiles(file);
+}
+
+test('a paper ends when its time ran out, and a file takes it and its result to another browser', async ({
+  page,
+  browser,
+}) => {
   const collection = { name: 'tasks', address: '', texts: { 'settings/lesson.md': task } };
   await page.addInitScript((text) => localStorage.setItem('drydock/lessons-brought', text), JSON.stringify(collection));
   await page.goto('/#exam/ckad/week-3/~');
@@ -42,6 +62,8 @@ test('a paper ends when its time ran out in a closed tab, and its result stays w
   expect((await why(page)).stderr).toContain('off during an exam');
   const namespace = await page.locator('[data-name]').nth(1).textContent();
   await ok(page, `create configmap settings -n ${namespace} --from-literal=mode=slow`);
+  await expect(button(page, 'Keep')).toBeHidden();
+  const unfinished = await save(page);
 
   await page.evaluate(() => {
     const key = Object.keys(localStorage).find((each) => each.endsWith('/exam-sitting')) ?? '';
@@ -53,8 +75,31 @@ test('a paper ends when its time ran out in a closed tab, and its result stays w
   await page.getByText('1. Create a ConfigMap').click();
   await expect(page.getByText('has data.mode slow, not fast')).toBeVisible();
   expect((await why(page)).stderr).not.toContain('exam');
+  const marked = await save(page);
 
   await andLoad(page, button(page, 'Back to my sandbox').click());
   await page.evaluate(() => location.assign('#lessons'));
   await expect(page.getByRole('dialog').getByRole('region', { name: 'Practice exams' })).toContainText('75%, passed');
+  await page.close();
+
+  const other = await browser.newPage();
+  await other.goto('/?cluster=sandbox-0123456789ab');
+  await expect(other.getByRole('dialog')).toContainText('stored in another browser');
+  await button(other, 'Continue').click();
+  await offer(other, unfinished);
+  await andLoad(other, button(other, 'Open cluster').click());
+  await expect(button(other, 'Task 1 weight 100% flagged')).toBeVisible();
+  await expect(other).toHaveURL(/\?cluster=lesson#exam\/ckad\/week-3\/~$/);
+  await ok(other, `patch configmap settings -n ${namespace} -p '{"data":{"mode":"fast"}}'`);
+  other.once('dialog', (dialog) => void dialog.accept());
+  await button(other, 'End exam').click();
+  await expect(other.getByText('100%: passed')).toBeVisible();
+
+  await offer(other, marked);
+  await other.getByLabel('with its exam results').check();
+  await andLoad(other, button(other, 'Open cluster').click());
+  await expect(other.getByText('75%: passed')).toBeVisible();
+  await button(other, 'All exams and lessons').click();
+  await expect(other.getByText(/%, passed/)).toHaveText(['100%, passed', '75%, passed']);
+  await other.close();
 });

@@ -35,6 +35,8 @@ export interface SandboxContent {
   store: string;
   /** Static pod manifests as each node stores them, by node name and directory. */
   staticPods?: Record<string, Record<string, string>>;
+  /** The lesson or exam paper that the sandbox was created for. */
+  owner?: string;
   data?: DataIndex;
   /** The file system, which is in `kept` before format 8. `entriesOf` reads both. */
   entries?: FileEntry[];
@@ -195,13 +197,14 @@ function readIndex(index: unknown): DataIndex {
   return index as unknown as DataIndex;
 }
 
-async function readContent({ now, kept, store, staticPods, data }: Fields): Promise<SandboxContent> {
+async function readContent({ now, kept, store, staticPods, data, owner }: Fields): Promise<SandboxContent> {
   if (typeof now !== 'number' || typeof store !== 'string' || !isStringMap(kept)) throw damagedSandboxError();
   // what is still to be done to a cluster is a recipe's matter, and is said before it is opened
   const { 'drydock/arriving': _, ...settings } = kept;
   const config = settings['drydock/config'];
   if (config !== undefined) await readConfig(config);
   const content: SandboxContent = { now, kept: settings, store };
+  if (typeof owner === 'string') content.owner = owner;
   if (data !== undefined) content.data = readIndex(data);
   if (staticPods === undefined) return content;
   if (!isObject(staticPods) || !Object.values(staticPods).every(isStringMap)) throw damagedSandboxError();

@@ -7,7 +7,7 @@ import { attempt } from '../../lib/errors.ts';
 import { isObject } from '../../lib/is-object.ts';
 import type { LearnerData } from './learner-data.ts';
 import { keysUnder } from './list.ts';
-import { writeSetting } from './settings.ts';
+import { type Settings, writeSetting } from './settings.ts';
 
 const prefix = 'drydock/exam-results/';
 
@@ -26,8 +26,7 @@ export const storedResults = (): Entry[] =>
     .filter(isEntry);
 
 /** The valid entries of what `examResultsData.export` returned. */
-export const resultsIn = (offered: unknown): Entry[] =>
-  isObject(offered) ? Object.entries(offered).filter(isEntry) : [];
+const resultsIn = (offered: unknown): Entry[] => (isObject(offered) ? Object.entries(offered).filter(isEntry) : []);
 
 /** As JSON. This identifies a result, and is all that is stored of it when storage is nearly full. */
 const withoutTexts = (result: object): string =>
@@ -45,18 +44,21 @@ export const storeResult = (id: string, result: object): boolean =>
 
 export const removeResult = (id: string): void => localStorage.removeItem(prefix + id);
 
-const idsByContent = () => new Map(storedResults().map(([id, result]) => [withoutTexts(result), id]));
+/** Equal for the same result in any browser. */
+export const resultFingerprints = (results = storedResults()): string[] =>
+  results.map(([, result]) => withoutTexts(result));
 
-export function hasNewResults(offered: unknown): boolean {
-  const known = idsByContent();
-  return resultsIn(offered).some(([, result]) => !known.has(withoutTexts(result)));
-}
+/** The setting in which a sandbox file carries all results. It is never in localStorage. */
+export const resultsSetting = 'drydock/exam-results';
+
+export const resultsInFile = (kept: Readonly<Settings>): Entry[] =>
+  resultsIn(attempt(() => JSON.parse(kept[resultsSetting] ?? '')));
 
 export const examResultsData: LearnerData = {
   export: async () => Object.fromEntries(storedResults()),
 
   async merge(offered) {
-    const known = idsByContent();
+    const known = new Map(storedResults().map(([id, result]) => [withoutTexts(result), id]));
     let added = 0;
     for (const [wanted, result] of resultsIn(offered)) {
       const [whole, short] = [JSON.stringify(result), withoutTexts(result)];

@@ -15,6 +15,7 @@ import { packSandbox, type SandboxContent } from '../persistence/sandbox-file.ts
 import { entriesOf, withEntries } from '../persistence/sandbox-files.ts';
 import { externalEtcdKey, storedConfig } from '../persistence/stored-config.ts';
 import { running, withSandboxLock } from './access.ts';
+import { examResultsData, resultsSetting } from './exam-results.ts';
 import { withSandboxFiles } from './files.ts';
 import { currentSandbox, requireSandbox, type Sandbox } from './list.ts';
 import { fileSettings } from './local-storage-files.ts';
@@ -119,7 +120,10 @@ export function warnIfArriving({ kept }: SandboxContent, { onWarning }: Transfer
 
 /** A sandbox file. */
 export async function exportSandbox(id: string, options: TransferOptions = {}): Promise<Blob> {
-  const { content, data } = await readSandbox(requireSandbox(id), options);
+  const sandbox = requireSandbox(id);
+  const { content, data } = await readSandbox(sandbox, options);
+  content.kept[resultsSetting] = JSON.stringify(await examResultsData.export());
+  if (sandbox.owner) content.owner = sandbox.owner;
   warnIfArriving(content, options);
   options.signal?.throwIfAborted();
   return packSandbox(content, data.bytes, options);

@@ -23,6 +23,7 @@ import {
   currentSandbox,
   homeSandbox,
   keepSandbox,
+  lessonSlot,
   listSandboxes,
   newSandboxId,
   requireSandbox,
@@ -32,6 +33,7 @@ import {
 } from './list.ts';
 import { diskOf } from './names.ts';
 import { portableSettings, type Settings, settingsOf, storeSettings } from './settings.ts';
+import { sittingIn } from './sitting.ts';
 import { checkSpace, rethrowNoSpace } from './space.ts';
 
 type Details = Omit<Sandbox, 'id' | 'created' | 'opened'>;
@@ -147,7 +149,14 @@ export async function importSandbox(
   if (forkOf) keepSandbox(forkOf.id);
   const parent = forkOf ?? (currentSandbox.isolated ? homeSandbox() : currentSandbox);
   await checkSpace(sizeOfData(data ?? {}) + (parent ? await sizeOfInherited(parent.id, data) : 0));
-  const details = { title, source, previous: currentSandbox.id, ...(forkOf && isolationOf(forkOf)) };
+  const paper = sittingIn(content)?.paper;
+  const details = {
+    title,
+    source,
+    previous: currentSandbox.id,
+    ...(paper && { owner: paper, slot: lessonSlot, isolated: true }),
+    ...(forkOf && isolationOf(forkOf)),
+  };
   return addSandbox(
     details,
     async (sandbox) => {

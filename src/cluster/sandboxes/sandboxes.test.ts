@@ -13,7 +13,7 @@ const { PageStorage } = await import('../persistence/page-storage.ts');
 const { sizeOfData, unpackSandbox } = await import('../persistence/sandbox-file.ts');
 const { collectLeftovers, erase } = await import('./delete.ts');
 const { withSandboxFiles } = await import('./files.ts');
-const { addSandbox } = await import('./import.ts');
+const { addSandbox, writeContent } = await import('./import.ts');
 const {
   createSandbox,
   deleteSandbox,
@@ -262,6 +262,18 @@ describe('sandboxes', () => {
     const { id } = await createSandbox({ title: 'Next', slot: 'lesson' });
     expect(findSandbox('lesson')?.id).toBe(id);
     expect(await markerOf(requireSandbox(forkOf.id))).toBe('a');
+  });
+
+  test('neither a copy, a fork, their originals nor a recovered sandbox is disposable', async () => {
+    const content = await unpackSandbox(await fileWith('a'));
+    const add = () => addSandbox({ title: 'Task', disposable: true }, (each) => writeContent(each, content));
+    const untouched = await add();
+    await duplicateSandbox((await add()).id);
+    await importSandbox(await fileWith('b'), { title: 'Fork', forkOf: await add() });
+    localStorage.removeItem(`drydock-clusters/${(await add()).id}`);
+    await collectLeftovers(0);
+    expect(listSandboxes()).toHaveLength(7);
+    expect(listSandboxes().filter(({ disposable }) => disposable)).toEqual([untouched]);
   });
 
   test('what an old tab replaces stays listed, and what it adds is picked up', async () => {

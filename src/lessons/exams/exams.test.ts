@@ -88,6 +88,7 @@ test('a result in format 1 opens, with partial credit', () => {
   const stored = { format: 1, paper: 'exam/ckad/a', began: 1, ended: 2, notes: [], tasks };
   expect(scoreOf(readResult(stored)?.tasks ?? [])).toBe(50);
   expect(readResult({ ...stored, format: 2 })).toBeUndefined();
+  expect(readResult({ ...stored, tasks: [{ ...tasks[0], marks: [null] }] })).toBeUndefined();
 });
 
 test('a progress file carries the scores of papers', () => {

@@ -48,10 +48,26 @@ export function roundedWeights(tasks: readonly Pick<TaskResult, 'weight'>[]): nu
   return tasks.map((task) => Math.floor(task.weight) + (byRemainder.indexOf(task) < 100 - sum(floors) ? 1 : 0));
 }
 
+const hasFields = (value: unknown, type: 'string' | 'number', names: string[]): boolean =>
+  isObject(value) && names.every((name) => typeof value[name] === type);
+
+const isMark = (mark: unknown) =>
+  hasFields(mark, 'string', ['title', 'found']) && hasFields(mark, 'number', ['points']);
+
+const isTask = (task: TaskResult) =>
+  hasFields(task, 'string', ['title', 'revisit', 'text', 'solution']) &&
+  hasFields(task, 'number', ['weight']) &&
+  Array.isArray(task.marks) &&
+  task.marks.every(isMark);
+
 /** Undefined for a damaged result, or one in a later format. */
 export function readResult(stored: unknown): ExamResult | undefined {
   if (!isObject(stored) || stored['format'] !== 1 || !parsePaperId(String(stored['paper']))) return undefined;
   const { tasks, notes } = stored;
-  const isValid = Array.isArray(notes) && Array.isArray(tasks) && tasks.every((task) => Array.isArray(task?.marks));
+  const isValid =
+    Array.isArray(notes) &&
+    Array.isArray(tasks) &&
+    tasks.every(isTask) &&
+    hasFields(stored, 'number', ['began', 'ended']);
   return isValid ? (stored as unknown as ExamResult) : undefined;
 }

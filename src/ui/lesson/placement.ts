@@ -1,6 +1,6 @@
 // Decides in which sandbox a lesson opens.
 
-import { currentSandbox, listSandboxes, type Sandbox } from '../../cluster/sandboxes/list.ts';
+import { currentSandbox, lessonSlot, listSandboxes, type Sandbox } from '../../cluster/sandboxes/list.ts';
 import { upgradeProgress } from '../../cluster/sandboxes/progress.ts';
 import { currentId } from '../../lessons/progress/former-ids.ts';
 import { LessonRecord, type RecordHost } from '../../lessons/progress/record.ts';
@@ -63,5 +63,5 @@ export async function createLessonSandbox({
   scenario,
 }: Omit<ClusterPlan, 'summary' | 'nodes'>): Promise<string> {
   const { createSandbox } = await import('../../cluster/sandboxes/index.ts');
-  return (await createSandbox({ title, config, owner, slot: 'lesson', loginNode: scenario?.loginNode })).id;
+  return (await createSandbox({ title, config, owner, slot: lessonSlot, loginNode: scenario?.loginNode })).id;
 }

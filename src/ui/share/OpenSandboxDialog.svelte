@@ -41,10 +41,10 @@
       const { id } = sandboxes.all.find((each) => each.id === createdId) ?? (await operation.transfer((options) => importSandbox(file, { ...options, ...details })));
       createdId = id;
       try {
-        if (withProgress) mergeProgress(settings, id);
+        if (withProgress) await mergeProgress(settings, id);
       } catch {
         withProgress = false;
-        throw new Error('the sandbox is stored, but its lesson progress does not fit in this browser. You can open it without');
+        throw new Error('the sandbox is stored, but its lesson progress and exam results do not fit in this browser. You can open it without');
       }
       return enter(id);
     });
@@ -74,7 +74,7 @@
       <label class="hstack">Name <input class="field fill-width" maxlength={maxTitleLength} placeholder={suggested} bind:value={title} onkeydown={({ key, isComposing }) => key === 'Enter' && !isComposing && create()} /></label>
     {/if}
     {#if needsConsent}
-      <label class="hstack"><input type="checkbox" bind:checked={withProgress} />Add its lesson progress to mine. My own progress is kept either way.</label>
+      <label class="hstack"><input type="checkbox" bind:checked={withProgress} />Add its lesson progress to mine, with its exam results and imported lessons. My own are kept either way.</label>
     {/if}
   {/if}
   <OperationStatus {operation} showError={false} />

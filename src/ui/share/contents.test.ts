@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { SandboxContent } from '../../cluster/persistence/sandbox-file.ts';
-import { loginFiles, warningsOf } from './contents.ts';
+import { loginFiles, omissionsOf, warningsOf } from './contents.ts';
 
 const warnings = (parts: Partial<SandboxContent>) => warningsOf({ now: 0, store: '', kept: {}, ...parts }, 'file');
 
@@ -11,6 +11,19 @@ test.each<[string, Partial<SandboxContent>]>([
   ['a link target', { entries: [{ path: '/home/you/a', type: 'symlink', target: '.bashrc', mode: 0o777, mtime: 0 }] }],
 ])('warns about a .bashrc that arrives as %s', (_, parts) => {
   expect(warnings(parts)).toEqual([expect.stringContaining('It has a .bashrc')]);
+});
+
+const sitting = { 'drydock/exam-sitting': '{"began":1,"tasks":["a"],"flagged":[]}' };
+const results = { 'drydock/exam-results': '{}' };
+
+test.each<[string, Partial<SandboxContent>, RegExp[]]>([
+  ['a paper', { owner: 'exam/ckad/a', kept: { ...sitting, ...results } }, []],
+  ['a paper, from a release that saved no owner', { kept: sitting }, [/^Exam results/, /cannot be marked/]],
+  ['a paper that is not set up', { owner: 'exam/ckad/a', kept: results }, [/new cluster/]],
+  ['a lesson', { owner: 'etcd-backup@1', kept: results }, [/new cluster/]],
+])('says what is missing from the file of %s', (_, parts, expected) => {
+  const omissions = omissionsOf({ now: 0, store: '', kept: {}, ...parts }, 'file');
+  expect(omissions.filter((each) => /exam/i.test(each))).toEqual(expected.map((each) => expect.stringMatching(each)));
 });
 
 test('other files cause no warning', () => {

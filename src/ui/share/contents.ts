@@ -4,10 +4,13 @@ import { exceededLimit, parseAllDocuments } from '../../api/serializer/yaml-pars
 import { type DataIndex, type SandboxContent, sizeOfData } from '../../cluster/persistence/sandbox-file.ts';
 import { entriesOf } from '../../cluster/persistence/sandbox-files.ts';
 import type { FaultState, SandboxRecipe } from '../../cluster/persistence/sandbox-recipe.ts';
+import { resultsInFile, resultsSetting } from '../../cluster/sandboxes/exam-results.ts';
+import { sittingIn } from '../../cluster/sandboxes/sitting.ts';
 import type { ProcessFaults } from '../../env/process-faults.ts';
 import { formatDuration, formatList } from '../../explain/explanation.ts';
 import type { FileEntry } from '../../files/archive.ts';
 import { nameOf as editorNameOf } from '../../files/path.ts';
+import { isPractice, paperTitle, parsePaperId } from '../../lessons/exams/paper-id.ts';
 import { formatMegabytes } from '../../lib/encoding/bytes.ts';
 import { attempt } from '../../lib/errors.ts';
 import { isObject } from '../../lib/is-object.ts';
@@ -37,7 +40,36 @@ export function omissionsOf(sandbox: SandboxContent | SandboxRecipe, origin: Ori
     origin !== 'fork' &&
       'store' in sandbox &&
       'Trust in the original cluster CA. Client certificates issued in another browser must be issued again.',
+    'store' in sandbox &&
+      'Injected faults, breakpoints, the trash, and connections to Docker hosts or an external etcd.',
+    ...(origin === 'fork' ? [] : omittedWork(sandbox)),
   ].filter((sentence) => sentence !== false);
+}
+
+function omittedWork(sandbox: SandboxContent | SandboxRecipe): string[] {
+  if (!('store' in sandbox)) return ['Lesson progress, imported lessons, exam papers and results.'];
+  const sitting = sittingIn(sandbox);
+  return [
+    !(resultsSetting in sandbox.kept) && 'Exam results.',
+    sitting?.isMarked === false &&
+      !sitting.paper &&
+      'Its unfinished exam paper, which cannot be marked here. Save the file again with this version of Drydock.',
+    Boolean(sandbox.owner) &&
+      !sitting?.paper &&
+      'Its connection to its lesson or exam, which will start in a new cluster.',
+    'Other sandboxes, assignment programs outside its files, preferences and class membership. “Back up everything” saves those.',
+  ].filter((sentence) => sentence !== false);
+}
+
+function contentsOfExams(content: SandboxContent): string[] {
+  const sitting = sittingIn(content);
+  const paper = sitting?.isMarked === false && parsePaperId(sitting.paper);
+  const results = resultsInFile(content.kept).length;
+  const timer = ' Its timer has kept running: if the time is up, it is marked at once.';
+  return [
+    ...(paper ? [`It continues the unfinished ${paperTitle(paper)}.${isPractice(paper) ? '' : timer}`] : []),
+    ...(results > 0 ? [`It has ${counted(results, 'exam result')}.`] : []),
+  ];
 }
 
 /** The names under which a sandbox can create files, including the text in its settings that the editor restores. */
@@ -82,6 +114,7 @@ function contentsOfWhole(content: SandboxContent): string[] {
     `It is a snapshot of a cluster taken on ${new Date(now).toISOString().slice(0, 16).replace('T', ' at ')} UTC, with ${Math.max(1, Math.round(store.length / 1000))} kB of objects. The cluster resumes from that state.`,
     ...(data ? contentsOfData(data) : []),
     ...contentsOfFiles(content),
+    ...contentsOfExams(content),
   ];
 }
 
