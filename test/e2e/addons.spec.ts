@@ -1,7 +1,7 @@
 // The add-ons dialog, and the inspector for an add-on's custom resources.
 
-import { test } from '@playwright/test';
 import { apply, choose, patiently as expect, ok, openPage, seriousProblems } from './drydock.ts';
+import { test } from './fixtures.ts';
 import { hollowNodes } from './options.ts';
 
 test.use(hollowNodes);

@@ -1,8 +1,9 @@
 // A programming assignment: failing, replaying, cancelling, passing, handing in and grading.
 
 import { readFileSync } from 'node:fs';
-import { expect, test } from '@playwright/test';
+import { expect } from '@playwright/test';
 import { programsOf } from '../assignments/programs.ts';
+import { test } from './fixtures.ts';
 import { hollowNodes } from './options.ts';
 
 test.use(hollowNodes);

@@ -1,9 +1,9 @@
 // A first visit to a static host on which the background download of the node image stalls.
 
-import { test } from '@playwright/test';
 import { serve } from 'srvx';
 import { staticMiddleware } from 'srvx/static';
 import { apply, patiently as expect, ok, waitFor } from './drydock.ts';
+import { test } from './fixtures.ts';
 import { fullBrowser } from './options.ts';
 
 test.use(fullBrowser);

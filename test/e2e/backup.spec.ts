@@ -1,8 +1,9 @@
 // Backing up and restoring through the page. The unit tests cover faults and merging.
 
 import { readFileSync } from 'node:fs';
-import { type Page, test } from '@playwright/test';
+import type { Page } from '@playwright/test';
 import { choose, patiently as expect, seriousProblems, waitFor } from './drydock.ts';
+import { test } from './fixtures.ts';
 import { hollowNodes } from './options.ts';
 
 test.use(hollowNodes);

@@ -1,7 +1,7 @@
 // Mistakes people make: each gets upstream's error or condition, and breaks nothing else.
 
-import { test } from '@playwright/test';
 import { apply, patiently as expect, kubectl, ok, openPage, waitFor } from './drydock.ts';
+import { test } from './fixtures.ts';
 
 test.setTimeout(300_000);
 

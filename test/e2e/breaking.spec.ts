@@ -1,7 +1,8 @@
 // Breaking things as a reader does: by clicking. The leader of the store, the leading controller manager, a network, a node; and time that runs ahead.
 
-import { type Locator, type Page, test } from '@playwright/test';
+import type { Locator, Page } from '@playwright/test';
 import { apply, count, patiently as expect, kubectl, ok, openPage, waitFor, webManifest } from './drydock.ts';
+import { test } from './fixtures.ts';
 
 test.describe.configure({ mode: 'serial' });
 test.setTimeout(600_000);

@@ -1,8 +1,8 @@
 // Which tab an external kubectl reaches when two sandboxes are open.
 
-import { test } from '@playwright/test';
 import { bridged } from './bridged.ts';
 import { choose, patiently as expect } from './drydock.ts';
+import { test } from './fixtures.ts';
 
 test.setTimeout(300_000);
 const { kubectl, ...server } = bridged();

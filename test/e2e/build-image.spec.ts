@@ -1,7 +1,7 @@
 // An image that is built in the terminal runs in a container, and after a reload in a pod on another node.
 
-import { test } from '@playwright/test';
 import { patiently as expect, ok, openPage, waitFor } from './drydock.ts';
+import { test } from './fixtures.ts';
 
 test.setTimeout(600_000);
 

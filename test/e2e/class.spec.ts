@@ -5,8 +5,8 @@ import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { test } from '@playwright/test';
 import { choose, patiently as expect, ok } from './drydock.ts';
+import { test } from './fixtures.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'drydock-class-'));
 let server: ChildProcess | undefined;

@@ -1,7 +1,8 @@
 // What a node has not used yet of its saved machine waits in a file of the browser's.
 
-import { type Page, test } from '@playwright/test';
+import type { Page } from '@playwright/test';
 import { patiently as expect, ok, openPage, waitFor } from './drydock.ts';
+import { checkStoresOnClose, test } from './fixtures.ts';
 
 const scratchFiles = (page: Page) =>
   page.evaluate(async () => {
@@ -17,6 +18,7 @@ test('each node has one file, and runs what is in it, also when the site was cle
 }, info) => {
   test.setTimeout(300_000);
   const context = await playwright.chromium.launchPersistentContext(info.outputPath('profile'), launchOptions);
+  checkStoresOnClose(context);
   const page = await context.newPage();
   await page.goto('/node/manifest.json');
   await page.evaluate(async () => {

@@ -1,7 +1,8 @@
 // The released members of window.drydock (docs/console.md). They are strings so that a rename in the source fails here.
 
-import { expect, test } from '@playwright/test';
+import { expect } from '@playwright/test';
 import { openPage } from './drydock.ts';
+import { test } from './fixtures.ts';
 import { hollowNodes } from './options.ts';
 
 test.use(hollowNodes);

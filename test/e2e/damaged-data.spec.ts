@@ -1,7 +1,8 @@
 // Bits flipped in the page's IndexedDB rows and journals between two visits.
 
-import { expect, type Page, test } from '@playwright/test';
+import { expect, type Page } from '@playwright/test';
 import { ok, openPage, patiently, seriousProblems, waitFor } from './drydock.ts';
+import { test } from './fixtures.ts';
 
 // hollow nodes start faster
 test.use({ viewport: { width: 390, height: 780 } });

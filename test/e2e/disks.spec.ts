@@ -1,8 +1,9 @@
 // Disks that outlive pods, nodes and reloads: each pod of a StatefulSet writes a ledger and says a line only when it is synced. Pods, a node and the page itself go
 // while it writes; no line that was said is missing afterwards.
 
-import { expect, type Page, test } from '@playwright/test';
+import { expect, type Page } from '@playwright/test';
 import { apply, count, kubectl, ok, openPage, waitFor } from './drydock.ts';
+import { test } from './fixtures.ts';
 
 test.setTimeout(900_000);
 

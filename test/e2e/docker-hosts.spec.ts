@@ -1,9 +1,10 @@
 // One Deployment on an emulated node and two Docker hosts. Each pod asks their Service without a pause and logs who answered, while engines, wires and the page fail.
 
-import { type Page, test } from '@playwright/test';
+import type { Page } from '@playwright/test';
 import { noEngine, startTestEngine, type TestEngine } from '../../src/cri/docker/testing/engine.ts';
 import { bridged } from './bridged.ts';
 import { apply, patiently } from './drydock.ts';
+import { test } from './fixtures.ts';
 
 test.describe.configure({ mode: 'serial', timeout: 900_000 });
 test.skip(noEngine !== undefined, noEngine);

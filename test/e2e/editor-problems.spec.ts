@@ -1,7 +1,7 @@
 // The editor's problem list, quick fixes and size limits.
 
-import { test } from '@playwright/test';
 import { openPage, patiently } from './drydock.ts';
+import { test } from './fixtures.ts';
 import { hollowNodes } from './options.ts';
 
 test.use(hollowNodes);

@@ -1,7 +1,8 @@
 // References in the editor, against files and the cluster.
 
-import { expect, test } from '@playwright/test';
+import { expect } from '@playwright/test';
 import { ok, openPage } from './drydock.ts';
+import { test } from './fixtures.ts';
 import { hollowNodes } from './options.ts';
 
 test.use(hollowNodes);

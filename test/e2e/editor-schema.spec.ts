@@ -1,7 +1,7 @@
 // Skeletons, and the editor's schema as a CRD is installed and changed.
 
-import { test } from '@playwright/test';
 import { patiently as expect, ok, openPage } from './drydock.ts';
+import { test } from './fixtures.ts';
 import { hollowNodes } from './options.ts';
 
 test.use(hollowNodes);

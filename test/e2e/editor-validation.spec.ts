@@ -1,7 +1,7 @@
 // The API server's verdict in the editor.
 
-import { test } from '@playwright/test';
 import { patiently as expect, ok, openPage } from './drydock.ts';
+import { test } from './fixtures.ts';
 import { hollowNodes } from './options.ts';
 
 test.use(hollowNodes);

@@ -4,8 +4,9 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { expect, test } from '@playwright/test';
+import { expect } from '@playwright/test';
 import { waitFor } from './drydock.ts';
+import { test } from './fixtures.ts';
 import { fullBrowser } from './options.ts';
 
 test.use(fullBrowser);

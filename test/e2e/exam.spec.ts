@@ -1,7 +1,8 @@
 // A practice exam from its link to its result.
 
-import { type Page, test } from '@playwright/test';
+import type { Page } from '@playwright/test';
 import { patiently as expect, ok, seriousProblems } from './drydock.ts';
+import { test } from './fixtures.ts';
 
 // on a phone the nodes are hollow, so the sandbox starts quickly
 test.use({ viewport: { width: 390, height: 844 } });

@@ -4,10 +4,11 @@ import { execFileSync } from 'node:child_process';
 import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { expect, test } from '@playwright/test';
+import { expect } from '@playwright/test';
 import { serve } from 'srvx';
 import { staticMiddleware } from 'srvx/static';
 import { ok, waitFor } from './drydock.ts';
+import { test } from './fixtures.ts';
 import { fullBrowser } from './options.ts';
 
 test.use(fullBrowser);

@@ -1,9 +1,10 @@
 // The editor's files across reloads, closed tabs, second tabs and storage failures.
 
 import { gzipSync } from 'node:zlib';
-import { expect, type Page, test } from '@playwright/test';
+import { expect, type Page } from '@playwright/test';
 import { packTar } from 'modern-tar';
 import { choose, ok, openFile, patiently, seriousProblems, waitFor } from './drydock.ts';
+import { test } from './fixtures.ts';
 import { drop } from './image-file.ts';
 import { hollowNodes } from './options.ts';
 
@@ -122,20 +123,20 @@ test.describe('without a cluster', () => {
     await page.addInitScript(() => {
       const { put } = IDBObjectStore.prototype;
       IDBObjectStore.prototype.put = function (...args) {
-        if (sessionStorage.getItem('full') && this.transaction.db.name.includes('files'))
+        if (sessionStorage.getItem('e2e-full') && this.transaction.db.name.includes('files'))
           throw new DOMException('full', 'QuotaExceededError');
         return put.apply(this, args);
       };
     });
     await page.reload();
-    await page.evaluate(() => sessionStorage.setItem('full', 'yes'));
+    await page.evaluate(() => sessionStorage.setItem('e2e-full', 'yes'));
     await typeAtEnd(page, 'er');
     const banner = page.getByText('Your changes to a.txt are not saved: No space left on device');
     await patiently(banner).toBeVisible();
     await expect(page.locator('.view-lines')).toHaveText('older');
     await page.reload();
     await patiently(banner).toBeVisible();
-    await page.evaluate(() => sessionStorage.removeItem('full'));
+    await page.evaluate(() => sessionStorage.removeItem('e2e-full'));
     await patiently(banner).toBeHidden();
     expect(await page.evaluate(() => Object.keys(localStorage).join())).not.toContain('unsaved');
     await page.reload();

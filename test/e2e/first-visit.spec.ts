@@ -1,7 +1,8 @@
 // The first minute of somebody who has never seen the page, and the editor they meet: what is there, what it says, what it keeps.
 
-import { type Page, test } from '@playwright/test';
+import type { Page } from '@playwright/test';
 import { choose, patiently as expect, kubectl, ok, seriousProblems, waitFor } from './drydock.ts';
+import { test } from './fixtures.ts';
 import { fullBrowser } from './options.ts';
 
 test.use(fullBrowser);

@@ -1,7 +1,7 @@
 // Helm in the page: a chart in the editor, a release from its archive, and a rollback.
 
-import { test } from '@playwright/test';
 import { patiently as expect, openFile, openPage } from './drydock.ts';
+import { test } from './fixtures.ts';
 import { hollowNodes } from './options.ts';
 
 test.use(hollowNodes);

@@ -1,7 +1,7 @@
 // A Killercoda scenario from import to completion, and the sandbox afterwards.
 
-import { test } from '@playwright/test';
 import { patiently as expect, ok, openPage, seeOnScreen, seriousProblems, waitFor } from './drydock.ts';
+import { test } from './fixtures.ts';
 
 test('a scenario runs after consent, in its own sandbox', async ({ page }) => {
   test.setTimeout(480_000);

@@ -1,7 +1,8 @@
 // Knative Serving and Gateway API in the page, on Linux nodes: the chart, stepping, the preview, a fix and a reload.
 
-import { type Page, test } from '@playwright/test';
+import type { Page } from '@playwright/test';
 import { apply, choose, patiently as expect, ok, openPage, seriousProblems } from './drydock.ts';
+import { test } from './fixtures.ts';
 
 test.describe.configure({ mode: 'serial', timeout: 400_000 });
 

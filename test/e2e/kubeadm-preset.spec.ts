@@ -1,8 +1,9 @@
 // Breaks and repairs the control plane of the kubeadm-style preset, on Linux nodes, and opens, forks and shares it.
 
-import { expect, type Page, test } from '@playwright/test';
+import { expect, type Page } from '@playwright/test';
 import { kubeadmConfig } from '../../src/cluster/config/config.ts';
 import { choose, ok, openPage, patiently, seeOnScreen, seriousProblems, waitFor } from './drydock.ts';
+import { test } from './fixtures.ts';
 
 const manifests = '/etc/kubernetes/manifests';
 const pki = '/etc/kubernetes/pki/etcd';

@@ -1,7 +1,8 @@
 // Lessons across sandboxes: progress follows the learner, and a lesson's objects stay in their sandbox.
 
-import { type Page, test } from '@playwright/test';
+import type { Page } from '@playwright/test';
 import { patiently as expect, ok, openPage, openSandbox, seriousProblems, waitFor } from './drydock.ts';
+import { test } from './fixtures.ts';
 
 // on a phone the nodes are hollow, so each sandbox starts quickly
 test.use({ viewport: { width: 390, height: 844 } });

@@ -2,9 +2,10 @@
 
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { type Page, test } from '@playwright/test';
+import type { Page } from '@playwright/test';
 import { loadFolder } from '../../scripts/lib/lesson-folders.ts';
 import { patiently as expect, ok, openPage, seeOnScreen, seriousProblems } from './drydock.ts';
+import { test } from './fixtures.ts';
 
 test.describe.configure({ mode: 'serial' });
 test.setTimeout(600_000);

@@ -1,6 +1,7 @@
 // What the page shows when code that it loads on demand cannot be downloaded.
 
-import { expect, type Locator, type Page, test } from '@playwright/test';
+import { expect, type Locator, type Page } from '@playwright/test';
+import { test } from './fixtures.ts';
 
 test.use({ serviceWorkers: 'block' });
 

@@ -1,8 +1,9 @@
 // The inspector merges the logs and Events of a Deployment's pods.
 
-import { expect, test } from '@playwright/test';
+import { expect } from '@playwright/test';
 import { defaultClusterConfig } from '../../src/cluster/config/config.ts';
 import { apply, ok, openPage, waitFor } from './drydock.ts';
+import { test } from './fixtures.ts';
 
 const manifest = `apiVersion: apps/v1
 kind: Deployment

@@ -1,7 +1,8 @@
 // The manual on a static host, under a sub-path. No cluster is started.
 
-import { expect, test } from '@playwright/test';
+import { expect } from '@playwright/test';
 import { serve } from 'srvx';
+import { test } from './fixtures.ts';
 import { fullBrowser } from './options.ts';
 
 const subPath = '/courses/k8s/';

@@ -1,8 +1,9 @@
 // The service mesh in the page, on Linux nodes: the graph, a trace, the explanation of a denial, and a reload.
 
-import { type Page, test } from '@playwright/test';
+import type { Page } from '@playwright/test';
 import { shopService } from '../addons/istio/support.ts';
 import { apply, patiently as expect, ok, openPage, seriousProblems } from './drydock.ts';
+import { test } from './fixtures.ts';
 
 test.describe.configure({ mode: 'serial', timeout: 400_000 });
 

@@ -1,9 +1,9 @@
 // The Network view on Linux nodes in two racks: a trace from its form, and one from the terminal.
 
 import { readFileSync } from 'node:fs';
-import { test } from '@playwright/test';
 import { runAcrossRacks } from './across-racks.ts';
 import { choose, patiently as expect, seriousProblems } from './drydock.ts';
+import { test } from './fixtures.ts';
 
 test('traces a Service across racks, steps by keyboard and links to the object behind a rule', async ({ page }) => {
   test.setTimeout(400_000);

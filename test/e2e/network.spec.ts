@@ -1,7 +1,8 @@
 // What pods find in the cluster's network: names of Services, and connections that policies forbid. One page, one client pod.
 
-import { expect, type Page, test } from '@playwright/test';
+import { expect, type Page } from '@playwright/test';
 import { apply, count, ok, openPage, patiently, waitFor } from './drydock.ts';
+import { test } from './fixtures.ts';
 
 test.describe.configure({ mode: 'serial', timeout: 300_000 });
 

@@ -1,10 +1,11 @@
 // A tab that stays open while the site is deployed again. Each release is the same build with other hashes.
 
 import { readdirSync } from 'node:fs';
-import { type Page, test } from '@playwright/test';
+import type { Page } from '@playwright/test';
 import { type Server, serve } from 'srvx';
 import { staticMiddleware } from 'srvx/static';
 import { patiently as expect, ok, waitFor } from './drydock.ts';
+import { test } from './fixtures.ts';
 import { fullBrowser } from './options.ts';
 
 const dist = process.env['E2E_DIST'] ?? 'dist';

@@ -1,7 +1,8 @@
 // Code of the reader's own: written in the editor, run in the page, stopped when it never ends.
 
-import { expect, test } from '@playwright/test';
+import { expect } from '@playwright/test';
 import { ok, openPage, waitFor } from './drydock.ts';
+import { test } from './fixtures.ts';
 import { hollowNodes } from './options.ts';
 
 test.use(hollowNodes);

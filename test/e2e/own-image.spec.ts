@@ -1,7 +1,7 @@
 // An image of the reader's own: what `docker save` wrote is dropped on the page, and pods of either node run it.
 
-import { test } from '@playwright/test';
 import { apply, patiently as expect, openPage, waitFor } from './drydock.ts';
+import { test } from './fixtures.ts';
 import { drop, savedImage } from './image-file.ts';
 
 test.setTimeout(600_000);

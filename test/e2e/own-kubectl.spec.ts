@@ -3,11 +3,12 @@
 import { spawn } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { type Page, test } from '@playwright/test';
+import type { Page } from '@playwright/test';
 import { noEngine, startTestEngine, type TestEngine } from '../../src/cri/docker/testing/engine.ts';
 import { hasRealEtcd, startRealEtcd } from '../support/real-etcd.ts';
 import { bridged } from './bridged.ts';
 import { choose, patiently as expect } from './drydock.ts';
+import { test } from './fixtures.ts';
 
 test.describe.configure({ mode: 'serial' });
 test.setTimeout(600_000);

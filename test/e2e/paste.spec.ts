@@ -2,9 +2,10 @@
 //
 //   npm run test:corpus     pastes the whole corpus, and says how many of how many show what they must
 
-import { type Page, test } from '@playwright/test';
+import type { Page } from '@playwright/test';
 import { readSnippets, snippetFiles, unseen } from '../corpus/snippets.ts';
 import { patiently as expect, ok, openPage, screenOf, seeOnScreen, waitFor } from './drydock.ts';
+import { test } from './fixtures.ts';
 
 test.describe.configure({ mode: 'serial' });
 test.setTimeout(600_000);
@@ -164,14 +165,15 @@ test('nano opens the editor; what is dropped on the page is a file of the shell'
   await seeOnScreen(page, /kind: ConfigMap\nconfigmap\/dropped created/);
   // the reader's choice of a place is a dialog of the system's: a file of the browser's own stands for it
   await page.evaluate(() => {
-    const chosen = async () => (await navigator.storage.getDirectory()).getFileHandle('kept.yaml', { create: true });
+    const chosen = async () =>
+      (await navigator.storage.getDirectory()).getFileHandle('e2e-kept.yaml', { create: true });
     Object.assign(window, { showSaveFilePicker: chosen });
   });
   await page.getByRole('button', { name: 'Files', exact: true }).click();
   await page.getByRole('menuitem', { name: /Save this file/ }).click();
-  await expect(page.getByText(/Saved from windows\.yaml as kept\.yaml on this computer/)).toBeVisible();
+  await expect(page.getByText(/Saved from windows\.yaml as e2e-kept\.yaml on this computer/)).toBeVisible();
   const kept = await page.evaluate(async () => {
-    const handle = await (await navigator.storage.getDirectory()).getFileHandle('kept.yaml');
+    const handle = await (await navigator.storage.getDirectory()).getFileHandle('e2e-kept.yaml');
     return (await handle.getFile()).text();
   });
   expect(kept).toBe('kind: ConfigMap\napiVersion: v1\nmetadata: {name: dropped}\n');

@@ -1,7 +1,8 @@
 // Scripts without pauses that work on a real cluster, because its controllers are faster than kubectl starts.
 
-import { expect, test } from '@playwright/test';
+import { expect } from '@playwright/test';
 import { openPage } from './drydock.ts';
+import { test } from './fixtures.ts';
 
 test.setTimeout(600_000);
 

@@ -1,7 +1,8 @@
 // A phone, 390 by 844: reading and stepping on hollow nodes, one pane at a time, everything within a finger's reach.
 
-import { type Page, test } from '@playwright/test';
+import type { Page } from '@playwright/test';
 import { patiently as expect, openPage, seriousProblems, waitFor } from './drydock.ts';
+import { test } from './fixtures.ts';
 
 test.describe.configure({ mode: 'serial' });
 test.setTimeout(600_000);

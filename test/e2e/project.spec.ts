@@ -1,7 +1,8 @@
 // The editor as a project: git clone from a mock of GitHub, the file tree, tabs and search.
 
-import { expect, test } from '@playwright/test';
+import { expect } from '@playwright/test';
 import { openFile } from './drydock.ts';
+import { test } from './fixtures.ts';
 import { hollowNodes } from './options.ts';
 
 test.use(hollowNodes);

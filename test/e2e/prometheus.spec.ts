@@ -1,7 +1,7 @@
 // Prometheus's own interface in the preview.
 
-import { test } from '@playwright/test';
 import { choose, patiently as expect, openPage } from './drydock.ts';
+import { test } from './fixtures.ts';
 
 test('Prometheus opens from the add-ons dialog, draws a graph and keeps its query on reload', async ({ page }) => {
   test.setTimeout(500_000);

@@ -1,7 +1,8 @@
 // The racks preset in the page: its URL, its drawing, its faults and a reload.
 
-import { expect, test } from '@playwright/test';
+import { expect } from '@playwright/test';
 import { patiently, seriousProblems, waitFor } from './drydock.ts';
+import { test } from './fixtures.ts';
 
 // A page that starts on a phone has hollow nodes.
 test.use({ viewport: { width: 390, height: 844 } });

@@ -1,7 +1,8 @@
 // A Deployment and a Service as the Kubernetes documentation writes them, on Linux nodes: real processes, real addresses, a rolling update without a gap.
 
-import { expect, test } from '@playwright/test';
+import { expect } from '@playwright/test';
 import { apply, count, kubectl, ok, openPage, waitFor, webManifest } from './drydock.ts';
+import { test } from './fixtures.ts';
 
 test.setTimeout(600_000);
 

@@ -1,8 +1,8 @@
 // A past moment becomes a sandbox of its own: the objects as they were, in a cluster that runs on from there; the one it came from is kept.
 
-import { test } from '@playwright/test';
 import { defaultClusterConfig } from '../../src/cluster/config/config.ts';
 import { apply, patiently as expect, kubectl, openPage, openSandbox, waitFor } from './drydock.ts';
+import { test } from './fixtures.ts';
 
 const greeting = (text: string) => `{apiVersion: v1, kind: ConfigMap, metadata: {name: letter}, data: {text: ${text}}}`;
 const read = 'get configmap letter -o jsonpath={.data.text}';

@@ -1,12 +1,13 @@
 // The list of sandboxes, and how links, files and presets add to it.
 
 import { openAsBlob } from 'node:fs';
-import { type Page, test } from '@playwright/test';
+import type { Page } from '@playwright/test';
 import { defaultClusterConfig } from '../../src/cluster/config/config.ts';
 import { packSandbox, unpackSandbox } from '../../src/cluster/persistence/sandbox-file.ts';
 import type { SandboxRecipe } from '../../src/cluster/persistence/sandbox-recipe.ts';
 import { linkTo } from '../../src/ui/share/link.ts';
 import { choose, patiently as expect, openSandbox, seriousProblems, waitFor } from './drydock.ts';
+import { test } from './fixtures.ts';
 
 test.setTimeout(300_000);
 // Without the image the nodes are hollow, and start faster.

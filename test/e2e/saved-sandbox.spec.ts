@@ -1,8 +1,9 @@
 // A saved sandbox opens in another browser with its volumes, snapshots, node files and imported images.
 
 import { readFileSync } from 'node:fs';
-import { type Locator, type Page, test } from '@playwright/test';
+import type { Locator, Page } from '@playwright/test';
 import { apply, choose, patiently as expect, ok, openPage, waitFor } from './drydock.ts';
+import { test } from './fixtures.ts';
 import { drop, savedImage } from './image-file.ts';
 
 test.setTimeout(900_000);

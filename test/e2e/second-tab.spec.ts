@@ -1,7 +1,8 @@
 // What a browser does to a cluster that lives in it: several tabs, tabs that nobody looks at, cleared storage, another browser, plain HTTP.
 
-import { type BrowserContext, type Locator, type Page, test } from '@playwright/test';
+import type { BrowserContext, Locator, Page } from '@playwright/test';
 import { apply, choose, patiently as expect, kubectl, ok, openPage, seriousProblems, waitFor } from './drydock.ts';
+import { test } from './fixtures.ts';
 
 test.describe.configure({ mode: 'serial' });
 test.setTimeout(600_000);

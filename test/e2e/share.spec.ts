@@ -1,7 +1,8 @@
 // A cluster travels in a link: opened in another browser it is the same one, broken where it was broken, and the cluster that was there comes back.
 
-import { type Page, test } from '@playwright/test';
+import type { Page } from '@playwright/test';
 import { apply, choose, patiently as expect, kubectl, ok, openPage, openSandbox, waitFor } from './drydock.ts';
+import { test } from './fixtures.ts';
 import { hollowNodes } from './options.ts';
 
 test.use(hollowNodes);

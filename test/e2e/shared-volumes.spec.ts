@@ -1,7 +1,8 @@
 // Pods on two nodes share a ReadWriteMany volume, whose files survive a reload and are in a saved sandbox.
 
-import { expect, type Page, test } from '@playwright/test';
+import { expect, type Page } from '@playwright/test';
 import { apply, choose, ok, openPage, waitFor } from './drydock.ts';
+import { test } from './fixtures.ts';
 
 test.setTimeout(600_000);
 

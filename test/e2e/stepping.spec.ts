@@ -1,8 +1,9 @@
 // Step by step: a Deployment is scaled from 2 to 3 while the cluster is paused; every gate is let through by hand, and afterwards the whole chain, from the
 // write to the third container's process, stands in the timeline.
 
-import { type Page, test } from '@playwright/test';
+import type { Page } from '@playwright/test';
 import { patiently as expect, ok, openWith, seriousProblems, waitFor } from './drydock.ts';
+import { test } from './fixtures.ts';
 import { fullBrowser } from './options.ts';
 
 test.use(fullBrowser);

@@ -2,8 +2,9 @@
 
 import { readFileSync } from 'node:fs';
 import { brotliDecompressSync } from 'node:zlib';
-import { expect, test } from '@playwright/test';
+import { expect } from '@playwright/test';
 import { ok, waitFor } from './drydock.ts';
+import { test } from './fixtures.ts';
 
 interface Profile {
   localStorage: Record<string, string>;

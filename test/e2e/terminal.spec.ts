@@ -1,7 +1,8 @@
 // The terminal, typed into by hand: completion, history, search, Ctrl-C, paste, shells in containers and on nodes, edit.
 
-import { type Page, test } from '@playwright/test';
+import type { Page } from '@playwright/test';
 import { patiently as expect, ok, openWith, screenOf, seeOnScreen } from './drydock.ts';
+import { test } from './fixtures.ts';
 
 test.describe.configure({ mode: 'serial' });
 test.setTimeout(600_000);

@@ -1,7 +1,7 @@
 // The terminal's WebAssembly utilities in their workers.
 
-import { test } from '@playwright/test';
 import { patiently as expect, ok, openPage, seeOnScreen } from './drydock.ts';
+import { test } from './fixtures.ts';
 import { fullBrowser, hollowNodes } from './options.ts';
 
 test.use(fullBrowser);

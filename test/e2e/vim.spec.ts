@@ -1,5 +1,5 @@
-import { test } from '@playwright/test';
 import { patiently as expect, ok, openPage, seeOnScreen } from './drydock.ts';
+import { test } from './fixtures.ts';
 import { hollowNodes } from './options.ts';
 
 test.use(hollowNodes);

@@ -4,8 +4,9 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { expect, test } from '@playwright/test';
+import { expect } from '@playwright/test';
 import { apply, ok, waitFor, webManifest } from './drydock.ts';
+import { test } from './fixtures.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'drydock-window-'));
 const kubeconfig = join(folder, 'kubeconfig');
