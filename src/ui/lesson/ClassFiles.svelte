@@ -1,11 +1,12 @@
 <!-- Class progress without a server: students save a file, and the teacher opens them all as a table. Nothing is uploaded. -->
 <script lang="ts">
+  import { isPractice } from '../../lessons/exams/paper-id.ts';
   import { scoreOf } from '../../lessons/exams/result.ts';
   import { newestOf, readStudent, type Student, toCsv, withDistinctNames, writeProgress } from '../../lessons/progress/progress-file.ts';
   import { messageOf } from '../../lib/errors.ts';
   import { download } from '../common/download.ts';
   import { chosenFiles, droppedFiles, isFile, type LocalFile } from '../editor/local-files.ts';
-  import { paperResults } from '../exams/results.ts';
+  import { listResults } from '../exams/results.ts';
   import { readStored, writeStored } from '../state/local-storage.ts';
   import { pageNow } from '../state/page-time.ts';
   import ClassTable from './ClassTable.svelte';
@@ -27,7 +28,7 @@
   async function save(event: SubmitEvent) {
     event.preventDefault();
     writeStored('student-name', name);
-    const exams = paperResults().map(({ result }) => ({ paper: result.paper, score: scoreOf(result.tasks) }));
+    const exams = listResults().filter(({ paper }) => !isPractice(paper)).map(({ result }) => ({ paper: result.paper, score: scoreOf(result.tasks) }));
     const text = writeProgress(name.trim(), new Date(pageNow()), await allLessons(), progressOf, studentId(), exams);
     download(`progress-${name.trim().replace(/[^\p{L}\p{N}]+/gu, '-')}-${studentId()}.json`, text, 'application/json');
   }
