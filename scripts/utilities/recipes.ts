@@ -20,9 +20,9 @@ export interface Recipe {
 const words = (text: string) => text.trim().split(/\s+/);
 
 const coreutils = words(`
-  arch base32 base64 basename cat chmod chown cksum comm cp csplit cut date dd dirname du expand expr fmt fold head id join ln ls
-  md5sum mkdir mktemp mv nl nproc numfmt od paste printenv readlink realpath rm rmdir seq sha1sum sha256sum sha512sum shuf sort
-  split stat tac tail tee touch tr truncate uname unexpand uniq wc whoami yes`);
+  arch base32 base64 basename cat chmod chown cksum comm cp csplit cut date dd dirname du expand expr fmt fold head id install join
+  ln ls md5sum mkdir mktemp mv nl nproc numfmt od paste printenv readlink realpath rm rmdir seq sha1sum sha256sum sha512sum
+  shuf sort split stat tac tail tee touch tr truncate uname unexpand uniq wc whoami yes`);
 
 const busyboxApplets = words('bc hostname strings');
 const busyboxFeatures = words('LFS DESKTOP LONG_OPTS SHOW_USAGE FEATURE_VERBOSE_USAGE FEATURE_BC_LONG_OPTIONS');
@@ -56,7 +56,7 @@ export const recipes: Record<string, Recipe> = {
     configure: {
       options(source) {
         const all = source.read('m4/cu-progs.m4').match(/(?<=optional_bin_progs\], \[)\w+/g) ?? [];
-        const unused = [...all, 'install'].filter((name) => !coreutils.includes(name));
+        const unused = all.filter((name) => !coreutils.includes(name.replace('ginstall', 'install')));
         return [
           ...words('--enable-single-binary=symlinks --enable-install-program=arch --without-openssl --without-libgmp'),
           `--enable-no-install-program=${unused},chroot,df,hostid,nice,pinky,stdbuf,stty,timeout,users,who`,
@@ -156,8 +156,8 @@ export const recipes: Record<string, Recipe> = {
         words(`--disable-liblastlog2 --disable-uuidd --disable-tls --disable-asciidoc --disable-poman --without-python
           --without-systemd --without-udev --without-ncursesw --without-ncurses --without-tinfo`),
     },
-    compile: (source) => makeOnly(source, '.', 'column', 'hexdump', 'rev', 'uuidgen'),
-    programs: { column: ['column'], hexdump: ['hexdump'], rev: ['rev'], uuidgen: ['uuidgen'] },
+    compile: (source) => makeOnly(source, '.', 'column', 'getopt', 'hexdump', 'rev', 'uuidgen'),
+    programs: { column: ['column'], getopt: ['getopt'], hexdump: ['hexdump'], rev: ['rev'], uuidgen: ['uuidgen'] },
   },
 
   file: {
