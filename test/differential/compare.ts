@@ -4,6 +4,7 @@ import { setTimeout } from 'node:timers/promises';
 import { stringify } from 'yaml';
 import { type Headless, startHeadless } from '../../src/bridge/headless/headless.ts';
 import { plainCluster } from '../conformance/support/plain-cluster.ts';
+import { describeExitLog, withExitLog } from './exit-codes.ts';
 import { runOurs } from './our-shell.ts';
 import { differences, type Outcome, timeout } from './outcome.ts';
 import { runReal } from './real-shell.ts';
@@ -57,10 +58,17 @@ async function inNewCluster(run: (cluster: Headless) => Promise<Outcome>): Promi
   }
 }
 
+/** Logging changes what BASH_COMMAND and `declare -f` show, so a script also runs unchanged, unless that takes a cluster. */
+async function outcomeOf(script: string, run: typeof runOurs): Promise<Outcome> {
+  const logged = withExitLog(script);
+  const outcome = /^# needs: cluster$/m.test(script)
+    ? await inNewCluster((cluster) => run(logged, cluster))
+    : { ...(await run(script)), exitLog: (await run(logged)).exitLog };
+  return { ...outcome, exitLog: describeExitLog(script, outcome.exitLog) };
+}
+
 /** Empty if the script does the same in both shells. */
 export async function compareScript(script: string): Promise<string[]> {
-  const [real, ours] = /^# needs: cluster$/m.test(script)
-    ? [inNewCluster(({ kubeconfig }) => runReal(script, kubeconfig)), inNewCluster((each) => runOurs(script, each))]
-    : [runReal(script), runOurs(script)];
-  return differences(...(await Promise.all([real, ours])));
+  const real = outcomeOf(script, (text, cluster) => runReal(text, cluster?.kubeconfig));
+  return differences(...(await Promise.all([real, outcomeOf(script, runOurs)])));
 }

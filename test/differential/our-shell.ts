@@ -6,10 +6,11 @@ import { memoryFiles } from '../../src/files/memory-files.ts';
 import { home } from '../../src/files/path.ts';
 import { createKubeconfig } from '../../src/kubectl/index.ts';
 import { runShell } from '../../src/shell/run-shell.ts';
+import { exitLogPath } from './exit-codes.ts';
 import { describeFile, type Outcome, scriptPath, timeout } from './outcome.ts';
 
 export async function runOurs(script: string, cluster?: Headless): Promise<Outcome> {
-  const files = memoryFiles({ [scriptPath]: script });
+  const files = memoryFiles({ [scriptPath]: script, [exitLogPath]: '' });
   const clock = new ScaledClock();
   const stdout: Buffer[] = [];
   const stderr: Buffer[] = [];
@@ -33,5 +34,6 @@ export async function runOurs(script: string, cluster?: Headless): Promise<Outco
     return describeFile(name, mode, await (type === 'file' ? files.readFile(name) : files.readlink(name)));
   });
   const text = (chunks: Buffer[]) => Buffer.concat(chunks).toString();
-  return { code, stdout: text(stdout), stderr: text(stderr), files: await Promise.all(entries) };
+  const exitLog = new TextDecoder().decode(await files.read(exitLogPath));
+  return { code, exitLog, stdout: text(stdout), stderr: text(stderr), files: await Promise.all(entries) };
 }

@@ -5,6 +5,8 @@ import { structuredPatch } from 'diff';
 
 export interface Outcome {
   code: number | null;
+  /** See exit-codes.ts. */
+  exitLog: string;
   stdout: string;
   stderr: string;
   /** The entries below the home directory, from `describeFile`. */
@@ -43,13 +45,20 @@ const clusterValues: [RegExp, string][] = [
   [/(?<=\b(CLUSTER-IP|IP|AGE)) +/g, ' '],
 ];
 
-function partsOf({ code, stdout, stderr, files, objects }: Outcome): [name: string, text: string][] {
+function partsOf({ code, exitLog, stdout, stderr, files, objects }: Outcome): [name: string, text: string][] {
   // Bash names the script and the line in its errors; the terminal does not.
   const plain = (text: string) =>
     text.replace(/^(\/opt\/script\.sh|bash|environment): /gm, '').replace(/^((\S+: )?)line \d+: /gm, '$1');
   const mask = (text: string) =>
     objects === undefined ? text : clusterValues.reduce((rest, [value, name]) => rest.replace(value, name), text);
-  const parts = { 'exit code': `${code}\n`, stdout, stderr, files: [...files].sort().join(''), objects: objects ?? '' };
+  const parts = {
+    'exit code': `${code}\n`,
+    'failed commands': exitLog,
+    stdout,
+    stderr,
+    files: [...files].sort().join(''),
+    objects: objects ?? '',
+  };
   return Object.entries(parts).map(([name, text]) => [name, mask(name === 'objects' ? text : plain(text))]);
 }
 

@@ -8,6 +8,7 @@ import { condaProgram, type Found } from '../../src/api/testing/conda.ts';
 import { findKubectl134 } from '../../src/api/testing/real-kubectl.ts';
 import { home } from '../../src/files/path.ts';
 import { findHelm } from '../../src/helm/testing/terminal.ts';
+import { exitLogPath } from './exit-codes.ts';
 import { describeFile, type Outcome, scriptPath, timeout } from './outcome.ts';
 
 const bubblewrap = condaProgram('bwrap', 'bubblewrap', '0.11.1');
@@ -40,6 +41,7 @@ export async function runReal(script: string, kubeconfig?: string): Promise<Outc
   for (const folder of [home, 'tmp', 'opt', 'etc']) fs.mkdirSync(join(root, folder), { recursive: true });
   const files = {
     [scriptPath]: script,
+    [exitLogPath]: '',
     '/opt/kubeconfig': kubeconfig ?? '',
     '/etc/passwd': `you:x:1000:1000::${home}:/bin/bash\n`,
     '/etc/group': 'you:x:1000:\n',
@@ -64,12 +66,16 @@ export async function runReal(script: string, kubeconfig?: string): Promise<Outc
     ...{ KUBECONFIG: '/opt/kubeconfig', KUBECACHEDIR: '/opt/cache', XDG_CACHE_HOME: '/opt/cache' },
   };
   try {
-    const result = await new Promise<Omit<Outcome, 'files'>>((resolve) => {
+    const result = await new Promise<Omit<Outcome, 'files' | 'exitLog'>>((resolve) => {
       const child = execFile(bubblewrap.path ?? '', args, { env, timeout, maxBuffer: 2 ** 26 }, (_, stdout, stderr) =>
         resolve({ code: child.exitCode, stdout, stderr }),
       );
     });
-    return { ...result, files: filesBelow(join(root, home)) };
+    return {
+      ...result,
+      exitLog: fs.readFileSync(join(root, exitLogPath), 'utf8'),
+      files: filesBelow(join(root, home)),
+    };
   } finally {
     fs.rmSync(root, { recursive: true, force: true });
   }

@@ -13,12 +13,24 @@ skipIf(missingTool).describe('beside the real tools', { timeout: 150_000 }, () =
     expect(await compareScript(readFileSync(new URL(name, folder), 'utf8'))).toEqual([]);
   });
 
+  test('an exit code is compared even if the script ignores it', async () => {
+    const script = 'cat <<END\ntext\nEND\nf() { if type why &> /dev/null | :; then :; fi; }; f';
+    expect(await compareScript(script)).toEqual(['failed commands:\n-1 in line 4: type why &> /dev/null']);
+  });
+
   test('a difference in any part is reported', async () => {
     const found = await compareScript(`# needs: cluster
 type why > /dev/null 2>&1 || exit 3
 kubectl create configmap only-here
 echo error >&2
 mkdir folder`);
-    expect(found.map((diff) => diff.split(':')[0])).toEqual(['exit code', 'stdout', 'stderr', 'files', 'objects']);
+    expect(found.map((diff) => diff.split(':')[0])).toEqual([
+      'exit code',
+      'failed commands',
+      'stdout',
+      'stderr',
+      'files',
+      'objects',
+    ]);
   });
 });
