@@ -2,7 +2,9 @@
 
 import { CliError } from '../../command/errors.ts';
 import { array, bool, type FlagSpec, text } from '../../command/flags.ts';
+import { loadModule } from '../../env/load-module.ts';
 import { toBytes } from '../../lib/encoding/bytes.ts';
+import { pemBlockError } from '../../lib/tls/pem-blocks.ts';
 import type { CommandContext } from '../cli/command.ts';
 import { appendedHash } from '../kustomize/hash.ts';
 import type { KubeObject } from '../object.ts';
@@ -142,17 +144,22 @@ const secret: Generator = {
           const content = await kube.io.files.read(file);
           if (content === undefined)
             throw new CliError(`Cannot read file ${file}, open ${file}: no such file or directory`);
-          const bytes = toBytes(content);
-          if (!/-----BEGIN [^-]+-----/.test(new TextDecoder().decode(bytes)))
-            throw new CliError(`tls: failed to find any PEM data in ${flag === 'cert' ? 'certificate' : 'key'} input`);
-          return toBase64(bytes);
+          return toBytes(content);
         };
+        const [cert, key] = [await read('cert'), await read('key')];
+        const pair = { cert: new TextDecoder().decode(cert), key: new TextDecoder().decode(key) };
+        const error = pemBlockError(pair.cert, pair.key);
+        if (error) throw new CliError(error);
+        const problem = (await loadModule(() => import('../../lib/tls/index.ts'))).keyPairError(pair);
+        // Other problems may be key types that only Go supports.
+        if (problem?.includes('does not match'))
+          kube.io.stderr(`Warning: tls: ${problem}. The real kubectl refuses this pair.\n`);
         return await named(context, {
           apiVersion: 'v1',
           kind: 'Secret',
           metadata: { name },
           type: 'kubernetes.io/tls',
-          data: { 'tls.crt': await read('cert'), 'tls.key': await read('key') },
+          data: { 'tls.crt': toBase64(cert), 'tls.key': toBase64(key) },
         });
       },
     },

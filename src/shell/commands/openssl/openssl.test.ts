@@ -101,3 +101,13 @@ test('ssh-keygen writes a matching pair, and never overwrites one', async () => 
   const { n } = createPublicKey(files.get('id') ?? '').export({ format: 'jwk' });
   expect(Buffer.from(blob, 'base64').subarray(-256).toString('base64url')).toBe(n);
 });
+
+test('a file that holds no serial number is left alone', async () => {
+  expect(await run(`echo notes > serial; ${signCommand} -CAserial serial -CAcreateserial`)).toContain('unable to load');
+  expect(files.get('serial')).toBe('notes\n');
+});
+
+test('kubectl warns about the key of another certificate', async () => {
+  const line = 'openssl genrsa -out new.key; kubectl create secret tls t --cert ca.crt --key new.key --dry-run=client';
+  expect(await run(line)).toContain('Warning: tls: private key does not match public key');
+});

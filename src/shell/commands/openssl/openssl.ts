@@ -6,12 +6,14 @@ import '../../../lib/reflect-metadata.ts';
 import * as x509 from '@peculiar/x509';
 import { withCrypto } from '../../../env/crypto.ts';
 import { base64OfBytes } from '../../../lib/encoding/base64.ts';
+import { messageOf } from '../../../lib/errors.ts';
 import { type CommandContext, err, out, type ShellCommand } from '../../command.ts';
 import { describeCertificate } from './describe.ts';
 import { type Config, extensionsOf, parseConfig, sectionOf } from './extensions.ts';
 import { digest, publicKey, readCertificates, sha, shaVariant, verify } from './inspect.ts';
 import { elliptic, makeKeys, readKeys, rsa } from './keys.ts';
 import { type Options, opensslFlags, options, rejectUnknown, textOf, write } from './options.ts';
+import { readSerial } from './serial.ts';
 import { signCertificate, type Template } from './sign.ts';
 
 const random = (length: number): Uint8Array =>
@@ -60,7 +62,11 @@ async function issue(
   const issuer = ca === undefined ? undefined : new x509.X509Certificate(await textOf(ca, run));
   const keys = issuer ? (await readKeys(found.get('-CAkey') ?? ca, run)).keys : ownKeys;
   if (!keys) throw new Error('We need a private key to sign with, use -key or -CAkey or -CA with private key');
-  await write(found.get('-out'), await signCertificate(template, { keys, issuer }, found, run.io.clock.now()), run);
+  const { file, next } = await readSerial(found, run);
+  const settings = next === undefined ? found : new Map(found).set('-set_serial', String(next));
+  const pem = await signCertificate(template, { keys, issuer }, settings, run.io.clock.now());
+  if (file) await write(file, `${new x509.X509Certificate(pem).serialNumber.toUpperCase()}\n`, run);
+  await write(found.get('-out'), pem, run);
 }
 
 async function request(found: Options, run: CommandContext): Promise<void> {
@@ -149,7 +155,7 @@ async function certificate(found: Options, run: CommandContext): Promise<number>
 
 const commands = 'dgst, genpkey, genrsa, pkey, rand, req, verify and x509';
 
-export const openssl: ShellCommand = async (args, run) => {
+async function dispatch(args: string[], run: CommandContext): Promise<number> {
   const [command = '', ...rest] = args;
   const found = options(rest);
   x509.cryptoProvider.set(crypto);
@@ -172,7 +178,14 @@ export const openssl: ShellCommand = async (args, run) => {
     return 1;
   }
   return 0;
-};
+}
+
+export const openssl: ShellCommand = (args, run) =>
+  dispatch(args, run).catch((error) => {
+    if (run.signal?.aborted) throw error;
+    err(run, `openssl: ${messageOf(error)}\n`);
+    return args[0] === 'verify' ? 2 : 1;
+  });
 openssl.tree = {
   use: `openssl ${commands.replace(/, | and /g, '|')}|version FILE...`,
   style: 'go',

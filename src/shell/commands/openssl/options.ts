@@ -11,7 +11,8 @@ export type Options = Map<string, string>;
 
 export const opensslFlags = flagList(`nodes noenc new noout text x509 base64 hex binary verbose req pubin pubout subject
   issuer serial dates startdate enddate pubkey fingerprint sha1 sha224 sha256 sha384 sha512 in= out= outform= key= keyout=
-  newkey= subj= days= config= addext= ext= extfile= extensions= CA= CAkey= CAfile= signkey= checkend= algorithm=`);
+  newkey= subj= days= config= addext= ext= extfile= extensions= CA= CAkey= CAfile= CAserial= CAcreateserial
+  signkey= checkend= algorithm=`);
 
 /** "-out x -days 3 -nodes" as a map. Switches have the value '', and an unknown option takes the operand after it. */
 export function options(args: readonly string[]): Options {
