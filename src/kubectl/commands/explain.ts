@@ -4,6 +4,7 @@ import { CliError, PlainError } from '../../command/errors.ts';
 import { bool, text } from '../../command/flags.ts';
 import { messageOf } from '../../lib/errors.ts';
 import type { Command } from '../cli/command.ts';
+import { match } from '../rest/discovery.ts';
 import { type SchemaNode, schemaOf } from '../rest/openapi.ts';
 
 /** Breaks text at `width` columns between words, keeping its own line breaks and spacing, and indents every line. */
@@ -112,13 +113,19 @@ export const command: Command = {
     const [type, ...path] = args[0]!.replace(/\.+$/, '').split('.') as [string, ...string[]];
     if (type === '' || path.some((name) => name.includes('[')))
       throw new CliError('invalid jsonpath syntax, first node must be field node');
-    let resource = await kube.discovery.find(type).catch(async (error: unknown) => {
-      if (path.length === 0) throw new PlainError(messageOf(error));
-      const whole = await kube.discovery.find(args[0]!).catch(() => undefined);
-      if (!whole) throw new PlainError(messageOf(error));
-      path.length = 0;
-      return whole;
+    let resource = await kube.discovery.find(type).catch((error: unknown) => {
+      throw new PlainError(messageOf(error));
     });
+    // The type's API group may precede the fields: deployments.apps.spec.
+    const known = await kube.discovery.resources();
+    for (let length = path.length; length > 0; length--) {
+      const group = path.slice(0, length).join('.');
+      const qualified = match(known, `${type}.${group}`);
+      if (!group || qualified?.group !== group) continue;
+      resource = qualified;
+      path.splice(0, length);
+      break;
+    }
     const version = flags.string('api-version');
     if (version) {
       const [group, name] = version.includes('/') ? (version.split('/') as [string, string]) : ['', version];

@@ -9,3 +9,6 @@ kubectl get -f unknown.yaml -o name
 kubectl get -f - < unknown.yaml
 kubectl -n get pods
 kubectl create cm a --dry-run=client -o jsonpath="{"\n"}"
+for type in deployments.apps.spec.replicas ingresses.networking.k8s.io.spec.ingressClassName jobs.batch jobs.apps; do
+  kubectl explain $type | sed -n 1,5p
+done
