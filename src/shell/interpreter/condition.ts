@@ -9,7 +9,7 @@ import { evaluate } from './arithmetic.ts';
 import { type Expander, expandToString, patternOf, regexOf } from './expand.ts';
 import type { Option } from './options.ts';
 import { matches } from './pattern.ts';
-import { search } from './regex.ts';
+import { perlSyntaxIn, search } from './regex.ts';
 import { Reference, splitSubscript } from './state.ts';
 import { Input } from './streams.ts';
 
@@ -133,6 +133,8 @@ export async function condition(node: TestExpression, run: CommandContext, by: E
       if (node.operator === '=~') {
         const source = await regexOf(node.right, by);
         if (/(?<!\\)\\d/.test(source)) err(run, 'warning: \\d does not match digits in real bash. Use [0-9].\n');
+        const perl = perlSyntaxIn(source);
+        if (perl) err(run, `warning: ${perl} is Perl's syntax, which =~ does not support in real bash.\n`);
         const found = await search(left, source, run.state.options.nocasematch);
         run.state.set('BASH_REMATCH', found?.map((each) => each ?? '') ?? []);
         return found !== undefined;

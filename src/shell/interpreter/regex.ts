@@ -30,6 +30,12 @@ const tokenize = (pattern: string): string[] => pattern.match(/\[\^?\]?(?:\[:\w+
 export const endsInBracket = (pattern: string): boolean =>
   pattern.length <= maxSource && tokenize(pattern).includes('[');
 
+/** The first group, lazy quantifier or escape sequence that bash reads differently from Perl. */
+export const perlSyntaxIn = (pattern: string): string | undefined =>
+  tokenize(pattern.slice(0, maxSource))
+    .map((token, i, tokens) => (token.length === 1 ? token + (tokens[i + 1] ?? '') : token))
+    .find((text) => /^([(*+]\?|\\[ADpPQz])$/.test(text));
+
 function classOf(name: string): string {
   if (!classes.has(name)) throw new SyntaxError(`invalid character class: ${name}`);
   return classes.get(name)!;

@@ -48,12 +48,6 @@ export function inputFor(name: string, args: string[], run: CommandContext): Inp
   });
 }
 
-/** Earlier releases took Perl's `\d` for a digit. The real programs read a "d", without a warning. */
-export function hintAtDigitClass(name: string, args: string[], { io }: CommandContext): void {
-  if (!/^(sed|e?grep)$/.test(name) || args.some((arg) => /^(-[a-zA-Z]*[PF]|--perl|--fixed)/.test(arg))) return;
-  if (args.some((arg) => /(?<!\\)\\d(?!\d)/.test(arg))) io.hint?.(`In ${name}, \\d does not match a digit. Use [0-9].`);
-}
-
 /** For `cut` with a delimiter of several bytes, which the real one refuses: a command that does the same. */
 export function cutWithLongDelimiter(args: string[], run: CommandContext): string[] | undefined {
   const flags = new Flags(flagList('d|delimiter= f|fields= s|only-delimited'));

@@ -7,7 +7,6 @@ import { type CommandContext, err } from '../command.ts';
 import {
   cutWithLongDelimiter,
   emptyTargetError,
-  hintAtDigitClass,
   inputFor,
   isLenient,
   protectedOperand,
@@ -18,6 +17,7 @@ import { Files } from './kernel/files.ts';
 import { Process, type Program, type Usage } from './kernel/process.ts';
 import { shellInput, shellOutput } from './kernel/streams.ts';
 import { type Executable, SIG } from './protocol.ts';
+import { withPosixRegexes } from './regex/arguments.ts';
 import { Slots } from './slots.ts';
 import { startProgram } from './threads.ts';
 import { timeZoneFor } from './time-zone.ts';
@@ -72,7 +72,6 @@ export async function runProgram(
     err(run, `${name}: ${error}\n`);
     return 1;
   }
-  hintAtDigitClass(name, args, run);
   const { machine } = run.state;
   if (!shells.has(machine))
     shells.set(machine, { usage: { lastPid: 100_000, processes: 0, memory: 0 }, slots: new Slots() });
@@ -81,7 +80,7 @@ export async function runProgram(
   try {
     run.signal?.throwIfAborted();
     const files = new Files(run, isLenient(name, args, run));
-    return await execute(executable, withRealOptions(name, args, run), {
+    return await execute(executable, withPosixRegexes(name, withRealOptions(name, args, run), run), {
       name,
       run,
       files,

@@ -1,0 +1,64 @@
+// Locates the regular expressions in the arguments of grep, sed, awk and find, and checks them for Perl's syntax.
+
+import { flagList } from '../../../command/flags.ts';
+import { scan } from '../../../command/scan.ts';
+import { type CommandContext, err } from '../../command.ts';
+import { type Dialect, PerlSyntax } from './perl-syntax.ts';
+import { rewriteAwk, rewriteSed } from './scripts.ts';
+
+/** The options that take a value or select a dialect. */
+const options = {
+  grep: flagList(`e|regexp= f|file= E|extended-regexp F|fixed-strings P|perl-regexp A|after-context= B|before-context=
+    C|context= m|max-count= d|directories= D|devices= include= exclude= exclude-dir= exclude-from= label= binary-files=
+    group-separator=`),
+  sed: flagList('e|expression= f|file= E|regexp-extended r l|line-length='),
+  awk: flagList('e|source= f|file= F|field-separator= v|assign= i|include= l|load= W='),
+};
+
+function rewriteFind(args: string[], syntax: PerlSyntax): string[] {
+  let dialect: Dialect = 'emacs';
+  return args.map((arg, index) => {
+    const option = args[index - 1] ?? '';
+    if (option === '-regextype')
+      dialect = /awk|egrep|extended/.test(arg) ? 'extended' : /emacs|default/.test(arg) ? 'emacs' : 'basic';
+    return /^-i?regex$/.test(option) ? syntax.pattern(arg, dialect) : arg;
+  });
+}
+
+function rewriteScripts(program: keyof typeof options, name: string, args: string[], syntax: PerlSyntax): string[] {
+  // The rest of sed's -i is a suffix, not more options.
+  const words = program === 'sed' ? args.map((arg) => arg.replace(/^(-[nErsuz]*i).+/, '$1')) : args;
+  const tokens = [...scan(words, options[program], { style: 'getopt', passesArguments: program === 'awk' })];
+  const given = (letters: string) =>
+    tokens.filter((token) => token.type === 'flag').filter(({ spec }) => spec.short && letters.includes(spec.short));
+  if (program === 'grep' && given('FP').length > 0) return args;
+  const dialect = name === 'egrep' || given('Er').length > 0 ? 'extended' : 'basic';
+  const rewrite = {
+    grep: (text: string) => text.replace(/.+/g, (line) => syntax.pattern(line, dialect)),
+    sed: (text: string) => rewriteSed(text, dialect, syntax),
+    awk: (text: string) => rewriteAwk(text, syntax),
+  }[program];
+
+  const scripts = given('ef').length > 0 ? given('e') : tokens.filter((token) => token.type === 'operand').slice(0, 1);
+  const result = [...args];
+  for (const [index, { at, value, type }] of scripts.entries()) {
+    // The text of sed's a\, i\ or c\.
+    if (scripts[index - 1]?.value.endsWith('\\')) continue;
+    const position = type === 'flag' && /^(-[^-e]*e|--[^=]+)$/.test(args[at]!) ? at + 1 : at;
+    const rewritten = rewrite(value);
+    if (rewritten !== value) result[position] = args[position]!.slice(0, -value.length) + rewritten;
+  }
+  return result;
+}
+
+/** Prints hints about Perl's syntax, and returns the arguments without Perl's groups. */
+export function withPosixRegexes(name: string, args: string[], run: CommandContext): string[] {
+  const program = name === 'egrep' ? 'grep' : name === 'gawk' ? 'awk' : name;
+  if (program !== 'find' && program !== 'grep' && program !== 'sed' && program !== 'awk') return args;
+  // Scanning cannot be interrupted, and is quadratic at worst.
+  if (args.some((arg) => arg.length > 10_000)) return args;
+  const syntax = new PerlSyntax(program);
+  const result = program === 'find' ? rewriteFind(args, syntax) : rewriteScripts(program, name, args, syntax);
+  for (const message of syntax.messages) err(run, `${message}\n`);
+  return result;
+}

@@ -1,0 +1,92 @@
+// Finds Perl's syntax in the POSIX regular expressions of one command. The GNU programs give most of it another
+// meaning, without an error.
+
+/** `emacs` is the default of find. */
+export type Dialect = 'basic' | 'extended' | 'emacs';
+
+/** The source of a pattern that matches a bracket expression. */
+export const bracket = String.raw`\[\^?\]?(?:\[:\w+:\]|(?!\[:\w+:\])[^\]\n])*\]`;
+const token = new RegExp(
+  String.raw`${bracket}|\(\?(?::|P?<\w+>|<?[=!]|[ims]+[:)])|\{\d+,?\d*\}|\\d\d|\\[pP]\{|\\?.`,
+  'gs',
+);
+const classes: Record<string, string> = { d: '0-9', s: '[:space:]', w: '[:alnum:]_' };
+
+function escapeHint(text: string, program: string): string | undefined {
+  // In sed, \d065 is a character code.
+  if (text === '\\d' || (text.startsWith('\\d') && program !== 'sed')) return '\\d does not match a digit. Use [0-9]';
+  if (text === '\\D') return '\\D does not match a non-digit. Use [^0-9]';
+  if (/^\\[AzZ]/.test(text)) return `${text} is not an anchor. Use ${text === '\\A' ? '^' : '$'}`;
+  if (/^\\[pP]\{/.test(text)) return `${text}...} is not a character class. Use one such as [[:alpha:]]`;
+  if (text === '\\Q') return '\\Q does not quote text. Put a backslash before each special character';
+  if (program === 'awk' && text === '\\b') return '\\b is a backspace. For a word boundary, use \\y';
+  if (/^(grep|find)$/.test(program) && /^\\[tfrvx]/.test(text))
+    return `${text} matches the letter ${text[1]}. Let the shell expand it: $'${text.replace('x', 'xHH')}'`;
+  return undefined;
+}
+
+function bracketHint(text: string): string | undefined {
+  const [found] = /\\[dsw](?!\d\d)/i.exec(text.replaceAll('\\\\', '')) ?? [];
+  if (!found) return undefined;
+  const members = classes[found[1]!] ?? `^${classes[found[1]!.toLowerCase()]}`;
+  return `${found} is not a character class inside brackets. Use [${members}]`;
+}
+
+function operatorHint(text: string, previous: string, dialect: Dialect): string | undefined {
+  if (text === '?' && /^([*+?]|\{.+)$/.test(previous))
+    return `${previous}? is greedy. To stop at the first x, use [^x]*`;
+  if (/^\(\?<?[=!]/.test(text)) return `${text}...) is not a lookaround. Only grep -P has those`;
+  if (/^\(\?[ims]/.test(text)) return `${text} does not set a flag. To ignore case, use brackets such as [Aa]`;
+  if (dialect === 'emacs' && (/^(\||\{.+|\[.*\[:.*)$/.test(text) || (previous === ')' && /^[*+?]$/.test(text))))
+    return '( | ), {N} and [:class:] are ordinary characters. Put -regextype posix-extended before -regex';
+  return undefined;
+}
+
+export class PerlSyntax {
+  /** Lines for stderr. */
+  readonly messages = new Set<string>();
+  readonly #program: string;
+  /** The new number of each group of the last pattern. */
+  #groups = [0];
+
+  constructor(program: string) {
+    this.#program = program;
+  }
+
+  /** Collects hints, and turns non-capturing and named groups into ordinary ones. */
+  pattern(source: string, dialect: Dialect): string {
+    // In sed, an empty pattern repeats the last one.
+    if (source === '') return source;
+    const isPerlGroup = (text: string) => dialect !== 'basic' && /^\(\?(:|.+>)$/.test(text);
+    let tokens: string[] = source.match(token) ?? [];
+    const perlGroup = tokens.find(isPerlGroup);
+    this.#groups = [0];
+    if (perlGroup) {
+      this.messages.add(
+        `warning: on Linux, ${this.#program} does not support ${perlGroup}...). Use an ordinary group, which is numbered.`,
+      );
+      for (const [index, text] of tokens.filter((each) => each.startsWith('(')).entries())
+        if (text !== '(?:') this.#groups.push(index + 1);
+      tokens = tokens.map((text) => (isPerlGroup(text) ? '(' : text.startsWith('\\') ? this.references(text) : text));
+      if (dialect === 'emacs') tokens = tokens.map((text) => text.replace(/^\\(?=[(|)])|^(?=[(|)])/, toggleBackslash));
+    }
+    for (const [index, text] of tokens.entries()) {
+      const hint =
+        (text.startsWith('[') ? bracketHint(text) : escapeHint(text, this.#program)) ??
+        (dialect !== 'basic' && operatorHint(text, tokens[index - 1] ?? '', dialect));
+      if (hint) this.messages.add(`hint: in ${this.#program}, ${hint}.`);
+    }
+    return tokens.join('');
+  }
+
+  /** Renumbers the backreferences to the last pattern. `escapes` matches a backslash and the character after it. */
+  references(text: string, escapes = /(\\)(.)/gs): string {
+    return text.replace(escapes, (all, backslash: string, character: string) => {
+      const group = this.#groups[Number.parseInt(character, 10)];
+      if (group && group > 9) throw new Error(`invalid reference ${all}: counting (?:...), it is group ${group}`);
+      return group ? backslash + group : all;
+    });
+  }
+}
+
+const toggleBackslash = (found: string) => (found ? '' : '\\');
