@@ -10,11 +10,12 @@ import { qualifiedKind, splitKind } from '../api/qualified-kind.ts';
 import { resources } from '../api/resources.ts';
 import { getControllerOf } from '../client/controller/owner-references.ts';
 import { customKindPath } from '../client/discovery/custom-kinds.ts';
-import type { ConnectionAttempt, NodeConnectionAttempt, PodInspection } from '../cri/inspection.ts';
+import type { ConnectionAttempt, ContainerStorage, NodeConnectionAttempt, PodInspection } from '../cri/inspection.ts';
 import type { NodeFiles } from '../cri/node-files.ts';
 import type { ContainerRuntime } from '../cri/runtime.ts';
 import { loadModule } from '../env/load-module.ts';
 import { attempt } from '../lib/errors.ts';
+import type { RouterFaults } from '../network/underlay.ts';
 import { closestMatch, formatList, namespaceFlag, type ObjectKey, shellQuote } from './explanation.ts';
 
 export interface KubeObject {
@@ -42,6 +43,8 @@ export interface ClusterReader {
   readonly processes: readonly Process[];
   /** The node that runs a process as a static pod, if one does. */
   readonly hostOf?: ((process: string) => Promise<StaticPodHost | undefined>) | undefined;
+  /** The racks and the router between them, if the cluster has racks. */
+  readonly underlay?: { racks: readonly { name: string; subnet: string }[]; faults: RouterFaults } | undefined;
   /** The ConfigMap with the state of the add-ons, if it can be read. */
   addonState(): Promise<ConfigMap | undefined>;
   /** All objects of a qualified kind ("Pod", "Route.serving.knative.dev"). Empty if they cannot be read. */
@@ -52,6 +55,7 @@ export interface ClusterReader {
   logTail(pod: Pod, container: string, previous?: boolean): Promise<string[] | undefined>;
   /** Evidence from the node's kernel; undefined unless the pod is on one of the page's Linux nodes and that responds. */
   inspect(pod: Pod): Promise<PodInspection | undefined>;
+  storage(pod: Pod): Promise<ContainerStorage[] | undefined>;
   connections(pod: Pod): Promise<ConnectionAttempt[] | undefined>;
   /** Those of all pods on the pod's node. */
   nodeConnections(pod: Pod): Promise<NodeConnectionAttempt[] | undefined>;
@@ -72,6 +76,7 @@ export interface ClusterReaderOptions {
   now: number;
   processes?: readonly Process[];
   hostOf?: ClusterReader['hostOf'];
+  underlay?: ClusterReader['underlay'];
   /** Reads a path that a kubelet serves about a pod, for hosts that add a timeout or a cache. */
   readNode?: (path: string, pod: Pod) => Promise<string | undefined>;
   /** All objects of a kind, if the host already watches them. */
@@ -95,6 +100,7 @@ export function createClusterReader({
   now,
   processes = [],
   hostOf,
+  underlay,
   known,
   readNode = (path) => readNodePath(fetch, path),
 }: ClusterReaderOptions): ClusterReader {
@@ -137,6 +143,7 @@ export function createClusterReader({
     now,
     processes,
     hostOf,
+    underlay,
     unread,
     async addonState() {
       if (known?.('ConfigMap')) return find<ConfigMap>(reader, { kind: 'ConfigMap', ...addonStateKey });
@@ -173,6 +180,7 @@ export function createClusterReader({
       return response?.ok ? response.headers : undefined;
     },
     inspect: (pod) => inspect(pod, `${pod.metadata.namespace}/${pod.metadata.name}`),
+    storage: (pod) => inspect(pod, `${pod.metadata.namespace}/${pod.metadata.name}/storage`),
     connections: (pod) => inspect(pod, `${pod.metadata.namespace}/${pod.metadata.name}/connections`),
     nodeConnections: (pod) => inspect(pod, 'connections'),
   };

@@ -55,6 +55,10 @@ export interface Finding {
   resolved?: boolean;
 }
 
+export interface PacketLoss extends Finding {
+  affects: 'everything' | 'some endpoints' | 'large packets';
+}
+
 export const finding = (text: string, advice: string, command?: string): Finding => ({
   text,
   fix: { text: advice, ...(command && { command }) },

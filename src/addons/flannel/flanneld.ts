@@ -76,7 +76,7 @@ async function run(env: Env, host: ContainerHost, client: RestClient, log: Log):
     log(
       'I',
       'vxlan.go',
-      `VXLAN config: VNI=${vni} Port=${port} GBP=false Learning=false DirectRouting=${directRouting}`,
+      `VXLAN config: VNI=${vni} Port=${port} GBP=false Learning=false DirectRouting=${directRouting} MTU=${config.mtu ?? interfaceMtu}`,
     );
   const mtu = lease.vtep ? (config.mtu ?? interfaceMtu) - vxlanOverhead : interfaceMtu;
 

@@ -8,7 +8,7 @@ import { loadModule } from '../../env/load-module.ts';
 import type { ClusterReader, KubeObject } from '../cluster-reader.ts';
 import type { EvidenceSource } from '../evidence/evidence.ts';
 import type { ProxiedRequest, RequestFilter } from '../evidence/proxied-request.ts';
-import type { Explanation, Finding } from '../explanation.ts';
+import type { Explanation, Finding, PacketLoss } from '../explanation.ts';
 
 type Explain = (
   reader: ClusterReader,
@@ -29,6 +29,8 @@ export interface AddonDiagnoses {
   requests?(reader: ClusterReader, filter: RequestFilter): Promise<ProxiedRequest[]>;
   /** Objects that may be stuck, for the banner. Called every few seconds. */
   candidates?(reader: ClusterReader): Promise<readonly KubeObject[]>;
+  /** For a network add-on: what drops packets between the pods of two nodes. */
+  packetLoss?(reader: ClusterReader, from: string, to: string): Promise<PacketLoss | undefined>;
   /** For pods that have the add-on's `proxy`. */
   mesh?: {
     checkServiceConnection(reader: ClusterReader, caller: Pod, service: Service): Promise<Explanation | undefined>;

@@ -5,8 +5,8 @@ import type { Node, Pod } from '../../api/generated/types.ts';
 import type { ConnectionAttempt } from '../../cri/inspection.ts';
 import { groupBy } from '../../lib/group-by.ts';
 import type { ClusterReader } from '../cluster-reader.ts';
-import { addressesOf, dialFault, nodePortAt, serviceAt } from '../diagnose/network/dial.ts';
-import { resolverFault } from '../diagnose/network/dns.ts';
+import { addressesOf, dialFault, dialLoss, nodePortAt, serviceAt } from '../diagnose/network/dial.ts';
+import { lostQueries, resolverFault } from '../diagnose/network/dns.ts';
 import { proxyTypeOf } from '../diagnose/network/mesh.ts';
 import { servicesSelecting } from '../diagnose/network/service-selector.ts';
 import { code } from '../explanation.ts';
@@ -27,7 +27,7 @@ async function explainDial(reader: ClusterReader, { caller, attempt }: Dial, sta
   const time = reader.now - ageMs;
   const who = caller ? `The pod ${caller.metadata.name}` : 'A pod that no longer runs';
   if (port === 53) {
-    const cause = caller && (await resolverFault(reader, caller));
+    const cause = caller && ((await resolverFault(reader, caller)) ?? (await lostQueries(reader, caller)));
     // A pod may use another resolver on purpose.
     const isBlocked = cause && /^(?:DNS queries|No pod)/.test(cause.text);
     return isBlocked ? [{ source: 'dns', text: `${who} sent DNS queries to ${address}.`, time, cause }] : [];
@@ -37,7 +37,8 @@ async function explainDial(reader: ClusterReader, { caller, attempt }: Dial, sta
   if (target ? Date.parse(target.metadata.creationTimestamp ?? '') > time : ageMs > unknownAddressMs) return [];
   // The labels of a caller that is gone are unknown. A backend stands in for it: no policy blocks a pod from itself.
   if (!caller && proxyTypeOf(standIn)) return [];
-  const cause = await dialFault(reader, caller ?? standIn, attempt);
+  const cause =
+    (await dialFault(reader, caller ?? standIn, attempt)) ?? (caller && (await dialLoss(reader, caller, attempt)));
   if (!cause) return [];
   const kind = service ? 'Service' : 'Pod';
   const { namespace, name } = target?.metadata ?? {};

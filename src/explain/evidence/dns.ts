@@ -2,11 +2,10 @@
 
 import { type Lookup, lookupsPort } from '../../api/endpoints/failures.ts';
 import type { Pod } from '../../api/generated/types.ts';
-import { isReady } from '../../api/helpers/readiness.ts';
 import { groupBy } from '../../lib/group-by.ts';
 import { type ClusterReader, keyOf } from '../cluster-reader.ts';
-import { lookupFault, serviceNamed } from '../diagnose/network/dns.ts';
-import { closestMatch, code, finding } from '../explanation.ts';
+import { dnsServers, lookupFault, serviceNamed, unqualifiedName } from '../diagnose/network/dns.ts';
+import { closestMatch, code } from '../explanation.ts';
 import type { Evidence, EvidenceSource } from './evidence.ts';
 import { podAt, servicesOf } from './subject.ts';
 
@@ -28,9 +27,13 @@ export function failedNames(lookups: readonly Lookup[], searches: readonly strin
     // nslookup queries every search domain, even after one has matched.
     const stem = searches.reduce((rest, domain) => rest.replace(`.${domain}`, ''), name);
     const related = searched || stem === name ? expansions : [name, ...searches.map((domain) => `${stem}.${domain}`)];
-    const resolved = lookups.some(
-      (each) => each.code === 'NOERROR' && related.includes(each.name) && each.time > lookup.time - searchMs,
+    const nearby = lookups.filter(
+      (each) => each !== lookup && related.includes(each.name) && each.time > lookup.time - searchMs,
     );
+    // A search ends at its first answer, so a lone miss of the bare name after an answer is a separate lookup.
+    const isSeparate =
+      !searched && stem === name && nearby.every((each) => each.code === 'NOERROR' && each.time < lookup.time);
+    const resolved = !isSeparate && nearby.some((each) => each.code === 'NOERROR');
     if (!resolved) failed.push({ ...lookup, name, searched });
   }
   return failed.sort((a, b) => b.time - a.time);
@@ -45,22 +48,15 @@ async function explainFailure(
   const cause = await lookupFault(reader, pod, name);
   if (cause) return [{ source: 'dns', text, time, cause }];
   const service = await serviceNamed(reader, name, pod.metadata.namespace);
+  const unsearched = !searched && (await unqualifiedName(reader, pod, name));
   // Otherwise the name has been created since.
-  if (!service || searched || name.endsWith('.cluster.local')) return [];
-  const { namespace, creationTimestamp = '' } = service.metadata;
-  if (Date.parse(creationTimestamp) > time - searchMs) return [];
-  const unsearched = finding(
-    "The client did not try the search domains of /etc/resolv.conf, as is the case with nginx's resolver directive.",
-    `Use the full name, ${service.metadata.name}.${namespace}.svc.cluster.local.`,
-  );
+  if (!service || !unsearched) return [];
   return [{ source: 'dns', text, time, about: keyOf(service), cause: unsearched }];
 }
 
 /** Undefined unless every replica responds, because each may have seen a different step of a search path. */
 async function readLookups(reader: ClusterReader): Promise<Lookup[] | undefined> {
-  const servers = (await reader.list<Pod>('Pod', 'kube-system')).filter(
-    (pod) => pod.metadata.labels?.['k8s-app'] === 'kube-dns' && isReady(pod),
-  );
+  const servers = await dnsServers(reader);
   const texts = await Promise.all(
     servers.map(async (pod) =>
       (await reader.inspect(pod))

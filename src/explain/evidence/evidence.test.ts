@@ -24,6 +24,11 @@ test.each([
   ['a full name that resolves last', search('api.shop.svc.cluster.local', 'api.shop.svc.cluster.local'), []],
   ['misses after an answer', [...search('api', 'api.shop.svc.cluster.local'), ...search('api').slice(1)], []],
   ['a Service created since', [...search('api').slice(1), ...search('api', 'api.shop.svc.cluster.local', 9000)], []],
+  [
+    'a bare name after the full name',
+    [...search('api', 'api.shop.svc.cluster.local'), ...search('api', '', 50).slice(3)],
+    ['api'],
+  ],
   ['a failure beside a success', [...search('api'), ...search('api.prod', 'api.prod.svc.cluster.local')], ['api']],
 ])('failed lookups: %s', (_, lookups, names) => {
   expect(failedNames(lookups, searches).map(({ name }) => name)).toEqual(names);
@@ -45,6 +50,13 @@ const mounting = pod('api', {
   spec: { volumes: [{ name: 'd', persistentVolumeClaim: { claimName: 'data' } }] },
 });
 const db = [...service('db'), pod('db', { listeners: [tcp(80)] })];
+const unresolved = (host: string, served: string) => [
+  ...logging(
+    `${at(1)} [error] *3 ${host} could not be resolved (3: Host not found), request: "GET /a HTTP/1.1"`,
+    `${at(2)} "GET ${served} HTTP/1.1" 200 5`,
+  ),
+  ...db,
+];
 const status500 = 'HTTP probe failed with statuscode: 500';
 const exposed = service('api', { ports: [{ port: 8080, targetPort: 80, nodePort: 30080 }] });
 const allowing = (...ports: number[]) => policy([{ ports: ports.map((port) => ({ port })) }]);
@@ -88,6 +100,9 @@ test.each<[string, Fixture[], RegExp]>([
   ['a 5xx response', logging(`${at(60)} "GET / HTTP/1.1" 500 12`), /^warning: .* 500 12/],
   ['a recovery', logging(`${at(60)} "GET / HTTP/1.1" 500 12`, `${at(70)} "GET / HTTP/1.1" 200 5`), /^ok:/],
   ['a name that resolves by now', [...logging("ERROR wget: bad address 'db'"), ...service('db')], /^ok:/],
+  ["a short name in nginx's resolver", unresolved('db', '/b'), /^warning: .*search domains.*db\.shop\.svc\.cluster/],
+  ['that error before the same request succeeds', unresolved('db', '/a'), /^ok:/],
+  ['that error for a full name that exists by now', unresolved('db.shop.svc.cluster.local', '/b'), /^ok:/],
   ['a deny-all policy', [...service('api'), api, policy()], /^warning: .*`fence` allows no ingress/],
   ['a policy for another port', [...service('api'), api, policy([{ ports: [{ port: 81 }] }])], /^warning: .*TCP 81/],
   [

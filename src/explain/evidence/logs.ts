@@ -10,7 +10,8 @@ import { podSample } from './subject.ts';
 
 const errorLevel =
   /level\W+(?:error|fatal)|\b(?:ERROR|FATAL|CRITICAL)\b|[[:](?:error|crit|emerg)\]|^[\w.]*(?:[Ee]rror|Exception):|^E\d{4} |HTTP\/[\d.]+" [45]\d\d (?:\d+|-$)|server returned error: HTTP/;
-const harmless = /favicon\.ico|is (?:starting up|shutting down)|\b(?:info|notice|debug|warn(?:ing)?)\b[\]:]/i;
+const harmless =
+  /favicon\.ico|is (?:starting up|shutting down)|is within MinSpareThreads|\b(?:info|notice|debug|warn(?:ing)?)\b[\]:]/i;
 const accessLine = /HTTP\/[\d.]+" \d{3} /;
 const served = /HTTP\/[\d.]+" [23]\d\d (?!.*kube-probe)/;
 const reloaded = /(?:^|msg="|\] )(?:configuration (?:re)?loaded|completed loading of configuration)\b/i;
@@ -31,6 +32,12 @@ async function readLog(reader: ClusterReader, pod: Pod, container: string): Prom
   });
 }
 
+/** Whether the request that an error line quotes has succeeded in `later`. */
+function isServedIn(later: readonly Line[], error: string): boolean {
+  const request = /"[A-Z]+ \S+ HTTP\//.exec(error)?.[0];
+  return request !== undefined && later.some(({ text }) => text.includes(request) && served.test(text));
+}
+
 async function errorOf(
   reader: ClusterReader,
   pod: Pod,
@@ -39,7 +46,7 @@ async function errorOf(
 ): Promise<Evidence[]> {
   // A later successful request or reload shows that the program has recovered, unless rules find that the error still applies.
   const success = all.findLastIndex(({ text }) => served.test(text) || reloaded.test(text));
-  const lines = all.filter(({ text }, i) => i > success || isCheckable(text));
+  const lines = all.filter(({ text }, i) => i > success || (isCheckable(text) && !isServedIn(all.slice(i + 1), text)));
   const texts = lines.map(({ text }) => text);
   const known = await errorInLog(reader, pod, spec, texts);
   const cause = known?.resolved ? undefined : known;

@@ -5,12 +5,13 @@ import { parseIp } from '../../api/util/ip.ts';
 import { attempt } from '../../lib/errors.ts';
 import { argsOf, type ClusterReader, find, keyOf } from '../cluster-reader.ts';
 import { explain } from '../diagnose/diagnose.ts';
-import { dialFault, serviceAt } from '../diagnose/network/dial.ts';
-import { lookupFault, resolverFault, unknownHost } from '../diagnose/network/dns.ts';
+import { dialFault, dialLoss, serviceAt } from '../diagnose/network/dial.ts';
+import { lookupFault, lostQueries, resolverFault, unknownHost } from '../diagnose/network/dns.ts';
 import { checkPort, isLoopback, listSocketsCommand } from '../diagnose/network/listeners.ts';
 import { selectedPods } from '../diagnose/network/service-selector.ts';
 import type { ProxiedRequest } from '../evidence/proxied-request.ts';
 import { code, type Finding, finding, type ObjectKey, sentence, shellQuote } from '../explanation.ts';
+import type { Hop } from '../packet-path/model.ts';
 import { explainDenial, parseDenial } from './forbidden.ts';
 import type { Cause, Exchange } from './model.ts';
 import { isolated, noListener, unresolved } from './outside.ts';
@@ -137,6 +138,7 @@ async function lookupCause({ reader, exchange }: Context, caller: Pod): Promise<
   const isLost = steps.at(-1)?.text.startsWith('The DNS lookup failed') || /timed out/.test(failure?.message ?? '');
   const { text, fix } = isLost
     ? ((await resolverFault(reader, caller)) ??
+      (await lostQueries(reader, caller)) ??
       finding(
         'The DNS query got no response in time, and no check found the reason.',
         'Repeat the request. If it fails again, check cluster DNS.',
@@ -144,6 +146,27 @@ async function lookupCause({ reader, exchange }: Context, caller: Pod): Promise<
       ))
     : await unknownHost(reader, caller, target.address);
   return { sentence: text, fix };
+}
+
+/** The observed drop is the cause. Checks only add why it happens. */
+async function dropCause({ reader, exchange }: Context, caller: Pod, drop: Hop): Promise<Cause> {
+  const observed = drop.description;
+  const node = drop.objects?.find(({ kind }) => kind === 'Node')?.name ?? drop.node;
+  if (node)
+    return {
+      sentence: observed,
+      fix: { text: 'Check the node.', command: `why node/${node}` },
+      about: { kind: 'Node', name: node },
+    };
+  const found =
+    drop.phase === 'dns'
+      ? await lostQueries(reader, caller)
+      : ((await dialLoss(reader, caller, exchange.target)) ?? (await dialFault(reader, caller, exchange.target)));
+  if (found) return { sentence: `${observed} ${found.text}`, fix: found.fix };
+  return {
+    sentence: observed,
+    fix: { text: 'Check the nodes and the network between them.', command: 'kubectl get nodes -o wide' },
+  };
 }
 
 /** A proxy's own cause. If it lacked a usable backend, the diagnosis of the Service or the route says why. */
@@ -194,6 +217,7 @@ export async function causeOf(context: Context): Promise<Cause> {
     return {
       sentence: `The server is outside the cluster, so only the outcome is known: ${sentence(message || `status ${response?.status}`)}`,
     };
+  if (caller && exchange.drop) return dropCause(context, caller, exchange.drop);
   if (failure?.layer === 'dns') {
     if (caller) return lookupCause(context, caller);
     return (await diagnosisOf(reader, peer)) ?? unresolved(reader, exchange, home);
@@ -218,7 +242,9 @@ export async function causeOf(context: Context): Promise<Cause> {
     text: `Check the ${backend.kind}.`,
     command: `why ${backend.kind.toLowerCase()}/${backend.name} -n ${backend.namespace}`,
   };
-  if (seen && failure?.layer === 'connect') return { sentence: seen, ...(fix && { fix }) };
+  const loss = isSilent && caller && fromFinding(await dialLoss(reader, caller, exchange.target));
+  if (loss) return loss;
+  if (seen && (isSilent || failure?.layer === 'connect')) return { sentence: seen, ...(fix && { fix }) };
   return (
     (isSilent && !caller && (await isolated(reader, await podsBehind(reader, backend)))) || {
       sentence:

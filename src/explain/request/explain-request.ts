@@ -23,7 +23,7 @@ import {
   type Step,
 } from './model.ts';
 import { proxiedRequests, proxyStep } from './proxies.ts';
-import { withReached } from './reached.ts';
+import { successWarning, withReached } from './reached.ts';
 
 const excerptLength = 100;
 
@@ -111,8 +111,11 @@ async function verdictOf(contexts: Context[]): Promise<Omit<RequestExplanation, 
     return { ...redirectCause(contexts, start), state: 'failed' };
   if (response && response.status < 400) {
     const redirects = contexts.length > 1 ? `, after ${pluralize(contexts.length - 1, 'redirect')}` : '';
-    const facts = last.proxied.flatMap(({ cause }) => cause?.text ?? []);
-    return { state: 'ok', sentence: `The request succeeded with status ${response.status}${redirects}.`, facts };
+    const succeeded = `The request succeeded with status ${response.status}${redirects}.`;
+    const found = await successWarning(last);
+    return found
+      ? { ...found, state: 'ok', warning: true, sentence: `${succeeded} ${found.sentence}` }
+      : { state: 'ok', sentence: succeeded };
   }
   const simulated = await simulatedBackend(last);
   if (simulated) return { state: 'unknown', sentence: simulated };

@@ -4,6 +4,7 @@ import type { Hop, PacketPath } from '../packet-path/model.ts';
 import type { Exchange, Step } from './model.ts';
 
 const layers: Partial<Record<Hop['kind'], Step['layer']>> = { service: 'service', policy: 'policy' };
+const betweenNodes: readonly Hop['kind'][] = ['encapsulate', 'switch', 'router', 'decapsulate'];
 
 function dnsStep({ hops, client, summary }: PacketPath): Step[] {
   const lookups = hops.filter(({ kind }) => kind === 'lookup');
@@ -13,17 +14,20 @@ function dnsStep({ hops, client, summary }: PacketPath): Step[] {
   return [{ layer: 'dns', text: summary, failed: true }];
 }
 
-export function observedIn(path: PacketPath): Pick<Exchange, 'steps' | 'peer' | 'response' | 'failure' | 'notes'> {
+export function observedIn(
+  path: PacketPath,
+): Pick<Exchange, 'steps' | 'peer' | 'response' | 'failure' | 'drop' | 'notes'> {
   const { hops, client } = path;
   const { address, connected, status, location, body, tlsFailure, error = '' } = client ?? {};
   const request = hops.filter(({ phase }) => phase === 'request');
   const server = request.length > 1 ? request.findLast(({ kind }) => kind === 'pod' || kind === 'proxy') : undefined;
   // The tracer reports a TLS or HTTP error as a refusal by the server, although the connection worked.
   const hasFailed = (hop: Hop) => hop.failure && !(connected && hop === server);
+  const drop = hops.find(({ kind, failure }) => failure === 'dropped' && betweenNodes.includes(kind));
   const steps = hops.flatMap((hop): Step[] => {
     const layer = layers[hop.kind];
     if (hop.phase === 'dns') return [];
-    if (hasFailed(hop) && !tlsFailure && !status)
+    if (hop === drop || (hasFailed(hop) && !tlsFailure && !status))
       return [{ layer: layer ?? 'connect', text: hop.description, failed: true }];
     if (hop.phase === 'request' && layer) return [{ layer, text: hop.description }];
     if (hop !== server || !connected) return [];
@@ -37,9 +41,11 @@ export function observedIn(path: PacketPath): Pick<Exchange, 'steps' | 'peer' | 
   const layer = !address ? 'dns' : !connected ? 'connect' : tlsFailure ? 'tls' : 'response';
   const message = error === 'EOF' ? 'The connection was closed without a response' : error;
   return {
+    ...(drop && { drop }),
     steps: [...dnsStep(path), ...steps],
     ...(pod && { peer: pod }),
-    ...(status ? { response: { status, location, body } } : { failure: { layer, message } }),
+    // The headers may arrive although the body is lost.
+    ...(status && !drop ? { response: { status, location, body } } : { failure: { layer, message } }),
     // The proxies' own records continue where the packets end.
     notes: path.notes.filter((note) => !note.includes('sidecar')),
   };

@@ -1,6 +1,7 @@
 // What a client observed of one request, and the explanation that `why` builds from it.
 
 import type { Explanation, ObjectKey } from '../explanation.ts';
+import type { Hop } from '../packet-path/model.ts';
 
 export interface Step {
   layer: 'dns' | 'connect' | 'service' | 'policy' | 'tls' | 'proxy' | 'response' | 'authn' | 'authz' | 'api';
@@ -30,6 +31,8 @@ export interface Exchange {
   external?: boolean;
   response?: { status: number; location?: string | undefined; body?: string | undefined };
   failure?: { layer: 'dns' | 'connect' | 'tls' | 'response'; message: string };
+  /** Where the packet trace saw the network lose a packet. A drop by a Service or NetworkPolicy does not count. */
+  drop?: Hop;
   /** For a name that the terminal could not resolve: the host names that the cluster serves. */
   knownHosts?: string[];
   /** What could not be observed. */

@@ -1,10 +1,15 @@
-// Continues the cause of a failed request with the diagnosis of the route or backend that it reached.
+// Continues the result of a request with the diagnosis of the route or backend that it reached.
 
+import type { Service } from '../../api/generated/types.ts';
+import { isReady } from '../../api/helpers/readiness.ts';
 import { addonDiagnoses } from '../addons/registry.ts';
 import { type ClusterReader, find } from '../cluster-reader.ts';
 import { explain } from '../diagnose/diagnose.ts';
+import { checkEveryWorkload } from '../diagnose/network/service-ports.ts';
+import { logEvidence } from '../evidence/logs.ts';
+import { subjectOf } from '../evidence/subject.ts';
 import { code, type ObjectKey, shellQuote } from '../explanation.ts';
-import { backendOf, type Context } from './cause.ts';
+import { backendOf, type Context, podsBehind } from './cause.ts';
 import { type Cause, hostOf } from './model.ts';
 import { skewMs } from './proxies.ts';
 import { coversHost } from './tls.ts';
@@ -46,19 +51,39 @@ async function routeFault(reader: ClusterReader, key: ObjectKey, isTls: boolean)
 /** What the server logged about this request, if a rule knows its cause. */
 async function loggedCause({ reader, exchange }: Context, backend: ObjectKey): Promise<Cause | undefined> {
   const requestLine = `${exchange.method} ${new URL(exchange.url).pathname} `;
-  const logged = (await explain(reader, backend))?.evidence?.find(
-    ({ source, text, time = 0, fix }) =>
-      source === 'log' &&
-      fix &&
-      (/\b[A-Z]+ \/\S* /.test(text) ? text.includes(requestLine) : Math.abs(time - exchange.time) <= skewMs),
+  const object = await find(reader, backend);
+  if (!object) return undefined;
+  // The backend's diagnosis states each cause once, which may be with another source's record.
+  const { failures } = await logEvidence(reader, await subjectOf(reader, backend.kind, object));
+  const { text, cause } =
+    failures.find(
+      ({ text, time = 0, cause }) =>
+        cause && (/\b[A-Z]+ \/\S* /.test(text) ? text.includes(requestLine) : Math.abs(time - exchange.time) <= skewMs),
+    ) ?? {};
+  return cause && { sentence: `${text} ${cause.text}`, fix: cause.fix };
+}
+
+/** What is wrong although the request succeeded: a proxy altered it, or other endpoints would have refused it. */
+export async function successWarning(context: Context): Promise<Cause | undefined> {
+  const { reader, exchange, proxied } = context;
+  const { cause, about } = proxied.findLast((each) => each.cause) ?? {};
+  if (cause) return { sentence: cause.text, fix: cause.fix, ...(about && { about }) };
+  const backend = await backendOf(context);
+  const service = backend?.kind === 'Service' && (await find<Service>(reader, backend));
+  if (!service) return undefined;
+  const { ports = [] } = service.spec;
+  const used = ports.find(
+    ({ port, nodePort }) => ports.length === 1 || [port, nodePort].includes(exchange.target.port),
   );
-  return logged?.fix && { sentence: logged.text, fix: logged.fix };
+  const why =
+    used && (await checkEveryWorkload(reader, service, used, (await podsBehind(reader, backend)).filter(isReady)));
+  return why?.fix && { sentence: `Service ${code(backend.name)}: ${why.sentence}`, fix: why.fix, about: backend };
 }
 
 export async function withReached(context: Context, cause: Cause): Promise<Cause> {
   const { reader, exchange, proxied } = context;
   const { failure, response, external } = exchange;
-  if (external || failure?.layer === 'dns') return cause;
+  if (external || exchange.drop || failure?.layer === 'dns') return cause;
   const matched = proxied.findLast(({ route }) => route)?.route;
   const lacksCertificate =
     failure?.layer === 'tls' &&

@@ -123,11 +123,13 @@ export class Diagnostics {
     const page = this.#page;
     const cluster = page.connection.cluster;
     if (!cluster || examMode.on) return undefined;
+    const racks = page.connection.past ? undefined : cluster.config.racks;
     return createClusterReader({
       fetch: (path, init) => page.connection.read(path, init),
       now: page.connection.past?.time ?? cluster.clock.now(),
       processes: page.connection.processes,
       hostOf: this.hostOf,
+      underlay: racks && { racks, faults: cluster.faults.router },
       readNode: async (path, pod) => {
         if (page.connection.past) return undefined;
         return fresh

@@ -6,7 +6,7 @@ import { skipIf } from '../../../src/lib/testing/skip.ts';
 import { noImage } from '../../../src/machine/testing/image.ts';
 import { why } from '../support/diagnoses.ts';
 import { type AddonCluster, startAddonCluster } from '../support/index.ts';
-import { flannelLog, reboot, reconfigure, rolledOut, runDaemonOnlyOn, runOn } from './support.ts';
+import { flannelLog, reboot, reconfigure, rolledOut, runDaemonOnlyOn, runOn, setNetConf } from './support.ts';
 
 skipIf(noImage).describe('flannel', { timeout: 600_000 }, () => {
   let c: AddonCluster;
@@ -93,7 +93,10 @@ skipIf(noImage).describe('flannel', { timeout: 600_000 }, () => {
     c.cluster.faults.setRouter({ mtu: 1400 });
     await expectUnreachable('far', 'large');
     await expectReachable('far');
-    await reconfigure(c, { Backend: { Type: 'vxlan', MTU: 1400 } });
+    const next = async () => JSON.parse(await c.ok('why service/far -o json')).next;
+    expect((await next()).advice).toContain('Backend.MTU to 1400');
+    await setNetConf(c, { Backend: { Type: 'vxlan', MTU: 1400 } });
+    await c.ok((await next()).command);
     await expectResponse(`${await ipOf('far')}/large`, '5000');
     await rolledOut(c);
     c.cluster.faults.setRouter({});

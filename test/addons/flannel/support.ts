@@ -6,11 +6,15 @@ const daemonSet = `-n ${namespace} daemonset/${daemonSetName}`;
 export const runOn = (node: string, name: string, image: string, spec = {}) =>
   `kubectl run ${name} --image=${image} --overrides='${JSON.stringify({ spec: { nodeName: node, ...spec } })}'`;
 
-/** Sets net-conf.json and restarts the DaemonSet. */
-export async function reconfigure(c: AddonCluster, netConf: object | string): Promise<void> {
+export async function setNetConf(c: AddonCluster, netConf: object | string): Promise<void> {
   const text = typeof netConf === 'string' ? netConf : JSON.stringify({ Network: '10.244.0.0/16', ...netConf });
   const patch = JSON.stringify({ data: { 'net-conf.json': text } });
   await c.ok(`kubectl patch configmap -n ${namespace} ${configMapName} -p '${patch}'`);
+}
+
+/** Sets net-conf.json and restarts the DaemonSet. */
+export async function reconfigure(c: AddonCluster, netConf: object | string): Promise<void> {
+  await setNetConf(c, netConf);
   // kubectl refuses two restarts within a second.
   await c.eventually(() => c.ok(`kubectl rollout restart ${daemonSet}`));
 }

@@ -1,14 +1,13 @@
-// Diagnoses a node that is Ready although its flanneld is down or could not add a route, and pods that wait for it.
+// Diagnoses nodes and Services that look healthy although the overlay is broken, and pods that wait for flanneld.
 
 import { configMapName, daemonSetName, namespace } from '../../../addons/flannel/names.ts';
 import type { Pod } from '../../../api/generated/types.ts';
 import { isReady } from '../../../api/helpers/readiness.ts';
 import { argsOf, type ClusterReader, eventsAbout, keyOf } from '../../cluster-reader.ts';
+import { subjectOf } from '../../evidence/subject.ts';
 import { type Explanation, type Finding, finding } from '../../explanation.ts';
 import type { AddonDiagnoses } from '../registry.ts';
-
-const daemonOn = async (reader: ClusterReader, node: string) =>
-  (await reader.list<Pod>('Pod', namespace)).find(({ spec }) => spec.nodeName === node);
+import { daemonOn, lossTowards, overlayLoss } from './overlay.ts';
 
 const checkDaemon = (pod: Pod | undefined) =>
   pod
@@ -49,7 +48,7 @@ async function nodeWarnings(reader: ClusterReader, node: string): Promise<Findin
   const lines = (await reader.logTail(pod, 'kube-flannel')) ?? [];
   const [, subnet, gateway] =
     /.*Error adding route to (\S+) via (\S+): Nexthop has invalid gateway/s.exec(lines.join('\n')) ?? [];
-  if (!subnet) return [];
+  if (!subnet) return lossTowards(reader, [node]);
   return [
     finding(
       `flanneld on ${node} could not add a route to the pods in ${subnet}. The backend host-gw uses their node, ${gateway}, as the next hop, which must be in the same subnet.`,
@@ -61,6 +60,16 @@ async function nodeWarnings(reader: ClusterReader, node: string): Promise<Findin
 
 export const diagnoses: AddonDiagnoses = {
   byKind: { Pod: (reader, pod) => waitingForSubnet(reader, pod as Pod) },
-  warnings: async (reader, { metadata }, { state }, kind) =>
-    kind === 'Node' && state === 'ok' ? nodeWarnings(reader, metadata.name) : [],
+  packetLoss: overlayLoss,
+  async warnings(reader, object, { state }, kind) {
+    if (state !== 'ok') return [];
+    if (kind === 'Node') return nodeWarnings(reader, object.metadata.name);
+    if (kind !== 'Service') return [];
+    // A client whose DNS queries are lost never dials the Service, so there may be no evidence.
+    const { pods } = await subjectOf(reader, kind, object);
+    return lossTowards(
+      reader,
+      pods.flatMap(({ spec }) => (!spec.hostNetwork && spec.nodeName) || []),
+    );
+  },
 };

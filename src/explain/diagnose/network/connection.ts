@@ -7,7 +7,7 @@ import { argsOf, type ClusterReader, find } from '../../cluster-reader.ts';
 import { code, formatList } from '../../explanation.ts';
 import { argvOf } from '../pods/command-line.ts';
 import type { ClientError } from './client-errors.ts';
-import { type Destination, dialFault, dialled, serviceAt } from './dial.ts';
+import { type Destination, dialFault, dialLoss, dialled, serviceAt } from './dial.ts';
 import { lookupFault, resolverFault, unknownHost } from './dns.ts';
 import { isLoopback } from './listeners.ts';
 
@@ -38,7 +38,10 @@ export async function explainConnection(reader: ClusterReader, call: FailedConne
   // A client's timeout may expire while it is still waiting for DNS.
   const dns =
     clientError.of === 'silence' && !parseIp(destination.address) ? await resolverFault(reader, caller) : undefined;
-  const fault = dns ?? (await dialFault(reader, caller, destination));
+  const fault =
+    dns ??
+    (await dialFault(reader, caller, destination)) ??
+    (clientError.of === 'silence' ? await dialLoss(reader, caller, destination) : undefined);
   if (fault || clientError.of !== 'refusal' || !service || !parseIp(service.spec.clusterIP ?? '')) return fault?.text;
   const used = service.spec.ports?.find(({ port }) => port === destination.port);
   return (

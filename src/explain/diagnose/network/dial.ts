@@ -1,6 +1,7 @@
 // Finds what blocks a connection from a pod to an IP address and port.
 
 import type { Node, Pod, Service } from '../../../api/generated/types.ts';
+import { isReady } from '../../../api/helpers/readiness.ts';
 import { parseIp } from '../../../api/util/ip.ts';
 import { explainAddons } from '../../addons/registry.ts';
 import { argsOf, type ClusterReader, hasNoEgress } from '../../cluster-reader.ts';
@@ -16,6 +17,7 @@ import {
 import { serviceNamed } from './dns.ts';
 import { checkPort, isLoopback, listSocketsCommand } from './listeners.ts';
 import { isMeshPort, meshToPod, meshToService, proxyTypeOf } from './mesh.ts';
+import { packetLoss } from './packet-loss.ts';
 import { blockedByPolicy, blockedFromService } from './policy-check.ts';
 import { checkService } from './service-endpoints.ts';
 import { withPort } from './service-ports.ts';
@@ -56,8 +58,34 @@ export async function nodePortAt(reader: ClusterReader, { address, port }: Desti
   return undefined;
 }
 
+/** A finished pod still shows an IP address that is no longer its own. */
+const activePodAt = async (reader: ClusterReader, address: string) =>
+  (await reader.list<Pod>('Pod')).find(
+    ({ spec, status }) =>
+      status?.podIP === address && /^(?:Running|Pending)$/.test(status.phase ?? '') && !spec.hostNetwork,
+  );
+
+/** What drops packets on the way to a pod or Service. A partial loss explains a timeout, but no other error. */
+export async function dialLoss(reader: ClusterReader, caller: Pod, { address }: Destination) {
+  if (!reader.underlay) return undefined;
+  const service = await serviceAt(reader, caller, address);
+  if (service?.spec.internalTrafficPolicy === 'Local') return undefined;
+  if (service) return packetLoss(reader, caller, (await selectedPods(reader, service)).filter(isReady));
+  const pod = await activePodAt(reader, address);
+  return pod && packetLoss(reader, caller, [pod]);
+}
+
 /** Undefined if no obstacle is found. */
 export async function dialFault(
+  reader: ClusterReader,
+  caller: Pod,
+  destination: Destination,
+): Promise<Finding | undefined> {
+  const loss = await dialLoss(reader, caller, destination);
+  return loss?.affects === 'everything' ? loss : destinationFault(reader, caller, destination);
+}
+
+async function destinationFault(
   reader: ClusterReader,
   caller: Pod,
   destination: Destination,
@@ -67,12 +95,7 @@ export async function dialFault(
   const service = await serviceAt(reader, caller, address);
   if (service) return serviceFault(reader, caller, service, destination);
   if (!parseIp(address)) return undefined;
-  const pods = await reader.list<Pod>('Pod');
-  // A finished pod still shows an IP address that is no longer its own.
-  const pod = pods.find(
-    ({ spec, status }) =>
-      status?.podIP === address && /^(?:Running|Pending)$/.test(status.phase ?? '') && !spec.hostNetwork,
-  );
+  const pod = await activePodAt(reader, address);
   if (pod) return podFault(reader, caller, pod, destination);
   if (await isNodeAddress(reader, address)) {
     const exposed = await nodePortAt(reader, destination);

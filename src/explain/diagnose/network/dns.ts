@@ -3,12 +3,35 @@
 import type { Pod, Service } from '../../../api/generated/types.ts';
 import { isReady } from '../../../api/helpers/readiness.ts';
 import { argsOf, type ClusterReader, find, hasNoEgress } from '../../cluster-reader.ts';
-import { closestMatch, code, type Finding, finding, formatList, namespaceFlag } from '../../explanation.ts';
+import {
+  closestMatch,
+  code,
+  type Finding,
+  finding,
+  formatList,
+  namespaceFlag,
+  type PacketLoss,
+} from '../../explanation.ts';
+import { packetLoss } from './packet-loss.ts';
 import { blockedByPolicy } from './policy-check.ts';
 import { checkService } from './service-endpoints.ts';
 import { selectedPods } from './service-selector.ts';
 
 const showResolver = (pod: Pod) => `kubectl exec ${argsOf(pod)} -- cat /etc/resolv.conf`;
+
+export const dnsServers = async (reader: ClusterReader) =>
+  (await reader.list<Pod>('Pod', 'kube-system')).filter(
+    (pod) => pod.metadata.labels?.['k8s-app'] === 'kube-dns' && isReady(pod),
+  );
+
+export async function lostQueries(reader: ClusterReader, pod: Pod): Promise<PacketLoss | undefined> {
+  const loss = await packetLoss(reader, pod, await dnsServers(reader));
+  if (!loss || loss.affects === 'large packets') return undefined;
+  return {
+    ...loss,
+    text: `DNS queries to ${loss.affects === 'everything' ? 'all' : 'some'} of the cluster's DNS pods are lost. ${loss.text}`,
+  };
+}
 
 /** What keeps a pod from resolving any name of the cluster. */
 export async function resolverFault(reader: ClusterReader, pod: Pod): Promise<Finding | undefined> {
@@ -29,15 +52,15 @@ export async function resolverFault(reader: ClusterReader, pod: Pod): Promise<Fi
     );
   if (!nameservers && setting && !dnsConfig?.nameservers?.includes(clusterDns))
     return finding(`Likely cause: the pod does not use cluster DNS; ${setting}.`, advice, showResolver(pod));
-  const servers = (await reader.list<Pod>('Pod', 'kube-system')).filter(
-    (each) => each.metadata.labels?.['k8s-app'] === 'kube-dns' && isReady(each),
-  );
+  const servers = await dnsServers(reader);
   if (dns && nameservers && servers.length === 0)
     return finding(
       'No pod of cluster DNS is ready.',
       'Check the coredns Deployment.',
       'kubectl get deployments,pods -n kube-system -l k8s-app=kube-dns',
     );
+  const loss = await lostQueries(reader, pod);
+  if (loss?.affects === 'everything') return loss;
   const blocked = await Promise.all(
     servers.map((server) => blockedByPolicy(reader, pod, server, [{ port: 53, protocol: 'UDP' }])),
   );
@@ -99,9 +122,20 @@ export async function lookupFault(reader: ClusterReader, pod: Pod, host: string)
   return { ...target, text: `The Service ${code(first)} is an alias for ${code(alias)}. ${target.text}` };
 }
 
+/** For a client that queries a name as it is written. Undefined unless the name needs a search domain. */
+export async function unqualifiedName(reader: ClusterReader, pod: Pod, host: string): Promise<Finding | undefined> {
+  const service = await serviceNamed(reader, host, pod.metadata.namespace);
+  if (!service || /\.cluster\.local\.?$/i.test(host)) return undefined;
+  return finding(
+    "The client ignores the search domains of /etc/resolv.conf, as nginx's resolver directive does, so a short name does not resolve.",
+    `Use the full name, ${service.metadata.name}.${service.metadata.namespace}.svc.cluster.local.`,
+  );
+}
+
 export async function unknownHost(reader: ClusterReader, pod: Pod, host: string): Promise<Finding> {
   return (
     (await lookupFault(reader, pod, host)) ??
+    (await lostQueries(reader, pod)) ??
     finding(
       `${code(host)} should resolve now. Likely cause: the lookup ran before its DNS record existed.`,
       'Repeat the lookup.',

@@ -8,6 +8,7 @@ import { argsOf, type ClusterReader, keyOf } from '../../cluster-reader.ts';
 import { code, type Explanation, finding, formatList, pluralize, stuckOn } from '../../explanation.ts';
 import { checkTargetPort, samplePods, unknownPortName } from './service-ports.ts';
 import { selectedPods, selectorMismatch } from './service-selector.ts';
+import { describeSelection, mixedApplications } from './service-workloads.ts';
 
 /** If no selected pod is ready, `about` is one of them. */
 export async function checkService(reader: ClusterReader, service: Service): Promise<Explanation> {
@@ -53,34 +54,23 @@ async function checkPorts(
   if (fault && passed.length === 0 && clusterIP !== 'None') return fault;
   const remapped =
     clusterIP === 'None' && ports.find(({ port, targetPort }) => typeof targetPort === 'number' && targetPort !== port);
+  const mixed = fault ? undefined : await mixedApplications(reader, service, samplePods(pods));
+  const selection = fault || mixed || pods.length === 0 ? [] : [await describeSelection(reader, service, pods)];
+  const fix = (fault ?? mixed)?.fix;
   const warnings = [
     fault?.sentence,
     remapped &&
       `It is headless, so ports are not translated: clients must use ${remapped.targetPort}, not ${remapped.port}.`,
-    mixedImages(pods),
+    mixed?.text,
     pendingAddress(service),
   ].filter(Boolean);
   return {
     state: 'ok',
     warning: warnings.length > 0,
     sentence: [`It has ${pluralize(ready, 'ready endpoint')}.`, ...warnings].join(' '),
-    facts: [...passed.map(({ sentence }) => sentence), ...exposure(service, pods)],
-    ...(fault?.fix && { fix: fault.fix }),
+    facts: [...passed.map(({ sentence }) => sentence), ...exposure(service, pods), ...selection],
+    ...(fix && { fix }),
   };
-}
-
-function mixedImages(pods: readonly Pod[]): string | undefined {
-  // Versions of one application may have images of different names.
-  if (
-    pods.every(({ metadata: { labels } }) => labels?.['version'] && labels['app'] === pods[0]?.metadata.labels?.['app'])
-  )
-    return undefined;
-  const images = new Set(
-    samplePods(pods).map(({ spec }) => code(spec.containers[0]?.image?.replace(/[:@][^/]*$/, '') ?? '')),
-  );
-  return images.size > 1
-    ? `Its selector matches pods with different images (${formatList([...images])}), and connections are spread over all of them.`
-    : undefined;
 }
 
 function exposure({ spec }: Service, pods: readonly Pod[]): string[] {

@@ -7,6 +7,7 @@ import { type Explanation, finding, formatList, stuckOn } from '../../explanatio
 import { checkPort, declaredPorts, listSocketsCommand, portsOf } from './listeners.ts';
 import { isMeshPort } from './mesh.ts';
 import { targetPorts } from './policy-check.ts';
+import { partlyServed } from './service-workloads.ts';
 
 /** The Service as a client of one of its ports sees it. */
 export const withPort = (service: Service, port: ServicePort | undefined): Service =>
@@ -56,14 +57,8 @@ async function setTargetPort(reader: ClusterReader, service: Service, port: Serv
   return `kubectl patch service ${argsOf(service)}${isShared ? ' --type=json' : ''} -p '${JSON.stringify(patch)}'`;
 }
 
-/** `pods` are ready. With the state 'ok', the sentence says what was and was not verified. */
-export async function checkTargetPort(
-  reader: ClusterReader,
-  service: Service,
-  port: ServicePort,
-  pods: readonly Pod[],
-): Promise<Explanation> {
-  const checks = await Promise.all(
+const checkEndpoints = (reader: ClusterReader, service: Service, port: ServicePort, pods: readonly Pod[]) =>
+  Promise.all(
     samplePods(pods).flatMap((pod) =>
       targetPorts(pod, withPort(service, port)).map(async (target) => ({
         pod,
@@ -72,6 +67,32 @@ export async function checkTargetPort(
       })),
     ),
   );
+
+/** Undefined unless some of the ready `pods` listen on the target port and others do not. */
+export async function checkEveryWorkload(
+  reader: ClusterReader,
+  service: Service,
+  port: ServicePort,
+  pods: readonly Pod[],
+) {
+  const checks = await checkEndpoints(reader, service, port, pods);
+  const open = checks.flatMap(({ pod, result }) => (result === 'open' ? pod : []));
+  const closed = checks.flatMap(({ result, ...endpoint }) =>
+    typeof result === 'string' ? [] : { ...endpoint, result },
+  );
+  return partlyServed(reader, service, open, closed);
+}
+
+/** `pods` are ready. With the state 'ok', the sentence says what was and was not verified. */
+export async function checkTargetPort(
+  reader: ClusterReader,
+  service: Service,
+  port: ServicePort,
+  pods: readonly Pod[],
+): Promise<Explanation> {
+  const partial = await checkEveryWorkload(reader, service, port, pods);
+  if (partial) return partial;
+  const checks = await checkEndpoints(reader, service, port, pods);
   const working = checks.find(({ result }) => result === 'open');
   for (const { pod, target, result } of checks) {
     if (result === 'open') continue;
@@ -89,14 +110,6 @@ export async function checkTargetPort(
     }
     const observed = `${forwards}, but the pod ${pod.metadata.name} ${result.text}`;
     if (result.starting) return { state: 'waiting', sentence: `${observed}. It may still be starting.` };
-    if (working)
-      return stuckOn(
-        finding(
-          `${observed}, so some connections are refused. ${working.pod.metadata.name} does listen there. Likely cause: the selector matches pods of different applications.`,
-          'Select a label that only the intended pods have.',
-          `kubectl get pods -n ${pod.metadata.namespace} --show-labels`,
-        ),
-      );
     const { advice, alternative } = result;
     return stuckOn(
       finding(

@@ -41,7 +41,7 @@ function resemblance({ metadata: { name, labels = {} } }: Pod, { metadata, spec 
 }
 
 /** Without those that a controller adds for each revision or replica. */
-const ownLabels = ({ metadata }: Pod): Labels =>
+export const ownLabels = ({ metadata }: Pod): Labels =>
   Object.fromEntries(
     Object.entries(metadata.labels ?? {}).filter(
       ([key]) => !/-hash$|-generation$|\/pod-(?:name|index)$|controller-uid$/.test(key),

@@ -4,9 +4,10 @@ import type { Container, Pod, Service } from '../../../api/generated/types.ts';
 import { argsOf, type ClusterReader, hasNoEgress, inspectContainer } from '../../cluster-reader.ts';
 import { code, type Finding, finding, formatList } from '../../explanation.ts';
 import { dialFault, recentDialFault } from '../network/dial.ts';
-import { lookupFault } from '../network/dns.ts';
+import { lookupFault, unqualifiedName } from '../network/dns.ts';
 import { listSocketsCommand } from '../network/listeners.ts';
 import { forbiddenIn } from '../rbac.ts';
+import { lockHolder } from '../storage/contention.ts';
 import { missingVariable } from './environment.ts';
 import { execFailure } from './executable.ts';
 import { fileError, mountOver } from './file-errors.ts';
@@ -59,7 +60,10 @@ const known: readonly (readonly [RegExp, string, string])[] = [
   ],
 ];
 
+/** From nginx's own resolver, which applies no search domains. */
+const literalLookupError = /(\S+) could not be resolved \(\d+: /;
 const lookupErrors = [
+  literalLookupError,
   /(?:bad address|can't resolve|resolve host address) ['‘](.+?)(?::\d+)?['’]/,
   /(?:host not found in (?:upstream|resolver)|translate host name|Unknown (?:MySQL )?server host) ["'](.+?)(?::\d+)?["']/,
   /(?:resolve host:|getaddrinfo (?:ENOTFOUND|EAI_AGAIN|for)|UnknownHostException:) ([^\s:]+)/,
@@ -119,7 +123,11 @@ export async function explainLogError(
       'Set the variable yourself, or set enableServiceLinks: false.',
     );
   const host = lookupErrors.map((pattern) => pattern.exec(line)?.[1]).find(Boolean);
-  if (host) return lookupFault(reader, pod, host);
+  if (host)
+    return (
+      (await lookupFault(reader, pod, host)) ??
+      (literalLookupError.test(line) ? unqualifiedName(reader, pod, host) : undefined)
+    );
   if (connectionError.test(line)) return connectionFault(reader, pod, line);
   if (/address (already )?in use|EADDRINUSE|still could not bind/i.test(line)) return portConflict(pod, spec);
   if (/The image nicolaka\/netshoot has|^ModuleNotFoundError/.test(line) && (await hasNoEgress(reader, pod)))
@@ -127,6 +135,8 @@ export async function explainLogError(
       'Packages that the image lacks cannot be installed here: this cluster has no internet access.',
       'Use an image that has them, or put your own files into a ConfigMap.',
     );
+  const locked = await lockHolder(reader, pod, spec, line);
+  if (locked) return locked;
   const exec = /exec/i.test(line) && (await execError(reader, pod, spec, line));
   if (exec) return exec;
   const [, cause, advice = ''] = known.find(([pattern]) => pattern.test(line)) ?? [];

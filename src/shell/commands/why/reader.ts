@@ -17,6 +17,7 @@ export function liveReader(io: Pick<ShellIo, 'cluster' | 'fetch' | 'clock'>): Cl
     fetch,
     now: clock.now(),
     processes: cluster?.processes() ?? [],
+    underlay: cluster?.config.racks && { racks: cluster.config.racks, faults: cluster.faults.router },
     async hostOf(process) {
       const node = cluster && nodeOfProcess(cluster.config, process);
       return node && connectNode(cluster, node.name);

@@ -8,11 +8,12 @@ type RequestKey = { method?: string; url?: string; command?: string; from?: Obje
 
 export const toRequestReport = (
   request: RequestKey,
-  { state, steps, sentence, facts, fix, about }: RequestExplanation,
+  { state, warning, steps, sentence, facts, fix, about }: RequestExplanation,
 ) => ({
   version: 1,
   request,
   state,
+  warning,
   steps: steps.map(({ layer, text, failed = false }) => ({ layer, text, failed })),
   summary: sentence,
   details: facts ?? [],
@@ -23,11 +24,20 @@ export const toRequestReport = (
 /** `ageSeconds`: for a bare `why`, how long ago the request failed. */
 export type RequestReport = ReturnType<typeof toRequestReport> & { ageSeconds?: number };
 
-export function formatRequest({ request, state, steps, summary, details, next, ageSeconds }: RequestReport): string {
+export function formatRequest({
+  request,
+  state,
+  warning,
+  steps,
+  summary,
+  details,
+  next,
+  ageSeconds,
+}: RequestReport): string {
   const { method, url, command, from } = request;
   const lines = [
     ageSeconds !== undefined && `The last failed request in this terminal, ${formatDuration(ageSeconds * 1000)} ago:`,
-    `${command ?? `${method} ${url}`}${from ? ` from pod ${from.namespace}/${from.name}` : ''}: ${state}`,
+    `${command ?? `${method} ${url}`}${from ? ` from pod ${from.namespace}/${from.name}` : ''}: ${warning ? 'warning' : state}`,
     ...steps.map(({ layer, text, failed }) => `${failed ? '✗' : ' '} ${layer.padEnd(8)}  ${text}`),
     state === 'failed' ? `Cause: ${summary}` : summary,
     ...details.map((detail) => `- ${detail}`),

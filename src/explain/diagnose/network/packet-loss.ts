@@ -1,0 +1,24 @@
+// Asks the network add-on what drops packets between the nodes of pods.
+
+import type { Pod } from '../../../api/generated/types.ts';
+import { addonDiagnoses } from '../../addons/registry.ts';
+import type { ClusterReader } from '../../cluster-reader.ts';
+import type { PacketLoss } from '../../explanation.ts';
+
+/** `targets` are alternatives, such as a Service's pods. */
+export async function packetLoss(
+  reader: ClusterReader,
+  { spec }: Pod,
+  targets: readonly Pod[],
+): Promise<PacketLoss | undefined> {
+  const between = reader.underlay && (await addonDiagnoses(reader)).find((addon) => addon.packetLoss)?.packetLoss;
+  if (!between) return undefined;
+  const losses = await Promise.all(
+    targets.map(({ spec: target }) =>
+      // A node's own address is reached without the overlay.
+      target.hostNetwork ? undefined : between(reader, spec.nodeName ?? '', target.nodeName ?? ''),
+    ),
+  );
+  const first = losses.find(Boolean);
+  return first?.affects === 'everything' && !losses.every(Boolean) ? { ...first, affects: 'some endpoints' } : first;
+}

@@ -1,0 +1,99 @@
+// Relates a Service's pods to the workloads that created them, to tell a canary or a rollout from a selector that is too broad.
+
+import type { Pod, Service } from '../../../api/generated/types.ts';
+import { formatLabels } from '../../../api/selection/labels.ts';
+import { argsOf, type ClusterReader, ownersOf } from '../../cluster-reader.ts';
+import { code, type Explanation, type Finding, type Fix, formatList } from '../../explanation.ts';
+import { type ClosedPort, declaredPorts } from './listeners.ts';
+import { ownLabels } from './service-selector.ts';
+
+export interface ClosedEndpoint {
+  pod: Pod;
+  target: number;
+  result: ClosedPort;
+}
+
+/** "the Deployment `web`", or the pod itself if it has no controller. */
+async function workloadsOf(reader: ClusterReader, pods: readonly Pod[]): Promise<string[]> {
+  const names = pods.map(async (pod) => {
+    const owner = (await ownersOf(reader, pod)).at(-1);
+    return `the ${owner?.kind ?? 'pod'} ${code((owner ?? pod).metadata.name)}`;
+  });
+  return [...new Set(await Promise.all(names))];
+}
+
+export const describeSelection = async (reader: ClusterReader, { spec }: Service, pods: readonly Pod[]) =>
+  `Its selector ${code(formatLabels(spec.selector ?? {}))} covers ${formatList(await workloadsOf(reader, pods))}.`;
+
+const imageName = ({ spec }: Pod) => spec.containers[0]?.image?.replace(/[:@][^/]*$/, '') ?? '';
+
+/** Versions of one application may have images of different names. */
+function isSameApplication(a: Pod, b: Pod): boolean {
+  const [x = {}, y = {}] = [a.metadata.labels, b.metadata.labels];
+  const areVersions = (x['version'] && y['version']) || x['track'] !== y['track'];
+  return imageName(a) === imageName(b) || Boolean(areVersions && x['app'] === y['app']);
+}
+
+const narrowSelector = ({ metadata }: Service): Fix => ({
+  text: 'Select a label that only the intended pods have.',
+  command: `kubectl get pods -n ${metadata.namespace} --show-labels`,
+});
+
+export async function mixedApplications(
+  reader: ClusterReader,
+  service: Service,
+  pods: readonly Pod[],
+): Promise<Finding | undefined> {
+  if (pods.every((pod) => isSameApplication(pod, pods[0]!)) || (await workloadsOf(reader, pods)).length < 2)
+    return undefined;
+  const images = formatList([...new Set(pods.map(imageName))].map(code));
+  return {
+    text: `${await describeSelection(reader, service, pods)} They run different images (${images}), and connections are spread over all of them.`,
+    fix: narrowSelector(service),
+  };
+}
+
+/** For a port on which only some pods listen. Undefined if all or none do. */
+export async function partlyServed(
+  reader: ClusterReader,
+  service: Service,
+  open: readonly Pod[],
+  closed: readonly ClosedEndpoint[],
+): Promise<Explanation | undefined> {
+  if (!open[0] || !closed[0]) return undefined;
+  const serving = await workloadsOf(reader, open);
+  const unrelated: ClosedEndpoint[] = [];
+  for (const each of closed) {
+    const [workload = ''] = await workloadsOf(reader, [each.pod]);
+    if (serving.includes(workload) || declaredPorts(each.pod).includes(each.target)) continue;
+    if (!each.result.starting || !open.some((pod) => isSameApplication(pod, each.pod))) unrelated.push(each);
+  }
+  const { pod, target, result } = unrelated[0] ?? closed.find((each) => !each.result.starting) ?? closed[0];
+  const selection = await describeSelection(reader, service, [...open, ...closed.map((each) => each.pod)]);
+  const observed = `${selection} The pod ${open[0].metadata.name} listens on targetPort ${target}, but ${pod.metadata.name} ${result.text}, so some connections are refused.`;
+  if (unrelated.length === 0)
+    return result.starting
+      ? { state: 'waiting', sentence: `${observed} It may still be starting.` }
+      : {
+          state: 'stuck',
+          sentence: observed,
+          fix: {
+            text: `${result.advice ?? `Make it listen on port ${target}.`} A readiness probe keeps such a pod out of the endpoints.`,
+            command: `kubectl logs ${argsOf(pod)} --tail=20`,
+          },
+        };
+  const label = Object.entries(ownLabels(open[0])).find(([key, value]) => {
+    const hasLabel = ({ metadata }: Pod) => metadata.labels?.[key] === value;
+    return open.every(hasLabel) && !unrelated.some((each) => hasLabel(each.pod));
+  });
+  return {
+    state: 'stuck',
+    sentence: `${observed} Likely cause: the selector is too broad.`,
+    fix: label
+      ? {
+          text: `If the Service is only for ${formatList(serving)}, add ${code(label.join(': '))} to its selector.`,
+          command: `kubectl edit service ${argsOf(service)}`,
+        }
+      : narrowSelector(service),
+  };
+}
