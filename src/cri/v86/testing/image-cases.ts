@@ -32,8 +32,10 @@ printf 'search prod.svc.cluster.local svc.cluster.local cluster.local\\nnameserv
 export const imageCases: readonly ImageCase[] = [
   {
     image: 'prom/prometheus:v3.5.0',
-    check: sh('id -u; wget -qO- "localhost:9090/api/v1/query?query=6*7"'),
-    prints: /^65534\n.*"scalar".*"42"/,
+    check: sh(
+      'id -u; wget -qO- "localhost:9090/api/v1/query?query=6*7" && ls /prometheus/lock && prometheus --storage.tsdb.no-lockfile --version 2>&1',
+    ),
+    prints: /^65534\n.*"scalar".*"42".*lock\nprometheus, version/,
   },
   {
     image: 'busybox:1.28.4',
