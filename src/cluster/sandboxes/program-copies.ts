@@ -12,7 +12,7 @@ import { settingsOf } from './settings.ts';
 /** Resetting an assignment leaves a numbered copy. */
 const programFile = /\/(replicaset|rolling-update|leader-election|operator|scheduler)(?:-\d+)?\.ts$/;
 
-interface Copy extends Version {
+export interface Copy extends Version {
   assignment: string;
   key: string;
 }

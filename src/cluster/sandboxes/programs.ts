@@ -5,7 +5,7 @@ import { Connection } from '../../env/indexeddb-connection.ts';
 import { hasDatabase } from '../../env/worker/indexeddb-disk.ts';
 import type { LearnerData } from './learner-data.ts';
 import { listSandboxes, type Sandbox } from './list.ts';
-import { workingCopies } from './program-copies.ts';
+import { type Copy, workingCopies } from './program-copies.ts';
 import {
   addVersion,
   currentVersion,
@@ -77,21 +77,27 @@ export function watchPrograms(callback: () => void): () => void {
   return () => channel.close();
 }
 
-async function addCopies(records: ProgramRecord[], sandboxes: readonly Sandbox[]): Promise<void> {
+async function copiesIn(sandboxes: readonly Sandbox[]): Promise<Copy[]> {
+  const copies: Copy[] = [];
   // An unreadable sandbox must not block the others, or its own deletion.
-  for (const sandbox of sandboxes)
-    for (const copy of await workingCopies(sandbox).catch(() => []))
-      recordCopy(recordOf(records, copy.assignment), copy.key, copy);
+  for (const sandbox of sandboxes) copies.push(...(await workingCopies(sandbox).catch(() => [])));
+  return copies;
 }
 
-/** Stores the versions that exist only in these sandboxes. Rejects if storage is full. */
-export const collectPrograms = (sandboxes: readonly Sandbox[] = listSandboxes()): Promise<void> =>
-  update((records) => addCopies(records, sandboxes));
+function addCopies(records: ProgramRecord[], copies: readonly Copy[]): void {
+  for (const copy of copies) recordCopy(recordOf(records, copy.assignment), copy.key, copy);
+}
+
+/** Stores the versions that exist only in these sandboxes. Rejects if there are any and storage is full. */
+export async function collectPrograms(sandboxes: readonly Sandbox[] = listSandboxes()): Promise<void> {
+  const copies = await copiesIn(sandboxes);
+  if (copies.length > 0) await update((records) => addCopies(records, copies));
+}
 
 export const programsData: LearnerData = {
   async export() {
     const records = await read();
-    await addCopies(records, listSandboxes());
+    addCopies(records, await copiesIn(listSandboxes()));
     return records;
   },
 

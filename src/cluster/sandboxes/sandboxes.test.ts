@@ -144,7 +144,8 @@ describe.each(Object.entries(scenarios))(`%s, seed ${seed}`, (operation, prepare
         );
         reached = faults.count > at;
         if (error && (!reached || error.name === 'AssertionError')) throw error;
-        if (!reached) expect(at === 0, 'needs no space').toBe(operation === 'delete' && fault === 'quota');
+        if (operation === 'delete' && fault === 'quota') expect(error, 'needs no space').toBeUndefined();
+        else if (!reached) expect(at).toBeGreaterThan(0);
 
         // The next page load crashes too, and the one after it succeeds.
         faults.inject({ fault: 'crash', at: randomInt(random, 8) });

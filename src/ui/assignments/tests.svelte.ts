@@ -90,6 +90,12 @@ export class AssignmentTests {
     this.running = undefined;
   }
 
+  showVersions(): void {
+    // The dialog is in the lesson's pane, which a phone hides behind the editor.
+    this.#page.layout.show('lesson');
+    this.program.showsVersions = true;
+  }
+
   cancel(): void {
     this.#runner.cancel();
   }
