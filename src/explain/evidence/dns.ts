@@ -4,7 +4,7 @@ import { type Lookup, lookupsPort } from '../../api/endpoints/failures.ts';
 import type { Pod } from '../../api/generated/types.ts';
 import { groupBy } from '../../lib/group-by.ts';
 import { type ClusterReader, keyOf } from '../cluster-reader.ts';
-import { dnsServers, lookupFault, serviceNamed, unqualifiedName } from '../diagnose/network/dns.ts';
+import { dnsServers, lookupFault, lostQueries, serviceNamed, unqualifiedName } from '../diagnose/network/dns.ts';
 import { closestMatch, code } from '../explanation.ts';
 import type { Evidence, EvidenceSource } from './evidence.ts';
 import { podAt, servicesOf } from './subject.ts';
@@ -45,7 +45,8 @@ async function explainFailure(
   { name, code: result, time, searched }: ReturnType<typeof failedNames>[number],
 ): Promise<Evidence[]> {
   const text = `The pod ${pod.metadata.name} looked up ${code(name)}, and DNS responded with ${result}.`;
-  const cause = await lookupFault(reader, pod, name);
+  // After a lost query, a resolver skips to the bare name, which would look as if it had not searched.
+  const cause = (await lookupFault(reader, pod, name)) ?? (await lostQueries(reader, pod));
   if (cause) return [{ source: 'dns', text, time, cause }];
   const service = await serviceNamed(reader, name, pod.metadata.namespace);
   const unsearched = !searched && (await unqualifiedName(reader, pod, name));

@@ -13,6 +13,8 @@ const destination = tcp(80, '10.96.0.7');
 const clientOn = (nodeName: string) =>
   pod(nodeName, { spec: { nodeName }, connections: [{ ...destination, ageMs: 2000 }] }) as Pod;
 const [near, far] = [clientOn('a'), clientOn('b')];
+Object.assign(far.status!, { podIP: '10.244.1.2' });
+far.metadata.creationTimestamp = new Date(0).toISOString();
 const web = service('web');
 const vxlan = (port = 0, mtu = 1500) => `VXLAN config: VNI=1 Port=${port} GBP=false MTU=${mtu}`;
 const blocked = { blockedUdpPorts: [8472] };
@@ -73,6 +75,14 @@ test('a pod that got no further than DNS shows a blocked port, but not a small M
   const why = (faults: RouterFaults) => explain({ ...cluster(faults), connections }, keyOf(far));
   expect((await why(blocked))?.sentence).toMatch(/DNS queries to some .*blocks UDP 8472/);
   expect((await why({ mtu: 1400 }))?.warning).toBeFalsy();
+});
+
+test('lost queries are not mistaken for a resolver without search domains', async () => {
+  const reader = cluster(blocked);
+  const lookups = JSON.stringify([{ from: far.status?.podIP, name: 'web', code: 'SERVFAIL', time: reader.now }]);
+  const readProxied = async (path: string, from: Pod) =>
+    path.includes('portforward') ? lookups : reader.readProxied(path, from);
+  expect((await explain({ ...reader, readProxied }, keyOf(far)))?.sentence).toMatch(/looked up `web`.*blocks UDP 8472/);
 });
 
 test('a small MTU is not blamed for a failure to connect', async () => {

@@ -127,7 +127,7 @@ export async function unqualifiedName(reader: ClusterReader, pod: Pod, host: str
   const service = await serviceNamed(reader, host, pod.metadata.namespace);
   if (!service || /\.cluster\.local\.?$/i.test(host)) return undefined;
   return finding(
-    "The client ignores the search domains of /etc/resolv.conf, as nginx's resolver directive does, so a short name does not resolve.",
+    "Likely cause: the client ignores the search domains of /etc/resolv.conf, as nginx's resolver directive does, so a short name does not resolve.",
     `Use the full name, ${service.metadata.name}.${service.metadata.namespace}.svc.cluster.local.`,
   );
 }
