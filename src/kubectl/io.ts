@@ -117,6 +117,8 @@ export interface KubectlIo {
   clock: Clock & { timerNow?(): number };
   /** The server is not Drydock's, and so has none of its add-ons. */
   realCluster?: boolean;
+  /** The variable PATH, for `plugin list`. */
+  searchPath?: string | undefined;
   config: KubeconfigStore;
   /** Kubeconfig files to be used instead of `config`, as the variable KUBECONFIG lists them. */
   kubeconfig?: string | undefined;

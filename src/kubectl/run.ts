@@ -8,7 +8,7 @@ import { loadModule } from '../env/load-module.ts';
 import { addonHints } from './advice/addon-hints.ts';
 import { type Command, execute, loadHelp } from './cli/command.ts';
 import { renderError } from './cli/errors.ts';
-import { groups, registry } from './commands/registry.ts';
+import { entryOf, groups, registry } from './commands/registry.ts';
 import type { KubectlIo } from './io.ts';
 import { globalFlags, Kube } from './kube.ts';
 import { waitForControllers } from './recent-writes.ts';
@@ -49,8 +49,6 @@ async function suggestAddons(words: string[], error: string, io: KubectlIo): Pro
   const crdFiles = manifestsRead(io).flatMap(({ text }) => (text.includes('CustomResourceDefinition') ? text : []));
   for (const hint of await addonHints(io, words, error, crdFiles)) io.hint(hint);
 }
-
-const entryOf = (name: string) => registry.find((each) => each.name === name || each.aliases?.includes(name));
 
 const flagsWithin = ({ flags = [], commands }: Command): FlagSpec[] => [
   ...flags,

@@ -1,10 +1,11 @@
-// The files as a command sees them: relative to the working directory, with /dev/null and process substitutions.
+// The files as a command sees them: relative to the working directory, with programs, /dev/null and process substitutions.
 
 import { FileError, type Stats } from '../files/file-system.ts';
 import { absolute, dirname, standardDirectories } from '../files/path.ts';
 import { inFolder, type ShellFiles } from '../files/shell-files.ts';
 import { type CommandContext, err } from './command.ts';
 import type { State } from './interpreter/state.ts';
+import { withProgramFiles } from './program-files.ts';
 
 /** Best effort: the shell must start even when the file system is full. */
 export async function createStandardDirectories(files: ShellFiles): Promise<void> {
@@ -12,7 +13,8 @@ export async function createStandardDirectories(files: ShellFiles): Promise<void
     if (!(await files.lstat(path))) await files.mkdir(path, { recursive: true }).catch(() => {});
 }
 
-export function filesIn({ machine, folder }: State, files: ShellFiles): ShellFiles {
+export function filesIn({ machine, folder, host }: State, stored: ShellFiles): ShellFiles {
+  const files = withProgramFiles(stored, machine.programPaths, host !== undefined);
   const virtual = (path: string) => (path === '/dev/null' ? new Uint8Array() : machine.passing.get(path));
   const virtualStats = (path: string): Stats | undefined => {
     const content = virtual(path);

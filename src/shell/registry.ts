@@ -1,19 +1,28 @@
 // The terminal's commands. Dispatch, `help`, `type`, `which` and completion all read this registry.
 
 import { describeTabs, formatTable } from '../command/tabwriter.ts';
+import { pluginCandidates } from '../kubectl/plugins.ts';
 import { manualUrl } from '../lib/manual.ts';
 import { shellAddons } from './addons/registry.ts';
+import { report } from './builtins/arguments.ts';
 import { builtins } from './builtins/builtins.ts';
-import { type CommandContext, err, out, type ShellCommand } from './command.ts';
-import { findInPath, script } from './commands/bash.ts';
+import { type CommandContext, out, type ShellCommand } from './command.ts';
+import { findAllInPath, findInPath, script } from './commands/bash.ts';
 import { runClient } from './commands/cluster-cli.ts';
+import { hostname } from './commands/hostname.ts';
 import { ssh } from './commands/ssh/ssh.ts';
 import { utilities } from './commands/utilities.ts';
 import { runRecordedKubectl } from './commands/why/failed-requests.ts';
 import { tool } from './tool.ts';
 import { programCommands } from './wasm/commands.ts';
 
-const kubectl: ShellCommand = (args, run) => runClient(run, (io) => runRecordedKubectl(args, io, run));
+const kubectl: ShellCommand = async (args, run) => {
+  for (const plugin of await pluginCandidates(args)) {
+    const path = await findInPath(plugin.name, run);
+    if (path) return run.words([path, ...plugin.args], run);
+  }
+  return runClient(run, (io) => runRecordedKubectl(args, io, run));
+};
 const nodeTools = () => import('./commands/systemd/index.ts');
 
 const tools = [
@@ -56,8 +65,9 @@ const commands: Record<string, ShellCommand> = {
   sh: script,
   zsh: script,
   help,
-  type: (args, run) => where('type', args, run),
-  which: (args, run) => where('which', args, run),
+  hostname,
+  type,
+  which,
 };
 for (const { names, load } of tools)
   for (const name of names) commands[name] = async (args, run) => (await load(name))(args, run);
@@ -65,6 +75,11 @@ for (const { names, load } of tools)
 const toolOf = (name: string) => tools.find(({ names }) => names.includes(name));
 
 export const commandNames = Object.keys(commands).sort();
+/** Builtins that Linux also has as programs. `sleep` is only a program there. */
+const alsoPrograms = ['[', 'echo', 'false', 'kill', 'printf', 'pwd', 'test', 'true'];
+const isBuiltin = (name: string) => /^(help|type)$/.test(name) || (Object.hasOwn(builtins, name) && name !== 'sleep');
+/** The commands that have a file in /usr/bin. */
+export const programNames = commandNames.filter((name) => !isBuiltin(name) || alsoPrograms.includes(name));
 export const hasCommand = (name: string): boolean => Object.hasOwn(commands, name);
 export const treeOf = async (name: string) => (await toolOf(name)?.load(name))?.tree;
 
@@ -97,27 +112,52 @@ const keywords = '! [[ ]] { } case coproc do done elif else esac fi for function
   ' ',
 );
 
-/** What a name stands for: its kind, and the output of `which` and of `type`. */
-function meaningOf(name: string, { state }: CommandContext): [kind: string, path: string, phrase: string] | undefined {
-  const alias = state.aliases.get(name);
-  if (alias !== undefined) return ['alias', `alias ${name}='${alias}'`, `aliased to \`${alias}'`];
-  if (keywords.includes(name)) return ['keyword', name, 'a shell keyword'];
-  if (state.functions.has(name)) return ['function', name, 'a function'];
-  if (Object.hasOwn(builtins, name)) return ['builtin', name, 'a shell builtin'];
-  return hasCommand(name) ? ['file', `/usr/bin/${name}`, `/usr/bin/${name}`] : undefined;
+type Meaning = [kind: string, description: string];
+
+/** What a name stands for in the shell itself, in order of precedence. */
+function* shellMeanings(name: string, { state }: CommandContext): Iterable<Meaning> {
+  if (state.aliases.has(name)) yield ['alias', `aliased to \`${state.aliases.get(name)}'`];
+  if (keywords.includes(name)) yield ['keyword', 'a shell keyword'];
+  if (state.functions.has(name)) yield ['function', 'a function'];
+  if (isBuiltin(name)) yield ['builtin', 'a shell builtin'];
 }
 
-async function where(command: 'which' | 'type', args: string[], run: CommandContext): Promise<number> {
-  const bare = command === 'which' || /^-[pPt]$/.test(args[0] ?? '');
+const pathsOf = async (name: string, run: CommandContext): Promise<string[]> => [
+  ...new Set([...(programNames.includes(name) ? [`/usr/bin/${name}`] : []), ...(await findAllInPath(name, run))]),
+];
+
+const splitOptions = (args: string[]) => ({
+  letters: args.filter((arg) => /^-\w/.test(arg)).join(''),
+  names: args.filter((arg) => !arg.startsWith('-')),
+});
+
+async function which(args: string[], run: CommandContext): Promise<number> {
+  const { letters, names } = splitOptions(args);
+  let code = Number(names.length === 0);
+  for (const name of names) {
+    const paths = await pathsOf(name, run);
+    if (paths.length === 0) code = 1;
+    else if (!letters.includes('s')) out(run, `${letters.includes('a') ? paths.join('\n') : paths[0]}\n`);
+  }
+  return code;
+}
+
+async function type(args: string[], run: CommandContext): Promise<number> {
+  const { letters, names } = splitOptions(args);
+  const isVerbose = !/[pPt]/.test(letters);
   let code = 0;
-  for (const name of args.filter((arg) => !arg.startsWith('-'))) {
-    const meaning = meaningOf(name, run);
-    const file = meaning ? undefined : await findInPath(name, run);
-    const [kind, path, phrase] = meaning ?? [file && 'file', file, file];
-    if (kind) out(run, `${args[0] === '-t' ? kind : bare ? path : `${name} is ${phrase}`}\n`);
-    else if (!bare) err(run, `bash: type: ${name}: not found\n`);
-    if (kind === 'function' && !bare) await builtins['declare']!(['-f', name], run);
-    if (!kind) code = 1;
+  for (const name of names) {
+    const meanings = [
+      ...(letters.includes('P') ? [] : shellMeanings(name, run)),
+      ...(await pathsOf(name, run)).map((path): Meaning => ['file', path]),
+    ].filter(([kind]) => kind !== 'function' || !letters.includes('f'));
+    if (meanings.length === 0) code = isVerbose ? report(run, `type: ${name}: not found`) : 1;
+    for (const [kind, description] of letters.includes('a') ? meanings : meanings.slice(0, 1)) {
+      if (isVerbose) out(run, `${name} is ${description}\n`);
+      else if (letters.includes('t')) out(run, `${kind}\n`);
+      else if (kind === 'file') out(run, `${description}\n`);
+      if (isVerbose && kind === 'function') await builtins['declare']!(['-f', name], run);
+    }
   }
   return code;
 }

@@ -17,6 +17,8 @@ import { runAll } from './interpreter/output-file.ts';
 import { parseScript, plainText } from './interpreter/parse.ts';
 import { State } from './interpreter/state.ts';
 import { Input, type Output } from './interpreter/streams.ts';
+import { programPaths } from './program-files.ts';
+import { programNames } from './registry.ts';
 
 interface Session {
   state: State;
@@ -111,6 +113,7 @@ export class SessionStack {
       machine.now = () => io.clock.now();
       this.#current.state.set('SECONDS', '0');
     }
+    machine.programPaths = new Set(programPaths(programNames));
     this.left = false;
     let syntaxError: string | undefined;
     const script: Script = { source: plainText(text), pending: [], input: Input.from(io.stdin, io.tty !== undefined) };

@@ -1,5 +1,6 @@
 // Every command of kubectl: its name, its line in the help, and where its code is. The code is loaded when the command is first used.
 
+import { loadModule } from '../../env/load-module.ts';
 import type { CommandEntry } from '../cli/command.ts';
 
 export const groups = [
@@ -189,6 +190,9 @@ export const registry: CommandEntry[] = [
     async () => (await import('./convert.ts')).command,
   ),
   entry(other, 'config', 'Modify kubeconfig files', async () => (await import('./config.ts')).command),
+  entry(other, 'plugin', 'Provides utilities for interacting with plugins', async () =>
+    (await import('./plugin.ts')).pluginCommand(builtinCommand),
+  ),
   entry(
     other,
     'version',
@@ -196,3 +200,14 @@ export const registry: CommandEntry[] = [
     async () => (await import('./version.ts')).command,
   ),
 ];
+
+export const entryOf = (name: string) => registry.find((each) => each.name === name || each.aliases?.includes(name));
+
+/** The built-in command that `words` begin with. Only `create` accepts plugins as subcommands. */
+export async function builtinCommand([name = '', subcommand]: string[]): Promise<string | undefined> {
+  const entry = entryOf(name);
+  if (entry?.name !== 'create' || !subcommand) return /^(help|options)$/.test(name) ? name : entry?.name;
+  const { commands = [] } = await loadModule(entry.load);
+  const exists = commands.some(({ use, aliases = [] }) => [use.split(' ')[0], ...aliases].includes(subcommand));
+  return exists ? `create ${subcommand}` : undefined;
+}

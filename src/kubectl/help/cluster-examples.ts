@@ -1,6 +1,7 @@
 // Help examples for nodes, access and kubeconfig files.
 
 export const clusterExamples = {
+  'plugin list': { 'List the plugins in PATH': 'kubectl plugin list' },
   cordon: { 'Keep new pods off a node': 'kubectl cordon node-1' },
   uncordon: { 'Allow new pods again after maintenance': 'kubectl uncordon node-1' },
   drain: {

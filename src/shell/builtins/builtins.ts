@@ -82,6 +82,19 @@ async function alias(args: string[], run: CommandContext): Promise<number> {
   return code;
 }
 
+/** `command -v` succeeds if it finds any of the names. */
+async function printCommands(names: string[], run: CommandContext): Promise<number> {
+  let code = Number(names.length > 0);
+  for (const name of names) {
+    const path = await capture(['type', '-p', '--', name], { ...run, lookup: 'command' });
+    if (path === undefined) continue;
+    if (run.state.aliases.has(name)) await alias([name], run);
+    else out(run, path || `${name}\n`);
+    code = 0;
+  }
+  return code;
+}
+
 const leaveLoop =
   (kind: 'break' | 'continue'): ShellCommand =>
   async ([count = '1'], run) => {
@@ -159,7 +172,8 @@ export const builtins: Record<string, ShellCommand> = {
   },
   command: async (args, run) => {
     const { flags, operands } = parseOptions(args, 'pvV');
-    const query = flags.has('v') ? ['type', '-p'] : flags.has('V') ? ['type'] : [];
+    if (flags.has('v')) return printCommands(operands, run);
+    const query = flags.has('V') ? ['type'] : [];
     return operands.length > 0 ? run.words([...query, ...operands], { ...run, lookup: 'command' }) : 0;
   },
   builtin: async (args, run) => {

@@ -6,6 +6,7 @@ import { type CommandContext, err, out } from '../command.ts';
 import { filesIn } from '../filesystem.ts';
 import { runUntilExit } from '../interpreter/exit.ts';
 import { parseScript, plainText } from '../interpreter/parse.ts';
+import { isProgramFile } from '../program-files.ts';
 
 export async function script(args: string[], run: CommandContext): Promise<number> {
   const settings: string[] = [];
@@ -71,15 +72,22 @@ export async function script(args: string[], run: CommandContext): Promise<numbe
   return await runUntilExit(own, () => run.script(text, own));
 }
 
-/** Finds one of the user's scripts in PATH. */
-export async function findInPath(name: string, { state, io }: CommandContext): Promise<string | undefined> {
-  for (const directory of state.get('PATH')?.split(':') ?? []) {
-    const path = name.includes('/') ? name : `${directory || '.'}/${name}`;
-    const stats = await filesIn(state, io.files).stat(path);
-    if (stats?.type === 'file' && stats.mode & 0o111) return path;
+/** Finds the user's scripts of this name in PATH. */
+export async function findAllInPath(name: string, { state, io }: CommandContext): Promise<string[]> {
+  const files = filesIn(state, io.files);
+  const directories = state.get('PATH')?.split(':') ?? [];
+  const found: string[] = [];
+  for (const path of name.includes('/') ? [name] : directories.map((each) => `${each || '.'}/${name}`)) {
+    const entry = await files.lstat(path);
+    if (!entry || (isProgramFile(entry) && path !== name)) continue;
+    const stats = entry.type === 'symlink' ? await files.stat(path) : entry;
+    if (stats?.type === 'file' && stats.mode & 0o111) found.push(path);
   }
-  return undefined;
+  return found;
 }
+
+export const findInPath = async (name: string, run: CommandContext): Promise<string | undefined> =>
+  (await findAllInPath(name, run))[0];
 
 /** Any other `#!` line runs the shell, as in earlier releases. */
 const otherInterpreters = /^(g?awk|sed|jq|cat|python[\d.]*|perl|node|ruby|php)$/;

@@ -39,6 +39,7 @@ export async function runClient(run: CommandContext, client: (io: ShellIo) => Pr
     ...(edit ? { edit } : {}),
     files: filesIn(state, io.files),
     ...kubeconfigOf(run),
+    searchPath: state.get('PATH'),
     stdout: (data) => out(run, data),
     stderr: (data) => err(run, data),
     stdin: run.input.given ? lent.stream : undefined,

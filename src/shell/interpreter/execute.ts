@@ -186,6 +186,7 @@ async function runStages(
   const running = commands.map((command, i) => {
     const { signal, stop } = stoppable(run);
     const last = i === commands.length - 1;
+    setCurrentCommand(command, run);
     const pipe = last ? undefined : new Pipe(stop);
     const outputs = new Map(run.outputs);
     if (pipe) {
@@ -216,6 +217,11 @@ async function runStages(
   return await Promise.all(running);
 }
 
+function setCurrentCommand(given: CommandNode, { state, source = '', inTrap }: CommandContext): void {
+  const node = given.type === 'Redirected' ? given.command : given;
+  if (!inTrap && (node.type.endsWith('Command') || node.type === 'Subshell')) state.command = { node, source };
+}
+
 async function runCommand(node: CommandNode, given: CommandContext): Promise<number> {
   const { reads } = given.state;
   const run = reads && given.input === reads.from ? { ...given, input: reads.to } : given;
@@ -223,6 +229,7 @@ async function runCommand(node: CommandNode, given: CommandContext): Promise<num
   if (pause) await pause;
   if (run.line.aborted || run.line.subshells > maxSubshells) abortLine(run, 'fork: Resource temporarily unavailable');
   if (run.signal?.aborted) throw new ControlFlow('exit', 130);
+  setCurrentCommand(node, run);
   if (node.type === 'Command') {
     const code = await runSimple(node, run, expander(run)).catch((error: unknown) => failed(error, run));
     reportExit(node, code, run, false);

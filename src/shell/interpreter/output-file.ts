@@ -153,8 +153,8 @@ async function openFile(name: string, append: boolean, run: CommandContext, onFa
 /** Whether the current pipeline names the file before it redirects to it. */
 function isNamedBefore(name: string, { state: { command } }: CommandContext): boolean {
   const pipeline =
-    command.source
-      .slice(0, command.end)
+    command?.source
+      .slice(0, command.node.end)
       .split(/[;\n]|&&|\|\|/)
       .at(-1) ?? '';
   return pipeline.split(/[\s<>|"']+/).filter((word) => word === name).length > 1;

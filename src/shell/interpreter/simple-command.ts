@@ -39,7 +39,6 @@ function keepOpen({ run: inner, save, finish }: Redirected, run: CommandContext)
 
 export async function runSimple(node: Command, run: CommandContext, by: Expander): Promise<number> {
   const { state } = run;
-  if (!run.inTrap) state.command = { source: run.source ?? '', pos: node.pos, end: node.end };
   state.substituted = 0;
   for (const save of state.machine.unsaved) await save();
   const arrays = new Map<string, ArrayEntries>();

@@ -1,5 +1,6 @@
 // Parameters that the shell computes. A variable of the same name takes precedence.
 
+import { commandText } from './command-text.ts';
 import { optionLetters } from './options.ts';
 import type { State, Value } from './state.ts';
 
@@ -15,7 +16,7 @@ export const specialVariables = new Map(
     '-': ({ options, interactive }) => optionLetters(options) + (interactive ? 'ims' : ''),
     _: ({ lastArgument }) => lastArgument,
     BASH: () => '/bin/bash',
-    BASH_COMMAND: ({ command }) => command.source.slice(command.pos, command.end),
+    BASH_COMMAND: ({ command }) => command && commandText(command.node, command.source),
     BASH_SOURCE: ({ file }) => file,
     BASH_SUBSHELL: ({ subshellDepth }) => String(subshellDepth),
     BASH_VERSINFO: () => ['5', '2', '37', '1', 'release', 'x86_64-pc-linux-gnu'],
@@ -28,7 +29,7 @@ export const specialVariables = new Map(
     HOME: ({ home }) => home,
     HOSTNAME: ({ host }) => host ?? 'drydock',
     IFS: () => ' \t\n',
-    LINENO: ({ command }) => String(command.source.slice(0, command.pos).split('\n').length),
+    LINENO: ({ command }) => String(command?.source.slice(0, command.node.pos).split('\n').length ?? 1),
     OPTIND: () => '1',
     OSTYPE: () => 'linux-gnu',
     PATH: () => '/usr/local/bin:/usr/bin:/bin',

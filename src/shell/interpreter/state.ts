@@ -1,6 +1,6 @@
 // Shell state: variables, functions, aliases and the working directory.
 
-import type { Function as FunctionNode } from 'unbash';
+import type { CommandNode, Function as FunctionNode } from 'unbash';
 import { home } from '../../files/path.ts';
 import { ExpansionError } from '../command.ts';
 import type { FailedRequests } from '../commands/why/failed-requests.ts';
@@ -85,8 +85,8 @@ export class State {
   host: string | undefined;
   lastExit = 0;
   lastArgument = '';
-  /** The location of the current simple command. */
-  command = { source: '', pos: 0, end: 0 };
+  /** The current command, for BASH_COMMAND and LINENO. */
+  command: { node: CommandNode; source: string } | undefined;
   options = { ...defaultOptions };
   umask = 0o022;
   subshellDepth = 0;
@@ -133,6 +133,8 @@ export class State {
     sinks: Map<string, { write: Output; end(): Promise<void> }>;
     /** Ends the input of a coprocess, by the number it is written to. */
     closers: Map<number, () => void>;
+    /** See program-files.ts. */
+    programPaths: Set<string>;
     failedRequests: FailedRequests;
   };
   started: number;
@@ -150,6 +152,7 @@ export class State {
       unsaved: new Set(),
       sinks: new Map(),
       closers: new Map(),
+      programPaths: new Set(),
       failedRequests: {},
     },
   ) {
@@ -179,6 +182,7 @@ export class State {
     copy.folder = this.folder;
     copy.host = this.host;
     copy.lastExit = this.lastExit;
+    copy.command = this.command;
     copy.lastArgument = this.lastArgument;
     copy.options = { ...this.options };
     copy.umask = this.umask;

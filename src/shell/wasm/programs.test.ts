@@ -48,6 +48,9 @@ const cases: Record<string, [script: string, output: string][]> = {
     ],
     ['echo a > a; echo b > b; cmp a b; LC_ALL=C cmp a b', 'a b differ: byte 1, line 1\na b differ: char 1, line 1'],
     ['id; uname -n', 'uid=1000(you) gid=1000(you) groups=1000(you)\ndrydock'],
+    ['hostname -I; hostname --short; hostname -A', '127.0.1.1\ndrydock\ndrydock'],
+    ['echo echo hi > p; sudo install -o root -g root -m 0755 p /usr/local/bin/kubectl-p; kubectl p', 'hi'],
+    ['echo a > jq; install jq /usr/bin; cat /usr/bin/jq', 'a'],
     ['id root', 'uid=0(root) gid=0(root) groups=0(root)'],
     [
       `printf ' YW Jj\\r\\n' | base64 -d`,
@@ -111,10 +114,46 @@ test('programs see the terminal and its width', async () => {
   expect(await terminal().run('touch a b c d; ls; ls a b | cat', { tty })).toBe('a  c\nb  d\na\nb');
 });
 
-test('\\d gets a hint where it is not a digit', async () => {
-  const hint = vi.fn();
-  await terminal().run(String.raw`echo 1 | grep -P '\d' | sed 's/\d049/2/' | grep -E '\d+'`, { hint });
-  expect(hint.mock.calls).toEqual([[expect.stringContaining('In grep')]]);
+test.each([
+  [`echo abab-c | sed -E 's/(?:ab)+-(c)/\\1 \\\\1 (?:/'`, 'c \\1 (?:'],
+  [`echo abb | sed -r -e '\\,(?:a)(b)\\1,s//\\1/'`, 'b'],
+  [`echo a/b > f; sed -Ei.orig --expression='s/(?<x>a)(?:[/])(b)/\\2\\1/' f; cat f`, 'ba'],
+  [`echo xabab | grep -m 1 -oE '(?:ab)+'`, 'abab'],
+  [`echo ab | awk -F , '{print 4/2, gensub(/(?:a)(b)/, "\\\\1", 1), "/(?:/"}'`, '2 b /(?:/'],
+  [`touch a.yml; find . -regex '.*\\.(?:yaml|yml)'`, './a.yml'],
+  [`r='(?:a)b'; [[ ab =~ $r ]] && echo $BASH_REMATCH`, 'ab'],
+])("Perl's groups work with a warning: %s", async (line, output) => {
+  expect((await terminal().run(line)).split('\n')).toEqual([expect.stringMatching(/^warning: .*\(\?/), output]);
+});
+
+test.each([
+  [`sed -E 's/\\d+/N/'`, 'Use [0-9]'],
+  [`sed -E 's/".*?"/X/'`, '*? is greedy'],
+  [`sed '/[\\w-]/d'`, 'Use [[:alnum:]_]'],
+  [`grep 'a\\tb'`, "$'\\t'"],
+  [`egrep -e a -e 'a(?!b)'`, 'grep -P'],
+  [`awk '$1 ~ /\\bweb/'`, 'use \\y'],
+  [`find . -regex '.*\\.(yaml|yml)'`, '-regextype'],
+])('%s gets a hint on stderr', async (line, hint) => {
+  expect(await terminal().run(`echo | ${line} > /dev/null`)).toContain(hint);
+});
+
+test.each([
+  `grep -P '\\d+?'`,
+  `grep -F '\\d'`,
+  `grep '(?:a*?\\\\d'`,
+  `sed -E 's/\\d049\\t[*?]\\(?:/.*?/; y/*?/ab/; a /(?:/'`,
+  `awk '{print 4 / 2 "\\b" 4 / 2} # /\\d/'`,
+  `find . -regex '\\(a\\|b\\) (1)' -regextype egrep -regex '(a|b)'`,
+])('%s gets no hint', async (line) => {
+  expect(await terminal().run(`echo | ${line} > /dev/null`)).toBe('');
+});
+
+test('commands are files that are never stored, and a stored file replaces one', async () => {
+  const { tree, run } = terminal();
+  expect(await run('chmod +x /usr/bin/jq; stat -c %A /usr/bin/hel?')).toBe('-rwxr-xr-x');
+  expect(tree.readdir('/usr/bin')).toEqual([]);
+  expect(await run('echo a > /usr/bin/jq; cp /usr/bin/[jy]q; cat /usr/bin/yq')).toBe('a');
 });
 
 test('unzip extracts an archive, and refuses a truncated one', async () => {

@@ -9,11 +9,11 @@ import { globalFlags, ignoredGlobalFlags } from '../../../src/kubectl/kube.ts';
 import { allCommands, argumentsOf } from '../../../src/kubectl/testing/all-commands.ts';
 import { startWorld, type World } from './our-kubectl.ts';
 
-const pem = '-----BEGIN TEST-----\n';
+const pem = (type: string) => `-----BEGIN ${type}-----\n-----END ${type}-----\n`;
 const files = {
   'app.env': 'A=b\n',
-  'tls.crt': pem,
-  'tls.key': pem,
+  'tls.crt': pem('CERTIFICATE'),
+  'tls.key': pem('PRIVATE KEY'),
   'config.json': '{}',
   'site/index.html': '',
   'patch.yaml': 'spec: {replicas: 2}\n',

@@ -18,7 +18,7 @@ exec "$@"`;
  * typed-ahead commands, or the input of an enclosing `while read`.
  */
 const withoutInput = new Set(
-  `arch chgrp chmod chown cp df dmesg du find free hostname id ifconfig ip iptables iptables-save kill killall ln ls
+  `arch chgrp chmod chown cp df dmesg du find free hostname id ifconfig install ip iptables iptables-save kill killall ln ls
   lsmod mkdir mktemp modprobe mount mv netstat nproc nslookup pgrep pidof pkill ps readlink realpath rm rmdir route stat
   swapoff sync sysctl touch umount uname uptime which whoami`.split(/\s+/),
 );

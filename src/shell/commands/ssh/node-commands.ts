@@ -18,7 +18,7 @@ type NodeCommand = (args: string[], run: CommandContext, node: NodeClient) => Pr
 
 /** The terminal has these too, but they need the real file system or kernel. */
 const systemPrograms = new Set(
-  `arch chgrp chmod chown cp df du find free gunzip gzip hostname id ln ls mkdir mktemp mv nproc ps readlink realpath rm
+  `arch chgrp chmod chown cp df du find free gunzip gzip id install ln ls mkdir mktemp mv nproc ps readlink realpath rm
   rmdir split stat tar touch tree uname whoami`.split(/\s+/),
 );
 
@@ -28,6 +28,7 @@ function prefersGuest(name: string, args: string[], run: CommandContext): boolea
   if (has(/^\/dev\/fd\//)) return false;
   // BusyBox walks a tree faster, but lacks GNU's long options and these short ones.
   if (/^[ef]?grep$/.test(name)) return has(/^-[a-zA-Z]*[rR]/) && !has(/^-(-\w|[a-zA-Z]*[bdDGIPTUzZ]|\d)/);
+  if (name === 'hostname') return !has(/^(-I|--all-ip-addresses)$/);
   if (name === 'diff') return has(/^-\w*r/);
   if (name === 'tail' && has(/^-\w*[fF]/)) return true;
   if (/^(cat|tail|od)$/.test(name)) return has(/^\/dev\/(?!stdin)/);
@@ -75,7 +76,7 @@ const commands = new Map<string, NodeCommand>([
     name,
     async (args, run) => (run.io.edit ? editor(name)(args, run) : undefined),
   ]),
-  // Only hollow nodes use the rest.
+  // Only hollow nodes use the rest, apart from hostname -I, which BusyBox lacks.
   ['hostname', printing((options, { name, ip }) => (/-i/i.test(options) ? ip : name))],
   ['uname', () => Promise.reject(new Error('this is a hollow node, which has no kernel'))],
 ]);

@@ -14,6 +14,7 @@ afterAll(() => lab.stop());
 
 test.each([
   ['ssh -o StrictHostKeyChecking=no me@node-2 -q -- "hostname; whoami; echo ~ \\$PWD"', 'node-2\nroot\n/root /root\n'],
+  [`ssh node-1 '[ -x "$(command -v kubectl)" ] && hostname -I'`, '172.18.0.2\n'],
   ['ssh 172.18.0.2 ssh node-2 hostname', 'node-2\n'],
   ['ssh node-1 exit 7; echo $?', '7\n'],
   ['export X=1; ssh node-1 \'echo "[$X]"; sudo Y=2 printenv Y\'', '[]\n2\n'],

@@ -1,0 +1,24 @@
+// Debian's options for BusyBox's hostname.
+
+import { Flags, flagList } from '../../command/flags.ts';
+import { err, out, type ShellCommand } from '../command.ts';
+import { programCommands } from '../wasm/commands.ts';
+
+const specs = flagList('a|alias A|all-fqdns d|domain f|fqdn long i|ip-address I|all-ip-addresses s|short h|help');
+const busyboxOptions: Record<string, string> = { A: '-f', I: '-i', h: '--help' };
+
+export const hostname: ShellCommand = async (args, run) => {
+  const flags = new Flags(specs);
+  const { args: names } = flags.parse(args, {
+    style: 'getopt',
+    onError: ({ flag }) => err(run, `warning: hostname ignores ${flag}.\n`),
+  });
+  if (names.length > 0) err(run, "warning: the terminal's host name cannot be changed.\n");
+  if (flags.bool('alias')) {
+    out(run, '\n');
+    return 0;
+  }
+  const given = specs.filter(({ name }) => flags.bool(name));
+  const options = given.map(({ short = 'f' }) => busyboxOptions[short] ?? `-${short}`);
+  return programCommands.hostname!(options, run);
+};
