@@ -151,7 +151,7 @@ async function lookupCause({ reader, exchange }: Context, caller: Pod): Promise<
 /** The observed drop is the cause. Checks only add why it happens. */
 async function dropCause({ reader, exchange }: Context, caller: Pod, drop: Hop): Promise<Cause> {
   const observed = drop.description;
-  const node = drop.objects?.find(({ kind }) => kind === 'Node')?.name ?? drop.node;
+  const node = drop.objects?.find(({ kind }) => kind === 'Node')?.name;
   if (node)
     return {
       sentence: observed,

@@ -4,7 +4,8 @@ import type { Hop, PacketPath } from '../packet-path/model.ts';
 import type { Exchange, Step } from './model.ts';
 
 const layers: Partial<Record<Hop['kind'], Step['layer']>> = { service: 'service', policy: 'policy' };
-const betweenNodes: readonly Hop['kind'][] = ['encapsulate', 'switch', 'router', 'decapsulate'];
+/** A drop inside a node is inferred from a missing record, which a slow node also causes. */
+const betweenNodes: readonly Hop['kind'][] = ['switch', 'router'];
 
 function dnsStep({ hops, client, summary }: PacketPath): Step[] {
   const lookups = hops.filter(({ kind }) => kind === 'lookup');

@@ -31,7 +31,7 @@ export interface Exchange {
   external?: boolean;
   response?: { status: number; location?: string | undefined; body?: string | undefined };
   failure?: { layer: 'dns' | 'connect' | 'tls' | 'response'; message: string };
-  /** Where the packet trace saw the network lose a packet. A drop by a Service or NetworkPolicy does not count. */
+  /** The switch or router at which the packet trace saw a packet dropped. */
   drop?: Hop;
   /** For a name that the terminal could not resolve: the host names that the cluster serves. */
   knownHosts?: string[];
