@@ -122,8 +122,17 @@ test.each([
   [`echo ab | awk -F , '{print 4/2, gensub(/(?:a)(b)/, "\\\\1", 1), "/(?:/"}'`, '2 b /(?:/'],
   [`touch a.yml; find . -regex '.*\\.(?:yaml|yml)'`, './a.yml'],
   [`r='(?:a)b'; [[ ab =~ $r ]] && echo $BASH_REMATCH`, 'ab'],
-])("Perl's groups work with a warning: %s", async (line, output) => {
-  expect((await terminal().run(line)).split('\n')).toEqual([expect.stringMatching(/^warning: .*\(\?/), output]);
+  [`echo ÉrROR/Bc- | sed -E 's/(?i)(érror)\\x2f[a-c-]+/\\1!/'`, 'ÉrROR!'],
+  [`echo AB Ab | sed -E 's/(?i:a)(b)/\\1/g'`, 'AB b'],
+  [`echo ABC aBC aBc | sed -E 's/(a(?i)b)c/x/g'`, 'ABC aBC x'],
+  [`echo aAb | grep -oE '(?i)[^a]'`, 'b'],
+  [`echo WEB | awk '/(?is)^w.b/'`, 'WEB'],
+  [`echo né_1 | sed -E 's:[\\p{L}_]+:x:'`, 'x1'],
+  [`echo aÉb | sed -E 's/\\P{Lu}//g'`, 'É'],
+  [`echo a漢字b | sed -E 's/\\p{Han}+/-/'`, 'a-b'],
+  [`echo a1½ | sed -E 's/\\pN/N/g'`, 'aNN'],
+])("Perl's syntax works with a warning: %s", async (line, output) => {
+  expect((await terminal().run(line)).split('\n')).toEqual([expect.stringMatching(/^warning: .*(\(\?|\\p)/i), output]);
 });
 
 test.each([
@@ -131,6 +140,9 @@ test.each([
   [`sed -E 's/".*?"/X/'`, '*? is greedy'],
   [`sed '/[\\w-]/d'`, 'Use [[:alnum:]_]'],
   [`grep 'a\\tb'`, "$'\\t'"],
+  [`sed -E 's/\\p{Nope}//'`, 'not a character class'],
+  [`sed -E 's/[\\P{L}a]//'`, 'not a character class'],
+  [`sed -E 's/(?m)^a//'`, 'modifier M'],
   [`egrep -e a -e 'a(?!b)'`, 'grep -P'],
   [`awk '$1 ~ /\\bweb/'`, 'use \\y'],
   [`find . -regex '.*\\.(yaml|yml)'`, '-regextype'],

@@ -51,7 +51,7 @@ function rewriteScripts(program: keyof typeof options, name: string, args: strin
   return result;
 }
 
-/** Prints hints about Perl's syntax, and returns the arguments without Perl's groups. */
+/** Prints hints about Perl's syntax, and returns the arguments with as much of it translated as possible. */
 export function withPosixRegexes(name: string, args: string[], run: CommandContext): string[] {
   const program = name === 'egrep' ? 'grep' : name === 'gawk' ? 'awk' : name;
   if (program !== 'find' && program !== 'grep' && program !== 'sed' && program !== 'awk') return args;
