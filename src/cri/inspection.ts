@@ -69,6 +69,8 @@ export interface ContainerStorage {
   written: { path: string; afterMs: number }[];
   /** The files that its processes have open for writing, on volumes or not. */
   open: string[];
+  /** That of its main process. */
+  workingDirectory?: string | undefined;
   /** Its writable mounts that contain no files. */
   emptyMounts: string[];
 }

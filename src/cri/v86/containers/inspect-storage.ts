@@ -13,27 +13,39 @@ const skipped = [
   ...['node_modules', '__pycache__', '.cache', '.git'].map((name) => `-name ${name}`),
 ].join(' -o ');
 
-// Arguments: the bundle, the cgroup and the mounts' paths on the node. Volumes come last, since a shared one can hang.
+// Arguments: the bundle, cgroup, main PID and mounts' paths on the node. Volumes come last, since a shared one can hang.
 const script = `cd "$1/upper" || exit
 find ../config.json . \\( ${skipped} \\) -prune -o -type f -size +0 -print | head -n ${maxFiles} | tr '\\n' '\\0' |
   xargs -0 stat -c 'file %Y %n'
 while read -r pid; do fds="$fds /proc/$pid/fd"; done < "/sys/fs/cgroup$2/cgroup.procs"
-[ -n "$fds" ] && ls -ln $fds
-shift 2
+ls -ln "/proc/$3/cwd" $fds
+shift 3
 for volume; do
   [ -d "$volume" ] && found=$(find "$volume/" ! -type d -print -quit) && [ -z "$found" ] && echo "empty $volume"
 done`;
 
-export async function inspectStorage(agent: Agent, { bundle, cgroup, config }: Container): Promise<ContainerStorage> {
+export async function inspectStorage(
+  agent: Agent,
+  { bundle, cgroup, config, status }: Container,
+): Promise<ContainerStorage> {
   const mounts = config.mounts.filter(({ readonly, device, image }) => !readonly && !device && !image);
   const { stdout } = await agent.run({
-    command: ['/bin/sh', '-c', script, 'sh', bundle, cgroup, ...mounts.map(({ hostPath }) => hostPath)],
+    command: [
+      '/bin/sh',
+      '-c',
+      script,
+      'sh',
+      bundle,
+      cgroup,
+      String(status.pid),
+      ...mounts.map(({ hostPath }) => hostPath),
+    ],
     timeout: timeoutMs,
   });
   const output = new TextDecoder().decode(stdout);
   const created = Number(/^file (\d+) \.\.\/config\.json$/m.exec(output)?.[1]);
   // The mode of a link in /proc/PID/fd is the descriptor's access mode.
-  const open = [...output.matchAll(/^l.w.*? -> (\/(?!dev\/|proc\/|sys\/).*)(?<! \(deleted\))$/gm)];
+  const open = [...output.matchAll(/^l.w.*? \d+ -> (\/(?!dev\/|proc\/|sys\/).*)(?<! \(deleted\))$/gm)];
   return {
     name: config.metadata.name,
     written: [...output.matchAll(/^file (\d+) \.(\/.*)$/gm)].map(([, modified, path = '']) => ({
@@ -41,6 +53,7 @@ export async function inspectStorage(agent: Agent, { bundle, cgroup, config }: C
       afterMs: (Number(modified) - created) * 1000,
     })),
     open: [...new Set(open.map(([, path = '']) => path))].slice(0, maxFiles),
+    workingDirectory: / \/proc\/\d+\/cwd -> (.*)/.exec(output)?.[1],
     emptyMounts: mounts
       .filter(({ hostPath }) => output.includes(`empty ${hostPath}\n`))
       .map((each) => each.containerPath),

@@ -65,7 +65,7 @@ skipIf(noImage).describe('pod inspection on a Linux node', () => {
   test('reports written and open files, and empty mounts', async () => {
     await node.machine.agent.batch(['mkdir', '/tmp/used', '755', 'mkdir', '/tmp/unused/lost+found', '755']);
     const script =
-      'mkdir /data; echo | tee "/data/a b" /tmp/scratch; exec sleep 999 3>/used/db 4</etc/passwd 5>/data/wal';
+      'mkdir /data; cd /data; echo | tee "/data/a b" /tmp/scratch; exec sleep 999 3>/used/db 4</etc/passwd 5>/data/wal';
     const { pod } = await start(['sh', '-c', script], {
       mounts: ['/used', '/unused'].map((path) => ({ containerPath: path, hostPath: `/tmp${path}`, readonly: false })),
     });
@@ -76,6 +76,7 @@ skipIf(noImage).describe('pod inspection on a Linux node', () => {
           name: 'main',
           written: [{ path: '/data/a b', afterMs: expect.toSatisfy(Number.isFinite) }],
           open: ['/used/db', '/data/wal'],
+          workingDirectory: '/data',
           emptyMounts: ['/unused'],
         },
       ]);

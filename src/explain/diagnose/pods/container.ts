@@ -22,6 +22,9 @@ export interface ContainerOf {
   who: string;
 }
 
+/** How long after a restart a container's previous crash can explain that it is not ready. */
+const maxRetryMs = 120_000;
+
 /** What is wrong with a container; undefined if nothing is. */
 export async function explainContainer(reader: ClusterReader, of: ContainerOf): Promise<Explanation | undefined> {
   const { status, who } = of;
@@ -42,7 +45,24 @@ export async function explainContainer(reader: ClusterReader, of: ContainerOf): 
       ...fix,
     };
   }
-  return status.state?.running && !status.ready ? explainKill(reader, of) : undefined;
+  if (!status.state?.running || status.ready) return undefined;
+  return (await explainKill(reader, of)) ?? explainRetry(reader, of);
+}
+
+/** Between crashes, a failing probe is only a symptom. The crash stops counting once the new instance has run twice as long. */
+async function explainRetry(reader: ClusterReader, of: ContainerOf): Promise<Explanation | undefined> {
+  const { state, lastState, restartCount = 0 } = of.status;
+  const end = lastState?.terminated;
+  if (end?.reason !== 'Error') return undefined;
+  const ran = Date.parse(end.finishedAt ?? '') - Date.parse(end.startedAt ?? '');
+  const age = reader.now - Date.parse(state?.running?.startedAt ?? '');
+  if (!(age <= Math.min(2 * ran, maxRetryMs))) return undefined;
+  const { text, fix } = await describeExit(reader, of, end, true);
+  return {
+    state: restartCount > 1 ? 'stuck' : 'waiting',
+    sentence: `${of.who} ${text} It was restarted ${formatDuration(age)} ago and is not ready yet.`,
+    fix,
+  };
 }
 
 /** The kubelet invents this state's exit code and message, so they say nothing about the program. */

@@ -18,12 +18,14 @@ export const isDisposable = (path: string): boolean => disposable.some((pattern)
 /** Files of databases that allow only one server per data directory. */
 export const isServerFile = (path: string): boolean => /\.(?:rdb|aof|ibd|wt)$|\/(?:pg_)?wal\/|\/PG_VERSION$/.test(path);
 
-/** Files from a container's first seconds are usually generated again at each start. */
-const startupMs = 20_000;
+const inDataDirectory = (path: string) => /\/(?:data|db|uploads)(?:\/|$)/.test(path);
+
+/** Other files from a container's first minute are usually generated again at each start. */
+const startupMs = 60_000;
 
 export interface UnsavedData {
   directory: string;
-  /** Relative to `directory`. */
+  /** Relative to `directory`. Empty if the program only has it as its working directory. */
   files: string[];
   /** It has a file that is open for writing, or one of a database. */
   isDatastore: boolean;
@@ -32,18 +34,27 @@ export interface UnsavedData {
 const parentOf = (path: string) => path.slice(0, path.lastIndexOf('/')) || '/';
 
 /** The directory of a container's writable layer that most likely holds data. */
-export function unsavedData(spec: Container, { written, open }: ContainerStorage): UnsavedData | undefined {
+export function unsavedData(
+  spec: Container,
+  { written, open, workingDirectory = '/' }: ContainerStorage,
+): UnsavedData | undefined {
   const isData = (path: string) => !isDisposable(path) && !mountOver(spec, path);
   const paths = written.map(({ path }) => path);
   const stored = [...open, ...paths.filter((path) => isServerFile(path) || /\.(?:db|sqlite3?)$/.test(path))].filter(
     isData,
   );
-  const late = written.filter(({ path, afterMs }) => afterMs > startupMs && isData(path)).map(({ path }) => path);
-  const [first] = [...stored, ...late];
-  if (!first) return undefined;
+  const others = written
+    .filter(({ path, afterMs }) => (afterMs > startupMs || inDataDirectory(path)) && isData(path))
+    .map(({ path }) => path);
+  const [first] = [...stored, ...others];
+  // After a loss of data, the new container may not have written anything yet.
+  if (!first)
+    return inDataDirectory(workingDirectory) && isData(workingDirectory)
+      ? { directory: workingDirectory, files: [], isDatastore: false }
+      : undefined;
   // Directories such as /var/lib hold many programs' data, so the search for a common parent stops below them.
   const top = /^(?:\/(?:var\/\w+|usr\/\w+|home|opt|srv|mnt))?\/[^/]+/.exec(parentOf(first))?.[0];
-  const files = [...new Set([...stored, ...late])].filter((path) =>
+  const files = [...new Set([...stored, ...others])].filter((path) =>
     top ? isWithin(path, top) : parentOf(path) === '/',
   );
   // Redis keeps its append-only files in a subdirectory of its data directory.

@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import type { Pod } from '../../../api/generated/types.ts';
 import { diagnose, object, type PodOptions, pod } from '../../testing/fake-cluster.ts';
 import type { Json } from '../../testing/stuck-state.ts';
 
@@ -9,19 +10,30 @@ interface Options extends PodOptions {
   early?: string[];
   late?: string[];
   open?: string[];
+  workingDirectory?: string;
   hasFiles?: boolean;
 }
 
 function user(name: string, mountPath: string, options: Options = {}) {
-  const { mount, volume, node = 'node-1', early = [], late = [], open = [], hasFiles, ...rest } = options;
-  const written = [...early, ...late].map((path) => ({ path, afterMs: late.includes(path) ? 60_000 : 0 }));
+  const {
+    mount,
+    volume,
+    node = 'node-1',
+    early = [],
+    late = [],
+    open = [],
+    workingDirectory,
+    hasFiles,
+    ...rest
+  } = options;
+  const written = [...early, ...late].map((path) => ({ path, afterMs: late.includes(path) ? 90_000 : 0 }));
   return pod(name, {
     container: { volumeMounts: [{ name: 'data', mountPath, ...mount }] },
     spec: {
       nodeName: node,
       volumes: [{ name: 'data', ...(volume ?? { persistentVolumeClaim: { claimName: 'store' } }) }],
     },
-    storage: [{ name: 'main', written, open, emptyMounts: hasFiles ? [] : [mountPath] }],
+    storage: [{ name: 'main', written, open, workingDirectory, emptyMounts: hasFiles ? [] : [mountPath] }],
     ...rest,
   });
 }
@@ -34,12 +46,16 @@ const pg = '/var/lib/postgresql/data';
 describe('data outside volumes', () => {
   test.each<[string, Options, string]>([
     ['/mnt/', redis, '/data'],
+    ['/mnt', { workingDirectory: '/data' }, '/data'],
+    ['/mnt', { early: ['/data/notes.txt'] }, '/data'],
     ['/data/redis', { early: ['/data/dump.rdb'] }, '/data'],
     ['/var/lib/postgres', { open: [`${pg}/pg_wal/0001`], early: [`${pg}/PG_VERSION`] }, pg],
     ['/uploads', { late: ['/app/uploads/a b.png', '/var/log/app'], ...hostPath }, '/app/uploads'],
   ])('an empty volume at %s beside %j', async (path, options, directory) => {
     expect(await diagnose([user('app', path, options)])).toMatch(
-      new RegExp(`^warning: .* writes to ${directory} .* has no files.* mountPath of \`data\` to ${directory},`),
+      new RegExp(
+        `^warning: .* (writes to|directory) ${directory},? .* has no files.* mountPath of \`data\` to ${directory},`,
+      ),
     );
   });
 
@@ -66,6 +82,7 @@ describe('data outside volumes', () => {
 
   test.each<[string, string, Options]>([
     ['files generated at start-up', '/mnt', { early: ['/usr/share/nginx/html/index.html'] }],
+    ['an ordinary working directory', '/mnt', { workingDirectory: '/app' }],
     ['a volume in use', '/mnt', { ...redis, hasFiles: true }],
     ['an emptyDir', '/mnt', { ...redis, volume: { emptyDir: {} } }],
     ['a volume for logs', '/var/log/redis', redis],
@@ -102,6 +119,12 @@ describe('shared storage', () => {
     ["another node's hostPath", locked, hostPath, { ...hostPath, node: 'node-2' }],
   ])('blames no pod for %s', async (_, line, own, other) => {
     expect(await diagnose([crashed(line, own), user('old', '/data', other)])).not.toContain('holds the lock');
+  });
+
+  test('the PVC reports a pod that is locked out', async () => {
+    const failing = crashed(locked) as Pod;
+    failing.spec.restartPolicy = 'Never';
+    expect(await diagnose([claim, user('old', '/data'), failing])).toMatch(/^warning: .* Pod new: .* holds the lock/);
   });
 
   test('warns about two servers on one database, but not about other shared files', async () => {

@@ -1,10 +1,12 @@
 // Compares where containers write with where their volumes are mounted, and finds who else uses those volumes.
 
 import type { Pod } from '../../../api/generated/types.ts';
+import { isReady } from '../../../api/helpers/readiness.ts';
 import { cleanPath } from '../../../files/path.ts';
 import { type ClusterReader, podsOf } from '../../cluster-reader.ts';
 import type { Subject } from '../../evidence/evidence.ts';
 import { code, type Finding, finding, formatList } from '../../explanation.ts';
+import { explainPod } from '../pods/pod.ts';
 import { outdatedPod, whereToChange } from '../workloads/pod-replacement.ts';
 import { workloadsOf } from '../workloads/pod-template.ts';
 import { contention, describeUser } from './contention.ts';
@@ -29,7 +31,10 @@ async function outsideVolumes(reader: ClusterReader, pod: Pod, mounts: readonly 
     if (!data) continue;
     const { directory, files, isDatastore } = data;
     const who = pod.spec.containers.length > 1 ? `container ${code(spec.name)} of` : 'pod';
-    const observed = `The ${who} ${pod.metadata.name} writes to ${directory} (such as ${code(files[0]!)}), which is not on a volume, so those files are lost when the container restarts or the pod is replaced.`;
+    const uses = files[0]
+      ? `writes to ${directory} (such as ${code(files[0])})`
+      : `has the working directory ${directory}`;
+    const observed = `The ${who} ${pod.metadata.name} ${uses}, which is not on a volume, so files there are lost when the container restarts or the pod is replaced.`;
     const unused = mounts.find(
       ({ container, path }) =>
         container === spec.name &&
@@ -39,7 +44,7 @@ async function outsideVolumes(reader: ClusterReader, pod: Pod, mounts: readonly 
         (isDatastore || !isWithin(path, directory)),
     );
     if (!unused || (await outdatedPod(reader, pod))) {
-      notes.push(observed);
+      if (files.length > 0) notes.push(observed);
       continue;
     }
     const remount = directory === '/' ? '' : `set the mountPath of ${code(unused.volume.name)} to ${directory}, or `;
@@ -96,11 +101,22 @@ async function placement(reader: ClusterReader, pods: readonly Pod[], all: reado
   return [...new Set(notes)];
 }
 
+/** The diagnosis of a scheduled pod that is stuck on the PVC of `mounts`. */
+async function blockedUser(reader: ClusterReader, mounts: readonly DataMount[]): Promise<Note[]> {
+  for (const mount of mounts.filter(({ pod }) => pod.spec.nodeName && !isReady(pod)).slice(0, maxWriters)) {
+    const { state, sentence, fix } = await explainPod(reader, mount.pod);
+    if (state === 'stuck' && fix && sentence.includes(describeVolume(mount)))
+      return [{ field: `Pod ${mount.pod.metadata.name}`, text: sentence, fix }];
+  }
+  return [];
+}
+
 /** For a pod, a workload or a PVC. */
 export async function dataPlacement(reader: ClusterReader, { kind, object, pods }: Subject): Promise<Note[]> {
   if (kind === 'PersistentVolumeClaim') {
     const mounts = await claimMounts(reader, object.metadata.namespace, object.metadata.name);
-    return placement(reader, [...new Set(mounts.map(({ pod }) => pod))], mounts);
+    const users = [...new Set(mounts.map(({ pod }) => pod))];
+    return [...(await blockedUser(reader, mounts)), ...(await placement(reader, users, mounts))];
   }
   const ownsPods = (await podsOf(reader, object, kind)).length > 0;
   return ownsPods ? placement(reader, pods, await dataMounts(reader, pods)) : [];
