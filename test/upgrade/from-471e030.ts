@@ -1,53 +1,33 @@
-// What a learner stores with the old release, and what the current one must show.
+// Three clusters and lesson progress from 471e030 survive the upgrade and the opening of links.
 
 import type { Page } from 'puppeteer-core';
-import { click, clickAndLoad, expect, openLink, shell, shows, visit } from './tab.ts';
+import { serving } from './processes.ts';
+import type { Scenario, Setup } from './scenario.ts';
+import {
+  checkStores,
+  click,
+  clickAndLoad,
+  expect,
+  log,
+  openLink,
+  openTab,
+  shell,
+  shows,
+  switchTo,
+  visit,
+} from './tab.ts';
+import { checkWork, passFirstTask, writeWork } from './work.ts';
 
-const binary = 'H4sA//6AAAEC';
-const podWithVolume = `apiVersion: v1
-kind: PersistentVolumeClaim
-metadata: {name: db}
-spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}
----
-apiVersion: v1
-kind: Pod
-metadata: {name: db}
-spec:
-  containers: [{name: main, image: busybox, command: [sleep, '9999'], volumeMounts: [{name: db, mountPath: /db}]}]
-  volumes: [{name: db, persistentVolumeClaim: {claimName: db}}]`;
-
-type Name = 'aside' | 'main' | 'preset';
-
-const log = (text: string) => console.log(`  ${Math.round(process.uptime())} s: ${text}`);
 const legacyKeys = (page: Page) =>
   page.evaluate(() => Object.keys(localStorage).filter((key) => /drydock\/file(-binary)?\//.test(key)));
-
-async function writeWork(page: Page, name: Name): Promise<void> {
-  await shell(page, `mkdir -p app; echo '${name} 🌊' > notes.txt; echo ${binary} | base64 -d > app/chart.tgz`);
-  await shell(page, `kubectl apply -f - <<END\n${podWithVolume}\nEND`);
-  await shell(page, `kubectl exec db -- sh -c 'echo ${name} > /db/data; sync'`);
-  log(`${name}: wrote files and a volume`);
-}
-
-export async function checkWork(page: Page, name: Name): Promise<void> {
-  await shell(page, 'cat notes.txt; base64 app/chart.tgz', `${name} 🌊\n${binary}\n`);
-  await shell(page, 'kubectl exec db -- cat /db/data', `${name}\n`);
-  log(`${name}: files and volume are intact`);
-}
 
 async function checkProgress(page: Page): Promise<void> {
   await click(page, 'Lessons');
   await shows(page, /Controllers and reconciliation[^·]*· 1 of \d+ tasks/);
 }
 
-async function switchTo(page: Page, title: string): Promise<void> {
-  await click(page, 'Menu');
-  await click(page, 'Sandboxes');
-  await clickAndLoad(page, `Open: ${title}`);
-}
-
 /** In the old release. */
-export async function writeProfile(page: Page, url: string): Promise<void> {
+async function writeProfile(page: Page, url: string): Promise<void> {
   await click(page, 'Menu');
   await click(page, 'kubeadm cluster');
   await clickAndLoad(page, 'Open cluster');
@@ -55,18 +35,14 @@ export async function writeProfile(page: Page, url: string): Promise<void> {
   await clickAndLoad(page, 'Back to my sandbox');
   await writeWork(page, 'aside');
   await openLink(page, url, 'main');
-  await page.evaluate(() => location.assign('#lesson/reconciliation'));
-  await shows(page, /Scale worker to five/);
-  await shell(page, 'kubectl scale replicaset worker --replicas=5');
-  await shows(page, /five ready replicas. \(passed\)/);
-  await click(page, 'Close the lesson');
+  await passFirstTask(page);
   await shell(page, 'kubectl delete replicaset worker --ignore-not-found; echo original > shared.txt');
   await writeWork(page, 'main');
   await checkProgress(page);
 }
 
 /** Both releases edit the same file after the migration. */
-export async function editInBothTabs(old: Page, page: Page): Promise<void> {
+async function editInBothTabs(old: Page, page: Page): Promise<void> {
   await shell(page, 'cat shared.txt', 'original\n');
   await shell(page, 'echo new tab >> shared.txt');
   await old.bringToFront();
@@ -76,7 +52,7 @@ export async function editInBothTabs(old: Page, page: Page): Promise<void> {
 }
 
 /** In the current release. `old` is a tab of the old one, which stays open until the links have been opened. */
-export async function checkProfile(page: Page, url: string, old?: Page): Promise<void> {
+async function checkProfile(page: Page, url: string, old?: Page): Promise<void> {
   for (const name of ['first', 'second', 'third']) await openLink(page, url, name);
   await checkProgress(page);
   log('opened three links; progress is intact');
@@ -95,4 +71,25 @@ export async function checkProfile(page: Page, url: string, old?: Page): Promise
   await visit(page, `${url}?cluster=kubeadm`);
   await checkWork(page, 'preset');
   expect(await legacyKeys(page)).toEqual([]);
+  await checkStores(page);
 }
+
+async function upgrade(setup: Setup, keepTab: boolean): Promise<void> {
+  const openOld = async (url: string) => {
+    const page = await openTab(setup.browser, url);
+    await checkWork(page, 'main');
+    return page;
+  };
+  const old = keepTab ? await serving({ ...setup, build: setup.oldBuild }, openOld) : undefined;
+  await serving({ ...setup, build: setup.newBuild }, async (url) => {
+    const page = await openTab(setup.browser, url);
+    if (old) await editInBothTabs(old, page);
+    await checkProfile(page, url, old);
+  });
+}
+
+export const from471e030: Scenario = {
+  write: (setup) =>
+    serving({ ...setup, build: setup.oldBuild }, async (url) => writeProfile(await openTab(setup.browser, url), url)),
+  upgrades: { closed: (setup) => upgrade(setup, false), open: (setup) => upgrade(setup, true) },
+};
