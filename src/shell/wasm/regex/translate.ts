@@ -1,6 +1,7 @@
 // Translates Perl's inline flags and Unicode classes, which earlier releases accepted, to POSIX bracket expressions.
 
 import { attempt } from '../../../lib/errors.ts';
+import { memoize } from '../../../lib/memoize.ts';
 
 /** `(?i)`, `(?-i)` or the start of `(?i:...)`. */
 export const inlineFlags = /\(\?(?=[ims-])([ims]*)(?:-([ims]+))?([:)])/;
@@ -11,7 +12,7 @@ const posixClasses = new Map(Object.entries({ L: 'alpha', Lu: 'upper', Ll: 'lowe
 const codePoints = 0x40000;
 
 /** Undefined if the class is unknown, or has characters that are special inside brackets. */
-function membersOf(name: string): string | undefined {
+const membersOf = memoize((name) => {
   if (posixClasses.has(name)) return `[:${posixClasses.get(name)}:]`;
   const member = attempt(() => new RegExp(`\\p{${name}}`, 'u')) ?? attempt(() => new RegExp(`\\p{sc=${name}}`, 'u'));
   if (!member || member.test('[]^-\\/\n')) return undefined;
@@ -21,8 +22,8 @@ function membersOf(name: string): string | undefined {
     while (member.test(String.fromCodePoint(code))) code++;
     if (code > first) ranges += `${String.fromCodePoint(first)}-${String.fromCodePoint(code - 1)}`;
   }
-  return ranges || undefined;
-}
+  return ranges;
+});
 
 const classOrEscape = new RegExp(String.raw`${unicodeClass.source}|\\.`, 'g');
 
