@@ -2,8 +2,9 @@
 
 import type { Container } from '../../../api/generated/types.ts';
 import type { ContainerStorage } from '../../../cri/inspection.ts';
+import { isWithin } from '../../../cri/node-files.ts';
+import { dirname } from '../../../files/path.ts';
 import { mountOver } from '../pods/file-errors.ts';
-import { isWithin } from './mounts.ts';
 
 const disposable = [
   /^\/(?:etc|dev|s?bin|lib\w*|usr\/(?:local\/)?(?:s?bin|lib\w*|include|etc)|usr\/share(?!\/nginx)|var\/lib\/(?:apt|dpkg|nginx|php))\//,
@@ -31,8 +32,6 @@ export interface UnsavedData {
   isDatastore: boolean;
 }
 
-const parentOf = (path: string) => path.slice(0, path.lastIndexOf('/')) || '/';
-
 /** The directory of a container's writable layer that most likely holds data. */
 export function unsavedData(
   spec: Container,
@@ -53,13 +52,13 @@ export function unsavedData(
       ? { directory: workingDirectory, files: [], isDatastore: false }
       : undefined;
   // Directories such as /var/lib hold many programs' data, so the search for a common parent stops below them.
-  const top = /^(?:\/(?:var\/\w+|usr\/\w+|home|opt|srv|mnt))?\/[^/]+/.exec(parentOf(first))?.[0];
+  const top = /^(?:\/(?:var\/\w+|usr\/\w+|home|opt|srv|mnt))?\/[^/]+/.exec(dirname(first))?.[0];
   const files = [...new Set([...stored, ...others])].filter((path) =>
-    top ? isWithin(path, top) : parentOf(path) === '/',
+    top ? isWithin(path, top) : dirname(path) === '/',
   );
   // Redis keeps its append-only files in a subdirectory of its data directory.
-  let directory = parentOf(first).replace(/(?<=.)\/appendonlydir$/, '');
-  while (!files.every((path) => isWithin(path, directory))) directory = parentOf(directory);
+  let directory = dirname(first).replace(/(?<=.)\/appendonlydir$/, '');
+  while (!files.every((path) => isWithin(path, directory))) directory = dirname(directory);
   return {
     directory,
     files: files.map((path) => path.slice(directory.length).replace(/^\//, '')).sort((a, b) => a.length - b.length),

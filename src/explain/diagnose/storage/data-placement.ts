@@ -2,6 +2,7 @@
 
 import type { Pod } from '../../../api/generated/types.ts';
 import { isReady } from '../../../api/helpers/readiness.ts';
+import { isWithin } from '../../../cri/node-files.ts';
 import { cleanPath } from '../../../files/path.ts';
 import { type ClusterReader, podsOf } from '../../cluster-reader.ts';
 import type { Subject } from '../../evidence/evidence.ts';
@@ -11,7 +12,7 @@ import { outdatedPod, whereToChange } from '../workloads/pod-replacement.ts';
 import { workloadsOf } from '../workloads/pod-template.ts';
 import { contention, describeUser } from './contention.ts';
 import { isDisposable, isServerFile, unsavedData } from './data-files.ts';
-import { claimMounts, type DataMount, dataMounts, describeVolume, isWithin, otherWriters } from './mounts.ts';
+import { claimMounts, type DataMount, dataMounts, describeVolume, otherWriters } from './mounts.ts';
 
 /** A fact, or a warning with its fix. */
 type Note = string | Finding;

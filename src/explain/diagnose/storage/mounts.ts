@@ -18,9 +18,6 @@ export interface DataMount {
   writable: boolean;
 }
 
-export const isWithin = (path: string, directory: string): boolean =>
-  directory === '/' || `${path}/`.startsWith(`${directory}/`);
-
 export const claimOf = ({ volume }: DataMount) => volume.persistentVolumeClaim?.claimName;
 
 export const describeVolume = (mount: DataMount): string =>
