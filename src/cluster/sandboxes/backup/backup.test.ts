@@ -93,7 +93,7 @@ test('objects differ by their desired state', async () => {
     const pair = { createRevision: 2, modRevision: time, version: 1, lease: '0' };
     const lease = { ...pair, key: '/registry/leases/kube-system/a', value: String(time) };
     const pod = { ...pair, key: '/registry/pods/a/b', value: JSON.stringify({ metadata: {}, spec, status: time }) };
-    return digestOfObjects(backupOf(time, [lease, pod], []));
+    return digestOfObjects(backupOf(time, [lease, pod, { ...lease, key: 'history_notes' }], []));
   };
   expect(await digest(1, 2)).toBe(await digest(1, 3));
   expect(await digest(1, 2)).not.toBe(await digest(2, 2));

@@ -1,5 +1,6 @@
 // Digests that detect a damaged backup, and that tell whether two sandboxes hold the same work.
 
+import { canonicalJson } from '../../../client/equality.ts';
 import { digestOf } from '../../../cri/v86/images/bundled-registry.ts';
 import type { Version } from '../../../etcd/mvcc/store.ts';
 import { readBackup } from '../../../etcd/server/backup.ts';
@@ -12,7 +13,7 @@ import { storeOfSetting } from '../stores.ts';
 const sliceSize = 4 << 20;
 
 const digestOfLines = (lines: string[]) => digestOf(new TextEncoder().encode(lines.join('\n')));
-const digestOfSet = (items: unknown[]) => digestOfLines(items.map((item) => JSON.stringify(item)).sort());
+const digestOfSet = (items: unknown[]) => digestOfLines(items.map(canonicalJson).sort());
 
 /** The digest of the digests of its slices, because Web Crypto cannot hash a stream. */
 export async function digestOfBlob(blob: Blob, signal?: AbortSignal): Promise<string> {
@@ -35,13 +36,17 @@ export async function digestOfData(content: SandboxContent, bytes: Blob, signal?
     ...files,
     ...Object.entries(kept).filter(([key]) => !storeOfSetting(key).volatile),
     ...images.map(({ name, descriptor }) => [name, descriptor.digest]),
-    staticPods,
+    // Rewriting a node file with the same content is no change.
+    ...Object.entries(staticPods).flatMap(([node, blobs]) =>
+      Object.entries(blobs).map(([name, json]) => [node, name, json.replace(/"mtime":[\d.]+/, '')]),
+    ),
     disks,
     await digestOfBlob(bytes.slice(0, sizeOfData({ disks })), signal),
   ]);
 }
 
-const transientKey = /^(compact_rev_key$|\/registry\/(events|masterleases|leases\/kube-(system|node-lease))\/)/;
+const transientKey =
+  /^(compact_rev_key$|history_notes$|\/registry\/(events|masterleases|leases\/kube-(system|node-lease))\/)/;
 const derivedLabel = /^endpoints(lice)?\.kubernetes\.io\/managed-by=endpoint(slice)?-controller/;
 
 function desiredStateOf(value: string): unknown {

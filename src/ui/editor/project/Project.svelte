@@ -30,7 +30,7 @@
       const file = found.length === 1 ? found[0]?.file : undefined;
       if (!file || !(await isBackup(file))) return (await import('../import-files.ts')).importFiles(found, files);
       dialogs.restore = { file };
-      return undefined;
+      return '';
     });
 
   function over(event: DragEvent) {
