@@ -230,6 +230,21 @@ test('an answer gets a verdict and survives a reload; completion leads through t
   await expect(page.getByRole('heading', { name: 'More flags' })).toBeVisible();
 });
 
+test('a second import adds a lesson with the same ID, which is removed separately', async () => {
+  const folder = test.info().outputPath('week-2');
+  mkdirSync(join(folder, '01-flags'), { recursive: true });
+  writeFileSync(join(folder, '01-flags', 'Lesson.md'), importedLesson('Week 2', 'data.cache = off'));
+  await button('Lessons').click();
+  const chooser = page.waitForEvent('filechooser');
+  await button('Open a folder').click();
+  await (await chooser).setFiles(folder);
+  await expect(button(/^Week 2/)).not.toContainText('completed');
+  page.once('dialog', (dialog) => dialog.accept());
+  await page.getByRole('list', { name: 'From week-2' }).getByRole('button', { name: 'Remove' }).click();
+  await expect(button(/^Week 2/)).toBeHidden();
+  await expect(button(/^Feature flags/)).toContainText('completed');
+});
+
 test('a former URL opens the renamed lesson, with the progress and layout that an earlier release stored', async () => {
   const { lesson } = await loadFolder('etcd-and-raft');
   await page.evaluate(

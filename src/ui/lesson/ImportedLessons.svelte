@@ -8,7 +8,7 @@
   let { session }: { session: LessonSession } = $props();
   const imports = $derived(session.imports);
   const importer = $derived(new Importer(imports));
-  const sources = $derived(new Set(imports.all.map(({ source }) => source)));
+  const sources = $derived(new Set(imports.all.map(({ source }) => source).reverse()));
 
   async function choose(folder: boolean) {
     await importer.openFiles(await chosenFiles(folder));
@@ -37,9 +37,6 @@
   ondrop={drop}
 >
   <h3>Imported lessons</h3>
-  {#each sources as source (source)}
-    <ImportedSource {session} {source} onremove={(lessons) => importer.remove(lessons).then(() => session.showOverview())} />
-  {/each}
   <p>
     Import lessons from a folder or zip archive that contains a <code>lesson.md</code>, or from a public GitHub repository. Imported lessons
     cannot run scripts in this page, but their manifests and commands are applied to your cluster. Killercoda and Katacoda scenarios
@@ -55,6 +52,9 @@
   </form>
   {#if importer.status}<p role="status">{importer.status}</p>{/if}
   {#if imports.problem}<p class="problem" role="alert">{imports.problem}</p>{/if}
+  {#each sources as source (source)}
+    <ImportedSource {session} {source} onremove={(lessons) => importer.remove(lessons).then(() => session.showOverview())} />
+  {/each}
 </section>
 
 <style>

@@ -13,7 +13,7 @@
     onremove: (lessons: readonly ImportedLesson[]) => void;
   }
   let { session, source, onremove }: Props = $props();
-  const records = $derived(session.imports.all.filter((each) => each.source === source).sort((a, b) => a.root.localeCompare(b.root, 'en', { numeric: true })));
+  const records = $derived(session.imports.from(source));
   /** Stays on screen while the list is read again, so that the page does not scroll. */
   let parsed = $state.raw<Awaited<ReturnType<LessonSession['catalog']['read']>>>();
   $effect(() => {
@@ -51,6 +51,12 @@
   .from,
   li {
     overflow-wrap: anywhere;
+  }
+
+  .from {
+    align-items: center;
+    gap: 8px;
+    margin-top: 8px;
   }
 
   .cards {

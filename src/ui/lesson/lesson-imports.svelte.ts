@@ -32,8 +32,14 @@ export class LessonImports {
   }
 
   async list(): ReturnType<LessonCatalog['read']> {
-    const all = await this.load();
+    const sources = new Set((await this.load()).map(({ source }) => source));
+    const all = [...sources].flatMap((source) => this.from(source));
     return all.length > 0 ? this.#catalog.read(all) : { lessons: [], errors: [] };
+  }
+
+  /** A source's lessons, in the order of their folders. */
+  from(source: string): List {
+    return this.all.filter((each) => each.source === source).sort((a, b) => (a.root < b.root ? -1 : 1));
   }
 
   /** Also accepts the ID that a lesson has in another browser. */

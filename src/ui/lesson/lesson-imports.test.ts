@@ -53,13 +53,13 @@ test('imports add and update, and lessons are removed one by one', async () => {
   expect(keysUnder('')).toEqual([]);
   pass('1.zip');
   await open('1.zip', { 'v2/lab/lesson.md': lesson('Pods', 'Revised') });
-  expect((await lessons())[0]).toMatchObject({ id: '~lab', summary: 'Revised' });
+  expect((await lessons())[1]).toMatchObject({ id: '~lab', summary: 'Revised' });
   expect(imports.find(qualifiedId('~lab', '1.zip'))?.id).toBe('~lab');
   expect(imports.find(qualifiedId('~lab', '3.zip'))).toBeUndefined();
   expect(confirm).not.toHaveBeenCalled();
 
   await new Importer(imports).remove(imports.all.slice(0, 1));
-  expect(await listed()).toEqual(['Pods 1', 'Jobs 0', 'Extra 0']);
+  expect(await listed()).toEqual(['Extra 0', 'Pods 1', 'Jobs 0']);
   confirm.mockReturnValue(true);
   await new Importer(imports).remove(imports.all.slice(0, 1));
   expect([await listed(), keysUnder('')]).toEqual([['Jobs 0', 'Extra 0'], []]);
