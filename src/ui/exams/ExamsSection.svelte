@@ -152,6 +152,7 @@
   }
 
   .paper {
+    align-items: center;
     gap: 0 14px;
   }
 
