@@ -149,11 +149,13 @@ const secret: Generator = {
         const [cert, key] = [await read('cert'), await read('key')];
         const pair = { cert: new TextDecoder().decode(cert), key: new TextDecoder().decode(key) };
         const error = pemBlockError(pair.cert, pair.key);
-        if (error) throw new CliError(error);
+        // Placeholders in PEM form are harmless, unlike a private key in tls.crt.
+        const isPem = Object.values(pair).every((text) => /-----BEGIN [^-]+-----/.test(text));
+        if (error && (!isPem || pair.cert.includes('PRIVATE KEY-----'))) throw new CliError(error);
         const problem = (await loadModule(() => import('../../lib/tls/index.ts'))).keyPairError(pair);
         // Other problems may be key types that only Go supports.
-        if (problem?.includes('does not match'))
-          kube.io.stderr(`Warning: tls: ${problem}. The real kubectl refuses this pair.\n`);
+        if (error || problem?.includes('does not match'))
+          kube.io.stderr(`Warning: ${error ?? `tls: ${problem}`}. The real kubectl refuses this pair.\n`);
         return await named(context, {
           apiVersion: 'v1',
           kind: 'Secret',

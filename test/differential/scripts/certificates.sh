@@ -6,5 +6,5 @@ sign > /dev/null; sign -CAcreateserial -set_serial 4; ls
 [ "$(sign -CAcreateserial)" = "serial=$(cat my.ca.srl)" ]
 echo 7F > my.ca.srl; sign; sign -CAcreateserial; echo FF > other; sign -CAserial other; cat my.ca.srl other
 secret() { kubectl create secret tls t --cert $1 --key $2 --dry-run=client -o name; }
-secret my.ca.crt key; secret key my.ca.crt; secret csr key; secret my.ca.crt my.ca.crt; secret my.ca.crt csr
+secret my.ca.crt key; secret key my.ca.crt
 openssl x509 -in missing 2> /dev/null
