@@ -41,7 +41,7 @@
           <th scope="row" class:quiet={student.quiet} title={student.quiet ? 'No update from this student for several minutes' : undefined}>
             {student.name}
             {#if onremove && student.id}
-              <button type="button" class="icon-btn" aria-label="Remove {student.name} from the board" title="Remove from the board" onclick={() => onremove(student.id ?? '')}><Icon name="close" size={12} /></button>
+              <button type="button" class="icon-btn" aria-label="Remove {student.name} from the board" title="Remove from the board" onclick={() => confirm(`Remove ${student.name} from the board and block their updates?`) && onremove(student.id ?? '')}><Icon name="close" size={12} /></button>
             {/if}
             {#if student.quiet}<small>No recent update</small>{/if}
           </th>
