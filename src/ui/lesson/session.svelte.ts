@@ -168,7 +168,7 @@ export class LessonSession {
       const imported = await this.imports.load();
       if (generation !== this.#generation) return;
       const record = this.imports.find(id);
-      if (record && record.id !== id) return this.open(record.id, intent, intent);
+      if (record && record.id !== id) return this.open(record.id, this.#requestedStep, intent);
       const [plan, lessons, { placeLesson }, { createRunHost }] = await Promise.all([
         this.catalog.plan?.(id, imported),
         record ? this.catalog.read([record]).then((read) => read.lessons) : this.catalog.list(),

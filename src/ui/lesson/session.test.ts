@@ -188,6 +188,18 @@ test.each([
   session.close();
 });
 
+test('a URL keeps its step if the imported lesson has another ID in this browser', async () => {
+  const { session, runs } = open();
+  session.imports.all = [{ format: 1, id: '~lab~tag', source: 'a', address: '', root: '', texts: {}, position: 0 }];
+  vi.spyOn(session.imports, 'load').mockResolvedValue(session.imports.all);
+  session.open('~lab', 'übung');
+  await vi.advanceTimersByTimeAsync(300);
+  runs[0]?.ready();
+  await vi.advanceTimersByTimeAsync(0);
+  expect([location.hash, session.unknownStep]).toEqual(['#lesson/~lab~tag/%C3%BCbung', '']);
+  session.close();
+});
+
 test('a URL with invalid percent-encoding does not break the page', async () => {
   const { session, runs } = open();
   location.hash = '#lesson/100%';
