@@ -3,10 +3,11 @@
 // Earlier releases kept whole collections in localStorage, and a tab of one may write them at any time. They are part of
 // every read, and leave localStorage only after the transaction that holds them has committed.
 
-import { type DBSchema, type IDBPDatabase, openDB } from 'idb';
+import type { DBSchema } from 'idb';
 import { attempt } from '../../lib/errors.ts';
 import { type ImportedLesson, isTexts, mergeLessons, readRecords, splitLessons } from './imported-record.ts';
 import type { LearnerData } from './learner-data.ts';
+import { learnerDatabase } from './learner-database.ts';
 import { keysUnder } from './list.ts';
 import { fieldsOf } from './progress-record.ts';
 
@@ -17,7 +18,7 @@ interface Schema extends DBSchema {
   lessons: { key: string; value: ImportedLesson };
 }
 
-const databaseName = 'drydock-learner/lessons';
+const imported = learnerDatabase<Schema>('lessons', 'id');
 /** The setting of a sandbox file that holds the lessons. */
 export const lessonsSetting = 'drydock/lessons-imported';
 /** The collection that was open in an earlier release, and the others by name. */
@@ -54,18 +55,11 @@ function removeLegacy(collections: Settings): void {
   }
 }
 
-async function withDatabase<T>(work: (database: IDBPDatabase<Schema>) => Promise<T>): Promise<T> {
-  const database = await openDB<Schema>(databaseName, 1, {
-    upgrade: (created) => created.createObjectStore('lessons', { keyPath: 'id' }),
-  });
-  return work(database).finally(() => database.close());
-}
-
 const inOrder = (lessons: List) => lessons.toSorted((a, b) => a.position - b.position);
 
 /** Changes the list in one transaction, and resolves with how much it grew. Rejects if storage is full. */
-export async function changeImportedLessons(change: (lessons: List) => List): Promise<number> {
-  const added = await withDatabase(async (database) => {
+export function changeImportedLessons(change: (lessons: List) => List): Promise<number> {
+  return imported.write(async (database) => {
     const { store, done } = database.transaction('lessons', 'readwrite', { durability: 'strict' });
     done.catch(() => {});
     const stored = inOrder(await store.getAll());
@@ -80,26 +74,15 @@ export async function changeImportedLessons(change: (lessons: List) => List): Pr
     removeLegacy(legacy);
     return after.length - before.length;
   });
-  const channel = new BroadcastChannel(databaseName);
-  channel.postMessage('changed');
-  channel.close();
-  return added;
 }
 
-/** Calls back after a change by any tab, including this one. Returns a function that stops it. */
-export function watchImportedLessons(callback: () => void): () => void {
-  const channel = new BroadcastChannel(databaseName);
-  channel.onmessage = callback;
-  return () => channel.close();
-}
+export const watchImportedLessons = imported.watch;
 
 /** In the order of their first import. Works when storage is full. */
 export async function listImportedLessons(): Promise<List> {
   if (Object.keys(legacyCollections()).length > 0) await changeImportedLessons((all) => all).catch(() => {});
   const remaining = lessonsIn(legacyCollections());
-  // Opening would create the database, which needs space.
-  const exists = (await indexedDB.databases()).some(({ name }) => name === databaseName);
-  return mergeLessons(exists ? inOrder(await withDatabase((database) => database.getAll('lessons'))) : [], remaining);
+  return mergeLessons(inOrder(await imported.readAll()), remaining);
 }
 
 export const importedLessonsData: LearnerData = {

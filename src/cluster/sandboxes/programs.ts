@@ -1,14 +1,14 @@
 // The learner's assignment programs, which all sandboxes share. The file in a sandbox is a working copy.
 
-import type { DBSchema, IDBPDatabase } from 'idb';
-import { Connection } from '../../env/indexeddb-connection.ts';
-import { hasDatabase } from '../../env/worker/indexeddb-disk.ts';
+import type { DBSchema } from 'idb';
 import type { LearnerData } from './learner-data.ts';
+import { learnerDatabase } from './learner-database.ts';
 import { listSandboxes, type Sandbox } from './list.ts';
 import { type Copy, workingCopies } from './program-copies.ts';
 import {
   addVersion,
   currentVersion,
+  digestOf,
   findVersion,
   makeCurrent,
   type ProgramRecord,
@@ -20,20 +20,9 @@ interface Schema extends DBSchema {
   programs: { key: string; value: ProgramRecord };
 }
 
-/** Names the database, its Web Lock and its BroadcastChannel. */
-const name = 'drydock-learner/programs';
+const programs = learnerDatabase<Schema>('programs', 'assignment');
 
-function withDatabase<T>(work: (database: IDBPDatabase<Schema>) => Promise<T>): Promise<T> {
-  const connection = new Connection<Schema>(name, (database, _from, _to, transaction) => {
-    transaction.done.catch(() => {});
-    database.createObjectStore('programs', { keyPath: 'assignment' });
-  });
-  return connection.use(work).finally(() => connection.close());
-}
-
-/** Creates no database, so it works when storage is full. */
-const read = async (): Promise<ProgramRecord[]> =>
-  (await hasDatabase(name)) ? readRecords(await withDatabase((database) => database.getAll('programs'))) : [];
+const read = async (): Promise<ProgramRecord[]> => readRecords(await programs.readAll());
 
 function recordOf(records: ProgramRecord[], assignment: string): ProgramRecord {
   const record = records.find((each) => each.assignment === assignment) ?? {
@@ -48,20 +37,17 @@ function recordOf(records: ProgramRecord[], assignment: string): ProgramRecord {
 
 /** Stores what `change` modifies, in one transaction. */
 async function update<T>(change: (records: ProgramRecord[]) => T | Promise<T>): Promise<T> {
-  return navigator.locks.request(name, async () => {
+  return navigator.locks.request(programs.name, async () => {
     const records = await read();
     const before = records.map((record) => JSON.stringify(record));
     const result = await change(records);
     const changed = records.filter((record, index) => JSON.stringify(record) !== before[index]);
     if (changed.length === 0) return result;
-    await withDatabase((database) => {
+    await programs.write((database) => {
       const transaction = database.transaction('programs', 'readwrite', { durability: 'strict' });
       for (const record of changed) transaction.store.put(record).catch(() => {});
       return transaction.done;
     });
-    const channel = new BroadcastChannel(name);
-    channel.postMessage(null);
-    channel.close();
     return result;
   });
 }
@@ -70,12 +56,7 @@ async function update<T>(change: (records: ProgramRecord[]) => T | Promise<T>): 
 export const updateProgram = <T>(assignment: string, change: (record: ProgramRecord) => T | Promise<T>): Promise<T> =>
   update((records) => change(recordOf(records, assignment)));
 
-/** Calls back after a change by any tab, until the returned function is called. */
-export function watchPrograms(callback: () => void): () => void {
-  const channel = new BroadcastChannel(name);
-  channel.onmessage = callback;
-  return () => channel.close();
-}
+export const watchPrograms = programs.watch;
 
 async function copiesIn(sandboxes: readonly Sandbox[]): Promise<Copy[]> {
   const copies: Copy[] = [];
@@ -88,10 +69,20 @@ function addCopies(records: ProgramRecord[], copies: readonly Copy[]): void {
   for (const copy of copies) recordCopy(recordOf(records, copy.assignment), copy.key, copy);
 }
 
+const hasSeen = (record: ProgramRecord, copy: Copy): boolean =>
+  findVersion(record, copy) !== undefined || Object.values(record.copies).includes(digestOf(copy.source));
+
 /** Stores the versions that exist only in these sandboxes. Rejects if there are any and storage is full. */
 export async function collectPrograms(sandboxes: readonly Sandbox[] = listSandboxes()): Promise<void> {
   const copies = await copiesIn(sandboxes);
-  if (copies.length > 0) await update((records) => addCopies(records, copies));
+  if (copies.length === 0) return;
+  try {
+    await update((records) => addCopies(records, copies));
+  } catch (error) {
+    // A duplicate has new working copies but no new text, and deleting it must work when storage is full.
+    const records = await read();
+    if (!copies.every((copy) => hasSeen(recordOf(records, copy.assignment), copy))) throw error;
+  }
 }
 
 export const programsData: LearnerData = {

@@ -161,3 +161,11 @@ test('a backup restores the program once, never replaces one, and is validated',
   await restore();
   expect(await texts()).toEqual(['later', 'backed up']);
 });
+
+test('a duplicate of a stored program can be deleted when storage is full', async () => {
+  await (await open('a')).type('mine');
+  await writeSandbox('copy', { [file]: 'mine' });
+  faults.inject({ fault: 'full', at: 0 });
+  await deleteSandbox('copy');
+  expect(findSandbox('copy')).toBeUndefined();
+});
