@@ -65,7 +65,7 @@ async function readNodeDisks(
 
 async function readSettings(id: string, { onWarning }: TransferOptions = {}) {
   // First, because it upgrades old progress records, which adds settings.
-  const progress = await progressSettings();
+  const progress = await progressSettings(onWarning);
   const all = await settingsOf(id, (key) => {
     if (isPortable(key)) onWarning?.(`The setting ${key} is not in the file: the browser has lost it.`);
   });

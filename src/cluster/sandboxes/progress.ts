@@ -3,7 +3,7 @@
 // Invariant: a merge only adds, one key at a time, so an interrupted merge loses nothing and can be repeated.
 
 import { deepEqual } from '../../lib/deep-equal.ts';
-import { attempt } from '../../lib/errors.ts';
+import { attempt, messageOf } from '../../lib/errors.ts';
 import { isObject } from '../../lib/is-object.ts';
 import { examResultsData, resultFingerprints, resultsInFile } from './exam-results.ts';
 import {
@@ -142,8 +142,12 @@ export function removeProgress(lesson: Lesson): void {
   for (const { id } of listSandboxes()) localStorage.removeItem(scopedKey(stateKeyOf(lesson), id));
 }
 
-async function readAll() {
-  const lessons = await listImportedLessons();
+/** Unreadable imported lessons must not keep progress or a sandbox from being saved. */
+async function readAll(onWarning?: (message: string) => void) {
+  const lessons = await listImportedLessons().catch((error) => {
+    onWarning?.(`Your imported lessons could not be read: ${messageOf(error)}.`);
+    return [];
+  });
   upgradeProgress();
   const all = storedSettings();
   const { [openCollectionKey]: _, ...current } = all;
@@ -152,8 +156,8 @@ async function readAll() {
 }
 
 /** The settings of the learner that a saved sandbox carries: no name, class membership or display preferences. */
-export async function progressSettings(): Promise<Record<string, string>> {
-  const { lessons, settings } = await readAll();
+export async function progressSettings(onWarning?: (message: string) => void): Promise<Record<string, string>> {
+  const { lessons, settings } = await readAll(onWarning);
   return lessons.length > 0 ? { ...settings, [lessonsSetting]: JSON.stringify(lessons) } : settings;
 }
 

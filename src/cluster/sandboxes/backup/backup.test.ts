@@ -1,3 +1,4 @@
+import { openDB } from 'idb';
 import { afterAll, afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { type Fault, stubBrowser } from '../testing/browser.ts';
 
@@ -65,7 +66,7 @@ test('another browser gains everything once, and keeps its own', async () => {
   const before = stored();
   const [main = '', copy = ''] = (await restore(file, { onWarning: expect.unreachable })).added.map(({ id }) => id);
   expect(await markers()).toEqual(['exam', 'main', 'own']);
-  expect(requireSandbox(copy)).toEqual({ ...exam, id: copy, previous: main });
+  expect(requireSandbox(copy)).toEqual({ ...exam, id: copy, previous: main, disposable: undefined });
   expect(await settingsOf(main)).toMatchObject({ [`drydock/pki/${main}/net`]: '"CA"', 'drydock/unknown': '1' });
   const after = stored();
   expect(after).toMatchObject({ ...before, 'drydock/class': expect.stringContaining('Ada') });
@@ -86,6 +87,20 @@ test.each<[string, () => unknown]>([
   expect(added.map(({ title }) => title)).toEqual(['My sandbox (restored)']);
   expect(await markerOf(added[0]!)).toBe('main');
   expect(await restore(file)).toEqual(nothing);
+});
+
+test('a disposable sandbox that stands in for a restored one is kept', async () => {
+  expect(await restore(file)).toEqual(nothing);
+  expect(requireSandbox('separate-exam').disposable).toBeUndefined();
+});
+
+test('unreadable imported lessons do not keep sandboxes or progress out of a backup', async () => {
+  (await openDB('drydock-learner/lessons', 2)).close();
+  const backup = await openBackup((await createBackup()).file);
+  expect(backup.warnings[0]).toContain('lacks your imported lessons');
+  stubBrowser();
+  expect((await restoreBackup(backup)).merged).toContain('lesson progress');
+  expect(await markers()).toEqual(['exam', 'main']);
 });
 
 test('objects differ by their desired state', async () => {

@@ -45,9 +45,10 @@ export async function packBackup({ sandboxes, ...rest }: Backup): Promise<Blob> 
 const isTime = (value: unknown): value is number => typeof value === 'number' && value >= 0 && value < 8e15;
 const textOf = (value: unknown) => (typeof value === 'string' && value ? value : undefined);
 
+/** Drops the disposable mark: the learner restores a sandbox in order to have it. */
 function readEntry(entry: unknown): Sandbox {
   const fields = isObject(entry) ? entry : {};
-  const { created, opened, isolated, disposable } = fields;
+  const { created, opened, isolated } = fields;
   const names = ['id', 'title', 'slot', 'owner', 'loginNode', 'source', 'previous'];
   const [id, title, slot, owner, loginNode, source, previous] = names.map((name) => textOf(fields[name]));
   // Slots and IDs are looked up together, so such a slot would hide another sandbox.
@@ -56,7 +57,6 @@ function readEntry(entry: unknown): Sandbox {
   return {
     ...{ id, title, created, opened, slot, owner, loginNode, source, previous },
     isolated: isolated || slot || owner || loginNode ? true : isolated === false ? false : undefined,
-    disposable: disposable === true,
   };
 }
 

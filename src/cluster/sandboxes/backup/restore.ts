@@ -1,7 +1,7 @@
 // Adds the contents of a backup to this browser.
 //
 // Invariants: nothing is written before the file is verified, and no sandbox is listed before all are stored. Existing
-// sandboxes are only read. An interrupted restore can be repeated.
+// sandboxes' data is only read. An interrupted restore can be repeated.
 
 import { attempt, messageOf } from '../../../lib/errors.ts';
 import type { TransferOptions } from '../../cluster.ts';
@@ -9,7 +9,7 @@ import { importData } from '../../persistence/sandbox-data.ts';
 import { type SandboxContent, sizeOfData, unpackSandbox } from '../../persistence/sandbox-file.ts';
 import { damagedSandboxError } from '../../persistence/sandbox-recipe.ts';
 import { addSandbox, writeContent } from '../import.ts';
-import { listSandboxes, type Sandbox, writeEntry } from '../list.ts';
+import { keepSandbox, listSandboxes, type Sandbox, writeEntry } from '../list.ts';
 import { storeSettings } from '../settings.ts';
 import { checkSpace, rethrowNoSpace } from '../space.ts';
 import { storeOfSetting } from '../stores.ts';
@@ -131,5 +131,6 @@ export async function restoreBackup(backup: Backup, options: RestoreOptions = {}
   const unchanged = ids.size;
   await checkSpace(needed);
   const added = await addAll(missing, ids, options);
+  for (const id of ids.values()) keepSandbox(id);
   return { added, unchanged, merged: await mergeLearnerData(backup, ids, options) };
 }
