@@ -16,3 +16,6 @@ export function skipIf(reason: string | false | undefined) {
     };
   return { describe: wrap(describe.skipIf(reason)), test: wrap(test.skipIf(reason)) };
 }
+
+/** The reason to skip a test that adds too little to run on every commit. */
+export const releaseOnly = process.env['DRYDOCK_TEST_TIER'] === 'release' ? undefined : 'runs in npm run test:release';
