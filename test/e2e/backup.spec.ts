@@ -17,6 +17,8 @@ test('a backup adds a running sandbox only after it has changed', async ({ page 
   await page.goto('/');
   await prints(page, 'create deployment web --image=nginx', 'created');
   await prints(page, 'wait --for=condition=Ready pods --all -A', 'web-');
+  // The last write of a cluster's first start.
+  await prints(page, 'get csidrivers -o yaml', 'snapshot.storage.k8s.io/installed');
   const [download] = await Promise.all([page.waitForEvent('download'), choose(page, 'Menu', 'Back up everything')]);
   await expect(dialog.getByRole('status')).toHaveText(/^Saved drydock-.* with 1 sandbox \(.*\)\.$/);
   const path = await download.path();
