@@ -13,6 +13,7 @@ import {
   type ShellCommand,
 } from '../command.ts';
 import { filesIn } from '../filesystem.ts';
+import { callStack, pushCall } from '../interpreter/call-stack.ts';
 import { test } from '../interpreter/condition.ts';
 import { singleQuoted } from '../interpreter/quoting.ts';
 import { isInteger, parseInterval, parseOptions, report } from './arguments.ts';
@@ -53,9 +54,9 @@ async function source(args: string[], run: CommandContext): Promise<number> {
     err(run, `bash: ${args[0] ?? 'source'}: No such file or directory\n`);
     return 1;
   }
-  const { positional, file } = run.state;
+  const { positional } = run.state;
   const release = args.length > 1 ? run.state.account.suspend('arguments') : undefined;
-  run.state.file = args[0];
+  const popCall = pushCall(run.state, 'source', args[0]);
   try {
     if (release) run.state.setArguments(args.slice(1));
     return await run.script(typeof text === 'string' ? text : new TextDecoder().decode(text), run);
@@ -65,8 +66,16 @@ async function source(args: string[], run: CommandContext): Promise<number> {
   } finally {
     release?.();
     if (release) run.state.positional = positional;
-    run.state.file = file;
+    popCall();
   }
+}
+
+async function caller([depth]: string[], run: CommandContext): Promise<number> {
+  if (depth !== undefined && !/^\d+$/.test(depth)) throw new Error(`${depth}: invalid number`);
+  const [frame, parent] = callStack(run.state).slice(Number(depth ?? 0));
+  if (!frame || (depth && !parent)) return 1;
+  out(run, `${frame.line} ${depth ? `${parent?.name} ` : ''}${parent?.file ?? 'NULL'}\n`);
+  return 0;
 }
 
 async function alias(args: string[], run: CommandContext): Promise<number> {
@@ -129,6 +138,7 @@ export const builtins: Record<string, ShellCommand> = {
   true: succeed,
   false: async () => 1,
   trap,
+  caller,
   complete: succeed,
   compopt: succeed,
   shopt,

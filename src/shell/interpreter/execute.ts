@@ -7,6 +7,7 @@ import { tooLarge } from '../../lib/buffer-limit.ts';
 import { messageOf } from '../../lib/errors.ts';
 import { portOpened, startJob } from '../builtins/jobs.ts';
 import { type CommandContext, ControlFlow, DiscardLine, ExpansionError, err, FatalError } from '../command.ts';
+import { pushCall } from './call-stack.ts';
 import { runCompound } from './compound.ts';
 import { startCoprocess } from './coprocess.ts';
 import { runTrap, runUntilExit } from './exit.ts';
@@ -82,17 +83,26 @@ export function expander(run: CommandContext): Expander {
 
 const passingName = (run: CommandContext): string => `/dev/fd/${63 + run.state.machine.passed++}`;
 
-async function inSubshell(statements: readonly Statement[], outer: CommandContext): Promise<number> {
+async function inSubshell(
+  statements: readonly Statement[],
+  outer: CommandContext,
+  { trapsErrors = true } = {},
+): Promise<number> {
   const run = { ...outer, inputs: new Map(outer.inputs), outputs: new Map(outer.outputs) };
   run.line.subshells++;
   try {
-    return await runUntilExit(run, () => runStatements(statements, run));
+    return await runUntilExit(run, () => runStatements(statements, run, trapsErrors));
   } finally {
     run.line.subshells--;
   }
 }
 
-async function runStatements(statements: readonly Statement[], run: CommandContext): Promise<number> {
+/** `trapsErrors` is false for a pipeline stage or a background job, whose own exit code does not run the ERR trap. */
+async function runStatements(
+  statements: readonly Statement[],
+  run: CommandContext,
+  trapsErrors = true,
+): Promise<number> {
   let code = statements.length === 0 ? 0 : run.state.lastExit;
   for (const statement of statements) {
     const { command, background } = statement;
@@ -106,7 +116,7 @@ async function runStatements(statements: readonly Statement[], run: CommandConte
     }
     run.state.lastExit = code;
     if (code === 0 || run.inCondition || run.state.errexitSuppressed) continue;
-    if (run.state.options.errtrace || !run.state.locals) await runTrap('ERR', code, run);
+    if (trapsErrors && (run.state.options.errtrace || !run.state.locals)) await runTrap('ERR', code, run);
     if (run.state.options.errexit) throw new ControlFlow('exit', code);
   }
   if (run.signal?.aborted) throw new ControlFlow('exit', 130);
@@ -119,7 +129,7 @@ async function inBackground({ command, pos, end }: Statement, run: CommandContex
   const text = run.source?.slice(pos, end) ?? textOf(command);
   const before = run.io.ports?.size ?? 0;
   const { number, pid, done } = startJob(run, text, (signal) =>
-    inSubshell([only], { ...inner, signal }).catch((error: unknown) => {
+    inSubshell([only], { ...inner, signal }, { trapsErrors: false }).catch((error: unknown) => {
       err(run, `bash: ${messageOf(error)}\n`);
       return 1;
     }),
@@ -204,7 +214,7 @@ async function runStages(
       previous = pipe;
     }
     const statement: Statement = { type: 'Statement', pos: 0, end: 0, command, background: undefined };
-    return inSubshell([statement], stage)
+    return inSubshell([statement], stage, { trapsErrors: false })
       .catch((error: unknown) => {
         err(run, `bash: ${messageOf(error)}\n`);
         return 1;
@@ -251,7 +261,7 @@ async function runCommand(node: CommandNode, given: CommandContext): Promise<num
 
 async function runLarger(node: Exclude<CommandNode, Command>, run: CommandContext): Promise<number> {
   if (node.type === 'Function') {
-    run.state.functions.set(node.name.value, { body: node.body, source: run.source });
+    run.state.functions.set(node.name.value, { body: node.body, source: run.source, file: run.state.file });
     return 0;
   }
   if (node.type === 'Coproc') return startCoprocess(node, run, inSubshell);
@@ -289,7 +299,7 @@ export async function runNext(pending: Statement[], run: CommandContext): Promis
 /** Calls a function of the shell. */
 export async function callFunction(
   name: string,
-  { body, source }: ShellFunction,
+  { body, source, file }: ShellFunction,
   args: string[],
   run: CommandContext,
 ): Promise<number> {
@@ -302,7 +312,7 @@ export async function callFunction(
   state.traps.delete('RETURN');
   const releaseArguments = state.account.suspend('arguments');
   state.locals = new Map();
-  state.calls = [name, ...state.calls];
+  const popCall = pushCall(state, name, file);
   try {
     state.setArguments(args);
     const code = await runCommandOrList(body, { ...run, source, loops: 0 });
@@ -313,7 +323,7 @@ export async function callFunction(
   } finally {
     restoreTrap();
     releaseArguments();
-    state.calls = state.calls.slice(1);
+    popCall();
     for (const restore of state.locals.values()) restore();
     state.positional = positional;
     state.locals = locals;

@@ -1,5 +1,6 @@
 // Parameters that the shell computes. A variable of the same name takes precedence.
 
+import { callStack, lineOf } from './call-stack.ts';
 import { commandText } from './command-text.ts';
 import { optionLetters } from './options.ts';
 import type { State, Value } from './state.ts';
@@ -17,7 +18,8 @@ export const specialVariables = new Map(
     _: ({ lastArgument }) => lastArgument,
     BASH: () => '/bin/bash',
     BASH_COMMAND: ({ command }) => command && commandText(command.node, command.source),
-    BASH_SOURCE: ({ file }) => file,
+    BASH_LINENO: (state) => callStack(state).map(({ line }) => line),
+    BASH_SOURCE: (state) => callStack(state).map(({ file }) => file),
     BASH_SUBSHELL: ({ subshellDepth }) => String(subshellDepth),
     BASH_VERSINFO: () => ['5', '2', '37', '1', 'release', 'x86_64-pc-linux-gnu'],
     BASH_VERSION: () => '5.2.37(1)-release',
@@ -25,11 +27,11 @@ export const specialVariables = new Map(
     EPOCHREALTIME: ({ machine }) => (machine.now() / 1000).toFixed(6),
     EPOCHSECONDS: ({ machine }) => String(Math.floor(machine.now() / 1000)),
     EUID: uid,
-    FUNCNAME: ({ calls, file }) => (calls.length > 0 && file ? [...calls, 'main'] : calls),
+    FUNCNAME: (state) => (state.locals ? callStack(state).map(({ name }) => name) : []),
     HOME: ({ home }) => home,
     HOSTNAME: ({ host }) => host ?? 'drydock',
     IFS: () => ' \t\n',
-    LINENO: ({ command }) => String(command?.source.slice(0, command.node.pos).split('\n').length ?? 1),
+    LINENO: lineOf,
     OPTIND: () => '1',
     OSTYPE: () => 'linux-gnu',
     PATH: () => '/usr/local/bin:/usr/bin:/bin',

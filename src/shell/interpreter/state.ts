@@ -43,6 +43,7 @@ export interface ShellFunction {
   body: FunctionNode['body'];
   /** The script that defined it. */
   source: string | undefined;
+  file: string | undefined;
 }
 
 /** Splits "a[1]" into name and subscript. */
@@ -71,7 +72,7 @@ export class State {
     l: new Set<string>(),
     u: new Set<string>(),
   };
-  /** Commands by signal. A subshell starts without any. */
+  /** Commands by signal. A subshell inherits only ERR, with `set -E`. */
   readonly traps: MeteredMap<string>;
   readonly functions: MeteredMap<ShellFunction>;
   readonly aliases: MeteredMap<string>;
@@ -102,8 +103,8 @@ export class State {
   reads: { from: Input; to: Input } | undefined;
   /** Where getopts is: in which argument, at which letter. */
   option = { index: 1, letter: 1 };
-  /** The functions being called, the innermost first. */
-  calls: string[] = [];
+  /** The running functions and sourced files, innermost first (call-stack.ts). */
+  calls: { name: string; command: State['command']; callerFile: string | undefined }[] = [];
   /** How to end what `exec` opened in this shell. */
   opened: (() => Promise<void>)[] = [];
   /** Folders that pushd left. */
@@ -174,6 +175,7 @@ export class State {
     copy.variables.inherit(this.variables);
     copy.functions.inherit(this.functions);
     copy.aliases.inherit(this.aliases);
+    if (this.options.errtrace) copy.traps.inherit([...this.traps].filter(([signal]) => signal === 'ERR'));
     for (const [letter, names] of Object.entries(copy.attributes))
       for (const name of this.attributes[letter as keyof State['attributes']]) names.add(name);
     copy.positional = this.positional;
