@@ -13,7 +13,7 @@ import { loadModule } from '../env/load-module.ts';
 import { messageOf } from '../lib/errors.ts';
 import { builtins } from './builtins/builtins.ts';
 import { BuiltinError, type CommandContext, ControlFlow, err, FatalError, out } from './command.ts';
-import { findInPath, runFile } from './commands/bash.ts';
+import { findAllInPath, findInPath, runFile } from './commands/bash.ts';
 import { runOnNode } from './commands/ssh/node-commands.ts';
 import { unsupportedReason } from './commands/unsupported.ts';
 import { callFunction, runNext } from './interpreter/execute.ts';
@@ -52,6 +52,11 @@ async function runWords(words: string[], { lookup, ...caller }: CommandContext):
     if (code !== undefined) return code;
     const path = name.includes('/') ? name : !node && (await findInPath(name, run));
     if (path) return await runFile(path, args, run);
+    const [denied] = node ? [] : await findAllInPath(name, run, { executable: false });
+    if (denied) {
+      err(run, `bash: ${denied}: Permission denied\n`);
+      return 126;
+    }
   } catch (error) {
     if (error instanceof ControlFlow || error instanceof FatalError) throw error;
     if (run.signal?.aborted) return 130;

@@ -73,7 +73,11 @@ export async function script(args: string[], run: CommandContext): Promise<numbe
 }
 
 /** Finds the user's scripts of this name in PATH. */
-export async function findAllInPath(name: string, { state, io }: CommandContext): Promise<string[]> {
+export async function findAllInPath(
+  name: string,
+  { state, io }: CommandContext,
+  { executable = true } = {},
+): Promise<string[]> {
   const files = filesIn(state, io.files);
   const directories = state.get('PATH')?.split(':') ?? [];
   const found: string[] = [];
@@ -81,7 +85,7 @@ export async function findAllInPath(name: string, { state, io }: CommandContext)
     const entry = await files.lstat(path);
     if (!entry || (isProgramFile(entry) && path !== name)) continue;
     const stats = entry.type === 'symlink' ? await files.stat(path) : entry;
-    if (stats?.type === 'file' && stats.mode & 0o111) found.push(path);
+    if (stats?.type === 'file' && Boolean(stats.mode & 0o111) === executable) found.push(path);
   }
   return found;
 }

@@ -7,3 +7,4 @@ ln -s "$(which sed)" link; cp "$(which sed)" copy; echo a | ./link s/a/b/ | ./co
 sed() { :; }
 command -v sed cd missing if /bin/sh; type -p sed cd; type -P sed pwd; type -ft sed; which sed cd; type -t type sleep
 command -v missing; command -v ''; which; type -P cd
+mkdir bin; echo : > bin/lab; PATH=$PWD/bin:$PATH; lab
