@@ -8,3 +8,4 @@ echo 7F > my.ca.srl; sign; sign -CAcreateserial; echo FF > other; sign -CAserial
 secret() { kubectl create secret tls t --cert $1 --key $2 --dry-run=client -o name; }
 secret my.ca.crt key; secret key my.ca.crt
 openssl x509 -in missing 2> /dev/null
+for s in /CN=/O=a /CN=; do openssl req -x509 -key key -subj $s | openssl x509 -noout -subject | tr -d ' '; done

@@ -20,11 +20,15 @@ const random = (length: number): Uint8Array =>
   // biome-ignore lint/plugin: users make passwords from these bytes
   crypto.getRandomValues(new Uint8Array(length));
 
-/** "/CN=a/O=b" as x509 names are written: "CN=a, O=b". */
-const subjectOf = (text: string): string =>
+/** "/CN=a/O=b" as x509 names are written: "CN=a, O=b". Attributes without a value are skipped. */
+const subjectOf = (text: string, run: CommandContext): string =>
   text
     .split(/(?<!\\)\/(?=\w+=)/)
-    .filter((part) => part !== '')
+    .filter((part) => {
+      const empty = /^(\w+)=$/.exec(part)?.[1];
+      if (empty) err(run, `req warning: No value provided for subject name attribute "${empty}", skipped\n`);
+      return part !== '' && !empty;
+    })
     .map((part) => part.replace(/^\w+/, (name) => attributeNames.get(name) ?? name))
     .map((part) => part.replace(/([,+"<>;])/g, '\\$1'))
     .join(', ');
@@ -96,7 +100,7 @@ async function request(found: Options, run: CommandContext): Promise<void> {
       : await makeKeys(/^rsa/.test(wanted ?? 'rsa') ? rsa(Number(wanted?.split(':')[1] ?? 2048)) : elliptic);
   const { keys, algorithm } = made ?? (await readKeys(found.get('-key'), run));
   if (made) await write(found.get('-keyout') ?? 'privkey.pem', made.pem, run);
-  const name = subjectOf(subject);
+  const name = subjectOf(subject, run);
   if (isCertificate) {
     // the default configuration file makes it a CA
     const defaults =
