@@ -267,7 +267,12 @@ const ofScheduling = ['Scheduled', 'FailedScheduling', 'Preempted'];
 
 /** The sandbox, the volumes or the image are not there yet. */
 async function explainCreating(reader: ClusterReader, pod: Pod): Promise<Explanation> {
-  const [latest] = (await eventsAbout(reader, pod)).filter(({ reason = '' }) => !ofScheduling.includes(reason));
+  const events = (await eventsAbout(reader, pod)).filter(({ reason = '' }) => !ofScheduling.includes(reason));
+  // The kubelet's periodic timeout names no cause, and would hide the Event that does.
+  const specific = events.find(
+    ({ message = '' }) => !/^Unable to attach or mount .*(deadline exceeded|timed out)/.test(message),
+  );
+  const latest = specific?.type === 'Warning' ? specific : events[0];
   const message = latest?.message ?? '';
   if (latest?.type === 'Warning') {
     const missing = /(configmap|secret) "([^"]+)" not found/i.exec(message);
