@@ -40,3 +40,15 @@ test.each<[string, Fixture[], RegExp]>([
 ])('a Service that also selects %s', async (_, other, expected) => {
   expect(await diagnose([...service('shop'), ...deployment('web', 'web:1', serving), ...other])).toMatch(expected);
 });
+
+test.each([
+  ['b', /^warning: .*separate PVCs \(`a` and `b`\)/],
+  ['a', /^ok:/],
+])('a Service for two workloads with one image, and the PVCs a and %s', async (claim, expected) => {
+  const database = (name: string, claimName: string) =>
+    deployment(name, 'redis', {
+      ...serving,
+      spec: { volumes: [{ name: 'data', persistentVolumeClaim: { claimName } }] },
+    });
+  expect(await diagnose([...service('shop'), ...database('one', 'a'), ...database('two', claim)])).toMatch(expected);
+});

@@ -39,13 +39,32 @@ const narrowSelector = ({ metadata }: Service): Fix => ({
   command: `kubectl get pods -n ${metadata.namespace} --show-labels`,
 });
 
+const writableClaims = ({ spec }: Pod) =>
+  (spec.volumes ?? []).flatMap(({ persistentVolumeClaim: claim }) => (claim && !claim.readOnly ? claim.claimName : []));
+
+/** Two installations of a database have the same image, but not the same data. */
+async function separateData(
+  reader: ClusterReader,
+  service: Service,
+  pods: readonly Pod[],
+): Promise<Finding | undefined> {
+  const claims = pods.map(writableClaims);
+  const names = claims.flat();
+  const areSeparate = claims.every((each) => each.length > 0) && new Set(names).size === names.length;
+  if (!areSeparate || service.spec.clusterIP === 'None') return undefined;
+  return {
+    text: `${await describeSelection(reader, service, pods)} They have separate PVCs (${formatList(names.map(code))}), so unless they replicate, the data that a client sees depends on the pod that it reaches.`,
+    fix: narrowSelector(service),
+  };
+}
+
 export async function mixedApplications(
   reader: ClusterReader,
   service: Service,
   pods: readonly Pod[],
 ): Promise<Finding | undefined> {
-  if (pods.every((pod) => isSameApplication(pod, pods[0]!)) || (await workloadsOf(reader, pods)).length < 2)
-    return undefined;
+  if ((await workloadsOf(reader, pods)).length < 2) return undefined;
+  if (pods.every((pod) => isSameApplication(pod, pods[0]!))) return separateData(reader, service, pods);
   const images = formatList([...new Set(pods.map(imageName))].map(code));
   return {
     text: `${await describeSelection(reader, service, pods)} They run different images (${images}), and connections are spread over all of them.`,
