@@ -22,7 +22,7 @@ test.each([
   const warning = recordAddresses('page', [current], state);
   expect(warning).toContain(`The last run was at ${earlier}`);
   expect(warning).toContain(remedy);
-  expect(recordAddresses('page', [current], state)).toBeUndefined();
+  expect(recordAddresses('page', [current], state)).toBe(`Work from earlier runs may still be at ${earlier}\n`);
 });
 
 test('is silent about an added address, the other command and an unusable state directory', () => {

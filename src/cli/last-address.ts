@@ -7,6 +7,8 @@ import { stateDirectory } from '../bridge/files/state-directory.ts';
 import { isLoopback } from '../bridge/site/hosts.ts';
 import { attempt } from '../lib/errors.ts';
 
+const maxEarlier = 5;
+
 /** How to serve an earlier URL again. */
 function remedy(earlier: URL, current: URL[]): string {
   const isSecure = earlier.protocol === 'https:';
@@ -17,13 +19,15 @@ function remedy(earlier: URL, current: URL[]): string {
     : `Run this command with ${flags}, on a network where this computer has the address ${name}.`;
 }
 
-/** Records the URLs that a command serves. Returns a warning if it no longer serves one of its last run's. */
+/** Records the URLs that a command serves. Returns a notice if earlier runs served others. */
 export function recordAddresses(command: 'page' | 'class', urls: string[], state = stateDirectory()) {
   const file = join(state, `${command}-urls.txt`);
-  const lines = attempt(() => readFileSync(file, 'utf8').split(/\s+/)) ?? [];
-  const lost = lines.filter((url) => URL.canParse(url) && !urls.includes(url));
-  attempt(() => writePrivateFile(file, `${[...new Set(urls)].join('\n')}\n`));
-  if (!lost[0]) return undefined;
+  const [lost = [], older = []] = (attempt(() => readFileSync(file, 'utf8').split('\n')) ?? []).map((line) =>
+    line.split(/\s+/).filter((url) => URL.canParse(url) && !urls.includes(url)),
+  );
+  const earlier = [...lost, ...older].slice(0, maxEarlier);
+  attempt(() => writePrivateFile(file, `${[...new Set(urls)].join(' ')}\n${earlier.join(' ')}\n`));
+  if (!lost[0]) return older[0] && `Work from earlier runs may still be at ${older.join(' or ')}\n`;
   const current = urls.map((url) => new URL(url));
   return `Warning: the address has changed. The last run was at ${lost.join(' and ')}
 Browsers store work per address, so ${command === 'class' ? "your students'" : 'your'} earlier work is still there, and will not appear here. To move it:
