@@ -97,7 +97,7 @@ test('a paper ends when its time ran out, and a file takes it and its result to 
   await expect(other.getByText('100%: passed')).toBeVisible();
 
   await offer(other, marked);
-  await other.getByLabel('with its exam results').check();
+  await other.getByLabel('Add 1 exam result').check();
   await andLoad(other, button(other, 'Open cluster').click());
   await expect(other.getByText('75%: passed')).toBeVisible();
   await button(other, 'All exams and lessons').click();

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { examResultsData, resultsSetting, storeResult } from './exam-results.ts';
-import { mergeProgress, needsProgressConsent } from './progress.ts';
+import { examResultsData, newResultsInFile, resultsSetting, storeResult } from './exam-results.ts';
+import { mergeProgress } from './progress.ts';
 import { stubBrowser } from './testing/browser.ts';
 
 beforeEach(() => void stubBrowser());
@@ -23,11 +23,11 @@ test('a merge restores texts that did not fit, and never removes them', async ()
   expect(await examResultsData.export()).toEqual({ a: result(1) });
 });
 
-test("a file's results need consent if they would mix with the learner's own work", async () => {
+test("a file's results need their own consent, even in an empty browser", async () => {
   const kept = { [resultsSetting]: JSON.stringify({ a: result(1) }) };
-  expect(needsProgressConsent(kept)).toBe(false);
-  storeResult('b', result(2));
-  expect(needsProgressConsent(kept)).toBe(true);
   await mergeProgress(kept, 'sandbox-1');
-  expect(needsProgressConsent(kept)).toBe(false);
+  expect(await examResultsData.export()).toEqual({});
+  expect(newResultsInFile(kept)).toEqual([['a', result(1)]]);
+  storeResult('b', result(1));
+  expect(newResultsInFile(kept)).toEqual([]);
 });

@@ -44,15 +44,17 @@ export const storeResult = (id: string, result: object): boolean =>
 
 export const removeResult = (id: string): void => localStorage.removeItem(prefix + id);
 
-/** Equal for the same result in any browser. */
-export const resultFingerprints = (results = storedResults()): string[] =>
-  results.map(([, result]) => withoutTexts(result));
-
 /** The setting in which a sandbox file carries all results. It is never in localStorage. */
 export const resultsSetting = 'drydock/exam-results';
 
 export const resultsInFile = (kept: Readonly<Settings>): Entry[] =>
   resultsIn(attempt(() => JSON.parse(kept[resultsSetting] ?? '')));
+
+/** The results that the learner must be asked about, because they may be someone else's. */
+export function newResultsInFile(kept: Readonly<Settings>): Entry[] {
+  const own = new Set(storedResults().map(([, result]) => withoutTexts(result)));
+  return resultsInFile(kept).filter(([, result]) => !own.has(withoutTexts(result)));
+}
 
 export const examResultsData: LearnerData = {
   export: async () => Object.fromEntries(storedResults()),

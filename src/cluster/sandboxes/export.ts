@@ -17,11 +17,13 @@ import { externalEtcdKey, storedConfig } from '../persistence/stored-config.ts';
 import { running, withSandboxLock } from './access.ts';
 import { examResultsData, resultsSetting } from './exam-results.ts';
 import { withSandboxFiles } from './files.ts';
+import { lessonsIn } from './imported-lessons.ts';
 import { currentSandbox, requireSandbox, type Sandbox } from './list.ts';
 import { fileSettings } from './local-storage-files.ts';
 import { diskOf, filesDatabaseOf, volumeSetKey, volumesOf } from './names.ts';
 import { progressSettings } from './progress.ts';
 import { isPortable, portableSettings, type Settings, settingsOf } from './settings.ts';
+import { withTaskOrigins } from './sitting.ts';
 import { rethrowNoSpace } from './space.ts';
 
 /** Real milliseconds that a node gets to flush its disks before they are saved. */
@@ -69,7 +71,7 @@ async function readSettings(id: string, { onWarning }: TransferOptions = {}) {
   const all = await settingsOf(id, (key) => {
     if (isPortable(key)) onWarning?.(`The setting ${key} is not in the file: the browser has lost it.`);
   });
-  return { all, kept: { ...portableSettings(all), ...progress } };
+  return { all, kept: { ...withTaskOrigins(portableSettings(all), lessonsIn(progress)), ...progress } };
 }
 
 async function withFiles({ id }: Sandbox, content: SandboxContent, { onWarning }: TransferOptions = {}) {

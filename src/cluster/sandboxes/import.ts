@@ -19,6 +19,8 @@ import { writeCommitRecord } from './commit-record.ts';
 import { erase } from './delete.ts';
 import { readSandbox } from './export.ts';
 import { withSandboxFiles } from './files.ts';
+import { lessonsIn } from './imported-lessons.ts';
+import { localLessonIds, renameLessons } from './lesson-ids.ts';
 import {
   currentSandbox,
   homeSandbox,
@@ -144,7 +146,8 @@ export async function importSandbox(
   file: Blob,
   { title, source, forkOf, ...options }: ImportOptions,
 ): Promise<Sandbox> {
-  const content = await unpackSandbox(file);
+  const saved = await unpackSandbox(file);
+  const content = 'store' in saved ? renameLessons(saved, await localLessonIds(lessonsIn(saved.kept))) : saved;
   const data = 'store' in content ? content.data : undefined;
   if (forkOf) keepSandbox(forkOf.id);
   const parent = forkOf ?? (currentSandbox.isolated ? homeSandbox() : currentSandbox);

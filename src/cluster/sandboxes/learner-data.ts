@@ -1,5 +1,7 @@
 // The contract between a backup and each kind of data that belongs to the learner.
 
+import type { LessonIds } from './lesson-ids.ts';
+
 /** Maps the ID that a sandbox had where the file was written to its ID here, if it exists here. */
 export type SandboxIds = (id: string) => string | undefined;
 
@@ -10,5 +12,5 @@ export interface LearnerData {
    * Validates and adds what `export` returned in any browser, and resolves with the number of items added or extended.
    * It never removes data, and repeating it adds nothing. Rejects if storage is full.
    */
-  merge(offered: unknown, sandboxIds: SandboxIds): Promise<number>;
+  merge(offered: unknown, sandboxIds: SandboxIds, lessonIds?: LessonIds): Promise<number>;
 }

@@ -7,6 +7,7 @@ import { listSandboxes, type Sandbox } from './list.ts';
 import { type Copy, workingCopies } from './program-copies.ts';
 import {
   addVersion,
+  copyKey,
   currentVersion,
   digestOf,
   findVersion,
@@ -92,21 +93,22 @@ export const programsData: LearnerData = {
     return records;
   },
 
-  merge: (offered, sandboxIds) =>
+  merge: (offered, sandboxIds, lessonIds) =>
     update((records) => {
+      const localId = (lesson: string) => lessonIds?.get(lesson) ?? lesson;
       let added = 0;
       for (const { assignment, versions, copies } of readRecords(offered)) {
         const record = recordOf(records, assignment);
-        for (const version of versions) {
+        for (const version of versions.map((each) => ({ ...each, lesson: localId(each.lesson) }))) {
           if (!findVersion(record, version)) added++;
           if (version.current && !currentVersion(record, version.lesson)) makeCurrent(record, version, version.current);
           else addVersion(record, version);
         }
         // Without these, each outdated working copy in a restored sandbox would become a version.
         for (const [key, digest] of Object.entries(copies)) {
-          const [sandbox = ''] = key.split('/');
+          const [sandbox = '', lesson = '', ...file] = key.split('/');
           const id = sandboxIds(sandbox);
-          if (id) record.copies[id + key.slice(sandbox.length)] ??= digest;
+          if (id) record.copies[copyKey(id, localId(lesson), file.join('/'))] ??= digest;
         }
       }
       return added;

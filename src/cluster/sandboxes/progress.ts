@@ -5,7 +5,6 @@
 import { deepEqual } from '../../lib/deep-equal.ts';
 import { attempt, messageOf } from '../../lib/errors.ts';
 import { isObject } from '../../lib/is-object.ts';
-import { examResultsData, resultFingerprints, resultsInFile } from './exam-results.ts';
 import {
   importedLessonsData,
   lessonsIn,
@@ -168,12 +167,10 @@ const achievements = (settings: Settings): string[] =>
     return [...passed, ...Object.keys(answers)].map((each) => JSON.stringify([progressKeyOf(entry), each]));
   });
 
-/** Whether this browser has progress or exam results of its own, to which the file would add. */
+/** Whether this browser has progress of its own, to which the file would add. */
 export function needsProgressConsent(kept: Settings): boolean {
-  const own = new Set([...achievements(storedSettings()), ...resultFingerprints()]);
-  return (
-    own.size > 0 && [...achievements(kept), ...resultFingerprints(resultsInFile(kept))].some((each) => !own.has(each))
-  );
+  const own = new Set(achievements(storedSettings()));
+  return own.size > 0 && achievements(kept).some((each) => !own.has(each));
 }
 
 /** Titles by progress key. Of two versions in an old file, the first has the progress. */
@@ -191,7 +188,7 @@ function mergePath(settings: Settings): void {
   if (typeof path === 'string' && read(pathKey) === undefined) write(pathKey, path);
 }
 
-/** Adds the progress, exam results and lessons of a file that was opened as the sandbox `sandboxId`. Rejects if storage is full. */
+/** Adds the progress and lessons of a file that was opened as the sandbox `sandboxId`. Rejects if storage is full. */
 export async function mergeProgress(kept: Settings, sandboxId: string): Promise<void> {
   upgradeRecords();
   const merge = (entry: Entry, target = entry) => {
@@ -204,7 +201,6 @@ export async function mergeProgress(kept: Settings, sandboxId: string): Promise<
   // before the lessons, which are large and may not fit
   for (const entry of entries) if (!entry.id.startsWith('~')) merge(entry);
   mergePath(kept);
-  await examResultsData.merge(Object.fromEntries(resultsInFile(kept)), () => undefined);
   const lessons = lessonsIn(kept);
   await importedLessonsData.merge(lessons, () => undefined);
   const [titles, own] = [titlesOf(lessons), await listImportedLessons()];

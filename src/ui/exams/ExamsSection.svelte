@@ -4,7 +4,7 @@
   import { curricula, type ExamName, examNames, passMark } from '../../lessons/exams/curricula.ts';
   import { formatPaperId, importedTasks, isPractice, paperTitle } from '../../lessons/exams/paper-id.ts';
   import { scoreOf } from '../../lessons/exams/result.ts';
-  import { readImported } from '../../lessons/format/imported.ts';
+  import { taskSets } from '../../lessons/exams/task-sets.ts';
   import { messageOf } from '../../lib/errors.ts';
   import { counted } from '../common/counted.ts';
   import Icon from '../common/Icon.svelte';
@@ -19,7 +19,6 @@
   /** The exam whose tasks are listed. */
   let listed = $state<ExamName>();
   const unfinished = unfinishedPapers();
-  const imported = $derived(readImported(session.imports.all).examTasks);
   const audiences = { ckad: 'Building, configuring and exposing applications.', cka: 'Administering and troubleshooting a kubeadm cluster.' };
 
   function remove(id: string, title: string) {
@@ -45,13 +44,17 @@
   <div class="cards">
     {#each examNames as exam (exam)}
       {@const { title } = curricula[exam]}
-      {@const own = imported.filter(({ domains }) => domains[exam]).length}
+      {@const sets = taskSets(session.imports.all, exam)}
       <div class="card">
         <strong>{title}</strong>
         <p>{audiences[exam]} 16 tasks in two hours.</p>
         <p class="wrap-row">
           <button type="button" class="btn primary" onclick={() => session.openExam(newPaper(exam))}>New {title} paper</button>
-          {#if own > 0}<button type="button" class="btn" onclick={() => session.openExam(newPaper(exam, importedTasks))}>{title} paper from {counted(own, 'imported task')}</button>{/if}
+          {#each sets as { source, size, selection } (source)}
+            <button type="button" class="btn" title={source} onclick={() => session.openExam(newPaper(exam, selection))}>
+              {title} paper from {sets.length > 1 ? source.replace(/.{2,}(.{20})$/, '…$1') : counted(size, 'imported task')}
+            </button>
+          {/each}
           <button type="button" class="btn" aria-expanded={listed === exam} onclick={() => (listed = listed === exam ? undefined : exam)}>
             Practise one {title} task<Icon name={listed === exam ? 'down' : 'chevron'} size={12} />
           </button>

@@ -1,8 +1,9 @@
 <!-- Describes a paper or a practice task, and starts it in a new sandbox. -->
 <script lang="ts">
   import { curricula, passMark } from '../../lessons/exams/curricula.ts';
-  import { minutesFor, selectTasks } from '../../lessons/exams/paper.ts';
+  import { minutesFor } from '../../lessons/exams/paper.ts';
   import { formatPaperId, isPractice, type PaperId, paperTitle } from '../../lessons/exams/paper-id.ts';
+  import { drawPaper } from '../../lessons/exams/task-sets.ts';
   import { messageOf } from '../../lib/errors.ts';
   import { counted } from '../common/counted.ts';
   import { setHash } from '../lesson/lesson-url.ts';
@@ -16,7 +17,7 @@
   let { session, paper }: { session: LessonSession; paper: PaperId } = $props();
   const { files, layout } = useFeatures();
   const id = $derived(formatPaperId(paper));
-  const drawing = $derived(loadBank(session.imports.load()).then((bank) => selectTasks(bank, paper)));
+  const drawing = $derived(Promise.all([loadBank(), session.imports.load()]).then(([bank, imports]) => drawPaper(bank, imports, paper)));
   const unfinished = $derived(unfinishedPapers().find(({ sandbox }) => sandbox.owner === id)?.sandbox.id);
   let isBusy = $state(false);
   let error = $state.raw<unknown>();
@@ -37,7 +38,8 @@
 <ExamFrame title={paperTitle(paper)} onclose={() => session.close()}>
   {#await drawing}
     <p>Loading…</p>
-  {:then tasks}
+  {:then { tasks, origins }}
+    {@const source = Object.values(origins)[0]?.source}
     {@const needLinux = tasks.filter(({ linux }) => linux).length}
     {#if isPractice(paper)}
       <h3>{tasks[0]?.title}</h3>
@@ -50,6 +52,7 @@
     {:else}
       <h3>{counted(tasks.length, 'task')} in {minutesFor(tasks.length)} minutes</h3>
       <ul>
+        {#if source}<li>A new paper takes its tasks from {source}.</li>{/if}
         <li>The pass mark is {passMark}%. Only the final state counts, and a partly solved task earns part of its weight.</li>
         <li>The timer starts after the set-up. It keeps running if you pause the cluster or close the tab.</li>
         <li>Hints, <code>why</code>, diagnoses and the editor's help are off. You may use <code>kubectl explain</code>, <code>--help</code> and <a class="text-link" href="https://kubernetes.io/docs/" target="_blank" rel="noopener noreferrer">the Kubernetes documentation</a>.</li>
@@ -66,8 +69,8 @@
     <p class="text-error" role="alert">{messageOf(cause)}</p>
   {/await}
   {#snippet footer()}
+    {#if unfinished}<button type="button" class="btn primary" disabled={isBusy} onclick={() => enter(unfinished)}>Continue</button>{/if}
     {#await drawing then}
-      {#if unfinished}<button type="button" class="btn primary" disabled={isBusy} onclick={() => enter(unfinished)}>Continue</button>{/if}
       <button type="button" class="btn" class:primary={!unfinished} disabled={isBusy} onclick={() => enter()}>Start in a new cluster</button>
     {:catch}
       <button type="button" class="btn" onclick={() => session.showOverview()}>All exams and lessons</button>

@@ -19,9 +19,9 @@ import { attempt } from '../../lib/errors.ts';
 import { sittingKey } from './exam-mode.svelte.ts';
 
 /** The bundled tasks, then the imported ones. */
-export async function loadBank(imports: Imports | Promise<Imports>): Promise<TaskTemplate[]> {
+export async function loadBank(imports: Imports = []): Promise<TaskTemplate[]> {
   const { bank } = await import('../../lessons/exams/bank.ts');
-  return [...bank, ...readImported(await imports).examTasks];
+  return [...bank, ...readImported(imports).examTasks];
 }
 
 /** The ID of a paper with a random seed. */

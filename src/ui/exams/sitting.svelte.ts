@@ -12,13 +12,15 @@ import {
   switchSandbox,
   writeEntry,
 } from '../../cluster/sandboxes/list.ts';
+import type { TaskOrigin } from '../../cluster/sandboxes/sitting.ts';
 import { hasOnlyHollowNodes } from '../../lessons/check.ts';
 import { markPaper } from '../../lessons/exams/marking.ts';
-import { createPaper, minutesFor, type PaperTask, selectTasks } from '../../lessons/exams/paper.ts';
+import { createPaper, minutesFor, type PaperTask } from '../../lessons/exams/paper.ts';
 import { isPractice, type PaperId } from '../../lessons/exams/paper-id.ts';
 import type { ExamResult } from '../../lessons/exams/result.ts';
 import { setUpPaper } from '../../lessons/exams/set-up.ts';
 import { solutionOf } from '../../lessons/exams/solution.ts';
+import { drawPaper, tasksOfSitting } from '../../lessons/exams/task-sets.ts';
 import { waitForNodes } from '../../lessons/runner/lifecycle.ts';
 import { attempt, messageOf } from '../../lib/errors.ts';
 import { counted } from '../common/counted.ts';
@@ -36,6 +38,8 @@ const initial = {
   format: 1,
   /** Task IDs. Stored when the set-up begins to create objects. */
   tasks: [] as string[],
+  /** Of the imported tasks, by ID. */
+  origins: undefined as Record<string, TaskOrigin> | undefined,
   /** How many tasks were left out because they need Linux nodes. */
   omitted: 0,
   /** When the set-up finished. */
@@ -109,12 +113,7 @@ export class Sitting {
 
   async #loadTasks(): Promise<void> {
     if (this.tasks.length > 0) return;
-    const bank = await loadBank(this.#session.imports.load());
-    const templates = this.state.tasks.map((id) => {
-      const template = bank.find((each) => each.id === id);
-      if (!template) throw new Error(`The task ${id} is missing. If it was imported, import it again and reload.`);
-      return template;
-    });
+    const templates = tasksOfSitting(await loadBank(), await this.#session.imports.load(), this.state);
     this.tasks = createPaper(templates, this.paper.exam, this.paper.seed);
   }
 
@@ -139,13 +138,13 @@ export class Sitting {
       }
       if (isPractice(this.paper)) void disposeOfOtherPracticeSandboxes();
       const host = createExamHost(this.#page, cluster);
-      const [bank] = await Promise.all([loadBank(this.#session.imports.load()), waitForNodes(host)]);
-      const drawn = selectTasks(bank, this.paper);
+      const [bank, imports] = await Promise.all([loadBank(), this.#session.imports.load(), waitForNodes(host)]);
+      const { tasks: drawn, origins } = drawPaper(bank, imports, this.paper);
       const templates = drawn.filter(({ linux }) => !linux || !hasOnlyHollowNodes(cluster));
       if (templates.length === 0) throw new Error('It needs Linux nodes, and this cluster has only hollow nodes.');
       this.tasks = createPaper(templates, this.paper.exam, this.paper.seed);
       await setUpPaper(this.tasks, host, (done) => {
-        const started = { tasks: templates.map(({ id }) => id), omitted: drawn.length - templates.length };
+        const started = { tasks: templates.map(({ id }) => id), origins, omitted: drawn.length - templates.length };
         if (done === 0 && !this.#update(started)) throw new Error('Browser storage is full.');
         this.prepared = done;
       });

@@ -1,7 +1,15 @@
 // Decides in which sandbox a lesson opens.
 
-import { currentSandbox, lessonSlot, listSandboxes, type Sandbox } from '../../cluster/sandboxes/list.ts';
+import {
+  currentSandbox,
+  keysUnder,
+  lessonSlot,
+  listSandboxes,
+  type Sandbox,
+  scopedKey,
+} from '../../cluster/sandboxes/list.ts';
 import { upgradeProgress } from '../../cluster/sandboxes/progress.ts';
+import { lessonStateKey } from '../../cluster/sandboxes/progress-record.ts';
 import { currentId } from '../../lessons/progress/former-ids.ts';
 import { LessonRecord, type RecordHost } from '../../lessons/progress/record.ts';
 import { requiredTasks } from '../../lessons/progress/revisions.ts';
@@ -25,6 +33,14 @@ type Placement =
   | { kind: 'create' }
   | { kind: 'ask'; resumption: Resumption };
 
+/** An owner does not name a source, but the lesson's state in the sandbox does. */
+function belongsToOtherSource(sandbox: Sandbox, id: string, source: string | undefined): boolean {
+  if (!source) return false;
+  const prefix = scopedKey(`drydock/${lessonStateKey(id)}`, sandbox.id);
+  const keys = keysUnder(prefix).filter((key) => key !== prefix);
+  return keys.length > 0 && !keys.includes(prefix + source);
+}
+
 export function placeLesson(
   lesson: Pick<LessonSummary, 'id' | 'title' | 'tasks' | 'added'>,
   plan: Pick<ClusterPlan, 'owner'> | undefined,
@@ -33,7 +49,8 @@ export function placeLesson(
   const { id, title } = lesson;
   upgradeProgress();
   const record = new LessonRecord(id, host);
-  const fits = ({ owner, isolated }: Sandbox) => (plan ? owner === plan.owner : !isolated);
+  const isOwn = (each: Sandbox) => each.id === record.progress.sandbox || !belongsToOtherSource(each, id, host.source);
+  const fits = (each: Sandbox) => (plan ? each.owner === plan.owner && isOwn(each) : !each.isolated);
   const others = listSandboxes().filter((each) => each.id !== currentSandbox.id && fits(each));
   const sandbox = others.find((each) => each.id === record.progress.sandbox);
   const all = requiredTasks(lesson, record.progress);

@@ -2,10 +2,12 @@
 <script lang="ts">
   import { onMount } from 'svelte';
   import { SvelteMap } from 'svelte/reactivity';
+  import { storedResults } from '../../cluster/sandboxes/exam-results.ts';
   import { deleteSandbox, duplicateSandbox, exportSandbox, migrateSetAside, sizeOfSandbox } from '../../cluster/sandboxes/index.ts';
   import { currentSandbox, renameSandbox, type Sandbox, switchSandbox } from '../../cluster/sandboxes/list.ts';
   import { formatSize } from '../../lib/encoding/bytes.ts';
   import { messageOf } from '../../lib/errors.ts';
+  import { counted } from '../common/counted.ts';
   import { download } from '../common/download.ts';
   import { useFeatures } from '../state/features.ts';
   import { pageNow } from '../state/page-time.ts';
@@ -62,7 +64,9 @@
           operation.warnings.push('Some editor files could not be stored, so the file may lack their latest text. Download them from the editor.');
         const name = fileNameOf(title, pageNow());
         download(name, file);
-        return `Saved ${formatSize(file.size)} as ${name}.`;
+        const results = storedResults().length;
+        const included = results > 0 ? ` It includes your ${counted(results, 'exam result')}, with the solutions.` : '';
+        return `Saved ${formatSize(file.size)} as ${name}.${included}`;
       }),
     remove: () =>
       operation.run(`Deleting “${title}”…`, async () => {

@@ -1,8 +1,10 @@
 <!-- Describes a link, file or fork. After confirmation, stores it as a new sandbox and switches to that. -->
 <script lang="ts">
+  import { examResultsData, newResultsInFile, resultsInFile } from '../../cluster/sandboxes/exam-results.ts';
   import { importSandbox, NoSpaceError } from '../../cluster/sandboxes/index.ts';
   import { currentSandbox } from '../../cluster/sandboxes/list.ts';
   import { mergeProgress, needsProgressConsent } from '../../cluster/sandboxes/progress.ts';
+  import { counted } from '../common/counted.ts';
   import Dialog from '../common/Dialog.svelte';
   import { maxTitleLength } from '../sandboxes/format.ts';
   import OperationStatus from '../sandboxes/OperationStatus.svelte';
@@ -21,6 +23,8 @@
   const needsConsent = needsProgressConsent(settings);
   let title = $state(suggested);
   let withProgress = $state(!needsConsent);
+  const newResults = newResultsInFile(settings).length;
+  let withResults = $state(newResults === 0);
   /** Set once the sandbox is stored, so that a retry does not create another. */
   let createdId: string | undefined;
 
@@ -41,9 +45,11 @@
       const { id } = sandboxes.all.find((each) => each.id === createdId) ?? (await operation.transfer((options) => importSandbox(file, { ...options, ...details })));
       createdId = id;
       try {
+        if (withResults) await examResultsData.merge(Object.fromEntries(resultsInFile(settings)), () => undefined);
         if (withProgress) await mergeProgress(settings, id);
       } catch {
         withProgress = false;
+        withResults = false;
         throw new Error('the sandbox is stored, but its lesson progress and exam results do not fit in this browser. You can open it without');
       }
       return enter(id);
@@ -74,7 +80,10 @@
       <label class="hstack">Name <input class="field fill-width" maxlength={maxTitleLength} placeholder={suggested} bind:value={title} onkeydown={({ key, isComposing }) => key === 'Enter' && !isComposing && create()} /></label>
     {/if}
     {#if needsConsent}
-      <label class="hstack"><input type="checkbox" bind:checked={withProgress} />Add its lesson progress to mine, with its exam results and imported lessons. My own are kept either way.</label>
+      <label class="hstack"><input type="checkbox" bind:checked={withProgress} />Add its lesson progress to mine, with its imported lessons. My own are kept either way.</label>
+    {/if}
+    {#if newResults > 0}
+      <label class="hstack"><input type="checkbox" bind:checked={withResults} />Add {counted(newResults, 'exam result')} from this file to mine, with the solutions.</label>
     {/if}
   {/if}
   <OperationStatus {operation} showError={false} />

@@ -1,5 +1,6 @@
 import { openDB } from 'idb';
 import { afterAll, afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { deepEqual } from '../../../lib/deep-equal.ts';
 import { type Fault, stubBrowser } from '../testing/browser.ts';
 
 vi.mock('../../persistence/recover-etcd.ts', () => import('../testing/recover-etcd.ts'));
@@ -9,7 +10,12 @@ const { openIndexedDbBlocks } = await import('../../../env/worker/indexeddb-bloc
 const { backupOf } = await import('../../../etcd/server/backup.ts');
 const { collectLeftovers } = await import('../delete.ts');
 const { withSandboxFiles } = await import('../files.ts');
-const { createSandbox } = await import('../import.ts');
+const { createSandbox, importSandbox } = await import('../import.ts');
+const { importEntries } = await import('../../../files/archive.ts');
+const { home, lessonStash } = await import('../../../files/path.ts');
+const { exportSandbox } = await import('../export.ts');
+const { qualifiedId } = await import('../imported-id.ts');
+const { programsData } = await import('../programs.ts');
 const { adoptSandboxes, keysUnder, listSandboxes, requireSandbox, writeEntry } = await import('../list.ts');
 const { settingsOf } = await import('../settings.ts');
 const { markerOf, writeOldSandbox } = await import('../testing/profile.ts');
@@ -89,6 +95,25 @@ test.each<[string, () => unknown]>([
   expect(await restore(file)).toEqual(nothing);
 });
 
+test('programs follow their lesson if another source has its ID here', async () => {
+  const importFrom = (name: string) =>
+    localStorage.setItem('drydock/lessons-brought', JSON.stringify({ name, texts: { 'a/lesson.md': name } }));
+  importFrom('theirs');
+  localStorage.setItem('drydock/lesson-files', '{"operator.ts":"~a"}');
+  const program = { type: 'file', mode: 0o644, mtime: 1, content: Uint8Array.of(65) } as const;
+  const entries = [`${home}/operator.ts`, `${lessonStash}/~a/scheduler.ts`].map((path) => ({ ...program, path }));
+  await withSandboxFiles({ id: 'drydock' }, (tree) => importEntries(tree, entries));
+  const [backup, sandbox] = [(await createBackup()).file, await exportSandbox('drydock')];
+  const moved = { versions: [{ lesson: qualifiedId('~a', 'theirs') }] };
+  for (const open of [() => importSandbox(sandbox, { title: 'File' }), () => restore(backup)]) {
+    stubBrowser();
+    importFrom('mine');
+    await open();
+    expect(await programsData.export()).toMatchObject([moved, moved]);
+  }
+  expect(await restore(backup)).toEqual(nothing);
+});
+
 test('a disposable sandbox that stands in for a restored one is kept', async () => {
   expect(await restore(file)).toEqual(nothing);
   expect(requireSandbox('separate-exam').disposable).toBeUndefined();
@@ -145,11 +170,18 @@ test.each<Fault>(['full', 'crash'])(
     for (let at = 0, reached = true; reached; at++) {
       const injected = await otherBrowser();
       const before = stored();
+      const databases = await indexedDB.databases();
       injected.inject({ fault, at });
       await restore(file).catch(() => {});
       reached = injected.count > at;
       injected.inject();
       await collectLeftovers(0);
+      // Most faults leave no trace, and one retry from that state stands for them all.
+      if (at > 0 && deepEqual([stored(), await indexedDB.databases()], [before, databases])) {
+        expect(await markers(), `operation ${at}`).toEqual(['own']);
+        expect(reached).toBe(true);
+        continue;
+      }
       await restore(file);
       expect(await markers(), `operation ${at}`).toEqual(['exam', 'main', 'own']);
       expect(stored()).toMatchObject({ ...before, 'drydock/lesson/pods': expect.stringContaining('task') });

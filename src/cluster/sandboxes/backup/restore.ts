@@ -9,6 +9,8 @@ import { importData } from '../../persistence/sandbox-data.ts';
 import { type SandboxContent, sizeOfData, unpackSandbox } from '../../persistence/sandbox-file.ts';
 import { damagedSandboxError } from '../../persistence/sandbox-recipe.ts';
 import { addSandbox, writeContent } from '../import.ts';
+import { readRecords } from '../imported-record.ts';
+import { type LessonIds, localLessonIds, renameLessons } from '../lesson-ids.ts';
 import { keepSandbox, listSandboxes, type Sandbox, writeEntry } from '../list.ts';
 import { storeSettings } from '../settings.ts';
 import { checkSpace, rethrowNoSpace } from '../space.ts';
@@ -41,10 +43,17 @@ async function contentOf({ file }: SavedSandbox): Promise<SandboxContent> {
 }
 
 /** All versions of a sandbox have the same creation time, whereas IDs differ between browsers. */
-async function findUnchanged({ entry, version }: SavedSandbox, ids: Ids, { signal }: TransferOptions) {
+async function findUnchanged(
+  { entry, version }: SavedSandbox,
+  ids: Ids,
+  lessons: LessonIds,
+  { signal }: TransferOptions,
+) {
+  // An earlier restore has renamed the lessons in its copy.
+  const inFile = new Map([...lessons].map(([from, to]) => [to, from]));
   for (const sandbox of listSandboxes()) {
     if (sandbox.created !== entry.created || [...ids.values()].includes(sandbox.id)) continue;
-    const own = (await snapshotOf(sandbox, signal ? { signal } : {}).catch(() => undefined))?.version;
+    const own = (await snapshotOf(sandbox, signal ? { signal } : {}, inFile).catch(() => undefined))?.version;
     if (own?.data === version.data && (!version.objects || own.objects === version.objects)) return sandbox;
   }
   return undefined;
@@ -59,16 +68,26 @@ function detailsOf({ entry, version }: SavedSandbox): Omit<Sandbox, 'id'> {
   return { ...entry, title: entry.title + suffix, opened: entry.opened - Number(isTie), previous: undefined };
 }
 
-async function write(saved: SavedSandbox, sandbox: Sandbox, options: TransferOptions): Promise<void> {
+async function write(
+  saved: SavedSandbox,
+  sandbox: Sandbox,
+  lessons: LessonIds,
+  options: TransferOptions,
+): Promise<void> {
   const content = await contentOf(saved);
-  await writeContent(sandbox, content);
+  await writeContent(sandbox, renameLessons(content, lessons));
   if (content.data) await importData(saved.file, content.data, sandbox.id, options);
   for (const [key, value] of Object.entries(saved.settings))
     if (storeOfSetting(key).backup === 'private')
       await storeSettings(sandbox.id, { [key.replace(`/${saved.entry.id}/`, `/${sandbox.id}/`)]: value });
 }
 
-async function addAll(missing: SavedSandbox[], ids: Ids, options: RestoreOptions): Promise<Sandbox[]> {
+async function addAll(
+  missing: SavedSandbox[],
+  ids: Ids,
+  lessons: LessonIds,
+  options: RestoreOptions,
+): Promise<Sandbox[]> {
   const total = missing.reduce((sum, { file }) => sum + file.size, 0);
   const added: Sandbox[] = [];
   // Each sandbox is created inside the previous one's `fill`, so that a failure discards them all.
@@ -81,7 +100,7 @@ async function addAll(missing: SavedSandbox[], ids: Ids, options: RestoreOptions
     onProgress(0, 1);
     const sandbox = await addSandbox(detailsOf(saved), async (created) => {
       ids.set(saved.entry.id, created.id);
-      await write(saved, created, { ...options, onProgress });
+      await write(saved, created, lessons, { ...options, onProgress });
       await addFrom(index + 1, done + size);
     });
     attempt(() => writeEntry({ ...sandbox, previous: ids.get(saved.entry.previous ?? '') }));
@@ -91,12 +110,17 @@ async function addAll(missing: SavedSandbox[], ids: Ids, options: RestoreOptions
   return added;
 }
 
-async function mergeLearnerData({ learner }: Backup, ids: Ids, { onWarning }: TransferOptions): Promise<string[]> {
+async function mergeLearnerData(
+  { learner }: Backup,
+  ids: Ids,
+  lessons: LessonIds,
+  { onWarning }: TransferOptions,
+): Promise<string[]> {
   const merged: string[] = [];
   for (const [kind, { label, data }] of Object.entries(learnerData)) {
     if (learner[kind] === undefined) continue;
     try {
-      if (await data.merge(learner[kind], (id) => ids.get(id)).catch(rethrowNoSpace)) merged.push(label);
+      if (await data.merge(learner[kind], (id) => ids.get(id), lessons).catch(rethrowNoSpace)) merged.push(label);
     } catch (error) {
       onWarning?.(`Your ${label} could not be fully restored: ${messageOf(error)}.`);
     }
@@ -112,10 +136,11 @@ export async function restoreBackup(backup: Backup, options: RestoreOptions = {}
     if ((await digestOfBlob(file, options.signal)) !== digest)
       throw new Error(`${damagedBackupError().message}. Leave out “${entry.title}” to restore the rest`);
   const ids: Ids = new Map();
+  const lessons = await localLessonIds(readRecords(backup.learner['importedLessons']));
   const missing: SavedSandbox[] = [];
   let needed = 0;
   for (const saved of backup.sandboxes) {
-    const own = await findUnchanged(saved, ids, options);
+    const own = await findUnchanged(saved, ids, lessons, options);
     options.signal?.throwIfAborted();
     if (own) {
       ids.set(saved.entry.id, own.id);
@@ -130,7 +155,7 @@ export async function restoreBackup(backup: Backup, options: RestoreOptions = {}
   }
   const unchanged = ids.size;
   await checkSpace(needed);
-  const added = await addAll(missing, ids, options);
+  const added = await addAll(missing, ids, lessons, options);
   for (const id of ids.values()) keepSandbox(id);
-  return { added, unchanged, merged: await mergeLearnerData(backup, ids, options) };
+  return { added, unchanged, merged: await mergeLearnerData(backup, ids, lessons, options) };
 }

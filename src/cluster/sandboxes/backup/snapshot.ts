@@ -7,6 +7,7 @@ import { messageOf } from '../../../lib/errors.ts';
 import type { TransferOptions } from '../../cluster.ts';
 import { withSandboxLock } from '../access.ts';
 import { readEtcd, readLocked } from '../export.ts';
+import { type LessonIds, renameLessons } from '../lesson-ids.ts';
 import type { Sandbox } from '../list.ts';
 import { portableSettings } from '../settings.ts';
 import { digestOfData, digestOfObjects } from './digest.ts';
@@ -20,7 +21,7 @@ function withTimeout(reading: Promise<string>, { signal }: TransferOptions): Pro
   return Promise.race([reading, timeout]).finally(() => clock.close());
 }
 
-export async function snapshotOf(sandbox: Sandbox, options: TransferOptions) {
+export async function snapshotOf(sandbox: Sandbox, options: TransferOptions, lessonIds: LessonIds = new Map()) {
   let hasObjects = true;
   let isLocked = false;
   const withoutObjects = async (error: unknown) => {
@@ -41,6 +42,6 @@ export async function snapshotOf(sandbox: Sandbox, options: TransferOptions) {
   // The learner's data is in the manifest.
   const content = { ...read.content, kept: portableSettings(read.content.kept) };
   const { bytes } = read.data;
-  const data = await digestOfData(content, bytes, options.signal);
+  const data = await digestOfData(renameLessons(content, lessonIds), bytes, options.signal);
   return { content, bytes, version: { data, objects: hasObjects ? await digestOfObjects(content.store) : '' } };
 }
