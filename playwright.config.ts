@@ -11,6 +11,7 @@ process.env.E2E_PACKAGE = dist ? '' : join(tmpdir(), `drydock-package-${port}`);
 
 export default defineConfig({
   testDir: 'test/e2e',
+  globalSetup: './scripts/test/isolate-state.ts',
   testMatch: '**/*.spec.ts',
   workers: 1,
   timeout: 120_000,
@@ -34,6 +35,8 @@ export default defineConfig({
       ? `node scripts/drydock.mjs --port=${port} --directory=${dist} --offline`
       : `node test/e2e/serve-package.mjs ${process.env.E2E_PACKAGE} ${port}`,
     url: `http://127.0.0.1:${port}`,
+    // it starts before the global setup
+    env: { XDG_STATE_HOME: join(tmpdir(), `drydock-state-${port}`) },
     reuseExistingServer: false,
     timeout: 180_000,
   },

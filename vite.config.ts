@@ -59,6 +59,7 @@ export default defineConfig({
     // a machine that runs everything at once may take long for anything
     expect: { poll: { timeout: 30_000 } },
     hookTimeout: 60_000,
+    globalSetup: ['scripts/test/isolate-state.ts'],
     projects: [
       nodeProject('unit', ['{src,scripts,test/compatibility}/**/*.test.ts'], {
         exclude: ['**/*.{browser,integration}.test.ts'],
@@ -77,7 +78,7 @@ export default defineConfig({
           browser: {
             enabled: true,
             headless: true,
-            screenshotFailures: false,
+            screenshotDirectory: `${process.env.DRYDOCK_TEST_OUTPUT ?? 'test-results'}/screenshots`,
             provider: playwright({ launchOptions: { executablePath: chromiumPath, args: chromiumArgs } }),
             instances: [{ browser: 'chromium' }],
           },

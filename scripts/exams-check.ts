@@ -10,12 +10,15 @@ import { createHost, scriptsOf, verifyFiles, verifyPaper, verifyScript } from '.
 import { lessonClusters } from '../src/lessons/runner/own-cluster.ts';
 import { messageOf } from '../src/lib/errors.ts';
 import { lessonFolders, loadTaskFolder, taskFolders } from './lib/lesson-folders.ts';
+import { Tally } from './lib/tally.ts';
 import { wholeOption } from './lib/whole-option.ts';
 
 const options = process.argv.slice(2);
 const linux = options.includes('--linux');
 const quick = options.includes('--quick');
-let errors = 0;
+const onlyExam = options.find((each) => each.startsWith('--exam='))?.slice('--exam='.length);
+const paperExams = examNames.filter((exam) => (onlyExam ?? exam) === exam);
+const tally = new Tally();
 
 async function onCluster(exam: ExamName, seed: number, work: (host: ExamHost) => Promise<void>): Promise<void> {
   if (!linux) return simulateExam(exam, seed, work);
@@ -27,16 +30,13 @@ async function onCluster(exam: ExamName, seed: number, work: (host: ExamHost) =>
 
 /** Prints the error, if there is one. */
 async function report(label: string, work: () => Promise<void>): Promise<void> {
-  await work().catch((error) => {
-    errors++;
-    console.log(`FAIL ${label}: ${messageOf(error)}`);
-  });
+  await work().catch((error) => tally.record(false, `${label}: ${messageOf(error)}`));
 }
 
 async function timed(label: string, work: () => Promise<void>): Promise<void> {
-  const [began, before] = [Date.now(), errors];
+  const [began, before] = [Date.now(), tally.failed];
   await work();
-  if (errors === before) console.log(`ok   ${label} (${((Date.now() - began) / 1000).toFixed(1)} s)`);
+  if (tally.failed === before) tally.record(true, `${label} (${((Date.now() - began) / 1000).toFixed(1)} s)`);
 }
 
 async function checkTask(template: TaskTemplate, seeds: readonly number[]): Promise<void> {
@@ -63,19 +63,25 @@ async function checkTask(template: TaskTemplate, seeds: readonly number[]): Prom
 }
 
 async function checkPaper(bank: readonly TaskTemplate[], exam: ExamName, seed: number): Promise<void> {
-  const templates = drawTasks(bank, exam, `${seed}`).filter((template) => linux || !template.linux);
+  const drawn = drawTasks(bank, exam, `${seed}`);
+  const templates = drawn.filter((template) => linux || !template.linux);
+  for (const template of drawn)
+    if (!templates.includes(template)) tally.skip(template.id, 'not applicable: needs --linux');
   const label = `${exam} paper ${seed}, ${templates.length} tasks`;
   const verify = (host: ExamHost) => verifyPaper(createPaper(templates, exam, `${seed}`), `${seed}`, host);
   await timed(label, () => report(label, () => onCluster(exam, seed, verify)));
 }
 
 async function main(): Promise<void> {
-  const unknown = options.find((each) => /^--(?!(seeds?|papers)=|(linux|quick)$)/.test(each));
-  if (unknown) throw new Error(`unknown option ${unknown}: use --seeds=N, --seed=N, --papers=N, --quick or --linux`);
+  const unknown = options.find((each) => /^--(?!(seeds?|papers|exam)=|(linux|quick)$)/.test(each));
+  if (unknown)
+    throw new Error(`unknown option ${unknown}: use --seeds=N, --seed=N, --papers=N, --exam=NAME, --quick or --linux`);
   const prefixes = options.filter((each) => !each.startsWith('--'));
   const missing = prefixes.find((prefix) => !taskFolders().some((id) => id.startsWith(prefix)));
   if (missing) throw new Error(`no task's ID begins with ${missing}`);
   const papers = wholeOption(options, 'papers', 0);
+  if (paperExams.length === 0) throw new Error(`--exam must be ${examNames.join(' or ')}`);
+  if (onlyExam && papers === 0) throw new Error('--exam needs --papers');
   const first = wholeOption(options, 'seed', 1, 0);
   const seeds = Array.from({ length: papers || wholeOption(options, 'seeds', 1) }, (_, i) => first + i);
 
@@ -87,16 +93,16 @@ async function main(): Promise<void> {
         verifyFiles(template, lessonFolders());
         bank.push(template);
       });
-  if (papers > 0) for (const seed of seeds) for (const exam of examNames) await checkPaper(bank, exam, seed);
+  if (papers > 0) for (const seed of seeds) for (const exam of paperExams) await checkPaper(bank, exam, seed);
   else
     for (const template of bank)
-      if (template.linux && !linux) console.log(`skip ${template.id} (needs --linux)`);
+      if (template.linux && !linux) tally.skip(template.id, 'needs --linux');
       else await timed(template.id, () => checkTask(template, seeds));
-  console.log(`${bank.length} tasks: ${errors || 'no'} errors`);
+  console.log(`${bank.length} tasks: ${tally.failed || 'no'} errors`);
 }
 
 await main().catch((error: unknown) => {
   console.error(messageOf(error));
   process.exit(2);
 });
-process.exit(errors === 0 ? 0 : 1);
+process.exit(tally.finish());

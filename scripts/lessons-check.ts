@@ -7,6 +7,7 @@ import { LessonError } from '../src/lessons/format/lesson-error.ts';
 import { planScenarios } from '../src/lessons/verify/scenarios.ts';
 import { messageOf } from '../src/lib/errors.ts';
 import { loadFolder, selectLessons } from './lib/lesson-folders.ts';
+import { Tally } from './lib/tally.ts';
 import { wholeOption } from './lib/whole-option.ts';
 
 interface Job {
@@ -49,6 +50,7 @@ async function main(): Promise<number> {
     return 2;
   }
 
+  const tally = new Tally();
   const begun = Date.now();
   const found = new Map<string, Set<number>>();
   const note = (message: string, seed?: number) => {
@@ -93,6 +95,7 @@ async function main(): Promise<number> {
       let job: Job | undefined;
       worker.on('message', (message: string) => {
         if (message) note(message, job?.seed);
+        else if (job) tally.passed++;
         if (job) close(job);
         job = jobs.shift();
         if (job) worker.send(job);
@@ -100,7 +103,8 @@ async function main(): Promise<number> {
       });
       worker.on('exit', (code, signal) => {
         // there is no code after an out-of-memory kill
-        if (code !== 0) note(`lessons/${job?.id}: the check itself ended with ${signal ?? `code ${code}`}`, job?.seed);
+        if (code !== 0 || job)
+          note(`lessons/${job?.id}: the check itself ended with ${signal ?? `code ${code}`}`, job?.seed);
         resolve();
       });
     });
@@ -111,8 +115,10 @@ async function main(): Promise<number> {
   console.log(
     `${ids.length} lessons, ${count} seeds, ${total} scenarios in ${seconds()} s: ${found.size || 'no'} errors`,
   );
-  for (const [message, seeds] of found) if (seeds.size > 1) console.log(`  ${seeds.size} seeds: ${message}`);
-  return found.size === 0 ? 0 : 1;
+  for (const [message, { size }] of found) tally.record(false, size > 1 ? `${size} seeds: ${message}` : message);
+  for (const { id } of jobs) tally.skip(id, 'every worker has crashed');
+  for (const [i, id] of ids.entries()) if (plans[i]?.length === 0) tally.skip(id, 'not applicable: no scenarios');
+  return tally.finish();
 }
 
 if (process.argv.includes('--worker')) await work();

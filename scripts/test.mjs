@@ -1,7 +1,9 @@
-// npm test and npm run test:full: installs the npm packages, which the runner (test/main.ts) needs, and starts it.
+// npm test, test:full and test:release: installs the npm packages, which the runner (test/main.ts) needs, and starts it.
 
-import { bin, ensureDependencies, ensureGenerated, run } from './lib/run.mjs';
+import { ensureDependencies, ensureGenerated } from './lib/run.mjs';
 
 await ensureDependencies();
 await ensureGenerated();
-process.exit(await run(process.execPath, [bin('tsx'), 'scripts/test/main.ts', ...process.argv.slice(2)]));
+// in this process, so that the runner receives signals and has time to stop its steps
+(await import('tsx/esm/api')).register();
+await import('./test/main.ts');

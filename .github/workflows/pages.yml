@@ -13,6 +13,9 @@ env:
   TAG: site-${{ github.run_number }}
 
 jobs:
+  test:
+    uses: ./.github/workflows/test.yml
+
   build:
     runs-on: ubuntu-latest
     timeout-minutes: 90
@@ -29,8 +32,12 @@ jobs:
         with:
           node-version: 26
           cache: npm
-      # npm ci rejects a lock file that omits the optional packages of other platforms
-      - run: npm install --no-save --no-audit --no-fund
+      - uses: actions/cache@v4
+        with:
+          path: ~/.cache/drydock
+          key: pages-${{ hashFiles('images/**', 'scripts/build-node-image/**', 'package-lock.json') }}
+          restore-keys: pages-
+      - run: npm ci --no-audit --no-fund
       - name: Build and export the site
         run: |
           node scripts/generate-api.mjs
@@ -60,7 +67,7 @@ jobs:
 
   # a separate job, so that npm packages never run with a token that can write
   release:
-    needs: build
+    needs: [test, build]
     runs-on: ubuntu-latest
     permissions:
       contents: write

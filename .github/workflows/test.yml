@@ -4,12 +4,13 @@ on:
   push:
     branches: [main]
   pull_request:
+  workflow_call:
 
 permissions:
   contents: read
 
 concurrency:
-  group: test-${{ github.ref }}
+  group: test-${{ github.workflow }}-${{ github.ref }}
   cancel-in-progress: true
 
 jobs:
@@ -25,7 +26,7 @@ jobs:
           - os: ubuntu-latest
             node: 20
     runs-on: ${{ matrix.os }}
-    timeout-minutes: 30
+    timeout-minutes: 40
     steps:
       - uses: actions/checkout@v5
         with:
@@ -34,30 +35,19 @@ jobs:
         with:
           node-version: ${{ matrix.node }}
           cache: npm
+      - uses: actions/cache@v4
+        with:
+          path: ~/.cache/drydock
+          key: quick-${{ runner.os }}-${{ hashFiles('images/**', 'scripts/build-node-image/**', 'package-lock.json') }}
+          restore-keys: quick-${{ runner.os }}-
       - run: npm test
-
-  full:
-    name: All tests
-    runs-on: ubuntu-latest
-    timeout-minutes: 90
-    container:
-      image: node:26-bookworm
-      # --init reaps the processes that tests kill; browsers need more than Docker's 64 MB of shared memory
-      options: --init --shm-size=2g
-    steps:
-      - uses: actions/checkout@v5
-        with:
-          persist-credentials: false
-      - uses: mamba-org/setup-micromamba@v2
-        with:
-          micromamba-binary-path: /usr/local/bin/micromamba
-          init-shell: none
-      # Git and Firefox refuse directories that belong to the runner's user
-      - run: chown root "$HOME" . .git
-      - run: .ci/run
       - if: failure()
         uses: actions/upload-artifact@v4
         with:
-          name: test-results
-          path: test-results
-          if-no-files-found: ignore
+          name: test-logs-${{ matrix.os }}-${{ matrix.node }}-${{ github.run_attempt }}
+          path: test-logs
+          retention-days: 14
+
+  full:
+    name: Quick and full tiers
+    uses: ./.github/workflows/debian.yml

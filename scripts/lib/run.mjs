@@ -17,27 +17,6 @@ export function run(command, args, options = {}) {
   });
 }
 
-/** Like run, but resolves with the exit code and the output. With `title`, the output is printed at the end. */
-export function runKept(command, args, { title, env: extra } = {}) {
-  return new Promise((resolve, reject) => {
-    const env = { ...process.env, ...(process.stdout.isTTY && { FORCE_COLOR: '1' }), ...extra };
-    const child = spawn(command, args, { cwd: root, stdio: ['ignore', 'pipe', 'pipe'], env });
-    const printed = [];
-    const take = (to) => (data) => {
-      printed.push(data);
-      if (!title) to.write(data);
-    };
-    child.stdout.on('data', take(process.stdout));
-    child.stderr.on('data', take(process.stderr));
-    child.on('error', reject);
-    child.on('close', (code, signal) => {
-      const text = Buffer.concat(printed).toString();
-      if (title) process.stdout.write(`\n=== ${title}\n${text}`);
-      resolve({ code: signal ? 1 : code, text });
-    });
-  });
-}
-
 /** Like run, but a non-zero exit ends the script. */
 export async function must(command, args, options) {
   const code = await run(command, args, options);

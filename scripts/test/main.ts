@@ -1,95 +1,76 @@
-// Runs a tier of tests, or the named steps, and prints a summary. See CONTRIBUTING.md.
-//
-//   npm test                 the quick tier
-//   npm run test:full        the rest; with `-- --strict`, a test that is skipped for a missing program fails the run
-//   npm test -- unit e2e     only these steps
+// The command line of npm test, test:full and test:release. See docs/testing.md.
 
-import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { availableParallelism, tmpdir } from 'node:os';
+import { rmSync } from 'node:fs';
+import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { messageOf } from '../../src/lib/errors.ts';
-import { bin, root, runKept } from '../lib/run.mjs';
+import { root } from '../lib/run.mjs';
+import { wholeOption } from '../lib/whole-option.ts';
+import { identifySources, openCheckpoints } from './checkpoints.ts';
 import { ensureBrowser } from './install-browser.ts';
-import { unexpectedSkips } from './report.ts';
-import { type Attempt, type Outcome, runWithRerun } from './rerun.ts';
-import { type Step, schedule, selectSteps } from './steps.ts';
+import { runSteps } from './run-steps.ts';
+import { selectSteps } from './steps.ts';
+import { hasFailed } from './summary.ts';
 
-interface Result extends Outcome {
-  name: string;
-  seconds: number;
-}
+const usage = `Usage: npm test -- [FLAG...] [STEP...]
 
-const secondsSince = (start: number) => Math.round((Date.now() - start) / 1000);
-
-/** Runs a step's command, for all its test files or only `files`. */
-async function runCommand({ name, command, env }: Step, concurrency: number, files?: string[]): Promise<Attempt> {
-  const [tool = '', ...args] = [...command, ...(files ?? [])];
-  const directory = mkdtempSync(join(tmpdir(), 'drydock-test-'));
-  const report = join(directory, 'report.json');
-  if (tool === 'vitest') args.push('--reporter=default', '--reporter=json', `--outputFile.json=${report}`);
-  if (tool === 'playwright') args.push('--reporter=list,json', '--retries=1');
-  // its cache retains renamed and deleted components, and reports errors in them
-  if (tool === 'svelte-check') rmSync(join(root, '.svelte-check'), { recursive: true, force: true });
-  console.log(`=== ${name} ${files ? `reruns ${files.join(', ')}` : 'started'}`);
-  const { code, text } = await runKept(process.execPath, [tool.endsWith('.mjs') ? tool : bin(tool), ...args], {
-    title: concurrency > 1 ? name : undefined,
-    env: {
-      DRYDOCK_TEST_WORKERS: String(Math.ceil(availableParallelism() / concurrency)),
-      // left to `npm run test:docker`, also where Docker is installed
-      DRYDOCK_TEST_DOCKER: '0',
-      PLAYWRIGHT_JSON_OUTPUT_FILE: report,
-      ...env,
-    },
-  });
-  const parsed = existsSync(report) ? JSON.parse(readFileSync(report, 'utf8')) : undefined;
-  rmSync(directory, { recursive: true });
-  return { ok: code === 0, output: text, report: parsed };
-}
-
-async function runStep(step: Step, concurrency: number): Promise<Result> {
-  const start = Date.now();
-  const outcome = await runWithRerun((files) => runCommand(step, concurrency, files), step.deterministic);
-  return { ...outcome, name: step.name, seconds: secondsSince(start) };
-}
-
-function printResult({ name, ok, seconds, counts }: Result): void {
-  const { failures = [], flaky = [], skips = new Map<string, number>() } = counts ?? {};
-  const skipped = [...skips.values()].reduce((sum, count) => sum + count, 0);
-  const totals = counts ? `: ${counts.passed} passed, ${failures.length} failed, ${skipped} skipped` : '';
-  console.log(`${ok ? 'ok  ' : 'FAIL'} ${name} (${seconds} s)${totals}`);
-  for (const [reason, count] of skips) console.log(`     ${count} skipped: ${reason}`);
-  for (const entry of [...flaky.map((test) => `flaky: ${test}`), ...failures])
-    console.log(entry.replace(/^/gm, '     '));
-}
+  --quick, --full, --release  the tiers to run if no step is named (default: --quick)
+  --list                      print the steps and their commands
+  --jobs=N                    steps to run at a time (default: 2)
+  --timeout=MINUTES           time limit of each step
+  --strict                    fail if a test is skipped for a missing prerequisite
+  --fresh                     with --release: discard the selected steps' stored results
+  --carry-over                with --release: also reuse results from other commits`;
 
 async function main(): Promise<number> {
-  const start = Date.now();
+  const flag = { type: 'boolean' } as const;
   const { values, positionals } = parseArgs({
-    options: { full: { type: 'boolean' }, strict: { type: 'boolean' } },
+    options: {
+      quick: flag,
+      full: flag,
+      release: flag,
+      list: flag,
+      strict: flag,
+      fresh: flag,
+      'carry-over': flag,
+      help: flag,
+      jobs: { type: 'string' },
+      timeout: { type: 'string' },
+    },
     allowPositionals: true,
   });
-  const selected = selectSteps(values.full ? 'full' : 'quick', positionals);
-  if (selected.some((step) => step.needsBrowser)) await ensureBrowser();
+  const [jobs = Math.min(2, availableParallelism()), timeoutMinutes] = (['jobs', 'timeout'] as const).map((name) =>
+    values[name] === undefined ? undefined : wholeOption([`--${name}=${values[name]}`], name, 0),
+  );
+  if (!values.release && (values.fresh || values['carry-over']))
+    throw new Error('--fresh and --carry-over apply only to npm run test:release');
+  const tiers = (['quick', 'full', 'release'] as const).filter((tier) => values[tier]);
+  const steps = await selectSteps(tiers.length > 0 ? tiers : ['quick'], positionals);
+  if (values.help || values.list) {
+    console.log(values.help ? usage : steps.map(({ name, command }) => `${name}: ${command.join(' ')}`).join('\n'));
+    return 0;
+  }
+  if (steps.some((step) => step.needsBrowser)) await ensureBrowser();
 
-  const results: Result[] = [];
-  const concurrency = Math.min(2, selected.length, availableParallelism());
-  await schedule(selected, concurrency, async (step) => {
-    const result = await runStep(step, concurrency);
-    if (values.strict && result.ok && result.counts) {
-      result.counts.failures = unexpectedSkips(result.counts).map((reason) => `--strict forbids this skip: ${reason}`);
-      result.ok = result.counts.failures.length === 0;
-    }
-    results.push(result);
+  // not in test-results, which Playwright empties
+  const logs = join(root, 'test-logs', values.release ? 'release' : '');
+  if (values.fresh) for (const { name } of steps) rmSync(join(logs, name), { recursive: true, force: true });
+  const interruption = new AbortController();
+  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => interruption.abort());
+  // a closed pipe must not end the runner before its steps
+  process.stdout.on('error', () => interruption.abort());
+  const results = await runSteps(steps, {
+    logs,
+    jobs: Math.min(jobs, steps.length),
+    timeoutMinutes,
+    strict: values.strict,
+    checkpoints: values.release ? openCheckpoints(logs, () => identifySources(root), values['carry-over']) : undefined,
+    signal: interruption.signal,
+    print: (text) => process.stdout.write(text),
   });
-
-  const failed = results.filter(({ ok }) => !ok);
-  for (const { name, output } of failed)
-    console.log(`\n=== last lines of ${name}\n${output.trimEnd().split('\n').slice(-60).join('\n')}`);
-  console.log(`\n=== summary (${secondsSince(start)} s)`);
-  results.forEach(printResult);
-  console.log(`steps: ${results.length - failed.length} passed, ${failed.length} failed`);
-  return failed.length === 0 ? 0 : 1;
+  if (interruption.signal.aborted) return 130;
+  return results.some(hasFailed) ? 1 : 0;
 }
 
 process.exitCode = await main().catch((error: unknown) => {

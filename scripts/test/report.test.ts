@@ -13,6 +13,6 @@ test('skips are counted by reason, and those for a missing program are unexpecte
   ];
   const counts = countTests({ testResults: [{ name: 'x.test.ts', assertionResults }] } as JsonTestResults);
   expect(counts).toMatchObject({ passed: 1, failures: ['x.test.ts: b\n  expected 1'] });
-  expect(counts.skips.get('etcd is not installed')).toBe(2);
+  expect(counts.skips['etcd is not installed']).toBe(2);
   expect(unexpectedSkips(counts)).toEqual(['etcd is not installed', 'no reason given']);
 });

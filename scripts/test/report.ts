@@ -1,4 +1,4 @@
-// Counts passed, failed, flaky and skipped tests in the JSON reports of Vitest and Playwright.
+// Counts passed, failed, flaky and skipped tests in the JSON reports of Vitest and Playwright, and in plain output.
 
 import { stripVTControlCharacters } from 'node:util';
 import type { JSONReport, JSONReportSuite } from '@playwright/test/reporter';
@@ -11,7 +11,7 @@ export interface Counts {
   /** Each test that passed only on its rerun, with its first error. These also count as passed. */
   flaky: string[];
   /** The number of skipped tests, by reason. */
-  skips: Map<string, number>;
+  skips: Record<string, number>;
 }
 
 function withError(name: string, error = ''): string {
@@ -21,9 +21,13 @@ function withError(name: string, error = ''): string {
   return [name, ...lines.slice(0, 6).map((line) => `  ${line.trim().slice(0, 200)}`)].join('\n');
 }
 
+function addSkip({ skips }: Counts, reason: string): void {
+  skips[reason] = (skips[reason] ?? 0) + 1;
+}
+
 export function countTests(report: Pick<JsonTestResults, 'testResults'> | JSONReport): Counts {
-  const counts: Counts = { passed: 0, failures: [], flaky: [], skips: new Map() };
-  const skip = (reason = 'no reason given') => counts.skips.set(reason, (counts.skips.get(reason) ?? 0) + 1);
+  const counts: Counts = { passed: 0, failures: [], flaky: [], skips: {} };
+  const skip = (reason = 'no reason given') => addSkip(counts, reason);
   const fail = (name: string, error?: string) => counts.failures.push(withError(name, error));
   const visit = (suite: JSONReportSuite): void => {
     for (const { file, line, title, tests } of suite.specs) {
@@ -54,6 +58,19 @@ export function countTests(report: Pick<JsonTestResults, 'testResults'> | JSONRe
   return counts;
 }
 
-/** The skips that fail a CI run: all except tests that do not apply, and those left to `npm run test:docker`. */
-export const unexpectedSkips = ({ skips }: Counts): string[] =>
-  [...skips.keys()].filter((reason) => !/^(not applicable|test:docker):/.test(reason));
+/** Counts the output of scripts/lib/tally.ts. Undefined if the suite did not reach its closing line. */
+export function countLines(output: string): Counts | undefined {
+  const closing = [...output.matchAll(/^(\d+) passed, (\d+) failed/gm)].at(-1);
+  if (!closing) return undefined;
+  const named = [...output.matchAll(/^FAIL (.*)/gm)];
+  const failures = Array.from({ length: Number(closing[2]) }, (_, i) => named[i]?.[1] ?? 'see the log');
+  const counts: Counts = { passed: Number(closing[1]), failures, flaky: [], skips: {} };
+  for (const [, reason = ''] of output.matchAll(/^skip .*? \((.*)\)$/gm)) addSkip(counts, reason);
+  return counts;
+}
+
+/** The skips that --strict forbids: all except tests that do not apply, and those left to the release tier. */
+export function unexpectedSkips(counts: Counts | undefined, isRelease = false): string[] {
+  const exempt = isRelease ? /^not applicable:/ : /^(not applicable:|test:docker:|runs in npm run test:release)/;
+  return Object.keys(counts?.skips ?? {}).filter((reason) => !exempt.test(reason));
+}

@@ -1,96 +1,87 @@
-// The test steps, and the tier that each belongs to.
+// The steps of the quick and full tiers, and the selection of a run's steps.
 
 import { availableParallelism } from 'node:os';
+import { type Step, type Tier, vitest } from './step.ts';
+import { upgradeStep } from './upgrade-step.ts';
 
-export type Tier = 'quick' | 'full';
-
-export interface Step {
-  name: string;
-  tiers: Tier[];
-  /** A script, or the name of an npm package's executable, and its arguments. */
-  command: string[];
-  /** Steps that must finish first, if they are part of the run. */
-  after?: string[];
-  env?: Record<string, string>;
-  needsBrowser?: boolean;
-  /** Its tests run in virtual time with fixed seeds, so a failure is never rerun. */
-  deterministic?: boolean;
-}
-
-const vitest = (project: string) => ['vitest', 'run', '--project', project];
 const imageBuild = 'scripts/build-node-image.mjs';
 
-/** In order of priority: two steps run at a time, and the longest chain must start first. */
-export const steps: Step[] = [
-  { name: 'unit', tiers: ['quick'], command: vitest('unit') },
-  { name: 'lint', tiers: ['quick'], command: ['biome', 'ci', '--error-on-warnings', '.'] },
-  { name: 'types', tiers: ['quick'], command: ['tsc', '--noEmit', '-p', '.'] },
-  { name: 'node-image', tiers: ['quick'], command: [imageBuild, '--ready'] },
-  { name: 'image', tiers: ['full'], command: [imageBuild], after: ['node-image'] },
+/** In order of priority: the longest chain starts first, and short steps fill the end. */
+const steps: Step[] = [
+  { name: 'node-image', tiers: ['quick'], command: [imageBuild, '--ready'], coveredBy: 'image', builds: true },
+  { name: 'image', tiers: ['full', 'release'], command: [imageBuild], builds: true },
   {
     name: 'build',
-    tiers: ['quick', 'full'],
+    tiers: ['quick', 'full', 'release'],
     command: ['vite', 'build', '--logLevel=warn'],
     after: ['node-image', 'image'],
+    builds: true,
   },
-  { name: 'size', tiers: ['quick'], command: ['size-limit'], after: ['build'] },
+  { name: 'unit', tiers: ['quick'], command: vitest('unit') },
+  { name: 'e2e', tiers: ['full'], command: ['playwright', 'test'], after: ['build'], lock: 'cli', needsBrowser: true },
+  { name: 'lint', tiers: ['quick'], command: ['biome', 'ci', '--error-on-warnings', '.'] },
+  {
+    name: 'types',
+    tiers: ['quick'],
+    command: ['tsc', '--noEmit', '-p', '.', '--incremental', '--tsBuildInfoFile', 'node_modules/.cache/tsbuildinfo'],
+  },
   {
     name: 'smoke',
     tiers: ['quick'],
     command: ['playwright', 'test', '--grep=@smoke'],
     env: { E2E_DIST: 'dist' },
     after: ['build'],
+    coveredBy: 'e2e',
     needsBrowser: true,
+  },
+  { name: 'integration', tiers: ['full'], command: vitest('integration'), after: ['image', 'build'] },
+  {
+    name: 'lessons',
+    suite: 'simulation',
+    tiers: ['full'],
+    command: vitest('simulation', 'lessons/'),
+    deterministic: true,
+  },
+  { name: 'conformance', tiers: ['full'], command: vitest('conformance'), after: ['image', 'build'] },
+  { name: 'upgrade', suite: 'upgrades', tiers: ['full'], ...upgradeStep('5b7677c', 'chromium') },
+  { name: 'browser', tiers: ['full'], command: vitest('browser'), after: ['image'], needsBrowser: true },
+  // The last long step uses every core: it has many short files, and virtual time is unaffected by load.
+  {
+    name: 'simulation',
+    tiers: ['full'],
+    command: vitest('simulation', 'test/simulation/'),
+    env: { DRYDOCK_TEST_WORKERS: String(availableParallelism()) },
+    deterministic: true,
   },
   { name: 'svelte', tiers: ['quick'], command: ['svelte-check', '--tsgo', '--threshold', 'warning'] },
   { name: 'layers', tiers: ['quick'], command: ['depcruise', '--config', '.dependency-cruiser.cjs', 'src', 'workers'] },
   { name: 'knip', tiers: ['quick'], command: ['knip'] },
-  { name: 'e2e', tiers: ['full'], command: ['playwright', 'test'], after: ['build', 'smoke'], needsBrowser: true },
-  { name: 'browser', tiers: ['full'], command: vitest('browser'), needsBrowser: true },
-  { name: 'integration', tiers: ['full'], command: vitest('integration'), after: ['image'] },
-  { name: 'lessons', tiers: ['full'], command: [...vitest('simulation'), 'lessons/'], deterministic: true },
-  { name: 'conformance', tiers: ['full'], command: vitest('conformance'), after: ['image'] },
-  // Last, and on every core: it has many short files, and virtual time is unaffected by load.
-  {
-    name: 'simulation',
-    tiers: ['full'],
-    command: [...vitest('simulation'), 'test/simulation/'],
-    env: { DRYDOCK_TEST_WORKERS: String(availableParallelism()) },
-    deterministic: true,
-  },
+  { name: 'size', tiers: ['quick'], command: ['size-limit'], after: ['build'] },
 ];
 
-/** Released names of steps that have since been renamed or split. */
-const aliases = new Map([
-  ['floors', ['layers']],
-  ['simulation', ['lessons', 'simulation']],
-]);
+/** Released names of steps that have since been renamed. */
+const aliases = new Map([['floors', 'layers']]);
 
-/** The named steps of any tier, or all steps of `tier` if none is named. */
-export function selectSteps(tier: Tier, names: string[]): Step[] {
-  const wanted = names.flatMap((name) => aliases.get(name) ?? name);
-  const known = steps.map((step) => step.name);
-  const unknown = wanted.filter((name) => !known.includes(name));
-  if (unknown.length > 0) throw new Error(`unknown step: ${unknown.join(', ')} (known: ${known.join(', ')})`);
-  return steps.filter((step) => (wanted.length > 0 ? wanted.includes(step.name) : step.tiers.includes(tier)));
-}
+/** The named steps and suites of any tier, or all steps of `tiers` if none is named. */
+export async function selectSteps(tiers: Tier[], names: string[]): Promise<Step[]> {
+  const wanted = names.map((name) => aliases.get(name) ?? name);
+  const isRelease = tiers.includes('release');
+  const all = [...steps];
+  // listing them loads the lessons, which the other tiers need not wait for
+  if (isRelease || wanted.some((name) => !steps.some((step) => step.name === name)))
+    all.push(...(await (await import('./release-steps.ts')).releaseSteps()));
 
-/** Runs up to `concurrency` steps at a time, each after its predecessors. */
-export async function schedule(selected: Step[], concurrency: number, run: (step: Step) => Promise<void>) {
-  const unfinished = new Map(selected.map((step) => [step.name, step]));
-  const running = new Map<string, Promise<void>>();
-  while (unfinished.size > 0) {
-    for (const [name, step] of unfinished) {
-      if (running.size === concurrency || running.has(name) || step.after?.some((other) => unfinished.has(other)))
-        continue;
-      running.set(
-        name,
-        run(step).then(() => {
-          running.delete(name);
-          unfinished.delete(name);
-        }),
-      );
-    }
-    await Promise.race(running.values());
+  const matches = (step: Step, name: string) => step.name === name || step.suite === name;
+  const unknown = wanted.filter((name) => !all.some((step) => matches(step, name)));
+  if (unknown.length > 0) {
+    const known = new Set([...steps.map(({ name }) => name), ...all.map(({ name, suite }) => suite ?? name)]);
+    throw new Error(`unknown step: ${unknown.join(', ')} (known: ${[...known].join(', ')})`);
   }
+  const selected = all.filter((step) =>
+    wanted.length === 0
+      ? tiers.some((tier) => step.tiers.includes(tier))
+      : // a stored result must come from a build of the same sources
+        wanted.some((name) => matches(step, name)) || (isRelease && step.builds),
+  );
+  return selected.filter(({ coveredBy }) => !selected.some(({ name }) => name === coveredBy));
 }

@@ -5,6 +5,7 @@ import { chromium, type Page } from '@playwright/test';
 import { preview } from 'vite';
 import { chromiumArgs, chromiumPath } from '../../scripts/lib/browsers.ts';
 import type {} from '../../src/ui/automation.ts';
+import { saveScreenshot } from '../support/screenshot.ts';
 
 /** What a shell of the page prints, errors among the rest; one that says nothing for too long is given up. */
 export async function shell(page: Page, text: string, seconds = 120): Promise<string> {
@@ -63,6 +64,9 @@ export async function withCluster(work: (page: Page) => Promise<void>): Promise<
     await page.goto(server.resolvedUrls?.local[0] as string);
     await nodesTakePods(page);
     await work(page);
+  } catch (error) {
+    for (const page of browser.contexts().flatMap((context) => context.pages())) await saveScreenshot(page, 'error');
+    throw error;
   } finally {
     await browser.close();
     await server.close();

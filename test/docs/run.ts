@@ -12,21 +12,22 @@
 
 import { readdirSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
+import { shard } from '../../scripts/lib/shard.ts';
+import { Tally } from '../../scripts/lib/tally.ts';
+import { saveScreenshot } from '../support/screenshot.ts';
 import { notBuilt, withCluster } from './cluster.ts';
 import { follow } from './follow.ts';
 
 const folder = fileURLToPath(new URL('./pages/', import.meta.url));
 const words = process.argv.slice(2).filter((arg) => !arg.startsWith('--'));
-const [part = 1, parts = 1] = (process.argv.find((arg) => arg.startsWith('--part='))?.slice(7) ?? '1/1')
-  .split('/')
-  .map(Number);
+const part = process.argv.find((arg) => arg.startsWith('--part='))?.slice('--part='.length);
 
-const chosen = readdirSync(folder, { recursive: true, encoding: 'utf8' })
+const pages = readdirSync(folder, { recursive: true, encoding: 'utf8' })
   .filter((file) => file.endsWith('.txt'))
   .map((file) => file.slice(0, -'.txt'.length).replaceAll('\\', '/'))
   .sort()
-  .filter((name) => words.length === 0 || words.some((word) => name.includes(word)))
-  .filter((_, i) => i % parts === part - 1);
+  .filter((name) => words.length === 0 || words.some((word) => name.includes(word)));
+const chosen = shard(pages, part);
 
 const missing = chosen.length === 0 ? 'There is no such page below test/docs/pages' : notBuilt();
 if (missing) {
@@ -34,16 +35,16 @@ if (missing) {
   process.exit(1);
 }
 const reasons: string[] = [];
+const tally = new Tally();
 await withCluster(async (page) => {
   for (const name of chosen) {
     const begun = Date.now();
     const wrong = await follow(page, name, readFileSync(`${folder}${name}.txt`, 'utf8'));
     if (wrong) reasons.push(`${name}: ${wrong}`);
-    console.log(
-      `${wrong ? 'FAIL' : 'ok  '} ${name} (${Math.round((Date.now() - begun) / 1000)} s)${wrong ? `\n  ${wrong}` : ''}`,
-    );
+    tally.record(!wrong, `${name} (${Math.round((Date.now() - begun) / 1000)} s)${wrong ? `\n  ${wrong}` : ''}`);
+    if (wrong) await saveScreenshot(page, name);
   }
 });
 console.log(`\n${chosen.length - reasons.length} of ${chosen.length} pages of the docs do here what they say`);
 for (const reason of reasons) console.log(`  not ${reason.split('\n')[0]}`);
-process.exitCode = reasons.length === 0 ? 0 : 1;
+process.exitCode = tally.finish();

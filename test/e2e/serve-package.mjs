@@ -27,6 +27,10 @@ npm('install', '--offline', '--no-audit', '--no-fund', '--prefix', user, join(fo
 
 symlinkSync(process.execPath, join(bin, 'node'));
 const command = join(user, 'node_modules', '.bin', 'drydock');
-const child = spawn(command, [`--port=${port}`, '--offline'], { cwd: user, env: { PATH: bin }, stdio: 'inherit' });
+const child = spawn(command, [`--port=${port}`, '--offline'], {
+  cwd: user,
+  env: { PATH: bin, XDG_STATE_HOME: folder },
+  stdio: 'inherit',
+});
 child.on('exit', (code) => process.exit(code ?? 1));
 for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => child.kill(signal));

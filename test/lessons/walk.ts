@@ -14,20 +14,25 @@ import { chromium, type Page } from '@playwright/test';
 import { preview } from 'vite';
 import { chromiumArgs, chromiumPath } from '../../scripts/lib/browsers.ts';
 import { lessonFolders, loadFolder, selectLessons } from '../../scripts/lib/lesson-folders.ts';
+import { Tally } from '../../scripts/lib/tally.ts';
 import { messageOf } from '../../src/lib/errors.ts';
+import { outputFolder, saveScreenshot } from '../support/screenshot.ts';
 import { eventually, Learner } from './learner.ts';
 import { takeStep } from './step.ts';
 
 const words = process.argv.slice(2).filter((arg) => !arg.startsWith('--'));
 const byMouse = process.argv.includes('--by=mouse');
-const out = process.env.WALK_OUT ?? 'test-results/lessons';
+const out = process.env.WALK_OUT ?? join(outputFolder, 'lessons');
+const unknown = words.find((word) => selectLessons([word]).length === 0);
+if (unknown) throw new Error(`no lesson's name begins with ${unknown}`);
 const ids = words.length === 0 ? lessonFolders() : words.flatMap((word) => selectLessons([word]));
 
-/** Takes one lesson; returns its failures. */
-async function walk(page: Page, id: string): Promise<string[]> {
+const tally = new Tally();
+
+async function walk(page: Page, id: string): Promise<void> {
   const { lesson } = await loadFolder(id);
   // An assignment has no solution to type. test/e2e/assignments.spec.ts covers its page.
-  if (lesson.assignment) return [];
+  if (lesson.assignment) return tally.skip(id, 'not applicable: an assignment');
   const learner = new Learner(page);
   const failures: string[] = [];
   const folder = join(out, byMouse ? 'mouse' : 'kubectl');
@@ -72,11 +77,8 @@ async function walk(page: Page, id: string): Promise<string[]> {
   await learner.removeCreatedFiles();
   if (failures.length === 0 && !(await eventually(page, () => page.getByText(/^Lesson completed/).isVisible(), 10)))
     failures.push('the completion message is missing');
-  console.log(
-    `${failures.length > 0 ? 'FAIL' : 'ok  '} ${id}: ${lesson.steps.length} steps in ${Math.round((Date.now() - started) / 1000)} s`,
-  );
-  for (const each of failures) console.log(`       ${each}`);
-  return failures;
+  const seconds = Math.round((Date.now() - started) / 1000);
+  tally.record(failures.length === 0, [`${id}: ${lesson.steps.length} steps in ${seconds} s`, ...failures].join('; '));
 }
 
 const server = await preview({
@@ -85,7 +87,6 @@ const server = await preview({
   preview: { port: Number(process.env.WALK_PORT ?? 0), host: '127.0.0.1' },
 });
 const browser = await chromium.launch({ executablePath: chromiumPath, args: chromiumArgs });
-let failed = 0;
 try {
   const context = await browser.newContext({
     viewport: { width: 1366, height: 680 },
@@ -100,14 +101,13 @@ try {
   await eventually(page, () => page.getByText('2 nodes ready', { exact: true }).isVisible(), 300);
   for (const id of ids)
     try {
-      if ((await walk(page, id)).length > 0) failed++;
+      await walk(page, id);
     } catch (error) {
-      failed++;
-      console.log(`FAIL ${id}: ${messageOf(error).split('\n')[0]}`);
+      tally.record(false, `${id}: ${messageOf(error).split('\n')[0]}`);
+      await saveScreenshot(page, id);
     }
 } finally {
   await browser.close();
   await server.close();
 }
-console.log(`${ids.length - failed} of ${ids.length} lessons done, by ${byMouse ? 'mouse' : 'kubectl'}`);
-process.exitCode = failed === 0 && ids.length > 0 ? 0 : 1;
+process.exitCode = tally.finish();

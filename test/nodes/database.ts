@@ -5,9 +5,11 @@
 //   npm run test:database -- --rounds=12 --seed=1
 
 import type { Page } from '@playwright/test';
+import { Tally } from '../../scripts/lib/tally.ts';
 import { wholeOption } from '../../scripts/lib/whole-option.ts';
 import { pick, randomInt, seededRandom, shuffled } from '../../src/env/random.ts';
 import { nodesTakePods, notBuilt, shell, until, withCluster } from '../docs/cluster.ts';
+import { saveScreenshot } from '../support/screenshot.ts';
 
 const rounds = wholeOption(process.argv, 'rounds', 12);
 const random = seededRandom(wholeOption(process.argv, 'seed', 1));
@@ -82,7 +84,7 @@ if (missing) {
   process.exit(1);
 }
 
-let failed = 0;
+const tally = new Tally();
 await withCluster(async (page) => {
   const acknowledged = new Map(servers.map((server) => [server, 0]));
   const stored = async (server: string) =>
@@ -100,9 +102,8 @@ await withCluster(async (page) => {
       if (there < number) wrong.push(`${server} had acknowledged ${number} and has ${there}`);
       acknowledged.set(server, there);
     }
-    if (wrong.length > 0) failed++;
-    console.log(`${wrong.length > 0 ? 'FAIL' : 'ok  '} ${victim} at ${counted}: ${[what, ...wrong].join('; ')}`);
+    tally.record(wrong.length === 0, `${victim} at ${counted}: ${[what, ...wrong].join('; ')}`);
+    if (wrong.length > 0) await saveScreenshot(page, `round-${round}`);
   }
 });
-console.log(`${rounds - failed} passed, ${failed} failed`);
-process.exitCode = failed === 0 ? 0 : 1;
+process.exitCode = tally.finish();

@@ -6,9 +6,11 @@
 // Files are written as test/docs/follow.ts says, with the functions of kit.sh. A snippet that fails does not end its file. checklist.tsv says which official test each stands for.
 
 import { readdirSync, readFileSync } from 'node:fs';
+import { Tally } from '../../scripts/lib/tally.ts';
 import { parseSnippets } from '../corpus/snippets.ts';
 import { notBuilt, shell, withCluster } from '../docs/cluster.ts';
 import { attempt, inNamespace } from '../docs/follow.ts';
+import { saveScreenshot } from '../support/screenshot.ts';
 
 const read = (path: string) => readFileSync(new URL(path, import.meta.url), 'utf8');
 const words = process.argv.slice(2);
@@ -22,20 +24,21 @@ if (missing) {
 }
 
 const passed: { file: string; title: string }[] = [];
-let failed = 0;
+const tally = new Tally();
 await withCluster(async (page) => {
   await shell(page, read('kit.sh'));
   for (const file of files)
     await inNamespace(page, file.replace('.txt', ''), async () => {
       for (const snippet of parseSnippets(read(`behaviours/${file}`))) {
         const wrong = await attempt(page, snippet);
-        if (wrong) failed++;
-        else if (snippet.seen.length > 0) passed.push({ file, title: snippet.title });
-        console.log(wrong ? `FAIL ${file}: ${wrong}` : `ok   ${file}: ${snippet.title}`);
+        // a snippet without expectations only prepares the next ones
+        if (!wrong && snippet.seen.length === 0) continue;
+        tally.record(!wrong, `${file}: ${wrong || snippet.title}`);
+        if (wrong) await saveScreenshot(page, snippet.title);
+        else passed.push({ file, title: snippet.title });
       }
     });
 });
-console.log(`${passed.length} passed, ${failed} failed`);
 const rows = read('checklist.tsv')
   .split('\n')
   .map((line) => line.split('\t'));
@@ -49,4 +52,4 @@ for (const name of ['C', 'D']) {
     `class ${name}: ${all.filter(isMet).length} of ${all.length}${elsewhere ? `; ${elsewhere} more are npm test's` : ''}`,
   );
 }
-process.exitCode = failed === 0 ? 0 : 1;
+process.exitCode = tally.finish();

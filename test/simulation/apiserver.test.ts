@@ -6,8 +6,9 @@ import { type ApiServer, createApiServer } from '../../src/apiserver/index.ts';
 import { pick, type Random, randomInt, seededRandom } from '../../src/env/random.ts';
 import { Simulation } from '../../src/env/simulated/simulation.ts';
 import { startStandaloneEtcd } from '../../src/etcd/standalone.ts';
+import { seedCount } from './seed-count.ts';
 
-const seeds = Number(process.env['DRYDOCK_SEEDS'] ?? 6);
+const seeds = seedCount(6);
 const names = ['a', 'b', 'c', 'd', 'e', 'f'];
 const base = 'http://kube-apiserver:6443/api/v1/namespaces/default/configmaps';
 const token = 'secret';

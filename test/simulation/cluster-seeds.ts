@@ -1,12 +1,14 @@
 // The seeds that npm test runs under faults, in four files so that they share the cores.
 //
-// DRYDOCK_SEEDS=N (of all four together) and DRYDOCK_FROM=S run others; scripts/simulate.ts is made for long runs.
+// DRYDOCK_FROM=S sets the first seed; scripts/simulate.ts is made for long runs.
 
 import { describe, expect, test } from 'vitest';
 import { runWorld } from './cluster-world.ts';
+import { seedCount } from './seed-count.ts';
 
 const from = Number(process.env['DRYDOCK_FROM'] ?? 1);
-const seeds = Number(process.env['DRYDOCK_SEEDS'] ?? 40);
+// for compatibility, DRYDOCK_FROM=S DRYDOCK_SEEDS=N replays exactly N seeds
+const seeds = process.env['DRYDOCK_FROM'] && process.env['DRYDOCK_SEEDS'] ? seedCount(1) : seedCount(40);
 const batch = 5;
 
 /** Defines the tests of one quarter (0 to 3): every fourth batch of seeds. */

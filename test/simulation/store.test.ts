@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { seedCount } from './seed-count.ts';
 import { isLinearizable, type Operation, type RegisterInput, registerModel } from './store-linearizability.ts';
 import { runStore } from './store-run.ts';
 import type { Mutation } from './store-world.ts';
@@ -54,20 +55,19 @@ describe('the linearizability checker', () => {
   });
 });
 
-// DRYDOCK_SEEDS scales the sweeps: 0.1 for a tenth, 10 for ten times as many
-const scale = Number(process.env['DRYDOCK_SEEDS'] ?? 1);
+const timeout = 120_000 * seedCount(1);
 
 // 2,000 seeds in batches, so that a failure names its seed and a hang shows where
-const batch = Math.max(1, Math.round(250 * scale));
+const batch = seedCount(250);
 describe.each(Array.from({ length: 8 }, (_, i) => 1 + i * batch))('simulation, seeds from %i', (from) => {
-  test('no violation', { timeout: 120_000 * Math.max(1, scale) }, () => {
+  test('no violation', { timeout }, () => {
     for (let seed = from; seed < from + batch; seed++) expect(runStore({ seed }).steps).toBeGreaterThan(0);
   });
 });
 
 describe.each(['storm', 'duel', 'lease'] as const)('simulation that aims at one thing: %s', (mode) => {
-  test('no violation', { timeout: 120_000 * Math.max(1, scale) }, () => {
-    for (let seed = 1; seed <= Math.max(1, 40 * scale); seed++) runStore({ seed, mode });
+  test('no violation', { timeout }, () => {
+    for (let seed = 1; seed <= seedCount(40); seed++) runStore({ seed, mode });
   });
 });
 

@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { chromium } from '@playwright/test';
 import { type Browser, type LaunchOptions, launch } from 'puppeteer-core';
 import { chromiumArgs, chromiumPath, firefoxPath } from '../../scripts/lib/browsers.ts';
+import { saveScreenshot } from '../support/screenshot.ts';
 import { expect, textOf } from './tab.ts';
 
 export const browserNames = ['chromium', 'firefox'];
@@ -34,8 +35,12 @@ export async function browsing<T>(name: string, profile: string, work: (browser:
   try {
     return await work(browser);
   } catch (error) {
-    for (const page of await browser.pages().catch(() => []))
+    for (const page of await browser.pages().catch(() => [])) {
       console.error(page.url(), await textOf(page).catch(String));
+      // a background tab does not paint
+      await page.bringToFront().catch(() => {});
+      await saveScreenshot(page, name);
+    }
     throw error;
   } finally {
     await browser.close();

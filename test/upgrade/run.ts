@@ -3,8 +3,9 @@
 import { cpSync, existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { parseArgs } from 'node:util';
+import { inspect, parseArgs } from 'node:util';
 import { firefoxPath } from '../../scripts/lib/browsers.ts';
+import { Tally } from '../../scripts/lib/tally.ts';
 import { buildRelease } from './build-release.ts';
 import { from5b7677c } from './from-5b7677c.ts';
 import { from471e030 } from './from-471e030.ts';
@@ -43,6 +44,7 @@ const releases = requested.filter((release) => upgradesOf(release).length > 0);
 if (releases.length === 0) throw new Error(`${requested} has no scenario with --old-tab=${values['old-tab']}`);
 if (values.old && releases.length > 1) throw new Error('--old is the build of one release: pass --from only once');
 
+const tally = new Tally();
 const scratch = mkdtempSync(join(tmpdir(), 'drydock-upgrade-'));
 process.on('exit', () => rmSync(scratch, { recursive: true, force: true }));
 for (const release of releases) {
@@ -65,8 +67,12 @@ for (const release of releases) {
       console.log(`${name}: upgrading from ${release} with the old tab ${tab}`);
       const copy = mkdtempSync(join(scratch, name));
       cpSync(written, copy, { recursive: true });
-      await run(copy, upgrade);
-      console.log('  passed');
+      const title = `${name} from ${release}, old tab ${tab}`;
+      await run(copy, upgrade).then(
+        () => tally.record(true, title),
+        (error) => tally.record(false, `${title}\n${inspect(error)}`),
+      );
     }
   }
 }
+if (!values['write-only']) process.exitCode = tally.finish();

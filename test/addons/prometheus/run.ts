@@ -3,7 +3,9 @@
 //   npm run test:prometheus
 
 import assert from 'node:assert/strict';
+import { inspect } from 'node:util';
 import { checks } from '../../../lessons/metrics-and-alerts/checks.ts';
+import { Tally } from '../../../scripts/lib/tally.ts';
 import type { ConfigMap } from '../../../src/api/generated/types.ts';
 import type { Look } from '../../../src/lessons/check.ts';
 import { startAddonCluster } from '../support/index.ts';
@@ -104,9 +106,14 @@ const steps: Record<string, () => Promise<unknown>> = {
   },
 };
 
+const tally = new Tally();
 for (const [title, step] of Object.entries(steps)) {
-  await step();
-  console.log(`ok ${title}`);
+  if (tally.failed > 0) tally.skip(title, 'an earlier case failed');
+  else
+    await step().then(
+      () => tally.record(true, title),
+      (error) => tally.record(false, `${title}\n${inspect(error)}`),
+    );
 }
 await c.stop();
-process.exit();
+process.exit(tally.finish());

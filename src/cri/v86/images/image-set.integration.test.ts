@@ -1,7 +1,8 @@
 // Starts the bundled images on a Linux node. Only the quick ones run by default; `npm run test:images` runs all.
 
-import { afterAll, beforeAll, expect, test } from 'vitest';
-import { skipIf } from '../../../lib/testing/skip.ts';
+import { afterAll, beforeAll, expect } from 'vitest';
+import { shard } from '../../../../scripts/lib/shard.ts';
+import { releaseOnly, skipIf } from '../../../lib/testing/skip.ts';
 import { noImage } from '../../../machine/testing/image.ts';
 import { plainContainer } from '../../plain-config.ts';
 import { courseImageCases } from '../testing/course-image-cases.ts';
@@ -9,8 +10,7 @@ import { type ImageCase, imageCases } from '../testing/image-cases.ts';
 import { startTestNodes } from '../testing/node.ts';
 import { sandboxConfig } from '../testing/pods.ts';
 
-const runsAll = process.env.npm_lifecycle_event === 'test:images';
-const cases = [...imageCases, ...courseImageCases].filter(({ quick }) => quick || runsAll);
+const cases = shard([...imageCases, ...courseImageCases], process.env.IMAGES_PART);
 
 skipIf(noImage).describe('images', () => {
   let node: Awaited<ReturnType<typeof startTestNodes>>[number];
@@ -51,7 +51,7 @@ skipIf(noImage).describe('images', () => {
       }),
     );
 
-  test.each(cases)('$image', { timeout: 900_000 }, async (each) => {
+  async function checkImage(each: ImageCase): Promise<void> {
     const pod = sandboxConfig('pod');
     const podSandbox = await node.runtime.runPodSandbox(pod);
     await node.runtime.pullImage(each.image);
@@ -70,5 +70,7 @@ skipIf(noImage).describe('images', () => {
       for await (const line of node.runtime.logs(id, {})) log += decoder.decode(line.content);
     expect(`${text}${log}`).toMatch(each.prints);
     await node.runtime.removePodSandbox(podSandbox);
-  });
+  }
+
+  for (const each of cases) skipIf(!each.quick && releaseOnly).test(each.image, () => checkImage(each), 900_000);
 });

@@ -1,9 +1,10 @@
-// systemctl, journalctl, crictl and the kubelet's files. Runs on a hollow node, or on Linux with ADDON_NODES=linux.
+// systemctl, journalctl, crictl and the kubelet's files. The node is hollow, except in the release tier.
 
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { type AddonCluster, startAddonCluster } from '../../../../test/addons/support/index.ts';
 import type { Node } from '../../../api/generated/types.ts';
 import { quantityMilliValue, quantityValue } from '../../../api/quantity.ts';
+import { releaseOnly, skipIf } from '../../../lib/testing/skip.ts';
 
 const config = '/var/lib/kubelet/config.yaml';
 const kubeconfig = '/etc/kubernetes/kubelet.conf';
@@ -21,7 +22,7 @@ const until = (script: string, text: string | RegExp) =>
   }, 90_000);
 
 beforeAll(async () => {
-  lab = await startAddonCluster({ addons: [], workers: 1 });
+  lab = await startAddonCluster({ addons: [], workers: 1, nodes: releaseOnly ? 'hollow' : 'linux' });
   await lab.ok('kubectl run web --image=nginx; kubectl wait pod/web --for=condition=Ready --timeout=5m');
   containerId = await onNode(`echo ${web}`);
 }, 300_000);
@@ -151,7 +152,7 @@ test('a disabled kubelet stays down after a reboot, and keeps its configuration'
   await until('crictl ps', 'cache-node-1');
 });
 
-test('reservations, taints, labels, periods and DNS settings take effect', async () => {
+test('reservations, taints, labels and periods take effect', async () => {
   await onNode(`systemctl stop kubelet; kubectl delete node node-1; mkdir /etc/kubelet.d
 echo 'KUBELET_EXTRA_ARGS=--config-dir=/etc/kubelet.d --node-labels=rack=7' > /etc/default/kubelet
 cat > /etc/kubelet.d/10.conf <<END
@@ -180,7 +181,14 @@ systemctl start kubelet`);
     await lab.sleep(5000);
     return heartbeats.add(await lab.ok(isReady.replace('].status', '].lastHeartbeatTime'))).size > 3;
   });
-  if (lab.nodes === 'hollow') return;
-  await lab.ok('kubectl run dns --image=nginx');
-  await until('kubectl exec dns -- cat /etc/resolv.conf', /^(?=.*svc.lab.test).*nameserver 10.96.0.53/s);
 }, 180_000);
+
+const noProcesses = process.env.ADDON_NODES ? process.env.ADDON_NODES !== 'linux' && 'needs Linux nodes' : releaseOnly;
+skipIf(noProcesses).test(
+  'those DNS settings reach a new pod',
+  async () => {
+    await lab.ok('kubectl run dns --image=nginx');
+    await until('kubectl exec dns -- cat /etc/resolv.conf', /^(?=.*svc.lab.test).*nameserver 10.96.0.53/s);
+  },
+  180_000,
+);

@@ -1,0 +1,17 @@
+name: Release tests
+
+on:
+  schedule:
+    - cron: "17 2 * * 6"
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+concurrency: release-tests
+
+jobs:
+  release:
+    uses: ./.github/workflows/debian.yml
+    with:
+      release: true
