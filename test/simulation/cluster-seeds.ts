@@ -2,8 +2,9 @@
 //
 // DRYDOCK_FROM=S sets the first seed; scripts/simulate.ts is made for long runs.
 
-import { describe, expect, test } from 'vitest';
+import { describe, expect } from 'vitest';
 import { runWorld } from './cluster-world.ts';
+import { testBatch } from './seed-batch.ts';
 import { seedCount } from './seed-count.ts';
 
 const from = Number(process.env['DRYDOCK_FROM'] ?? 1);
@@ -16,7 +17,7 @@ export function seedsUnderFaults(quarter: number): void {
   describe('whatever is killed, cut and skewed, the cluster comes to the same state as undisturbed', () => {
     for (let first = from + quarter * batch; first < from + seeds; first += 4 * batch) {
       const last = Math.min(first + batch, from + seeds) - 1;
-      test(`seeds ${first} to ${last}`, { timeout: 600_000 }, async () => {
+      testBatch((first - from) / batch)(`seeds ${first} to ${last}`, { timeout: 600_000 }, async () => {
         for (let seed = first; seed <= last; seed++) {
           const { final, expected, log } = await runWorld(seed, { faults: true });
           expect(final, `seed ${seed}\n${log.join('\n')}`).toEqual(expected);

@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { testBatch } from './seed-batch.ts';
 import { seedCount } from './seed-count.ts';
 import { isLinearizable, type Operation, type RegisterInput, registerModel } from './store-linearizability.ts';
 import { runStore } from './store-run.ts';
@@ -60,7 +61,7 @@ const timeout = 120_000 * seedCount(1);
 // 2,000 seeds in batches, so that a failure names its seed and a hang shows where
 const batch = seedCount(250);
 describe.each(Array.from({ length: 8 }, (_, i) => 1 + i * batch))('simulation, seeds from %i', (from) => {
-  test('no violation', { timeout }, () => {
+  testBatch((from - 1) / batch)('no violation', { timeout }, () => {
     for (let seed = from; seed < from + batch; seed++) expect(runStore({ seed }).steps).toBeGreaterThan(0);
   });
 });

@@ -1,16 +1,17 @@
 // The seeds of the loops that npm test runs, in two files so that they share the cores. `npm run simulate -- --loops` is made for long runs.
 
-import { describe, test } from 'vitest';
+import { describe } from 'vitest';
+import { testBatch } from '../seed-batch.ts';
 import { runLoops } from './world.ts';
 
 const seeds = 200;
-const batch = 50;
+const batch = 25;
 
 /** Defines the tests of one half (0 or 1): every other batch of seeds. */
 export function loopsUnderFaults(half: number): void {
   describe('whatever the wire does and whenever a manager dies, no invariant breaks and the loops come to rest where they should', () => {
     for (let first = 1 + half * batch; first <= seeds; first += 2 * batch)
-      test(`seeds ${first} to ${first + batch - 1}`, { timeout: 600_000 }, async () => {
+      testBatch((first - 1) / batch)(`seeds ${first} to ${first + batch - 1}`, { timeout: 600_000 }, async () => {
         for (let seed = first; seed < first + batch; seed++) await runLoops(seed);
       });
   });
