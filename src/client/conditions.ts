@@ -16,8 +16,8 @@ export function findCondition<C extends ConditionLike>(
 }
 
 /**
- * The list with `condition` in place of the one of its type, or added. `now` (RFC 3339) becomes the transition time if the status changed;
- * the same list if status, reason and message are as they were.
+ * Adds `condition`, or replaces the one of its type. `now` (RFC 3339) becomes the transition time if the status
+ * changed. Returns the same list if status, reason and message are unchanged.
  */
 export function setCondition<C extends ConditionLike>(conditions: readonly C[] = [], condition: C, now: string): C[] {
   const old = findCondition(conditions, condition.type);

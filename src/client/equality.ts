@@ -1,4 +1,5 @@
-// Comparing API values as upstream's Semantic.DeepEqual does: absent, null and empty lists are the same; the order of keys does not matter.
+// Comparing API values as upstream's Semantic.DeepEqual does: absent, null and empty lists are the same; the order of
+// keys does not matter.
 
 import { toBytes } from '../lib/encoding/bytes.ts';
 import { crc32 } from '../lib/encoding/checksum.ts';

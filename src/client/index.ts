@@ -1,4 +1,4 @@
-// What controllers, the scheduler, kubelets and proxies are written with.
+// The client library for controllers, the scheduler, kubelets and proxies.
 
 export { AssumeCache } from './cache/assume-cache.ts';
 export { Indexer, type Lister } from './cache/indexer.ts';

@@ -1,6 +1,7 @@
-// The resources our components speak of: one typed constant each, carrying what a URL and an informer need to know.
+// A typed constant for each resource that components use, from which URLs and informers are built.
 //
-// Invariant: `apiVersion` and `kind` are what the API server prints in single objects; list items come without them and are given them by the reader.
+// Invariant: `apiVersion` and `kind` match the API server's single objects. List items lack them, so the client adds
+// them.
 
 import type {
   ClusterRole,
@@ -49,7 +50,7 @@ import type {
   VolumeAttachment,
 } from '../api/generated/types.ts';
 
-/** What every Kubernetes object has. */
+/** The fields common to all Kubernetes objects. */
 export interface KubernetesObject {
   apiVersion?: string;
   kind?: string;
@@ -109,7 +110,7 @@ export const configMaps = resource<ConfigMap>('v1', 'ConfigMap');
 export const secrets = resource<Secret>('v1', 'Secret');
 export const serviceAccounts = resource<ServiceAccount>('v1', 'ServiceAccount');
 export const events = resource<CoreV1Event>('v1', 'Event');
-/** The same Events as another API group shows them. */
+/** The events.k8s.io view of the same Events. */
 export const seriesEvents = resource<EventsV1Event>('events.k8s.io/v1', 'Event');
 export const resourceQuotas = resource<ResourceQuota>('v1', 'ResourceQuota');
 export const replicationControllers = resource<ReplicationController>('v1', 'ReplicationController');

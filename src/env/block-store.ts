@@ -41,7 +41,7 @@ export interface Chunks {
 
 /** Browsers store much larger values in separate files, which is slow. */
 export const chunkSize = 16 << 10;
-/** Pieces that wait for a flush; with more than that they are written early. */
+/** Dirty chunks beyond this number are written without waiting for a flush. */
 const mostWaiting = 1024;
 /** How many written chunks are cached. A file system repeatedly changes parts of the same few. */
 const mostKnown = 512;
@@ -49,15 +49,15 @@ const mostKnown = 512;
 /** A device backed by chunks. Writes are buffered until they are flushed. */
 export class ChunkedDevice implements BlockDevice {
   readonly #chunks: Chunks;
-  /** Written and not yet durable; those of `#committing` are on their way. */
+  /** Chunks that are not yet durable. Those in `#committing` are being written. */
   #waiting = new Map<number, Uint8Array | undefined>();
   #committing: ReadonlyMap<number, Uint8Array | undefined> = new Map();
   /** Chunks that this device has flushed, most recent last. Nothing else writes while it is open. */
   readonly #known = new Map<number, Uint8Array | undefined>();
-  /** Which pieces are stored: of the others nothing need be read. */
+  /** The numbers of the stored chunks. Others need no read. */
   readonly #stored: Promise<Set<number>>;
   readonly #commits = new Serial();
-  /** Writes in order: each may have to read first what it only changes in part. */
+  /** Serializes writes, because changing part of a chunk is a read-modify-write. */
   readonly #writes = new Serial();
 
   constructor(chunks: Chunks) {
@@ -115,7 +115,7 @@ export class ChunkedDevice implements BlockDevice {
   ): Promise<void> {
     return this.#writes.run(async () => {
       const [first, last] = span(offset, length);
-      // whole pieces need not be known
+      // Fully overwritten chunks need not be read.
       const edges = [first, last].filter(
         (number) => number * chunkSize < offset || (number + 1) * chunkSize > offset + length,
       );
@@ -192,7 +192,7 @@ function span(offset: number, length: number): [first: number, last: number] {
   return [Math.floor(offset / chunkSize), Math.floor((offset + Math.max(1, length) - 1) / chunkSize)];
 }
 
-/** Whether a whole piece, which has a buffer of its own, is zeros alone. */
+/** Whether a full chunk is all zeros. It must have its own buffer. */
 function isEmpty(chunk: Uint8Array): boolean {
   for (const word of new Uint32Array(chunk.buffer)) if (word !== 0) return false;
   return true;

@@ -6,7 +6,7 @@ const frame = (index: number, size: number) =>
   frameOf({ kind: kinds.record, index, data: new Uint8Array(size - 17).fill(0x61) });
 
 test.each([100, 495, 500, 508, 509, 510, 511, 512])(
-  'no flipped bit in a last frame at offset %i passes for a torn write',
+  'a flipped bit in a last frame at offset %i is never mistaken for a torn write',
   (at) => {
     const bytes = concat([frame(1, at), frame(2, 40)]);
     for (let bit = 8 * at; bit < 8 * bytes.length; bit++) {
@@ -16,7 +16,7 @@ test.each([100, 495, 500, 508, 509, 510, 511, 512])(
   },
 );
 
-test('a last frame is torn if it is cut anywhere, or if any of its sectors were not written', () => {
+test('a last frame is torn if it is truncated or has unwritten sectors', () => {
   const bytes = concat([frame(1, 100), frame(2, 1500)]);
   const torn = { end: 100, rest: 'torn' };
   for (let size = 101; size < bytes.length; size++) expect(readFrames(bytes.subarray(0, size))).toMatchObject(torn);

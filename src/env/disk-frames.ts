@@ -7,7 +7,7 @@ import { checksum, isIntact } from '../lib/encoding/checksum.ts';
 import type { LogRecord } from './disk.ts';
 
 const headSize = 17;
-/** The smallest unit that a disk writes whole or not at all. */
+/** The smallest unit that a disk writes atomically. */
 const sectorSize = 512;
 export const kinds = { record: 0, dropBefore: 1, dropFrom: 2 } as const;
 
@@ -69,7 +69,7 @@ function hasHeader(view: DataView, at: number): boolean {
   return kind <= kinds.dropFrom && Number.isSafeInteger(index) && index >= (kind === kinds.record ? 1 : 0);
 }
 
-/** Where the frame at `at` ends; undefined if it is not whole and right. */
+/** The end of the frame at `at`, or undefined if it is incomplete or corrupt. */
 function frameEnd(view: DataView, at: number): number | undefined {
   const end = at + headSize + view.getUint32(at);
   if (end > view.byteLength) return undefined;

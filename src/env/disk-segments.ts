@@ -1,5 +1,5 @@
-// An append-only log in files, for Node: frames (disk-frames.ts) in numbered segments.
-// Nothing is overwritten; dropping records appends a marker, and segments that hold nothing any more are deleted.
+// An append-only log in files, for Node: frames (disk-frames.ts) in numbered segments. Nothing is overwritten; dropping
+// records appends a marker, and segments without live records are deleted.
 //
 // Invariants: a torn last frame is moved to "<name>.torn" on open; a damaged log is not modified; an index is never
 // used twice.
@@ -53,11 +53,11 @@ export async function readWholeFile(folder: SegmentFolder, name: string): Promis
 interface Segment {
   name: string;
   number: number;
-  /** Highest index of a record in it, 0 without. */
+  /** The highest record index in the segment, or 0 if it has none. */
   last: number;
 }
 
-/** Opens the log whose segments are called "<name>.<number>". `segmentBytes`: size at which the next one is begun. */
+/** Opens the log whose segments are called "<name>.<number>". A new segment starts after `segmentBytes`. */
 export async function openSegmentedLog(folder: SegmentFolder, name: string, segmentBytes = 16 << 20): Promise<Log> {
   const log = new SegmentedLog(folder, name, segmentBytes);
   try {
@@ -72,7 +72,7 @@ export async function openSegmentedLog(folder: SegmentFolder, name: string, segm
 /** What is wrong with a segment of `size` bytes, unless a crash explains it. */
 function problemOf({ end, rest }: FrameScan, size: number, isLast: boolean, mark?: Watermark): string | undefined {
   const damaged = `damaged record at offset ${end}`;
-  // appends end one after another, so only the last frame can be torn
+  // Appends are sequential, so only the last frame can be torn.
   if (rest === 'damaged' || (rest !== 'none' && !isLast)) return damaged;
   if (!mark) return rest === 'ambiguous' ? damaged : undefined;
   if (size >= mark.end) return end < mark.end ? damaged : undefined;
@@ -175,7 +175,7 @@ class SegmentedLog implements Log {
     return this.takeRecords();
   }
 
-  /** What open found; not kept, since a log is read once and then only written. */
+  /** Returns and releases the records found on open, since a log is read only once. */
   private takeRecords(): LogRecord[] {
     const { records } = this;
     this.records = [];

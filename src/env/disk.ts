@@ -1,9 +1,9 @@
 // Durable storage of one process: named append-only logs and small named records (the raft hard state, snapshots).
 //
-// Invariant: when a promise returned by append or put has resolved, what it wrote survives the death of the process,
-// the tab and the browser. Appends resolve in the order in which they were made; a record is read back whole or not at
-// all (each carries a checksum; a torn tail is cut on open, and any other damage is an error that leaves the data as it
-// is).
+// Invariant: when a promise returned by append or put has resolved, what it wrote survives a crash of the process, the
+// tab and the browser. Appends resolve in the order in which they were made; a record is read back whole or not at all
+// (each carries a checksum; a torn tail is truncated on open, and any other damage is an error that leaves the data as
+// it is).
 
 import type { Closable } from './network.ts';
 
@@ -29,13 +29,13 @@ export interface Disk {
 }
 
 export interface LogRecord {
-  /** 1, 2, 3, ... in the order of appending; never reused, also not after a cut. */
+  /** 1, 2, 3, ... in append order. Never reused, even after truncation. */
   readonly index: number;
   readonly data: Uint8Array;
 }
 
 export interface Log extends Closable {
-  /** Describes the incomplete last write that was cut on open, if the host reports it. */
+  /** Describes the incomplete last write that was truncated on open, if the host reports it. */
   readonly tornTail?: string | undefined;
   /** Every record that survived, in order. This or `openLog` rejects with CorruptLogError if one is damaged. */
   read(): Promise<LogRecord[]>;

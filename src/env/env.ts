@@ -29,9 +29,9 @@ export interface Env {
 
 /** A started component. */
 export interface Running {
-  /** Stops gracefully: finishes or abandons work in hand, closes servers and watches. Idempotent. */
+  /** Stops gracefully: finishes or abandons work in progress, closes servers and watches. Idempotent. */
   stop(): Promise<void>;
 }
 
-/** Anything that JSON can carry. */
+/** Any JSON value. */
 export type Json = null | boolean | number | string | Json[] | { [key: string]: Json };

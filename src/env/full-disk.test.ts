@@ -3,7 +3,7 @@ import { FullDiskError } from './disk.ts';
 import { withDiskFullFault } from './full-disk.ts';
 import { createMemoryDisks } from './simulated/memory-disk.ts';
 
-test('a full disk keeps and gives what it has, and takes more when there is room again', async () => {
+test('a full disk serves reads, and accepts writes once it has space again', async () => {
   let full = false;
   const disk = withDiskFullFault(createMemoryDisks().open('etcd-1'), () => full);
   const log = await disk.openLog('wal');

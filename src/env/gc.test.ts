@@ -7,7 +7,7 @@ afterEach(() => {
   vi.unstubAllGlobals();
 });
 
-/** The MiB that are asked for from now on, of an engine that takes them back with `transfer`, or cannot. */
+/** Records allocations in MiB. Without `transfer`, simulates an engine that cannot release them. */
 function watchAsking(transfer?: (bytes: number) => void): number[] {
   const asked: number[] = [];
   class Asked {
@@ -20,12 +20,12 @@ function watchAsking(transfer?: (bytes: number) => void): number[] {
   return asked;
 }
 
-test('it still asks for memory once the build has minified it', async () => {
+test('still allocates after minification', async () => {
   const { code } = await minify('waste.js', `export ${collectGarbage}`);
   expect(code).toContain('ArrayBuffer');
 });
 
-test('while no collection follows it asks for more, up to a limit, and keeps none of it', () => {
+test('grows the allocation up to a limit until a collection occurs, and retains nothing', () => {
   vi.useFakeTimers();
   const kept: number[] = [];
   const asked = watchAsking((bytes) => kept.push(bytes));
@@ -35,7 +35,7 @@ test('while no collection follows it asks for more, up to a limit, and keeps non
   expect(kept).toEqual([0, 0, 0, 0]);
 });
 
-test('waste is collected after the start and after enough work, and not at rest', () => {
+test('collects after start-up and after enough work, but not when idle', () => {
   vi.useFakeTimers();
   const asked = watchAsking();
   const noteWork = collectGarbageAfterWork(100);
@@ -48,7 +48,7 @@ test('waste is collected after the start and after enough work, and not at rest'
   expect([collectionsAfter(1), collectionsAfter(50, 49), collectionsAfter(1, 500, 500)]).toEqual([1, 0, 1]);
 });
 
-test('work that only trickles is cleared up after every two minutes or so', () => {
+test('collects about every two minutes under light load', () => {
   vi.useFakeTimers();
   const noteWork = collectGarbageAfterWork(100);
   noteWork(1);

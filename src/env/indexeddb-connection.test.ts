@@ -4,7 +4,7 @@ import { unwrap } from 'idb';
 import { expect, test } from 'vitest';
 import { Connection, isConnectionClosedError } from './indexeddb-connection.ts';
 
-test('work that the browser leaves without an answer when it closes the connection fails, as does all after it', async () => {
+test('pending and later operations fail when the browser closes the connection', async () => {
   const connection = new Connection('unanswered', (database) => void database.createObjectStore('all' as never));
   const unanswered = connection.use((database) => {
     forceCloseDatabase(unwrap(database) as never);

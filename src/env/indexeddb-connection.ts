@@ -10,7 +10,7 @@ import { type DBSchema, type IDBPDatabase, type OpenDBCallbacks, openDB } from '
 export const reopenDelay = 200;
 export const reopenAttempts = 10;
 
-/** What work fails with when its connection is gone: by the standard, and in Safari when its storage process ended. */
+/** The errors of a closed connection: the standard ones, and Safari's after its storage process exits. */
 const ofClosedConnections = ['InvalidStateError', 'AbortError', 'UnknownError'];
 export const hasErrorName = (error: unknown, names: readonly string[]) =>
   error instanceof Error && names.includes(error.name);
@@ -20,7 +20,7 @@ export class Connection<Schema extends DBSchema> {
   /** False once it is known to be closed. */
   isOpen = true;
   readonly #database: Promise<IDBPDatabase<Schema>>;
-  /** How to fail each piece of work that is under way. */
+  /** The reject functions of pending operations. */
   readonly #working = new Set<(error: Error) => void>();
 
   /** The connection closes when the database is to be deleted. */
@@ -37,7 +37,7 @@ export class Connection<Schema extends DBSchema> {
         this.#working.clear();
       },
     });
-    // whoever uses it is told
+    // The error is reported to callers of `use`.
     this.#database.catch(() => {});
   }
 

@@ -5,9 +5,9 @@
 // http://kube-apiserver:6443, http://node-1:10250. In the page a fetch crosses a MessagePort, in the simulator the
 // simulated network, under Node a function call or a socket.
 //
-// Contract of fetch: rejects with a TypeError when the host is not there or dies before answering (as fetch does); an
-// aborted signal reaches the server's request.signal; a cancelled response body does too; bodies stream both ways (a
-// streaming request needs duplex: 'half', and unlike the web's, the answer may begin before the request body has
+// Contract of fetch: rejects with a TypeError when the host is unreachable or dies before responding (as fetch does);
+// an aborted signal reaches the server's request.signal; a cancelled response body does too; bodies stream both ways (a
+// streaming request needs duplex: 'half', and unlike the web's, the response may begin before the request body has
 // ended).
 
 import type { Handler } from '../lib/http/handler.ts';

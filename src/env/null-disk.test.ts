@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { nullDisk } from './null-disk.ts';
 
-test('a disk that keeps nothing numbers what it takes, and has nothing to read', async () => {
+test('a null disk assigns indexes to records, and reads back nothing', async () => {
   const disk = nullDisk();
   const log = await disk.openLog('wal');
   expect([await log.append(new Uint8Array(1)), await log.append(new Uint8Array(1))]).toEqual([1, 2]);

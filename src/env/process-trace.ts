@@ -20,7 +20,7 @@ export interface TraceSink {
   arrived(localId: number, record: StampedRecord): void;
 }
 
-/** Gates that are recorded only when somebody asked for them: too many otherwise. */
+/** High-volume gates, which are recorded only on demand. */
 const onDemand: ReadonlySet<Gate> = new Set<Gate>(['raft send']);
 
 export class ProcessTrace implements Trace {

@@ -10,7 +10,7 @@ export interface Random {
 /** The source for user-visible values that the same seed should reproduce. Not for secrets. */
 export const randomForTopic = (random: Random, topic: string): Random => random.about?.(topic) ?? random;
 
-/** A whole number in [0, bound). */
+/** An integer in [0, bound). */
 export function randomInt(random: Random, bound: number): number {
   return Math.floor(random.next() * bound);
 }

@@ -22,7 +22,7 @@ test('runs at its rate', () => {
   expect(fired[0]).toBeGreaterThanOrEqual(5000);
 });
 
-test('a paused clock stands still and fires nothing, then goes on from there', () => {
+test('a paused clock fires no timers, and resumes from the same time', () => {
   const clock = clockAt(1);
   let fired = 0;
   clock.after(1000, () => fired++);
@@ -45,7 +45,7 @@ test('never runs faster than its limit', () => {
   expect(Math.round(clock.now())).toBe(1000);
 });
 
-test('never goes back, whatever it is told', () => {
+test('is monotonic under any setting', () => {
   const clock = clockAt(1);
   vi.advanceTimersByTime(5000);
   const before = clock.now();

@@ -6,7 +6,7 @@
 import { crc32 } from '../lib/encoding/checksum.ts';
 import { type Random, seededRandom } from './random.ts';
 
-/** Topics that are remembered; further ones are left to chance. */
+/** Topics beyond this number are not seeded. */
 const mostTopics = 20_000;
 
 export function withSeed(random: Random, seed: string): Random {

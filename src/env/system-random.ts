@@ -13,7 +13,7 @@ export const systemRandom: Random = {
     }
     const high = pool[used] as number;
     const low = pool[used + 1] as number;
-    // what was given out is not kept
+    // Erase values once they are used.
     pool[used++] = 0;
     pool[used++] = 0;
     return ((high >>> 5) * 0x4000000 + (low >>> 6)) / 0x20000000000000;

@@ -3,7 +3,7 @@ import { createTaskScheduler } from './task-scheduler.ts';
 
 const wait = (milliseconds: number) => new Promise((resolve) => setTimeout(resolve, milliseconds));
 
-test('a turn without delay comes after the code that asked, and before a timer', async () => {
+test('a call without delay runs asynchronously, before any timer', async () => {
   const seen: (number | string)[] = [];
   const ask = createTaskScheduler((token) => seen.push(token));
   setTimeout(() => seen.push('timer'), 20);
@@ -13,7 +13,7 @@ test('a turn without delay comes after the code that asked, and before a timer',
   expect(seen).toEqual(['asked', 1, 'timer']);
 });
 
-test('asking again replaces a delay that is not over', async () => {
+test('scheduling again replaces a pending delay', async () => {
   const seen: number[] = [];
   const ask = createTaskScheduler((token) => seen.push(token));
   ask(10_000, 1);

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { TimerHeap } from './timer-heap.ts';
 
-test('gives out timers by time, equal ones in the order of their setting, cancelled ones never', () => {
+test('returns timers by due time, then by creation, and skips cancelled ones', () => {
   fc.assert(
     fc.property(
       fc.array(fc.record({ due: fc.integer({ min: 0, max: 20 }), cancelled: fc.boolean() }), { maxLength: 300 }),

@@ -28,12 +28,12 @@ export class TimerHeap {
       if (!timer.callback) return;
       timer.callback = undefined;
       this.#cancelled++;
-      // a heap full of cancelled timers (every request's timeout) is swept now and then
+      // Every request leaves a cancelled timeout, so compact the heap occasionally.
       if (this.#cancelled > 64 && this.#cancelled > this.#timers.length / 2) this.#sweep();
     };
   }
 
-  /** Takes out the next timer that is due at `now`, if any. */
+  /** Removes and returns the next timer that is due at `now`, if any. */
   take(now: number): (() => void) | undefined {
     this.#dropCancelledHead();
     const head = this.#timers[0];

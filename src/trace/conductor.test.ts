@@ -25,7 +25,7 @@ function looping(names: string[]) {
 }
 
 describe('Conductor', () => {
-  test('lets everything pass while it is not pausing', async () => {
+  test('holds no gates while running', async () => {
     const { simulation, passed } = looping(['a', 'b']);
     await simulation.run(3500);
     expect(passed).toEqual(['a', 'b', 'a', 'b', 'a', 'b']);
@@ -51,14 +51,14 @@ describe('Conductor', () => {
     expect(passed.length).toBeGreaterThan(4);
   });
 
-  test('holds only the gates it was asked to hold', async () => {
+  test('holds only the selected gates', async () => {
     const { conductor, simulation, passed } = looping(['a']);
     conductor.pause(['bind']);
     await simulation.run(2500);
     expect(passed.length).toBe(2);
   });
 
-  test('a cluster that runs stops by itself where it was told to, before anybody acts there', async () => {
+  test('pauses at a breakpoint before the component acts', async () => {
     const { conductor, simulation, passed } = looping(['a', 'b']);
     conductor.stopAt(({ component }) => component === 'b');
     await simulation.run(3500);
@@ -78,7 +78,7 @@ describe('Conductor', () => {
     expect(passed.length).toBeGreaterThanOrEqual(before + 6);
   });
 
-  test('a process that dies takes its waiting gates along; a new one is held as well', async () => {
+  test('drops the waiting gates of a dead process, and holds those of a new one', async () => {
     const { conductor, simulation, passed, start } = looping(['a']);
     conductor.pause();
     await simulation.run(2000);

@@ -1,9 +1,8 @@
-// The conductor pauses the cluster and lets it go on one gate at a time. Processes report at which gates they wait; the conductor says which one may pass.
+// Pauses the cluster and steps it one gate at a time. Processes report the gates at which they wait, and the conductor
+// releases them. A running cluster can also pause at a breakpoint (`stopAt`).
 //
-// A cluster that runs can be told to stop by itself, at a breakpoint (`stopAt`).
-//
-// Invariants: while paused every held gate of every process waits here, in order of arrival; `step` releases exactly one; `resume` releases all, in order.
-// A process that dies takes its waiting gates with it.
+// Invariants: while paused, all held gates queue here in arrival order; `step` releases exactly one; `resume` releases
+// all, in order. A dead process's waiting gates are dropped.
 
 import type { Gate } from '../env/trace.ts';
 import type { UnplacedEvent } from './event.ts';
@@ -17,7 +16,7 @@ export interface WaitingGate {
 
 /** The conductor's connection to one process. */
 export interface GateKeeper {
-  /** Which gates to hold from now on; none to hold nothing (those already waiting are then released by id). */
+  /** Sets the gates to hold. Those already waiting must be released by ID. */
   hold(gates: readonly Gate[]): void;
   release(localId: number): void;
 }
@@ -39,7 +38,7 @@ export interface ConductorState {
   /** Gates being held while paused. */
   gates: readonly Gate[];
   waiting: readonly WaitingGate[];
-  /** Gates let through one by one since the pause began. */
+  /** The number of steps since the pause began. */
   steps: number;
 }
 
@@ -69,7 +68,7 @@ export class Conductor {
     for (const subscriber of this.#subscribers) subscriber(this.#state);
   }
 
-  /** A process came up. */
+  /** Registers a process that has started. */
   attach(process: string, keeper: GateKeeper): void {
     this.#keepers.set(process, keeper);
     keeper.hold(this.#heldNow());
@@ -79,7 +78,7 @@ export class Conductor {
     return this.#state.paused || this.#stops ? this.#state.gates : [];
   }
 
-  /** A process is gone, with whatever waited in it. */
+  /** Unregisters a process and drops its waiting gates. */
   detach(process: string): void {
     this.#keepers.delete(process);
     this.withdraw(process, () => true);
@@ -110,7 +109,9 @@ export class Conductor {
     for (const keeper of this.#keepers.values()) keeper.hold(this.#heldNow());
   }
 
-  /** A process stands at a gate. If it is not held, or the pause ended in the meantime, it is let through at once. */
+  /**
+   * Reports that a process reached a gate. It is released immediately if the gate is not held or the pause has ended.
+   */
   arrived(process: string, localId: number, event: UnplacedEvent): void {
     const stops = this.#stops?.(event) === true;
     if (!stops && !(this.#state.paused && this.#holds(event))) {
@@ -132,7 +133,7 @@ export class Conductor {
     if (!wasPaused) this.onPause(true);
   }
 
-  /** Lets one waiting gate through: the given one, or the one that waits longest. Returns it, or undefined if nothing waits. */
+  /** Releases and returns the given gate, or by default the oldest. Undefined if none is waiting. */
   step(id?: number): WaitingGate | undefined {
     const gate = id === undefined ? this.#state.waiting[0] : this.#state.waiting.find((waiting) => waiting.id === id);
     if (!gate) return undefined;
@@ -141,7 +142,7 @@ export class Conductor {
     return gate;
   }
 
-  /** Restarts the clock and lets everything go on. */
+  /** Restarts the clock and releases all gates. */
   resume(): void {
     if (!this.#state.paused) return;
     const waiting = this.#state.waiting;

@@ -4,7 +4,7 @@ import { startSimulatedCluster } from '../cluster/in-process/in-process-cluster.
 import { createMemoryDisks } from '../env/simulated/memory-disk.ts';
 import { isDecision } from './decisions.ts';
 
-it('scaling from 2 to 3 is a handful of decisions, each in its turn', async () => {
+it('scaling from 2 to 3 takes a few decisions, in order', async () => {
   const disks = createMemoryDisks();
   const cluster = startSimulatedCluster({
     config: defaultClusterConfig,

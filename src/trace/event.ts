@@ -1,4 +1,4 @@
-// One entry of the causal log: what a component recorded (env/trace.ts) plus who and when.
+// An entry of the causal log: a trace record (env/trace.ts) with its component and time.
 
 import type { TraceRecord } from '../env/trace.ts';
 

@@ -13,7 +13,7 @@ const commit = (time: number, revision: number, kind = 'Pod'): TraceEvent => ({
 });
 
 describe('history', () => {
-  test('finds the newest revision at a time, also from servers that report late and out of step', () => {
+  test('finds the newest revision at a time, despite late batches and clock skew', () => {
     const history = new History();
     history.take([commit(1000, 5), commit(3000, 9)]);
     // another server's batch; its clock is 100 ms behind
@@ -29,14 +29,14 @@ describe('history', () => {
     expect(history.oldest?.revision).toBe(5);
   });
 
-  test('what is heard again is marked once', () => {
+  test('ignores duplicate marks', () => {
     const history = new History({ marks: [{ time: 1, kind: 'you', text: 'You created Pod web' }] });
     history.mark({ time: 1, kind: 'you', text: 'You created Pod web' });
     history.mark({ time: 2, kind: 'you', text: 'You created Pod web' });
     expect(history.marks.map(({ time }) => time)).toEqual([1, 2]);
   });
 
-  test('steps go from one visible change to the next, over heartbeats', () => {
+  test('steps between visible changes, skipping heartbeats', () => {
     const history = new History();
     history.take([commit(1, 1), commit(2, 2, 'Lease'), commit(3, 3), commit(4, 4, 'Event')]);
     expect(history.step(3, -1)?.revision).toBe(1);
@@ -45,7 +45,7 @@ describe('history', () => {
     expect(history.step(Number.POSITIVE_INFINITY, -1)?.revision).toBe(3);
   });
 
-  test('forgets what is over an hour old and what the store has compacted', () => {
+  test('drops revisions that are over an hour old or compacted', () => {
     const history = new History();
     history.take([commit(0, 1), commit(1000, 2), commit(2000, 3), commit(3000, 4)]);
     history.mark({ time: 500, kind: 'you', text: 'You created Pod a' });
@@ -54,12 +54,12 @@ describe('history', () => {
     expect(history.marks).toEqual([]);
     history.forget(span + 1000, 4);
     expect(history.oldest?.revision).toBe(4);
-    // a late report of what is gone changes nothing
+    // A late report of a dropped revision is ignored.
     history.take([commit(100, 1)]);
     expect(history.oldest?.revision).toBe(4);
   });
 
-  test('tells how the processes were, and keeps only news of it', () => {
+  test('records process states only when they change', () => {
     const history = new History();
     const well = { down: [], cut: [], leader: 'etcd-1', term: 2 };
     history.surround({ time: 10, ...well });
@@ -71,7 +71,7 @@ describe('history', () => {
     expect(history.around(31)).toMatchObject({ down: ['etcd-1'], term: 3 });
   });
 
-  test('a busy hour is kept small, and what is kept gives the same moments to the next visit', () => {
+  test('stores a busy hour compactly, and restores the same revisions on the next visit', () => {
     const history = new History();
     history.take(Array.from({ length: 100_000 }, (_, i) => commit(i * 36, i + 1)));
     const kept = JSON.parse(JSON.stringify(history.keep()));
@@ -83,7 +83,7 @@ describe('history', () => {
     expect(history.at(then.time)?.revision).toBe(then.revision);
   });
 
-  test('a sandbox of an earlier moment knows nothing of what came later', () => {
+  test('history truncated at a revision has no later entries', () => {
     const history = new History();
     history.take([commit(100, 1), commit(200, 2), commit(300, 3)]);
     history.mark({ time: 150, kind: 'you', text: 'then' });
@@ -93,7 +93,7 @@ describe('history', () => {
     expect(until.marks.map(({ text }) => text)).toEqual(['then']);
   });
 
-  test('of too many marks the warnings go first, the reader’s own last', () => {
+  test("evicts warnings first and the user's marks last", () => {
     const history = new History();
     history.mark({ time: 0, kind: 'you', text: 'first' });
     for (let time = 1; time <= 500; time++) history.mark({ time, kind: 'warning', text: String(time) });

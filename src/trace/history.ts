@@ -7,15 +7,15 @@ import type { ObjectReference } from '../env/trace.ts';
 import { partitionPoint } from '../lib/binary-search.ts';
 import type { TraceEvent } from './event.ts';
 
-/** A revision and when it was made. */
+/** A revision and its commit time. */
 export interface Moment {
   time: number;
   revision: number;
-  /** Something changed that a user may see: not a Lease renewed or an Event counted up. */
+  /** Whether the change is user-visible, unlike a Lease renewal or an Event's count. */
   visible: boolean;
 }
 
-/** Something a user may want to go back to. */
+/** A point on the timeline that a user may rewind to. */
 export interface Mark {
   time: number;
   kind: 'you' | 'fault' | 'warning' | 'bookmark';
@@ -27,7 +27,7 @@ export interface Mark {
 /** The state of the processes from a given time on. */
 export interface Surroundings {
   time: number;
-  /** Names of processes that did not run. */
+  /** Names of processes that were not running. */
   down: readonly string[];
   /** Names of partitioned processes. */
   cut: readonly string[];
@@ -41,7 +41,7 @@ export interface Surroundings {
 }
 
 export interface KeptHistory {
-  /** Times and revisions, thinned out. */
+  /** A sample of times and revisions. */
   moments: [time: number, revision: number, visible: 0 | 1][];
   marks: Mark[];
   surroundings: Surroundings[];
@@ -119,7 +119,7 @@ export class History {
     }
   }
 
-  /** Puts a moment where it belongs: several servers report, each in its own batches. */
+  /** Inserts in order, because each API server reports in its own batches. */
   #place(moment: Moment): void {
     let at = this.#moments.length;
     while (at > 0 && (this.#moments[at - 1] as Moment).revision > moment.revision) at--;
@@ -140,7 +140,7 @@ export class History {
     this.#marks.push(mark);
     this.#marks.sort((a, b) => a.time - b.time);
     if (this.#marks.length <= mostMarks) return;
-    // warnings go first, bookmarks last
+    // Evict warnings first and bookmarks last.
     const warning = this.#marks.findIndex(({ kind }) => kind === 'warning');
     const first = warning >= 0 ? warning : this.#marks.findIndex(({ kind }) => kind !== 'bookmark');
     this.#marks.splice(Math.max(0, first), 1);
@@ -157,7 +157,7 @@ export class History {
     this.#surroundings.push(now);
   }
 
-  /** How the processes were at a time, as far as it is known. */
+  /** The state of the processes at a time, if known. */
   around(time: number): Surroundings | undefined {
     return this.#surroundings.findLast((each) => each.time <= time);
   }
@@ -167,19 +167,19 @@ export class History {
     return this.#moments[partitionPoint(this.#moments, (moment) => moment.time <= time) - 1];
   }
 
-  /** The newest revision that was made earlier than something that happened at a time. */
+  /** The newest revision committed before an event at `time`. */
   before(time: number): Moment | undefined {
     return this.at(time - 0.001);
   }
 
-  /** The nearest change that a user may see before (-1) or after (1) a revision. */
+  /** The nearest visible change before (-1) or after (1) a revision. */
   step(revision: number, direction: -1 | 1): Moment | undefined {
     return direction === 1
       ? this.#moments.find((each) => each.visible && each.revision > revision)
       : this.#moments.findLast((each) => each.visible && each.revision < revision);
   }
 
-  /** Forgets what is over an hour old, or what etcd has compacted. */
+  /** Drops entries that are over an hour old, or that etcd has compacted. */
   forget(now: number, compactRevision: number): void {
     this.#compacted = Math.max(this.#compacted, compactRevision);
     const first = this.#moments.findIndex(({ time, revision }) => time >= now - span && revision >= this.#compacted);

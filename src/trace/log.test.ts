@@ -57,7 +57,7 @@ describe('TraceLog', () => {
     expect(log.consequences(user!).map((found) => found.spanId)).toEqual(chain);
   });
 
-  test('a list that a process reads just after a change does not stand in for its hearing of that change', () => {
+  test('a list just after a change is not mistaken for the watch event of that change', () => {
     const log = new TraceLog();
     const causes = [{ resourceVersion: '10' }];
     log.append([
@@ -69,14 +69,14 @@ describe('TraceLog', () => {
     expect(log.consequences(log.commitOf('10')!).map((found) => found.spanId)).toEqual(['binding', 'heard', 'start']);
   });
 
-  test('what came of a write is found although the writer heard of a pause late, so that its clock is ahead of the others', () => {
+  test("finds the effects of a write when a late pause left the writer's clock ahead", () => {
     const log = new TraceLog();
     log.append([{ ...committed('write', 'user', '10'), time: 900 }]);
     log.append([event('kubelet', { gate: 'sync pod', time: 0, causes: [{ resourceVersion: '10' }] })]);
     expect(log.consequences(log.commitOf('10')!).map((found) => found.spanId)).toEqual(['write', 'kubelet']);
   });
 
-  test('a request is found as the cause of a write although it was reported later, by a clock that is ahead', () => {
+  test('finds the request that caused a write, even if it is reported later by a clock that is ahead', () => {
     const log = new TraceLog();
     log.append([committed('write', 'loop', '10')]);
     log.append([event('loop', { time: 900 })]);
@@ -88,7 +88,7 @@ describe('TraceLog', () => {
     log.append([committed('write', 'none', '10')]);
     const waiting = event('loop', { causes: [{ resourceVersion: '10' }] });
     expect(log.causesOf(waiting).map((found) => found.spanId)).toEqual(['write']);
-    // and is none of its own
+    // It is not its own cause.
     log.append([waiting]);
     expect(log.causesOf(waiting).map((found) => found.spanId)).toEqual(['write']);
   });
@@ -103,7 +103,7 @@ describe('TraceLog', () => {
     expect(log.events({ gates: ['write'] })).toEqual([]);
   });
 
-  test('forgets the oldest, and its indexes with them', () => {
+  test('evicts the oldest events and their index entries', () => {
     const log = new TraceLog(100);
     for (let i = 0; i < 1000; i++) log.append([committed(`s${i}`, 'none', String(i))]);
     const kept = log.events();
@@ -114,7 +114,7 @@ describe('TraceLog', () => {
     expect(log.commitOf('999')?.spanId).toBe('s999');
   });
 
-  test('tells subscribers once per batch, with places', () => {
+  test('notifies subscribers once per batch, with sequence numbers', () => {
     const log = new TraceLog();
     const seen: number[][] = [];
     const end = log.subscribe((events) => seen.push(events.map((found) => found.seq)));

@@ -1,7 +1,8 @@
-// The cluster's one causal log, held where the UI is. It keeps the newest `capacity` events, knows which span made which revision, and walks causes
-// backwards ("why?") and forwards (effects).
+// The cluster's one causal log, on the UI's thread. It keeps the newest `capacity` events, maps revisions to spans, and
+// walks causes backwards ("why?") and forwards (effects).
 //
-// Processes report in batches, so an effect may arrive before its cause: links are found by span and revision, never by place in the log alone.
+// Processes report in batches, so an effect may arrive before its cause: links are found by span and revision, never by
+// position in the log alone.
 //
 // Invariants: events keep their order of arrival; an index never points at an event that has been dropped.
 
@@ -16,7 +17,7 @@ import type { TraceEvent, UnplacedEvent } from './event.ts';
  */
 const skew = 250;
 
-/** Steps that timers bring about, too. */
+/** Gates that a timer can also trigger. */
 const byThemselves: readonly Gate[] = ['reconcile', 'sync pod', 'probe'];
 
 export interface TraceFilter {
@@ -35,9 +36,9 @@ export class TraceLog {
   #nextSeq = 1;
   readonly #bySpan = new Map<string, TraceEvent[]>();
   readonly #byRevision = new Map<string, TraceEvent>();
-  /** When a process learned of a revision: its watch event, by "component revision". */
+  /** The watch event in which a process observed a revision, by "component revision". */
   readonly #learned = new Map<string, TraceEvent>();
-  /** The commit that made an object, by its uid. */
+  /** The commit that created each object, by UID. */
   readonly #made = new Map<string, TraceEvent>();
   /** The outcomes of each span's requests: commits and rejections. */
   readonly #came = new Map<string, TraceEvent[]>();
@@ -47,7 +48,7 @@ export class TraceLog {
     this.#capacity = capacity;
   }
 
-  /** Adds a batch, in order, and tells subscribers once. */
+  /** Adds a batch, in order, and notifies subscribers once. */
   append(batch: readonly UnplacedEvent[]): void {
     if (batch.length === 0) return;
     const placed = batch.map((event) => ({ ...event, seq: this.#nextSeq++ }));
@@ -58,7 +59,7 @@ export class TraceLog {
       const { resourceVersion: revision, uid } = event.subject ?? {};
       if (uid && event.gate === 'committed' && /^create \w+ /.test(event.will ?? '')) this.#made.set(uid, event);
       if (revision && event.gate === 'committed') this.#byRevision.set(revision, event);
-      // a list has etcd's newest revision, whatever that was a change of
+      // A list carries etcd's latest revision, which may belong to any object.
       else if (revision && event.gate === 'watch event' && event.subject?.name)
         this.#learned.set(`${event.pod ?? event.component} ${revision}`, event);
     }
@@ -83,13 +84,13 @@ export class TraceLog {
     }
   }
 
-  /** Calls back with each batch as it arrives. Returns a function that ends it. */
+  /** Calls back with each batch as it arrives. Returns a function that unsubscribes. */
   subscribe(subscriber: (events: readonly TraceEvent[]) => void): () => void {
     this.#subscribers.add(subscriber);
     return () => this.#subscribers.delete(subscriber);
   }
 
-  /** Events that match, oldest first; with a limit, the newest so many. */
+  /** Matching events, oldest first. `limit` keeps the newest. */
   events(filter: TraceFilter = {}, limit = Number.POSITIVE_INFINITY): TraceEvent[] {
     const found: TraceEvent[] = [];
     for (let i = this.#events.length - 1; i >= 0 && found.length < limit; i--) {
@@ -110,14 +111,14 @@ export class TraceLog {
     return this.#bySpan.get(spanId) ?? [];
   }
 
-  /** What the API server made of the requests that a span sent: the changes it committed, and the requests that it refused. */
+  /** The outcomes of a span's requests: commits and rejections. */
   cameOf(spanId: string): readonly TraceEvent[] {
     return this.#came.get(spanId) ?? [];
   }
 
   /**
-   * Events that directly led to this one: its own span's earlier ones or else its parent span's, and, for each revision it names, the watch event by which
-   * its process learned of it, or else the commit. Also answers for an event that waits at a gate and has no place yet.
+   * An event's direct causes: earlier events of its span or else its parent span, and for each revision it cites, the
+   * watch event that delivered it or else the commit. Also works for a waiting event without a sequence number.
    */
   causesOf(event: UnplacedEvent & { seq?: number }): TraceEvent[] {
     const found = new Set<TraceEvent>();
@@ -142,13 +143,13 @@ export class TraceLog {
     return unprompted && subject?.uid ? this.#made.get(subject.uid) : undefined;
   }
 
-  /** The links of a chain. */
+  /** An event's predecessors in a causal chain. */
   #before(event: TraceEvent): TraceEvent[] {
     const origin = this.originOf(event);
     return origin ? [origin, ...this.causesOf(event)] : this.causesOf(event);
   }
 
-  /** An event's place, also of one that waits at a gate: it may have been reported already. */
+  /** An event's sequence number. One that waits at a gate may already be in the log. */
   #seqOf(event: UnplacedEvent & { seq?: number }): number {
     if (event.seq !== undefined) return event.seq;
     const same = this.span(event.spanId).find((other) => other.gate === event.gate && other.time === event.time);
@@ -176,7 +177,7 @@ export class TraceLog {
   consequences(event: TraceEvent): TraceEvent[] {
     const effects = new Map<TraceEvent, TraceEvent[]>();
     for (const later of this.#events) {
-      // an effect may have arrived a little before its cause, but has not happened long before it
+      // An effect may arrive before its cause, but its timestamp cannot be much earlier.
       if (later.seq < event.seq && later.time < event.time - skew) continue;
       for (const cause of this.#before(later)) pushTo(effects, cause, later);
     }
@@ -190,12 +191,12 @@ export class TraceLog {
     return this.#inOrder(reached);
   }
 
-  /** In order of arrival, except that no event stands before one of its causes. */
+  /** In arrival order, except that causes precede their effects. */
   #inOrder(events: ReadonlySet<TraceEvent>): TraceEvent[] {
     const placed = new Set<TraceEvent>();
     const ordered: TraceEvent[] = [];
     for (const event of [...events].sort((a, b) => a.seq - b.seq)) {
-      // depth first, by hand: a chain may be longer than the stack
+      // Iterative depth-first search, because a chain may overflow the stack.
       const open: { event: TraceEvent; causes: TraceEvent[] }[] = [];
       const visit = (next: TraceEvent) => {
         if (placed.has(next)) return;
@@ -222,7 +223,10 @@ function isOutcome({ gate, detail }: UnplacedEvent): boolean {
   return status === 403 || status === 422;
 }
 
-/** The last event of another span before `event`: by arrival, or by time where its batch came later, or else the one that began the span. */
+/**
+ * The last event of another span before `event`: by arrival, or by time where its batch came later, or else the one
+ * that began the span.
+ */
 function lastBefore(span: readonly TraceEvent[], event: UnplacedEvent & { seq?: number }): TraceEvent | undefined {
   const seq = event.seq ?? Number.POSITIVE_INFINITY;
   const arrived = span.filter((other) => other.seq < seq);

@@ -78,7 +78,7 @@ test('has the shape that OTLP describes', () => {
     expect(BigInt(endTimeUnixNano)).toBeGreaterThanOrEqual(BigInt(startTimeUnixNano));
 });
 
-test('a span holds what was noted in it, and a revision that caused it is a link to the span that made it', () => {
+test('exports records as span events, and a causing revision as a link to the span that wrote it', () => {
   const [apiserver, scheduler] = toOtlp(log).resourceSpans;
   expect(apiserver?.resource.attributes).toContainEqual({
     key: 'service.name',

@@ -1,7 +1,9 @@
-// The causal log as OpenTelemetry knows traces: OTLP's JSON encoding of TracesData, which collectors, Jaeger and Tempo read.
-// https://github.com/open-telemetry/opentelemetry-proto, trace/v1/trace.proto; https://opentelemetry.io/docs/specs/otlp/#json-protobuf-encoding
+// Exports the causal log in OTLP's JSON encoding of TracesData, which collectors, Jaeger and Tempo read.
+// https://github.com/open-telemetry/opentelemetry-proto, trace/v1/trace.proto;
+// https://opentelemetry.io/docs/specs/otlp/#json-protobuf-encoding
 //
-// A span of ours is one of theirs, with what was recorded in it as its events. A cause that is a revision or another span becomes a link.
+// Each span becomes an OTLP span, with its records as events. A cause that is a revision or another span becomes a
+// link.
 
 import type { Json } from '../env/env.ts';
 import { getOrInsert, pushTo } from '../lib/maps.ts';
@@ -19,7 +21,7 @@ interface Span {
   spanId: string;
   parentSpanId?: string;
   name: string;
-  /** 1: within a component; 2: an answer to a request. */
+  /** 1: SPAN_KIND_INTERNAL; 2: SPAN_KIND_SERVER. */
   kind: 1 | 2;
   startTimeUnixNano: string;
   endTimeUnixNano: string;
@@ -39,7 +41,7 @@ export interface TracesData {
 export function toOtlp(events: readonly TraceEvent[]): TracesData {
   const commits = new Map<string, TraceEvent>();
   const traces = new Map<string, string>();
-  /** Component -> span -> what was recorded in it. */
+  /** Component -> span -> events. */
   const components = new Map<string, Map<string, TraceEvent[]>>();
   for (const event of events) {
     const { component, spanId, traceId, gate, subject } = event;
@@ -76,7 +78,7 @@ export function toOtlp(events: readonly TraceEvent[]): TracesData {
 }
 
 function spanOf(noted: readonly TraceEvent[]): Omit<Span, 'links'> {
-  // a request is recorded when it was answered, after what it changed
+  // A request is recorded with its response, after its writes.
   const first = noted.find(({ gate }) => gate === 'request') ?? (noted[0] as TraceEvent);
   const took = Number((first.detail as { milliseconds?: number } | undefined)?.milliseconds ?? 0);
   const parentSpanId = noted.find((event) => event.parentSpanId)?.parentSpanId;
@@ -103,7 +105,7 @@ function spanOf(noted: readonly TraceEvent[]): Omit<Span, 'links'> {
   };
 }
 
-/** 64-bit numbers are text there: JSON's own would lose digits. */
+/** OTLP encodes 64-bit integers as strings, because JSON numbers would lose precision. */
 const nanoseconds = (milliseconds: number) => String(BigInt(Math.round(milliseconds * 1000)) * 1000n);
 
 const attributesOf = (values: Readonly<Record<string, Json | undefined>>): KeyValue[] =>

@@ -9,7 +9,7 @@ const created = event('kube-apiserver-1', 'write', 'Pod', 'web-1', 'create Pod d
 const looked = event('kube-controller-manager-1', 'reconcile', 'ReplicaSet', 'web', 'nothing');
 const scaled = event('kube-controller-manager-1', 'reconcile', 'ReplicaSet', 'web', 'create 1 Pod');
 
-test('a component, a kind, an object: what is left out fits all', () => {
+test('matches by component, kind and name; an omitted field matches everything', () => {
   expect(stopsAt({ component: 'kube-controller-manager' }, scaled)).toBe(true);
   expect(stopsAt({ component: 'kube-scheduler' }, scaled)).toBe(false);
   expect(stopsAt({ kind: 'pod' }, created)).toBe(true);
@@ -19,7 +19,7 @@ test('a component, a kind, an object: what is left out fits all', () => {
   expect(stopsAt({ writes: true }, scaled)).toBe(false);
 });
 
-test('who looks and changes nothing does not stop the cluster, nor does a heartbeat', () => {
+test('does not pause at a no-op reconcile or a heartbeat', () => {
   expect(stopsAt({ component: 'kube-controller-manager' }, looked)).toBe(false);
   const health = event('kube-apiserver-1', 'write', 'Node', 'node-1', 'patch Node/status node-1');
   const lease = event('kube-apiserver-1', 'write', 'Lease', 'node-1', 'update Lease kube-node-lease/node-1');

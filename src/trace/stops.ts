@@ -4,10 +4,10 @@ import { isDecision } from './decisions.ts';
 import type { UnplacedEvent } from './event.ts';
 
 export interface Stop {
-  /** What the process's name begins with: "kube-scheduler", "node-1". */
+  /** A prefix of the process name: "kube-scheduler", "node-1". */
   component?: string;
   kind?: string;
-  /** The object's name, whole or its beginning. */
+  /** A prefix of the object's name. */
   name?: string;
   /** Only where the API server is about to commit something. */
   writes?: boolean;
@@ -20,7 +20,7 @@ export function stopsAt({ component = '', kind, name = '', writes }: Stop, event
   const { gate, subject } = event;
   const isWrite = gate === 'write';
   if (writes ? !isWrite : !isWrite && !isDecision(event) && gate !== 'bind' && gate !== 'runtime') return false;
-  // Leases and the health of nodes are written all the time
+  // Leases and node status are written constantly.
   if (isWrite && !kind && (subject?.kind === 'Lease' || subject?.kind === 'Event' || isHealth(event))) return false;
   return (
     event.component.startsWith(component) &&

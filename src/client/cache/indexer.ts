@@ -18,9 +18,9 @@ export interface Lister<T extends KubernetesObject> {
   /** By "namespace/name" or "name". */
   getByKey(key: string): T | undefined;
   get(namespace: string | undefined, name: string): T | undefined;
-  /** All, or those of one namespace, in no particular order. */
+  /** All objects, or those of one namespace, in no particular order. */
   list(namespace?: string): T[];
-  /** Those for which the index function gave `value`. Throws RangeError if there is no such index. */
+  /** The objects indexed under `value`. Throws RangeError if there is no such index. */
   byIndex(index: string, value: string): T[];
   readonly size: number;
 }

@@ -74,7 +74,7 @@ export class InformerFactory {
     return { informer, stop: () => own.abort(new Error('the resource is no longer watched')) };
   }
 
-  /** Starts those that are not running yet. They run until the signal aborts. */
+  /** Starts the informers that are not running yet. They run until the signal aborts. */
   start(signal: AbortSignal): void {
     for (const [id, informer] of this.#informers) {
       if (this.#running.has(id)) continue;

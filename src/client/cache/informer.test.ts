@@ -47,7 +47,7 @@ describe('a shared informer', () => {
     expect(informer.lister.get('default', 'b')?.kind).toBe('Pod');
   });
 
-  test('catches up after 410: nothing missed, nothing told twice', async () => {
+  test('relists after a 410 without missing or repeating an event', async () => {
     const { cluster, simulation, user, seen } = await setup();
     simulation.kill('kube-apiserver');
     await simulation.run(5000);
@@ -76,7 +76,7 @@ describe('a shared informer', () => {
     expect(lists).toBe(0);
   });
 
-  test('an object deleted and made again in one gap is told as two', async () => {
+  test('reports a delete and an add for an object recreated between watches', async () => {
     const { cluster, simulation, user, seen } = await setup();
     simulation.kill('kube-apiserver');
     await simulation.run(1000);
@@ -88,7 +88,7 @@ describe('a shared informer', () => {
     expect(seen).toEqual(['add a', 'delete a', 'add a']);
   });
 
-  test('a handler added late hears of what is there; resync tells it again', async () => {
+  test('delivers cached objects to a late handler, and again on resync', async () => {
     const { simulation, informer } = await setup();
     const seen: string[] = [];
     informer.addHandler(
@@ -130,7 +130,7 @@ describe('a shared informer', () => {
   });
 });
 
-test('watchers in the thread of their server share its objects; a piece that was copied is parsed', async () => {
+test("watchers in the server's thread share its objects; a copied chunk is parsed", async () => {
   const event = { type: 'ADDED', object: { metadata: { name: 'web' } } };
   const piece = new TextEncoder().encode(`${JSON.stringify(event)}\n`);
   attachValues(piece, () => [event]);

@@ -1,4 +1,5 @@
-// Keys of objects in caches and work queues: "namespace/name", or "name" for cluster-scoped objects. Upstream: client-go tools/cache MetaNamespaceKeyFunc.
+// Keys of objects in caches and work queues: "namespace/name", or "name" for cluster-scoped objects. Upstream:
+// client-go tools/cache MetaNamespaceKeyFunc.
 
 import type { Cause, ObjectReference } from '../../env/trace.ts';
 import type { KubernetesObject } from '../resources.ts';

@@ -30,7 +30,10 @@ export interface HandlerOptions {
 
 export interface InformerOptions<T extends KubernetesObject> extends Omit<ReflectorOptions<T>, 'sink'> {
   trace: Trace;
-  /** Deep-freezes every cached object, so that a handler that changes one throws (upstream's cache mutation detector). For tests. */
+  /**
+   * Deep-freezes every cached object, so that a handler that changes one throws (upstream's cache mutation detector).
+   * For tests.
+   */
   detectMutation?: boolean;
 }
 

@@ -1,4 +1,4 @@
-// The cluster's own storage drivers, as their parts know each other: controllers that provision, attach and resize, and a plugin in every kubelet that mounts.
+// Definitions shared by the built-in storage drivers' controllers (provision, attach, resize) and kubelet plugin.
 
 import type { PersistentVolume, PersistentVolumeClaim } from '../../api/generated/types.ts';
 
@@ -20,7 +20,10 @@ export const diskNameOf = ({ spec: { csi } }: { spec: PersistentVolume['spec'] }
 /** Disks that one node can have attached. */
 export const disksPerNode = 16;
 
-/** How node.status names an attachable volume: "kubernetes.io/csi/<driver>^<handle>". Undefined: it is not attached but simply there. */
+/**
+ * How node.status names an attachable volume: "kubernetes.io/csi/<driver>^<handle>". Undefined if it needs no
+ * attachment.
+ */
 export function attachableName({ spec }: PersistentVolume): string | undefined {
   return spec.csi && `kubernetes.io/csi/${spec.csi.driver}^${spec.csi.volumeHandle}`;
 }
@@ -29,7 +32,7 @@ export function attachableName({ spec }: PersistentVolume): string | undefined {
 export const isShareable = ({ spec }: PersistentVolume | PersistentVolumeClaim): boolean =>
   (spec.accessModes ?? []).some((mode) => mode === 'ReadWriteMany' || mode === 'ReadOnlyMany');
 
-/** What a claim's status says while the file system on a grown volume has yet to grow. */
+/** The PVC condition while an expanded volume awaits file system expansion. */
 export const resizePending = 'FileSystemResizePending';
 
 export const awaitsNodeExpansion = ({ status }: PersistentVolumeClaim): boolean =>

@@ -1,8 +1,9 @@
-// Does a node fit a pod's nodeSelector and node affinity? Upstream: k8s.io/component-helpers/scheduling/corev1/nodeaffinity.
+// Matches nodes against a pod's nodeSelector and node affinity. Upstream:
+// k8s.io/component-helpers/scheduling/corev1/nodeaffinity.
 
 import type { Node, NodeSelector, NodeSelectorRequirement, NodeSelectorTerm, Pod } from '../../api/generated/types.ts';
 
-/** Terms are alternatives; within a term everything must hold. A term without any requirement matches nothing. */
+/** Terms are ORed, and a term's requirements are ANDed. An empty term matches nothing. */
 export function nodeSelectorMatches(selector: NodeSelector, node: Node): boolean {
   return selector.nodeSelectorTerms.some((term) => nodeSelectorTermMatches(term, node));
 }
@@ -19,7 +20,7 @@ export function nodeSelectorTermMatches(term: NodeSelectorTerm, node: Node): boo
   );
 }
 
-/** What the pod requires: its nodeSelector, and the required part of its node affinity. */
+/** Checks the pod's nodeSelector and required node affinity. */
 export function requiredNodeAffinityMatches(pod: Pick<Pod, 'spec'>, node: Node): boolean {
   const labels = node.metadata.labels ?? {};
   for (const [key, value] of Object.entries(pod.spec.nodeSelector ?? {})) if (labels[key] !== value) return false;

@@ -1,21 +1,21 @@
-// Which ResourceClaims a pod uses, and whom a claim is for: what the claim controller, the scheduler and the kubelet must agree on. Upstream:
+// ResourceClaim helpers shared by the claim controller, the scheduler and the kubelet. Upstream:
 // k8s.io/dynamic-resource-allocation/resourceclaim.
 
 import type { Pod, PodResourceClaim, ResourceV1ResourceClaim } from '../../api/generated/types.ts';
 import { keyOf } from '../cache/keys.ts';
 import { isControlledBy } from '../controller/owner-references.ts';
 
-/** Keeps a claim while it has devices. */
+/** Blocks deletion while the claim has allocated devices. */
 export const claimFinalizer = 'resource.kubernetes.io/delete-protection';
 
 export interface UsedClaim {
-  /** Undefined: it was found that none is needed. */
+  /** Undefined if no claim is needed. */
   name: string | undefined;
-  /** Made from a template, for this pod alone. */
+  /** Generated from a template for this pod. */
   generated: boolean;
 }
 
-/** What an entry of spec.resourceClaims stands for; undefined while its claim is still to be made. */
+/** Resolves an entry of spec.resourceClaims. Undefined until its claim has been created. */
 export function usedClaim({ status }: Pod, { name, resourceClaimName }: PodResourceClaim): UsedClaim | undefined {
   if (resourceClaimName !== undefined) return { name: resourceClaimName, generated: false };
   const made = status?.resourceClaimStatuses?.find((each) => each.name === name);
@@ -24,7 +24,7 @@ export function usedClaim({ status }: Pod, { name, resourceClaimName }: PodResou
 
 export const claimNotCreated = (pod: Pod): string => `Pod ${keyOf(pod)}: ResourceClaim not created yet`;
 
-/** Why a claim that should have been made for the pod is not its own. */
+/** An error message if the pod does not own its generated claim. */
 export const foreignResourceClaim = (pod: Pod, claim: ResourceV1ResourceClaim): string | undefined =>
   isControlledBy(claim.metadata, pod)
     ? undefined

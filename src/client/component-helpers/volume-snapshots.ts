@@ -1,4 +1,4 @@
-// Snapshots of volumes as their custom resources describe them (snapshot.storage.k8s.io/v1), for the parts of the storage driver.
+// The snapshot.storage.k8s.io/v1 custom resources that the storage driver uses.
 
 import type { KubernetesObject, Resource } from '../resources.ts';
 
@@ -71,5 +71,5 @@ export const volumeSnapshotClasses: Resource<VolumeSnapshotClass> = {
   namespaced: false,
 };
 
-/** Marks the class that serves snapshots which name none. */
+/** Marks the default VolumeSnapshotClass. */
 export const defaultSnapshotClass = 'snapshot.storage.kubernetes.io/is-default-class';

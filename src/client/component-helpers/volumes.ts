@@ -1,4 +1,5 @@
-// Which volume serves which claim: what the binder, the scheduler and the provisioner must agree on. Upstream: k8s.io/component-helpers/storage/volume.
+// Matches PVs to PVCs, for the binder, the scheduler and the provisioner. Upstream:
+// k8s.io/component-helpers/storage/volume.
 
 import type {
   Node,
@@ -24,7 +25,7 @@ export const volumeAnnotations = {
   defaultClass: 'storageclass.kubernetes.io/is-default-class',
 } as const;
 
-/** The provisioner of classes whose volumes are made by hand. */
+/** The provisioner of classes with statically provisioned volumes. */
 export const noProvisioner = 'kubernetes.io/no-provisioner';
 
 export const hasAnnotation = ({ metadata }: PersistentVolume | PersistentVolumeClaim, name: string): boolean =>
@@ -34,7 +35,7 @@ export const hasAnnotation = ({ metadata }: PersistentVolume | PersistentVolumeC
 export const classOf = ({ metadata, spec }: PersistentVolume | PersistentVolumeClaim): string =>
   metadata.annotations?.[volumeAnnotations.betaStorageClass] ?? spec.storageClassName ?? '';
 
-/** Whether the claim says anything about its class, be it that it wants none. */
+/** Whether the PVC specifies a class, even the empty one. */
 export const namesClass = (claim: PersistentVolumeClaim): boolean =>
   hasAnnotation(claim, volumeAnnotations.betaStorageClass) || claim.spec.storageClassName !== undefined;
 
@@ -44,7 +45,7 @@ export const requestedStorage = ({ spec }: PersistentVolumeClaim): string =>
 export const isDelayedBinding = (storageClass: StorageClass | undefined): boolean =>
   storageClass?.volumeBindingMode === 'WaitForFirstConsumer';
 
-/** Whether the volume's claimRef means this claim; one without a uid was written by hand and means whoever has the name. */
+/** Whether the volume's claimRef refers to this PVC. A pre-bound claimRef without a UID matches by name. */
 export function isBoundTo({ spec }: PersistentVolume, { metadata }: PersistentVolumeClaim): boolean {
   const { claimRef } = spec;
   return (
@@ -67,7 +68,7 @@ const attributesOf = ({ spec }: PersistentVolume | PersistentVolumeClaim) => spe
 export const offersModes = (volume: PersistentVolume, claim: PersistentVolumeClaim): boolean =>
   (claim.spec.accessModes ?? []).every((mode) => volume.spec.accessModes?.includes(mode));
 
-/** Why a volume that the claim asks for by name cannot serve it. */
+/** Why the volume that a PVC requests by name does not satisfy it. */
 export function mismatch(volume: PersistentVolume, claim: PersistentVolumeClaim): string | undefined {
   if (compareQuantity(volume.spec.capacity?.['storage'] ?? '0', requestedStorage(claim)) < 0)
     return 'requested PV is too small';
@@ -78,14 +79,16 @@ export function mismatch(volume: PersistentVolume, claim: PersistentVolumeClaim)
 }
 
 export interface MatchOptions {
-  /** Only volumes that this node reaches. Left out: the binder is asking, which leaves claims of delayed binding to the scheduler. */
+  /**
+   * Matches only volumes accessible from this node. The binder omits it, and leaves delayed binding to the scheduler.
+   */
   node?: Node;
-  /** Names of volumes promised to others. */
+  /** Names of volumes reserved for other PVCs. */
   excluded?: ReadonlySet<string>;
   delayed?: boolean;
 }
 
-/** The volume made for this claim, or else the smallest free one that does; among equals the one with the fewest access modes. */
+/** The volume pre-bound to this PVC, or else the smallest available match. Ties go to the fewest access modes. */
 export function findMatchingVolume(
   claim: PersistentVolumeClaim,
   volumes: readonly PersistentVolume[],
@@ -123,7 +126,7 @@ function isCloser(a: PersistentVolume, b: PersistentVolume): boolean {
   );
 }
 
-/** The claim behind a pod's volume: one it names, or the one made for its generic ephemeral volume. */
+/** The name of the PVC that a pod's volume references, or that is generated for a generic ephemeral volume. */
 export function claimNameOf(pod: Pod, volume: Volume): string | undefined {
   return volume.persistentVolumeClaim?.claimName ?? (volume.ephemeral && `${pod.metadata.name}-${volume.name}`);
 }
@@ -135,7 +138,7 @@ export const claimKeysOf = (pod: Pod): string[] =>
     return name === undefined ? [] : [`${pod.metadata.namespace}/${name}`];
   });
 
-/** Why a claim of the right name is not the pod's own, if the volume is a generic ephemeral one. */
+/** An error message if the pod does not own the PVC of its generic ephemeral volume. */
 export function foreignClaim(pod: Pod, volume: Volume, claim: PersistentVolumeClaim): string | undefined {
   if (!volume.ephemeral || getControllerOf(claim.metadata)?.uid === pod.metadata.uid) return undefined;
   return `PVC ${claim.metadata.namespace}/${claim.metadata.name} was not created for pod ${pod.metadata.namespace}/${pod.metadata.name} (pod is not owner)`;

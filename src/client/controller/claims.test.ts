@@ -34,8 +34,8 @@ async function setup() {
   return { cluster, client, finish, owner, pod, options };
 }
 
-describe('claims', () => {
-  test('adopt matching orphans, keep ours, release what no longer matches, leave the rest', async () => {
+describe('claimObjects', () => {
+  test('adopts matching orphans, keeps owned objects, releases mismatches and ignores the rest', async () => {
     const { client, finish, pod, options, owner } = await setup();
     const candidates = [
       await pod('orphan', 'web'),
@@ -51,7 +51,7 @@ describe('claims', () => {
     expect(stray.metadata.ownerReferences).toBeUndefined();
   });
 
-  test('an owner replaced by a namesake adopts nothing', async () => {
+  test('an owner that was recreated with the same name adopts nothing', async () => {
     const { client, finish, pod, options } = await setup();
     const orphan = await pod('orphan', 'web');
     const { metadata, spec } = options.owner;
@@ -69,7 +69,7 @@ describe('claims', () => {
 });
 
 describe('expectations', () => {
-  test('hold the controller until seen, or for 5 minutes', async () => {
+  test('block the controller until they are observed, or for 5 minutes', async () => {
     const { cluster, options } = await setup();
     const { owner } = options;
     const expectations = new Expectations(cluster.simulation.env('x').clock);

@@ -49,7 +49,7 @@ describe('a controller', () => {
     expect(calls).toBe(4);
   });
 
-  test('never works on one key twice at once, and stops only when work in hand is done', async () => {
+  test('never reconciles a key concurrently, and finishes running reconciles before it stops', async () => {
     const { simulation, env, queue, stop } = setup();
     let working = 0;
     let most = 0;
@@ -98,7 +98,7 @@ describe('a controller', () => {
     expect(plan?.context).toEqual(dequeue?.context);
   });
 
-  test('waits at a held gate and goes on when released', async () => {
+  test('waits at a held gate and continues when released', async () => {
     const arrived: { id: number; gate: string }[] = [];
     const simulation = new Simulation({ onArrived: (_, id, record) => arrived.push({ id, gate: record.gate }) });
     const env = simulation.env('manager');
@@ -119,7 +119,7 @@ describe('a controller', () => {
   });
 });
 
-test('after a look at many objects a key rests, and one look answers all that came meanwhile', async () => {
+test('delays a key after reconciling many objects, and batches the events in between', async () => {
   const { simulation, env, queue, stop } = setup();
   const looks: [key: string, causes: number][] = [];
   const reconcile: Reconcile = async (key, { causes }) => {
@@ -137,7 +137,7 @@ test('after a look at many objects a key rests, and one look answers all that ca
   expect(looks.slice(4)).toEqual([['many', 2]]);
 });
 
-test('where it can be stepped no key rests: the clock may stand still', async () => {
+test('does not delay keys in a steppable cluster, whose clock may be paused', async () => {
   const { simulation, env, queue, stop } = setup();
   let looks = 0;
   const reconcile: Reconcile = async () => {

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { Simulation } from '../../env/simulated/simulation.ts';
 import { Expectations } from './expectations.ts';
 
-test('an owner that waits for an event is told when to give it up', async () => {
+test("reports when an owner's pending expectations expire", async () => {
   const simulation = new Simulation();
   const expectations = new Expectations(simulation.env('manager').clock);
   const owner = { metadata: { name: 'web', uid: 'u' } };

@@ -53,7 +53,7 @@ describe('leader election', () => {
     expect(leaseOf(cluster)).toMatchObject({ holderIdentity: 'b', leaseTransitions: 1 });
   });
 
-  test('after a crash the lease must run out first', async () => {
+  test('after a crash the lease must expire first', async () => {
     const { cluster, log, stand } = election();
     stand('a');
     await cluster.simulation.run(1000);
@@ -66,7 +66,7 @@ describe('leader election', () => {
     expect(log).toEqual(['+a', '+b']);
   });
 
-  test.each([1, 2, 3, 4])('it is taken at the moment at which it runs out, seed %i', async (seed) => {
+  test.each([1, 2, 3, 4])('the lease is acquired as soon as it expires, seed %i', async (seed) => {
     const cluster = new TestCluster({ seed });
     const log: string[] = [];
     candidate(cluster, 'a', new Set(), log);
@@ -79,7 +79,7 @@ describe('leader election', () => {
     expect(log).toEqual(['+a', '+b']);
   });
 
-  test('a process started again under the identity it had before leads at once', async () => {
+  test('a process restarted with the same identity leads immediately', async () => {
     const { cluster, log, stand } = election();
     stand('a');
     await cluster.simulation.run(1000);
@@ -91,7 +91,7 @@ describe('leader election', () => {
     expect(leaseOf(cluster)).toMatchObject({ holderIdentity: 'a', leaseTransitions: 0 });
   });
 
-  test('a leader cut off from the API server stops leading before anybody else can start', async () => {
+  test('a leader partitioned from the API server steps down before another can lead', async () => {
     for (let seed = 1; seed <= 10; seed++) {
       const cluster = new TestCluster({ seed });
       const { simulation } = cluster;
@@ -119,7 +119,7 @@ describe('leader election', () => {
     }
   });
 
-  test('one that stopped while the API server was away says so when it leads again', async () => {
+  test('a leader that stepped down during an API server outage reports when it leads again', async () => {
     const cluster = new TestCluster();
     const { simulation } = cluster;
     const { env, client } = cluster.process('a');
@@ -145,7 +145,7 @@ describe('leader election', () => {
     expect(said).toEqual(['a became leader', 'a stopped leading', 'a became leader']);
   });
 
-  test('takes an existing lease that nobody holds', async () => {
+  test('acquires an existing lease without a holder', async () => {
     const cluster = new TestCluster();
     const { client } = cluster.process('user');
     await cluster.simulation.finish(

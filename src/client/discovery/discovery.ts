@@ -1,4 +1,4 @@
-// What the server serves, from discovery. Upstream: client-go discovery ServerPreferredResources over aggregated discovery.
+// Lists the server's resources. Upstream: client-go discovery ServerPreferredResources over aggregated discovery.
 
 import { apiVersionOf, type KubernetesObject, type Resource } from '../resources.ts';
 import type { CallOptions, RestClient } from '../rest/rest-client.ts';
@@ -21,7 +21,7 @@ interface AggregatedGroup {
 
 export interface DiscoveryResult {
   resources: DiscoveredResource[];
-  /** Groups and versions whose resources could not be read ("metrics.k8s.io/v1beta1"): what is in them is not known. */
+  /** Group versions whose discovery failed ("metrics.k8s.io/v1beta1"), so their resources are unknown. */
   failed: string[];
 }
 
@@ -51,7 +51,7 @@ export async function discoverResources(client: RestClient, options: CallOptions
   return { resources, failed };
 }
 
-/** Kind and apiVersion, or any version of its group, to the resource: what a RESTMapper does. */
+/** Maps a kind and apiVersion, or any version of its group, to a resource, like a RESTMapper. */
 export function resourceForKind<R extends Resource<KubernetesObject>>(
   resources: readonly R[],
   apiVersion: string,

@@ -18,7 +18,7 @@ async function setup() {
 }
 
 describe('an event recorder', () => {
-  test('writes what happened, to what, from whom', async () => {
+  test('writes an Event with its involved object and source', async () => {
     const { recorder, list } = await setup();
     recorder.event(web, 'Normal', 'SuccessfulCreate', 'Created pod: web-x');
     expect(await list()).toMatchObject([
@@ -33,7 +33,7 @@ describe('an event recorder', () => {
     ]);
   });
 
-  test('loses nothing to another one that speaks of the same object in the same millisecond', async () => {
+  test('loses no Event when two recorders report on one object in the same millisecond', async () => {
     const { cluster, recorder, list } = await setup();
     const { env, client } = cluster.process('other');
     newEventRecorder(env, client, { component: 'other' }).event(web, 'Normal', 'One', '');
@@ -54,7 +54,7 @@ describe('an event recorder', () => {
     expect(Date.parse(event!.lastTimestamp!) - Date.parse(event!.firstTimestamp!)).toBe(30_000);
   });
 
-  test('combines many similar ones and drops spam', async () => {
+  test('aggregates similar Events and drops spam', async () => {
     const { recorder, list } = await setup();
     for (let i = 0; i < 60; i++) recorder.event(web, 'Warning', 'FailedCreate', `attempt ${i}`);
     const all = await list();
@@ -64,7 +64,7 @@ describe('an event recorder', () => {
     expect(combined?.count).toBe(16);
   });
 
-  test('an object that has something to tell every ten seconds is heard every five minutes, with all that it told', async () => {
+  test('writes an event that repeats every ten seconds once in five minutes, with the full count', async () => {
     const { cluster, recorder, list } = await setup();
     const told: (number | undefined)[] = [];
     for (let i = 1; i <= 180; i++) {
@@ -72,11 +72,11 @@ describe('an event recorder', () => {
       if (i % 60 === 0) told.push((await list())[0]?.count);
       await cluster.simulation.run(10_000);
     }
-    // after the first 25 one is written every five minutes, and its count is that of all there were
+    // After the burst of 25, one is written every five minutes. Its count includes the dropped ones.
     expect(told).toEqual([31, 91, 151]);
   });
 
-  test('writes Events about cluster-scoped objects to default, and again after the old one is gone', async () => {
+  test('writes Events about cluster-scoped objects to default, and recreates a deleted Event', async () => {
     const { cluster, recorder, list } = await setup();
     const node = { apiVersion: 'v1', kind: 'Node', metadata: { name: 'node-1', uid: 'n1' } };
     recorder.event(node, 'Normal', 'NodeReady', 'ready');
@@ -88,7 +88,7 @@ describe('an event recorder', () => {
     expect(await list()).toHaveLength(1);
   });
 
-  test('an API server that is away does not hurt the caller', async () => {
+  test('an unavailable API server does not affect the caller', async () => {
     const { cluster, recorder, list } = await setup();
     cluster.simulation.kill('kube-apiserver');
     recorder.event(web, 'Normal', 'SuccessfulCreate', 'lost');

@@ -9,7 +9,7 @@ const pod = (resourceVersion: string) => ({
   metadata: { name: 'web', namespace: 'shop', uid: 'u1', resourceVersion },
 });
 
-test('repeats become a series: told at the second time, and with the last count once they are over', async () => {
+test('writes a series on its second occurrence, and with the final count when it ends', async () => {
   const cluster = new TestCluster();
   const { env, client } = cluster.process('kube-scheduler-1');
   const recorder = newSeriesRecorder(env, client, 'default-scheduler', new AbortController().signal);
@@ -28,7 +28,7 @@ test('repeats become a series: told at the second time, and with the last count 
   for (let i = 0; i < 3; i++) fail();
   await cluster.simulation.run(1000);
   expect(await counts()).toEqual([2]);
-  // another revision of the object is another story
+  // A new revision of the object starts a new series.
   fail(pod('8'));
   await cluster.simulation.run(15 * 60_000);
   expect(await counts()).toEqual([4, undefined]);

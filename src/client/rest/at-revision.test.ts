@@ -4,7 +4,7 @@ import { fetchAt } from './at-revision.ts';
 
 const path = '/api/v1/namespaces/default/configmaps';
 
-test('the past is read as any client reads the present: lists, objects, tables; nothing in it can be changed', async () => {
+test('serves lists, objects and tables at a past revision, and rejects writes', async () => {
   const { call, raw, server } = await startHarness();
   await call('POST', path, { metadata: { name: 'a' }, data: { at: 'first' } });
   const then = (await call('POST', path, { metadata: { name: 'b' } })).body.metadata.resourceVersion;
@@ -29,7 +29,7 @@ test('the past is read as any client reads the present: lists, objects, tables; 
   await server.stop();
 });
 
-test('a log ends at the moment, and is of the process that ran then', async () => {
+test('logs end at the given time, and come from the container that was running then', async () => {
   const stamp = (second: number) => `2026-01-01T00:00:${String(second).padStart(2, '0')}.000000000Z`;
   const logs: Record<string, string> = {
     now: `${stamp(30)} again\n${stamp(40)} and on\n`,

@@ -1,17 +1,18 @@
-// Reading the past as any client may: an API server answers lists "exactly as of" an old resourceVersion. This gives a fetch whose every answer is of that revision,
-// so whatever reads a cluster (an inspector, kubectl, an explanation) reads it as it was.
+// A fetch that reads the cluster at a past revision, using lists at an exact resourceVersion. Any client (the
+// inspector, kubectl, an explanation) can use it unchanged.
 //
-// Invariant: it reads only. A single object is found by a list that selects its name, because upstream's GET cannot go back.
+// Invariant: it is read-only. A single object is read with a list that selects its name, because upstream's GET cannot
+// return an old revision.
 
 type Fetch = (path: string, init?: RequestInit) => Promise<Response>;
 
 export interface PastMoment {
   revision: number;
-  /** Cluster milliseconds: up to when logs are shown. */
+  /** The cluster time in ms at which logs end. */
   time: number;
 }
 
-/** A fetch into the past. Paths that name no objects (discovery, versions) are answered as of now. */
+/** Non-resource paths (discovery, versions) are served from the current state. */
 export function fetchAt(fetch: Fetch, { revision, time }: PastMoment): Fetch {
   return async (path, init) => {
     const method = init?.method ?? 'GET';
@@ -32,7 +33,7 @@ export function fetchAt(fetch: Fetch, { revision, time }: PastMoment): Fetch {
     const response = await fetch(`${at.collection}${url.search}`, init);
     if (!response.ok) return response;
     const list = (await response.json()) as { kind: string; apiVersion: string; items?: object[]; rows?: object[] };
-    // a table of one row is what kubectl expects of one object
+    // kubectl expects a one-row table for a single object.
     if (list.rows?.length) return Response.json(list);
     const item = list.items?.[0];
     if (!item) return status(404, 'NotFound', `${at.resource} "${at.name}" not found`);
@@ -47,7 +48,7 @@ interface Place {
   subresource: string | undefined;
 }
 
-/** What a path names: /api/v1/namespaces/a/pods/b/log; undefined for discovery and everything beside the API. */
+/** Parses a path such as /api/v1/namespaces/a/pods/b/log. Undefined for discovery and non-resource paths. */
 function locate(path: string): Place | undefined {
   const [, root = '', rest = ''] = /^(\/api\/v1|\/apis\/[^/]+\/[^/]+)\/(.+)$/.exec(path) ?? [];
   if (!root) return undefined;
@@ -62,12 +63,12 @@ function locate(path: string): Place | undefined {
   };
 }
 
-/** A container's log up to a moment: of the process that ran then, as far as the node still has it. */
+/** The log up to `time` of the container instance that was running then, if the node still has it. */
 async function logAt(fetch: Fetch, url: URL, time: number, init?: RequestInit): Promise<Response> {
   const query = new URLSearchParams(url.search);
   const stamped = query.get('timestamps') === 'true';
   const tail = Number(query.get('tailLines') ?? Number.POSITIVE_INFINITY);
-  // seconds before that moment, not before now
+  // sinceSeconds is relative to `time`.
   const from = time - Number(query.get('sinceSeconds') ?? Number.POSITIVE_INFINITY) * 1000;
   for (const name of ['follow', 'tailLines', 'sinceSeconds']) query.delete(name);
   query.set('timestamps', 'true');
@@ -79,7 +80,7 @@ async function logAt(fetch: Fetch, url: URL, time: number, init?: RequestInit): 
   let lines = linesIn(await response.text());
   const first = lines[0];
   if (first !== undefined && timeOfLine(first) > time && !query.has('previous')) {
-    // this process began later: the one before it, if it is known, is the one that ran then
+    // The current instance started later, so try the previous one.
     response = await read('&previous=true');
     lines = response.ok ? linesIn(await response.text()) : [];
   }
@@ -89,7 +90,7 @@ async function logAt(fetch: Fetch, url: URL, time: number, init?: RequestInit): 
   return new Response(shown.map((line) => `${line}\n`).join(''), { headers: { 'content-type': 'text/plain' } });
 }
 
-/** Of a line that begins with its time. */
+/** Parses a log line's timestamp prefix. */
 const timeOfLine = (line: string) => Date.parse(line.slice(0, line.indexOf(' ')));
 
 const linesIn = (text: string) => text.split('\n').filter((line) => line !== '');

@@ -1,4 +1,4 @@
-// Waiting longer after each failure. Upstream: k8s.io/apimachinery/pkg/util/wait Backoff and BackoffManager.
+// Exponential backoff. Upstream: k8s.io/apimachinery/pkg/util/wait Backoff and BackoffManager.
 
 import type { Clock } from '../../env/clock.ts';
 import type { Random } from '../../env/random.ts';
@@ -7,13 +7,13 @@ export interface BackoffOptions {
   initialMs: number;
   maxMs: number;
   factor: number;
-  /** A wait is lengthened by up to this share of itself. */
+  /** The maximum fraction by which a delay is extended. */
   jitter: number;
-  /** Starts over when nobody asked for this long. */
+  /** The backoff resets after being unused for this long. */
   resetAfterMs: number;
 }
 
-/** Hands out the next wait in milliseconds. */
+/** Produces successive delays in milliseconds. */
 export class Backoff {
   readonly #options: BackoffOptions;
   readonly #clock: Clock;
@@ -39,7 +39,7 @@ export class Backoff {
   }
 }
 
-/** `milliseconds` and up to `share` of it more (wait.Jitter). */
+/** Extends a delay by a random fraction of up to `factor` (wait.Jitter). */
 export function jittered(random: Random, milliseconds: number, share: number): number {
   return milliseconds + random.next() * share * milliseconds;
 }

@@ -1,7 +1,7 @@
-// What a call to the API server rejects with: the Status it answered, as an ApiError (src/api/status.ts), and questions about it.
-// Upstream: k8s.io/apimachinery/pkg/api/errors.
+// Predicates on ApiError (src/api/status.ts), which wraps a failed request's Status. Upstream:
+// k8s.io/apimachinery/pkg/api/errors.
 //
-// A request that never got an answer rejects with whatever fetch threw (a TypeError), not with an ApiError: the outcome of a write is then unknown.
+// A request without a response rejects with fetch's TypeError instead. The outcome of a write is then unknown.
 
 import { ApiError } from '../../api/status.ts';
 
@@ -16,22 +16,22 @@ export {
   isNotFound,
 } from '../../api/status.ts';
 
-/** 410: the resourceVersion asked for is no longer kept; list again. */
+/** 410: the requested resourceVersion has been compacted, so the client must relist. */
 export function isExpired(error: unknown): boolean {
   return error instanceof ApiError && (error.reason === 'Expired' || error.reason === 'Gone' || error.code === 410);
 }
 
-/** Whether a Status cause of this type is there; create in a namespace that is being deleted has "NamespaceTerminating". */
+/** Whether the Status has a cause of this type, such as "NamespaceTerminating". */
 export function hasStatusCause(error: unknown, type: string): boolean {
   return error instanceof ApiError && (error.status.details?.causes ?? []).some((cause) => cause.reason === type);
 }
 
-/** 504 with cause ResourceVersionTooLarge: this server has not yet seen the revision asked for. */
+/** 504 with cause ResourceVersionTooLarge: this server has not yet seen the requested revision. */
 export function isTooLargeResourceVersion(error: unknown): boolean {
   return hasStatusCause(error, 'ResourceVersionTooLarge');
 }
 
-/** Whether the same call may do better later: the server failed or is busy, or no answer came. */
+/** Whether a retry may succeed: the server failed, is overloaded or did not respond. */
 export const isTransient = (error: unknown): boolean =>
   error instanceof ApiError
     ? error.code >= 500 || error.code === 429

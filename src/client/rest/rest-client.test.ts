@@ -7,7 +7,7 @@ test.each([
   ...['', '..', 'shop/web', '50%'].map((name) => ({ namespace: 'default', name })),
   { namespace: 'a/b', name: 'web' },
   { name: 'web' },
-])('the impossible reference %j is not found, without a request', async (key) => {
+])('the invalid reference %j is NotFound, without a request', async (key) => {
   const fetch = vi.fn();
   const client = new RestClient({ fetch, server: '', userAgent: 'test' });
   await expect(client.get(pods, key)).rejects.toSatisfy(isNotFound);

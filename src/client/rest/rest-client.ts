@@ -1,7 +1,7 @@
-// The typed client of the API server: objects in, objects out, a Status as ApiError, the caller's span as `traceparent`. Upstream: client-go rest.RESTClient.
+// The typed API client. It sends the caller's span as `traceparent`. Upstream: client-go rest.RESTClient.
 //
-// Invariants: one HTTP request per call (no hidden retry, no cache); an answer outside 2xx rejects with ApiError; no answer rejects with fetch's error.
-// With a clock in the config, a call other than watch is given up after `timeoutSeconds`.
+// Invariants: one HTTP request per call, without retries or caching; a non-2xx response rejects with ApiError, and a
+// network failure with fetch's error. If a clock is configured, calls other than watch time out after `timeoutSeconds`.
 
 import type { DeleteOptions, ListMeta, Status } from '../../api/generated/types.ts';
 import { collectionPath, objectPath } from '../../api/paths.ts';
@@ -17,17 +17,17 @@ export interface RestConfig {
   fetch: (input: string, init?: RequestInit) => Promise<Response>;
   /** "http://kube-apiserver:6443". */
   server: string;
-  /** Bearer token; none: anonymous. */
+  /** Bearer token. Without one, requests are anonymous. */
   token?: string;
   /** "kube-scheduler/v1.36.0". */
   userAgent: string;
-  /** Without it calls wait as long as fetch does. */
+  /** Enables timeouts. */
   clock?: Clock;
   /** Default 30. */
   timeoutSeconds?: number;
 }
 
-/** What any call may carry. */
+/** Options common to all calls. */
 export interface CallOptions {
   /** The span that makes this call; the server records the write under it. */
   trace?: TraceContext;
@@ -41,7 +41,7 @@ export interface ListOptions extends CallOptions {
   resourceVersionMatch?: 'Exact' | 'NotOlderThan';
   limit?: number;
   continue?: string;
-  /** Ask for nothing but metadata (PartialObjectMetadata): much less to send and keep. */
+  /** Requests only metadata (PartialObjectMetadata), which saves bandwidth and memory. */
   metadataOnly?: boolean;
 }
 
@@ -53,7 +53,7 @@ export interface WatchOptions extends ListOptions {
   onHeaders?: (headers: Headers) => void;
 }
 
-/** Where one object is. Leave the namespace out for cluster-scoped resources. */
+/** Identifies an object. Omit the namespace for cluster-scoped resources. */
 export interface ObjectKey {
   namespace?: string;
   name: string;
@@ -95,7 +95,7 @@ export class RestClient {
     return this.request<T>('GET', path, options);
   }
 
-  /** One page (all of it unless `limit` is given), in the namespace or, with '', in all. */
+  /** Lists one page, or everything if there is no `limit`. The namespace '' means all namespaces. */
   async list<T extends KubernetesObject>(
     of: Resource<T>,
     namespace = '',
@@ -111,13 +111,13 @@ export class RestClient {
     return { metadata: list.metadata ?? {}, items: (list.items ?? []).map((item) => withKind(of, item)) };
   }
 
-  /** Creates in the object's own namespace. `metadata.generateName` does as upstream. */
+  /** Creates the object in its own namespace. Supports `metadata.generateName`. */
   async create<T extends KubernetesObject>(of: Resource<T>, object: Draft<T>, options: CallOptions = {}): Promise<T> {
     const body = { ...object, apiVersion: apiVersionOf(of), kind: of.kind };
     return this.request<T>('POST', collectionOf(of, object.metadata.namespace), { ...options, body });
   }
 
-  /** The same for one who does not read what became of it. */
+  /** Like `create`, but does not parse the response. */
   async createUnread<T extends KubernetesObject>(
     of: Resource<T>,
     object: Draft<T>,
@@ -129,7 +129,7 @@ export class RestClient {
     );
   }
 
-  /** Replaces; with metadata.resourceVersion set, only that revision (409 Conflict otherwise). */
+  /** Replaces the object. Fails with 409 Conflict if metadata.resourceVersion is set and stale. */
   async update<T extends KubernetesObject>(of: Resource<T>, object: T, options: CallOptions = {}): Promise<T> {
     const { namespace, name } = object.metadata;
     return this.request<T>('PUT', this.path(of, namespace, name), { ...options, body: withKind(of, object) });
@@ -163,7 +163,7 @@ export class RestClient {
     return this.request<T>('PATCH', path, { ...call, body: patch, contentType: type });
   }
 
-  /** Deletes by name; resolves with what the server answered (the object being deleted, or a Status). */
+  /** Deletes by name. Resolves with the terminating object or a Status. */
   async delete<T extends KubernetesObject>(
     of: Resource<T>,
     key: ObjectKey,
@@ -174,7 +174,7 @@ export class RestClient {
     return this.request<T | Status>('DELETE', this.path(of, key.namespace, key.name), { ...options, body });
   }
 
-  /** Deletes all that match, in one namespace. */
+  /** Deletes all matching objects in one namespace. */
   async deleteCollection(
     of: Resource,
     namespace: string,
@@ -187,8 +187,8 @@ export class RestClient {
   }
 
   /**
-   * Events from `options.resourceVersion` on, in order, until the server ends the watch (the iteration ends) or the signal aborts.
-   * An ERROR event is thrown as ApiError (410 Expired: list again).
+   * Events from `options.resourceVersion` on, in order, until the server ends the watch (the iteration ends) or the
+   * signal aborts. An ERROR event is thrown as ApiError (410 Expired: list again).
    */
   async *watch<T extends KubernetesObject>(
     of: Resource<T>,
@@ -209,7 +209,7 @@ export class RestClient {
     }
   }
 
-  /** Any request whose answer is JSON ("/apis", subresources). Rejects with ApiError outside 2xx. */
+  /** Sends any request with a JSON response ("/apis", subresources). Rejects with ApiError outside 2xx. */
   request<T = unknown>(method: string, path: string, options: RequestOptions = {}): Promise<T> {
     return this.#exchange(method, path, options, (answer) => answer.json() as Promise<T>);
   }
@@ -231,7 +231,9 @@ export class RestClient {
     }
   }
 
-  /** The path of one object, such as "/api/v1/namespaces/default/pods/web/status". Throws for an empty or invalid name. */
+  /**
+   * The path of one object, such as "/api/v1/namespaces/default/pods/web/status". Throws for an empty or invalid name.
+   */
   path(of: Resource, namespace: string | undefined, name: string, subresource?: string): string {
     return objectPath({ ...of, plural: of.resource }, namespace, name, subresource);
   }
@@ -264,7 +266,10 @@ function acceptMetadata(as: string): string {
   return `application/json;as=${as};g=meta.k8s.io;v=v1,application/json`;
 }
 
-/** The error in an answer outside 2xx; made up from the HTTP status if the body is no Status (a proxy or a dying server answered). */
+/**
+ * The error for a non-2xx response. Derived from the HTTP status if the body is not a Status, as from a proxy or a
+ * failing server.
+ */
 async function errorOf(response: Response): Promise<ApiError> {
   const text = await response.text().catch(() => '');
   try {

@@ -1,7 +1,8 @@
-// Cuts the body of a watch into events: newline-delimited JSON, however the bytes were chunked. Upstream: client-go rest/watch.
+// Parses a watch response (newline-delimited JSON, in arbitrary chunks) into events. Upstream: client-go rest/watch.
 //
-// Invariants: events come in the server's order; an ERROR event is thrown; a line cut off by a dying connection is dropped (it was never complete).
-// A caller that stops iterating, or whose signal aborts, releases the connection at once. Objects may be those of other watchers, too: nobody changes them.
+// Invariants: events keep the server's order; an ERROR event is thrown; a line truncated by a lost connection is
+// dropped. Ending the iteration or aborting releases the connection immediately. Objects may be shared with other
+// watchers, and must not be mutated.
 
 import type { Status } from '../../api/generated/types.ts';
 import { acceptValues, valuesOf } from '../../lib/http/json-lines.ts';
@@ -14,7 +15,10 @@ export interface WatchEvent<T extends KubernetesObject> {
   object: T;
 }
 
-/** Yields until the body ends or the signal aborts; throws ApiError on an ERROR event and whatever the stream throws when the connection breaks. */
+/**
+ * Yields until the body ends or the signal aborts; throws ApiError on an ERROR event and whatever the stream throws
+ * when the connection breaks.
+ */
 export async function* readWatchEvents<T extends KubernetesObject>(
   response: Response,
   signal?: AbortSignal,

@@ -1,7 +1,9 @@
-// A very small API server for unit tests of clients and controllers: create, get, list, watch, update, status, merge patch, delete with finalizers, in memory.
+// A very small API server for unit tests of clients and controllers: create, get, list, watch, update, status, merge
+// patch, delete with finalizers, in memory.
 //
-// It keeps what controllers rely on (one revision counter, compare-and-swap, uids, graceful handling of finalizers, watch from a revision, 410 on demand) and
-// checks nothing else. Tests of real behaviour run against src/apiserver.
+// It implements what controllers rely on (one revision counter, compare-and-swap, uids, graceful handling of
+// finalizers, watch from a revision, 410 on demand) and validates nothing else. Tests of real behaviour run against
+// src/apiserver.
 
 import { applyStrategicMergePatch } from '../../api/patch/index.ts';
 import { applyMergePatch } from '../../api/patch/merge-patch.ts';
@@ -21,7 +23,7 @@ interface LogEntry {
   object: Stored;
 }
 
-/** One write as a test sees it. */
+/** A write, recorded for assertions. */
 export interface RecordedWrite {
   method: string;
   path: string;
@@ -34,7 +36,7 @@ const encoder = new TextEncoder();
 export class MemoryApi {
   /** Every write that was attempted, in order. */
   readonly writes: RecordedWrite[] = [];
-  /** Called before each request is handled; an answer it gives is sent instead. */
+  /** Called before each request. If it returns a response, that is sent instead. */
   intercept: ((request: Request, path: string) => Response | undefined) | undefined;
   readonly #objects = new Map<string, Stored>();
   readonly #log: LogEntry[] = [];
@@ -47,7 +49,7 @@ export class MemoryApi {
     this.#now = now;
   }
 
-  /** Forgets history: watches from before now answer 410. */
+  /** Discards history, so that watches from earlier revisions get 410. */
   compact(): void {
     this.#oldest = this.#revision;
     this.#log.length = 0;

@@ -1,4 +1,4 @@
-// Simulated surroundings for unit tests of clients and controllers: virtual time, a MemoryApi and as many client processes as wanted.
+// A simulation for unit tests of clients and controllers: virtual time, a MemoryApi and any number of clients.
 
 import type { Env } from '../../env/env.ts';
 import { Simulation, type SimulationOptions } from '../../env/simulated/simulation.ts';
@@ -17,7 +17,7 @@ export class TestCluster {
   readonly api: MemoryApi;
   readonly server = 'http://kube-apiserver:6443';
 
-  /** @param serve whether the MemoryApi answers; otherwise the caller brings up an API server of its own */
+  /** @param serve whether to serve the MemoryApi; otherwise the caller starts its own API server */
   constructor(options: SimulationOptions = {}, serve = true) {
     this.simulation = new Simulation(options);
     this.api = new MemoryApi(() => this.simulation.now());

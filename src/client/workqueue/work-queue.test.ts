@@ -10,7 +10,7 @@ function setup() {
 }
 
 describe('a work queue', () => {
-  test('hands out keys in order, each once, with all that caused it', async () => {
+  test('dequeues keys in order, once each, with all their causes', async () => {
     const { queue } = setup();
     queue.add('a', { resourceVersion: '1' });
     queue.add('b');
@@ -20,7 +20,7 @@ describe('a work queue', () => {
     expect(await queue.get()).toEqual({ key: 'b', causes: [] });
   });
 
-  test('does not hand out a key that is in work, and queues it again when done', async () => {
+  test('does not dequeue a key that is being processed, and requeues it when done', async () => {
     const { queue } = setup();
     queue.add('a');
     await queue.get();
@@ -42,7 +42,7 @@ describe('a work queue', () => {
     expect((await second)?.key).toBe('y');
   });
 
-  test('of several waits for one key the earliest counts, once', async () => {
+  test('applies only the earliest of several delays for a key', async () => {
     const { simulation, queue } = setup();
     queue.addAfter('a', 5000);
     queue.addAfter('a', 1000);
@@ -56,7 +56,7 @@ describe('a work queue', () => {
     expect(queue.length).toBe(0);
   });
 
-  test('waits twice as long after each failure until forgotten', async () => {
+  test('doubles the delay after each failure until the key is forgotten', async () => {
     const { simulation, queue } = setup();
     for (const wait of [5, 10, 20, 40]) {
       queue.addRateLimited('a');
@@ -73,7 +73,7 @@ describe('a work queue', () => {
     expect(queue.length).toBe(1);
   });
 
-  test('shut down: waiting workers and later adds get nothing, queued keys are still handed out', async () => {
+  test('shutdown releases waiting workers, ignores new keys and drains queued ones', async () => {
     const { simulation, queue } = setup();
     const waiting = queue.get();
     queue.shutDown();

@@ -14,7 +14,7 @@ afterEach(async () => {
   await rm(directory, { recursive: true, force: true });
 });
 
-test('a record is on the disk whole, also where the system takes only a part of it at a time', async () => {
+test('writes a whole record despite short writes', async () => {
   const probe = await open(join(directory, 'probe'), 'w');
   const handles = Object.getPrototypeOf(probe) as { write(bytes: Uint8Array): Promise<unknown> };
   await probe.close();
@@ -29,7 +29,7 @@ test('a record is on the disk whole, also where the system takes only a part of 
   expect(records.map(({ data }) => data.length)).toEqual([100]);
 });
 
-test('an append that failed leaves nothing between the records before and after it', async () => {
+test('a failed append leaves no bytes between the adjacent records', async () => {
   const probe = await open(join(directory, 'probe'), 'w');
   const handles = Object.getPrototypeOf(probe) as { appendFile(bytes: Uint8Array): Promise<void> };
   await probe.close();

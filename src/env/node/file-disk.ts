@@ -139,7 +139,7 @@ class Folder implements SegmentFolder {
       readAll: () => readFile(path),
       append: async (bytes) => {
         try {
-          // a single write may take only a part, as when the disk is nearly full
+          // A single write may be short, as when the disk is nearly full.
           await handle.appendFile(bytes);
         } catch (error) {
           await shrink(size).catch(() => {});

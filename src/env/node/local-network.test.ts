@@ -3,7 +3,7 @@ import { LocalNetwork } from './local-network.ts';
 
 const text = async (response: Promise<Response>) => (await response).text();
 
-test('goes to the first process up that serves a name', async () => {
+test('routes to the first running process that serves a name', async () => {
   const network = new LocalNetwork();
   const client = network.for('client');
   for (const name of ['one', 'two']) network.for(name).serve('api:80', async () => new Response(name));
@@ -17,7 +17,7 @@ test('goes to the first process up that serves a name', async () => {
   await expect(client.fetch('http://api/')).rejects.toThrow('ECONNREFUSED');
 });
 
-test('a dead server breaks off what is in flight', async () => {
+test('killing a server aborts requests in flight', async () => {
   const network = new LocalNetwork();
   const client = network.for('client');
   network
@@ -53,7 +53,7 @@ test('aborts and cancelled bodies reach the server', async () => {
   expect(reasons).toEqual(['AbortError', 'AbortError']);
 });
 
-test('an exchange whose answer broke off is over: nobody is called off later', async () => {
+test('a request whose response failed is not aborted again later', async () => {
   const network = new LocalNetwork();
   const client = network.for('client');
   const calledOff: string[] = [];
@@ -66,7 +66,7 @@ test('an exchange whose answer broke off is over: nobody is called off later', a
   expect(calledOff).toEqual([]);
 });
 
-test('channels deliver between processes and fall silent in a cut', async () => {
+test('channels deliver between processes, except across a partition', async () => {
   const network = new LocalNetwork();
   const a = network.for('a').channel('raft');
   const b = network.for('b').channel('raft');

@@ -176,7 +176,7 @@ function transit(from: Peer, to: Peer): Promise<void> | undefined {
   return pass(from).then(() => pass(to));
 }
 
-/** One request under way, which either side may break off. */
+/** A request in flight, which either side may abort. */
 type Exchange = Pick<AbortController, 'signal' | 'abort'>;
 
 /** Builds the server's request. A native Request is expensive, so it is used only for a streaming body. */
@@ -193,7 +193,7 @@ function open(url: string, init: RequestInit): { request: Request; exchange: Exc
   return { request: new Request(url, { ...init, ...streaming, signal: exchange.signal }), exchange };
 }
 
-/** A body that breaks off when the exchange is aborted and tells the server when its reader gives up. */
+/** A body that fails when the exchange is aborted, and notifies the server when its reader cancels. */
 function guarded(
   body: ReadableStream<Uint8Array>,
   exchange: Exchange,

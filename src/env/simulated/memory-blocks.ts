@@ -37,7 +37,7 @@ export function createMemoryBlocks(): BlockStore {
       disks.delete(name);
     },
     async copy(from, to) {
-      // pieces are replaced, never changed: two disks may share them
+      // Chunks are immutable, so disks can share them.
       disks.set(to, { chunks: new Map(disks.get(from)?.chunks), owner: {} });
     },
   };

@@ -15,7 +15,7 @@ export interface MemoryDiskOptions {
 }
 
 export interface MemoryDisks {
-  /** Opens a process's disk, as after a crash of whoever had it open. */
+  /** Opens a process's disk, as if its previous user had crashed. */
   open(process: string): Disk;
   /** Erases a process's disk. */
   wipe(process: string): void;
@@ -31,7 +31,7 @@ interface LogState {
 interface DiskState {
   logs: Map<string, LogState>;
   blobs: Map<string, Uint8Array>;
-  /** Writes under way, oldest first. */
+  /** Writes in flight, oldest first. */
   pending: { apply: () => void }[];
   opener: object | undefined;
 }
@@ -62,7 +62,7 @@ function over(disks: Map<string, DiskState>, options: MemoryDiskOptions): Memory
   };
 }
 
-/** Bytes are never written over, so both may have them. */
+/** Byte arrays are never mutated, so the copy shares them. */
 const copyOf = ({ logs, blobs }: DiskState): DiskState => ({
   logs: new Map([...logs].map(([name, { records, next }]) => [name, { records: [...records], next }])),
   blobs: new Map(blobs),
@@ -70,7 +70,7 @@ const copyOf = ({ logs, blobs }: DiskState): DiskState => ({
   opener: undefined,
 });
 
-/** Of the writes under way, a prefix of random length happened. */
+/** Applies a random prefix of the writes in flight. */
 function crash(state: DiskState, random: Random | undefined): void {
   const survivors = random ? Math.floor(random.next() * (state.pending.length + 1)) : 0;
   for (const write of state.pending.slice(0, survivors)) write.apply();
@@ -161,7 +161,7 @@ class MemoryDisk implements Disk {
     return new Promise((resolve) => {
       delay(() => {
         if (this.state.opener !== this.token) return;
-        // writes end in the order in which they began
+        // Writes complete in order.
         const at = this.state.pending.indexOf(write);
         if (at < 0) return resolve();
         for (const done of this.state.pending.splice(0, at + 1)) done.apply();

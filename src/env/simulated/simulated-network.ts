@@ -1,8 +1,8 @@
-// The simulated network: HTTP over links with delay, channels whose messages may be lost, doubled or overtaken, and
-// cuts.
+// The simulated network: HTTP links with latency, channels that may lose, duplicate or reorder messages, and
+// partitions.
 //
-// A cut stalls an HTTP link (as TCP does): what was sent arrives after healing, unless the cut outlasts `resetAfter`,
-// when both ends see the connection close. Channel messages sent into a cut are lost.
+// A partition stalls an HTTP link, as in TCP: data arrives once it heals, unless it outlasts `resetAfter`, which closes
+// both ends. Channel messages sent across a partition are lost.
 
 import { sleep } from '../../lib/async/clock.ts';
 import { connectionError, HttpClientLink, HttpServerLink, toFetchArguments } from '../../lib/http/http-link.ts';
@@ -26,7 +26,7 @@ interface Host {
   clients: Map<string, HttpClientLink>;
 }
 
-/** ms after which a stalled connection is given up. */
+/** A stalled connection is reset after this many ms. */
 const resetAfter = 15_000;
 
 export class SimulatedNetwork {
@@ -123,7 +123,7 @@ export class SimulatedNetwork {
     const servers = [...this.#hosts.values()].filter((host) => host.servers.has(address));
     const server = servers.find((host) => !this.isCut(client.name, host.name));
     if (!client.alive || !server) {
-      // refused at once where nobody listens, silence where the way is cut
+      // Without a listener the connection is refused immediately; across a partition it times out.
       if (servers.length > 0) await sleep(this.#time, resetAfter, init.signal ?? undefined);
       throw connectionError(url);
     }
@@ -225,7 +225,7 @@ class SimulatedLink implements Link {
     this.#deliver(() => this.peer.#remoteClosed());
   }
 
-  /** The connection is lost: this end at once, the other after the delay. */
+  /** Closes this end immediately, and the other after the network delay. */
   abort(): void {
     if (!this.#open) return;
     this.#finish();

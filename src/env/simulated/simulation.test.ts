@@ -67,7 +67,7 @@ describe('fetch over the simulated network', () => {
     });
   });
 
-  test('refuses where nobody listens', async () => {
+  test('refuses connections without a listener', async () => {
     const simulation = new Simulation();
     const client = simulation.env('client');
     await expect(simulation.finish(client.network.fetch('http://nobody:1/'))).rejects.toThrow(TypeError);
@@ -135,7 +135,7 @@ describe('fetch over the simulated network', () => {
     await reader.cancel();
   });
 
-  test('a killed server breaks off requests in flight and streams', async () => {
+  test('killing a server aborts requests in flight and streams', async () => {
     const simulation = new Simulation();
     const server = simulation.env('server');
     const client = simulation.env('client');
@@ -151,7 +151,7 @@ describe('fetch over the simulated network', () => {
     expect(await simulation.finish(response.json())).toEqual({ again: true });
   });
 
-  test('a short cut stalls, a long one resets', async () => {
+  test('a short partition stalls a connection, and a long one resets it', async () => {
     const simulation = new Simulation();
     const server = simulation.env('server');
     const client = simulation.env('client');
@@ -180,7 +180,7 @@ describe('fetch over the simulated network', () => {
     await expect(simulation.finish(doomed)).rejects.toThrow(TypeError);
   });
 
-  test('a streaming request body arrives while the answer already flows', async () => {
+  test('streams the request and the response concurrently', async () => {
     const simulation = new Simulation();
     const server = simulation.env('server');
     const client = simulation.env('client');
@@ -209,7 +209,7 @@ describe('fetch over the simulated network', () => {
 });
 
 describe('channels', () => {
-  test('deliver in order, and lose what is sent into a cut', async () => {
+  test('deliver in order, and lose messages across a partition', async () => {
     const simulation = new Simulation();
     const a = simulation.env('a').network.channel('raft');
     const b = simulation.env('b').network.channel('raft');

@@ -2,9 +2,9 @@
 // disks that fail on command. The same seed and the same calls give the same run, event by event; a failing run is
 // replayed from its seed.
 //
-// How time passes: events (timers, deliveries) lie in one heap. The loop takes those due at the earliest time, runs
-// them, lets every promise they settled run to its end (one turn of the real event loop), and goes on. No component
-// waits for real time or real I/O, so nothing else can happen in between.
+// Timers and deliveries share one heap. The loop runs the earliest events, drains the resulting microtasks (one turn of
+// the real event loop), and repeats. No component waits for real time or real I/O, so nothing else can happen in
+// between.
 
 import type { Cancel, Clock } from '../clock.ts';
 import { cryptoIdle, cryptoSettled, orderCrypto } from '../crypto.ts';
@@ -22,9 +22,9 @@ export interface SimulationOptions {
   start?: number;
   /** One-way network delay in ms. */
   latency?: { min: number; max: number };
-  /** Chances in [0, 1) for each channel message. */
+  /** Probabilities in [0, 1) for each channel message. */
   faults?: { loss?: number; duplicate?: number; reorder?: number };
-  /** Makes or reopens the disk of a process; disks outlive kills. */
+  /** Creates or reopens a process's disk, which survives kills. */
   disk?: (process: string, simulation: Simulation) => Disk;
   /** Receives every trace record as it is made. */
   onTrace?: (record: StampedRecord) => void;
@@ -37,7 +37,7 @@ interface Process {
   env: Env;
   trace: ProcessTrace;
   alive: boolean;
-  /** ms its clock is ahead. */
+  /** How far its clock is ahead, in ms. */
   skew: number;
 }
 
@@ -90,7 +90,7 @@ export class Simulation {
           if (process.alive) callback();
         }),
     };
-    // each process draws from its own source, so that one component's extra draw does not shift everybody's
+    // Each process has its own source, so that an extra draw in one does not affect the others.
     const random = seededRandom(Math.floor(this.random.next() * 0x100000000));
     process.trace = new ProcessTrace(name, clock, random, {
       append: (record) => this.#options.onTrace?.(record),
@@ -116,7 +116,7 @@ export class Simulation {
     return process.env;
   }
 
-  /** Ends a process at once: no timer, delivery or answer of this incarnation happens any more. Its disk stays. */
+  /** Kills a process, dropping its pending timers, deliveries and responses. Its disk is preserved. */
   kill(name: string): void {
     const process = this.#processes.get(name);
     if (!process?.alive) return;
@@ -184,7 +184,7 @@ export class Simulation {
 
 const channel = typeof setImmediate === 'undefined' ? new MessageChannel() : undefined;
 
-/** Lets every settled promise run, and what the platform computes for them end. */
+/** Drains microtasks, and waits for pending Web Crypto calls and imports. */
 async function settle(): Promise<void> {
   await turn();
   while (!cryptoIdle()) await cryptoSettled().then(turn);

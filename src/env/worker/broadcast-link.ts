@@ -8,7 +8,7 @@ import type { Link, LinkMessage } from '../../lib/http/link.ts';
 
 interface Envelope {
   link: string;
-  /** Written by the tab that asks, or by the one that answers. */
+  /** Whether the client tab or the server tab sent it. */
   side: 'asking' | 'answering';
   messages?: LinkMessage[];
   bye?: true;

@@ -11,12 +11,12 @@ beforeEach(async () => {
   for (const { name } of await indexedDB.databases()) if (name) await deleteDB(name);
 });
 
-test('who opens a disk has all that its last owner was told is durable, and that one can change nothing any more', async () => {
+test('opening a disk preserves flushed writes and fences the previous owner', async () => {
   const first = await store.open('a');
   await first.write(0, new Uint8Array([1]));
   await first.flush();
 
-  // no word reaches the first owner: it learns of the second from the disk alone
+  // The first owner is not notified: it can detect the takeover only from the disk.
   const second = await store.open('a');
   await first.write(chunkSize, new Uint8Array([2]));
   await expect(first.flush()).rejects.toThrow('disk a was opened by another process');
@@ -32,7 +32,7 @@ test('who opens a disk has all that its last owner was told is durable, and that
   expect((await third.read(chunkSize, 1))[0]).toBe(0);
 });
 
-test('a flush that was on its way when the disk was taken over either counts for the new owner or fails', async () => {
+test('a flush in flight during a takeover either fails or is visible to the new owner', async () => {
   for (let steps = 0; steps < 12; steps++) {
     const disk = `race-${steps}`;
     const first = await store.open(disk);
@@ -49,7 +49,7 @@ test('a flush that was on its way when the disk was taken over either counts for
   }
 });
 
-test('a copy holds what was durable, and has owners of its own', async () => {
+test('a copy has the durable data, and is fenced independently', async () => {
   const source = await store.open('source');
   await source.write(5 * chunkSize, new Uint8Array([9]));
   await source.flush();
@@ -61,7 +61,7 @@ test('a copy holds what was durable, and has owners of its own', async () => {
   expect((await copy.read(0, 1))[0]).toBe(0);
 });
 
-test('a connection that the browser closes is opened again, also in the middle of a flush; a disk that was deleted stays so', async () => {
+test('reconnects when the browser closes the connection, even during a flush, but does not recreate a deleted disk', async () => {
   const opened: IDBDatabase[] = [];
   const spy = vi.spyOn(indexedDB, 'open').mockImplementation((name, version) => {
     const request = IDBFactory.prototype.open.call(indexedDB, name, version);

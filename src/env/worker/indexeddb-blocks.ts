@@ -8,14 +8,14 @@ import { randomHex } from '../random.ts';
 import { systemRandom } from '../system-random.ts';
 
 interface Schema extends DBSchema {
-  /** Pieces by number, and under `openingKey` the name of the newest opening. */
+  /** Chunks by number, and the current fencing token under `fencingTokenKey`. */
   chunks: { key: number; value: Uint8Array | string };
 }
 
-/** Below all pieces: whoever reads those does not meet it. */
+/** Sorts before all chunks, so range reads skip it. */
 const openingKey = -1;
 
-/** Pieces that are read at once, and that may wait to be written, while a disk is copied. */
+/** The number of chunks that a copy reads at once, and may have waiting to be written. */
 const copiedAtOnce = 256;
 
 const openDisk = (name: string) => new Connection<Schema>(name, (fresh) => void fresh.createObjectStore('chunks'));
@@ -29,7 +29,7 @@ type Database = IDBPDatabase<Schema>;
 class Reconnecting {
   readonly #name: string;
   #connection: Connection<Schema>;
-  /** Closed by its owner, or the disk is no more. */
+  /** Set once the owner has closed it or the disk has been deleted. */
   #over = false;
 
   constructor(name: string, connection: Connection<Schema>) {
@@ -119,7 +119,7 @@ export function openIndexedDbBlocks(prefix: string): BlockStore {
   };
 }
 
-/** The non-empty ranges of every disk whose database begins with `prefix`, each as it was at one moment. */
+/** The non-empty ranges of every disk whose database begins with `prefix`, each from a consistent snapshot. */
 export async function exportDisks(prefix: string): Promise<{ name: string; extents: Extent[]; bytes: Blob }[]> {
   const names = (await indexedDB.databases()).flatMap(({ name }) => (name?.startsWith(prefix) ? name : []));
   return Promise.all(
@@ -147,7 +147,7 @@ async function exportChunks(database: Database): Promise<{ extents: Extent[]; by
   return { extents, bytes: new Blob(parts) };
 }
 
-/** One reading transaction from begin to end: nobody writes meanwhile. It lives as long as it is asked something. */
+/** Uses one read transaction, which blocks writers. It stays active only while it has a pending request. */
 async function copyChunks(source: Database, target: Database): Promise<void> {
   const { store } = source.transaction('chunks');
   const write = async (chunks: Map<number, Uint8Array>) => {

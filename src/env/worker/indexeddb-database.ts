@@ -95,7 +95,7 @@ export class Reconnecting {
   }
 }
 
-/** "12 of 60 MB used", as far as the browser says. */
+/** The browser's estimate, such as "12 of 60 MB used". */
 async function storageUse(): Promise<string> {
   const megabytes = (bytes = 0) => Math.round(bytes / 1e6);
   const estimate = await globalThis.navigator?.storage?.estimate().catch(() => undefined);

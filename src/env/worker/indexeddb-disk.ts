@@ -58,7 +58,7 @@ export async function waitForDiskLocks(prefix: string): Promise<void> {
 
 /** Deletes the disks whose names start with `prefix` but not with any of `except`, once their processes have ended. */
 export async function deleteIndexedDbDisks(prefix: string, except: readonly string[] = []): Promise<void> {
-  // a member of the store that still ran would write all it knows to the new disk
+  // A running etcd member would write its whole state to the new disk.
   await waitForDiskLocks(prefix);
   const goes = (name: string) => name.startsWith(prefix) && !except.some((each) => name.startsWith(each));
   const databases = await indexedDB.databases();

@@ -6,7 +6,7 @@ import type { BackingLog } from './journal.ts';
 
 /** Rows read in one request while opening. */
 const readBatch = 256;
-/** Bytes of the records that share a row. From 64 KiB on, Chromium makes a file of it. */
+/** The size limit of a shared row. Chromium stores values of 64 KiB or more in separate files. */
 const rowBytes = 56 << 10;
 
 function inRows(records: readonly Uint8Array[]): Uint8Array[][] {
@@ -23,7 +23,7 @@ function inRows(records: readonly Uint8Array[]): Uint8Array[][] {
   return rows;
 }
 
-/** Still sealed. */
+/** The records still include their checksums. */
 function recordsOf([, last]: [string, number], row: Uint8Array | Uint8Array[] = new Uint8Array()): LogRecord[] {
   return [row].flat().map((data, at, { length }) => ({ index: last - length + 1 + at, data }));
 }
@@ -140,7 +140,7 @@ export class IndexedDbLog implements BackingLog {
       const tx = database.transaction(['records', 'next'], 'readwrite', strict);
       tx.done.catch(() => {});
       const store = tx.objectStore('records');
-      // the one row that may have records on both sides
+      // Only this row can straddle the boundary.
       const border = await store.openCursor(keys.from);
       const rest = border ? recordsOf(border.key, border.value).filter(stays) : [];
       const [row, last] = [rest.map(({ data }) => data), rest.at(-1)];

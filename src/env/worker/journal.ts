@@ -26,11 +26,12 @@ export interface BackingLog extends Log {
   setJournalId(number: number | undefined): Promise<void>;
 }
 
-/** What a file holds at most; a larger record is written once, at home. */
+/** Journal limits. A larger record is written directly to the backing log. */
 const most = { records: 128, bytes: 512 << 10, bytesOfRecord: 32 << 10 };
 
 /**
- * Opens `home` with a journal, or without if it has none and none can be created. Rejects if its journal is unreadable.
+ * Opens `backing` with a journal, or without if it has none and none can be created. Rejects if its journal is
+ * unreadable.
  */
 export async function withJournal(home: BackingLog, folder: SegmentFolder, disk: string): Promise<Log> {
   const known = await home.journal();
@@ -42,7 +43,7 @@ export async function withJournal(home: BackingLog, folder: SegmentFolder, disk:
     if (known !== undefined) throw error;
   });
   try {
-    // only now: a worker that was terminated may write for as long as it holds the file
+    // Must follow opening the file: a terminated worker may write for as long as it holds it.
     await home.findEnd();
     if (!file) return home;
     if (known === undefined) await home.setJournalId(number);
@@ -55,7 +56,7 @@ export async function withJournal(home: BackingLog, folder: SegmentFolder, disk:
   }
 }
 
-/** The records of `home` and its journal. Writes nothing, so it works when storage is full. */
+/** The records of `backing` and its journal. Writes nothing, so it works when storage is full. */
 export async function readWithJournal(home: BackingLog, folder: SegmentFolder, disk: string): Promise<LogRecord[]> {
   const number = await home.journal();
   if (number === undefined) return home.read();
@@ -124,20 +125,20 @@ class JournaledLog implements Log {
   readonly #home: BackingLog;
   readonly #file: SegmentFile;
   readonly #isThere: () => Promise<boolean>;
-  /** What is in the file and not at home. */
+  /** Records in the file that are not checkpointed yet. */
   #waiting: Uint8Array[] = [];
-  /** Whether the file holds that and nothing else. */
+  /** Whether the file contains exactly those records. */
   #isSound = false;
   readonly #work = new Serial();
 
-  /** `isThere`: a file that was deleted still takes what is written to it. */
+  /** `fileExists` is needed because writes to a deleted file still succeed. */
   constructor(home: BackingLog, file: SegmentFile, isThere: () => Promise<boolean>) {
     this.#home = home;
     this.#file = file;
     this.#isThere = isThere;
   }
 
-  /** Takes over what the last process left in the file. */
+  /** Recovers the records that the previous process left in the file. */
   async recover(location: string): Promise<void> {
     const pending = await pendingRecords(this.#home, await this.#file.readAll(), location);
     this.#waiting = pending.map(({ data }) => data);
@@ -197,7 +198,7 @@ class JournaledLog implements Log {
   async #empty(): Promise<boolean> {
     await this.#file.truncate(0);
     if (await this.#isThere()) return true;
-    // the database has every record, so the next start must not miss the file
+    // The database has every record, so the next start must not require the file.
     await this.#home.setJournalId(undefined);
     return false;
   }

@@ -3,7 +3,7 @@
 import { FullDiskError } from '../disk.ts';
 import type { SegmentFile, SegmentFolder } from '../disk-segments.ts';
 
-/** ms between tries, and how often: a worker that is terminated may hold its files for two seconds more. */
+/** The retry delay in ms, and the number of attempts. A terminated worker may hold its files for two more seconds. */
 const heldPause = 50;
 const heldTries = 200;
 

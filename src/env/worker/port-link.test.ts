@@ -6,7 +6,7 @@ afterEach(() => {
   vi.useRealTimers();
 });
 
-test('a link that one end gave up is over for the other, also when that one was healed just before', async () => {
+test('a reset by one end closes the other, even if its partition has just healed', async () => {
   vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
   const { port1, port2 } = new MessageChannel();
   const lags = () => ({ in: new MessageDelay(), out: new MessageDelay() });

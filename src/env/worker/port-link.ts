@@ -1,8 +1,5 @@
-// A Link over a MessagePort. Messages of one turn travel in one postMessage (measured: batching is worth 5 to 10
-// times).
-//
-// While the link is cut nothing leaves; what was sent waits for healing. A cut that outlasts `resetAfter` closes the
-// link, as TCP would give up.
+// A Link over a MessagePort. Messages from one task share a postMessage, which measured 5 to 10 times faster. During a
+// partition, messages are buffered. One that outlasts `resetAfter` closes the link, like a TCP timeout.
 
 import type { Link, LinkMessage } from '../../lib/http/link.ts';
 import type { MessageDelays } from './port-network.ts';
@@ -59,7 +56,7 @@ export class PortLink implements Link {
     else this.#flush();
   }
 
-  /** The other end may be healed a moment before it would give up by itself, and must not wait for this one. */
+  /** Notifies the other end, whose partition may heal just before its own timeout. */
   #giveUp(): void {
     if (this.#open) this.#port.postMessage('close');
     this.abort();

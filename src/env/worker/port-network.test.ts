@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { PortNetwork } from './port-network.ts';
 
-test('two who open a channel at the same moment lose nothing while they change to the second port', async () => {
+test('peers that open a channel simultaneously lose no messages while switching ports', async () => {
   const [a, b] = [new PortNetwork(() => {}), new PortNetwork(() => {})];
   const [ofA, ofB] = [a.channel('raft'), b.channel('raft')];
   const heard: unknown[] = [];

@@ -10,7 +10,7 @@ import { systemRandom } from '../system-random.ts';
 import type { ToPage, ToWorker } from './control.ts';
 import { PortLink } from './port-link.ts';
 
-/** Messages kept for a channel whose port is still on its way. */
+/** The number of messages queued while a channel waits for its port. */
 const maxQueued = 256;
 
 export class PortNetwork implements Network {
@@ -31,7 +31,7 @@ export class PortNetwork implements Network {
     this.#cuts = new Set(cuts);
   }
 
-  /** Detachable, as the global fetch is. */
+  /** Callable without `this`, like the global fetch. */
   readonly fetch = async (input: string | URL | Request, init: RequestInit = {}): Promise<Response> => {
     if (input instanceof Request) {
       const { url, init: parts } = await toFetchArguments(input);

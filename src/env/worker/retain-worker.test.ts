@@ -6,14 +6,14 @@ import { retainWorker } from './retain-worker.ts';
 setFlagsFromString('--expose-gc');
 const collectGarbage: () => void = runInNewContext('gc');
 
-/** A turn of its own: what a WeakRef was asked for is kept until the turn ends. */
+/** Waits for a new task, because deref() keeps its target alive until the current one ends. */
 async function isThere(worker: WeakRef<Worker>): Promise<boolean> {
   await new Promise((resolve) => setTimeout(resolve));
   collectGarbage();
   return worker.deref() !== undefined;
 }
 
-it('a worker to which nobody refers is there until it is ended', async () => {
+it('an unreferenced worker is retained until it is terminated', async () => {
   let ended = 0;
   const start = () => new WeakRef(retainWorker({ terminate: () => ended++ } as unknown as Worker));
   const worker = start();

@@ -5,7 +5,7 @@
 
 const running = new Set<Worker>();
 
-/** Holds on to a worker until `terminate` is called on it. */
+/** Retains a worker until `terminate` is called on it. */
 export function retainWorker(worker: Worker): Worker {
   const terminate = worker.terminate.bind(worker);
   running.add(worker);

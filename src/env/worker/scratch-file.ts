@@ -21,7 +21,7 @@ export function inScratchFile(delay: number): OffloadBytes {
     return (from, to) => {
       if (place instanceof Uint8Array) return place.subarray(from, to);
       const part = new Uint8Array(to - from);
-      // not `<`: of a file that is gone, Chromium's private windows report no short count
+      // Not `<`: Chromium's private windows do not report a short read for a deleted file.
       if (place.read(part, { at: from }) !== part.length) throw new Error("the browser has cleared this site's files");
       return part;
     };
@@ -29,12 +29,12 @@ export function inScratchFile(delay: number): OffloadBytes {
 }
 
 async function write(bytes: Uint8Array): Promise<FileSystemSyncAccessHandle | undefined> {
-  // a file is made before it is opened: nobody may clear up in between
+  // The lock prevents a cleanup between creating and opening the file.
   const file = await navigator.locks.request('drydock/scratch', openNew);
   try {
     if (file?.write(bytes) === bytes.length) return file;
   } catch {
-    // the disk is fuller than the browser said
+    // The disk has less space than the browser estimated.
   }
   file?.truncate(0);
   file?.close();
@@ -45,7 +45,7 @@ async function openNew(): Promise<FileSystemSyncAccessHandle | undefined> {
   const folder = await (await navigator.storage.getDirectory()).getDirectoryHandle(folderName, { create: true });
   const names: string[] = [];
   for await (const name of folder.keys()) names.push(name);
-  // one that is open cannot be removed
+  // Removal fails for files that are open.
   await Promise.allSettled(names.map((name) => folder.removeEntry(name)));
   const { quota = 0, usage = 0 } = await navigator.storage.estimate();
   if (quota - usage < leastRoom) return undefined;

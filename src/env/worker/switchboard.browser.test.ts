@@ -80,7 +80,7 @@ test('streams bodies both ways at once', async () => {
   expect((await reader.read()).done).toBe(true);
 });
 
-test('killing a worker breaks off what is in flight; its successor is found', async () => {
+test('killing a worker aborts requests in flight, and its replacement is reachable', async () => {
   const { switchboard, spawn } = makeSwitchboard();
   const first = await spawn('a');
   const hanging = switchboard.network.fetch('http://a/hang');
@@ -92,7 +92,7 @@ test('killing a worker breaks off what is in flight; its successor is found', as
   expect((await switchboard.network.fetch('http://a/echo')).status).toBe(200);
 });
 
-test('channels reach peers, not through a cut, and again after a restart', async () => {
+test('channels reach peers except across a partition, and reconnect after a restart', async () => {
   const { switchboard, spawn } = makeSwitchboard();
   const a = await spawn('a');
   const b = await spawn('b');
@@ -114,7 +114,7 @@ test('channels reach peers, not through a cut, and again after a restart', async
   await vi.waitFor(async () => expect(await again.remote.received()).toEqual(['a: three']), 30_000);
 });
 
-test('what stands still answers when it may go on, in order; what is far away answers late', async () => {
+test('a frozen process responds in order once resumed; a delayed one responds late', async () => {
   const { switchboard, spawn } = makeSwitchboard();
   const a = await spawn('a');
   const b = await spawn('b');
@@ -147,7 +147,7 @@ test('what stands still answers when it may go on, in order; what is far away an
   expect(performance.now() - began).toBeGreaterThanOrEqual(79);
 });
 
-test('a process that loses messages still answers requests, and hears all once it is healed', async () => {
+test('message loss does not affect requests, and ends when the fault is removed', async () => {
   const { switchboard, spawn } = makeSwitchboard();
   const [a, b] = [await spawn('a'), await spawn('b')];
   switchboard.setTrouble('a', { loss: 1 });
@@ -180,7 +180,7 @@ test('the clock follows the page, and gates wait for release', async () => {
   expect(records.every((record) => record.component === 'a' && record.gate === 'reconcile')).toBe(true);
 });
 
-test('who dials an address that is expected waits until it is served, or is refused when patience ends', async () => {
+test('dialling an expected address waits until it is served, or is refused after the timeout', async () => {
   const { switchboard, spawn } = makeSwitchboard();
   switchboard.expect('late:80', 60_000);
   switchboard.expect('never:80', 50);

@@ -18,9 +18,9 @@ export interface SwitchboardEvents {
 
 export class Switchboard {
   readonly #events: SwitchboardEvents;
-  /** Attached processes and how to speak to each. */
+  /** The send function of each attached process. */
   readonly #processes = new Map<string, (message: ToWorker, transfer?: Transferable[]) => void>();
-  /** Address -> the processes that serve it, in order of their coming. */
+  /** Address -> the processes that serve it, in registration order. */
   readonly #addresses = new Map<string, string[]>();
   readonly #cuts = new Set<string>();
   /** Addresses that are about to be served, and the dials that wait for that. */
@@ -81,7 +81,7 @@ export class Switchboard {
     for (const dial of dials) dial();
   }
 
-  /** A process is gone. */
+  /** Unregisters a process that has exited. */
   detach(name: string): void {
     if (!this.#processes.delete(name)) return;
     this.#onStarted.delete(name);
@@ -120,7 +120,7 @@ export class Switchboard {
     this.#processes.get(process)?.({ type: 'faults', processFaults });
   }
 
-  /** The peers a process is cut from. */
+  /** The peers that a process is partitioned from. */
   cutsOf(process: string): string[] {
     return [...this.#cuts]
       .map((key) => key.split('|') as [string, string])

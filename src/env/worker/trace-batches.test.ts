@@ -7,7 +7,7 @@ const election = { ...progress, will: 'be leader in term 2' };
 
 afterEach(() => vi.useRealTimers());
 
-test("a member's progress waits for seconds, unless news takes it along", () => {
+test("an etcd member's progress is buffered for seconds, unless another record flushes it", () => {
   vi.useFakeTimers();
   const sent: StampedRecord[][] = [];
   const { append } = batchTrace((records) => sent.push(records));

@@ -3,7 +3,7 @@
 import { memoize } from '../../lib/memoize.ts';
 import type { StampedRecord } from '../process-trace.ts';
 
-/** Real ms for which a record waits for others. */
+/** Batching delays in real ms. */
 const waits = { news: 30, progress: 3000 };
 const largestBatch = 500;
 

@@ -14,7 +14,7 @@ import { openIndexedDbBlocks } from './indexeddb-blocks.ts';
 import { PortNetwork } from './port-network.ts';
 import { batchTrace } from './trace-batches.ts';
 
-/** Trace records that stand for so much work that its waste is worth collecting. */
+/** The number of trace records whose work justifies a garbage collection. */
 const wastefulRecords = 300;
 
 /** Builds the Env of this worker's process. `control` is its port to the page's switchboard. */
