@@ -1,7 +1,8 @@
 // npm run bench:backup [-- --browser=firefox --sandboxes=10 --megabytes=500 --directory=dist --port=4178]: the time and
 // peak memory of a backup, and of restoring it into an empty profile. Each runs in a new browser, with hollow nodes.
+// --profile=FOLDER keeps the filled profile for later runs with the same browser and port.
 
-import { mkdtempSync, rmSync, statSync } from 'node:fs';
+import { cpSync, existsSync, mkdtempSync, rmSync, statSync } from 'node:fs';
 import { loadavg, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -12,9 +13,9 @@ import { backUp, restore } from '../upgrade/backup.ts';
 import { browsing, serving } from '../upgrade/processes.ts';
 import { click, expect, openTab, phone, shell, showSandboxes, textsOf } from '../upgrade/tab.ts';
 import { writeWork } from '../upgrade/work.ts';
-import { usage } from './browser-usage.ts';
+import { totalUsage } from './browser-usage.ts';
 
-const { browser: name = 'chromium', directory = 'dist' } = parseArgs({ strict: false }).values;
+const { browser: name = 'chromium', directory = 'dist', profile: kept } = parseArgs({ strict: false }).values;
 const sandboxes = wholeOption(process.argv, 'sandboxes', 10);
 const megabytes = wholeOption(process.argv, 'megabytes', 500);
 const port = wholeOption(process.argv, 'port', 4178);
@@ -37,7 +38,7 @@ const measure = (label: string, profile: string, url: string, work: (page: Page)
     const page = await openTab(browser, url, phone);
     await shell(page, 'kubectl get nodes');
     await sleep(5000);
-    const sample = () => usage(browser.process()!.pid!);
+    const sample = () => totalUsage(browser.process()!.pid!);
     const before = sample();
     const samples = [before];
     const timer = setInterval(() => samples.push(sample()), 500);
@@ -58,7 +59,10 @@ const scratch = mkdtempSync(join(tmpdir(), 'drydock-bench-'));
 process.on('exit', () => rmSync(scratch, { recursive: true, force: true }));
 const [source, target] = [join(scratch, 'source'), join(scratch, 'target')];
 await serving({ build: String(directory), port, profile: scratch }, async (url) => {
-  await browsing(String(name), source, async (browser) => fill(await openTab(browser, url)));
+  const filled = String(kept ?? join(scratch, 'filled'));
+  if (!existsSync(filled)) await browsing(String(name), filled, async (browser) => fill(await openTab(browser, url)));
+  // The lock is a dangling link.
+  cpSync(filled, source, { recursive: true, filter: existsSync });
   const file = await measure('Back up', source, url, (page) => backUp(page, source));
   console.log(`  ${(statSync(file).size / 1e6).toFixed(0)} MB`);
   for (const label of ['Restore', 'Restore again'])

@@ -15,6 +15,12 @@ export interface Usage {
 
 /** Of a browser and all its children. */
 export function usage(pid: number): Usage {
+  const { pagePid, ...totals } = totalUsage(pid);
+  return { ...totals, code: machineCode(pagePid) };
+}
+
+/** Without `code`, which is too slow to sample often. */
+export function totalUsage(pid: number): Omit<Usage, 'code'> & { pagePid: number } {
   const children = new Map<number, number[]>();
   const stats = new Map<number, number>();
   for (const entry of readdirSync('/proc')) {
@@ -47,7 +53,7 @@ export function usage(pid: number): Usage {
     }
     open.push(...(children.get(next) ?? []));
   }
-  return { cpu, memory, page: page.size, code: machineCode(page.pid) };
+  return { cpu, memory, page: page.size, pagePid: page.pid };
 }
 
 function machineCode(pid: number): number {

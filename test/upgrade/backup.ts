@@ -6,7 +6,7 @@ import type { Page } from 'puppeteer-core';
 import { downloadsOf } from './processes.ts';
 import { chooseFile, click, closeDialog, expect, textsOf } from './tab.ts';
 
-const polling = { intervals: [250] };
+const polling = { intervals: [250], timeout: 600_000 };
 
 async function outcome(page: Page, success: RegExp): Promise<string> {
   const status = async () => (await textsOf(page, 'dialog[open] [role=status]')).join('');
