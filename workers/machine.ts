@@ -2,14 +2,14 @@
 
 import { inScratchFile } from '../src/env/worker/scratch-file.ts';
 import { serveEmulator } from '../src/machine/emulator/emulator-thread.ts';
-import { compileTranslationsAtOnce } from '../src/machine/emulator/guest-code.ts';
+import { compileTranslationsSynchronously } from '../src/machine/emulator/guest-code.ts';
 
-// the node's start and its first pods come first
-const putAside = inScratchFile(15_000);
+// Delayed so that it does not slow down the start of the node and its first pods.
+const offload = inScratchFile(15_000);
 
 // v86 would start a timer worker, which emulator.ts does not need. Nested workers sometimes hang in Firefox.
 Reflect.deleteProperty(globalThis, 'Worker');
-compileTranslationsAtOnce();
+compileTranslationsSynchronously();
 // Loads while the node downloads its image. The emulator's own import reports a failure.
 import('v86').catch(() => {});
-addEventListener('message', ({ data }: MessageEvent<MessagePort>) => serveEmulator(data, { putAside }), { once: true });
+addEventListener('message', ({ data }: MessageEvent<MessagePort>) => serveEmulator(data, { offload }), { once: true });

@@ -11,34 +11,34 @@ declare const release: { name: string; page: string; files: string[]; onDemand: 
 
 const worker = self as unknown as ServiceWorkerGlobalScope;
 const prefix = `drydock page ${worker.registration.scope} `;
-const own = prefix + release.name;
-/** In the cache of a release that arrived whole. */
-const mark = 'whole';
-/** Paths that name what is in them. */
-const unchanging = /^assets\/|^node\/.+\?/;
+const cacheName = prefix + release.name;
+/** The cache key that marks a completely downloaded release. */
+const completeMarker = 'whole';
+/** Content-hashed paths. */
+const immutable = /^assets\/|^node\/.+\?/;
 const mayChange = new Set([...release.files, 'node/manifest.json', 'images/index.json']);
 
 /** Includes disabled add-ons: after a deployment, the server no longer has the chunks that an open tab needs. */
-async function fill(): Promise<void> {
+async function install(): Promise<void> {
   const { files } = release;
-  const cache = await caches.open(own);
-  // one after another: a cluster is running meanwhile. What an installation that was cut short brought is here already
+  const cache = await caches.open(cacheName);
+  // Sequential, because a cluster is running meanwhile. Files cached by an interrupted install are skipped.
   for (const [index, file] of files.entries()) {
     if (await cache.match(file)) continue;
-    const response = (unchanging.test(file) && (await caches.match(file))) || (await fetch(file));
+    const response = (immutable.test(file) && (await caches.match(file))) || (await fetch(file));
     if (!response.ok) throw new Error(`${file}: ${response.status}`);
     await cache.put(file, response);
     if (index % 10 === 0) reportDownload({ page: index / files.length });
   }
-  await cache.put(mark, new Response());
+  await cache.put(completeMarker, new Response());
   reportDownload({ page: 1 });
   await worker.skipWaiting();
 }
 
-/** What there is no room for is not half kept: the cluster's disks need it. */
-async function makeRoom(error: unknown): Promise<never> {
+/** Deletes a partial cache when the quota is exceeded, because the cluster's disks need the space. */
+async function abortInstall(error: unknown): Promise<never> {
   reportDownload('failed');
-  if ((error as Error).name === 'QuotaExceededError') await caches.delete(own);
+  if ((error as Error).name === 'QuotaExceededError') await caches.delete(cacheName);
   throw error;
 }
 
@@ -50,14 +50,14 @@ async function isInUse(cache: Cache): Promise<boolean> {
   return false;
 }
 
-async function takeOver(): Promise<void> {
+async function activate(): Promise<void> {
   let before: string | undefined;
   for (const name of (await caches.keys()).reverse()) {
     // A newer release is filling one of these caches, and cleans up when it activates.
     if (worker.registration.installing || worker.registration.waiting) break;
-    if (!name.startsWith(prefix) || name === own) continue;
+    if (!name.startsWith(prefix) || name === cacheName) continue;
     const cache = await caches.open(name);
-    if (!before && (await cache.match(mark))) before = name;
+    if (!before && (await cache.match(completeMarker))) before = name;
     else if (!(await isInUse(cache))) await caches.delete(name);
   }
   await worker.clients.claim();
@@ -69,13 +69,13 @@ async function fetchAndCache(request: Request): Promise<Response> {
   // Full or hanging storage must not hold up the response.
   if (copy)
     caches
-      .open(own)
+      .open(cacheName)
       .then((cache) => cache.put(request.url, copy))
       .catch(() => {});
   return response;
 }
 
-function answer(request: Request): Promise<Response> | undefined {
+function respond(request: Request): Promise<Response> | undefined {
   const { origin, pathname, search } = new URL(request.url);
   const site = new URL(worker.registration.scope);
   if (request.method !== 'GET' || origin !== site.origin || !pathname.startsWith(site.pathname)) return undefined;
@@ -87,20 +87,20 @@ function answer(request: Request): Promise<Response> | undefined {
       () => new Response(release.page, { headers: { 'content-type': 'text/html; charset=utf-8' } }),
     );
   }
-  const kept = () => caches.match(request.url, { ignoreVary: true }).catch(() => undefined);
-  if (release.onDemand.includes(path)) return kept().then((response) => response ?? fetchAndCache(request));
-  if (unchanging.test(path + search)) return kept().then((response) => response ?? fetch(request));
+  const cached = () => caches.match(request.url, { ignoreVary: true }).catch(() => undefined);
+  if (release.onDemand.includes(path)) return cached().then((response) => response ?? fetchAndCache(request));
+  if (immutable.test(path + search)) return cached().then((response) => response ?? fetch(request));
   if (!mayChange.has(path)) return undefined;
   return fetch(request).catch(async (error) => {
-    const response = await kept();
+    const response = await cached();
     if (response) return response;
     throw error;
   });
 }
 
-worker.addEventListener('install', (event) => event.waitUntil(fill().catch(makeRoom)));
-worker.addEventListener('activate', (event) => event.waitUntil(takeOver()));
+worker.addEventListener('install', (event) => event.waitUntil(install().catch(abortInstall)));
+worker.addEventListener('activate', (event) => event.waitUntil(activate()));
 worker.addEventListener('fetch', (event) => {
-  const response = answer(event.request);
+  const response = respond(event.request);
   if (response) event.respondWith(response);
 });

@@ -7,18 +7,21 @@ const names =
     ' ',
   );
 
-/** What containerd gives a container that asks for nothing. */
+/** containerd's default capabilities. */
 const defaults =
   'CHOWN DAC_OVERRIDE FSETID FOWNER MKNOD NET_RAW SETGID SETUID SETFCAP SETPCAP NET_BIND_SERVICE SYS_CHROOT KILL AUDIT_WRITE'.split(
     ' ',
   );
 
-/** The capabilities of a container, in kernel order, without "CAP_". "ALL" in add or drop means all of them; drops come after adds. */
+/**
+ * The capabilities of a container, in kernel order, without "CAP_". "ALL" in add or drop means all of them; drops come
+ * after adds.
+ */
 export function containerCapabilities(add: string[], drop: string[], privileged: boolean): string[] {
   if (privileged) return [...names];
-  const plain = (list: string[]) => list.map((name) => name.toUpperCase().replace(/^CAP_/, ''));
-  const dropped = plain(drop);
-  const added = plain(add);
+  const normalize = (list: string[]) => list.map((name) => name.toUpperCase().replace(/^CAP_/, ''));
+  const dropped = normalize(drop);
+  const added = normalize(add);
   const kept = new Set(dropped.includes('ALL') ? [] : defaults.filter((name) => !dropped.includes(name)));
   if (added.includes('ALL')) for (const name of names) if (!dropped.includes(name)) kept.add(name);
   for (const name of added) kept.add(name);
@@ -35,7 +38,9 @@ export function capabilityMask(capabilities: string[]): string {
   return mask.toString(16);
 }
 
-/** Throws unless a container's process may change the network of its `scope`. As in Linux, only root keeps capabilities. */
+/**
+ * Throws unless a container's process may change the network of its `scope`. As in Linux, only root keeps capabilities.
+ */
 export function requireNetAdmin(
   pod: PodSandboxConfig,
   { securityContext }: ContainerConfig,

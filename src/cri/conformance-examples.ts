@@ -1,9 +1,9 @@
-// The sandbox and container configurations that the conformance suite starts from: the smallest that a kubelet would send.
+// Minimal sandbox and container configurations for the conformance suite.
 
 import { plainContainer, plainSandbox } from './plain-config.ts';
 import type { ContainerConfig, PodSandboxConfig } from './runtime.ts';
 
-/** The configuration of the pod number `pods`, which is its name and uid. */
+/** A sandbox whose name and UID are derived from the number `pods`. */
 export function exampleSandbox(pods: number, change: Partial<PodSandboxConfig> = {}): PodSandboxConfig {
   const uid = `00000000-0000-4000-8000-${String(pods).padStart(12, '0')}`;
   return plainSandbox(`pod-${pods}`, uid, {

@@ -1,8 +1,8 @@
-// The conformance suite of container runtimes: what the kubelet relies on, as Vitest tests that any implementation can run.
+// The container runtime conformance suite: the behaviour that the kubelet relies on, as Vitest tests.
 //
 //   testContainerRuntime('hollow', async () => ({ runtime, os, pass, close }), { processes: false });
 //
-// Capabilities switch off what an implementation honestly cannot do; everything else is the same for all. Each test makes its own pod and removes it.
+// Capabilities skip the tests that an implementation cannot support. Each test creates and removes its own pod.
 
 import { afterAll, beforeAll, describe } from 'vitest';
 import { testImages } from './conformance/images.ts';

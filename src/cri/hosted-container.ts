@@ -60,7 +60,9 @@ export interface ContainerHost {
    * 10.244.1.5:80: connect: connection refused". `signal` cancels only the attempt; `source` is the IP address to bind.
    */
   dial(ip: string, port: number, options?: { signal?: AbortSignal; source?: string }): Promise<Duplex>;
-  /** IPv4 addresses by the pod's hosts file and resolv.conf. Rejects with "lookup NAME: no such host" if it has none. */
+  /**
+   * IPv4 addresses by the pod's hosts file and resolv.conf. Rejects with "lookup NAME: no such host" if it has none.
+   */
   resolve(name: string): Promise<string[]>;
   /**
    * Uses CPU time and memory in the container's cgroup, which the program's own work does not. Resolves when the CPU
@@ -75,7 +77,7 @@ export interface ContainerHost {
   isSimulated?(port: number): boolean;
   /** A file as the container sees it; undefined if it cannot be read. */
   read(path: string): Promise<string | undefined>;
-  /** Writes a file of the container's own, with the directories it is in; without a mode only the container's user may read it. */
+  /** Writes a file in the container, creating its parents. By default only the container's user can read it. */
   write(path: string, content: string, mode?: number): Promise<void>;
   /** Where the node has a path of the container. Undefined if the node cannot access it. */
   nodePath?(path: string): string | undefined;
@@ -91,6 +93,7 @@ export interface ContainerHost {
 
 /**
  * Programs by name. A program resolves once it has started, and keeps running until the container ends. One without a
- * readiness probe opens its ports before it resolves. If it rejects, the error is logged and the container exits with 1.
+ * readiness probe opens its ports before it resolves. If it rejects, the error is logged and the container exits with
+ * 1.
  */
 export type HostedContainers = Readonly<Record<string, (host: ContainerHost) => Promise<void> | void>>;

@@ -12,7 +12,9 @@ const bufferSize = 256 * 1024;
 /** "fortio" for `/usr/bin/fortio load`. */
 export const executableName = ([path = '']: readonly string[]): string => path.slice(path.lastIndexOf('/') + 1);
 
-/** The hosted program for an exec. That of etcd also provides its tools, which guides often wrap in `sh -c` or `env`. */
+/**
+ * The hosted program for an exec. That of etcd also provides its tools, which guides often wrap in `sh -c` or `env`.
+ */
 export function execProgramName(command: readonly string[]): string {
   const name = executableName(command);
   return /\betcd[cu]tl\b/.test(['sh', 'bash', 'env'].includes(name) ? command.join(' ') : name) ? 'etcd' : name;

@@ -27,21 +27,22 @@ export async function followProbe(
     const shown = `${url.protocol}//${host}:${portOf(url)}${target}`;
     const failure = (message: string) => ({ success: false, message: `Get "${shown}": ${message}` });
     if (hops > maxRedirects) return failure(`stopped after ${maxRedirects} redirects`);
-    const answer = await send({
+    const response = await send({
       ...request,
       scheme: url.protocol === 'https:' ? 'https' : 'http',
       port: portOf(url),
       path: target,
     });
-    if (typeof answer === 'string') return failure(answer);
-    const next = redirects.has(answer.code) && answer.location ? resolveLocation(answer.location, shown) : undefined;
+    if (typeof response === 'string') return failure(response);
+    const next =
+      redirects.has(response.code) && response.location ? resolveLocation(response.location, shown) : undefined;
     if (next && next.hostname === url.hostname) {
       url = next;
       target = next.pathname + next.search;
       continue;
     }
-    if (answer.code >= 200 && answer.code < 400) return { success: true, message: '' };
-    return { success: false, message: `HTTP probe failed with statuscode: ${answer.code}` };
+    if (response.code >= 200 && response.code < 400) return { success: true, message: '' };
+    return { success: false, message: `HTTP probe failed with statuscode: ${response.code}` };
   }
 }
 

@@ -1,6 +1,5 @@
-// Image references as people write them and as a runtime stores them (the grammar of github.com/distribution/reference).
-//
-// Invariant: formatting a parsed reference gives the full name ("docker.io/library/nginx:latest"), and parsing that again changes nothing.
+// Parses and formats image references, following github.com/distribution/reference.
+// Invariant: formatting gives the full name ("docker.io/library/nginx:latest"), which parses to the same reference.
 
 export interface ImageReference {
   /** "docker.io", "localhost:5000". */
@@ -19,7 +18,7 @@ const domainPattern =
 const tagPattern = /^[\w][\w.-]{0,127}$/;
 const digestPattern = /^[A-Za-z][A-Za-z0-9]*(?:[-_+.][A-Za-z][A-Za-z0-9]*)*:[0-9a-fA-F]{32,}$/;
 
-/** The parsed, completed reference, or why it is none, in distribution's words ("invalid reference format"). */
+/** The normalized reference, or distribution's error message ("invalid reference format"). */
 export function parseImageReference(text: string): ImageReference | { error: string } {
   const invalid = { error: 'invalid reference format' };
   if (text === '') return { error: 'repository name must have at least one component' };
@@ -66,7 +65,7 @@ export function formatImageReference(reference: ImageReference): string {
   return `${reference.domain}/${reference.path}${reference.tag ? `:${reference.tag}` : ''}${reference.digest ? `@${reference.digest}` : ''}`;
 }
 
-/** The tag that decides the default imagePullPolicy is the API server's affair; this only says whether a reference floats. */
+/** The name without its tag or digest: "docker.io/library/nginx". */
 export function imageRepository(reference: ImageReference): string {
   return `${reference.domain}/${reference.path}`;
 }

@@ -1,4 +1,5 @@
-// What a node's kernel knows about a pod, as evidence for diagnoses. This is not part of the CRI; only the v86 runtime implements it.
+// What a node's kernel knows about a pod, as evidence for diagnoses. This is not part of the CRI; only the v86 runtime
+// implements it.
 
 export interface SocketAddress {
   protocol: string;

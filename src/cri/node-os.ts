@@ -1,5 +1,5 @@
-// What kubelet and kube-proxy do to the machine they run on, beside containers: volumes, probes from the host, packet rules, routes, a shell.
-// Each runtime brings one: a pretend one (hollow), a v86 guest, a Docker host.
+// Host operations that the kubelet and kube-proxy need beyond the CRI: volumes, probes, packet rules, routes and a
+// shell. Hollow nodes, v86 guests and Docker hosts each implement it.
 
 import type { Clock } from '../env/clock.ts';
 import type { Duplex } from '../lib/socket.ts';
@@ -9,8 +9,8 @@ import type { ExecOptions, ExecResult, Process } from './runtime.ts';
 
 export interface NodeOs {
   /**
-   * Time as programs on this machine feel it, for the waits between probes: a fast-forwarded cluster clock must not make a slow machine look dead.
-   * Left out: the cluster's clock.
+   * The machine's own clock, for probe intervals: fast-forwarding the cluster must not make a slow machine look dead.
+   * Default: the cluster's clock.
    */
   readonly clock?: Clock;
 
@@ -19,31 +19,32 @@ export interface NodeOs {
 
   info(): Promise<NodeInfo>;
 
-  /** What the machine has used: CPU time of all pods since it started, and memory now. Left out: no more than its containers. */
+  /** Cumulative CPU time of all pods since boot, and current memory. If absent, the containers' sum is used. */
   usage?(): Promise<{ cpuUsageNanos: number; memoryWorkingSetBytes: number }>;
-  /** Of the file systems that pods write to the one with the least room. Left out: they cannot fill any. */
+  /** The pod-writable file system with the least free space. Absent if pods cannot fill any. */
   disk?(): Promise<{ capacityBytes: number; availableBytes: number }>;
-  /** How many processes and threads there may be, and how many more. Left out: pods cannot use them up. */
+  /** The limit on processes and threads, and how many remain. Absent if pods cannot exhaust them. */
   pids?(): Promise<{ capacity: number; available: number }>;
 
-  /** Gives the node its name, address and the pod range it owns; called once before the first sandbox and again when they change. */
+  /** Sets the node's name, IP and pod CIDR. Called before the first sandbox and whenever they change. */
   configureNetwork(config: NodeNetworkConfig): Promise<void>;
 
-  /** Replaces the node's kube-proxy rules atomically with an nftables script (`nft -f`). Rejects with nft's words if it does not parse. */
+  /** Applies kube-proxy's nftables script atomically (`nft -f`). Rejects with nft's error message. */
   applyNftables(script: string): Promise<void>;
-  /** Left out: the machine has none. */
+  /** Absent if the machine has no iptables. */
   readonly iptables?: Iptables;
-  /** Left out: nothing can listen on the machine but containers. */
+  /** Absent if only containers can listen on the machine. */
   readonly ports?: NodePorts;
 
-  /** The directory of a pod's volume, made if need be; mount it through ContainerConfig.mounts. Memory-backed ones get their size limit in bytes. */
+  /** Ensures that a volume's directory exists, and returns its path for ContainerConfig.mounts. */
   volumePath(podUid: string, volumeName: string, options?: VolumeDirectory): Promise<string>;
-  /** Writes files into such a directory so that a reader sees all old or all new ones (upstream's AtomicWriter with its ..data link). */
+  /** Replaces a volume's files atomically, like upstream's AtomicWriter with its ..data link. */
   writeVolume(path: string, files: VolumeFile[]): Promise<void>;
   /** Reads one file on the node (termination messages). Undefined if it is not there. */
   readFile(path: string, limitBytes: number): Promise<Uint8Array | undefined>;
   /**
-   * Tells the files of a directory now and whenever they change; it is made if need be, and outlives the machine. Left out: nobody can put files on this node.
+   * Reports a directory's files now and on each change. The directory is created if missing, and survives reboots.
+   * Absent if users cannot write files on this node.
    */
   watchFiles?(
     path: string,
@@ -52,29 +53,34 @@ export interface NodeOs {
   ): Promise<void>;
   /** Removes all volumes of a pod. */
   removeVolumes(podUid: string): Promise<void>;
-  /** Makes sure a hostPath exists as its type demands; rejects with kubelet's words. Resolves with the path to mount. */
+  /**
+   * Checks or creates a hostPath according to its type. Resolves with the path to mount, or rejects with the kubelet's
+   * error.
+   */
   hostPath(path: string, type: string): Promise<string>;
-  /** Makes sure that a volume has a path below it: what is missing becomes a directory. Rejects if a link leads out of the volume. */
+  /** Creates a missing subPath as a directory. Rejects if a symlink escapes the volume. */
   prepareSubPath(path: string, subPath: string): Promise<void>;
 
-  /** Makes a disk of the cluster usable here, once for all pods of this node; asked again it answers the same. Rejects with what mount or mkfs said. */
+  /** Stages a disk for all pods of this node. Idempotent. Rejects with the error from mount or mkfs. */
   stageDisk(disk: DiskRequest): Promise<StagedDisk>;
-  /** No pod here uses it any more: all that was written is on the disk when this resolves. */
+  /** Called when no pod uses the disk. All writes have been flushed when it resolves. */
   unstageDisk(name: string): Promise<void>;
-  /** The disk has become larger, and so does what is on it. */
+  /** Expands the device and its file system after a resize. */
   growDisk(name: string, bytes: number): Promise<void>;
-  /** Gives a volume's files to a group (fsGroup); with `onlyIfNeeded` only if its root directory is not the group's yet. */
+  /** Applies fsGroup to a volume. With `onlyIfNeeded`, skips it if the root directory already matches. */
   setVolumeGroup(path: string, gid: number, onlyIfNeeded: boolean): Promise<void>;
 
-  /** Whether a driver of this name makes devices of resource claims usable here. Left out: there is none. */
+  /** Whether the node has this DRA driver. If absent, it has none. */
   hasDeviceDriver?(name: string): boolean;
 
-  /** One HTTP GET from the node, in the node's own time (so that a fast-forwarded cluster clock does not fail probes). */
+  /**
+   * One HTTP GET from the node, in the node's own time (so that a fast-forwarded cluster clock does not fail probes).
+   */
   probeHttp(request: HttpProbe): Promise<ProbeOutcome>;
   /** One TCP connection attempt. */
   probeTcp(host: string, port: number, timeoutSeconds: number): Promise<ProbeOutcome>;
 
-  /** One question to a gRPC server for its health. */
+  /** One gRPC health check. */
   probeGrpc(probe: GrpcProbe): Promise<ProbeOutcome>;
 
   /** A TCP connection from the node's network: to pods, to Service addresses. */
@@ -89,7 +95,7 @@ export interface NodeOs {
 export interface Iptables {
   /** What iptables-save prints. */
   save(): Promise<string>;
-  /** Gives rules to `iptables-restore --noflush`; rejects with its words. */
+  /** Runs `iptables-restore --noflush`, and rejects with its error message. */
   restore(rules: string): Promise<void>;
 }
 
@@ -105,12 +111,12 @@ export interface DiskRequest {
   /** Unique in the cluster. */
   name: string;
   bytes: number;
-  /** As a bare device; otherwise with a file system, which is made if there is none. */
+  /** Exposes a raw block device. Otherwise the disk is mounted, and formatted first if necessary. */
   block: boolean;
   /** A shared volume, which is mounted from the file server and may be in use on other nodes. */
   shared?: boolean;
   mountOptions?: readonly string[];
-  /** Where to mount it. Left out: the node knows. */
+  /** The mount point. By default the node chooses. */
   path?: string;
 }
 
@@ -135,7 +141,7 @@ export interface NodeInfo {
   architecture: string;
   machineId: string;
   bootId: string;
-  /** How many of the cluster's disks can be attached. Left out: as many as to any node. */
+  /** The maximum number of attached disks. If omitted, the default limit applies. */
   disks?: number;
 }
 
@@ -152,9 +158,9 @@ export interface NodeNetworkConfig {
 
 export interface VolumeDirectory {
   medium?: 'Memory';
-  /** Bytes; of memory-backed ones. */
+  /** In bytes, for memory-backed volumes. */
   sizeLimit?: number;
-  /** Its group, which everything made in it then belongs to (fsGroup). */
+  /** The fsGroup, which new files inherit. */
   gid?: number;
 }
 
@@ -164,9 +170,9 @@ export interface VolumeFile {
   content: Uint8Array;
   /** Permission bits, e.g. 0o644. */
   mode: number;
-  /** Whose they are. Default: root's. */
+  /** Default: root. */
   uid?: number;
-  /** The group they belong to. Default: root's. */
+  /** Default: root. */
   gid?: number;
 }
 
@@ -182,13 +188,16 @@ export interface HttpProbe {
 export interface GrpcProbe {
   host: string;
   port: number;
-  /** What the health of is asked for; empty: the server's. */
+  /** The service to check; empty for the whole server. */
   service: string;
   timeoutSeconds: number;
 }
 
 export interface ProbeOutcome {
   success: boolean;
-  /** As kubelet's events word it: "HTTP probe failed with statuscode: 500", "dial tcp 10.244.1.5:80: connect: connection refused". */
+  /**
+   * As kubelet's events word it: "HTTP probe failed with statuscode: 500", "dial tcp 10.244.1.5:80: connect: connection
+   * refused".
+   */
   message: string;
 }

@@ -1,4 +1,4 @@
-// Sandbox and container configurations with nothing in them but what every one has: what to start from where no pod spec is behind it.
+// Minimal sandbox and container configurations, for containers that have no pod spec.
 
 import type { ContainerConfig, PodSandboxConfig } from './runtime.ts';
 
@@ -19,7 +19,7 @@ export function plainSandbox(name: string, uid: string, change: Partial<PodSandb
   };
 }
 
-/** A container named "main" that runs `command` and is allowed nothing special. */
+/** An unprivileged container named "main" that runs `command`. */
 export function plainContainer(
   image: string,
   command: string[],

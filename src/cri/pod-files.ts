@@ -1,4 +1,4 @@
-// The files about its own network that a pod finds in /etc.
+// Generates a pod's /etc/hosts and /etc/resolv.conf.
 
 import type { PodSandboxConfig } from './runtime.ts';
 

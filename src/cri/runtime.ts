@@ -1,9 +1,10 @@
-// The container runtime as the kubelet sees it: the calls of the Kubernetes CRI (runtime.v1), trimmed to what crosses a function call instead of gRPC.
-// Implementations: hollow/ (no processes, for scale and simulation), v86/ (crun in an emulated Linux), docker/ (a real Docker Engine).
-// One conformance suite (conformance.ts) runs on all of them.
+// The container runtime as the kubelet sees it: the calls of the Kubernetes CRI (runtime.v1), trimmed to what crosses a
+// function call instead of gRPC.
+// Implementations: hollow/ (no processes, for scale and simulation), v86/ (crun in an emulated Linux), docker/ (a real
+// Docker Engine). One conformance suite (conformance.ts) runs on all of them.
 //
-// Invariants: ids are opaque; stop and remove of something unknown succeed (idempotent, as CRI demands); everything else unknown rejects with a
-// RuntimeError of reason NotFound. Log files stay with the runtime: `logs` reads them.
+// Invariants: ids are opaque; stop and remove of something unknown succeed (idempotent, as CRI demands); everything
+// else unknown rejects with a RuntimeError of reason NotFound. Log files stay with the runtime: `logs` reads them.
 
 import type { Duplex } from '../lib/socket.ts';
 
@@ -12,11 +13,11 @@ export interface ContainerRuntime {
   version(): Promise<{ runtimeName: string; runtimeVersion: string }>;
 
   runPodSandbox(config: PodSandboxConfig): Promise<string>;
-  /** Stops every container in it and gives back its network. */
+  /** Stops its containers and releases its network. */
   stopPodSandbox(podSandboxId: string): Promise<void>;
   removePodSandbox(podSandboxId: string): Promise<void>;
   listPodSandboxes(): Promise<PodSandboxStatus[]>;
-  /** Changes the bounds of its containers together; the same again cost nothing. Left out: the runtime has no such bounds. */
+  /** Updates the pod-level limits; a no-op if they are unchanged. Absent if the runtime has none. */
   updatePodSandboxResources?(podSandboxId: string, resources: PodBounds): Promise<void>;
 
   createContainer(podSandboxId: string, config: ContainerConfig): Promise<string>;
@@ -33,7 +34,10 @@ export interface ContainerRuntime {
   /** Changes resource limits of a running container. */
   updateContainerResources(containerId: string, resources: LinuxContainerResources): Promise<void>;
 
-  /** Runs a command to its end. Past `timeoutSeconds` of the runtime's own time it is killed and the call rejects with reason DeadlineExceeded. */
+  /**
+   * Runs a command to completion. After `timeoutSeconds` on the runtime's clock, kills it and rejects with
+   * DeadlineExceeded.
+   */
   execSync(containerId: string, command: string[], timeoutSeconds: number): Promise<ExecResult>;
   exec(containerId: string, options: ExecOptions): Promise<Process>;
   /** Joins the running main process's streams. */
@@ -41,18 +45,21 @@ export interface ContainerRuntime {
   /** A TCP connection to a port inside the pod's network namespace (127.0.0.1 there). */
   portForward(podSandboxId: string, port: number): Promise<Duplex>;
 
-  /** Log lines of a container, oldest first; follows until the container ends or the signal aborts if asked to. */
+  /** A container's log lines, oldest first. With `follow`, continues until it exits or the signal aborts. */
   logs(containerId: string, options: LogOptions): AsyncIterable<LogLine>;
 
-  /** Starts and ends of containers, as they happen. */
+  /** Streams container lifecycle events. */
   events(signal: AbortSignal): AsyncIterable<ContainerEvent>;
 
-  /** Resolves the name again and fetches what is missing; resolves with its id. Rejects with reason NotFound, InvalidArgument or Unavailable and containerd's wording. */
+  /**
+   * Resolves the name again and fetches what is missing; resolves with its id. Rejects with reason NotFound,
+   * InvalidArgument or Unavailable and containerd's wording.
+   */
   pullImage(image: string, options?: PullOptions): Promise<string>;
   imageStatus(image: string): Promise<Image | undefined>;
   listImages(): Promise<Image[]>;
   removeImage(image: string): Promise<void>;
-  /** Room that unpacked images take, and have. */
+  /** Disk usage and capacity for unpacked images. */
   imageFsInfo(): Promise<{ usedBytes: number; capacityBytes: number }>;
 
   stats(): Promise<ContainerStats[]>;
@@ -67,7 +74,7 @@ export type RuntimeErrorReason =
   | 'FailedPrecondition'
   | 'Internal';
 
-/** What a runtime call rejects with. `message` is shown to users as kubelet shows it, so it is worded as containerd and crun word it. */
+/** The error of a runtime call. The kubelet shows `message` to users, so it uses containerd's and crun's wording. */
 export class RuntimeError extends Error {
   readonly reason: RuntimeErrorReason;
 
@@ -81,7 +88,7 @@ export class RuntimeError extends Error {
 export interface PodSandboxConfig {
   metadata: { name: string; namespace: string; uid: string; attempt: number };
   hostname: string;
-  /** Of a pod with a subdomain: its name in DNS, which `hostname -f` finds in /etc/hosts. */
+  /** The DNS name of a pod with a subdomain, which `hostname -f` finds in /etc/hosts. */
   fqdn?: string;
   labels: Record<string, string>;
   annotations: Record<string, string>;
@@ -89,17 +96,17 @@ export interface PodSandboxConfig {
   /** Lines added to /etc/hosts by hostAliases. */
   hostAliases: { ip: string; hostnames: string[] }[];
   hostNetwork: boolean;
-  /** Of the pod's interface. Default: 1500. */
+  /** The MTU of the pod's interface. Default: 1500. */
   mtu?: number;
   shareProcessNamespace: boolean;
   /** The node's IPC namespace instead of one of its own. */
   hostIpc?: boolean;
-  /** Ports of the node that lead to the pod. */
+  /** The pod's hostPorts. */
   portMappings?: readonly PortMapping[];
   sysctls: Record<string, string>;
   /** Parent cgroup under kubepods by QoS class, e.g. "/kubepods/burstable/pod<uid>". */
   cgroupParent: string;
-  /** Bounds of its containers together. */
+  /** Pod-level limits, shared by its containers. */
   resources?: PodBounds;
 }
 
@@ -111,7 +118,7 @@ export interface PortMapping {
   protocol: 'TCP' | 'UDP' | 'SCTP';
   containerPort: number;
   hostPort: number;
-  /** Of the node's addresses only this one. */
+  /** Binds only this IP address of the node. */
   hostIp?: string;
 }
 
@@ -142,7 +149,7 @@ export interface Mount {
   /** A path on the node, as NodeOs.volumePath gave it. */
   hostPath: string;
   readonly: boolean;
-  /** Whether mounts made later on one side are seen on the other. Left out: on neither. */
+  /** Mount propagation. Default: None. */
   propagation?: 'HostToContainer' | 'Bidirectional';
   /** The path is a block device of this number, which the container may open. */
   device?: { major: number; minor: number };
@@ -168,7 +175,7 @@ export interface ContainerConfig {
   resources: LinuxContainerResources;
   /** "SIGUSR1"; overrides the image's. */
   stopSignal?: string;
-  /** Whose processes it sees besides its own: the node's, or those of a running container of its pod, by id. */
+  /** The PID namespace to join: the node's, or that of a running container in the same pod. */
   processesOf?: 'node' | { containerId: string };
   securityContext: {
     runAsUser?: number;
@@ -179,7 +186,7 @@ export interface ContainerConfig {
     noNewPrivs: boolean;
     addCapabilities: string[];
     dropCapabilities: string[];
-    /** Left out: all system calls. */
+    /** Default: unconfined. */
     seccomp?: { type: 'RuntimeDefault' } | { type: 'Localhost'; path: string };
   };
 }
@@ -202,7 +209,7 @@ export interface ContainerStatus {
   image: string;
   /** Resolved image id ("docker.io/library/busybox@sha256:..."). */
   imageRef: string;
-  /** The same of the images that it mounts. */
+  /** The resolved IDs of its image volumes. */
   mountedImageRefs?: readonly string[];
   /** Not part of CRI: its programs are amd64 ones, which QEMU runs. */
   emulated?: boolean;
@@ -224,14 +231,14 @@ export interface ExecResult {
   exitCode: number;
 }
 
-/** A process somebody is attached to. */
+/** A process with attached streams. */
 export interface Process {
   stdin: WritableStream<Uint8Array>;
   stdout: ReadableStream<Uint8Array>;
   /** Empty when there is a tty. */
   stderr: ReadableStream<Uint8Array>;
   resize(columns: number, rows: number): void;
-  /** Ends it from outside (the client went away). */
+  /** Kills the process when the client disconnects. */
   kill(): void;
   /** Exit code; 128 + signal if a signal ended it. */
   exited: Promise<number>;
@@ -277,9 +284,9 @@ export interface Credentials {
 }
 
 export interface PullOptions {
-  /** For the image's registry, tried in this order; then nobody's. */
+  /** Registry credentials, tried in order before anonymous access. */
   credentials?: readonly Credentials[];
-  /** Hears how far a long pull is: "12 MB of 40 MB". */
+  /** Receives progress messages such as "12 MB of 40 MB". */
   progress?(message: string): void;
 }
 
@@ -289,10 +296,10 @@ export interface Image {
   repoDigests: string[];
   /** Bytes. */
   size: number;
-  /** The user the image's processes run as (0: root). Left out: not known, or known by `username`. */
+  /** The image's default UID. Absent if it is unknown or given as `username`. */
   uid?: number;
   username?: string;
-  /** What runs under the asked name, where the runtime has no build of just that: "nginx 1.22.1". */
+  /** The substitute that runs if the requested image has no exact build: "nginx 1.22.1". */
   insteadOf?: string;
   /** The paths of its VOLUME instructions, if it has any. */
   volumes?: string[];
@@ -312,8 +319,8 @@ export interface ContainerStats {
   throttling?: { periods: number; throttledPeriods: number; throttledNanos: number };
   /** The path of its cgroup, if known. */
   cgroup?: string;
-  /** Threads counted. Left out: not known. */
+  /** Includes threads. Absent if unknown. */
   processCount?: number;
-  /** On the node: what it wrote to its own root file system, and its logs. */
+  /** The node paths of its writable layer and its logs. */
   directories?: readonly string[];
 }

@@ -1,13 +1,12 @@
-// One stream to the guest agent: a process, a connection, a file transfer, a running container.
-//
-// Invariants: `result` settles exactly once, and after it nothing more comes out of stdout or stderr than what was already queued; the guest is granted
-// credit only for bytes that a reader took, so an unread stream stops its process and nothing else.
+// One stream to the guest agent: a process, connection, file transfer or running container.
+// Invariants: `result` settles exactly once, after which stdout and stderr yield only queued data; the guest gets
+// credit only for consumed bytes, so an unread stream blocks only its own process.
 
 import { decodeList, decodeUint32, encodeList, encodeUint32, frameTypes, streamWindow } from './frames.ts';
 
-/** What the agent answered with when it could not do something. */
+/** An error reported by the agent. */
 export class AgentError extends Error {
-  /** Linux errno; 0 if the words are a program's own. */
+  /** Linux errno; 0 if the message is a program's output. */
   readonly errno: number;
 
   constructor(errno: number, message: string) {
@@ -17,7 +16,7 @@ export class AgentError extends Error {
   }
 }
 
-/** Linux error numbers that callers tell apart. */
+/** Linux error numbers that callers distinguish. */
 export const errno = {
   EPERM: 1,
   ENOENT: 2,
@@ -32,26 +31,26 @@ export const errno = {
   ECANCELED: 125,
 } as const;
 
-export type Facts = ReadonlyMap<string, string>;
+export type Fields = ReadonlyMap<string, string>;
 
-function facts(items: string[]): Facts {
+function fields(items: string[]): Fields {
   const map = new Map<string, string>();
   for (let i = 0; i + 1 < items.length; i += 2) map.set(items[i] as string, items[i + 1] as string);
   return map;
 }
 
-/** A byte queue between the link and a ReadableStream; tells how much its reader took. */
-class Inlet {
+/** A byte queue between the link and a ReadableStream, which reports how many bytes were consumed. */
+class ReceiveQueue {
   readonly readable: ReadableStream<Uint8Array<ArrayBuffer>>;
   private queue: Uint8Array<ArrayBuffer>[] = [];
   private controller!: ReadableStreamDefaultController<Uint8Array<ArrayBuffer>>;
   private waiting: (() => void) | undefined;
   private ended = false;
   private dropped = false;
-  private readonly taken: (bytes: number) => void;
+  private readonly onConsumed: (bytes: number) => void;
 
-  constructor(taken: (bytes: number) => void) {
-    this.taken = taken;
+  constructor(onConsumed: (bytes: number) => void) {
+    this.onConsumed = onConsumed;
     this.readable = new ReadableStream<Uint8Array<ArrayBuffer>>(
       {
         start: (controller) => {
@@ -66,12 +65,12 @@ class Inlet {
           const chunk = this.queue.shift();
           if (chunk) {
             this.controller.enqueue(chunk);
-            this.taken(chunk.length);
+            this.onConsumed(chunk.length);
           } else if (!this.dropped) this.controller.close();
         },
         cancel: () => {
           this.dropped = true;
-          for (const chunk of this.queue.splice(0)) this.taken(chunk.length);
+          for (const chunk of this.queue.splice(0)) this.onConsumed(chunk.length);
           this.end();
         },
       },
@@ -80,7 +79,7 @@ class Inlet {
   }
 
   push(bytes: Uint8Array): void {
-    if (this.dropped) this.taken(bytes.length);
+    if (this.dropped) this.onConsumed(bytes.length);
     else {
       this.queue.push(bytes as Uint8Array<ArrayBuffer>);
       this.waiting?.();
@@ -99,10 +98,10 @@ export interface StreamLink {
 
 export class AgentStream {
   readonly id: number;
-  /** The facts of STARTED; rejects with what `result` rejects with if it never starts. */
-  readonly started: Promise<Facts>;
-  /** The facts of the end; rejects with an AgentError. */
-  readonly result: Promise<Facts>;
+  /** The fields of the STARTED frame. Rejects like `result` if the stream never starts. */
+  readonly started: Promise<Fields>;
+  /** The fields of the RESULT frame. Rejects with an AgentError. */
+  readonly result: Promise<Fields>;
   readonly stdout: ReadableStream<Uint8Array<ArrayBuffer>>;
   readonly stderr: ReadableStream<Uint8Array<ArrayBuffer>>;
   /** Whether the guest sent END, which distinguishes a complete `stdout` from one cut short by an error. */
@@ -110,15 +109,15 @@ export class AgentStream {
   /** Withholds credit until a quarter of the window was read, because each grant wakes the guest. */
   batchCredit = false;
   private readonly link: StreamLink;
-  private readonly out: Inlet;
-  private readonly err: Inlet;
-  private resolveStarted!: (facts: Facts) => void;
-  private resolveResult!: (facts: Facts) => void;
+  private readonly out: ReceiveQueue;
+  private readonly err: ReceiveQueue;
+  private resolveStarted!: (fields: Fields) => void;
+  private resolveResult!: (fields: Fields) => void;
   private rejectStarted!: (error: Error) => void;
   private rejectResult!: (error: Error) => void;
   private window = streamWindow;
   private granted: (() => void) | undefined;
-  private over = false;
+  private finished = false;
 
   constructor(id: number, link: StreamLink) {
     this.id = id;
@@ -134,21 +133,21 @@ export class AgentStream {
     this.started.catch(() => {});
     this.result.catch(() => {});
     let credit = 0;
-    const taken = (bytes: number) => {
+    const onConsumed = (bytes: number) => {
       credit += bytes;
-      if (this.over || (this.batchCredit && credit < streamWindow / 4)) return;
+      if (this.finished || (this.batchCredit && credit < streamWindow / 4)) return;
       this.link.send(this.id, frameTypes.credit, encodeUint32(credit));
       credit = 0;
     };
-    this.out = new Inlet(taken);
-    this.err = new Inlet(taken);
+    this.out = new ReceiveQueue(onConsumed);
+    this.err = new ReceiveQueue(onConsumed);
     this.stdout = this.out.readable;
     this.stderr = this.err.readable;
   }
 
   /** Sends bytes to the guest's side; resolves when they were accepted. Bytes after the end are dropped. */
   async write(bytes: Uint8Array): Promise<void> {
-    for (let at = 0; at < bytes.length && !this.over; ) {
+    for (let at = 0; at < bytes.length && !this.finished; ) {
       if (this.window <= 0) {
         await new Promise<void>((resolve) => {
           this.granted = resolve;
@@ -162,23 +161,23 @@ export class AgentStream {
     }
   }
 
-  /** No more bytes from this side. */
+  /** Sends EOF. */
   end(): void {
-    if (!this.over) this.link.send(this.id, frameTypes.end);
+    if (!this.finished) this.link.send(this.id, frameTypes.end);
   }
 
   /** `resize cols rows`, `signal number`, `kill`: a verb and its arguments as key, value, ... */
   control(...items: string[]): void {
-    if (!this.over) this.link.send(this.id, frameTypes.control, encodeList(items));
+    if (!this.finished) this.link.send(this.id, frameTypes.control, encodeList(items));
   }
 
-  /** Gives up: the guest ends what the stream holds, and `result` rejects. */
+  /** Cancels the stream: the guest releases its resources, and `result` rejects. */
   close(): void {
-    if (!this.over) this.link.send(this.id, frameTypes.close);
+    if (!this.finished) this.link.send(this.id, frameTypes.close);
   }
 
   get ended(): boolean {
-    return this.over;
+    return this.finished;
   }
 
   /** A frame for this stream; returns true when it was the last. */
@@ -192,10 +191,10 @@ export class AgentStream {
       this.window += decodeUint32(payload);
       this.granted?.();
       this.granted = undefined;
-    } else if (type === frameTypes.started) this.resolveStarted(facts(decodeList(payload)));
+    } else if (type === frameTypes.started) this.resolveStarted(fields(decodeList(payload)));
     else if (type === frameTypes.result) {
       const [verdict = '', ...rest] = decodeList(payload);
-      if (verdict === 'ok') this.finish(facts(rest));
+      if (verdict === 'ok') this.finish(fields(rest));
       else this.finish(new AgentError(Number(rest[0] ?? 0), rest[1] ?? 'unknown error'));
       return true;
     }
@@ -204,11 +203,11 @@ export class AgentStream {
 
   /** Ends the stream from this side: the machine is gone. */
   abandon(error: Error): void {
-    if (!this.over) this.finish(error);
+    if (!this.finished) this.finish(error);
   }
 
-  private finish(end: Facts | Error): void {
-    this.over = true;
+  private finish(end: Fields | Error): void {
+    this.finished = true;
     this.granted?.();
     this.out.end();
     this.err.end();

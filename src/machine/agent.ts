@@ -1,16 +1,16 @@
-// The page's half of the guest agent: opens streams, and offers the operations of images/node/agent as methods.
-//
-// Invariants: at most `portBuffers` pieces of at most 4096 bytes are on their way into the guest (its port has 16 buffers and silently drops what finds
-// none); a call that needs the guest to run says so through `busy`, so that a paused machine runs for exactly as long as somebody waits for it.
+// The client of the guest agent: opens streams, and exposes the operations of images/node/agent as methods.
+// Invariants: at most `portBuffers` chunks of up to 4096 bytes are in flight, because the guest's port has 16 buffers
+// and silently drops any excess; calls that need the guest to run report it through `busy`, so a paused machine runs
+// only while one is pending.
 
 import { collect } from '../lib/encoding/bytes.ts';
-import { AgentStream, type Facts } from './agent-stream.ts';
+import { AgentStream, type Fields } from './agent-stream.ts';
 import { decodeUint32, encodeAgentFrame, encodeList, FrameReader, frameTypes } from './frames.ts';
 
 const portBuffers = 14;
-const pieceSize = 4096;
+const chunkSize = 4096;
 
-/** The port, as the machine offers it. */
+/** The transport to the agent. */
 export interface AgentPort {
   send(bytes: Uint8Array): void;
   /** Called with +1 and -1 as calls begin and end. */
@@ -36,7 +36,7 @@ export interface ExecRequest {
   noNewPrivileges?: boolean;
   /** Killed after this many ms of guest time. */
   timeout?: number;
-  /** A socket that the agent told of, which the process finds as descriptor 3. */
+  /** A socket reported by the agent, which the process inherits as descriptor 3. */
   socket?: number;
   /** A paused machine need not run for it. */
   background?: boolean;
@@ -51,7 +51,7 @@ export interface RunResult {
 }
 
 /** The exit code in a stream's result, as a shell gives it. */
-export function exitCodeOf(result: Facts): number {
+export function exitCodeOf(result: Fields): number {
   const signal = result.get('signal');
   return signal === undefined ? Number(result.get('exit') ?? 0) : 128 + Number(signal);
 }
@@ -61,16 +61,16 @@ export class Agent {
   private readonly reader: FrameReader;
   private readonly streams = new Map<number, AgentStream>();
   private readonly waiting: Uint8Array[] = [];
-  private underWay = 0;
+  private inFlight = 0;
   private nextStream = 1;
-  private gone: Error | undefined;
+  private closeError: Error | undefined;
 
   constructor(port: AgentPort) {
     this.port = port;
     this.reader = new FrameReader((frame) => {
       if (frame.stream === 0) {
         if (frame.type === frameTypes.ack) {
-          this.underWay -= decodeUint32(frame.payload);
+          this.inFlight -= decodeUint32(frame.payload);
           this.flush();
         }
         return;
@@ -86,19 +86,20 @@ export class Agent {
 
   /** Ends every stream: the machine stopped. */
   abandon(error: Error): void {
-    this.gone = error;
+    this.closeError = error;
     for (const stream of this.streams.values()) stream.abandon(error);
     this.streams.clear();
   }
 
   /**
-   * Opens a stream. Unless `background`, the machine is kept running until it ends; with 'started', until it has started.
+   * Opens a stream. Unless `background`, the machine is kept running until it ends; with 'started', until it has
+   * started.
    */
   open(items: (string | Uint8Array)[], background: boolean | 'started' = false): AgentStream {
     const id = this.nextStream++;
     const stream = new AgentStream(id, { send: (to, type, payload) => this.send(encodeAgentFrame(to, type, payload)) });
-    if (this.gone) {
-      stream.abandon(this.gone);
+    if (this.closeError) {
+      stream.abandon(this.closeError);
       return stream;
     }
     this.streams.set(id, stream);
@@ -111,7 +112,10 @@ export class Agent {
     return stream;
   }
 
-  /** Steps done in order in one round trip: `['mkdir', path, mode, 'file', path, mode, content, ...]`; rejects at the first that fails. */
+  /**
+   * Steps done in order in one round trip: `['mkdir', path, mode, 'file', path, mode, content, ...]`; rejects at the
+   * first that fails.
+   */
   async batch(steps: (string | Uint8Array)[]): Promise<void> {
     if (steps.length > 0) await this.open(['batch', ...steps]).result;
   }
@@ -141,14 +145,14 @@ export class Agent {
     return this.open(items, request.background);
   }
 
-  /** Runs a command to its end. Rejects with an AgentError if it could not be started. */
+  /** Runs a command to completion. Rejects with an AgentError if it cannot start. */
   async run(request: ExecRequest): Promise<RunResult> {
     const stream = this.exec(request);
     const [stdout, stderr, result] = await Promise.all([collect(stream.stdout), collect(stream.stderr), stream.result]);
     return { stdout, stderr, exitCode: exitCodeOf(result), timedOut: result.get('timeout') === '1' };
   }
 
-  /** Small files, each cut at `limit` bytes; undefined for those that cannot be read. */
+  /** Reads small files, each truncated to `limit` bytes. Undefined for unreadable ones. */
   async read(paths: string[], limit = 65536): Promise<(Uint8Array | undefined)[]> {
     if (paths.length === 0) return [];
     const stream = this.open(['read', String(limit), ...paths]);
@@ -167,15 +171,15 @@ export class Agent {
 
   /** Unpacks a plain tar stream into a directory of the node. */
   async untar(directory: string, archive: ReadableStream<Uint8Array>): Promise<void> {
-    await this.pour(this.open(['untar', 'dir', directory]), archive);
+    await this.upload(this.open(['untar', 'dir', directory]), archive);
   }
 
   /** Writes one file of any size. */
   async write(path: string, mode: number, content: ReadableStream<Uint8Array>): Promise<void> {
-    await this.pour(this.open(['write', 'path', path, 'mode', mode.toString(8)]), content);
+    await this.upload(this.open(['write', 'path', path, 'mode', mode.toString(8)]), content);
   }
 
-  private async pour(stream: AgentStream, source: ReadableStream<Uint8Array>): Promise<void> {
+  private async upload(stream: AgentStream, source: ReadableStream<Uint8Array>): Promise<void> {
     const reader = source.getReader();
     try {
       for (;;) {
@@ -194,13 +198,13 @@ export class Agent {
   }
 
   private send(frame: Uint8Array): void {
-    for (let at = 0; at < frame.length; at += pieceSize) this.waiting.push(frame.subarray(at, at + pieceSize));
+    for (let at = 0; at < frame.length; at += chunkSize) this.waiting.push(frame.subarray(at, at + chunkSize));
     this.flush();
   }
 
   private flush(): void {
-    while (this.waiting.length > 0 && this.underWay < portBuffers && !this.gone) {
-      this.underWay++;
+    while (this.waiting.length > 0 && this.inFlight < portBuffers && !this.closeError) {
+      this.inFlight++;
       this.port.send(this.waiting.shift() as Uint8Array);
     }
   }

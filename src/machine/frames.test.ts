@@ -21,7 +21,7 @@ describe('lists', () => {
     expect(encodeList([Uint8Array.of(0, 255)])).toEqual(Uint8Array.of(2, 0, 0, 0, 0, 255));
   });
 
-  test('that are cut short throw', () => {
+  test('throw when truncated', () => {
     expect(() => decodeList(encodeList(['abc']).subarray(0, 6))).toThrow(RangeError);
     expect(() => decodeList(Uint8Array.of(1, 0))).toThrow(RangeError);
   });

@@ -1,6 +1,7 @@
-// The frames that page and guest agent exchange over a virtio-console port; images/node/agent/agent.h is the other half and says what they mean.
-//
-// A frame is  u32 length of the rest | u32 stream | u8 type | payload  (little endian). A list is a run of (u32 length | bytes) items.
+// The frames exchanged with the guest agent over a virtio-console port. images/node/agent/agent.h documents their
+// meaning.
+// A frame is u32 length of the rest | u32 stream | u8 type | payload, little-endian.
+// A list is a sequence of (u32 length | bytes) items.
 
 import { concat } from '../lib/encoding/bytes.ts';
 import { packFrames } from '../network/frames.ts';
@@ -46,7 +47,7 @@ export function encodeList(items: readonly (string | Uint8Array)[]): Uint8Array 
   return packFrames(items.map((item) => (typeof item === 'string' ? encoder.encode(item) : item)));
 }
 
-/** The items of a list payload, as text. Throws RangeError if it is cut short. */
+/** Decodes a list payload as text. Throws RangeError if it is truncated. */
 export function decodeList(payload: Uint8Array): string[] {
   const view = new DataView(payload.buffer, payload.byteOffset, payload.byteLength);
   const items: string[] = [];
@@ -69,7 +70,7 @@ export function decodeUint32(payload: Uint8Array): number {
   return new DataView(payload.buffer, payload.byteOffset, payload.byteLength).getUint32(0, true);
 }
 
-/** Cuts a run of bytes, however it is chunked, into frames. */
+/** Splits an arbitrarily chunked byte stream into frames. */
 export class FrameReader {
   private buffer = new Uint8Array(0);
   private readonly onFrame: (frame: AgentFrame) => void;
@@ -78,7 +79,7 @@ export class FrameReader {
     this.onFrame = onFrame;
   }
 
-  /** Takes bytes as they came; payloads handed on are copies. */
+  /** Appends received bytes. Emitted payloads are copies. */
   push(bytes: Uint8Array): void {
     if (this.buffer.length === 0) this.buffer = bytes.slice();
     else this.buffer = concat([this.buffer, bytes]);

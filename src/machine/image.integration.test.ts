@@ -3,7 +3,7 @@ import { skipIf } from '../lib/testing/skip.ts';
 import { loadNodeImage } from './image.ts';
 import { fetchPublic, noImage } from './testing/image.ts';
 
-skipIf(noImage).test('cold pages with one wrong bit start no machine', async () => {
+skipIf(noImage).test('cold pages with a flipped bit are rejected', async () => {
   const damaging = async (path: string) => {
     if (!path.includes('cold-pages')) return fetchPublic(path);
     const bytes = new Uint8Array(await (await fetchPublic(path)).arrayBuffer());

@@ -1,4 +1,4 @@
-// What scripts/build-node-image.mjs leaves in public/node: a manifest and the files it names.
+// Loads the node image that scripts/build-node-image.mjs writes to public/node: a manifest and its files.
 
 import { bodyOf, concat } from '../lib/encoding/bytes.ts';
 import { checksum } from '../lib/encoding/checksum.ts';
@@ -8,7 +8,7 @@ export interface ImageFile {
   name: string;
   size: number;
   sha256: string;
-  /** Of a file whose damage would show long after the start, as a program that crashes. A tenth of the work of SHA-256. */
+  /** For files whose corruption would only surface later, as a crash. It costs a tenth of SHA-256. */
   checksum?: number;
 }
 
@@ -39,7 +39,7 @@ export interface NodeImageManifest {
 /** The loaded files of a node image, ready to start machines from; one may be shared by several machines. */
 export interface NodeImage {
   manifest: NodeImageManifest;
-  /** As it was fetched: packed, unless a server unpacked it. */
+  /** Compressed, unless the server decompressed it. */
   state: ArrayBuffer;
   coldPages?: ArrayBuffer | undefined;
   /** The rest of `coldPages`, if it has not been downloaded. */
@@ -49,7 +49,7 @@ export interface NodeImage {
   wasm: ArrayBuffer;
 }
 
-/** Its path on the site, which changes with what is in it. */
+/** The file's path on the site, versioned by its content hash. */
 export const fileOf = ({ name, sha256 }: ImageFile): string => `node/${name}?${sha256.slice(0, 16)}`;
 
 export type FetchFile = (path: string) => Promise<Response>;
@@ -60,14 +60,17 @@ interface LoadOptions {
   onProgress?(percent: number): void;
 }
 
-/** Fetches a node image; undefined if there is none (no manifest). Rejects if the manifest's files are missing or damaged. */
+/**
+ * Fetches a node image; undefined if there is none (no manifest). Rejects if the manifest's files are missing or
+ * damaged.
+ */
 export async function loadNodeImage(
   fetchFile: FetchFile,
   { defer, onProgress }: LoadOptions = {},
 ): Promise<NodeImage | undefined> {
-  const answer = await fetchFile('node/manifest.json');
-  if (!answer.ok || !(answer.headers.get('content-type') ?? '').includes('json')) return undefined;
-  const manifest = (await answer.json()) as NodeImageManifest;
+  const manifestResponse = await fetchFile('node/manifest.json');
+  if (!manifestResponse.ok || !(manifestResponse.headers.get('content-type') ?? '').includes('json')) return undefined;
+  const manifest = (await manifestResponse.json()) as NodeImageManifest;
   const { files } = manifest;
   const url = files.deferredPages && (await defer?.(fileOf(files.deferredPages)));
   const deferredPages = url ? { url, checksum: files.deferredPages?.checksum ?? 0 } : undefined;

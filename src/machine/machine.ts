@@ -1,7 +1,7 @@
-// One worker node's computer: restored from the node image's snapshot, talked to through its agent, with a network card that sends and takes Ethernet frames.
-//
-// Invariants: while paused no guest instruction runs and guest time stands still, except while an agent call is under way, so that step mode can do one
-// thing at a time; after `stop` every agent stream has ended with an error.
+// A worker node's virtual machine: restored from the node image's snapshot, controlled through its agent, and connected
+// by an Ethernet NIC.
+// Invariants: while paused, the guest and its clock advance only during an agent call, so that step mode can do one
+// thing at a time; after `stop`, every agent stream has failed.
 
 import type { Clock } from '../env/clock.ts';
 import { Agent } from './agent.ts';
@@ -10,17 +10,17 @@ import type { NodeImage, NodeImageManifest } from './image.ts';
 
 export interface MachineOptions {
   image: NodeImage;
-  /** Where the computer is: in this thread unless said otherwise. */
+  /** By default the emulator runs in this thread. */
   createEmulator?: CreateEmulator;
-  /** Frames the guest sent since the last turn. The arrays are the receiver's to keep. */
+  /** Frames sent during the last slice. The receiver owns the arrays. */
   onFrames?(frames: Uint8Array[]): void;
   /** Text of the guest's serial console. */
   onConsole?(text: string): void;
-  /** The plug was pulled. */
+  /** Called when the machine is powered off. */
   onStop?(): void;
 }
 
-const switchedOff = (time: number): Emulator => ({
+const poweredOff = (time: number): Emulator => ({
   run() {},
   stop: async () => {},
   sendAgentBytes() {},
@@ -33,13 +33,13 @@ const switchedOff = (time: number): Emulator => ({
 
 export class Machine {
   readonly agent: Agent;
-  /** The guest's process for disks (disks.ts), which goes on while the agent waits for one of them. */
+  /** The guest's disk agent (disks.ts), which keeps running while the main agent is blocked on disk I/O. */
   readonly disks: Agent;
   readonly files: Emulator['files'];
   readonly manifest: NodeImageManifest;
-  /** The guest's own time: it stands still while the machine does. */
+  /** Guest time, which pauses with the machine. */
   readonly clock: Clock;
-  /** After `stop` one that does nothing: who still holds the machine does not hold its memory. */
+  /** Replaced by a no-op after `stop`, so that a reference to the machine does not retain guest memory. */
   private emulator: Emulator;
   private readonly onStop: () => void;
   private paused = false;
@@ -75,7 +75,7 @@ export class Machine {
           () => {
             if (!cancelled) callback();
           },
-          () => {}, // the machine is gone, and its time with it
+          () => {}, // the machine stopped, so the timer never fires
         );
         return () => {
           cancelled = true;
@@ -113,13 +113,13 @@ export class Machine {
     return machine;
   }
 
-  /** Frames from the network. Lost while the machine is stopped for good, kept by the card while it is paused. */
+  /** Delivers frames from the network. They are buffered by the NIC while paused, and dropped after `stop`. */
   receiveFrames(frames: Uint8Array[]): void {
     if (this.stopped) return;
     this.emulator.sendFrames(frames);
   }
 
-  /** Resolves when the guest stands still (calls under way are waited for). */
+  /** Pauses the guest. Pending agent calls still complete. */
   async pause(): Promise<void> {
     this.paused = true;
     this.settle();
@@ -131,7 +131,7 @@ export class Machine {
     this.settle();
   }
 
-  /** Pulls the plug. */
+  /** Powers off without a shutdown. */
   async stop(): Promise<void> {
     if (this.stopped) return;
     this.stopped = true;
@@ -139,18 +139,18 @@ export class Machine {
     this.onStop();
     await this.settling;
     const { emulator } = this;
-    this.emulator = switchedOff(emulator.guestTime());
+    this.emulator = poweredOff(emulator.guestTime());
     await emulator.destroy();
   }
 
   private settle(): void {
     if (this.stopped) return;
-    const should = !this.paused || this.calls > 0;
-    if (should === this.running) return;
-    this.running = should;
+    const shouldRun = !this.paused || this.calls > 0;
+    if (shouldRun === this.running) return;
+    this.running = shouldRun;
     this.settling = this.settling.then(async () => {
-      if (this.running !== should || this.stopped) return;
-      if (should) this.emulator.run();
+      if (this.running !== shouldRun || this.stopped) return;
+      if (shouldRun) this.emulator.run();
       else await this.emulator.stop();
     });
   }

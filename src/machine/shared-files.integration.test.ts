@@ -1,4 +1,4 @@
-// What the page puts into the shared tree, as a running guest sees it.
+// Checks the shared files from inside a running guest.
 
 import { type ParsedTarEntryWithData, packTar, type TarHeader } from 'modern-tar';
 import { afterAll, beforeAll, expect, test } from 'vitest';
@@ -31,7 +31,7 @@ skipIf(noImage).describe('files shared with a guest', { timeout: 60_000 }, () =>
     return new TextDecoder().decode(stdout) + new TextDecoder().decode(stderr);
   };
 
-  test('kinds, modes, owners, times, links and long names arrive', async () => {
+  test('preserves types, modes, owners, times, links and long names', async () => {
     const long = `${'long/'.repeat(50)}name`;
     const path = await machine.files.unpack(
       'kinds',
@@ -84,7 +84,7 @@ skipIf(noImage).describe('files shared with a guest', { timeout: 60_000 }, () =>
     expect(mounted).toBe('kept\nnew\nkeptmore\nkept');
   });
 
-  test('later entries count, and directories that were there keep their content', async () => {
+  test('later entries win, and existing directories keep their content', async () => {
     await machine.files.unpack(
       'twice',
       await archive([
@@ -141,7 +141,7 @@ skipIf(noImage).describe('files shared with a guest', { timeout: 60_000 }, () =>
     await expect(machine.files.unpack('damaged', bytes)).rejects.toThrow();
   });
 
-  test('what the guest removes can be put there again', async () => {
+  test('a layer that the guest removed can be unpacked again', async () => {
     const bytes = await archive([{ name: 'd/f', content: 'again' }]);
     await machine.files.unpack('removed', bytes);
     expect(await shell('cat removed/d/f')).toBe('again');

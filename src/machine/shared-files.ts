@@ -1,7 +1,6 @@
-// Files that the page gives to the machine: the tree behind the guest's 9p mount at `sharedRoot`.
-//
-// Unpacking here costs the guest nothing, neither time nor memory: its programs read what they need, when they need it. What was put here never changes;
-// the guest alone removes it, so that its caches stay true.
+// The host-side file tree behind the guest's 9p mount at `sharedRoot`.
+// Unpacking here costs no guest time or memory, because the guest reads on demand. Unpacked files never change, and
+// only the guest removes them, so its caches stay valid.
 
 import { type ParsedTarEntryWithData, type TarHeader, unpackTar } from 'modern-tar';
 
@@ -51,9 +50,10 @@ export class SharedFiles {
   }
 
   /**
-   * Unpacks an image layer, a plain tar, into `${sharedRoot}/${name}` and gives that path. OCI whiteouts become overlayfs ones (0/0 character devices).
-   * Gives undefined, and does nothing, for a layer that hides whole directories: that takes an extended attribute, which this file system has none of.
-   * Rejects, leaving nothing at that name, for a broken archive. The archive is the callee's to keep.
+   * Unpacks a layer, an uncompressed tar, into `${sharedRoot}/${name}` and returns that path. OCI whiteouts become
+   * overlayfs ones (0/0 character devices). Does nothing and returns undefined for a layer with opaque directories,
+   * which need extended attributes that this file system lacks. Rejects on a corrupt archive, leaving nothing behind.
+   * Takes ownership of `archive`.
    */
   async unpack(name: string, archive: Uint8Array<ArrayBuffer>): Promise<string | undefined> {
     const entries = await unpackTar(archive, { strict: true });
@@ -75,49 +75,49 @@ export class SharedFiles {
     const path = segments(header.name);
     const name = path.pop();
     if (name === undefined) {
-      this.describe(root, formats.directory, header);
+      this.setAttributes(root, formats.directory, header);
       return;
     }
     const directory = this.directoryAt(root, path);
     if (name.startsWith(whiteout)) {
       const node = this.files.CreateNode(name.slice(whiteout.length), directory, 0, 0);
-      this.describe(node, formats.character, { ...header, mode: 0 });
+      this.setAttributes(node, formats.character, { ...header, mode: 0 });
       return;
     }
     const present = this.files.Search(directory, name);
     if (present >= 0) {
       if (header.type === 'directory' && this.isDirectory(present)) {
-        this.describe(present, formats.directory, header);
+        this.setAttributes(present, formats.directory, header);
         return;
       }
       if (this.files.Unlink(directory, name) < 0) throw new Error(`${header.name}: a directory is in the way`);
     }
     switch (header.type ?? 'file') {
       case 'directory':
-        this.describe(this.makeDirectory(directory, name), formats.directory, header);
+        this.setAttributes(this.makeDirectory(directory, name), formats.directory, header);
         break;
       case 'symlink':
-        this.describe(this.files.CreateSymlink(name, directory, header.linkname ?? ''), formats.symlink, header);
+        this.setAttributes(this.files.CreateSymlink(name, directory, header.linkname ?? ''), formats.symlink, header);
         break;
       case 'link':
         this.files.Link(directory, this.find(root, segments(header.linkname ?? '')), name);
         break;
       case 'fifo':
-        this.describe(this.files.CreateNode(name, directory, 0, 0), formats.fifo, header);
+        this.setAttributes(this.files.CreateNode(name, directory, 0, 0), formats.fifo, header);
         break;
       case 'file': {
         const file = this.files.CreateFile(name, directory);
         const bytes = data ?? new Uint8Array();
         await this.files.set_data(file, bytes);
-        this.describe(file, formats.file, header);
+        this.setAttributes(file, formats.file, header);
         this.inode(file).size = bytes.length;
         break;
       }
-      default: // devices are the container runtime's to make
+      default: // The container runtime creates device nodes.
     }
   }
 
-  private describe(index: number, format: number, { mode, uid, gid, mtime }: Partial<TarHeader>): void {
+  private setAttributes(index: number, format: number, { mode, uid, gid, mtime }: Partial<TarHeader>): void {
     const inode = this.inode(index);
     inode.mode = format | ((mode ?? 0o755) & 0o7777);
     inode.uid = uid ?? 0;
@@ -126,12 +126,15 @@ export class SharedFiles {
   }
 
   private makeDirectory(parent: number, name: string): number {
-    const made = this.files.CreateDirectory(name, parent);
-    this.describe(made, formats.directory, {});
-    return made;
+    const created = this.files.CreateDirectory(name, parent);
+    this.setAttributes(created, formats.directory, {});
+    return created;
   }
 
-  /** The directory at a path below `root`, created if it is missing. Symbolic links are followed as after a chroot to `root`. */
+  /**
+   * The directory at a path below `root`, created if it is missing. Symbolic links are followed as after a chroot to
+   * `root`.
+   */
   private directoryAt(root: number, path: string[]): number {
     const remaining = [...path];
     const ancestors: number[] = [];
@@ -170,7 +173,7 @@ export class SharedFiles {
   }
 }
 
-/** The parts of a name in an archive, which may begin with "/" or "./" and may not climb out of it. */
+/** Splits an entry name, which may start with "/" or "./". Throws if it contains "..". */
 function segments(name: string): string[] {
   const parts = name.split('/').filter((part) => part !== '' && part !== '.');
   if (parts.includes('..')) throw new Error(`${name}: leaves the layer`);

@@ -1,4 +1,5 @@
-// Ethernet frames as the switch sees them, and how a batch of them crosses a message channel: one array of (u32 length, little endian | frame) items.
+// Ethernet frames as the switch sees them, and how a batch of them crosses a message channel: one array of (u32 length,
+// little endian | frame) items.
 
 /** "02:42:ac:12:00:02". */
 function macText(frame: Uint8Array, offset: number): string {
@@ -10,7 +11,7 @@ function macText(frame: Uint8Array, offset: number): string {
 export const destinationOf = (frame: Uint8Array) => macText(frame, 0);
 export const sourceOf = (frame: Uint8Array) => macText(frame, 6);
 
-/** Broadcast or multicast: goes to everybody. */
+/** Whether the destination is a broadcast or multicast address. */
 export const isGroupAddressed = (frame: Uint8Array) => ((frame[0] ?? 0) & 1) === 1;
 
 export function packFrames(frames: readonly Uint8Array[]): Uint8Array<ArrayBuffer> {
@@ -25,7 +26,7 @@ export function packFrames(frames: readonly Uint8Array[]): Uint8Array<ArrayBuffe
   return out;
 }
 
-/** Frames of a batch; stops at the first item that is cut short. */
+/** The frames of a batch, up to the first truncated one. */
 export function unpackFrames(batch: Uint8Array): Uint8Array[] {
   const view = new DataView(batch.buffer, batch.byteOffset, batch.byteLength);
   const frames: Uint8Array[] = [];

@@ -1,4 +1,4 @@
-// Against Node's own HTTP/2 server, which packs its headers as gRPC servers do.
+// Tests against Node's HTTP/2 server, which compresses headers as gRPC servers do.
 
 import { createServer, type ServerHttp2Stream } from 'node:http2';
 import { type AddressInfo, connect } from 'node:net';
@@ -6,8 +6,8 @@ import { Duplex } from 'node:stream';
 import { expect, test } from 'vitest';
 import { checkHealth } from './grpc-health.ts';
 
-/** Asks a server that handles the call so. */
-async function ask(handle: (stream: ServerHttp2Stream, path: string, body: Buffer) => void, service = '') {
+/** Runs a health check against a server with this handler. */
+async function check(handle: (stream: ServerHttp2Stream, path: string, body: Buffer) => void, service = '') {
   const server = createServer();
   server.on('stream', async (stream, headers) => {
     const parts: Buffer[] = [];
@@ -24,31 +24,31 @@ async function ask(handle: (stream: ServerHttp2Stream, path: string, body: Buffe
   }
 }
 
-const answering = (message: number[], trailers: Record<string, string> = { 'grpc-status': '0' }) =>
+const respondWith = (message: number[], trailers: Record<string, string> = { 'grpc-status': '0' }) =>
   ((stream: ServerHttp2Stream) => {
     stream.respond({ ':status': 200, 'content-type': 'application/grpc' }, { waitForTrailers: true });
     stream.on('wantTrailers', () => stream.sendTrailers(trailers));
     stream.end(Buffer.from([0, 0, 0, 0, message.length, ...message]));
   }) as never;
 
-test('a server says how it is', async () => {
-  expect(await ask(answering([8, 1]))).toEqual({ status: 'SERVING' });
-  expect(await ask(answering([8, 2]))).toEqual({ status: 'NOT_SERVING' });
-  expect(await ask(answering([]))).toEqual({ status: 'UNKNOWN' });
+test("returns the server's status", async () => {
+  expect(await check(respondWith([8, 1]))).toEqual({ status: 'SERVING' });
+  expect(await check(respondWith([8, 2]))).toEqual({ status: 'NOT_SERVING' });
+  expect(await check(respondWith([]))).toEqual({ status: 'UNKNOWN' });
 });
 
-test('it is asked for the service that the probe names', async () => {
-  let asked = '';
-  await ask((stream, path, body) => {
-    asked = `${path} ${body.subarray(7)}`;
-    (answering([8, 1]) as (stream: ServerHttp2Stream) => void)(stream);
+test('requests the service that the probe names', async () => {
+  let requested = '';
+  await check((stream, path, body) => {
+    requested = `${path} ${body.subarray(7)}`;
+    (respondWith([8, 1]) as (stream: ServerHttp2Stream) => void)(stream);
   }, 'liveness');
-  expect(asked).toBe('/grpc.health.v1.Health/Check liveness');
+  expect(requested).toBe('/grpc.health.v1.Health/Check liveness');
 });
 
-test('errors come with their code and words, in whatever letters', async () => {
+test('decodes error codes and messages with any characters', async () => {
   const refuse = (code: string, message: string) =>
-    ask((stream) => {
+    check((stream) => {
       stream.respond({ ':status': 200, 'grpc-status': code, 'grpc-message': message }, { endStream: true });
     });
   expect(await refuse('12', 'unknown service grpc.health.v1.Health')).toEqual({
@@ -62,17 +62,14 @@ test('errors come with their code and words, in whatever letters', async () => {
   expect(await refuse('2', 'caf%C3%A9, 5%')).toEqual({ code: 2, message: 'café, 5%' });
 });
 
-test.each([0x80, 0xff])(
-  'a server that speaks something else, from byte %i on, is told from one of gRPC',
-  async (first) => {
-    const readable = new ReadableStream<Uint8Array>({
-      start(controller) {
-        controller.enqueue(new Uint8Array(20).fill(first));
-        controller.close();
-      },
-    });
-    const connection = { readable, writable: new WritableStream<Uint8Array>() };
-    const asked = checkHealth(connection, { authority: '127.0.0.1:1', service: '', userAgent: 'kube-probe/1.36' });
-    await expect(asked).rejects.toThrow('http2: frame too large');
-  },
-);
+test.each([0x80, 0xff])('rejects a non-gRPC response of bytes %i', async (first) => {
+  const readable = new ReadableStream<Uint8Array>({
+    start(controller) {
+      controller.enqueue(new Uint8Array(20).fill(first));
+      controller.close();
+    },
+  });
+  const connection = { readable, writable: new WritableStream<Uint8Array>() };
+  const requested = checkHealth(connection, { authority: '127.0.0.1:1', service: '', userAgent: 'kube-probe/1.36' });
+  await expect(requested).rejects.toThrow('http2: frame too large');
+});

@@ -1,4 +1,4 @@
-// Asks a gRPC server how it is (grpc.health.v1.Health/Check) over a connection in plain text: one call of HTTP/2, with no more of it than that takes (RFC 9113).
+// A minimal plaintext HTTP/2 client (RFC 9113) for one grpc.health.v1.Health/Check call.
 
 import { concat } from '../lib/encoding/bytes.ts';
 import type { Duplex } from '../lib/socket.ts';
@@ -6,7 +6,7 @@ import { readHeaderBlock, writeHeaderBlock } from './header-block.ts';
 
 export type Health =
   | { status: 'UNKNOWN' | 'SERVING' | 'NOT_SERVING' | 'SERVICE_UNKNOWN' }
-  /** `code`: gRPC's, 12 for a server that does not know the service of health checks. */
+  /** A gRPC status code: 12 (Unimplemented) if the server has no health service. */
   | { code: number; message: string };
 
 const types = { data: 0, headers: 1, reset: 3, settings: 4, ping: 6, goAway: 7, continuation: 9 };
@@ -25,14 +25,14 @@ function frame(type: number, flag: number, stream: number, payload: Uint8Array):
   return bytes;
 }
 
-/** HealthCheckRequest { service = 1 } with gRPC's five bytes before it. */
-function question(service: string): Uint8Array {
+/** HealthCheckRequest { service = 1 } with gRPC's five-byte prefix. */
+function encodeRequest(service: string): Uint8Array {
   const name = encoder.encode(service).subarray(0, 127);
   const message = name.length > 0 ? [0x0a, name.length, ...name] : [];
   return Uint8Array.from([0, 0, 0, 0, message.length, ...message]);
 }
 
-/** Rejects if the connection ends before the answer. `authority`: "10.244.1.5:50051". */
+/** Rejects if the connection closes before the response. `authority`: "10.244.1.5:50051". */
 export async function checkHealth(
   { readable, writable }: Duplex,
   { authority, service, userAgent }: { authority: string; service: string; userAgent: string },
@@ -53,12 +53,12 @@ export async function checkHealth(
       encoder.encode('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n'),
       frame(types.settings, 0, 0, new Uint8Array()),
       frame(types.headers, flags.endHeaders, 1, headers),
-      frame(types.data, flags.endStream, 1, question(service)),
+      frame(types.data, flags.endStream, 1, encodeRequest(service)),
     ]),
   );
   let bytes = new Uint8Array();
-  let answer = new Uint8Array();
-  const said = new Map<string, string>();
+  let body = new Uint8Array();
+  const responseHeaders = new Map<string, string>();
   try {
     for (;;) {
       const length = bytes.length < 9 ? 0 : new DataView(bytes.buffer, bytes.byteOffset).getUint32(0) >>> 8;
@@ -78,11 +78,11 @@ export async function checkHealth(
         await writer.write(frame(types.ping, flags.acknowledge, 0, payload));
       else if (type === types.reset || type === types.goAway)
         throw new Error('the server closed the stream without a response');
-      else if (type === types.data) answer = concat([answer, payload]);
+      else if (type === types.data) body = concat([body, payload]);
       else if (type === types.headers || type === types.continuation)
-        for (const [name, value] of readHeaderBlock(payload)) said.set(name, value);
+        for (const [name, value] of readHeaderBlock(payload)) responseHeaders.set(name, value);
       const ended = (type === types.headers || type === types.data) && (flag & flags.endStream) !== 0;
-      if (ended) return verdict(answer, said);
+      if (ended) return decodeResponse(body, responseHeaders);
     }
   } finally {
     reader.cancel().catch(() => {});
@@ -98,14 +98,14 @@ function unpadded(type: number, flag: number, payload: Uint8Array<ArrayBuffer>):
   return payload.slice((padding > 0 ? 1 : 0) + priority, payload.length - Math.max(0, padding - 1));
 }
 
-function verdict(answer: Uint8Array, said: ReadonlyMap<string, string>): Health {
-  const code = Number(said.get('grpc-status') ?? (answer.length > 0 ? 0 : 2));
+function decodeResponse(body: Uint8Array, responseHeaders: ReadonlyMap<string, string>): Health {
+  const code = Number(responseHeaders.get('grpc-status') ?? (body.length > 0 ? 0 : 2));
   if (code !== 0) {
-    const message = said.get('grpc-message') ?? '';
+    const message = responseHeaders.get('grpc-message') ?? '';
     return { code, message: message.replace(/(?:%[0-9a-f]{2})+/gi, (escaped) => unescaped(escaped)) };
   }
   // HealthCheckResponse { status = 1 }; a message without it means the first value
-  return { status: statuses[answer[5] === 8 ? (answer[6] ?? 0) : 0] ?? 'UNKNOWN' };
+  return { status: statuses[body[5] === 8 ? (body[6] ?? 0) : 0] ?? 'UNKNOWN' };
 }
 
 function unescaped(text: string): string {

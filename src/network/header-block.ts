@@ -1,10 +1,9 @@
-// Header blocks of HTTP/2 (HPACK, RFC 7541), as far as one short exchange needs them: written without any table, read without the entries that are numbers only.
-//
-// Invariants: never reads past the end; a header whose name or value is not spelled out in the block is passed over.
+// Minimal HPACK (RFC 7541) for one short HTTP/2 exchange. It writes only literals, and keeps no tables.
+// Invariants: it never reads past the end; headers with an indexed name or value are skipped.
 
 const encoder = new TextEncoder();
 
-/** Symbols by the length of their Huffman code; codes count up within a length (appendix B). Longer codes stand for bytes that no text has. */
+/** Symbols by canonical Huffman code length (appendix B). Longer codes, for non-text bytes, are omitted. */
 const symbols: readonly [bits: number, of: string][] = [
   [5, '012aceiost'],
   [6, ' %-./3456789=A_bdfghlmnpru'],
@@ -30,7 +29,7 @@ const codes = new Map<string, string>();
   }
 }
 
-/** A header block with every name and value spelled out. */
+/** Encodes every name and value as a literal. */
 export function writeHeaderBlock(headers: readonly (readonly [name: string, value: string])[]): Uint8Array {
   const bytes: number[] = [];
   for (const [name, value] of headers) {
@@ -45,25 +44,25 @@ export function writeHeaderBlock(headers: readonly (readonly [name: string, valu
 }
 
 function writeNumber(bytes: number[], head: number, bits: number, value: number): void {
-  const most = (1 << bits) - 1;
-  if (value < most) {
+  const max = (1 << bits) - 1;
+  if (value < max) {
     bytes.push(head | value);
     return;
   }
-  bytes.push(head | most);
-  let rest = value - most;
+  bytes.push(head | max);
+  let rest = value - max;
   for (; rest >= 128; rest >>= 7) bytes.push((rest & 127) | 128);
   bytes.push(rest);
 }
 
-/** The headers that are spelled out in a block. */
+/** Decodes the headers with literal names and values. */
 export function readHeaderBlock(block: Uint8Array): Map<string, string> {
   const found = new Map<string, string>();
   let at = 0;
   const number = (bits: number): number => {
-    const most = (1 << bits) - 1;
-    let value = (block[at++] ?? 0) & most;
-    if (value < most) return value;
+    const max = (1 << bits) - 1;
+    let value = (block[at++] ?? 0) & max;
+    if (value < max) return value;
     for (let shift = 0; at < block.length && shift < 28; shift += 7) {
       const byte = block[at++] ?? 0;
       value += (byte & 127) << shift;
@@ -72,11 +71,11 @@ export function readHeaderBlock(block: Uint8Array): Map<string, string> {
     return value;
   };
   const text = (): string => {
-    const packed = ((block[at] ?? 0) & 128) !== 0;
+    const isHuffman = ((block[at] ?? 0) & 128) !== 0;
     const length = number(7);
     const bytes = block.subarray(at, at + length);
     at += length;
-    return packed ? unpack(bytes) : String.fromCharCode(...bytes);
+    return isHuffman ? decodeHuffman(bytes) : String.fromCharCode(...bytes);
   };
   while (at < block.length) {
     const head = block[at] ?? 0;
@@ -92,7 +91,7 @@ export function readHeaderBlock(block: Uint8Array): Map<string, string> {
   return found;
 }
 
-function unpack(bytes: Uint8Array): string {
+function decodeHuffman(bytes: Uint8Array): string {
   let out = '';
   let code = 0;
   let length = 0;

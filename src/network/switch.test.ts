@@ -14,7 +14,7 @@ describe('frame batches', () => {
     expect(unpackFrames(packFrames([]))).toEqual([]);
   });
 
-  test('a batch that is cut short gives the whole frames before the cut', () => {
+  test('a truncated batch yields its complete frames', () => {
     const batch = packFrames([frame(mac(1), mac(2), 9), frame(mac(1), mac(2), 8)]);
     expect(unpackFrames(batch.subarray(0, batch.length - 1))).toEqual([frame(mac(1), mac(2), 9)]);
   });
@@ -40,7 +40,7 @@ describe('EthernetSwitch', () => {
     });
   });
 
-  test('one that came later and has said nothing hears broadcasts once it is announced', async () => {
+  test('a silent late joiner receives broadcasts once it is announced', async () => {
     const got: Uint8Array[] = [];
     const deliver = (frames: Uint8Array[]) => got.push(...frames);
     new EthernetSwitch(simulation.env('node-4').network, { name: 'node-4', peers: names, deliver }).announce();
@@ -50,7 +50,7 @@ describe('EthernetSwitch', () => {
     expect([...takeAll(), got.length]).toEqual([0, 1, 1, 1]);
   });
 
-  test('floods what it does not know, then sends to the one place', async () => {
+  test('floods unknown destinations, then unicasts once they are learned', async () => {
     ends[0]?.ethernet.send([frame(mac(2), mac(1))]);
     await settle();
     expect(takeAll()).toEqual([0, 1, 1]);
@@ -63,7 +63,7 @@ describe('EthernetSwitch', () => {
     expect(ends[0]?.ethernet.counters.flooded).toBe(1);
   });
 
-  test('a node that came later is one of the peers once it was heard', async () => {
+  test('a late joiner becomes a peer with its first frame', async () => {
     const got: Uint8Array[] = [];
     const { network } = simulation.env('node-4');
     const late = new EthernetSwitch(network, {
@@ -96,7 +96,7 @@ describe('EthernetSwitch', () => {
     expect(ends[0]?.ethernet.locate('02:42:ac:12:00:09')).toBe('node-3');
   });
 
-  test('a cut peer neither gets nor gives, until it is healed', async () => {
+  test('a partitioned peer neither receives nor sends until it is healed', async () => {
     ends[0]?.ethernet.cut('node-2');
     ends[0]?.ethernet.send([frame(broadcast, mac(1))]);
     ends[1]?.ethernet.send([frame(broadcast, mac(2))]);

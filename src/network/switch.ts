@@ -1,10 +1,8 @@
-// The cluster's Ethernet: every machine plugs its card into one layer-2 segment, and each end of the segment does its own switching, so there is no process
-// whose death would take the network away. Frames cross env.network's "ethernet" channel in batches.
-//
-// In a cluster with racks, each rack is a segment of its own, and each end also acts as the router for what it sends.
-//
-// Invariants: a frame for a known address goes to the one process behind which it was last seen, any other to every peer; an address moves when it shows up
-// elsewhere; nothing is sent to or taken from a peer that is cut off; frames handed on are copies of their own.
+// The cluster's Ethernet: one layer-2 segment, in which each node runs its own learning switch, so there is no single
+// point of failure. Frames cross env.network's "ethernet" channel in batches.
+// With racks, each rack is a separate segment, and each node also routes the frames that it sends.
+// Invariants: a frame for a learned MAC address goes to the peer where it was last seen, and others are flooded; a
+// partitioned peer neither sends nor receives; delivered frames are copies.
 
 import type { Channel, Network } from '../env/network.ts';
 import { pushTo } from '../lib/maps.ts';
@@ -15,7 +13,9 @@ const ethernetChannel = 'ethernet';
 
 /** What a tap sees, before it is delivered. */
 export interface TappedFrame {
-  /** Process it came from; this end's own name for what it sends, and "router" for the router's ARP and ICMP replies. */
+  /**
+   * Process it came from; this end's own name for what it sends, and "router" for the router's ARP and ICMP replies.
+   */
   from: string;
   /** Processes it went to: several when it was flooded, none when every one of them is cut off. */
   to: string[];
@@ -108,12 +108,12 @@ export class EthernetSwitch {
     for (const [peer, batch] of batches) this.channel.send(peer, packFrames(batch));
   }
 
-  /** Makes this end known to peers that started before it: until they have heard of it, their broadcasts pass it by. */
+  /** Announces this node to peers that started earlier, which otherwise omit it from broadcasts. */
   announce(): void {
     for (const peer of this.peers) if (!this.cutOff.has(peer)) this.channel.send(peer, packFrames([]));
   }
 
-  /** Pulls the cable to one peer, in both directions. */
+  /** Partitions this node from one peer, in both directions. */
   cut(peer: string): void {
     this.cutOff.add(peer);
   }
@@ -122,13 +122,13 @@ export class EthernetSwitch {
     this.cutOff.delete(peer);
   }
 
-  /** Sees every frame that passes here; returns a function that takes the tap off. */
+  /** Observes every frame that passes here. Returns a function that removes the tap. */
   tap(listener: (frame: TappedFrame) => void): () => void {
     this.taps.add(listener);
     return () => this.taps.delete(listener);
   }
 
-  /** Which process an address was last seen behind. */
+  /** The peer from which a MAC address was last learned. */
   locate(address: string): string | undefined {
     return this.addresses.get(address);
   }
@@ -146,7 +146,7 @@ export class EthernetSwitch {
 
   private receive(from: string, batch: Uint8Array): void {
     if (this.cutOff.has(from)) return;
-    // a node that came later than this one
+    // A node that joined after this one.
     if (!this.peers.includes(from)) this.peers.push(from);
     const frames = unpackFrames(batch).filter((frame) => frame.length >= 14);
     for (const frame of frames) this.addresses.set(sourceOf(frame), from);

@@ -14,8 +14,8 @@ export interface Underlay {
   faults: RouterFaults;
 }
 
-const isWhole = (value: unknown, least: number, most: number) =>
-  Number.isInteger(value) && (value as number) >= least && (value as number) <= most;
+const isIntegerBetween = (value: unknown, min: number, max: number) =>
+  Number.isInteger(value) && (value as number) >= min && (value as number) <= max;
 
 /** Returns a copy without the settings that have no effect. Throws an error that names an invalid field. */
 export function readRouterFaults(value: unknown): RouterFaults {
@@ -23,9 +23,9 @@ export function readRouterFaults(value: unknown): RouterFaults {
   const { blockedUdpPorts: ports = [], mtu = 1500, ...others } = value as RouterFaults;
   const [unknown] = Object.keys(others);
   if (unknown) throw new Error(`unknown router fault "${unknown}": choose from blockedUdpPorts, mtu`);
-  if (!Array.isArray(ports) || ports.length > 16 || !ports.every((port) => isWhole(port, 1, 65_535)))
+  if (!Array.isArray(ports) || ports.length > 16 || !ports.every((port) => isIntegerBetween(port, 1, 65_535)))
     throw new Error('blockedUdpPorts: must be a list of at most 16 ports between 1 and 65535');
-  if (!isWhole(mtu, 576, 1500)) throw new Error('mtu: must be a whole number between 576 and 1500');
+  if (!isIntegerBetween(mtu, 576, 1500)) throw new Error('mtu: must be a whole number between 576 and 1500');
   return { ...(ports.length > 0 && { blockedUdpPorts: [...new Set(ports)] }), ...(mtu < 1500 && { mtu }) };
 }
 

@@ -1,5 +1,5 @@
-// The rules that stand for one port of a Service, in the order in which a packet meets them, each group with a sentence. They come from the functions that
-// kube-proxy writes its own with.
+// Explains the rules of one Service port, grouped in the order in which a packet traverses them. The rules come from
+// kube-proxy's own generators.
 
 import type { ProxyMode } from './backend.ts';
 import { addressOf } from './endpoints.ts';
@@ -10,27 +10,27 @@ import { matchesOf, tableName } from './userspace/rules.ts';
 
 type Stage = 'find' | 'fence' | 'outside' | 'pick' | 'rewrite' | 'refuse';
 
-export interface Station {
+export interface RuleGroup {
   sentence: string;
   rules: string[];
 }
 
-/** What prints a mode's rules in a node's shell. */
+/** The node shell command that lists each mode's rules. */
 export const listing: Record<ProxyMode, string> = {
   nftables: 'nft list table ip kube-proxy',
   iptables: 'iptables-save',
   userspace: `nft list table ip ${tableName}`,
 };
 
-export function accountOf(mode: ProxyMode, route: Route, node: ProxyNode): Station[] {
+export function explainRules(mode: ProxyMode, route: Route, node: ProxyNode): RuleGroup[] {
   if (mode === 'userspace') return inUserspace(route, node);
   const rules = (mode === 'nftables' ? inNftables : inIptables)(route, node);
   return Object.entries(sentencesOf(route))
     .map(([stage, sentence]) => ({ sentence, rules: rules[stage as Stage] }))
-    .filter((station) => station.rules.length > 0);
+    .filter((group) => group.rules.length > 0);
 }
 
-const sticks = ({ affinitySeconds: seconds }: Route) =>
+const affinityNote = ({ affinitySeconds: seconds }: Route) =>
   seconds > 0 ? ` With session affinity, a client that connected in the last ${seconds} s gets the same endpoint.` : '';
 
 function sentencesOf(route: Route): Record<Stage, string> {
@@ -45,7 +45,7 @@ function sentencesOf(route: Route): Record<Stage, string> {
     outside: route.externalLocal
       ? 'External traffic keeps its source IP address and goes only to pods on this node.'
       : "External traffic is masqueraded (SNAT) to the node's IP address, so that replies return through this node.",
-    pick: `${count === 1 ? `There is one endpoint${where} to choose` : `One of ${count} endpoints${where} is chosen at random for each connection`}.${sticks(route)}`,
+    pick: `${count === 1 ? `There is one endpoint${where} to choose` : `One of ${count} endpoints${where} is chosen at random for each connection`}.${affinityNote(route)}`,
     rewrite: `DNAT rewrites the packet's destination to that endpoint${first ? `, ${endpoints.length > 1 ? 'such as ' : ''}${addressOf(first)}` : ''}. Connection tracking reverses this for replies.`,
     refuse: route.served
       ? 'Traffic with a Local traffic policy is dropped, because this node has no endpoint.'
@@ -89,9 +89,9 @@ function inIptables(route: Route, node: ProxyNode): Record<Stage, string[]> {
   };
 }
 
-function inUserspace(route: Route, node: ProxyNode): Station[] {
+function inUserspace(route: Route, node: ProxyNode): RuleGroup[] {
   if (route.protocol === 'sctp') return [{ sentence: 'This mode does not support SCTP.', rules: [] }];
-  const carried = `kube-proxy connects to the endpoints round-robin and proxies the data, so they see the node as their client.${sticks(route)}`;
+  const carried = `kube-proxy connects to the endpoints round-robin and proxies the data, so they see the node as their client.${affinityNote(route)}`;
   return [
     {
       sentence: 'The kernel redirects the connection to a local port on which kube-proxy listens.',

@@ -1,27 +1,26 @@
-// What a mode of kube-proxy is: a way to make the node follow routes.
-//
-// Invariants of each: rules that did not change are not written; what is there is changed, so that connections and remembered clients stay; after a failure
-// everything is written anew.
+// The interface of a kube-proxy mode, which programs routes into the node.
+// Invariants: unchanged rules are not written; updates are in place, preserving connections and session affinity; a
+// failure is followed by a full sync.
 
 import type { ProxyNode, Route } from './routes.ts';
 
 export const proxyModes = ['nftables', 'iptables', 'userspace'] as const;
 export type ProxyMode = (typeof proxyModes)[number];
 
-/** The mode that a KubeProxyConfiguration names, which may be none of ours. */
+/** The mode in a KubeProxyConfiguration, which may be unsupported. */
 export const modeIn = (configuration = ''): string =>
   /^mode:[ \t]*["']?([\w-]+)/m.exec(configuration)?.[1] ?? 'nftables';
 
 /** Rules that are to be written. */
 interface Pending {
   bytes: number;
-  /** Rejects with the kernel's tools' words. */
+  /** Rejects with the error from nft or iptables. */
   write(): Promise<void>;
 }
 
 export interface Backend {
-  /** Takes its rules out of the kernel. */
+  /** Removes its rules from the kernel. */
   remove(): Promise<void>;
-  /** Undefined: the rules are as they should be. */
+  /** Undefined if the rules are up to date. */
   next(routes: readonly Route[], node: ProxyNode): Pending | undefined;
 }

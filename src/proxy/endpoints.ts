@@ -1,6 +1,7 @@
-// Which endpoints of a service port get traffic. Upstream: pkg/proxy/topology.go CategorizeEndpoints and endpointslicecache.go.
-//
-// Invariants: ready endpoints are used if there are any; otherwise those that terminate but still serve; the same once more among this node's own for "Local".
+// Selects the endpoints of a Service port. Upstream: pkg/proxy/topology.go CategorizeEndpoints and
+// endpointslicecache.go.
+// Invariant: ready endpoints are preferred, with serving, terminating ones as the fallback. The Local policy applies
+// the same rule to this node's endpoints.
 
 import type { EndpointSlice } from '../api/generated/types.ts';
 import { getOrInsert } from '../lib/maps.ts';
@@ -13,7 +14,7 @@ export interface ProxyEndpoint {
   serving: boolean;
   terminating: boolean;
   isLocal: boolean;
-  /** Zones it is meant for, if the slice says so. */
+  /** Topology hints from the EndpointSlice. */
   zoneHints: string[];
   nodeHints: string[];
 }
@@ -23,7 +24,7 @@ export interface EndpointChoice {
   cluster: ProxyEndpoint[];
   /** For traffic policy Local. */
   local: ProxyEndpoint[];
-  /** Some endpoint exists that could take traffic, here or elsewhere. */
+  /** Whether any node has a usable endpoint. */
   any: boolean;
 }
 
@@ -36,7 +37,7 @@ export interface NodeView {
 /** "10.244.1.2:8080". */
 export const addressOf = ({ ip, port }: ProxyEndpoint): string => `${ip}:${port}`;
 
-/** All endpoints of all slices by service port, each address once, in order. */
+/** Endpoints by Service port, deduplicated and sorted. */
 export function endpointsByPort(slices: readonly EndpointSlice[], node: NodeView): Map<string, ProxyEndpoint[]> {
   const found = new Map<string, Map<string, ProxyEndpoint>>();
   for (const slice of slices) {
@@ -103,7 +104,7 @@ export function chooseEndpoints(
   return { cluster, local, any: cluster.length > 0 || local.length > 0 };
 }
 
-/** Topology hints: followed only if every endpoint has them and some are for here. */
+/** Topology hints apply only if every endpoint has them, and some match this node or zone. */
 function byHints(ready: ProxyEndpoint[], node: NodeView): ProxyEndpoint[] {
   if (ready.every((endpoint) => endpoint.nodeHints.length > 0)) {
     const here = ready.filter((endpoint) => endpoint.nodeHints.includes(node.nodeName));

@@ -1,5 +1,5 @@
-// Tells load balancers whether this node has endpoints of a Service whose externalTrafficPolicy is Local, at its healthCheckNodePort.
-// Upstream: pkg/proxy/healthcheck/service_health.go.
+// Serves the healthCheckNodePort of Services with externalTrafficPolicy Local, which reports whether this node has
+// endpoints. Upstream: pkg/proxy/healthcheck/service_health.go.
 
 import type { NodePorts } from '../cri/node-os.ts';
 import type { Clock } from '../env/clock.ts';
@@ -33,7 +33,7 @@ export class HealthChecks {
       if (this.#open.has(port)) continue;
       const closing = new AbortController();
       this.#open.set(port, closing);
-      const server = new HttpServer(this.#clock, () => this.#answer(port));
+      const server = new HttpServer(this.#clock, () => this.#respond(port));
       this.#ports
         .accept(port, closing.signal, (connection) => void server.serve(connection))
         .catch((error) => {
@@ -47,14 +47,14 @@ export class HealthChecks {
     return this.#routes.filter(({ healthCheckNodePort }) => healthCheckNodePort === port);
   }
 
-  #answer(port: number): HttpResponse {
+  #respond(port: number): HttpResponse {
     const routes = this.#at(port);
-    const here = new Set(routes.flatMap(({ local }) => local.filter(({ ready }) => ready).map(({ ip }) => ip)));
+    const localIps = new Set(routes.flatMap(({ local }) => local.filter(({ ready }) => ready).map(({ ip }) => ip)));
     const service = { namespace: routes[0]?.namespace, name: routes[0]?.name };
-    const body = JSON.stringify({ service, localEndpoints: here.size, serviceProxyHealthy: true }, null, '\t');
-    return textResponse(here.size > 0 ? 200 : 503, body, {
+    const body = JSON.stringify({ service, localEndpoints: localIps.size, serviceProxyHealthy: true }, null, '\t');
+    return textResponse(localIps.size > 0 ? 200 : 503, body, {
       'content-type': 'application/json',
-      'x-load-balancing-endpoint-weight': String(here.size),
+      'x-load-balancing-endpoint-weight': String(localIps.size),
       connection: 'close',
     });
   }

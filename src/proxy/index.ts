@@ -1,7 +1,6 @@
-// kube-proxy: keeps the node's packet rules in step with Services and EndpointSlices. Upstream: cmd/kube-proxy, pkg/proxy.
-//
-// Invariants: nothing is programmed before services, slices and the node have been listed; rules change all at once, only when they have to, and
-// not more often than once a second; the rules of one mode go when those of the next are there.
+// kube-proxy: syncs the node's packet rules with Services and EndpointSlices. Upstream: cmd/kube-proxy, pkg/proxy.
+// Invariants: nothing is programmed before the informers have synced; rules change atomically, only when needed and at
+// most once a second; on a mode change, the old rules are removed after the new ones are installed.
 
 import type { ConfigMap, Pod } from '../api/generated/types.ts';
 import {
@@ -38,10 +37,10 @@ export interface KubeProxyOptions {
   nodeIp: string;
   /** "10.244.0.0/16". */
   clusterCidr: string;
-  /** "10.96.0.0/16"; traffic to unallocated addresses in it is dropped. Left out: it is not. */
+  /** "10.96.0.0/16". If set, traffic to its unallocated addresses is dropped. */
   serviceCidr?: string;
   os: NodeOs;
-  /** Whether there is a ConfigMap kube-system/kube-proxy that says how it works. Without one the mode is nftables. */
+  /** Whether to read the mode from the ConfigMap kube-system/kube-proxy. Otherwise it is nftables. */
   configured?: boolean;
   /** Default 1000. */
   minSyncPeriodMs?: number;
@@ -54,7 +53,10 @@ export interface KubeProxy extends Running {
 
 const maxCauses = 32;
 
-/** Resolves when its informers run; the first rules follow as soon as they have listed. Serves /healthz and /livez on `<nodeName>:10256`. */
+/**
+ * Resolves when its informers run; the first rules follow as soon as they have listed. Serves /healthz and /livez on
+ * `<nodeName>:10256`.
+ */
 export async function startKubeProxy(env: Env, options: KubeProxyOptions): Promise<KubeProxy> {
   const { nodeName, os } = options;
   const stopping = new AbortController();
@@ -81,7 +83,7 @@ export async function startKubeProxy(env: Env, options: KubeProxyOptions): Promi
     userspace: () => os.ports && userspaceBackend(os, os.ports, os.clock ?? env.clock, signal),
   };
   let current = { mode: 'nftables' as ProxyMode, backend: nftablesBackend(os) };
-  /** Of modes before, whose rules are still there. */
+  /** The backends of previous modes, whose rules are still installed. */
   const former = new Map<ProxyMode, Backend>();
   const healthChecks =
     os.ports &&
@@ -135,7 +137,7 @@ export async function startKubeProxy(env: Env, options: KubeProxyOptions): Promi
     const nextReadyPods = readyPodsOf(allSlices);
     for (const uid of nextReadyPods) readyPods.add(uid);
     const { seen } = changes;
-    const because = causes;
+    const syncCauses = causes;
     causes = [];
     if (pending) {
       const context = env.trace.span();
@@ -143,7 +145,7 @@ export async function startKubeProxy(env: Env, options: KubeProxyOptions): Promi
         gate: 'sync proxy',
         context,
         subject: { apiVersion: 'v1', kind: 'Node', name: nodeName },
-        causes: because,
+        causes: syncCauses,
         saw: { services: allServices.length, endpointSlices: allSlices.length },
         will: `write the ${mode} rules of kube-proxy`,
         detail: { bytes: pending.bytes },
@@ -152,7 +154,7 @@ export async function startKubeProxy(env: Env, options: KubeProxyOptions): Promi
       try {
         await pending.write();
       } catch (error) {
-        causes = [...because, ...causes].slice(-maxCauses);
+        causes = [...syncCauses, ...causes].slice(-maxCauses);
         lastError = messageOf(error);
         throw error;
       }

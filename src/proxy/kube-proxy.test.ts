@@ -111,7 +111,7 @@ test('rules follow services and slices, with their revisions as causes', async (
   await cluster.simulation.finish(proxy.stop());
 });
 
-test('it follows the mode in its ConfigMap, new rules first; one that is not there is told', async () => {
+test("switches to the ConfigMap's mode, new rules first, and reports an unknown mode", async () => {
   const { cluster, client, scripts } = await start({ configured: true });
   const finish = <T>(promise: Promise<T>) => cluster.simulation.finish(promise);
   const metadata = { name: 'kube-proxy', namespace: 'kube-system' };
@@ -122,8 +122,8 @@ test('it follows the mode in its ConfigMap, new rules first; one that is not the
   await finish(client.create(services, webService));
   await finish(client.create(configMaps, configuration('ipvs')));
   await cluster.simulation.run(5000);
-  const told = await finish(client.list(events));
-  expect(told.items.map(({ message }) => message)).toContain(
+  const reported = await finish(client.list(events));
+  expect(reported.items.map(({ message }) => message)).toContain(
     'kube-proxy does not support the mode "ipvs" here: staying in nftables mode',
   );
   expect(scripts.at(-1)).toContain('default/web');
@@ -152,7 +152,7 @@ test('a burst of changes is programmed at most once a second', async () => {
   expect(scripts.at(-1)).toContain('10.96.0.29');
 });
 
-test('a failure is tried again and keeps its causes', async () => {
+test('a failed sync is retried and keeps its causes', async () => {
   const { cluster, client, scripts, fail } = await start();
   await cluster.simulation.run(3000);
   fail(new Error('Error: syntax error'));
@@ -164,7 +164,7 @@ test('a failure is tried again and keeps its causes', async () => {
   expect(scripts).toHaveLength(2);
 });
 
-test('the runner never overlaps and runs once more for what came meanwhile', async () => {
+test('runs never overlap, and a request during a run triggers one more', async () => {
   const { simulation } = new TestCluster();
   const { clock } = simulation.env('runner');
   const times: number[] = [];

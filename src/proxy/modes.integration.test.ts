@@ -1,4 +1,5 @@
-// One suite for all modes of kube-proxy, judged by two real kernels: node-1 has the rules, the pods `client` and `near`; node-2 has the pod `far`, and is the outside.
+// Tests all kube-proxy modes on two real kernels. node-1 has the rules and the pods `client` and `near`; node-2 has the
+// pod `far`, and acts as the external client.
 
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import type { EndpointSlice, Service, ServiceSpec } from '../api/generated/types.ts';
@@ -46,7 +47,7 @@ function routes(behind: Name[], spec: ServiceSpec = {}, [namespace, name] = ['de
   return routesOf([service], [slice], node);
 }
 
-/** The whole answer to a GET from a node. */
+/** The raw response to a GET from a node. */
 async function exchange(from: TestNode, host: string, port: number, path: string): Promise<string> {
   const { readable, writable } = await from.os.dial(host, port);
   const writer = writable.getWriter();
@@ -56,7 +57,7 @@ async function exchange(from: TestNode, host: string, port: number, path: string
 
 const get = async (...what: Parameters<typeof exchange>) => (await exchange(...what)).split('\r\n\r\n')[1] ?? '';
 
-/** What the client pod is answered, each answer once. */
+/** The distinct responses that the client pod receives. */
 async function answers(host: string, tries: number, protocol = 'http', request = 'hostname'): Promise<string[]> {
   const query = new URLSearchParams({ host, port: '80', request, protocol, tries: `${tries}` });
   const { responses = [], errors = [] } = JSON.parse(await get(one, ips.client, 8080, `/dial?${query}`));
@@ -93,14 +94,14 @@ skipIf(noImage).describe('kube-proxy on Linux', { timeout: 120_000 }, () => {
       backend = backends[mode](one);
     });
 
-    test('TCP and UDP reach all endpoints, also the pod that asks; the same rules are not written twice', async () => {
+    test('TCP and UDP reach all endpoints, including hairpin; unchanged rules are not rewritten', async () => {
       await serve(['client', 'far']);
       expect(await answers(clusterIP, 20)).toEqual(['client', 'far']);
       expect(await answers(clusterIP, 20, 'udp')).toEqual(['client', 'far']);
       expect(backend.next(routes(['far', 'client']), node)).toBeUndefined();
     });
 
-    test("the node itself, the node port and the balancer's address lead there too", async () => {
+    test('the Service is reachable from the node, by NodePort and by load balancer IP', async () => {
       await serve(['far']);
       expect(await get(one, clusterIP, 80, '/hostname')).toBe('far');
       expect(await get(two, node.nodeIp, 30080, '/hostname')).toBe('far');
@@ -109,7 +110,7 @@ skipIf(noImage).describe('kube-proxy on Linux', { timeout: 120_000 }, () => {
       expect(seenAs).toContain(`${mode === 'userspace' ? node.nodeIp : ips.client}:`);
     });
 
-    test('a client keeps its endpoint while others come, and gets another when it goes', async () => {
+    test('session affinity survives new endpoints, and moves when its endpoint is removed', async () => {
       const sticky = { sessionAffinity: 'ClientIP' };
       await serve(['far'], sticky);
       expect(await answers(clusterIP, 1)).toEqual(['far']);
@@ -119,31 +120,31 @@ skipIf(noImage).describe('kube-proxy on Linux', { timeout: 120_000 }, () => {
       expect(await answers(clusterIP, 2)).toEqual(['near']);
     });
 
-    test('without endpoints nobody is kept waiting, however long the names are', async () => {
+    test('without endpoints, connections fail at once, even with long names', async () => {
       await serve([], {}, ['n'.repeat(63), 'w'.repeat(63)]);
       expect(await get(two, node.nodeIp, 30080, '/').catch(String)).toMatch(mode === 'userspace' ? /^$/ : /refused/);
     });
 
-    inKernel('the policies Local keep traffic on the node, and the address of a client outside', async () => {
+    inKernel('Local policies keep traffic on the node and preserve the external source IP', async () => {
       await serve(['near', 'far'], { internalTrafficPolicy: 'Local', externalTrafficPolicy: 'Local' });
       expect(await answers(clusterIP, 8)).toEqual(['near']);
       expect(await get(two, node.nodeIp, 30080, '/clientip')).toContain('172.18.0.3:');
     });
 
-    inKernel('with no endpoint here the outside hears nothing, while pods and the node are served', async () => {
+    inKernel('without a local endpoint, only external traffic is dropped', async () => {
       await serve(['far'], { externalTrafficPolicy: 'Local' });
       expect((await two.os.probeTcp(node.nodeIp, 30080, 1)).message).toContain('timeout');
       expect(await answers(balancer, 1)).toEqual(['far']);
       expect(await get(one, node.nodeIp, 30080, '/hostname')).toBe('far');
     });
 
-    inKernel("source ranges fence the balancer's address", async () => {
+    inKernel('source ranges restrict the load balancer IP', async () => {
       await serve(['far'], { loadBalancerSourceRanges: [`${ips.client}/32`] });
       expect(await answers(balancer, 1)).toEqual(['far']);
       expect((await one.os.probeTcp(balancer, 80, 1)).success).toBe(false);
     });
 
-    test('taken away, it leaves nothing of its own and all of others', async () => {
+    test('cleanup removes only its own rules', async () => {
       await run(`iptables -t nat -N MINE-${mode}`);
       await backend.remove();
       const left = await run('nft list tables; iptables-save; netstat -lntu');
@@ -152,7 +153,7 @@ skipIf(noImage).describe('kube-proxy on Linux', { timeout: 120_000 }, () => {
     });
   });
 
-  test('a table that is changed step by step is the one that is written whole, and no change makes half a table', async () => {
+  test('incremental updates equal a full sync, and never create a partial table', async () => {
     const sticky = (timeoutSeconds: number) => ({
       sessionAffinity: 'ClientIP',
       sessionAffinityConfig: { clientIP: { timeoutSeconds } },
@@ -171,7 +172,7 @@ skipIf(noImage).describe('kube-proxy on Linux', { timeout: 120_000 }, () => {
       routes(['far'], { loadBalancerSourceRanges: ['10.0.0.0/8'] }),
       other,
     ];
-    // nft lists chains and elements in the order of their coming
+    // nft lists chains and elements in insertion order.
     const listed = async ({ os }: TestNode) => {
       const text = new TextDecoder().decode((await os.run(['nft', '-s', 'list', 'table', 'ip', 'kube-proxy'])).stdout);
       const sorted = text.replace(/elements = \{([^}]*)\}/g, (_, all: string) =>
@@ -197,7 +198,7 @@ skipIf(noImage).describe('kube-proxy on Linux', { timeout: 120_000 }, () => {
     for (const { os } of [one, two]) await nftablesBackend(os).remove();
   });
 
-  test('the health check says whether the node has endpoints, as long as the Service asks for it', async () => {
+  test('the health check reports local endpoints while the Service requests it', async () => {
     const checks = new HealthChecks(one.env.clock, one.os.ports!, (_, error) => expect.fail(String(error)));
     const spec = { externalTrafficPolicy: 'Local', healthCheckNodePort: 31000 };
     const asked = () => exchange(two, node.nodeIp, 31000, '/healthz').catch(String);

@@ -1,4 +1,4 @@
-// An nftables table as data, and its text for `nft -f`: made anew as a whole. nft-change.ts turns one into another.
+// An nftables table as data, and the `nft -f` script that replaces it. nft-change.ts renders incremental updates.
 
 export interface Chain {
   name: string;
@@ -24,7 +24,7 @@ export interface Table {
   chains: Chain[];
 }
 
-/** The script that replaces the table: deletes it if it is there and makes it anew, all or nothing. */
+/** The script that atomically creates or replaces the table. */
 export function renderTable(table: Table): string {
   return `${renderRemoval(table.name)}${bodyOf(table).join('\n')}\n`;
 }
@@ -53,7 +53,7 @@ function bodyOf(table: Table): string[] {
 
 const alphabet = 'ABCDEFGHIJKLMNOPQRSTUVWXYZ234567';
 
-/** Eight characters of base 32, the same for the same text: keeps chain names apart when they have to be cut. */
+/** A stable hash of eight base32 characters, which keeps truncated chain names unique. */
 export function shortHash(text: string): string {
   let low = 0x811c9dc5;
   let high = 0x01000193;
@@ -66,7 +66,7 @@ export function shortHash(text: string): string {
   return out;
 }
 
-/** nft refuses all rules over one comment of more than 128 bytes. */
+/** nft rejects the whole script if a comment exceeds 128 bytes. */
 export const commentOf = (text: string): string => `comment "${text.slice(0, 128)}"`;
 
 const maxName = 120;

@@ -1,4 +1,4 @@
-// Where the traffic to each port of a Service goes from one node: what all modes of kube-proxy agree on, before each words it in its own rules.
+// Computes a node's route for each Service port: the mode-independent input of kube-proxy's backends.
 
 import type { EndpointSlice, Service } from '../api/generated/types.ts';
 import { addressOf, chooseEndpoints, endpointsByPort, type ProxyEndpoint, portKey } from './endpoints.ts';
@@ -9,7 +9,7 @@ export interface ProxyNode {
   nodeIp: string;
   /** "10.244.0.0/16": sources outside it are masqueraded when they use a ClusterIP. Empty: none are. */
   clusterCidr: string;
-  /** "10.96.0.0/16": traffic to addresses in it that no service has is dropped. Empty: it is not. */
+  /** "10.96.0.0/16". If set, traffic to its unallocated addresses is dropped. */
   serviceCidr?: string;
   zone?: string;
 }
@@ -17,32 +17,35 @@ export interface ProxyNode {
 export interface Route extends ServicePort {
   /** "default/web:http". */
   title: string;
-  /** External and load balancers' addresses. */
+  /** External IPs and load balancer IPs. */
   outerIps: string[];
   /** It has such an address, or a node port. */
   exposed: boolean;
-  /** Endpoints for the traffic policy Cluster, and for Local; empty where no traffic goes by that policy. */
+  /** Endpoints for the Cluster and Local traffic policies; empty if the policy is unused. */
   cluster: ProxyEndpoint[];
   local: ProxyEndpoint[];
-  /** All that could take traffic, whatever the policies say. */
+  /** All usable endpoints, regardless of traffic policy. */
   anywhere: ProxyEndpoint[];
-  /** Those of both policies, each once. */
+  /** The union of `cluster` and `local`. */
   endpoints: ProxyEndpoint[];
-  /** Who gets what is sent to the cluster IP, and what comes from outside. */
+  /** The endpoints for ClusterIP traffic, and for external traffic. */
   internal: ProxyEndpoint[];
   external: ProxyEndpoint[];
-  /** Some node has an endpoint: what this one cannot serve is dropped, so that the sender tries elsewhere, and not refused. */
+  /**
+   * Some node has an endpoint. Traffic that this node cannot serve is then dropped, not rejected, so that the client
+   * retries elsewhere.
+   */
   served: boolean;
 }
 
-/** The same input gives the same routes, whatever the order of its parts. */
+/** The result does not depend on the order of the input. */
 export function routesOf(services: readonly Service[], slices: readonly EndpointSlice[], node: ProxyNode): Route[] {
   const all = endpointsByPort(slices, node);
   return servicePorts(services).map((port) => {
     const choice = chooseEndpoints(all.get(portKey(port)) ?? [], port, node);
     const outerIps = [...port.externalIps, ...port.loadBalancerIps];
     const exposed = outerIps.length > 0 || port.nodePort > 0;
-    // what pods and the node itself send to an outer address goes by the policy Cluster, whatever the Service says
+    // Traffic from pods or the node to an external IP always uses the Cluster policy.
     const cluster = !port.internalLocal || exposed ? choice.cluster : [];
     const local = port.internalLocal || (exposed && port.externalLocal) ? choice.local : [];
     return {

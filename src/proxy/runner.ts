@@ -1,7 +1,6 @@
-// Runs one thing at most every so often, however often it is asked for: at once after a quiet time, then with pauses. Upstream: pkg/util/async
-// BoundedFrequencyRunner.
-//
-// Invariants: runs never overlap; what was asked for during a run is run after it; a failed run is tried again after `retryMs`.
+// Rate-limits a function: it runs immediately when idle, and otherwise after a minimum interval. Upstream:
+// pkg/util/async BoundedFrequencyRunner.
+// Invariants: runs never overlap; a request during a run causes another run; a failed run is retried after `retryMs`.
 
 import type { Cancel, Clock } from '../env/clock.ts';
 
@@ -24,7 +23,7 @@ export class BoundedFrequencyRunner {
     this.options = options;
   }
 
-  /** Asks for a run. */
+  /** Requests a run. */
   request(): void {
     this.wanted = true;
     if (!this.running && !this.timer) this.schedule(0);

@@ -1,13 +1,13 @@
-// Services flattened to what rules are made of: one entry per port, with every address it answers on. Upstream: pkg/proxy/serviceport.go, serviceconfig handling.
-//
-// Invariants: only IPv4; headless and ExternalName services, and those that another proxy claims by label, give nothing; the order is by namespace, name, port.
+// Flattens Services to one entry per port, with all its addresses. Upstream: pkg/proxy/serviceport.go.
+// Invariants: IPv4 only; headless and ExternalName Services, and those labelled for another proxy, are skipped; entries
+// are sorted by namespace, name and port.
 
 import type { Service } from '../api/generated/types.ts';
 
 export interface ServicePortName {
   namespace: string;
   name: string;
-  /** Of the port; empty if it has none. */
+  /** The port's name, or empty. */
   port: string;
   protocol: 'tcp' | 'udp' | 'sctp';
 }

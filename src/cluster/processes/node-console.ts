@@ -3,7 +3,7 @@
 import { fileCalls } from '../../cri/node-files.ts';
 import type { NodeOs } from '../../cri/node-os.ts';
 import type { ExecOptions } from '../../cri/runtime.ts';
-import { decodeValue, encodeValue, refusalOf } from '../../cri/wire/calls.ts';
+import { decodeValue, encodeValue, toWireError } from '../../cri/wire/calls.ts';
 import { serveProcess } from '../../cri/wire/processes.ts';
 import type { Env } from '../../env/env.ts';
 import type { Closable, Handler } from '../../env/network.ts';
@@ -45,7 +45,7 @@ export function serveNodeConsole(
       const result = await Reflect.apply(os.files[method], os.files, decodeValue(await request.text()) as unknown[]);
       return bufferedResponse(encodeValue(result), { headers: {} });
     } catch (error) {
-      return Response.json(refusalOf(error), { status: 400 });
+      return Response.json(toWireError(error), { status: 400 });
     }
   });
 }

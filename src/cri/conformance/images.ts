@@ -1,4 +1,4 @@
-// Images that are there, and names that lead to none.
+// Conformance tests for image pulls and invalid references.
 
 import { expect, test } from 'vitest';
 import { skipIf } from '../../lib/testing/skip.ts';
@@ -14,7 +14,7 @@ export function testImages({ subject, capabilities, image, containerConfig, with
   });
 
   skipIf(capabilities.registry === false && 'not applicable: the runtime lacks this capability').test(
-    'an image that does not exist fails as at a registry',
+    'pulling a nonexistent image fails with a registry error',
     async () => {
       expect(await subject.runtime.imageStatus('does-not-exist.example/nothing:1')).toBeUndefined();
       expect(['NotFound', 'Unavailable']).toContain(

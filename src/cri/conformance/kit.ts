@@ -1,4 +1,4 @@
-// What the parts of the conformance suite work with: the implementation that is tried, and pods and containers on it.
+// Fixtures of the conformance suite: the implementation under test, and helpers for pods and containers.
 
 import { expect } from 'vitest';
 import { skipIf } from '../../lib/testing/skip.ts';
@@ -9,7 +9,7 @@ import * as cri from '../runtime.ts';
 export interface ConformanceSubject {
   runtime: cri.ContainerRuntime;
   os: NodeOs;
-  /** Lets about this much of the runtime's own time go by. */
+  /** Lets approximately this much time elapse on the runtime's clock. */
   pass(milliseconds: number): Promise<void>;
   close?(): Promise<void>;
 }
@@ -21,9 +21,9 @@ export interface ConformanceCapabilities {
   shellImage?: string;
   /** Memory limits end a container with OOMKilled. Default: as `processes`. */
   memoryLimits?: boolean;
-  /** Registries can be asked for images that do not exist. Default true. */
+  /** Pulls of nonexistent images can be tested. Default true. */
   registry?: boolean;
-  /** ms a test may take: emulated machines are slow. Default 60 s. */
+  /** Test timeout in ms. Default 60 s, because emulated machines are slow. */
   timeout?: number;
 }
 

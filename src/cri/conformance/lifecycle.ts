@@ -1,4 +1,4 @@
-// Sandboxes and containers from their making to their removal, and what is told of them.
+// Conformance tests for the sandbox and container lifecycle, statuses and events.
 
 import { expect, test } from 'vitest';
 import type * as cri from '../runtime.ts';
@@ -14,7 +14,7 @@ export function testLifecycle({
   logText,
   reasonOf,
 }: Kit): void {
-  test('names itself', async () => {
+  test('reports its name, version and capacity', async () => {
     const { runtimeName, runtimeVersion } = await subject.runtime.version();
     expect(runtimeName).toMatch(/^[a-z0-9]+$/);
     expect(runtimeVersion).not.toBe('');
@@ -23,7 +23,7 @@ export function testLifecycle({
     expect(info.memoryBytes).toBeGreaterThan(2 ** 20);
   });
 
-  test('a sandbox has an address of the node until it is stopped, and keeps labels and annotations', async () => {
+  test('a sandbox has an IP in the pod CIDR until it is stopped, and keeps labels and annotations', async () => {
     const config = sandboxConfig();
     const id = await subject.runtime.runPodSandbox(config);
     const find = async () => (await subject.runtime.listPodSandboxes()).find((sandbox) => sandbox.id === id);
@@ -82,14 +82,14 @@ export function testLifecycle({
     });
   });
 
-  test('stop and remove of what is not there succeed', async () => {
+  test('stopping or removing an unknown ID succeeds', async () => {
     await subject.runtime.stopContainer('nothing', 1);
     await subject.runtime.removeContainer('nothing');
     await subject.runtime.stopPodSandbox('nothing');
     await subject.runtime.removePodSandbox('nothing');
   });
 
-  test('anything else about what is not there is NotFound', async () => {
+  test('other calls with an unknown ID fail with NotFound', async () => {
     const { runtime } = subject;
     expect(await reasonOf(runtime.containerStatus('nothing'))).toBe('NotFound');
     expect(await reasonOf(runtime.startContainer('nothing'))).toBe('NotFound');
@@ -111,7 +111,7 @@ export function testLifecycle({
     });
   });
 
-  test('events tell of start, end and removal', async () => {
+  test('events report start, exit and removal', async () => {
     const controller = new AbortController();
     const events = subject.runtime.events(controller.signal)[Symbol.asyncIterator]();
     await withPod(async (pod, uid) => {
@@ -165,7 +165,7 @@ export function testLifecycle({
     });
   });
 
-  test('stats tell of running containers only', async () => {
+  test('stats cover only running containers', async () => {
     await withPod(async (pod, uid) => {
       const id = await start(pod, ['sleep', '1000']);
       const find = async () => (await subject.runtime.stats()).find((stat) => stat.containerId === id);

@@ -1,4 +1,4 @@
-// What a container's process finds and says: its command, environment, logs, exec, network and limits.
+// Conformance tests for container processes: command, environment, logs, exec, network and limits.
 
 import { expect, test } from 'vitest';
 import { skipIf } from '../../lib/testing/skip.ts';
@@ -29,7 +29,7 @@ export function testProcesses({
     });
   });
 
-  test('logs can be read after the end and followed to it', async () => {
+  test('logs can be followed until exit and read afterwards', async () => {
     await withPod(async (pod) => {
       const id = await start(pod, ['sh', '-c', 'echo begin; sleep 1; echo end']);
       const followed = logText(id, { follow: true });
@@ -39,7 +39,7 @@ export function testProcesses({
     });
   });
 
-  test('a follower goes away when its signal aborts', async () => {
+  test('following a log stops when the signal aborts', async () => {
     await withPod(async (pod) => {
       const id = await start(pod, ['sleep', '1000']);
       const controller = new AbortController();
@@ -62,7 +62,7 @@ export function testProcesses({
     }, config);
   });
 
-  test('exec runs a command to its end', async () => {
+  test('exec runs a command to completion', async () => {
     await withPod(async (pod) => {
       const id = await start(pod, ['sleep', '1000']);
       const result = await subject.runtime.execSync(id, ['sh', '-c', 'echo out; echo err >&2; exit 7'], 30);
@@ -125,7 +125,7 @@ export function testProcesses({
     });
   });
 
-  real('a command that is not there cannot be started', async () => {
+  real('a missing command cannot be started', async () => {
     await withPod(async (pod) => {
       const id = await subject.runtime.createContainer(pod, containerConfig(['/no/such/command']));
       const reason = await reasonOf(subject.runtime.startContainer(id));
@@ -157,7 +157,7 @@ export function testProcesses({
   });
 
   skipIf(!(capabilities.memoryLimits ?? processes) && 'not applicable: the runtime lacks this capability').test(
-    'a memory limit ends a container that outgrows it',
+    'a container that exceeds its memory limit is OOM-killed',
     async () => {
       await withPod(async (pod) => {
         const id = await start(pod, ['sh', '-c', 'x=0123456789abcdef; while true; do x=$x$x; done'], {

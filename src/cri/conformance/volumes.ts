@@ -1,10 +1,10 @@
-// Volumes: written on the node, mounted whole or in part.
+// Conformance tests for volumes and subPath mounts.
 
 import { expect, test } from 'vitest';
 import { decoder, type Kit } from './kit.ts';
 
 export function testVolumes({ subject, real, withPod, start, exited, logText }: Kit): void {
-  test('volumes: files written on the node are read in the container, replaced whole, and gone with the pod', async () => {
+  test('volume files are visible in the container, replaced together, and removed with the pod', async () => {
     await withPod(async (pod, uid) => {
       const encode = (text: string) => new TextEncoder().encode(text);
       const path = await subject.os.volumePath(uid, 'config');
@@ -29,7 +29,7 @@ export function testVolumes({ subject, real, withPod, start, exited, logText }: 
     });
   });
 
-  test('a volume that was removed can be made again, as for a static pod that comes back', async () => {
+  test('a removed volume can be recreated, as when a static pod is added again', async () => {
     const uid = '00000000-0000-4000-8000-eeeeeeeeeeee';
     for (const text of ['first', 'second']) {
       const path = await subject.os.volumePath(uid, 'v');
@@ -68,7 +68,7 @@ export function testVolumes({ subject, real, withPod, start, exited, logText }: 
     });
   });
 
-  real('a subPath that is not there is made as open as its volume; one that leads out of it is refused', async () => {
+  real('a missing subPath is created with the mode of its volume; one that escapes it is rejected', async () => {
     await withPod(async (pod, uid) => {
       const path = await subject.os.volumePath(uid, 'parts');
       await subject.os.prepareSubPath(path, 'new/part');
@@ -84,7 +84,7 @@ export function testVolumes({ subject, real, withPod, start, exited, logText }: 
     });
   });
 
-  real('a file that comes after the subPath that names it takes the place of that directory', async () => {
+  real('a file written later replaces the directory created for its subPath', async () => {
     await withPod(async (_, uid) => {
       const path = await subject.os.volumePath(uid, 'late');
       await subject.os.writeVolume(path, []);

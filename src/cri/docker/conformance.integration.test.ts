@@ -10,7 +10,7 @@ import { serveNode } from '../wire/server.ts';
 import { createDockerNode, type DockerNode } from './index.ts';
 import { noEngine, startTestEngine } from './testing/engine.ts';
 
-/** Each call as a request to the other side of a connection. */
+/** Routes every call through the wire protocol. */
 function overTheWire({ runtime, os }: Pick<DockerNode, 'runtime' | 'os'>) {
   const handler = serveNode(runtime, os);
   const [near, far] = wire();
@@ -48,6 +48,6 @@ for (const [name, reach] of Object.entries({ docker: (node: DockerNode) => node,
           },
         };
       },
-      // the engine has no network, and none is asked for an image: images.test.ts pulls from a registry of its own
+      // The engine has no network. Pulls are tested against a local registry in docker.integration.test.ts.
       { registry: false },
     );

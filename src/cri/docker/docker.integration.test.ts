@@ -1,4 +1,4 @@
-// What the conformance suite does not ask of a Docker host: whose containers are touched, what a second kubelet finds, where images come from.
+// Docker host behaviour beyond the conformance suite: container ownership, kubelet restarts and image pulls.
 
 import { execFileSync, spawn } from 'node:child_process';
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
@@ -23,7 +23,7 @@ async function textOf(runtime: ContainerRuntime, id: string): Promise<string> {
   return text;
 }
 
-test('a socket that nobody serves is said to be one', async () => {
+test('reports why a socket is unreachable', async () => {
   const directory = mkdtempSync(join(tmpdir(), 'drydock-socket-'));
   try {
     const version = (path: string) => new Engine(join(directory, path)).json('GET', '/version');
@@ -47,7 +47,7 @@ skipIf(noEngine).describe('a Docker host', { timeout: 120_000 }, () => {
   }, 120_000);
   afterAll(() => host?.stop(), 60_000);
 
-  test('what is not the node’s is neither seen nor touched, even under its id', async () => {
+  test('containers that the node does not own are neither listed nor modified, even by ID', async () => {
     const { engine } = host;
     const body = { Image: 'busybox:latest', Cmd: ['sleep', '1000'], Labels: { 'dev.drydock.node': 'another' } };
     const { Id } = await engine.json<{ Id: string }>('POST', '/containers/create', { query: { name: 'mine' }, body });
@@ -81,7 +81,7 @@ skipIf(noEngine).describe('a Docker host', { timeout: 120_000 }, () => {
     await engine.json('DELETE', `/containers/${Id}`, { query: { force: true } });
   });
 
-  test('a name that somebody else’s volume has is left to it', async () => {
+  test('does not take over a foreign volume with the same name', async () => {
     await host.engine.json('POST', '/volumes/create', { body: { Name: 'drydock-taken' } });
     const { os } = node('taken');
     await os.configureNetwork({ ...network, nodeName: 'taken', nodeIp: '10.244.3.2', podCidr: '10.244.3.0/24' });
@@ -90,7 +90,7 @@ skipIf(noEngine).describe('a Docker host', { timeout: 120_000 }, () => {
     await node('taken').clear();
   });
 
-  test('a second kubelet finds what the first left, and two at a time are refused', async () => {
+  test("a second kubelet adopts the first one's pods, but is rejected while the first runs", async () => {
     const first = node('node-2');
     const config = { ...network, nodeName: 'node-2', nodeIp: '10.244.2.2', podCidr: '10.244.2.0/24' };
     await first.os.configureNetwork(config);
@@ -117,7 +117,7 @@ skipIf(noEngine).describe('a Docker host', { timeout: 120_000 }, () => {
     await second.clear();
   });
 
-  test('rules for Services are in the pods’ networks, those of later pods, too, and not in the machine’s', async () => {
+  test('Service rules are installed in existing and new pods, but not on the host', async () => {
     const { runtime, os, clear } = node('node-7');
     await os.configureNetwork({ ...network, nodeName: 'node-7', nodeIp: '10.244.7.2', podCidr: '10.244.7.0/24' });
     const earlier = runtime.runPodSandbox(exampleSandbox(1));
@@ -155,7 +155,7 @@ skipIf(noEngine).describe('a Docker host', { timeout: 120_000 }, () => {
     await clear();
   });
 
-  test('what a cluster keeps on the engine is no other’s, and what one left that is no more is', async () => {
+  test("a persistent cluster's resources are protected, and an ephemeral cluster's are adopted", async () => {
     const config = { ...network, nodeName: 'node-4', nodeIp: '10.244.4.2', podCidr: '10.244.4.0/24' };
     const of = (cluster?: string) =>
       createDockerNode(new ScaledClock(), {
@@ -180,7 +180,7 @@ skipIf(noEngine).describe('a Docker host', { timeout: 120_000 }, () => {
     await kept.clear();
   });
 
-  test('a node whose agent was killed has another one soon, unasked', async () => {
+  test('a killed agent is restarted automatically', async () => {
     let agents = 0;
     const apiServer = { address: '172.18.0.1', port: 6443, take: () => {} };
     const services = { dns: () => void agents++, apiServer };
@@ -197,7 +197,7 @@ skipIf(noEngine).describe('a Docker host', { timeout: 120_000 }, () => {
     await clear();
   });
 
-  test('what a node left is its own also after the engine was started anew', async () => {
+  test('a node still owns its resources after an engine restart', async () => {
     const config = { ...network, nodeName: 'node-6', nodeIp: '10.244.6.2', podCidr: '10.244.6.0/24' };
     const first = node('node-6');
     await first.os.configureNetwork(config);
@@ -267,7 +267,7 @@ skipIf(noEngine).describe('a Docker host', { timeout: 120_000 }, () => {
   );
 
   skipIf(!existsSync(registryProgram) && 'docker-registry is not installed').test(
-    'images are pulled by the engine, which says how far it is',
+    'the engine pulls images and reports progress',
     async () => {
       const { engine } = host;
       const stop = startRegistry(5000);

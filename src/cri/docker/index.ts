@@ -15,13 +15,13 @@ export interface DockerNodeOptions {
   /** The engine's unix socket. */
   socketPath: string;
   nodeName: string;
-  /** Tells clusters apart that outlive their process: what one of them left is no other's. Default: it does not. */
+  /** Identifies a persistent cluster, so that no other adopts its resources. By default the cluster is ephemeral. */
   cluster?: string;
-  /** Default: none is kept. */
+  /** Default: no log. */
   log?: CommandLog;
-  /** What the node itself answers its pods. Default: nothing. */
+  /** Services that the node provides to its pods. Default: none. */
   services?: NodeServices;
-  /** Hears of each Ethernet frame for other nodes. Left out: they are not reached. */
+  /** Receives Ethernet frames for other nodes. If omitted, they are unreachable. */
   onFrames?: (frames: Uint8Array[]) => void;
 }
 
@@ -32,11 +32,11 @@ export interface DockerNode {
   os: NodeOs;
   /** Frames from other nodes. */
   receiveFrames(frames: readonly Uint8Array[]): void;
-  /** Lets go of the host; its pods go on. */
+  /** Disconnects from the host. Pods keep running. */
   close(): void;
   /** Removes everything from the host that is this node's. */
   clear(): Promise<void>;
-  /** Whether this process has worked as the node: another one may. */
+  /** Whether this process has acted as the node. If not, another process may own it. */
   held(): boolean;
 }
 

@@ -1,4 +1,5 @@
-// Pod addresses out of a node's range, handed out in turn as the host-local CNI plugin does: .0 is the network, .1 the bridge, the last the broadcast.
+// Allocates pod IPs round-robin, like the host-local CNI plugin. It skips the network (.0), bridge (.1) and broadcast
+// addresses.
 
 import { RuntimeError } from '../runtime.ts';
 

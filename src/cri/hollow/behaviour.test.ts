@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { type BehaviourContext, behave } from './behaviour.ts';
+import { type BehaviourContext, simulate } from './behaviour.ts';
 
 const context: BehaviourContext = {
   envs: { NAME: 'web', EMPTY: '' },
@@ -8,9 +8,9 @@ const context: BehaviourContext = {
   readFile: (path) => (path === '/etc/app/key' ? 'value\n' : path.startsWith('/etc/app/') ? null : undefined),
 };
 
-/** What it printed and did, in short, and how it ended ("runs": keeps running). */
-function play(...argv: string[]): string {
-  const behaviour = behave(argv, context);
+/** Summarizes the command's output, effects and exit code ("runs" if it keeps running). */
+function run(...argv: string[]): string {
+  const behaviour = simulate(argv, context);
   let out = '';
   for (let i = 0; i < 20; i++) {
     const step = behaviour.next();
@@ -24,7 +24,7 @@ function play(...argv: string[]): string {
   return `${out}...`;
 }
 
-const sh = (script: string) => play('sh', '-c', script);
+const sh = (script: string) => run('sh', '-c', script);
 
 test.each([
   [['true'], '=> 0'],
@@ -42,7 +42,7 @@ test.each([
   [['nginx', '-g', 'daemon off;'], '=> runs'],
   [['sh'], '=> 0'],
 ])('%j', (argv, wanted) => {
-  expect(play(...argv)).toBe(wanted);
+  expect(run(...argv)).toBe(wanted);
 });
 
 test.each([
@@ -76,6 +76,6 @@ test.each([
   'X=1 echo',
   'while false; do echo x; done',
   '(echo a)',
-])('what is not understood is not played: %j', (script) => {
+])('unsupported syntax is not simulated: %j', (script) => {
   expect(sh(script)).toBe('=> runs');
 });

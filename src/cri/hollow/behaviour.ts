@@ -1,7 +1,7 @@
-// What a container on a hollow node does. No process runs there, so a very small interpreter plays the commands that tutorials use to end a container
-// or to print something: echo, sleep, sync, true, false, exit, cat, env, hostname, date, `sh -c` with lists, `while true` and redirections to files.
-//
-// Invariant: it never pretends to know more. At the first command or syntax it does not know it stops interpreting, and the container simply keeps running.
+// Simulates container commands on a hollow node, which runs no processes. A small interpreter covers what tutorials use
+// to print or exit: echo, sleep, sync, true, false, exit, cat, env, hostname, date, and `sh -c` with lists, `while
+// true` and redirections.
+// Invariant: it never guesses. It stops at the first unsupported command or syntax, and the container keeps running.
 
 import { type Command, parseScript, type Statement, type Word } from './script.ts';
 
@@ -10,29 +10,29 @@ export interface BehaviourContext {
   hostname: string;
   /** Cluster ms. */
   now(): number;
-  /** A file in one of the container's volumes; null if the volume has none of this name; undefined where nothing is known. */
+  /** Reads a file in a volume. Null if it is missing; undefined if the path is not simulated. */
   readFile(path: string): string | null | undefined;
 }
 
-/** What the interpreter wants done before it is resumed. */
+/** A side effect for the caller to perform before it resumes the interpreter. */
 type Effect =
   | { write: string; stream: 'stdout' | 'stderr' }
   | { file: string; content: string; append: boolean }
   | { sleepMilliseconds: number }
   | { ignoreTerm: true };
 
-/** Ends with an exit code, or with undefined: "keeps running" (or, for exec, "cannot be played"). */
+/** Returns the exit code, or undefined if the command keeps running or cannot be simulated. */
 export type Behaviour = Generator<Effect, number | undefined>;
 
 const shells = /(^|\/)(sh|ash|bash|dash)$/;
-const mayPass: unique symbol = Symbol('keeps running');
-type Outcome = number | { exit: number } | typeof mayPass;
+const keepsRunning: unique symbol = Symbol('keeps running');
+type Outcome = number | { exit: number } | typeof keepsRunning;
 
-/** Whether the command does nothing but wait for what is typed. */
+/** Whether the command is a bare shell, which waits for stdin. */
 export const waitsForInput = (argv: readonly string[]): boolean => argv.length === 1 && shells.test(argv[0] ?? '');
 
-/** Plays one command line (argv). */
-export function* behave(argv: readonly string[], context: BehaviourContext): Behaviour {
+/** Simulates one command line. */
+export function* simulate(argv: readonly string[], context: BehaviourContext): Behaviour {
   const name = argv[0] ?? '';
   if (shells.test(name)) {
     if (argv.length === 1) return 0; // a shell whose stdin is empty ends at once
@@ -46,7 +46,7 @@ export function* behave(argv: readonly string[], context: BehaviourContext): Beh
 }
 
 function finish(outcome: Outcome): number | undefined {
-  if (outcome === mayPass) return undefined;
+  if (outcome === keepsRunning) return undefined;
   return typeof outcome === 'number' ? outcome : outcome.exit;
 }
 
@@ -76,7 +76,7 @@ function* runLoop(body: Statement[], context: BehaviourContext): Generator<Effec
       if ('sleepMilliseconds' in step.value && step.value.sleepMilliseconds > 0) slept = true;
       yield step.value;
     }
-    if (!slept) return mayPass; // a loop that never sleeps would spin: once round is enough to show
+    if (!slept) return keepsRunning; // a busy loop is simulated for one iteration only
   }
 }
 
@@ -84,17 +84,17 @@ function* runCommand(command: Command, context: BehaviourContext): Generator<Eff
   const argv: string[] = [];
   for (const word of command.words) {
     const value = expandWord(word, context);
-    if (value === undefined) return mayPass;
+    if (value === undefined) return keepsRunning;
     argv.push(value);
   }
   const result = builtin(argv, context);
-  if (result === undefined) return mayPass;
+  if (result === undefined) return keepsRunning;
   if (result.sleepMilliseconds !== undefined) yield { sleepMilliseconds: result.sleepMilliseconds };
   if (result.ignoreTerm) yield { ignoreTerm: true };
   if (result.stderr) yield { write: result.stderr, stream: 'stderr' };
   if (result.stdout !== undefined) {
     const target = command.redirect ? expandWord(command.redirect.target, context) : undefined;
-    if (command.redirect && target === undefined) return mayPass;
+    if (command.redirect && target === undefined) return keepsRunning;
     if (target === undefined) yield { write: result.stdout, stream: 'stdout' };
     else if (target === '&2' || target === '/dev/stderr') yield { write: result.stdout, stream: 'stderr' };
     else if (target === '&1' || target === '/dev/stdout') yield { write: result.stdout, stream: 'stdout' };
@@ -189,7 +189,7 @@ function dateLine(milliseconds: number): string {
   return `${weekday} ${month} ${(day ?? '').replace(/^0/, ' ')} ${time} UTC ${year}`;
 }
 
-/** The word with variables and command substitutions filled in; undefined if a substitution cannot be played. */
+/** Expands variables and command substitutions. Undefined if a substitution cannot be simulated. */
 function expandWord(word: Word, context: BehaviourContext): string | undefined {
   let out = '';
   for (const part of word) {
@@ -201,7 +201,7 @@ function expandWord(word: Word, context: BehaviourContext): string | undefined {
       let captured = '';
       for (let step = inner.next(); ; step = inner.next()) {
         if (step.done) {
-          if (step.value === mayPass) return undefined;
+          if (step.value === keepsRunning) return undefined;
           break;
         }
         if ('write' in step.value) {

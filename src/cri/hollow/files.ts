@@ -5,8 +5,8 @@ import type { FileStore } from '../file-store.ts';
 import type { VolumeFile } from '../node-os.ts';
 import type { Mount } from '../runtime.ts';
 
-/** Volumes that begin empty and hold only what is written here; of a hostPath directory nothing is known. */
-const madeHere = /^\/(var\/lib\/kubelet\/pods|disks)\//;
+/** Volumes that start empty, so their contents are fully known, unlike those of a hostPath. */
+const simulatedVolumes = /^\/(var\/lib\/kubelet\/pods|disks)\//;
 
 export class HollowFiles {
   private readonly files = new Map<string, Uint8Array>();
@@ -26,26 +26,26 @@ export class HollowFiles {
     return this.files.get(path) ?? this.host.peek(path);
   }
 
-  /** Forgets a directory and all below. */
+  /** Removes a directory recursively. */
   remove(directory: string): void {
     for (const path of this.files.keys()) if (path.startsWith(`${directory}/`)) this.files.delete(path);
   }
 
-  /** Reads a path as a container with these mounts sees it: null if its volume has no such file, undefined if it lies in no volume made here. */
+  /** Reads a container path. Null if its volume has no such file; undefined if the path is not simulated. */
   readMounted(mounts: readonly Mount[], path: string): Uint8Array | null | undefined {
     const hostPath = resolveMount(mounts, path)?.hostPath;
     if (hostPath === undefined) return undefined;
-    return this.read(hostPath) ?? (madeHere.test(hostPath) ? null : undefined);
+    return this.read(hostPath) ?? (simulatedVolumes.test(hostPath) ? null : undefined);
   }
 
-  /** Writes a path as a container would. What lies in no mount is forgotten with the container, so it is not kept at all. */
+  /** Writes a container path. Writes outside mounts are discarded, since they would not outlive the container. */
   writeMounted(mounts: readonly Mount[], write: { file: string; content: string; append: boolean }): void {
     const target = resolveMount(mounts, write.file);
     if (!target || target.readonly) return;
     const before = write.append ? (this.read(target.hostPath) ?? new Uint8Array()) : new Uint8Array();
     const added = new TextEncoder().encode(write.content);
     const joined = concat([before, added]);
-    if (madeHere.test(target.hostPath)) this.files.set(target.hostPath, joined);
+    if (simulatedVolumes.test(target.hostPath)) this.files.set(target.hostPath, joined);
     else this.host.put(target.hostPath, joined).catch(() => {}); // simulated commands have no write errors
   }
 }

@@ -1,24 +1,23 @@
-// Images of a hollow node: nothing is stored, so a reference is either known (and at once present) or answered as a registry would answer.
-//
-// Invariant: imageStatus says present exactly for what pullImage would accept, except images that were removed and not pulled again.
+// A hollow node's images. Nothing is stored: a known reference is present at once, and others get a registry's error.
+// Invariant: imageStatus finds exactly the images that pullImage accepts, except those removed and not pulled again.
 
 import { randomHex, seededRandom } from '../../env/random.ts';
 import { getOrInsert } from '../../lib/maps.ts';
 import { formatImageReference, imageRepository, parseImageReference } from '../image-reference.ts';
 import { type Image, RuntimeError } from '../runtime.ts';
 
-/** What a known image does when the pod names no command. */
+/** A known image and its default command. */
 export interface HollowImage {
   /** "busybox", "nginx:1.27"; without a tag: every tag. */
   name: string;
-  /** Entrypoint and cmd; left out: a server that keeps running. */
+  /** ENTRYPOINT and CMD. If omitted, the container keeps running. */
   command?: string[];
 }
 
-/** What no registry has, also where every other name is known: hosts that never exist (RFC 2606), and a tag that says so. */
-const nowhere = /^[^/]*\.invalid\/|:does-not-exist$/;
+/** References that fail even without a list of images: reserved hosts (RFC 2606) and the tag does-not-exist. */
+const nonexistent = /^[^/]*\.invalid\/|:does-not-exist$/;
 
-/** Images whose default command ends by itself when nobody types. */
+/** Images whose default command is a shell, which exits without stdin. */
 const shellImages = /\/(busybox|alpine|debian|ubuntu|bash)$/;
 
 export class HollowImages {
@@ -26,7 +25,7 @@ export class HollowImages {
   private readonly removed = new Set<string>();
   private readonly seen = new Map<string, Image>();
 
-  /** Without a list every well-formed reference is known, but for what is nowhere. */
+  /** Without a list, every well-formed reference is known unless it matches `nonexistent`. */
   constructor(known: HollowImage[] | undefined) {
     this.known = known;
     for (const image of known ?? []) {
@@ -82,7 +81,7 @@ export class HollowImages {
   }
 
   private lookup(name: string, repository: string): Image | undefined {
-    if (this.known ? !this.match(name, repository) : nowhere.test(name)) return undefined;
+    if (this.known ? !this.match(name, repository) : nonexistent.test(name)) return undefined;
     return getOrInsert(this.seen, name, () => describeImage(name, repository));
   }
 
@@ -102,7 +101,7 @@ export class HollowImages {
   }
 }
 
-/** Digest and size are made up from the name: there are no bytes behind them. */
+/** The image has no content, so its digest is derived from its name. */
 function describeImage(name: string, repository: string): Image {
   const random = seededRandom([...name].reduce((sum, c) => (Math.imul(sum, 31) + c.charCodeAt(0)) | 0, 7));
   const digest = randomHex(random, 64);

@@ -1,6 +1,6 @@
-// A node without processes, for simulation, scale and browsers that cannot run Linux nodes. It says plainly what it is: osImage "Hollow node (no Linux)",
-// containerRuntimeVersion "hollow://1.0.0", and exec, attach and port-forward answer with that reason.
-// Hosted containers need no process, so they do run.
+// A node without processes, for simulation, scale and browsers that cannot run Linux nodes. It reports osImage "Hollow
+// node (no Linux)" and containerRuntimeVersion "hollow://1.0.0", and errors from exec, attach and port-forward give
+// that reason. Hosted containers need no process, so they do run.
 
 import type { Env } from '../../env/env.ts';
 import { FileStore } from '../file-store.ts';
@@ -15,7 +15,7 @@ import { tunnelHost } from './tunnel-host.ts';
 import type { UnknownProgramPolicy } from './unknown-programs.ts';
 
 export interface HollowNodeOptions {
-  /** Images that can be "pulled"; any other name fails as at a registry. Left out: every well-formed reference is there. */
+  /** The images that can be pulled; others get a registry's error. Default: every well-formed reference. */
   images?: (string | HollowImage)[];
   /** Default 4 cores, 8 GiB of memory, 100 GiB of disk. */
   capacity?: Partial<HollowCapacity>;
@@ -28,7 +28,7 @@ export interface HollowNodeOptions {
 export interface HollowNode {
   runtime: ContainerRuntime;
   os: NodeOs & { readonly nftables: string };
-  /** As if the machine had been switched off and on: all containers are gone, the boot id is new. */
+  /** Simulates a power cycle: all containers exit and the boot ID changes. */
   reboot(): void;
   stop(): void;
 }

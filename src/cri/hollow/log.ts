@@ -1,10 +1,11 @@
 // A container's log: the last lines it wrote, kept in memory, with readers that follow it.
 //
-// Invariant: a follower sees every line that is kept, once, in order, and ends when the log is closed (the container ended) or its signal aborts.
+// Invariant: a follower sees every line that is kept, once, in order, and ends when the log is closed (the container
+// ended) or its signal aborts.
 
 import type { LogLine, LogOptions } from '../runtime.ts';
 
-const keptLines = 2000;
+const maxLines = 2000;
 
 export class ContainerLog {
   private lines: { at: number; line: LogLine }[] = [];
@@ -19,7 +20,7 @@ export class ContainerLog {
       const timestamp = `${new Date(at).toISOString().slice(0, 23)}000000Z`;
       this.lines.push({ at, line: { timestamp, stream, content: encoder.encode(content) } });
     }
-    const excess = this.lines.length - keptLines;
+    const excess = this.lines.length - maxLines;
     if (excess > 0) {
       this.lines.splice(0, excess);
       this.dropped += excess;

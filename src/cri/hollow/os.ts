@@ -1,5 +1,5 @@
-// The operating system of a hollow node: it remembers what it is told (volumes, rules, routes)
-// and passes the probes of ordinary containers while they run. Hosted containers get real probes.
+// The NodeOs of a hollow node. It records volumes, rules and routes, and passes the probes of ordinary containers while
+// they run. Hosted containers get real probes.
 
 import type { Env } from '../../env/env.ts';
 import { randomHex } from '../../env/random.ts';
@@ -29,7 +29,7 @@ export class HollowOs implements node.NodeOs {
   private readonly machineId: string;
   private bootId: string;
   private hostname: string;
-  /** The last script given to applyNftables and the last network configuration: to be looked at by tests and panels. */
+  /** The latest nftables script and network configuration, for tests and panels. */
   nftables = '';
   network: node.NodeNetworkConfig | undefined;
 
@@ -105,7 +105,7 @@ export class HollowOs implements node.NodeOs {
 
   async prepareSubPath(): Promise<void> {}
 
-  /** What nobody runs on can be of any kind. */
+  /** No device is really used, so any driver is accepted. */
   hasDeviceDriver(): boolean {
     return true;
   }

@@ -1,4 +1,4 @@
-// Processes of a hollow node, which has none: streams that say so and end.
+// Process objects for a hollow node, which print fixed output and exit.
 
 import { streamOf, toBytes } from '../../lib/encoding/bytes.ts';
 import type { Process } from '../runtime.ts';
@@ -6,7 +6,7 @@ import type { Process } from '../runtime.ts';
 export const hollowNotice = 'this is a hollow node: it has no Linux and runs no processes';
 export const noTrafficNotice = `${hollowNotice}, so only the containers of add-ons accept connections`;
 
-/** A process that has already written all it will and ends with `exitCode`. */
+/** A process that has already written its output and exited. */
 export function finishedProcess(stdout: string, stderr: string, exitCode: number): Process {
   return {
     stdin: new WritableStream(),
@@ -18,7 +18,7 @@ export function finishedProcess(stdout: string, stderr: string, exitCode: number
   };
 }
 
-/** What a command gets that would need a real process: the reason on stderr and exit code 126 ("cannot be executed"). */
+/** For a command that needs a real process: prints the reason to stderr and exits with 126 (cannot execute). */
 export function cannotRun(command: string[]): Process {
   return finishedProcess('', `cannot run "${command.join(' ')}": ${hollowNotice}\n`, 126);
 }

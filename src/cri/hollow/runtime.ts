@@ -1,8 +1,8 @@
-// The hollow runtime: sandboxes and containers are only records, except for hosted containers (hosted/).
-// It keeps CRI's rules (states, idempotence, errors, events), so that a kubelet cannot
-// tell by its calls that nothing runs, and it costs nothing while idle: a timer exists only while a container plays a script that sleeps.
-//
-// Invariants: a stopped sandbox has no running container and no address; a container's state goes created -> running -> exited and never back.
+// The hollow runtime: sandboxes and containers are only records, except for hosted containers (hosted/). It follows the
+// CRI's states, idempotence, errors and events, so the kubelet needs no special case. It is free while idle: a timer
+// exists only while a simulated script sleeps.
+// Invariants: a stopped sandbox has no running container and no IP; a container's state only moves forward, from
+// created to running to exited.
 
 import type { Cancel } from '../../env/clock.ts';
 import type { Env } from '../../env/env.ts';
@@ -15,7 +15,7 @@ import { execHosted, execProgramName } from '../hosted-exec.ts';
 import type * as cri from '../runtime.ts';
 import { RuntimeError } from '../runtime.ts';
 import { AddressPool } from './addresses.ts';
-import { type Behaviour, behave, waitsForInput } from './behaviour.ts';
+import { type Behaviour, simulate, waitsForInput } from './behaviour.ts';
 import type { HollowFiles } from './files.ts';
 import { type Hosting, type HostingOptions, lazyHosting, type Sandbox, type Sandboxes } from './hosting.ts';
 import type { HollowImages } from './images.ts';
@@ -67,7 +67,7 @@ export class HollowRuntime implements cri.ContainerRuntime, Sandboxes {
     this.unknownPrograms = unknownPrograms;
   }
 
-  /** The node was given its pod range. Sandboxes that exist keep their addresses. */
+  /** Sets the pod CIDR. Existing sandboxes keep their IPs. */
   usePodCidr(cidr: string): void {
     if (cidr === this.poolCidr) return;
     this.pool = new AddressPool(cidr);
@@ -91,7 +91,7 @@ export class HollowRuntime implements cri.ContainerRuntime, Sandboxes {
     return false;
   }
 
-  /** The machine went down and came up: every process is gone, the records of what ran are still on its disk. */
+  /** Simulates a reboot: all processes exit, but their records remain. */
   reboot(): void {
     for (const container of this.containers.values())
       if (container.status.state === 'running') this.end(container, 255);
@@ -202,7 +202,7 @@ export class HollowRuntime implements cri.ContainerRuntime, Sandboxes {
           : this.images.command(config.image);
     if (!argv) this.unknownProgram(container);
     else if (config.stdin && waitsForInput(argv)) this.keepRunning(container);
-    else this.play(container, behave(argv, this.context(container)));
+    else this.runScript(container, simulate(argv, this.context(container)));
   }
 
   async stopContainer(containerId: string, timeoutSeconds: number): Promise<void> {
@@ -254,25 +254,25 @@ export class HollowRuntime implements cri.ContainerRuntime, Sandboxes {
 
   async execSync(containerId: string, command: string[], timeoutSeconds: number): Promise<cri.ExecResult> {
     const container = this.running(containerId);
-    const played = this.playAtOnce(container, command);
-    if (played.sleeps && timeoutSeconds > 0 && played.sleeps > timeoutSeconds * 1000)
+    const result = this.runScriptSync(container, command);
+    if (result.sleeps && timeoutSeconds > 0 && result.sleeps > timeoutSeconds * 1000)
       throw new RuntimeError('DeadlineExceeded', `timeout ${timeoutSeconds}s exceeded: context deadline exceeded`);
     const encode = (text: string) => new TextEncoder().encode(text);
-    // A command that cannot be played counts as a success: probes and hooks must not fail only because nothing runs here.
-    if (played.exitCode === undefined)
+    // An unsupported command succeeds: probes and hooks must not fail merely because the node is hollow.
+    if (result.exitCode === undefined)
       return { stdout: new Uint8Array(), stderr: encode(`${hollowNotice}\n`), exitCode: 0 };
-    return { stdout: encode(played.stdout), stderr: encode(played.stderr), exitCode: played.exitCode };
+    return { stdout: encode(result.stdout), stderr: encode(result.stderr), exitCode: result.exitCode };
   }
 
   async exec(containerId: string, options: cri.ExecOptions): Promise<cri.Process> {
     const container = this.running(containerId);
     const program = this.hosting?.commandFor?.(container.config.image, execProgramName(options.command));
     if (program) return execHosted(program, await this.execHost(containerId), options);
-    const played = this.playAtOnce(container, options.command);
-    const interactive = options.command.length === 1 && played.exitCode === 0 && played.stdout === '';
-    if (played.exitCode === undefined || played.sleeps > 0 || (interactive && (options.stdin || options.tty)))
+    const result = this.runScriptSync(container, options.command);
+    const interactive = options.command.length === 1 && result.exitCode === 0 && result.stdout === '';
+    if (result.exitCode === undefined || result.sleeps > 0 || (interactive && (options.stdin || options.tty)))
       return cannotRun(options.command);
-    return finishedProcess(played.stdout, played.stderr, played.exitCode);
+    return finishedProcess(result.stdout, result.stderr, result.exitCode);
   }
 
   async attach(containerId: string): Promise<cri.Process> {
@@ -312,7 +312,7 @@ export class HollowRuntime implements cri.ContainerRuntime, Sandboxes {
     this.images.remove(image);
   }
 
-  /** Hollow images take no room. */
+  /** Hollow images use no disk space. */
   async imageFsInfo(): Promise<{ usedBytes: number; capacityBytes: number }> {
     return { usedBytes: 0, capacityBytes: 0 };
   }
@@ -382,8 +382,10 @@ export class HollowRuntime implements cri.ContainerRuntime, Sandboxes {
     };
   }
 
-  /** Runs a behaviour until it sleeps, ends or gives up; goes on from a timer after a sleep. */
-  private play(container: Container, behaviour: Behaviour): void {
+  /**
+   * Runs the interpreter until it exits, stops at an unsupported command, or sleeps. A timer resumes it after a sleep.
+   */
+  private runScript(container: Container, behaviour: Behaviour): void {
     const { status, log } = container;
     for (;;) {
       if (status.state !== 'running') return;
@@ -401,7 +403,7 @@ export class HollowRuntime implements cri.ContainerRuntime, Sandboxes {
         if (Number.isFinite(effect.sleepMilliseconds))
           container.timer = this.env.clock.after(effect.sleepMilliseconds, () => {
             container.timer = undefined;
-            this.play(container, behaviour);
+            this.runScript(container, behaviour);
           });
         return;
       }
@@ -423,7 +425,7 @@ export class HollowRuntime implements cri.ContainerRuntime, Sandboxes {
     log.append(this.env.clock.now(), 'stderr', `${hollowNotice}; this container is simulated\n`);
   }
 
-  /** A process ends some moments after its start call returned, never within it. */
+  /** A process exits shortly after its start call returns, never during it. */
   private exitSoon(container: Container, exitCode: number): void {
     container.timer = this.env.clock.after(1 + randomInt(this.env.random, 20), () => {
       container.timer = undefined;
@@ -431,20 +433,20 @@ export class HollowRuntime implements cri.ContainerRuntime, Sandboxes {
     });
   }
 
-  private playAtOnce(container: Container, command: string[]) {
-    const behaviour = behave(command, this.context(container));
-    const played = { stdout: '', stderr: '', sleeps: 0, exitCode: undefined as number | undefined };
-    for (let effects = 0; effects < 1000 && played.sleeps < 86_400_000; effects++) {
+  private runScriptSync(container: Container, command: string[]) {
+    const behaviour = simulate(command, this.context(container));
+    const result = { stdout: '', stderr: '', sleeps: 0, exitCode: undefined as number | undefined };
+    for (let effects = 0; effects < 1000 && result.sleeps < 86_400_000; effects++) {
       const step = behaviour.next();
       if (step.done) {
-        played.exitCode = step.value;
+        result.exitCode = step.value;
         break;
       }
-      if ('write' in step.value) played[step.value.stream] += step.value.write;
+      if ('write' in step.value) result[step.value.stream] += step.value.write;
       else if ('file' in step.value) this.files.writeMounted(container.config.mounts, step.value);
-      else if ('sleepMilliseconds' in step.value) played.sleeps += step.value.sleepMilliseconds;
+      else if ('sleepMilliseconds' in step.value) result.sleeps += step.value.sleepMilliseconds;
     }
-    return played;
+    return result;
   }
 
   private end(container: Container, exitCode: number, signal?: number): void {

@@ -1,5 +1,5 @@
-// A parser for the few lines of shell that hollow containers play: lists joined by `;`, `&&`, `||` and newlines, quoting, $VARIABLES, $(simple commands),
-// `> file`, `>> file`, `>&2`, and `while true; do ...; done`. Everything else makes parseScript answer undefined: not understood.
+// Parses the shell subset that hollow containers simulate: lists joined by `;`, `&&`, `||` and newlines, quoting,
+// $VARIABLES, $(simple commands), `> file`, `>> file`, `>&2`, and `while true; do ...; done`.
 
 type WordPart = { text: string } | { variable: string } | { substitution: Statement[] };
 export type Word = WordPart[];
@@ -21,7 +21,7 @@ type Token = { operator: string } | { word: Word; quoted: boolean };
 
 const noCommand: Command = { words: [], redirect: undefined };
 
-/** The script's statements, or undefined if it uses anything that is not known here. */
+/** The script's statements, or undefined if it uses unsupported syntax. */
 export function parseScript(script: string): Statement[] | undefined {
   const tokens = tokenize(script);
   if (!tokens) return undefined;
@@ -103,7 +103,9 @@ function parseCommand(parser: Parser): Command | undefined {
   return words.length === 0 || assigns ? undefined : { words, redirect };
 }
 
-/** Words and operators; undefined at pipes, background jobs, globs of braces and whatever else this is not for. */
+/**
+ * Splits into words and operators. Undefined for pipes, background jobs, globs, braces and other unsupported syntax.
+ */
 function tokenize(script: string): Token[] | undefined {
   const tokens: Token[] = [];
   let word: Word | undefined;

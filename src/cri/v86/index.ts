@@ -33,7 +33,7 @@ export interface V86NodeOptions {
   blobs?: BlobStore;
   /** Pulls only from the registries that scenarios may use. */
   restrictEgress?: boolean | undefined;
-  /** Left out: it finds no registry on its localhost. */
+  /** If omitted, the node finds no registry on its localhost. */
   node?: NodeAccess;
   /** For the pulls of `docker`. The kubelet maps its own. */
   imageMap?: ImageMap | undefined;
@@ -43,13 +43,13 @@ export interface V86NodeOptions {
   peers: readonly string[];
   /** Set if the node is in a rack. */
   router?: Router | undefined;
-  /** MiB that pods may use in all; at most what the image has. Left out: all of it. */
+  /** Total memory for pods in MiB. Default and maximum: the node image's memory. */
   memory?: number;
-  /** What containers may ask the page to compute for them, by name. */
+  /** The programs of hosted containers, by name. */
   programs?: HostedContainers;
-  /** How pods reach the API server. Left out: they do not. */
+  /** If omitted, pods cannot reach the API server. */
   apiServer?: ApiGatewayOptions;
-  /** Where the computer runs; left out: in this thread. */
+  /** By default the emulator runs in this thread. */
   createEmulator?: CreateEmulator;
   progress?(message: string): void;
   /** The guest's serial console. */
@@ -67,7 +67,10 @@ export interface V86Node {
   capture: Handler;
 }
 
-/** Fetches the node image, restores a machine from it and plugs it in. Rejects if there is no image. `machine.stop()` ends all of it. */
+/**
+ * Fetches the node image, restores a machine and connects it to the network. Rejects if there is no image.
+ * `machine.stop()` releases everything.
+ */
 export async function createV86Node(env: Env, options: V86NodeOptions): Promise<V86Node> {
   const { assets, progress = () => {} } = options;
   const fetchAsset: FetchFile =

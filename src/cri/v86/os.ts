@@ -48,7 +48,7 @@ const nodeEnvironment = [
 ];
 const decoder = new TextDecoder();
 
-/** The fixed address part of every node's card: locally administered, from the IPv4 address, as Docker does it. */
+/** A locally administered MAC address derived from the IPv4 address, as in Docker. */
 export function macAddress(ip: string, prefix = '02:42'): string {
   return `${prefix}:${ip
     .split('.')
@@ -78,7 +78,7 @@ export class V86Os implements NodeOs {
     this.memory = memory;
     this.uplink = uplink;
     this.podSandboxes = podSandboxes;
-    // the same at every boot, though the node's root keeps nothing
+    // Stable across boots, although the root file system is not persisted.
     this.machineId = randomHex(seededRandom(crc32(new TextEncoder().encode(env.name))), 32);
     this.bootId = randomUuid(env.random);
     this.clock = machine.clock;
@@ -103,7 +103,9 @@ export class V86Os implements NodeOs {
     };
   }
 
-  /** CPU time is that of all pods: the kernel counts the machine's own in ticks, of which an emulated one loses most. */
+  /**
+   * Reports the pods' CPU time: the kernel counts machine-wide time in ticks, most of which are lost under emulation.
+   */
   async usage(): Promise<{ cpuUsageNanos: number; memoryWorkingSetBytes: number }> {
     const files = await this.machine.agent.read(['/sys/fs/cgroup/kubepods/cpu.stat', '/proc/meminfo']);
     const [cpu = '', memory = ''] = files.map((file) => decoder.decode(file));
@@ -115,22 +117,25 @@ export class V86Os implements NodeOs {
     };
   }
 
-  /** All are tmpfs, the smallest is half as large as the memory (/run, with what containers write to their root): while less is stored in all, no process has to look. */
+  /**
+   * All file systems are tmpfs. The smallest, /run with the containers' writable layers, is half the size of memory.
+   * While total usage is well below that, /proc/meminfo avoids running df.
+   */
   async disk(): Promise<{ capacityBytes: number; availableBytes: number }> {
     const [file] = await this.machine.agent.read(['/proc/meminfo']);
     const bytes = (name: string) =>
       Number(new RegExp(`${name}:\\s+(\\d+)`).exec(decoder.decode(file))?.[1] ?? 0) * 1024;
     const [smallest, stored] = [bytes('MemTotal') / 2, bytes('Shmem')];
-    const rough = { capacityBytes: smallest, availableBytes: smallest - stored };
-    if (stored < smallest / 2) return rough;
+    const estimate = { capacityBytes: smallest, availableBytes: smallest - stored };
+    if (stored < smallest / 2) return estimate;
     const { stdout } = await this.run(['df', '-k', '/', '/run']);
     const lines = decoder.decode(stdout).matchAll(/^\S+\s+(\d+)\s+\d+\s+(\d+)\s/gm);
     const systems = [...lines].map(([, capacity, available]) => ({
       capacityBytes: Number(capacity) * 1024,
       availableBytes: Number(available) * 1024,
     }));
-    const share = (each: typeof rough) => each.availableBytes / each.capacityBytes;
-    return systems.sort((a, b) => share(a) - share(b))[0] ?? rough;
+    const share = (each: typeof estimate) => each.availableBytes / each.capacityBytes;
+    return systems.sort((a, b) => share(a) - share(b))[0] ?? estimate;
   }
 
   async pids(): Promise<{ capacity: number; available: number }> {
@@ -160,7 +165,7 @@ export class V86Os implements NodeOs {
       );
       steps.push('file', '/etc/machine-id', '444', `${this.machineId}\n`);
       steps.push('file', '/etc/localtime', '644', utcZone);
-      // what collects logs mounts these, and may be the node's first pod
+      // A log collector mounts these, and may be the node's first pod.
       steps.push('mkdir', '/var/log/pods', '755', 'mkdir', '/var/log/containers', '755');
       steps.push(
         'address',
@@ -172,7 +177,8 @@ export class V86Os implements NodeOs {
         bridge,
         '1500',
       );
-      // a bridge without an address of its own takes the lowest of its ports: when that pod went, the others would speak to a gateway that is gone
+      // A bridge without a fixed MAC uses the lowest of its ports. Deleting that pod would leave the others with a
+      // stale ARP entry for their gateway.
       steps.push('mac', bridge, macAddress(config.nodeIp, '02:43'));
       if (this.memory) steps.push('file', '/sys/fs/cgroup/kubepods/memory.max', '644', String(this.memory * 2 ** 20));
       // Service addresses need a route before netfilter can rewrite them
@@ -217,15 +223,15 @@ export class V86Os implements NodeOs {
     { medium, sizeLimit, gid }: VolumeDirectory = {},
   ): Promise<string> {
     const path = `${podsRoot}/${podUid}/volumes/${volumeName}`;
-    const made = this.volumes.get(podUid) ?? [];
-    if (made.includes(path)) return path;
+    const created = this.volumes.get(podUid) ?? [];
+    if (created.includes(path)) return path;
     const mode = gid === undefined ? '777' : '2777';
     const steps = ['mkdir', path, mode];
     if (medium === 'Memory')
       steps.push('mount', 'tmpfs', path, 'tmpfs', `mode=${mode}${sizeLimit ? `,size=${sizeLimit}` : ''}`);
     if (gid !== undefined) steps.push('chown', path, '0', String(gid));
     await this.machine.agent.batch(steps);
-    this.volumes.set(podUid, [...made, path]);
+    this.volumes.set(podUid, [...created, path]);
     return path;
   }
 
@@ -315,7 +321,7 @@ export class V86Os implements NodeOs {
       case 'BlockDevice':
         return check('b', 'block device');
       default:
-        // containerd makes a directory of what is not there
+        // containerd creates a missing path as a directory.
         await agent.batch(['mkdir', path, '755']).catch(() => {});
     }
   }
@@ -361,7 +367,7 @@ export class V86Os implements NodeOs {
   }
 }
 
-/** Pods that leave the cluster do so under the node's address, as kind's network does it. */
+/** Masquerades pod traffic that leaves the cluster, as kind's network does. */
 function masquerade({ podCidr, clusterCidr }: NodeNetworkConfig): string {
   return `table ip drydock-masquerade
 delete table ip drydock-masquerade
@@ -374,5 +380,5 @@ table ip drydock-masquerade {
 `;
 }
 
-/** UTC as a zone file (RFC 8536): no transitions, one type of time, its name. Many manifests mount the node's. */
+/** A TZif file (RFC 8536) for UTC: no transitions and one time type. Many manifests mount the node's /etc/localtime. */
 const utcZone = new TextEncoder().encode(`TZif${'\0'.repeat(35)}\x01\0\0\0\x04${'\0'.repeat(6)}UTC\0`);

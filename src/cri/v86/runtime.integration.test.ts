@@ -33,7 +33,7 @@ skipIf(noImage).describe('containers of a v86 node', { timeout: 120_000 }, () =>
     return decoder.decode(stdout) + decoder.decode(stderr);
   };
 
-  test('the kernel does not keep the names of pods that are gone', async () => {
+  test('the kernel drops the dentries of removed pods', async () => {
     const kept: number[] = [];
     for (let made = 0; made < 100; made++) {
       const config = sandboxConfig('pod', { hostNetwork: true, resources: { pids: 9 } });
@@ -45,15 +45,15 @@ skipIf(noImage).describe('containers of a v86 node', { timeout: 120_000 }, () =>
     expect(Math.min(...kept)).toBeLessThan(50);
   });
 
-  test('the machine tells what it uses: no less than a container that never rests', async () => {
+  test('node usage is at least that of a busy container', async () => {
     const { sandbox, id } = await start(['sh', '-c', 'while :; do :; done']);
-    const look = async () => {
+    const sample = async () => {
       const [machine, stats] = await Promise.all([node.os.usage!(), node.runtime.stats()]);
       return { machine, container: stats.find(({ containerId }) => containerId === id)! };
     };
-    const before = await look();
+    const before = await sample();
     await new Promise((resolve) => setTimeout(resolve, 3000));
-    const after = await look();
+    const after = await sample();
     const busy = after.container.cpuUsageNanos - before.container.cpuUsageNanos;
     expect(busy).toBeGreaterThan(3e8);
     expect(after.machine.cpuUsageNanos - before.machine.cpuUsageNanos).toBeGreaterThan(busy * 0.8);
@@ -62,14 +62,14 @@ skipIf(noImage).describe('containers of a v86 node', { timeout: 120_000 }, () =>
     await node.runtime.removePodSandbox(sandbox);
   });
 
-  test('a program that is stopped before it listens for the signal hears it all the same', async () => {
+  test('a program that is stopped before it installs its handler still receives the signal', async () => {
     const { sandbox, id } = await start(['sh', '-c', 'sleep 1; trap "exit 7" TERM; sleep 999 & wait']);
     await node.runtime.stopContainer(id, 30);
     expect((await node.runtime.containerStatus(id)).exitCode).toBe(7);
     await node.runtime.removePodSandbox(sandbox);
   });
 
-  test('attach to a container with a terminal: type, resize, leave; it goes on', async () => {
+  test('a container with a terminal keeps running after attach, input, resize and detach', async () => {
     const { sandbox, id } = await start(['sh'], { tty: true, stdin: true });
     const attached = await node.runtime.attach(id, { stdin: true, tty: true });
     attached.resize(100, 30);
@@ -140,7 +140,7 @@ skipIf(noImage).describe('containers of a v86 node', { timeout: 120_000 }, () =>
     await node.runtime.removePodSandbox(sandbox);
   });
 
-  test('what bounds a pod holds for its containers together: one that multiplies without end is stopped there', async () => {
+  test('pod limits cover all containers together, and stop a fork bomb', async () => {
     const cgroupParent = '/kubepods/burstable/podbomb';
     const resources = { pids: 20, memoryLimitInBytes: 64 << 20, cpuQuota: 50_000 };
     const { sandbox, id } = await start(
@@ -148,18 +148,18 @@ skipIf(noImage).describe('containers of a v86 node', { timeout: 120_000 }, () =>
       {},
       { cgroupParent, resources },
     );
-    const look = `cd /sys/fs/cgroup${cgroupParent}; cat pids.max memory.max cpu.max`;
-    expect(decoder.decode((await node.os.run(['sh', '-c', look])).stdout)).toBe('20\n67108864\n50000 100000\n');
-    let said = '';
+    const sample = `cd /sys/fs/cgroup${cgroupParent}; cat pids.max memory.max cpu.max`;
+    expect(decoder.decode((await node.os.run(['sh', '-c', sample])).stdout)).toBe('20\n67108864\n50000 100000\n');
+    let output = '';
     for await (const { content } of node.runtime.logs(id, { follow: true })) {
-      said += decoder.decode(content);
-      if (said.includes('\n')) break;
+      output += decoder.decode(content);
+      if (output.includes('\n')) break;
     }
-    expect(said).toContain("can't fork: Resource temporarily unavailable");
+    expect(output).toContain("can't fork: Resource temporarily unavailable");
     await node.runtime.removePodSandbox(sandbox);
   });
 
-  test('who collects logs finds them under /var/log/containers', async () => {
+  test('logs are linked under /var/log/containers', async () => {
     const { sandbox, id } = await start(['echo', 'hello']);
     const read = async () =>
       (await node.os.run(['sh', '-c', `cat /var/log/containers/pod*_default_*-${id}.log`])).stdout;
@@ -167,7 +167,7 @@ skipIf(noImage).describe('containers of a v86 node', { timeout: 120_000 }, () =>
     await node.runtime.removePodSandbox(sandbox);
   });
 
-  test('a paused machine stands still, yet answers who asks it', async () => {
+  test("a paused machine's clock stops, but it still serves agent calls", async () => {
     const { sandbox, id } = await start(['sleep', '1000']);
     await node.machine.pause();
     const before = node.os.clock?.now() ?? 0;
@@ -189,14 +189,14 @@ skipIf(noImage).describe('containers of a v86 node', { timeout: 120_000 }, () =>
         .replace(/\/run\/\w+:\n+/g, '')
         .trim();
     };
-    // the kernel takes a network namespace and its interfaces away when it finds the time
+    // The kernel removes a network namespace and its interfaces asynchronously.
     await expect.poll(left, { timeout: 20_000 }).toBe('');
   });
 
   test('an image that is in no registry, and one that is malformed', async () => {
     await expect(node.runtime.pullImage('nope')).rejects.toMatchObject({
       reason: 'NotFound',
-      // and what can be had instead
+      // The message also suggests alternatives.
       message: expect.stringContaining(
         'failed to resolve reference "docker.io/library/nope:latest": docker.io/library/nope:latest: not found',
       ),

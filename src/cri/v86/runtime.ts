@@ -22,8 +22,8 @@ import { connectionAttempts, nodeConnectionAttempts } from './network/connection
 const { RuntimeError } = cri;
 const decoder = new TextDecoder();
 
-/** Bytes of unpacked images that a node keeps: they are in the page's memory. */
-const imageRoom = 2 * 2 ** 30;
+/** The capacity in bytes for unpacked images, which are held in the page's memory. */
+const imageCapacity = 2 * 2 ** 30;
 
 export class V86Runtime implements cri.ContainerRuntime, PodInspector {
   private readonly env: Env;
@@ -227,7 +227,7 @@ export class V86Runtime implements cri.ContainerRuntime, PodInspector {
     if (options.signal?.aborted) return;
     const items = ['log', 'path', container.log, 'id', containerId];
     if (options.follow && container.status.state !== 'exited') {
-      // a container that is still to be started has nobody to tell of its lines yet
+      // The agent cannot follow the log until the container has started.
       while (container.status.state === 'created' && !options.signal?.aborted)
         await this.changed(containerId, options.signal);
       items.push('follow', '1');
@@ -290,7 +290,7 @@ export class V86Runtime implements cri.ContainerRuntime, PodInspector {
   }
 
   async imageFsInfo(): Promise<{ usedBytes: number; capacityBytes: number }> {
-    return { usedBytes: this.images.usedBytes(), capacityBytes: imageRoom };
+    return { usedBytes: this.images.usedBytes(), capacityBytes: imageCapacity };
   }
 
   async stats(): Promise<cri.ContainerStats[]> {
@@ -318,7 +318,7 @@ export class V86Runtime implements cri.ContainerRuntime, PodInspector {
   }
 }
 
-/** Waits for a process to start; rejects as containerd words it. */
+/** Waits for a process to start; rejects with containerd's wording. */
 export async function started(stream: AgentStream, command: string[]): Promise<void> {
   try {
     await stream.started;

@@ -1,14 +1,14 @@
-// A kubelet and its machine on two sides of a connection (upstream: the CRI's socket): which calls cross it, and how.
-//
-// Each is POST /runtime/NAME or /os/NAME over fetch. Arguments and answers are JSON in which bytes are {"$bytes": base64}; those of calls that answer with a stream of
-// bytes are in the query `with`. A refusal is a status from 400 on with {reason, message}.
+// The wire protocol between a kubelet and a remote machine, in place of upstream's CRI socket.
+// Each call is POST /runtime/NAME or /os/NAME. Arguments and results are JSON, with bytes as {"$bytes": base64}.
+// Byte-stream calls pass their arguments in the query parameter `with`. An error has a status of 400 or above and the
+// body {reason, message}.
 
 import { base64OfBytes, bytesOfBase64 } from '../../lib/encoding/base64.ts';
 import { messageOf } from '../../lib/errors.ts';
 import type { NodeOs } from '../node-os.ts';
 import { type ContainerRuntime, RuntimeError, type RuntimeErrorReason } from '../runtime.ts';
 
-/** One question, one answer. */
+/** Unary calls. */
 export const runtimeCalls = [
   'version',
   'runPodSandbox',
@@ -56,21 +56,21 @@ export function encodeValue(value: unknown): string {
   );
 }
 
-/** Undefined for nothing. */
+/** An empty text decodes to undefined. */
 export function decodeValue(text: string): unknown {
   if (text === '') return undefined;
   return JSON.parse(text, (_, each) => (typeof each?.$bytes === 'string' ? bytesOfBase64(each.$bytes) : each));
 }
 
-interface Refusal {
+interface WireError {
   reason?: RuntimeErrorReason;
   message: string;
 }
 
-export const refusalOf = (error: unknown): Refusal => ({
+export const toWireError = (error: unknown): WireError => ({
   ...(error instanceof RuntimeError ? { reason: error.reason } : {}),
   message: messageOf(error),
 });
 
-export const errorOf = ({ reason, message }: Refusal): Error =>
+export const errorOf = ({ reason, message }: WireError): Error =>
   reason ? new RuntimeError(reason, message) : new Error(message);

@@ -1,6 +1,6 @@
-// The kubelet's side of the wire: a machine elsewhere as its runtime and its node's operating system.
-//
-// Invariant: moments that the machine tells are the cluster's, which may be ahead of real time or behind it; the same one is always told as the same.
+// The wire protocol's client: a ContainerRuntime and NodeOs for a remote machine.
+// Invariant: timestamps are converted to cluster time, which may be ahead of or behind real time, and a given timestamp
+// always converts to the same value.
 
 import type { Clock } from '../../env/clock.ts';
 import { linesOf } from '../../lib/async/lines.ts';
@@ -11,11 +11,11 @@ import { decodeValue, encodeValue, errorOf, osCalls, runtimeCalls } from './call
 import { pipe, remoteProcess } from './processes.ts';
 
 interface RemoteNodeOptions {
-  /** Asks the machine. Rejects when it is out of reach. */
+  /** Sends a request to the machine. Rejects if it is unreachable. */
   fetch(path: string, init: RequestInit): Promise<Response>;
   /** The machine's time. */
   clock: Clock;
-  /** The cluster's. */
+  /** The cluster's time. */
   clusterClock: Clock;
   /** The error message when `fetch` rejects. */
   unavailable?: string;
@@ -25,7 +25,7 @@ export function remoteNode({ fetch, clock, clusterClock, unavailable }: RemoteNo
   runtime: ContainerRuntime;
   os: NodeOs;
 } {
-  const ask = async (path: string, init: RequestInit): Promise<Response> => {
+  const request = async (path: string, init: RequestInit): Promise<Response> => {
     const response = await fetch(path, { method: 'POST', ...init }).catch((error) => {
       if (init.signal?.aborted) throw error;
       throw new RuntimeError(
@@ -38,7 +38,7 @@ export function remoteNode({ fetch, clock, clusterClock, unavailable }: RemoteNo
   };
   const call = async (path: string, args: unknown[]) => {
     while (args.length > 0 && args.at(-1) === undefined) args.pop(); // JSON has no undefined
-    return decodeValue(await (await ask(path, { body: encodeValue(args) })).text());
+    return decodeValue(await (await request(path, { body: encodeValue(args) })).text());
   };
   const callsOf = (path: string, names: readonly string[]): object =>
     Object.fromEntries(names.map((name) => [name, (...args: unknown[]) => call(`${path}/${name}`, args)]));
@@ -54,16 +54,16 @@ export function remoteNode({ fetch, clock, clusterClock, unavailable }: RemoteNo
       if (!signal?.aborted) throw error;
     }
   }
-  /** Asks at once, not when it is first read. */
+  /** Sends the request immediately, not on the first read. */
   const begin = <T>(path: string, args: unknown[], signal?: AbortSignal): AsyncGenerator<T> => {
-    const response = ask(path, { body: encodeValue(args), ...(signal ? { signal } : {}) });
+    const response = request(path, { body: encodeValue(args), ...(signal ? { signal } : {}) });
     response.catch(() => {});
     return list<T>(response, signal);
   };
   const connect = async (path: string, args: unknown[]): Promise<Duplex> => {
     const { readable, writable } = pipe();
     const init = { body: readable, duplex: 'half' } as RequestInit;
-    const response = await ask(`${path}?with=${encodeURIComponent(encodeValue(args))}`, init);
+    const response = await request(`${path}?with=${encodeURIComponent(encodeValue(args))}`, init);
     return { readable: response.body as ReadableStream<Uint8Array>, writable };
   };
   const start = async (path: string, args: unknown[]): Promise<Process> => {
@@ -71,18 +71,18 @@ export function remoteNode({ fetch, clock, clusterClock, unavailable }: RemoteNo
     return remoteProcess(writable, readable);
   };
 
-  const moments = new Map<number, number>();
-  const told = (moment: number): number => {
-    if (moment === 0) return 0;
-    const known = moments.get(moment) ?? moment + clusterClock.now() - clock.now();
-    moments.set(moment, known);
+  const timestamps = new Map<number, number>();
+  const toClusterTime = (timestamp: number): number => {
+    if (timestamp === 0) return 0;
+    const known = timestamps.get(timestamp) ?? timestamp + clusterClock.now() - clock.now();
+    timestamps.set(timestamp, known);
     return known;
   };
-  /** An object with its moments in the cluster's time. */
-  const inTime = <T>(value: T): T => {
+  /** Converts an object's timestamps to cluster time. */
+  const withClusterTimes = <T>(value: T): T => {
     const out = { ...value } as Record<string, unknown>;
     for (const key of ['createdAt', 'startedAt', 'finishedAt'])
-      if (typeof out[key] === 'number') out[key] = told(out[key]);
+      if (typeof out[key] === 'number') out[key] = toClusterTime(out[key]);
     return out as T;
   };
 
@@ -92,9 +92,9 @@ export function remoteNode({ fetch, clock, clusterClock, unavailable }: RemoteNo
   >;
   const runtime: ContainerRuntime = {
     ...(callsOf('/runtime', runtimeCalls) as Pick<ContainerRuntime, (typeof runtimeCalls)[number]>),
-    listPodSandboxes: async () => (await statuses.listPodSandboxes()).map(inTime),
-    listContainers: async () => (await statuses.listContainers()).map(inTime),
-    containerStatus: async (id) => inTime(await statuses.containerStatus(id)),
+    listPodSandboxes: async () => (await statuses.listPodSandboxes()).map(withClusterTimes),
+    listContainers: async () => (await statuses.listContainers()).map(withClusterTimes),
+    containerStatus: async (id) => withClusterTimes(await statuses.containerStatus(id)),
     exec: (...args) => start('/runtime/exec', args),
     attach: (...args) => start('/runtime/attach', args),
     portForward: (...args) => connect('/runtime/portForward', args),
@@ -104,9 +104,9 @@ export function remoteNode({ fetch, clock, clusterClock, unavailable }: RemoteNo
       return begin('/runtime/logs', [id, { ...options, ...since }], signal);
     },
     async pullImage(image, { progress, ...options } = {}) {
-      for await (const said of begin<string | [string]>('/runtime/pullImage', [image, options])) {
-        if (typeof said !== 'string') return said[0];
-        progress?.(said);
+      for await (const message of begin<string | [string]>('/runtime/pullImage', [image, options])) {
+        if (typeof message !== 'string') return message[0];
+        progress?.(message);
       }
       throw new RuntimeError('Unavailable', `failed to pull image "${image}": the connection broke`);
     },

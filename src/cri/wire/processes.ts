@@ -1,5 +1,5 @@
-// Processes over a connection: the frames of lib/http/channel-stream.ts, each way in one body. The last is the exit code, in channel 3. Closing that channel from the other side
-// kills the process.
+// Carries a process's streams as the frames of lib/http/channel-stream.ts, with one HTTP body per direction. The last
+// frame is the exit code, on channel 3. The client kills the process by closing that channel.
 
 import { chunksOf } from '../../lib/async/chunks.ts';
 import { channels, decodeFrames, encodeFrame } from '../../lib/http/channel-stream.ts';
@@ -7,17 +7,17 @@ import type { Process } from '../runtime.ts';
 
 export { chunksOf };
 
-const roomy = () => new ByteLengthQueuingStrategy({ highWaterMark: 1024 * 1024 });
-/** Bytes in, bytes out; whoever writes waits for whoever reads. */
-export const pipe = () => new TransformStream<Uint8Array, Uint8Array>({}, roomy(), roomy());
+const queuingStrategy = () => new ByteLengthQueuingStrategy({ highWaterMark: 1024 * 1024 });
+/** A byte pipe with backpressure. */
+export const pipe = () => new TransformStream<Uint8Array, Uint8Array>({}, queuingStrategy(), queuingStrategy());
 const killed = 137;
 
-/** The process's side: takes what the other side sends, and returns what it is to get. */
+/** The server side: consumes the client's frames and returns the output frames. */
 export function serveProcess(process: Process, input: ReadableStream<Uint8Array>): ReadableStream<Uint8Array> {
   const { readable, writable } = pipe();
   const out = writable.getWriter();
   const stdin = process.stdin.getWriter();
-  const take = async () => {
+  const receive = async () => {
     for await (const { channel, payload } of decodeFrames(input)) {
       if (channel === channels.stdin) await stdin.write(payload);
       else if (channel === channels.resize) process.resize(...(JSON.parse(text(payload)) as [number, number]));
@@ -25,36 +25,36 @@ export function serveProcess(process: Process, input: ReadableStream<Uint8Array>
       else process.kill();
     }
   };
-  // who goes away without a word leaves nobody to read
-  take().catch(() => process.kill());
-  const pass = async (stream: ReadableStream<Uint8Array>, channel: number) => {
+  // If the client disconnects, the output has no reader.
+  receive().catch(() => process.kill());
+  const forward = async (stream: ReadableStream<Uint8Array>, channel: number) => {
     for await (const chunk of chunksOf(stream)) await out.write(encodeFrame(channel, chunk));
   };
-  const give = async () => {
-    await Promise.all([pass(process.stdout, channels.stdout), pass(process.stderr, channels.stderr)]);
+  const sendOutput = async () => {
+    await Promise.all([forward(process.stdout, channels.stdout), forward(process.stderr, channels.stderr)]);
     await out.write(encodeFrame(channels.error, String(await process.exited)));
     await out.close();
   };
-  give().catch(() => process.kill());
+  sendOutput().catch(() => process.kill());
   return readable;
 }
 
-/** The other side's view of it. `input` takes what is for the process. */
+/** The client side. `input` receives the frames for the process. */
 export function remoteProcess(input: WritableStream<Uint8Array>, output: ReadableStream<Uint8Array>): Process {
   const out = input.getWriter();
   // async, because Node.js 20 throws synchronously for a write after close
-  const say = async (channel: number, payload: Uint8Array | string) => out.write(encodeFrame(channel, payload));
+  const send = async (channel: number, payload: Uint8Array | string) => out.write(encodeFrame(channel, payload));
   const [stdout, stderr] = [pipe(), pipe()];
   const writers = new Map([
     [channels.stdout, stdout.writable.getWriter()],
     [channels.stderr, stderr.writable.getWriter()],
   ] as [number, WritableStreamDefaultWriter<Uint8Array>][]);
-  const take = async (): Promise<number> => {
+  const receive = async (): Promise<number> => {
     let code = killed;
     try {
       for await (const { channel, payload } of decodeFrames(output)) {
         if (channel === channels.error) code = Number(text(payload));
-        // a reader that has enough misses nothing
+        // Ignore a reader that has cancelled.
         else
           await writers
             .get(channel)
@@ -70,14 +70,14 @@ export function remoteProcess(input: WritableStream<Uint8Array>, output: Readabl
   };
   return {
     stdin: new WritableStream({
-      write: (chunk) => say(channels.stdin, chunk),
-      close: () => say(channels.close, new Uint8Array([channels.stdin])),
+      write: (chunk) => send(channels.stdin, chunk),
+      close: () => send(channels.close, new Uint8Array([channels.stdin])),
     }),
     stdout: stdout.readable,
     stderr: stderr.readable,
-    resize: (columns, rows) => void say(channels.resize, JSON.stringify([columns, rows])).catch(() => {}),
-    kill: () => void say(channels.close, new Uint8Array([channels.error])).catch(() => {}),
-    exited: take(),
+    resize: (columns, rows) => void send(channels.resize, JSON.stringify([columns, rows])).catch(() => {}),
+    kill: () => void send(channels.close, new Uint8Array([channels.error])).catch(() => {}),
+    exited: receive(),
   };
 }
 

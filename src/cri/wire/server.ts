@@ -1,4 +1,4 @@
-// The machine's side of the wire: answers a kubelet's calls with a runtime and a node's operating system.
+// The wire protocol's server: dispatches a kubelet's calls to a ContainerRuntime and NodeOs.
 
 import type { Handler } from '../../env/network.ts';
 import { streamOf } from '../../lib/encoding/bytes.ts';
@@ -6,7 +6,7 @@ import { bufferedResponse } from '../../lib/http/buffered-http.ts';
 import type { Duplex } from '../../lib/socket.ts';
 import type { NodeOs } from '../node-os.ts';
 import type { ContainerRuntime, ExecOptions, LogOptions, Process, PullOptions } from '../runtime.ts';
-import { decodeValue, encodeValue, osCalls, refusalOf, runtimeCalls } from './calls.ts';
+import { decodeValue, encodeValue, osCalls, runtimeCalls, toWireError } from './calls.ts';
 import { serveProcess } from './processes.ts';
 
 type Call = (...args: unknown[]) => Promise<unknown>;
@@ -33,31 +33,34 @@ export function serveNode(runtime: ContainerRuntime, os: NodeOs): Handler {
   return async (request) => {
     const { pathname, searchParams } = new URL(request.url);
     const input = request.body ?? streamOf(new Uint8Array());
-    const given = () => decodeValue(searchParams.get('with') ?? '[]') as unknown[];
+    const queryArgs = () => decodeValue(searchParams.get('with') ?? '[]') as unknown[];
     try {
       const call = calls.get(pathname);
       if (call) {
-        const answer = await call(...(decodeValue(await request.text()) as unknown[]));
-        return bufferedResponse(encodeValue(answer), { headers: {} });
+        const result = await call(...(decodeValue(await request.text()) as unknown[]));
+        return bufferedResponse(encodeValue(result), { headers: {} });
       }
       const list = lists.get(pathname);
-      if (list) return listed(list, decodeValue(await request.text()) as unknown[]);
-      const process = await processes.get(pathname)?.(given());
+      if (list) return streamItems(list, decodeValue(await request.text()) as unknown[]);
+      const process = await processes.get(pathname)?.(queryArgs());
       if (process) return new Response(serveProcess(process, input));
-      const connection = await connections.get(pathname)?.(given());
+      const connection = await connections.get(pathname)?.(queryArgs());
       if (!connection) return Response.json({ message: `unknown method ${pathname}` }, { status: 404 });
       input.pipeTo(connection.writable).catch(() => {});
       return new Response(connection.readable);
     } catch (error) {
-      return Response.json(refusalOf(error), { status: 400 });
+      return Response.json(toWireError(error), { status: 400 });
     }
   };
 }
 
-/** A line of JSON for each: {value}, or at last {error}. */
-function listed(list: (args: unknown[], signal: AbortSignal) => AsyncIterable<unknown>, args: unknown[]): Response {
-  const over = new AbortController();
-  const items = list(args, over.signal)[Symbol.asyncIterator]();
+/** Streams one JSON line per item: {value}, or a final {error}. */
+function streamItems(
+  list: (args: unknown[], signal: AbortSignal) => AsyncIterable<unknown>,
+  args: unknown[],
+): Response {
+  const cancelled = new AbortController();
+  const items = list(args, cancelled.signal)[Symbol.asyncIterator]();
   const line = (content: object) => new TextEncoder().encode(`${encodeValue(content)}\n`);
   return new Response(
     new ReadableStream<Uint8Array>({
@@ -67,26 +70,26 @@ function listed(list: (args: unknown[], signal: AbortSignal) => AsyncIterable<un
           if (done) controller.close();
           else controller.enqueue(line({ value }));
         } catch (error) {
-          if (over.signal.aborted) return;
-          controller.enqueue(line({ error: refusalOf(error) }));
+          if (cancelled.signal.aborted) return;
+          controller.enqueue(line({ error: toWireError(error) }));
           controller.close();
         }
       },
-      cancel: () => over.abort(),
+      cancel: () => cancelled.abort(),
     }),
   );
 }
 
-/** How far it is, as it says it, and at last [id]. */
+/** Yields progress messages, then [id]. */
 async function* pull(
   runtime: ContainerRuntime,
   image: string,
   options: PullOptions,
 ): AsyncGenerator<string | [string]> {
-  const said: string[] = [];
+  const messages: string[] = [];
   let wake = () => {};
   const progress = (message: string) => {
-    said.push(message);
+    messages.push(message);
     wake();
   };
   let id: string | undefined;
@@ -95,7 +98,7 @@ async function* pull(
   });
   while (id === undefined) {
     await Promise.race([pulled, new Promise<void>((resolve) => (wake = resolve))]);
-    yield* said.splice(0);
+    yield* messages.splice(0);
   }
   yield [id];
 }

@@ -1,37 +1,37 @@
-// Disks of the cluster plugged into a machine: each appears there as a block device.
+// Attaches the cluster's disks to a machine as block devices.
 
 import type { BlockDevice } from '../../env/block-store.ts';
 import type { Agent } from '../agent.ts';
 import { serveNbd } from './nbd.ts';
 
-export interface PluggedDisk {
+export interface AttachedDisk {
   /** "/dev/nbd0" */
   readonly path: string;
-  /** The disk has grown. */
+  /** Notifies the guest of the new size. */
   resize(bytes: number): void;
-  /** Takes it out of the machine. Unmount it first: what the guest has not written yet is lost. */
+  /** Detaches the disk. Unmount it first, or unflushed writes are lost. */
   unplug(): Promise<void>;
 }
 
 /**
- * @param agent the guest's process for disks (Machine.disks)
- * @param device closed when the disk is unplugged, or cannot be plugged in
+ * @param agent the guest's disk agent (Machine.disks)
+ * @param device closed when the disk is detached or cannot be attached
  */
-export async function plugDisk(
+export async function attachDisk(
   agent: Agent,
   device: BlockDevice,
   bytes: number,
   onError: (error: unknown) => void = () => {},
-): Promise<PluggedDisk> {
+): Promise<AttachedDisk> {
   const stream = agent.open(['disk', 'size', String(bytes)], true);
-  const served = serveNbd(stream.stdout, { device, reply: (answer) => stream.write(answer), onError })
+  const served = serveNbd(stream.stdout, { device, reply: (data) => stream.write(data), onError })
     .catch(onError)
     .finally(() => stream.close());
   const unplug = async () => {
     stream.close();
     await stream.result.catch(() => {});
     await served;
-    // all that matters was flushed by the guest; what somebody else has taken over meanwhile is not ours to save
+    // The guest has already flushed. Closing can fail if another node has taken over the disk.
     await device.close().catch(onError);
   };
   try {

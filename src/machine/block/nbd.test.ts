@@ -20,8 +20,11 @@ function request(type: number, offset: number, length: number, data = new Uint8A
   return out;
 }
 
-/** Sends requests cut into pieces that end anywhere; resolves with "error handle content" of each reply. An array among them takes the replies as they come. */
-async function ask(device: BlockDevice, ...all: (string[] | Uint8Array)[]): Promise<string[]> {
+/**
+ * Sends requests in arbitrary chunks, and resolves with "error handle content" for each reply. An array argument
+ * collects the replies as they arrive.
+ */
+async function send(device: BlockDevice, ...all: (string[] | Uint8Array)[]): Promise<string[]> {
   const requests = all.filter((each) => each instanceof Uint8Array);
   const bytes = new Uint8Array(await new Blob(requests as Uint8Array<ArrayBuffer>[]).arrayBuffer());
   const stream = new ReadableStream<Uint8Array>({
@@ -46,10 +49,10 @@ async function ask(device: BlockDevice, ...all: (string[] | Uint8Array)[]): Prom
 
 const [read, write, flush, trim] = [0, 1, 3, 4];
 
-test('what was written and flushed is there for the next who opens the disk; what was not is not', async () => {
+test('only flushed writes survive reopening the disk', async () => {
   const blocks = createMemoryBlocks();
   const first = await blocks.open('d');
-  const replies = await ask(
+  const replies = await send(
     first,
     request(write, 5000, 40_000, new Uint8Array(40_000).fill(7)),
     request(read, 5000, 40_000),
@@ -58,26 +61,26 @@ test('what was written and flushed is there for the next who opens the disk; wha
     request(write, 100_000, 10, new Uint8Array(10).fill(9), forceUnitAccess),
   );
   expect(replies).toEqual(['0 5000', '0 5000 7', '0 20000', '0 0', '0 100000']);
-  expect(await ask(first, request(write, 200_000, 10, new Uint8Array(10).fill(8)))).toEqual(['0 200000']);
+  expect(await send(first, request(write, 200_000, 10, new Uint8Array(10).fill(8)))).toEqual(['0 200000']);
 
   const second = await blocks.open('d');
   expect(
-    await ask(second, request(read, 5000, 15_000), request(read, 20_000, 1000), request(read, 21_000, 24_000)),
+    await send(second, request(read, 5000, 15_000), request(read, 20_000, 1000), request(read, 21_000, 24_000)),
   ).toEqual(['0 5000 7', '0 20000 0', '0 21000 7']);
-  expect(await ask(second, request(read, 0, 5000), request(read, 100_000, 10), request(read, 200_000, 10))).toEqual([
+  expect(await send(second, request(read, 0, 5000), request(read, 100_000, 10), request(read, 200_000, 10))).toEqual([
     '0 0 0',
     '0 100000 9',
     '0 200000 0',
   ]);
-  // whoever had it before cannot change it any more, and is told so
-  expect(await ask(first, request(write, 0, 10, new Uint8Array(10).fill(1)), request(flush, 0, 0))).toEqual([
+  // The previous owner is fenced, and gets an I/O error.
+  expect(await send(first, request(write, 0, 10, new Uint8Array(10).fill(1)), request(flush, 0, 0))).toEqual([
     '0 0',
     '5 0',
   ]);
-  expect(await ask(second, request(read, 0, 10))).toEqual(['0 0 0']);
+  expect(await send(second, request(read, 0, 10))).toEqual(['0 0 0']);
 });
 
-test('reads and writes do not wait for a flush, whose answer waits for the disk', async () => {
+test('reads and writes do not wait for a flush, whose reply waits for the disk', async () => {
   const committed: number[][] = [];
   let durable = () => {};
   const device = new ChunkedDevice({
@@ -95,7 +98,7 @@ test('reads and writes do not wait for a flush, whose answer waits for the disk'
   });
   const piece = (value: number) => new Uint8Array(chunkSize).fill(value);
   const replies: string[] = [];
-  const asked = ask(
+  const asked = send(
     device,
     replies,
     request(write, 0, chunkSize, piece(1)),
@@ -108,8 +111,8 @@ test('reads and writes do not wait for a flush, whose answer waits for the disk'
   durable();
   await asked;
   expect(replies.at(-1)).toBe('0 1');
-  // a part of a piece that was written before is changed without reading it from the disk
-  expect(await ask(device, [], request(write, 10, 10, new Uint8Array(10).fill(3)), request(read, 8, 4))).toEqual([
+  // Partially overwriting a recently written chunk needs no disk read.
+  expect(await send(device, [], request(write, 10, 10, new Uint8Array(10).fill(3)), request(read, 8, 4))).toEqual([
     '0 10',
     '0 8 1,3',
   ]);
@@ -142,7 +145,7 @@ test('writes at random places read back as a plain array would', async () => {
   expect(plain.findIndex((byte, at) => byte !== back[at])).toBe(-1);
 });
 
-test('replies leave one after the other, also where a flush is answered beside a read', async () => {
+test('replies are serialized, even for a flush concurrent with a read', async () => {
   const device = await createMemoryBlocks().open('d');
   let [under, most, count] = [0, 0, 0];
   const all = [request(flush, 0, 0), request(read, 0, 9000), request(flush, 0, 0), request(read, 0, 9000)];

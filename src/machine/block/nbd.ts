@@ -1,7 +1,7 @@
-// Answers the kernel's network block device from a disk of the cluster. The protocol: github.com/NetworkBlockDevice/nbd doc/proto.md, transmission phase with simple replies.
-//
-// Invariants: a flush is answered when everything answered before it is durable; reads and writes are answered in the order in which they came, and do not wait for a
-// flush that came before them; a disk that fails gives the guest an I/O error and no silence.
+// An NBD server for the guest kernel, backed by a cluster disk. It implements the transmission phase with simple
+// replies (github.com/NetworkBlockDevice/nbd, doc/proto.md).
+// Invariants: a flush completes once all previously acknowledged writes are durable; reads and writes complete in
+// order, without waiting for an earlier flush; a disk failure gives the guest an I/O error, never a hang.
 
 import type { BlockDevice } from '../../env/block-store.ts';
 import { StreamReader } from '../../lib/async/stream-reader.ts';
@@ -15,21 +15,21 @@ const ioError = 5;
 
 export interface NbdOptions {
   device: BlockDevice;
-  /** Sends a reply; resolves when there is room for the next. */
+  /** Sends a reply, with backpressure. */
   reply(bytes: Uint8Array): Promise<void>;
-  /** The disk did not do as asked. */
+  /** Called when a disk operation fails. */
   onError?(error: unknown): void;
 }
 
-/** Serves until the requests end. Rejects when they are not NBD's. */
+/** Serves until the request stream ends. Rejects on a protocol error. */
 export async function serveNbd(requests: ReadableStream<Uint8Array>, options: NbdOptions): Promise<void> {
   const { device } = options;
   const input = new StreamReader(requests);
   const flushes = new Set<Promise<void>>();
-  /** One reply after the other: a long one leaves in parts, and waits between them. */
+  /** Serializes replies, because a long one is sent in several asynchronous writes. */
   let replies: Promise<void> = Promise.resolve();
-  /** Answers a request when `work` is done, with what it read. */
-  const answer = async (handle: Uint8Array, work: Promise<unknown>) => {
+  /** Replies when `work` completes, with any data that it read. */
+  const respond = async (handle: Uint8Array, work: Promise<unknown>) => {
     let error = 0;
     const result = await work.catch((failure) => {
       error = ioError;
@@ -63,14 +63,14 @@ export async function serveNbd(requests: ReadableStream<Uint8Array>, options: Nb
     else if (type === commands.trim) work = device.discard(offset, length);
     else if (type !== commands.flush) work = Promise.reject(new Error(`no such request: ${type}`));
     if (type === commands.flush || view.getUint16(4) & forceUnitAccess) {
-      const done = answer(
+      const done = respond(
         handle,
         work.then(() => device.flush()),
       ).finally(() => flushes.delete(done));
-      // whoever cannot be answered any more sends no more requests either
+      // If replies fail, the request stream has ended too.
       done.catch(() => {});
       flushes.add(done);
-    } else await answer(handle, work);
+    } else await respond(handle, work);
   }
   await Promise.all(flushes);
 }

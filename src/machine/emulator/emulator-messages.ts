@@ -1,8 +1,8 @@
-// What a computer in another thread and its owner say to each other. Byte arrays are handed over, not copied.
+// Messages between an emulator thread and its owner. Byte arrays are transferred, not copied.
 
 import type { EmulatorParts } from './emulator.ts';
 
-/** To the computer. */
+/** To the emulator. */
 export type EmulatorRequest =
   | { type: 'start'; parts: EmulatorParts; console: boolean }
   | { type: 'run' }
@@ -12,7 +12,7 @@ export type EmulatorRequest =
   | { type: 'unpack'; call: number; name: string; archive: Uint8Array<ArrayBuffer> }
   | { type: 'destroy' };
 
-/** From the computer. */
+/** From the emulator. */
 export type EmulatorReport =
   | { type: 'started' }
   | { type: 'failed'; message: string }
@@ -30,7 +30,7 @@ export interface EmulatorPort<Out, In> {
   onmessage: ((event: MessageEvent<In>) => void) | null;
 }
 
-/** Arrays that own their whole buffer, so that it may be handed over. */
+/** Ensures that each array owns its whole buffer, so that the buffer can be transferred. */
 export function owned(arrays: Uint8Array[]): { arrays: Uint8Array<ArrayBuffer>[]; buffers: ArrayBuffer[] } {
   const own = arrays.map((array) =>
     array.buffer instanceof ArrayBuffer && array.byteLength === array.buffer.byteLength

@@ -1,4 +1,4 @@
-// The computer's side when it has a thread of its own: builds the emulator and does what its owner asks.
+// The emulator thread's side: creates the emulator and handles its owner's requests.
 
 import { realNow } from '../../env/scaled-clock.ts';
 import { messageOf } from '../../lib/errors.ts';
@@ -10,7 +10,7 @@ export function serveEmulator(port: EmulatorPort<EmulatorReport, EmulatorRequest
   let emulator: LocalEmulator | undefined;
   const report = (message: EmulatorReport, transfer: ArrayBuffer[] = []) => port.postMessage(message, transfer);
 
-  /** One message for all that one slice of emulation wrote to a port. */
+  /** Batches a port's output into one message per emulation slice. */
   const gather = (type: 'agent' | 'disks') => {
     let output: Uint8Array[] = [];
     return (bytes: Uint8Array) => {

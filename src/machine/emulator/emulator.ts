@@ -1,10 +1,10 @@
-// The thin layer over v86: one emulated computer with a virtio network card, a virtio console and a clock that can stand still.
-//
-// Facts about v86 this relies on (version pinned in package.json, held by the tests beside this file):
-// - console ports from 2 on stay raw (/dev/vport*) only if the guest is never told that they are consoles, so SendEvent drops that event while booting;
-// - an input chunk takes one guest buffer, at most 4096 bytes, and is dropped when none is free (agent.ts counts them);
-// - the file system behind `filesystem: {}` is the property `fs9p`, whose methods keep their names in the published build (shared-files.ts);
-// - all guest time comes from `microtick`, which is imported by the wasm module and also a static of the class behind `emulator.v86`.
+// A thin wrapper around v86: one virtual machine with a virtio NIC, a virtio console and a pausable clock.
+// It relies on these v86 internals (the version is pinned in package.json, and the tests here cover them):
+// - console ports from 2 on stay raw (/dev/vport*) only if they are never announced as consoles, so SendEvent drops
+//   that event during boot;
+// - an input chunk uses one guest buffer of up to 4096 bytes, and is dropped if none is free (agent.ts counts them);
+// - `filesystem: {}` creates the property `fs9p`, whose method names survive minification (shared-files.ts);
+// - all guest time comes from `microtick`, which is both a wasm import and a static of the class of `emulator.v86`.
 
 import type { V86 as V86Class, V86Options } from 'v86';
 import { collectGarbageSoon } from '../../env/gc.ts';
@@ -19,24 +19,24 @@ import { type GuestClock, startGuestClock } from '../time/guest-clock.ts';
 import { keepTranslationsSmall } from './guest-code.ts';
 import { type Paced, pace } from './pace.ts';
 
-/** What a computer is made of; plain data. */
+/** The inputs of an emulator, as plain data. */
 export interface EmulatorParts {
   memoryMiB: number;
   wasm: ArrayBuffer;
   bios: ArrayBuffer;
   vgaBios: ArrayBuffer;
-  /** A saved state (gzip or not) with the pages that were taken out of it, or what to boot from. */
+  /** A snapshot (optionally gzipped) with its cold pages, or a kernel to boot. */
   start:
     | { state: ArrayBuffer; coldPages?: ArrayBuffer | undefined; deferredPages?: RemoteFile | undefined }
     | { kernel: ArrayBuffer; initrd: ArrayBuffer; commandLine: string };
 }
 
-/** What comes out of it. */
+/** Callbacks for the guest's output. */
 export interface EmulatorListeners {
   onAgentBytes(bytes: Uint8Array): void;
-  /** Of the guest's process for disks. */
+  /** Output of the guest's disk agent. */
   onDiskBytes?(bytes: Uint8Array): void;
-  /** Frames sent since the last turn. The arrays are the listener's to keep. */
+  /** Frames sent during the last slice. The listener owns the arrays. */
   onFrames?(frames: Uint8Array[]): void;
   /** Text of the serial console. */
   onConsole?(text: string): void;
@@ -44,26 +44,26 @@ export interface EmulatorListeners {
 
 export interface Emulator {
   run(): void;
-  /** Resolves when no more guest instruction will run. Guest time stands still until `run`. */
+  /** Resolves when the guest has stopped executing. Guest time is paused until `run`. */
   stop(): Promise<void>;
   sendAgentBytes(bytes: Uint8Array): void;
   sendDiskBytes(bytes: Uint8Array): void;
   sendFrames(frames: Uint8Array[]): void;
-  /** What the guest sees by 9p. */
+  /** The files shared with the guest over 9p. */
   files: Pick<SharedFiles, 'unpack'>;
   /** Milliseconds on a clock that runs only while the guest does. */
   guestTime(): number;
   destroy(): Promise<void>;
 }
 
-/** Builds a computer that does not run yet: in this thread (createEmulator) or in another (remote-emulator.ts). */
+/** Creates a stopped emulator, in this thread (createEmulator) or another (remote-emulator.ts). */
 export type CreateEmulator = (parts: EmulatorParts, listeners: EmulatorListeners) => Promise<Emulator>;
 
-/** What only who shares the computer's thread can ask for. */
+/** Options that are available only in the emulator's own thread. */
 export interface LocalOptions {
-  /** Where cold pages wait; left out: in memory. */
-  putAside?: OffloadBytes;
-  /** Told of each page of memory that a restored guest uses. */
+  /** Stores the cold pages. By default they stay in memory. */
+  offload?: OffloadBytes;
+  /** Called for each memory page that a restored guest accesses. */
   onPage?(page: number): void;
 }
 
@@ -96,17 +96,20 @@ interface Internals {
   bus: { send(event: string, data: unknown): void };
 }
 
-/** v86 has an object for each of 65,536 ports, 3 MiB in all. Once its devices are made it changes none of them, so one does for all that lead nowhere. */
+/**
+ * v86 allocates an object for each of the 65,536 I/O ports, 3 MiB in total. They do not change after device setup, so
+ * the unused ports can share one.
+ */
 function shareEmptyPorts({ ports }: Internals['v86']['cpu']['io']): void {
   const empty = ports.at(-1) ?? {};
   for (let at = 0; at < ports.length; at++) if (!ports[at]?.device) ports[at] = empty;
 }
 
-/** Builds the computer in this thread. While it is busy, nothing else in the thread has a turn more often than every few dozen milliseconds. */
+/** Creates the emulator in this thread. A busy guest blocks the event loop for tens of milliseconds at a time. */
 export async function createEmulator(
   parts: EmulatorParts,
   listeners: EmulatorListeners,
-  { putAside, onPage }: LocalOptions = {},
+  { offload, onPage }: LocalOptions = {},
 ): Promise<LocalEmulator> {
   const { V86 } = await import('v86');
   let wasm = callingInterpreter(reportingPageWalks(parts.wasm));
@@ -114,11 +117,11 @@ export async function createEmulator(
   let clock: GuestClock | undefined;
   let setJitConfig = (_index: number, _value: number) => {};
 
-  let refuse = (_: unknown) => {};
-  const refused = new Promise<never>((_, reject) => {
-    refuse = reject;
+  let fail = (_: unknown) => {};
+  const failed = new Promise<never>((_, reject) => {
+    fail = reject;
   });
-  // a state is restored below: of an initial one v86 would keep the bytes
+  // Snapshots are restored below, because v86 would retain the bytes of an initial state.
   const boot: Partial<V86Options> =
     'state' in parts.start
       ? {}
@@ -150,9 +153,9 @@ export async function createEmulator(
       const program = WebAssembly.instantiate(wasm, imports as unknown as WebAssembly.Imports).then(({ instance }) =>
         attachInterpreter(instance, imports.env.__indirect_function_table),
       );
-      wasm = new Uint8Array(); // v86 keeps this function, and what it sees
+      wasm = new Uint8Array(); // v86 retains this closure, so release the bytes
       const instance = await program.catch((error) => {
-        refuse(error); // v86 itself would tell nobody
+        fail(error); // v86 would not report it
         return new Promise<never>(() => {});
       });
       setJitConfig = instance.exports['set_jit_config'] as typeof setJitConfig;
@@ -162,20 +165,20 @@ export async function createEmulator(
   };
   const emulator: V86Class = new V86(options as unknown as V86Options);
   const ready = new Promise<void>((resolve) => emulator.add_listener('emulator-ready', () => resolve()));
-  await Promise.race([ready, refused]);
+  await Promise.race([ready, failed]);
   const internals = emulator as unknown as Internals;
   const { cpu } = internals.v86;
   let cold: ColdPages | undefined;
   if ('state' in parts.start) {
     const deferred = parts.start.deferredPages && openDeferredPages(parts.start.deferredPages);
-    cold = parts.start.coldPages && (await openColdPages(parts.start.coldPages, cpu.mem8, putAside, deferred));
+    cold = parts.start.coldPages && (await openColdPages(parts.start.coldPages, cpu.mem8, offload, deferred));
     onPageWalk = watchPages(cpu, (page) => {
-      cold?.bring(page);
+      cold?.load(page);
       onPage?.(page);
     });
     await restoreState(emulator as unknown as Saveable, parts.start.state);
     shareEmptyPorts(cpu.io);
-    // what was unpacked on the way is waste now
+    // The decompression buffers are garbage now.
     collectGarbageSoon();
   }
   const time = clock as unknown as GuestClock;
@@ -212,8 +215,8 @@ export async function createEmulator(
     );
   }
 
-  /** v86 ends what it is told to end in its next turn, which a guest at rest would not have for a while. */
-  const atOnce = (ending: Promise<void>) => {
+  /** v86 handles stop and destroy on its next tick, which may be far off for an idle guest. */
+  const withImmediateTick = (ending: Promise<void>) => {
     if (emulator.is_running()) internals.v86.next_tick(0);
     return ending;
   };
@@ -224,7 +227,7 @@ export async function createEmulator(
       void emulator.run();
     },
     async stop() {
-      await atOnce(emulator.stop());
+      await withImmediateTick(emulator.stop());
       time.stop();
     },
     sendAgentBytes: (bytes) => internals.bus.send(`virtio-console${agentPort}-input-bytes`, bytes),
@@ -235,9 +238,9 @@ export async function createEmulator(
     },
     guestTime: time.now,
     save() {
-      cold?.bringAll();
+      cold?.loadAll();
       return saveState(emulator as unknown as Saveable);
     },
-    destroy: () => atOnce(emulator.destroy() as unknown as Promise<void>),
+    destroy: () => withImmediateTick(emulator.destroy() as unknown as Promise<void>),
   };
 }

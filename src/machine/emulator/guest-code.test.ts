@@ -1,14 +1,17 @@
 import { expect, test } from 'vitest';
 import { instructionsSince, translateUnderLoad } from './guest-code.ts';
 
-/** A guest whose emulator makes a translation in each second slice that it is shown. `after`: works so many instructions a ms for a while; says whether one was shown near the end. */
+/**
+ * A fake guest that compiles a translation in every second sampled slice. `after` runs it at a rate in instructions per
+ * ms, and returns whether the JIT was enabled near the end.
+ */
 function guest() {
   const made = { count: 0, all: 0, cleared: 0, shown: 0 };
-  let [now, shownAt] = [0, Number.NEGATIVE_INFINITY];
+  let [now, sampledAt] = [0, Number.NEGATIVE_INFINITY];
   const note = translateUnderLoad({
     setJitConfig(_, off) {
       if (off) return;
-      shownAt = now;
+      sampledAt = now;
       if (++made.shown % 2 === 0) Object.assign(made, { count: made.count + 1, all: made.all + 1 });
     },
     count: () => made.count,
@@ -17,12 +20,12 @@ function guest() {
   const after = (ms: number, perMs: number) => {
     const slice = perMs > 5000 ? 1 : 10;
     for (const end = now + ms; now < end; now += slice) note(slice * perMs, now);
-    return now - shownAt < 500;
+    return now - sampledAt < 500;
   };
   return { after, made };
 }
 
-test('of long work the emulator is shown one slice in 32', () => {
+test('under sustained load, the JIT samples one slice in 32', () => {
   const { after, made } = guest();
   after(5000, 60_000);
   const before = made.shown;
@@ -30,7 +33,7 @@ test('of long work the emulator is shown one slice in 32', () => {
   expect(made.shown - before).toBe(100);
 });
 
-test('the emulator translates during long work, not for a burst or a trickle', () => {
+test('the JIT is enabled under sustained load, but not for a burst or light load', () => {
   const { after } = guest();
   expect([after(1000, 30_000), after(600_000, 4000)]).toEqual([false, false]);
   expect([after(2000, 30_000), after(60_000, 200_000), after(5000, 0), after(5000, 0)]).toEqual([
@@ -41,10 +44,10 @@ test('the emulator translates during long work, not for a burst or a trickle', (
   ]);
 });
 
-test('what short spells leave behind does not pile up, and is not dropped more often than every two minutes', () => {
+test('translations from short bursts are bounded, and evicted at most every two minutes', () => {
   const { after, made } = guest();
   let most = 0;
-  for (let spell = 0; spell < 240; spell++) {
+  for (let burst = 0; burst < 240; burst++) {
     after(3000, 30_000);
     after(12_000, 1000);
     most = Math.max(most, made.count);
@@ -54,7 +57,7 @@ test('what short spells leave behind does not pile up, and is not dropped more o
   expect(made.cleared).toBeLessThanOrEqual(30);
 });
 
-test('what a long computation made outlasts a long rest and a short spell', () => {
+test('translations from a long computation survive a long idle period and a short burst', () => {
   const { after, made } = guest();
   after(20_000, 100_000);
   after(3_600_000, 0);
@@ -64,7 +67,7 @@ test('what a long computation made outlasts a long rest and a short spell', () =
   expect(made.cleared).toBe(0);
 });
 
-test('what work without end leaves behind is dropped every ten minutes', () => {
+test('under continuous load, translations are evicted every ten minutes', () => {
   const { after, made } = guest();
   after(590_000, 60_000);
   expect(made.cleared).toBe(0);
@@ -72,7 +75,7 @@ test('what work without end leaves behind is dropped every ten minutes', () => {
   expect(made.cleared).toBe(3);
 });
 
-test.each([20, 100, 180])('what a burst every %d seconds leaves behind does not pile up', (seconds) => {
+test.each([20, 100, 180])('translations from a burst every %d seconds are bounded', (seconds) => {
   const { after, made } = guest();
   let most = 0;
   for (let time = 0; time < 7200; time += seconds) {
@@ -83,7 +86,7 @@ test.each([20, 100, 180])('what a burst every %d seconds leaves behind does not 
   expect(most).toBeLessThan(made.all / 6);
 });
 
-test('instructions are counted also where the counter wraps', () => {
+test('instruction counts survive counter overflow', () => {
   const counts = [2 ** 32 - 30, 2 ** 32 - 10, 5, 5];
   const doneSince = instructionsSince(() => counts.shift() ?? 0);
   expect([doneSince(), doneSince(), doneSince()]).toEqual([20, 15, 0]);

@@ -1,45 +1,51 @@
-// How the guest's code that v86 has translated to WebAssembly becomes machine code.
+// The JIT policy: when v86 translates guest code to WebAssembly, how that is compiled, and when it is evicted.
 //
-// The emulator translates one region of hot code at a time and interprets until the browser has compiled it. Compiled in the background, a translation waits
-// behind the browser's own optimizer: 300 ms each on two busy cores, measured, where compiling at once takes 4. And the optimizer's time grows faster than
-// the size of a function, so translations are kept small: one page of guest memory each instead of three.
+// v86 translates one hot region at a time, and interprets it until the browser has compiled it. Asynchronous
+// compilation queues behind the browser's optimizer: a measured 300 ms on two busy cores, against 4 ms synchronously.
+// Optimization time grows superlinearly with function size, so a translation covers one guest page instead of three.
 //
-// Still the optimizer takes 80 ms for a translation, and it takes nearly all, each of which then holds a quarter of a MiB. That pays for a program that computes, not for
-// the start of a node, a pod or a database, which is over sooner: so the emulator translates only while its guest is hard at work, and only pages whose
-// interpreting has cost as much. Short spells of hard work, such as pods that come and go all day, would in time have all of the kernel translated: what piles
-// up so is dropped now and then. What a long computation made is left alone, unless such work comes again and again: then every page gets hot in time.
+// The browser still optimizes nearly every translation, at 80 ms and 0.25 MiB each. That pays off for CPU-bound
+// programs, but not for the startup of a node, pod or database. The JIT is therefore enabled only under sustained load,
+// and only for pages that have already cost as much to interpret.
+//
+// Repeated short bursts, such as pod churn, would eventually translate the whole kernel, so their translations are
+// evicted periodically. Those of a long computation are kept, unless such load keeps recurring and makes every page
+// hot.
 
-/** Modules larger than this are no translations: the emulator itself has 2 MB. */
-const largestTranslation = 1_000_000;
+/** Larger modules are not JIT output: the emulator itself is 2 MB. */
+const maxTranslationBytes = 1_000_000;
 
-/** Of set_jit_config in v86's module. */
+/** Indexes for v86's set_jit_config. */
 const disabled = 0;
 const maxPages = 1;
 const maxExtraBasicBlocks = 3;
 
-/** Hard at work is who has done so many instructions beyond the usual number a millisecond. Interpreted, 60,000 are done in one. */
-const backlog = 40_000_000;
-const usual = 5000;
-/** v86 translates a page in which it has seen 200,000 instructions, and that number is fixed: so it is shown one slice of emulation in so many. */
-const shownOneIn = 32;
+/**
+ * The JIT is enabled once the guest exceeds its baseline rate (per ms) by this many instructions. The interpreter
+ * executes about 60,000 per ms.
+ */
+const loadThreshold = 40_000_000;
+const baselineRate = 5000;
+/** v86 translates a page after a fixed 200,000 instructions. Sampling one slice in this many raises that threshold. */
+const sampleInterval = 32;
 
-/** A guest that does so much computes. One pod after another is a quarter of it; many at once reach it. */
-const computing = { instructions: 150_000_000, ms: 5000 };
-/** Ms after a computation or a clearing in which nothing is dropped, and translations that may come on top of theirs. */
-const keptAtLeast = 120_000;
-const mostLeftovers = 48;
-/** Ms of such sparing, in all, after which so many translations are dropped all the same. Those that are still needed are back within seconds. */
-const renewal = { ms: 600_000, count: 2 * mostLeftovers };
+/** The load that counts as CPU-bound. Sequential pod starts reach a quarter of it; many parallel ones reach it. */
+const cpuBound = { instructions: 150_000_000, ms: 5000 };
+/** The ms without eviction after a computation or an eviction, and the extra translations tolerated afterwards. */
+const graceMs = 120_000;
+const maxExtraTranslations = 48;
+/** After this much total grace time, more than `count` translations are evicted anyway. Hot ones return in seconds. */
+const forcedEviction = { ms: 600_000, count: 2 * maxExtraTranslations };
 
 type SetJitConfig = (index: number, value: number) => void;
 
-/** Sets the size of translations. `setJitConfig`: of v86's instantiated module. */
+/** Limits the size of translations. `setJitConfig` is the export of v86's instance. */
 export function keepTranslationsSmall(setJitConfig: SetJitConfig): void {
   setJitConfig(maxPages, 1);
   setJitConfig(maxExtraBasicBlocks, 20);
 }
 
-/** Gives what says how many instructions were done since it was last asked. `counter`: v86's, which has 32 bits. */
+/** Returns a function that counts the instructions since its last call, given v86's 32-bit counter. */
 export function instructionsSince(counter: () => number): () => number {
   let counted = counter();
   return () => {
@@ -49,55 +55,55 @@ export function instructionsSince(counter: () => number): () => number {
   };
 }
 
-/** What v86 has of translations. */
+/** Access to v86's JIT cache. */
 export interface Translations {
   setJitConfig: SetJitConfig;
   count(): number;
   clear(): void;
 }
 
-/** Gives what is to be called between slices of emulation, with the instructions since the last call and the time in ms. */
+/** Returns the hook to call between slices, with the instructions since the last call and the time in ms. */
 export function translateUnderLoad(translations: Translations): (instructions: number, now: number) => void {
-  const sweep = dropLeftovers(translations);
+  const sweep = evictionPolicy(translations);
   let last = 0;
   let load = 0;
   let slices = 0;
   return (instructions, now) => {
-    load = Math.min(Math.max(0, load - (now - last) * usual) + instructions, 2 * backlog);
+    load = Math.min(Math.max(0, load - (now - last) * baselineRate) + instructions, 2 * loadThreshold);
     last = now;
-    translations.setJitConfig(disabled, Number(load < backlog || ++slices % shownOneIn !== 0));
+    translations.setJitConfig(disabled, Number(load < loadThreshold || ++slices % sampleInterval !== 0));
     sweep(instructions, now);
   };
 }
 
-function dropLeftovers({ count, clear }: Translations): (instructions: number, now: number) => void {
+function evictionPolicy({ count, clear }: Translations): (instructions: number, now: number) => void {
   let done = { instructions: 0, since: 0 };
   let kept = { count: 0, since: 0 };
-  let spared = 0;
+  let totalGraceMs = 0;
   return (instructions, now) => {
     done.instructions += instructions;
-    if (now - done.since < computing.ms) return;
-    if (done.instructions >= computing.instructions) kept = { count: count(), since: now };
-    const isSpared = now - kept.since < keptAtLeast;
-    if (isSpared) spared += now - done.since;
-    const haveAged = spared >= renewal.ms && kept.count > renewal.count;
-    if (haveAged || (!isSpared && count() > kept.count + mostLeftovers)) {
+    if (now - done.since < cpuBound.ms) return;
+    if (done.instructions >= cpuBound.instructions) kept = { count: count(), since: now };
+    const inGracePeriod = now - kept.since < graceMs;
+    if (inGracePeriod) totalGraceMs += now - done.since;
+    const isExpired = totalGraceMs >= forcedEviction.ms && kept.count > forcedEviction.count;
+    if (isExpired || (!inGracePeriod && count() > kept.count + maxExtraTranslations)) {
       clear();
-      spared = 0;
+      totalGraceMs = 0;
       kept = { count: 0, since: now };
     }
     done = { instructions: 0, since: now };
   };
 }
 
-/** Has translations compiled at once in this thread, which must be the emulator's own. */
-export function compileTranslationsAtOnce(): void {
-  const inBackground = WebAssembly.instantiate as (
+/** Compiles translations synchronously. It patches a global, so this thread must be dedicated to the emulator. */
+export function compileTranslationsSynchronously(): void {
+  const instantiateAsync = WebAssembly.instantiate as (
     source: BufferSource,
     imports?: WebAssembly.Imports,
   ) => Promise<WebAssembly.WebAssemblyInstantiatedSource>;
   const instantiate = async (source: BufferSource, imports?: WebAssembly.Imports) => {
-    if (source.byteLength > largestTranslation) return inBackground(source, imports);
+    if (source.byteLength > maxTranslationBytes) return instantiateAsync(source, imports);
     const module = new WebAssembly.Module(source);
     return { module, instance: new WebAssembly.Instance(module, imports) };
   };

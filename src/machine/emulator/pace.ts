@@ -1,15 +1,16 @@
-// What happens between an emulator's slices: it is told whether to translate (guest-code.ts), and in a browser when its next turn is (guest-rest.ts).
+// Hooks between emulation slices: applies the JIT policy (jit-policy.ts) and, in a browser, schedules the next slice
+// (idle-delay.ts).
 
 import { collectGarbageAfterWork, collectGarbageSoon } from '../../env/gc.ts';
 import { createTaskScheduler } from '../../env/task-scheduler.ts';
 import type { GuestClock } from '../time/guest-clock.ts';
-import { restOf } from '../time/guest-rest.ts';
+import { idleDelay } from '../time/guest-rest.ts';
 import { instructionsSince, type Translations, translateUnderLoad } from './guest-code.ts';
 
-/** What this needs of the object behind `emulator.v86`. */
+/** The members used from `emulator.v86`. */
 export interface Paced {
   cpu: {
-    /** Translations stand in it from `firstTranslation` on. */
+    /** Holds the translations, from index `firstTranslation`. */
     wm: { wasm_table: WebAssembly.Table };
     instruction_counter: Uint32Array;
     jit_clear_cache(): void;
@@ -18,14 +19,14 @@ export interface Paced {
     /** Fires the timer if it is due; ms until it is. */
     apic_timer(now: number): number;
   };
-  /** Asks for `yield_callback(tick)` after a delay; a tick that is no longer the last one is ignored. */
+  /** Schedules `yield_callback(tick)` after a delay. A superseded tick is ignored. */
   yield(delay: number, tick: number): void;
   yield_callback(tick: number): void;
   unregister_yield(): void;
 }
 
 const firstTranslation = 1024;
-const wastefulInstructions = 100_000_000;
+const instructionsPerGc = 100_000_000;
 
 function translationsOf(cpu: Paced['cpu'], setJitConfig: Translations['setJitConfig']): Translations {
   const table = cpu.wm.wasm_table;
@@ -48,7 +49,7 @@ export function pace(v86: Paced, clock: GuestClock, setJitConfig: Translations['
   const isInBrowser = typeof process === 'undefined';
   const noteLoad = translateUnderLoad(translationsOf(cpu, setJitConfig));
   // translations that v86 has replaced keep their machine code until they are collected
-  const noteWork = isInBrowser ? collectGarbageAfterWork(wastefulInstructions) : () => {};
+  const noteWork = isInBrowser ? collectGarbageAfterWork(instructionsPerGc) : () => {};
   const doneSince = instructionsSince(() => cpu.instruction_counter[0] ?? 0);
   const slice = cpu.main_loop;
   cpu.main_loop = () => {
@@ -58,9 +59,9 @@ export function pace(v86: Paced, clock: GuestClock, setJitConfig: Translations['
     return slice();
   };
   if (!isInBrowser) return;
-  // v86 would hand each turn to a worker of its own and take it back, which costs two changes of thread
+  // v86 would schedule each slice through its own timer worker, which costs two thread switches.
   v86.unregister_yield();
-  const askForTurn = createTaskScheduler((tick) => v86.yield_callback(tick));
+  const scheduleSlice = createTaskScheduler((tick) => v86.yield_callback(tick));
   const untilTimer = () => cpu.apic_timer(clock.now());
-  v86.yield = (delay, tick) => askForTurn(restOf(delay, untilTimer), tick);
+  v86.yield = (delay, tick) => scheduleSlice(idleDelay(delay, untilTimer), tick);
 }

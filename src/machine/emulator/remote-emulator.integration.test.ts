@@ -1,4 +1,4 @@
-// A machine whose computer is behind a port, as in the page; here both ends are in one thread.
+// A machine whose emulator is behind a MessagePort, as in the page, but with both ends in one thread.
 
 import { packTar } from 'modern-tar';
 import { afterAll, beforeAll, expect, test } from 'vitest';
@@ -22,7 +22,7 @@ const threads = remoteEmulator(() => {
   });
 });
 
-skipIf(noImage).describe('a computer behind a port', { timeout: 60_000 }, () => {
+skipIf(noImage).describe('an emulator behind a MessagePort', { timeout: 60_000 }, () => {
   let machine: Machine;
   const frames: Uint8Array[] = [];
   beforeAll(async () => {
@@ -48,7 +48,7 @@ skipIf(noImage).describe('a computer behind a port', { timeout: 60_000 }, () => 
     expect(new TextDecoder().decode(stdout)).toBe(Array.from({ length: 30_000 }, (_, i) => `${i + 1}\n`).join(''));
   });
 
-  test('sends and takes Ethernet frames', async () => {
+  test('sends and receives Ethernet frames', async () => {
     const before = frames.length;
     await shell('ip link set eth0 up; ip addr add 10.9.0.1/24 dev eth0; ping -c 1 -W 1 10.9.0.2');
     const arp = frames.slice(before).find((frame) => frame[12] === 0x08 && frame[13] === 0x06) as Uint8Array;
@@ -64,7 +64,7 @@ skipIf(noImage).describe('a computer behind a port', { timeout: 60_000 }, () => 
     expect(await shell('sleep 0.2; ip neigh show 10.9.0.2')).toContain('02:00:00:00:00:09');
   });
 
-  test('unpacks layers, and says why it cannot', async () => {
+  test('unpacks layers and reports errors', async () => {
     const layer = await packTar([{ header: { name: 'hello', size: 2 }, body: 'hi' }]);
     const path = await machine.files.unpack('layer', layer);
     expect(await shell(`cat ${path}/hello`)).toBe('hi');
@@ -72,7 +72,7 @@ skipIf(noImage).describe('a computer behind a port', { timeout: 60_000 }, () => 
     await expect(machine.files.unpack('bad', bad)).rejects.toThrow('leaves the layer');
   });
 
-  test('paused, its time stands still, and a call makes it run for as long as it takes', async () => {
+  test('while paused, guest time advances only during a call', async () => {
     const before = machine.clock.now();
     await shell('sleep 0.3');
     expect(machine.clock.now()).toBeGreaterThanOrEqual(before + 300);
@@ -87,14 +87,14 @@ skipIf(noImage).describe('a computer behind a port', { timeout: 60_000 }, () => 
     expect(await shell('echo on')).toBe('on\n');
   });
 
-  test('stopped, calls fail and the thread is ended', async () => {
+  test('stopping fails pending calls and closes the thread', async () => {
     const call = expect(shell('sleep 100')).rejects.toThrow('the machine was stopped');
     await machine.stop();
     await call;
     expect(closed).toBe(1);
   });
 
-  test('a computer that cannot be built says why', async () => {
+  test('reports why an emulator cannot be created', async () => {
     const image = await builtImage();
     await expect(
       Machine.boot({ image: { ...image, wasm: new ArrayBuffer(8) }, createEmulator: threads }),

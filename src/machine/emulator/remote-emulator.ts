@@ -1,7 +1,6 @@
-// A computer in another thread, as its owner sees it. The kubelet, the proxy and the network beside it stay quick however busy the guest is: a slice of
-// emulation takes tens of milliseconds, and in one thread every message and every chunk of a stream would wait for one.
-//
-// Invariants: requests are done in the order in which they were made; after `stop` resolved no more output comes until `run`.
+// A proxy for an emulator in another thread. It keeps the kubelet, kube-proxy and the network responsive: an emulation
+// slice takes tens of milliseconds, and in a shared thread it would delay every message and stream chunk.
+// Invariants: requests run in order; once `stop` has resolved, there is no output until `run`.
 
 import { realNow } from '../../env/scaled-clock.ts';
 import type { CreateEmulator, Emulator, EmulatorListeners, EmulatorParts } from './emulator.ts';
@@ -17,7 +16,7 @@ interface Waiting<T> {
   reject(error: Error): void;
 }
 
-/** Builds computers in threads that `open` starts. The buffers of the parts are handed over: they are empty afterwards. */
+/** Creates emulators in threads that `open` starts. The buffers in `parts` are transferred, and so detached. */
 export function remoteEmulator(open: () => EmulatorThread | Promise<EmulatorThread>): CreateEmulator {
   return async (parts, listeners) => {
     const emulator = new RemoteEmulator(await open(), listeners);
@@ -35,7 +34,7 @@ class RemoteEmulator implements Emulator {
   private readonly stops: ((at: number) => void)[] = [];
   private readonly unpacking = new Map<number, Waiting<string | undefined>>();
   private calls = 0;
-  /** Guest milliseconds until it was last started, and when that was. */
+  /** Guest ms accumulated before the current run, and that run's start time. */
   private ran = 0;
   private runningSince: number | undefined;
 

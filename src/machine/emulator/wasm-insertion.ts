@@ -25,14 +25,14 @@ class Cursor {
     }
   }
 
-  /** A length, and so many bytes. */
+  /** A length-prefixed byte vector. */
   sized(): Uint8Array {
     const length = this.number();
     this.at += length;
     return this.bytes.subarray(this.at - length, this.at);
   }
 
-  /** The sections from here to the end. `from`: behind the id. */
+  /** The remaining sections. `from` is the offset after the section ID. */
   sections() {
     const found = [];
     while (this.at < this.bytes.length)
@@ -55,11 +55,11 @@ const endsWith = (name: Uint8Array, end: string) =>
 
 export interface Insertion {
   instructions: number[];
-  /** Bytes that the function's code has once. Left out: the instructions come first. */
-  behind?: number[];
+  /** Insert after this byte sequence, which must be unique in the function. Default: at its start. */
+  after?: number[];
 }
 
-/** Where `wanted` ends in `code`. Throws unless it is there once. */
+/** The offset after `wanted` in `code`. Throws unless it occurs exactly once. */
 function endOf(wanted: readonly number[], code: Uint8Array): number {
   const ends: number[] = [];
   for (let at = 0; at < code.length; at++)
@@ -69,8 +69,8 @@ function endOf(wanted: readonly number[], code: Uint8Array): number {
 }
 
 /**
- * The module with further instructions in the function `name`. Functions are found by how their names end, since compilers put much in front;
- * all of them must have one. Throws if there is no such function.
+ * Returns the module with instructions inserted into the function `name`, or throws if it is missing. Names match by
+ * suffix, because compilers add prefixes. Every function must be in the name section.
  */
 export function withInsertion(
   module: Uint8Array,
@@ -99,8 +99,8 @@ export function withInsertion(
   const body = new Cursor(bodies.sized());
   // its locals: pairs of count and type
   for (let left = 2 * body.number(); left > 0; left--) body.number();
-  const { instructions, behind } = insertion(indexOf);
-  const at = behind ? endOf(behind, body.bytes) : body.at;
+  const { instructions, after } = insertion(indexOf);
+  const at = after ? endOf(after, body.bytes) : body.at;
   const changed = [body.bytes.subarray(0, at), Uint8Array.from(instructions), body.bytes.subarray(at)];
   return concat([
     module.subarray(0, code.from),

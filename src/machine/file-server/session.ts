@@ -1,5 +1,6 @@
 // One node's mount of a shared volume: the requests of 9P2000.L that Linux's client sends, except extended attributes.
-// A fid is the client's handle for a file. It refers to an inode, so it stays valid when the file is renamed or deleted.
+// A fid is the client's handle for a file. It refers to an inode, so it stays valid when the file is renamed or
+// deleted.
 
 import { concat } from '../../lib/encoding/bytes.ts';
 import type { Lock, Locks, OpenFile } from './locks.ts';

@@ -1,29 +1,29 @@
-// Has v86 leave the common instructions to an interpreter of ours (interpreter.c). A node's work is short and mostly over before translating it would pay
-// (guest-code.ts), and v86's own interpreter spends most of its time between instructions. It still does all that is rare, and all that faults.
-//
-// This holds for one build of v86, which the test beside it names.
+// Patches v86 to run common instructions in a faster interpreter (interpreter.c). Most work on a node ends before the
+// JIT would pay off (jit-policy.ts), and v86's interpreter spends most of its time on dispatch. v86 still handles rare
+// instructions and faults.
+// The patch fits one build of v86, which the test pins by hash.
 
 import { bytesOfBase64 } from '../../lib/encoding/base64.ts';
 import { gunzip } from '../../lib/encoding/bytes.ts';
 import { leb128, withInsertion } from '../emulator/wasm-insertion.ts';
 import { program } from './program.ts';
 
-/** In v86's table of functions: behind its own, before its translations. */
+/** An index in v86's function table, between its own functions and its translations. */
 export const slot = 1023;
-/** Among the types of v86's module: from a number to a number. */
+/** The index of the type (i32) -> i32 in v86's module. */
 const type = 7;
 
-/** v86's module, so that its loop passes each opcode that it has read through the function in `slot`. */
+/** Patches v86's main loop to pass each fetched opcode through the function in `slot`. */
 export function callingInterpreter(wasm: Uint8Array): Uint8Array<ArrayBuffer> {
   const [i32Const, i32Shl, i32Or, callIndirect] = [0x41, 0x74, 0x72, 0x11];
   return withInsertion(wasm, 'main_loop', () => ({
     // opcode | is_32 << 8
-    behind: [i32Const, 8, i32Shl, i32Or],
+    after: [i32Const, 8, i32Shl, i32Or],
     instructions: [i32Const, ...leb128(slot), callIndirect, type, 0],
   }));
 }
 
-/** Fills that slot for an instance of such a module, and gives the instance. */
+/** Installs the interpreter in `slot` of a patched instance, and returns that instance. */
 export async function attachInterpreter(
   v86: WebAssembly.Instance,
   table: WebAssembly.Table,

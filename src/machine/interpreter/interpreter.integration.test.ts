@@ -1,4 +1,4 @@
-// The judge is v86 itself: the same programs run with and without our interpreter.
+// Differential tests: the same programs run on v86 with and without our interpreter.
 
 import { createHash } from 'node:crypto';
 import { expect, onTestFinished, test } from 'vitest';
@@ -49,17 +49,17 @@ test('random programs leave registers, flags, memory, faults and the count of in
     const what = `${Buffer.from(start.program).toString('hex')} from ${start.registers}`;
     expect({ ...seen, memory: found }, what).toEqual({ ...wanted, memory: right });
   }
-  // division, breakpoint, no such instruction, null segment, page
+  // divide error, breakpoint, invalid opcode, general protection (null segment), page fault
   expect([...exceptions].sort((a, b) => a - b)).toEqual([0, 3, 6, 13, 14]);
 }, 180_000);
 
-test('v86 hands its instructions over', async () => {
+test('v86 dispatches to our interpreter', async () => {
   const ours = await open('ours');
   ours.table.set(slot, null);
   expect(() => ours.run(plain([0x90]))).toThrow(WebAssembly.RuntimeError);
 });
 
-test('a loop is left for v86 to translate, and code that is written to is not run in its old translation', async () => {
+test('v86 still translates loops, and modifying code invalidates its translation', async () => {
   const ours = await open('ours', true);
   const translations = () => Array.from({ length: 900 }, (_, at) => ours.table.get(1024 + at)).filter(Boolean).length;
   const words = (...all: number[]) => [...wordBytes(all)];

@@ -21,24 +21,24 @@ async function open(packer: keyof typeof packers = 'zstd') {
   return { cold: await openColdPages(file.buffer, memory), file, memory, lastBytes };
 }
 
-test.each(['zstd', 'deflate'] as const)('%s: a page comes with its group, and no other', async (packer) => {
+test.each(['zstd', 'deflate'] as const)('%s: loading a page loads only its group', async (packer) => {
   const { cold, lastBytes } = await open(packer);
-  for (const page of [2, 35, 1_000_000]) cold.bring(page);
+  for (const page of [2, 35, 1_000_000]) cold.load(page);
   expect(lastBytes(1, 31, 33, 34, 35, 63, 65)).toEqual([0, 0, 33, 0, 35, 63, 0]);
 });
 
-test('what the guest wrote stays', async () => {
+test("preserves the guest's writes", async () => {
   const { cold, memory, lastBytes } = await open();
-  cold.bring(3);
+  cold.load(3);
   memory.fill(200, 3 * pageSize, 5 * pageSize);
-  cold.bringAll();
+  cold.loadAll();
   expect(lastBytes(1, 3, 4, 5, 78, 79)).toEqual([1, 200, 200, 5, 0, 79]);
 });
 
 test('opens format 1, which an offline cache may hold', async () => {
   const group = zstd.compress(new Uint8Array(pageSize).fill(7));
   const memory = new Uint8Array(4 * pageSize);
-  (await openColdPages(concat([wordBytes([1, 3, group.length]), group]).buffer, memory)).bring(3);
+  (await openColdPages(concat([wordBytes([1, 3, group.length]), group]).buffer, memory)).load(3);
   expect(memory.indexOf(7)).toBe(3 * pageSize);
 });
 
@@ -58,11 +58,11 @@ test('reads deferred groups singly until the download ends, which preserves writ
       return deferred.subarray(from, to);
     },
   });
-  for (const page of [31, 33, 35]) cold.bring(page);
+  for (const page of [31, 33, 35]) cold.load(page);
   memory.fill(200, 35 * pageSize, 36 * pageSize);
   finish(deferred);
   await download;
-  cold.bringAll();
+  cold.loadAll();
   expect(lastBytes(31, 33, 35, 79)).toEqual([31, 33, 200, 79]);
   expect(reads).toBe(1);
 });

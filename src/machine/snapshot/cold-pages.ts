@@ -12,7 +12,7 @@ import { concat, isZstd, type OffloadBytes, wordBytes } from '../../lib/encoding
 import { checksum } from '../../lib/encoding/checksum.ts';
 import { pageSize } from './page-watch.ts';
 
-/** Pages that are packed, and brought, together. */
+/** The number of pages that are compressed and loaded together. */
 const groupSize = 16;
 /** An impossible page count, so that readers of format 1 reject the file. */
 const format2 = 0xffff_fff2;
@@ -26,9 +26,9 @@ export interface DeferredPages {
 }
 
 export interface ColdPages {
-  /** Does nothing for a page that is not cold, or no longer. */
-  bring(page: number): void;
-  bringAll(): void;
+  /** Does nothing if the page is already in memory. */
+  load(page: number): void;
+  loadAll(): void;
 }
 
 /** `pages`: by page number, in file order. `compress`: with zstd. */
@@ -70,34 +70,34 @@ export function splitColdPages(file: Uint8Array<ArrayBuffer>, pageCount: number)
 
 const inMemory: OffloadBytes = (bytes) => (from, to) => bytes.subarray(from, to);
 
-/** A browser without its server may have kept a node image whose groups are deflated. */
-async function unpackerOf(groups: Uint8Array): Promise<(group: Uint8Array) => Uint8Array> {
+/** An offline browser may have cached an older node image, whose groups use deflate. */
+async function decompressorFor(groups: Uint8Array): Promise<(group: Uint8Array) => Uint8Array> {
   if (!isZstd(groups)) return (await import('fflate')).inflateSync;
   const decoder = new ZSTDDecoder();
   await decoder.init();
   return (group) => decoder.decode(group, groupSize * pageSize);
 }
 
-/** `memory`: the guest's. `putAside`: stores the groups. `deferred`: required if `file` is only the first part. */
+/** `memory`: the guest's. `offload`: stores the groups. `deferred`: required if `file` is only the first part. */
 export async function openColdPages(
   file: ArrayBuffer,
   memory: Uint8Array,
-  putAside = inMemory,
+  offload = inMemory,
   deferred?: DeferredPages,
 ): Promise<ColdPages> {
   const { numbers, ends, sums, groups } = parse(file);
-  const unpack = await unpackerOf(groups);
+  const unpack = await decompressorFor(groups);
   let available = groups.length;
-  let read = (deferred ? inMemory : putAside)(groups);
+  let read = (deferred ? inMemory : offload)(groups);
   void deferred?.download().then((rest) => {
-    read = putAside(concat([read(0, available), rest]));
+    read = offload(concat([read(0, available), rest]));
     available += rest.length;
   });
   /** By page: its group, counted from 1; 0 for one that is in memory. */
   const waiting = new Uint16Array(memory.length / pageSize);
   for (const [at, page] of numbers.entries()) waiting[page] = 1 + Math.floor(at / groupSize);
 
-  function bring(page: number): void {
+  function load(page: number): void {
     const group = (waiting[page] ?? 0) - 1;
     if (group < 0) return;
     const [from, to] = [ends[group - 1] ?? 0, ends[group] ?? 0];
@@ -108,5 +108,5 @@ export async function openColdPages(
       waiting[each] = 0;
     }
   }
-  return { bring, bringAll: () => numbers.forEach(bring) };
+  return { load, loadAll: () => numbers.forEach(load) };
 }

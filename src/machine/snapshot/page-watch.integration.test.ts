@@ -1,4 +1,4 @@
-// That nothing reaches a guest's memory unseen is judged on the real machine.
+// Checks on a real guest that every memory access is reported.
 
 import { deflateRawSync } from 'node:zlib';
 import { expect, onTestFinished, test } from 'vitest';
@@ -32,7 +32,7 @@ async function work(image: NodeImage) {
 }
 
 skipIf(noImage).test(
-  'a guest changes no page untold, and does the same with all of its pages cold',
+  'every modified page is reported, and the guest works with all pages cold',
   async () => {
     const image = await builtImage();
     const parts = { ...image, memoryMiB: image.manifest.memoryMiB, start: image };
@@ -56,6 +56,6 @@ skipIf(noImage).test(
 test.each([
   ['no module', new TextEncoder().encode('<!doctype html><title>Not found</title>')],
   ['an empty module', Uint8Array.of(0, 97, 115, 109, 1, 0, 0, 0)],
-])('%s is refused in words', (_, bytes) => {
+])('%s is rejected with a clear error', (_, bytes) => {
   expect(() => reportingPageWalks(bytes.buffer)).toThrow(/^the WebAssembly module /);
 });

@@ -1,17 +1,20 @@
-// Tells of each page of a guest's memory before the emulated processor or a device uses it.
-//
-// Facts about v86 this relies on:
-// - the processor, interpreting or in translated code, reaches memory only through its TLB, which is empty after a restore and is filled by `do_page_walk` alone;
-// - virtio devices reach it through the methods in `Processor`. The node's kernel has no driver for the other devices that write to memory.
-// And about that kernel: paging is on, with two levels.
-//
-// Invariant: a page is told of before its first use since the restore, page tables included; mostly again later.
+// Reports each guest memory page before the emulated CPU or a device accesses it.
+// It relies on these facts:
+// - v86's CPU, interpreted or translated, accesses memory only through its TLB, which is empty after a restore and
+//   filled only by `do_page_walk`;
+// - virtio devices use the methods in `Processor`, and the kernel has no driver for other DMA devices;
+// - the kernel uses two-level paging.
+// Invariant: every page, including page tables, is reported before its first access after a restore. It may be reported
+// again.
 
 import { leb128, withInsertion } from '../emulator/wasm-insertion.ts';
 
 export const pageSize = 4096;
 
-/** A page walk reports by a write to this port, which no instruction can name: a further import would move every function's index. */
+/**
+ * Page walks are reported as writes to this port, which guests cannot address. A new import would shift every function
+ * index.
+ */
 export const pageWalkPort = -1;
 
 const present = 1;
@@ -29,7 +32,7 @@ export interface Processor {
   write_blob(bytes: Uint8Array, address: number): void;
 }
 
-/** v86's module, so that it calls its import `io_port_write32(pageWalkPort, address)` before it looks up a virtual address. */
+/** Patches v86 to call its import `io_port_write32(pageWalkPort, address)` before each page walk. */
 export function reportingPageWalks(wasm: ArrayBuffer): Uint8Array<ArrayBuffer> {
   const [i32Const, localGet, call] = [0x41, 0x20, 0x10];
   return withInsertion(new Uint8Array(wasm), 'do_page_walk', (indexOf) => ({
@@ -41,7 +44,9 @@ export function reportingPageWalks(wasm: ArrayBuffer): Uint8Array<ArrayBuffer> {
   }));
 }
 
-/** Has the devices call `onPage` with the numbers of pages. Gives what does so for the processor: it is to be called with the address of each page walk. */
+/**
+ * Reports device accesses to `onPage`. Returns the hook for CPU accesses, to call with the address of each page walk.
+ */
 export function watchPages(cpu: Processor, onPage: (page: number) => void): (address: number) => void {
   watchDevices(cpu, onPage);
   let words: Int32Array = new Int32Array();
@@ -66,15 +71,15 @@ export function watchPages(cpu: Processor, onPage: (page: number) => void): (add
 }
 
 function watchDevices(cpu: Processor, onPage: (page: number) => void): void {
-  const told = (address: number, length: number) => {
+  const report = (address: number, length: number) => {
     for (let page = address >>> 12; page * pageSize < address + length; page++) onPage(page);
     return address;
   };
   const { read16, read32s, write16, write32, read_blob, write_blob } = cpu;
-  cpu.read16 = (address) => read16(told(address, 2));
-  cpu.read32s = (address) => read32s(told(address, 4));
-  cpu.write16 = (address, value) => write16(told(address, 2), value);
-  cpu.write32 = (address, value) => write32(told(address, 4), value);
-  cpu.read_blob = (address, length) => read_blob.call(cpu, told(address, length), length);
-  cpu.write_blob = (bytes, address) => write_blob.call(cpu, bytes, told(address, bytes.length));
+  cpu.read16 = (address) => read16(report(address, 2));
+  cpu.read32s = (address) => read32s(report(address, 4));
+  cpu.write16 = (address, value) => write16(report(address, 2), value);
+  cpu.write32 = (address, value) => write32(report(address, 4), value);
+  cpu.read_blob = (address, length) => read_blob.call(cpu, report(address, length), length);
+  cpu.write_blob = (bytes, address) => write_blob.call(cpu, bytes, report(address, bytes.length));
 }

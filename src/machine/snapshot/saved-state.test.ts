@@ -6,7 +6,7 @@ import { restoreState, type Saveable, saveState } from './saved-state.ts';
 const pageSize = 4096;
 const pageCount = 400;
 
-/** A computer whose state is three bytes, and whose pages are filled with the values given by their numbers. */
+/** A fake emulator with a three-byte state. `filled` maps page numbers to fill values. */
 function computer(filled: Record<number, number> = {}) {
   const mem8 = new Uint8Array(pageCount * pageSize);
   const pageOf = (page: number) => mem8.subarray(page * pageSize, (page + 1) * pageSize);
@@ -35,7 +35,7 @@ const packed = new Uint8Array(gzipSync(file));
 test.each([
   ['plain', file],
   ['packed', packed],
-])('a %s file gives the same memory and state, and what the BIOS had put there is gone', async (_, bytes) => {
+])('a %s file restores memory and state, and clears what the BIOS wrote', async (_, bytes) => {
   const { emulator, mem8, restored } = computer({ 1: 255, 250: 255 });
   await restoreState(emulator, bytes.buffer);
   expect(Buffer.compare(mem8, original.mem8)).toBe(0);
@@ -46,7 +46,7 @@ test.each([
   ['cut short', file.slice(0, -1), 'cut short'],
   ['too long', Uint8Array.from([...file, 0]), 'longer than it says'],
   ['of another checksum', packed.with(-6, (packed.at(-6) ?? 0) ^ 1), 'incorrect data check'],
-])('a file that is %s starts no computer', async (_, bytes, words) => {
+])('a file that is %s is rejected', async (_, bytes, words) => {
   const { emulator, restored } = computer();
   expect(await restoreState(emulator, bytes.buffer).catch(messageOf)).toContain(words);
   expect(restored).toEqual([]);

@@ -1,16 +1,15 @@
-// A computer as a file: v86's own state, and apart from it the pages of memory that are not empty.
-//
-// v86 wants its state in one piece and copies it twice on the way. These pages go from the unpacking stream to their places, and the others are left untouched, so they
-// cost nothing until the guest uses them. In the file, as 32-bit numbers: the length of v86's state, the count of pages; then that state, the number of each page, the pages.
-//
-// Of v86 this uses the processor's `mem8`, `pack_memory` and `unpack_memory`.
+// The snapshot format: v86's state, with the nonzero memory pages stored separately.
+// v86 needs its state in one buffer and copies it twice. These pages are instead decompressed straight into guest
+// memory, and the others stay untouched, so they cost nothing until the guest uses them.
+// Layout: u32 state length, u32 page count, the state, a u32 number for each page, the pages.
+// It relies on v86's `mem8`, `pack_memory` and `unpack_memory`.
 
 import { concat, isGzip, wordBytes } from '../../lib/encoding/bytes.ts';
 import { pageSize } from './page-watch.ts';
 
 const biosEnd = 1 << 20;
-/** Of packed bytes at a time: what is unpacked and not yet in its place stays small. */
-const portion = 1 << 17;
+/** Compressed bytes per chunk, which bounds the buffered decompressed data. */
+const chunkSize = 1 << 17;
 
 interface Packed {
   bitmap: { get(page: number): number };
@@ -38,7 +37,7 @@ export async function saveState(emulator: Saveable): Promise<ArrayBuffer> {
   return fileOf(state, numbers, [pages]);
 }
 
-/** Parts a plain file in two: one with the `used` pages and the BIOS's, and the other pages by their numbers. */
+/** Splits an uncompressed snapshot into one with the `used` and BIOS pages, and the cold pages by number. */
 export function splitState(file: ArrayBuffer, used: ReadonlySet<number>) {
   const [length = 0, count = 0] = new Uint32Array(file, 0, 2);
   const pagesAt = 8 + length + 4 * count;
@@ -50,7 +49,7 @@ export function splitState(file: ArrayBuffer, used: ReadonlySet<number>) {
   return { state: fileOf(new Uint8Array(file, 8, length), [...hot.keys()], [...hot.values()]), cold };
 }
 
-/** Into a computer that has not run. `file`: gzip or not. Rejects if it is damaged. */
+/** Restores an optionally gzipped snapshot into an emulator that has not run. Rejects if it is corrupt. */
 export async function restoreState(emulator: Saveable, file: ArrayBuffer): Promise<void> {
   const { cpu } = emulator.v86;
   const fill = fillerFrom(new Uint8Array(file));
@@ -64,20 +63,20 @@ export async function restoreState(emulator: Saveable, file: ArrayBuffer): Promi
     await fill(cpu.mem8.subarray((numbers[first] ?? 0) * pageSize, end * pageSize));
     first = at + 1;
   }
-  // to the end, where gzip has its checksum
+  // Read to the end, to verify gzip's checksum.
   await fill();
   cpu.unpack_memory = () => {};
   await emulator.restore_state(state.buffer as ArrayBuffer);
 }
 
-/** Gives what fills an array with the file's next bytes; without an array, it sees to it that there are no more. */
+/** Returns a function that fills an array with the file's next bytes or, without an array, checks for EOF. */
 function fillerFrom(file: Uint8Array<ArrayBuffer>): (into?: Uint8Array) => Promise<Uint8Array> {
-  let given = 0;
+  let offset = 0;
   const stream = new ReadableStream<Uint8Array<ArrayBuffer>>({
     pull(controller) {
-      if (given >= file.length) controller.close();
-      else controller.enqueue(file.subarray(given, given + portion));
-      given += portion;
+      if (offset >= file.length) controller.close();
+      else controller.enqueue(file.subarray(offset, offset + chunkSize));
+      offset += chunkSize;
     },
   });
   const reader = (isGzip(file) ? stream.pipeThrough(new DecompressionStream('gzip')) : stream).getReader();

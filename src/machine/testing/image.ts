@@ -6,7 +6,7 @@ import { loadNodeImage, type NodeImage } from '../image.ts';
 
 const publicDirectory = join(import.meta.dirname, '..', '..', '..', 'public');
 
-/** Answers as a static file server over public/ would. */
+/** Responds like a static file server for public/. */
 export async function fetchPublic(path: string): Promise<Response> {
   const file = join(publicDirectory, path.split('?')[0] as string);
   if (!existsSync(file)) return new Response('not found', { status: 404, statusText: 'Not Found' });

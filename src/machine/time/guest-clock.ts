@@ -1,6 +1,6 @@
-// An emulated computer's clock: the host's, without the spells in which the computer stood still.
-//
-// v86 keeps `now` in its class for good, so this knows nothing of the emulator: a computer that was switched off would keep its gigabyte of memory.
+// A guest's clock: host time minus the time spent paused.
+// v86 retains `now` in a static field, so it must not reference the emulator, or a stopped machine would leak its
+// gigabyte of memory.
 
 export interface GuestClock {
   now: () => number;
@@ -8,21 +8,21 @@ export interface GuestClock {
   stop(): void;
 }
 
-/** Of each computer's clock the host's behind it. */
+/** Maps each guest clock to its host clock. */
 const hosts = new WeakMap<() => number, () => number>();
 
-/** `microtick`: v86's clock as it finds it, which may be that of an earlier computer. */
+/** `microtick`: v86's current clock, which may be an earlier emulator's guest clock. */
 export function startGuestClock(microtick: () => number): GuestClock {
   const hostTime = hosts.get(microtick) ?? microtick;
-  let stoodStill = 0;
+  let pausedMs = 0;
   let stoppedAt: number | undefined;
-  const now = () => (stoppedAt ?? hostTime()) - stoodStill;
+  const now = () => (stoppedAt ?? hostTime()) - pausedMs;
   hosts.set(now, hostTime);
   return {
     now,
     run() {
       if (stoppedAt === undefined) return;
-      stoodStill += hostTime() - stoppedAt;
+      pausedMs += hostTime() - stoppedAt;
       stoppedAt = undefined;
     },
     stop() {

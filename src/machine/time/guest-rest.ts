@@ -1,14 +1,13 @@
-// How long a guest that has nothing to do may be left alone.
-//
-// v86 looks at a halted processor after 100 ms at the latest, and at rest those looks are half of what a machine costs. Its devices say 100 when they have nothing sooner;
-// the local APIC, by which Linux times all it does, says the truth. Input wakes the processor by itself.
+// How long an idle guest can sleep. v86 polls a halted CPU at least every 100 ms, which is half the cost of an idle
+// machine. Its devices report 100 when nothing is due sooner, but the local APIC, which drives all Linux timers,
+// reports the real deadline. Input wakes the CPU regardless.
 
-/** Ms that a device of v86 says when it waits for nothing. */
-const nothingSooner = 100;
-/** Ms by which an alarm of the real-time clock, which says 100 until it is near, is late at most. */
-const longestRest = 1000;
+/** The delay in ms that an idle v86 device reports. */
+const idlePollMs = 100;
+/** Bounds the lateness, in ms, of an RTC alarm, which also reports 100 until it is nearly due. */
+const maxDelayMs = 1000;
 
-/** Ms until the next turn. `asked`: by v86; `untilTimer`: ms until the local APIC's timer fires. */
-export function restOf(asked: number, untilTimer: () => number): number {
-  return asked === nothingSooner ? Math.min(untilTimer(), longestRest) : asked;
+/** The ms until the next slice, given v86's `requested` delay and the ms until the local APIC timer fires. */
+export function idleDelay(requested: number, untilTimer: () => number): number {
+  return requested === idlePollMs ? Math.min(untilTimer(), maxDelayMs) : requested;
 }

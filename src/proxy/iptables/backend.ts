@@ -1,4 +1,4 @@
-// kube-proxy in the mode iptables: its chains share the kernel's tables with everybody else's, so it looks at what is there and changes only its own.
+// kube-proxy's iptables mode. The kernel's tables are shared, so it reads them and changes only its own chains.
 
 import type { Iptables } from '../../cri/node-os.ts';
 import type { Backend } from '../backend.ts';
@@ -9,7 +9,7 @@ const isOurs =
   /^KUBE-((SVC|SVL|EXT|FW|SEP)-\w{16}|(EXTERNAL-)?SERVICES|NODEPORTS|FORWARD|PROXY-FIREWALL|MARK-MASQ|POSTROUTING)$/;
 const whenNew = (from: string[], to: string) => from.map((chain) => `${chain} -m conntrack --ctstate NEW -j ${to}`);
 
-/** Where the kernel's own chains lead to ours, as iptables-save words it. */
+/** Jumps from the built-in chains, as iptables-save prints them. */
 const jumps = {
   filter: [
     ...whenNew(['INPUT', 'FORWARD'], 'KUBE-EXTERNAL-SERVICES'),
@@ -20,22 +20,22 @@ const jumps = {
   nat: ['PREROUTING -j KUBE-SERVICES', 'OUTPUT -j KUBE-SERVICES', 'POSTROUTING -j KUBE-POSTROUTING'],
 };
 
-/** The input of iptables-restore that turns what iptables-save printed into the wanted tables; a table without chains is to have nothing of ours. */
+/** The iptables-restore input that turns `saved` into `wanted`. An empty table removes all of kube-proxy's chains. */
 function renderChange(saved: string, wanted: Tables): string {
   const lines = tableNames.flatMap((name) => {
-    const there = saved.split(/^\*/m).find((table) => table.startsWith(`${name}\n`)) ?? '';
+    const current = saved.split(/^\*/m).find((table) => table.startsWith(`${name}\n`)) ?? '';
     const chains = wanted[name];
-    const gone = (there.match(/(?<=^:)\S+/gm) ?? []).filter((chain) => isOurs.test(chain) && !chains.has(chain));
+    const stale = (current.match(/(?<=^:)\S+/gm) ?? []).filter((chain) => isOurs.test(chain) && !chains.has(chain));
     const used = chains.size > 0;
     return [
       `*${name}`,
       // declaring a chain empties it; one that nothing jumps to any more can then be deleted
-      ...[...chains.keys(), ...gone].map((chain) => `:${chain} - [0:0]`),
+      ...[...chains.keys(), ...stale].map((chain) => `:${chain} - [0:0]`),
       ...jumps[name]
-        .filter((jump) => there.includes(`-A ${jump}\n`) !== used)
+        .filter((jump) => current.includes(`-A ${jump}\n`) !== used)
         .map((jump) => `${used ? '-I' : '-D'} ${jump}`),
       ...[...chains].flatMap(([chain, rules]) => rules.map((rule) => `-A ${chain} ${rule}`)),
-      ...gone.map((chain) => `-X ${chain}`),
+      ...stale.map((chain) => `-X ${chain}`),
       'COMMIT',
     ];
   });

@@ -1,7 +1,7 @@
-// Routes to iptables rules: a pure function. Upstream: pkg/proxy/iptables/proxier.go, whose chains these are.
-//
-// How a packet goes: KUBE-SERVICES looks for its destination, rule by rule, and jumps to the service's chain KUBE-SVC-..., which throws dice for one of the endpoints'
-// chains KUBE-SEP-..., which rewrites the destination. Marked packets are masqueraded on the way out. What no rule has rewritten is refused in the filter table.
+// Converts routes to iptables rules, with the chains of upstream's pkg/proxy/iptables/proxier.go. It is pure.
+// KUBE-SERVICES matches a packet's destination linearly and jumps to the Service's KUBE-SVC chain. That picks a random
+// endpoint's KUBE-SEP chain, which applies DNAT. Marked packets are masqueraded in POSTROUTING. Untranslated Service
+// traffic is rejected in the filter table.
 
 import { addressOf, type ProxyEndpoint } from '../endpoints.ts';
 import { shortHash } from '../nft.ts';
@@ -45,7 +45,7 @@ function chainOf(kind: 'SVC' | 'SVL' | 'EXT' | 'FW' | 'SEP', route: Route, endpo
   return `KUBE-${kind}-${shortHash(key)}${shortHash(`#${key}`)}`;
 }
 
-// the nodes' iptables has no match of SCTP's own
+// The nodes' iptables lacks the sctp match extension.
 const atPort = ({ protocol }: Route, port: number) =>
   `-p ${protocol} ${protocol === 'sctp' ? '-m multiport --dports' : `-m ${protocol} --dport`} ${port}`;
 const at = (route: Route, ip: string) => `-d ${ip}/32 ${atPort(route, route.portNumber)}`;
@@ -59,10 +59,10 @@ function addDestinations({ filter, nat }: Tables, route: Route): void {
       `${title} has no ${served ? 'local ' : ''}endpoints`,
       `${match} -j ${served ? 'DROP' : 'REJECT'}`,
     );
-  const lead = (ip: string, what: string, chain: string) =>
+  const jump = (ip: string, what: string, chain: string) =>
     nat.add('KUBE-SERVICES', `${title} ${what}`, `${at(route, ip)} -j ${chain}`);
 
-  if (route.internal.length > 0) lead(route.clusterIp, 'cluster IP', chainOf(internalKind(route), route));
+  if (route.internal.length > 0) jump(route.clusterIp, 'cluster IP', chainOf(internalKind(route), route));
   else refuse('KUBE-SERVICES', at(route, route.clusterIp));
   if (route.external.length === 0) {
     for (const ip of route.outerIps) refuse('KUBE-EXTERNAL-SERVICES', at(route, ip));
@@ -72,19 +72,21 @@ function addDestinations({ filter, nat }: Tables, route: Route): void {
   if (!served) return;
 
   const external = chainOf('EXT', route);
-  const fence = chainOf('FW', route);
+  const firewall = chainOf('FW', route);
   const ranges = route.loadBalancerIps.length > 0 ? route.loadBalancerSourceRanges : [];
   if (route.nodePort > 0) nat.add('KUBE-NODEPORTS', title, `${atPort(route, route.nodePort)} -j ${external}`);
-  for (const ip of route.externalIps) lead(ip, 'external IP', external);
-  for (const range of ranges) nat.add(fence, `${title} loadbalancer IP`, `-s ${range} -j ${external}`);
+  for (const ip of route.externalIps) jump(ip, 'external IP', external);
+  for (const range of ranges) nat.add(firewall, `${title} loadbalancer IP`, `-s ${range} -j ${external}`);
   for (const ip of route.loadBalancerIps) {
-    lead(ip, 'loadbalancer IP', ranges.length > 0 ? fence : external);
+    jump(ip, 'loadbalancer IP', ranges.length > 0 ? firewall : external);
     if (ranges.length > 0)
-      filter.add('KUBE-PROXY-FIREWALL', `${title} not let in by ${fence}`, `${at(route, ip)} -j DROP`);
+      filter.add('KUBE-PROXY-FIREWALL', `${title} not let in by ${firewall}`, `${at(route, ip)} -j DROP`);
   }
 }
 
-/** Everyone is masqueraded, unless the policy Local keeps their address; that does not hold for pods and the node itself. */
+/**
+ * Masquerades external traffic, unless the Local policy preserves its source IP. Pods and the node bypass that policy.
+ */
 function addExternalChain(nat: Chains, route: Route, { clusterCidr }: ProxyNode): void {
   const add = (what: string, rule: string) =>
     nat.add(chainOf('EXT', route), what && `${what} for ${route.title}`, rule);
@@ -100,7 +102,7 @@ function addExternalChain(nat: Chains, route: Route, { clusterCidr }: ProxyNode)
   if (route.local.length > 0) add('', `-j ${chainOf('SVL', route)}`);
 }
 
-/** Of n endpoints the first is taken once in n times, else the second once in n - 1, and so on: each has the same chance. */
+/** Picks uniformly among n endpoints: the first with probability 1/n, else the second with 1/(n - 1), and so on. */
 function addPickChain(nat: Chains, route: Route, kind: 'SVC' | 'SVL', { clusterCidr }: ProxyNode): void {
   const endpoints = kind === 'SVC' ? route.cluster : route.local;
   if (endpoints.length === 0) return;

@@ -1,6 +1,6 @@
-// Keeps a node's packet rules in step with NetworkPolicies, as a cluster's network add-on does.
-//
-// Invariants: while there is no policy, pods and namespaces are not even watched and the node has no rules; rules are replaced whole, and only when they changed.
+// Syncs a node's packet rules with NetworkPolicies, as a CNI plugin does.
+// Invariants: until the first policy exists, pods and namespaces are not watched and there are no rules; the whole
+// table is replaced, and only when it changes.
 
 import {
   causeOf,
@@ -47,13 +47,13 @@ export function startNetworkPolicies(env: Env, { server, token, nodeName, os }: 
       namespaces: namespaceInformer.lister.list(),
     });
     if (script === applied) return;
-    const because = causes;
+    const syncCauses = causes;
     causes = [];
     const held = env.trace.gate({
       gate: 'sync proxy',
       context: env.trace.span(),
       subject: { apiVersion: 'v1', kind: 'Node', name: nodeName },
-      causes: because,
+      causes: syncCauses,
       saw: { networkPolicies: policies.lister.size },
       will: 'replace the nftables rules of the network policies',
       detail: { bytes: script.length },
@@ -73,7 +73,7 @@ export function startNetworkPolicies(env: Env, { server, token, nodeName, os }: 
     onDelete: changed,
   };
 
-  /** The first policy makes pods and namespaces matter. */
+  /** Starts watching pods and namespaces when the first policy appears. */
   function watch(): void {
     if (watching) return;
     watching = true;

@@ -93,13 +93,13 @@ it('ports by name, ranges and protocols; egress to anywhere on one port', () => 
   ).toEqual(['meta l4proto udp th dport { 53 } return', 'counter drop comment "dns"']);
 });
 
-it('a rule without peers and ports allows everything; a selector that matches nobody allows nobody', () => {
+it('a rule without peers or ports allows everything; a selector without matches allows nothing', () => {
   expect(chain('ingress', 'db', policy('open', { podSelector: {}, ingress: [{}] }))?.[0]).toBe('return');
   const nobody = { podSelector: {}, ingress: [{ from: [{ podSelector: { matchLabels: { app: 'none' } } }] }] };
   expect(chain('ingress', 'db', policy('none', nobody))).toEqual(['counter drop comment "none"']);
 });
 
-it('an address belongs to one pod: not to one that lost its sandbox', () => {
+it('ignores the stale IP of a pod that lost its sandbox', () => {
   const [db] = pods.filter(({ metadata }) => metadata.name === 'db') as [Pod];
   const lost = pod('a', '10.244.1.3', { app: 'web' });
   const conditions = [{ type: 'PodReadyToStartContainers', status: 'False' }];

@@ -1,8 +1,8 @@
-// NetworkPolicies to nftables rules of one node: a pure function. What the API says (networking.k8s.io/v1): a pod that some policy selects takes, or makes, only the
-// connections that one of its policies allows; any other pod is open.
-//
-// How a packet goes: every connection that is forwarded passes the chain of its source, if that pod is here and its egress is limited, and the chain of its destination,
-// if that one is here and its ingress is limited. An allowing rule returns; the end of a chain drops. Answers pass. What the node itself sends (probes) is not forwarded.
+// Converts NetworkPolicies (networking.k8s.io/v1) to one node's nftables rules. It is pure. A selected pod is isolated,
+// and has only the connections that one of its policies allows. Other pods are unrestricted.
+// A forwarded connection traverses its source's egress chain and its destination's ingress chain, where those pods are
+// local and isolated. An allow rule returns, and the end of a chain drops. Replies are accepted. The node's own
+// traffic, such as probes, is not forwarded and so not filtered.
 
 import type {
   LabelSelector,
@@ -25,10 +25,10 @@ type Direction = 'ingress' | 'egress';
 
 /** The whole table as a script for `nft -f`; the same input gives the same text. */
 export function buildPolicyRules(nodeName: string, objects: PolicyObjects): string {
-  const pods = objects.pods.filter(hasPlace);
+  const pods = objects.pods.filter(ownsIp);
   const labels = new Map(objects.namespaces.map(({ metadata }) => [metadata.name, metadata.labels ?? {}]));
   const chains: Chain[] = [];
-  /** By address, of which each has one: nft takes no rule at all otherwise. */
+  /** Keyed by IP address, because a duplicate key makes nft reject the whole script. */
   const verdicts: Record<Direction, Map<string, string>> = { ingress: new Map(), egress: new Map() };
   for (const pod of pods.filter(({ spec }) => spec.nodeName === nodeName).sort(byName)) {
     const policies = objects.policies.filter((policy) => selects(policy, pod)).sort(byName);
@@ -39,7 +39,7 @@ export function buildPolicyRules(nodeName: string, objects: PolicyObjects): stri
       const rules = limiting.flatMap((policy) =>
         (policy.spec[direction] ?? []).flatMap((rule) => {
           const peers = ('from' in rule ? rule.from : 'to' in rule ? rule.to : undefined) ?? [];
-          return allowing(direction, pod, peers, rule.ports ?? [], policy.metadata.namespace ?? '', pods, labels);
+          return allowRules(direction, pod, peers, rule.ports ?? [], policy.metadata.namespace ?? '', pods, labels);
         }),
       );
       const names = limiting.map(({ metadata }) => metadata.name).join(', ');
@@ -47,7 +47,7 @@ export function buildPolicyRules(nodeName: string, objects: PolicyObjects): stri
       verdicts[direction].set(pod.status?.podIP ?? '', name);
     }
   }
-  const look = (what: string, chainOf: ReadonlyMap<string, string>) =>
+  const dispatch = (what: string, chainOf: ReadonlyMap<string, string>) =>
     chainOf.size > 0
       ? [`ip ${what} vmap { ${[...chainOf].map(([ip, name]) => `${ip} : jump ${name}`).join(', ')} }`]
       : [];
@@ -56,8 +56,8 @@ export function buildPolicyRules(nodeName: string, objects: PolicyObjects): stri
     hook: 'type filter hook forward priority 10',
     rules: [
       'ct state established,related accept',
-      ...look('saddr', verdicts.egress),
-      ...look('daddr', verdicts.ingress),
+      ...dispatch('saddr', verdicts.egress),
+      ...dispatch('daddr', verdicts.ingress),
     ],
   });
   return renderTable({ name: 'network-policies', comment: 'connections that NetworkPolicies allow', sets: [], chains });
@@ -67,10 +67,10 @@ const byName = (a: Pod | NetworkPolicy, b: Pod | NetworkPolicy) =>
   `${a.metadata.namespace}/${a.metadata.name}` < `${b.metadata.namespace}/${b.metadata.name}` ? -1 : 1;
 
 /**
- * Pods with an address of their own: those on their node's network are not limited, and no selector means them. One that lost its sandbox still names the address it had,
- * which may be another's by now.
+ * Whether the pod owns an IP address. hostNetwork pods are neither isolated nor selected. A pod that lost its sandbox
+ * still reports its old IP, which may have been reassigned.
  */
-const hasPlace = ({ spec, status }: Pod) =>
+const ownsIp = ({ spec, status }: Pod) =>
   !spec.hostNetwork &&
   status?.podIP !== undefined &&
   status.phase !== 'Succeeded' &&
@@ -88,8 +88,8 @@ export function limits({ spec }: NetworkPolicy, direction: Direction): boolean {
   return types.includes(direction === 'ingress' ? 'Ingress' : 'Egress');
 }
 
-/** The rules that let through what one rule of a policy allows. */
-function allowing(
+/** The nftables rules for one rule of a policy. */
+function allowRules(
   direction: Direction,
   pod: Pod,
   peers: readonly NetworkPolicyPeer[],
@@ -110,14 +110,15 @@ function allowing(
           : each.metadata.namespace === namespace),
     ),
   );
-  // a port by name is the destination's: of each pod that is spoken to, another number perhaps
+  // A named port is resolved for each destination pod, and can differ between them.
   const targets = direction === 'ingress' ? [pod] : chosen;
   const toPorts = (of: readonly Pod[]) => portMatches(ports, of);
   const rules: string[] = [];
   if (peers.length === 0) for (const port of toPorts(direction === 'ingress' ? [pod] : pods)) rules.push(port);
   for (const { cidr, except = [] } of blocks) {
-    const but = except.length > 0 ? ` ip ${side} != { ${except.join(', ')} }` : '';
-    for (const port of toPorts(direction === 'ingress' ? [pod] : [])) rules.push(`ip ${side} ${cidr}${but} ${port}`);
+    const exclusion = except.length > 0 ? ` ip ${side} != { ${except.join(', ')} }` : '';
+    for (const port of toPorts(direction === 'ingress' ? [pod] : []))
+      rules.push(`ip ${side} ${cidr}${exclusion} ${port}`);
   }
   if (chosen.length > 0) {
     const named = direction === 'egress' && ports.some(({ port }) => typeof port === 'string');
@@ -130,7 +131,7 @@ function allowing(
   return rules.map((rule) => `${rule.trim()} return`.trim());
 }
 
-/** "meta l4proto tcp th dport { 80, 8000-8010 }" for each protocol; [""] where every port will do. */
+/** "meta l4proto tcp th dport { 80, 8000-8010 }" for each protocol; [""] matches all ports. */
 function portMatches(ports: readonly NetworkPolicyPort[], targets: readonly Pod[]): string[] {
   if (ports.length === 0) return [''];
   const byProtocol = new Map<string, Set<string>>();

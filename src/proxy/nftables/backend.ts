@@ -1,4 +1,4 @@
-// kube-proxy in the mode nftables: one table, changed in one transaction.
+// kube-proxy's nftables mode: one table, updated in one transaction.
 
 import type { NodeOs } from '../../cri/node-os.ts';
 import type { Backend } from '../backend.ts';

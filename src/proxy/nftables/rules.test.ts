@@ -91,7 +91,7 @@ test('a ClusterIP goes to its ready endpoints at random, hairpin traffic is masq
   expect(script).not.toContain('external-');
 });
 
-test('every goto and jump leads to a chain that is there, and chains are unique', () => {
+test('every goto and jump target exists, and chains are unique', () => {
   const script = buildRules(
     [
       service('web', { ...web, type: 'NodePort', ports: [{ port: 80, nodePort: 30080 }], sessionAffinity: 'ClientIP' }),
@@ -247,7 +247,7 @@ test('NodePort traffic is masqueraded and reaches every endpoint', () => {
   expect(chain(script, 'external-')?.[1]).toMatch(/^goto service-/);
 });
 
-test('externalTrafficPolicy Local keeps the client address, drops where no endpoint is here, and spares pods', () => {
+test('externalTrafficPolicy Local preserves the source IP, drops without local endpoints, and exempts pods', () => {
   const spec = { ...web, type: 'NodePort', externalTrafficPolicy: 'Local', ports: [{ port: 80, nodePort: 30080 }] };
   const both = buildRules([service('web', spec)], [slice('web', [here('10.244.1.2'), there('10.244.2.3')])], node);
   expect(chain(both, 'external-')?.map((rule) => rule.replace(/-[A-Z2-7]{8}-/, '-'))).toEqual([
@@ -262,7 +262,7 @@ test('externalTrafficPolicy Local keeps the client address, drops where no endpo
   expect(elements(elsewhere, 'service-ips')).toEqual(['10.96.0.5 . tcp . 80 : goto service-default/web/tcp/']);
 });
 
-test('external and balancer addresses are served; source ranges fence the balancer only', () => {
+test('external and load balancer IPs are served; source ranges restrict only the latter', () => {
   const spec = {
     ...web,
     type: 'LoadBalancer',
@@ -283,7 +283,7 @@ test('external and balancer addresses are served; source ranges fence the balanc
   expect(chain(script, 'firewall-[A-Z2-7]')).toEqual(['ip saddr { 192.0.2.0/24, 203.0.113.0/24 } return', 'drop']);
 });
 
-test('client affinity remembers the endpoint for the time asked', () => {
+test('session affinity uses the configured timeout', () => {
   const spec = { ...web, sessionAffinity: 'ClientIP', sessionAffinityConfig: { clientIP: { timeoutSeconds: 60 } } };
   const script = buildRules([service('web', spec)], [slice('web', [here('10.244.1.2'), there('10.244.2.3')])], node);
   expect(
@@ -303,13 +303,13 @@ test('the text does not depend on the order of its input', () => {
   expect(buildRules(services.toReversed(), reversed, node)).toBe(buildRules(services, slices, node));
 });
 
-test('chain names are cut at 120 characters and stay different', () => {
+test('chain names are truncated to 120 characters and stay unique', () => {
   const long = (tail: string) => chainName('endpoint', `${'n'.repeat(63)}/${'s'.repeat(63)}/tcp/${tail}`);
   expect(long('a')).toHaveLength(120);
   expect(long('a')).not.toBe(long('b'));
 });
 
-test('a change keeps the clients that a set remembers, and takes away what is not needed any more', () => {
+test('an update preserves affinity sets and removes stale objects', () => {
   const spec = { ...web, sessionAffinity: 'ClientIP' };
   const table = (...ips: string[]) =>
     buildTable(

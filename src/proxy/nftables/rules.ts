@@ -1,8 +1,9 @@
-// Routes to nftables rules: a pure function. Upstream: pkg/proxy/nftables/proxier.go and its README, whose tables, chains and maps these are.
-//
-// How a packet goes: `services` looks its destination up in service-ips (or service-nodeports) and goes to the service's chain, which picks an endpoint's chain
-// at random, which rewrites the destination. Packets that need their answer to come back through this node carry mark 0x4000 and are masqueraded on the way out.
-// Destinations without endpoints are rejected (or dropped, where only the "Local" policy leaves none) by the filter chains.
+// Converts routes to nftables rules, with the chains and maps of upstream's pkg/proxy/nftables/proxier.go and its
+// README. It is pure.
+// `services` looks up a packet's destination in service-ips or service-nodeports, and goes to the Service's chain. That
+// picks a random endpoint's chain, which applies DNAT. Packets whose replies must return through this node get mark
+// 0x4000 and are masqueraded. The filter chains reject destinations without endpoints, or drop them if only the Local
+// policy leaves none.
 
 import type { ProxyEndpoint } from '../endpoints.ts';
 import { type Chain, chainName, commentOf, type NftSet, type Table } from '../nft.ts';
@@ -41,7 +42,7 @@ class Rules {
 
     this.clusterIps.add(port.clusterIp);
     const refusal = served ? 'drop' : 'goto reject-chain';
-    // services may share an external address: nft takes none of the rules if one key has two verdicts
+    // Services may share an external IP, and nft rejects the whole script if a key has two verdicts.
     const refuse = (map: Map<string, string>, key: string) => {
       if (!map.has(key)) map.set(key, `${key} ${commentOf(title)} : ${refusal}`);
     };
@@ -112,7 +113,7 @@ class Rules {
     };
   }
 
-  /** External traffic: local pods are treated as internal; everyone else is masqueraded, unless the policy Local keeps their address. */
+  /** Masquerades external traffic, unless the Local policy preserves its source IP. Pods count as internal clients. */
   private addExternalChain(port: Route, name: string, clusterChain: string, localChain: string): void {
     const rules: string[] = [];
     const { clusterCidr } = this.node;

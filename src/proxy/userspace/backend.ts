@@ -1,7 +1,7 @@
-// kube-proxy as it began, and as upstream had it until v1.25: a program in the middle. It listens at a port of the node for each port of a Service; the kernel only
-// leads connections there. It knows no traffic policies and no source ranges, and endpoints see the node as their client.
-//
-// Invariant: a port is open before a rule leads to it, and until none does.
+// kube-proxy's original userspace mode, which upstream had until v1.25. It listens on a local port for each Service
+// port, and the kernel only redirects connections there. It ignores traffic policies and source ranges, and endpoints
+// see the node as their client.
+// Invariant: a port is open for as long as any rule redirects to it.
 
 import type { NodeOs, NodePorts } from '../../cri/node-os.ts';
 import type { Clock } from '../../env/clock.ts';
@@ -13,9 +13,9 @@ import { relayTcp, relayUdp } from './relay.ts';
 import { RoundRobin } from './round-robin.ts';
 import { buildTable, tableName } from './rules.ts';
 
-/** Below node ports, and below those that the kernel gives to clients. */
+/** Below the NodePort and ephemeral port ranges. */
 const range = { first: 20_000, size: 10_000 };
-const mostTries = 20;
+const maxAttempts = 20;
 
 interface Portal {
   port: number;
@@ -23,7 +23,7 @@ interface Portal {
   closing: AbortController;
 }
 
-/** `stopped`: closes all ports, as the end of the program does. */
+/** Aborting `stopped` closes all ports, as a process exit would. */
 export function userspaceBackend(os: NodeOs, ports: NodePorts, clock: Clock, stopped: AbortSignal): Backend {
   const portals = new Map<string, Portal>();
   let opened = 0;
@@ -39,7 +39,7 @@ export function userspaceBackend(os: NodeOs, ports: NodePorts, clock: Clock, sto
         await relay({ dial: (...to) => os.dial(...to), ports, clock, port, balancer: portal.balancer, signal });
         return { ...portal, port };
       } catch (error) {
-        if (tries === mostTries) throw error;
+        if (tries === maxAttempts) throw error;
       }
     }
   }
@@ -67,15 +67,15 @@ export function userspaceBackend(os: NodeOs, ports: NodePorts, clock: Clock, sto
         bytes: text.length,
         async write() {
           applied = undefined;
-          const led: [Route, number][] = [];
+          const redirects: [Route, number][] = [];
           for (const route of routes) {
             const portal = portals.get(portKey(route)) ?? (await open(route));
             portals.set(portKey(route), portal);
             portal.balancer.endpoints = route.anywhere;
             portal.balancer.affinitySeconds = route.affinitySeconds;
-            led.push([route, portal.port]);
+            redirects.push([route, portal.port]);
           }
-          const rules = renderTable(buildTable(led, node));
+          const rules = renderTable(buildTable(redirects, node));
           if (rules !== before) await os.applyNftables(rules);
           closeAllBut(routes);
           applied = { routes: text, rules };

@@ -1,14 +1,14 @@
-// Carries what clients send to a port of the node on to an endpoint, and its answers back. Upstream: pkg/proxy/userspace/proxysocket.go of v1.25.
+// Relays traffic between a local port and the endpoints. Upstream: pkg/proxy/userspace/proxysocket.go of v1.25.
 
 import type { DatagramPort } from '../../cri/hosted-container.ts';
 import type { NodeOs, NodePorts } from '../../cri/node-os.ts';
 import type { Cancel, Clock } from '../../env/clock.ts';
 import type { RoundRobin } from './round-robin.ts';
 
-/** A client of UDP that was not heard of for so long is a new one. */
+/** A UDP flow expires after this idle time. */
 const idleMs = 10_000;
-/** Clients of one UDP port at a time: each holds a socket of the node. The one that was heard of least recently makes room. */
-const mostFlows = 64;
+/** The limit per UDP port, since each flow holds a socket. The least recently used flow is evicted. */
+const maxFlows = 64;
 
 export interface Relay {
   dial: NodeOs['dial'];
@@ -16,11 +16,11 @@ export interface Relay {
   clock: Clock;
   port: number;
   balancer: RoundRobin;
-  /** Closes the port; connections that are open go on. */
+  /** Closes the listener, but not established connections. */
   signal: AbortSignal;
 }
 
-/** An endpoint that does not answer is passed over, which no rule in the kernel can do. Rejects if the port is taken. */
+/** Tries the next endpoint if one fails, which kernel rules cannot do. Rejects if the port is in use. */
 export function relayTcp({ dial, ports, port, balancer, signal }: Relay): Promise<void> {
   return ports.accept(port, signal, async (inner, client) => {
     for (const endpoint of balancer.order(client)) {
@@ -51,7 +51,7 @@ export async function relayUdp({ ports, clock, port, balancer, signal }: Relay):
     flows.delete(key);
   }
 
-  async function answer(back: DatagramPort, address: string, to: number): Promise<void> {
+  async function relayReplies(back: DatagramPort, address: string, to: number): Promise<void> {
     for await (const { payload } of back.received) front.send({ address, port: to, payload });
   }
 
@@ -61,7 +61,7 @@ export async function relayUdp({ ports, clock, port, balancer, signal }: Relay):
     const back = endpoint && (await ports.listen(0, ending.signal).catch(() => undefined));
     if (!back) return undefined;
     balancer.remember(address, endpoint);
-    void answer(back, address, from);
+    void relayReplies(back, address, from);
     return {
       send: (payload) => back.send({ address: endpoint.ip, port: endpoint.port, payload }),
       end: () => ending.abort(),
@@ -75,7 +75,7 @@ export async function relayUdp({ ports, clock, port, balancer, signal }: Relay):
       if (!flow) continue;
       flows.delete(key);
       const [oldest] = flows.keys();
-      if (oldest && flows.size >= mostFlows) end(oldest);
+      if (oldest && flows.size >= maxFlows) end(oldest);
       flows.set(key, flow);
       flow.cancelTimer?.();
       flow.cancelTimer = clock.after(idleMs, () => end(key));

@@ -1,7 +1,7 @@
 <!-- Explains kube-proxy's rules for a Service on one node, and switches the proxy mode. -->
 <script lang="ts">
   import type { ConfigMap, Service } from '../../api/generated/types.ts';
-  import { accountOf, listing } from '../../proxy/account.ts';
+  import { explainRules, listing } from '../../proxy/account.ts';
   import { modeIn, proxyModes } from '../../proxy/backend.ts';
   import { routesOf } from '../../proxy/routes.ts';
   import { counted } from '../common/counted.ts';
@@ -55,7 +55,7 @@
   {#each routes as route (route.title + route.protocol)}
     <h3>A packet for {route.protocol.toUpperCase()} port {route.portNumber}</h3>
     <ol>
-      {#each accountOf(mode, route, node) as { sentence, rules }, i (i)}
+      {#each explainRules(mode, route, node) as { sentence, rules }, i (i)}
         <li>
           <GlossaryProse text={sentence} />
           {#if rules.length > 0}

@@ -1,9 +1,9 @@
-// Commands to a Docker host as lines of a log: all that was asked, but for what may be secret (the values of variables, the contents of files).
+// Formats commands to a Docker host for the log, redacting environment values and file contents.
 
 import { configLabel } from './labels.ts';
 
-/** `values`: of the variables, which "$(NAME)" has put into arguments. */
-const telling = (values: readonly string[]) => (key: string, value: unknown) => {
+/** `values`: environment values, which "$(NAME)" expansion may have copied into arguments. */
+const redactor = (values: readonly string[]) => (key: string, value: unknown) => {
   if ((key === 'Cmd' || key === 'Entrypoint') && Array.isArray(value))
     return value.map((word) => values.reduce((text, each) => text.replaceAll(each, '...'), String(word)));
   if (key === 'Env' && Array.isArray(value)) return value.map((each) => `${String(each).split('=', 1)[0]}=...`);
@@ -11,17 +11,17 @@ const telling = (values: readonly string[]) => (key: string, value: unknown) => 
 };
 
 /** A request to the engine; undefined for one that only reads. */
-export function requestWords(method: string, path: string, body: unknown): string | undefined {
+export function formatRequest(method: string, path: string, body: unknown): string | undefined {
   if (method === 'GET') return undefined;
   const { Env = [] } = (body ?? {}) as { Env?: string[] };
   const values = Env.map((each) => each.slice(each.indexOf('=') + 1)).filter(Boolean);
   values.sort((a, b) => b.length - a.length);
-  const content = body instanceof Uint8Array ? `(${body.length} bytes)` : JSON.stringify(body, telling(values));
+  const content = body instanceof Uint8Array ? `(${body.length} bytes)` : JSON.stringify(body, redactor(values));
   return [method, decodeURIComponent(path), content].filter(Boolean).join(' ');
 }
 
 /** An operation of the node's agent; undefined for one that only reads or connects. */
-export function agentWords([operation, ...items]: readonly (string | Uint8Array)[]): string | undefined {
+export function formatAgentOperation([operation, ...items]: readonly (string | Uint8Array)[]): string | undefined {
   if (operation === 'exec') return `run ${items.filter((_, i) => items[i - 1] === 'arg' && i % 2 === 1).join(' ')}`;
   if (operation !== 'batch') return undefined;
   // "file", path, mode, content

@@ -1,15 +1,15 @@
-// The Docker Engine's HTTP API over its unix socket: requests, streams and taken-over connections. https://docs.docker.com/reference/api/engine/
-//
-// Invariants: nothing but the given socket is ever spoken to; an engine that cannot be reached, or does not answer, rejects with a RuntimeError of reason
-// Unavailable, and what the engine itself refuses with an EngineError that carries its words.
+// A client for the Docker Engine's HTTP API over its Unix socket: requests, streams and hijacked connections.
+// https://docs.docker.com/reference/api/engine/
+// It connects only to the given socket. If the engine is unreachable or times out, calls reject with an Unavailable
+// RuntimeError. An error response becomes an EngineError with the engine's message.
 
 import { type ClientRequest, type IncomingMessage, request } from 'node:http';
 import type { Socket } from 'node:net';
 import { messageOf } from '../../../lib/errors.ts';
 import { RuntimeError } from '../../runtime.ts';
-import { requestWords } from './command-words.ts';
+import { formatRequest } from './command-words.ts';
 
-/** The engine's refusal. */
+/** An error response from the engine. */
 export class EngineError extends Error {
   readonly status: number;
 
@@ -26,14 +26,14 @@ export interface EngineCall {
   body?: unknown;
   headers?: Readonly<Record<string, string>>;
   signal?: AbortSignal;
-  /** ms of silence after which the engine counts as gone; 0: for ever. Default 60 s. */
+  /** Idle timeout in ms; 0 disables it. Default 60 s. */
   timeout?: number;
 }
 
-/** The newest version of the API that this was written for; an older engine is spoken to in its own. */
+/** The newest supported minor API version. An older engine's own version is used instead. */
 const newestVersion = 47;
 
-/** Hears of each command in words before it is given. What it throws on is not done. */
+/** Receives each command before it is sent. Throwing prevents the command. */
 export type CommandLog = (command: string) => void;
 
 export class Engine {
@@ -46,19 +46,19 @@ export class Engine {
     this.log = log;
   }
 
-  /** A call answered in JSON; undefined if there is no content. */
+  /** Parses the response as JSON; undefined if it is empty. */
   async json<T>(method: string, path: string, call: EngineCall = {}): Promise<T> {
     const text = await readAll(await this.open(method, path, call));
     return (text === '' ? undefined : JSON.parse(text)) as T;
   }
 
-  /** A call whose answer is read as it comes. */
+  /** Returns the response as a stream. */
   async open(method: string, path: string, call: EngineCall = {}): Promise<IncomingMessage> {
     const versioned = await this.versioned(path);
     return this.send(method, versioned, call);
   }
 
-  /** A call after which the connection belongs to the caller: attach, exec. */
+  /** Hands the upgraded connection to the caller, for attach and exec. */
   async takeOver(path: string, call: EngineCall = {}): Promise<Socket> {
     const versioned = await this.versioned(path);
     const headers = { ...call.headers, Connection: 'Upgrade', Upgrade: 'tcp' };
@@ -70,7 +70,7 @@ export class Engine {
         resolve(socket);
       });
       outgoing.on('response', (response) => {
-        refusal(response).then(reject, reject);
+        responseError(response).then(reject, reject);
       });
     });
   }
@@ -101,17 +101,19 @@ export class Engine {
       const outgoing = this.begin(method, path, call, reject);
       outgoing.on('response', (response) => {
         if ((response.statusCode ?? 500) < 400) resolve(response);
-        else refusal(response).then(reject, reject);
+        else responseError(response).then(reject, reject);
       });
     });
   }
 
   private begin(method: string, path: string, call: EngineCall, failed: (error: Error) => void): ClientRequest {
     const { query = {}, body, headers = {}, signal, timeout = 60_000 } = call;
-    const given = Object.entries(query).flatMap(([key, value]) => (value === undefined ? [] : [[key, String(value)]]));
-    const search = given.length > 0 ? `?${new URLSearchParams(given)}` : '';
-    const words = requestWords(method, path + search, body);
-    if (words) this.log(words);
+    const parameters = Object.entries(query).flatMap(([key, value]) =>
+      value === undefined ? [] : [[key, String(value)]],
+    );
+    const search = parameters.length > 0 ? `?${new URLSearchParams(parameters)}` : '';
+    const logLine = formatRequest(method, path + search, body);
+    if (logLine) this.log(logLine);
     const bytes = body === undefined || body instanceof Uint8Array ? body : Buffer.from(JSON.stringify(body));
     const type = body instanceof Uint8Array ? 'application/x-tar' : 'application/json';
     const outgoing = request({
@@ -144,18 +146,18 @@ async function readAll(response: IncomingMessage): Promise<string> {
   return text;
 }
 
-async function refusal(response: IncomingMessage): Promise<EngineError> {
+async function responseError(response: IncomingMessage): Promise<EngineError> {
   const text = await readAll(response);
   let message = text.trim();
   try {
     message = (JSON.parse(text) as { message: string }).message;
   } catch {
-    // not every proxy before an engine answers in JSON
+    // A proxy in front of the engine may not respond with JSON.
   }
   return new EngineError(response.statusCode ?? 500, message || `status ${response.statusCode}`);
 }
 
-/** What is wrong with the socket, in words that say what to do. */
+/** Turns a socket error into an actionable message. */
 function unreachable(socketPath: string, error: NodeJS.ErrnoException): RuntimeError {
   const reasons: Record<string, string> = {
     ENOENT: 'there is no such socket: is the engine running?',
@@ -163,6 +165,6 @@ function unreachable(socketPath: string, error: NodeJS.ErrnoException): RuntimeE
     EACCES: 'permission denied: this user must belong to the group that owns the socket (usually "docker")',
     ENOTSOCK: 'this is not a socket',
   };
-  const why = reasons[error.code ?? ''] ?? error.message;
-  return new RuntimeError('Unavailable', `cannot reach the Docker engine at unix://${socketPath}: ${why}`);
+  const reason = reasons[error.code ?? ''] ?? error.message;
+  return new RuntimeError('Unavailable', `cannot reach the Docker engine at unix://${socketPath}: ${reason}`);
 }

@@ -1,15 +1,15 @@
-// Which of the engine's things are a node's: those with its label. Nothing else is ever changed, stopped or removed.
+// Labels that mark Docker resources as a node's. Resources without them are never modified, stopped or removed.
 
 /** Its value is the node's name. */
 export const nodeLabel = 'dev.drydock.node';
-/** On the node's container: which cluster it belongs to, if that outlives the process that made it. */
+/** On the node's container: the owning cluster, if that is persistent. */
 export const clusterLabel = 'dev.drydock.cluster';
 /** "sandbox", "container"; the node's own container has "node". */
 export const kindLabel = 'dev.drydock.kind';
 export const sandboxLabel = 'dev.drydock.sandbox';
-/** On a sandbox whose network is not the engine's: its address there. */
+/** The IP address of a sandbox whose network the engine does not manage. */
 export const addressLabel = 'dev.drydock.ip';
-/** What the kubelet gave and wants back, as JSON. */
+/** Configuration from the kubelet that statuses must return, as JSON. */
 export const configLabel = 'dev.drydock.config';
 
 export const labelsOf = (node: string, kind: 'node' | 'sandbox' | 'container') => ({

@@ -1,4 +1,4 @@
-// The engine's report on an image it fetches or loads: one JSON object a line, an error among them although the answer began with 200.
+// Reads the engine's pull and import progress: one JSON object per line. It can report an error despite status 200.
 
 import type { IncomingMessage } from 'node:http';
 import { createInterface } from 'node:readline';
@@ -13,7 +13,7 @@ interface Step {
   error?: string;
 }
 
-/** Resolves at the report's end; rejects with an EngineError if it tells of one. `progress` hears "12 MB of 40 MB". */
+/** Resolves when the stream ends, or rejects with its EngineError. `progress` receives "12 MB of 40 MB". */
 export async function followProgress(response: IncomingMessage, progress?: (message: string) => void): Promise<void> {
   const layers = new Map<string, { current: number; total: number }>();
   let last = '';

@@ -1,6 +1,5 @@
-// Byte streams between the engine's connections and the CRI's.
-//
-// Without a terminal the engine sends frames (u8 stream, 3 zeros, u32 length, bytes), with one the bytes alone. A reader that is slow stops its sender.
+// Adapts the engine's connections to CRI streams, with backpressure. Without a TTY the engine sends frames (u8 stream,
+// 3 zeros, u32 length, bytes); with one it sends raw bytes.
 
 import type { Socket } from 'node:net';
 import { PassThrough, Readable } from 'node:stream';
@@ -11,7 +10,7 @@ export interface OutputFrame {
   bytes: Uint8Array;
 }
 
-/** The frames of a connection without a terminal. Ends where the connection does, a frame cut short left out. */
+/** Demultiplexes a connection without a TTY. A truncated last frame is dropped. */
 export async function* outputFrames(source: AsyncIterable<Buffer>): AsyncGenerator<OutputFrame> {
   let parts: Buffer[] = [];
   let size = 0;
@@ -36,24 +35,24 @@ const plainBytes = (buffer: Buffer) => new Uint8Array(buffer);
 
 /** Both outputs of a process; `ended` resolves when the engine has closed the connection. */
 export function splitOutput(socket: Socket, tty: boolean) {
-  const outputs = { stdout: new PassThrough(roomy), stderr: new PassThrough(roomy) };
+  const outputs = { stdout: new PassThrough(bufferOptions), stderr: new PassThrough(bufferOptions) };
   for (const output of Object.values(outputs)) output.on('error', () => {});
-  const carry = async () => {
+  const pump = async () => {
     try {
       for await (const { stream, bytes } of tty ? plain(socket) : outputFrames(socket)) {
         const output = outputs[stream];
         if (!output.destroyed && !output.write(bytes)) await drained(output);
       }
     } catch {
-      // the engine went away: what came is what there is
+      // The engine disconnected: end with the output received so far.
     }
     outputs.stdout.end();
     outputs.stderr.end();
   };
-  return { stdout: webStream(outputs.stdout), stderr: webStream(outputs.stderr), ended: carry() };
+  return { stdout: webStream(outputs.stdout), stderr: webStream(outputs.stderr), ended: pump() };
 }
 
-const roomy = { highWaterMark: 256 * 1024 };
+const bufferOptions = { highWaterMark: 256 * 1024 };
 
 async function* plain(source: AsyncIterable<Buffer>): AsyncGenerator<OutputFrame> {
   for await (const bytes of source) yield { stream: 'stdout', bytes: plainBytes(bytes) };

@@ -1,17 +1,17 @@
 import { expect, test } from 'vitest';
-import { Turns } from './turns.ts';
+import { PrioritySemaphore } from './turns.ts';
 
-test('no more than so many at once; what was begun goes first; a failure gives its turn back', async () => {
-  const turns = new Turns(2);
+test('limits concurrency, serves existing pods first and releases the permit on failure', async () => {
+  const semaphore = new PrioritySemaphore(2);
   const order: string[] = [];
   const ends = new Map<string, () => void>();
-  const work = (name: string, what: 'begun' | 'fresh') =>
-    turns.take(what, () => {
+  const work = (name: string, priority: 'high' | 'low') =>
+    semaphore.run(priority, () => {
       order.push(name);
       return new Promise<void>((resolve) => ends.set(name, resolve));
     });
-  const failing = turns.take('fresh', () => Promise.reject(new Error('no')));
-  const all = [work('a', 'fresh'), work('b', 'fresh'), work('c', 'fresh'), work('d', 'begun')];
+  const failing = semaphore.run('low', () => Promise.reject(new Error('no')));
+  const all = [work('a', 'low'), work('b', 'low'), work('c', 'low'), work('d', 'high')];
   await expect(failing).rejects.toThrow('no');
   await expect.poll(() => order).toEqual(['a', 'd']);
   ends.get('a')?.();

@@ -1,24 +1,24 @@
-// Few at a time: an engine that starts one container in a third of a second starts none in a minute when it is asked for a hundred at once.
-//
-// Invariant: what belongs to a pod that was begun comes before new pods.
+// Limits concurrent engine calls. An engine that starts one container in a third of a second starts none within a
+// minute when it receives a hundred requests at once.
+// Invariant: work on existing pods ("high" priority) runs before new pods ("low").
 
-export class Turns {
+export class PrioritySemaphore {
   private free: number;
-  private readonly begun: (() => void)[] = [];
-  private readonly fresh: (() => void)[] = [];
+  private readonly high: (() => void)[] = [];
+  private readonly low: (() => void)[] = [];
 
   constructor(count: number) {
     this.free = count;
   }
 
-  /** Runs `work` when it is its turn. It must not wait for another turn within its own. */
-  async take<T>(what: 'begun' | 'fresh', work: () => Promise<T>): Promise<T> {
+  /** Runs `work` once a permit is free. Nested calls can deadlock. */
+  async run<T>(priority: 'high' | 'low', work: () => Promise<T>): Promise<T> {
     if (this.free > 0) this.free--;
-    else await new Promise<void>((resolve) => this[what].push(resolve));
+    else await new Promise<void>((resolve) => this[priority].push(resolve));
     try {
       return await work();
     } finally {
-      const next = this.begun.shift() ?? this.fresh.shift();
+      const next = this.high.shift() ?? this.low.shift();
       if (next) next();
       else this.free++;
     }

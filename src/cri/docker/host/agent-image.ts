@@ -1,4 +1,4 @@
-// The image that sandboxes and the node's container run: the agent alone. It is made from the program's bytes; no registry is asked.
+// The image of sandboxes and the node's container. It contains only the agent, and is imported without a registry.
 
 import { createHash } from 'node:crypto';
 import { gunzipSync } from 'node:zlib';
@@ -9,15 +9,15 @@ import { type Engine, EngineError } from '../engine/engine.ts';
 import { followProgress } from '../engine/progress.ts';
 
 const repository = 'drydock/agent';
-const made = new WeakMap<Engine, Promise<string>>();
+const imageIds = new WeakMap<Engine, Promise<string>>();
 
 /** The image's id; it is loaded if this engine does not have it. */
 export function ensureAgentImage(engine: Engine): Promise<string> {
-  let id = made.get(engine);
+  let id = imageIds.get(engine);
   if (!id) {
     id = find(engine);
-    id.catch(() => made.delete(engine));
-    made.set(engine, id);
+    id.catch(() => imageIds.delete(engine));
+    imageIds.set(engine, id);
   }
   return id;
 }

@@ -1,9 +1,9 @@
-// The node's agent on a Docker host, spoken to through the engine's exec: one session is one process there, which ends when the connection does.
+// A session with the node's agent on a Docker host: one exec process, which exits when the connection closes.
 
 import type { Socket } from 'node:net';
 import { Agent, type AgentPort } from '../../../machine/agent.ts';
 import type { AgentStream } from '../../../machine/agent-stream.ts';
-import { agentWords } from '../engine/command-words.ts';
+import { formatAgentOperation } from '../engine/command-words.ts';
 import type { CommandLog, Engine } from '../engine/engine.ts';
 import { outputFrames } from '../engine/streams.ts';
 
@@ -23,8 +23,8 @@ class LoggedAgent extends Agent {
   }
 
   override open(items: (string | Uint8Array)[], background?: boolean | 'started'): AgentStream {
-    const words = agentWords(items);
-    if (words) this.log(words);
+    const logLine = formatAgentOperation(items);
+    if (logLine) this.log(logLine);
     return super.open(items, background);
   }
 }
@@ -37,7 +37,7 @@ export async function openAgent(engine: Engine, containerId: string): Promise<Ag
   const socket = await engine.takeOver(`/exec/${Id}/start`, { body: { Detach: false, Tty: false }, timeout: 0 });
   const port = { send: (bytes: Uint8Array) => void socket.write(message(bytes)), busy: () => {} };
   const agent = new LoggedAgent(port, engine.log);
-  return { agent, ended: carry(socket, agent), close: () => void socket.destroy() };
+  return { agent, ended: pump(socket, agent), close: () => void socket.destroy() };
 }
 
 /** agent/agent.c: u16 length, bytes. */
@@ -48,15 +48,15 @@ function message(bytes: Uint8Array): Uint8Array {
   return out;
 }
 
-async function carry(socket: Socket, agent: Agent): Promise<void> {
-  let said = '';
+async function pump(socket: Socket, agent: Agent): Promise<void> {
+  let detail = '';
   try {
     for await (const { stream, bytes } of outputFrames(socket))
       if (stream === 'stdout') agent.receive(bytes);
-      else said = `: ${new TextDecoder().decode(bytes).trim()}`;
+      else detail = `: ${new TextDecoder().decode(bytes).trim()}`;
   } catch {
-    // the engine went away
+    // The engine disconnected.
   }
   socket.destroy();
-  agent.abandon(new Error(`the connection to the Docker host ended${said}`));
+  agent.abandon(new Error(`the connection to the Docker host ended${detail}`));
 }

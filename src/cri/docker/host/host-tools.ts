@@ -1,4 +1,5 @@
-// Runs programs on a Docker host: its own basic utilities, in the engine's namespaces, and subcommands of the agent, in the node's container.
+// Runs programs on a Docker host: its own basic utilities, in the engine's namespaces, and subcommands of the agent, in
+// the node's container.
 
 import { collect } from '../../../lib/encoding/bytes.ts';
 import { exitCodeOf } from '../../../machine/agent.ts';

@@ -4,7 +4,7 @@ import { ScaledClock } from '../../../env/scaled-clock.ts';
 import type { Engine } from '../engine/engine.ts';
 import { DockerHost } from './host.ts';
 
-test('a host that is let go while its node starts keeps no agent, which would refuse the next one', async () => {
+test('closing a host during startup leaves no agent that would block the next kubelet', async () => {
   const container = {
     Id: 'node',
     Image: 'agent',

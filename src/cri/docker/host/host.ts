@@ -1,8 +1,8 @@
-// What a Docker host gets of a node beside its pods: an image with the agent, a volume for the pods' files, a network for their addresses, and a container that
-// is the node itself: its network is the node's, and in it the agent works for the kubelet. The host's own network and files stay as they are.
-//
-// Invariants: each carries the node's label; what an earlier run left is taken over; one process at a time works as the node; who let go of the host, in the
-// middle of a start, too, holds nothing there.
+// A node's resources on a Docker host, apart from its pods: the agent image, a volume for pod files, a pod network, and
+// a container that provides the node's network namespace and runs the agent. The host's own network and files are not
+// modified.
+// Invariants: each resource carries the node's label; leftovers of an earlier run are adopted; only one process acts as
+// the node at a time; a closed host holds no session, even if it was closed during startup.
 
 import { type Clock, sleep } from '../../../env/clock.ts';
 import type { Agent } from '../../../machine/agent.ts';
@@ -37,12 +37,12 @@ interface NetworkInspected {
 export interface NodeContainer {
   id: string;
   agent: Agent;
-  /** The process whose view of the host's files is the engine's own. */
+  /** A process in the engine's mount namespace. */
   hostPid: number;
-  /** The first process of the node's container, whose network is the node's. */
+  /** The init process of the node's container, in the node's network namespace. */
   pid: number;
   ip: string;
-  /** What the pods' network is on the machine. */
+  /** The host interface of the pod network. */
   bridge: string;
   gateway: string;
   podCidr: string;
@@ -65,7 +65,7 @@ export class DockerHost {
   private running: Promise<NodeContainer> | undefined;
   private session: AgentSession | undefined;
   private closed = false;
-  /** Whether this process has worked as the node. */
+  /** Whether this process has acted as the node. */
   held = false;
 
   constructor(
@@ -92,7 +92,7 @@ export class DockerHost {
     const { engine, name } = this;
     this.root ??= engine
       .json('POST', '/volumes/create', { body: volumeRequest(this.names) })
-      // that answer has no labels if the engine was started anew since it made the volume
+      // The create response has no labels if the engine has restarted since it created the volume.
       .then(() => engine.json<{ Mountpoint: string; Labels: Labels }>('GET', `/volumes/${name}`))
       .then(({ Mountpoint, Labels }) => {
         this.refuseForeign('volume', Labels);
@@ -105,30 +105,30 @@ export class DockerHost {
     return this.root;
   }
 
-  /** Rejects if the node is another cluster's, or another process works as it. */
+  /** Rejects if the node belongs to another cluster or is in use by another process. */
   async claim(): Promise<void> {
-    for (let looks = 1; ; looks++) {
+    for (let attempts = 1; ; attempts++) {
       const found = await this.inspect(this.name);
       if (!found) return;
-      this.refuseOther(found);
+      this.refuseOtherCluster(found);
       if (this.session) return;
       try {
-        return await this.refuseSecond(found);
+        return await this.refuseSecondKubelet(found);
       } catch (error) {
-        // the agent of a process that just ended is there for a moment longer
-        if (looks === 50) throw error;
+        // The agent of a process that has just exited lingers briefly.
+        if (attempts === 50) throw error;
         await sleep(this.clock, 100);
       }
     }
   }
 
-  /** Makes the pods' network, unless it is there with this range; then the node's container is on it. */
+  /** Ensures that the pod network exists with this CIDR, and attaches the node's container to it. */
   async configure(config: NodeNetworkConfig): Promise<void> {
     const before = this.network;
     if (before?.podCidr === config.podCidr && before.nodeIp === config.nodeIp) {
       this.network = config;
       const { agent } = await this.node();
-      await this.ethernet?.lead(agent, config);
+      await this.ethernet?.syncRoutes(agent, config);
       return;
     }
     await this.claim();
@@ -147,9 +147,12 @@ export class DockerHost {
     await this.node();
   }
 
-  /** The node's container with an agent in it, started anew if the engine was. Rejects with reason Unavailable before there is a network. */
+  /**
+   * The node's container and agent, restarted after an engine restart. Rejects with Unavailable until the network is
+   * configured.
+   */
   node(): Promise<NodeContainer> {
-    if (this.closed) return Promise.reject(letGo());
+    if (this.closed) return Promise.reject(closedError());
     if (!this.running) {
       const running = this.start();
       this.running = running;
@@ -160,7 +163,7 @@ export class DockerHost {
     return this.running;
   }
 
-  /** What pods find behind the node and not behind the machine's own network. */
+  /** The CIDRs that pods route through the node instead of the host's network. */
   get ranges(): string[] {
     if (!this.network || !this.ethernet) return [];
     const { clusterCidr, nodeIp, podCidr } = this.network;
@@ -169,11 +172,11 @@ export class DockerHost {
   }
 
   /** The path under which the node's container finds a file of the host. */
-  seen({ hostPid }: NodeContainer, path: string): string {
+  pathInNode({ hostPid }: NodeContainer, path: string): string {
     return `/proc/${hostPid}/root${path}`;
   }
 
-  /** On the host: the files about its network that a pod finds in /etc. */
+  /** The host directory with a pod's hosts, hostname and resolv.conf. */
   async podFiles(sandboxId: string): Promise<string> {
     return `${await this.directory()}/sandboxes/${sandboxId}`;
   }
@@ -183,27 +186,27 @@ export class DockerHost {
     if (!network) throw new RuntimeError('Unavailable', 'cni plugin not initialized: the node has no pod CIDR');
     const image = await this.image();
     let found = await this.inspect(name);
-    if (found) this.refuseOther(found);
-    // of another version, or left by a cluster that is no more
+    if (found) this.refuseOtherCluster(found);
+    // It has another agent version, or belongs to a cluster that no longer exists.
     if (found && (found.Image !== image || (found.Config.Labels?.[clusterLabel] ?? '') !== this.cluster)) {
       await this.engine.json('DELETE', `/containers/${found.Id}`, { query: { force: true, v: true } });
       found = undefined;
     }
-    if (found) await this.refuseSecond(found);
+    if (found) await this.refuseSecondKubelet(found);
     const create = { query: { name }, body: nodeRequest(this.names, image, network) };
     const id = found?.Id ?? (await this.engine.json<{ Id: string }>('POST', '/containers/create', create)).Id;
     if (!found?.State.Running) await this.engine.json('POST', `/containers/${id}/start`);
     const session = await openAgent(this.engine, id);
     if (this.closed) {
       session.close();
-      throw letGo();
+      throw closedError();
     }
     this.session = session;
     this.held = true;
-    void session.ended.then(() => this.goOn(session));
+    void session.ended.then(() => this.reconnect(session));
     try {
-      await this.ethernet?.plug(session, id, network);
-      this.current = await this.furnish(session, id);
+      await this.ethernet?.connect(session, id, network);
+      this.current = await this.initialize(session, id);
       return this.current;
     } catch (error) {
       session.close();
@@ -211,8 +214,8 @@ export class DockerHost {
     }
   }
 
-  /** Opens what the node serves its pods. */
-  private async furnish(session: AgentSession, id: string): Promise<NodeContainer> {
+  /** Opens the node's services for pods, and describes the running container. */
+  private async initialize(session: AgentSession, id: string): Promise<NodeContainer> {
     const { State, NetworkSettings } = (await this.inspect(id)) as Inspected;
     if (this.services) await openNodeServices(session, this.services);
     const [status] = await session.agent.read([`/proc/${State.Pid}/status`]);
@@ -223,8 +226,8 @@ export class DockerHost {
     return { id, agent: session.agent, hostPid, pid: State.Pid, ip, ...pods };
   }
 
-  /** Pods need what the node answers them also while nothing else is asked of it: a session that ended gets a successor. */
-  private async goOn(ended: AgentSession): Promise<void> {
+  /** Replaces a session that ended: pods need the node's services even while the kubelet is idle. */
+  private async reconnect(ended: AgentSession): Promise<void> {
     if (this.session !== ended) return;
     this.running = undefined;
     this.current = undefined;
@@ -239,7 +242,7 @@ export class DockerHost {
       throw new RuntimeError('AlreadyExists', `the engine has a ${kind} "${this.name}" that is not this node's`);
   }
 
-  private refuseOther({ Config: { Labels } }: Inspected): void {
+  private refuseOtherCluster({ Config: { Labels } }: Inspected): void {
     this.refuseForeign('container', Labels);
     const other = Labels?.[clusterLabel];
     if (!other || other === this.cluster) return;
@@ -248,8 +251,8 @@ export class DockerHost {
     throw new RuntimeError('AlreadyExists', `${what}: start that one, or remove its pods with: ${all}`);
   }
 
-  /** Two kubelets of one name would end each other's pods. */
-  private async refuseSecond(found: Inspected): Promise<void> {
+  /** Two kubelets with the same node name would kill each other's pods. */
+  private async refuseSecondKubelet(found: Inspected): Promise<void> {
     for (const id of found.ExecIDs ?? []) {
       const { Running } = await this.engine.json<{ Running: boolean }>('GET', `/exec/${id}/json`);
       if (Running)
@@ -266,7 +269,7 @@ export class DockerHost {
     }
   }
 
-  /** Ends the session for good; everything on the host stays. */
+  /** Closes the session permanently, leaving the resources on the host. */
   close(): void {
     this.closed = true;
     this.endSession();
@@ -287,36 +290,36 @@ export class DockerHost {
     this.root = undefined;
     this.network = undefined;
     this.endSession();
-    // some were being made when the node was let go
-    for (let looks = 0; looks < 5; looks++) {
+    // Repeat, because containers may still have been in creation when the node was closed.
+    for (let attempts = 0; attempts < 5; attempts++) {
       const query = { all: true, filters };
       const containers = await engine.json<{ Id: string }[]>('GET', '/containers/json', { query });
       if (containers.length === 0) break;
       await Promise.all(
         containers.map(({ Id }) =>
-          gone(engine.json('DELETE', `/containers/${Id}`, { query: { force: true, v: true } })),
+          ignoreRemoved(engine.json('DELETE', `/containers/${Id}`, { query: { force: true, v: true } })),
         ),
       );
     }
     const networks = await engine.json<{ Id: string }[]>('GET', '/networks', { query: { filters } });
-    for (const { Id } of networks) await gone(engine.json('DELETE', `/networks/${Id}`));
+    for (const { Id } of networks) await ignoreRemoved(engine.json('DELETE', `/networks/${Id}`));
     const { Volumes } = await engine.json<{ Volumes: { Name: string }[] | null }>('GET', '/volumes', {
       query: { filters },
     });
     for (const { Name } of Volumes ?? [])
-      await gone(engine.json('DELETE', `/volumes/${Name}`, { query: { force: true } }));
+      await ignoreRemoved(engine.json('DELETE', `/volumes/${Name}`, { query: { force: true } }));
   }
 }
 
-const letGo = () => new RuntimeError('Unavailable', 'this Docker host is no longer in use as a node');
+const closedError = () => new RuntimeError('Unavailable', 'this Docker host is no longer in use as a node');
 
-/** Resolves too if somebody else was quicker. */
-export async function gone(removal: Promise<unknown>): Promise<void> {
+/** Ignores the error if the resource is already removed or being removed. */
+export async function ignoreRemoved(removal: Promise<unknown>): Promise<void> {
   try {
     await removal;
   } catch (error) {
-    const underWay =
+    const alreadyRemoved =
       error instanceof EngineError && (error.status === 404 || /already in progress/.test(error.message));
-    if (!underWay) throw error;
+    if (!alreadyRemoved) throw error;
   }
 }

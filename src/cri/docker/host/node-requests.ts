@@ -1,4 +1,4 @@
-// What a node asks of an engine for itself, beside its pods: a volume, a network and a container, all of one name. The dry run shows the same requests.
+// Engine requests that create a node's volume, network and container, which share one name. The dry run prints them.
 
 import type { NodeNetworkConfig } from '../../node-os.ts';
 import { clusterLabel, labelsOf } from '../engine/labels.ts';
@@ -13,7 +13,7 @@ export interface NodeNames {
 /** Holds the pods' files. */
 export const volumeRequest = ({ name, nodeName }: NodeNames) => ({ Name: name, Labels: labelsOf(nodeName, 'node') });
 
-/** The pods' addresses. */
+/** The pod network. */
 export const networkRequest = ({ name, nodeName }: NodeNames, podCidr: string) => ({
   Name: name,
   Driver: 'bridge',
@@ -22,15 +22,15 @@ export const networkRequest = ({ name, nodeName }: NodeNames, podCidr: string) =
   IPAM: { Config: [{ Subnet: podCidr, IPRange: lowerHalf(podCidr), Gateway: addressIn(podCidr, 1) }] },
 });
 
-/** The container that is the node. */
+/** The node's container. */
 export const nodeRequest = ({ name, nodeName, cluster }: NodeNames, image: string, config: NodeNetworkConfig) => ({
   Image: image,
   Hostname: nodeName,
   Labels: { ...labelsOf(nodeName, 'node'), [clusterLabel]: cluster },
   HostConfig: {
-    // what it takes to enter the pods' networks and the engine's view of the host's files, and to mount and own pods' volumes there
+    // Needed to enter pod network namespaces and the engine's mount namespace, and to mount and chown volumes there.
     CapAdd: ['SYS_ADMIN', 'SYS_PTRACE', 'NET_ADMIN', 'DAC_READ_SEARCH'],
-    // its end of the cluster's Ethernet is a TAP device
+    // Allows the TAP device that connects to the cluster's Ethernet.
     DeviceCgroupRules: ['c 10:200 rwm'],
     SecurityOpt: ['apparmor=unconfined', 'seccomp=unconfined'],
     PidMode: 'host',
@@ -45,13 +45,13 @@ export const nodeRequest = ({ name, nodeName, cluster }: NodeNames, image: strin
 const addressOf = ({ podCidr, nodeIp }: NodeNetworkConfig) =>
   inRange(podCidr, nodeIp) ? nodeIp : addressIn(podCidr, 2);
 
-/** From these the engine takes addresses; the others are given out here (pod-network.ts). */
+/** The engine allocates from this half; pod-network.ts allocates from the other. */
 function lowerHalf(cidr: string): string {
   const [base, length] = cidr.split('/');
   return `${base}/${Number(length) + 1}`;
 }
 
-/** Those that pods get, without the last one, which means all of them. */
+/** The pod IPs: the upper half of the CIDR, without the broadcast address. */
 export function podAddresses(cidr: string): string[] {
   const half = 2 ** (31 - Number(cidr.split('/')[1]));
   return Array.from({ length: half - 1 }, (_, i) => addressIn(cidr, half + i));
@@ -65,7 +65,7 @@ function addressIn(cidr: string, n: number): string {
   return [24, 16, 8, 0].map((shift) => Math.floor(value / 2 ** shift) % 256).join('.');
 }
 
-/** Whether an address is one that a node may have in its pods' range. */
+/** Whether an IP is in the pod CIDR and is not its network, gateway or broadcast address. */
 export function inRange(cidr: string, ip: string): boolean {
   const [base = '', length = '32'] = cidr.split('/');
   const size = 2 ** (32 - Number(length));

@@ -1,4 +1,4 @@
-// What kubelet and kube-proxy do to a Docker host beside containers. Pods' files are in the node's volume, probes leave from the node's own network.
+// The NodeOs of a Docker host. Pod files are in the node's volume, and probes originate in its network namespace.
 
 import type { Clock } from '../../../env/clock.ts';
 import { collect } from '../../../lib/encoding/bytes.ts';
@@ -52,7 +52,7 @@ export class DockerOs implements NodeOs {
     return {
       cpu: info.NCPU,
       memoryBytes: info.MemTotal,
-      ephemeralStorageBytes: await this.room(),
+      ephemeralStorageBytes: await this.storageCapacity(),
       kernelVersion: info.KernelVersion,
       osImage: info.OperatingSystem,
       architecture: architectures[info.Architecture] ?? info.Architecture,
@@ -63,11 +63,11 @@ export class DockerOs implements NodeOs {
   }
 
   /** Bytes of the file system that pods write to; 0 until the node's container runs. */
-  private async room(): Promise<number> {
+  private async storageCapacity(): Promise<number> {
     const node = this.host.current;
     if (!node) return 0;
-    const said = await runOnHost(node, ['df', '-Pk', await this.host.directory()]);
-    return Number(/\n\S+\s+(\d+)/.exec(said)?.[1] ?? 0) * 1024;
+    const output = await runOnHost(node, ['df', '-Pk', await this.host.directory()]);
+    return Number(/\n\S+\s+(\d+)/.exec(output)?.[1] ?? 0) * 1024;
   }
 
   configureNetwork(config: NodeNetworkConfig): Promise<void> {
@@ -83,29 +83,29 @@ export class DockerOs implements NodeOs {
     const kind = medium === 'Memory' ? 'memory' : 'volumes';
     const path = `${await this.host.directory()}/pods/${podUid}/${kind}/${volume}`;
     const mode = gid === undefined ? '777' : '2777';
-    const seen = this.host.seen(node, path);
-    const there = await node.agent.batch(['exists', seen, 'd']).then(
+    const nodePath = this.host.pathInNode(node, path);
+    const exists = await node.agent.batch(['exists', nodePath, 'd']).then(
       () => true,
       () => false,
     );
-    if (there) return path;
-    await node.agent.batch(['mkdir', seen, mode]);
+    if (exists) return path;
+    await node.agent.batch(['mkdir', nodePath, mode]);
     if (medium === 'Memory') {
       const options = `mode=${mode}${sizeLimit ? `,size=${sizeLimit}` : ''}`;
       await runOnHost(node, ['mount', '-t', 'tmpfs', '-o', options, 'tmpfs', path]);
     }
-    if (gid !== undefined) await node.agent.batch(['chown', seen, '0', String(gid)]);
+    if (gid !== undefined) await node.agent.batch(['chown', nodePath, '0', String(gid)]);
     return path;
   }
 
   async writeVolume(path: string, files: VolumeFile[]): Promise<void> {
     const node = await this.host.node();
-    await atomicWrite(node.agent, this.host.seen(node, path), files, this.clock.now());
+    await atomicWrite(node.agent, this.host.pathInNode(node, path), files, this.clock.now());
   }
 
   async readFile(path: string, limitBytes: number): Promise<Uint8Array | undefined> {
     const node = await this.host.node();
-    const [content] = await node.agent.read([this.host.seen(node, path)], limitBytes);
+    const [content] = await node.agent.read([this.host.pathInNode(node, path)], limitBytes);
     return content;
   }
 
@@ -113,7 +113,7 @@ export class DockerOs implements NodeOs {
     const script = 'for each in "$1"/memory/*; do [ -e "$each" ] && umount -l "$each"; done; rm -rf "$1"';
     const path = `${await this.host.directory()}/pods/${podUid}`;
     const node = await this.host.node();
-    clearWriteCache(node.agent, this.host.seen(node, path));
+    clearWriteCache(node.agent, this.host.pathInNode(node, path));
     await runOnHost(node, ['sh', '-c', script, 'sh', path]);
   }
 
@@ -128,7 +128,7 @@ export class DockerOs implements NodeOs {
   async hostPath(path: string, type: string): Promise<string> {
     const kind = hostPathKinds[type];
     if (!kind) {
-      // containerd makes a directory of what is not there
+      // containerd creates a missing path as a directory.
       await runOnHost(await this.host.node(), ['sh', '-c', '[ -e "$1" ] || mkdir -p "$1"; true', 'sh', path]);
       return path;
     }

@@ -1,7 +1,7 @@
-// What a node would do to a Docker host, found out by requests that only read: the dry run.
+// The dry run: lists the changes that a node would make to a Docker host, using only read-only requests.
 
 import type { NodeNetworkConfig } from '../../node-os.ts';
-import { requestWords } from '../engine/command-words.ts';
+import { formatRequest } from '../engine/command-words.ts';
 import { Engine, EngineError } from '../engine/engine.ts';
 import { filtersFor, nodeLabel } from '../engine/labels.ts';
 import type { DockerNodeOptions } from '../index.ts';
@@ -45,7 +45,7 @@ export async function planOf(
   ];
   const lines = [`${nodeName}: Docker ${ServerVersion} at ${socketPath}, ${OperatingSystem}, ${NCPU} processors`];
   for (const { kind, at, would } of steps)
-    lines.push((await isThere(engine, at)) ? `  has the ${kind} already` : `  would ${would}`);
+    lines.push((await exists(engine, at)) ? `  has the ${kind} already` : `  would ${would}`);
   const own = await engine.json<unknown[]>('GET', '/containers/json', {
     query: { all: true, filters: filtersFor(nodeName) },
   });
@@ -56,9 +56,9 @@ export async function planOf(
   ];
 }
 
-const post = (path: string, body: unknown) => requestWords('POST', path, body) ?? '';
+const post = (path: string, body: unknown) => formatRequest('POST', path, body) ?? '';
 
-async function isThere(engine: Engine, path: string): Promise<boolean> {
+async function exists(engine: Engine, path: string): Promise<boolean> {
   try {
     await engine.json('GET', path);
     return true;

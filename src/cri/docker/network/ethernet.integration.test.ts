@@ -1,4 +1,4 @@
-// Two nodes, each with a network of its own on the engine, and a wire between them that is in this process.
+// Nodes with separate Docker networks, connected by an in-process Ethernet link.
 
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { ScaledClock } from '../../../env/scaled-clock.ts';
@@ -10,10 +10,10 @@ import { noEngine, startTestEngine, type TestEngine } from '../testing/engine.ts
 skipIf(noEngine).describe('Docker hosts on one Ethernet', { timeout: 120_000 }, () => {
   let host: TestEngine;
   let nodes: DockerNode[];
-  let whole = true;
+  let linkUp = true;
 
   const clusterCidr = '10.244.0.0/16';
-  // one has its address among its pods', as without a page, the other as the page's nodes have it
+  // A node IP is inside the pod CIDR in a headless cluster, and outside it in a page's cluster.
   const networks = [
     { nodeName: 'a', nodeIp: '10.244.1.2', podCidr: '10.244.1.0/24', clusterCidr },
     { nodeName: 'b', nodeIp: '10.244.2.2', podCidr: '10.244.2.0/24', clusterCidr },
@@ -27,8 +27,8 @@ skipIf(noEngine).describe('Docker hosts on one Ethernet', { timeout: 120_000 }, 
       createDockerNode(new ScaledClock(), {
         socketPath: host.socketPath,
         nodeName,
-        // a pair is a segment
-        onFrames: (frames) => whole && nodes[i ^ 1]?.receiveFrames(frames),
+        // Each pair of nodes shares a segment.
+        onFrames: (frames) => linkUp && nodes[i ^ 1]?.receiveFrames(frames),
       }),
     );
     for (const [i, network] of networks.entries()) {
@@ -54,7 +54,7 @@ skipIf(noEngine).describe('Docker hosts on one Ethernet', { timeout: 120_000 }, 
   test.each([
     ['addresses among their pods', 0],
     ['addresses of their own', 2],
-  ])('pods of nodes with %s reach each other, as they are, and again after a cut', async (_, first) => {
+  ])('pods of nodes with %s connect without NAT, and again after a partition', async (_, first) => {
     const server = await pod(
       first,
       'mkdir /www; dd if=/dev/urandom of=/www/file bs=1M count=20; httpd -f -p 80 -h /www',
@@ -73,9 +73,9 @@ skipIf(noEngine).describe('Docker hosts on one Ethernet', { timeout: 120_000 }, 
     const peers = () => server.runtime.execSync(server.id, ['netstat', '-tn'], 30);
     await expect.poll(async () => new TextDecoder().decode((await peers()).stdout)).toContain(`:${client.ip}:`);
     await connected;
-    whole = false;
+    linkUp = false;
     expect(await run(`ping -c 1 -W 1 ${server.ip}`)).toContain('100% packet loss');
-    whole = true;
+    linkUp = true;
     expect(await run(fetched)).toBe(sum);
   });
 });

@@ -1,7 +1,7 @@
-// A Docker host's end of the cluster's Ethernet: a device in the node's container, whose frames cross the engine's socket. Pods reach other nodes' through it.
-//
-// Invariants: nothing is asked of the machine's own network; what no node of the cluster has is unreachable from here, and does not leave to that network; frames
-// that come faster than the engine takes them are lost, as in a switch.
+// Connects a Docker host to the cluster's Ethernet, through a TAP device in the node's container whose frames cross the
+// engine's socket.
+// Invariants: the host's own network is not used; traffic to cluster addresses that no node owns never leaks to it;
+// frames are dropped when the engine falls behind, as in a switch.
 
 import type { Socket } from 'node:net';
 import { concat } from '../../../lib/encoding/bytes.ts';
@@ -15,8 +15,8 @@ import { outputFrames } from '../engine/streams.ts';
 import type { AgentSession } from '../host/agent-session.ts';
 
 const device = 'cluster0';
-/** Bytes on their way to the engine beyond which frames are lost. */
-const queue = 4 * 1024 * 1024;
+/** Frames are dropped once this many bytes are queued for the engine. */
+const maxQueuedBytes = 4 * 1024 * 1024;
 
 export class HostEthernet {
   private readonly engine: Engine;
@@ -24,7 +24,7 @@ export class HostEthernet {
   private socket: Socket | undefined;
   private routes: NodeNetworkConfig['routes'] = [];
 
-  /** `deliver` hears of each frame that leaves the node. */
+  /** `deliver` receives the frames that leave the node. */
   constructor(engine: Engine, deliver: (frames: Uint8Array[]) => void) {
     this.engine = engine;
     this.deliver = deliver;
@@ -32,11 +32,14 @@ export class HostEthernet {
 
   /** Frames for the node. */
   send(frames: readonly Uint8Array[]): void {
-    if (this.socket && this.socket.writableLength < queue) this.socket.write(packFrames(frames));
+    if (this.socket && this.socket.writableLength < maxQueuedBytes) this.socket.write(packFrames(frames));
   }
 
-  /** Plugs the node's container in, until the session ends; that ends with the connection, too. Rejects if there is no such device. */
-  async plug(session: AgentSession, containerId: string, network: NodeNetworkConfig): Promise<void> {
+  /**
+   * Connects the node's container until the session ends. Losing the link ends the session. Rejects if there is no TAP
+   * device.
+   */
+  async connect(session: AgentSession, containerId: string, network: NodeNetworkConfig): Promise<void> {
     const { agent, ended, close } = session;
     const { Id } = await this.engine.json<{ Id: string }>('POST', `/containers/${containerId}/exec`, {
       body: { AttachStdin: true, AttachStdout: true, AttachStderr: true, Cmd: ['/agent', 'wire', device] },
@@ -45,11 +48,11 @@ export class HostEthernet {
     const socket = await this.engine.takeOver(`/exec/${Id}/start`, { body, timeout: 0 });
     void ended.then(() => socket.destroy());
     await new Promise<void>((resolve, reject) => {
-      this.carry(socket, resolve).then((said) => {
+      this.pump(socket, resolve).then((stderr) => {
         if (this.socket === socket) this.socket = undefined;
         close();
         reject(
-          new RuntimeError('Unavailable', `the node cannot reach other nodes: ${said || 'the engine disconnected'}`),
+          new RuntimeError('Unavailable', `the node cannot reach other nodes: ${stderr || 'the engine disconnected'}`),
         );
       });
     });
@@ -59,27 +62,27 @@ export class HostEthernet {
       ...['mac', device, macAddress(nodeIp), 'address', device, `${nodeIp}/16`, 'link-up', device],
       ...['route', clusterCidr, device],
     ]);
-    await this.lead(agent, network);
+    await this.syncRoutes(agent, network);
   }
 
-  /** Leads to the other nodes' pods. */
-  async lead(agent: Agent, { routes }: NodeNetworkConfig): Promise<void> {
-    const gone = this.routes.filter(({ podCidr }) => !routes.some((kept) => kept.podCidr === podCidr));
+  /** Updates the routes to other nodes' pod CIDRs. */
+  async syncRoutes(agent: Agent, { routes }: NodeNetworkConfig): Promise<void> {
+    const stale = this.routes.filter(({ podCidr }) => !routes.some((kept) => kept.podCidr === podCidr));
     await agent.batch([
-      ...gone.flatMap(({ podCidr }) => ['route-delete', podCidr]),
+      ...stale.flatMap(({ podCidr }) => ['route-delete', podCidr]),
       ...routes.flatMap(({ podCidr, via }) => ['route', podCidr, via]),
     ]);
     this.routes = routes;
   }
 
-  /** Resolves with the program's last words when the connection is over. */
-  private async carry(socket: Socket, begun: () => void): Promise<string> {
+  /** Resolves with the program's stderr when the connection closes. */
+  private async pump(socket: Socket, onReady: () => void): Promise<string> {
     let rest: Uint8Array = new Uint8Array();
-    let said = '';
+    let stderr = '';
     try {
       for await (const { stream, bytes } of outputFrames(socket)) {
         if (stream === 'stderr') {
-          said += new TextDecoder().decode(bytes);
+          stderr += new TextDecoder().decode(bytes);
           continue;
         }
         const batch = rest.length > 0 ? concat([rest, bytes]) : bytes;
@@ -87,14 +90,14 @@ export class HostEthernet {
         rest = batch.subarray(frames.reduce((sum, { length }) => sum + 4 + length, 0));
         if (frames[0]?.length === 0) {
           frames.shift();
-          begun();
+          onReady();
         }
         if (frames.length > 0) this.deliver(frames);
       }
     } catch {
-      // the engine went away
+      // The engine disconnected.
     }
     socket.destroy();
-    return said;
+    return stderr;
   }
 }

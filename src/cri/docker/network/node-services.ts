@@ -1,7 +1,6 @@
-// What a Docker host's node answers its pods itself: names at port 53 of its address, and the API server at the address where that is advertised, which leads
-// nowhere else from there.
-//
-// Invariant: both are open while the node's agent is connected, and open again with the next one.
+// Services that a Docker host's node provides to its pods: DNS on port 53, and the API server at its advertised
+// address, which is otherwise unreachable from there.
+// Invariant: both listen while the agent is connected, and are reopened for each new session.
 
 import type { Duplex } from '../../../lib/socket.ts';
 import type { ContainerHost } from '../../hosted-container.ts';
@@ -19,22 +18,22 @@ export interface NodeServices {
     /** Where it is advertised: "172.18.0.1". */
     address: string;
     port: number;
-    /** Takes one connection of a pod's. */
+    /** Handles a connection from a pod. */
     take(connection: Duplex): void;
   };
 }
 
 export async function openNodeServices({ agent, ended }: AgentSession, services: NodeServices): Promise<void> {
-  const over = new AbortController();
-  void ended.then(() => over.abort());
-  const { signal } = over;
+  const controller = new AbortController();
+  void ended.then(() => controller.abort());
+  const { signal } = controller;
   const { address, port, take } = services.apiServer;
   await agent.batch(['address', 'lo', `${address}/32`]);
   await acceptConnections(agent, ['host', address, 'port', String(port)], signal, take);
   services.dns({
     signal,
     listen: (each) => openDatagrams(agent, each, signal),
-    accept: (each, taker) =>
-      acceptStreams(agent, ['port', String(each)], signal, (stream, info) => taker(asDuplex(stream), info)),
+    accept: (each, handler) =>
+      acceptStreams(agent, ['port', String(each)], signal, (stream, info) => handler(asDuplex(stream), info)),
   });
 }

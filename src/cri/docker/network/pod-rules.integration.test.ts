@@ -1,5 +1,5 @@
-// Compares what the agent loads with what the real nft loads from the same scripts, in network namespaces that this file creates. Needs root and nft.
-// NFTABLES_RUNS=200 makes the seeded comparison longer.
+// Compares what the agent loads with what the real nft loads from the same scripts, in network namespaces that this
+// file creates. Needs root and nft. NFTABLES_RUNS=200 makes the seeded comparison longer.
 
 import { type ChildProcess, execFileSync, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
@@ -151,7 +151,10 @@ skipIf(!hasNft && 'test:docker: needs nft and root').describe(
       });
     }
 
-    /** The sorted chains and sets, without the comments of tables and sets. nft turns a set of one element into a comparison. */
+    /**
+     * The sorted chains and sets, without the comments of tables and sets. nft turns a set of one element into a
+     * comparison.
+     */
     const listing = (pid: number) =>
       nft(pid, 'list ruleset')
         .replace(/^\s*comment .*\n/gm, '')

@@ -1,7 +1,6 @@
-// kube-proxy's rules on a Docker host. They are in the node's own network and in each pod's, where a connection to a Service turns into one to a pod before it
-// leaves: the rules of the machine's network are not touched.
-//
-// Invariant: all networks have the same tables; a new pod gets those of the node before its first container starts.
+// kube-proxy's rules on a Docker host. They are loaded into the network namespaces of the node and of each pod, so
+// Service traffic is translated before it leaves the pod and the host's rules stay untouched.
+// Invariant: all these namespaces have the same tables; a new pod gets them before its first container starts.
 
 import { Serial } from '../../../lib/async/serial.ts';
 import { RuntimeError } from '../../runtime.ts';
@@ -25,7 +24,10 @@ export class PodRules {
     this.containers = containers;
   }
 
-  /** Applies a script in the node's network namespace, then in every pod's. Rejects, changing nothing, if it fails in the node's. */
+  /**
+   * Applies a script in the node's network namespace, then in every pod's. Rejects, changing nothing, if it fails in
+   * the node's.
+   */
   apply(script: string): Promise<void> {
     return this.work.run(async () => {
       const commands = parseScript(script);
@@ -36,7 +38,8 @@ export class PodRules {
       const pids = (await this.containers.list('sandbox'))
         .filter((sandbox) => sandbox.State.Running && !sandboxConfigOf(sandbox).hostNetwork)
         .map(({ State }) => State.Pid);
-      // A pod that is out of sync gets whole tables. If that fails too, it has exited, or is still starting and gets them from `add`.
+      // A pod that is out of sync gets whole tables. If that fails too, it has exited, or is still starting and gets
+      // them from `add`.
       const failed = await this.load(pids, commands);
       if (failed.size > 0) await this.load([...failed.keys()], this.ruleset.replay());
     });

@@ -1,6 +1,8 @@
-// Compiles kube-proxy's nftables commands to one netlink transaction, as `nft -f` does, so that a Docker host needs no nft.
+// Compiles kube-proxy's nftables commands to one netlink transaction, as `nft -f` does, so that a Docker host needs no
+// nft.
 //
-// Invariant: the kernel ends up with what nft would have given it, except for the comments of tables and sets; other syntax is an error, never ignored.
+// Invariant: the kernel ends up with what nft would have given it, except for the comments of tables and sets; other
+// syntax is an error, never ignored.
 
 import { batch, encode, list, type Message, message } from './netlink.ts';
 import { compileRule } from './rule.ts';

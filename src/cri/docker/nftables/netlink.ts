@@ -1,4 +1,5 @@
-// The wire format of nf_tables, from <linux/netfilter/nf_tables.h>. Host byte order is little-endian on both supported architectures.
+// The wire format of nf_tables, from <linux/netfilter/nf_tables.h>. Host byte order is little-endian on both supported
+// architectures.
 
 /** The attributes of each structure. An attribute's type is its position, counted from 1. */
 const structures = {
@@ -94,7 +95,9 @@ export function message<S extends keyof typeof messageTypes>(
   return { type, flags: verb === 'add' ? NLM_F_CREATE | NLM_F_APPEND : 0, body: encode(kind, fields) };
 }
 
-/** One transaction. The messages of the first group have sequence number 1, and so on; the kernel quotes it in an error. */
+/**
+ * One transaction. The messages of the first group have sequence number 1, and so on; the kernel quotes it in an error.
+ */
 export function batch(groups: Message[][]): Buffer {
   const frame = ({ type, flags, body }: Message, sequence: number) => {
     // struct nlmsghdr and struct nfgenmsg, then the attributes

@@ -1,4 +1,5 @@
-// Compiles the statements of one nftables rule to the kernel's expressions. `nft --debug=netlink` shows the same for any rule.
+// Compiles the statements of one nftables rule to the kernel's expressions. `nft --debug=netlink` shows the same for
+// any rule.
 
 import { type Attributes, bigEndian, expression, type Fields, hostEndian, NFPROTO_IPV4 } from './netlink.ts';
 import { unsupported } from './script.ts';

@@ -14,7 +14,10 @@ export class Ruleset {
   /** A deleted table stays listed, so that `replay` deletes it too. */
   private readonly tables = new Map<string, Map<string, Collection> | undefined>();
 
-  /** Throws if the commands modify a table whose contents are unknown, such as one left by an earlier process. kube-proxy then sends the whole table. */
+  /**
+   * Throws if the commands modify a table whose contents are unknown, such as one left by an earlier process.
+   * kube-proxy then sends the whole table.
+   */
   check(commands: readonly Command[]): void {
     const declared = new Set(commands.filter(({ kind }) => kind === 'table').map(({ table }) => table));
     const unknown = commands.find(({ table }) => !declared.has(table) && !this.tables.get(table));

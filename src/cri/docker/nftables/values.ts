@@ -31,7 +31,10 @@ export function verdict(text: string): Attributes {
   return encode('data', { verdict: encode('verdict', { code: verdicts[name] ?? unsupported(text), chain }) });
 }
 
-/** User data of type 0, which only `nft list` reads: the comment of a rule or element, or the byte order of a set's keys. */
+/**
+ * User data of type 0, which only `nft list` reads: the comment of a rule or element, or the byte order of a set's
+ * keys.
+ */
 export const userData = (value: Buffer): Buffer => Buffer.concat([Buffer.of(0, value.length), value]);
 
 export const commentData = (comment?: string) => (comment ? userData(Buffer.from(`${comment}\0`)) : undefined);

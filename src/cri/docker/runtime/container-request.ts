@@ -1,56 +1,59 @@
-// A container as the kubelet describes it, in the words of the engine's "create".
+// Converts CRI configurations to the engine's create requests.
 
 import type { ContainerConfig, LinuxContainerResources, PodSandboxConfig, PortMapping } from '../../runtime.ts';
 import { addressLabel, configLabel, labelsOf, sandboxLabel } from '../engine/labels.ts';
 
-/** Logs are read back through the engine, and are turned over as a kubelet does it. */
+/** Logs are read through the engine, and rotated as the kubelet would. */
 const logs = { Type: 'json-file', Config: { 'max-size': '10m', 'max-file': '2' } };
 
-/** As Docker's Kubernetes shim named them: people know the order, and the engine refuses the same container twice. */
+/** dockershim's naming: users recognize it, and it makes the engine reject duplicates. */
 export const containerName = (name: string, pod: PodSandboxConfig['metadata'], attempt: number): string =>
   ['k8s', name, pod.name, pod.namespace, pod.uid, attempt].join('_');
 
-/** Limits; what is left out stays as it is. */
+/** Omitted limits stay unchanged. */
 export function resourceLimits(resources: LinuxContainerResources): Record<string, number> {
   const { cpuShares, cpuQuota, cpuPeriod, memoryLimitInBytes, oomScoreAdj } = resources;
   return {
     ...(cpuShares === undefined ? {} : { CpuShares: cpuShares }),
     ...(cpuQuota === undefined ? {} : { CpuQuota: cpuQuota > 0 ? cpuQuota : -1, CpuPeriod: cpuPeriod ?? 100_000 }),
-    // no swap beside it
+    // No swap.
     ...(memoryLimitInBytes ? { Memory: memoryLimitInBytes, MemorySwap: memoryLimitInBytes } : {}),
-    // no pod outlives the machine's own programs
+    // Never protect a pod from the OOM killer at the expense of host processes.
     ...(oomScoreAdj === undefined ? {} : { OomScoreAdj: Math.max(0, oomScoreAdj) }),
   };
 }
 
 const portKey = ({ protocol, containerPort }: PortMapping) => `${containerPort}/${protocol.toLowerCase()}`;
 
-/** The container that holds a pod's namespaces. `network`: the node's network, or "container:<id>", or the address that it gets in a network of its own. */
+/**
+ * The container that holds a pod's namespaces. `network` is the node's Docker network, "container:<id>", or the IP of a
+ * sandbox that creates its own namespace.
+ */
 export function sandboxRequest(
   config: PodSandboxConfig,
   image: string,
   nodeName: string,
   network: string | { ip: string },
 ) {
-  const isAlone = typeof network === 'object';
+  const unsharesNetwork = typeof network === 'object';
   const ports = config.hostNetwork ? [] : (config.portMappings ?? []);
   return {
     Image: image,
-    ...(isAlone ? { Cmd: ['alone'] } : {}),
+    ...(unsharesNetwork ? { Cmd: ['alone'] } : {}),
     ...(config.hostNetwork ? {} : { Hostname: config.hostname }),
     Labels: {
       ...labelsOf(nodeName, 'sandbox'),
       [configLabel]: JSON.stringify(config),
-      ...(isAlone ? { [addressLabel]: network.ip } : {}),
+      ...(unsharesNetwork ? { [addressLabel]: network.ip } : {}),
     },
     ExposedPorts: Object.fromEntries(ports.map((port) => [portKey(port), {}])),
     HostConfig: {
-      NetworkMode: isAlone ? 'host' : network,
-      // to leave the machine's network; then it has no capability at all
-      ...(isAlone ? { CapDrop: ['ALL'], CapAdd: ['SYS_ADMIN'] } : {}),
+      NetworkMode: unsharesNetwork ? 'host' : network,
+      // Needed to unshare the network namespace, after which the agent drops it.
+      ...(unsharesNetwork ? { CapDrop: ['ALL'], CapAdd: ['SYS_ADMIN'] } : {}),
       IpcMode: config.hostIpc ? 'host' : 'shareable',
       Sysctls: config.sysctls,
-      // a port of the machine is opened to the machine alone, unless the pod names an address
+      // Host ports bind to loopback unless the pod sets hostIP.
       PortBindings: Object.fromEntries(
         ports.map((port) => [portKey(port), [{ HostIp: port.hostIp || '127.0.0.1', HostPort: String(port.hostPort) }]]),
       ),
@@ -59,7 +62,7 @@ export function sandboxRequest(
   };
 }
 
-export interface ContainerPlace {
+export interface ContainerContext {
   nodeName: string;
   sandboxId: string;
   sandbox: PodSandboxConfig;
@@ -70,9 +73,9 @@ export interface ContainerPlace {
 }
 
 /** One container of a pod. */
-export function containerRequest(config: ContainerConfig, place: ContainerPlace) {
+export function containerRequest(config: ContainerConfig, context: ContainerContext) {
   const { securityContext: security, resources, mounts, processesOf } = config;
-  const { sandboxId, sandbox, nodeName, files } = place;
+  const { sandboxId, sandbox, nodeName, files } = context;
   const taken = new Set(mounts.map(({ containerPath }) => containerPath));
   const own = ['hosts', 'hostname', 'resolv.conf'].filter((name) => !taken.has(`/etc/${name}`));
   const pid =
@@ -108,7 +111,7 @@ export function containerRequest(config: ContainerConfig, place: ContainerPlace)
     OpenStdin: config.stdin,
     StdinOnce: config.stdinOnce,
     Tty: config.tty,
-    // probes are the kubelet's
+    // The kubelet runs the probes.
     Healthcheck: { Test: ['NONE'] },
     HostConfig: {
       NetworkMode: `container:${sandboxId}`,
@@ -123,7 +126,7 @@ export function containerRequest(config: ContainerConfig, place: ContainerPlace)
             Source: hostPath,
             Target: containerPath,
             ReadOnly: readonly,
-            // left out, it is what the engine thinks right for the place
+            // If omitted, the engine chooses the propagation for the path.
             ...(propagation ? { BindOptions: { Propagation: propagations[propagation] } } : {}),
           })),
       ],
@@ -142,7 +145,7 @@ export function containerRequest(config: ContainerConfig, place: ContainerPlace)
       GroupAdd: security.supplementalGroups.map(String),
       SecurityOpt: [
         ...(security.noNewPrivs ? ['no-new-privileges'] : []),
-        ...(place.seccomp === undefined ? [] : [`seccomp=${place.seccomp}`]),
+        ...(context.seccomp === undefined ? [] : [`seccomp=${context.seccomp}`]),
       ],
       LogConfig: logs,
     },

@@ -1,6 +1,5 @@
-// A node's containers as the engine keeps them: nothing is remembered here that a restart of the kubelet would lose.
-//
-// Invariants: what lacks the node's label does not exist for the kubelet; a container's details are asked for once per state.
+// Reads a node's containers from the engine, which holds all state that must survive a kubelet restart.
+// Invariants: containers without the node's label are invisible; listing inspects a container once per state.
 
 import {
   type ContainerStats,
@@ -17,7 +16,7 @@ interface Listed {
   State: string;
 }
 
-/** What /containers/{id}/json says, as far as it is used. */
+/** The fields used from /containers/{id}/json. */
 export interface Inspected {
   Id: string;
   Created: string;
@@ -44,7 +43,7 @@ interface EngineStats {
   memory_stats?: { usage?: number; stats?: Record<string, number> };
 }
 
-type Kept = Pick<ContainerStatus, 'metadata' | 'image' | 'labels' | 'annotations'> & { podUid: string };
+type StoredConfig = Pick<ContainerStatus, 'metadata' | 'image' | 'labels' | 'annotations'> & { podUid: string };
 
 export class DockerContainers {
   private readonly engine: Engine;
@@ -70,7 +69,7 @@ export class DockerContainers {
     return this.find(Id);
   }
 
-  /** One of this node's containers, as it is now. */
+  /** Inspects one of this node's containers, bypassing the cache. */
   async find(id: string): Promise<Inspected | undefined> {
     try {
       const inspected = await this.engine.json<Inspected>('GET', `/containers/${encodeURIComponent(id)}/json`);
@@ -94,7 +93,7 @@ export class DockerContainers {
   async getRunning(id: string): Promise<Inspected> {
     const found = await this.get(id);
     if (!found.State.Running)
-      throw new RuntimeError('FailedPrecondition', `container "${id}" is in ${stateWord(found)} state`);
+      throw new RuntimeError('FailedPrecondition', `container "${id}" is in ${stateName(found)} state`);
     return found;
   }
 
@@ -111,7 +110,7 @@ export class DockerContainers {
 
   async status(container: Inspected): Promise<ContainerStatus> {
     const { Id, State, Config, Created } = container;
-    const { podUid: _, ...kept } = JSON.parse(Config.Labels[configLabel] ?? '{}') as Kept;
+    const { podUid: _, ...stored } = JSON.parse(Config.Labels[configLabel] ?? '{}') as StoredConfig;
     const failed = State.Status === 'created' && State.Error !== '';
     const state = failed ? 'exited' : (states[State.Status] ?? 'unknown');
     const ended = state === 'exited';
@@ -120,11 +119,11 @@ export class DockerContainers {
     return {
       id: Id,
       podSandboxId: Config.Labels[sandboxLabel] ?? '',
-      ...kept,
+      ...stored,
       state,
       createdAt,
       startedAt,
-      // the engine notes a start when it hears of it, which may be after the end
+      // The engine records the start asynchronously, possibly after the exit.
       finishedAt: ended ? Math.max(startedAt, timeOf(State.FinishedAt)) : 0,
       exitCode: failed ? 128 : ended ? State.ExitCode : 0,
       reason: failed ? 'StartError' : ended ? endReason(State) : '',
@@ -141,7 +140,7 @@ export class DockerContainers {
       .json<EngineStats>('GET', `/containers/${Id}/stats`, { query })
       .catch(() => ({}) as EngineStats);
     if (!cpu || memory?.usage === undefined) return undefined;
-    // the names under the first and the second version of cgroups
+    // The field names of cgroup v1 and v2.
     const idle = memory.stats?.['total_inactive_file'] ?? memory.stats?.['inactive_file'] ?? 0;
     const cfs = cpu.throttling_data;
     return {
@@ -181,9 +180,9 @@ const states: Readonly<Record<string, ContainerStatus['state']>> = {
   dead: 'exited',
 };
 
-const stateWord = ({ State }: Inspected) => `CONTAINER_${(states[State.Status] ?? 'unknown').toUpperCase()}`;
+const stateName = ({ State }: Inspected) => `CONTAINER_${(states[State.Status] ?? 'unknown').toUpperCase()}`;
 
-/** The engine says year 1 for what has not happened. */
+/** The engine reports an unset time as year 1. */
 const timeOf = (text: string) => Math.max(0, Date.parse(text) || 0);
 
 const endReason = ({ OOMKilled, ExitCode }: Inspected['State']) =>
@@ -193,8 +192,8 @@ export const sandboxConfigOf = ({ Config }: Inspected): PodSandboxConfig =>
   JSON.parse(Config.Labels[configLabel] ?? '{}') as PodSandboxConfig;
 
 export const podUidOf = (labels: Readonly<Record<string, string>>): string => {
-  const kept = JSON.parse(labels[configLabel] ?? '{}') as Partial<Kept> & Partial<PodSandboxConfig>;
-  return kept.podUid ?? kept.metadata?.uid ?? '';
+  const stored = JSON.parse(labels[configLabel] ?? '{}') as Partial<StoredConfig> & Partial<PodSandboxConfig>;
+  return stored.podUid ?? stored.metadata?.uid ?? '';
 };
 
 export function sandboxStatus(sandbox: Inspected): PodSandboxStatus {

@@ -1,4 +1,4 @@
-// The engine's events about a node's containers, as the CRI tells them.
+// Converts the engine's events for a node's containers to CRI events.
 
 import { createInterface } from 'node:readline';
 import { realNow } from '../../../env/scaled-clock.ts';
@@ -12,7 +12,7 @@ interface EngineEvent {
   Actor: { ID: string; Attributes: Record<string, string> };
 }
 
-/** Follows the engine from now on, not from the first read. Reading rejects when the engine goes away, and ends when the signal aborts. */
+/** Subscribes immediately, not on the first read. Iteration rejects if the engine disconnects, and ends on abort. */
 export function followEvents(
   engine: Engine,
   containers: DockerContainers,
@@ -21,12 +21,12 @@ export function followEvents(
 ): AsyncIterable<ContainerEvent> {
   const filters = filtersFor(nodeName, { type: ['container'], event: ['start', 'die', 'destroy'] });
   const query = { filters, since: (realNow() / 1000).toFixed(3) };
-  const answer = engine.open('GET', '/events', { query, signal, timeout: 0 });
-  answer.catch(() => {});
+  const response = engine.open('GET', '/events', { query, signal, timeout: 0 });
+  response.catch(() => {});
   return {
     async *[Symbol.asyncIterator]() {
       try {
-        for await (const line of createInterface({ input: await answer })) {
+        for await (const line of createInterface({ input: await response })) {
           const event = line === '' ? undefined : await translate(JSON.parse(line) as EngineEvent, containers);
           if (event) yield event;
         }

@@ -1,4 +1,4 @@
-// Images: the engine's own store and its own pulls. They are the host's, not the node's: the kubelet collects none of them.
+// Images are stored and pulled by the engine. They belong to the host, so the kubelet never garbage-collects them.
 
 import { messageOf } from '../../../lib/errors.ts';
 import { formatImageReference, imageRepository, parseImageReference } from '../../image-reference.ts';
@@ -42,11 +42,11 @@ export class DockerImages {
         if (error instanceof RuntimeError) throw error;
         failure ??= error;
       }
-    const words = messageOf(failure);
+    const message = messageOf(failure);
     const hint = present ? '; the host has an image of this name, which imagePullPolicy: IfNotPresent would use' : '';
     throw new RuntimeError(
-      missing.test(words) ? 'NotFound' : 'Unavailable',
-      `failed to pull and unpack image "${full}": ${words}${hint}`,
+      missing.test(message) ? 'NotFound' : 'Unavailable',
+      `failed to pull and unpack image "${full}": ${message}${hint}`,
     );
   }
 
@@ -58,7 +58,7 @@ export class DockerImages {
     // Go's base64.URLEncoding requires the padding that Node's base64url omits
     const login = Buffer.from(JSON.stringify(credentials ?? {})).toString('base64url');
     const headers = { 'X-Registry-Auth': login.padEnd(Math.ceil(login.length / 4) * 4, '=') };
-    // a registry may be slow to begin, and the engine says nothing meanwhile
+    // No timeout: the engine sends nothing while it waits for a slow registry.
     const call = { query: { fromImage: image }, headers, timeout: 0 };
     await followProgress(await this.engine.open('POST', '/images/create', call), progress);
   }
@@ -67,7 +67,7 @@ export class DockerImages {
     try {
       const image = await this.engine.json<EngineImage>('GET', `/images/${encodeURIComponent(name)}/json`);
       const user = Number.parseInt(image.Config?.User || '0', 10);
-      return { ...described(image), ...(Number.isNaN(user) ? {} : { uid: user }) };
+      return { ...toImage(image), ...(Number.isNaN(user) ? {} : { uid: user }) };
     } catch (error) {
       if (error instanceof EngineError && (error.status === 404 || error.status === 400)) return undefined;
       throw error;
@@ -75,7 +75,7 @@ export class DockerImages {
   }
 
   async list(): Promise<Image[]> {
-    return (await this.engine.json<EngineImage[]>('GET', '/images/json')).map(described);
+    return (await this.engine.json<EngineImage[]>('GET', '/images/json')).map(toImage);
   }
 
   async remove(name: string): Promise<void> {
@@ -96,6 +96,6 @@ function repositoryOf(name: string): string | undefined {
 
 const named = (names: string[] | null) => (names ?? []).filter((name) => !name.startsWith('<none>'));
 
-function described({ Id, RepoTags, RepoDigests, Size }: EngineImage): Image {
+function toImage({ Id, RepoTags, RepoDigests, Size }: EngineImage): Image {
   return { id: Id, repoTags: named(RepoTags), repoDigests: named(RepoDigests), size: Size };
 }

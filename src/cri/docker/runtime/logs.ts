@@ -20,11 +20,11 @@ export function logQuery({ follow, tailLines, sinceTime }: LogOptions) {
   };
 }
 
-/** Lines as they come: "<time> <text>". A line longer than the engine's buffer comes in pieces, all but the last without a newline. */
+/** Streams "<time> <text>" lines. The engine splits long lines; only the last part ends in a newline. */
 export async function* logLines(response: IncomingMessage, tty: boolean): AsyncGenerator<LogLine> {
   if (!tty) {
     for await (const { stream, bytes } of outputFrames(response)) {
-      const line = timed(bytes, stream);
+      const line = parseLine(bytes, stream);
       if (line) yield line;
     }
     return;
@@ -33,16 +33,16 @@ export async function* logLines(response: IncomingMessage, tty: boolean): AsyncG
   for await (const chunk of response as AsyncIterable<Buffer>) {
     rest = Buffer.concat([rest, chunk]);
     for (let end = rest.indexOf(newline); end >= 0; end = rest.indexOf(newline)) {
-      const line = timed(rest.subarray(0, end + 1), 'stdout');
+      const line = parseLine(rest.subarray(0, end + 1), 'stdout');
       rest = rest.subarray(end + 1);
       if (line) yield line;
     }
   }
-  const last = timed(rest, 'stdout');
+  const last = parseLine(rest, 'stdout');
   if (last) yield last;
 }
 
-function timed(bytes: Uint8Array, stream: LogLine['stream']): LogLine | undefined {
+function parseLine(bytes: Uint8Array, stream: LogLine['stream']): LogLine | undefined {
   const at = bytes.indexOf(space);
   if (at < 0) return undefined;
   return { timestamp: decoder.decode(bytes.subarray(0, at)), stream, content: bytes.slice(at + 1) };

@@ -1,6 +1,5 @@
-// Processes in containers that somebody is connected to: exec and attach.
-//
-// The engine ends no process that it started by exec; the node's agent does, by the number that the engine tells.
+// Exec and attach. The engine cannot kill an exec process, so the node's agent does, using the PID that the engine
+// reports.
 
 import type { Socket } from 'node:net';
 import { type Clock, sleep } from '../../../env/clock.ts';
@@ -43,10 +42,10 @@ export class DockerProcesses {
     });
     const socket = await this.engine.takeOver(`/exec/${Id}/start`, { body: { Detach: false, Tty: tty }, timeout: 0 });
     const output = splitOutput(socket, tty);
-    const state = await this.begun(Id);
+    const state = await this.waitForStart(Id);
     if (state.Pid === 0) {
-      const words = new TextDecoder().decode(await collect(output.stdout)).trim();
-      throw new RuntimeError('Internal', `failed to exec in container: failed to start exec: ${words || 'unknown'}`);
+      const message = new TextDecoder().decode(await collect(output.stdout)).trim();
+      throw new RuntimeError('Internal', `failed to exec in container: failed to start exec: ${message || 'unknown'}`);
     }
     let wasKilled = false;
     return {
@@ -57,19 +56,19 @@ export class DockerProcesses {
       kill: () => {
         wasKilled = true;
         void this.kill(state.Pid)
-          .catch(() => {}) // with its engine it is gone anyway
+          .catch(() => {}) // the process dies with its engine anyway
           .finally(() => socket.destroy());
       },
       exited: output.ended.then(async () => (wasKilled ? killed : await this.exitCode(Id, socket))),
     };
   }
 
-  /** Runs a command to its end; past the time it is killed. */
+  /** Runs a command to completion, and kills it on timeout. */
   async run(containerId: string, command: string[], timeoutSeconds: number): Promise<ExecResult> {
     const process = await this.exec(containerId, { command, tty: false, stdin: false });
-    let late = false;
+    let timedOut = false;
     const cancel = this.clock.after(timeoutSeconds * 1000, () => {
-      late = true;
+      timedOut = true;
       process.kill();
     });
     const [stdout, stderr, exitCode] = await Promise.all([
@@ -77,7 +76,7 @@ export class DockerProcesses {
       collect(process.stderr),
       process.exited,
     ]).finally(cancel);
-    if (late)
+    if (timedOut)
       throw new RuntimeError(
         'DeadlineExceeded',
         `failed to exec in container: timeout ${timeoutSeconds}s exceeded: context deadline exceeded`,
@@ -105,9 +104,9 @@ export class DockerProcesses {
     };
   }
 
-  private async resize(what: string, columns: number, rows: number): Promise<void> {
+  private async resize(path: string, columns: number, rows: number): Promise<void> {
     // it may have ended meanwhile
-    await this.engine.json('POST', `${what}/resize`, { query: { w: columns, h: rows } }).catch(() => {});
+    await this.engine.json('POST', `${path}/resize`, { query: { w: columns, h: rows } }).catch(() => {});
   }
 
   private async kill(pid: number): Promise<void> {
@@ -120,7 +119,7 @@ export class DockerProcesses {
   }
 
   /** The state once the process runs, or has ended, or could not be started. */
-  private async begun(id: string): Promise<ExecState> {
+  private async waitForStart(id: string): Promise<ExecState> {
     for (let wait = 1; ; wait = Math.min(50, wait * 2)) {
       const state = await this.state(id);
       if (state.Pid > 0 || state.ExitCode !== null) return state;

@@ -9,46 +9,46 @@ import { DockerRuntime } from './runtime.ts';
 const runtimeOn = (clock: ScaledClock, host: object, containers: object) =>
   new DockerRuntime(clock, host as DockerHost, containers as DockerContainers, {} as PodRules);
 
-test('pods that wait for their turn when the host is let go are not begun: the next kubelet makes them', async () => {
-  let isHeld = true;
-  let begun = 0;
+test('queued sandboxes are not created after the host is closed', async () => {
+  let isOpen = true;
+  let started = 0;
   let answer = () => {};
   const answered = new Promise<void>((resolve) => (answer = resolve));
   const engine = {
     async json(_: string, path: string) {
       if (path !== '/containers/create') return {};
-      begun++;
+      started++;
       await answered;
-      return { Id: `sandbox-${begun}` };
+      return { Id: `sandbox-${started}` };
     },
   };
   const host = {
     engine,
     image: async () => 'agent',
-    node: async () => (isHeld ? { id: 'node' } : Promise.reject(new Error('let go'))),
+    node: async () => (isOpen ? { id: 'node' } : Promise.reject(new Error('let go'))),
   };
   const containers = { find: async () => undefined };
   const clock = new ScaledClock();
   const runtime = runtimeOn(clock, host, containers);
   const pods = Array.from({ length: 10 }, (_, i) => runtime.runPodSandbox({ ...exampleSandbox(i), hostNetwork: true }));
   const ends = Promise.allSettled(pods);
-  await expect.poll(() => begun).toBeGreaterThan(0);
-  const before = begun;
-  isHeld = false;
+  await expect.poll(() => started).toBeGreaterThan(0);
+  const before = started;
+  isOpen = false;
   answer();
   expect((await ends).map(({ status }) => status)).not.toContain('fulfilled');
-  expect(begun).toBe(before);
+  expect(started).toBe(before);
   clock.close();
 });
 
-test('a sandbox whose files cannot be removed now stays, so that the kubelet asks again', async () => {
-  const asked: string[] = [];
-  const engine = { json: async (method: string, path: string) => void asked.push(`${method} ${path}`) };
+test('a sandbox stays if its files cannot be removed, so that the kubelet retries', async () => {
+  const requests: string[] = [];
+  const engine = { json: async (method: string, path: string) => void requests.push(`${method} ${path}`) };
   const host = { engine, node: () => Promise.reject(new Error('the agent went away')) };
   const containers = { find: async () => ({}), of: async () => ['main'], forget: () => {} };
   const clock = new ScaledClock();
   const runtime = runtimeOn(clock, host, containers);
   await expect(runtime.removePodSandbox('sandbox')).rejects.toThrow('the agent went away');
-  expect(asked).toEqual(['DELETE /containers/main']);
+  expect(requests).toEqual(['DELETE /containers/main']);
   clock.close();
 });

@@ -1,4 +1,5 @@
-// The container runtime of a Docker host: pods as containers of a real engine, each with a sandbox that holds its namespaces.
+// The container runtime of a Docker host: pods as containers of a real engine, each with a sandbox that holds its
+// namespaces.
 
 import type { Clock } from '../../../env/clock.ts';
 import { messageOf } from '../../../lib/errors.ts';
@@ -6,10 +7,10 @@ import type { Duplex } from '../../../lib/socket.ts';
 import * as cri from '../../runtime.ts';
 import { dial } from '../../v86/containers/process.ts';
 import { type Engine, EngineError } from '../engine/engine.ts';
-import { Turns } from '../engine/turns.ts';
-import { type DockerHost, gone } from '../host/host.ts';
+import { PrioritySemaphore } from '../engine/turns.ts';
+import { type DockerHost, ignoreRemoved } from '../host/host.ts';
 import { runOnHost } from '../host/host-tools.ts';
-import { isEngines, PodNetwork } from '../network/pod-network.ts';
+import { needsEngineNetwork, PodNetwork } from '../network/pod-network.ts';
 import type { PodRules } from '../network/pod-rules.ts';
 import { containerName, containerRequest, resourceLimits, sandboxRequest } from './container-request.ts';
 import { type DockerContainers, type Inspected, sandboxConfigOf, sandboxStatus } from './containers.ts';
@@ -29,7 +30,7 @@ export class DockerRuntime implements cri.ContainerRuntime {
   private readonly processes: DockerProcesses;
   private readonly network: PodNetwork;
   private readonly setup: SandboxSetup;
-  private readonly turns = new Turns(4);
+  private readonly semaphore = new PrioritySemaphore(4);
 
   constructor(clock: Clock, host: DockerHost, containers: DockerContainers, rules: PodRules) {
     this.host = host;
@@ -49,12 +50,12 @@ export class DockerRuntime implements cri.ContainerRuntime {
   async runPodSandbox(config: cri.PodSandboxConfig): Promise<string> {
     const node = await this.host.node();
     const { metadata } = config;
-    const own = async () => (isEngines(config) ? this.host.name : { ip: await this.network.address() });
+    const own = async () => (needsEngineNetwork(config) ? this.host.name : { ip: await this.network.address() });
     const network = config.hostNetwork ? `container:${node.id}` : await own();
     const body = sandboxRequest(config, await this.host.image(), this.host.nodeName, network);
     let id = '';
     try {
-      return await this.turns.take('fresh', async () => {
+      return await this.semaphore.run('low', async () => {
         id = (await this.create(containerName('POD', metadata, metadata.attempt), body)).Id;
         await this.engine.json('POST', `/containers/${id}/start`, { timeout: 0 });
         const sandbox = await this.containers.find(id);
@@ -81,7 +82,7 @@ export class DockerRuntime implements cri.ContainerRuntime {
   async removePodSandbox(podSandboxId: string): Promise<void> {
     if (!(await this.containers.find(podSandboxId))) return;
     await Promise.all((await this.containers.of(podSandboxId)).map((id) => this.remove(id)));
-    // nobody asks again for the files of a sandbox that is gone
+    // Files first: the kubelet does not retry once the sandbox is gone.
     await this.setup.remove(podSandboxId);
     await this.remove(podSandboxId);
   }
@@ -110,18 +111,18 @@ export class DockerRuntime implements cri.ContainerRuntime {
       ...(await this.seccomp(config)),
     });
     const { name, attempt } = config.metadata;
-    const created = this.turns.take('begun', () => this.create(containerName(name, pod.metadata, attempt), body));
+    const created = this.semaphore.run('high', () => this.create(containerName(name, pod.metadata, attempt), body));
     return (await created).Id;
   }
 
-  /** A profile of the node's own goes to the engine as text; without one its default holds, unlike on other nodes. */
+  /** A Localhost profile is sent inline. Otherwise the engine's default profile applies, unlike on other nodes. */
   private async seccomp({ securityContext: { seccomp } }: cri.ContainerConfig): Promise<{ seccomp?: string }> {
     if (seccomp?.type !== 'Localhost') return {};
     return { seccomp: await runOnHost(await this.host.node(), ['cat', seccomp.path]) };
   }
 
   private async create(name: string, body: unknown): Promise<{ Id: string }> {
-    // who let go of the host while this waited for its turn makes nothing there any more
+    // Rejects if the host was closed while this call was queued.
     await this.host.node();
     try {
       return await this.engine.json<{ Id: string }>('POST', '/containers/create', {
@@ -141,7 +142,7 @@ export class DockerRuntime implements cri.ContainerRuntime {
     if (State.Status !== 'created')
       throw new RuntimeError('FailedPrecondition', `container is already in ${State.Status} state`);
     try {
-      await this.turns.take('begun', () =>
+      await this.semaphore.run('high', () =>
         this.engine.json('POST', `/containers/${containerId}/start`, { timeout: 0 }),
       );
     } catch (error) {
@@ -163,10 +164,10 @@ export class DockerRuntime implements cri.ContainerRuntime {
     try {
       if (timeoutSeconds > 0)
         await this.engine.json('POST', `/containers/${Id}/stop`, { query: { t: timeoutSeconds }, timeout: 0 });
-      else await this.turns.take('begun', kill);
+      else await this.semaphore.run('high', kill);
       await this.engine.json('POST', `/containers/${Id}/wait`, { timeout: 0 });
     } catch (error) {
-      // gone, or ended by itself
+      // Already removed or exited.
       if (!(error instanceof EngineError) || (error.status !== 404 && error.status !== 409)) throw error;
     }
   }
@@ -175,11 +176,11 @@ export class DockerRuntime implements cri.ContainerRuntime {
     if (await this.containers.find(containerId)) await this.remove(containerId);
   }
 
-  /** Volumes that the image declares go with it. */
+  /** Also removes its anonymous volumes. */
   private async remove(id: string): Promise<void> {
     const removal = () =>
       this.engine.json('DELETE', `/containers/${id}`, { query: { force: true, v: true }, timeout: 0 });
-    await gone(this.turns.take('begun', removal));
+    await ignoreRemoved(this.semaphore.run('high', removal));
     this.containers.forget(id);
   }
 
@@ -276,7 +277,7 @@ export class DockerRuntime implements cri.ContainerRuntime {
     return this.images.remove(image);
   }
 
-  /** Nothing that a kubelet should make room in: the images are the host's. */
+  /** Reports unlimited space, so that the kubelet never garbage-collects the host's images. */
   async imageFsInfo(): Promise<{ usedBytes: number; capacityBytes: number }> {
     return { usedBytes: 0, capacityBytes: Number.MAX_SAFE_INTEGER };
   }

@@ -1,6 +1,5 @@
-// What a sandbox gets before its first container: the files about its network in /etc, and the ways to Services and to the API server.
-//
-// Invariant: no container is made without them, also in a sandbox that an earlier run had only started.
+// Prepares a sandbox: its network files in /etc, its routes and its Service rules.
+// Invariant: this completes before any container is created, even in a sandbox that an earlier run started.
 
 import { hostsFile, resolvConf } from '../../pod-files.ts';
 import type { DockerHost } from '../host/host.ts';
@@ -20,7 +19,7 @@ export class SandboxSetup {
     this.network = network;
   }
 
-  /** Once for each sandbox; a failure is tried again with the next call. */
+  /** Runs once per sandbox. After a failure, the next call retries. */
   ensure(sandbox: Inspected): Promise<void> {
     let done = this.done.get(sandbox.Id);
     if (!done) {
@@ -36,14 +35,14 @@ export class SandboxSetup {
     const config = sandboxConfigOf(sandbox);
     const ip = sandboxStatus(sandbox).ip || node.ip;
     const hostname = config.hostNetwork ? this.host.nodeName : config.hostname;
-    const seen = this.host.seen(node, await this.host.podFiles(sandbox.Id));
-    const steps = ['mkdir', seen, '755'];
+    const directory = this.host.pathInNode(node, await this.host.podFiles(sandbox.Id));
+    const steps = ['mkdir', directory, '755'];
     const texts = {
       hosts: hostsFile(config, ip, hostname),
       hostname: `${hostname}\n`,
       'resolv.conf': resolvConf(config),
     };
-    for (const [name, text] of Object.entries(texts)) steps.push('file', `${seen}/${name}`, '644', text);
+    for (const [name, text] of Object.entries(texts)) steps.push('file', `${directory}/${name}`, '644', text);
     const work: Promise<unknown>[] = [node.agent.batch(steps)];
     const { Pid } = sandbox.State;
     if (!config.hostNetwork) {
@@ -52,10 +51,10 @@ export class SandboxSetup {
     await Promise.all(work);
   }
 
-  /** Takes the files away with the sandbox. */
+  /** Removes the sandbox's files. */
   async remove(sandboxId: string): Promise<void> {
     this.done.delete(sandboxId);
     const node = await this.host.node();
-    await node.agent.batch(['remove', this.host.seen(node, await this.host.podFiles(sandboxId))]);
+    await node.agent.batch(['remove', this.host.pathInNode(node, await this.host.podFiles(sandboxId))]);
   }
 }

@@ -1,5 +1,5 @@
-// A Docker Engine of the tests' own: Debian's dockerd in a network and a mount namespace of its own, on a socket in a directory of its own. It needs root, no
-// registry and no network. What runs on the machine beside it is not touched.
+// A private Docker Engine for tests: Debian's dockerd with its own network namespace, mount namespace and socket. It
+// needs root but no registry or network, and does not affect other software on the machine.
 
 import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
 import { existsSync, mkdtempSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -9,7 +9,7 @@ import { packTar } from 'modern-tar';
 import { Engine } from '../engine/engine.ts';
 import { followProgress } from '../engine/progress.ts';
 
-/** Why there is no engine to test with; undefined: one can be started. */
+/** The reason to skip, or undefined if an engine can be started. */
 export const noEngine: string | undefined =
   process.env['DRYDOCK_TEST_DOCKER'] === '0'
     ? 'test:docker: not part of this tier'
@@ -21,7 +21,7 @@ export const noEngine: string | undefined =
           ? 'test:docker: busybox-static is not installed'
           : undefined;
 
-// A machine without an init system may have mounted no cgroups; the second version is taken if the memory controller is free for it.
+// A machine without an init system may have no cgroups mounted. Uses v2 if the memory controller is not bound to v1.
 const prepare = `
 if ! grep -q ' /sys/fs/cgroup' /proc/self/mounts; then
   if [ "$(awk '$1 == "memory" { print $2 }' /proc/cgroups)" = 0 ]; then mount -t cgroup2 cgroup2 /sys/fs/cgroup
@@ -44,9 +44,9 @@ echo ready; exec sleep infinity`;
 export interface TestEngine {
   socketPath: string;
   engine: Engine;
-  /** Arguments of nsenter that lead into its network. */
+  /** nsenter arguments for the engine's namespaces. */
   enter: readonly string[];
-  /** Ends the engine as a crash does. */
+  /** Kills the engine to simulate a crash. */
   kill(): Promise<void>;
   start(): Promise<void>;
   stop(): Promise<void>;
@@ -68,11 +68,11 @@ export async function startTestEngine(): Promise<TestEngine> {
     const folders = ['--data-root', join(directory, 'data'), '--exec-root', join(directory, 'exec')];
     const files = ['--pidfile', join(directory, 'docker.pid'), '--host', `unix://${socketPath}`];
     const output = openSync(log, 'a');
-    // the machine's own configuration is none of ours either
+    // Ignore the machine's daemon.json.
     const configuration = join(directory, 'daemon.json');
     writeFileSync(configuration, '{}');
     const options = ['dockerd', '--config-file', configuration, ...folders, ...files];
-    // it gives up itself where its containerd needs more than 15 s, as on a busy machine
+    // dockerd exits if containerd takes more than 15 s to start, as on a busy machine.
     for (let launches = 0; launches < 4; launches++) {
       daemon = spawn('nsenter', [...enter, ...options], { stdio: ['ignore', output, output] });
       while (daemon.exitCode === null) {

@@ -1,4 +1,5 @@
-// The client of a capture: resolves a name and makes one connection in a pod's network namespace, with the node's tools.
+// The client of a capture: resolves a name and makes one connection in a pod's network namespace, with the node's
+// tools.
 
 import { decode } from '@dnsquery/dns-packet';
 import { timeoutSignal } from '../../../env/clock.ts';

@@ -28,7 +28,7 @@ export function makeBundle(
   ];
 }
 
-/** With what crun keeps about the container of this id. */
+/** Also removes crun's state for the container. */
 export const removeBundle = (bundle: string, id: string): string[] => [
   ...['umount', `${bundle}/rootfs`],
   ...['remove', bundle, 'remove', `/run/crun/${id}`],

@@ -34,7 +34,7 @@ export interface Container {
   bundle: string;
   cgroup: string;
   log: string;
-  /** Until it is started: how the agent does that without crun, if it can. */
+  /** The agent's launch keys, consumed at start. Empty if crun must start the container. */
   launch: string[];
   /** While it runs. */
   stream?: AgentStream;
@@ -63,15 +63,15 @@ const signals: Record<string, number> = {
   WINCH: 28,
 };
 
-/** "SIGQUIT", "QUIT" or "3" as a number; SIGTERM for what it does not know. */
+/** Converts "SIGQUIT", "QUIT" or "3" to a number. Defaults to SIGTERM. */
 export function signalNumber(name: string | undefined): number {
   const plain = (name ?? '').toUpperCase().replace(/^SIG/, '');
   return signals[plain] ?? (Number(plain) || 15);
 }
 
 /**
- * Whom a container runs as. `own`: its image's user, whose group is not that of another user. The first group is among the others as well, as containerd has it: a file that
- * shuts that group out must shut out its members.
+ * The user that a container runs as. `own` is the image's user, whose GID applies only to that UID. As in containerd,
+ * the primary GID is also a supplemental group, so a process cannot evade a file mode that denies that group.
  */
 export function userOf({ securityContext }: ContainerConfig, own: { uid: number; gid: number }): ContainerUser {
   const { runAsUser, runAsGroup, supplementalGroups } = securityContext;
@@ -83,7 +83,7 @@ export function userOf({ securityContext }: ContainerConfig, own: { uid: number;
 export const logsOf = ({ config: { metadata } }: PodSandboxRecord): string =>
   `/var/log/pods/${metadata.namespace}_${metadata.name}_${metadata.uid}`;
 
-/** The link to a container's log, where those look who collect logs. A name has 255 bytes at most. */
+/** The symlink to a container's log, for log collectors. File names are limited to 255 bytes. */
 function linkToLog({ podSandbox, status }: Container): string {
   const { name, namespace } = podSandbox.config.metadata;
   return `/var/log/containers/${`${name}_${namespace}_${status.metadata.name}`.slice(0, 186)}-${status.id}.log`;
@@ -141,7 +141,7 @@ export class Containers {
     return typeof processesOf === 'object' ? this.findRunning(processesOf.containerId).status.pid : undefined;
   }
 
-  /** The filter of system calls that a container asks for. Rejects if its profile is not on the node. */
+  /** The container's seccomp profile. Rejects if a Localhost profile is missing or invalid. */
   private async seccompOf({ securityContext: security }: ContainerConfig): Promise<Json | undefined> {
     const { seccomp, privileged } = security;
     if (!seccomp || privileged) return undefined;
@@ -283,7 +283,7 @@ export class Containers {
       status.startedAt = status.finishedAt = this.env.clock.now();
       status.exitCode = 128;
       status.reason = 'StartError';
-      status.message = `failed to create containerd task: failed to create shim task: OCI runtime create failed: ${crunWords(messageOf(error))}: unknown`;
+      status.message = `failed to create containerd task: failed to create shim task: OCI runtime create failed: ${crunMessage(messageOf(error))}: unknown`;
       throw new RuntimeError('Internal', status.message);
     }
     status.state = 'running';
@@ -343,10 +343,10 @@ export class Containers {
         container.stream?.control('signal', 'number', String(signal));
       }
       let cancel = () => {};
-      const late = new Promise<void>((resolve) => {
+      const timedOut = new Promise<void>((resolve) => {
         cancel = clock.after(Math.max(0, end - clock.now()), resolve);
       });
-      await Promise.race([ended, late]);
+      await Promise.race([ended, timedOut]);
       cancel();
     }
     if (container.stream) {
@@ -374,7 +374,7 @@ export class Containers {
     });
   }
 
-  /** Everything a command needs to run inside as the container itself would. */
+  /** An exec request with the container's namespaces, user, environment and capabilities. */
   execRequest(container: Container, command: string[], tty: boolean) {
     const { config, image, status, user, cgroup } = container;
     const security = config.securityContext;
@@ -403,8 +403,8 @@ export class Containers {
   }
 }
 
-/** crun's own words without its timestamp. */
-function crunWords(text: string): string {
+/** crun's error message without its timestamp. */
+function crunMessage(text: string): string {
   const last = text.split('\n').filter(Boolean).at(-1) ?? text;
   return `crun create failed: ${last.replace(/^\d{4}-\d\d-\d\dT\S+ /, '').replace(/^\[\S+\]\s*/, '')}`;
 }

@@ -163,7 +163,7 @@ function containerHost({ env, agent, clock }: HostingNode, container: Container)
   return host;
 }
 
-/** Where the node has a file of a container: below the mount it is in, else in the container's own files. */
+/** Maps a container path to a node path, through the innermost mount or the container's root file system. */
 export function nodePathOf({ config, bundle }: Container, path: string): string {
   const mount = config.mounts
     .map((each) => ({ ...each, containerPath: each.containerPath.replace(/(.)\/+$/, '$1') }))

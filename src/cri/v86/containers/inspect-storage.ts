@@ -1,4 +1,5 @@
-// Finds where a running container's data goes. It runs on the node, so it works with any image, and reads no file contents.
+// Finds where a running container's data goes. It runs on the node, so it works with any image, and reads no file
+// contents.
 
 import type { Agent } from '../../../machine/agent.ts';
 import type { ContainerStorage } from '../../inspection.ts';
@@ -13,7 +14,8 @@ const skipped = [
   ...['node_modules', '__pycache__', '.cache', '.git'].map((name) => `-name ${name}`),
 ].join(' -o ');
 
-// Arguments: the bundle, cgroup, main PID and mounts' paths on the node. Volumes come last, since a shared one can hang.
+// Arguments: the bundle, cgroup, main PID and mounts' paths on the node. Volumes come last, since a shared one can
+// hang.
 const script = `cd "$1/upper" || exit
 find ../config.json . \\( ${skipped} \\) -prune -o -type f -size +0 -print | head -n ${maxFiles} | tr '\\n' '\\0' |
   xargs -0 stat -c 'file %Y %n'

@@ -1,4 +1,5 @@
-// Compares containers started by the agent with those started by crun. A Localhost seccomp profile forces the use of crun.
+// Compares containers started by the agent with those started by crun. A Localhost seccomp profile forces the use of
+// crun.
 
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { skipIf } from '../../../lib/testing/skip.ts';
@@ -8,7 +9,7 @@ import type { ContainerConfig } from '../../runtime.ts';
 import { startTestNodes } from '../testing/node.ts';
 import { sandboxConfig } from '../testing/pods.ts';
 
-const lookAround = `exec 2>&1
+const inspectScript = `exec 2>&1
 echo pid $$ session $(cut -d' ' -f6 /proc/1/stat) in $(pwd) as $(hostname) oom $(cat /proc/1/oom_score_adj); env | sort; ls /proc/1/fd
 grep -E '^(Umask|Uid|Gid|Groups|Cap|NoNewPrivs|SigBlk)' /proc/self/status; grep -c . /proc/net/dev; cat /proc/1/cgroup
 awk '{print $5, $7 == "-" ? "private" : "shared", $5 ~ "^/proc/" ? "" : $6 " " $(NF - 2)}' /proc/self/mountinfo | sort
@@ -35,11 +36,11 @@ skipIf(noImage).describe('launch', { timeout: 120_000 }, () => {
     const podSandbox = await runtime.runPodSandbox(sandboxConfig('pod', { hostNetwork }));
     const id = await runtime.createContainer(podSandbox, config);
     await runtime.startContainer(id);
-    let said = '';
-    for await (const { content } of runtime.logs(id, { follow: true })) said += decoder.decode(content);
+    let output = '';
+    for await (const { content } of runtime.logs(id, { follow: true })) output += decoder.decode(content);
     const byCrun = (await onNode('ls /run/crun', target)).includes(id);
     await runtime.removePodSandbox(podSandbox);
-    return { said: said.replace(/10\.244\.\d+\.\d+/g, 'address'), byCrun };
+    return { output: output.replace(/10\.244\.\d+\.\d+/g, 'address'), byCrun };
   }
 
   const mounts = [
@@ -60,14 +61,14 @@ skipIf(noImage).describe('launch', { timeout: 120_000 }, () => {
     ],
     ['a guarded one', { envs: [{ key: 'A', value: 'b c' }] }, guarded, false],
   ])('%s sees what it sees under crun', async (_, change, security, hostNetwork) => {
-    const config = plainContainer('busybox:1.37', ['sh', '-c', lookAround], { mounts, ...change });
+    const config = plainContainer('busybox:1.37', ['sh', '-c', inspectScript], { mounts, ...change });
     const securityContext = { ...config.securityContext, ...security };
     const seccomp = { type: 'Localhost', path: '/tmp/allow.json' } as const;
     const ours = await run({ ...config, securityContext }, hostNetwork);
     const theirs = await run({ ...config, securityContext: { ...securityContext, seccomp } }, hostNetwork);
     expect([ours.byCrun, theirs.byCrun]).toEqual([false, true]);
-    expect(ours.said).toContain('\nmounted\n');
-    expect(ours.said).toBe(theirs.said);
+    expect(ours.output).toContain('\nmounted\n');
+    expect(ours.output).toBe(theirs.said);
   });
 
   test.each([
@@ -79,12 +80,12 @@ skipIf(noImage).describe('launch', { timeout: 120_000 }, () => {
     const script = 'exec 2>&1; grep Seccomp: /proc/1/status; unshare echo unshared; true';
     const config = plainContainer('busybox:1.37', ['sh', '-c', script]);
     config.securityContext = { ...config.securityContext, ...security };
-    expect((await run(config)).said).toBe('Seccomp:\t0\nunshared\n');
+    expect((await run(config)).output).toBe('Seccomp:\t0\nunshared\n');
     config.securityContext.seccomp = { type: 'RuntimeDefault' };
-    const { said, byCrun } = await run(config);
+    const { output, byCrun } = await run(config);
     expect(byCrun).toBe(false);
-    expect(said).toContain('Seccomp:\t2');
-    expect(said).toMatch(expected);
+    expect(output).toContain('Seccomp:\t2');
+    expect(output).toMatch(expected);
   });
 
   test('leaves RuntimeDefault to crun on an older node image', async ({ onTestFinished }) => {
@@ -97,20 +98,20 @@ skipIf(noImage).describe('launch', { timeout: 120_000 }, () => {
     onTestFinished(() => older?.machine.stop());
     const config = plainContainer('busybox:1.37', ['grep', 'Seccomp:', '/proc/1/status']);
     config.securityContext = { ...config.securityContext, seccomp: { type: 'RuntimeDefault' } };
-    expect(await run(config, false, older)).toEqual({ said: 'Seccomp:\t2\n', byCrun: true });
+    expect(await run(config, false, older)).toEqual({ output: 'Seccomp:\t2\n', byCrun: true });
   });
 
-  test('what it cannot start, crun refuses in its words', async () => {
+  test('falls back to crun, and its error, when the agent cannot start a container', async () => {
     await expect(run(plainContainer('busybox:1.37', ['nothing']))).rejects.toThrow(/crun.*`nothing` not found/);
   });
 
-  test('out of memory, a container is killed whole', async () => {
+  test('an OOM kill ends all processes of the container', async () => {
     const script = '(head -c 99000000 /dev/zero | tail -n1); echo survived';
     const config = plainContainer('busybox:1.37', ['sh', '-c', script], { resources: { memoryLimitInBytes: 1 << 23 } });
-    expect((await run(config)).said).toBe('');
+    expect((await run(config)).output).toBe('');
   });
 
-  test('rules are changed by the nft that stays loaded, past its renewal, as it dies, and without it', async () => {
+  test('rules apply through the resident nft, across its restart, while it dies, and without it', async () => {
     const table = (port: number) =>
       `table ip t\ndelete table ip t\ntable ip t { chain c { tcp dport ${port} drop; }; }\n`;
     for (let port = 1; port <= 305; port++) await node.os.applyNftables(table(port));

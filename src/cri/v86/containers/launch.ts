@@ -7,7 +7,7 @@ import type { LinuxContainerResources } from '../../runtime.ts';
 import { denyRules } from './seccomp.ts';
 import type { ContainerSpec, SpecMount } from './spec.ts';
 
-/** Of mount(2). */
+/** Flags of mount(2). */
 const mountFlags: Record<string, number> = {
   ro: 1,
   nosuid: 2,
@@ -30,7 +30,9 @@ export function cgroupFiles(resources: LinuxContainerResources): [name: string, 
   return files;
 }
 
-/** No terminal, device, privilege, propagation of mounts, or processes shared with others; nothing mounted over /dev. */
+/**
+ * No terminal, device, privilege, propagation of mounts, or processes shared with others; nothing mounted over /dev.
+ */
 function isOrdinary({ process, linux, mounts }: ContainerSpec): boolean {
   const hasOwnProcesses = linux.namespaces.some(({ type, path }) => type === 'pid' && !path);
   const isSpecial = process.terminal || linux.rootfsPropagation || linux.devices.length > 0;
@@ -45,7 +47,7 @@ function mountKeys({ source, type, options, destination }: SpecMount): string[] 
   return ['from', source, 'type', system, 'flags', String(flags), 'data', data, 'to', destination];
 }
 
-/** Further keys of the agent's operation `container`; none for one that crun has to start. */
+/** Extra keys for the agent's `container` operation. Empty if crun must start the container. */
 export function launchKeys(spec: ContainerSpec): string[] {
   if (!isOrdinary(spec) || spec.process.args.length === 0) return [];
   const { process, linux, root, mounts } = spec;

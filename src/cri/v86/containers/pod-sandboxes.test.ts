@@ -16,7 +16,7 @@ const config = (name: string) =>
     dns: { servers: [], searches: [], options: [] },
   }) as unknown as PodSandboxConfig;
 
-it('an address is given back once, also where the node failed to take the network away at first', async () => {
+it('an IP is released once, even if the first network teardown failed', async () => {
   let failing = false;
   const agent = {
     open: () => ({ result: Promise.resolve(new Map()) }),

@@ -14,9 +14,12 @@ import { HostPorts } from '../network/host-ports.ts';
 
 export const bridge = 'cni0';
 
-/** The kernel remembers names in /proc and /sys of pods that are gone, 3.5 KiB for each, until memory runs short: after so many pods it is told to forget. */
-const forgottenTogether = 100;
-const forgetNames = ['file', '/proc/sys/vm/drop_caches', '200', '2'];
+/**
+ * The kernel caches /proc and /sys dentries of deleted pods, 3.5 KiB each, until memory runs low. They are dropped
+ * after this many removals.
+ */
+const removalsPerCacheDrop = 100;
+const dropDentries = ['file', '/proc/sys/vm/drop_caches', '200', '2'];
 
 export interface PodSandboxRecord {
   status: PodSandboxStatus;
@@ -27,7 +30,7 @@ export interface PodSandboxRecord {
   /** Holds the shared process namespace; 0 if there is none. */
   pausePid: number;
   listenersAtStop?: SocketAddress[] | undefined;
-  /** Its network is being given back, or was. */
+  /** Set once network teardown has started. */
   stopped?: Promise<void>;
 }
 
@@ -98,7 +101,7 @@ export class PodSandboxes {
       if (config.shareProcessNamespace) namespaces.push('sharepid', '1');
       for (const [key, value] of Object.entries(config.sysctls))
         namespaces.push('sysctl', `${key.replaceAll('.', '/')}=${value}`);
-      const [made] = await Promise.all([
+      const [created] = await Promise.all([
         this.agent.open(['sandbox', ...namespaces]).result,
         this.agent.batch([
           'mkdir',
@@ -117,7 +120,7 @@ export class PodSandboxes {
           `${directory}/resolv.conf`,
           '644',
           resolvConf(config),
-          ...bounds(config),
+          ...cgroupSteps(config),
         ]),
       ]);
       if (ip) await this.ports.add(id, ip, config.portMappings ?? []);
@@ -134,7 +137,7 @@ export class PodSandboxes {
         config,
         directory,
         hostname,
-        pausePid: Number(made.get('pid') ?? 0),
+        pausePid: Number(created.get('pid') ?? 0),
       });
       return id;
     } catch (error) {
@@ -147,21 +150,22 @@ export class PodSandboxes {
 
   async resize(podSandbox: PodSandboxRecord, resources: PodBounds): Promise<void> {
     const config = { ...podSandbox.config, resources };
-    if (bounds(config).join() !== bounds(podSandbox.config).join()) await this.agent.batch(bounds(config));
+    if (cgroupSteps(config).join() !== cgroupSteps(podSandbox.config).join())
+      await this.agent.batch(cgroupSteps(config));
     podSandbox.config = config;
   }
 
-  /** Gives back the network, once. Its containers must be gone. What fails is tried again by the next call. */
+  /** Releases the network once, after the containers have exited. After a failure, the next call retries. */
   stop(podSandbox: PodSandboxRecord): Promise<void> {
     podSandbox.status.state = 'notready';
-    podSandbox.stopped ??= this.giveBack(podSandbox).catch((error) => {
+    podSandbox.stopped ??= this.releaseNetwork(podSandbox).catch((error) => {
       delete podSandbox.stopped;
       throw error;
     });
     return podSandbox.stopped;
   }
 
-  private async giveBack(podSandbox: PodSandboxRecord): Promise<void> {
+  private async releaseNetwork(podSandbox: PodSandboxRecord): Promise<void> {
     const steps = podSandbox.pausePid > 0 ? ['kill', String(podSandbox.pausePid), '9'] : [];
     await this.agent.batch([...steps, ...teardown(podSandbox.directory)]);
     await this.ports.remove(podSandbox.status.id);
@@ -172,8 +176,8 @@ export class PodSandboxes {
     await this.stop(podSandbox);
     await this.removeFiles(podSandbox.directory, podSandbox.config);
     this.all.delete(podSandbox.status.id);
-    // twice: a name that was used since the last time is spared once
-    if (++this.removed % forgottenTogether === 0) await this.agent.batch([...forgetNames, ...forgetNames]);
+    // Twice, because a recently referenced dentry survives one pass.
+    if (++this.removed % removalsPerCacheDrop === 0) await this.agent.batch([...dropDentries, ...dropDentries]);
   }
 
   /** The pod's cgroup stays while another of its sandboxes has containers in it. */
@@ -186,8 +190,8 @@ export class PodSandboxes {
 const teardown = (directory: string) =>
   ['net', 'uts', 'ipc', 'shm'].flatMap((name) => ['umount', `${directory}/${name}`]);
 
-/** Makes the pod's cgroup, in which those of its containers will be. */
-function bounds({ cgroupParent, resources }: PodSandboxConfig): string[] {
+/** Agent steps that create the pod's cgroup and set its limits. */
+function cgroupSteps({ cgroupParent, resources }: PodSandboxConfig): string[] {
   if (!resources) return [];
   const { cpuQuota, cpuPeriod = 100_000, memoryLimitInBytes, pids } = resources;
   const files = {

@@ -27,7 +27,7 @@ const file = [
 ].join('\n');
 
 test.each([1, 7, 64, 4096])(
-  'log lines in chunks of %i bytes: pieces have no newline, malformed lines are left out',
+  'parses log chunks of %i bytes: partial lines have no newline, malformed ones are skipped',
   async (chunk) => {
     expect(await lines(file, chunk)).toEqual([
       { timestamp: '2026-11-21T01:02:03.000000004Z', stream: 'stdout', content: 'hello wörld\n' },
@@ -38,7 +38,7 @@ test.each([1, 7, 64, 4096])(
   },
 );
 
-test('why a dial failed, in the words of Go', () => {
+test("dial errors use Go's wording", () => {
   expect(dialError(new AgentError(111, 'connect: Connection refused'), '10.244.1.5', 80)).toBe(
     'dial tcp 10.244.1.5:80: connect: connection refused',
   );

@@ -8,7 +8,7 @@ import { AgentError, type AgentStream, errno } from '../../../machine/agent-stre
 import type { ProbeOutcome } from '../../node-os.ts';
 import { type LogLine, type Process, RuntimeError } from '../../runtime.ts';
 
-/** A sink that sends to the guest; closing it sends the end. */
+/** Writes to the guest; closing it sends EOF. */
 function sink(stream: AgentStream): WritableStream<Uint8Array> {
   return new WritableStream<Uint8Array>({
     write: (bytes) => stream.write(bytes),
@@ -17,7 +17,7 @@ function sink(stream: AgentStream): WritableStream<Uint8Array> {
   });
 }
 
-/** A started process somebody is attached to. */
+/** Adapts the stream of a started process. */
 export function asProcess(stream: AgentStream): Process {
   return {
     stdin: sink(stream),
@@ -37,18 +37,18 @@ export function asDuplex(stream: AgentStream): Duplex {
 
 /** Why a TCP connection failed, as Go's net package words it: "dial tcp 10.244.1.5:80: connect: connection refused". */
 export function dialError(error: unknown, host: string, port: number): string {
-  const words: Record<number, string> = {
+  const messages: Record<number, string> = {
     [errno.ECONNREFUSED]: 'connect: connection refused',
     [errno.EHOSTUNREACH]: 'connect: no route to host',
     101: 'connect: network is unreachable',
     104: 'read: connection reset by peer',
     [errno.ETIMEDOUT]: 'i/o timeout',
   };
-  const known = error instanceof AgentError ? words[error.errno] : undefined;
+  const known = error instanceof AgentError ? messages[error.errno] : undefined;
   return `dial tcp ${host}:${port}: ${known ?? messageOf(error)}`;
 }
 
-/** A connection from the agent's network, or from the one that `where` names ("netns", path). Rejects in Go's words. */
+/** Connects from the agent's network namespace, or the one in `where` ("netns", path). Rejects with Go's message. */
 export async function dial(agent: Agent, host: string, port: number, where: readonly string[] = []): Promise<Duplex> {
   const stream = agent.open(['tcp', 'host', host, 'port', String(port), ...where]);
   try {
@@ -79,7 +79,7 @@ export async function tcpProbe(
 
 const newline = 10;
 
-/** Lines of a CRI log file. A line marked P is a piece of a longer one and has no newline of its own. Malformed lines are left out. */
+/** Parses a CRI log file. A line marked P is partial and has no newline. Malformed lines are skipped. */
 export async function* logLines(source: ReadableStream<Uint8Array>): AsyncGenerator<LogLine> {
   const reader = source.getReader();
   let rest = new Uint8Array(0);

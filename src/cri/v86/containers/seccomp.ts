@@ -82,7 +82,7 @@ export function defaultSeccomp(capabilities: readonly string[]): Json {
           errnoRet: EPERM,
           args: [{ index: 0, value: flag, valueTwo: flag, op: 'SCMP_CMP_MASKED_EQ' }],
         })),
-        // its flags are in memory, where no filter looks: programs fall back to clone
+        // seccomp cannot inspect clone3's flags, which are in memory. ENOSYS makes programs fall back to clone.
         { names: ['clone3'], action: refused, errnoRet: ENOSYS },
       ];
   return {

@@ -5,11 +5,14 @@
 import { type Clock, sleep } from '../../../env/clock.ts';
 import type { Agent } from '../../../machine/agent.ts';
 
-/** A program that has not asked by this age (ms) never will. */
-const startingUp = 8000;
-const pause = 250;
+/** A process that has no handler at this age (ms) is assumed never to install one. */
+const startupMs = 8000;
+const pollIntervalMs = 250;
 
-/** Whether the signal would be dropped, by the text of /proc/PID/status. One that is blocked is kept: an init process waits for it so. */
+/**
+ * Whether the signal would be dropped, given /proc/PID/status. A blocked signal stays pending, which is how init
+ * programs wait for it.
+ */
 export function wouldIgnoreSignal(status: string, signal: number): boolean {
   const has = (mask: string) => {
     const bits = new RegExp(`^${mask}:\\s+(\\w+)$`, 'm').exec(status)?.[1] ?? '0';
@@ -18,14 +21,14 @@ export function wouldIgnoreSignal(status: string, signal: number): boolean {
   return /^NSpid:.*\s1$/m.test(status) && signal !== 9 && !has('SigCgt') && !has('SigBlk');
 }
 
-/** Resolves when the process would hear the signal, is gone or is past its start; at `latest` (a time of the clock) in any case. */
+/** Resolves when the process can receive the signal, has exited or is past startup, and at time `latest` regardless. */
 export async function waitForSignalHandler(
   { agent, clock }: { agent: Agent; clock: Clock },
   { pid, startedAt }: { pid?: number; startedAt: number },
   signal: number,
   latest: number,
 ): Promise<void> {
-  for (const end = Math.min(startedAt + startingUp, latest); clock.now() < end; await sleep(clock, pause)) {
+  for (const end = Math.min(startedAt + startupMs, latest); clock.now() < end; await sleep(clock, pollIntervalMs)) {
     const [status] = await agent.read([`/proc/${pid}/status`]).catch(() => []);
     if (!status || !wouldIgnoreSignal(new TextDecoder().decode(status), signal)) return;
   }

@@ -68,19 +68,19 @@ describe('containerSpec', () => {
     JSON.parse(JSON.stringify(containerSpec({ ...input, ...change })));
 
   test('user, limits, directory and shared namespaces', () => {
-    const made = spec();
-    expect(made.process.user).toEqual({ uid: 101, gid: 102, additionalGids: [7] });
-    expect(made.process.cwd).toBe('/srv');
-    expect(made.process.oomScoreAdj).toBe(900);
-    expect(made.linux.resources).toMatchObject({
+    const result = spec();
+    expect(result.process.user).toEqual({ uid: 101, gid: 102, additionalGids: [7] });
+    expect(result.process.cwd).toBe('/srv');
+    expect(result.process.oomScoreAdj).toBe(900);
+    expect(result.linux.resources).toMatchObject({
       cpu: { shares: 512, quota: 50000, period: 100000 },
       memory: { limit: 1 << 24 },
     });
-    expect(made.linux.namespaces).toContainEqual({ type: 'network', path: '/run/sandboxes/s/net' });
-    expect(made.linux.namespaces).toContainEqual({ type: 'pid' });
+    expect(result.linux.namespaces).toContainEqual({ type: 'network', path: '/run/sandboxes/s/net' });
+    expect(result.linux.namespaces).toContainEqual({ type: 'pid' });
   });
 
-  test('a mount of the pod takes the place of our own file', () => {
+  test('a pod mount overrides the generated file', () => {
     const hosts = spec().mounts.filter(({ destination }: { destination: string }) => destination === '/etc/hosts');
     expect(hosts).toEqual([
       { destination: '/etc/hosts', type: 'bind', source: '/x', options: ['rbind', 'rprivate', 'ro'] },
@@ -88,26 +88,26 @@ describe('containerSpec', () => {
   });
 
   test('host network has no network namespace, a shared process namespace is joined', () => {
-    const made = spec({ hostNetwork: true, pausePid: 42 });
-    expect(made.linux.namespaces.some(({ type }: { type: string }) => type === 'network')).toBe(false);
-    expect(made.linux.namespaces).toContainEqual({ type: 'pid', path: '/proc/42/ns/pid' });
+    const result = spec({ hostNetwork: true, pausePid: 42 });
+    expect(result.linux.namespaces.some(({ type }: { type: string }) => type === 'network')).toBe(false);
+    expect(result.linux.namespaces).toContainEqual({ type: 'pid', path: '/proc/42/ns/pid' });
   });
 
-  test("the node's processes are seen by a container without a process namespace", () => {
-    const made = spec({ config: { ...input.config, processesOf: 'node' } });
-    expect(made.linux.namespaces.some(({ type }: { type: string }) => type === 'pid')).toBe(false);
+  test('a hostPID container has no PID namespace of its own', () => {
+    const result = spec({ config: { ...input.config, processesOf: 'node' } });
+    expect(result.linux.namespaces.some(({ type }: { type: string }) => type === 'pid')).toBe(false);
   });
 
   test('privileged: every device, nothing masked', () => {
     const config = { ...input.config, securityContext: { ...input.config.securityContext, privileged: true } };
-    const made = spec({ config });
-    expect(made.linux.resources.devices).toEqual([{ allow: true, access: 'rwm' }]);
-    expect(made.linux.maskedPaths).toBeUndefined();
-    expect(made.process.capabilities.effective).toContain('CAP_SYS_ADMIN');
+    const result = spec({ config });
+    expect(result.linux.resources.devices).toEqual([{ allow: true, access: 'rwm' }]);
+    expect(result.linux.maskedPaths).toBeUndefined();
+    expect(result.process.capabilities.effective).toContain('CAP_SYS_ADMIN');
   });
 });
 
-test('the default filter of system calls knows the capabilities of the container', () => {
+test("the default seccomp profile depends on the container's capabilities", () => {
   const refused = (...capabilities: string[]) => JSON.stringify(defaultSeccomp(capabilities));
   expect(refused()).toContain('"mount"');
   expect(refused()).toContain('"clone3"');
@@ -116,7 +116,7 @@ test('the default filter of system calls knows the capabilities of the container
   expect(refused('CAP_SYS_ADMIN')).toContain('"clock_settime64"');
 });
 
-test('ports of the node lead to pods, unless there are none', () => {
+test('host ports get DNAT rules, and no table exists without them', () => {
   const mapped = { protocol: 'TCP', containerPort: 80, hostPort: 8080, ip: '10.244.1.2' } as const;
   const rules = hostPortRules([mapped, { ...mapped, protocol: 'UDP', hostIp: '172.18.0.2', hostPort: 53 }]);
   expect(rules).toContain('    tcp dport 8080 dnat to 10.244.1.2:80\n');
@@ -135,7 +135,7 @@ test.each([
   expect(userOf(config, { uid: 101, gid: 102 })).toMatchObject({ uid, gid });
 });
 
-test('a process is in its first group, in those of the pod, and in none twice', () => {
+test("supplemental groups include the primary group and the pod's, without duplicates", () => {
   const { securityContext } = plainContainer('i', []);
   const groups = (supplementalGroups: number[]) =>
     userOf(plainContainer('i', [], { securityContext: { ...securityContext, runAsGroup: 3000, supplementalGroups } }), {

@@ -17,7 +17,7 @@ export interface SpecInput {
   podSandbox: string;
   hostNetwork: boolean;
   hostIpc?: boolean;
-  /** Of the runtime specification. Left out: all system calls. */
+  /** In the OCI runtime spec's format. Default: unconfined. */
   seccomp?: Json | undefined;
   /** Process whose process namespace it joins (that of the pod, or of another container), or 0. */
   pausePid: number;
@@ -72,7 +72,7 @@ function resources(wanted: LinuxContainerResources, privileged: boolean, mounts:
     devices: [{ allow: privileged, access: 'rwm' }, ...devices],
     ...(Object.keys(cpu).length > 0 ? { cpu } : {}),
     ...(limit ? { memory: { limit } } : {}),
-    // out of memory, all its processes are killed, not the largest alone
+    // An OOM kill ends all processes of the container, not only the largest.
     unified: { 'memory.oom.group': '1' },
   };
 }
@@ -151,7 +151,7 @@ export function containerSpec(input: SpecInput) {
         options: ['nosuid', 'noexec', 'nodev', 'relatime', ...locked],
       },
       ...own,
-      // one within another comes after it
+      // Nested mounts come after their parents.
       ...config.mounts
         .filter(({ device }) => !device)
         .sort((a, b) => depthOf(a) - depthOf(b))

@@ -145,7 +145,7 @@ export const familiarName = (name: string): string => name.replace(/^docker\.io\
 
 export const repositoryOf = (name: string): string => name.replace(/(:[\w.-]+)?(@.*)?$/, '');
 
-/** Of a full name. */
+/** The registry host of a full name. */
 export const hostOf = (name: string): string => name.replace(/\/.*/, '');
 
 export const credentialsFor = (logins: Logins, name: string): Credentials[] =>

@@ -19,7 +19,7 @@ const pathOf = ({ digest }: Descriptor) => `blobs/${digest.replace(':', '/')}`;
 /** Layers are gzipped, because older tools cannot read the zstd of the bundled images. */
 export async function saveArchive(source: ImageSource, images: SavedImage[], format: ArchiveFormat): Promise<Bytes> {
   const files = new Map<string, Bytes>();
-  const room = () => [...files.values()].reduce((left, { length }) => left - length, maxImageSize);
+  const remainingBytes = () => [...files.values()].reduce((left, { length }) => left - length, maxImageSize);
   const add = async (bytes: Bytes, mediaType: string): Promise<Descriptor> => {
     const descriptor = { mediaType, digest: await digestOf(bytes), size: bytes.length };
     files.set(pathOf(descriptor), bytes);
@@ -31,7 +31,7 @@ export async function saveArchive(source: ImageSource, images: SavedImage[], for
     const config = await add(image.config, mediaTypes.config);
     const layers: Descriptor[] = [];
     for (const { digest } of image.layers) {
-      const tar = await unpackBytes(await source.blob(digest), room());
+      const tar = await unpackBytes(await source.blob(digest), remainingBytes());
       const gzip = await collect(streamOf(tar).pipeThrough(new CompressionStream('gzip')));
       layers.push(await add(gzip, `${mediaTypes.layer}+gzip`));
     }
@@ -66,10 +66,10 @@ export async function verifyImage(config: { rootfs?: { diff_ids?: string[] } }, 
     throw new Error(
       `invalid manifest, layers length mismatch: expected ${expected?.length ?? 0}, got ${layers.length}`,
     );
-  let room = maxImageSize;
+  let remainingBytes = maxImageSize;
   for (const [index, layer] of layers.entries()) {
-    const archive = await unpackBytes(layer, room);
-    room -= archive.length;
+    const archive = await unpackBytes(layer, remainingBytes);
+    remainingBytes -= archive.length;
     const found = await digestOf(archive);
     if (found !== expected[index])
       throw new Error(`invalid diffID for layer ${index}: expected "${expected[index]}", got "${found}"`);

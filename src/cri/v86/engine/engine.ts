@@ -8,7 +8,7 @@ import { concat, streamOf, toBytes } from '../../../lib/encoding/bytes.ts';
 import type { Agent } from '../../../machine/agent.ts';
 import type { ImageMap } from '../../image-map.ts';
 import type { NodePorts } from '../../node-os.ts';
-import { decodeValue, encodeValue, refusalOf } from '../../wire/calls.ts';
+import { decodeValue, encodeValue, toWireError } from '../../wire/calls.ts';
 import { serveProcess } from '../../wire/processes.ts';
 import { Build, describeFailure } from '../build/build.ts';
 import { buildWarnings } from '../build/checks.ts';
@@ -249,7 +249,7 @@ export async function startEngine(node: EngineNode): Promise<Handler> {
       input.pipeTo(connection.writable).catch(() => {});
       return new Response(connection.readable);
     } catch (error) {
-      return Response.json(refusalOf(error), { status: 400 });
+      return Response.json(toWireError(error), { status: 400 });
     }
   };
 }

@@ -1,6 +1,6 @@
-// The engine's images and build cache, in the blob store that all nodes share.
-// Built, tagged and loaded images are that store's imported images, so pods find them and sandbox files contain them.
-// Pulled and untagged images and cached layers are listed separately. Only pulled images are evicted when storage is full.
+// The engine's images and build cache, in the blob store that all nodes share. Built, tagged and loaded images are that
+// store's imported images, so pods find them and sandbox files contain them. Pulled and untagged images and cached
+// layers are listed separately. Only pulled images are evicted when storage is full.
 
 import { localhostPortOf } from '../../../api/localhost-service.ts';
 import { Serial } from '../../../lib/async/serial.ts';

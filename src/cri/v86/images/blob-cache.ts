@@ -41,7 +41,7 @@ export class BlobCache {
     this.store = store;
   }
 
-  /** The blob, from here or else by `fetch`, which is then kept. */
+  /** Returns the cached blob, or fetches and caches it. */
   async get(digest: string, fetch: () => Promise<Uint8Array<ArrayBuffer>>): Promise<Uint8Array<ArrayBuffer>> {
     const blobCache = await this.store.get(digest).catch(() => undefined);
     if (blobCache) return blobCache as Uint8Array<ArrayBuffer>;
@@ -64,7 +64,7 @@ export class BlobCache {
       const added = [...blobs].filter(([digest]) => !stored.has(digest));
       const needed = await this.requireComplete(images, blobs);
       let pinned: Set<string> | undefined;
-      const withRoom = async (write: () => Promise<void>): Promise<void> => {
+      const withEviction = async (write: () => Promise<void>): Promise<void> => {
         try {
           await write();
         } catch (cause) {
@@ -73,19 +73,19 @@ export class BlobCache {
           if (!oldest) throw storageError(cause);
           await this.store.delete(oldest);
           order.delete(oldest);
-          await withRoom(write);
+          await withEviction(write);
         }
       };
       try {
         // A stored blob is written again only if it is damaged.
         for (const [digest, bytes] of blobs) {
           const old = stored.has(digest) && (await this.store.get(digest).catch(() => undefined));
-          if (!old || !sameBytes(old, bytes)) await withRoom(() => this.store.put(digest, bytes));
+          if (!old || !sameBytes(old, bytes)) await withEviction(() => this.store.put(digest, bytes));
         }
-        await withRoom(() => this.put(orderKey, [...order, ...blobs.keys()]));
+        await withEviction(() => this.put(orderKey, [...order, ...blobs.keys()]));
         if (images.length === 0) return;
         const others = await this.loadedExcept(images.map(({ name }) => name));
-        await withRoom(() => this.put(namesKey, [...others, ...images]));
+        await withEviction(() => this.put(namesKey, [...others, ...images]));
       } catch (error) {
         await Promise.allSettled(added.map(([digest]) => this.store.delete(digest)));
         throw error;
@@ -139,7 +139,7 @@ export class BlobCache {
     await this.put(orderKey, (await this.json<string[]>(orderKey))?.filter((each) => !digests.includes(each)) ?? []);
   }
 
-  /** Parts of loaded images. */
+  /** An ImageSource backed by this cache. */
   source(): ImageSource {
     const blob = async (digest: string) => {
       const bytes = await this.store.get(digest);

@@ -36,7 +36,7 @@ export interface ImageDocument {
   rootfs: { diff_ids: string[] };
 }
 
-/** Hears how many bytes have come so far. If it throws, no more are fetched. */
+/** Receives the number of bytes downloaded so far. Throwing cancels the download. */
 export type OnBytes = (sum: number) => void;
 
 /** Where an image's parts come from, by digest. Each is checked against it. */
@@ -62,12 +62,12 @@ export class BundledRegistry implements ImageSource {
     this.blobCache = blobCache;
   }
 
-  /** Every image there is. Rejects if the index cannot be fetched; the next call tries again. */
+  /** All bundled images. Rejects if the index cannot be fetched; the next call retries. */
   async manifests(): Promise<Descriptor[]> {
     return (await this.loadIndex()).manifests;
   }
 
-  /** Programs that people ask for and that cannot be built for these nodes, with a sentence on what can be had instead. */
+  /** Popular images that are unavailable on these nodes, each with the reason and alternatives. */
   async absent(): Promise<Record<string, string>> {
     return JSON.parse((await this.loadIndex()).annotations?.['dev.drydock.absent'] ?? '{}');
   }
@@ -97,7 +97,7 @@ export class BundledRegistry implements ImageSource {
     return this.document<ImageDocument>(digest);
   }
 
-  /** Fetches ahead the documents of some images. Never rejects. */
+  /** Prefetches the manifests and configs of these images. Never rejects. */
   async prefetch(digests: readonly string[]): Promise<void> {
     const ahead = digests.map(async (digest) => this.config((await this.manifest(digest)).config.digest));
     await Promise.allSettled([this.manifests(), ...ahead]);
@@ -132,7 +132,7 @@ export class BundledRegistry implements ImageSource {
   }
 }
 
-/** Gives the bytes back if they have that digest; else rejects as containerd does. */
+/** Returns the bytes if they match the digest, or rejects with containerd's error. */
 export async function verifyDigest(bytes: Uint8Array<ArrayBuffer>, digest: string): Promise<Uint8Array<ArrayBuffer>> {
   const found = await digestOf(bytes);
   if (found !== digest) throw new Error(`failed commit on ref: unexpected digest ${found}, expected ${digest}`);

@@ -8,7 +8,7 @@ import { BundledRegistry } from './bundled-registry.ts';
 import { chooseImage, namesOf } from './catalogue.ts';
 
 /** As the Tasks and Tutorials of the Kubernetes docs write them. */
-const ofTheDocs = `nginx nginx:1.14.2 nginx:1.16.1 nginx:alpine nginx:stable busybox:1.28 busybox:1.37 docker.io/library/busybox debian ubuntu fedora alpine
+const docsReferences = `nginx nginx:1.14.2 nginx:1.16.1 nginx:alpine nginx:stable busybox:1.28 busybox:1.37 docker.io/library/busybox debian ubuntu fedora alpine
   docker.io/library/bash:5 httpd:2.4 perl:5.34.0 python:3 redis:5.0.4 docker.io/redis:6.0.5 mysql:5.7 mysql:9 wordpress:6.2.1-apache vish/stress polinux/stress
   hashicorp/http-echo:1.0 radial/busyboxplus:curl bprashanth/nginxhttps:1.0 kicbase/echo-server:1.0 quay.io/crio/artifact:v2
   registry.k8s.io/busybox registry.k8s.io/busybox:1.27.2 k8s.gcr.io/busybox:1.24 gcr.io/google-containers/busybox registry.k8s.io/nginx:latest
@@ -20,8 +20,8 @@ const ofTheDocs = `nginx nginx:1.14.2 nginx:1.16.1 nginx:alpine nginx:stable bus
   gcr.io/google_samples/gb-frontend:v3 gcr.io/google_samples/gb-redisslave:v1 us-docker.pkg.dev/google-samples/containers/gke/gb-frontend:v5
   us-docker.pkg.dev/google-samples/containers/gke/gb-redis-follower:v2 us-docker.pkg.dev/google-samples/containers/gke/hello-app:2.0`;
 
-/** As courses do. */
-const ofCourses = `ubuntu:22.04 ubuntu:jammy ubuntu:18.04 centos:7 fedora:40 amazonlinux:2 debian:bookworm-slim alpine:3.19 node:18-alpine postgres:15 mariadb:10.6
+/** References used in courses. */
+const courseReferences = `ubuntu:22.04 ubuntu:jammy ubuntu:18.04 centos:7 fedora:40 amazonlinux:2 debian:bookworm-slim alpine:3.19 node:18-alpine postgres:15 mariadb:10.6
   python:3.11-slim php:7.4-apache httpd:alpine memcached:1.6 curlimages/curl:8.5.0 bitnami/kubectl:1.29 nicolaka/netshoot:v0.13 luksa/kubia:v2 traefik/whoami:v1.10
   nginxdemos/hello:0.4-plain-text nginxdemos/hello:0.2-plain-text ubuntu:trusty ubuntu:rolling debian:sid-slim debian:bookworm-backports centos:centos7
   perl:5.34-slim-threaded node:lts-krypton mysql:innovation redis:5.0.5-32bit registry.k8s.io/redis:v1`;
@@ -35,11 +35,11 @@ skipIf(noImage).describe('the images that were built', () => {
     });
   }
 
-  test('answer to the names of the docs and of courses', async () => {
-    expect(await unknownOf(`${ofTheDocs} ${ofCourses}`.split(/\s+/))).toEqual([]);
+  test('resolve the references in the docs and in courses', async () => {
+    expect(await unknownOf(`${docsReferences} ${courseReferences}`.split(/\s+/))).toEqual([]);
   });
 
-  test('answer to every name that their recipes give them', async () => {
+  test('resolve every name in their recipes', async () => {
     const names = (await new BundledRegistry(fetchPublic).manifests()).flatMap(namesOf);
     expect(await unknownOf(names)).toEqual([]);
   });
@@ -49,7 +49,7 @@ skipIf(noImage).describe('the images that were built', () => {
     expect(await unknownOf(never)).toEqual(never);
   });
 
-  test("have no version that was another program's", async () => {
+  test('do not accept the versions of another program', async () => {
     const never = ['debian:22.04', 'ubuntu:8', 'nginx:0.21', 'registry.k8s.io/nginx-slim:1.18'];
     expect(await unknownOf(never)).toEqual(never);
   });

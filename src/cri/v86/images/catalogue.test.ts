@@ -31,7 +31,7 @@ const choose = (repository: string, tag: string, digest = '') => {
 };
 const hub = 'docker.io/library/';
 
-describe('which image a reference means', () => {
+describe('image reference resolution', () => {
   test.each([
     ['latest', 'nginx-1.26.3', undefined],
     ['1', 'nginx-1.26.3', undefined],
@@ -52,7 +52,7 @@ describe('which image a reference means', () => {
   });
 
   test.each(['1.161', '1.99', '2.0', '999', 'doesnotexist', 'broken', 'v1-typo', '1.27-windowsservercore', '0.21'])(
-    'nginx:%s never was',
+    'nginx:%s never existed',
     (tag) => {
       expect(choose(`${hub}nginx`, tag)).toBeUndefined();
     },
@@ -61,7 +61,7 @@ describe('which image a reference means', () => {
   test.each([
     ['7.4-apache', 'php-8.4.2'],
     ['8-cli-alpine', 'php-8.4.1'],
-  ])('php:%s is the build for that use', (tag, build) => {
+  ])('php:%s selects the matching variant', (tag, build) => {
     expect(choose(`${hub}php`, tag)?.[0]).toBe(build);
   });
 
@@ -81,7 +81,7 @@ describe('which image a reference means', () => {
     expect(choose(`${hub}nginx`, '', entries[1]?.digest)).toEqual(['nginx-1.22.1', undefined]);
   });
 
-  test('another program of the kind is named', () => {
+  test('substituting a similar program is reported', () => {
     expect(choose(`${hub}ubuntu`, '13')).toEqual(['debian-13', 'debian 13']);
   });
 
@@ -97,7 +97,7 @@ describe('which image a reference means', () => {
     ['registry.k8s.io/e2e-test-images/agnhost', 'registry.k8s.io/e2e-test-images/agnhost'],
     ['gcr.io/google-samples/hello-app', 'gcr.io/google-samples/hello-app'],
     ['example.com/nginx', 'example.com/nginx'],
-  ])('%s is a copy of %s', (copy, original) => {
+  ])('%s is a mirror of %s', (copy, original) => {
     expect(originalRepository(copy)).toBe(original);
   });
 
@@ -114,7 +114,7 @@ describe('which image a reference means', () => {
   });
 });
 
-test('a stand-in says that it is one, also under the very tag that it has', () => {
+test('a stand-in is reported even for its exact tag', () => {
   const plain = entry('docker.io/luksa/kiada', '0.5', '', '');
   const standIn = { ...plain, annotations: { ...plain.annotations, 'dev.drydock.stand-in': 'true' } };
   const wanted = { repository: 'docker.io/luksa/kiada', tag: '0.5', digest: '' };
@@ -122,8 +122,8 @@ test('a stand-in says that it is one, also under the very tag that it has', () =
   expect(chooseImage([standIn], wanted)?.insteadOf).toMatch(/whose output differs$/);
 });
 
-describe('what else can be had', () => {
-  const ask = (repository: string, tag = 'latest') =>
+describe('suggested alternatives', () => {
+  const suggest = (repository: string, tag = 'latest') =>
     suggestAlternatives(
       entries,
       { repository, tag, digest: '' },
@@ -142,6 +142,6 @@ describe('what else can be had', () => {
     ['example.com/nginx', '1.2', 'this cluster has it as nginx'],
     ['ghcr.io/acme/shop', 'v1', 'available images: nginx, debian, python, php and more'],
   ])('%s:%s', (repository, tag, sentence) => {
-    expect(ask(repository, tag)).toBe(sentence);
+    expect(suggest(repository, tag)).toBe(sentence);
   });
 });

@@ -6,7 +6,7 @@ import type { Descriptor } from './bundled-registry.ts';
 
 export interface ImageChoice {
   descriptor: Descriptor;
-  /** What runs, where that is not just what was asked for: "nginx 1.22.1". */
+  /** The substitute, if it differs from the requested image: "nginx 1.22.1". */
   insteadOf?: string;
 }
 
@@ -19,7 +19,7 @@ export interface ImageRequest {
   digest: string;
 }
 
-/** Registries that hold copies of others' images, and where these come from. */
+/** Mirror prefixes, and the registries that they mirror. */
 const mirrors: readonly [RegExp, string][] = [
   [/^(?:k8s\.gcr\.io|(?:[\w.-]+\/)+google[-_]containers)\//, 'registry.k8s.io/'],
   [/^(?:us-docker\.pkg\.dev|gcr\.io)\/google[-_]samples\/(?:containers\/gke\/)?/, 'gcr.io/google-samples/'],
@@ -28,7 +28,7 @@ const mirrors: readonly [RegExp, string][] = [
   [/^(?:mirror\.gcr\.io|registry\.hub\.docker\.com|registry-1\.docker\.io)\//, 'docker.io/'],
 ];
 
-/** The repository that a copy's name stands for: "public.ecr.aws/docker/library/nginx" for docker.io/library/nginx. */
+/** Resolves a mirror: "public.ecr.aws/docker/library/nginx" becomes "docker.io/library/nginx". */
 export function originalRepository(repository: string): string {
   for (const [pattern, original] of mirrors) if (pattern.test(repository)) return repository.replace(pattern, original);
   return repository;
@@ -41,11 +41,14 @@ export const repositoryOf = (entry: Descriptor) => annotation(entry, 'org.openco
 const versionOf = (entry: Descriptor) => annotation(entry, 'org.opencontainers.image.version');
 export const tagsOf = (entry: Descriptor) =>
   words(`${annotation(entry, 'dev.drydock.tags')} ${annotation(entry, 'dev.drydock.aliases')}`);
-/** Other programs that it runs for; one whose versions are not its own has them after an "@": "docker.io/library/ubuntu@12.04-26.10". */
+/**
+ * Other repositories that it substitutes for, with their own version range after an optional "@":
+ * "docker.io/library/ubuntu@12.04-26.10".
+ */
 const othersOf = (entry: Descriptor) => words(annotation(entry, 'dev.drydock.names')).map((each) => each.split('@'));
 export const namesOf = (entry: Descriptor) => [repositoryOf(entry), ...othersOf(entry).map(([name = '']) => name)];
 const isNamed = (entry: Descriptor, repository: string) => namesOf(entry).includes(repository);
-/** The versions that there were under one of its names: "1.7-1.31". */
+/** The version ranges published upstream for one of its repositories: "1.7-1.31". */
 const rangesOf = (entry: Descriptor, repository: string) =>
   words(othersOf(entry).find(([name]) => name === repository)?.[1] ?? annotation(entry, 'dev.drydock.versions'));
 /** "nginx" of "docker.io/library/nginx". */
@@ -53,11 +56,14 @@ const shortName = (repository: string) => repository.slice(repository.lastIndexO
 
 const numbers = (version: string) => version.split('.').map(Number);
 
-/** Builds on another base, for another use, of another day: the same program. */
+/** Tag suffixes for variants of the same program: base image, flavour or build date. */
 const variant =
   /^(?:alpine|slim|perl|otel|debian|ubuntu|wheezy|jessie|stretch|buster|bullseye|bookworm|trixie|trusty|xenial|bionic|focal|jammy|noble|resolute|apache|cli|fpm|zts|php|glibc|musl|uclibc|stable|mainline|latest|lts|edge|current|oracle|oraclelinux|ubi|argon|boron|carbon|dubnium|erbium|fermium|gallium|hydrogen|iron|jod|amd|blue|green|purple|linux|minimal|full|standard|g[\da-f]{7,}|[a-z]{0,2})[\d.]*$/;
 
-/** The version that a tag names ("1.18.0" of "1.18.0-alpine", "" of "alpine"), or undefined if the tag follows no known form. `own`: variants of this image alone. */
+/**
+ * The version that a tag names ("1.18.0" of "1.18.0-alpine", "" of "alpine"), or undefined if the tag follows no known
+ * form. `own`: variants of this image alone.
+ */
 export function versionInTag(tag: string, own: string[] = []): string | undefined {
   const parts = /^(?:v(?=\d))?(\d+(?:\.\d+)*)?(?:(?:^|[-_])(.*))?$/.exec(tag);
   if (!parts) return undefined;
@@ -67,13 +73,13 @@ export function versionInTag(tag: string, own: string[] = []): string | undefine
   return known ? version : undefined;
 }
 
-/** Compares as many numbers as both have. */
+/** Compares two versions up to the length of the shorter. */
 function compare(a: number[], b: number[]): number {
   for (let i = 0; i < Math.min(a.length, b.length); i++) if (a[i] !== b[i]) return (a[i] ?? 0) - (b[i] ?? 0);
   return 0;
 }
 
-/** Whether there ever was such a version: `ranges` are "1.7-1.31". */
+/** Whether the version is within one of `ranges`, such as "1.7-1.31". */
 function existed(version: string, ranges: string[]): boolean {
   return ranges.some((range) => {
     const [from = '', to = from] = range.split('-');
@@ -107,7 +113,7 @@ export function chooseImage(
   if (exact) return { descriptor: exact };
   if (candidates.length === 0) return undefined;
   const version = versionAmong(candidates, tag);
-  const pool = ofUse(candidates, tag);
+  const pool = matchingVariant(candidates, tag);
   const tagged = (name: string) => pool.find((entry) => tagsOf(entry).includes(name));
   const descriptor =
     candidates.find((entry) => tagsOf(entry).includes(tag)) ??
@@ -125,7 +131,10 @@ export function chooseImage(
     : { descriptor, insteadOf: `${shortName(repositoryOf(descriptor))} ${versionOf(descriptor)}` };
 }
 
-/** The version in a tag of these images. Each of their named tags also exists after a version: "plain-text" as "0.4-plain-text". */
+/**
+ * The version in a tag of these images. Each of their named tags also exists after a version: "plain-text" as
+ * "0.4-plain-text".
+ */
 function versionAmong(candidates: Descriptor[], tag: string): string | undefined {
   const [, version, suffix = ''] = /^v?(\d+(?:\.\d+)*)-(.+)$/.exec(tag) ?? [];
   if (candidates.some((entry) => tagsOf(entry).includes(suffix))) return version;
@@ -133,11 +142,11 @@ function versionAmong(candidates: Descriptor[], tag: string): string | undefined
   return versionInTag(tag, variants);
 }
 
-/** php:8.2-apache is another build than php:8.2: the images that are tagged with one of the tag's words, or else all. */
-function ofUse(candidates: Descriptor[], tag: string): Descriptor[] {
+/** The candidates for the tag's variant, since php:8.2-apache differs from php:8.2. All of them if none matches. */
+function matchingVariant(candidates: Descriptor[], tag: string): Descriptor[] {
   const uses = tag.split(/[-_]/).filter((word) => /^[a-z]+$/.test(word));
-  const made = candidates.filter((entry) => uses.some((use) => tagsOf(entry).includes(use)));
-  return made.length > 0 ? made : candidates;
+  const matching = candidates.filter((entry) => uses.some((use) => tagsOf(entry).includes(use)));
+  return matching.length > 0 ? matching : candidates;
 }
 
 function byVersion(candidates: Descriptor[], repository: string, version: string | undefined): Descriptor | undefined {
@@ -146,7 +155,7 @@ function byVersion(candidates: Descriptor[], repository: string, version: string
   return known.length > 0 ? nearest(known, version) : undefined;
 }
 
-/** Steps from one word to another: letters put in, left out, changed or swapped. */
+/** Damerau-Levenshtein distance: insertions, deletions, substitutions and adjacent transpositions. */
 function editDistance(a: string, b: string): number {
   let before: number[] = [];
   let last = Array.from({ length: b.length + 1 }, (_, i) => i);
@@ -164,9 +173,12 @@ function editDistance(a: string, b: string): number {
   return last[b.length] ?? 0;
 }
 
-const asTyped = (repository: string) => repository.replace(/^docker\.io\/(?:library\/)?/, '');
+const familiarName = (repository: string) => repository.replace(/^docker\.io\/(?:library\/)?/, '');
 
-/** One sentence for a reference that means none of the images: what can be had instead. `absent`: programs that cannot run here, by image or its last word, and why. */
+/**
+ * Suggests alternatives for an unresolved reference. `absent` gives the reasons for unsupported images, by repository
+ * or its last path segment.
+ */
 export function suggestAlternatives(
   entries: readonly Descriptor[],
   { repository, tag }: ImageRequest,
@@ -185,11 +197,11 @@ export function suggestAlternatives(
   if (why) return why;
   const names = [...new Set(entries.flatMap(namesOf))];
   const close = names.find((each) => shortName(each) === name);
-  if (close) return `this cluster has it as ${asTyped(close)}`;
+  if (close) return `this cluster has it as ${familiarName(close)}`;
   const typo = names
     .map((each) => ({ each, steps: editDistance(shortName(each), name) }))
     .sort((a, b) => a.steps - b.steps)[0];
-  if (typo && typo.steps <= Math.min(2, Math.floor(name.length / 3))) return `did you mean ${asTyped(typo.each)}?`;
+  if (typo && typo.steps <= Math.min(2, Math.floor(name.length / 3))) return `did you mean ${familiarName(typo.each)}?`;
   const usual = [...new Set(entries.map(repositoryOf))].filter((each) => each.startsWith('docker.io/library/'));
   return `available images: ${usual.map(shortName).join(', ')} and more`;
 }

@@ -5,7 +5,7 @@ import { unpackBytes } from './decompress.ts';
 
 const block = 1 << 17;
 
-/** A frame of zstd with so many blocks, each of one byte repeated. */
+/** A zstd frame with this many RLE blocks. */
 function zstdOf(blocks: number, head = [0, 0x38]): Uint8Array<ArrayBuffer> {
   const repeated = (at: number) => [2 + Number(at === blocks - 1), 0, 0x10, 7];
   return Uint8Array.from([
@@ -25,12 +25,12 @@ test.each([
   ['zstd', zstdOf(4)],
   ['zstd that tells its size', zstdOf(4, [0xa0, 0, 0, 8, 0])],
   ['zstd in several frames', concat([zstdOf(1), skipped, zstdOf(3)])],
-])('%s is unpacked where there is room, and not where one byte is missing', async (_, bytes) => {
+])('%s decompresses at the size limit, but not one byte over it', async (_, bytes) => {
   expect(Buffer.alloc(4 * block, 7).equals(await unpackBytes(bytes, 4 * block))).toBe(true);
   await expect(unpackBytes(bytes, 4 * block - 1)).rejects.toThrow('it is too large when unpacked');
 });
 
-test('20 GB in less than one MB are refused, and so are a promise and a window of 2 GB', async () => {
+test('rejects a 20 GB decompression bomb, and a declared size or window of 2 GB', async () => {
   for (const bytes of [zstdOf(160_000), zstdOf(1, [0, 21 << 3]), zstdOf(1, [0xa0, 0, 0, 0, 0x7f])])
     await expect(unpackBytes(bytes)).rejects.toThrow('it is too large when unpacked: the image size limit is 1074 MB');
 });

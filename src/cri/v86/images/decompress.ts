@@ -4,7 +4,7 @@
 import { decompress } from 'fzstd';
 import { bodyOf, concat, formatMegabytes, isGzip, isZstd, streamOf } from '../../../lib/encoding/bytes.ts';
 
-/** Bytes of one image, packed and unpacked alike: it is in the page's memory, which the nodes share. */
+/** The limit in bytes for one image, compressed or not. Images are held in the page's memory, which all nodes share. */
 export const maxImageSize = 2 ** 30;
 
 export class TooLargeError extends Error {
@@ -15,14 +15,17 @@ export class TooLargeError extends Error {
 
 const largestBlock = 1 << 17;
 
-/** What frames of zstd (RFC 8878) take at most when they are unpacked: what they promise, which the unpacker keeps to, or what their blocks can hold. */
+/**
+ * An upper bound on the decompressed size of zstd frames (RFC 8878): their declared content size, which the decoder
+ * does not exceed, or else the capacity of their blocks.
+ */
 function zstdBound(bytes: Uint8Array): number {
   const number = (at: number, length: number) =>
     bytes.subarray(at, at + length).reduceRight((value, byte) => value * 256 + byte, 0);
   let bound = 0;
   for (let at = 0; at < bytes.length; ) {
     if (!isZstd(bytes.subarray(at))) {
-      // one that is to be skipped, or damage
+      // A skippable frame, or corrupt data.
       at += 8 + number(at + 4, 4);
       continue;
     }
@@ -31,41 +34,46 @@ function zstdBound(bytes: Uint8Array): number {
     const sizeBytes = flags >> 6 ? 1 << (flags >> 6) : isSingle;
     const window = isSingle ? 0 : 2 ** (10 + (number(at + 5, 1) >> 3));
     at += 6 - isSingle + ((1 << (flags & 3)) >> 1) + sizeBytes;
-    const promised = number(at - sizeBytes, sizeBytes);
+    const declaredSize = number(at - sizeBytes, sizeBytes);
     let blocks = 0;
     for (let isLast = 0; !isLast && at < bytes.length; ) {
       const head = number(at, 3);
       const [kind, size] = [(head >> 1) & 3, head >> 3];
-      const [isRepeated, isPacked] = [kind === 1, kind === 2];
+      const [isRepeated, isCompressed] = [kind === 1, kind === 2];
       isLast = head & 1;
-      blocks += isPacked ? largestBlock : size;
+      blocks += isCompressed ? largestBlock : size;
       at += 3 + (isRepeated ? 1 : size);
     }
-    bound += promised || Math.max(blocks, window);
+    bound += declaredSize || Math.max(blocks, window);
     // its checksum
     at += flags & 4;
   }
   return bound;
 }
 
-/** The archive, in bytes of its own. Looks at how they begin: media types lie. Rejects if they are damaged, and with TooLargeError if they need more than `room`. */
+/**
+ * Decompresses into a new buffer. Detects the format by magic number, because media types are unreliable. Rejects on
+ * corrupt data, and with TooLargeError beyond `maxBytes`.
+ */
 export async function unpackBytes(
   bytes: Uint8Array<ArrayBuffer>,
-  room = maxImageSize,
+  maxBytes = maxImageSize,
 ): Promise<Uint8Array<ArrayBuffer>> {
-  const demand = (size: number) => {
-    if (size > room) throw new TooLargeError('it is too large when unpacked');
+  const checkSize = (size: number) => {
+    if (size > maxBytes) throw new TooLargeError('it is too large when unpacked');
   };
-  if (isGzip(bytes)) return bodyOf(new Response(streamOf(bytes).pipeThrough(new DecompressionStream('gzip'))), demand);
-  demand(isZstd(bytes) ? zstdBound(bytes) : bytes.length);
+  if (isGzip(bytes))
+    return bodyOf(new Response(streamOf(bytes).pipeThrough(new DecompressionStream('gzip'))), checkSize);
+  checkSize(isZstd(bytes) ? zstdBound(bytes) : bytes.length);
   return isZstd(bytes) ? (decompress(bytes) as Uint8Array<ArrayBuffer>) : bytes.slice();
 }
 
 const tarBlock = 512;
 
 /**
- * Ends a tar archive with exactly two zero blocks. Like Go's archive/tar, and so containerd, this accepts archives that lack them or the last file's padding,
- * and ignores what follows them. An archive that is cut off inside a header or a file is returned unchanged, for the parser to reject.
+ * Ends a tar archive with exactly two zero blocks. Like Go's archive/tar, and so containerd, this accepts archives that
+ * lack them or the last file's padding, and ignores what follows them. An archive that is cut off inside a header or a
+ * file is returned unchanged, for the parser to reject.
  */
 export function withEndBlocks(archive: Uint8Array<ArrayBuffer>): Uint8Array<ArrayBuffer> {
   const decoder = new TextDecoder();

@@ -65,7 +65,7 @@ test('names what is missing or malformed', async () => {
   await expect(load(tarOf({ 'manifest.json': '{"name":"a web app"}' }))).rejects.toThrow('no complete image');
 });
 
-test('tells a truncated archive from a file that is no archive', async () => {
+test('distinguishes a truncated archive from a file that is not an archive', async () => {
   const tar = await tarOf({ 'layer.tar': 'x'.repeat(3000) });
   const refusal = (bytes: Uint8Array) => expect(load(Promise.resolve(bytes.slice()))).rejects;
   await refusal(tar.subarray(0, 2000)).toThrow(/^the archive is truncated: /);

@@ -28,14 +28,15 @@ export const mediaTypes = {
 const maxDocumentReads = 1000;
 const encode = (value: unknown): Bytes => new TextEncoder().encode(JSON.stringify(value));
 
-/** Throws TooLargeError for a file that is better not read at all. */
+/** Throws TooLargeError, so that an oversized file is never read. */
 export function checkArchiveSize(bytes: number): void {
   if (bytes > maxImageSize) throw new TooLargeError(`it has ${formatMegabytes(bytes)}`);
 }
 
 /**
- * Stores the images of an archive, which may be compressed, and resolves with their names. `fallback` names an untagged image: "shop" for shop.tar.
- * Rejects if the file is not an image archive, or if one of its images has neither a 386 nor an amd64 build.
+ * Stores the images of an archive, which may be compressed, and resolves with their names. `fallback` names an untagged
+ * image: "shop" for shop.tar. Rejects if the file is not an image archive, or if one of its images has neither a 386
+ * nor an amd64 build.
  */
 export async function loadImageArchive(bytes: Bytes, fallback: string, blobCache: BlobCache): Promise<string[]> {
   const { blobs, images } = await readImageArchive(bytes, fallback);
@@ -115,7 +116,9 @@ function dockerBuilds(archive: Archive, fallback: string): Build[] {
   });
 }
 
-/** The builds below an index or manifest. An index also lists platforms that were never pulled, whose blobs are absent. */
+/**
+ * The builds below an index or manifest. An index also lists platforms that were never pulled, whose blobs are absent.
+ */
 function ociBuilds(archive: Archive, path: string, name: string, fallback: string): Build[] {
   if (!archive.has(path)) return [];
   const pathOf = ({ digest }: Descriptor) => `blobs/${digest.replace(':', '/')}`;

@@ -6,9 +6,11 @@ import { type Mount, RuntimeError } from '../../runtime.ts';
 import { mountOverlay } from '../containers/overlay.ts';
 import type { ImageStore } from './image-store.ts';
 
-const placeOf = (bundle: string, index: number) => `${bundle}/volume-${index}`;
+const mountPointOf = (bundle: string, index: number) => `${bundle}/volume-${index}`;
 
-/** The mounts, each with a path on the node, and the images among them by reference. After a failure, too, `unmountImages` must follow. */
+/**
+ * Resolves with the mounts' node paths and the mounted images' references. Call `unmountImages` even after a failure.
+ */
 export async function mountImages(agent: Agent, images: ImageStore, bundle: string, wanted: readonly Mount[]) {
   const mounts: Mount[] = [];
   const references: string[] = [];
@@ -19,23 +21,31 @@ export async function mountImages(agent: Agent, images: ImageStore, bundle: stri
     }
     const image = await images.get(source.reference);
     if (!image) throw new RuntimeError('NotFound', `failed to resolve image "${source.reference}": not found`);
-    // without a layer to write to, an overlay needs two to read from
-    const [place, empty] = [placeOf(bundle, index), `${bundle}/empty`];
-    await agent.batch(['mkdir', place, '755', 'mkdir', empty, '755', ...mountOverlay(place, [...image.layers, empty])]);
-    mounts.push({ ...mount, hostPath: source.subPath ? await within(agent, place, source) : place });
+    // An overlay without an upper directory needs at least two lower ones.
+    const [mountPoint, empty] = [mountPointOf(bundle, index), `${bundle}/empty`];
+    await agent.batch([
+      'mkdir',
+      mountPoint,
+      '755',
+      'mkdir',
+      empty,
+      '755',
+      ...mountOverlay(mountPoint, [...image.layers, empty]),
+    ]);
+    mounts.push({ ...mount, hostPath: source.subPath ? await resolveSubPath(agent, mountPoint, source) : mountPoint });
     references.push(image.reference);
   }
   return { mounts, references };
 }
 
-/** The agent's steps that undo it. */
+/** Agent steps that undo `mountImages`. */
 export const unmountImages = (bundle: string, mounts: readonly Mount[]): string[] =>
-  mounts.flatMap(({ image }, index) => (image ? ['umount', placeOf(bundle, index)] : []));
+  mounts.flatMap(({ image }, index) => (image ? ['umount', mountPointOf(bundle, index)] : []));
 
-async function within(agent: Agent, place: string, { reference, subPath }: NonNullable<Mount['image']>) {
-  const command = ['/bin/sh', '-c', '[ -e "$1" ] && realpath "$1"', 'sh', `${place}/${subPath}`];
+async function resolveSubPath(agent: Agent, mountPoint: string, { reference, subPath }: NonNullable<Mount['image']>) {
+  const command = ['/bin/sh', '-c', '[ -e "$1" ] && realpath "$1"', 'sh', `${mountPoint}/${subPath}`];
   const path = new TextDecoder().decode((await agent.run({ command })).stdout).slice(0, -1);
-  if (`${path}/`.startsWith(`${place}/`)) return path;
+  if (`${path}/`.startsWith(`${mountPoint}/`)) return path;
   const why = path ? 'it leads out of the image' : 'no such file or directory';
   throw new RuntimeError(
     'InvalidArgument',

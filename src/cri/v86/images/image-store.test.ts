@@ -56,7 +56,7 @@ beforeEach(() => {
   fetched = [];
   unpacked = new Map();
   removed = [];
-  const pretended: Pick<Agent, 'batch' | 'untar' | 'read'> = {
+  const fake: Pick<Agent, 'batch' | 'untar' | 'read'> = {
     batch: async (steps) => {
       if (steps[0] === 'remove') removed.push(String(steps[1]));
       if (steps[0] === 'rename') {
@@ -75,7 +75,7 @@ beforeEach(() => {
       ),
   };
   node = {
-    agent: pretended as Agent,
+    agent: fake as Agent,
     files: {
       unpack: async (name, archive) => {
         const text = new TextDecoder().decode(archive);
@@ -88,7 +88,7 @@ beforeEach(() => {
 });
 
 describe('ImageStore', () => {
-  test('tells how much of all layers has come, while it comes', async () => {
+  test('reports download progress across all layers', async () => {
     const { entry } = await addImage('docker.io/library/web', 'latest', ['below', 'above'], {}, 400_000);
     index(entry);
     const inParts = async (path: string) => {
@@ -97,14 +97,14 @@ describe('ImageStore', () => {
       const pull = (to: ReadableStreamDefaultController) => (parts[0] ? to.enqueue(parts.shift()) : to.close());
       return new Response(new ReadableStream({ pull }));
     };
-    const heard: string[] = [];
+    const messages: string[] = [];
     await new ImageStore(node, new BundledRegistry(inParts), []).pull('web', {
-      progress: (words) => heard.push(words),
+      progress: (words) => messages.push(words),
     });
-    expect(heard).toEqual(['0.0', '0.0', '0.4', '0.4'].map((done) => `${done} MB of 0.8 MB`));
+    expect(messages).toEqual(['0.0', '0.0', '0.4', '0.4'].map((done) => `${done} MB of 0.8 MB`));
   });
 
-  test('a pull that fails takes away the layers that only it has', async () => {
+  test('a failed pull removes its unshared layers', async () => {
     const web = await addImage('docker.io/library/web', 'latest', ['shared']);
     const broken = await addImage('docker.io/library/broken', 'latest', ['shared', 'own', 'lost']);
     index(web.entry, broken.entry);
@@ -151,7 +151,7 @@ describe('ImageStore', () => {
     expect(unpacked.get(own)).toBe('opaque');
   });
 
-  test('what the snapshot holds is present without fetching layers', async () => {
+  test('preloaded images are present without fetching layers', async () => {
     const { entry } = await addImage('docker.io/library/busybox', '1.35', ['layer']);
     index(entry);
     const store = new ImageStore(node, new BundledRegistry(fetchFile), [entry.digest]);
@@ -174,7 +174,7 @@ describe('ImageStore', () => {
     await expect(store.pull('web')).resolves.toBeDefined();
   });
 
-  test('no such name, no such tag, no registry, no grammar', async () => {
+  test('reports unknown names and tags, an unreachable registry and invalid references', async () => {
     const store = new ImageStore(node, new BundledRegistry(fetchFile), []);
     await expect(store.pull('web')).rejects.toMatchObject({ reason: 'Unavailable' });
     index((await addImage('docker.io/library/web', '1.0', ['layer'])).entry);
@@ -186,7 +186,7 @@ describe('ImageStore', () => {
     await expect(store.pull('WEB')).rejects.toMatchObject({ reason: 'InvalidArgument' });
   });
 
-  test('a tag without a build of its own runs the nearest, which is told; a copy in another registry is the same image', async () => {
+  test('an inexact tag runs the nearest build and reports it; a mirror resolves to the same image', async () => {
     const { entry } = await addImage('docker.io/library/busybox', 'latest', ['b']);
     Object.assign(entry.annotations, {
       'org.opencontainers.image.version': '1.37',
@@ -207,7 +207,7 @@ describe('ImageStore', () => {
     );
   });
 
-  test('an image of the snapshot is present under every name that means it', async () => {
+  test('a preloaded image is present under every name that resolves to it', async () => {
     const { entry } = await addImage('docker.io/library/nginx', 'latest', ['n']);
     Object.assign(entry.annotations, {
       'org.opencontainers.image.version': '1.26.3',
@@ -246,7 +246,7 @@ describe('ImageStore', () => {
     expect((await store.get('web:1.5'))?.id).toBe(native);
   });
 
-  test('layers packed with zstd, and not packed at all', async () => {
+  test('accepts zstd and uncompressed layers', async () => {
     const { entry, diffs } = await addImage('docker.io/library/web', 'latest', ['plain']);
     index(entry);
     const [path] = [...files].find(([, bytes]) => bytes[0] === 0x1f) as [string, Uint8Array];
@@ -294,7 +294,7 @@ describe('imageUser', () => {
     expect(await user(text)).toEqual(expected);
   });
 
-  test('a name that the image does not know', async () => {
+  test('rejects a user name that is not in the image', async () => {
     await expect(user('ghost')).rejects.toMatchObject({ reason: 'InvalidArgument' });
   });
 });

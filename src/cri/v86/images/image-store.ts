@@ -34,7 +34,7 @@ export interface StoredImage {
   repository: string;
   /** Full names it was pulled by. */
   tags: Set<string>;
-  /** Those of them that mean another version or program, and what runs under them. */
+  /** The substitute's description, for each name that requested another version or program. */
   substitutions: Map<string, string>;
   /** For names in a registry on localhost, and for their digests: the `reference` in that registry. */
   repoDigests?: Map<string, string>;
@@ -66,11 +66,14 @@ export class ImageStore {
   private readonly leases = new Set<string[]>();
   private readonly leasedImages = new Map<string, StoredImage>();
   private readonly preloaded: string[];
-  /** Of the images in the snapshot: id by digest of the manifest. */
-  private readonly held = new Map<string, string>();
+  /** The IDs of preloaded images, by manifest digest. */
+  private readonly preloadedIds = new Map<string, string>();
   private ready: Promise<void> | undefined;
 
-  /** `preloaded`: digests of manifests whose layers the node's snapshot holds unpacked. `sources`: to images that are not beside the page. */
+  /**
+   * `preloaded`: manifest digests of the images unpacked in the node's snapshot. `sources`: for images that are not
+   * bundled.
+   */
   constructor(
     { agent, files }: { agent: Agent; files: Pick<SharedFiles, 'unpack'> },
     registry: BundledRegistry,
@@ -84,7 +87,9 @@ export class ImageStore {
     this.preloaded = preloaded;
   }
 
-  /** Resolves the name again, as a tag may have moved, and unpacks the layers that are missing. Rejects as containerd does when a registry says no. */
+  /**
+   * Resolves the name again, since a tag may have moved, and unpacks missing layers. Rejects with containerd's errors.
+   */
   async pull(text: string, options: PullOptions = {}): Promise<StoredImage> {
     const wanted = this.resolve(text);
     const { name } = wanted;
@@ -100,7 +105,7 @@ export class ImageStore {
       else image.repoDigests?.delete(name);
       return image;
     } catch (error) {
-      // of half an image nothing would ever be collected
+      // The layers of a partial image would never be garbage-collected.
       await this.removeUnused(layers.splice(0)).catch(() => {});
       const missing = error instanceof PullError && error.missing;
       throw new RuntimeError(
@@ -117,8 +122,8 @@ export class ImageStore {
     return async (diffId, layer, onBytes) => {
       // it becomes the name of a directory
       if (!/^\w+$/.test(diffId)) throw new Error(`invalid diffID "${diffId}"`);
-      const room = lease.reduce((left, each) => left - (this.sizes.get(each) ?? 0), maxImageSize);
-      const directory = await this.unpack(diffId, () => source.blob(layer.digest, onBytes), room);
+      const maxBytes = lease.reduce((left, each) => left - (this.sizes.get(each) ?? 0), maxImageSize);
+      const directory = await this.unpack(diffId, () => source.blob(layer.digest, onBytes), maxBytes);
       if (!lease.includes(directory)) lease.push(directory);
       return directory;
     };
@@ -154,7 +159,10 @@ export class ImageStore {
     return this.locator.locate(this.resolve(text), {}, logins);
   }
 
-  /** The image with this name or id, if it is present. Imported images always are, as after `kind load`. Rejects for a malformed reference. */
+  /**
+   * The image with this name or id, if it is present. Imported images always are, as after `kind load`. Rejects for a
+   * malformed reference.
+   */
   async get(text: string): Promise<StoredImage | undefined> {
     const wanted = this.resolve(text);
     await this.loadPreloaded();
@@ -168,7 +176,7 @@ export class ImageStore {
     return (await this.locator.imported(wanted)) !== undefined && !(await this.locator.localRegistry(wanted.name));
   }
 
-  /** The reference by digest for a container that names the image so. */
+  /** The digest reference for a container that uses the image under this name. */
   referenceOf(image: StoredImage, text: string): string {
     const { name, repository, digest } = this.resolve(text);
     return image.repoDigests?.get(digest ? `${repository}@${digest}` : name) ?? image.reference;
@@ -179,7 +187,7 @@ export class ImageStore {
     this.leases.add(layers);
   }
 
-  /** What runs under a name, if that is not just what it says. */
+  /** The substitute that runs under this name, if any. */
   insteadOf(image: StoredImage, text: string): string | undefined {
     return image.substitutions.get(this.resolve(text).name);
   }
@@ -206,7 +214,7 @@ export class ImageStore {
     }
   }
 
-  /** What unpacked layers take. */
+  /** The total size of unpacked layers. */
   usedBytes(): number {
     return [...this.sizes.values()].reduce((sum, size) => sum + size, 0);
   }
@@ -219,15 +227,15 @@ export class ImageStore {
     return { name: formatImageReference(parsed), repository: imageRepository(parsed), tag, digest };
   }
 
-  /** Images of the snapshot are present under every name that means them. */
+  /** Preloaded images are present under every name that resolves to them. */
   private async find(wanted: ImageRequest & { name: string }): Promise<StoredImage | undefined> {
     const { name, repository, digest } = wanted;
     for (const image of this.stored.values())
       if (image.tags.has(name) || image.reference === name || image.repoDigests?.has(`${repository}@${digest}`))
         return image;
-    if (this.held.size === 0 || (await this.locator.localRegistry(name))) return undefined;
+    if (this.preloadedIds.size === 0 || (await this.locator.localRegistry(name))) return undefined;
     const choice = chooseImage(await this.registry.manifests(), wanted);
-    const image = choice && this.stored.get(this.held.get(choice.descriptor.digest) ?? '');
+    const image = choice && this.stored.get(this.preloadedIds.get(choice.descriptor.digest) ?? '');
     if (image) this.tag(image, name, choice);
     return image;
   }
@@ -282,18 +290,18 @@ export class ImageStore {
     return image;
   }
 
-  private unpack(diffId: string, fetch: () => Promise<Uint8Array<ArrayBuffer>>, room: number): Promise<string> {
+  private unpack(diffId: string, fetch: () => Promise<Uint8Array<ArrayBuffer>>, maxBytes: number): Promise<string> {
     let directory = this.unpacked.get(diffId);
     if (!directory) {
-      directory = fetch().then((bytes) => this.unpackLayer(diffId, bytes, room));
+      directory = fetch().then((bytes) => this.unpackLayer(diffId, bytes, maxBytes));
       this.unpacked.set(diffId, directory);
       directory.catch(() => this.unpacked.delete(diffId)); // a later pull tries again
     }
     return directory;
   }
 
-  private async unpackLayer(diffId: string, bytes: Uint8Array<ArrayBuffer>, room: number): Promise<string> {
-    const archive = withEndBlocks(await unpackBytes(bytes, room));
+  private async unpackLayer(diffId: string, bytes: Uint8Array<ArrayBuffer>, maxBytes: number): Promise<string> {
+    const archive = withEndBlocks(await unpackBytes(bytes, maxBytes));
     const { length } = archive;
     const directory = (await this.files.unpack(diffId, archive)) ?? (await this.unpackInGuest(diffId, bytes));
     this.sizes.set(directory, length);
@@ -302,10 +310,10 @@ export class ImageStore {
 
   private async unpackInGuest(diffId: string, layer: Uint8Array<ArrayBuffer>): Promise<string> {
     const directory = `${guestRoot}/${diffId}`;
-    const half = `${directory}.partial`;
-    await this.agent.batch(['remove', half]);
-    await this.agent.untar(half, streamOf(withEndBlocks(await unpackBytes(layer))));
-    await this.agent.batch(['rename', half, directory]);
+    const partial = `${directory}.partial`;
+    await this.agent.batch(['remove', partial]);
+    await this.agent.untar(partial, streamOf(withEndBlocks(await unpackBytes(layer))));
+    await this.agent.batch(['rename', partial, directory]);
     return directory;
   }
 
@@ -322,7 +330,7 @@ export class ImageStore {
           this.unpacked.set(diffId, Promise.resolve(directory));
           return directory;
         });
-        this.held.set(descriptor.digest, image.id);
+        this.preloadedIds.set(descriptor.digest, image.id);
       }
     })().catch(() => {
       this.ready = undefined; // offline: the next call tries again, and pulls say why
@@ -331,7 +339,7 @@ export class ImageStore {
   }
 }
 
-/** As the CRI describes it. */
+/** Converts to the CRI's Image. */
 export function describeImage(image: StoredImage): Image {
   const [user = ''] = (image.config.User || '0').split(':');
   return {

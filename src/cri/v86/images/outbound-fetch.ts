@@ -4,12 +4,12 @@
 
 import { egressRefusal } from '../../../lib/http/restricted-egress.ts';
 
-/** GETs a URL. Rejects with a sentence if nobody answers or the URL may not be asked, and with NoEgressError if none may. */
+/** GETs a URL. Rejects if it is unreachable or not allowed, and with NoEgressError if there is no egress at all. */
 export type OutboundFetch = (url: string, headers?: Record<string, string>) => Promise<Response>;
 
 export class NoEgressError extends Error {}
 
-/** By way of the server that the page at `base` came from, if that offers it. `restricted` is for scenarios. */
+/** Uses the proxy of the server at `base`, if it has one. `restricted` is for scenarios. */
 export function outboundFetchVia(base: string, restricted = false): OutboundFetch {
   let isStatic = false;
   return async (url, headers = {}) => {
@@ -17,15 +17,15 @@ export function outboundFetchVia(base: string, restricted = false): OutboundFetc
     if (refusal) throw new NoEgressError(refusal);
     const init: RequestInit = { headers, ...(restricted && { redirect: 'error' }) };
     if (isStatic) return directly(url, init);
-    const answer = await fetch(
+    const response = await fetch(
       new URL(`fetch?url=${encodeURIComponent(url)}${restricted ? '&restricted' : ''}`, base),
       { headers },
     );
-    const how = answer.headers.get('x-drydock-fetch');
-    if (how === 'answered') return answer;
-    if (how === 'refused' || how === 'failed') throw new Error((await answer.text()).trim());
-    await answer.body?.cancel();
-    if (how === 'offline') throw new NoEgressError('its local server was started offline');
+    const outcome = response.headers.get('x-drydock-fetch');
+    if (outcome === 'answered') return response;
+    if (outcome === 'refused' || outcome === 'failed') throw new Error((await response.text()).trim());
+    await response.body?.cancel();
+    if (outcome === 'offline') throw new NoEgressError('its local server was started offline');
     isStatic = true;
     return directly(url, init);
   };
@@ -35,7 +35,7 @@ async function directly(url: string, init: RequestInit): Promise<Response> {
   try {
     return await fetch(url, { ...init, cache: 'no-cache', credentials: 'omit', referrerPolicy: 'no-referrer' });
   } catch {
-    // browsers do not tell the two apart
+    // Browsers do not distinguish CORS failures from network errors.
     throw new NoEgressError(
       `${new URL(url).host} blocks cross-origin requests (CORS) or is unreachable, and there is no local server (npm start or drydock) to proxy them`,
     );

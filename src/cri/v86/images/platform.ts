@@ -23,7 +23,10 @@ export function bestBuild<T>(builds: readonly T[], platformOf: (build: T) => Pla
   return named(nodePlatform)[0] ?? named(emulatedPlatform).sort((a, b) => level(a).localeCompare(level(b)))[0];
 }
 
-/** How pods run an image that was imported, built or tagged. 'superseded': its name gets them a bundled 386 build instead. */
+/**
+ * How pods run an image that was imported, built or tagged. 'superseded': its name gets them a bundled 386 build
+ * instead.
+ */
 export async function platformUse(
   { name, descriptor }: LoadedImage,
   source: ImageSource,

@@ -6,7 +6,7 @@ import { statusText } from '../../../lib/http/status-text.ts';
 /** `missing`: the registry has no such image for this client. Otherwise the failure may be temporary. */
 export class PullError extends Error {
   readonly missing: boolean;
-  /** Of the response, if that was the error. */
+  /** The HTTP status, if a response caused the error. */
   readonly status: number | undefined;
   constructor(message: string, missing: boolean, status?: number) {
     super(message);

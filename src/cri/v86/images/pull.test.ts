@@ -15,7 +15,9 @@ const login = (...users: string[]) => ({ credentials: users.map((username) => ({
 const failure = (status: number, code = '', message = '', headers = {}) =>
   Response.json({ errors: [{ code, message }] }, { status, headers });
 
-/** Each token is valid for one request. `intercept` may replace the response to a token request or an authenticated one. */
+/**
+ * Each token is valid for one request. `intercept` may replace the response to a token request or an authenticated one.
+ */
 function setUp(intercept: (path: string, user: string) => Response | false = () => false) {
   const layout = new OciLayout();
   const requests: string[] = [];

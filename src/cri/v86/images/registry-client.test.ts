@@ -15,11 +15,11 @@ const encode = (value: unknown): Bytes =>
   typeof value === 'string' ? new TextEncoder().encode(value) : new TextEncoder().encode(JSON.stringify(value));
 
 let served: Map<string, Bytes>;
-let asked: { url: string; authorization?: string }[];
+let requests: { url: string; authorization?: string }[];
 let password: string | undefined;
 
 const outboundFetch: OutboundFetch = async (url, headers = {}) => {
-  asked.push({ url, ...(headers.authorization ? { authorization: headers.authorization } : {}) });
+  requests.push({ url, ...(headers.authorization ? { authorization: headers.authorization } : {}) });
   const { host, pathname, searchParams } = new URL(url);
   if (host === 'down.test') throw new Error('connect ECONNREFUSED');
   if (host === 'auth.test') {
@@ -55,24 +55,24 @@ async function push(architecture: string, ...tags: string[]) {
 
 beforeEach(() => {
   served = new Map();
-  asked = [];
+  requests = [];
   password = undefined;
 });
 const client = (host = 'docker.io', ...credentials: { username: string; password: string }[]) =>
   new RegistryClient(outboundFetch, `${host}/acme/shop`, credentials);
 
 describe('a registry', () => {
-  test('of a list of builds the one for 386 is taken; a token is fetched once', async () => {
+  test('selects the 386 build from an index, and fetches one token', async () => {
     const [, ours] = [await push('amd64'), await push('386')];
     const builds = [{ ...(await push('amd64')) }, ours];
     await serve(encode({ manifests: builds }), 'manifests', '1.0');
-    const heard: number[] = [];
+    const progress: number[] = [];
     const { descriptor, source } = await client().resolve('1.0');
     expect(descriptor.digest).toBe(ours.digest);
-    expect((await source.blob(ours.layer.digest, (sum) => heard.push(sum)))[0]).toBe(0x1f);
-    expect(heard).toEqual([ours.layer.size]);
-    expect(asked.filter(({ url }) => url.includes('auth.test'))).toHaveLength(1);
-    expect(asked[0]?.url).toBe('https://registry-1.docker.io/v2/acme/shop/manifests/1.0');
+    expect((await source.blob(ours.layer.digest, (sum) => progress.push(sum)))[0]).toBe(0x1f);
+    expect(progress).toEqual([ours.layer.size]);
+    expect(requests.filter(({ url }) => url.includes('auth.test'))).toHaveLength(1);
+    expect(requests[0]?.url).toBe('https://registry-1.docker.io/v2/acme/shop/manifests/1.0');
   });
 
   test('with emulation, 386 still wins, then the baseline amd64 build; arm64 stays refused', async () => {
@@ -91,7 +91,7 @@ describe('a registry', () => {
     const ours = await push('386');
     expect((await client('ghcr.io').resolve(ours.digest)).descriptor.digest).toBe(ours.digest);
     await client('localhost:5000').resolve(ours.digest);
-    expect(asked.map(({ url }) => url.slice(0, url.indexOf('/v2')))).toEqual([
+    expect(requests.map(({ url }) => url.slice(0, url.indexOf('/v2')))).toEqual([
       'https://ghcr.io',
       'https://ghcr.io',
       'http://localhost:5000',
@@ -99,7 +99,7 @@ describe('a registry', () => {
     ]);
   });
 
-  test('a private one: credentials are tried in order', async () => {
+  test('tries credentials in order for a private repository', async () => {
     password = 'secret';
     await push('386', '1.0');
     await expect(client().resolve('1.0')).rejects.toThrow('pull access denied');
@@ -107,10 +107,10 @@ describe('a registry', () => {
     await expect(found.resolve('1.0')).resolves.toBeDefined();
   });
 
-  test('no build for 386, no such tag, nobody there: three things to say', async () => {
+  test('distinguishes a missing 386 build, a missing tag and an unreachable registry', async () => {
     await serve(encode({ manifests: [await push('amd64'), await push('arm64')] }), 'manifests', 'list');
     await push('amd64', 'single');
-    const told = (host: string, tag: string) =>
+    const failureOf = (host: string, tag: string) =>
       client(host)
         .resolve(tag)
         .then(
@@ -119,15 +119,15 @@ describe('a registry', () => {
         );
     const platform = 'true no match for platform in manifest: not found (it is built for ';
     const offer = 'these nodes are linux/386; to run it under emulation: addons enable amd64-emulation)';
-    expect(await told('ghcr.io', 'list')).toBe(`${platform}linux/amd64, linux/arm64; ${offer}`);
-    expect(await told('ghcr.io', 'single')).toBe(`${platform}linux/amd64; ${offer}`);
+    expect(await failureOf('ghcr.io', 'list')).toBe(`${platform}linux/amd64, linux/arm64; ${offer}`);
+    expect(await failureOf('ghcr.io', 'single')).toBe(`${platform}linux/amd64; ${offer}`);
     await push('arm64', 'arm');
-    expect(await told('ghcr.io', 'arm')).toBe(`${platform}linux/arm64; these nodes are linux/386)`);
-    expect(await told('ghcr.io', 'nope')).toBe('true not found');
-    expect(await told('down.test', '1')).toContain('false failed to do request');
+    expect(await failureOf('ghcr.io', 'arm')).toBe(`${platform}linux/arm64; these nodes are linux/386)`);
+    expect(await failureOf('ghcr.io', 'nope')).toBe('true not found');
+    expect(await failureOf('down.test', '1')).toContain('false failed to do request');
   });
 
-  test('lies about digests and sizes are found out', async () => {
+  test('detects wrong digests and sizes', async () => {
     const ours = await push('386', '1.0');
     const { source } = await client('ghcr.io').resolve('1.0');
     served.set(`blobs/${ours.layer.digest}`, new Uint8Array(ours.layer.size));
@@ -141,13 +141,13 @@ describe('a registry', () => {
     await expect(client('ghcr.io').resolve('huge')).rejects.toThrow('the image is 20000 MB');
   });
 
-  test('a page without a way out says that', async () => {
+  test('reports that the page has no egress', async () => {
     const closed = new RegistryClient(async () => Promise.reject(new NoEgressError('offline')), 'ghcr.io/acme/shop');
     await expect(closed.resolve('1')).rejects.toBeInstanceOf(NoEgressError);
   });
 });
 
-describe('kept blobs', () => {
+describe('cached blobs', () => {
   const disk = (room = Number.POSITIVE_INFINITY) => {
     const store = createMemoryDisks().open('images');
     return {
@@ -162,7 +162,7 @@ describe('kept blobs', () => {
     };
   };
 
-  test('are fetched once, and the oldest makes room', async () => {
+  test('are fetched once, and the oldest is evicted', async () => {
     const blobCache = new BlobCache(disk(2));
     let fetched = 0;
     const get = (digest: string) =>
@@ -176,7 +176,7 @@ describe('kept blobs', () => {
     expect(fetched).toBe(4);
   });
 
-  test('blobs that were kept at the same time make room too', async () => {
+  test('are evicted even if they were stored concurrently', async () => {
     const store = disk(3);
     const blobCache = new BlobCache(store);
     const keep = (name: string) => blobCache.keep(`sha256:${name}`, Uint8Array.of(1));
@@ -196,7 +196,7 @@ describe('kept blobs', () => {
     ])) as Bytes;
   };
 
-  test('docker save: the image can be had by its names, and stays', async () => {
+  test('docker save: the image is stored under all its names', async () => {
     const blobCache = new BlobCache(disk());
     const archive = new Uint8Array(gzipSync(await saved('386', ['shop:1', 'ghcr.io/acme/shop:latest'])));
     expect(await loadImageArchive(archive, 'file', blobCache)).toEqual([
@@ -228,7 +228,7 @@ describe('kept blobs', () => {
     expect(await loadImageArchive(archive, 'shop', new BlobCache(disk()))).toEqual(['docker.io/library/shop:2.0']);
   });
 
-  test('files that are no images for these nodes say why', async () => {
+  test('unusable archives are rejected with the reason', async () => {
     const blobCache = new BlobCache(disk());
     await expect(loadImageArchive(await saved('arm64', ['shop:1']), 'x', blobCache)).rejects.toThrow(
       '--platform linux/386',

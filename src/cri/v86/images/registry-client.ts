@@ -64,7 +64,7 @@ export class RegistryClient {
   private credentials: (Credentials | undefined)[];
   private authorization: string | undefined;
 
-  /** `repository`: "ghcr.io/acme/shop". `credentials` are tried in order, then nobody's. */
+  /** `repository`: "ghcr.io/acme/shop". `credentials` are tried in order before anonymous access. */
   constructor(
     outboundFetch: RegistryFetch,
     repository: string,
@@ -77,7 +77,7 @@ export class RegistryClient {
     const domain = repository.slice(0, repository.indexOf('/'));
     this.host = domain === 'docker.io' ? 'registry-1.docker.io' : domain;
     const name = this.host.replace(/:\d+$/, '');
-    // as for every runtime, a registry on the same machine may speak without TLS
+    // As in other runtimes, a registry on localhost may use plain HTTP.
     const scheme = name === 'localhost' || name.startsWith('127.') ? 'http' : 'https';
     this.base = `${scheme}://${this.host}/v2/${repository.slice(domain.length + 1)}`;
     this.credentials = [...credentials, undefined];
@@ -124,8 +124,8 @@ export class RegistryClient {
     const response = await this.request(`manifests/${reference}`, { accept: manifestTypes });
     const bytes = await read(response, largestDocument);
     const digest = reference.startsWith('sha256:') ? reference : await digestOf(bytes);
-    const promised = response.headers.get('docker-content-digest');
-    await verifyDigest(bytes, promised?.startsWith('sha256:') ? promised : digest);
+    const declaredDigest = response.headers.get('docker-content-digest');
+    await verifyDigest(bytes, declaredDigest?.startsWith('sha256:') ? declaredDigest : digest);
     await verifyDigest(bytes, digest);
     const content = parse(bytes);
     const mediaType = (content as Descriptor).mediaType ?? response.headers.get('content-type') ?? '';
@@ -194,13 +194,13 @@ export class RegistryClient {
   }
 
   /** The value of Authorization that a challenge asks for. */
-  private async authorize(challenge: string, who: Credentials | undefined): Promise<string | undefined> {
+  private async authorize(challenge: string, login: Credentials | undefined): Promise<string | undefined> {
     const basic =
-      who && `Basic ${btoa(String.fromCharCode(...new TextEncoder().encode(`${who.username}:${who.password}`)))}`;
+      login && `Basic ${btoa(String.fromCharCode(...new TextEncoder().encode(`${login.username}:${login.password}`)))}`;
     if (/^basic/i.test(challenge)) return basic;
     const url = tokenUrl(challenge, this.repository.slice(this.repository.indexOf('/') + 1));
     if (!url) return undefined;
-    const failed = `failed to authorize: failed to fetch ${who ? 'oauth' : 'anonymous'} token`;
+    const failed = `failed to authorize: failed to fetch ${login ? 'oauth' : 'anonymous'} token`;
     const response = await this.outboundFetch(url, basic ? { authorization: basic } : {}).catch((error: unknown) => {
       throw error instanceof NoEgressError
         ? error
@@ -235,7 +235,7 @@ function parse(bytes: Uint8Array): unknown {
   }
 }
 
-/** A body of at most so many bytes. */
+/** Reads a body of at most `limit` bytes. */
 function read(response: Response, limit: number, onBytes?: OnBytes): Promise<Uint8Array<ArrayBuffer>> {
   return bodyOf(response, (sum) => {
     if (sum > limit)

@@ -1,18 +1,20 @@
 // Bearer token authentication for registries.
 
-/** Where a challenge (WWW-Authenticate) says that a token is to be had for pulling from `repository` ("acme/shop"); undefined if it asks for none. */
+/**
+ * The URL of a pull token for `repository` ("acme/shop"). Undefined unless the WWW-Authenticate challenge is Bearer.
+ */
 export function tokenUrl(challenge: string, repository: string): string | undefined {
-  const words = Object.fromEntries([...challenge.matchAll(/(\w+)="([^"]*)"/g)].map(([, key, value]) => [key, value]));
-  if (!/^bearer/i.test(challenge) || !words.realm || !URL.canParse(words.realm)) return undefined;
-  const url = new URL(words.realm);
-  if (words.service) url.searchParams.set('service', words.service);
-  url.searchParams.set('scope', words.scope ?? `repository:${repository}:pull`);
+  const params = Object.fromEntries([...challenge.matchAll(/(\w+)="([^"]*)"/g)].map(([, key, value]) => [key, value]));
+  if (!/^bearer/i.test(challenge) || !params.realm || !URL.canParse(params.realm)) return undefined;
+  const url = new URL(params.realm);
+  if (params.service) url.searchParams.set('service', params.service);
+  url.searchParams.set('scope', params.scope ?? `repository:${repository}:pull`);
   return url.href;
 }
 
-/** The value of Authorization for what that address answered. */
-export function bearerOf(answer: unknown): string | undefined {
-  const said = answer as { token?: string; access_token?: string } | null;
-  const token = said?.token || said?.access_token;
+/** The Authorization header for a token response. */
+export function bearerOf(response: unknown): string | undefined {
+  const body = response as { token?: string; access_token?: string } | null;
+  const token = body?.token || body?.access_token;
   return token && `Bearer ${token}`;
 }

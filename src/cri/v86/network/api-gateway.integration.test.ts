@@ -15,7 +15,7 @@ skipIf(noImage).describe('the API server as pods reach it', { timeout: 120_000 }
   let node: Awaited<ReturnType<typeof startTestNodes>>[number];
   let authority: Authority;
   let container: string;
-  let asked: Request[] = [];
+  let requests: Request[] = [];
   const decoder = new TextDecoder();
 
   const curl = async (...args: string[]) => {
@@ -30,7 +30,7 @@ skipIf(noImage).describe('the API server as pods reach it', { timeout: 120_000 }
     const apiServer = { address, port: 6443, ...pair, server: 'http://node-1:1' };
     [node] = (await startTestNodes(1, createMemoryBlocks(), { apiServer })) as [typeof node];
     node.env.network.serve('node-1:1', async (request) => {
-      asked.push(request);
+      requests.push(request);
       const { pathname } = new URL(request.url);
       if (pathname === '/watch') {
         const events = new ReadableStream<Uint8Array>({
@@ -53,13 +53,13 @@ skipIf(noImage).describe('the API server as pods reach it', { timeout: 120_000 }
   }, 180_000);
   afterAll(() => node?.machine.stop());
 
-  test('a request arrives as it was sent, and so does its answer', async () => {
-    asked = [];
+  test('requests and responses pass through unchanged', async () => {
+    requests = [];
     const url = 'https://kubernetes.default.svc:6443/new?dryRun=All';
     const { stdout, stderr } = await curl('-w', ' %{http_code}', '-H', 'Authorization: Bearer me', '-d', 'body', url);
     expect({ stdout, stderr }).toEqual({ stdout: 'POST body 201', stderr: '' });
-    expect(asked[0]?.url).toBe('http://node-1:1/new?dryRun=All');
-    expect(asked[0]?.headers.get('authorization')).toBe('Bearer me');
+    expect(requests[0]?.url).toBe('http://node-1:1/new?dryRun=All');
+    expect(requests[0]?.headers.get('authorization')).toBe('Bearer me');
   });
 
   test('a long body goes through', async () => {
@@ -68,18 +68,18 @@ skipIf(noImage).describe('the API server as pods reach it', { timeout: 120_000 }
     expect(decoder.decode(stdout).trim()).toBe('300005');
   });
 
-  test('whoever trusts another authority is told, and never asks', async () => {
-    asked = [];
+  test('a client that trusts another CA fails before it sends a request', async () => {
+    requests = [];
     const { exitCode, stderr } = await curl('--cacert', '/tls/other.crt', 'https://kubernetes.default.svc:6443/');
     expect({ exitCode, stderr }).toEqual({ exitCode: 60, stderr: expect.stringContaining('certificate') });
-    expect(asked).toEqual([]);
+    expect(requests).toEqual([]);
   });
 
-  test('a watch gives its events as they happen, and ends on the other side when the client leaves', async () => {
-    asked = [];
+  test('a watch streams events, and is cancelled when the client disconnects', async () => {
+    requests = [];
     const script = `curl -sSN --cacert /tls/ca.crt https://${address}:6443/watch > /tmp/seen & until grep . /tmp/seen; do sleep 0.1; done; kill $!`;
     const { stdout } = await node.runtime.execSync(container, ['sh', '-c', script], 60);
     expect(decoder.decode(stdout)).toBe('first\n');
-    await expect.poll(() => asked[0]?.signal.aborted, { timeout: 10_000 }).toBe(true);
+    await expect.poll(() => requests[0]?.signal.aborted, { timeout: 10_000 }).toBe(true);
   });
 });

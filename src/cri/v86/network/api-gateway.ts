@@ -17,7 +17,7 @@ export interface ApiGatewayOptions {
   /** PEM. */
   certificate: string;
   key: string;
-  /** The same over the cluster's own network: "http://kube-apiserver:6443". */
+  /** The API server's URL on the cluster's internal network: "http://kube-apiserver:6443". */
   server: string;
 }
 
@@ -25,7 +25,9 @@ const image = 'nginx:1.22';
 const directory = '/run/api-gateway';
 const root = `${directory}/root`;
 
-/** nginx in its root, which has the image's programs. It takes over the port as descriptor 3; as a single process it would crash over that. */
+/**
+ * nginx runs chrooted in its image and inherits the listener as descriptor 3, which crashes it in single-process mode.
+ */
 const configuration = ({ address, port }: ApiGatewayOptions) => `daemon off;
 user root;
 worker_processes 1;
@@ -67,8 +69,8 @@ export async function openApiGateway(
   let prepared: Promise<void> | undefined;
   await agent.batch(['address', 'lo', `${address}/32`]);
   for (;;) {
-    const over = new AbortController();
-    const socket = await waitForFirstConnection(agent, ['host', address, 'port', String(port)], over.signal);
+    const controller = new AbortController();
+    const socket = await waitForFirstConnection(agent, ['host', address, 'port', String(port)], controller.signal);
     prepared ??= prepare(env, agent, images, options);
     try {
       await prepared;
@@ -79,13 +81,13 @@ export async function openApiGateway(
         background: true,
       }).result;
     } catch {
-      prepared = undefined; // the image could not be had: who waits is refused, and the next one tries again
+      prepared = undefined; // image unavailable: refuse this client and retry for the next
     }
-    over.abort();
+    controller.abort();
   }
 }
 
-/** Lays out nginx's files and opens the page's end. */
+/** Writes nginx's files, and listens on its upstream socket. */
 async function prepare(env: Env, agent: Agent, images: ImageStore, options: ApiGatewayOptions): Promise<void> {
   const { layers } = await images.pull(image);
   images.pin(layers);

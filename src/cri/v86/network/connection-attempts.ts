@@ -10,7 +10,10 @@ const timeoutMs = 600_000;
 const clockSkewMs = 10_000;
 const unitMs: Record<string, number> = { m: 60_000, s: 1000, ms: 1 };
 
-/** A nat chain sees only the first packet of a connection; this priority puts it before Service and hostPort translation. */
+/**
+ * A nat chain sees only the first packet of a connection; this priority puts it before Service and hostPort
+ * translation.
+ */
 export const connectionAttemptRules = `
 table ip diagnostics
 delete table ip diagnostics

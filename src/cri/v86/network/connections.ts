@@ -5,7 +5,9 @@ import type { Agent } from '../../../machine/agent.ts';
 import type { AgentStream } from '../../../machine/agent-stream.ts';
 import { asDuplex } from '../containers/process.ts';
 
-/** `where`: keys of the agent's "listen". Resolves once the port is open, until `signal` aborts; rejects if it is taken. */
+/**
+ * `where`: keys of the agent's "listen". Resolves once the port is open, until `signal` aborts; rejects if it is taken.
+ */
 export function acceptConnections(
   agent: Agent,
   where: readonly string[],
@@ -24,9 +26,12 @@ export function acceptStreams(
 ): Promise<void> {
   return listenOn(agent, where, signal, async (socket) => {
     const stream = agent.open(['accepted', 'socket', String(socket)], true);
-    const facts = await stream.started.catch(() => undefined);
-    if (facts)
-      take(stream, { source: parseAddress(facts.get('source')), destination: parseAddress(facts.get('destination')) });
+    const fields = await stream.started.catch(() => undefined);
+    if (fields)
+      take(stream, {
+        source: parseAddress(fields.get('source')),
+        destination: parseAddress(fields.get('destination')),
+      });
   });
 }
 
@@ -35,7 +40,7 @@ function parseAddress(text = ''): SocketAddress {
   return { ip, port: Number(port) };
 }
 
-/** Opens a port for a program that is not started yet: resolves with its socket when the first client waits there. */
+/** Socket activation: listens on a port, and resolves with the listener when the first client connects. */
 export function waitForFirstConnection(agent: Agent, where: readonly string[], signal: AbortSignal): Promise<number> {
   return new Promise((resolve, reject) => {
     listenOn(agent, [...where, 'knock', '1'], signal, resolve).catch(reject);

@@ -5,7 +5,7 @@ import { HostPorts, hostPortRules } from './host-ports.ts';
 
 const port = { protocol: 'TCP', hostPort: 8080, containerPort: 80 } as const;
 
-test('an IPv6 address of the node does not spoil the rules of the others', () => {
+test('an IPv6 hostIP does not break the other rules', () => {
   const rules = hostPortRules([
     { ...port, ip: '10.244.1.2', hostIp: '::1' },
     { ...port, ip: '10.244.1.3', hostIp: '172.18.0.2' },
@@ -14,18 +14,18 @@ test('an IPv6 address of the node does not spoil the rules of the others', () =>
   expect(rules).toContain('    ip daddr 172.18.0.2 tcp dport 8080 dnat to 10.244.1.3:80');
 });
 
-test('after a failure the next ports are opened, and those that failed are forgotten', async () => {
+test('after a failure, later ports open and the failed ones are discarded', async () => {
   const scripts: string[] = [];
-  const answers = ['1Error: out of memory', '0'];
-  const pretended = {
+  const replies = ['1Error: out of memory', '0'];
+  const fake = {
     open: () => ({
       started: Promise.resolve(),
       write: async (bytes: Uint8Array) => void scripts.push(new TextDecoder().decode(bytes)),
       end() {},
-      stdout: streamOf(toBytes(answers.shift() ?? '')),
+      stdout: streamOf(toBytes(replies.shift() ?? '')),
     }),
   };
-  const ports = new HostPorts(pretended as unknown as Agent);
+  const ports = new HostPorts(fake as unknown as Agent);
   await expect(ports.add('a', '10.244.1.2', [port])).rejects.toThrow('out of memory');
   await ports.add('b', '10.244.1.3', [port]);
   expect(scripts[1]).toContain('dnat to 10.244.1.3:80');

@@ -19,7 +19,7 @@ export class HostPorts {
     this.#agent = agent;
   }
 
-  /** Resolves when packets find their way. */
+  /** Resolves when the rules are installed. */
   async add(podSandbox: string, ip: string, ports: readonly PortMapping[]): Promise<void> {
     if (ports.length === 0) return;
     this.#mapped.set(
@@ -44,7 +44,7 @@ export class HostPorts {
 }
 
 export function hostPortRules(mapped: readonly Mapped[]): string {
-  // nodes and pods have IPv4 addresses: nothing comes to a port of an IPv6 one
+  // Nodes and pods are IPv4-only, so an IPv6 hostIP receives no traffic.
   const reachable = mapped.filter(({ hostIp }) => !hostIp?.includes(':'));
   const rules = reachable.map(({ protocol, hostPort, hostIp, containerPort, ip }) => {
     const to = hostIp && hostIp !== '0.0.0.0' ? `ip daddr ${hostIp} ` : '';

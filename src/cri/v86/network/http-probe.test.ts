@@ -8,10 +8,10 @@ import { httpProbe, wgetError } from './http-probe.ts';
 const bytes = (text: string) => new TextEncoder().encode(text);
 const probe: HttpProbe = { scheme: 'http', host: '10.244.1.2', port: 80, path: '/a', headers: [], timeoutSeconds: 1 };
 
-/** Answers connections by "port path", and wget with `tls`; `asked` lists what came. */
-function agentOf(answers: Record<string, string>, tls = '') {
+/** Responds to connections by "port path", and to wget with `tls`. `asked` records the requests. */
+function agentOf(responses: Record<string, string>, tls = '') {
   const asked: string[] = [];
-  const pretended = {
+  const fake = {
     open(request: string[]) {
       const port = request[request.indexOf('port') + 1];
       let stdout = new ReadableStream<Uint8Array>();
@@ -24,12 +24,12 @@ function agentOf(answers: Record<string, string>, tls = '') {
         async write(data: Uint8Array) {
           const path = new TextDecoder().decode(data).split(' ')[1];
           asked.push(`${port} ${path}`);
-          const answer = answers[`${port} ${path}`] ?? 'HTTP/1.1 404 Not Found\r\n\r\n';
+          const response = responses[`${port} ${path}`] ?? 'HTTP/1.1 404 Not Found\r\n\r\n';
           stdout = new ReadableStream({
             start(controller) {
               // in two pieces, the second in the middle of a header
-              controller.enqueue(bytes(answer.slice(0, 25)));
-              controller.enqueue(bytes(answer.slice(25)));
+              controller.enqueue(bytes(response.slice(0, 25)));
+              controller.enqueue(bytes(response.slice(25)));
               controller.close();
             },
           });
@@ -42,7 +42,7 @@ function agentOf(answers: Record<string, string>, tls = '') {
       return { stdout: bytes(''), stderr: bytes(tls), exitCode: 0, timedOut: false };
     },
   };
-  return { agent: pretended as unknown as Agent, asked };
+  return { agent: fake as unknown as Agent, asked };
 }
 
 const moved = (to: string) => `HTTP/1.1 302 Found\r\nServer: x\r\nLocation: ${to}\r\n\r\n`;
@@ -61,7 +61,7 @@ test('redirects are followed on the same host, whatever the port', async () => {
   });
 });
 
-test('a redirect to another host is a success, one in a circle is not', async () => {
+test('a redirect to another host succeeds, and a redirect loop fails', async () => {
   const { agent, asked } = agentOf({ '80 /a': moved('http://example.com/') });
   expect((await httpProbe(agent, probe)).success).toBe(true);
   expect(asked).toEqual(['80 /a']);
@@ -71,12 +71,12 @@ test('a redirect to another host is a success, one in a circle is not', async ()
   });
 });
 
-test('HTTPS is asked over TLS, also after a redirect to it', async () => {
+test('HTTPS uses TLS, also after a redirect', async () => {
   const ok = '  HTTP/1.1 200 OK\n  Server: nginx\n';
   const { agent, asked } = agentOf({ '80 /a': moved('https://10.244.1.2/a') }, ok);
   expect((await httpProbe(agent, probe)).success).toBe(true);
   expect(asked).toEqual(['80 /a', 'https://10.244.1.2:443/a']);
-  const tls = (said: string) => httpProbe(agentOf({}, said).agent, { ...probe, scheme: 'https', port: 443 });
+  const tls = (errorFor: string) => httpProbe(agentOf({}, errorFor).agent, { ...probe, scheme: 'https', port: 443 });
   expect(await tls('  HTTP/1.1 500 Internal Server Error\nwget: server returned error: HTTP/1.1 500 ...\n')).toEqual({
     success: false,
     message: 'HTTP probe failed with statuscode: 500',
@@ -87,12 +87,12 @@ test('HTTPS is asked over TLS, also after a redirect to it', async () => {
   );
 });
 
-test('what wget says of TLS is told in the words of Go', () => {
-  const said = (text: string) => wgetError(text, 'h', 1);
-  expect(said('wget: got bad TLS record (len:0) while expecting handshake record')).toBe(
+test("wget's TLS errors are converted to Go's wording", () => {
+  const errorFor = (text: string) => wgetError(text, 'h', 1);
+  expect(errorFor('wget: got bad TLS record (len:0) while expecting handshake record')).toBe(
     'http: server gave HTTP response to HTTPS client',
   );
-  expect(said('wget: TLS error from peer (alert code 40): handshake failure')).toBe(
+  expect(errorFor('wget: TLS error from peer (alert code 40): handshake failure')).toBe(
     'remote error: tls: handshake failure',
   );
 });

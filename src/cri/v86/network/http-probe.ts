@@ -16,7 +16,7 @@ import type { HttpProbe, ProbeOutcome } from '../../node-os.ts';
 import { dialError } from '../containers/process.ts';
 
 export const httpProbe = (agent: Agent, probe: HttpProbe): Promise<ProbeOutcome> =>
-  followProbe(probe, (request) => (request.scheme === 'https' ? askOverTls : askPlainly)(agent, request));
+  followProbe(probe, (request) => (request.scheme === 'https' ? requestHttps : requestHttp)(agent, request));
 
 /** The responses in the log of `wget -S`. */
 function readHeads(text: string): ProbeResponse[] {
@@ -31,8 +31,8 @@ function readHeads(text: string): ProbeResponse[] {
   return heads;
 }
 
-/** Resolves with the response's head, or with what went wrong in Go's words. */
-async function askPlainly(agent: Agent, request: HttpProbe): Promise<ProbeResponse | string> {
+/** Resolves with the response's head, or with Go's error message. */
+async function requestHttp(agent: Agent, request: HttpProbe): Promise<ProbeResponse | string> {
   const { host, port, timeoutSeconds } = request;
   const deadline = String(Math.max(1, timeoutSeconds) * 1000);
   const stream = agent.open(['tcp', 'host', host, 'port', String(port), 'deadline', deadline]);
@@ -53,8 +53,11 @@ async function askPlainly(agent: Agent, request: HttpProbe): Promise<ProbeRespon
   }
 }
 
-/** With the node's own wget, which speaks TLS and verifies nothing, as kubelet's probes. It follows redirects itself: the first that leaves the host is what counts. */
-async function askOverTls(
+/**
+ * Uses the node's wget, which, like the kubelet, skips certificate verification. wget follows redirects itself, so the
+ * first redirect to another host decides the result.
+ */
+async function requestHttps(
   agent: Agent,
   { host, port, path, headers, timeoutSeconds }: HttpProbe,
 ): Promise<ProbeResponse | string> {
@@ -64,28 +67,28 @@ async function askOverTls(
   for (const { name, value } of all) command.push('--header', `${name}: ${value}`);
   command.push(`https://${host}:${port}${path}`);
   const { stderr, timedOut } = await agent.run({ command, timeout: Math.max(1, timeoutSeconds) * 1000 });
-  const said = new TextDecoder().decode(stderr);
-  const heads = readHeads(said);
-  const away = heads.find(({ code, location }) => {
+  const output = new TextDecoder().decode(stderr);
+  const heads = readHeads(output);
+  const externalRedirect = heads.find(({ code, location }) => {
     const next = redirects.has(code) && location ? resolveLocation(location, `https://${host}:${port}`) : undefined;
     return next !== undefined && next.hostname !== host;
   });
-  if (away) return away;
+  if (externalRedirect) return externalRedirect;
   if (timedOut) return probeTimedOut;
-  if (/too many redirect/i.test(said)) return `stopped after ${maxRedirects} redirects`;
+  if (/too many redirect/i.test(output)) return `stopped after ${maxRedirects} redirects`;
   const code = heads.at(-1)?.code;
-  return code === undefined ? wgetError(said, host, port) : { code };
+  return code === undefined ? wgetError(output, host, port) : { code };
 }
 
-/** What Go says of the same. */
-export function wgetError(said: string, host: string, port: number): string {
-  if (/connection refused/i.test(said)) return `dial tcp ${host}:${port}: connect: connection refused`;
-  if (/no route to host/i.test(said)) return `dial tcp ${host}:${port}: connect: no route to host`;
-  if (/bad TLS record/i.test(said)) return 'http: server gave HTTP response to HTTPS client';
-  const alert = /alert code \d+\): (.*)/.exec(said)?.[1];
+/** Converts wget's error output to Go's message. */
+export function wgetError(output: string, host: string, port: number): string {
+  if (/connection refused/i.test(output)) return `dial tcp ${host}:${port}: connect: connection refused`;
+  if (/no route to host/i.test(output)) return `dial tcp ${host}:${port}: connect: no route to host`;
+  if (/bad TLS record/i.test(output)) return 'http: server gave HTTP response to HTTPS client';
+  const alert = /alert code \d+\): (.*)/.exec(output)?.[1];
   if (alert) return `remote error: tls: ${alert}`;
   return (
-    said
+    output
       .trim()
       .split('\n')
       .at(-1)

@@ -51,7 +51,7 @@ skipIf(noImage).describe('pod network of v86 nodes', { timeout: 120_000 }, () =>
   }, 180_000);
   afterAll(() => Promise.all((nodes ?? []).map(({ machine }) => machine.stop())));
 
-  test('a pod keeps its way out while its neighbours come and go', async () => {
+  test('a pod keeps its connectivity while other pods are added and removed', async () => {
     const neighbours: string[] = [];
     for (let i = 0; i < 8; i++) neighbours.push(await one.runtime.runPodSandbox(sandboxConfig(`neighbour-${i}`)));
     const ping = `ping -c 1 -W 5 ${serverIp}`;
@@ -96,11 +96,11 @@ skipIf(noImage).describe('pod network of v86 nodes', { timeout: 120_000 }, () =>
     expect(await new Response(connection.readable).text()).toMatch(/^HTTP\/1\.1 200 OK/);
   });
 
-  test('rules that do not parse are refused in the words of nft', async () => {
+  test("invalid rules are rejected with nft's error", async () => {
     await expect(one.os.applyNftables('table ip x { chain }')).rejects.toThrow(/syntax error/);
   });
 
-  test('probes tell success from refusal, wrong status and silence', async () => {
+  test('probes distinguish success, refusal, error status and timeout', async () => {
     const get = (port: number, path: string) =>
       one.os.probeHttp({ scheme: 'http', host: serverIp, port, path, headers: [], timeoutSeconds: 2 });
     expect(await get(80, '/')).toEqual({ success: true, message: '' });
@@ -112,7 +112,7 @@ skipIf(noImage).describe('pod network of v86 nodes', { timeout: 120_000 }, () =>
     expect((await one.os.probeTcp(serverIp, 81, 2)).message).toContain('connection refused');
   });
 
-  test('an HTTPS probe asks over TLS and takes any certificate', async () => {
+  test('an HTTPS probe uses TLS and accepts any certificate', async () => {
     const { certificate, key } = await (await openAuthority(Date.now())).issueServer(['web'], []);
     const file = (path: string, text: string) => ({ path, content: new TextEncoder().encode(text), mode: 0o644 });
     const pod = sandboxConfig('secure');
@@ -159,7 +159,7 @@ skipIf(noImage).describe('pod network of v86 nodes', { timeout: 120_000 }, () =>
     await expect(two.runtime.portForward(pod, 9)).rejects.toThrow(/connection refused/);
   });
 
-  test('behind a cut cable nobody answers; healed, they do', async () => {
+  test('a partition blocks traffic until it is healed', async () => {
     one.ethernet.cut('node-2');
     const silent = await one.os.probeHttp({
       scheme: 'http',

@@ -35,7 +35,7 @@ skipIf(noImage).describe('disks of v86 nodes', { timeout: 180_000 }, () => {
   }, 180_000);
   afterAll(() => Promise.all([one, two].map((node) => node?.machine.stop())));
 
-  test('a disk has its size, keeps what was synced when the plug is pulled, and grows while it is used', async () => {
+  test('a disk has its size, keeps synced data across a power loss, and expands online', async () => {
     const disk = { name: 'data', bytes: 64 * mebibyte, block: false };
     const { path } = await one.os.stageDisk(disk);
     expect((await one.os.stageDisk(disk)).path).toBe(path);
@@ -44,7 +44,7 @@ skipIf(noImage).describe('disks of v86 nodes', { timeout: 180_000 }, () => {
     const written =
       'ls -A /data; echo soon > /data/soon; for i in $(seq 20); do echo line $i >> /data/log; done; sync /data/log; wc -l < /data/log';
     expect(await inContainer(one, mounts, written)).toBe('20');
-    // what nobody synced is written out within seconds
+    // Unsynced data is written back within seconds.
     await new Promise((resolve) => setTimeout(resolve, 4000));
     await blocks.copy('data', 'snapshot');
     await one.machine.stop();
@@ -64,7 +64,7 @@ skipIf(noImage).describe('disks of v86 nodes', { timeout: 180_000 }, () => {
     expect(await run(two, `ls ${there}`)).toBe('');
   });
 
-  test('a bare disk is a device in the container', async () => {
+  test('a raw block volume is a device in the container', async () => {
     const { path, device } = await two.os.stageDisk({ name: 'raw', bytes: 16 * mebibyte, block: true });
     const mounts = [{ containerPath: '/dev/xvda', hostPath: path, readonly: false, ...(device && { device }) }];
     const script = 'echo hello | dd of=/dev/xvda bs=512 conv=sync,fsync 2> /dev/null; head -c 5 /dev/xvda';
@@ -72,7 +72,7 @@ skipIf(noImage).describe('disks of v86 nodes', { timeout: 180_000 }, () => {
     await two.os.unstageDisk('raw');
   });
 
-  test('the type of a hostPath is checked against what is there, and the check makes nothing', async () => {
+  test("checking a hostPath's type creates nothing", async () => {
     await expect(two.os.hostPath('/nope', 'Directory')).rejects.toThrow('/nope is not a directory');
     await expect(two.os.hostPath('/nope/a', 'File')).rejects.toThrow('/nope/a is not a file');
     await expect(two.os.hostPath('/nope/a', 'FileOrCreate')).rejects.toThrow('/nope/a is not a file');
@@ -81,7 +81,7 @@ skipIf(noImage).describe('disks of v86 nodes', { timeout: 180_000 }, () => {
     await two.os.hostPath('/nope', 'Directory');
   });
 
-  test('directories that pods mount from the node outlive its machine', async () => {
+  test('hostPath directories survive a node restart', async () => {
     await run(two, 'mkdir -p /disks/ssd && echo early > /disks/ssd/a');
     await two.os.hostPath('/disks/ssd', 'Directory');
     await two.os.hostPath('/note', 'FileOrCreate');

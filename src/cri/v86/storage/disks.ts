@@ -5,7 +5,7 @@
 import type { BlockDevice } from '../../../env/block-store.ts';
 import type { Env } from '../../../env/env.ts';
 import { loadModule } from '../../../env/load-module.ts';
-import { plugDisk } from '../../../machine/block/disks.ts';
+import { attachDisk } from '../../../machine/block/disks.ts';
 import type { Machine } from '../../../machine/machine.ts';
 import type { DiskRequest, StagedDisk } from '../../node-os.ts';
 import { RuntimeError } from '../../runtime.ts';
@@ -28,12 +28,13 @@ const sharedMountOptions = [
   'cache=mmap',
   'locktimeout=1',
 ];
-/** Where ext4 says what it is: a magic number, and whether it found errors. */
+/** The offset of the ext4 superblock's magic number, which is followed by its error state. */
 const magicAt = 1024 + 56;
 const foundErrors = 2;
 /**
- * Checksums of metadata are a good third of what it takes to write many small files, for this computer works them out one byte at a time; what it writes to is no disk that
- * forgets. Those of group descriptors stay: they are short, and let a large disk be made without a write to each of its groups.
+ * Metadata checksums take over a third of the time to write many small files, because the emulated CPU computes them
+ * bytewise, and the backing store does not corrupt data. Group descriptor checksums stay: they are cheap, and let mkfs
+ * skip initializing each group of a large disk.
  */
 const features = '^metadata_csum,uninit_bg';
 /** Below this a file system is given small blocks, or it would have no room for its journal. */
@@ -42,11 +43,11 @@ const nbdMajor = 43;
 const minorsPerDisk = 32;
 
 /**
- * What is deleted is given back to the browser. What is written is on the disk within two seconds or so: people close tabs and take snapshots sooner than the half
- * minute that kernels leave data in memory.
+ * `discard` returns freed space to the browser. Writeback takes about two seconds instead of the kernel's default 30,
+ * because users close tabs and take snapshots sooner than that.
  */
-const mountedWith = ['discard', 'commit=1', 'nodelalloc'];
-const writeOutSoon = ['expire', 'writeback'].flatMap((which) => [
+const defaultMountOptions = ['discard', 'commit=1', 'nodelalloc'];
+const writebackSteps = ['expire', 'writeback'].flatMap((which) => [
   'file',
   `/proc/sys/vm/dirty_${which}_centisecs`,
   '644',
@@ -83,12 +84,12 @@ export class NodeDisks {
     await detach();
   }
 
-  /** The disk has become larger: so does the file system, while it is used. */
+  /** Expands the device and its file system online. */
   async grow(name: string, bytes: number): Promise<void> {
-    const it = await this.#disks.get(name);
-    if (!it || it.bytes >= bytes) return;
-    await it.grow(bytes);
-    it.bytes = bytes;
+    const disk = await this.#disks.get(name);
+    if (!disk || disk.bytes >= bytes) return;
+    await disk.grow(bytes);
+    disk.bytes = bytes;
   }
 
   async #stageShared({ name, bytes, mountOptions = [] }: DiskRequest): Promise<Staged> {
@@ -113,7 +114,7 @@ export class NodeDisks {
     path = `${root}/${name}/globalmount`,
   }: DiskRequest): Promise<Staged> {
     const device = await this.#env.blocks.open(name);
-    const disk = await plugDisk(this.#machine.disks, device, bytes);
+    const disk = await attachDisk(this.#machine.disks, device, bytes);
     const grow = async (size: number) => {
       disk.resize(size);
       if (!block) await this.#run('resize2fs', disk.path);
@@ -125,9 +126,17 @@ export class NodeDisks {
         return { ...attached, staged: { path: disk.path, device: { major: nbdMajor, minor } } };
       }
       const isNew = await this.#prepare(device, disk.path, bytes);
-      await this.#machine.agent.batch(['mkdir', path, '755', ...writeOutSoon]);
-      await this.#run('mount', '-t', 'ext4', '-o', [...mountedWith, ...mountOptions].join(','), disk.path, path);
-      // databases want an empty directory; e2fsck makes it when it needs it
+      await this.#machine.agent.batch(['mkdir', path, '755', ...writebackSteps]);
+      await this.#run(
+        'mount',
+        '-t',
+        'ext4',
+        '-o',
+        [...defaultMountOptions, ...mountOptions].join(','),
+        disk.path,
+        path,
+      );
+      // Databases require an empty directory. e2fsck recreates lost+found when needed.
       if (isNew) await this.#machine.agent.batch(['remove', `${path}/lost+found`]);
       return { ...attached, staged: { path } };
     } catch (error) {
@@ -136,12 +145,15 @@ export class NodeDisks {
     }
   }
 
-  /** Makes a file system on a new disk, and says so; checks one that knows of errors; lets one grow whose disk has grown meanwhile. A journal is the kernel's to replay. */
+  /**
+   * Formats a new disk and returns true. Otherwise runs fsck if errors are flagged, and expands the file system if the
+   * disk has grown. The kernel replays the journal.
+   */
   async #prepare(device: BlockDevice, path: string, bytes: number): Promise<boolean> {
     const head = await device.read(magicAt, 4);
     if (head[0] !== 0x53 || head[1] !== 0xef) {
       const blocks = bytes < smallDisk ? [] : ['-b', '4096'];
-      // such a disk is all zeros, so nothing need be cleared
+      // A new disk is already zeroed.
       await this.#run(
         'mke2fs',
         '-q',
@@ -174,9 +186,9 @@ export class NodeDisks {
       command,
       env: ['PATH=/usr/sbin:/usr/bin:/sbin:/bin'],
     });
-    // e2fsck says with 1 that it has mended something
+    // e2fsck exits with 1 after correcting errors.
     if (exitCode === 0 || (command[0] === 'e2fsck' && exitCode === 1)) return;
-    const said = new TextDecoder().decode(stderr) || new TextDecoder().decode(stdout);
-    throw new RuntimeError('Internal', `${command.join(' ')}: ${said.trim() || `exit status ${exitCode}`}`);
+    const output = new TextDecoder().decode(stderr) || new TextDecoder().decode(stdout);
+    throw new RuntimeError('Internal', `${command.join(' ')}: ${output.trim() || `exit status ${exitCode}`}`);
   }
 }

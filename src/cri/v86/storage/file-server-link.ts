@@ -57,7 +57,7 @@ export async function linkFileServer(env: Env, machine: Machine, disk: string, b
 
   await send('POST');
   let isConnected = false;
-  // The guest's process for disks goes on while the agent waits for a file on this volume.
+  // The guest's disk agent keeps running while the main agent is blocked on this volume.
   await acceptStreams(machine.disks, ['path', socket], closed.signal, (stream) => {
     if (isConnected) return stream.close();
     isConnected = true;

@@ -3,7 +3,7 @@ import type { Machine } from '../../../machine/machine.ts';
 import type { NodeDisks } from './disks.ts';
 import { PersistentDirectories } from './persistent-directories.ts';
 
-test('whoever uses a directory waits until it is on the disk, the second as the first', async () => {
+test('concurrent users of a directory wait until it has moved to the disk', async () => {
   const moves: (() => void)[] = [];
   const run = async ({ command }: { command: string[] }) => {
     if (command.at(-1) === 'export') await new Promise<void>((resolve) => moves.push(resolve));
@@ -18,7 +18,7 @@ test('whoever uses a directory waits until it is on the disk, the second as the 
   const [first, second] = [use('a'), use('b')];
   await new Promise((resolve) => setTimeout(resolve, 5));
   expect(there).toEqual([]);
-  // what is made meanwhile would be hidden by the mount
+  // The mount would hide anything created during the move.
   expect(made).toEqual(['a']);
   moves[0]?.();
   await Promise.all([first, second]);

@@ -9,28 +9,28 @@ import type { Machine } from '../../../machine/machine.ts';
 import type { NodeDisks } from './disks.ts';
 
 const bytes = 4 * 2 ** 30;
-const at = '/var/lib/node-disk';
-/** There from the start. */
-const usual = ['data', 'home', 'mnt', 'opt', 'srv'];
-/** The system's, made anew at every start. /tmp is emptied as on most machines. */
+const mountPoint = '/var/lib/node-disk';
+/** Always on the disk. */
+const defaultDirectories = ['data', 'home', 'mnt', 'opt', 'srv'];
+/** System directories, which are recreated at every boot. /tmp is emptied as on most machines. */
 const system = ['bin', 'dev', 'etc', 'init', 'lib', 'proc', 'root', 'run', 'sbin', 'sys', 'tmp', 'usr', 'var'];
 
 export const isSystemPath = (path: string): boolean => system.includes(path.split('/')[1] ?? '');
 
-const mountAll = `cd ${at} && mkdir -p ${usual.join(' ')} && for d in *; do
+const mountAll = `cd ${mountPoint} && mkdir -p ${defaultDirectories.join(' ')} && for d in *; do
   [ "$d" = lost+found ] && continue
-  if [ -d "$d" ]; then mkdir -p "/$d"; else : >> "/$d"; fi && mount -o bind "${at}/$d" "/$d" || exit 1
+  if [ -d "$d" ]; then mkdir -p "/$d"; else : >> "/$d"; fi && mount -o bind "${mountPoint}/$d" "/$d" || exit 1
 done`;
 /** $1: the name. A link, a socket or a device stays where it is. */
 const adopt = `[ ! -L "/$1" ] && { [ -d "/$1" ] || [ -f "/$1" ]; } || exit 0
-mkdir -p ${at} && cp -a "/$1" ${at}/ && mount -o bind "${at}/$1" "/$1"`;
+mkdir -p ${mountPoint} && cp -a "/$1" ${mountPoint}/ && mount -o bind "${mountPoint}/$1" "/$1"`;
 
 export class PersistentDirectories {
   readonly #machine: Machine;
   readonly #disks: NodeDisks;
   readonly #name: string;
-  /** The top-level names that need not move any more. */
-  readonly #kept = new Set(usual);
+  /** Top-level names that have already been handled. */
+  readonly #persisted = new Set(defaultDirectories);
   readonly #moves = new Serial();
   #mounted: Promise<void> | undefined;
 
@@ -40,7 +40,7 @@ export class PersistentDirectories {
     this.#name = `node-${nodeName}`;
   }
 
-  /** Mounts what was kept. A node whose disk cannot be had goes on without: then its directories last as long as the machine. */
+  /** Mounts the persisted directories. If the disk is unavailable, the node continues without persistence. */
   ready(): Promise<void> {
     this.#mounted ??= this.#mount().catch((error) => {
       console.warn(`the directories of ${this.#name} will not be persisted: ${messageOf(error)}`);
@@ -48,26 +48,29 @@ export class PersistentDirectories {
     return this.#mounted;
   }
 
-  /** Has `prepare` check a path, or make it, and then sees to it that it is on the node's disk, unless it is the system's. Nothing is made here. */
+  /**
+   * Calls `prepare` to check or create the path, then moves it to the node's disk unless it is a system path. Creates
+   * nothing itself.
+   */
   async keep(path: string, prepare: () => Promise<void>): Promise<void> {
     const [, top = ''] = path.split('/');
     if (isSystemPath(path)) return prepare();
-    // who has the root has all of them: what was written before they were mounted would be hidden
+    // Also for "/", which includes them all: the mounts would hide earlier writes.
     await this.ready();
-    if (top === '' || this.#kept.has(top)) return prepare();
-    // one at a time: what is made in a directory while it moves would be hidden
+    if (top === '' || this.#persisted.has(top)) return prepare();
+    // Serialized, because the mount would hide files created during a move.
     return this.#moves.run(async () => {
       await prepare();
-      // who comes later does without, if it failed
-      if (!this.#kept.has(top)) await this.#shell(adopt, top).finally(() => this.#kept.add(top));
+      // A failed move is not retried.
+      if (!this.#persisted.has(top)) await this.#shell(adopt, top).finally(() => this.#persisted.add(top));
     });
   }
 
   async #mount(): Promise<void> {
-    await this.#disks.stage({ name: this.#name, bytes, block: false, path: at });
+    await this.#disks.stage({ name: this.#name, bytes, block: false, path: mountPoint });
     await this.#shell(mountAll);
-    const { stdout } = await this.#machine.agent.run({ command: ['/bin/ls', at] });
-    for (const name of new TextDecoder().decode(stdout).split('\n')) this.#kept.add(name);
+    const { stdout } = await this.#machine.agent.run({ command: ['/bin/ls', mountPoint] });
+    for (const name of new TextDecoder().decode(stdout).split('\n')) this.#persisted.add(name);
   }
 
   async #shell(script: string, ...args: string[]): Promise<void> {

@@ -10,12 +10,12 @@ const at = Date.UTC(2026, 10, 21, 1, 2, 3);
 
 beforeEach(() => {
   batches = [];
-  const pretended: Pick<Agent, 'batch'> = {
+  const fake: Pick<Agent, 'batch'> = {
     batch: async (steps) => {
       batches.push(steps.map((step) => (typeof step === 'string' ? step : new TextDecoder().decode(step))));
     },
   };
-  agent = pretended as Agent;
+  agent = fake as Agent;
 });
 
 test('one batch: fresh directory, files, then the link is swapped', async () => {
@@ -32,7 +32,7 @@ test('one batch: fresh directory, files, then the link is swapped', async () => 
   ]);
 });
 
-test('files belong to whom they are for', async () => {
+test('files get the requested owner and group', async () => {
   await atomicWrite(
     agent,
     '/v',
@@ -46,7 +46,7 @@ test('files belong to whom they are for', async () => {
   expect(chowns).toEqual(['a 1000 0', 'b 0 2000'].map((rest) => `chown /v/..2026_11_21_01_02_03.1/${rest}`));
 });
 
-test('a second write removes what went away, after the swap', async () => {
+test('a second write removes obsolete files after the swap', async () => {
   await atomicWrite(agent, '/v', [file('a'), file('b')], at);
   await atomicWrite(agent, '/v', [file('b'), file('c')], at);
   expect(batches[1]?.slice(-7)).toEqual([

@@ -41,7 +41,7 @@ export async function atomicWrite(agent: Agent, path: string, files: VolumeFile[
   steps.push('symlink', directory, `${path}/..data_tmp`, 'rename', `${path}/..data_tmp`, `${path}/..data`);
   const names = [...new Set(files.map((file) => file.path.split('/')[0] as string))];
   for (const name of names.filter((each) => !old?.names.includes(each))) {
-    // a subPath that named it too early has become a directory
+    // A subPath mounted before the file existed has created a directory here.
     if (old) steps.push('remove', `${path}/${name}`);
     steps.push('symlink', `..data/${name}`, `${path}/${name}`);
   }
@@ -51,20 +51,24 @@ export async function atomicWrite(agent: Agent, path: string, files: VolumeFile[
   volumes.set(path, { directory, names });
 }
 
-/** The volumes below `directory` are gone: one that is made there again is empty, as a static pod's that comes back. */
+/**
+ * Discards the state of removed volumes below `directory`, so that a recreated one, as for a static pod, starts empty.
+ */
 export function clearWriteCache(agent: Agent, directory: string): void {
   const volumes = written.get(agent);
   for (const path of volumes?.keys() ?? []) if (path.startsWith(`${directory}/`)) volumes?.delete(path);
 }
 
-/** The command that gives a volume's files to a group (fsGroup). */
+/** The command that applies fsGroup to a volume. */
 export function groupCommand(path: string, gid: number, onlyIfNeeded: boolean): string[] {
   const script =
     '[ -n "$3" ] && [ "$(stat -c %g "$1")" = "$2" ] || { chgrp -R "$2" "$1" && chmod -R ug+rwX "$1" && find "$1" -type d -exec chmod g+s {} +; }';
   return ['/bin/sh', '-c', script, 'sh', path, String(gid), onlyIfNeeded ? 'yes' : ''];
 }
 
-/** The command that fails if a subPath leads out of its volume, and makes what is missing of it, as open to others as the volume is. */
+/**
+ * The command that rejects a subPath that escapes its volume, and creates missing directories with the volume's mode.
+ */
 export function subPathCommand(path: string, subPath: string): string[] {
   const script = `root=$(realpath "$1") || exit
 there="$root/$2"

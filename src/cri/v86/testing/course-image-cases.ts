@@ -2,7 +2,7 @@
 
 import { curl, type ImageCase, sh, wget } from './image-cases.ts';
 
-/** For programs that only print: their log is what is judged. */
+/** For programs that only print: the test checks their log. */
 const logOnly = { check: ['false'], within: 8 };
 
 export const courseImageCases: readonly ImageCase[] = [

@@ -10,10 +10,10 @@ export interface ImageCase {
   /** Directory -> files that a ConfigMap mounts there. */
   configs?: Record<string, Record<string, string>>;
   runAsUser?: number;
-  /** Run in the container again and again until it succeeds; the image must have the programs. */
+  /** Retried in the container until it succeeds. The image must contain its programs. */
   check: string[];
   prints: RegExp;
-  /** Seconds until it must have. Default 60. */
+  /** Timeout in seconds. Default 60. */
   within?: number;
   /** Also in `npm test`, not only in `npm run test:images`. */
   quick?: boolean;

@@ -9,7 +9,10 @@ import { createMemoryDisks } from '../../../env/simulated/memory-disk.ts';
 import { fetchPublic } from '../../../machine/testing/image.ts';
 import { createV86Node, type V86NodeOptions } from '../index.ts';
 
-/** Starts `count` machines that share disks, node-1 at 172.18.0.2 with pods in 10.244.1.0/24 and so on, and configures their network. */
+/**
+ * Starts `count` machines that share disks, node-1 at 172.18.0.2 with pods in 10.244.1.0/24 and so on, and configures
+ * their network.
+ */
 export async function startTestNodes(
   count: number,
   blocks: BlockStore = createMemoryBlocks(),

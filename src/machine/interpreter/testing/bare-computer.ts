@@ -1,4 +1,5 @@
-// v86's processor without a system: flat segments, paging, rings, and a halt at every exception. It runs pieces of machine code from given registers.
+// A bare-metal v86 CPU with flat segments, paging and rings, which halts on every exception. It runs machine code from
+// a given register state.
 
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
@@ -10,25 +11,28 @@ export const v86Module = readFileSync(createRequire(import.meta.url).resolve('v8
 
 /** Virtual addresses. `code` has two pages. */
 export const code = 0x3c7000;
-/** The first of them once more. */
+/** A writable mapping of the first code page. */
 export const writableCode = 0x2d9000;
-/** Five pages: two that lie apart in memory, one to be read only, one of the kernel's, one that is not there. */
+/** Five pages: two that are not physically consecutive, one read-only, one supervisor-only and one unmapped. */
 export const data = 0x30000;
 export const dataBytes = 0x4000;
 /** Where gs begins; fs is null. */
 const gsBase = 0x40;
 
-/** One page, where no program's numbers lead. */
+/** One page, at an address that generated programs do not reach. */
 const system = 0x3b5000;
 const part = (number: number) => system + 0x100 * number;
 const [boot, start, handlers, tables, frame] = [part(0), part(1), part(2), part(3), part(4)];
 const [gdt, idt, tss, kernelStack] = [part(5), part(6), part(7), part(15)];
 const [directory, pageTable] = [0x10000, 0x11000];
 const selectors = { kernelCode: 8, kernelData: 16, userCode: 24 + 3, userData: 32 + 3, gs: 56 + 3, task: 64 };
-/** Code and stack. Ring 1 may use the kernel's pages, and its exceptions have a stack of their own, whatever a program does to esp. */
+/**
+ * Code and stack. Ring 1 may use the kernel's pages, and its exceptions have a stack of their own, whatever a program
+ * does to esp.
+ */
 const rings = { user: [selectors.userCode, selectors.userData], privileged: [40 + 1, 48 + 1] } as const;
-/** What an exception leaves on a stack at most. */
-const left = 24;
+/** The maximum size of an exception's stack frame. */
+const frameBytes = 24;
 
 export interface Start {
   /** eax, ecx, edx, ebx, esp, ebp, esi, edi. */
@@ -36,7 +40,7 @@ export interface Start {
   flags: number;
   isUser: boolean;
   at: number;
-  /** Breakpoints are all around it, unless `keepsCode`: then what the last run left. */
+  /** Surrounded by breakpoints or, with `keepsCode`, by the previous run's code. */
   program: Uint8Array;
   keepsCode?: boolean;
   /** For the pages of `data`. */
@@ -61,7 +65,7 @@ interface Cpu {
 }
 
 export interface BareComputer {
-  /** Runs until an exception; gives all that can be seen of the computer then. */
+  /** Runs until an exception, and returns the observable CPU and memory state. */
   run(start: Start): { exception: number; registers: number[]; instructions: number; memory: Uint8Array };
   table: WebAssembly.Table;
   destroy(): Promise<void>;
@@ -97,7 +101,7 @@ function layOut(cpu: Cpu): void {
       ...[...eax(selectors.userData), 0x8e, 0xd8, 0x8e, 0xc0, ...eax(selectors.kernelData), 0x8e, 0xd0], // ds, es, ss
       ...[...eax(selectors.gs), 0x8e, 0xe8, ...eax(0), 0x8e, 0xe0], // gs, fs
       ...[...eax(selectors.task), 0x0f, 0x00, 0xd8], // ltr
-      ...[...eax(directory), 0x0f, 0x22, 0xd8, ...eax(0x80010001), 0x0f, 0x22, 0xc0], // paging, also against the kernel's writes
+      ...[...eax(directory), 0x0f, 0x22, 0xd8, ...eax(0x80010001), 0x0f, 0x22, 0xc0], // paging, write protection
       ...[0xea, ...bytes(handlers), selectors.kernelCode, 0],
     ],
     boot,
@@ -105,7 +109,7 @@ function layOut(cpu: Cpu): void {
   cpu.write_blob([0xbc, ...bytes(frame), 0x61, 0xcf], start); // mov esp, popa, iret
 }
 
-/** `interpreter`: who does the common instructions. Nothing is translated unless `translates`. */
+/** `interpreter` executes the common instructions. `translates` enables the JIT. */
 export async function bareComputer(interpreter: 'ours' | 'v86', translates = false): Promise<BareComputer> {
   let table!: WebAssembly.Table;
   const emulator = new V86({
@@ -139,14 +143,19 @@ export async function bareComputer(interpreter: 'ours' | 'v86', translates = fal
       if (!keepsCode) cpu.write_blob(new Uint8Array(0x2000).fill(0xcc), code);
       cpu.write_blob(program, at);
       if (memory) cpu.write_blob(memory, data);
-      cpu.write_blob(new Uint8Array(left), kernelStack - left);
+      cpu.write_blob(new Uint8Array(frameBytes), kernelStack - frameBytes);
       const [cs, ss] = isUser ? rings.user : rings.privileged;
       cpu.write_blob(bytes(...registers.toReversed(), at, cs, flags, registers[4] ?? 0, ss), frame);
       const before = cpu.instruction_counter[0] ?? 0;
       runFrom(start);
       return {
         exception: (cpu.instruction_pointer[0] ?? 0) - handlers - 1,
-        registers: [...cpu.reg32, cpu.cr[2] ?? 0, cpu.get_eflags(), ...cpu.mem8.slice(kernelStack - left, kernelStack)],
+        registers: [
+          ...cpu.reg32,
+          cpu.cr[2] ?? 0,
+          cpu.get_eflags(),
+          ...cpu.mem8.slice(kernelStack - frameBytes, kernelStack),
+        ],
         instructions: (cpu.instruction_counter[0] ?? 0) - before,
         memory: cpu.mem8.slice(data, data + dataBytes),
       };

@@ -1,4 +1,5 @@
-// Short programs of the instructions that the interpreter knows and their neighbours, with operands at the edges of numbers, pages and rights.
+// Generates short programs from the interpreter's opcodes and adjacent ones, with operands at numeric, page and
+// permission boundaries.
 
 import { type Random, randomInt } from '../../../env/random.ts';
 import { wordBytes } from '../../../lib/encoding/bytes.ts';
@@ -39,7 +40,7 @@ class Writer {
   number = () => (this.below(2) ? this.oneOf(edges) : this.below(2 ** 32));
   bytes = (value: number, count: number) => [...wordBytes([value >>> 0])].slice(0, count);
 
-  /** Mostly one that can be written to. */
+  /** Usually a writable address. */
   pointer(): number {
     const offset = this.below(4) ? this.below(0x1000) : 0xffa + this.below(12);
     return data + 0x1000 * (this.below(12) ? 0 : this.below(5)) + offset;
@@ -53,7 +54,7 @@ class Writer {
     return [...head, ...this.bytes(this.below(256) - 128, [0, 1, 4, 0][mod] as number)];
   }
 
-  /** One instruction that stands at `at`, or a few. None leads backwards. */
+  /** One instruction, or a short sequence, for address `at`. It never jumps backwards. */
   instruction(at: number): number[] {
     const form = this.oneOf([...Object.keys(forms), 'operand', 'operand', 'operand']) as keyof typeof forms;
     const opcode = this.oneOf(forms[form]);
@@ -82,7 +83,7 @@ class Writer {
         // over an inc ebx
         return [...head.slice(prefix.length), ...this.bytes(1, opcode < 0x80 || opcode === 0xeb ? 1 : 4), 0x43];
       case 'leap': {
-        // push or mov eax, then the instruction, which leads to 0 or over an inc ebx
+        // push or mov eax, then a branch to 0 or over an inc ebx
         const leap = [...head.slice(prefix.length), ...(opcode === 0xc2 ? [this.below(16), 0] : []), 0x43];
         return [opcode > 255 ? 0xb8 : 0x68, ...this.bytes(this.below(8) ? at + 5 + leap.length : 0, 4), ...leap];
       }
@@ -96,7 +97,7 @@ export function randomMemory(random: Random): Uint8Array {
 
 export function randomStart(random: Random, memory: Uint8Array): Start {
   const writer = new Writer(random);
-  // some run over the end of a page
+  // Some programs cross a page boundary.
   const at = code + (writer.below(8) ? 0x100 : 0xfe0 + writer.below(32));
   const program: number[] = [];
   for (let left = 1 + writer.below(4); left > 0; left--) program.push(...writer.instruction(at + program.length));
