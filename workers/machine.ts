@@ -2,7 +2,7 @@
 
 import { inScratchFile } from '../src/env/worker/scratch-file.ts';
 import { serveEmulator } from '../src/machine/emulator/emulator-thread.ts';
-import { compileTranslationsSynchronously } from '../src/machine/emulator/guest-code.ts';
+import { compileTranslationsSynchronously } from '../src/machine/emulator/jit-policy.ts';
 
 // Delayed so that it does not slow down the start of the node and its first pods.
 const offload = inScratchFile(15_000);

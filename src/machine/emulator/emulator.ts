@@ -16,7 +16,7 @@ import { openDeferredPages, type RemoteFile } from '../snapshot/deferred-pages.t
 import { type Processor, pageWalkPort, reportingPageWalks, watchPages } from '../snapshot/page-watch.ts';
 import { restoreState, type Saveable, saveState } from '../snapshot/saved-state.ts';
 import { type GuestClock, startGuestClock } from '../time/guest-clock.ts';
-import { keepTranslationsSmall } from './guest-code.ts';
+import { keepTranslationsSmall } from './jit-policy.ts';
 import { type Paced, pace } from './pace.ts';
 
 /** The inputs of an emulator, as plain data. */

@@ -4,8 +4,8 @@
 import { collectGarbageAfterWork, collectGarbageSoon } from '../../env/gc.ts';
 import { createTaskScheduler } from '../../env/task-scheduler.ts';
 import type { GuestClock } from '../time/guest-clock.ts';
-import { idleDelay } from '../time/guest-rest.ts';
-import { instructionsSince, type Translations, translateUnderLoad } from './guest-code.ts';
+import { idleDelay } from '../time/idle-delay.ts';
+import { instructionsSince, type Translations, translateUnderLoad } from './jit-policy.ts';
 
 /** The members used from `emulator.v86`. */
 export interface Paced {

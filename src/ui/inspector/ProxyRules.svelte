@@ -1,8 +1,8 @@
 <!-- Explains kube-proxy's rules for a Service on one node, and switches the proxy mode. -->
 <script lang="ts">
   import type { ConfigMap, Service } from '../../api/generated/types.ts';
-  import { explainRules, listing } from '../../proxy/account.ts';
   import { modeIn, proxyModes } from '../../proxy/backend.ts';
+  import { explainRules, listing } from '../../proxy/explain-rules.ts';
   import { routesOf } from '../../proxy/routes.ts';
   import { counted } from '../common/counted.ts';
   import Icon from '../common/Icon.svelte';

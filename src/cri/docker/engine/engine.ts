@@ -7,7 +7,7 @@ import { type ClientRequest, type IncomingMessage, request } from 'node:http';
 import type { Socket } from 'node:net';
 import { messageOf } from '../../../lib/errors.ts';
 import { RuntimeError } from '../../runtime.ts';
-import { formatRequest } from './command-words.ts';
+import { formatRequest } from './command-log.ts';
 
 /** An error response from the engine. */
 export class EngineError extends Error {

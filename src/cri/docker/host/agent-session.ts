@@ -3,7 +3,7 @@
 import type { Socket } from 'node:net';
 import { Agent, type AgentPort } from '../../../machine/agent.ts';
 import type { AgentStream } from '../../../machine/agent-stream.ts';
-import { formatAgentOperation } from '../engine/command-words.ts';
+import { formatAgentOperation } from '../engine/command-log.ts';
 import type { CommandLog, Engine } from '../engine/engine.ts';
 import { outputFrames } from '../engine/streams.ts';
 

@@ -1,7 +1,7 @@
 // The dry run: lists the changes that a node would make to a Docker host, using only read-only requests.
 
 import type { NodeNetworkConfig } from '../../node-os.ts';
-import { formatRequest } from '../engine/command-words.ts';
+import { formatRequest } from '../engine/command-log.ts';
 import { Engine, EngineError } from '../engine/engine.ts';
 import { filtersFor, nodeLabel } from '../engine/labels.ts';
 import type { DockerNodeOptions } from '../index.ts';

@@ -7,7 +7,7 @@ import type { Duplex } from '../../../lib/socket.ts';
 import * as cri from '../../runtime.ts';
 import { dial } from '../../v86/containers/process.ts';
 import { type Engine, EngineError } from '../engine/engine.ts';
-import { PrioritySemaphore } from '../engine/turns.ts';
+import { PrioritySemaphore } from '../engine/priority-semaphore.ts';
 import { type DockerHost, ignoreRemoved } from '../host/host.ts';
 import { runOnHost } from '../host/host-tools.ts';
 import { needsEngineNetwork, PodNetwork } from '../network/pod-network.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { idleDelay } from './guest-rest.ts';
+import { idleDelay } from './idle-delay.ts';
 
 test.each([
   ['a busy guest continues immediately', 0, 700, 0],

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { PrioritySemaphore } from './turns.ts';
+import { PrioritySemaphore } from './priority-semaphore.ts';
 
 test('limits concurrency, serves existing pods first and releases the permit on failure', async () => {
   const semaphore = new PrioritySemaphore(2);

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { formatAgentOperation, formatRequest } from './command-words.ts';
+import { formatAgentOperation, formatRequest } from './command-log.ts';
 
 test('the command log shows requests with secrets redacted', () => {
   const body = { Image: 'web', Env: ['PASSWORD=a=b', 'EMPTY='], Labels: { 'dev.drydock.config': '{"long":1}' } };

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { instructionsSince, translateUnderLoad } from './guest-code.ts';
+import { instructionsSince, translateUnderLoad } from './jit-policy.ts';
 
 /**
  * A fake guest that compiles a translation in every second sampled slice. `after` runs it at a rate in instructions per

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { EndpointSlice, Service } from '../api/generated/types.ts';
-import { explainRules } from './account.ts';
 import type { ProxyMode } from './backend.ts';
+import { explainRules } from './explain-rules.ts';
 import { routesOf } from './routes.ts';
 
 const node = { nodeName: 'node-1', nodeIp: '172.18.0.2', clusterCidr: '10.244.0.0/16' };
